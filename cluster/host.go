@@ -27,13 +27,6 @@ func (h host) Heard(peer storage.NodeID) {
 	}
 }
 
-func (h host) Slow(peer storage.NodeID) (slow bool) {
-	h.n.do(func(c *mesh.Core, _ mesh.Time) { slow = c.Slow(peer) })
-	return slow
-}
-
-func (h host) Neighbors() []mesh.NeighborInfo { return readCore(h.n, (*mesh.Core).Neighbors) }
-
 func (h host) PullConn(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
 	return h.n.pullConn(ctx, peer)
 }

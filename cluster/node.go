@@ -277,6 +277,7 @@ func (n *Node) loop() {
 			n.coreMu.Lock()
 			n.core.Watch(watched)
 			n.core.Tick(n.now())
+			n.core.StateRates(n.now())
 			n.ticks.at = 0
 			n.act()
 			n.coreMu.Unlock()

@@ -23,6 +23,8 @@
 //  7. Nodes that fast links join are a site. One link crosses a slow line between two sites, and dials
 //     beyond a site are rationed (site.go, dial.go). These rules of inference are frozen.
 //  8. Operators may state sites instead. One link joins two of those at any speed (stated*.go).
+//  9. The round trip and the rate of each link are also measured apart. Bulk traffic goes by those
+//     (gauge.go, rates.go).
 //
 // # Calls
 //

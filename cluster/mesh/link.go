@@ -41,6 +41,7 @@ type link struct {
 	beatAt  Time   // when the next heartbeat is due
 	sentAt  Time   // when the last frame left
 	retest  retest
+	gauge   gauge
 	queue   queue
 	said    map[replicated.Ref]*replicated.Entry // what came from the neighbor
 	quota   quota
@@ -60,10 +61,15 @@ type flight struct {
 	sent    Time
 	notices []*notice
 	padded  bool // it has padding, to test the link
+	// testsRate is the padding of a rate test. Such a frame has no say in the cost.
+	testsRate int
 }
 
 // slow reports whether one end measures a slow link.
 func (l *link) slow() bool { return l.measuresSlow() || l.slowThere }
+
+// thin reports whether a link is slow, and not merely for its delay.
+func (l *link) thin() bool { return l.slow() && !l.gauge.out.IsWide() }
 
 func (l *link) measuresSlow() bool { return l.usual >= slowCost }
 
@@ -177,13 +183,14 @@ func (c *Core) tickLinks() {
 			c.giveUp(l, "no word for "+c.now.Sub(l.heard).Round(time.Second).String())
 			continue
 		}
+		c.tickGauge(l)
 		if l.flight.number != 0 {
 			late := c.now.Sub(l.flight.sent)
 			if late > 2*l.rtt+time.Second {
 				c.measured(l, c.waited(l.flight.sent))
 			}
 			if late > l.flightTime() {
-				l.giveUpFlight()
+				l.giveUpFlight(c.now)
 			}
 		}
 		// One side sends heartbeats, and the other acknowledges them. If they don't arrive, the

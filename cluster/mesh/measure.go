@@ -72,6 +72,7 @@ func (c *Core) firstHeard(l *link) {
 
 func (c *Core) slowAtOnce(l *link, took time.Duration) {
 	l.rtt, l.guesses, l.unproven = took, 0, 0
+	l.gauge.doubt()
 	l.retest.at = max(l.retest.at, c.now.Add(min(took, maxFirstPause)))
 }
 
@@ -91,7 +92,10 @@ func (c *Core) acknowledged(l *link, number uint64) {
 }
 
 // giveUpFlight lets the next frame leave. Comparing brings what the lost one held.
-func (l *link) giveUpFlight() {
+func (l *link) giveUpFlight(now Time) {
+	if f := l.flight; f.testsRate > 0 {
+		l.gauge.tested(now, f.testsRate, now.Sub(f.sent))
+	}
 	if l.overdue.number == 0 || l.flight.sent.Sub(l.overdue.sent) > silence*beatSlow {
 		l.overdue = flight{number: l.flight.number, sent: l.flight.sent, padded: l.flight.padded}
 	}
@@ -102,7 +106,12 @@ func (l *link) giveUpFlight() {
 func (c *Core) answered(l *link, took time.Duration) {
 	f, wasSlow := l.flight, l.measuresSlow()
 	l.flight, l.waits = flight{}, true
-	c.noteRoundTrip(l, f, took)
+	l.gauge.acknowledged(c.now, took)
+	if f.testsRate > 0 {
+		l.gauge.tested(c.now, f.testsRate, c.discounted(took)-l.gauge.roundTrip())
+	} else {
+		c.noteRoundTrip(l, f, took)
+	}
 	c.remeasure(l, wasSlow)
 }
 

@@ -25,6 +25,9 @@ type own struct {
 	costsDue    bool // only a cost has changed
 	slowDue     bool // the record is wrong about whether a link is slow
 	renewed     int  // incarnations since the start, because others knew a newer one
+
+	ratesAt       Time // when the rates of the links were last stated
+	ratesLookedAt Time
 }
 
 // setSelf begins a new incarnation. It is stored before anybody hears of it.

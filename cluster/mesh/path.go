@@ -16,6 +16,8 @@ type Path struct {
 	Distant   bool           // the node lies behind a slow line; a link that is late for a moment is none
 	Site      string         // that the node has last stated, even if no path leads there; "": none
 	OtherSite bool           // this node states one, too, and not the same
+	// Rate is the bytes a second that a slow path is known to carry to the node; 0 if unknown, or if it is not slow.
+	Rate int64
 }
 
 // PathTo returns the path to a node.
@@ -33,6 +35,9 @@ func (c *Core) PathTo(id storage.NodeID) (p Path) {
 	if hops := routes.To(n.place); len(hops) > 0 {
 		next := c.table.nodes[hops[0]]
 		p.Next, p.Cost = next.id, c.measuredCost(next.link)+routes.Cost[n.place]-routes.Cost[next.place]
+		if p.Distant || p.Cost >= slowCost {
+			p.Rate = c.pathRate(hops)
+		}
 	}
 	return p
 }

@@ -1,9 +1,11 @@
 package mesh
 
 import (
+	"math"
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/cluster/internal/source"
 	"github.com/erwik/erwik/events"
 )
 
@@ -16,6 +18,7 @@ type pull struct {
 	began    Time
 	progress Time // when anything last came
 	bytes    int64
+	counted  uint64 // commits that were stored when the size of one was last estimated
 }
 
 // pulls holds the open pulls, and the logs that need one.
@@ -53,37 +56,74 @@ func (c *Core) want(l *log) {
 	}
 }
 
+// bytesOf estimates the size of some commits on the wire.
+func (p *pulls) bytesOf(commits uint64) int64 { return int64(min(commits, math.MaxInt32)) * p.size }
+
 // expected returns how long a pull from a node should take.
 func (c *Core) expected(n *node, commits uint64) time.Duration {
-	speed := n.link.speed
-	if speed == 0 {
-		speed = 10 << 20
-		if n.link.slow() {
-			speed = 250
-		}
-	}
-	return n.link.rtt + time.Duration(float64(commits)*float64(c.pulls.size)/float64(speed)*float64(time.Second))
+	return c.source(n).Time(c.pulls.bytesOf(commits))
 }
 
 // best returns the neighbor that should deliver the rest of a log first. It never returns except.
 func (c *Core) best(l *log, except *node) (best *node) {
-	least := time.Duration(0)
+	rest := func(n *node) int64 { return c.pulls.bytesOf(n.holding(l) - l.held) }
 	for _, n := range c.table.nodes[1:] {
 		if n.link == nil || n == except || n.holding(l) <= l.held || l.tried.Has(n.place) || l.origin.forked && n.id == l.id.Node || c.busy(n) {
 			continue
 		}
-		if d := c.expected(n, n.holding(l)-l.held); best == nil || d < least {
-			best, least = n, d
+		if best == nil || source.Compare(c.source(n), rest(n), c.source(best), rest(best)) < 0 {
+			best = n
 		}
 	}
 	return best
+}
+
+// leaveThinSource ends the pulls from a neighbor for which other holders should need less than half the time. One
+// that has not been measured is taken for fast, so each is tried once.
+func (c *Core) leaveThinSource(from *node) {
+	for _, p := range slices.Clone(c.pulls.open) {
+		if p.from != from {
+			continue
+		}
+		if here, elsewhere := c.timesLeft(p); here > 2*(elsewhere+switchTime) {
+			c.out.Cancel = append(c.out.Cancel, p.id)
+			c.closePull(p)
+		}
+	}
+}
+
+// timesLeft predicts the rest of a pull, and what that would take with the help of the best other holders.
+func (c *Core) timesLeft(p *pull) (here, elsewhere time.Duration) {
+	transfer := func(n *node, commits uint64) time.Duration {
+		link := c.source(n)
+		return link.Time(c.pulls.bytesOf(commits)) - link.RoundTrip
+	}
+	for _, l := range p.logs {
+		rest := max(p.from.holding(l), l.held) - l.held
+		here += transfer(p.from, rest)
+		if other := c.best(l, p.from); other != nil && (c.source(p.from).Far() || !c.source(other).Far()) {
+			offered := min(rest, other.holding(l)-l.held)
+			elsewhere += transfer(other, offered)
+			rest -= offered
+		}
+		elsewhere += transfer(p.from, rest)
+	}
+	return here, elsewhere
+}
+
+// stored returns by how many commits the logs of a pull have grown.
+func (p *pull) stored() (commits uint64) {
+	for i, l := range p.logs {
+		commits += l.held - min(l.held, p.ranges[i].After)
+	}
+	return commits
 }
 
 func (c *Core) pullsFrom(n *node) bool {
 	return slices.ContainsFunc(c.pulls.open, func(p *pull) bool { return p.from == n })
 }
 
-// busy reports whether a neighbor should not be asked now. A slow link carries one pull at a time.
+// busy reports whether a neighbor should not be asked now. A thin link carries one pull at a time.
 func (c *Core) busy(n *node) bool {
 	open := 0
 	for _, p := range c.pulls.open {
@@ -91,7 +131,7 @@ func (c *Core) busy(n *node) bool {
 			open++
 		}
 	}
-	return open > 0 && n.link.slow() || open >= 4
+	return open > 0 && n.link.thin() || open >= 4
 }
 
 // dispatch hands out pulls for the logs that need one.
@@ -152,6 +192,10 @@ func (c *Core) pullProgress(id uint64, bytes int) {
 		if c.now.Sub(p.began) > pullTime { // short pulls can bring the same useless bytes again and again
 			c.delivering(p.from)
 		}
+		if stored := p.stored(); stored > p.counted && p.bytes-int64(bytes) >= speedSize { // a long pull shows how long its commits are
+			c.pulls.size = max(1, (p.bytes-int64(bytes))/int64(stored))
+			p.counted = stored
+		}
 		if p.from.link != nil {
 			p.from.link.heard = c.now
 		}
@@ -163,9 +207,8 @@ func (c *Core) pullDone(id uint64, bytes int, took time.Duration) {
 	if p == nil {
 		return
 	}
-	commits := uint64(0)
+	commits := p.stored()
 	for i, l := range p.logs {
-		commits += l.held - min(l.held, p.ranges[i].After)
 		if l.held == p.ranges[i].After {
 			l.tried.Add(p.from.place) // it gave nothing of what it has
 		} else {

@@ -14,6 +14,9 @@ import (
 // mapTurn says that the replicated map goes before the comparison of logs in every so many frames of a slow link.
 const mapTurn = 3
 
+// maxEarlyNotices bounds the notices that follow a frame in flight. Further ones wait, and replace one another.
+const maxEarlyNotices = 8
+
 // queue holds what waits for one link.
 type queue struct {
 	beat    bool
@@ -114,25 +117,33 @@ func (c *Core) queueHave(l *link, of *log, confirm bool) {
 	}
 }
 
-// pump sends the next frame, if the last one was acknowledged.
+// pump sends the next frame, if the last one was acknowledged. On a link that is long and wide, notices do not wait
+// for that: they follow in frames without a number.
 func (c *Core) pump(l *link) {
 	b := builder{core: c, link: l, limit: MaxFrame / 2}
 	switch {
+	case l.slow() && l.gauge.out.IsWide():
+		b.limit = testSize
 	case l.slow() || l.sluggishAt != 0:
 		b.limit = 300
 	case l.unproven > 0:
 		b.limit = testSize / 2
 	}
 	l.waits = false
-	if l.flight.number == 0 {
+	switch {
+	case l.flight.number == 0:
 		b.fill()
+	case l.gauge.out.IsWide() && len(l.flight.notices) < maxEarlyNotices:
+		b.addNotices()
+		l.flight.notices = append(l.flight.notices, b.notices...)
 	}
-	if len(b.body) > 0 {
+	switch {
+	case len(b.body) > 0 && l.flight.number == 0:
 		l.number++
-		l.flight = flight{l.number, c.now, b.notices, b.padded}
+		l.flight = flight{l.number, c.now, b.notices, b.padded, b.testsRate}
 		c.send(l, l.number, b.body)
-	} else if l.ackDue != 0 {
-		c.send(l, 0, nil)
+	case len(b.body) > 0 || l.ackDue != 0:
+		c.send(l, 0, b.body)
 	}
 }
 
@@ -160,8 +171,9 @@ type builder struct {
 	body  []byte
 	full  bool
 	// notices are those in body.
-	notices []*notice
-	padded  bool
+	notices   []*notice
+	padded    bool
+	testsRate int // see flight
 }
 
 func (b *builder) add(item []byte) bool {
@@ -187,6 +199,7 @@ func (b *builder) fill() {
 	}
 	b.addLogs()
 	b.addMap()
+	b.testRate()
 }
 
 func (b *builder) addNotices() {
@@ -288,9 +301,28 @@ func (b *builder) pad() {
 	default:
 		return
 	}
-	b.body = binary.AppendUvarint(append(b.body, itemPadding), uint64(size))
-	b.body = append(b.body, make([]byte, size)...)
+	b.addPadding(size)
 	b.padded = true
+}
+
+// testRate adds the padding of a rate test, unless pages would wait for it, or the frame is long already.
+func (b *builder) testRate() {
+	if b.padded || len(b.notices) > 0 || len(b.body) > 2*firstPadding {
+		return
+	}
+	b.testsRate = b.core.testPadding(b.link)
+	if b.testsRate > 0 {
+		b.addPadding(b.testsRate)
+	}
+}
+
+// addPadding needs an item for each testSize bytes, because receivers refuse longer ones.
+func (b *builder) addPadding(size int) {
+	for ; size > 0; size -= testSize {
+		zeros := make([]byte, min(size, testSize))
+		b.body = binary.AppendUvarint(append(b.body, itemPadding), uint64(len(zeros)))
+		b.body = append(b.body, zeros...)
+	}
 }
 
 // next returns the next part of an answer, or nil at its end.
@@ -346,11 +378,11 @@ func (c *Core) noticeFor(l *link, w *notice) *noticeItem {
 	return item
 }
 
-// carriesContent reports whether a short commit travels inside its notice. A slow link carries it only if no fast
+// carriesContent reports whether a short commit travels inside its notice. A thin link carries it only if no fast
 // path leads to the neighbor, and unless the neighbor is known to lack earlier ones: a pull would bring it a second time.
 func (c *Core) carriesContent(l *link, of *log, sequence uint64) bool {
 	held := l.node.holding(of)
-	if l.slow() {
+	if l.thin() {
 		return (held == sequence-1 || held == 0) && !c.routes().Near.Has(l.node.place)
 	}
 	return held < sequence

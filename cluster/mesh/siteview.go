@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/erwik/erwik/cluster/routing"
@@ -92,7 +93,7 @@ func (c *Core) numberSites(graph *routing.Graph, nodes []*node) (siteOf []int, c
 }
 
 func (c *Core) describeOwnLine(line *api.Line, to *node) {
-	line.Speed = to.link.speed
+	line.Speed = cmp.Or(to.link.gauge.in.Bytes, to.link.speed)
 	if !to.link.listing.done {
 		return
 	}

@@ -49,7 +49,7 @@ type NeighborInfo struct {
 	Name   string         `json:"name"`
 	State  string         `json:"state"` // "up" or "slow"
 	RTT    float64        `json:"rtt_ms"`
-	Speed  int64          `json:"bytes_per_s"` // as pulls measured it; 0 = unknown
+	Speed  int64          `json:"bytes_per_s"` // as transfers measured it; 0 = unknown
 	Behind uint64         `json:"behind_commits"`
 	// BehindFor is for how many seconds it has lacked commits that are here.
 	BehindFor float64 `json:"behind_s"`
@@ -158,6 +158,9 @@ func (c *Core) Links() []LinkRow {
 				continue
 			}
 			row := LinkRow{From: c.nameOf(a), To: c.nameOf(b), State: "half", Cost: millis(l.Step.Cost()), Age: c.now.Sub(a.recordAt).Seconds()}
+			rate := c.rateTo(a, b)
+			row.Speed, row.SpeedAtLeast = rate.Bytes, rate.AtLeast
+			row.RTT = millis(cmp.Or(c.measuredBy(a, b).roundTrip, c.measuredBy(b, a).roundTrip))
 			if a.recordFrom != nil {
 				row.Via = c.nameOf(a.recordFrom)
 			}
@@ -237,7 +240,7 @@ func (c *Core) Neighbors() []NeighborInfo {
 		if n.link == nil {
 			continue
 		}
-		info := NeighborInfo{ID: n.id, Name: c.nameOf(n), State: "up", RTT: millis(n.link.rtt), Speed: n.link.speed, Behind: c.lag(n)}
+		info := NeighborInfo{ID: n.id, Name: c.nameOf(n), State: "up", RTT: millis(n.link.rtt), Speed: cmp.Or(n.link.gauge.in.Bytes, n.link.speed), Behind: c.lag(n)}
 		if info.Behind > 0 && n.lagsAt != 0 {
 			info.BehindFor = c.now.Sub(n.lagsAt).Seconds()
 		}

@@ -93,12 +93,7 @@ func (q *Quorum) changeVoters(v *voter, members []member) error {
 		site = q.pathTo(q.self).Site
 	}
 	present := slices.DeleteFunc(q.candidates(voting, reachable), func(id storage.NodeID) bool { return !q.mayVoteAt(id, site) })
-	quick := func(a, b storage.NodeID) bool {
-		away := !slices.Contains(reachable, a) || !slices.Contains(reachable, b)
-		vote := slices.Contains(voting, a) && slices.Contains(voting, b)
-		return away || vote || q.cfg.Mesh.LinkCost(a, b) <= quickLink
-	}
-	return q.apply(v, members, choose(q.self, voting, present, quick))
+	return q.apply(v, members, q.chooseVoters(voting, present, reachable))
 }
 
 // watchVoters notes since when voters are away, or slow.

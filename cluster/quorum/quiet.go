@@ -28,8 +28,8 @@ const (
 	// quietTimeout is how long a follower waits for one.
 	quietTimeout = quietEvery + electionTime
 	// paceEvery is how often a voter looks which of the two paces holds. A follower must notice a quiet leader
-	// within electionTime, and a new leader must be back at Raft's own pace within leaseTime.
-	paceEvery = leaseTime / 2
+	// within electionTime, and a new leader must be back at Raft's own pace within half of leaseTime.
+	paceEvery = leaseTime / 4
 )
 
 // quietTransport is Raft's transport. While it is quiet, it sends a follower nothing that it has just confirmed.

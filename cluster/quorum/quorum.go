@@ -47,6 +47,10 @@ type Config struct {
 	Paths interface {
 		PathTo(node storage.NodeID) mesh.Path
 	}
+	// Links tells round trips and bandwidth; cluster.Topology implements it. Nil means that they are unknown.
+	Links interface {
+		Between(a, b storage.NodeID) (roundTrip time.Duration, wide bool)
+	}
 	Dir    string // of Raft's log and votes
 	Logger *slog.Logger
 }

@@ -40,7 +40,8 @@ type voter struct {
 // The settings of Raft. quiet.go says how an idle quorum departs from them.
 const (
 	electionTime = time.Second
-	leaseTime    = 500 * time.Millisecond
+	// leaseTime is the most that Raft allows. It covers the pause between two heartbeats, farTrip and a queue.
+	leaseTime = electionTime
 	// commitTime is how often an idle leader repeats its commit index. New entries are sent at once.
 	commitTime    = 250 * time.Millisecond
 	snapshotAfter = 512 // entries

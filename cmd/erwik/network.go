@@ -76,9 +76,14 @@ func printNodes(w io.Writer, rows []api.Node) {
 }
 
 func printLinks(w io.Writer, rows []api.Link) {
-	fmt.Fprintln(w, "FROM\tTO\tSTATE\tCOST\tKNOWN FOR\tFROM WHOM")
+	fmt.Fprintln(w, "FROM\tTO\tSTATE\tCOST\tKNOWN FOR\tFROM WHOM\tROUND TRIP\tRATE")
 	for _, l := range rows {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%.0fms\t%s\t%s\n", l.From, l.To, l.State, l.Cost, api.Seconds(l.Age).Truncate(time.Second), words.OrDash(l.Via))
+		rtt := ""
+		if l.RTT > 0 {
+			rtt = fmt.Sprintf("%.1fms", l.RTT)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%.0fms\t%s\t%s\t%s\t%s\n", l.From, l.To, l.State, l.Cost, api.Seconds(l.Age).Truncate(time.Second),
+			words.OrDash(l.Via), words.OrDash(rtt), words.OrDash(l.Rate()))
 	}
 }
 
@@ -274,6 +279,9 @@ func (a *app) statusCommand() *cobra.Command {
 				fmt.Fprintf(a.stdout, "node %s  %s  %s\npages %d  commits %d  digest %s\n", s.Name, s.Version, ready, s.Pages, s.Commits, short(s.Digest))
 				if s.Copying != nil {
 					fmt.Fprintln(a.stdout, copyLine(s.Copying))
+				}
+				if s.Backlog != nil {
+					fmt.Fprintln(a.stdout, "to fetch:", s.Backlog.Describe())
 				}
 				if s.Partial {
 					fmt.Fprintln(a.stdout, "pages that access rules hide from you are not counted")

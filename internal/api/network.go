@@ -3,6 +3,7 @@ package api
 import (
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -27,7 +28,7 @@ type Neighbor struct {
 	Name   string  `json:"name"`
 	State  string  `json:"state"` // "up" or "slow"
 	RTT    float64 `json:"rtt_ms"`
-	Speed  int64   `json:"bytes_per_s"` // as pulls measured it; 0 = unknown
+	Speed  int64   `json:"bytes_per_s"` // as transfers measured it; 0 = unknown
 	Behind uint64  `json:"behind_commits"`
 	// BehindFor is for how many seconds it has lacked commits that are here.
 	BehindFor float64 `json:"behind_s"`
@@ -41,6 +42,22 @@ type Link struct {
 	Cost  float64 `json:"cost_ms"`
 	Age   float64 `json:"age_s"` // since this node got the record of From, or read it from disk
 	Via   string  `json:"via"`   // the neighbor that sent the record; "" for an own link, or if it came from disk or a join
+	// RTT is the round trip without queues, and Speed the rate from From to To. Each is 0 if unknown.
+	RTT   float64 `json:"rtt_ms"`
+	Speed int64   `json:"bytes_per_s"`
+	// SpeedAtLeast says that no transfer has filled the link, so it may be much faster.
+	SpeedAtLeast bool `json:"bytes_per_s_at_least,omitempty"`
+}
+
+// Rate describes the speed of the link for people. It is "" if that is unknown.
+func (l Link) Rate() string {
+	switch {
+	case l.Speed == 0:
+		return ""
+	case l.SpeedAtLeast:
+		return "≥ " + words.BitRate(l.Speed)
+	}
+	return words.BitRate(l.Speed)
 }
 
 // Route is an item of GET network/routes.

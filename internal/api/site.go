@@ -67,13 +67,13 @@ type Line struct {
 	In  *Backlog `json:"in,omitempty"`
 }
 
-// Backlog is what waits for a line in one direction. Only the receiving site knows of files.
+// Backlog is what waits for a node, or for a line in one direction. Only the receiving site knows of files.
 type Backlog struct {
 	Commits     uint64  `json:"commits"`
 	Files       int     `json:"files,omitempty"`
 	FileBytes   int64   `json:"file_bytes,omitempty"`
 	FilesMoving bool    `json:"files_moving,omitempty"` // a part of one has crossed in the last minutes
-	Time        float64 `json:"time_s"`                 // an estimate, for all of it
+	Time        float64 `json:"time_s"`                 // an estimate, for all of it; 0 = unknown
 }
 
 // Of returns the site of a node, or the zero value if no path leads to it.
@@ -96,6 +96,9 @@ func (l Line) Rate() string {
 	if l.Speed == 0 {
 		return "rate not measured yet"
 	}
+	if 8*l.Speed >= 10_000 {
+		return words.BitRate(l.Speed)
+	}
 	return fmt.Sprintf("about %d bit/s", 8*l.Speed)
 }
 
@@ -108,11 +111,20 @@ func (b *Backlog) Describe() string {
 	if b.Commits > 0 {
 		parts = append(parts, words.Count(b.Commits, "commit"))
 	}
-	if b.Files > 0 {
-		parts = append(parts, fmt.Sprintf("%d KiB of %s", (b.FileBytes+1023)/1024, words.Count(b.Files, "file")))
+	switch files := words.Count(b.Files, "file"); {
+	case b.Files == 0:
+	case b.FileBytes == 0:
+		parts = append(parts, files)
+	case b.FileBytes < 10<<20:
+		parts = append(parts, fmt.Sprintf("%d KiB of %s", (b.FileBytes+1023)/1024, files))
+	default:
+		parts = append(parts, fmt.Sprintf("%d MiB of %s", b.FileBytes>>20, files))
 	}
 	if len(parts) == 0 {
 		return "no commits"
+	}
+	if b.Time == 0 {
+		return strings.Join(parts, " and ") + ", time not known yet"
 	}
 	return strings.Join(parts, " and ") + ", about " + roughly(Seconds(b.Time))
 }

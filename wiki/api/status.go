@@ -15,9 +15,13 @@ func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
 		reason = ""
 	}
 	stats, git := h.Store.Stats(), h.Git()
+	backlog := h.Backlog()
 	partial := h.Principal.Reads != nil
 	if partial {
 		stats.Pages, stats.Files = min(stats.Pages, uint64(h.Catalog.Count(""))), 0
+	}
+	if partial && backlog != nil {
+		backlog.FileBytes = 0 // it could be the size of a hidden file
 	}
 	data := h.DataDir(r)
 	if data == server.UnknownDir {
@@ -28,7 +32,7 @@ func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
 		Pages: stats.Pages, Files: stats.Files, FilesMissing: stats.Incomplete, Commits: stats.Commits, Digest: hex.EncodeToString(stats.Digest[:]),
 		Vector: h.Store.Vector(), Staged: stats.Pending, Regressed: stats.Regressed,
 		Voter: git.Voter, Voters: append([]string{}, git.Voters...), Leader: orNull(git.Leader), Term: git.Term, Cut: git.Decisions, Main: orNull(git.Main),
-		Neighbors: h.Topology.Neighbors(), Data: data, Partial: partial, Copying: h.Copying(), MainDeferred: git.Deferred,
+		Neighbors: h.Topology.Neighbors(), Data: data, Partial: partial, Copying: h.Copying(), Backlog: backlog, MainDeferred: git.Deferred,
 		Folders: api.Map(h.Folders(), func(f folder.Status) api.Folder { return api.Folder(f) }),
 	})
 }

@@ -206,7 +206,10 @@ func (h *Handler) nodeServices(show *web.Mesh) {
 
 func (h *Handler) meshLinks(show *web.Mesh) {
 	for _, l := range h.Topology.Links() {
-		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.took(l.Cost), Millis: l.Cost}
+		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.took(l.Cost), Millis: l.Cost, Rate: l.Rate()}
+		if l.RTT > 0 {
+			row.RTT = h.took(l.RTT)
+		}
 		if l.Cost >= slowCost {
 			row.State = "slow"
 		}

@@ -81,6 +81,8 @@ type Config struct {
 	ReadRemote ReadRemote
 	// Copying returns the progress of a copy, or nil if the node lacks nothing. It is called for each request.
 	Copying func() *api.Copy
+	// Backlog returns what the node has yet to fetch, or nil.
+	Backlog func() *api.Backlog
 	// SaveRemote has a neighbor save an edit whose base has not been copied yet. It may be nil.
 	SaveRemote func(ctx context.Context, by route.Identity, e page.Edit) (page.Saved, error)
 	// Ready reports whether the node is ready, and otherwise the reason. Nil: always.

@@ -68,6 +68,8 @@ type Server struct {
 	ReadRemote ReadRemote
 	// Copying returns the progress of a copy, or nil if the node lacks nothing. It is called for each request.
 	Copying func() *api.Copy
+	// Backlog returns what the node has yet to fetch, or nil.
+	Backlog func() *api.Backlog
 	// SaveRemote has a neighbor save an edit whose base has not been copied yet. It may be nil.
 	SaveRemote func(ctx context.Context, by route.Identity, e page.Edit) (page.Saved, error)
 	// ShowError answers a reader with a page about an error.
@@ -144,6 +146,10 @@ func New(cfg Config) (*Server, error) {
 		s.PublicURLs = func() map[string][]string { return nil }
 	}
 	s.Copying, s.SaveRemote = cfg.Copying, cfg.SaveRemote
+	s.Backlog = cfg.Backlog
+	if s.Backlog == nil {
+		s.Backlog = func() *api.Backlog { return nil }
+	}
 	if s.Copying == nil {
 		s.Copying = func() *api.Copy { return nil }
 	}

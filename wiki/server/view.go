@@ -57,6 +57,7 @@ func (s *Server) For(p route.Principal) *Server {
 		Version:    whole.Version,
 		Ready:      whole.Ready,
 		Copying:    whole.Copying,
+		Backlog:    whole.Backlog,
 		Git:        whole.Git,
 		OnMain:     whole.OnMain,
 		PublicURLs: whole.PublicURLs,

@@ -52,6 +52,7 @@ type MeshNode struct {
 type MeshLink struct {
 	From, To, State, Cost string
 	Millis                float64
+	RTT, Rate             string // "" if unknown
 }
 
 // isWorse reports whether the picture shows l, not the other direction of the link.

@@ -2,19 +2,18 @@ package files
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
-	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/cluster/internal/source"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
@@ -43,7 +42,7 @@ func saveChunk(t *testing.T, s *storage.Store, data []byte) (storage.Record, sto
 		t.Fatal(err)
 	}
 	manifest := u.Manifest()
-	made, err := s.Save(t.Context(), storage.Draft{Kind: storage.KindFile, Path: "x.bin", Content: manifest.Encode(), Author: storage.Ident{Name: "Ann"}})
+	made, err := s.Save(t.Context(), storage.Draft{Kind: storage.KindFile, Path: manifest.Chunks[0].String() + ".bin", Content: manifest.Encode(), Author: storage.Ident{Name: "Ann"}})
 	if err = errors.Join(err, u.Release()); err != nil {
 		t.Fatal(err)
 	}
@@ -54,46 +53,10 @@ func serve(t *testing.T, s *storage.Store) map[byte]pullconn.Handler {
 	return map[byte]pullconn.Handler{pullconn.FramePiece: NewServer(t.Context(), s).ServePiece}
 }
 
-// testNode has the neighbors that a test gives it.
-type testNode struct {
-	*pullconntest.Node
-	store     *storage.Store
-	neighbors []mesh.NeighborInfo
-	conns     map[storage.NodeID]*pullconn.Conn
-}
-
-func newTestNode(t *testing.T) *testNode {
-	store := openStore(t, "victim")
-	return &testNode{Node: pullconntest.NewNode(t), store: store, conns: map[storage.NodeID]*pullconn.Conn{}}
-}
-
-func (n *testNode) Neighbors() []mesh.NeighborInfo { return n.neighbors }
-func (n *testNode) Pulling() bool                  { return false }
-
-func (n *testNode) PullConn(_ context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
-	return n.conns[peer], nil
-}
-
-func (n *testNode) DialFiles(_ context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
-	return n.conns[peer], nil
-}
-
-// receive stores a commit of another node.
-func (n *testNode) receive(t *testing.T, from *storage.Store, commit storage.Record) {
-	t.Helper()
-	if err := n.store.Admit(t.Context(), from.Node(), from.Name()); err != nil {
-		t.Fatal(err)
-	}
-	got, err := n.store.Receive(t.Context(), []storage.Record{commit})
-	if err != nil || got.Accepted != 1 {
-		t.Fatalf("%+v, %v", got, err)
-	}
-}
-
 // TestWrongPieces: wrong answers of a neighbor are counted, and the chunk comes from
 // another neighbor.
 func TestWrongPieces(t *testing.T) {
-	data := someBytes(5, 100_000)
+	data := someBytes(5, splitPiece) // one request
 	good := func(size int, b []byte) []byte {
 		return append(binary.BigEndian.AppendUint32([]byte{pullconn.EndComplete}, uint32(size)), b...)
 	}
@@ -117,14 +80,15 @@ func TestWrongPieces(t *testing.T) {
 		}, pullconn.ErrClosed, "pull_frame"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			source, n := openStore(t, "source"), newTestNode(t)
-			commit, missing := saveChunk(t, source, data)
-			f := NewFetcher(t.Context(), n.store, n, slog.New(slog.DiscardHandler))
-			liar := storage.NodeID{1}
-			n.conns[liar] = n.DialRaw(t, true, c.answer)
-			f.peer(liar).length[healthyQueue] = len(data)
-			err := f.fetchChunk(t.Context(), healthyQueue, missing, liar)
-			if !errors.Is(err, c.err) {
+			holder, n := openStore(t, "source"), newTestNode(t)
+			commit, missing := saveChunk(t, holder, data)
+			n.receive(t, holder, commit)
+			n.addNeighbor(source.Link{}, func() *pullconn.Conn { return n.DialRaw(t, true, c.answer) })
+			n.start()
+			if err := n.fetcher.Fetch(t.Context(), missing); !errors.Is(err, errUnavailable) {
+				t.Errorf("the reader got %v", err)
+			}
+			if err := errors.Join(n.failed()...); !errors.Is(err, c.err) {
 				t.Errorf("got %v, want %v", err, c.err)
 			}
 			if c.count != "" && n.Counted(c.count) == 0 {
@@ -133,17 +97,13 @@ func TestWrongPieces(t *testing.T) {
 			if n.store.HasChunk(missing.ID) || n.store.PartSize(missing.ID) != 0 {
 				t.Error("something is kept")
 			}
-			f.record(healthyQueue, missing, liar, err)
 
-			n.conns[source.Node()] = n.DialServer(t, true, serve(t, source))
-			n.neighbors = []mesh.NeighborInfo{{ID: source.Node(), State: "up"}}
-			n.receive(t, source, commit)
-			f.Start(n.Spawn)
-			if err := f.Fetch(t.Context(), missing); err != nil {
+			n.addNeighbor(source.Link{}, func() *pullconn.Conn { return n.DialServer(t, true, serve(t, holder)) })
+			if err := n.fetcher.Fetch(t.Context(), missing); err != nil {
 				t.Fatal(err)
 			}
 			got := make([]byte, len(data))
-			_, _, err = n.store.ReadChunkAt(missing.ID, 0, got)
+			_, _, err := n.store.ReadChunkAt(missing.ID, 0, got)
 			if err != nil || !bytes.Equal(got, data) {
 				t.Errorf("the chunk has other bytes: %v", err)
 			}
@@ -181,14 +141,12 @@ func TestBadPieceRequests(t *testing.T) {
 			t.Errorf("%s: %v, %q", name, err, f.Body)
 		}
 	}
-	err := askPiece(t.Context(), conn, chunk.ID, 1000, 9000, func(got []byte, size int64) error {
-		if size != 5000 || !bytes.Equal(got, data[1000:]) {
-			t.Errorf("%d bytes of %d", len(got), size)
-		}
-		return nil
-	})
+	call, err := askPiece(conn, chunk.ID, 1000, 9000)
 	if err != nil {
-		t.Error(err)
+		t.Fatal(err)
+	}
+	if got, size, err := awaitPiece(t.Context(), call, 9000); err != nil || size != 5000 || !bytes.Equal(got, data[1000:]) {
+		t.Errorf("%d bytes of %d: %v", len(got), size, err)
 	}
 	if _, err := conn.Ask(pullconn.FrameLocate, nil); err != nil {
 		t.Fatal(err)
@@ -198,23 +156,29 @@ func TestBadPieceRequests(t *testing.T) {
 
 // TestPieceLengths: the length of pieces adapts to their time, within its limits.
 func TestPieceLengths(t *testing.T) {
-	length := pieceHealthy
-	for range 20 {
-		length = nextLength(healthyQueue, length, length, 0)
+	now := time.Unix(0, 0)
+	pass := func(w *window, pieces int, each time.Duration) {
+		for range pieces {
+			r := w.reserve(w.pieceLength())
+			w.sending(now, &r)
+			now = now.Add(each)
+			w.arrived(now, r)
+			w.release(r)
+		}
 	}
-	if length != pullconn.MaxPiece {
-		t.Errorf("quick ones: %d", length)
+	w := newWindow(source.Link{}, pipelinedRequests)
+	if pass(&w, 100, 0); w.pieceLength() != pullconn.MaxPiece || w.size != maxWindow {
+		t.Errorf("quick ones: %d of %d", w.pieceLength(), w.size)
 	}
-	for range 20 {
-		length = nextLength(healthyQueue, length, length, 2*longPiece)
+	if pass(&w, 20, 5*time.Second); w.size != minWindow {
+		t.Errorf("long ones: %d", w.size)
 	}
-	if length != minHealthy {
-		t.Errorf("long ones: %d", length)
+	w = newWindow(source.Link{Slow: true}, sharedRequests)
+	if pass(&w, 1, 0); w.pieceLength() != 2*minPiece {
+		t.Errorf("slow and quick: %d", w.pieceLength())
 	}
-	if got := nextLength(slowQueue, minSlow, minSlow, 0); got != 2*minSlow {
-		t.Errorf("slow and quick: %d", got)
-	}
-	if got := nextLength(slowQueue, 4096, 4096, 20*slowPiece); got != minSlow {
-		t.Errorf("slow and long: %d", got)
+	pass(&w, 10, 0)
+	if pass(&w, 1, 20*thinTime); w.pieceLength() != minPiece {
+		t.Errorf("slow and long: %d", w.pieceLength())
 	}
 }

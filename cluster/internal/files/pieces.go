@@ -18,27 +18,25 @@ const (
 	endAbsent = 2
 
 	pieceRequest = len(storage.ChunkID{}) + 8 // chunk, offset, length
-	// maxPieces bounds the pieces that are read from the disk at the same time.
-	maxPieces = 4
 	// yieldToPages is how long a piece waits for records to the same neighbor.
 	yieldToPages = 10 * time.Second
 )
 
 var (
 	errAbsent = errors.New("cluster: neighbor does not have the chunk")
+	errFailed = errors.New("cluster: neighbor has not sent the piece")
 	errPiece  = errors.New("cluster: malformed piece")
 )
 
 // Server sends pieces to neighbors.
 type Server struct {
-	life    context.Context
-	store   *storage.Store
-	reading chan struct{} // bounds the pieces that are read at the same time
+	life  context.Context
+	store *storage.Store
 }
 
 // NewServer returns a server whose waits end with life.
 func NewServer(life context.Context, store *storage.Store) *Server {
-	return &Server{life: life, store: store, reading: make(chan struct{}, maxPieces)}
+	return &Server{life: life, store: store}
 }
 
 // ServePiece answers a request for a piece with the size of the chunk and the bytes.
@@ -54,10 +52,7 @@ func (s *Server) ServePiece(request *pullconn.Request) ([]byte, error) {
 		return nil, fmt.Errorf("cluster: piece of %d bytes at %d", length, at)
 	}
 	s.waitForRecords(request)
-	select {
-	case s.reading <- struct{}{}:
-		defer func() { <-s.reading }()
-	case <-request.Done():
+	if request.Cancelled() {
 		return nil, pullconn.ErrClosed
 	}
 	const head = pullconn.HeaderSize + 5
@@ -85,30 +80,28 @@ func (s *Server) waitForRecords(request *pullconn.Request) {
 	}
 }
 
-// askPiece requests a piece, and calls take with its bytes and the size of the whole
-// chunk.
-func askPiece(ctx context.Context, p *pullconn.Conn, chunk storage.ChunkID, at int64, length int, take func(data []byte, size int64) error) error {
+// askPiece requests a piece. awaitPiece must follow.
+func askPiece(conn *pullconn.Conn, chunk storage.ChunkID, at, length int) (*pullconn.Call, error) {
 	body := make([]byte, 0, pieceRequest)
 	body = append(body, chunk[:]...)
 	body = binary.BigEndian.AppendUint32(body, uint32(at))
 	body = binary.BigEndian.AppendUint32(body, uint32(length))
-	a, err := p.Ask(pullconn.FramePiece, body)
-	if err != nil {
-		return err
-	}
-	f, err := a.Await(ctx, nil)
-	a.Forget()
-	if err != nil {
-		return err
-	}
+	return conn.Ask(pullconn.FramePiece, body)
+}
+
+// awaitPiece returns the bytes of a piece, at most length, and the size of the whole chunk.
+func awaitPiece(ctx context.Context, call *pullconn.Call, length int) (data []byte, size int64, err error) {
+	defer call.Forget()
+	f, err := call.Await(ctx, nil)
 	switch {
+	case err != nil:
+		return nil, 0, err
 	case len(f.Body) == 1 && f.Body[0] == endAbsent:
-		return errAbsent
+		return nil, 0, errAbsent
+	case len(f.Body) > 0 && f.Body[0] == pullconn.EndFailed:
+		return nil, 0, fmt.Errorf("%w: %w", errFailed, pullconn.EndError(f.Body))
 	case len(f.Body) < 6 || f.Body[0] != pullconn.EndComplete || len(f.Body)-5 > length:
-		if err := pullconn.EndError(f.Body); err != nil && len(f.Body) > 0 && f.Body[0] == pullconn.EndFailed {
-			return err
-		}
-		return errPiece
+		return nil, 0, errPiece
 	}
-	return take(f.Body[5:], int64(binary.BigEndian.Uint32(f.Body[1:])))
+	return f.Body[5:], int64(binary.BigEndian.Uint32(f.Body[1:])), nil
 }

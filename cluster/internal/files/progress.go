@@ -1,43 +1,81 @@
 package files
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/storage"
 )
 
 const (
 	// movingTime is for how long after their last piece files count as moving.
 	movingTime = 5 * time.Minute
-	// assumedFileRate is in bytes a second, until a piece has crossed.
+	// rampTime is how long a transfer may need to come up to speed. Until then, its rate predicts nothing.
+	rampTime = 10 * time.Second
+	// assumedFileRate is what a line is taken to carry, in bytes a second, until it is measured.
 	assumedFileRate = 150
 )
+
+// Backlog returns the missing files. Its time is 0 while no neighbor is sending any at a known rate. It does not read
+// the disk, and lags by a moment.
+func (f *Fetcher) Backlog() api.Backlog {
+	b := api.Backlog{Files: f.store.Stats().Incomplete}
+	if b.Files == 0 {
+		return b
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	b.FileBytes = f.backlog.bytes(b.Files)
+	var rate bandwidth.Rate
+	for _, p := range f.peers {
+		b.FilesMoving = b.FilesMoving || time.Since(p.pieceAt) < movingTime
+		upToSpeed := p.link.In.IsExact() || p.link.Measured && time.Since(f.busyAt) > rampTime
+		if len(p.transfers) > 0 && p.lacks.failures == 0 && upToSpeed {
+			rate.Bytes += p.link.In.Bytes
+		}
+	}
+	b.Time = rate.Time(b.FileBytes).Seconds()
+	return b
+}
+
+// bytes returns what so many files lack. Those beyond the end of the list are taken to be like those in it.
+func (b *backlog) bytes(files int) (bytes int64) {
+	listed, last := int64(0), uint64(0)
+	for _, c := range b.list {
+		if c.isDone() {
+			continue
+		}
+		bytes += int64(c.Size - c.stored)
+		if c.Arrival != last {
+			listed, last = listed+1, c.Arrival
+		}
+	}
+	if b.truncated && listed > 0 {
+		return bytes / listed * int64(files)
+	}
+	return bytes
+}
 
 // Describe adds the missing files to an own line: if they are crossing it, or if no other site can have them.
 func (f *Fetcher) Describe(line *api.Line, from storage.NodeID, onlySource bool) {
 	f.mu.Lock()
-	rate, last := f.peer(from).slowRate, f.peer(from).slowPieceAt
+	p := f.findPeer(from)
+	line.In.FilesMoving = p != nil && time.Since(p.pieceAt) < movingTime
 	f.mu.Unlock()
-	if line.Speed == 0 {
-		line.Speed = int64(rate)
-	}
-	line.In.FilesMoving = time.Since(last) < movingTime
 	if !line.In.FilesMoving && !onlySource {
 		return
 	}
-	if rate == 0 {
-		rate = assumedFileRate
-	}
 	line.In.Files = f.store.Stats().Incomplete
 	line.In.FileBytes = f.MissingBytes()
-	line.In.Time += float64(line.In.FileBytes) / rate
+	line.In.Time += float64(line.In.FileBytes) / float64(cmp.Or(line.Speed, assumedFileRate))
 }
 
-// MissingBytes adds up the first maxScan missing chunks.
+// MissingBytes adds up the first maxListed missing chunks, as the store has them now.
 func (f *Fetcher) MissingBytes() (bytes int64) {
 	store := f.store
-	missing, err := store.MissingChunks(storage.MissingChunk{}, maxScan)
+	missing, err := store.MissingChunks(storage.MissingChunk{}, maxListed)
 	if err != nil {
 		f.log.Error("list missing chunks", "err", err)
 	}
@@ -49,4 +87,29 @@ func (f *Fetcher) MissingBytes() (bytes int64) {
 		}
 	}
 	return bytes
+}
+
+// noteMissing reports whether chunks are missing, and notes since when they could have arrived.
+func (f *Fetcher) noteMissing() bool {
+	missing := f.store.Stats().Incomplete > 0
+	awaited := missing && !f.store.DiskFull()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !awaited {
+		f.waitingSince = time.Time{}
+	} else if f.waitingSince.IsZero() {
+		f.waitingSince = time.Now()
+	}
+	return missing
+}
+
+// Stalled returns for how long chunks have been missing without a piece arriving.
+func (f *Fetcher) Stalled() time.Duration {
+	f.noteMissing()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.waitingSince.IsZero() {
+		return 0
+	}
+	return time.Since(f.waitingSince)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -37,6 +38,10 @@ type Node interface {
 	Count(reason string, times int)
 	// Blame reports a refused message of a neighbor.
 	Blame(peer storage.NodeID, reason mesh.Drop)
+	// RoundTrip returns that of the link with a neighbor.
+	RoundTrip(peer storage.NodeID) time.Duration
+	// NoteRate reports the rate at which a long pull arrives.
+	NoteRate(peer storage.NodeID, sample bandwidth.Rate)
 	// UpdateMembers makes the node read its members from the store again.
 	UpdateMembers()
 }
@@ -226,7 +231,9 @@ func (p *Puller) receive(ctx context.Context, peer storage.NodeID, a *pullconn.C
 // readAll passes the data frames of a response to add, and returns their bytes. ended is whether the last frame came.
 func (in *intake) readAll(ctx context.Context, a *pullconn.Call, progress func(bytes int)) (total int, ended bool, err error) {
 	reported := 0 // bytes of the current frame
+	meter := &meter{puller: in.puller, peer: in.peer, received: a.Received}
 	report := func(bytes int) {
+		meter.look()
 		reported += bytes
 		progress(bytes)
 	}
@@ -237,7 +244,7 @@ func (in *intake) readAll(ctx context.Context, a *pullconn.Call, progress func(b
 			f, err = a.AwaitUntil(ctx, in.due(), report)
 		}
 		if errors.Is(err, pullconn.ErrDue) {
-			if err := in.flush(); err != nil {
+			if err := meter.aside(in.flush); err != nil {
 				return total, false, err
 			}
 			continue
@@ -251,7 +258,8 @@ func (in *intake) readAll(ctx context.Context, a *pullconn.Call, progress func(b
 		}
 		progress(max(len(f.Body)-reported, 1))
 		reported = 0
-		if err := in.add(ctx, f.Body); err != nil {
+		meter.look()
+		if err := meter.aside(func() error { return in.add(ctx, f.Body) }); err != nil {
 			return total, false, err
 		}
 	}

@@ -7,12 +7,14 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
+	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/memnet"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
@@ -55,6 +57,9 @@ func (n *testNode) PullConn(context.Context, storage.NodeID) (*pullconn.Conn, er
 	return n.conn, nil
 }
 func (n *testNode) UpdateMembers() {}
+
+func (n *testNode) RoundTrip(storage.NodeID) time.Duration  { return time.Millisecond }
+func (n *testNode) NoteRate(storage.NodeID, bandwidth.Rate) {}
 
 // saveRevisions saves a number of revisions of 500 pages.
 func saveRevisions(t *testing.T, s *storage.Store, revisions int) {

@@ -61,11 +61,9 @@ func (s *Server) ServeSpans(request *pullconn.Request) ([]byte, error) {
 		return batch.AppendRecord(dst, r, base)
 	}
 	var unpacked, frame []byte
-	looked := false
 	flush := func() error {
 		frame = s.Packer.Pack(append(frame[:0], make([]byte, pullconn.HeaderSize)...), unpacked)
-		if len(frame) > pullconn.NarrowBuffer && !looked {
-			looked = true
+		if len(frame) > pullconn.NarrowBuffer {
 			request.FitBuffer()
 		}
 		unpacked = unpacked[:0]

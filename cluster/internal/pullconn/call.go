@@ -55,6 +55,9 @@ func (p *Conn) Request(ctx context.Context, kind byte, body []byte) ([]byte, err
 // Frames returns the frames of the response, for a caller that cannot wait in Await.
 func (a *Call) Frames() <-chan Frame { return a.frames }
 
+// Received is [Conn.Received] of its connection.
+func (a *Call) Received() int64 { return a.conn.Received() }
+
 // Forget drops the rest of the response. It may be called repeatedly.
 func (a *Call) Forget() {
 	p := a.conn

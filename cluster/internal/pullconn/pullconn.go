@@ -18,6 +18,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/batch"
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -46,21 +47,25 @@ const (
 	// HeaderSize is the size of what precedes the body of a frame: length, type and number of the request.
 	HeaderSize = 4 + 1 + 8
 	maxFrame   = batch.MaxSize + 64<<10
-	// maxServedConn bounds the requests of one connection that are answered at the
+	// MaxServed bounds the requests of one connection that are answered at the
 	// same time. One more is refused.
-	maxServedConn = 8
+	MaxServed = 8
+	// MaxPieces takes its place on a connection for files, after release 0.5.0. Those requests wait in a queue.
+	MaxPieces = 512
+	// maxPieceRequest bounds the body of each, in bytes.
+	maxPieceRequest = 256
 	// CallBuffer is the number of data frames that may wait for the store. Above it,
 	// the connection is not read.
 	CallBuffer = 4
 	// writeTime bounds a write of writeSize bytes, at 250 bytes a second.
 	writeTime = 10 * time.Minute
 	writeSize = 64 << 10
-	// NarrowBuffer is the kernel's send buffer on a slow link. wideBuffer is the one
-	// on a healthy link.
+	// NarrowBuffer is the kernel's send buffer on a thin line. wideBuffer replaces it when the line
+	// has become wide, because the kernel no longer adapts the size then.
 	NarrowBuffer = 4 << 10
-	wideBuffer   = 1 << 20
+	wideBuffer   = 4 << 20
 	// progressEach is how often the progress of a long frame is checked.
-	progressEach = 2 * time.Second
+	progressEach = 250 * time.Millisecond
 )
 
 // ErrClosed ends the open requests of a closed connection.
@@ -76,13 +81,14 @@ type Node interface {
 	Blame(peer storage.NodeID, reason mesh.Drop)
 	// Heard reports that a connection with a neighbor moves bytes.
 	Heard(peer storage.NodeID)
-	// Slow reports whether the link to a neighbor is slow.
-	Slow(peer storage.NodeID) bool
+	// Thin reports whether a few packets to a neighbor would hold up its link. It may wait for a measurement.
+	Thin(peer storage.NodeID) bool
 }
 
 // Limiter bounds the requests of one neighbor, over all its connections.
 type Limiter interface {
-	// Begin reserves a response, unless too many are running. End releases it.
+	// Begin reserves a response, unless too many are running. End releases it. A connection for files needs
+	// neither, because it works on one response at a time.
 	Begin() bool
 	End()
 	// Wait delays a neighbor that sends requests too fast, at most until done is closed. It reports whether it did.
@@ -107,7 +113,8 @@ type Conn struct {
 	in   *bufio.Reader
 	done chan struct{}
 
-	write sync.Mutex // orders frames
+	write  sync.Mutex // orders frames
+	pieces task.Order // of their responses; only Run uses it
 
 	mu       sync.Mutex
 	narrowed bool // the kernel's send buffer is small

@@ -4,11 +4,11 @@ import (
 	"testing"
 )
 
-// TestCancelledAnswersKeepTheirPlace: cancelled requests count for maxServedConn
+// TestCancelledAnswersKeepTheirPlace: cancelled requests count for MaxServed
 // until their answers have ended.
 func TestCancelledAnswersKeepTheirPlace(t *testing.T) {
 	p := &Conn{done: make(chan struct{}), served: make(map[uint64]*serving)}
-	for id := range uint64(maxServedConn) {
+	for id := range uint64(MaxServed) {
 		p.served[id] = &serving{stop: make(chan struct{})}
 	}
 	for range 2 { // a second cancel has no effect
@@ -21,7 +21,7 @@ func TestCancelledAnswersKeepTheirPlace(t *testing.T) {
 	default:
 		t.Error("the answer was not stopped")
 	}
-	if len(p.served) != maxServedConn {
+	if len(p.served) != MaxServed {
 		t.Error("a cancelled answer that is still being sent has given its place away")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"net"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -77,23 +78,23 @@ func (r *Request) OnlyPieces() bool {
 	return true
 }
 
-// FitBuffer reduces the kernel's send buffer on a slow link. A full buffer would delay
+// FitBuffer reduces the kernel's send buffer on a thin line. A full buffer would delay
 // the frames of the link, and the link would seem dead.
 func (r *Request) FitBuffer() {
 	p := r.conn
-	slow := p.cfg.Node.Slow(p.cfg.Peer)
+	thin := p.cfg.Node.Thin(p.cfg.Peer)
 	tcp := tcpOf(p.conn)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if slow == p.narrowed || tcp == nil {
+	if thin == p.narrowed || tcp == nil {
 		return
 	}
 	size := wideBuffer
-	if slow {
+	if thin {
 		size = NarrowBuffer
 	}
 	if tcp.SetWriteBuffer(size) == nil {
-		p.narrowed = slow
+		p.narrowed = thin
 	}
 }
 
@@ -121,12 +122,15 @@ func (p *Conn) serve(f Frame, id uint64) error {
 	case p.cfg.Files && f.Kind != FramePiece:
 		p.reportMalformed()
 		return fmt.Errorf("cluster: frame of type %d on a connection for files", f.Kind)
+	case p.cfg.Files && len(f.Body) > maxPieceRequest:
+		p.reportMalformed()
+		return fmt.Errorf("cluster: request of %d bytes for a piece", len(f.Body))
 	}
 	s := &serving{stop: make(chan struct{}), piece: f.Kind == FramePiece}
 	p.mu.Lock()
 	_, twice := p.served[id]
-	free := len(p.served) < maxServedConn && (twice || p.cfg.Limiter.Begin())
-	if free && !twice {
+	free := !twice && p.reserve()
+	if free {
 		p.served[id] = s
 	}
 	p.mu.Unlock()
@@ -140,8 +144,29 @@ func (p *Conn) serve(f Frame, id uint64) error {
 	if !free {
 		return p.send(FrameEnd, id, append([]byte{EndFailed}, "too many pulls at once"...))
 	}
+	if s.piece {
+		handle = inTurn(p.pieces.Next(), handle)
+	}
 	p.cfg.Node.Spawn(func() { p.respond(handle, &Request{Body: f.Body, conn: p, id: id, stop: s.stop}) })
 	return nil
+}
+
+// reserve reports whether there is a place for another request. The caller holds mu.
+func (p *Conn) reserve() bool {
+	if p.cfg.Files {
+		return len(p.served) < MaxPieces
+	}
+	return len(p.served) < MaxServed && p.cfg.Limiter.Begin()
+}
+
+// inTurn makes a handler wait for those before it. So pieces leave in the order of their requests, and a connection
+// holds only one in memory.
+func inTurn(turn task.Turn, handle Handler) Handler {
+	return func(r *Request) ([]byte, error) {
+		turn.Wait()
+		defer turn.End()
+		return handle(r)
+	}
 }
 
 // respond runs a handler, ends its response, and releases the request's place.
@@ -157,5 +182,7 @@ func (p *Conn) respond(handle Handler, r *Request) {
 	p.mu.Lock()
 	delete(p.served, r.id)
 	p.mu.Unlock()
-	p.cfg.Limiter.End()
+	if !p.cfg.Files {
+		p.cfg.Limiter.End()
+	}
 }

@@ -94,7 +94,8 @@ func (b *Broker) slotOf(p *peer) time.Duration {
 			}
 		}
 	}
-	return time.Duration(earlier*routeSlot) * p.path.Load().Cost
+	cost, _ := p.bulkPath()
+	return time.Duration(earlier*routeSlot) * cost
 }
 
 func pairKey(a, b storage.NodeID) string {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"net"
-	"time"
 
 	"github.com/erwik/erwik/internal/lib/pace"
 )
@@ -19,11 +18,7 @@ type pacedConn struct {
 func newPacedConn(pacer *pace.Pacer, to *peer, conn net.Conn) net.Conn {
 	ctx, cancel := context.WithCancel(to.ctx)
 	context.AfterFunc(ctx, func() { conn.Close() })
-	path := func() (time.Duration, bool) {
-		now := to.path.Load()
-		return now.Cost, now.Slow
-	}
-	return &pacedConn{conn, pacer.Writer(ctx, conn, path), cancel}
+	return &pacedConn{conn, pacer.Writer(ctx, conn, to.bulkPath), cancel}
 }
 
 func (c *pacedConn) Write(data []byte) (int, error) { return c.paced.Write(data) }

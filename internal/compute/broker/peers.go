@@ -40,9 +40,10 @@ type Path struct {
 	Node      storage.NodeID
 	Cost      time.Duration // of sending 1 KiB
 	Slow      bool
-	Neighbor  bool // a fast link leads there
-	Detour    bool // it goes around a slow link
-	OtherSite bool // it crosses a line between stated sites, which may be metered, or slow down
+	Rate      int64 // bytes a second that a slow path is known to carry; 0: unknown
+	Neighbor  bool  // a fast link leads there
+	Detour    bool  // it goes around a slow link
+	OtherSite bool  // it crosses a line between stated sites, which may be metered, or slow down
 }
 
 // peer is another broker, for as long as its streams can stay as they are.
@@ -55,9 +56,22 @@ type peer struct {
 	route   atomic.Pointer[net.Conn] // the one that it has opened last
 }
 
-func (p *peer) slow() bool { return p.path.Load().Slow }
+// bulkPath is a [pace.Path].
+func (p *peer) bulkPath() (cost time.Duration, slow bool) {
+	path := p.path.Load()
+	return pace.ByRate(path.Cost, path.Slow, path.Rate)
+}
 
-func (p *peer) far() bool { return p.slow() || p.path.Load().OtherSite }
+// slow reports whether the path lacks bandwidth. One that is merely long does not.
+func (p *peer) slow() bool {
+	_, slow := p.bulkPath()
+	return slow
+}
+
+func (p *peer) far() bool {
+	path := p.path.Load()
+	return path.Slow || path.OtherSite
+}
 
 // peers implements retain.Mesh.
 type peers struct {

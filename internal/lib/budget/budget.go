@@ -22,6 +22,7 @@ const (
 	InlineCommits  = 4 * mib  // that arrived in notices
 	PulledCommits  = 72 * mib // that a long pull collects
 	SentCommits    = 48 * mib // that are read ahead for long pulls
+	FilePieces     = 16 * mib // that are requested from neighbors, and not stored yet
 	CachedValues   = 64 * mib // of buckets
 
 	// rest is for what has no limit of its own: stacks, the catalog, records.
@@ -29,7 +30,7 @@ const (
 
 	node = RequestBodies + Responses + RenderedPages + WholeViews + MergedPages + Menus + GitObjects + GitDeltas +
 		DatabaseBlocks + Heads + WaitingCommits + InlineCommits + PulledCommits + SentCommits +
-		CachedValues + PageNames + rest
+		FilePieces + CachedValues + PageNames + rest
 )
 
 // The further budgets of a node that runs a broker.

@@ -81,6 +81,9 @@ type stream struct {
 	readDeadline, writeDeadline time.Time
 	readerClosed, writerClosed  bool
 	reset                       bool // the writer has learned that the reader is closed
+
+	cross    func(bytes int) time.Time // returns when a packet arrives; nil without a Line
+	crossing []packet
 }
 
 func newStream() *stream {
@@ -93,6 +96,7 @@ func (s *stream) read(b []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for {
+		until := s.land()
 		switch {
 		case s.readerClosed:
 			return 0, net.ErrClosed
@@ -101,10 +105,10 @@ func (s *stream) read(b []byte) (int, error) {
 		case s.unread.Len() > 0 || len(b) == 0:
 			s.changed.Broadcast()
 			return s.unread.Read(b)
-		case s.writerClosed:
+		case s.writerClosed && len(s.crossing) == 0:
 			return 0, io.EOF
 		}
-		s.wait(s.readDeadline)
+		s.wait(until)
 	}
 }
 
@@ -121,6 +125,10 @@ func (s *stream) write(b []byte) error {
 			return syscall.EPIPE
 		case s.readerClosed: // as with TCP, the first write is lost without an error
 			s.reset = true
+			return nil
+		case s.cross != nil:
+			s.send(b)
+			s.changed.Broadcast()
 			return nil
 		case s.unread.Len() < window:
 			s.unread.Write(b)

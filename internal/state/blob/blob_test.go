@@ -33,7 +33,7 @@ type member struct {
 func (m member) Peers() (peers []Peer) {
 	for i := range m.stores {
 		if i != m.self && !m.away[i] {
-			peers = append(peers, Peer{Node{1, byte(i)}, fmt.Sprint("e", i), m.runs[i], !m.far[i] && !m.far[m.self]})
+			peers = append(peers, Peer{Node: Node{1, byte(i)}, Name: fmt.Sprint("e", i), Run: m.runs[i], Near: !m.far[i] && !m.far[m.self]})
 		}
 	}
 	return peers

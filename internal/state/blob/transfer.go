@@ -41,6 +41,8 @@ type Peer struct {
 	Name string
 	Run  uint64 // changes when it starts again
 	Near bool   // a fast path leads there
+	// OtherSite says that it crosses a line between stated sites, which may be metered.
+	OtherSite bool
 }
 
 // Mesh leads to the stores of other nodes.
@@ -52,28 +54,6 @@ type Mesh interface {
 	OpenStream(ctx context.Context, node Node, name string) (net.Conn, error)
 	// Pace slows the writes to a node down while it lies behind a slow line, so that pages pass.
 	Pace(node Node, stream io.Writer) io.Writer
-}
-
-func (s *Store) fetch(ctx context.Context, id ID, from []Peer) error {
-	failure := fmt.Errorf("%w %.12s", ErrMissing, id)
-	for _, peer := range from {
-		err := s.exchange(ctx, peer.Node, opGet, id, nil, func(content io.Reader) error {
-			defer s.countIfFar(&s.farIn, peer.Node)()
-			_, err := s.put(content, id)
-			return err
-		})
-		if err == nil {
-			s.holdings.add(peer, id)
-			return nil
-		}
-		if errors.Is(err, errDeclined) {
-			s.holdings.remove(peer, id)
-			s.touch(id)
-		} else {
-			failure = fmt.Errorf("fetch blob %.12s: %w", id, err)
-		}
-	}
-	return failure
 }
 
 // Replicate makes sure that another node has a blob of this node, if any is reachable.

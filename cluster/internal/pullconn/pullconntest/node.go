@@ -36,6 +36,11 @@ func (n *Node) DialRaw(t *testing.T, files bool, respond func(r Raw, id uint64))
 // DialServer returns a connection whose far end has these handlers.
 func (n *Node) DialServer(t *testing.T, files bool, handlers map[byte]pullconn.Handler) *pullconn.Conn {
 	near, far := net.Pipe()
+	return n.Connect(t, near, far, files, handlers)
+}
+
+// Connect is DialServer for the ends of any pipe.
+func (n *Node) Connect(t *testing.T, near, far net.Conn, files bool, handlers map[byte]pullconn.Handler) *pullconn.Conn {
 	n.run(t, far, files, handlers)
 	return n.run(t, near, files, nil)
 }
@@ -70,8 +75,8 @@ func (*Node) Blame(storage.NodeID, mesh.Drop) {}
 // Heard implements pullconn.Node.
 func (*Node) Heard(storage.NodeID) {}
 
-// Slow implements pullconn.Node.
-func (*Node) Slow(storage.NodeID) bool { return false }
+// Thin implements pullconn.Node.
+func (*Node) Thin(storage.NodeID) bool { return false }
 
 type noLimits struct{}
 

@@ -50,7 +50,19 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 		return append(all, advise(api.LevelAct, "git", "clones have got no new edits for "+words.Duration(n.Main.Stalled())+", although "+s.Leader+" leads",
 			"run  erwik doctor  on "+strings.Join(s.Voters, ", ")+", and look for full disks and incomplete files"))
 	}
-	return all
+	linked := slices.DeleteFunc(n.Member.CountedMembers(), n.Member.IsCarried)
+	return append(all, soleVoterFindings(s.Voters, len(linked))...)
+}
+
+// soleVoterFindings notes that git stops with one node, although the mesh has enough of them to outlive it.
+func soleVoterFindings(voters []string, nodes int) []api.Finding {
+	if len(voters) != 1 || nodes < 3 {
+		return nil
+	}
+	return []api.Finding{advise(api.LevelNote, "git",
+		fmt.Sprintf("git depends on %s, the only voter of %d nodes: without it, pushes are refused and clones get no new edits", voters[0], nodes),
+		"pages do not depend on it. Three running nodes come to vote if their links have at most 300 ms and at least 256 kbit/s, "+
+			"they state no different sites, and none is older than 0.6.0; see: erwik network links")}
 }
 
 // stallTolerance is how long saves may wait for main without slow links.

@@ -33,7 +33,12 @@ func peersWith(member *cluster.Node, capability string) (peers []blob.Peer) {
 			continue
 		}
 		costs[e.Owner] = int64(path.Cost)
-		peers = append(peers, blob.Peer{Node: e.Owner, Name: member.NameOf(e.Owner), Run: e.Incarnation, Near: path.Cost < routing.Slow})
+		if path.OtherSite { // behind all near nodes of this site
+			costs[e.Owner] += int64(routing.Slow)
+		}
+		peers = append(peers, blob.Peer{
+			Node: e.Owner, Name: member.NameOf(e.Owner), Run: e.Incarnation, Near: path.Cost < routing.Slow, OtherSite: path.OtherSite,
+		})
 	}
 	slices.SortFunc(peers, func(a, b blob.Peer) int { return cmp.Compare(costs[a.Node], costs[b.Node]) })
 	return peers
@@ -57,17 +62,19 @@ func (m blobMesh) Away() []string {
 // OpenStream goes around a slow link, as the cost in Peers does.
 func (m blobMesh) OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error) {
 	open := func() (net.Conn, error) { return m.OpenFastStream(ctx, node, name) }
-	if m.PathTo(node).Distant {
+	if _, thin := m.bulkPath(node); thin {
 		return m.pacer.Open(ctx, open)
 	}
 	return open()
 }
 
 func (m blobMesh) Pace(node storage.NodeID, stream io.Writer) io.Writer {
-	return m.pacer.Writer(m.running, stream, func() (time.Duration, bool) {
-		path := m.PathTo(node)
-		return path.Cost, path.Distant
-	})
+	return m.pacer.Writer(m.running, stream, func() (time.Duration, bool) { return m.bulkPath(node) })
+}
+
+func (m blobMesh) bulkPath(node storage.NodeID) (cost time.Duration, thin bool) {
+	path := m.PathTo(node)
+	return pace.ByRate(path.Cost, path.Distant, path.Rate)
 }
 
 // noMesh is that of a stopped node, which has no peers to open a stream to.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/commons/toll"
 	"github.com/erwik/erwik/internal/compute/runtime"
@@ -16,7 +17,7 @@ func supported() []string {
 	return []string{
 		"records", directory.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
 		directory.EpochCapability, directory.LoginsCapability, runtime.Capability, vouchersCapability, quorum.QuietCapability,
-		runtime.MountsCapability, erase.Capability, together.Capability,
+		runtime.MountsCapability, erase.Capability, together.Capability, cluster.PipelineCapability,
 	}
 }
 

@@ -11,7 +11,9 @@ import (
 func (n *Node) openClocks() error {
 	n.clocks = clock.New(clock.Config{
 		Peers: func() []clock.Peer {
-			return api.Map(peersWith(n.member, clock.Capability), func(p blob.Peer) clock.Peer { return clock.Peer(p) })
+			return api.Map(peersWith(n.member, clock.Capability), func(p blob.Peer) clock.Peer {
+				return clock.Peer{Node: p.Node, Name: p.Name, Run: p.Run, Near: p.Near}
+			})
 		},
 		Open: n.member.OpenFastStream,
 		Now:  func() time.Time { return time.Now().Add(n.cfg.clockError) },

@@ -17,7 +17,10 @@ import (
 // openGit opens the branch main, and this node's part in agreeing on it.
 func (n *Node) openGit() (err error) {
 	s := &n.cfg
-	if n.quorum, err = quorum.Open(quorum.Config{Store: n.store, Mesh: n.member, Paths: n.member, Dir: filepath.Join(s.Data, "quorum"), Logger: n.log}); err != nil {
+	n.quorum, err = quorum.Open(quorum.Config{
+		Store: n.store, Mesh: n.member, Paths: n.member, Links: n.member.Topology(), Dir: filepath.Join(s.Data, "quorum"), Logger: n.log,
+	})
+	if err != nil {
 		return err
 	}
 	if err := n.member.HandleStream(cluster.StreamQuorum, n.quorum.Serve); err != nil {

@@ -70,7 +70,7 @@ func (n *Node) openWiki() (err error) {
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
 		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: openAuthority(n),
-		Services: n.services, Copying: n.member.Copying, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
+		Services: n.services, Copying: n.member.Copying, Backlog: n.member.Topology().Backlog, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
 		PublicURLs: n.urls.All,
 	})
 	if err != nil {

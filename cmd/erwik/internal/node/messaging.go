@@ -50,7 +50,7 @@ func (m messagingMesh) Brokers() (paths []broker.Path) {
 		if p := m.PathTo(e.Owner); e.Key == "" && !p.Next.IsZero() {
 			slowLink := p.Linked && p.LinkCost >= routing.Slow
 			paths = append(paths, broker.Path{
-				Node: e.Owner, Cost: p.Cost, Slow: p.Cost >= routing.Slow, OtherSite: p.OtherSite,
+				Node: e.Owner, Cost: p.Cost, Rate: p.Rate, Slow: p.Cost >= routing.Slow, OtherSite: p.OtherSite,
 				Neighbor: p.Linked && !slowLink, Detour: slowLink && p.Next != e.Owner,
 			})
 		}

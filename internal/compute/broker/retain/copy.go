@@ -1,6 +1,7 @@
 package retain
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,6 +46,13 @@ func (o copyOffer) check() error {
 type copyAck struct {
 	Last  uint64 `json:"last"` // synced up to here
 	Error string `json:"error,omitempty"`
+}
+
+func (a copyAck) refusal() error {
+	if a.Error == "" {
+		return nil
+	}
+	return fmt.Errorf("%w: %.200s", errRefused, a.Error)
 }
 
 // copier is the state of a journal's copy. Whoever has the turn sends the messages of all who wait for it.
@@ -161,20 +169,7 @@ func (s *Store) send(ctx context.Context, h *held, sequence uint64) error {
 			return err
 		}
 	}
-	for c.copied < sequence {
-		batch, err := c.reader.Next()
-		if errors.Is(err, journal.ErrDamaged) {
-			s.cfg.Logger.Error("kept messages cannot be copied", "origin", h.ID, "err", err)
-		} else if err != nil {
-			return err
-		}
-		c.sent = max(c.sent, c.reader.After)
-		if _, err := exchange(c.conn, journal.Pack(batch)); err != nil {
-			return err
-		}
-		c.copied = c.reader.After
-	}
-	return nil
+	return s.sendBatches(h, sequence)
 }
 
 func (s *Store) connect(ctx context.Context, h *held) (err error) {
@@ -185,22 +180,16 @@ func (s *Store) connect(ctx context.Context, h *held) (err error) {
 		return err
 	}
 	o.Limits = h.Stats().Limits
-	if c.copied, err = exchange(c.conn, copyOffer{o, time.Now()}); err != nil {
+	ack, err := jsonline.Ask[copyAck](c.conn, copyOffer{o, time.Now()}, exchangeTime)
+	if err = cmp.Or(ack.refusal(), err); err != nil {
 		return err
 	}
+	c.copied = ack.Last
 	if c.forked = c.copied > c.sent; c.forked {
 		return errors.Join(errForked, s.retire(h))
 	}
 	c.reader = h.Read(c.copied)
 	return nil
-}
-
-func exchange[Request any](conn *jsonline.Conn, request Request) (last uint64, err error) {
-	ack, err := jsonline.Ask[copyAck](conn, request, exchangeTime)
-	if ack.Error != "" {
-		err = fmt.Errorf("%w: %.200s", errRefused, ack.Error)
-	}
-	return ack.Last, err
 }
 
 // ServeCopy stores what a neighbor sends on a [CopyStream], until that ends.

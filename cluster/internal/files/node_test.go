@@ -1,0 +1,126 @@
+package files
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/erwik/erwik/cluster/internal/pullconn"
+	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
+	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/internal/lib/bandwidth"
+	"github.com/erwik/erwik/storage"
+)
+
+// testNode has a fetcher, and the neighbors that a test gives it.
+type testNode struct {
+	*pullconntest.Node
+	store   *storage.Store
+	fetcher *Fetcher
+	older   bool // its neighbors announce no pipeline
+
+	mu       sync.Mutex
+	links    []source.Link
+	dials    map[storage.NodeID]func() *pullconn.Conn
+	pulls    map[storage.NodeID]*pullconn.Conn
+	failures []error
+}
+
+func newTestNode(t *testing.T) *testNode {
+	n := &testNode{store: openStore(t, "victim"), dials: map[storage.NodeID]func() *pullconn.Conn{}, pulls: map[storage.NodeID]*pullconn.Conn{}}
+	n.Node = pullconntest.NewNode(t)
+	n.fetcher = NewFetcher(t.Context(), n.store, n, slog.New(failureLog{slog.DiscardHandler, n}))
+	return n
+}
+
+func (n *testNode) start() { n.fetcher.Start(n.Spawn) }
+
+// addNeighbor gives the link an ID, and returns that.
+func (n *testNode) addNeighbor(link source.Link, dial func() *pullconn.Conn) storage.NodeID {
+	n.mu.Lock()
+	link.Node = storage.NodeID{byte(len(n.links) + 1)}
+	n.links = append(n.links, link)
+	n.dials[link.Node] = dial
+	n.mu.Unlock()
+	n.fetcher.LinkUp(link.Node)
+	return link.Node
+}
+
+func (n *testNode) Sources() []source.Link {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Clone(n.links)
+}
+
+func (n *testNode) NoteRate(peer storage.NodeID, sample bandwidth.Rate) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	link := &n.links[peer[0]-1]
+	link.In, link.Measured = link.In.With(sample), true
+}
+
+func (n *testNode) Pipelines(storage.NodeID) bool { return !n.older }
+func (n *testNode) Pulling() bool                 { return false }
+
+func (n *testNode) PullConn(_ context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.pulls[peer] == nil {
+		n.pulls[peer] = n.dials[peer]()
+	}
+	return n.pulls[peer], nil
+}
+
+func (n *testNode) DialFiles(_ context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.dials[peer](), nil
+}
+
+// receive stores commits of another node.
+func (n *testNode) receive(t *testing.T, from *storage.Store, commits ...storage.Record) {
+	t.Helper()
+	if err := n.store.Admit(t.Context(), from.Node(), from.Name()); err != nil {
+		t.Fatal(err)
+	}
+	got, err := n.store.Receive(t.Context(), commits)
+	if err != nil || got.Accepted != len(commits) {
+		t.Fatalf("%+v, %v", got, err)
+	}
+	n.fetcher.WakeUp()
+}
+
+// failed returns the errors that the fetcher has logged.
+func (n *testNode) failed() []error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Clone(n.failures)
+}
+
+// hasPaused reports whether a neighbor has ever been paused.
+func (n *testNode) hasPaused(peer storage.NodeID) bool {
+	n.fetcher.mu.Lock()
+	defer n.fetcher.mu.Unlock()
+	return n.fetcher.findPeer(peer).paused.at != time.Time{}
+}
+
+type failureLog struct {
+	slog.Handler
+	node *testNode
+}
+
+func (failureLog) Enabled(context.Context, slog.Level) bool { return true }
+
+func (l failureLog) Handle(_ context.Context, r slog.Record) error {
+	l.node.mu.Lock()
+	defer l.node.mu.Unlock()
+	for a := range r.Attrs {
+		if err, ok := a.Value.Any().(error); ok {
+			l.node.failures = append(l.node.failures, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,180 @@
+package files
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/storage"
+)
+
+const (
+	// retryAbsent is the first pause before a neighbor is asked again for a chunk that it lacked.
+	retryAbsent = 100 * time.Millisecond
+	// retryWrong is that pause after wrong bytes. For pauseWrong, that neighbor is asked for no chunk at all.
+	retryWrong = 10 * time.Minute
+	pauseWrong = 30 * time.Second
+)
+
+var (
+	errWrongSize  = errors.New("cluster: chunk has the wrong size")
+	errWrongBytes = errors.New("cluster: chunk has the wrong hash")
+	errMixed      = errors.New("cluster: pieces of several transfers do not match")
+)
+
+// transfer fetches the rest of one chunk from one neighbor. Fetcher.mu guards it.
+type transfer struct {
+	chunk *chunk
+	peer  *peer
+	from  storage.NodeID
+	began time.Time
+	first int // the offset at which it began
+	// onDisk says that the chunk was there and yet missing, as after a failed write. A whole fetch repairs that.
+	onDisk bool
+
+	next     int        // the offset of the next request
+	arrived  int        // bytes
+	order    task.Order // in which pieces are stored
+	doubtful bool       // the neighbor may lack the chunk, so one short piece finds that out first
+	isPart   bool       // it counts in Fetcher.parts
+	ended    bool
+
+	mixed bool // other transfers have written bytes, too; guarded by chunk.writing
+}
+
+func (t *transfer) wantsPiece() bool {
+	return t.next < t.chunk.Size && (!t.doubtful || t.next == t.first)
+}
+
+func (t *transfer) hasArrived() bool { return t.first+t.arrived == t.chunk.Size }
+
+// begin starts a transfer where the last one has stopped. The caller holds mu.
+func (f *Fetcher) begin(now time.Time, p *peer, c *chunk) *transfer {
+	c.stored = int(min(f.store.PartSize(c.ID), int64(c.Size-1))) // a whole part is finished by its last byte
+	t := &transfer{
+		chunk: c, peer: p, from: p.link.Node, began: now,
+		first: c.stored, next: c.stored, mixed: c.stored > 0,
+		onDisk:   f.store.HasChunk(c.ID),
+		doubtful: p.lacks.failures > 0,
+	}
+	c.transfers = append(c.transfers, t)
+	p.transfers = append(p.transfers, t)
+	return t
+}
+
+// end ends a transfer. Its pieces in flight are dropped when they arrive. The caller holds mu.
+func (f *Fetcher) end(t *transfer) {
+	same := func(other *transfer) bool { return other == t }
+	t.chunk.transfers = slices.DeleteFunc(t.chunk.transfers, same)
+	t.peer.transfers = slices.DeleteFunc(t.peer.transfers, same)
+	t.ended = true
+	if t.isPart {
+		t.isPart = false
+		f.parts--
+	}
+}
+
+func (f *Fetcher) hasEnded(t *transfer) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return t.ended
+}
+
+// fail ends a transfer, and decides when its neighbor is asked again. The caller holds mu.
+func (f *Fetcher) fail(t *transfer, err error) {
+	if t.ended {
+		return
+	}
+	now, c, p := time.Now(), t.chunk, t.peer
+	f.log.Debug("fetch chunk", "chunk", c.ID.String(), "from", t.from.Short(), "err", err)
+	f.end(t)
+	f.backlog.changed = true
+	switch {
+	case errors.Is(err, errRefused), errors.Is(err, errMixed), errors.Is(err, context.Canceled):
+	case errors.Is(err, errAbsent):
+		c.retryLater(t.from, c.retries[t.from].failed(now, retryAbsent))
+		if !now.Before(p.lacks.at) {
+			p.lacks = p.lacks.failed(now, longTransfer)
+		}
+	case errors.Is(err, errFailed):
+		c.retryLater(t.from, c.retries[t.from].failed(now, time.Second))
+	case errors.Is(err, errWrongSize):
+		c.retryLater(t.from, retry{at: now.Add(time.Minute), failures: 1})
+	case errors.Is(err, errWrongBytes):
+		c.retryLater(t.from, retry{at: now.Add(retryWrong), failures: 1})
+		f.pause(now, p, err)
+		p.paused.at = now.Add(pauseWrong)
+	default:
+		f.pause(now, p, err)
+	}
+}
+
+func (c *chunk) retryLater(from storage.NodeID, r retry) {
+	if c.retries == nil {
+		c.retries = make(map[storage.NodeID]retry)
+	}
+	c.retries[from] = r
+}
+
+// write stores the next piece of a transfer, and with its last one the chunk.
+func (f *Fetcher) write(t *transfer, at int, data []byte) error {
+	f.writers <- struct{}{}
+	defer func() { <-f.writers }()
+	c := t.chunk
+	defer c.lockPart()()
+	if f.hasEnded(t) {
+		return nil
+	}
+	if err := f.extendPart(t, at, data); err != nil {
+		return err
+	}
+	last := at+len(data) == c.Size
+	if last {
+		if err := f.finishPart(t); err != nil {
+			return err
+		}
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	c.stored = at + len(data)
+	t.peer.paused.failures = 0
+	f.waitingSince = time.Now()
+	if last {
+		f.finish(c)
+	}
+	return nil
+}
+
+// extendPart appends those bytes of a piece that the part on the disk lacks.
+func (f *Fetcher) extendPart(t *transfer, at int, data []byte) error {
+	size := int(f.store.PartSize(t.chunk.ID))
+	if size < at { // the store has made room for other parts
+		return errMixed
+	}
+	t.mixed = t.mixed || size > at
+	if size >= at+len(data) {
+		return nil
+	}
+	return f.store.AddPart(f.life, t.chunk.ID, int64(size), data[size-at:])
+}
+
+// finishPart verifies a chunk. A neighbor is blamed only if it has sent all of it.
+func (f *Fetcher) finishPart(t *transfer) error {
+	c := t.chunk
+	err := f.store.FinishPart(c.ID)
+	switch {
+	case errors.Is(err, storage.ErrInvalid) && t.mixed:
+		return fmt.Errorf("%w: %w", errMixed, err)
+	case errors.Is(err, storage.ErrInvalid):
+		f.node.Count("file_bytes", 1)
+		f.log.Warn("wrong chunk received", "from", t.from.String(), "err", err)
+		return fmt.Errorf("%w: %w", errWrongBytes, err)
+	case err != nil:
+		return err
+	}
+	f.log.Debug("chunk received", "chunk", c.ID.String(), "from", t.from.Short(), "bytes", c.Size-t.first, "kept", t.first, "took", time.Since(t.began))
+	return nil
+}

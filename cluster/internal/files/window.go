@@ -1,0 +1,196 @@
+package files
+
+import (
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/cluster/internal/pullconn"
+	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/internal/lib/bandwidth"
+	"github.com/erwik/erwik/internal/lib/budget"
+)
+
+// The sizes of a window and its pieces, in bytes.
+const (
+	minPiece      = 256 // and the first window on a thin line
+	maxThinWindow = 64 << 10
+
+	minWindow      = 4 << 10
+	firstWindow    = 8 << 10
+	maxFirstWindow = 64 << 10 // whatever an earlier transfer has measured
+	maxWindow      = budget.FilePieces
+
+	// A window is divided into at most windowPieces, of at least splitPiece: a request costs 150 bytes.
+	windowPieces = 8
+	splitPiece   = 1 << 10
+)
+
+const (
+	// queueTime is for how long pieces may wait in the line's queue, besides a quarter of the round trip. A page waits
+	// behind them.
+	queueTime = 150 * time.Millisecond
+	// thinTime is how long a window takes on a thin line. Shorter ones would mostly carry headers.
+	thinTime = 1200 * time.Millisecond
+	// growthGain is the round trips that a window holds while its rate grows. It stays ahead of TCP, which doubles.
+	growthGain = 3
+
+	// The round trip is measured again at most every remeasureTime, and may exceed that of the link by maxExtraTrip.
+	remeasureTime = 10 * time.Second
+	maxExtraTrip  = 400 * time.Millisecond
+)
+
+// window decides how much may be requested from a neighbor: the bandwidth-delay product, and a short queue. It
+// samples the rate as TCP's BBR does. It reads no clock.
+type window struct {
+	thin        bool
+	size        int // bytes
+	maxRequests int
+	bytes       int // in flight
+	requests    int
+
+	linkTrip    time.Duration
+	extraTrip   time.Duration // that other traffic or a busy neighbor adds
+	remeasuring bool          // the window drains, and then one short piece shows the round trip
+	remeasureAt time.Time
+
+	last     delivery
+	roundEnd int64    // a round ends with a piece that was requested after so many bytes had arrived
+	rates    [6]int64 // the best of each round, the running one first
+	peak     int64    // the best rate since the round trip was measured
+}
+
+// delivery is the state of a window after a piece has arrived.
+type delivery struct {
+	bytes     int64 // of all pieces so far
+	at        time.Time
+	requested time.Time
+}
+
+// request is a piece in flight.
+type request struct {
+	length int
+	lone   bool // it measures the round trip
+	sent   time.Time
+	before delivery
+}
+
+func newWindow(link source.Link, maxRequests int) window {
+	w := window{thin: link.Thin(), size: minPiece, maxRequests: maxRequests, linkTrip: link.RoundTrip}
+	if !w.thin {
+		w.size = min(max(bytesIn(link.In.Bytes, w.span(true)), firstWindow), maxFirstWindow)
+	}
+	return w
+}
+
+func bytesIn(rate int64, d time.Duration) int { return int(min(float64(rate)*d.Seconds(), maxWindow)) }
+
+// span returns how long the bytes of a full window should take.
+func (w *window) span(growing bool) time.Duration {
+	trip := w.linkTrip + w.extraTrip
+	steady := trip + trip/4 + queueTime
+	switch {
+	case w.thin:
+		return max(steady, thinTime)
+	case growing:
+		return growthGain*trip + queueTime
+	}
+	return steady
+}
+
+// pieceLength returns the most that one request should ask for.
+func (w *window) pieceLength() int {
+	if w.remeasuring {
+		return minPiece
+	}
+	pieces := max(1, min(w.size/splitPiece, windowPieces, w.maxRequests))
+	return min(w.size/pieces, pullconn.MaxPiece)
+}
+
+// isFull reports whether enough bytes are in flight to fill the line.
+func (w *window) isFull() bool { return w.bytes+w.pieceLength() > w.size }
+
+// hasRoom reports whether another piece may be requested.
+func (w *window) hasRoom() bool {
+	return w.requests == 0 || !w.remeasuring && !w.isFull() && w.requests < w.maxRequests
+}
+
+// reserve takes room for a piece, until release.
+func (w *window) reserve(length int) request {
+	if w.requests == 0 { // idle time is no part of a sample
+		w.last = delivery{bytes: w.last.bytes}
+	}
+	w.bytes += length
+	w.requests++
+	return request{length: length, lone: w.remeasuring}
+}
+
+func (w *window) release(r request) {
+	w.bytes -= r.length
+	w.requests--
+}
+
+// sending notes that a request leaves, which may be long after reserve.
+func (w *window) sending(now time.Time, r *request) {
+	if w.last.at.IsZero() {
+		w.last.at, w.last.requested = now, now
+	}
+	r.sent, r.before = now, w.last
+}
+
+// refused notes that the neighbor answers fewer requests at once than are in flight.
+func (w *window) refused() { w.maxRequests = max(1, min(w.maxRequests, w.requests-1)) }
+
+// arrived adapts the window to a piece that has come.
+func (w *window) arrived(now time.Time, r request) {
+	took := now.Sub(r.sent)
+	w.last = delivery{bytes: w.last.bytes + int64(r.length), at: now, requested: r.sent}
+	if r.lone {
+		w.extraTrip = min(max(took-w.linkTrip, 0), maxExtraTrip)
+		w.remeasuring, w.remeasureAt, w.peak = false, now.Add(remeasureTime), 0
+		return
+	}
+	w.sample(now, r)
+	rate := slices.Max(w.rates[:len(w.rates)/2])
+	w.resize(bytesIn(rate, w.span(w.isGrowing())), r.length, took)
+
+	// A longer round trip looks like a queue, and would shrink the window to nothing.
+	w.peak = max(w.peak, rate)
+	collapsing := took > w.span(false) && (rate < w.peak/2 || w.size == minWindow)
+	if !w.thin && now.After(w.remeasureAt) && (collapsing || w.extraTrip > queueTime/2) {
+		w.remeasuring = true
+	}
+}
+
+// sample notes the rate at which pieces have arrived while one was in flight.
+func (w *window) sample(now time.Time, r request) {
+	// After a lost packet, many pieces arrive at once. They cannot have been quicker than their requests.
+	elapsed := max(now.Sub(r.before.at), r.sent.Sub(r.before.requested))
+	rate := bandwidth.Of(w.last.bytes-r.before.bytes, elapsed).Bytes
+	if r.before.bytes >= w.roundEnd {
+		w.roundEnd = w.last.bytes
+		copy(w.rates[1:], w.rates[:])
+		w.rates[0] = 0
+	}
+	w.rates[0] = max(w.rates[0], rate)
+	if w.thin || now.Sub(r.sent) > 2*w.span(true) { // higher rates were a shaper's burst, or are over
+		for i := range w.rates {
+			w.rates[i] = rate
+		}
+	}
+}
+
+// isGrowing reports whether this round or the last one was quicker than all before.
+func (w *window) isGrowing() bool {
+	return bandwidth.Grew(slices.Max(w.rates[2:]), max(w.rates[0], w.rates[1]))
+}
+
+// resize moves the size toward a target. It grows only in proportion to what has arrived, and shrinks only for a queue.
+func (w *window) resize(target, arrived int, took time.Duration) {
+	least, most, growth := minWindow, maxWindow, (growthGain-1)*arrived
+	if w.thin {
+		least, most, growth = minPiece, maxThinWindow, arrived
+	}
+	if target > w.size || took > w.span(false) {
+		w.size = max(least, min(target, w.size+growth, most))
+	}
+}

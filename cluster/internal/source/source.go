@@ -1,0 +1,58 @@
+// Package source ranks the neighbors from which something could be fetched. Commits and files go by the same rules.
+package source
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/bandwidth"
+	"github.com/erwik/erwik/storage"
+)
+
+// What a link is taken to carry, in bytes a second, until a transfer has filled it.
+const (
+	// hopedRate is high, so that a long transfer tries each holder.
+	hopedRate = 10 << 20
+	thinRate  = 250
+)
+
+// Link is the link to a neighbor, as transfers see it.
+type Link struct {
+	Node      storage.NodeID
+	RoundTrip time.Duration // without queues
+	In, Out   bandwidth.Rate
+	Measured  bool // In is from a transfer, and not inferred from Out
+	Slow      bool // by its cost, which a long delay raises as much as a low rate
+	OtherSite bool // both ends state sites, and not the same
+	Testing   bool // Out is about to be known
+}
+
+// Far reports whether the link leaves the site.
+func (l Link) Far() bool { return l.Slow || l.OtherSite }
+
+// Thin reports whether a handshake, or a few packets from the neighbor, would hold up pages.
+func (l Link) Thin() bool { return l.Slow && !l.In.IsWide() }
+
+// Time predicts how long it takes to fetch some bytes.
+func (l Link) Time(bytes int64) time.Duration {
+	rate := l.In
+	switch {
+	case rate.IsExact():
+	case l.Thin():
+		rate.Bytes = max(rate.Bytes, thinRate)
+	default:
+		rate.Bytes = max(rate.Bytes, hopedRate)
+	}
+	return l.RoundTrip + rate.Time(bytes)
+}
+
+// Compare orders two holders of some bytes each: one at the own site first, and then the quicker one.
+func Compare(a Link, aBytes int64, b Link, bBytes int64) int {
+	switch {
+	case a.Far() == b.Far():
+		return cmp.Compare(a.Time(aBytes), b.Time(bBytes))
+	case a.Far():
+		return 1
+	}
+	return -1
+}

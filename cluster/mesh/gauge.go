@@ -1,0 +1,133 @@
+package mesh
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/bandwidth"
+)
+
+// The cost of a link mixes delay and bandwidth: a satellite costs as much as a line of 2,000 bit/s. So both are also
+// measured apart. Bulk traffic and the choice of voters go by these figures; costs, routes and sites never do.
+
+const (
+	// The round trip is the least of two periods, each of which has lasted for periodTime and for periodFrames.
+	periodTime   = time.Minute
+	periodFrames = 8
+
+	// A link with a round trip between these two gets a rate test. A shorter one tells nothing that the cost does not.
+	minTestedTrip = 20 * time.Millisecond
+	maxTestedTrip = 1500 * time.Millisecond
+	// A rate test sends padding that doubles while it adds at most quickPadding to the round trip, so a thin line fails
+	// before it is held up. The longest frame fits TCP's first window. It is repeated, to drain a shaper's burst.
+	firstPadding = 250
+	lastPadding  = 8000
+	lastFrames   = 3
+	quickPadding = lastPadding * time.Second / bandwidth.Wide
+	// minTestPause and maxTestPause bound the time until a test that has failed is repeated.
+	minTestPause = 10 * time.Second
+	maxTestPause = time.Hour
+
+	// congestedTime is the delay of a frame, beyond the round trip, that refutes a wide link.
+	congestedTime = 2 * time.Second
+	// rateAge is for how long the rate of a transfer keeps others away from a link.
+	rateAge = 10 * time.Minute
+)
+
+// gauge holds the round trip and the rates of a link.
+type gauge struct {
+	least, leastBefore time.Duration // round trips of this period and of the last one; 0: none
+	periodAt           Time
+	frames             int // in this period
+
+	out  bandwidth.Rate // as the last rate test found it
+	test rateTest
+
+	in   bandwidth.Rate // as transfers to this node found it
+	inAt Time
+}
+
+// rateTest is the state of the next or running test.
+type rateTest struct {
+	at      Time // when it may begin
+	pause   time.Duration
+	padding int  // of the next frame; 0 stands for firstPadding
+	passed  int  // frames with lastPadding
+	missed  bool // the last frame was late, perhaps because TCP had to repeat a packet
+}
+
+// roundTrip returns the time of a frame that meets no queue, or 0 if none was acknowledged yet.
+func (g *gauge) roundTrip() time.Duration {
+	return min(g.least, cmp.Or(g.leastBefore, g.least))
+}
+
+// acknowledged notes how long a frame took.
+func (g *gauge) acknowledged(now Time, took time.Duration) {
+	transferring := g.in.IsKnown() && now.Sub(g.inAt) < periodTime // its queue is no part of the round trip
+	if g.frames >= periodFrames && now.Sub(g.periodAt) >= periodTime && !transferring {
+		g.leastBefore, g.least = g.least, 0
+		g.periodAt, g.frames = now, 0
+	}
+	g.least = min(took, cmp.Or(g.least, took))
+	g.frames++
+}
+
+// doubt forgets that the link was wide.
+func (g *gauge) doubt() {
+	if g.in.IsWide() {
+		g.in = bandwidth.Rate{}
+	}
+	if g.out.IsWide() {
+		g.out = bandwidth.Rate{}
+	}
+}
+
+// testDue reports whether a rate test runs, or should.
+func (g *gauge) testDue(now Time) bool {
+	trip := g.roundTrip()
+	return !g.out.IsWide() && now >= g.test.at && trip >= minTestedTrip && trip <= maxTestedTrip
+}
+
+// tested notes by how much its padding has delayed a frame of the rate test.
+func (g *gauge) tested(now Time, padding int, delay time.Duration) {
+	t := &g.test
+	switch {
+	case delay <= quickPadding && padding < lastPadding:
+		t.padding, t.missed = 2*padding, false
+	case delay <= quickPadding && t.passed+1 < lastFrames:
+		t.passed, t.missed = t.passed+1, false
+	case delay <= quickPadding:
+		g.out = bandwidth.Rate{Bytes: bandwidth.Wide, AtLeast: true}
+		*t = rateTest{at: now.Add(minTestPause)}
+	case !t.missed && delay < congestedTime:
+		t.missed = true
+	default:
+		g.out = bandwidth.Of(int64(padding), delay)
+		pause := min(max(2*t.pause, testShare*delay, minTestPause), maxTestPause)
+		*t = rateTest{at: now.Add(pause), pause: pause}
+	}
+}
+
+// testPadding returns the padding with which the next frame tests the rate of a link, or 0. The link's own tests go
+// first. One link is tested at a time, because several may share a line.
+func (c *Core) testPadding(l *link) int {
+	judging := l.guesses > 0 || l.sluggishAt != 0 && !l.slow()
+	if judging || !l.gauge.testDue(c.now) {
+		return 0
+	}
+	if slices.ContainsFunc(c.table.nodes, func(n *node) bool { return n.link != nil && n.link.flight.testsRate > 0 }) {
+		return 0
+	}
+	return cmp.Or(l.gauge.test.padding, firstPadding)
+}
+
+// tickGauge begins a rate test that is due, and notices a line that has slowed down.
+func (c *Core) tickGauge(l *link) {
+	switch {
+	case l.flight.number == 0:
+		l.waits = l.waits || c.testPadding(l) > 0
+	case c.waited(l.flight.sent) >= l.gauge.roundTrip()+congestedTime:
+		l.gauge.doubt()
+	}
+}

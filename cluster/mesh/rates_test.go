@@ -1,0 +1,152 @@
+package mesh
+
+import (
+	"testing"
+	"time"
+
+	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/events"
+	"github.com/erwik/erwik/internal/lib/bandwidth"
+	"github.com/erwik/erwik/storage"
+)
+
+// apart returns a mesh at rest whose links all have one round trip and rate.
+func apart(t *testing.T, nodes int, roundTrip time.Duration, rate int) *world {
+	t.Helper()
+	w := newWorld(1)
+	w.build(swarm{nodes: nodes})
+	for i, a := range w.nodes {
+		for _, b := range w.nodes[:i] {
+			w.pair(a, b).latency, w.pair(a, b).rate = roundTrip/2, int64(rate)
+		}
+	}
+	w.assemble()
+	w.stateRates(time.Minute)
+	w.wantRest(t)
+	return w
+}
+
+// stateRates runs the world, and makes the call that a shell adds to each tick.
+func (w *world) stateRates(span time.Duration) {
+	for range span / time.Second {
+		w.run(time.Second)
+		for _, n := range w.nodes {
+			n.core.StateRates(w.now)
+			w.flush(n)
+		}
+	}
+}
+
+// TestDelayIsNotBandwidth: all these links cost the same, and all count as slow.
+func TestDelayIsNotBandwidth(t *testing.T) {
+	for _, c := range []struct{ rate, least, most int }{{6e6, bandwidth.Wide, bandwidth.Wide}, {8000, 6000, 9000}, {1000, 500, 1200}} {
+		w := apart(t, 2, 600*time.Millisecond, c.rate)
+		path := w.nodes[0].core.PathTo(w.nodes[1].id)
+		if path.Cost < slowCost || int(path.Rate) < c.least || int(path.Rate) > c.most {
+			t.Errorf("at %d B/s: cost %v, rate %d", c.rate, path.Cost, path.Rate)
+		}
+	}
+}
+
+func TestWideLinkSlowsDownAndRecovers(t *testing.T) {
+	w := apart(t, 2, 600*time.Millisecond, 6e6)
+	a, b := w.nodes[0], w.nodes[1]
+	wide := func() bool { return a.core.PathTo(b.id).Rate >= bandwidth.Wide }
+	w.pair(a, b).rate = 100
+	a.save(zeroID)
+	if !w.until(10*time.Second, time.Second, func() bool { return !wide() }) {
+		t.Error("the link still counts as wide")
+	}
+	w.run(time.Minute)
+	w.pair(a, b).rate = 6e6
+	if !w.until(5*time.Minute, time.Second, wide) {
+		t.Error("the link does not count as wide again")
+	}
+}
+
+func TestAllNodesLearnRoundTripsAndRates(t *testing.T) {
+	w := apart(t, 3, 150*time.Millisecond, 6e6)
+	a, b, c := w.nodes[0], w.nodes[1], w.nodes[2]
+	if roundTrip, wide := a.core.Between(b.id, c.id); roundTrip.Round(10*time.Millisecond) != 150*time.Millisecond || !wide {
+		t.Errorf("round trip %v, wide: %v", roundTrip, wide)
+	}
+	c.core.NoteRate(w.now, b.id, bandwidth.Rate{Bytes: 6e6})
+	w.stateRates(5 * time.Second)
+	for _, l := range a.core.Links() {
+		want := bandwidth.Rate{Bytes: bandwidth.Wide, AtLeast: true}
+		if l.From == b.name && l.To == c.name {
+			want = bandwidth.Rate{Bytes: 6e6}
+		}
+		if l.Speed != want.Bytes || l.SpeedAtLeast != want.AtLeast || l.RTT < 150 || l.RTT > 155 {
+			t.Errorf("%+v, want %+v", l, want)
+		}
+	}
+	before := a.core.List(replicated.KindRates)
+	w.stateRates(30 * time.Minute)
+	for i, e := range a.core.List(replicated.KindRates) {
+		if e.Version != before[i].Version {
+			t.Errorf("an idle node has signed %d more versions", e.Version-before[i].Version)
+		}
+	}
+}
+
+func TestNoticeDoesNotWaitOnALongLink(t *testing.T) {
+	w := apart(t, 2, 600*time.Millisecond, 6e6)
+	a, b := w.nodes[0], w.nodes[1]
+	before := b.core.Counters().NoticesReceived
+	a.save(zeroID)
+	w.run(100 * time.Millisecond)
+	a.save(zeroID)
+	w.run(400 * time.Millisecond)
+	if got := b.core.Counters().NoticesReceived - before; got != 2 {
+		t.Errorf("%d notices have arrived, want 2", got)
+	}
+}
+
+func TestLongPullLeavesAThinSource(t *testing.T) {
+	thin, fast := bandwidth.Rate{Bytes: 64_000}, bandwidth.Rate{Bytes: 6e6}
+	for name, c := range map[string]struct {
+		commits, atOther uint64
+		rate, ofOther    bandwidth.Rate
+		otherIsSlow      bool
+		leaves           bool
+	}{
+		"for an untried one":             {commits: 10_000, atOther: 10_000, rate: thin, leaves: true},
+		"for a fast one":                 {commits: 10_000, atOther: 9_000, rate: thin, ofOther: fast, leaves: true},
+		"not for one that is as thin":    {commits: 10_000, atOther: 10_000, rate: thin, ofOther: thin},
+		"not for one that has little":    {commits: 10_000, atOther: 100, rate: thin},
+		"not for one across a slow line": {commits: 10_000, atOther: 10_000, rate: thin, ofOther: fast, otherIsSlow: true},
+		"not shortly before its end":     {commits: 100, atOther: 100, rate: thin},
+		"not while its rate still grows": {commits: 10_000, atOther: 10_000, rate: bandwidth.Rate{Bytes: 64_000, AtLeast: true}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := restingTrio(t)
+			core := w.nodes[0].core
+			first, other := core.table.byID[w.nodes[1].id], core.table.byID[w.nodes[2].id]
+			l := core.log(storage.LogID{Node: first.id, Nonce: 7})
+			first.holdsUpTo(l, c.commits)
+			core.want(l)
+			core.NoteRate(w.now, other.id, c.ofOther)
+			other.holdsUpTo(l, c.atOther)
+			other.link.slowThere = c.otherIsSlow
+			core.NoteRate(w.now, first.id, c.rate)
+			var out Outputs
+			core.Take(&out)
+			if left := len(out.Cancel) > 0; left != c.leaves || left != (core.pulls.source(l) == other) {
+				t.Errorf("pulls %+v, cancelled %v", out.Pull, out.Cancel)
+			}
+		})
+	}
+}
+
+func FuzzMeasurement(f *testing.F) {
+	to := events.ShortID{1}
+	f.Add(measurement{to, time.Second, bandwidth.Rate{Bytes: 5, AtLeast: true}, bandwidth.Rate{Bytes: 7}}.append(nil))
+	f.Fuzz(func(t *testing.T, value []byte) {
+		m := findMeasurement(value, to)
+		m.roundTrip = min(m.roundTrip, time.Hour)
+		if again := findMeasurement(m.append(nil), to); again != m || m.roundTrip < 0 || m.in.Bytes < 0 || m.out.Bytes < 0 {
+			t.Errorf("%+v becomes %+v", m, again)
+		}
+	})
+}
