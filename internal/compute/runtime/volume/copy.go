@@ -138,7 +138,7 @@ func extract(in *tar.Reader, root *os.Root) (service string, err error) {
 		if err != nil {
 			return "", err
 		}
-		if err := finish(root, dir, h); err != nil {
+		if err := errors.Join(setAttributes(root, dir, h), syncReadOnly(dir), dir.Close()); err != nil {
 			return "", err
 		}
 	}
@@ -157,15 +157,15 @@ func extractEntry(in io.Reader, root *os.Root, h *tar.Header) error {
 			return err
 		}
 		_, err = io.Copy(file, in)
-		return errors.Join(err, finish(root, file, h))
+		return errors.Join(err, setAttributes(root, file, h), file.Sync(), file.Close())
 	}
 	return fmt.Errorf("%s is not a file, folder or symbolic link", h.Name)
 }
 
-// finish sets the attributes of a file or folder, syncs it and closes it.
-func finish(root *os.Root, file *os.File, h *tar.Header) error {
+// setAttributes sets the mode by name, because on Windows an open folder has no write access.
+func setAttributes(root *os.Root, file *os.File, h *tar.Header) error {
 	if os.Geteuid() == 0 { // the user of a container may own it
 		file.Chown(h.Uid, h.Gid) // in a user namespace, root cannot give files to everybody
 	}
-	return errors.Join(root.Chtimes(h.Name, time.Time{}, h.ModTime), file.Chmod(h.FileInfo().Mode().Perm()), file.Sync(), file.Close())
+	return errors.Join(root.Chtimes(h.Name, time.Time{}, h.ModTime), root.Chmod(h.Name, h.FileInfo().Mode().Perm()))
 }

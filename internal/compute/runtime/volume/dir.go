@@ -78,16 +78,3 @@ func copyAll(from, to string) error {
 	_, err = target.ReadFrom(source)
 	return errors.Join(err, target.Close(), os.Chtimes(to, time.Time{}, info.ModTime()))
 }
-
-func syncAll(top string) error {
-	return filepath.WalkDir(top, func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.Type()&^fs.ModeDir != 0 {
-			return err
-		}
-		file, err := os.Open(name)
-		if err != nil {
-			return err
-		}
-		return errors.Join(file.Sync(), file.Close())
-	})
-}
