@@ -228,7 +228,7 @@ func (t *tx) addRegular(r Record) (regular bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if err := t.addCommit(r, parents, LogPlace{r.Log, r.Sequence}, fromNeighbor); err != nil {
+	if err := t.addReceived(r, parents, LogPlace{r.Log, r.Sequence}); err != nil {
 		return false, err
 	}
 	// A repair could not tell whether the use of a chunk in a table is newer than its upload.

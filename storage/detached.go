@@ -69,7 +69,7 @@ func (t *tx) extendLog(r Record, parents []commitInfo, at LogPlace) error {
 	if found {
 		return t.reattach(r, at, arrival)
 	}
-	return t.addCommit(r, parents, at, fromNeighbor)
+	return t.addReceived(r, parents, at)
 }
 
 // reattach makes a detached commit the next entry of its log.

@@ -36,6 +36,7 @@ type tx struct {
 	usedChunks     []ChunkID       // chunks that belong to a commit from now on
 	incomplete     int             // new files with missing chunks
 	stubs          []*Commit
+	returned       []LogID // logs of this node from which this batch receives commits
 	committed      []Committed
 	pagesWritten   bool // the entries and contents are in tables; see bulk.go
 

@@ -139,7 +139,7 @@ func (s *Service) Findings() (all []api.Finding) {
 	for _, e := range erasures {
 		if items := s.toReview(e, time.Now().Add(-reviewTime)); len(items) > 0 {
 			all = append(all, finding(api.LevelNote, ReviewAdvice(e.First().Kind),
-				"these edits were made without knowing of the erasure %s, and may have its content: %s", e.ID, ListEdits(items)))
+				"these edits may have been made without knowing of the erasure %s, and may have its content: %s", e.ID, ListEdits(items)))
 		}
 	}
 	slices.SortFunc(all, func(a, b api.Finding) int { return strings.Compare(a.Text, b.Text) })
@@ -159,7 +159,7 @@ func ListEdits(items []api.ErasedItem) string {
 // ReviewAdvice says what to do about those edits after an erasure of some kind.
 func ReviewAdvice(kind string) string {
 	if kind == api.EraseText {
-		return "run  erwik erase text  again; if that finds nothing, they do not have it"
+		return "run  erwik erase text  again; if that finds nothing, they do not have it. Read them before you add --yes: they may be later work"
 	}
 	return "read them, and erase those that do"
 }

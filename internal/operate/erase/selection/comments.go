@@ -25,24 +25,26 @@ func (s *Selection) addComments(ctx context.Context) error {
 			return err
 		}
 		if s.Kind == api.ErasePage {
-			if s.isOnPage(r.Path, e.Value) {
-				s.add(r.Commit, pattern.Match{})
-			}
-			return nil
+			return s.addIfOnPage(r, e.Value)
 		}
 		clean, err := s.cleanComment(ctx, r.Path, e.Value)
-		if err == nil && !bytes.Equal(clean, e.Value) && s.mayBeCopy(r) {
-			s.add(r.Commit, s.Pattern.Find(s.commentTexts(r.Path, content)))
+		if err != nil || bytes.Equal(clean, e.Value) {
+			return err
 		}
-		return err
+		return s.addIfLate(r, s.Pattern.Find(s.commentTexts(r.Path, content)))
 	})
 }
 
-func (s *Selection) isOnPage(path string, value []byte) bool {
+func (s *Selection) addIfOnPage(r storage.Revision, value []byte) error {
 	ref, _ := s.wiki.Anchor(value)
-	_, earlierVersion := s.byPath[path]
+	_, earlierVersion := s.byPath[r.Path]
 	_, sameName := s.byPath[ref.Page+storage.PageSuffix]
-	return earlierVersion || s.takes(ref.Commit) || ref.Commit.IsZero() && sameName
+	if earlierVersion || s.takes(ref.Commit) {
+		s.add(r.Commit, pattern.Match{})
+	} else if ref.Commit.IsZero() && sameName { // a later page may have that name
+		return s.addIfLate(r, pattern.Match{})
+	}
+	return nil
 }
 
 // commentTexts returns the texts of a comment without the escapes of JSON, each with a zero behind it.

@@ -35,7 +35,9 @@ func (s *Selection) search(r storage.Revision, content []byte) error {
 		s.Remains.Summaries[r.Path] = true
 	}
 	if m.Found() || inSummary {
-		s.add(r.Commit, m)
+		if err := s.addIfLate(r, m); err != nil {
+			return err
+		}
 	}
 	if s.ledger.Names(r.Hash) {
 		return nil

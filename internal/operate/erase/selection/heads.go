@@ -85,7 +85,9 @@ func (s *Selection) cleaningOf(ctx context.Context, path string) (cleaning, erro
 	reverts := s.Kind == api.EraseRevision && s.earlier == nil
 	switch {
 	case len(going) == 0:
-		if view.Merged {
+		// A head that stays with the text is later work, or its own node cleans it.
+		textStays := s.earlier != nil && s.Pattern.Find(view.Text).Found()
+		if view.Merged && !textStays {
 			c.drafts = s.onAllHeads(heads, view)
 		} else if !slices.ContainsFunc(heads, isLive) {
 			c.outcome = Deleted

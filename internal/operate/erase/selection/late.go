@@ -22,6 +22,7 @@ const maxForms = 8
 func (f Selector) Late(ctx context.Context, r *ledger.Record, known []*pattern.Pattern) (*Selection, error) {
 	s := f.begin(r.Kind)
 	s.earlier, s.listed = r, map[storage.Hash]bool{}
+	s.doubtful = map[storage.Hash]pattern.Match{}
 	l := &lateSearch{Selection: s, known: known}
 	if err := l.readTargets(); err != nil {
 		return nil, err
@@ -33,7 +34,11 @@ func (f Selector) Late(ctx context.Context, r *ledger.Record, known []*pattern.P
 	if err := l.followEdits(ctx); err != nil {
 		return nil, err
 	}
-	return s, s.addComments(ctx)
+	if err := s.addComments(ctx); err != nil {
+		return nil, err
+	}
+	l.completeReview()
+	return s, nil
 }
 
 type lateSearch struct {
@@ -121,26 +126,13 @@ func (l *lateSearch) reconstruct(h storage.Hash, cleanings int) (storage.Record,
 	return r, err
 }
 
-// mayBeCopy is false for a commit whose author may have known of the erasure, and has written the same on purpose. If
-// that is wrong, the author's own node finds it.
-func (s *Selection) mayBeCopy(r storage.Revision) bool {
-	return s.earlier == nil || r.Arrival > s.since && (r.Arrival < s.earlier.Commit.Arrival || s.isOwn(r))
-}
-
-func (s *Selection) isOwn(r storage.Revision) bool { return r.Log.Node == s.store.Node() }
-
 func (l *lateSearch) visit(r storage.Revision, content []byte) error {
-	record := l.earlier.Commit
 	if r.Kind == storage.KindPush {
-		isOlder := r.Arrival < record.Arrival && (l.isOwn(r) || r.Committer.Time <= record.Committer.Time)
-		if isOlder && !l.ledger.Names(r.Hash) {
-			l.UnseenPushes = append(l.UnseenPushes, r.Hash)
-		}
-		return nil
+		return l.visitPush(r)
 	}
 	l.edits = append(l.edits, r)
-	if !l.mayBeCopy(r) {
-		return nil
+	if how, err := l.latenessOf(r); err != nil || how == notLate {
+		return err
 	}
 	if l.Pattern != nil {
 		return l.search(r, content)
@@ -149,18 +141,29 @@ func (l *lateSearch) visit(r storage.Revision, content []byte) error {
 		return nil
 	}
 	if _, samePath := l.byPath[r.Path]; samePath && l.takesAll() { // it was restored
-		l.add(r.Commit, pattern.Match{})
-		l.texts[r.Hash] = r.Kind == storage.KindPage
-	} else {
-		l.Review = append(l.Review, r.Hash)
+		err := l.addIfLate(r, pattern.Match{})
+		_, isDoubtful := l.doubtful[r.Hash]
+		l.texts[r.Hash] = r.Kind == storage.KindPage && (!isDoubtful || l.listed[r.Hash])
+		return err
 	}
+	l.Review = append(l.Review, r.Hash)
 	return nil
+}
+
+func (l *lateSearch) visitPush(r storage.Revision) error {
+	record := l.earlier.Commit
+	savedHere, err := l.store.SavedHere(r.Commit)
+	isOlder := r.Arrival < record.Arrival && (savedHere || r.Committer.Time <= record.Committer.Time)
+	if isOlder && !l.ledger.Names(r.Hash) {
+		l.UnseenPushes = append(l.UnseenPushes, r.Hash)
+	}
+	return err
 }
 
 // takesAll reports whether a whole page or file goes.
 func (s *Selection) takesAll() bool { return s.Kind == api.ErasePage || s.Kind == api.EraseFile }
 
-// followEdits deals with the edits that were made on erased revisions, where no text tells which of them are copies.
+// followEdits deals with the edits that were made on erased revisions.
 func (l *lateSearch) followEdits(ctx context.Context) error {
 	slices.SortFunc(l.edits, func(a, b storage.Revision) int { return cmp.Compare(a.Arrival, b.Arrival) })
 	switch {
@@ -172,14 +175,35 @@ func (l *lateSearch) followEdits(ctx context.Context) error {
 				return err
 			}
 		}
-	case l.Pattern == nil && slices.ContainsFunc(l.earlier.Targets, ledger.Target.Found):
-		if err := l.reviewUnsearched(ctx); err != nil {
-			return err
+	case l.Pattern != nil:
+		l.addHeirs()
+	case slices.ContainsFunc(l.earlier.Targets, ledger.Target.Found):
+		return l.reviewUnsearched(ctx)
+	}
+	return nil
+}
+
+// addHeirs adds the doubtful edits that have the text from an erased revision. Whoever knows of the erasure builds on
+// its cleaning instead.
+func (l *lateSearch) addHeirs() {
+	for _, r := range l.edits {
+		if m := l.doubtful[r.Hash]; m.Found() && l.followsText(r) {
+			l.add(r.Commit, m)
+		}
+		if l.has(r.Hash) {
+			l.texts[r.Hash] = r.Kind == storage.KindPage
+		}
+	}
+}
+
+func (l *lateSearch) completeReview() {
+	for h := range l.doubtful {
+		if !l.ledger.Names(h) {
+			l.Review = append(l.Review, h)
 		}
 	}
 	slices.SortFunc(l.Review, storage.Hash.Compare)
 	l.Review = slices.DeleteFunc(slices.Compact(l.Review), l.takes)
-	return nil
 }
 
 func (l *lateSearch) followsText(r storage.Revision) bool {
@@ -240,12 +264,12 @@ func (l *lateSearch) addMerged(ctx context.Context, path string, edits map[stora
 	isMerged := !view.Conflict && slices.ContainsFunc(heads, func(h storage.Head) bool { return !l.texts[h.Hash] })
 	for _, r := range slices.Backward(revisions) {
 		if edits[r.Hash] && isMerged {
-			l.add(r.Commit, pattern.Match{})
+			err = errors.Join(err, l.addIfLate(r, pattern.Match{}))
 		} else if edits[r.Hash] {
 			l.Review = append(l.Review, r.Hash)
 		}
 	}
-	return nil
+	return err
 }
 
 // reviewUnsearched is for a node that cannot read the text anywhere: it never had the targets, or another erasure has
@@ -254,7 +278,7 @@ func (l *lateSearch) reviewUnsearched(ctx context.Context) error {
 	hasText := func(k storage.Kind) bool { return k != storage.KindDelete && k != storage.KindPush }
 	return l.scan(ctx, hasText, func(r storage.Revision, _ []byte) error {
 		isLate := r.Arrival < l.earlier.Commit.Arrival || isCleaning(r.Commit)
-		if isLate && l.isOwn(r) && l.mayBeCopy(r) && !l.ledger.Names(r.Hash) {
+		if isLate && l.isOwn(r) && r.Arrival > l.since && !l.ledger.Names(r.Hash) {
 			l.Review = append(l.Review, r.Hash)
 		}
 		return nil

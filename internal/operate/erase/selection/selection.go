@@ -84,6 +84,8 @@ type Selection struct {
 	earlier *ledger.Record                 // whose late copies these are, or nil
 	listed  map[storage.Hash]bool          // the targets of earlier
 	since   uint64                         // the arrival after which copies of those can have been made
+
+	doubtful map[storage.Hash]pattern.Match // commits with the content that may be later work
 }
 
 func (f Selector) begin(kind string) *Selection {

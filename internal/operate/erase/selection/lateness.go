@@ -1,0 +1,64 @@
+package selection
+
+import (
+	"github.com/erwik/erwik/internal/operate/erase/pattern"
+	"github.com/erwik/erwik/storage"
+)
+
+// lateness says whether a commit was made without knowing of an erasure. Otherwise its author may have written the same
+// on purpose, such as the name of a namesake.
+type lateness int
+
+const (
+	notLate   lateness = iota // if that is wrong, the author's own node finds it
+	maybeLate                 // it stays, and an admin is asked
+	late
+)
+
+// latenessOf trusts the order of arrivals only for what was saved here. Other nodes deliver in any order, and after a
+// restore also this node's own work from long after the erasure.
+func (s *Selection) latenessOf(r storage.Revision) (lateness, error) {
+	if s.earlier == nil { // an admin's erasure takes all
+		return late, nil
+	}
+	if r.Arrival <= s.since {
+		return notLate, nil
+	}
+	savedHere, err := s.store.SavedHere(r.Commit)
+	if err != nil {
+		return notLate, err
+	}
+	record := s.earlier.Commit
+	cameFirst := r.Arrival < record.Arrival
+	switch {
+	case savedHere, cameFirst && r.Committer.Time <= s.erasedAt():
+		return late, nil
+	case cameFirst, s.isOwn(r):
+		return maybeLate, nil
+	}
+	return notLate, nil
+}
+
+// erasedAt returns the time of the admin's record. That of late copies may follow it by months.
+func (s *Selection) erasedAt() int64 {
+	for _, e := range s.ledger.All() {
+		if first := e.First().Commit; first.Hash == s.earlier.Of {
+			return first.Committer.Time
+		}
+	}
+	return s.earlier.Commit.Committer.Time
+}
+
+func (s *Selection) isOwn(r storage.Revision) bool { return r.Log.Node == s.store.Node() }
+
+// addIfLate is for a commit that has the erased content.
+func (s *Selection) addIfLate(r storage.Revision, m pattern.Match) error {
+	how, err := s.latenessOf(r)
+	switch how {
+	case late:
+		s.add(r.Commit, m)
+	case maybeLate:
+		s.doubtful[r.Hash] = m
+	}
+	return err
+}
