@@ -130,6 +130,7 @@ erwik carry /media/stick --data wiki --invite
 erwik carry /media/stick --data wiki
 
 erwik lab --throttle e1-e3=8kbps --saves 3
+erwik lab --delay e1-e3=150ms --saves 3
 erwik lab --nodes 4 --mesh-site e1,e2=town --mesh-site e3,e4=village --saves 1
 erwik lab --saves 1 --keep
 erwik lab list

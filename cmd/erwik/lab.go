@@ -22,7 +22,8 @@ func (a *app) labCommand() *cobra.Command {
 		Use: "lab", Short: "Run a mesh of nodes in one process and watch edits travel",
 		Long: `Start a mesh of nodes in one process, save pages on e1, and show how each save
 travels. --throttle slows down a link, or a line that all links between two groups of
-nodes share. The lab needs no root, and leaves no files.
+nodes share. --delay adds a round trip, half of it in each direction, and leaves the
+speed as it is. The lab needs no root, and leaves no files.
 
 With --keep, the nodes run until Ctrl-C. Control them from another terminal:
 erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
@@ -48,6 +49,7 @@ erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 	f := c.Flags()
 	f.IntVar(&o.Nodes, "nodes", 3, "number of nodes")
 	f.StringArrayVar(&o.Throttle, "throttle", nil, "speed of a link, such as e1-e3=2kbps, or of a line, such as e1,e2-e3=2kbps; repeatable")
+	f.StringArrayVar(&o.Delay, "delay", nil, "round trip of a link, such as e1-e3=150ms, or between groups, such as e1,e2-e3=150ms; repeatable")
 	f.StringArrayVar(&o.Sites, "mesh-site", nil, "nodes and the site that they state, such as e1,e2=town; repeatable")
 	f.IntVar(&o.Saves, "saves", 15, "number of pages to save on e1")
 	f.DurationVar(&o.Every, "every", time.Second, "time between saves; 200ms if no link is throttled")

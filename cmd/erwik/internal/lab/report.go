@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
@@ -43,6 +44,8 @@ const (
 	labPatience = 3 * time.Second
 	// linePatience does so if a line is throttled, which no relay avoids.
 	linePatience = 45 * time.Second
+	// patientRoundTrips of the longest delay are added to both: a first pull needs a connection and its handshake.
+	patientRoundTrips = 10
 	// labLate bounds the wait for late notices at the end.
 	labLate = 15 * time.Second
 )
@@ -83,6 +86,7 @@ func (r *labReport) watch(ctx context.Context, s labSave, answered time.Duration
 	if len(r.lab.lines) > 0 {
 		patience = linePatience
 	}
+	patience += patientRoundTrips * r.lab.longestDelay()
 	for end := time.Now().Add(patience); ; {
 		running := r.lab.running()
 		for _, name := range running {
@@ -164,6 +168,7 @@ func (r *labReport) sum(ctx context.Context) {
 	if slow {
 		r.o.printf("\nwaiting for late notices on the slow link …\n")
 	}
+	task.Sleep(ctx, r.lab.longestDelay()) // notices may be under way
 	_, last := discarded()
 	quiet := time.Now()
 	for end := time.Now().Add(labLate); slow && time.Now().Before(end) && time.Since(quiet) < labLate/3 && ctx.Err() == nil; {
@@ -191,6 +196,11 @@ func (r *labReport) sum(ctx context.Context) {
 	}
 	for _, across := range r.lab.lines {
 		r.o.printf("  %s\n", r.lab.describeLine(across))
+	}
+	for _, link := range r.lab.facts().Links {
+		if link.Delay > 0 {
+			r.o.printf("  the link %s: %s\n", link.Link, link.describe())
+		}
 	}
 	digests := map[string][]string{}
 	for _, name := range r.lab.running() {

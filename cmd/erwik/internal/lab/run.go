@@ -1,4 +1,4 @@
-// Package lab runs a mesh of whole nodes in one process, over links that can be throttled and cut.
+// Package lab runs a mesh of whole nodes in one process, over links that can be throttled, delayed and cut.
 // It needs no root, listens only on loopback, and deletes its data when it ends.
 package lab
 
@@ -20,6 +20,7 @@ import (
 type Options struct {
 	Nodes    int
 	Throttle []string // such as e1-e3=2kbps or e1,e2-e3,e4=2kbps
+	Delay    []string // round trips, such as e1-e3=150ms or e1,e2-e3,e4=150ms
 	Sites    []string // such as e1,e2=town
 	Saves    int
 	Every    time.Duration
@@ -55,6 +56,11 @@ func Run(ctx context.Context, o *Options) (err error) {
 			return err
 		}
 		if err := l.throttle(link, rate); err != nil {
+			return err
+		}
+	}
+	for _, option := range o.Delay {
+		if err := l.delay(option); err != nil {
 			return err
 		}
 	}
@@ -104,7 +110,7 @@ func (o *Options) labUp(ctx context.Context, l *lab) error {
 		}
 		o.printf("%s serves http://%s\n", name, l.address(name))
 	}
-	if len(o.Throttle) > 0 {
+	if len(o.Throttle) > 0 || len(o.Delay) > 0 {
 		o.printf("waiting for the links; a slow one needs some seconds …\n")
 	}
 	if err := awaitNothingMissing(ctx, l.missing); err != nil {

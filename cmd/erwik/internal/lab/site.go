@@ -29,11 +29,18 @@ func (l *lab) stateSite(option string) error {
 	return nil
 }
 
-// apart reports whether a line lies between two nodes, or they state different sites. The earlier node comes first.
+// apart reports whether a line or a distance lies between two nodes, or they state different sites. The earlier node comes first.
 func (l *lab) apart(a, b string) bool {
 	stated := l.sites[a] != "" && l.sites[b] != ""
-	return l.wires[a+"-"+b].line != nil || stated && l.sites[a] != l.sites[b]
+	return l.wires[a+"-"+b].line != nil || l.isFar(a, b) || stated && l.sites[a] != l.sites[b]
 }
 
 // hasSites reports whether the mesh may lack some links.
-func (l *lab) hasSites() bool { return len(l.lines) > 0 || len(l.sites) > 0 }
+func (l *lab) hasSites() bool {
+	for link := range l.wires {
+		if a, b, _ := strings.Cut(link, "-"); l.apart(a, b) {
+			return true
+		}
+	}
+	return len(l.sites) > 0
+}

@@ -18,15 +18,11 @@ func (l *lab) list(w io.Writer) {
 		fmt.Fprintf(w, "%s  %s%s\n", n.Name, n.URL, state)
 	}
 	for _, link := range now.Links {
-		if link.Cut {
-			fmt.Fprintf(w, "%s  cut\n", link.Link)
-		} else {
-			fmt.Fprintf(w, "%s  %s\n", link.Link, shownRate(link.BytesPerSecond))
-		}
+		fmt.Fprintf(w, "%s  %s\n", link.Link, link.describe())
 	}
 }
 
-// State is the state of a lab: its nodes, and the links that are cut or slow.
+// State is the state of a lab: its nodes, and the links that are cut, throttled or delayed.
 type State struct {
 	Nodes []NodeState `json:"nodes"`
 	Links []LinkState `json:"links"`
@@ -41,9 +37,24 @@ type NodeState struct {
 
 // LinkState is a link of a [State].
 type LinkState struct {
-	Link           string `json:"link"`
-	Cut            bool   `json:"cut"`
-	BytesPerSecond int64  `json:"bytes_per_s"` // 0 means not throttled
+	Link           string  `json:"link"`
+	Cut            bool    `json:"cut"`
+	BytesPerSecond int64   `json:"bytes_per_s"` // 0 means not throttled
+	Delay          float64 `json:"delay_ms"`    // the added round trip
+}
+
+func (s LinkState) describe() string {
+	if s.Cut {
+		return "cut"
+	}
+	var parts []string
+	if s.BytesPerSecond > 0 {
+		parts = append(parts, shownRate(s.BytesPerSecond))
+	}
+	if s.Delay > 0 {
+		parts = append(parts, fmt.Sprintf("round trip %g ms", s.Delay))
+	}
+	return strings.Join(parts, ", ")
 }
 
 func (l *lab) facts() State {
@@ -55,8 +66,9 @@ func (l *lab) facts() State {
 		now.Nodes = append(now.Nodes, NodeState{name, "http://" + home, running})
 	}
 	for link, wire := range l.wires {
-		if rate, cut := wire.speed(), wire.isCut(); cut || rate > 0 {
-			now.Links = append(now.Links, LinkState{link, cut, rate})
+		delay := float64(wire.roundTrip.Microseconds()) / 1000
+		if rate, cut := wire.speed(), wire.isCut(); cut || rate > 0 || delay > 0 {
+			now.Links = append(now.Links, LinkState{link, cut, rate, delay})
 		}
 	}
 	slices.SortFunc(now.Links, func(a, b LinkState) int { return strings.Compare(a.Link, b.Link) })

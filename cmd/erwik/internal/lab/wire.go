@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // wire simulates the network between two nodes. All their connections share its speed.
@@ -17,6 +19,8 @@ import (
 type wire struct {
 	line *line // if not nil, its queue counts instead of idle
 	side int   // the end of the wire that is on the first side of line
+
+	roundTrip time.Duration // added to that of the machine
 
 	mu    sync.Mutex
 	rate  int64 // bytes per second; 0 means unlimited
@@ -29,6 +33,10 @@ const (
 	wirePacket   = 1400
 	wireOverhead = 52
 	wireBuffer   = 4 << 10 // size of the kernel's buffers; larger ones would hide the low speed
+	// smallBuffersRate is the most that TCP carries through such buffers for certain, in bytes per second.
+	smallBuffersRate = 16_000
+	// wireLead is how far a sender may run ahead of a fast wire. Otherwise each late timer would leave the wire idle.
+	wireLead = 5 * time.Millisecond
 )
 
 var errCut = errors.New("link is cut")
@@ -44,25 +52,39 @@ func (w *wire) dial(ctx context.Context, node int, address string) (net.Conn, er
 	if cut {
 		return nil, errCut
 	}
+	if w.roundTrip > 0 && !task.Sleep(ctx, w.roundTrip) { // the handshake of TCP
+		return nil, ctx.Err()
+	}
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
-	if tcp, ok := conn.(*net.TCPConn); ok && w.speed() > 0 {
+	if tcp, ok := conn.(*net.TCPConn); ok && w.speed() > 0 && w.speed() <= smallBuffersRate {
 		err = errors.Join(tcp.SetReadBuffer(wireBuffer), tcp.SetWriteBuffer(wireBuffer))
 	}
-	c := &wireConn{Conn: conn, wire: w, node: node, closed: make(chan struct{})}
+	c := w.wrap(conn, node)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.cut {
 		err = errCut
 	}
 	if err != nil {
-		return nil, errors.Join(err, conn.Close())
+		return nil, errors.Join(err, c.Conn.Close())
 	}
 	w.conns[c] = true
 	return c, nil
 }
+
+// wrap gives the wire's speed and delay to a connection that a node has dialed.
+func (w *wire) wrap(conn net.Conn, node int) *wireConn {
+	if w.roundTrip > 0 {
+		conn = withDelay(conn, w.roundTrip, w.speed())
+	}
+	return &wireConn{Conn: conn, wire: w, node: node, closed: make(chan struct{})}
+}
+
+// isFast reports whether the packets of a throttled wire are too brief for a timer each.
+func (w *wire) isFast() bool { return float64(w.speed())*wireLead.Seconds() > wirePacket }
 
 func (w *wire) speed() int64 {
 	w.mu.Lock()
@@ -126,7 +148,10 @@ const (
 // hold waits until n bytes have passed.
 func (c *wireConn) hold(direction, n int) error {
 	wait := c.wire.reserve(c.node^direction, n)
-	if wait == 0 {
+	if c.wire.isFast() {
+		wait -= wireLead
+	}
+	if wait <= 0 {
 		return nil
 	}
 	c.mu.Lock()
