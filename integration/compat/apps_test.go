@@ -63,7 +63,7 @@ func wantShutOut(t *testing.T, old release, a, b *harness.Node) {
 
 func TestCompatMounts(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkMountsShutOut, lastRelease)
+	withReleases(t, checkMountsShutOut, fourthRelease)
 }
 
 // checkMountsShutOut: what the old release has deployed runs as before, and is never refused. The first mount asks, and

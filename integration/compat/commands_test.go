@@ -23,28 +23,7 @@ import (
 var mustDiffer = map[string]struct {
 	reason     string
 	complaints []string
-}{
-	"TestRuntimeScripts": {
-		reason:     "the js trial only warns of a script that loads, as 0.3.0 has deployed those; so it replaces the service",
-		complaints: []string{`want a failure with "lacks Buffer"`, "the function failed"},
-	},
-	"TestImportThenJoin": {
-		reason:     "an export has a manifest, which the imported folder lacks",
-		complaints: []string{"imported 2000 pages", "first copy of 2000 pages", "/exported: .erwik.export\n"},
-	},
-	"TestImportHistory": {
-		reason:     "an export has a manifest, which the checkout lacks",
-		complaints: []string{"0 failed", "288 pages", "288 pages", "/exported: .erwik.export\n"},
-	},
-	"TestScripts/texts": {
-		reason:     "an export gives another path to a page whose own is taken, instead of failing",
-		complaints: []string{"texts.txtar:22: unexpected command success"},
-	},
-	"TestScripts/underscore": {
-		reason:     "an export has a manifest, so its import finds _Sidebar unchanged instead of renaming it",
-		complaints: []string{"imported 0 pages, 3 unchanged, 0 failed"},
-	},
-}
+}{}
 
 // coreScripts are those that CI has the time for.
 var coreScripts = []string{"access", "backup", "doctor", "mesh", "page", "token"}

@@ -46,7 +46,7 @@ func withReleases(t *testing.T, check func(*testing.T, release), commits ...stri
 
 // TestCompatBuilds builds the releases before any other test starts a node.
 func TestCompatBuilds(t *testing.T) {
-	for _, commit := range []string{firstRelease, secondRelease, thirdRelease, lastRelease} {
+	for _, commit := range []string{firstRelease, secondRelease, thirdRelease, fourthRelease, lastRelease} {
 		r := buildRelease(t, commit)
 		harness.NoError(t, harness.Holds(tool(t, ".", r.binary, "version"), commit))
 	}
@@ -55,14 +55,14 @@ func TestCompatBuilds(t *testing.T) {
 
 func TestCompatRollingFeatures(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkRollingFeatures, thirdRelease, lastRelease)
+	withReleases(t, checkRollingFeatures, thirdRelease, fourthRelease, lastRelease)
 }
 
 func TestCompatRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkRollingUpgrade, secondRelease, thirdRelease)
 	if *thorough {
-		withReleases(t, checkRollingUpgrade, lastRelease)
+		withReleases(t, checkRollingUpgrade, fourthRelease, lastRelease)
 	}
 }
 
@@ -70,7 +70,7 @@ func TestCompatMixedBehindNAT(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkMixedBehindNAT, secondRelease, thirdRelease)
 	if *thorough {
-		withReleases(t, checkMixedBehindNAT, lastRelease)
+		withReleases(t, checkMixedBehindNAT, fourthRelease, lastRelease)
 	}
 }
 
@@ -87,7 +87,7 @@ func TestCompatReopenedData(t *testing.T) {
 func TestCompatFreshFeatures(t *testing.T) {
 	t.Parallel()
 	for _, sample := range featureSamples {
-		if sample.commit != lastRelease || *thorough || *update {
+		if sample.commit == thirdRelease || *thorough || *update {
 			t.Run(sample.name(), func(t *testing.T) { checkFreshFeatures(t, sample) })
 		}
 	}
@@ -133,7 +133,7 @@ func TestCompatGoAPI(t *testing.T) {
 	const module = "github.com/erwik/erwik"
 	apidiff, now := tool(t, "../..", "go", "tool", "-n", "apidiff"), filepath.Join(t.TempDir(), "api")
 	tool(t, "../..", apidiff, "-m", "-w", now, module)
-	for _, commit := range []string{secondRelease, thirdRelease, lastRelease} {
+	for _, commit := range []string{secondRelease, thirdRelease, fourthRelease, lastRelease} {
 		old := buildRelease(t, commit)
 		// The file's format belongs to the version of apidiff, whose path in the build cache is its hash.
 		name := fmt.Sprintf("%s-api-%.8x", commit, sha256.Sum256([]byte(apidiff)))

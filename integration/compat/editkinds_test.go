@@ -14,7 +14,7 @@ import (
 
 func TestCompatEditKinds(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkEditKinds, lastRelease)
+	withReleases(t, checkEditKinds, fourthRelease)
 }
 
 // checkEditKinds: one node marks its edits and notes its audit entries, and the other does neither. Both have the same

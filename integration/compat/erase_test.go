@@ -11,7 +11,7 @@ import (
 
 func TestCompatErase(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkEraseShutsOut, lastRelease)
+	withReleases(t, checkEraseShutsOut, fourthRelease)
 }
 
 // checkEraseShutsOut: the old release holds the first erasure back, and a preview leaves the way back open.

@@ -17,7 +17,7 @@ import (
 //
 //suite:lines
 func TestCompatStuckQuorum(t *testing.T) {
-	old := buildRelease(t, lastRelease)
+	old := buildRelease(t, fourthRelease)
 	w := harness.NewNetwork(t, "e1", "e2", "e3")
 	all := []*harness.Node{restartAs(w.Node("e1"), old.binary)}
 	for _, host := range w.Hosts[1:] {

@@ -16,12 +16,16 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// featureOptions chooses among the features that release 924e44bb has added. Some of them raise a format.
+// featureOptions chooses among the features that releases from 924e44bb on have added. Some of them raise a format.
 type featureOptions struct {
 	Order          bool // pages are arranged by hand
 	BackupMessages bool // the backup has the kept messages
 	LoginRules     bool // logins are restricted, and users suspended
 	App            bool // a guest has a volume and its own host name
+
+	Mount    bool // the app has a mount, a release step and an expanded variable
+	Erasures bool // a text, a revision, a page and a file are erased
+	Together bool // people have written together
 }
 
 // notebook keeps what is posted in its volume, and responds with all of it.
@@ -29,7 +33,7 @@ const notebook = `
 import http.server, os
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        with open(os.environ["DATA_DIR"] + "/notes", "ab+") as notes:
+        with open(os.environ.get("NOTES", os.environ["DATA_DIR"] + "/notes"), "ab+") as notes:
             notes.write(self.rfile.read(int(self.headers.get("Content-Length", 0))))
             notes.seek(0)
             text = notes.read()
@@ -39,6 +43,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
     do_POST = do_GET
     def log_message(*_): pass
 http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
+`
+
+// mountedProcfile starts the notebook only if its variable leads into its mount.
+const mountedProcfile = `release: echo released >>kept/notes
+web: test "${NOTES%/notes}" -ef kept && exec python3 app.py
 `
 
 const notebookHost = "notes.example.org"
@@ -52,9 +61,26 @@ func (f *features) beginOptions(n *harness.Node) {
 		n.AwaitOperator("logins", "set", "--second-factor", "admins", "--yes")
 	}
 	if f.Options.App {
-		n.AsOperator("run", harness.SourceDir(n.T, "app.py", notebook), "--name", "notes", "--driver", "process", "--command", "python3 app.py",
-			"--volume", "--external", "--host", notebookHost, "--prefer", "node=e1", "--yes")
+		f.deployApp(n)
 	}
+	if f.Options.Erasures {
+		f.eraseEachKind(n)
+	}
+	if f.Options.Together {
+		n.AwaitOperator("together", "enable")
+	}
+}
+
+func (f *features) deployApp(n *harness.Node) {
+	run := []string{"run", "--name", "notes", "--driver", "process", "--external", "--host", notebookHost, "--prefer", "node=e1", "--yes"}
+	if !f.Options.Mount {
+		source := harness.SourceDir(n.T, "app.py", notebook)
+		n.AsOperator(append(run, source, "--command", "python3 app.py", "--volume")...)
+		return
+	}
+	source := harness.SourceDir(n.T, "app.py", notebook, "Procfile", mountedProcfile)
+	n.AsOperator(append(run, source, "--mount", "kept", "--env", "NOTES=$DATA_DIR/kept/notes")...)
+	f.Notes = "released\n" // only once, whatever restarts
 }
 
 // useOptions is the part of use for the chosen options.
@@ -76,6 +102,12 @@ func (f *features) useOptions(n *harness.Node, round string) {
 		timing.Eventually(n.T, n.Name+" reaches the app", func() error { return f.checkApp(n) })
 		f.Notes += round + "\n"
 		harness.NoError(n.T, f.callApp(n, "POST", round+"\n"))
+	}
+	if f.Options.Erasures {
+		f.eraseText(n, round)
+	}
+	if f.Options.Together {
+		f.writeTogether(n, round)
 	}
 }
 

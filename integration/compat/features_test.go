@@ -40,6 +40,7 @@ type features struct {
 	Chapters  []string // the pages of Handbook, in their order
 	Suspended []string // tokens of suspended users
 	Notes     string   // what the app has in its volume
+	Erased    []string // addresses of erased revisions
 
 	login string // the cookie of the latest login; it expires, so it is not stored
 }
@@ -137,6 +138,7 @@ func (f *features) want(nodes ...*harness.Node) {
 			{"accounts", f.checkAccounts}, {"logins", f.checkLogins}, {"comments", f.checkComments}, {"keys", f.checkKeys},
 			{"kept messages", f.checkMessages}, {"the service", f.callService},
 			{"the order", f.checkOrder}, {"the login rules", f.checkLoginRules}, {"the app", f.checkApp},
+			{"the erasures", f.checkErasures}, {"the shared saves", f.checkTogether},
 		} {
 			timing.Eventually(n.T, n.Name+" has "+feature.name, func() error { return feature.check(n) })
 		}

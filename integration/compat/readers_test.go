@@ -13,7 +13,7 @@ import (
 
 func TestCompatReaders(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkReaders, lastRelease)
+	withReleases(t, checkReaders, fourthRelease)
 }
 
 // checkReaders: an older node obeys what closing a page has done to its old name, and does not know a webhook that it

@@ -17,7 +17,8 @@ const (
 	firstRelease  = "6f13a3f"  // 0.1.0
 	secondRelease = "b2de6ee"  // 0.2.0, the first one that upgrades node by node
 	thirdRelease  = "f1db717"  // 0.3.0
-	lastRelease   = "924e44bb" // 0.4.0
+	fourthRelease = "924e44bb" // 0.4.0
+	lastRelease   = "85bb5bed" // 0.5.0
 )
 
 var thorough = flag.Bool("thorough", false, "also run the checks against the last release that cost CI too much")

@@ -40,6 +40,13 @@ func TestStoredFeaturesBackup(t *testing.T) {
 	}
 }
 
+func TestStoredSideFiles(t *testing.T) {
+	t.Parallel()
+	for _, release := range []string{"85bb5bed"} {
+		t.Run(release, func(t *testing.T) { checkSideFiles(t, unpackStored(t, release+"-side")) })
+	}
+}
+
 // TestSurface: the binary still has every command, flag, variable, route, JSON field and metric of
 // the list. It may have more; `make compat` demands that the list is complete for the last release.
 func TestSurface(t *testing.T) {
@@ -51,17 +58,22 @@ func TestSurface(t *testing.T) {
 	n.AwaitNodes(2)
 	n.AwaitCall("echo", "e1")
 
-	w, dir = storedNetwork(t), unpackStored(t, fullestSample("924e44bb").name())
-	f := readFeatures(t, dir)
-	featured := []*harness.Node{featureNode(w, dir, "e1").Start().AwaitReady(), featureNode(w, dir, "e2").Start().AwaitReady()}
-	f.want(featured...)
+	admins := map[*harness.Node]string{}
+	for _, release := range []string{"924e44bb", "85bb5bed"} { // their apps show different fields
+		w, dir := storedNetwork(t), unpackStored(t, fullestSample(release).name())
+		f := readFeatures(t, dir)
+		e1 := featureNode(w, dir, "e1").Start().AwaitReady()
+		e2 := featureNode(w, dir, "e2").Start().AwaitReady()
+		f.want(e1, e2)
+		admins[e1], admins[e2] = f.Admin, f.Admin
+	}
 
 	listed, found := readSurface(t), enumerate(n, "../..")
 	found.addWrites(n)
 	timing.Eventually(t, "everything in "+surfaceFile, func() error { // lists fill as links and indexes come up
 		found.addReads(n)
-		for _, host := range featured { // one of them runs the service
-			found.addFeatureReads(host, f.Admin)
+		for host, token := range admins { // one of each pair runs the service
+			found.addFeatureReads(host, token)
 		}
 		if gone := listed.without(found); len(gone) > 0 {
 			return fmt.Errorf("gone:\n%s", strings.Join(gone, "\n"))

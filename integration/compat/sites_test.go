@@ -12,7 +12,7 @@ import (
 // directory that has stored some.
 func TestCompatStatedSites(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkStatedSites, lastRelease)
+	withReleases(t, checkStatedSites, fourthRelease)
 }
 
 func checkStatedSites(t *testing.T, old release) {

@@ -26,6 +26,11 @@ var featureSamples = []featureSample{
 	{"924e44bb", "messages", 2, 3, featureOptions{Order: true, BackupMessages: true}},
 	{"924e44bb", "logins", 3, 4, featureOptions{Order: true, LoginRules: true}},
 	{"924e44bb", "apps", 4, 5, featureOptions{Order: true, BackupMessages: true, LoginRules: true, App: true}},
+	{"85bb5bed", "mounts", 5, 6, featureOptions{App: true, Mount: true}},
+	{"85bb5bed", "erasures", 6, 7, featureOptions{Erasures: true}},
+	{"85bb5bed", "together", 7, 8, featureOptions{
+		Order: true, BackupMessages: true, LoginRules: true, App: true, Mount: true, Erasures: true, Together: true,
+	}},
 }
 
 func (s featureSample) name() string { return s.commit + "-" + s.label }

@@ -13,7 +13,7 @@ import (
 // TestCompatStranger replaces the founder by an empty node. One of the two sides runs the last release.
 func TestCompatStranger(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkStranger, lastRelease)
+	withReleases(t, checkStranger, fourthRelease)
 }
 
 func checkStranger(t *testing.T, old release) {

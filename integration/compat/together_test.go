@@ -11,7 +11,7 @@ import (
 
 func TestCompatTogether(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkTogetherShutsOut, lastRelease)
+	withReleases(t, checkTogetherShutsOut, fourthRelease)
 }
 
 // checkTogetherShutsOut: the old release holds writing together back, and cannot return once that is switched on.

@@ -13,7 +13,7 @@ import (
 // rollbacks lose nothing.
 func TestCompatRestoredWiki(t *testing.T) {
 	t.Parallel()
-	old := buildRelease(t, lastRelease)
+	old := buildRelease(t, fourthRelease)
 	runAs := func(n *harness.Node, binary string) {
 		n.Stop()
 		n.Binary = binary
