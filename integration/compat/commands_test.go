@@ -30,7 +30,7 @@ var coreScripts = []string{"access", "backup", "doctor", "mesh", "page", "token"
 
 // commandTests matches the release's integration tests that are about commands. The others need a browser, a
 // container engine or a long compilation, or are about load and faults.
-const commandTests = `^Test(Manual|Doctor|Ban|ScheduledBackups|WebhookCommands|MailThroughExim|Remed.*|Recover.*|Restored.*|` +
+const commandTests = `^Test(Manual|Doctor|Ban|ScheduledBackups|WebhookCommands|MailThroughExim|Remed.*|Recover.*|Restored.*|Eras.*|` +
 	`MemberJoinsWithoutToken|JoinIsRefused|Import.*|Farm.*|Robin|RootKeepsOwners|SharedNetwork|Services|ServiceTools|` +
 	`MessagesDriveServices|MessagesOfAForgottenNodeCanBeFinished|` +
 	`Runtime(Versions|Page|Roles|Volume|Process|Scripts|Stop|ScriptFaults|Redeploy))$`
@@ -131,14 +131,20 @@ func TestCompatCommands(t *testing.T) {
 	harness.NoError(t, err)
 	var tests []string
 	for _, file := range files {
+		if filepath.Base(filepath.Dir(file)) == "examples" { // those only prepare the examples of the help
+			continue
+		}
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		if *thorough || slices.Contains(coreScripts, name) {
 			tests = append(tests, "TestScripts/"+name)
 		}
 	}
 	scripts.check(t, tests)
-	if *thorough {
-		suite := r.suite(t, "integration", "")
+	if !*thorough {
+		return
+	}
+	for _, pkg := range []string{"integration", "integration/foreign"} {
+		suite := r.suite(t, pkg, "")
 		list := tool(t, suite.dir, "env", "ERWIK_BINARY="+harness.Binary(), suite.binary, "-test.list", commandTests)
 		suite.check(t, strings.Fields(list))
 	}
