@@ -14,8 +14,8 @@ import (
 
 // The hosts of a join.
 const (
-	fastHolder = iota
-	thinHolder
+	thinHolder = iota // the founder
+	fastHolder
 	newcomer
 )
 
@@ -24,7 +24,7 @@ func (b *internetBench) joins() error {
 		return err
 	}
 	return b.inTurn(func(path wan.Path) ([]row, error) {
-		fast, err := b.joinBy(fastHolder, path, setupTime)
+		fast, err := b.joinBy(fastHolder, path, time.Minute) // a slower one would excuse any other
 		if err != nil {
 			return nil, err
 		}
@@ -69,7 +69,7 @@ func (b *internetBench) prepareHolders() error {
 func (b *internetBench) joinBy(sponsor int, path wan.Path, patience time.Duration) (lap, error) {
 	thin := path
 	thin.Rate = 512 * wan.Kbit
-	hosts, remove, err := b.newHosts(path, thin, path)
+	hosts, remove, err := b.newHosts(thin, path, path)
 	if err != nil {
 		return lap{}, err
 	}
@@ -79,7 +79,7 @@ func (b *internetBench) joinBy(sponsor int, path wan.Path, patience time.Duratio
 			return lap{}, err
 		}
 	}
-	if err := b.link(hosts[fastHolder], hosts[thinHolder]); err != nil {
+	if err := b.link(hosts[thinHolder], hosts[fastHolder]); err != nil {
 		return lap{}, err
 	}
 	group{hosts[fastHolder].server, hosts[thinHolder].server}.rest()
