@@ -28,8 +28,8 @@
 // One goroutine, the loop, gives queued inputs and the time to the core. The queue
 // keeps the order. New commits may exceed its limit, without their contents. Each dial,
 // join and pull has its own goroutine; the core bounds their number. Each pull
-// connection has a reader. Two goroutines fetch file chunks, one over healthy links and
-// one over slow ones. [Node.Close] waits for all of them.
+// connection has a reader. One goroutine requests the pieces of files, and each piece in
+// flight has its own. [Node.Close] waits for all of them.
 //
 // # Formats
 //
@@ -56,7 +56,7 @@
 //	7 piece     file chunk (32), offset (4), length (4, at most 256 KiB); answered
 //	            by end: 0, size of the chunk (4), the bytes; or 2, it is not here
 //
-// Connections of erwik-file have only frame 7. On slow links, erwik-pull carries the
+// Connections of erwik-file have only frame 7. On thin links, erwik-pull carries the
 // pieces.
 //
 // A record is: commit hash (20), length of the log entry (uvarint), log entry,

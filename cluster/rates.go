@@ -15,8 +15,11 @@ import (
 // PipelineCapability says that a node queues hundreds of requests on a connection for files. It is never activated.
 const PipelineCapability = "pipeline"
 
-// testWait is the age up to which a slow link holds a long response back for its rate test.
-const testWait = 15 * time.Second
+// Until it is testWait old, a slow link holds a response of more than untestedBytes back for its rate test.
+const (
+	testWait      = 15 * time.Second
+	untestedBytes = 16 << 10
+)
 
 // Between returns the round trip of the link between two nodes, and whether it has the bandwidth for bulk traffic in
 // both directions. The round trip is 0 unless both have stated it, which older releases do not.
@@ -61,15 +64,18 @@ func (h host) NoteRate(peer storage.NodeID, sample bandwidth.Rate) {
 
 // Thin waits for the rate test of a new link. A satellite must not be taken for thin: once its send buffer has been
 // narrowed, the kernel no longer lets that grow.
-func (h host) Thin(peer storage.NodeID) bool {
+func (h host) Thin(peer storage.NodeID, bytes int) bool {
 	for {
 		link := h.source(peer)
 		if !link.Slow || link.Out.IsWide() {
 			return false
 		}
 		began, _ := h.n.hub.UpSince(peer)
-		if !link.Testing || time.Since(began) > testWait || !task.Sleep(h.n.ctx, mesh.TickEvery) {
+		if !link.Testing || time.Since(began) > testWait {
 			return true
+		}
+		if bytes <= untestedBytes || !task.Sleep(h.n.ctx, mesh.TickEvery) {
+			return false
 		}
 	}
 }

@@ -61,10 +61,12 @@ func (s *Server) ServeSpans(request *pullconn.Request) ([]byte, error) {
 		return batch.AppendRecord(dst, r, base)
 	}
 	var unpacked, frame []byte
+	sent := 0
 	flush := func() error {
 		frame = s.Packer.Pack(append(frame[:0], make([]byte, pullconn.HeaderSize)...), unpacked)
+		sent += len(frame)
 		if len(frame) > pullconn.NarrowBuffer {
-			request.FitBuffer()
+			request.FitBuffer(sent)
 		}
 		unpacked = unpacked[:0]
 		return request.SendData(frame)

@@ -81,8 +81,9 @@ type Node interface {
 	Blame(peer storage.NodeID, reason mesh.Drop)
 	// Heard reports that a connection with a neighbor moves bytes.
 	Heard(peer storage.NodeID)
-	// Thin reports whether a few packets to a neighbor would hold up its link. It may wait for a measurement.
-	Thin(peer storage.NodeID) bool
+	// Thin reports whether a few packets to a neighbor would hold up its link. While that is being measured, it waits
+	// if there are many bytes to send, and says no otherwise.
+	Thin(peer storage.NodeID, bytes int) bool
 }
 
 // Limiter bounds the requests of one neighbor, over all its connections.

@@ -79,10 +79,10 @@ func (r *Request) OnlyPieces() bool {
 }
 
 // FitBuffer reduces the kernel's send buffer on a thin line. A full buffer would delay
-// the frames of the link, and the link would seem dead.
-func (r *Request) FitBuffer() {
+// the frames of the link, and the link would seem dead. bytes is the size of the response so far.
+func (r *Request) FitBuffer(bytes int) {
 	p := r.conn
-	thin := p.cfg.Node.Thin(p.cfg.Peer)
+	thin := p.cfg.Node.Thin(p.cfg.Peer, bytes)
 	tcp := tcpOf(p.conn)
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -76,7 +76,7 @@ func (*Node) Blame(storage.NodeID, mesh.Drop) {}
 func (*Node) Heard(storage.NodeID) {}
 
 // Thin implements pullconn.Node.
-func (*Node) Thin(storage.NodeID) bool { return false }
+func (*Node) Thin(storage.NodeID, int) bool { return false }
 
 type noLimits struct{}
 
