@@ -160,7 +160,7 @@ const (
 
 	maxStreams = 100 // concurrent requests of an HTTP/2 connection
 	maxFrame   = 16 << 10
-	maxUnread  = 1 << 20 // bytes of their bodies that wait for a handler
+	maxUnread  = 3 << 20 // bytes of their bodies that are on their way or wait for a handler; net/http wants less than 4 MiB
 )
 
 func newServer(handler http.Handler, log *slog.Logger) *http.Server {
@@ -168,7 +168,7 @@ func newServer(handler http.Handler, log *slog.Logger) *http.Server {
 		Handler: https.PaceStreams(handler), ReadHeaderTimeout: headerTime, IdleTimeout: idleTime, MaxHeaderBytes: maxHeader - headerSlack,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrame, MaxReceiveBufferPerConnection: maxUnread,
-			MaxReceiveBufferPerStream: maxUnread / 4, // so that one waiting upload blocks no other
+			MaxReceiveBufferPerStream: maxUnread / 2, // fills 50 Mbit/s at 250 ms, and one waiting upload blocks no other
 		},
 		ErrorLog:    slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 		ConnContext: gather.ConnContext,
