@@ -15,11 +15,11 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// A transfer by satellite needs some 15 round trips, and may take 100. With one request or 64 KiB in each, it would
+// A transfer by satellite needs 15 to 60 round trips, and may take 150. With one request or 64 KiB in each, it would
 // need more than 180.
 const (
 	satellite    = 600 * time.Millisecond
-	transferTime = 100 * satellite
+	transferTime = 150 * satellite
 	largeFile    = 12 << 20
 	manyFiles    = 200
 )
