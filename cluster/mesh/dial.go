@@ -25,6 +25,7 @@ const (
 	probing
 	patiently
 	withinSite // freely, because both nodes state the same site
+	forPull    // a long pull looks for a faster source; see longpull.go
 )
 
 // dial is the state of reaching a node without a link.
@@ -98,6 +99,7 @@ func (c *Core) superviseDial(n *node) {
 		c.supervisePatient(n)
 	case d.way == withinSite:
 		c.superviseWithinSite(n)
+	case d.way == forPull:
 	case d.answeredAt == 0 && !c.routes().Near.Has(n.place):
 		c.abandon(n)
 	}

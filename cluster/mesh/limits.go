@@ -43,7 +43,6 @@ const (
 	gatherTime = 100 * time.Millisecond
 
 	pullTime     = 2 * time.Second // without progress: ask the next best, too
-	switchTime   = time.Second     // what it costs to go on with a pull at another neighbor
 	pullTimeSlow = time.Minute
 	dialTime     = time.Minute
 	maxDialTime  = 4 * dialTime    // with both handshakes

@@ -78,39 +78,6 @@ func (c *Core) best(l *log, except *node) (best *node) {
 	return best
 }
 
-// leaveThinSource ends the pulls from a neighbor for which other holders should need less than half the time. One
-// that has not been measured is taken for fast, so each is tried once.
-func (c *Core) leaveThinSource(from *node) {
-	for _, p := range slices.Clone(c.pulls.open) {
-		if p.from != from {
-			continue
-		}
-		if here, elsewhere := c.timesLeft(p); here > 2*(elsewhere+switchTime) {
-			c.out.Cancel = append(c.out.Cancel, p.id)
-			c.closePull(p)
-		}
-	}
-}
-
-// timesLeft predicts the rest of a pull, and what that would take with the help of the best other holders.
-func (c *Core) timesLeft(p *pull) (here, elsewhere time.Duration) {
-	transfer := func(n *node, commits uint64) time.Duration {
-		link := c.source(n)
-		return link.Time(c.pulls.bytesOf(commits)) - link.RoundTrip
-	}
-	for _, l := range p.logs {
-		rest := max(p.from.holding(l), l.held) - l.held
-		here += transfer(p.from, rest)
-		if other := c.best(l, p.from); other != nil && (c.source(p.from).Far() || !c.source(other).Far()) {
-			offered := min(rest, other.holding(l)-l.held)
-			elsewhere += transfer(other, offered)
-			rest -= offered
-		}
-		elsewhere += transfer(p.from, rest)
-	}
-	return here, elsewhere
-}
-
 // stored returns by how many commits the logs of a pull have grown.
 func (p *pull) stored() (commits uint64) {
 	for i, l := range p.logs {

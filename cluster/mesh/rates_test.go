@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -21,8 +22,10 @@ func apart(t *testing.T, nodes int, roundTrip time.Duration, rate int) *world {
 		}
 	}
 	w.assemble()
-	w.stateRates(time.Minute)
-	w.wantRest(t)
+	w.stateRates(3 * time.Minute)
+	if w.failure != "" {
+		t.Fatal(w.failure)
+	}
 	return w
 }
 
@@ -149,4 +152,28 @@ func FuzzMeasurement(f *testing.F) {
 			t.Errorf("%+v becomes %+v", m, again)
 		}
 	})
+}
+
+// TestLongPullSeeksAThirdSite: nodes that are all far apart have only the links that they need, until a pull is long.
+func TestLongPullSeeksAThirdSite(t *testing.T) {
+	for rate, want := range map[int]int{6e6: 1, 8000: 0} {
+		w := apart(t, 3, 600*time.Millisecond, rate)
+		leaf := slices.IndexFunc(w.nodes, func(n *simNode) bool { return len(n.core.Sources()) == 1 })
+		if leaf < 0 {
+			t.Fatal("all nodes are linked already")
+		}
+		core := w.nodes[leaf].core
+		from := core.table.byID[core.Sources()[0].Node]
+		l := core.log(storage.LogID{Node: from.id, Nonce: 7})
+		from.holdsUpTo(l, 10_000)
+		core.want(l)
+		for range 3 {
+			core.NoteRate(w.now, from.id, bandwidth.Rate{Bytes: 64_000})
+		}
+		var out Outputs
+		core.Take(&out)
+		if len(out.Dial) != want {
+			t.Errorf("at %d B/s: dials %+v, want %d", rate, out.Dial, want)
+		}
+	}
 }

@@ -33,6 +33,7 @@ type node struct {
 	link       *link
 	met        bool // there was a link
 	dial       dial
+	soughtAt   Time // when a long pull last dialled it
 	distance   distance
 	stated     statement
 	across     across

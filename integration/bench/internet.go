@@ -28,7 +28,8 @@ const internetMethod = "Hosts are network namespaces. Each sends 50 Mbit/s throu
 | a save. Up to 20 are made, 250 ms apart, while photos cross in the same direction | before the request | at the other node's event |
 | an import, of files of 30 KB to 3.5 MB. Its limit is ` + "`cp`, `sync`" + ` and SHA-256 | before the command | at its end |
 
-Nodes and devices are connected before the clock starts, so they can beat the limit. Work that is cut off misses its target.
+Nodes and devices are connected before the clock starts, so they can beat the limit. A link has stood for 12 round trips by then, and has carried no file.
+Work that is cut off misses its target.
 ` + "`-only internet -rows photos,join -round-trips 150ms` repeats some rows."
 
 const (

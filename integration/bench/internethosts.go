@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/integration/internal/wan"
 	"github.com/erwik/erwik/internal/api"
@@ -190,6 +191,9 @@ func (b *internetBench) link(first, second *host) error {
 	})
 }
 
+// linkAge is the round trips for which a link has stood when work begins. A new one first tests its rate.
+const linkAge = 12
+
 // newPair returns two hosts with linked nodes.
 func (b *internetBench) newPair(path wan.Path) (from, to *host, remove func(), err error) {
 	hosts, remove, err := b.newHosts(path, path)
@@ -200,6 +204,7 @@ func (b *internetBench) newPair(path wan.Path) (from, to *host, remove func(), e
 		remove()
 		return nil, nil, nil, err
 	}
+	time.Sleep(linkAge * path.RoundTrip)
 	return hosts[0], hosts[1], remove, nil
 }
 

@@ -32,6 +32,7 @@ var errUnavailable = errors.New("cluster: no reachable neighbor has this part of
 type chunk struct {
 	storage.MissingChunk
 	stored    int         // bytes, as far as known
+	furthest  int         // the most that was ever stored
 	transfers []*transfer // a second one tries to take over
 	retries   map[storage.NodeID]retry
 	listedAt  time.Time

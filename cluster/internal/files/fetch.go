@@ -206,6 +206,6 @@ func (f *Fetcher) answered(p *piece, err error) (bandwidth.Rate, error) {
 	if all := t.chunk.transfers; len(all) > 1 && all[1] == t { // it takes over
 		f.end(all[0])
 	}
-	sample, _ := line.meter.Add(now, int64(p.length), line.window.span(false)/2)
+	sample, _ := line.meter.Add(now, int64(p.length), line.window.linkTrip)
 	return sample, nil
 }

@@ -22,6 +22,7 @@ const (
 var (
 	errWrongSize  = errors.New("cluster: chunk has the wrong size")
 	errWrongBytes = errors.New("cluster: chunk has the wrong hash")
+	errDisk       = errors.New("cluster: store a fetched chunk")
 	errMixed      = errors.New("cluster: pieces of several transfers do not match")
 )
 
@@ -107,6 +108,9 @@ func (f *Fetcher) fail(t *transfer, err error) {
 		c.retryLater(t.from, retry{at: now.Add(retryWrong), failures: 1})
 		f.pause(now, p, err)
 		p.paused.at = now.Add(pauseWrong)
+	case errors.Is(err, errDisk):
+		f.log.Warn("a fetched chunk cannot be stored", "chunk", c.ID.String(), "err", err)
+		f.pause(now, p, err)
 	default:
 		f.pause(now, p, err)
 	}
@@ -140,8 +144,11 @@ func (f *Fetcher) write(t *transfer, at int, data []byte) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	c.stored = at + len(data)
-	t.peer.paused.failures = 0
-	f.waitingSince = time.Now()
+	if c.stored > c.furthest { // a chunk that fails at its end, again and again, is no progress
+		c.furthest = c.stored
+		t.peer.paused.failures = 0
+		f.waitingSince = time.Now()
+	}
 	if last {
 		f.finish(c)
 	}
@@ -158,7 +165,10 @@ func (f *Fetcher) extendPart(t *transfer, at int, data []byte) error {
 	if size >= at+len(data) {
 		return nil
 	}
-	return f.store.AddPart(f.life, t.chunk.ID, int64(size), data[size-at:])
+	if err := f.store.AddPart(f.life, t.chunk.ID, int64(size), data[size-at:]); err != nil {
+		return fmt.Errorf("%w: %w", errDisk, err)
+	}
+	return nil
 }
 
 // finishPart verifies a chunk. A neighbor is blamed only if it has sent all of it.
@@ -173,7 +183,7 @@ func (f *Fetcher) finishPart(t *transfer) error {
 		f.log.Warn("wrong chunk received", "from", t.from.String(), "err", err)
 		return fmt.Errorf("%w: %w", errWrongBytes, err)
 	case err != nil:
-		return err
+		return fmt.Errorf("%w: %w", errDisk, err)
 	}
 	f.log.Debug("chunk received", "chunk", c.ID.String(), "from", t.from.Short(), "bytes", c.Size-t.first, "kept", t.first, "took", time.Since(t.began))
 	return nil

@@ -20,17 +20,23 @@ const (
 	maxFirstWindow = 64 << 10 // whatever an earlier transfer has measured
 	maxWindow      = budget.FilePieces
 
+	// A link that holds longPipe gets a window of two round trips. Of so many packets one is often lost, and all behind
+	// it then wait for a round trip.
+	longPipe = 256 << 10
+
 	// A window is divided into at most windowPieces, of at least splitPiece: a request costs 150 bytes.
 	windowPieces = 8
 	splitPiece   = 1 << 10
 )
 
 const (
-	// queueTime is for how long pieces may wait in the line's queue, besides a quarter of the round trip. A page waits
-	// behind them.
-	queueTime = 150 * time.Millisecond
+	// queueTime is for how long pieces may wait in the line's queue, besides an eighth of the round trip. A page
+	// waits behind them, or is dropped if the queue is short.
+	queueTime = 50 * time.Millisecond
 	// thinTime is how long a window takes on a thin line. Shorter ones would mostly carry headers.
 	thinTime = 1200 * time.Millisecond
+	// lateTime allows for a packet that TCP repeats after a timeout.
+	lateTime = 250 * time.Millisecond
 	// growthGain is the round trips that a window holds while its rate grows. It stays ahead of TCP, which doubles.
 	growthGain = 3
 
@@ -56,6 +62,7 @@ type window struct {
 	last     delivery
 	roundEnd int64    // a round ends with a piece that was requested after so many bytes had arrived
 	rates    [6]int64 // the best of each round, the running one first
+	bursts   [2]int64 // the best rate from one piece to the next, in this round and the last
 	peak     int64    // the best rate since the round trip was measured
 }
 
@@ -87,15 +94,20 @@ func bytesIn(rate int64, d time.Duration) int { return int(min(float64(rate)*d.S
 // span returns how long the bytes of a full window should take.
 func (w *window) span(growing bool) time.Duration {
 	trip := w.linkTrip + w.extraTrip
-	steady := trip + trip/4 + queueTime
+	steady := trip + trip/8 + queueTime
 	switch {
 	case w.thin:
 		return max(steady, thinTime)
 	case growing:
 		return growthGain*trip + queueTime
+	case bytesIn(w.rate(), trip) >= longPipe:
+		return 2*trip + queueTime
 	}
 	return steady
 }
+
+// rate returns the best rate of the last rounds.
+func (w *window) rate() int64 { return slices.Max(w.rates[:len(w.rates)/2]) }
 
 // pieceLength returns the most that one request should ask for.
 func (w *window) pieceLength() int {
@@ -143,6 +155,7 @@ func (w *window) refused() { w.maxRequests = max(1, min(w.maxRequests, w.request
 // arrived adapts the window to a piece that has come.
 func (w *window) arrived(now time.Time, r request) {
 	took := now.Sub(r.sent)
+	burst := bandwidth.Of(int64(r.length), now.Sub(w.last.at)).Bytes
 	w.last = delivery{bytes: w.last.bytes + int64(r.length), at: now, requested: r.sent}
 	if r.lone {
 		w.extraTrip = min(max(took-w.linkTrip, 0), maxExtraTrip)
@@ -150,13 +163,14 @@ func (w *window) arrived(now time.Time, r request) {
 		return
 	}
 	w.sample(now, r)
-	rate := slices.Max(w.rates[:len(w.rates)/2])
-	w.resize(bytesIn(rate, w.span(w.isGrowing())), r.length, took)
+	rate := w.rate()
+	w.bursts[0] = max(w.bursts[0], burst)
+	w.resize(w.target(), r.length, took)
 
 	// A longer round trip looks like a queue, and would shrink the window to nothing.
 	w.peak = max(w.peak, rate)
-	collapsing := took > w.span(false) && (rate < w.peak/2 || w.size == minWindow)
-	if !w.thin && now.After(w.remeasureAt) && (collapsing || w.extraTrip > queueTime/2) {
+	collapsing := took > w.span(false) && (rate < w.peak/4 || w.size == minWindow)
+	if !w.thin && now.After(w.remeasureAt) && (collapsing || w.extraTrip > queueTime) {
 		w.remeasuring = true
 	}
 }
@@ -170,13 +184,25 @@ func (w *window) sample(now time.Time, r request) {
 		w.roundEnd = w.last.bytes
 		copy(w.rates[1:], w.rates[:])
 		w.rates[0] = 0
+		w.bursts = [2]int64{0, w.bursts[0]}
 	}
 	w.rates[0] = max(w.rates[0], rate)
-	if w.thin || now.Sub(r.sent) > 2*w.span(true) { // higher rates were a shaper's burst, or are over
+	if w.thin || now.Sub(r.sent) > 2*w.span(true)+lateTime { // higher rates were a shaper's burst, or are over
 		for i := range w.rates {
 			w.rates[i] = rate
 		}
 	}
+}
+
+// target returns the size that suits the rate.
+func (w *window) target() int {
+	steady := bytesIn(w.rate(), w.span(false))
+	if !w.isGrowing() {
+		return steady
+	}
+	// Pieces that follow one another show what the line can carry, a round trip before a queue would.
+	capacity := bytesIn(slices.Max(w.bursts[:]), w.span(false))
+	return max(steady, min(bytesIn(w.rate(), w.span(true)), capacity))
 }
 
 // isGrowing reports whether this round or the last one was quicker than all before.

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -59,7 +60,7 @@ type peer struct {
 // bulkPath is a [pace.Path].
 func (p *peer) bulkPath() (cost time.Duration, slow bool) {
 	path := p.path.Load()
-	return pace.ByRate(path.Cost, path.Slow, path.Rate)
+	return bandwidth.Rate{Bytes: path.Rate}.Correct(path.Cost, path.Slow)
 }
 
 // slow reports whether the path lacks bandwidth. One that is merely long does not.

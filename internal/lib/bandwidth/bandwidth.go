@@ -53,3 +53,12 @@ func (r Rate) With(sample Rate) Rate {
 
 // Grew reports whether a rate has risen by more than noise. While it does, TCP has not filled the link yet.
 func Grew(before, now int64) bool { return now > before+before/4 }
+
+// Correct returns the time in which a path of this rate carries 1 KiB, and whether bulk traffic must spare it. cost and
+// slow are the answers by the path's cost, which includes its delay. They hold while the rate is unknown.
+func (r Rate) Correct(cost time.Duration, slow bool) (time.Duration, bool) {
+	if !r.IsKnown() {
+		return cost, slow
+	}
+	return min(cost, r.Time(1024)), slow && !r.IsWide()
+}

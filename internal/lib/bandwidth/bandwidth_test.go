@@ -50,3 +50,16 @@ func TestMeter(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestCorrect(t *testing.T) {
+	const cost = 4 * time.Second
+	for _, c := range []struct {
+		rate int64
+		cost time.Duration
+		slow bool
+	}{{0, cost, true}, {100, cost, true}, {8192, time.Second / 8, true}, {1_024_000, time.Millisecond, false}} {
+		if got, slow := exactly(c.rate).Correct(cost, true); got != c.cost || slow != c.slow {
+			t.Errorf("at %d B/s: %v, slow: %v", c.rate, got, slow)
+		}
+	}
+}

@@ -7,8 +7,6 @@ import (
 	"io"
 	"net"
 	"time"
-
-	"github.com/erwik/erwik/internal/lib/bandwidth"
 )
 
 const (
@@ -66,16 +64,6 @@ func (p *Pacer) wait(ctx context.Context, cost time.Duration, size int) error {
 
 // Path returns the time in which a path carries 1 KiB at present, and whether it is slow.
 type Path func() (cost time.Duration, slow bool)
-
-// ByRate corrects what a [Path] would return by the path's measured rate, in bytes a second; 0 is unknown. A cost
-// includes the delay, which says nothing about how much a path carries.
-func ByRate(cost time.Duration, slow bool, rate int64) (time.Duration, bool) {
-	measured := bandwidth.Rate{Bytes: rate}
-	if !measured.IsKnown() {
-		return cost, slow
-	}
-	return min(cost, measured.Time(1024)), slow && !measured.IsWide()
-}
 
 // Writer paces the writes to a stream while its path is slow. They fail when ctx ends during a pause.
 func (p *Pacer) Writer(ctx context.Context, stream io.Writer, path Path) io.Writer {

@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/kv"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/storage"
@@ -74,7 +75,7 @@ func (m blobMesh) Pace(node storage.NodeID, stream io.Writer) io.Writer {
 
 func (m blobMesh) bulkPath(node storage.NodeID) (cost time.Duration, thin bool) {
 	path := m.PathTo(node)
-	return pace.ByRate(path.Cost, path.Distant, path.Rate)
+	return bandwidth.Rate{Bytes: path.Rate}.Correct(path.Cost, path.Distant)
 }
 
 // noMesh is that of a stopped node, which has no peers to open a stream to.
