@@ -41,6 +41,7 @@ type link struct {
 	beatAt  Time   // when the next heartbeat is due
 	sentAt  Time   // when the last frame left
 	retest  retest
+	tail    tailProbe
 	gauge   gauge
 	queue   queue
 	said    map[replicated.Ref]*replicated.Entry // what came from the neighbor
@@ -184,6 +185,7 @@ func (c *Core) tickLinks() {
 			continue
 		}
 		c.tickGauge(l)
+		c.probeTail(l)
 		if l.flight.number != 0 {
 			late := c.now.Sub(l.flight.sent)
 			if late > 2*l.rtt+time.Second {

@@ -137,6 +137,9 @@ func (c *Core) pump(l *link) {
 		b.addNotices()
 		l.flight.notices = append(l.flight.notices, b.notices...)
 	}
+	if len(b.notices) > 0 {
+		l.noticeSent(c.now)
+	}
 	switch {
 	case len(b.body) > 0 && l.flight.number == 0:
 		l.number++

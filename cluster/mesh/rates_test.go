@@ -177,3 +177,16 @@ func TestLongPullSeeksAThirdSite(t *testing.T) {
 		}
 	}
 }
+
+func TestEmptyFramesFollowANotice(t *testing.T) {
+	for rate, want := range map[int]int{6e6: 1 + tailFrames, 8000: 1} {
+		w := apart(t, 2, 600*time.Millisecond, rate)
+		wire := w.pair(w.nodes[0], w.nodes[1])
+		before := wire.frames
+		w.nodes[0].save(zeroID)
+		w.run(290 * time.Millisecond)
+		if got := int(wire.frames - before); got != want {
+			t.Errorf("at %d B/s: %d frames, want %d", rate, got, want)
+		}
+	}
+}

@@ -20,21 +20,23 @@ const (
 	maxFirstWindow = 64 << 10 // whatever an earlier transfer has measured
 	maxWindow      = budget.FilePieces
 
-	// A link that holds longPipe gets a window of two round trips. Of so many packets one is often lost, and all behind
-	// it then wait for a round trip.
+	// A link that holds longPipe gets a window of up to four round trips. Of so many packets one is often lost, and all
+	// behind it wait until TCP has repeated it.
 	longPipe = 256 << 10
 
 	// A window is divided into at most windowPieces, of at least splitPiece: a request costs 150 bytes.
-	windowPieces = 8
+	windowPieces = 16
 	splitPiece   = 1 << 10
 )
 
 const (
-	// queueTime is for how long pieces may wait in the line's queue, besides an eighth of the round trip. A page
+	// queueTime is for how long pieces may wait in the line's queue, besides the time of one piece. A page
 	// waits behind them, or is dropped if the queue is short.
-	queueTime = 50 * time.Millisecond
+	queueTime = 40 * time.Millisecond
 	// thinTime is how long a window takes on a thin line. Shorter ones would mostly carry headers.
 	thinTime = 1200 * time.Millisecond
+	// maxRepairTime bounds what a window adds for lost packets beyond one round trip, because a deep queue may take all of it.
+	maxRepairTime = 400 * time.Millisecond
 	// lateTime allows for a packet that TCP repeats after a timeout.
 	lateTime = 250 * time.Millisecond
 	// growthGain is the round trips that a window holds while its rate grows. It stays ahead of TCP, which doubles.
@@ -94,14 +96,15 @@ func bytesIn(rate int64, d time.Duration) int { return int(min(float64(rate)*d.S
 // span returns how long the bytes of a full window should take.
 func (w *window) span(growing bool) time.Duration {
 	trip := w.linkTrip + w.extraTrip
-	steady := trip + trip/8 + queueTime
+	steady := trip + trip/windowPieces + queueTime
 	switch {
 	case w.thin:
 		return max(steady, thinTime)
-	case growing:
-		return growthGain*trip + queueTime
 	case bytesIn(w.rate(), trip) >= longPipe:
-		return 2*trip + queueTime
+		steady = trip + max(trip, min(3*trip, maxRepairTime)) + queueTime
+	}
+	if growing {
+		return max(steady, growthGain*trip+queueTime)
 	}
 	return steady
 }
@@ -170,7 +173,7 @@ func (w *window) arrived(now time.Time, r request) {
 	// A longer round trip looks like a queue, and would shrink the window to nothing.
 	w.peak = max(w.peak, rate)
 	collapsing := took > w.span(false) && (rate < w.peak/4 || w.size == minWindow)
-	if !w.thin && now.After(w.remeasureAt) && (collapsing || w.extraTrip > queueTime) {
+	if !w.thin && now.After(w.remeasureAt) && (collapsing || w.extraTrip > queueTime/2) {
 		w.remeasuring = true
 	}
 }

@@ -383,7 +383,7 @@ func (k *keeper) copyFar() {
 	k.sending.Go(func(ctx context.Context) {
 		defer func() { <-k.farTurn }()
 		for _, id := range singles {
-			if k.replicate(ctx, id, peers) != nil { // a later round tries again
+			if k.replicate(ctx, id, peers, peers) != nil { // a later round tries again
 				task.Sleep(ctx, retryAfter)
 				return
 			}

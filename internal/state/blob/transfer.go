@@ -58,16 +58,21 @@ type Mesh interface {
 
 // Replicate makes sure that another node has a blob of this node, if any is reachable.
 func (s *Store) Replicate(ctx context.Context, id ID) error {
-	return s.replicate(ctx, id, s.cfg.Mesh.Peers())
+	peers := s.cfg.Mesh.Peers()
+	return s.replicate(ctx, id, peers, peers)
 }
 
-// ReplicateNearby is Replicate for the nodes to which a fast path leads.
+// ReplicateNearby is Replicate for the nodes to which a fast path leads. It asks only those that are known to have
+// the blob whether they still do, because each question takes three round trips.
 func (s *Store) ReplicateNearby(ctx context.Context, id ID) error {
-	return s.replicate(ctx, id, nearOnes(s.cfg.Mesh.Peers()))
+	near := nearOnes(s.cfg.Mesh.Peers())
+	holders, _ := s.holdings.find(id, near, time.Time{})
+	return s.replicate(ctx, id, holders, near)
 }
 
-func (s *Store) replicate(ctx context.Context, id ID, peers []Peer) error {
-	for _, peer := range peers {
+// replicate gives a blob to one of the peers, unless one of those to ask has it.
+func (s *Store) replicate(ctx context.Context, id ID, ask, peers []Peer) error {
+	for _, peer := range ask {
 		if s.exchange(ctx, peer.Node, opHas, id, nil, nil) == nil {
 			s.holdings.add(peer, id)
 			return nil
