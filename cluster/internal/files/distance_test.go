@@ -255,6 +255,14 @@ func TestLineIsCrossedOnlyForWhatTheSiteLacks(t *testing.T) {
 			s.wantAllWithin(10 * satellite)
 		})
 	})
+	t.Run("asking it does not hold the others up", func(t *testing.T) {
+		inScene(t, 400, 2000, func(t *testing.T, s *scene) {
+			s.link(tested(satellite), 50*mbit)
+			s.linkTo(serve(t, s.empty), tested(50*time.Millisecond), 50*mbit)
+			s.start()
+			s.wantAllWithin(20 * satellite)
+		})
+	})
 	t.Run("its holder hangs", func(t *testing.T) {
 		inScene(t, 1, 50_000, func(t *testing.T, s *scene) {
 			s.link(tested(satellite), 50*mbit)

@@ -38,8 +38,7 @@ func (f *Fetcher) requestPiece(t *transfer) {
 	length := min(line.window.pieceLength(), t.chunk.Size-t.next)
 	if t.doubtful {
 		length = min(length, minPiece)
-	}
-	if length < t.chunk.Size && !t.isPart {
+	} else if length < t.chunk.Size && !t.isPart {
 		t.isPart = true
 		f.parts++
 	}

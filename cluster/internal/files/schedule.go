@@ -16,8 +16,12 @@ const (
 	longTransfer = time.Second
 	// A holder is left for one that is fasterBy times as fast.
 	fasterBy = 4
-	// maxParts bounds the transfers of several pieces. It is half of the parts that the store keeps.
+	// maxParts bounds the transfers of several pieces. It is half of the parts that the store keeps, so that readers can
+	// get readAhead more.
 	maxParts = 32
+	// maxDoubtful bounds the transfers from a neighbor that has just lacked a chunk. They count as parts only once it
+	// delivers, or they would crowd out the real holder.
+	maxDoubtful = 16
 )
 
 // schedule fills the windows of all neighbors.
@@ -123,7 +127,7 @@ func (f *Fetcher) nextTransfer(now time.Time, p *peer) *transfer {
 				return t
 			}
 		}
-		if f.parts < maxParts && f.shouldAsk(now, p, c) {
+		if f.parts < maxParts+readAhead && f.shouldAsk(now, p, c) {
 			return f.begin(now, p, c)
 		}
 	}
@@ -131,6 +135,9 @@ func (f *Fetcher) nextTransfer(now time.Time, p *peer) *transfer {
 		if t.wantsPiece() {
 			return t
 		}
+	}
+	if p.lacks.failures > 0 && len(p.transfers) >= maxDoubtful {
+		return nil
 	}
 	for list := f.backlog.list; p.cursor < len(list) && f.parts < maxParts; p.cursor++ {
 		if c := list[p.cursor]; f.shouldAsk(now, p, c) {
