@@ -34,6 +34,8 @@ const (
 	// at the same time. One more is refused.
 	maxPullConns = 8
 	maxServed    = 16
+	// maxWants bounds the chunks that are fetched first for the readers of one neighbor. One more is refused.
+	maxWants = 64
 	// maxOpening bounds the streams to one neighbor that are being opened; further ones wait.
 	// maxOpenTime bounds the opening of one, however slow its path is.
 	maxOpening  = 16

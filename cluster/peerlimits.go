@@ -22,6 +22,7 @@ type peerLimits struct {
 
 	over    bool         // a frame was dropped in this second
 	waiting atomic.Int32 // frames that wait for the core
+	wants   atomic.Int32 // chunks that are being fetched for its readers
 	movedAt time.Time    // when moved reported true last
 }
 

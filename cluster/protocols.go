@@ -54,7 +54,7 @@ func (n *Node) initProtocols() {
 	routed := func(name string) func(storage.NodeID, *tls.Conn) error {
 		return func(peer storage.NodeID, conn *tls.Conn) error { return n.serveRouted(peer, conn, name) }
 	}
-	n.protocols.handlers = map[string]StreamHandler{protoGreeting: n.serveGreeting, protoLines: n.serveLines}
+	n.protocols.handlers = map[string]StreamHandler{protoGreeting: n.serveGreeting, protoLines: n.serveLines, protoWant: n.serveWant}
 	n.protocols.byName = map[string]protocol{
 		protoLink:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.hub.Accept(peer, conn) }},
 		protoJoin:   {serve: func(peer storage.NodeID, conn *tls.Conn) error { return n.joiner.Serve(conn, peer) }},
@@ -67,6 +67,7 @@ func (n *Node) initProtocols() {
 
 		protoGreeting: n.featureProtocol(protoGreeting),
 		protoLines:    n.featureProtocol(protoLines),
+		protoWant:     n.featureProtocol(protoWant),
 	}
 }
 

@@ -12,7 +12,8 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// PipelineCapability says that a node queues hundreds of requests on a connection for files. It is never activated.
+// PipelineCapability says that a node queues hundreds of requests on a connection for files, and fetches a
+// chunk first when a neighbor asks. It is never activated.
 const PipelineCapability = "pipeline"
 
 // Until it is testWait old, a slow link holds a response of more than untestedBytes back for its rate test.

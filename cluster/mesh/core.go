@@ -96,11 +96,12 @@ type Core struct {
 	patient pause // misses counts the unanswered dials
 	ticks   ticks
 
-	lagAt    Time // when tickLag looked last
-	drops    map[DropKey]uint64
-	raised   map[Alarm]bool
-	count    Counters
-	watching bool
+	lagAt      Time // when tickLag looked last
+	appendedAt Time // of the last commit
+	drops      map[DropKey]uint64
+	raised     map[Alarm]bool
+	count      Counters
+	watching   bool
 }
 
 // New returns a core that knows only its own node.
@@ -227,6 +228,7 @@ func (c *Core) Receive(now Time, peer storage.NodeID, frame []byte) {
 // Neighbors hear of them in this call.
 func (c *Core) Appended(now Time, entries ...Entry) {
 	defer c.begin(now)()
+	c.appendedAt = c.now
 	c.appended(entries)
 }
 

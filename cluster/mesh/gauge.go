@@ -28,6 +28,10 @@ const (
 	// minTestPause and maxTestPause bound the time until a test that has failed is repeated.
 	minTestPause = 10 * time.Second
 	maxTestPause = time.Hour
+	// An idle line stays quiet. So a test begins only within newLinkTests of the link's start or a doubt, within
+	// commitTests of a commit, or when it is overdue by maxTestPause.
+	newLinkTests = time.Minute
+	commitTests  = 5 * time.Second
 
 	// congestedTime is the delay of a frame, beyond the round trip, that refutes a wide link.
 	congestedTime = 2 * time.Second
@@ -41,8 +45,9 @@ type gauge struct {
 	periodAt           Time
 	frames             int // in this period
 
-	out  bandwidth.Rate // as the last rate test found it
-	test rateTest
+	out       bandwidth.Rate // as the last rate test found it
+	test      rateTest
+	testUntil Time // until when one may begin
 
 	in   bandwidth.Rate // as transfers to this node found it
 	inAt Time
@@ -74,19 +79,26 @@ func (g *gauge) acknowledged(now Time, took time.Duration) {
 }
 
 // doubt forgets that the link was wide.
-func (g *gauge) doubt() {
+func (g *gauge) doubt(now Time) {
 	if g.in.IsWide() {
 		g.in = bandwidth.Rate{}
 	}
 	if g.out.IsWide() {
 		g.out = bandwidth.Rate{}
+		g.allowTests(now, newLinkTests)
 	}
+}
+
+func (g *gauge) allowTests(now Time, span time.Duration) {
+	g.testUntil = max(g.testUntil, now.Add(span))
 }
 
 // testDue reports whether a rate test runs, or should.
 func (g *gauge) testDue(now Time) bool {
 	trip := g.roundTrip()
-	return !g.out.IsWide() && now >= g.test.at && trip >= minTestedTrip && trip <= maxTestedTrip
+	running := g.test.padding > 0 || g.test.missed
+	allowed := running || now < g.testUntil || now.Sub(max(g.test.at, g.testUntil)) > maxTestPause
+	return allowed && !g.out.IsWide() && now >= g.test.at && trip >= minTestedTrip && trip <= maxTestedTrip
 }
 
 // tested notes by how much its padding has delayed a frame of the rate test.
@@ -104,6 +116,7 @@ func (g *gauge) tested(now Time, padding int, delay time.Duration) {
 		t.missed = true
 	default:
 		g.out = bandwidth.Of(int64(padding), delay)
+		g.out.AtLeast = true // other traffic, in either direction, may have caused the delay
 		pause := min(max(2*t.pause, testShare*delay, minTestPause), maxTestPause)
 		*t = rateTest{at: now.Add(pause), pause: pause}
 	}
@@ -124,10 +137,11 @@ func (c *Core) testPadding(l *link) int {
 
 // tickGauge begins a rate test that is due, and notices a line that has slowed down.
 func (c *Core) tickGauge(l *link) {
+	l.gauge.allowTests(c.appendedAt, commitTests)
 	switch {
 	case l.flight.number == 0:
 		l.waits = l.waits || c.testPadding(l) > 0
 	case c.waited(l.flight.sent) >= l.gauge.roundTrip()+congestedTime:
-		l.gauge.doubt()
+		l.gauge.doubt(c.now)
 	}
 }

@@ -122,6 +122,7 @@ func (c *Core) linkUp(peer storage.NodeID, info LinkInfo) {
 		l.guesses = 2
 	}
 	c.judgeHandshake(l)
+	l.gauge.allowTests(c.now, newLinkTests)
 	l.queue.init()
 	l.measure()
 	c.dialEnded(n)

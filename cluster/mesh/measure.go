@@ -72,7 +72,7 @@ func (c *Core) firstHeard(l *link) {
 
 func (c *Core) slowAtOnce(l *link, took time.Duration) {
 	l.rtt, l.guesses, l.unproven = took, 0, 0
-	l.gauge.doubt()
+	l.gauge.doubt(c.now)
 	l.retest.at = max(l.retest.at, c.now.Add(min(took, maxFirstPause)))
 }
 

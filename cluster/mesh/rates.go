@@ -52,12 +52,11 @@ func (c *Core) source(n *node) source.Link {
 		Slow:      n.link.slow(),
 		OtherSite: otherSite(c.self(), n),
 		In:        g.recentIn(c.now),
-		Measured:  g.in.IsKnown(),
 		Out:       g.out,
 		Testing:   !g.out.IsKnown() && (g.frames == 0 || g.testDue(c.now)),
 	}
 	if !s.In.IsExact() && !s.In.IsWide() && g.out.IsWide() { // until a transfer shows otherwise
-		s.In, s.Measured = g.out, false
+		s.In = g.out
 	}
 	return s
 }

@@ -60,9 +60,10 @@ func TestWideLinkSlowsDownAndRecovers(t *testing.T) {
 	if !w.until(10*time.Second, time.Second, func() bool { return !wide() }) {
 		t.Error("the link still counts as wide")
 	}
-	w.run(time.Minute)
+	w.run(5 * time.Minute)
 	w.pair(a, b).rate = 6e6
-	if !w.until(5*time.Minute, time.Second, wide) {
+	a.save(zeroID)
+	if !w.until(20*time.Second, time.Second, wide) {
 		t.Error("the link does not count as wide again")
 	}
 }
@@ -188,5 +189,15 @@ func TestEmptyFramesFollowANotice(t *testing.T) {
 		if got := int(wire.frames - before); got != want {
 			t.Errorf("at %d B/s: %d frames, want %d", rate, got, want)
 		}
+	}
+}
+
+func TestIdleThinLineIsNotTestedAgain(t *testing.T) {
+	w := apart(t, 2, 600*time.Millisecond, 8000)
+	wire := w.pair(w.nodes[0], w.nodes[1])
+	before := wire.bytes[0]
+	w.stateRates(10 * time.Minute)
+	if idle := (wire.bytes[0] - before) / 600; idle > 20 {
+		t.Errorf("it carries %d B/s", idle)
 	}
 }

@@ -136,7 +136,7 @@ func printSites(w io.Writer, sites api.Sites) {
 	}
 	fmt.Fprintln(w, "\nLINE\tRATE\tWAITING")
 	for _, l := range sites.Lines {
-		fmt.Fprintf(w, "%s → %s\t%s\t%s\n", l.From, l.To, l.Rate(), l.Out.Describe())
+		fmt.Fprintf(w, "%s → %s\t%s\t%s\n", l.From, l.To, "-", l.Out.Describe()) // only the receiver measures
 		fmt.Fprintf(w, "%s → %s\t%s\t%s\n", l.To, l.From, l.Rate(), l.In.Describe())
 	}
 }

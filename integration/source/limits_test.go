@@ -48,6 +48,7 @@ var limitRows = []struct{ label, constants string }{
 	{"commits waiting for a parent", "maxPending maxPendingBytes maxPendingOfLog maxPendingBytesOfLog"},
 	{"messages per neighbor", "maxBytes maxChecks maxInboxFrom"},
 	{"pull and file connections per neighbor", "maxPullConns"},
+	{"chunks fetched first for the readers of a neighbor", "maxWants"},
 	{"responses per neighbor", "maxServed maxServedPerSecond"},
 	{"streams being opened per neighbor", "maxOpening maxOpenTime"},
 	{"relayed streams", "maxRelayed maxHops"},

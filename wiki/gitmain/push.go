@@ -155,6 +155,9 @@ func (m *Main) awaitLeader(ctx context.Context, limit time.Duration, what string
 			return fmt.Errorf("%w; pull from another node to see whether it has your commits", storage.ErrDiskFull)
 		}
 		report("Waiting for " + what + " …")
+		if m.cfg.Store.Stats().Incomplete > 0 {
+			report("Files are still being copied, and main may need them first. 'erwik status' says how long that takes.")
+		}
 	}
 	return fmt.Errorf("gave up waiting for %s. Run 'git pull' to see whether the wiki has them; "+
 		"'erwik doctor' on the voters shows full disks and broken links", what)

@@ -55,6 +55,12 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 		show.Sites = topology.Sites(r.Context())
 	}
 	h.describeNodes(show, h.meshNodes())
+	if backlog := h.Backlog(); backlog != nil && backlog.Files > 0 {
+		show.Backlog = backlog
+		if h.Principal.Reads != nil { // the size could be that of a hidden file
+			show.Backlog = &api.Backlog{Files: backlog.Files}
+		}
+	}
 	h.nodeServices(show)
 	for _, f := range h.Folders() {
 		show.Folders = append(show.Folders, h.describeFolder(f, show.DataDir))
@@ -206,7 +212,8 @@ func (h *Handler) nodeServices(show *web.Mesh) {
 
 func (h *Handler) meshLinks(show *web.Mesh) {
 	for _, l := range h.Topology.Links() {
-		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.took(l.Cost), Millis: l.Cost, Rate: l.Rate()}
+		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.took(l.Cost), Millis: l.Cost}
+		row.Rate = strings.Replace(l.Rate(), ".", h.Lang.DecimalSign(), 1)
 		if l.RTT > 0 {
 			row.RTT = h.took(l.RTT)
 		}

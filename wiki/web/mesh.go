@@ -18,6 +18,7 @@ type Mesh struct {
 	OtherRules string
 	Nodes      []MeshNode
 	Sites      api.Sites    // empty without a slow line or a stated site
+	Backlog    *api.Backlog // nil unless this node lacks files
 	Folders    []DiskFolder // kept equal to the wiki by this node
 	GitURL     string       // of the wiki as a git repository
 	GitProblem string       // why clones get no new edits, or empty

@@ -158,6 +158,16 @@ func (f *Fetcher) dropPart(c *chunk) {
 	}
 }
 
+// Find returns a chunk of the backlog.
+func (f *Fetcher) Find(id storage.ChunkID) (m storage.MissingChunk, found bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if c := f.backlog.byID[id]; c != nil && !c.isDone() {
+		return c.MissingChunk, true
+	}
+	return m, false
+}
+
 // Fetch fetches a missing chunk before all others, and then the rest of its file. It returns when the chunk has
 // arrived, when no reachable neighbor has it, or when ctx ends.
 func (f *Fetcher) Fetch(ctx context.Context, m storage.MissingChunk) error {

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"encoding/binary"
 	"errors"
 	"slices"
 	"sync/atomic"
@@ -284,6 +285,61 @@ func TestBacklogTellsItsTime(t *testing.T) {
 		timing.Pause(10 * time.Second)
 		if b := s.fetcher.Backlog(); b.Time < 18 || b.Time > 23 {
 			t.Errorf("with 20 s to go: %+v", b)
+		}
+	})
+}
+
+func TestRelayIsFollowedClosely(t *testing.T) {
+	inScene(t, 20, 1000, func(t *testing.T, s *scene) {
+		missing, err := s.store.MissingChunks(storage.MissingChunk{}, 100)
+		if err != nil {
+			t.Fatal(err)
+		}
+		began := time.Now()
+		s.linkTo(map[byte]pullconn.Handler{pullconn.FramePiece: func(r *pullconn.Request) ([]byte, error) {
+			place := slices.IndexFunc(missing, func(m storage.MissingChunk) bool { return m.ID == storage.ChunkID(r.Body) })
+			if time.Duration(place)*3*time.Second > time.Since(began) { // the relay has not got it yet
+				return NewServer(t.Context(), s.empty).ServePiece(r)
+			}
+			return NewServer(t.Context(), s.holder).ServePiece(r)
+		}}, tested(time.Millisecond), 50*mbit)
+		s.start()
+		s.wantAllWithin(time.Minute)
+	})
+}
+
+func TestOneWrongChunkStopsNoOthers(t *testing.T) {
+	inScene(t, 200, 1000, func(t *testing.T, s *scene) {
+		var requests atomic.Int32
+		s.linkTo(map[byte]pullconn.Handler{pullconn.FramePiece: func(r *pullconn.Request) ([]byte, error) {
+			if requests.Add(1) == 1 {
+				return append(binary.BigEndian.AppendUint32(nil, 1000), make([]byte, 1000)...), nil
+			}
+			return NewServer(t.Context(), s.holder).ServePiece(r)
+		}}, tested(city), 50*mbit)
+		s.start()
+		timing.Pause(3 * time.Second)
+		if lacking := s.store.Stats().Incomplete; lacking != 1 || s.Counted("file_bytes") != 1 {
+			t.Errorf("%d files are missing; failures: %v", lacking, s.failed())
+		}
+	})
+}
+
+func TestLargeWindowIsGivenUpWhenTheLineFalls(t *testing.T) {
+	inScene(t, 1, 8e6, func(t *testing.T, s *scene) {
+		line := memnet.NewLine(city, 20*mbit)
+		var dials atomic.Int32
+		s.addNeighbor(tested(city), func() *pullconn.Conn {
+			dials.Add(1)
+			near, far := line.Pipe()
+			return s.Connect(t, near, far, true, serve(t, s.holder))
+		})
+		s.start()
+		timing.Pause(2 * time.Second)
+		line.Set(city, mbit/2)
+		timing.Pause(7 * time.Second)
+		if dials.Load() != 2 {
+			t.Errorf("%d connections, want a second one", dials.Load())
 		}
 	})
 }

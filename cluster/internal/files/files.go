@@ -66,6 +66,7 @@ type Fetcher struct {
 	held     int       // the memory of pieces that are requested, and not stored yet
 	parts    int       // transfers of more than one piece
 	busyAt   time.Time // since when pieces have been in flight without a break
+	progress progress
 	// waitingSince is when a chunk became missing, or a piece arrived last. Zero: nothing is missing.
 	waitingSince time.Time
 }

@@ -59,7 +59,7 @@ func (n *testNode) NoteRate(peer storage.NodeID, sample bandwidth.Rate) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	link := &n.links[peer[0]-1]
-	link.In, link.Measured = link.In.With(sample), true
+	link.In = link.In.With(sample)
 }
 
 func (n *testNode) Pipelines(storage.NodeID) bool { return !n.older }

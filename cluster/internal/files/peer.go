@@ -46,6 +46,7 @@ type peer struct {
 
 	paused  retry     // it is asked for nothing
 	lacks   retry     // its last answer was "not here", so it is asked only for what better ones lack
+	wrong   int       // chunks in a row that had a wrong hash
 	pieceAt time.Time // when its last piece arrived
 }
 
@@ -153,7 +154,7 @@ func (f *Fetcher) checkPipeline(now time.Time, p *peer) {
 		patience = thinStallTime
 	}
 	switch idle := now.Sub(line.activeAt); {
-	case line.window.thin != p.link.Thin():
+	case line.window.thin != p.link.Thin(), line.window.swamped:
 		f.closePipeline(p, errLinkChanged)
 	case line.waiting > 0 && idle > patience:
 		f.pause(now, p, errStalled)

@@ -12,8 +12,8 @@ import (
 const (
 	// movingTime is for how long after their last piece files count as moving.
 	movingTime = 5 * time.Minute
-	// rampTime is how long a transfer may need to come up to speed. Until then, its rate predicts nothing.
-	rampTime = 10 * time.Second
+	// longestTrip is the round trip that the progress allows for: a satellite's.
+	longestTrip = 750 * time.Millisecond
 	// assumedFileRate is what a line is taken to carry, in bytes a second, until it is measured.
 	assumedFileRate = 150
 )
@@ -28,16 +28,32 @@ func (f *Fetcher) Backlog() api.Backlog {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	b.FileBytes = f.backlog.bytes(b.Files)
-	var rate bandwidth.Rate
-	for _, p := range f.peers {
-		b.FilesMoving = b.FilesMoving || time.Since(p.pieceAt) < movingTime
-		upToSpeed := p.link.In.IsExact() || p.link.Measured && time.Since(f.busyAt) > rampTime
-		if len(p.transfers) > 0 && p.lacks.failures == 0 && upToSpeed {
-			rate.Bytes += p.link.In.Bytes
-		}
+	b.FilesMoving = time.Since(f.progress.at) < movingTime
+	if time.Since(f.progress.at) < stallTime {
+		b.Time = f.progress.rate.Time(b.FileBytes).Seconds()
 	}
-	b.Time = rate.Time(b.FileBytes).Seconds()
 	return b
+}
+
+// progress is the rate at which pieces are stored, from all neighbors and with all pauses.
+type progress struct {
+	meter bandwidth.Meter
+	rate  bandwidth.Rate
+	at    time.Time // of the last piece
+}
+
+func (p *progress) add(now time.Time, bytes int) {
+	if now.Sub(p.at) > idleTime {
+		*p = progress{}
+	}
+	p.at = now
+	sample, complete := p.meter.Add(now, int64(bytes), longestTrip)
+	switch {
+	case complete && p.rate.IsKnown():
+		p.rate.Bytes = (p.rate.Bytes + sample.Bytes) / 2
+	case sample.IsExact(): // a rate that still grows predicts nothing
+		p.rate = sample
+	}
 }
 
 // bytes returns what so many files lack. Those beyond the end of the list are taken to be like those in it.
@@ -96,7 +112,7 @@ func (f *Fetcher) noteMissing() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !awaited {
-		f.waitingSince = time.Time{}
+		f.waitingSince, f.progress = time.Time{}, progress{}
 	} else if f.waitingSince.IsZero() {
 		f.waitingSince = time.Now()
 	}

@@ -14,7 +14,12 @@ import (
 const (
 	// retryAbsent is the first pause before a neighbor is asked again for a chunk that it lacked.
 	retryAbsent = 100 * time.Millisecond
-	// retryWrong is that pause after wrong bytes. For pauseWrong, that neighbor is asked for no chunk at all.
+	// A neighbor that delivers other chunks is probably fetching that one. Its pauses grow only to relayRetry, or to
+	// relayRetryEach for each missing chunk.
+	relayRetry     = time.Second
+	relayRetryEach = 20 * time.Millisecond
+	// retryWrong is that pause after wrong bytes. After two such chunks in a row, the neighbor is asked for nothing
+	// during pauseWrong.
 	retryWrong = 10 * time.Minute
 	pauseWrong = 30 * time.Second
 )
@@ -96,7 +101,7 @@ func (f *Fetcher) fail(t *transfer, err error) {
 	switch {
 	case errors.Is(err, errRefused), errors.Is(err, errMixed), errors.Is(err, context.Canceled):
 	case errors.Is(err, errAbsent):
-		c.retryLater(t.from, c.retries[t.from].failed(now, retryAbsent))
+		c.retryLater(t.from, f.retryAbsent(now, t))
 		if !now.Before(p.lacks.at) {
 			p.lacks = p.lacks.failed(now, longTransfer)
 		}
@@ -106,14 +111,26 @@ func (f *Fetcher) fail(t *transfer, err error) {
 		c.retryLater(t.from, retry{at: now.Add(time.Minute), failures: 1})
 	case errors.Is(err, errWrongBytes):
 		c.retryLater(t.from, retry{at: now.Add(retryWrong), failures: 1})
-		f.pause(now, p, err)
-		p.paused.at = now.Add(pauseWrong)
+		if p.wrong++; p.wrong > 1 {
+			f.pause(now, p, err)
+			p.paused.at = now.Add(pauseWrong)
+		}
 	case errors.Is(err, errDisk):
 		f.log.Warn("a fetched chunk cannot be stored", "chunk", c.ID.String(), "err", err)
 		f.pause(now, p, err)
 	default:
 		f.pause(now, p, err)
 	}
+}
+
+func (f *Fetcher) retryAbsent(now time.Time, t *transfer) retry {
+	r := t.chunk.retries[t.from].failed(now, retryAbsent)
+	relays := !t.peer.link.Thin() && now.Sub(t.peer.pieceAt) < idleTime
+	soon := now.Add(max(relayRetry, time.Duration(len(f.backlog.list))*relayRetryEach))
+	if relays && soon.Before(r.at) {
+		r.at = soon
+	}
+	return r
 }
 
 func (c *chunk) retryLater(from storage.NodeID, r retry) {
@@ -148,8 +165,10 @@ func (f *Fetcher) write(t *transfer, at int, data []byte) error {
 		c.furthest = c.stored
 		t.peer.paused.failures = 0
 		f.waitingSince = time.Now()
+		f.progress.add(f.waitingSince, len(data))
 	}
 	if last {
+		t.peer.wrong = 0
 		f.finish(c)
 	}
 	return nil

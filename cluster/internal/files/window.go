@@ -39,6 +39,8 @@ const (
 	maxRepairTime = 400 * time.Millisecond
 	// lateTime allows for a packet that TCP repeats after a timeout.
 	lateTime = 250 * time.Millisecond
+	// swampTime is the least delay of a piece for which the rest of its window is given up.
+	swampTime = 3 * time.Second
 	// growthGain is the round trips that a window holds while its rate grows. It stays ahead of TCP, which doubles.
 	growthGain = 3
 
@@ -55,6 +57,8 @@ type window struct {
 	maxRequests int
 	bytes       int // in flight
 	requests    int
+	// swamped says that the line has slowed down under a large window. A new connection is quicker than waiting.
+	swamped bool
 
 	linkTrip    time.Duration
 	extraTrip   time.Duration // that other traffic or a busy neighbor adds
@@ -165,6 +169,7 @@ func (w *window) arrived(now time.Time, r request) {
 		w.remeasuring, w.remeasureAt, w.peak = false, now.Add(remeasureTime), 0
 		return
 	}
+	w.swamped = w.bytes > longPipe && took > max(swampTime, 4*w.span(true))
 	w.sample(now, r)
 	rate := w.rate()
 	w.bursts[0] = max(w.bursts[0], burst)

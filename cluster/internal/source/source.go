@@ -21,7 +21,6 @@ type Link struct {
 	Node      storage.NodeID
 	RoundTrip time.Duration // without queues
 	In, Out   bandwidth.Rate
-	Measured  bool // In is from a transfer, and not inferred from Out
 	Slow      bool // by its cost, which a long delay raises as much as a low rate
 	OtherSite bool // both ends state sites, and not the same
 	Testing   bool // Out is about to be known

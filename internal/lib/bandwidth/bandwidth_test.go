@@ -46,7 +46,7 @@ func TestMeter(t *testing.T) {
 			got = append(got, sample)
 		}
 	}
-	if want := []Rate{atLeast(10_000), atLeast(40_000), exactly(41_000), atLeast(5_000)}; !slices.Equal(got, want) {
+	if want := []Rate{atLeast(10_000), atLeast(25_000), exactly(40_500), atLeast(5_000)}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -10,9 +10,12 @@ const (
 
 // Meter samples the rate of a transfer. The zero value is ready to use.
 type Meter struct {
-	since time.Time // the start of the running sample
-	bytes int64
-	last  int64 // the rate of the sample before
+	since       time.Time // the start of the running sample
+	bytes       int64
+	underfilled bool
+
+	lastBytes int64 // of the sample before
+	lastTook  time.Duration
 }
 
 // Add counts bytes that have just arrived, and returns a sample if one is complete. The first call only starts the
@@ -27,11 +30,13 @@ func (m *Meter) Add(now time.Time, bytes int64, roundTrip time.Duration) (sample
 	if took < max(minSampleTime, 2*roundTrip) || m.bytes < minSampleBytes {
 		return Rate{}, false
 	}
-	sample = Of(m.bytes, took)
-	sample.AtLeast = Grew(m.last, sample.Bytes)
-	*m = Meter{since: now, last: sample.Bytes}
+	rate := Of(m.bytes, took).Bytes
+	// What has waited behind a lost packet arrives at once, and belongs to the time of the sample before.
+	sample.Bytes = min(rate, Of(m.lastBytes+m.bytes, m.lastTook+took).Bytes)
+	sample.AtLeast = m.underfilled || Grew(Of(m.lastBytes, m.lastTook).Bytes, rate)
+	*m = Meter{since: now, lastBytes: m.bytes, lastTook: took}
 	return sample, true
 }
 
 // Underfilled notes that the receiver has left the link idle, so the running sample is only a lower bound.
-func (m *Meter) Underfilled() { m.last = 0 }
+func (m *Meter) Underfilled() { m.underfilled = true }
