@@ -40,6 +40,7 @@ type chunk struct {
 
 	readers     []chan struct{} // each is closed when it has arrived, or no neighbor has it
 	urgentUntil time.Time
+	askedAt     time.Time // by the last reader
 
 	writing chan struct{} // see lockPart
 }
@@ -209,7 +210,7 @@ func (f *Fetcher) addReader(now time.Time, m storage.MissingChunk, following []s
 	}
 	done = make(chan struct{})
 	wanted.readers = append(wanted.readers, done)
-	wanted.retries = nil // ask all neighbors again
+	wanted.retries, wanted.askedAt = nil, now // ask all neighbors again
 	if wanted.isDone() {
 		wanted.wakeReaders()
 	}

@@ -343,3 +343,24 @@ func TestLargeWindowIsGivenUpWhenTheLineFalls(t *testing.T) {
 		}
 	})
 }
+
+func TestReaderIsNotToldAnOldAnswer(t *testing.T) {
+	inScene(t, 1, 1000, func(t *testing.T, s *scene) {
+		missing, err := s.store.MissingChunks(storage.MissingChunk{}, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var hasGot atomic.Bool
+		s.linkTo(map[byte]pullconn.Handler{pullconn.FramePiece: func(r *pullconn.Request) ([]byte, error) {
+			if !hasGot.Swap(true) {
+				return NewServer(t.Context(), s.empty).ServePiece(r)
+			}
+			return NewServer(t.Context(), s.holder).ServePiece(r)
+		}}, tested(city), mbit)
+		s.start()
+		timing.Pause(city * 3 / 4) // "not here" is on its way
+		if err := s.fetcher.Fetch(t.Context(), missing[0]); err != nil {
+			t.Error(err)
+		}
+	})
+}

@@ -100,6 +100,7 @@ func (f *Fetcher) fail(t *transfer, err error) {
 	f.backlog.changed = true
 	switch {
 	case errors.Is(err, errRefused), errors.Is(err, errMixed), errors.Is(err, context.Canceled):
+	case errors.Is(err, errAbsent) && t.began.Before(c.askedAt): // a reader needs a newer answer
 	case errors.Is(err, errAbsent):
 		c.retryLater(t.from, f.retryAbsent(now, t))
 		if !now.Before(p.lacks.at) {

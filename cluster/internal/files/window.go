@@ -20,7 +20,7 @@ const (
 	maxFirstWindow = 64 << 10 // whatever an earlier transfer has measured
 	maxWindow      = budget.FilePieces
 
-	// A link that holds longPipe gets a window of up to four round trips. Of so many packets one is often lost, and all
+	// A link that holds longPipe gets a window of several round trips. Of so many packets one is often lost, and all
 	// behind it wait until TCP has repeated it.
 	longPipe = 256 << 10
 
@@ -43,6 +43,9 @@ const (
 	swampTime = 3 * time.Second
 	// growthGain is the round trips that a window holds while its rate grows. It stays ahead of TCP, which doubles.
 	growthGain = 3
+	// For lossyTrips after a loss, that of a long pipe holds lossGain. If TCP ran dry, its next burst would lose more.
+	lossGain   = 5
+	lossyTrips = 16
 
 	// The round trip is measured again at most every remeasureTime, and may exceed that of the link by maxExtraTrip.
 	remeasureTime = 10 * time.Second
@@ -64,6 +67,7 @@ type window struct {
 	extraTrip   time.Duration // that other traffic or a busy neighbor adds
 	remeasuring bool          // the window drains, and then one short piece shows the round trip
 	remeasureAt time.Time
+	lossyUntil  time.Time
 
 	last     delivery
 	roundEnd int64    // a round ends with a piece that was requested after so many bytes had arrived
@@ -104,7 +108,9 @@ func (w *window) span(growing bool) time.Duration {
 	switch {
 	case w.thin:
 		return max(steady, thinTime)
-	case bytesIn(w.rate(), trip) >= longPipe:
+	case w.isLong() && w.last.at.Before(w.lossyUntil): // so the queue is short, and the rest waits at the sender
+		steady = lossGain*trip + queueTime
+	case w.isLong():
 		steady = trip + max(trip, min(3*trip, maxRepairTime)) + queueTime
 	}
 	if growing {
@@ -112,6 +118,8 @@ func (w *window) span(growing bool) time.Duration {
 	}
 	return steady
 }
+
+func (w *window) isLong() bool { return bytesIn(w.rate(), w.linkTrip+w.extraTrip) >= longPipe }
 
 // rate returns the best rate of the last rounds.
 func (w *window) rate() int64 { return slices.Max(w.rates[:len(w.rates)/2]) }
@@ -162,14 +170,18 @@ func (w *window) refused() { w.maxRequests = max(1, min(w.maxRequests, w.request
 // arrived adapts the window to a piece that has come.
 func (w *window) arrived(now time.Time, r request) {
 	took := now.Sub(r.sent)
-	burst := bandwidth.Of(int64(r.length), now.Sub(w.last.at)).Bytes
+	gap := now.Sub(w.last.at)
+	if w.isLong() && gap > w.linkTrip*3/4 && took > 2*w.linkTrip { // TCP has repeated a packet
+		w.lossyUntil = now.Add(lossyTrips * w.linkTrip)
+	}
+	burst := bandwidth.Of(int64(r.length), gap).Bytes
 	w.last = delivery{bytes: w.last.bytes + int64(r.length), at: now, requested: r.sent}
 	if r.lone {
 		w.extraTrip = min(max(took-w.linkTrip, 0), maxExtraTrip)
 		w.remeasuring, w.remeasureAt, w.peak = false, now.Add(remeasureTime), 0
 		return
 	}
-	w.swamped = w.bytes > longPipe && took > max(swampTime, 4*w.span(true))
+	w.swamped = w.bytes > longPipe && took > max(swampTime, 3*w.span(true))
 	w.sample(now, r)
 	rate := w.rate()
 	w.bursts[0] = max(w.bursts[0], burst)
