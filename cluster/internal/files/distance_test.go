@@ -160,6 +160,19 @@ func TestWindowFollowsTheLine(t *testing.T) {
 	}
 }
 
+func TestWindowRecoversOnALongLine(t *testing.T) {
+	inScene(t, 1, 6e6, func(t *testing.T, s *scene) {
+		line := s.link(tested(satellite), mbit/4)
+		s.start()
+		timing.Pause(20 * time.Second)
+		line.Set(satellite, mbit)
+		timing.Pause(20 * time.Second)
+		if _, rate := watch(line, 10*time.Second); rate < 0.9*mbit {
+			t.Errorf("the line carries %.0f B/s", rate)
+		}
+	})
+}
+
 func TestRefusalPausesNothing(t *testing.T) {
 	inScene(t, 100, 30_000, func(t *testing.T, s *scene) {
 		var requests atomic.Int32

@@ -107,7 +107,7 @@ func (f *Fetcher) send(p *piece) (*pullconn.Call, error) {
 	if f.hasEnded(t) {
 		return nil, errEnded
 	}
-	if err := t.peer.requests.Wait(line.ctx); err != nil {
+	if err := f.awaitPace(p); err != nil {
 		return nil, err
 	}
 	conn, err := f.connect(p)
@@ -121,6 +121,16 @@ func (f *Fetcher) send(p *piece) (*pullconn.Call, error) {
 	line.sending(time.Now(), &p.request)
 	f.mu.Unlock()
 	return askPiece(conn, t.chunk.ID, p.at, p.length)
+}
+
+func (f *Fetcher) awaitPace(p *piece) error {
+	f.mu.Lock()
+	wait := p.line.window.pace(time.Now(), p.request)
+	f.mu.Unlock()
+	if wait > 0 {
+		task.Sleep(p.line.ctx, wait)
+	}
+	return p.transfer.peer.requests.Wait(p.line.ctx)
 }
 
 func (line *pipeline) sending(now time.Time, r *request) {

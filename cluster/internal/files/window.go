@@ -21,8 +21,8 @@ const (
 	maxWindow      = budget.FilePieces
 
 	// A link that holds longPipe gets a window of several round trips. Of so many packets one is often lost, and all
-	// behind it wait until TCP has repeated it.
-	longPipe = 256 << 10
+	// behind it wait until TCP has repeated it. On a smaller link, such a window would make the queue drop notices.
+	longPipe = 128 << 10
 
 	// A window is divided into at most windowPieces, of at least splitPiece: a request costs 150 bytes.
 	windowPieces = 16
@@ -43,6 +43,8 @@ const (
 	swampTime = 3 * time.Second
 	// growthGain is the round trips that a window holds while its rate grows. It stays ahead of TCP, which doubles.
 	growthGain = 3
+	// A window that meets no queue grows by one part in probeShare with each round trip.
+	probeShare = 8
 	// For lossyTrips after a loss, that of a long pipe holds lossGain. If TCP ran dry, its next burst would lose more.
 	lossGain   = 5
 	lossyTrips = 16
@@ -69,6 +71,7 @@ type window struct {
 	remeasureAt time.Time
 	lossyUntil  time.Time
 
+	nextAt   time.Time // when the next request may leave
 	last     delivery
 	roundEnd int64    // a round ends with a piece that was requested after so many bytes had arrived
 	rates    [6]int64 // the best of each round, the running one first
@@ -122,7 +125,7 @@ func (w *window) span(growing bool) time.Duration {
 func (w *window) isLong() bool { return bytesIn(w.rate(), w.linkTrip+w.extraTrip) >= longPipe }
 
 // rate returns the best rate of the last rounds.
-func (w *window) rate() int64 { return slices.Max(w.rates[:len(w.rates)/2]) }
+func (w *window) rate() int64 { return slices.Max(w.rates[:]) }
 
 // pieceLength returns the most that one request should ask for.
 func (w *window) pieceLength() int {
@@ -156,6 +159,17 @@ func (w *window) release(r request) {
 	w.requests--
 }
 
+// pace returns how long a request must wait, so that a window is spread over a round trip. After a lost packet, all
+// pieces arrive at once. If their successors left at once, too, they would overflow the queue again.
+func (w *window) pace(now time.Time, r request) time.Duration {
+	if w.thin || w.rate() == 0 || w.isGrowing() || w.isLong() {
+		return 0
+	}
+	wait := max(w.nextAt.Sub(now), 0)
+	w.nextAt = now.Add(wait + w.linkTrip*time.Duration(min(r.length, w.size))/time.Duration(w.size))
+	return wait.Truncate(time.Millisecond) // timers are no finer
+}
+
 // sending notes that a request leaves, which may be long after reserve.
 func (w *window) sending(now time.Time, r *request) {
 	if w.last.at.IsZero() {
@@ -181,11 +195,16 @@ func (w *window) arrived(now time.Time, r request) {
 		w.remeasuring, w.remeasureAt, w.peak = false, now.Add(remeasureTime), 0
 		return
 	}
-	w.swamped = w.bytes > longPipe && took > max(swampTime, 3*w.span(true))
+	w.swamped = w.bytes > 2*longPipe && took > max(swampTime, 3*w.span(true))
 	w.sample(now, r)
 	rate := w.rate()
 	w.bursts[0] = max(w.bursts[0], burst)
-	w.resize(w.target(), r.length, took)
+	target := w.target()
+	if !w.thin && took < w.span(false)-queueTime/2 {
+		// No queue has formed, so the rate may be only that of the window itself, as after a pause of TCP.
+		target = max(target, min(w.size+r.length/probeShare, target+target/4))
+	}
+	w.resize(target, r.length, took)
 
 	// A longer round trip looks like a queue, and would shrink the window to nothing.
 	w.peak = max(w.peak, rate)
@@ -207,7 +226,7 @@ func (w *window) sample(now time.Time, r request) {
 		w.bursts = [2]int64{0, w.bursts[0]}
 	}
 	w.rates[0] = max(w.rates[0], rate)
-	if w.thin || now.Sub(r.sent) > 2*w.span(true)+lateTime { // higher rates were a shaper's burst, or are over
+	if w.thin || now.Sub(r.sent) > 4*w.span(true)+lateTime { // higher rates were a shaper's burst, or are over
 		for i := range w.rates {
 			w.rates[i] = rate
 		}
