@@ -13,8 +13,8 @@ import (
 const maxRemembered = 256
 
 // folded is a record, with what it takes to fold the next version into it. The record never changes.
-type folded[V any] struct {
-	Record[V]
+type folded struct {
+	state
 	past past
 }
 
@@ -56,19 +56,19 @@ func (p *past) replaces(id ID, clock uint64) (replaced, known bool) {
 
 // withAll folds valid versions into f, which is nil before the first. It returns nil if that takes the history,
 // or if there are no contents.
-func (f *folded[V]) withAll(contents [][]byte) *folded[V] {
+func (f *folded) withAll(contents [][]byte, decode decoder) *folded {
 	if len(contents) == 0 {
 		return nil
 	}
 	if f == nil {
-		f = &folded[V]{}
+		f = &folded{}
 	}
 	for _, content := range contents {
-		v, err := parse[V](content)
+		v, err := parse(content)
 		if err != nil {
 			return nil
 		}
-		f = f.with(v)
+		f = f.with(v, decode)
 		if f == nil {
 			return nil
 		}
@@ -77,29 +77,28 @@ func (f *folded[V]) withAll(contents [][]byte) *folded[V] {
 }
 
 // with returns the successor of f after a valid version, which may be a repetition, or nil if that takes the history.
-func (f *folded[V]) with(v Version[V]) *folded[V] {
-	heads := f.Versions()
-	at, isHead := slices.BinarySearchFunc(heads, v, bestFirst)
+func (f *folded) with(v *version, decode decoder) *folded {
+	at, isHead := slices.BinarySearchFunc(f.heads, v, bestFirst)
 	if isHead {
 		return f
 	}
-	replaced, known := f.past.replaces(v.ID, v.envelope.Clock)
+	replaced, known := f.past.replaces(v.id, v.envelope.Clock)
 	if !known {
 		return nil
 	}
-	ends := func(other Version[V]) bool { return other.ID == v.ID || slices.Contains(v.envelope.Replaces, other.ID) }
-	worse := without(heads[at:], ends)
-	heads = heads[:at]
+	ends := func(other *version) bool { return other.id == v.id || slices.Contains(v.envelope.Replaces, other.id) }
+	worse := without(f.heads[at:], ends)
+	heads := slices.Clone(f.heads[:at])
 	if !replaced {
-		heads = append(heads, v.decoded())
+		heads = append(heads, v.decoded(decode))
 	}
-	next := &folded[V]{Record: recordOf(append(heads, worse...), without(f.Revoked, ends)), past: f.past}
+	next := &folded{state: stateOf(append(heads, worse...), without(f.revoked, ends)), past: f.past}
 	next.past.note(v.envelope)
 	return next
 }
 
 // without returns a copy.
-func without[V any](versions []Version[V], unwanted func(Version[V]) bool) (rest []Version[V]) {
+func without(versions []*version, unwanted func(*version) bool) (rest []*version) {
 	for _, v := range versions {
 		if !unwanted(v) {
 			rest = append(rest, v)

@@ -42,21 +42,21 @@ func TestStepsEqualFold(t *testing.T) {
 		}
 		pick := func() []byte { return versions[random.IntN(count)] }
 		valid, revoked := [][]byte{}, [][]byte{pick(), pick(), pick()}
-		got, err := fold[int](valid, revoked)
+		got, err := fold(valid, revoked, decodeAs[int])
 		must(t, err)
 		for range 2 * count {
 			valid = append(valid, pick())
-			want, err := fold[int](valid, revoked)
+			want, err := fold(valid, revoked, decodeAs[int])
 			must(t, err)
-			got = got.withAll(valid[len(valid)-1:])
+			got = got.withAll(valid[len(valid)-1:], decodeAs[int])
 			if got == nil {
 				got = want
 				rereads++
 				continue
 			}
 			steps++
-			if !reflect.DeepEqual(got.Record, want.Record) {
-				t.Fatalf("seed %d: after %d versions got %+v, want %+v", seed, len(valid), got.Record, want.Record)
+			if !reflect.DeepEqual(recordOf[int](got.state), recordOf[int](want.state)) {
+				t.Fatalf("seed %d: after %d versions got %+v, want %+v", seed, len(valid), recordOf[int](got.state), recordOf[int](want.state))
 			}
 		}
 	}
@@ -67,12 +67,12 @@ func TestStepsEqualFold(t *testing.T) {
 
 // TestUsualVersionsNeedNoHistory has two nodes write at the same time, and one repeat an older version.
 func TestUsualVersionsNeedNoHistory(t *testing.T) {
-	var f *folded[int]
+	var f *folded
 	var heads [][]byte
 	for clock := 1; clock < 4*maxRemembered; clock++ {
 		ours, theirs := encoded(t, clock, fmt.Sprint(clock), heads...), encoded(t, clock, "0", heads...)
-		f = f.withAll(append([][]byte{ours, theirs, ours}, heads...))
-		if f == nil || len(f.Concurrent) != 1 || len(f.past.replaced) > maxRemembered {
+		f = f.withAll(append([][]byte{ours, theirs, ours}, heads...), decodeAs[int])
+		if f == nil || len(f.heads) != 2 || len(f.past.replaced) > maxRemembered {
 			t.Fatalf("at clock %d: %+v", clock, f)
 		}
 		heads = [][]byte{ours, theirs}

@@ -36,7 +36,7 @@ func (r replica) wantSameAsFresh() {
 		must(r.t, table.Each(func(found Record[string]) { all[found.Key] = found }))
 		return all
 	}
-	fresh := Open[string](r.store, "note")
+	fresh := Open[string](r.core.store, "note")
 	defer fresh.Close()
 	want := byKey(fresh)
 	if got := byKey(r.Table); !reflect.DeepEqual(got, want) {
@@ -50,7 +50,7 @@ func (r replica) wantSameAsFresh() {
 	for old, now := range changes.Records() {
 		known, found := r.mirror[now.Key]
 		if !found {
-			known = unwritten[string](now.Key)
+			known = recordOf[string](state{key: now.Key})
 		}
 		if !reflect.DeepEqual(old, known) {
 			r.t.Fatalf("the feed says that %+v was %+v", known, old)
@@ -77,8 +77,8 @@ func replicas(t *testing.T, count int) (all []replica) {
 		r := openReplica(t, store)
 		t.Cleanup(func() { must(t, errors.Join(r.Close(), store.Close())) })
 		if all = append(all, r); i > 0 {
-			must(t, all[0].store.Admit(t.Context(), store.Node(), store.Name()))
-			must(t, store.AdmitSponsor(t.Context(), all[0].store.Node(), "e0"))
+			must(t, all[0].core.store.Admit(t.Context(), store.Node(), store.Name()))
+			must(t, store.AdmitSponsor(t.Context(), all[0].core.store.Node(), "e0"))
 		}
 	}
 	converge(all)
@@ -87,17 +87,17 @@ func replicas(t *testing.T, count int) (all []replica) {
 
 // pull takes up to most commits that an author has written from another replica.
 func (r replica) pull(from, author replica, most int) {
-	for log := range from.store.Vector() {
-		if log.Node != author.store.Node() {
+	for log := range from.core.store.Vector() {
+		if log.Node != author.core.store.Node() {
 			continue
 		}
 		var commits []storage.Record
-		must(r.t, from.store.Range([]storage.Span{{Log: log, After: r.store.Position(log).Sequence}}, func(c storage.Record) bool {
+		must(r.t, from.core.store.Range([]storage.Span{{Log: log, After: r.core.store.Position(log).Sequence}}, func(c storage.Record) bool {
 			commits = append(commits, c)
 			return len(commits) < most
 		}))
 		if len(commits) > 0 {
-			_, err := r.store.Receive(r.t.Context(), commits)
+			_, err := r.core.store.Receive(r.t.Context(), commits)
 			must(r.t, err)
 		}
 	}
@@ -131,7 +131,7 @@ func TestSameStateInAnyOrder(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random, all := rand.New(rand.NewPCG(seed, 0)), replicas(t, 4)
 			pick := func() replica { return all[random.IntN(len(all))] }
-			founder, suspect := all[0].store, all[3].store.Node()
+			founder, suspect := all[0].core.store, all[3].core.store.Node()
 			for step := range 120 {
 				r, key := pick(), fmt.Sprint("k", random.IntN(3))
 				switch action := random.IntN(20); {
@@ -139,7 +139,7 @@ func TestSameStateInAnyOrder(t *testing.T) {
 					must(t, founder.Unban(t.Context(), suspect))
 				case action == 0:
 					must(t, founder.Ban(t.Context(), suspect, "e3"))
-				case action > 7 || r.store.IsBanned(r.store.Node()):
+				case action > 7 || r.core.store.IsBanned(r.core.store.Node()):
 					r.pull(pick(), pick(), 1+random.IntN(4))
 				case action == 1:
 					must(t, r.Delete(t.Context(), key))
@@ -149,7 +149,7 @@ func TestSameStateInAnyOrder(t *testing.T) {
 						t.Fatalf("a repetition made %s of %s", r.state(), before)
 					}
 				case action == 3:
-					must(t, r.Carry(t.Context(), key))
+					must(t, r.CopyToLog(t.Context(), key))
 				default:
 					must(t, r.Put(t.Context(), key, fmt.Sprint(step)))
 				}
@@ -161,7 +161,7 @@ func TestSameStateInAnyOrder(t *testing.T) {
 			fresh := openReplica(t, founder)
 			defer fresh.Close()
 			for i, r := range all {
-				if got, want := r.state(), fresh.state(); got != want && founder.IsMember(r.store.Node()) {
+				if got, want := r.state(), fresh.state(); got != want && founder.IsMember(r.core.store.Node()) {
 					t.Errorf("e%d has %s, want %s", i, got, want)
 				}
 			}
@@ -184,10 +184,10 @@ func TestBansRefold(t *testing.T) {
 	witness.pull(suspect, suspect, 9)
 	must(t, witness.Repeat(t.Context(), "b"))
 	want("a=second b=vouched ")
-	must(t, founder.store.Ban(t.Context(), suspect.store.Node(), "e2"))
+	must(t, founder.core.store.Ban(t.Context(), suspect.core.store.Node(), "e2"))
 	witness.pull(founder, founder, 9)
 	want("a=first b=vouched ")
-	must(t, founder.store.Unban(t.Context(), suspect.store.Node()))
+	must(t, founder.core.store.Unban(t.Context(), suspect.core.store.Node()))
 	witness.pull(founder, founder, 9)
 	want("a=second b=vouched ")
 
@@ -196,7 +196,7 @@ func TestBansRefold(t *testing.T) {
 	want("a=third|unaware ")
 	must(t, witness.Put(t.Context(), "a", "resolved"))
 	want("a=resolved ")
-	if s := witness.store.Stats(); s.Commits != 0 || s.Digest != (storage.Digest{}) {
+	if s := witness.core.store.Stats(); s.Commits != 0 || s.Digest != (storage.Digest{}) {
 		t.Errorf("records count as pages: %+v", s)
 	}
 }
@@ -207,7 +207,7 @@ func TestUnknownFieldsAreKept(t *testing.T) {
 		Mail   string `json:",omitempty"`
 		Limits struct{ Pages int }
 	}
-	store := replicas(t, 1)[0].store
+	store := replicas(t, 1)[0].core.store
 	newer, older := Open[json.RawMessage](store, "user"), Open[user](store, "user")
 	must(t, newer.Put(t.Context(), "u", []byte(`{"Name":"a","Mail":"m","Role":"admin","Limits":{"Pages":1,"Files":2}}`)))
 	must(t, older.Put(t.Context(), "u", user{Name: "b"}))
@@ -246,12 +246,12 @@ func TestFeedNamesOnlyWhatHasChanged(t *testing.T) {
 func TestUnreadTableStaysBounded(t *testing.T) {
 	r := replicas(t, 1)[0]
 	r.wantSameAsFresh()
-	writer := openReplica(t, r.store)
+	writer := openReplica(t, r.core.store)
 	defer writer.Close()
 	for i := range 20 {
 		must(t, writer.Put(t.Context(), fmt.Sprint(i%3), strings.Repeat(fmt.Sprint(i%10), maxBacklogBytes/8)))
 	}
-	if held := r.arrivals.backlog.bytes; held > maxBacklogBytes {
+	if held := r.core.arrivals.backlog.bytes; held > maxBacklogBytes {
 		t.Errorf("it holds %d bytes", held)
 	}
 	r.wantSameAsFresh()
@@ -260,8 +260,8 @@ func TestUnreadTableStaysBounded(t *testing.T) {
 	for i := range commits {
 		commits[i].Commit = &storage.Commit{Kind: storage.KindRecord, Path: format.RecordPath("note", fmt.Sprint(i))}
 	}
-	r.arrivals.add(commits)
-	if news := r.arrivals.backlog; !news.all || len(news.byPath) > 0 {
+	r.core.arrivals.add(commits)
+	if news := r.core.arrivals.backlog; !news.all || len(news.byPath) > 0 {
 		t.Errorf("it holds %d paths", len(news.byPath))
 	}
 	r.wantSameAsFresh()

@@ -84,7 +84,7 @@ func (d *Directory) Guard(ctx context.Context, s *State, by route.Identity, conf
 		return err
 	}
 	why := audit.Note(by, "switched on the restrictions of logins, and shut out older releases")
-	return d.activations.PutNoted(ctx, LoginsCapability, activation{}, why)
+	return tablesOf(d).activations.PutNoted(ctx, LoginsCapability, activation{}, why)
 }
 
 func (d *Directory) shutOutUnguarded() error {

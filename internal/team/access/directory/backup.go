@@ -10,7 +10,7 @@ import (
 // Supplement says how many users and rules a backup holds. No directory need be open.
 func Supplement(to *storage.Supplement, store *storage.Store) error {
 	t := openTables(store)
-	defer t.close()
+	defer t.Close()
 	removals, err := t.removals.All()
 	if err != nil {
 		return err

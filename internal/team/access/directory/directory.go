@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"slices"
 	"strings"
@@ -45,8 +46,8 @@ type Config struct {
 // Directory is safe for concurrent use. Its writes check nothing: call those that depend on a state inside
 // [Directory.Change].
 type Directory struct {
-	cfg Config
-	tables
+	cfg    Config
+	tables io.Closer // see tablesOf
 	stop   func()
 	closed <-chan struct{}
 
@@ -57,7 +58,6 @@ type Directory struct {
 	applied, synced atomic.Uint64
 	changed         atomic.Pointer[chan struct{}]
 	folding         sync.Mutex
-	views           *views // folding guards it
 	folded          atomic.Pointer[State]
 }
 
@@ -83,7 +83,7 @@ func Open(cfg Config) *Directory {
 // Close must be called after the last save of a page, and before the store is closed.
 func (d *Directory) Close() error {
 	d.stop()
-	return d.tables.close()
+	return d.tables.Close()
 }
 
 // Latest returns the last state that was computed, or nil. It never waits, and may be outdated.

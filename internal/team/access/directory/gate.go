@@ -62,9 +62,9 @@ func (d *Directory) CarryRules(ctx context.Context, names ...string) error {
 
 func (d *Directory) carryRule(ctx context.Context, s *State, folder string) error {
 	for _, id := range s.rules[folder].Entries() {
-		if err := cmp.Or(d.groups.Carry(ctx, id), d.removals.Carry(ctx, id)); err != nil {
+		if err := cmp.Or(tablesOf(d).groups.CopyToLog(ctx, id), tablesOf(d).removals.CopyToLog(ctx, id)); err != nil {
 			return err
 		}
 	}
-	return d.rules.Carry(ctx, "/"+folder)
+	return tablesOf(d).rules.CopyToLog(ctx, "/"+folder)
 }

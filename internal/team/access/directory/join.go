@@ -118,22 +118,22 @@ func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message jso
 		if err := d.shutOutOlderReleases(); err != nil {
 			return err
 		}
-		return d.barriers.Put(ctx, d.cfg.Store.Node().String(), barrier{s.Members, slices.Concat(s.awaited, theirs.Marks)})
+		return tablesOf(d).barriers.Put(ctx, d.cfg.Store.Node().String(), barrier{s.Members, slices.Concat(s.awaited, theirs.Marks)})
 	})
 }
 
 // renewBarrier lets a node whose first sponsor is lost wait for what another member has instead.
 func (d *Directory) renewBarrier(ctx context.Context, s *State, theirs greeting) error {
-	own, err := d.barriers.Get(d.cfg.Store.Node().String())
+	own, err := tablesOf(d).barriers.Get(d.cfg.Store.Node().String())
 	if err != nil || own.Deleted || len(s.awaited) == 0 || !theirs.mustPrecede() {
 		return err
 	}
-	return d.barriers.Put(ctx, own.Key, barrier{own.Value.For, theirs.Marks})
+	return tablesOf(d).barriers.Put(ctx, own.Key, barrier{own.Value.For, theirs.Marks})
 }
 
 // awaited returns the marks that this node still lacks.
 func (d *Directory) awaited() (marks []mark, err error) {
-	all, err := d.barriers.All()
+	all, err := tablesOf(d).barriers.All()
 	for _, r := range all {
 		if slices.Contains(r.Value.For, d.cfg.Store.Node()) {
 			marks = append(marks, d.missing(r.Value.Marks)...)

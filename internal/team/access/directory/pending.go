@@ -42,13 +42,11 @@ func (d *Directory) AddPending(versions []Pending) (err error) {
 	}
 	d.folding.Lock()
 	defer d.folding.Unlock()
-	if d.views == nil {
-		d.views = newViews(d.tables)
-	}
-	d.views.indexed = nil
+	t := tablesOf(d)
+	t.indexed = nil
 	defer d.announceChange()
 	for _, version := range versions {
-		if err := d.views.pending.add(version); err != nil {
+		if err := t.pending.add(version); err != nil {
 			return err
 		}
 	}
@@ -66,10 +64,8 @@ func (d *Directory) SetCarried(versions []Pending) error {
 	}
 	d.folding.Lock()
 	defer d.folding.Unlock()
-	if d.views == nil {
-		d.views = newViews(d.tables)
-	}
-	d.views.carried, d.views.indexed = carried, nil
+	t := tablesOf(d)
+	t.carried, t.indexed = carried, nil
 	d.announceChange()
 	return nil
 }
@@ -78,8 +74,9 @@ func (d *Directory) SetCarried(versions []Pending) error {
 func (d *Directory) ForgetPending() {
 	d.folding.Lock()
 	defer d.folding.Unlock()
-	if d.views != nil && d.views.pending.bytes > 0 {
-		d.views.pending, d.views.indexed = pending{}, nil
+	t := tablesOf(d)
+	if t.pending.bytes > 0 {
+		t.pending, t.indexed = pending{}, nil
 		d.announceChange()
 	}
 }
@@ -127,13 +124,13 @@ func (v *view[V]) valuesWith(all []*pending) map[string]V {
 }
 
 func (v *view[V]) narrowBy(p *pending, values map[string]V) {
-	for key, versions := range p.of(v.table.Type()) {
+	for key, versions := range p.of(v.Type()) {
 		var held record.Record[V]
 		if c := v.current[key]; c != nil {
 			held = c.from
 		}
 		for _, content := range versions.contents {
-			if version, isNew := held.Awaits(content); isNew && version.Err == nil {
+			if version, isNew := record.Awaits(held, content); isNew && version.Err == nil {
 				values[key] = values[key].narrow(version.Value, true)
 			}
 		}

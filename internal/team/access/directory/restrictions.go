@@ -21,7 +21,7 @@ func (d *Directory) Restrictions() ([]route.Restriction, error) {
 			if _, r := s.RuleOf(folder); r.Read.MetBy([]string{Everyone}) {
 				continue
 			}
-			stored, err := d.rules.Get("/" + folder)
+			stored, err := tablesOf(d).rules.Get("/" + folder)
 			if err != nil {
 				return nil, err
 			}

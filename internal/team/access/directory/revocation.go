@@ -35,7 +35,7 @@ func (r removal) narrow(removal, bool) removal { return r }
 // Revoke ends a user, group, token, login, link or recovery code on all nodes, for ever. All of them share one space
 // of IDs, so the caller must have checked what the ID stands for.
 func (d *Directory) Revoke(ctx context.Context, id string, why record.Note) error {
-	return d.removals.PutNoted(ctx, id, removal{}, why)
+	return tablesOf(d).removals.PutNoted(ctx, id, removal{}, why)
 }
 
 // IsRemoved reports whether an ID was revoked.
@@ -68,12 +68,12 @@ func (d *Directory) EndLoginsIfAsked(ctx context.Context) error {
 	}
 	err = d.Change(func(s *State) error {
 		for id := range s.tokens { // for the nodes that know no epochs
-			if err := d.removals.Put(ctx, id, removal{}); err != nil {
+			if err := tablesOf(d).removals.Put(ctx, id, removal{}); err != nil {
 				return err
 			}
 		}
 		by := route.Identity{Name: "restore"}
-		return d.epochs.PutNoted(ctx, string(asked[0].Value), removal{}, audit.Note(by, "ended all logins and tokens"))
+		return tablesOf(d).epochs.PutNoted(ctx, string(asked[0].Value), removal{}, audit.Note(by, "ended all logins and tokens"))
 	})
 	if err != nil {
 		return fmt.Errorf("end all logins and tokens: %w", err)

@@ -104,7 +104,7 @@ func (s *State) WithRules(rules map[string]Rule) *State {
 // IsCopiedRule reports whether the rule of a folder is as a move or a dialog has written it. A rule that is left of concurrent
 // or revoked versions can look the same, but has no note of its own.
 func (d *Directory) IsCopiedRule(folder string, r Rule) (noted bool, err error) {
-	stored, err := d.rules.Get("/" + folder)
+	stored, err := tablesOf(d).rules.Get("/" + folder)
 	if err != nil || len(stored.Revoked) > 0 {
 		return false, err
 	}

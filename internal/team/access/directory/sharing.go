@@ -52,7 +52,7 @@ func (o owner) narrow(other owner, _ bool) owner {
 
 // PutOwner makes a folder the personal one of a user.
 func (d *Directory) PutOwner(ctx context.Context, folder, user string) error {
-	return d.owners.Put(ctx, folder, owner{user})
+	return tablesOf(d).owners.Put(ctx, folder, owner{user})
 }
 
 // PersonalFolders yields every folder that was given to a user, in order, with the ID of that user, who may be

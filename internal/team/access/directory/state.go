@@ -73,10 +73,7 @@ func (d *Directory) load() (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	if d.views == nil {
-		d.views = newViews(d.tables)
-	}
-	s, err := d.views.state(d.cfg.Clock)
+	s, err := tablesOf(d).state(d.cfg.Clock)
 	if err != nil {
 		return nil, err
 	}

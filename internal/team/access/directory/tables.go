@@ -3,6 +3,7 @@ package directory
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -12,53 +13,68 @@ const ruleType = "access-rule"
 
 // tables has the records that a state is made of. Packages audit, links and guests have one more each.
 type tables struct {
-	users     *record.Table[User]
-	passwords *record.Table[Password]
-	tokens    *record.Table[Token]
-	groups    *record.Table[Group]
-	rules     *record.Table[Rule]
-	removals  *record.Table[removal]
-	barriers  *record.Table[barrier]
-	epochs    *record.Table[removal]
+	users       *view[User]
+	groups      *view[Group] // without removed ones, as are tokens
+	passwords   *view[Password]
+	tokens      *view[Token]
+	removals    *view[removal] // hands its keys on to removed
+	epochs      *view[removal]
+	rules       *view[Rule]
+	activations *view[activation]
+	settings    *view[Settings]
+	standings   *view[Standing]
+	factors     *view[SecondFactor]
+	displays    *view[Display]
+	languages   *view[Language]
+	sharing     *view[Sharing]
+	owners      *view[owner]
+	views       []anyView // all of the above
 
-	activations *record.Table[activation]
-	settings    *record.Table[Settings]
-	standings   *record.Table[Standing]
-	factors     *record.Table[SecondFactor]
+	barriers *record.Table[barrier]
+	store    *storage.Store
 
-	displays  *record.Table[Display]
-	languages *record.Table[Language]
-
-	sharing *record.Table[Sharing]
-	owners  *record.Table[owner]
+	// The directory's folding guards the rest, and what the views have combined.
+	likeness likenessKeys
+	removed  *sync.Map // only grows, because a revoked removal still counts
+	pending  pending
+	carried  pending
+	indexed  *State // nil if outdated
+	version  uint64 // of indexed
 }
 
-func openTables(s *storage.Store) tables {
-	return tables{
-		users:       record.Open[User](s, "access-user"),
-		passwords:   record.Open[Password](s, "access-password"),
-		tokens:      record.Open[Token](s, "access-token"),
-		groups:      record.Open[Group](s, "access-group"),
-		rules:       record.Open[Rule](s, ruleType),
-		removals:    record.Open[removal](s, "access-removal"),
-		barriers:    record.Open[barrier](s, "access-barrier"),
-		epochs:      record.Open[removal](s, "access-epoch"),
-		activations: record.Open[activation](s, "access-activation"),
-		settings:    record.Open[Settings](s, "access-settings"),
-		standings:   record.Open[Standing](s, "access-standing"),
-		factors:     record.Open[SecondFactor](s, "access-factor"),
-		displays:    record.Open[Display](s, "access-display"),
-		languages:   record.Open[Language](s, "access-language"),
-		sharing:     record.Open[Sharing](s, "access-sharing"),
-		owners:      record.Open[owner](s, "access-owner"),
+func openTables(store *storage.Store) *tables {
+	t := &tables{store: store, barriers: record.Open[barrier](store, "access-barrier"), removed: &sync.Map{}}
+	t.users = addView(t, "access-user", User{})
+	t.groups = addView(t, "access-group", Group{})
+	t.passwords = addView(t, "access-password", Password{})
+	t.tokens = addView(t, "access-token", Token{})
+	t.removals = addView(t, "access-removal", removal{}) // after all that can be removed
+	t.removals.onChange = t.noteRemoval
+	t.epochs = addView(t, "access-epoch", removal{})
+	t.rules = addView(t, ruleType, Rule{Read: Condition{{}}, Write: Condition{{}}})
+	t.activations = addView(t, "access-activation", activation{})
+	t.settings = addView(t, "access-settings", damagedSettings)
+	t.standings = addView(t, "access-standing", Standing{Suspended: true})
+	t.factors = addView(t, "access-factor", SecondFactor{Void: true})
+	t.displays = addView(t, "access-display", Display{})
+	t.languages = addView(t, "access-language", Language{})
+	t.sharing = addView(t, "access-sharing", Sharing{NoGuests: true})
+	t.owners = addView(t, "access-owner", owner{})
+	return t
+}
+
+// tablesOf returns the tables of a directory. No field or method of Directory names their type, because each package
+// that uses a Directory would then compile the generic code of all tables again. So would one that inlines this.
+//
+//go:noinline
+func tablesOf(d *Directory) *tables { return d.tables.(*tables) }
+
+func (t *tables) Close() error {
+	err := t.barriers.Close()
+	for _, v := range t.views {
+		err = errors.Join(err, v.Close())
 	}
-}
-
-func (t tables) close() error {
-	return errors.Join(t.users.Close(), t.passwords.Close(), t.tokens.Close(), t.groups.Close(), t.rules.Close(),
-		t.removals.Close(), t.barriers.Close(), t.epochs.Close(),
-		t.activations.Close(), t.settings.Close(), t.standings.Close(), t.factors.Close(),
-		t.displays.Close(), t.languages.Close(), t.sharing.Close(), t.owners.Close())
+	return err
 }
 
 // The writes below replace every version that this node has. Records that are edited have an [Updater] instead.
@@ -66,25 +82,25 @@ func (t tables) close() error {
 
 // PutPassword sets the password of a user.
 func (d *Directory) PutPassword(ctx context.Context, user string, p Password, why record.Note) error {
-	return d.passwords.PutNoted(ctx, user, p, why)
+	return tablesOf(d).passwords.PutNoted(ctx, user, p, why)
 }
 
 // PutToken stores a new token.
 func (d *Directory) PutToken(ctx context.Context, id string, t Token, why record.Note) error {
-	return d.tokens.PutNoted(ctx, id, t, why)
+	return tablesOf(d).tokens.PutNoted(ctx, id, t, why)
 }
 
 // PutRule sets the rule of a folder. The zero rule removes it. [Directory.ActivateRules] precedes the first one.
 func (d *Directory) PutRule(ctx context.Context, folder string, r Rule, why record.Note) error {
-	return d.rules.PutNoted(ctx, "/"+folder, r, why)
+	return tablesOf(d).rules.PutNoted(ctx, "/"+folder, r, why)
 }
 
 // PutDisplay sets the display name of a user.
 func (d *Directory) PutDisplay(ctx context.Context, user string, name Display, why record.Note) error {
-	return d.displays.PutNoted(ctx, user, name, why)
+	return tablesOf(d).displays.PutNoted(ctx, user, name, why)
 }
 
 // PutLanguage sets the language of a user.
 func (d *Directory) PutLanguage(ctx context.Context, user string, l Language) error {
-	return d.languages.Put(ctx, user, l)
+	return tablesOf(d).languages.Put(ctx, user, l)
 }

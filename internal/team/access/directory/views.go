@@ -2,126 +2,83 @@ package directory
 
 import (
 	"context"
-	"errors"
 	"maps"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/state/record"
 )
 
-// views keep the combined records between two states. Making a state then costs what is in force, and not what has
-// ever been; the end of a login, which is the most frequent change, costs nothing. They are not safe for concurrent use.
-type views struct {
-	users       *view[User]
-	passwords   *view[Password]
-	tokens      *view[Token] // without removed ones, as are groups
-	groups      *view[Group]
-	rules       *view[Rule]
-	epochs      *view[removal]
-	activations *view[activation]
-	settings    *view[Settings]
-	standings   *view[Standing]
-	factors     *view[SecondFactor]
-	displays    *view[Display]
-	languages   *view[Language]
-	sharing     *view[Sharing]
-	owners      *view[owner]
-	likeness    likenessKeys
-	removals    *view[removal] // hands its keys on to removed
-	removed     *sync.Map      // only grows, because a revoked removal still counts
-	pending     pending
-	carried     pending
-	indexed     *State // nil if outdated
-	version     uint64 // of indexed
-}
+// Views keep the combined records between two states. Making a state then costs what is in force, and not what has
+// ever been; the end of a login, which is the most frequent change, costs nothing.
 
-func newViews(t tables) *views {
-	return &views{
-		users: newView(t.users, User{}), passwords: newView(t.passwords, Password{}), tokens: newView(t.tokens, Token{}),
-		groups: newView(t.groups, Group{}), rules: newView(t.rules, Rule{Read: Condition{{}}, Write: Condition{{}}}),
-		epochs: newView(t.epochs, removal{}), removals: newView(t.removals, removal{}), removed: &sync.Map{},
-		activations: newView(t.activations, activation{}), settings: newView(t.settings, damagedSettings),
-		standings: newView(t.standings, Standing{Suspended: true}), factors: newView(t.factors, SecondFactor{Void: true}),
-		displays: newView(t.displays, Display{}), languages: newView(t.languages, Language{}),
-		sharing: newView(t.sharing, Sharing{NoGuests: true}), owners: newView(t.owners, owner{}),
+// state returns the part of a state that follows from the tables and the time alone.
+func (t *tables) state(clock func() time.Time) (State, error) {
+	for _, table := range t.views {
+		if err := table.update(); err != nil {
+			return State{}, err
+		}
 	}
-}
-
-// State returns the part of a state that follows from the tables and the time alone.
-func (v *views) state(clock func() time.Time) (State, error) {
-	outdate := func(string) { v.indexed = nil }
-	err := errors.Join(
-		v.users.update(outdate), v.groups.update(outdate), v.passwords.update(outdate), v.tokens.update(outdate),
-		v.removals.update(v.noteRemoval), v.epochs.update(outdate), v.rules.update(outdate),
-		v.activations.update(outdate), v.settings.update(outdate), v.standings.update(outdate), v.factors.update(outdate),
-		v.displays.update(outdate), v.languages.update(outdate), v.sharing.update(outdate), v.owners.update(outdate),
-	)
-	if err != nil {
-		return State{}, err
+	if t.indexed == nil || t.indexed.isOverdue(clock) {
+		t.indexed = t.index()
+		t.indexed.indexClaims(clock)
+		t.version++
+		t.indexed.Version = t.version
 	}
-	if v.indexed == nil || v.indexed.isOverdue(clock) {
-		v.indexed = v.index()
-		v.indexed.indexClaims(clock)
-		v.version++
-		v.indexed.Version = v.version
+	s := *t.indexed
+	for _, table := range t.views {
+		s.revoked = append(s.revoked, table.rewrites()...)
 	}
-	s := *v.indexed
-	s.revoked = slices.Concat(v.users.rewrites(), v.groups.rewrites(), v.passwords.rewrites(), v.tokens.rewrites(),
-		v.removals.rewrites(), v.epochs.rewrites(), v.rules.rewrites(),
-		v.activations.rewrites(), v.settings.rewrites(), v.standings.rewrites(), v.factors.rewrites(),
-		v.displays.rewrites(), v.languages.rewrites(), v.sharing.rewrites(), v.owners.rewrites())
 	return s, nil
 }
 
-func (v *views) noteRemoval(id string) {
-	v.removed.Store(id, nil)
-	delete(v.removals.current, id)
-	if v.users.current[id] != nil || v.groups.current[id] != nil || v.tokens.current[id] != nil {
-		v.indexed = nil
+func (t *tables) noteRemoval(id string) {
+	t.removed.Store(id, nil)
+	delete(t.removals.current, id)
+	if t.users.current[id] != nil || t.groups.current[id] != nil || t.tokens.current[id] != nil {
+		t.indexed = nil
 	}
 }
 
-func (v *views) index() *State {
+func (t *tables) index() *State {
 	s := &State{
 		userNames: names{}, groupNames: names{}, externals: map[ExternalID]string{}, rules: map[string]Rule{},
-		governing: map[string]Rule{}, removals: v.removed,
+		governing: map[string]Rule{}, removals: t.removed,
 	}
-	early := []*pending{&v.pending, &v.carried}
+	early := []*pending{&t.pending, &t.carried}
 	for _, p := range early {
-		for id := range p.of(v.removals.table.Type()) {
-			v.removed.Store(id, nil)
+		for id := range p.of(t.removals.Type()) {
+			t.removed.Store(id, nil)
 		}
 	}
-	maps.DeleteFunc(v.tokens.current, func(id string, _ *combined[Token]) bool { return s.IsRemoved(id) })
-	maps.DeleteFunc(v.groups.current, func(id string, _ *combined[Group]) bool { return s.IsRemoved(id) })
-	s.users, s.UpdateUser = v.users.valuesWith(early), v.users.updater()
-	s.groups, s.UpdateGroup = v.groups.valuesWith(early), v.groups.updater()
-	s.passwords, s.tokens, s.Epoch = v.passwords.valuesWith(early), v.tokens.values(), epochOf(v.epochs.values())
-	s.Settings, s.updateSettings = v.settings.values()[settingsKey], v.settings.updater()
-	s.standings, s.UpdateStanding = v.standings.valuesWith(early), v.standings.updater()
-	s.factors, s.UpdateFactor = v.factors.values(), v.factors.updater()
-	s.Guarded = len(v.activations.current)+len(v.settings.current)+len(s.standings)+len(s.factors) > 0 // whichever arrives first
-	for key, r := range v.rules.valuesWith(early) {
+	maps.DeleteFunc(t.tokens.current, func(id string, _ *combined[Token]) bool { return s.IsRemoved(id) })
+	maps.DeleteFunc(t.groups.current, func(id string, _ *combined[Group]) bool { return s.IsRemoved(id) })
+	s.users, s.UpdateUser = t.users.valuesWith(early), t.users.updater()
+	s.groups, s.UpdateGroup = t.groups.valuesWith(early), t.groups.updater()
+	s.passwords, s.tokens, s.Epoch = t.passwords.valuesWith(early), t.tokens.values(), epochOf(t.epochs.values())
+	s.Settings, s.updateSettings = t.settings.values()[settingsKey], t.settings.updater()
+	s.standings, s.UpdateStanding = t.standings.valuesWith(early), t.standings.updater()
+	s.factors, s.UpdateFactor = t.factors.values(), t.factors.updater()
+	s.Guarded = len(t.activations.current)+len(t.settings.current)+len(s.standings)+len(s.factors) > 0 // whichever arrives first
+	for key, r := range t.rules.valuesWith(early) {
 		s.rules[strings.TrimPrefix(key, "/")] = r
 	}
-	s.displays, s.languages, s.hadUsers = v.displays.values(), v.languages.values(), len(s.users) > 0
-	s.Sharing, s.updateSharing = v.sharing.valuesWith(early)[sharingKey], v.sharing.updater()
-	s.owners = v.owners.values()
-	v.likeness = s.indexDisplayNames(v.likeness)
+	s.displays, s.languages, s.hadUsers = t.displays.values(), t.languages.values(), len(s.users) > 0
+	s.Sharing, s.updateSharing = t.sharing.valuesWith(early)[sharingKey], t.sharing.updater()
+	s.owners = t.owners.values()
+	t.likeness = s.indexDisplayNames(t.likeness)
 	s.index()
 	return s
 }
 
-// view holds the combined values of one table.
+// view is a table with its combined values.
 type view[V narrowing[V]] struct {
-	table   *record.Table[V]
-	feed    *record.Feed[V]
-	damaged V // stands for a version that cannot be decoded
-	current map[string]*combined[V]
-	revoked map[string]*combined[V] // those with revoked versions
+	*record.Table[V]
+	feed     *record.Feed[V]
+	onChange func(key string)
+	damaged  V // stands for a version that cannot be decoded
+	current  map[string]*combined[V]
+	revoked  map[string]*combined[V] // those with revoked versions
 }
 
 // combined never changes.
@@ -130,12 +87,26 @@ type combined[V any] struct {
 	from  record.Record[V]
 }
 
-func newView[V narrowing[V]](t *record.Table[V], damaged V) *view[V] {
-	return &view[V]{t, t.Follow(), damaged, map[string]*combined[V]{}, map[string]*combined[V]{}}
+// anyView is a view of any type.
+type anyView interface {
+	update() error
+	rewrites() []func(context.Context) error
+	Close() error
 }
 
-// update calls changed with each key that it has combined again. No key leaves a table, so it never starts afresh.
-func (v *view[V]) update(changed func(key string)) error {
+// addView opens a table whose changes outdate the state.
+func addView[V narrowing[V]](t *tables, recordType string, damaged V) *view[V] {
+	table := record.Open[V](t.store, recordType)
+	v := &view[V]{
+		Table: table, feed: table.Follow(), damaged: damaged, onChange: func(string) { t.indexed = nil },
+		current: map[string]*combined[V]{}, revoked: map[string]*combined[V]{},
+	}
+	t.views = append(t.views, v)
+	return v
+}
+
+// update calls onChange with each key that it has combined again. No key leaves a table, so it never starts afresh.
+func (v *view[V]) update() error {
 	changes, err := v.feed.Next()
 	if err != nil {
 		return err
@@ -147,7 +118,7 @@ func (v *view[V]) update(changed func(key string)) error {
 		if len(now.Revoked) > 0 {
 			v.revoked[now.Key] = c
 		}
-		changed(now.Key)
+		v.onChange(now.Key)
 	}
 	return nil
 }
@@ -164,16 +135,16 @@ func (v *view[V]) updater() Updater[V] {
 	seen := maps.Clone(v.current)
 	return func(ctx context.Context, key string, value V, note record.Note) error {
 		if c := seen[key]; c != nil {
-			return v.table.Replace(ctx, c.from, value, note)
+			return v.Replace(ctx, c.from, value, note)
 		}
-		return v.table.PutNoted(ctx, key, value, note)
+		return v.PutNoted(ctx, key, value, note)
 	}
 }
 
 // rewrites returns what writes the remains of each record with a revoked version, which other nodes may never get.
 func (v *view[V]) rewrites() (all []func(context.Context) error) {
 	for _, c := range v.revoked {
-		all = append(all, func(ctx context.Context) error { return v.table.Replace(ctx, c.from, c.value, record.Note{}) })
+		all = append(all, func(ctx context.Context) error { return v.Replace(ctx, c.from, c.value, record.Note{}) })
 	}
 	return all
 }

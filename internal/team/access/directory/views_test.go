@@ -41,7 +41,6 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 	for seed := range testsize.Pick[uint64](t, 1, 2) {
 		random, mesh, ctx := rand.New(rand.NewPCG(seed, 0)), recordtest.New(t, 3), t.Context()
 		nodes := api.Map(mesh.Stores, openTables)
-		kept := api.Map(nodes, newViews)
 		audits := api.Map(mesh.Stores, func(store *storage.Store) *audit.Log {
 			log := openAudit(store)
 			t.Cleanup(func() { log.Close() })
@@ -75,11 +74,11 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 				t.Fatal(err)
 			}
 			fresh := openTables(mesh.Stores[at])
-			have, want := summary(got(kept[at].state(time.Now))), summary(got(newViews(fresh).state(time.Now)))
+			have, want := summary(got(nodes[at].state(time.Now))), summary(got(fresh.state(time.Now)))
 			if !reflect.DeepEqual(have, want) {
 				t.Fatalf("seed %d, step %d:\n got %v\nwant %v", seed, step, have, want)
 			}
-			fresh.close()
+			fresh.Close()
 			freshLog := openAudit(mesh.Stores[at])
 			listed, _, err := audits[at].List(0, math.MaxInt)
 			all, _, freshErr := freshLog.List(0, math.MaxInt)
