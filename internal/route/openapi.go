@@ -85,12 +85,13 @@ func Describe[Problem any](version string, routes []Route, hasProblems func(path
 		if d.Paths[path] == nil {
 			d.Paths[path] = make(map[string]operation)
 		}
-		d.Paths[path][strings.ToLower(r.Method)] = r.operation(hasProblems)
+		d.Paths[path][strings.ToLower(r.Method)] = operationOf(r, hasProblems)
 	}
 	return d
 }
 
-func (r Route) operation(hasProblems func(path string) bool) operation {
+// operationOf is no method, because each user of a Route would then compile the generic types of package jsonschema.
+func operationOf(r Route, hasProblems func(path string) bool) operation {
 	op := operation{Summary: r.Summary, Permission: r.Permission, Responses: map[string]message{
 		"2XX":     {Description: "Success.", Content: content(r.Handler.Response, false)},
 		"3XX":     {Description: "A redirect, or not modified."},
