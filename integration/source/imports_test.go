@@ -59,8 +59,8 @@ func brokenRule(from, to string) string {
 		return "integration tests run the binary"
 	case fromLayer < 0 || toLayer < 0:
 		return "each package belongs to a layer; see docs/DESIGN.md"
-	case within(from, "internal/lib"):
-		return "lib imports nothing of ours"
+	case within(from, "internal/lib") && !within(to, from):
+		return "a package of lib imports nothing of ours but its own parts"
 	case within(to, features...) && within(from, features...):
 		if featureOf(from) == featureOf(to) || within(from, "internal/commons/toll") && fromFolder == toFolder {
 			return ""

@@ -1,7 +1,6 @@
 package i18n
 
 import (
-	"embed"
 	"encoding/json"
 	"fmt"
 	"sync"
@@ -9,10 +8,9 @@ import (
 	"golang.org/x/text/feature/plural"
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
-)
 
-//go:embed catalog
-var files embed.FS
+	files "github.com/erwik/erwik/internal/lib/i18n/catalog"
+)
 
 // Domain is a group of messages, with a file for each language.
 type Domain string
@@ -50,8 +48,8 @@ func (l Language) Messages(domain Domain) (map[string]Translation, error) {
 	if l == Pseudo {
 		return pseudoMessages(domain)
 	}
-	name := fmt.Sprintf("catalog/%s/%s.json", l.Tag(), domain)
-	data, err := files.ReadFile(name)
+	name := fmt.Sprintf("%s/%s.json", l.Tag(), domain)
+	data, err := files.Read(name)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +78,7 @@ type catalog struct {
 	patterns []errorPattern // of errors, for [Language.Explain]
 }
 
-// catalogs holds the parsed form of the embedded files.
+// catalogs holds the parsed form of the files.
 var catalogs = Each(func(l Language) *catalog {
 	tag := language.Make(l.Tag())
 	pages, _ := l.Messages(Pages) // a test reads all files; without one, the text is English
