@@ -213,3 +213,16 @@ func TestPlanEndsWithItsContext(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestPathIsNoPattern(t *testing.T) {
+	t.Parallel()
+	var s stream
+	s.commit(nil, "first", write("Keys.md", "in the shed\n")...)
+	dir := filepath.Join(t.TempDir(), "Archive [2024]")
+	if err := os.Rename(s.repository(t), dir); err != nil {
+		t.Fatal(err)
+	}
+	if got := revisions(t, openPlan(t, dir, "")); len(got) != 1 {
+		t.Errorf("got %d revisions, want 1", len(got))
+	}
+}

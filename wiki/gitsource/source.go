@@ -231,13 +231,16 @@ func (s *Source) addObjects(folder string, depth int) error {
 	if len(s.db.loose) > maxAlternates || depth > 5 {
 		return fmt.Errorf("more than %d folders of objects (objects/info/alternates)", maxAlternates)
 	}
-	packs, err := filepath.Glob(filepath.Join(folder, "pack", "pack-*.pack"))
-	if err != nil {
+	packs := filepath.Join(folder, "pack")
+	entries, err := os.ReadDir(packs) // Glob would take the folder for a pattern, too
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	slices.Sort(packs)
-	for _, name := range packs {
-		f, err := osfs.New(filepath.Dir(name)).Open(filepath.Base(name))
+	for _, entry := range entries {
+		if !strings.HasPrefix(entry.Name(), "pack-") || !strings.HasSuffix(entry.Name(), ".pack") {
+			continue
+		}
+		f, err := osfs.New(packs).Open(entry.Name())
 		if err != nil {
 			return err
 		}
