@@ -1,7 +1,6 @@
 package folder
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"path"
@@ -10,12 +9,12 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/similar"
+	"github.com/erwik/erwik/wiki/internal/match"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 const (
-	// maxOrigins is how many vanished files of its name a new file is compared with, and how many of any name.
+	// maxOrigins is how many vanished files a new file is compared with: of its content, of its name, and of any name.
 	maxOrigins = 32
 	// While files of more than maxDeparted names are gone, an edited file is recognised only by its name.
 	maxDeparted = 1000
@@ -25,33 +24,59 @@ const (
 var linkFolders = regexp.MustCompile(`(\[\[|\]\(|\]: |(?:src|href)=")[^\]|)"\n]*/`)
 
 // findOrigin returns the vanished file of which a new file is the renamed version. Its baseline is
-// nil if there is none.
+// nil if there is none. Empty files have none, since any new file may begin so.
 func (f *Folder) findOrigin(ctx context.Context, c *compared) (filed, error) {
-	if o := f.vanished(c, f.baselines.heldAt(c.shown.git)); o.baseline != nil {
+	if o := f.vanished(c, f.baselines.heldAt(c.shown.git)); o.baseline != nil || c.disk.size == 0 {
 		return o, nil
 	}
-	equal := func(sameName bool) (o filed) {
-		if c.disk.size > 0 && f.baselines.hasSum(c.disk.sum) {
-			for _, git := range f.baselines.paths(func(n *baseline) bool {
-				return n.Sum == c.disk.sum && (path.Base(n.File) == path.Base(c.baseline.File)) == sameName
-			}) {
-				if o = f.vanished(c, git); o.baseline != nil {
-					break
-				}
-			}
+	origins, err := f.matchOrigins(ctx, c, f.pathsWithContent(c.disk))
+	if len(origins) == 0 && err == nil && c.shown.isPage() {
+		origins, err = f.matchOrigins(ctx, c, f.departedNamed(path.Base(c.shown.git)))
+	}
+	if len(origins) == 0 && err == nil && c.shown.isPage() {
+		origins, err = f.matchOrigins(ctx, c, append(f.departedPages(), f.baselines.heldPaths()...))
+	}
+	if len(origins) == 0 || err != nil {
+		return filed{}, err
+	}
+	if len(origins) > 1 {
+		return f.breakTie(ctx, c, origins)
+	}
+	return f.vanished(c, origins[0]), nil
+}
+
+// breakTie leaves out the origins that fit another new file better, because files are taken in one by one. If that does
+// not decide it, the file is new, but its text must not reach wider readers than any of them had.
+func (f *Folder) breakTie(ctx context.Context, c *compared, origins []string) (filed, error) {
+	waiting := f.baselines.paths(func(n *baseline) bool { return !n.known() })
+	var all, free []filed
+	for _, git := range origins {
+		o := f.vanished(c, git) // again: a file that no longer waits may have taken it
+		if o.baseline == nil {
+			continue
 		}
-		return o
+		all = append(all, o)
+		if !slices.ContainsFunc(waiting, func(other string) bool { return match.Closer(git, other, c.shown.git) }) {
+			free = append(free, o)
+		}
 	}
-	if o := equal(true); o.baseline != nil {
-		return o, nil
+	if len(free) == 1 {
+		return free[0], nil
 	}
-	if o, err := f.similarOrigin(ctx, c, f.departedNamed(path.Base(c.shown.git))); o.baseline != nil || err != nil {
-		return o, err
+	for _, o := range all {
+		if err := f.checkReaders(ctx, c, o); err != nil {
+			return filed{}, err
+		}
 	}
-	if o := equal(false); o.baseline != nil {
-		return o, nil
+	return filed{}, nil
+}
+
+// pathsWithContent returns the git paths whose files had the bytes of a file.
+func (f *Folder) pathsWithContent(d *diskFile) []string {
+	if !f.baselines.hasSum(d.sum) {
+		return nil
 	}
-	return f.similarOrigin(ctx, c, append(f.departedPages(), f.baselines.heldPaths()...))
+	return f.baselines.paths(func(n *baseline) bool { return n.Sum == d.sum })
 }
 
 // departedNamed returns the git paths with a last segment whose files may have moved.
@@ -86,36 +111,31 @@ func (f *Folder) vanished(c *compared, git string) filed {
 	return filed{}
 }
 
-// similarOrigin finds among some git paths a page that moved and was edited on the way, as happens
-// when an editor rewrites links.
-func (f *Folder) similarOrigin(ctx context.Context, c *compared, candidates []string) (best filed, err error) {
-	if !c.shown.isPage() || len(candidates) == 0 {
-		return best, nil
-	}
-	text, err := c.disk.text()
-	if err != nil {
-		return best, err
-	}
-	to := c.shown.git
-	slices.SortFunc(candidates, func(a, b string) int {
-		return cmp.Or(commonSuffix(b, to)-commonSuffix(a, to), cmp.Compare(a, b))
-	})
-	highest := 0.0
-	for _, git := range candidates[:min(len(candidates), maxOrigins)] {
+// matchOrigins returns those git paths among some whose vanished files fit a new one best. It disregards the folders in
+// links, which editors rewrite in a move.
+func (f *Folder) matchOrigins(ctx context.Context, c *compared, candidates []string) ([]string, error) {
+	match.Sort(candidates, c.shown.git)
+	var gone []match.File
+	for _, git := range slices.Compact(candidates) {
+		if len(gone) == maxOrigins {
+			break
+		}
 		o := f.vanished(c, git)
 		if o.baseline == nil {
 			continue
 		}
-		old, err := page.ViewOf(ctx, f.cfg.Store, o.Heads)
-		if err != nil {
-			return filed{}, err
-		}
-		score := similar.Score(linkFolders.ReplaceAllString(string(old.Text), "$1"), linkFolders.ReplaceAllString(string(text), "$1"))
-		if score >= similar.Threshold && score > highest {
-			best, highest = o, score
-		}
+		gone = append(gone, match.File{Path: git, Sum: string(o.Sum[:]), Text: func() ([]byte, error) {
+			old, err := page.ViewOf(ctx, f.cfg.Store, o.Heads)
+			if err != nil {
+				return nil, err
+			}
+			return linkFolders.ReplaceAll(old.Text, []byte("$1")), nil
+		}})
 	}
-	return best, nil
+	return match.Origins(gone, match.File{Path: c.shown.git, Sum: string(c.disk.sum[:]), Text: func() ([]byte, error) {
+		text, err := c.disk.text()
+		return linkFolders.ReplaceAll(text, []byte("$1")), err
+	}})
 }
 
 // depart notes that a file may have left its place, before the file that it became is compared.
@@ -127,11 +147,4 @@ func (f *Folder) depart(git string) {
 		f.departed[name] = map[string]bool{}
 	}
 	f.departed[name][git] = true
-}
-
-func commonSuffix(a, b string) (n int) {
-	for n < min(len(a), len(b)) && a[len(a)-1-n] == b[len(b)-1-n] {
-		n++
-	}
-	return n
 }

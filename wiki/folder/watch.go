@@ -93,7 +93,9 @@ func (f *Folder) event(e fsnotify.Event) {
 	if info, err := os.Lstat(e.Name); err != nil || !info.IsDir() {
 		f.touch(file)
 	} else if e.Has(fsnotify.Create) {
-		f.walk(file, func(file string, _ fs.DirEntry) { f.touch(file) })
+		var files []string
+		f.walk(file, func(file string, _ fs.DirEntry) { files = append(files, file) })
+		f.touch(files...)
 	}
 }
 
@@ -109,9 +111,15 @@ func (f *Folder) unwatch(dir string) {
 	}
 }
 
-// touch compares a file with its page when it has not changed for a moment.
-func (f *Folder) touch(file string) {
-	if git, ok := f.place(file); ok {
+// touch compares files with their pages when they have not changed for a moment. It places all first, for breakTie.
+func (f *Folder) touch(files ...string) {
+	var due []string
+	for _, file := range files {
+		if git, ok := f.place(file); ok {
+			due = append(due, git)
+		}
+	}
+	for _, git := range due {
 		f.baselines.reread(git)
 		f.jobs.Add(git, quiet)
 	}

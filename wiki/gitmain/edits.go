@@ -52,7 +52,7 @@ func (m *Main) planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err 
 	made := make(map[string]storage.Hash)      // git path → blob of the last edit
 	var group []edit                           // of one commit
 	changed := make(map[storage.Hash][]string) // commit → paths
-	finder := renameFinder{change: c}
+	finder := renameFinder{change: c, kept: make(map[string]bool)}
 	endGroup := func() error {
 		sorted, err := finder.withRenames(group)
 		all, group = append(all, sorted...), nil
@@ -108,8 +108,7 @@ func (m *Main) planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err 
 	for i := range all {
 		all[i].beside = changed[all[i].commit]
 	}
-	renamed := origins(all)
-	all = slices.DeleteFunc(all, func(e edit) bool { return e.passing && !renamed[e.path] })
+	all = finder.dropPassing(all)
 	return all, parseCommits(c, all)
 }
 

@@ -13,9 +13,9 @@ import (
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
+	"github.com/erwik/erwik/wiki/internal/match"
 	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/scoped"
-	"github.com/erwik/erwik/wiki/internal/similar"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -23,13 +23,6 @@ import (
 
 // maxPairs is up to how many pairs of a deleted and a new page are compared whatever their names.
 const maxPairs = 10_000
-
-// content is a page or file that a push deletes or writes, by its shown name.
-type content struct {
-	name   string
-	blob   storage.Hash
-	isPage bool
-}
 
 // checkReaders refuses a push that moves a page or file to wider readers. It lets rules follow the folders
 // that the push renames.
@@ -80,8 +73,8 @@ func (m *Main) isEmptied(folder string, deleted map[string]bool) (bool, error) {
 	}
 }
 
-// deletedBy returns the pages and files that a push deletes, with their last contents.
-func deletedBy(c *gitrepo.Change, old storage.Hash, edits []edit) (gone []content, err error) {
+// deletedBy returns the pages and files that a push deletes, by their shown names, with their last contents.
+func deletedBy(c *gitrepo.Change, old storage.Hash, edits []edit) (gone []match.File, err error) {
 	for _, e := range edits {
 		if !e.blob.IsZero() {
 			continue
@@ -97,94 +90,48 @@ func deletedBy(c *gitrepo.Change, old storage.Hash, edits []edit) (gone []conten
 			return nil, err
 		}
 		if !last.IsZero() {
-			gone = append(gone, content{name, last, e.isPage})
+			gone = append(gone, matchFile(c, name, last, e.isPage))
 		}
 	}
 	return gone, nil
 }
 
-// findMoves returns old and new names. It finds all that moved unchanged, and the pages that were
-// edited on their way to wider readers.
-func findMoves(c *gitrepo.Change, gone []content, edits []edit, plan *scoped.Plan) (moves []rename.Pair, err error) {
-	byBlob, byBase := map[storage.Hash][]content{}, map[string][]content{}
+// findMoves returns old and new names. It finds all that moved unchanged, and the pages that were edited on their way to
+// wider readers. Text can get there without a rename, so it looks further than renameFinder: across commits, at files, at
+// overwritten pages, and at each of several copies.
+func findMoves(c *gitrepo.Change, gone []match.File, edits []edit, plan *scoped.Plan) (moves []rename.Pair, err error) {
+	bySum, byBase := map[string][]match.File{}, map[string][]match.File{}
 	for _, old := range gone {
-		byBlob[old.blob] = append(byBlob[old.blob], old)
-		byBase[path.Base(old.name)] = append(byBase[path.Base(old.name)], old)
+		bySum[old.Sum] = append(bySum[old.Sum], old)
+		byBase[path.Base(old.Path)] = append(byBase[path.Base(old.Path)], old)
 	}
 	for _, e := range edits {
-		name, _ := page.ShownPath(e.path)
-		if e.from != "" && plan.Widens(shownName(e.from), name) && len(byBlob[e.blob]) == 0 {
-			moves = append(moves, rename.Pair{From: shownName(e.from), To: name}) // whatever the text was before the push
+		name := shownName(e.path)
+		written := matchFile(c, name, e.blob, e.isPage)
+		candidates := bySum[written.Sum]
+		if e.from != "" && plan.Widens(shownName(e.from), name) { // its history goes along, whatever the text is
+			moves = append(moves, rename.Pair{From: shownName(e.from), To: name})
 		}
-		if equal := byBlob[e.blob]; len(equal) > 0 {
-			moves = append(moves, rename.Pair{From: closestName(equal, name), To: name})
-			continue
+		if len(candidates) == 0 && e.isPage && e.before.IsZero() && !e.blob.IsZero() {
+			candidates = gone
+			if len(gone)*len(edits) > maxPairs {
+				candidates = byBase[path.Base(name)]
+			}
+			widens := func(old match.File) bool { return old.Text != nil && plan.Widens(old.Path, name) }
+			if !slices.ContainsFunc(candidates, widens) {
+				continue // without reading any text
+			}
 		}
-		if e.blob.IsZero() || !e.isPage || !e.before.IsZero() {
-			continue
-		}
-		candidates := gone
-		if len(gone)*len(edits) > maxPairs {
-			candidates = byBase[path.Base(name)]
-		}
-		origin, err := similarOrigin(c, candidates, content{name, e.blob, true}, plan)
+		origins, err := match.Origins(candidates, written)
 		if err != nil {
 			return nil, err
 		}
-		if origin != "" {
-			moves = append(moves, rename.Pair{From: origin, To: name})
+		if len(origins) > 0 { // in a tie, the readers of any one know as much of the text; that which is saved goes first
+			saved := max(slices.Index(origins, shownName(e.from)), 0)
+			moves = append(moves, rename.Pair{From: origins[saved], To: name})
 		}
 	}
 	return moves, nil
-}
-
-// closestName returns the name that has the longest ending in common with another.
-func closestName(all []content, name string) (closest string) {
-	longest := -1
-	for _, other := range all {
-		n := 0
-		for n < min(len(name), len(other.name)) && name[len(name)-1-n] == other.name[len(other.name)-1-n] {
-			n++
-		}
-		if n > longest {
-			closest, longest = other.name, n
-		}
-	}
-	return closest
-}
-
-// similarOrigin returns the page of which a new one is most likely a version, or "". It reads no text unless a
-// candidate has narrower readers.
-func similarOrigin(c *gitrepo.Change, candidates []content, created content, plan *scoped.Plan) (string, error) {
-	widens := false
-	for _, old := range candidates {
-		widens = widens || old.isPage && plan.Widens(old.name, created.name)
-	}
-	if !widens {
-		return "", nil
-	}
-	text, err := c.Content(created.blob)
-	if err != nil {
-		return "", err
-	}
-	var best []content
-	highest := similar.Threshold
-	for _, old := range candidates {
-		if !old.isPage {
-			continue
-		}
-		before, err := c.Content(old.blob)
-		if err != nil {
-			return "", err
-		}
-		switch score := similar.Score(string(before), string(text)); {
-		case score > highest:
-			best, highest = []content{old}, score
-		case score == highest:
-			best = append(best, old)
-		}
-	}
-	return closestName(best, created.name), nil
 }
 
 // reportKept names the edits that will not follow their pages, which the wiki has renamed meanwhile.

@@ -1,144 +1,80 @@
 package gitmain
 
 import (
-	"cmp"
-	"path"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
-	"github.com/erwik/erwik/wiki/internal/similar"
-)
-
-const (
-	// maxCompared is how many bytes of a push are compared to find pages that were renamed and edited at once.
-	// Each pair of texts counts pairCost more.
-	maxCompared = 32 << 20
-	pairCost    = 512
+	"github.com/erwik/erwik/wiki/internal/match"
 )
 
 // renameFinder finds the renames in the commits of one push.
 //
 // Leaders of different releases may each save a part of a push, and know what is saved by commit and path. So
-// a rename with an edit only orders and links two edits. It never adds or drops one.
+// a rename only orders and links two edits. It never adds or drops one.
 type renameFinder struct {
-	change   *gitrepo.Change
-	compared int // see maxCompared
+	change  *gitrepo.Change
+	matcher match.Matcher
+	kept    map[string]bool // the passing pages that are saved
+}
+
+// matchFile describes a blob to the matcher.
+func matchFile(c *gitrepo.Change, path string, blob storage.Hash, mayBeEdited bool) match.File {
+	f := match.File{Path: path, Sum: string(blob[:])}
+	if mayBeEdited {
+		f.Text = func() ([]byte, error) { return c.Content(blob) }
+	}
+	return f
 }
 
 // withRenames finds pages whose text went to a new page in the same commit. Their deletions then follow the new
 // pages directly, so the old addresses lead there.
-func (f *renameFinder) withRenames(commit []edit) ([]edit, error) {
-	linkEqual(commit)
-	byLastSegment := func(e *edit) string { return path.Base(e.path) }
-	if err := f.linkSimilar(commit, byLastSegment); err != nil {
-		return nil, err
-	}
-	if err := f.linkSimilar(commit, func(*edit) string { return "" }); err != nil {
-		return nil, err
-	}
-	moved := origins(commit)
+func (f *renameFinder) withRenames(commit []edit) (sorted []edit, err error) {
+	var gone, created []match.File
 	deletions := make(map[string]edit)
 	for _, e := range commit {
-		if moved[e.path] {
+		if e.blob.IsZero() && !e.before.IsZero() {
+			gone = append(gone, matchFile(f.change, e.path, e.before, !e.passing))
 			deletions[e.path] = e
+		} else if e.before.IsZero() && !e.blob.IsZero() {
+			created = append(created, matchFile(f.change, e.path, e.blob, true))
 		}
 	}
-	sorted := make([]edit, 0, len(commit))
+	f.keepPassing(gone, created)
+	origins, err := f.matcher.Pair(gone, created)
+	moved := make(map[string]bool)
+	for _, from := range origins {
+		moved[from] = true
+	}
 	for _, e := range commit {
-		if !moved[e.path] {
+		if e.from = origins[e.path]; e.from != "" {
+			sorted = append(sorted, e, deletions[e.from])
+		} else if !moved[e.path] {
 			sorted = append(sorted, e)
 		}
-		if e.from != "" {
-			sorted = append(sorted, deletions[e.from])
-		}
 	}
-	return sorted, nil
+	return sorted, err
 }
 
-// origins returns the paths from which edits rename pages.
-func origins(edits []edit) map[string]bool {
-	paths := make(map[string]bool)
-	for _, e := range edits {
-		if e.from != "" {
-			paths[e.from] = true
-		}
+// keepPassing keeps the last deleted page of each text that a new page has. This decides which edits a push has, so the
+// rule is frozen, and does not ask the matcher.
+func (f *renameFinder) keepPassing(gone, created []match.File) {
+	last := make(map[string]string)
+	for _, old := range gone {
+		last[old.Sum] = old.Path
 	}
-	return paths
-}
-
-func (e *edit) creates() bool { return e.before.IsZero() && !e.blob.IsZero() }
-
-// linkEqual sets the origin of each new page that has the whole text of a deleted one.
-func linkEqual(commit []edit) {
-	gone := make(map[storage.Hash]string) // paths by their text before
-	for _, e := range commit {
-		if e.blob.IsZero() {
-			gone[e.before] = e.path
-		}
-	}
-	for i := range commit {
-		if e := &commit[i]; e.creates() {
-			e.from = gone[e.blob]
-			delete(gone, e.blob)
-		}
+	for _, page := range created {
+		f.kept[last[page.Sum]] = true
 	}
 }
 
-// likeness tells how much a created page resembles a deleted one.
-type likeness struct {
-	deleted, created *edit
-	score            float64
-}
-
-// linkSimilar sets the origin of the remaining new pages that resemble a deleted one of the same group, the
-// closest pair first. It sets none if it cannot compare all pairs.
-func (f *renameFinder) linkSimilar(commit []edit, groupOf func(*edit) string) error {
-	moved := origins(commit)
-	gone := make(map[string][]*edit)
-	for i := range commit {
-		if e := &commit[i]; e.blob.IsZero() && !e.before.IsZero() && !e.passing && !moved[e.path] {
-			gone[groupOf(e)] = append(gone[groupOf(e)], e)
+// dropPassing removes the edits of the other passing pages, and the links to them.
+func (f *renameFinder) dropPassing(all []edit) []edit {
+	isDropped := func(e edit) bool { return e.passing && !f.kept[e.path] }
+	for i := range all {
+		if all[i].from != "" && isDropped(all[i+1]) { // its deletion
+			all[i].from = ""
 		}
 	}
-	var pairs []likeness
-	for i := range commit {
-		created := &commit[i]
-		if !created.creates() || created.from != "" {
-			continue
-		}
-		for _, deleted := range gone[groupOf(created)] {
-			if f.compared > maxCompared {
-				return nil
-			}
-			score, err := f.score(deleted, created)
-			if err != nil {
-				return err
-			}
-			if score >= similar.Threshold {
-				pairs = append(pairs, likeness{deleted, created, score})
-			}
-		}
-	}
-	slices.SortStableFunc(pairs, func(a, b likeness) int { return cmp.Compare(b.score, a.score) })
-	for _, pair := range pairs {
-		if pair.created.from == "" && !moved[pair.deleted.path] {
-			pair.created.from = pair.deleted.path
-			moved[pair.deleted.path] = true
-		}
-	}
-	return nil
-}
-
-func (f *renameFinder) score(deleted, created *edit) (float64, error) {
-	before, err := f.change.Content(deleted.before)
-	if err != nil {
-		return 0, err
-	}
-	after, err := f.change.Content(created.blob)
-	if err != nil {
-		return 0, err
-	}
-	f.compared += len(before) + len(after) + pairCost
-	return similar.Score(string(before), string(after)), nil
+	return slices.DeleteFunc(all, isDropped)
 }

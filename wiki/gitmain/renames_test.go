@@ -36,3 +36,28 @@ func TestPushOfRenamesWithEdits(t *testing.T) {
 		}
 	}
 }
+
+// TestTieKeepsTheEditsOfAPush: a leader of 0.5.0 saves the last passing page of each renamed text, and others wait for that.
+func TestTieKeepsTheEditsOfAPush(t *testing.T) {
+	t.Parallel()
+	w := newWiki(t)
+	w.save("Home", "x\n")
+	a := w.clone("a")
+	w.write(a, "North.md", "template\n")
+	w.write(a, "South.md", "template\n")
+	w.git(a, "add", "-A")
+	w.git(a, "commit", "-qm", "add both")
+	w.git(a, "rm", "-q", "South.md")
+	w.git(a, "mv", "North.md", "West.md")
+	if out, ok := w.push(a, "keep one"); !ok {
+		t.Fatal(out)
+	}
+	for name, want := range map[page.Name]int{"North": 0, "South": 2, "West": 1} {
+		if got, err := w.store.Revisions(name.Path()); err != nil || len(got) != want {
+			t.Errorf("%s: got %d revisions, %v; want %d", name, len(got), err, want)
+		}
+		if got := w.pages.RenamedTo(name); got != "" {
+			t.Errorf("%s: got a rename to %s, want none", name, got)
+		}
+	}
+}
