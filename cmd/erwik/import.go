@@ -65,6 +65,7 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind, o importer.Options, err error) {
 	o = importer.Options{Overwrite: f.overwrite || slices.Contains(f.base, "current"), Base: f.base, Branch: f.branch, Author: f.author, Summary: f.summary}
 	o.ZipEncoding, o.Files, o.NoHistory = f.zipEncoding, f.files, f.noHistory
+	o.AuthorWins = c.Flags().Changed("author")
 	if f.into != "" {
 		if o.Into, err = page.ParseName(strings.Trim(f.into, "/")); err != nil {
 			return 0, o, usageError{fmt.Errorf("--into: %w", err)}

@@ -59,6 +59,7 @@ type Options struct {
 	Files           string         // the folder with the uploads of a MediaWiki
 	NoHistory       bool           // of another engine, only the current texts count
 	Author, Summary string         // where the source names none
+	AuthorWins      bool           // Author also replaces the authors in the manifest of an export
 	Secrets         secret.Digests // of the node's files that must stay out
 	Progress        func(stage string, done, total int)
 	// Uploaded says that the source is one file from another machine. Its name identifies it, and nothing around it is read.

@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -89,7 +88,10 @@ func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err 
 		item, err = im.readPage(ctx, e.Item)
 		e.telling = isTelling(item.Text)
 	}
-	item.Author = cmp.Or(item.Author, im.options.Author)
+	isExported := im.folder != nil && im.folder.Export.Has(e.File)
+	if item.Author == "" || isExported && im.options.AuthorWins {
+		item.Author = im.options.Author
+	}
 	item.Summary = strings.TrimSpace(im.options.Summary + "\n\n" + item.Summary)
 	return item, err
 }
