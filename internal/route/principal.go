@@ -24,9 +24,6 @@ type Principal struct {
 	Reads, Writes *Scope
 	// Limits is nil if all subjects and buckets are open to an editor.
 	Limits *Limits
-	// OnlyReads is set for a token that an editor or admin has limited to reading. A reader's tokens can have no other
-	// scope, so theirs is no such choice.
-	OnlyReads bool
 	// Accounts is whether the wiki has users, access rules or single sign-on.
 	Accounts bool
 	// Personal is whether the caller has a personal folder, or gets one at its first use.

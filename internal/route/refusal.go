@@ -25,14 +25,6 @@ func (p Principal) Deny(format string, args ...any) error {
 	return Refuse(http.StatusForbidden, "forbidden", "ask an admin", "the user %s may not %s", p.Name, what)
 }
 
-// CheckOwnLists returns an error unless a user may change their favourites, watches and inbox.
-func (p Principal) CheckOwnLists() error {
-	if p.OnlyReads {
-		return p.Deny("change favourites, watches or the inbox")
-	}
-	return nil
-}
-
 // CheckWrite returns an error unless p may change a page or file. It does not depend on whether that exists.
 func (p Principal) CheckWrite(name string) error {
 	if p.CanWrite(name) {

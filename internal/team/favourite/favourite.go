@@ -107,9 +107,6 @@ func (l *Lists) catchUp() error {
 
 // Add makes a page a favourite. At the limit, those that the user no longer sees make room.
 func (l *Lists) Add(ctx context.Context, by route.Principal, name string) error {
-	if err := by.CheckOwnLists(); err != nil {
-		return err
-	}
 	commit, exists, err := l.wiki.Revision(ctx, name)
 	if err != nil {
 		return err
@@ -143,9 +140,6 @@ func (l *Lists) Add(ctx context.Context, by route.Principal, name string) error 
 
 // Remove ends a favourite, if there is one of that name.
 func (l *Lists) Remove(ctx context.Context, by route.Principal, name string) error {
-	if err := by.CheckOwnLists(); err != nil {
-		return err
-	}
 	byKey, err := l.namesOf(by)
 	if err != nil {
 		return err

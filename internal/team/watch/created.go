@@ -69,9 +69,6 @@ func (l *Lists) watchesCreated(user string) (bool, error) {
 }
 
 func (l *Lists) setWatchesCreated(ctx context.Context, by route.Principal, wanted bool) error {
-	if err := by.CheckOwnLists(); err != nil {
-		return err
-	}
 	present, err := l.watchesCreated(by.User)
 	if err != nil || present == wanted {
 		return err

@@ -97,9 +97,6 @@ func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
 
 // markRead ignores IDs that are neither in the inbox nor among the mentions.
 func (l *Lists) markRead(ctx context.Context, by route.Principal, ids []string) error {
-	if err := by.CheckOwnLists(); err != nil {
-		return err
-	}
 	l.marking.Lock()
 	defer l.marking.Unlock()
 	box, err := l.inbox(by)

@@ -14,9 +14,6 @@ import (
 
 // Set begins or ends watching a page or folder, with all below it.
 func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watching bool) (err error) {
-	if err := by.CheckOwnLists(); err != nil {
-		return err
-	}
 	if name == "" {
 		return route.BadRequest("page", "it is required; / is the whole wiki")
 	}

@@ -45,21 +45,23 @@ func TestMentionTellsNamesakesApart(t *testing.T) {
 	o.hana.want(200, "GET", "/-/comments/Plan", "", ">@Kim Berg (rita)<")
 }
 
-func TestReadingTokenChangesNoLists(t *testing.T) {
+func TestReadingTokenChangesOnlyItsOwnLists(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, Config{})
 	o.hana.create("Plan", "a")
-	o.operator.restrict("/", "users", "admins") // it is the scope that counts, not the rules
+	o.operator.restrict("/", "users", "users")
 	ann := o.operator.addUser("ann", api.RoleEditor)
 	reading := ann.node.bearer(t, decoded[api.Token](t, o.operator.want(200, "POST", "users/ann/tokens", `{"scope": "read"}`)).Secret)
 	for _, list := range []string{"favourites", "watches"} {
-		ann.want(204, "PUT", list+"?page=Plan", "")
-		o.rita.want(204, "PUT", list+"?page=Plan", "") // she can get no wider token
-		reading.want(403, "PUT", list+"?page=Home", "", "with this token")
-		reading.want(403, "DELETE", list+"?page=Plan", "")
-		reading.want(200, "GET", list, "", "Plan")
+		o.rita.want(204, "PUT", list+"?page=Plan", "")
+		reading.want(204, "PUT", list+"?page=Plan", "")
+		ann.want(200, "GET", list, "", "Plan")
+		reading.want(204, "DELETE", list+"?page=Plan", "")
+		ann.lacks(list, "Plan")
+		o.rita.want(200, "GET", list, "", "Plan")
 	}
-	reading.want(403, "POST", "/-/favourites", "remove=Plan")
-	reading.want(403, "POST", "/-/inbox", "unwatch=Plan")
-	reading.want(403, "POST", "inbox", `{"ids": []}`)
+	reading.want(303, "POST", "/-/favourites", "remove=Plan")
+	reading.want(303, "POST", "/-/inbox", "unwatch=Plan")
+	reading.want(200, "POST", "inbox", `{"ids": []}`)
+	reading.want(403, "PUT", "pages/New", `{"text": "x"}`)
 }

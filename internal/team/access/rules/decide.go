@@ -57,7 +57,6 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) rout
 	}
 	if who.Token != "" {
 		role = directory.NarrowerRole(role, s.Token(who.Token).Role)
-		p.OnlyReads = role == api.RoleReader && s.User(who.User).Role != api.RoleReader
 	}
 	if t := s.Token(who.Token); t.Limited() {
 		p.Limits = &route.Limits{Subjects: t.Subjects, Buckets: t.Buckets}
