@@ -89,6 +89,6 @@ web: echo "[$NODE_ENV|$AT|$(cat $DATA_DIR/step)]" >index.html; exec python3 -m h
 	a.Start().AwaitServed("app/", asBefore)
 	b.AwaitOutput("add --yes", append(deploy, "--mount", "data")...)
 	b.MustOperate(append(deploy, "--mount", "data", "--yes")...)
-	b.WantCall("app/", 200, "[production|"+a.Dir+"/volumes/app|released]")
+	b.WantCall("app/", 200, "[|"+a.Dir+"/volumes/app|released]")
 	wantShutOut(t, old, a, b)
 }

@@ -22,9 +22,6 @@ func (r *Runtime) advise(old deployment, v *version, report progress) {
 	for _, reason := range r.lostDomains(s) {
 		report.printf("warning: %s", reason)
 	}
-	if last := old.Current; last != nil && last.Plan.Driver == driver.Process && !last.Defaults && v.Defaults {
-		report("note: unlike the last version, this one gets NODE_ENV=production and HOST=127.0.0.1, unless --env sets them")
-	}
 	adviseOnData(old, v, report)
 }
 

@@ -128,8 +128,11 @@ func (v *version) follow(old deployment, o order) {
 	}
 	v.Expand = v.refersToVariables()
 	v.Defaults = v.Plan.Driver == driver.Process
-	if (o.again || o.polled) && old.Current.Plan.Driver == v.Plan.Driver { // NODE_ENV may choose its database
-		v.Defaults = old.Current.Defaults
+	if old.Current == nil || old.Current.Plan.Driver != v.Plan.Driver {
+		return
+	}
+	v.Defaults = old.Current.Defaults // NODE_ENV may choose its database
+	if o.again || o.polled {
 		wasLiteral := old.Current.refersToVariables() && !old.Current.Expand
 		if wasLiteral && maps.Equal(s.Env, old.Current.Spec.Env) && !o.confirmed { // it may be a password
 			v.Expand = false
