@@ -108,6 +108,9 @@ func (n *Node) Ready() (ready bool, reason string) {
 	if ready && n.access.Directory.Waiting() {
 		return false, "copying the access rules"
 	}
+	if ready && n.restore.lasts() {
+		return false, "restored, and catching up with its mesh"
+	}
 	if err != nil {
 		return ready, err.Error()
 	}

@@ -62,6 +62,7 @@ func TestRestoredNodeTakesNoVisitorsBeforeItHasTheRules(t *testing.T) {
 				for range 2 { // a restart does not end the wait
 					n := start(t, cfg)
 					caller{t, n, nil}.want(503, "PUT", "pages/Anonymous", `{"text": "x"}`, "joining")
+					caller{t, n, nil}.want(503, "GET", "/-/readyz", "", "not ready")
 					awaitDiagnosis(t, n, "takes no edits of visitors", true)
 					stop(t, n)
 				}
@@ -87,6 +88,7 @@ func TestLastRestoredNodeOfAnOpenWikiTakesVisitors(t *testing.T) {
 		cfg := restoreCutOff(t, m.nodes[1], backupOf(m.nodes[1]), m.nodes[0].node.Addr().String())
 		waiting := start(t, cfg)
 		timing.Pause(restoreWait)
+		caller{t, waiting, nil}.want(200, "GET", "/-/readyz", "")
 		caller{t, waiting, nil}.create("Early", "the wait has a limit")
 		awaitDiagnosis(t, waiting, "has not reached its mesh", true)
 		stop(t, waiting)
