@@ -73,6 +73,7 @@ type entry struct {
 	key     string       // the order of pages
 	head    storage.Hash // what was parsed; zero if the page stays out of snapshots
 	depth   int32        // how many folders the name has; index.add sets it
+	bars    bool         // see [markdown.Outline.EscapedBars]
 	title   string
 	weight  weight
 	aliases []string
@@ -178,6 +179,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 	}
 	e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
 	e.tasks = tasksOf(p, outline)
+	e.bars = outline.EscapedBars
 	e.weight.value, e.weight.isSet = property.Weight(p.Text)
 	e.links = make([]link, len(outline.Links))
 	for i, l := range outline.Links {
@@ -202,7 +204,7 @@ func (c *Catalog) put(e *entry) {
 	}
 	c.unlink(old)
 	old.head, old.title, old.tags, old.links = e.head, e.title, e.tags, e.links
-	old.tasks = e.tasks
+	old.tasks, old.bars = e.tasks, e.bars
 	c.link(old)
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -12,14 +13,43 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// maxFindings is how many displaced names doctor lists.
+// maxFindings is how many names of one kind doctor lists.
 const maxFindings = 50
 
 // displacement says that access rules put one page or file in the place of another.
 type displacement struct{ preferred, usual string }
 
-// Findings lists the pages in which access rules change an embed, a picture or the macros. It hides no name.
+// Findings lists the pages that may not show what their authors meant. It hides no name, and reads no page.
 func (c *Catalog) Findings() []api.Finding {
+	return append(c.embedFindings(), c.whole.barFindings()...)
+}
+
+// barFindings lists the pages in which release 0.4.0 showed a norm, and later ones show an absolute value.
+func (c *Catalog) barFindings() []api.Finding {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	var names []string
+	c.ordered.Ascend(func(e *entry) bool {
+		if e.bars {
+			names = append(names, e.name)
+		}
+		return true
+	})
+	if len(names) == 0 {
+		return nil
+	}
+	if more := len(names) - maxFindings; more > 0 {
+		names = append(names[:maxFindings], "and "+words.Count(more, "more page"))
+	}
+	return []api.Finding{{
+		Level: api.LevelNote, About: "formulas",
+		Text: `in a table's formula, \| is one bar, but was two before release 0.5.0: ` + strings.Join(names, ", "),
+		Do:   `write \Vert for a norm, or \vert for one bar; either ends this note`,
+	}}
+}
+
+// embedFindings lists the pages in which access rules change an embed, a picture or the macros.
+func (c *Catalog) embedFindings() []api.Finding {
 	var texts []string
 	for d, pages := range c.whole.displacements() {
 		slices.Sort(pages)

@@ -16,6 +16,10 @@ func (s *renderState) withoutBarEscapes(formula text.Segment, source []byte) (pa
 			return append(parts, formula)
 		}
 		s.budget.spend(costNode)
+		isDouble := at > 0 && source[formula.Start+at-1] == '\\'
+		if s.outline != nil && !isDouble {
+			s.outline.EscapedBars = true
+		}
 		parts = append(parts, formula.WithStop(formula.Start+at))
 		formula = formula.WithStart(formula.Start + at + 1)
 	}

@@ -26,6 +26,8 @@ type Outline struct {
 	// Addresses are those of links and images that leave the wiki, unless the text shows them.
 	Addresses []string
 	Headings  []Heading
+	// EscapedBars says that a formula in a table has \|, which is one bar there, but two in TeX.
+	EscapedBars bool
 
 	tags   []string // in the text
 	source []byte   // behind the properties

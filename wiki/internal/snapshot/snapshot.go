@@ -38,6 +38,7 @@ type Entry struct {
 	Aliases, Tags []string
 	Weight        float64
 	HasWeight     bool
+	EscapedBars   bool
 	Links         []Link
 	Tasks         []markdown.Task
 }
