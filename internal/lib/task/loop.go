@@ -12,7 +12,7 @@ import (
 // Loop repeats a step: at once, whenever it is woken, and after a pause.
 type Loop struct {
 	// What names the step in the log, such as "track capabilities". Of equal failures in a row, only
-	// the first is logged. Without a Logger, none is.
+	// the first is logged. Without a Logger, none is. The Logger also leads to [Failures].
 	What   string
 	Logger *slog.Logger
 	// Every is the longest pause between two steps. With zero, only Wake starts one.
@@ -35,7 +35,8 @@ var ErrIdle = errors.New("idle")
 
 // Run repeats step until ctx ends.
 func (l Loop) Run(ctx context.Context, step func(context.Context) error) {
-	logged := ""
+	attempts := NewAttempts(l.What, l.Logger)
+	defer attempts.Note(nil)
 	for ctx.Err() == nil {
 		woken := make([]<-chan struct{}, len(l.Wake))
 		for i, source := range l.Wake {
@@ -44,16 +45,13 @@ func (l Loop) Run(ctx context.Context, step func(context.Context) error) {
 		err := step(ctx)
 		switch {
 		case err == nil:
-			logged = ""
+			attempts.Note(nil)
 			Wait(ctx, l.Every, woken...)
 		case errors.Is(err, ErrIdle):
-			logged = ""
+			attempts.Note(nil)
 			Wait(ctx, 0, woken...)
-		default:
-			if l.Logger != nil && err.Error() != logged && ctx.Err() == nil {
-				l.Logger.Warn(l.What, "err", err)
-			}
-			logged = err.Error()
+		case ctx.Err() == nil:
+			attempts.Note(err)
 			l.pauseAfterFailure(ctx, woken)
 		}
 	}
