@@ -110,8 +110,8 @@ func (s *manualShell) command(ctx context.Context, line string) *exec.Cmd {
 	return cmd
 }
 
-// follow takes one step. Replication and health checks are asynchronous, so a command is repeated until it has
-// the documented output. Each command gets a new bash, so jobs and variables are kept here.
+// follow takes one step. A command must work at the first try, unless the guide tells its reader to repeat it.
+// Each command gets a new bash, so jobs and variables are kept here.
 func (s *manualShell) follow(step manualStep) {
 	s.t.Helper()
 	if line, ok := strings.CutSuffix(step.command, " &"); ok {
@@ -124,8 +124,10 @@ func (s *manualShell) follow(step manualStep) {
 		s.jobs[number-1]()
 	} else if assignment, ok := strings.CutPrefix(step.command, "export "); ok {
 		s.export(assignment)
-	} else {
+	} else if strings.Contains(step.command, " # repeat until ") {
 		timing.Eventually(s.t, step.command, func() error { return s.check(step) })
+	} else if err := s.check(step); err != nil {
+		s.t.Fatalf("%s: %v", step.command, err)
 	}
 }
 
@@ -157,14 +159,11 @@ func (s *manualShell) start(line string) {
 func (s *manualShell) export(assignment string) {
 	s.t.Helper()
 	name, _, _ := strings.Cut(assignment, "=")
-	timing.Eventually(s.t, assignment, func() error {
-		out, err := s.run(assignment + `; printf '\n%s' "$` + name + `"`)
-		if err != nil {
-			return fmt.Errorf("%w: %s", err, out)
-		}
-		s.env = append(s.env, name+"="+string(out[bytes.LastIndexByte(out, '\n')+1:]))
-		return nil
-	})
+	out, err := s.run(assignment + `; printf '\n%s' "$` + name + `"`)
+	if err != nil {
+		s.t.Fatalf("%s: %v: %s", assignment, err, out)
+	}
+	s.env = append(s.env, name+"="+string(out[bytes.LastIndexByte(out, '\n')+1:]))
 }
 
 func (s *manualShell) run(line string) ([]byte, error) {
