@@ -6,12 +6,17 @@ VERSION ?= $(shell deploy/version)
 LDFLAGS := -s -w -X main.version=$(VERSION)
 DATA ?= data
 # All targets compile alike, because each variant compiles all dependencies again. Only the race detector needs cgo.
-BUILDFLAGS ?= -trimpath
-override GOFLAGS := $(filter-out -trimpath,$(or $(GOFLAGS),$(shell $(GO) env GOFLAGS 2>/dev/null))) $(filter -trimpath,$(BUILDFLAGS))
+# The linker drops the debugger's tables anyway, and compilers spend much of their time collecting garbage.
+SHARED_FLAGS := -trimpath -gcflags=all=-dwarf=false
+BUILDFLAGS ?= $(SHARED_FLAGS)
+override GOFLAGS := $(filter-out $(SHARED_FLAGS),$(or $(GOFLAGS),$(shell $(GO) env GOFLAGS 2>/dev/null))) $(filter $(SHARED_FLAGS),$(BUILDFLAGS))
 export GOFLAGS
+export BUILD_GOGC := $(or $(GOGC),400)
 export CGO_ENABLED := 0
-# How many seeds and rounds the tests run: small or full. The seed of the property tests: 0 picks a random one.
+# How many seeds and rounds the tests run: small or full. Unless it is set, `make test` is small, and other targets are full.
+test: export ERWIK_TEST_SIZE := $(or $(ERWIK_TEST_SIZE),small)
 export ERWIK_TEST_SIZE ?= full
+# The seed of the property tests: 0 picks a random one.
 export RAPID_SEED ?= 1
 export ALL_TAGS := browser,network,foreign,compat,deploy,nightly
 # The root certificates that go into the image.
@@ -30,7 +35,7 @@ run: build ## build, and serve a wiki on :8000 from the folder data
 build: ## build the static binary bin/erwik
 	@{ command -v npm >/dev/null && $(MAKE) -s web-libs; } || echo "Without npm and its registry, there is no visual editor, and diagrams and formulas appear as source." >&2
 	@echo "Compiling. The first build takes minutes, and lists about 1,100 packages as it goes." >&2
-	$(GO) build -v $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
+	GOGC=$(BUILD_GOGC) $(GO) build -v $(BUILDFLAGS) -ldflags '$(LDFLAGS)' -o bin/erwik ./cmd/erwik
 web-libs: wiki/web/libs/texvc.js.gz wiki/web/libs/mermaid.json.gz wiki/web/libs/visual.js.gz wiki/web/libs/together.js.gz ## fetch the libraries for diagrams and formulas, and bundle the scripts of the editor, with npm
 $(NPM): package-lock.json
 	npm ci
@@ -59,8 +64,10 @@ clean: ## remove what build made
 
 # Testing: docs/TESTING.md describes the lanes, and the suites that tests join with a //suite: comment
 
-test: ## run all tests that this machine can, and name the rest. Some lanes: LANES=browser. More: WITH="lint race compat"
-	@.ci/test $(if $(LANES),,--available) $(or $(LANES),units scripts loopback browser network foreign) $(WITH)
+test: ## run the units with few seeds, and the main paths of the whole program. Other lanes: LANES=browser. More: WITH=lint
+	@.ci/test $(or $(LANES),--available scripts units loopback samples main-paths triangle) $(WITH)
+test-all: ## run all lanes with all seeds, the builds of real applications, and upgrades from all releases (as root)
+	@ERWIK_TEST_SIZE=full .ci/test all
 check: lint ## run lint and `go test ./...`; needs only Go and git
 	ERWIK_TEST_SIZE=small $(GO) test -vet=off ./...
 lint: ## gofmt, vet and staticcheck find nothing to change, and all compiles for macOS and Windows
@@ -94,7 +101,7 @@ fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@set -o pipefail; .ci/suite decoders --list | xargs -P 2 -I{} .ci/fuzz {} 10s
 
-NIGHTLY := $(addprefix nightly-,chaos drill mesh disk idle lines nodes kills apps kubernetes race fuzz vet)
+NIGHTLY := $(addprefix nightly-,chaos drill mesh disk idle lines nodes kills apps deploy kubernetes race fuzz vet)
 nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, live fuzzing
 	$(MAKE) -j1 --keep-going $(NIGHTLY)
 $(NIGHTLY): nightly-%:

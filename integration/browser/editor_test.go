@@ -72,6 +72,8 @@ func TestBrowserTools(t *testing.T) {
 
 // TestBrowserFiles: files go where they were dropped, while the author goes on writing. Saving waits for them, and Undo
 // still works.
+//
+//suite:main-paths
 func TestBrowserFiles(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "e1").Start().AwaitReady()

@@ -125,6 +125,8 @@ func (b *browser) chooseLanguage(n *harness.Node, tag, text string) {
 
 // TestBrowserFirstDay goes from an empty data directory to a closed wiki with a private folder and a resolved review.
 // It runs only erwik serve.
+//
+//suite:main-paths
 func TestBrowserFirstDay(t *testing.T) {
 	t.Parallel()
 	team := foundTeam(t)

@@ -20,6 +20,8 @@ func (b *browser) find(words string) {
 }
 
 // TestPeopleFind: a typo in the search field still leads to the page, by keyboard alone.
+//
+//suite:main-paths
 func TestPeopleFind(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
@@ -35,6 +37,8 @@ func TestPeopleFind(t *testing.T) {
 }
 
 // TestPeopleWrite: a red link leads to an editor, and turns blue when the page is saved.
+//
+//suite:main-paths
 func TestPeopleWrite(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
@@ -56,6 +60,8 @@ func TestPeopleWrite(t *testing.T) {
 }
 
 // TestPeopleRename: the links on 1,000 pages follow a page to its new name.
+//
+//suite:main-paths
 func TestPeopleRename(t *testing.T) {
 	t.Parallel()
 	const links = 1000

@@ -14,6 +14,8 @@ import (
 
 // TestBrowserConflict: Ann and Bob change one line, and Ann another one. Bob saves
 // twice, and Ann's other change stays.
+//
+//suite:main-paths
 func TestBrowserConflict(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
@@ -64,6 +66,8 @@ func TestBrowserConflict(t *testing.T) {
 
 // TestBrowserDraft: a text that was not saved is back when the editor is opened again,
 // and typing does not destroy it.
+//
+//suite:main-paths
 func TestBrowserDraft(t *testing.T) {
 	t.Parallel()
 	inBothEditors(t, func(t *testing.T, b *browser) {
@@ -94,6 +98,8 @@ func TestBrowserDraft(t *testing.T) {
 }
 
 // TestBrowserNodeDown: a save that gets no answer is repeated until the node is back.
+//
+//suite:main-paths
 func TestBrowserNodeDown(t *testing.T) {
 	t.Parallel()
 	inBothEditors(t, func(t *testing.T, b *browser) {

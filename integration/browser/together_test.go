@@ -117,6 +117,8 @@ func awaitSameText(want string, all ...*browser) {
 const troubleBar = `document.querySelector("[data-together-trouble]")`
 
 // TestBrowserTogether has a writer in each editor, one of them behind a reverse proxy.
+//
+//suite:main-paths
 func TestBrowserTogether(t *testing.T) {
 	t.Parallel()
 	const table = "\n| Who | Task |\n|---|---|\n| one | two |\n"

@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
+//suite:long
 func TestCompatApps(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkAppsShutOut, thirdRelease)
@@ -61,6 +62,7 @@ func wantShutOut(t *testing.T, old release, a, b *harness.Node) {
 	}
 }
 
+//suite:long
 func TestCompatMounts(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkMountsShutOut, fourthRelease)

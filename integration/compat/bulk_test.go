@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
+//suite:long
 func TestCompatBulkCopy(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkBulkCopy, thirdRelease)

@@ -46,7 +46,7 @@ func withReleases(t *testing.T, check func(*testing.T, release), commits ...stri
 
 // TestCompatBuilds builds the releases before any other test starts a node.
 func TestCompatBuilds(t *testing.T) {
-	for _, commit := range []string{firstRelease, secondRelease, thirdRelease, fourthRelease, lastRelease} {
+	for _, commit := range releasesSince(t, firstRelease) {
 		r := buildRelease(t, commit)
 		harness.NoError(t, harness.Holds(tool(t, ".", r.binary, "version"), commit))
 	}
@@ -55,35 +55,32 @@ func TestCompatBuilds(t *testing.T) {
 
 func TestCompatRollingFeatures(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkRollingFeatures, thirdRelease, fourthRelease, lastRelease)
+	withReleases(t, checkRollingFeatures, releasesSince(t, thirdRelease)...)
 }
 
 func TestCompatRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkRollingUpgrade, secondRelease, thirdRelease)
-	if *thorough {
-		withReleases(t, checkRollingUpgrade, fourthRelease, lastRelease)
-	}
+	withReleases(t, checkRollingUpgrade, releasesSince(t, secondRelease)...)
 }
 
 func TestCompatMixedBehindNAT(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkMixedBehindNAT, secondRelease, thirdRelease)
-	if *thorough {
-		withReleases(t, checkMixedBehindNAT, fourthRelease, lastRelease)
-	}
+	withReleases(t, checkMixedBehindNAT, releasesSince(t, secondRelease)...)
 }
 
+//suite:long
 func TestCompatFreshData(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkFreshData, secondRelease, thirdRelease)
 }
 
+//suite:long
 func TestCompatReopenedData(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkReopenedData, firstRelease)
 }
 
+//suite:long
 func TestCompatFreshFeatures(t *testing.T) {
 	t.Parallel()
 	for _, sample := range featureSamples {
@@ -98,31 +95,37 @@ func TestCompatSurfaceIsListed(t *testing.T) {
 	withReleases(t, checkSurfaceIsListed, lastRelease)
 }
 
+//suite:long
 func TestCompatRulesShutOut(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkRulesShutOut, secondRelease)
 }
 
+//suite:long
 func TestCompatLoginsShutOut(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkLoginsShutOut, thirdRelease)
 }
 
+//suite:long
 func TestCompatRecords(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkRecords, secondRelease)
 }
 
+//suite:long
 func TestCompatMessages(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkMessages, secondRelease)
 }
 
+//suite:long
 func TestCompatImportAtOldNode(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkImportAtOldNode, secondRelease)
 }
 
+//suite:long
 func TestCompatVersionMismatch(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkVersionMismatch, firstRelease)
@@ -133,7 +136,7 @@ func TestCompatGoAPI(t *testing.T) {
 	const module = "github.com/erwik/erwik"
 	apidiff, now := tool(t, "../..", "go", "tool", "-n", "apidiff"), filepath.Join(t.TempDir(), "api")
 	tool(t, "../..", apidiff, "-m", "-w", now, module)
-	for _, commit := range []string{secondRelease, thirdRelease, fourthRelease, lastRelease} {
+	for _, commit := range releasesSince(t, secondRelease) {
 		old := buildRelease(t, commit)
 		// The file's format belongs to the version of apidiff, whose path in the build cache is its hash.
 		name := fmt.Sprintf("%s-api-%.8x", commit, sha256.Sum256([]byte(apidiff)))

@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
+//suite:long
 func TestCompatEditKinds(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkEditKinds, fourthRelease)

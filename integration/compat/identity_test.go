@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
+//suite:long
 func TestCompatIdentity(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkIdentity, thirdRelease)

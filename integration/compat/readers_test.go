@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
+//suite:long
 func TestCompatReaders(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkReaders, fourthRelease)

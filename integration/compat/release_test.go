@@ -7,9 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
 // The commits that count as releases.
@@ -20,6 +22,13 @@ const (
 	fourthRelease = "924e44bb" // 0.4.0
 	lastRelease   = "85bb5bed" // 0.5.0
 )
+
+// releasesSince returns a release and all later ones at the full size, and otherwise only the last. A test that is only
+// about older releases belongs to the suite long instead.
+func releasesSince(t *testing.T, oldest string) []string {
+	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, lastRelease}
+	return testsize.Pick(t, []string{lastRelease}, all[slices.Index(all, oldest):])
+}
 
 var thorough = flag.Bool("thorough", false, "also run the checks against the last release that cost CI too much")
 

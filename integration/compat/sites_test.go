@@ -10,6 +10,8 @@ import (
 
 // TestCompatStatedSites: the last release passes statements on, votes beside nodes that make them, and opens a data
 // directory that has stored some.
+//
+//suite:long
 func TestCompatStatedSites(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkStatedSites, fourthRelease)

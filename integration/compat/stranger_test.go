@@ -11,6 +11,8 @@ import (
 )
 
 // TestCompatStranger replaces the founder by an empty node. One of the two sides runs the last release.
+//
+//suite:long
 func TestCompatStranger(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkStranger, fourthRelease)

@@ -11,6 +11,8 @@ import (
 
 // TestCompatRestoredWiki: the last release has restored a wiki, and its empty node is stuck. Upgrades mend that, and
 // rollbacks lose nothing.
+//
+//suite:long
 func TestCompatRestoredWiki(t *testing.T) {
 	t.Parallel()
 	old := buildRelease(t, fourthRelease)

@@ -38,6 +38,8 @@ func copyInto(t *testing.T, dir string, pairs ...string) {
 }
 
 // TestRuntimeGin: a module for Go 1.19, with its program in cmd/, runs unchanged in wasm.
+//
+//suite:long
 func TestRuntimeGin(t *testing.T) {
 	t.Parallel()
 	n, source := harness.HostMesh(t, "wasm")[0], t.TempDir()
@@ -78,6 +80,8 @@ func greetingWheel(t *testing.T) string {
 }
 
 // TestRuntimeFlaskAndSite uses the Flask of the machine.
+//
+//suite:long
 func TestRuntimeFlaskAndSite(t *testing.T) {
 	t.Parallel()
 	n := harness.HostMesh(t, "process")[0]

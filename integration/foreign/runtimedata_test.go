@@ -87,6 +87,7 @@ func (s shopper) keepWriting(n *harness.Node, prefix string) (stop func() []stri
 	return func() []string { cancel(); writing.Wait(); return saved }
 }
 
+//suite:long
 func TestRuntimeExpress(t *testing.T) { checkExpress(t, 1) }
 
 // checkExpress: an app with SQLite and a login goes from git to its own name. It keeps all committed rows through

@@ -78,6 +78,8 @@ func hintedDeployments() map[string]hinted {
 var hint = regexp.MustCompile(`(?m)^.*\badd (--.*)$`)
 
 // TestRuntimeHints does what each message says, until the program answers.
+//
+//suite:long
 func TestRuntimeHints(t *testing.T) {
 	t.Parallel()
 	n := harness.HostMesh(t, "wasm,js,process")[0]

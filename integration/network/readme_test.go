@@ -12,6 +12,8 @@ import (
 )
 
 // TestReadmeShowsTheDetour: in the mesh of the compose file, the README's command needs neither a save nor a credential.
+//
+//suite:triangle
 func TestReadmeShowsTheDetour(t *testing.T) {
 	t.Parallel()
 	readme := string(harness.ContentOf(t, "../../README.md"))

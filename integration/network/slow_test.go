@@ -17,6 +17,7 @@ import (
 // is killed, and E3 still gets every save over the slow link.
 //
 //suite:timing
+//suite:triangle
 func TestSlowLink(t *testing.T) {
 	w := harness.NewNetwork(t, "e1", "e2", "e3")
 	w.Throttle("e1", "e3", "2kbit")

@@ -1,5 +1,5 @@
-// Package testsize tells a test how many seeds or rounds to run: a few under a plain `go test`, and the full
-// count if ERWIK_TEST_SIZE is "full", as `make test` sets it.
+// Package testsize tells a test how many seeds or rounds to run: a few by default, and the full
+// count if ERWIK_TEST_SIZE is "full", as `make test-all` sets it.
 //
 // Its functions take the test because Go's result cache sees only the variables that are read while tests run.
 package testsize
@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// Pick returns small by default, and full under `make test`.
+// Pick returns small by default, and full under `make test-all`.
 func Pick[T any](t testing.TB, small, full T) T {
 	t.Helper()
 	size := os.Getenv("ERWIK_TEST_SIZE")
@@ -23,7 +23,7 @@ func Pick[T any](t testing.TB, small, full T) T {
 	return small
 }
 
-// Sample returns n evenly spaced cases by default, among them the first and the last, and all under `make test`.
+// Sample returns n evenly spaced cases by default, among them the first and the last, and all under `make test-all`.
 // It returns at least those two.
 func Sample[T any](t testing.TB, n int, all []T) []T {
 	t.Helper()
