@@ -32,22 +32,22 @@ func (m *Main) applyPush(d *format.Decision) error {
 	return c.Commit()
 }
 
-// nextPush returns a parcel or a push that can be decided, or nil, and when to look again.
+// nextPush returns an archive or a push that can be decided, or nil, and when to look again.
 func (m *Main) nextPush() (*format.Push, time.Duration) {
-	parcel := m.nextParcel()
-	if parcel == nil {
+	archive := m.nextArchive()
+	if archive == nil {
 		return m.nextRequest()
 	}
-	if m.votersHave(parcel) && m.isSound(parcel.Hash) {
-		return &format.Push{Pack: parcel.Hash}, 0
+	if m.votersHave(archive) && m.isSound(archive.Hash) {
+		return &format.Push{Pack: archive.Hash}, 0
 	}
 	push, _ := m.nextRequest()
 	return push, retryEvery
 }
 
-// isSound reports whether a parcel can be applied.
-func (m *Main) isSound(parcel storage.Hash) bool {
-	c, err := m.changeOfParcel(parcel)
+// isSound reports whether an archive can be applied.
+func (m *Main) isSound(archive storage.Hash) bool {
+	c, err := m.changeOfArchive(archive)
 	if err == nil {
 		c.Drop()
 	}

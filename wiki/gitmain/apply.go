@@ -65,10 +65,10 @@ func (m *Main) apply(d *format.Decision) (err error) {
 		return err
 	}
 	switch {
-	case isSeal(d):
-		err = m.applySeal(d)
-	case isParcel(d):
-		err = m.applyParcel(d)
+	case statesFingerprint(d):
+		err = m.applyFingerprint(d)
+	case isArchive(d):
+		err = m.applyArchive(d)
 	case d.Push != nil:
 		err = m.applyPush(d)
 	default:
@@ -89,7 +89,7 @@ func (m *Main) apply(d *format.Decision) (err error) {
 	m.waitingSince = time.Time{}
 	m.mu.Unlock()
 	m.number, m.quorum, m.decided = d.Number, d.Quorum, m.cfg.Clock()
-	m.sealed, m.stored, m.delivered = m.sealed.at(d), m.erased.set, isParcel(d)
+	m.stated, m.stored, m.afterArchive = m.stated.at(d), m.erased.set, isArchive(d)
 	m.applied.Store(d.Number)
 	return nil
 }
@@ -189,8 +189,8 @@ func (m *Main) changeOf(d *format.Decision) (*gitrepo.Change, error) {
 func (m *Main) setState(c *gitrepo.Change, d *format.Decision) {
 	c.Batch.Set([]byte{'S'}, append(binary.BigEndian.AppendUint64(nil, d.Number), d.Quorum.String()...))
 	c.Batch.Set(followedKey(d.Number), followedOf(d).encode())
-	if sealed := m.sealed.at(d); isSeal(d) || sealed != m.sealed {
-		c.Batch.Set([]byte(sealedKey), binary.BigEndian.AppendUint64(nil, uint64(sealed)))
+	if stated := m.stated.at(d); statesFingerprint(d) || stated != m.stated {
+		c.Batch.Set([]byte(fingerprintKey), binary.BigEndian.AppendUint64(nil, uint64(stated)))
 	}
 	if m.stored != m.erased.set {
 		c.Batch.Set([]byte(erasedKey), m.erased.encode())

@@ -17,48 +17,48 @@ import (
 	"github.com/erwik/erwik/wiki/gitrepo"
 )
 
-// Files that only git has would go with the pushes that an erasure drops. A parcel carries them over. It is a push
-// without a tip, since the history that it will follow does not exist yet. Its content is a tar archive. It reaches all
+// Files that only git has would go with the pushes that an erasure drops. An archive keeps them. It is a push
+// without a tip, since the history that it will follow does not exist yet. Its content is in tar format. It reaches all
 // nodes like any commit, and whoever leads decides for it. Each node then makes the same commit from it.
 
 const (
-	// parcelMessage begins the message of a parcel. The push follows whose erasure makes it due, or zeros for at once.
-	parcelMessage = "git files\n\nOf: "
+	// archiveMessage begins the message of an archive. The push follows whose erasure makes it due, or zeros for at once.
+	archiveMessage = "git files\n\nOf: "
 	// The records of a file in the archive.
 	modeRecord     = "ERWIK.mode"
 	replacesRecord = "ERWIK.replaces"
-	// maxReplaced bounds the earlier versions that a parcel names for one file.
+	// maxReplaced bounds the earlier versions that an archive names for one file.
 	maxReplaced = 1000
 )
 
-func parcelPath() string { return format.PushPath(storage.Hash{}) }
+func archivePath() string { return format.PushPath(storage.Hash{}) }
 
-func isParcel(d *format.Decision) bool { return d.Push != nil && d.Push.Tip.IsZero() }
+func isArchive(d *format.Decision) bool { return d.Push != nil && d.Push.Tip.IsZero() }
 
-func deliveredKey(parcel storage.Hash) []byte { return append([]byte{'C'}, parcel[:]...) }
+func archiveKey(archive storage.Hash) []byte { return append([]byte{'C'}, archive[:]...) }
 
-// sourceOf returns the push whose erasure makes a parcel due.
-func sourceOf(parcel *storage.Commit) (storage.Hash, error) {
-	return storage.ParseHash(strings.TrimSpace(strings.TrimPrefix(parcel.Message, parcelMessage)))
+// sourceOf returns the push whose erasure makes an archive due.
+func sourceOf(archive *storage.Commit) (storage.Hash, error) {
+	return storage.ParseHash(strings.TrimSpace(strings.TrimPrefix(archive.Message, archiveMessage)))
 }
 
-// carried is a file in a parcel.
-type carried struct {
+// archivedFile is a file in an archive.
+type archivedFile struct {
 	path     string
 	mode     string // empty: it is deleted
 	data     []byte
 	replaces []string // the blobs of its earlier versions
 }
 
-// canCarry reports whether only git has a file, and a push could have left it on main.
-func canCarry(path, mode string) bool {
+// canArchive reports whether only git has a file, and a push could have left it on main.
+func canArchive(path, mode string) bool {
 	if _, _, inWiki := wikiPath(path); inWiki || strings.HasPrefix(path, ".erwik/") || harmsClone(path) {
 		return false
 	}
 	return slices.Contains([]string{"", gitrepo.ModeFile, gitrepo.ModeExecutable, "100664"}, mode)
 }
 
-func encodeParcel(files []carried) ([]byte, error) {
+func encodeArchive(files []archivedFile) ([]byte, error) {
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)
 	for _, f := range files {
@@ -75,7 +75,7 @@ func encodeParcel(files []carried) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-func parseParcel(data []byte) (files []carried, err error) {
+func parseArchive(data []byte) (files []archivedFile, err error) {
 	r := tar.NewReader(bytes.NewReader(data))
 	left := int64(len(data)) // sparse files could be larger
 	for {
@@ -86,9 +86,9 @@ func parseParcel(data []byte) (files []carried, err error) {
 		if err != nil {
 			return nil, err
 		}
-		f := carried{path: h.Name, mode: h.PAXRecords[modeRecord], replaces: strings.Fields(h.PAXRecords[replacesRecord])}
-		if h.Typeflag != tar.TypeReg || h.Size > left || !canCarry(f.path, f.mode) {
-			return nil, fmt.Errorf("a parcel cannot carry %.200q", f.path)
+		f := archivedFile{path: h.Name, mode: h.PAXRecords[modeRecord], replaces: strings.Fields(h.PAXRecords[replacesRecord])}
+		if h.Typeflag != tar.TypeReg || h.Size > left || !canArchive(f.path, f.mode) {
+			return nil, fmt.Errorf("an archive cannot hold %.200q", f.path)
 		}
 		left -= h.Size
 		if f.data, err = io.ReadAll(r); err != nil {
@@ -98,7 +98,7 @@ func parseParcel(data []byte) (files []carried, err error) {
 	}
 }
 
-// readPush returns the pack of a push, or the archive of a parcel.
+// readPush returns the pack of a push, or the tar file of an archive.
 func (m *Main) readPush(r storage.Revision) ([]byte, error) {
 	if missing, err := m.cfg.Store.MissingBytes(r.Arrival); err != nil || missing > 0 {
 		return nil, cmp.Or(err, errIncomplete)
@@ -111,17 +111,17 @@ func (m *Main) readPush(r storage.Revision) ([]byte, error) {
 	return io.ReadAll(file)
 }
 
-func (m *Main) readParcel(r storage.Revision) ([]carried, error) {
+func (m *Main) readArchive(r storage.Revision) ([]archivedFile, error) {
 	data, err := m.readPush(r)
 	if err != nil {
 		return nil, err
 	}
-	return parseParcel(data)
+	return parseArchive(data)
 }
 
-// saveParcel stores a parcel, unless an equal one waits already.
-func (m *Main) saveParcel(ctx context.Context, source storage.Hash, files []carried) (err error) {
-	data, err := encodeParcel(files)
+// saveArchive stores an archive, unless an equal one waits already.
+func (m *Main) saveArchive(ctx context.Context, source storage.Hash, files []archivedFile) (err error) {
+	data, err := encodeArchive(files)
 	if err != nil {
 		return err
 	}
@@ -131,14 +131,14 @@ func (m *Main) saveParcel(ctx context.Context, source storage.Hash, files []carr
 	}
 	defer func() { err = errors.Join(err, upload.Release()) }()
 	draft := storage.Draft{
-		Kind: storage.KindPush, Path: parcelPath(), Content: upload.Manifest().Encode(), Author: storage.Ident{Name: "git"},
-		Message: parcelMessage + source.String() + "\n", Urgent: true,
+		Kind: storage.KindPush, Path: archivePath(), Content: upload.Manifest().Encode(), Author: storage.Ident{Name: "git"},
+		Message: archiveMessage + source.String() + "\n", Urgent: true,
 	}
-	parcels, err := m.cfg.Store.Revisions(parcelPath())
+	archives, err := m.cfg.Store.Revisions(archivePath())
 	if err != nil {
 		return err
 	}
-	for _, r := range parcels {
+	for _, r := range archives {
 		content, err := m.cfg.Store.Content(r.Hash)
 		if err == nil && !r.Revoked && r.Message == draft.Message && bytes.Equal(content, draft.Content) {
 			return nil
@@ -148,20 +148,20 @@ func (m *Main) saveParcel(ctx context.Context, source storage.Hash, files []carr
 	return err
 }
 
-// nextParcel returns the oldest parcel that is due and not on main, or nil. Its chunks may be on their way, but one
+// nextArchive returns the oldest archive that is due and not on main, or nil. Its chunks may be on their way, but one
 // that lacks them for long must not keep main away.
-func (m *Main) nextParcel() (coming *storage.Commit) {
-	parcels, err := m.cfg.Store.Revisions(parcelPath())
+func (m *Main) nextArchive() (coming *storage.Commit) {
+	archives, err := m.cfg.Store.Revisions(archivePath())
 	if err != nil {
 		m.log.Warn("look for files that an erasure has taken from the git branch main", "err", err)
 	}
-	for _, r := range slices.Backward(parcels) {
+	for _, r := range slices.Backward(archives) {
 		source, err := sourceOf(r.Commit)
 		due := err == nil && !r.Revoked && (source.IsZero() || m.erased.commits[source])
-		if !due || mayHave(m.db, deliveredKey(r.Hash)) {
+		if !due || mayHave(m.db, archiveKey(r.Hash)) {
 			continue
 		}
-		_, err = m.readParcel(r)
+		_, err = m.readArchive(r)
 		if err == nil {
 			return r.Commit
 		}
@@ -172,37 +172,37 @@ func (m *Main) nextParcel() (coming *storage.Commit) {
 	return coming
 }
 
-// applyParcel adds a commit with the files of a parcel, unless main has them.
-func (m *Main) applyParcel(d *format.Decision) error {
-	c, err := m.changeOfParcel(d.Push.Pack)
+// applyArchive adds a commit with the files of an archive, unless main has them.
+func (m *Main) applyArchive(d *format.Decision) error {
+	c, err := m.changeOfArchive(d.Push.Pack)
 	if err != nil {
 		return err
 	}
 	m.setState(c, d)
-	c.Batch.Set(deliveredKey(d.Push.Pack), nil)
+	c.Batch.Set(archiveKey(d.Push.Pack), nil)
 	c.Batch.Delete([]byte{'P'})
 	return c.Commit()
 }
 
-func (m *Main) changeOfParcel(parcel storage.Hash) (*gitrepo.Change, error) {
-	r, err := m.cfg.Store.Revision(parcel)
+func (m *Main) changeOfArchive(archive storage.Hash) (*gitrepo.Change, error) {
+	r, err := m.cfg.Store.Revision(archive)
 	if err != nil {
 		return nil, err
 	}
-	files, err := m.readParcel(r)
+	files, err := m.readArchive(r)
 	if err != nil {
 		return nil, err
 	}
 	c := m.repo.Begin(nil)
-	if err := commitParcel(c, r.Commit, files); err != nil {
+	if err := commitArchive(c, r.Commit, files); err != nil {
 		c.Drop()
 		return nil, err
 	}
 	return c, nil
 }
 
-// commitParcel merges the files like those of another history. Their ancestors are the versions that they replace.
-func commitParcel(c *gitrepo.Change, parcel *storage.Commit, files []carried) error {
+// commitArchive merges the files like those of another history. Their ancestors are the versions that they replace.
+func commitArchive(c *gitrepo.Change, archive *storage.Commit, files []archivedFile) error {
 	tip, ours := c.Tip()
 	var before, after []gitrepo.File
 	for _, f := range files {
@@ -229,6 +229,6 @@ func commitParcel(c *gitrepo.Change, parcel *storage.Commit, files []carried) er
 	if err != nil || tree == ours {
 		return err
 	}
-	author := storage.Ident{Name: "erwik", Time: parcel.Committer.Time}
+	author := storage.Ident{Name: "erwik", Time: archive.Committer.Time}
 	return c.Add(c.Put(gitrepo.Commit, encodeCommit(tree, tip, author.Time, author, "Keep the files that only git has")))
 }

@@ -29,8 +29,8 @@
 // follow; an erased push ends the chain, too. The leader begins a new quorum there, and git waits until that has
 // decided the later edits again (rewrite.go). The old decisions attach nowhere, so they are not merged.
 //
-// Leaders state their erased set in seals (seal.go), by which any node knows the dropped commits (gone.go). Parcels
-// carry over the files that only git has (parcel.go).
+// Leaders state their erased set by its fingerprint (fingerprint.go), so any node knows the dropped commits (gone.go).
+// Archives keep the files that only git has (archive.go).
 //
 // # Guarantees
 //
@@ -58,8 +58,8 @@
 //	'L' log(40)  → sequence(8), hash(20): how far main contains the log
 //	'H' path     → heads of the path on main, as in package storage
 //	'E'          → the erased commits for which the table is valid(20 each)
-//	'T'          → fingerprint that holds for the last decision(8), once there was a seal
+//	'T'          → fingerprint that holds for the last decision(8), once one was stated
 //	'W'          → nothing: main is not whole yet after an erasure
 //	'R' path     → nothing: a ban has taken commits of the path off main
-//	'C' hash(20) → nothing: main has the files of this parcel
+//	'C' hash(20) → nothing: main has the files of this archive
 package gitmain

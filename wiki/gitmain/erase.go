@@ -31,13 +31,13 @@ type Rewrite struct {
 // PlanErasure says what erasing commits of pages, files and deletions would do to main. holds, unless it is nil,
 // reports whether an object has a text that is erased. It needs no majority, and builds main only if pushes are affected.
 func (m *Main) PlanErasure(ctx context.Context, commits []storage.Hash, holds func(io.Reader) (bool, error)) (Rewrite, error) {
-	return m.planErasure(ctx, m.tracesOf(commits, holds), func(context.Context, *cargo) {})
+	return m.planErasure(ctx, m.tracesOf(commits, holds), func(context.Context, *gitOnlyFiles) {})
 }
 
 // PrepareErasure is [Main.PlanErasure], and also saves the files that only git has. They return to main once the pushes
 // are erased.
 func (m *Main) PrepareErasure(ctx context.Context, commits []storage.Hash, holds func(io.Reader) (bool, error)) (Rewrite, error) {
-	return m.planErasure(ctx, m.tracesOf(commits, holds), m.ship)
+	return m.planErasure(ctx, m.tracesOf(commits, holds), m.saveArchives)
 }
 
 // plan works out one [Rewrite].
@@ -52,7 +52,7 @@ type plan struct {
 	built   *position // nil: the chain is an estimate
 }
 
-func (m *Main) planErasure(ctx context.Context, t *traces, ship func(context.Context, *cargo)) (Rewrite, error) {
+func (m *Main) planErasure(ctx context.Context, t *traces, saveArchives func(context.Context, *gitOnlyFiles)) (Rewrite, error) {
 	p := &plan{m: m, traces: t, tainted: make(map[storage.Hash]bool)}
 	if len(t.first) == 0 && t.holds == nil {
 		return Rewrite{}, nil
@@ -75,7 +75,7 @@ func (m *Main) planErasure(ctx context.Context, t *traces, ship func(context.Con
 	if err := ctx.Err(); err != nil {
 		return Rewrite{}, err
 	}
-	ship(ctx, g)
+	saveArchives(ctx, g)
 	slices.Sort(g.lost)
 	pushes := slices.SortedFunc(maps.Keys(doomed), storage.Hash.Compare)
 	return Rewrite{Dropped: len(p.chain) - p.kept, Kept: p.kept, Pushes: pushes, Files: slices.Compact(g.lost)}, ctx.Err()
@@ -142,7 +142,7 @@ func (p *plan) doomed() map[storage.Hash]storage.Revision {
 	doomed := make(map[storage.Hash]storage.Revision)
 	for _, r := range p.pushes {
 		strays := !kept[r.Hash] && (cutOff[r.Hash] || p.kept < len(p.chain))
-		if p.tainted[r.Hash] || dropped[r.Hash] || strays && r.Path != parcelPath() {
+		if p.tainted[r.Hash] || dropped[r.Hash] || strays && r.Path != archivePath() {
 			doomed[r.Hash] = r
 		}
 	}
@@ -160,8 +160,8 @@ func packsOf(decisions []*format.Decision) map[storage.Hash]bool {
 }
 
 // collect gathers the files of the doomed pushes. It leaves out refused ones, whose senders know that.
-func (p *plan) collect(ctx context.Context, doomed map[storage.Hash]storage.Revision) *cargo {
-	g := newCargo()
+func (p *plan) collect(ctx context.Context, doomed map[storage.Hash]storage.Revision) *gitOnlyFiles {
+	g := newGitOnlyFiles()
 	fromPack := func(r storage.Revision) {
 		content, err := p.m.unpack(ctx, r)
 		if err != nil {
@@ -220,9 +220,9 @@ func (m *Main) MustErasePush(ctx context.Context, push storage.Hash, holds func(
 	must := err != nil || t.inPush(content)
 	own := fingerprintOf(set)
 	decided, current := false, false
-	err = m.eachDecision(ctx, func(d *format.Decision, sealed fingerprint) {
+	err = m.eachDecision(ctx, func(d *format.Decision, stated fingerprint) {
 		if d.Push != nil && d.Push.Pack == push {
-			decided, current = true, current || sealed == own
+			decided, current = true, current || stated == own
 		}
 	})
 	if err == nil && !must && !current && !content.tip.IsZero() {
@@ -232,11 +232,11 @@ func (m *Main) MustErasePush(ctx context.Context, push storage.Hash, holds func(
 		return false, err
 	}
 	if !r.Revoked && (decided || content.tip.IsZero()) {
-		g := newCargo()
+		g := newGitOnlyFiles()
 		g.source = push
 		g.addPush(content)
 		g.leaveOut(t)
-		m.ship(ctx, g)
+		m.saveArchives(ctx, g)
 	}
 	return true, ctx.Err()
 }

@@ -263,9 +263,9 @@ func TestMustErasePush(t *testing.T) {
 	check(missed, true)
 	check(after, false)
 	check(tainted, true)
-	parcels, err := w.store.Revisions(parcelPath())
+	archives, err := w.store.Revisions(archivePath())
 	w.must(err)
-	check(parcels[0].Hash, false)
+	check(archives[0].Hash, false)
 	w.hide(missed, tainted)
 	w.wantClean(w.url, ".after=3 .before=1 .beside=4 .ci/missed=2 Home.md=three")
 }
@@ -359,13 +359,13 @@ func TestUnexplainedMismatch(t *testing.T) {
 }
 
 func FuzzParcel(f *testing.F) {
-	seed, err := encodeParcel([]carried{{".ci/\xff文", gitrepo.ModeExecutable, []byte("x"), nil}, {path: ".old", replaces: []string{"1", "2"}}})
-	if files, parseErr := parseParcel(seed); err != nil || parseErr != nil || len(files) != 2 {
+	seed, err := encodeArchive([]archivedFile{{".ci/\xff文", gitrepo.ModeExecutable, []byte("x"), nil}, {path: ".old", replaces: []string{"1", "2"}}})
+	if files, parseErr := parseArchive(seed); err != nil || parseErr != nil || len(files) != 2 {
 		f.Fatal(files, err, parseErr)
 	}
 	f.Add(seed)
 	f.Fuzz(func(t *testing.T, data []byte) {
-		files, _ := parseParcel(data)
+		files, _ := parseArchive(data)
 		for _, file := range files {
 			if harmsClone(file.path) || len(file.data) > len(data) {
 				t.Errorf("it has %q with %d bytes", file.path, len(file.data))

@@ -10,10 +10,10 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// The commit that a decision makes depends on what is erased. So a leader states its erased set in a seal: a decision
-// that changes nothing. It holds for the seal itself and for the quorum's decisions up to the next one. Each quorum
-// begins with the empty set. Seals never choose the chain. They tell an erasure from a fault where the chain ends, and
-// they tell which of the commits that decisions name are dropped.
+// The commit that a decision makes depends on what is erased. So a leader states the fingerprint of its erased set, in a
+// decision that changes nothing. It holds from that decision until the quorum states another. Each quorum begins with the
+// empty set. Fingerprints have no say in which decisions main follows. They tell an erasure from a fault where the chain
+// ends, and they tell which of the commits that decisions name are dropped.
 
 // fingerprint stands for a set of erased commits. That of the empty set is 0.
 type fingerprint int64
@@ -25,13 +25,15 @@ func fingerprintOf(set *storage.ErasedSet) (f fingerprint) {
 	return f
 }
 
-// isSeal reports whether a decision has a fingerprint in the place of its time.
-func isSeal(d *format.Decision) bool { return d.Push == nil && len(d.Logs) == 0 && d.Rules == 0 }
+// statesFingerprint reports whether a decision has a fingerprint in the place of its time.
+func statesFingerprint(d *format.Decision) bool {
+	return d.Push == nil && len(d.Logs) == 0 && d.Rules == 0
+}
 
 // at returns the fingerprint that holds for a decision, if f holds for the one before it.
 func (f fingerprint) at(d *format.Decision) fingerprint {
 	switch {
-	case isSeal(d):
+	case statesFingerprint(d):
 		return fingerprint(d.Time)
 	case d.Number == d.Quorum.First:
 		return 0
@@ -39,20 +41,20 @@ func (f fingerprint) at(d *format.Decision) fingerprint {
 	return f
 }
 
-// needsSeal reports whether the leader has to make a seal in the place of a decision.
-func (m *Main) needsSeal(d *format.Decision) bool {
+// mustStateFingerprint reports whether the leader has to state its fingerprint in the place of a decision.
+func (m *Main) mustStateFingerprint(d *format.Decision) bool {
 	goesOn := d.Number == d.Quorum.First && m.rewriting.Load() // which all nodes must learn, even if no edit waits
-	return m.sealed.at(d) != m.erased.fingerprint || goesOn || m.delivered
+	return m.stated.at(d) != m.erased.fingerprint || goesOn || m.afterArchive
 }
 
-func (m *Main) makeSeal(d *format.Decision) {
+func (m *Main) stateFingerprint(d *format.Decision) {
 	d.Time, d.Rules = int64(m.erased.fingerprint), 0
-	if m.upToDate() && m.nextParcel() == nil {
+	if m.upToDate() && m.nextArchive() == nil {
 		d.Result = d.After
 	}
 }
 
-func (m *Main) applySeal(d *format.Decision) error {
+func (m *Main) applyFingerprint(d *format.Decision) error {
 	if d.Number == d.Quorum.First {
 		m.rewriting.Store(true)
 	}
@@ -63,7 +65,7 @@ func (m *Main) applySeal(d *format.Decision) error {
 
 // erasureExplains reports whether the next decision may follow another commit because its leader had another erased set.
 func (m *Main) erasureExplains(next *format.Decision) bool {
-	theirs := m.sealed.at(next)
+	theirs := m.stated.at(next)
 	if theirs != 0 {
 		return theirs != m.erased.fingerprint
 	}
@@ -83,7 +85,7 @@ func (m *Main) eachDecision(ctx context.Context, fn func(*format.Decision, finge
 		return err
 	}
 	for _, q := range quorums {
-		var sealed fingerprint
+		var stated fingerprint
 		for n, more := q.First, true; more; n++ {
 			found, err := m.cfg.Store.Revisions(format.DecisionPath(q, n))
 			if err = cmp.Or(err, ctx.Err()); err != nil {
@@ -94,8 +96,8 @@ func (m *Main) eachDecision(ctx context.Context, fn func(*format.Decision, finge
 				return err
 			}
 			for _, d := range copies {
-				sealed = sealed.at(d)
-				fn(d, sealed)
+				stated = stated.at(d)
+				fn(d, stated)
 			}
 			more = len(copies) > 0
 		}
@@ -103,38 +105,38 @@ func (m *Main) eachDecision(ctx context.Context, fn func(*format.Decision, finge
 	return nil
 }
 
-// lastSeal remembers which fingerprint holds for a decision, so that a search for a seal ends there.
-type lastSeal struct {
+// lastStated remembers which fingerprint holds for a decision, so that the next search ends there.
+type lastStated struct {
 	mu     sync.Mutex
 	quorum format.QuorumID
 	number uint64
-	sealed fingerprint
+	stated fingerprint
 }
 
 // isCurrent reports whether a decision was made under the erased set of this node. It needs no built main.
 func (m *Main) isCurrent(quorum format.QuorumID, number uint64) (bool, error) {
 	own := fingerprintOf(m.cfg.Store.Erased())
-	last := &m.lastSeal
+	last := &m.lastStated
 	last.mu.Lock()
 	defer last.mu.Unlock()
-	if own == 0 && last.sealed == 0 { // most wikis have no seal to find
+	if own == 0 && last.stated == 0 { // most wikis have never stated one
 		return true, nil
 	}
-	var sealed fingerprint
+	var stated fingerprint
 	for n := number; n >= quorum.First; n-- {
 		if quorum == last.quorum && n == last.number {
-			sealed = last.sealed
+			stated = last.stated
 			break
 		}
 		copies, err := m.copiesOf(quorum, n)
 		if err != nil || len(copies) == 0 {
 			return false, err
 		}
-		if isSeal(copies[0]) {
-			sealed = sealed.at(copies[0])
+		if statesFingerprint(copies[0]) {
+			stated = stated.at(copies[0])
 			break
 		}
 	}
-	last.quorum, last.number, last.sealed = quorum, number, sealed
-	return sealed == own, nil
+	last.quorum, last.number, last.stated = quorum, number, stated
+	return stated == own, nil
 }

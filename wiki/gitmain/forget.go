@@ -19,9 +19,9 @@ import (
 // read, the folder is deleted, and the decisions are applied again.
 
 const (
-	erasedKey    = "E"
-	sealedKey    = "T"
-	rewritingKey = "W"
+	erasedKey      = "E"
+	fingerprintKey = "T"
+	rewritingKey   = "W"
 )
 
 func revokedKey(path string) []byte { return append([]byte{'R'}, path...) }
@@ -76,13 +76,13 @@ func (m *Main) loadErased(db *table.Table) (erasedView, error) {
 	for h := range slices.Chunk(list, len(storage.Hash{})) {
 		v.commits[storage.Hash(h)] = true
 	}
-	sealed, err := db.Get([]byte(sealedKey))
+	stated, err := db.Get([]byte(fingerprintKey))
 	if err != nil && !errors.Is(err, table.ErrNotFound) {
 		return v, err
 	}
-	m.sealed, m.stored, m.goal = 0, nil, nil
+	m.stated, m.stored, m.goal = 0, nil, nil
 	if err == nil {
-		m.sealed = fingerprint(binary.BigEndian.Uint64(sealed))
+		m.stated = fingerprint(binary.BigEndian.Uint64(stated))
 	}
 	if mayHave(db, []byte(rewritingKey)) {
 		m.rewriting.Store(true)
@@ -123,7 +123,7 @@ func (m *Main) mayHold(db *table.Table, repo *gitrepo.Repo, commit storage.Hash)
 	case opaque:
 		return true
 	case r.Kind == storage.KindPush:
-		return repo.Has(tipOf(r.Commit)) || mayHave(db, deliveredKey(commit))
+		return repo.Has(tipOf(r.Commit)) || mayHave(db, archiveKey(commit))
 	case r.Revoked || mayHave(db, revokedKey(r.Path)):
 		return true
 	}
@@ -155,7 +155,7 @@ func (m *Main) followErased() (err error) {
 	m.dropChanges()
 	m.gone.Store(nil) // it keeps the repository and its caches
 	if m.forgetErr != nil || m.isOutdated(set) {
-		m.carryPastUndo(set)
+		m.archiveBeforeUndo(set)
 		err = m.discard()
 	}
 	view := viewOf(set)

@@ -11,29 +11,29 @@ import (
 )
 
 const (
-	// maxCargo bounds the bytes of the files that one erasure carries over.
-	maxCargo = 256 << 20
+	// maxArchived bounds the bytes of the files that one erasure keeps.
+	maxArchived = 256 << 20
 	// maxWalked bounds the entries of trees that are read in one pack, and maxWalkedPath the bytes of their paths.
 	maxWalked     = 1 << 20
 	maxWalkedPath = 4096
-	// headerSize is about what a file takes in a parcel beside its content.
+	// headerSize is about what a file takes in an archive beside its content.
 	headerSize = 2048
 )
 
-// cargo collects what pushes have done to the files that only git has, for parcels.
-type cargo struct {
+// gitOnlyFiles collects what pushes have done to the files that only git has, for archives.
+type gitOnlyFiles struct {
 	source storage.Hash // the first of the pushes
-	files  map[string]carried
+	files  map[string]archivedFile
 	size   int
-	lost   []string // paths that cannot be carried
+	lost   []string // paths that cannot be kept
 }
 
-func newCargo() *cargo { return &cargo{files: make(map[string]carried)} }
+func newGitOnlyFiles() *gitOnlyFiles { return &gitOnlyFiles{files: make(map[string]archivedFile)} }
 
 // add takes a version of a file that is newer than those before.
-func (g *cargo) add(f carried) {
+func (g *gitOnlyFiles) add(f archivedFile) {
 	old := g.files[f.path]
-	if g.size+len(f.data)-len(old.data) > maxCargo {
+	if g.size+len(f.data)-len(old.data) > maxArchived {
 		g.lost = append(g.lost, f.path)
 		return
 	}
@@ -43,18 +43,18 @@ func (g *cargo) add(f carried) {
 }
 
 // addChanges takes what differs between two commits of a repository.
-func (g *cargo) addChanges(repo *gitrepo.Repo, from, to storage.Hash) error {
+func (g *gitOnlyFiles) addChanges(repo *gitrepo.Repo, from, to storage.Hash) error {
 	c := repo.Begin(nil)
 	defer c.Drop()
 	return c.Differences(c.TreeOf(from), c.TreeOf(to), func(e gitrepo.Edit) error {
-		if !canCarry(e.Path, e.Mode) {
+		if !canArchive(e.Path, e.Mode) {
 			return nil
 		}
 		old, err := c.BlobAt(c.TreeOf(from), e.Path)
 		if err != nil {
 			return err
 		}
-		f := carried{path: e.Path, mode: e.Mode, replaces: []string{old.String()}}
+		f := archivedFile{path: e.Path, mode: e.Mode, replaces: []string{old.String()}}
 		if !e.Blob.IsZero() {
 			if f.data, err = c.Content(e.Blob); err != nil {
 				return err
@@ -67,7 +67,7 @@ func (g *cargo) addChanges(repo *gitrepo.Repo, from, to storage.Hash) error {
 
 // addPush takes the files of a push whose history is not at hand. A pack shows new contents, but neither what they
 // replace, nor deletions and renames.
-func (g *cargo) addPush(p *unpacked) {
+func (g *gitOnlyFiles) addPush(p *unpacked) {
 	for _, f := range p.files {
 		g.add(f)
 	}
@@ -82,8 +82,8 @@ func (g *cargo) addPush(p *unpacked) {
 	for i := 0; i < len(queue); i++ {
 		at := queue[i]
 		o := p.object(at.hash)
-		if o.Kind == gitrepo.Blob && at.path != "" && canCarry(at.path[1:], at.mode) {
-			g.add(carried{path: at.path[1:], mode: at.mode, data: o.Data})
+		if o.Kind == gitrepo.Blob && at.path != "" && canArchive(at.path[1:], at.mode) {
+			g.add(archivedFile{path: at.path[1:], mode: at.mode, data: o.Data})
 		}
 		for rest := o.Data; o.Kind == gitrepo.Tree && len(rest) > 0 && len(queue) < maxWalked; {
 			e, err := gitrepo.ParseEntry(rest)
@@ -97,7 +97,7 @@ func (g *cargo) addPush(p *unpacked) {
 }
 
 // leaveOut removes the files that have something erased.
-func (g *cargo) leaveOut(t *traces) {
+func (g *gitOnlyFiles) leaveOut(t *traces) {
 	for path, f := range g.files {
 		if t.inFile(f) {
 			delete(g.files, path)
@@ -106,20 +106,20 @@ func (g *cargo) leaveOut(t *traces) {
 	}
 }
 
-// ship saves a cargo as parcels. What cannot be saved is lost, because an erasure must not wait for it.
-func (m *Main) ship(ctx context.Context, g *cargo) {
-	var parcels [][]carried
+// saveArchives saves files as archives. What cannot be saved is lost, because an erasure must not wait for it.
+func (m *Main) saveArchives(ctx context.Context, g *gitOnlyFiles) {
+	var archives [][]archivedFile
 	size := 0
 	for _, path := range slices.Sorted(maps.Keys(g.files)) {
 		f := g.files[path]
-		if len(parcels) == 0 || size+len(f.data) > m.maxStep {
-			parcels, size = append(parcels, nil), 0
+		if len(archives) == 0 || size+len(f.data) > m.maxStep {
+			archives, size = append(archives, nil), 0
 		}
-		parcels[len(parcels)-1] = append(parcels[len(parcels)-1], f)
+		archives[len(archives)-1] = append(archives[len(archives)-1], f)
 		size += len(f.data) + headerSize
 	}
-	for _, files := range parcels {
-		if err := m.saveParcel(ctx, g.source, files); err != nil {
+	for _, files := range archives {
+		if err := m.saveArchive(ctx, g.source, files); err != nil {
 			m.log.Error("files that only git has are lost in an erasure; push them again from a clone", "files", len(files), "err", err)
 			for _, f := range files {
 				g.lost = append(g.lost, f.path)
@@ -128,9 +128,9 @@ func (m *Main) ship(ctx context.Context, g *cargo) {
 	}
 }
 
-// carryPastUndo saves the files of the pushes that main is about to drop because an erasure no longer counts. Nobody
+// archiveBeforeUndo saves the files of the pushes that main is about to drop because an erasure no longer counts. Nobody
 // has prepared that. If anything else is erased at once, it saves nothing, since the files may have that.
-func (m *Main) carryPastUndo(set *storage.ErasedSet) {
+func (m *Main) archiveBeforeUndo(set *storage.ErasedSet) {
 	erased, restored := m.erased.changes(set)
 	if len(erased) > 0 {
 		return
@@ -142,15 +142,15 @@ func (m *Main) carryPastUndo(set *storage.ErasedSet) {
 	if err == nil {
 		chain, err = at.chain(all)
 	}
-	g, dropped := newCargo(), false
+	g, dropped := newGitOnlyFiles(), false
 	for _, d := range chain {
 		dropped = dropped || t.inDecision(d)
-		if err == nil && dropped && d.Push != nil && !isParcel(d) {
+		if err == nil && dropped && d.Push != nil && !isArchive(d) {
 			err = g.addChanges(at.repo, d.After, d.Push.Tip)
 		}
 	}
 	if err != nil {
 		m.log.Error("files that only git has may be lost; push them again from a clone", "err", err)
 	}
-	m.ship(m.ctx, g)
+	m.saveArchives(m.ctx, g)
 }

@@ -41,12 +41,12 @@ func (m *Main) findGone(ctx context.Context, repo *gitrepo.Repo) (*gone, error) 
 	}
 	g := &gone{key, make(map[storage.Hash]bool), make(map[[sha256.Size]byte]bool), make(map[string]storage.Kind)}
 	own := fingerprintOf(key.set)
-	if own == 0 && !mayHave(db, []byte(sealedKey)) {
+	if own == 0 && !mayHave(db, []byte(fingerprintKey)) {
 		return g, nil
 	}
 	g.addCommits(served...)
-	err := m.eachDecision(ctx, func(d *format.Decision, sealed fingerprint) {
-		if sealed != own {
+	err := m.eachDecision(ctx, func(d *format.Decision, stated fingerprint) {
+		if stated != own {
 			g.addCommits(d.After, d.Result)
 		}
 	})

@@ -35,8 +35,8 @@ func (m *Main) lead() time.Duration {
 	}
 	tip, _ := m.repo.Tip()
 	d := &format.Decision{Quorum: quorum, Number: m.number + 1, After: tip, Time: m.cfg.Clock().Unix(), Rules: m.cfg.Rules}
-	if m.needsSeal(d) {
-		m.makeSeal(d)
+	if m.mustStateFingerprint(d) {
+		m.stateFingerprint(d)
 		return m.decide(d)
 	}
 	waits := time.Minute
@@ -83,7 +83,7 @@ func (m *Main) leadAgain() time.Duration {
 	if m.stuckSince.IsZero() {
 		m.stuckSince = now
 	}
-	if now.Sub(m.stuckSince) < stuckTime && !m.mayHurry() {
+	if now.Sub(m.stuckSince) < stuckTime && !m.mayRecoverAtOnce() {
 		return time.Second
 	}
 	m.stuckSince, m.hurries = time.Time{}, false
@@ -98,9 +98,9 @@ func (m *Main) leadAgain() time.Duration {
 	return time.Second
 }
 
-// mayHurry reports whether this node has just followed an erasure, so that there is no decision to wait for. The wait
+// mayRecoverAtOnce reports whether this node has just followed an erasure, so that there is no decision to wait for. The wait
 // also lets a leader notice that it is cut off, so it asks the voters instead.
-func (m *Main) mayHurry() bool {
+func (m *Main) mayRecoverAtOnce() bool {
 	if !m.hurries {
 		return false
 	}

@@ -98,13 +98,13 @@ type Main struct {
 		tip  storage.Hash
 		ends map[storage.LogID]uint64
 	}
-	sealed    fingerprint              // holds for the last decision
-	stored    *storage.ErasedSet       // what the table has under erasedKey, if that is known
-	goal      map[storage.LogID]uint64 // of a rewrite; see findGoal
-	broken    bool                     // an erasure ends the chain at the last decision
-	discarded bool                     // this node has deleted its table for the present rewrite
-	hurries   bool                     // and has begun no quorum since
-	delivered bool                     // the last decision was a parcel, which names no result
+	stated       fingerprint              // holds for the last decision
+	stored       *storage.ErasedSet       // what the table has under erasedKey, if that is known
+	goal         map[storage.LogID]uint64 // of a rewrite; see findGoal
+	broken       bool                     // an erasure ends the chain at the last decision
+	discarded    bool                     // this node has deleted its table for the present rewrite
+	hurries      bool                     // and has begun no quorum since
+	afterArchive bool                     // the last decision was an archive, which names no result
 
 	mu       sync.Mutex
 	db       *table.Table // only the goroutine replaces db and repo, so it reads them without mu
@@ -133,7 +133,7 @@ type Main struct {
 	unopened   atomic.Bool                       // the folder may hold a table that could not be opened
 	sideErased atomic.Pointer[storage.ErasedSet] // under which the files of withSide were written, or nil
 	gone       atomic.Pointer[gone]
-	lastSeal   lastSeal
+	lastStated lastStated
 
 	applying   atomic.Bool   // the goroutine applies decisions, or has not begun
 	incomplete atomic.Bool   // the last decision that it tried lacks commits or files
@@ -306,7 +306,7 @@ func (m *Main) committed(all []storage.Committed) {
 					m.late[q] = number
 				}
 			}
-		case c.Kind == storage.KindPush && c.Path == parcelPath():
+		case c.Kind == storage.KindPush && c.Path == archivePath():
 			urgent = true
 		case c.Kind == storage.KindPush:
 			tip, err := storage.ParseHash(path.Base(c.Path)) // watchers get invalid commits, too

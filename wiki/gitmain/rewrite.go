@@ -62,7 +62,7 @@ func (m *Main) finishRewrite() error {
 
 // isWhole reports whether a leader has gone on with the chain, up to all edits and files that dropped decisions had.
 func (m *Main) isWhole() (bool, error) {
-	if m.broken || m.discarded && m.sealed != m.erased.fingerprint || m.nextParcel() != nil {
+	if m.broken || m.discarded && m.stated != m.erased.fingerprint || m.nextArchive() != nil {
 		return false, nil
 	}
 	quorums, err := m.cfg.Store.Quorums()

@@ -89,7 +89,7 @@ func (t *traces) inText(data []byte) bool {
 	return found || err != nil
 }
 
-func (t *traces) inFile(f carried) bool {
+func (t *traces) inFile(f archivedFile) bool {
 	return t.objects[hashBlob(f.data)] || t.inText(f.data) || t.inText([]byte(f.path))
 }
 
@@ -98,17 +98,17 @@ func (t *traces) inPush(p *unpacked) bool {
 	return slices.ContainsFunc(p.hashes, inObject) || slices.ContainsFunc(p.files, t.inFile)
 }
 
-// unpacked is the content of a commit of kind push: objects, or the files of a parcel.
+// unpacked is the content of a commit of kind push: objects, or the files of an archive.
 type unpacked struct {
 	tip    storage.Hash
 	pack   *gitsource.Pack
 	hashes []storage.Hash
-	files  []carried
+	files  []archivedFile
 }
 
-// tipOf returns the git commit in which a push ends, or zero for a parcel.
+// tipOf returns the git commit in which a push ends, or zero for an archive.
 func tipOf(push *storage.Commit) storage.Hash {
-	tip, _ := storage.ParseHash(path.Base(push.Path)) // what has no tip can only be read as a parcel
+	tip, _ := storage.ParseHash(path.Base(push.Path)) // what has no tip can only be read as an archive
 	return tip
 }
 
@@ -119,7 +119,7 @@ func (m *Main) unpack(ctx context.Context, push storage.Revision) (*unpacked, er
 		return p, err
 	}
 	if p.tip.IsZero() {
-		p.files, err = parseParcel(data)
+		p.files, err = parseArchive(data)
 		return p, err
 	}
 	if p.pack, err = gitsource.OpenPack(ctx, data); err != nil {
