@@ -9,45 +9,45 @@ import (
 )
 
 // applyPush adds the commits of a push to main.
-func (m *Main) applyPush(d *format.Decision) error {
-	r, err := m.cfg.Store.Revision(d.Push.Pack)
+func (b *builder) applyPush(d *format.Decision) error {
+	r, err := b.cfg.Store.Revision(d.Push.Pack)
 	if err != nil {
 		return err
 	}
-	missing, err := m.cfg.Store.MissingBytes(r.Arrival)
+	missing, err := b.cfg.Store.MissingBytes(r.Arrival)
 	if err != nil || missing > 0 {
 		return errors.Join(err, errIncomplete)
 	}
-	manifest, err := m.manifest(d.Push.Pack)
+	manifest, err := manifestOf(b.cfg.Store, d.Push.Pack)
 	if err != nil {
 		return err
 	}
-	c, err := m.prepare(m.ctx, m.repo, d.Push.Tip, manifest)
+	c, err := b.main.prepare(b.ctx, b.repo, d.Push.Tip, manifest)
 	if err != nil {
 		return err
 	}
-	m.setState(c, d)
+	b.setState(c, d)
 	c.Batch.Set([]byte{'P'}, d.After[:])
 	c.Batch.Set([]byte(pusherKey), d.Push.Pack[:])
 	return c.Commit()
 }
 
 // nextPush returns an archive or a push that can be decided, or nil, and when to look again.
-func (m *Main) nextPush() (*format.Push, time.Duration) {
-	archive := m.nextArchive()
+func (l *leader) nextPush() (*format.Push, time.Duration) {
+	archive := l.builder.nextArchive()
 	if archive == nil {
-		return m.nextRequest()
+		return l.nextRequest()
 	}
-	if m.votersHave(archive) && m.isSound(archive.Hash) {
+	if l.votersHave(archive) && l.builder.isSound(archive.Hash) {
 		return &format.Push{Pack: archive.Hash}, 0
 	}
-	push, _ := m.nextRequest()
+	push, _ := l.nextRequest()
 	return push, retryEvery
 }
 
 // isSound reports whether an archive can be applied.
-func (m *Main) isSound(archive storage.Hash) bool {
-	c, err := m.changeOfArchive(archive)
+func (b *builder) isSound(archive storage.Hash) bool {
+	c, err := b.changeOfArchive(archive)
 	if err == nil {
 		c.Drop()
 	}
@@ -55,33 +55,33 @@ func (m *Main) isSound(archive storage.Hash) bool {
 }
 
 // votersHave reports whether a majority of the voters has a commit and its chunks.
-func (m *Main) votersHave(c *storage.Commit) bool {
-	at, err := m.cfg.Store.Place(c)
+func (l *leader) votersHave(c *storage.Commit) bool {
+	at, err := l.cfg.Store.Place(c)
 	if err != nil {
 		return false
 	}
-	synced, err := m.cfg.Quorum.Synced(m.ctx, []storage.Span{{Log: at.Log, After: at.Sequence - 1, UpTo: at.Sequence}})
+	synced, err := l.cfg.Quorum.Synced(l.ctx, []storage.Span{{Log: at.Log, After: at.Sequence - 1, UpTo: at.Sequence}})
 	return err == nil && synced[0] >= at.Sequence
 }
 
 // nextRequest returns a push that follows the tip of main, or nil, and when to look again.
-func (m *Main) nextRequest() (*format.Push, time.Duration) {
-	m.mu.Lock()
-	requests := m.requests
-	m.requests = nil
-	m.mu.Unlock()
+func (l *leader) nextRequest() (*format.Push, time.Duration) {
+	l.mu.Lock()
+	requests := l.requests
+	l.requests = nil
+	l.mu.Unlock()
 	wait := time.Minute
 	var left []request
 	defer func() {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.requests = append(left, m.requests...)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.requests = append(left, l.requests...)
 	}()
 	for i, r := range requests {
-		if m.repo.Has(r.push.Tip) || m.cfg.Clock().Sub(r.at) > requestTime && !m.cfg.Quorum.Requested(r.push.Tip) {
+		if l.builder.repo.Has(r.push.Tip) || l.cfg.Clock().Sub(r.at) > requestTime && !l.cfg.Quorum.Requested(r.push.Tip) {
 			continue
 		}
-		ready, over := m.ready(&r.push)
+		ready, over := l.ready(&r.push)
 		if ready {
 			left = append(left, requests[i:]...) // the next step drops r once main has it
 			return &r.push, wait
@@ -94,30 +94,30 @@ func (m *Main) nextRequest() (*format.Push, time.Duration) {
 }
 
 // ready reports whether a push can be decided now. over means that it never can.
-func (m *Main) ready(p *format.Push) (ready, over bool) {
-	if !m.cfg.Quorum.Requested(p.Tip) {
+func (l *leader) ready(p *format.Push) (ready, over bool) {
+	if !l.cfg.Quorum.Requested(p.Tip) {
 		return false, false
 	}
-	r, err := m.cfg.Store.Revision(p.Pack)
+	r, err := l.cfg.Store.Revision(p.Pack)
 	if err != nil {
 		return false, false
 	}
-	if missing, err := m.cfg.Store.MissingBytes(r.Arrival); err != nil || missing > 0 || !m.votersHave(r.Commit) {
+	if missing, err := l.cfg.Store.MissingBytes(r.Arrival); err != nil || missing > 0 || !l.votersHave(r.Commit) {
 		return false, false
 	}
-	manifest, err := m.manifest(p.Pack)
-	if err != nil {
-		return false, true
-	}
-	c, err := m.prepare(m.ctx, m.repo, p.Tip, manifest)
+	manifest, err := manifestOf(l.cfg.Store, p.Pack)
 	if err != nil {
 		return false, true
 	}
-	base, _ := m.repo.Tip()
+	c, err := l.main.prepare(l.ctx, l.builder.repo, p.Tip, manifest)
+	if err != nil {
+		return false, true
+	}
+	base, _ := l.builder.repo.Tip()
 	if !base.IsZero() && !c.Follows(p.Tip, base) {
 		c.Drop()
 		return false, true
 	}
-	m.keep(p.Tip, c)
+	l.main.keep(p.Tip, c)
 	return true, false
 }

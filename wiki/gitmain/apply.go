@@ -18,61 +18,61 @@ import (
 var errIncomplete = errors.New("commits or files are still missing")
 
 // applyNext applies the next decision, if there is one.
-func (m *Main) applyNext() (applied bool, err error) {
-	m.broken = false
-	quorums, err := m.cfg.Store.Quorums()
+func (b *builder) applyNext() (applied bool, err error) {
+	b.chainEnded = false
+	quorums, err := b.cfg.Store.Quorums()
 	if err != nil || len(quorums) == 0 {
 		return false, err
 	}
-	strayed, err := m.strayed(quorums)
+	strayed, err := b.strayed(quorums)
 	if err != nil {
 		return false, err
 	}
-	tip, _ := m.repo.Tip()
+	tip, _ := b.repo.Tip()
 	if strayed {
-		m.log.Warn("other decisions about the git branch main count; this node follows them, and its own history will be merged")
-		return true, m.reset(tip)
+		b.log.Warn("other decisions about the git branch main count; this node follows them, and its own history will be merged")
+		return true, b.reset(tip)
 	}
-	d, err := m.next(quorums, m.number+1, tip, m.quorum)
+	d, err := b.next(quorums, b.number+1, tip, b.quorum)
 	if err != nil {
 		return false, err
 	}
 	if d == nil {
-		again, err := m.computedOther(tip)
+		again, err := b.computedOther(tip)
 		if again {
-			m.log.Warn("this node has computed another commit of the git branch main; its history is made again")
-			err = m.reset(storage.Hash{})
+			b.log.Warn("this node has computed another commit of the git branch main; its history is made again")
+			err = b.reset(storage.Hash{})
 		}
 		return again, err
 	}
-	if isErasedPush(m.cfg.Store, d) {
-		m.breakOff()
+	if isErasedPush(b.cfg.Store, d) {
+		b.breakOff()
 		return false, nil
 	}
-	err = m.apply(d)
+	err = b.apply(d)
 	return err == nil, err
 }
 
 // apply adds the commits of a decision that follows the tip.
-func (m *Main) apply(d *format.Decision) (err error) {
-	if err := m.ctx.Err(); err != nil {
+func (b *builder) apply(d *format.Decision) (err error) {
+	if err := b.ctx.Err(); err != nil {
 		return err
 	}
-	if tip, _ := m.repo.Tip(); d.After != tip {
+	if tip, _ := b.repo.Tip(); d.After != tip {
 		return fmt.Errorf("decision %d follows %s, not %s", d.Number, d.After, tip)
 	}
-	if err := m.checkSpace(); err != nil {
+	if err := b.checkSpace(); err != nil {
 		return err
 	}
 	switch {
 	case statesFingerprint(d):
-		err = m.applyFingerprint(d)
+		err = b.applyFingerprint(d)
 	case isArchive(d):
-		err = m.applyArchive(d)
+		err = b.applyArchive(d)
 	case d.Push != nil:
-		err = m.applyPush(d)
+		err = b.applyPush(d)
 	default:
-		err = m.applyLogs(d)
+		err = b.applyLogs(d)
 	}
 	if errors.Is(err, storage.ErrNotFound) {
 		err = errIncomplete
@@ -80,52 +80,52 @@ func (m *Main) apply(d *format.Decision) (err error) {
 	if err != nil {
 		return fmt.Errorf("decision %d: %w", d.Number, err)
 	}
-	m.mu.Lock()
-	if c := m.prepared.change; c != nil && !c.Current(m.repo) {
+	b.mu.Lock()
+	if c := b.main.prepared.change; c != nil && !c.Current(b.repo) {
 		c.Drop()
-		m.prepared = prepared{}
+		b.main.prepared = prepared{}
 	}
-	m.merge.wanted = m.merge.wanted || d.Quorum != m.quorum
-	m.waitingSince = time.Time{}
-	m.mu.Unlock()
-	m.number, m.quorum, m.decided = d.Number, d.Quorum, m.cfg.Clock()
-	m.stated, m.stored, m.afterArchive = m.stated.at(d), m.erased.set, isArchive(d)
-	m.applied.Store(d.Number)
+	b.main.merge.wanted = b.main.merge.wanted || d.Quorum != b.quorum
+	b.main.waitingSince = time.Time{}
+	b.mu.Unlock()
+	b.number, b.quorum, b.appliedAt = d.Number, d.Quorum, b.cfg.Clock()
+	b.stated, b.stored, b.afterArchive = b.stated.at(d), b.eraser.view.set, isArchive(d)
+	b.applied.Store(d.Number)
 	return nil
 }
 
 // reset deletes the branch, so that it is made again from the first decision. A former tip that is not zero has to
 // return to main before git is served again.
-func (m *Main) reset(former storage.Hash) error {
+func (b *builder) reset(former storage.Hash) error {
 	var tips []byte
-	m.mu.Lock()
-	m.failed, m.merge.settled = errMerging, nil
-	for _, h := range slices.Concat([]storage.Hash{former}, m.merge.former) {
+	b.mu.Lock()
+	b.main.failed, b.main.merge.settled = errMerging, nil
+	for _, h := range slices.Concat([]storage.Hash{former}, b.main.merge.former) {
 		if !h.IsZero() && len(tips) < maxFormer*len(h) {
 			tips = append(tips, h[:]...)
 		}
 	}
-	m.mu.Unlock()
-	batch := m.db.NewBatch()
+	b.mu.Unlock()
+	batch := b.db.NewBatch()
 	batch.DeleteRange([]byte{0}, []byte{0xff})
 	batch.Set([]byte{'F'}, tips)
-	batch.Set([]byte(erasedKey), m.erased.encode())
+	batch.Set([]byte(erasedKey), b.eraser.view.encode())
 	if err := batch.Commit(table.Synced); err != nil {
 		return err
 	}
-	m.mu.Lock()
-	m.saves, m.pushed = m.saves+1, 0 // the new history may lack saves that the old one had
-	m.mu.Unlock()
-	return m.load(m.db)
+	b.mu.Lock()
+	b.main.saves, b.main.pushed = b.main.saves+1, 0 // the new history may lack saves that the old one had
+	b.mu.Unlock()
+	return b.load(b.db)
 }
 
 // applyLogs adds the commit of a decision about saves.
-func (m *Main) applyLogs(d *format.Decision) error {
-	c, err := m.changeOf(d)
+func (b *builder) applyLogs(d *format.Decision) error {
+	c, err := b.changeOf(d)
 	if err != nil {
 		return err
 	}
-	if m.erased.set != m.cfg.Store.Erased() {
+	if b.eraser.view.set != b.cfg.Store.Erased() {
 		c.Drop()
 		return errErasedChanged
 	}
@@ -140,10 +140,10 @@ type proposal struct {
 }
 
 // takeProposed returns the change of the last proposal if that was d, or nil. It forgets the proposal.
-func (m *Main) takeProposed(d *format.Decision) *gitrepo.Change {
-	p := m.proposed
-	m.proposed = proposal{}
-	if p.change == nil || p.number == d.Number && p.followed == followedOf(d) && p.change.Current(m.repo) {
+func (b *builder) takeProposed(d *format.Decision) *gitrepo.Change {
+	p := b.proposed
+	b.proposed = proposal{}
+	if p.change == nil || p.number == d.Number && p.followed == followedOf(d) && p.change.Current(b.repo) {
 		return p.change
 	}
 	p.change.Drop()
@@ -151,19 +151,19 @@ func (m *Main) takeProposed(d *format.Decision) *gitrepo.Change {
 }
 
 // changeOf makes a commit of main from the commits of the wiki that a decision names.
-func (m *Main) changeOf(d *format.Decision) (*gitrepo.Change, error) {
-	if c := m.takeProposed(d); c != nil {
+func (b *builder) changeOf(d *format.Decision) (*gitrepo.Change, error) {
+	if c := b.takeProposed(d); c != nil {
 		return c, nil
 	}
-	if d.Rules != m.cfg.Rules {
-		return nil, fmt.Errorf("it needs version %d of the merge rules, and this node has %d; update erwik on all nodes", d.Rules, m.cfg.Rules)
+	if d.Rules != b.cfg.Rules {
+		return nil, fmt.Errorf("it needs version %d of the merge rules, and this node has %d; update erwik on all nodes", d.Rules, b.cfg.Rules)
 	}
-	edits, err := m.read(d.Logs)
+	edits, err := b.read(d.Logs)
 	if err != nil {
 		return nil, err
 	}
-	c := m.repo.Begin(nil)
-	t := &treeChange{m: m, c: c, logs: make(map[storage.LogID]format.LogHead, len(d.Logs))}
+	c := b.repo.Begin(nil)
+	t := &treeChange{b: b, c: c, logs: make(map[storage.LogID]format.LogHead, len(d.Logs))}
 	for _, l := range d.Logs {
 		t.logs[l.Log] = l
 	}
@@ -178,7 +178,7 @@ func (m *Main) changeOf(d *format.Decision) (*gitrepo.Change, error) {
 		c.Batch.Set(key, append(binary.BigEndian.AppendUint64(nil, l.Sequence), l.Tip[:]...))
 	}
 	c.Batch.Delete([]byte{'P'})
-	m.setState(c, d)
+	b.setState(c, d)
 	if err := t.commit(d, edits.all); err != nil {
 		c.Drop()
 		return nil, err
@@ -186,16 +186,16 @@ func (m *Main) changeOf(d *format.Decision) (*gitrepo.Change, error) {
 	return c, nil
 }
 
-func (m *Main) setState(c *gitrepo.Change, d *format.Decision) {
+func (b *builder) setState(c *gitrepo.Change, d *format.Decision) {
 	c.Batch.Set([]byte{'S'}, append(binary.BigEndian.AppendUint64(nil, d.Number), d.Quorum.String()...))
 	c.Batch.Set(followedKey(d.Number), followedOf(d).encode())
-	if stated := m.stated.at(d); statesFingerprint(d) || stated != m.stated {
+	if stated := b.stated.at(d); statesFingerprint(d) || stated != b.stated {
 		c.Batch.Set([]byte(fingerprintKey), binary.BigEndian.AppendUint64(nil, uint64(stated)))
 	}
-	if m.stored != m.erased.set {
-		c.Batch.Set([]byte(erasedKey), m.erased.encode())
+	if b.stored != b.eraser.view.set {
+		c.Batch.Set([]byte(erasedKey), b.eraser.view.encode())
 	}
-	if m.rewriting.Load() {
+	if b.eraser.isRewriting() {
 		c.Batch.Set([]byte(rewritingKey), nil)
 	}
 }
@@ -208,48 +208,45 @@ type edits struct {
 }
 
 // contained returns how far main contains a log.
-func (m *Main) contained(log storage.LogID) (format.LogHead, error) { return containedIn(m.db, log) }
+func (b *builder) contained(log storage.LogID) (format.LogHead, error) { return containedIn(b.db, log) }
 
 func containedIn(db *table.Table, log storage.LogID) (format.LogHead, error) {
 	key, _ := log.AppendBinary([]byte{'L'})
-	value, err := db.Get(key)
-	if errors.Is(err, table.ErrNotFound) {
-		return format.LogHead{Log: log}, nil
-	}
-	if err != nil {
-		return format.LogHead{}, err
+	value, err := lookUp(db, key)
+	if err != nil || value == nil {
+		return format.LogHead{Log: log}, err
 	}
 	return format.LogHead{Log: log, Sequence: binary.BigEndian.Uint64(value), Tip: storage.Hash(value[8:])}, nil
 }
 
 // read returns the commits between what main contains and new ends of logs.
-func (m *Main) read(logs []format.LogHead) (*edits, error) {
+func (b *builder) read(logs []format.LogHead) (*edits, error) {
 	e := &edits{byPath: make(map[string][]storage.Revision), recompute: make(map[string]bool)}
 	for _, l := range logs {
-		old, err := m.contained(l.Log)
+		old, err := b.contained(l.Log)
 		if err != nil {
 			return nil, err
 		}
 		before, now := map[storage.LogID]uint64{}, map[storage.LogID]uint64{}
 		if old.Sequence > 0 {
-			if before, err = m.cfg.Store.Resolve(old); err != nil {
+			if before, err = b.cfg.Store.Resolve(old); err != nil {
 				return nil, err
 			}
 		}
 		if l.Sequence > 0 {
-			if now, err = m.cfg.Store.Resolve(l); err != nil {
+			if now, err = b.cfg.Store.Resolve(l); err != nil {
 				return nil, err
 			}
 		}
 		for id, sequence := range now {
-			err = errors.Join(err, m.cfg.Store.Between(storage.Span{Log: id, After: before[id], UpTo: sequence}, func(_ uint64, r storage.Revision) error {
+			err = errors.Join(err, b.cfg.Store.Between(storage.Span{Log: id, After: before[id], UpTo: sequence}, func(_ uint64, r storage.Revision) error {
 				e.all = append(e.all, r)
 				e.byPath[r.Path] = append(e.byPath[r.Path], r)
 				return nil
 			}))
 		}
 		for id, sequence := range before { // what a ban has revoked
-			err = errors.Join(err, m.cfg.Store.Between(storage.Span{Log: id, After: now[id], UpTo: sequence}, func(_ uint64, r storage.Revision) error {
+			err = errors.Join(err, b.cfg.Store.Between(storage.Span{Log: id, After: now[id], UpTo: sequence}, func(_ uint64, r storage.Revision) error {
 				e.recompute[r.Path] = true
 				e.byPath[r.Path] = append(e.byPath[r.Path], r)
 				return nil

@@ -99,11 +99,11 @@ func parseArchive(data []byte) (files []archivedFile, err error) {
 }
 
 // readPush returns the pack of a push, or the tar file of an archive.
-func (m *Main) readPush(r storage.Revision) ([]byte, error) {
-	if missing, err := m.cfg.Store.MissingBytes(r.Arrival); err != nil || missing > 0 {
+func readPush(store *storage.Store, r storage.Revision) ([]byte, error) {
+	if missing, err := store.MissingBytes(r.Arrival); err != nil || missing > 0 {
 		return nil, cmp.Or(err, errIncomplete)
 	}
-	file, err := m.openFile(r.Hash)
+	file, err := openFile(store, r.Hash)
 	if err != nil {
 		return nil, err
 	}
@@ -111,8 +111,8 @@ func (m *Main) readPush(r storage.Revision) ([]byte, error) {
 	return io.ReadAll(file)
 }
 
-func (m *Main) readArchive(r storage.Revision) ([]archivedFile, error) {
-	data, err := m.readPush(r)
+func readArchive(store *storage.Store, r storage.Revision) ([]archivedFile, error) {
+	data, err := readPush(store, r)
 	if err != nil {
 		return nil, err
 	}
@@ -120,12 +120,12 @@ func (m *Main) readArchive(r storage.Revision) ([]archivedFile, error) {
 }
 
 // saveArchive stores an archive, unless an equal one waits already.
-func (m *Main) saveArchive(ctx context.Context, source storage.Hash, files []archivedFile) (err error) {
+func saveArchive(ctx context.Context, store *storage.Store, source storage.Hash, files []archivedFile) (err error) {
 	data, err := encodeArchive(files)
 	if err != nil {
 		return err
 	}
-	upload, err := m.cfg.Store.Upload(ctx, bytes.NewReader(data), storage.MaxFile)
+	upload, err := store.Upload(ctx, bytes.NewReader(data), storage.MaxFile)
 	if err != nil {
 		return err
 	}
@@ -134,34 +134,34 @@ func (m *Main) saveArchive(ctx context.Context, source storage.Hash, files []arc
 		Kind: storage.KindPush, Path: archivePath(), Content: upload.Manifest().Encode(), Author: storage.Ident{Name: "git"},
 		Message: archiveMessage + source.String() + "\n", Urgent: true,
 	}
-	archives, err := m.cfg.Store.Revisions(archivePath())
+	archives, err := store.Revisions(archivePath())
 	if err != nil {
 		return err
 	}
 	for _, r := range archives {
-		content, err := m.cfg.Store.Content(r.Hash)
+		content, err := store.Content(r.Hash)
 		if err == nil && !r.Revoked && r.Message == draft.Message && bytes.Equal(content, draft.Content) {
 			return nil
 		}
 	}
-	_, err = m.cfg.Store.Save(ctx, draft)
+	_, err = store.Save(ctx, draft)
 	return err
 }
 
 // nextArchive returns the oldest archive that is due and not on main, or nil. Its chunks may be on their way, but one
 // that lacks them for long must not keep main away.
-func (m *Main) nextArchive() (coming *storage.Commit) {
-	archives, err := m.cfg.Store.Revisions(archivePath())
+func (b *builder) nextArchive() (coming *storage.Commit) {
+	archives, err := b.cfg.Store.Revisions(archivePath())
 	if err != nil {
-		m.log.Warn("look for files that an erasure has taken from the git branch main", "err", err)
+		b.log.Warn("look for files that an erasure has taken from the git branch main", "err", err)
 	}
 	for _, r := range slices.Backward(archives) {
 		source, err := sourceOf(r.Commit)
-		due := err == nil && !r.Revoked && (source.IsZero() || m.erased.commits[source])
-		if !due || mayHave(m.db, archiveKey(r.Hash)) {
+		due := err == nil && !r.Revoked && (source.IsZero() || b.eraser.view.commits[source])
+		if !due || mayHave(b.db, archiveKey(r.Hash)) {
 			continue
 		}
-		_, err = m.readArchive(r)
+		_, err = readArchive(b.cfg.Store, r)
 		if err == nil {
 			return r.Commit
 		}
@@ -173,27 +173,27 @@ func (m *Main) nextArchive() (coming *storage.Commit) {
 }
 
 // applyArchive adds a commit with the files of an archive, unless main has them.
-func (m *Main) applyArchive(d *format.Decision) error {
-	c, err := m.changeOfArchive(d.Push.Pack)
+func (b *builder) applyArchive(d *format.Decision) error {
+	c, err := b.changeOfArchive(d.Push.Pack)
 	if err != nil {
 		return err
 	}
-	m.setState(c, d)
+	b.setState(c, d)
 	c.Batch.Set(archiveKey(d.Push.Pack), nil)
 	c.Batch.Delete([]byte{'P'})
 	return c.Commit()
 }
 
-func (m *Main) changeOfArchive(archive storage.Hash) (*gitrepo.Change, error) {
-	r, err := m.cfg.Store.Revision(archive)
+func (b *builder) changeOfArchive(archive storage.Hash) (*gitrepo.Change, error) {
+	r, err := b.cfg.Store.Revision(archive)
 	if err != nil {
 		return nil, err
 	}
-	files, err := m.readArchive(r)
+	files, err := readArchive(b.cfg.Store, r)
 	if err != nil {
 		return nil, err
 	}
-	c := m.repo.Begin(nil)
+	c := b.repo.Begin(nil)
 	if err := commitArchive(c, r.Commit, files); err != nil {
 		c.Drop()
 		return nil, err

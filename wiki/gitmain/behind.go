@@ -26,7 +26,7 @@ func (m *Main) Warning() string {
 	switch {
 	case err != nil:
 		return "warning: main may be behind the wiki: " + err.Error()
-	case lag > 0 && m.lacksSpace.Load():
+	case lag > 0 && m.builder.lacksSpace.Load():
 		return fmt.Sprintf("warning: main is about %d changes behind the wiki, because the disk of this node is nearly full; use another node", lag)
 	case lag > 0 && errors.Is(m.cfg.Quorum.Unavailable(), cause.ErrDecidedElsewhere):
 		return "warning: main is that of the last delivery; newer edits follow when a stick has gone to the deciding site and back"
@@ -47,21 +47,15 @@ func (m *Main) awaitCatchUp(ctx context.Context) (caughtUp bool, err error) {
 	m.fetches.Add(1)
 	defer m.fetches.Add(-1)
 	defer m.cfg.Quorum.Request(storage.Hash{})() // a wish for decisions
-	look := time.NewTicker(retryEvery)
-	defer look.Stop()
 	seen, moved := m.progress(), time.Now()
 	for m.isFarBehind() {
 		if now := m.progress(); now != seen {
 			seen, moved = now, time.Now()
 		}
-		if time.Since(moved) >= m.patience() && !m.applying.Load() {
+		if time.Since(moved) >= m.patience() && !m.builder.isApplying() {
 			return false, nil
 		}
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return false, errBacklog
-		case <-m.ctx.Done():
+		if m.pause(ctx) != nil {
 			return false, errBacklog
 		}
 	}
@@ -105,7 +99,7 @@ func (m *Main) lag() (uint64, error) {
 		return uncopied, nil
 	}
 	m.mu.Lock()
-	db, pushed := m.db, m.pushed
+	db, pushed := m.builder.db, m.pushed
 	m.mu.Unlock()
 	vector, err := m.cfg.Store.CountedVector()
 	if err != nil {
@@ -117,7 +111,7 @@ func (m *Main) lag() (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
-		n, err := m.estimateEdits(storage.Span{Log: log, After: old.Sequence, UpTo: end.Sequence})
+		n, err := estimateEdits(m.cfg.Store, storage.Span{Log: log, After: old.Sequence, UpTo: end.Sequence})
 		if err != nil {
 			return 0, err
 		}
@@ -127,11 +121,11 @@ func (m *Main) lag() (uint64, error) {
 }
 
 // estimateEdits counts the edits in a span up to warnLag, and takes all later commits for edits.
-func (m *Main) estimateEdits(span storage.Span) (n uint64, err error) {
+func estimateEdits(store *storage.Store, span storage.Span) (n uint64, err error) {
 	if span.UpTo <= span.After {
 		return 0, nil
 	}
-	err = m.cfg.Store.Between(span, func(at uint64, _ storage.Revision) error {
+	err = store.Between(span, func(at uint64, _ storage.Revision) error {
 		n++
 		if n < warnLag {
 			return nil

@@ -5,34 +5,108 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"sync/atomic"
+	"time"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
+	"github.com/erwik/erwik/wiki/gitrepo"
+	"github.com/erwik/erwik/wiki/internal/pace"
 )
+
+// builder applies decisions to the table and the repository. Its states are an activity and a tableState.
+//
+// Invariants:
+//  1. db, repo, quorum, number and stated describe the same decision. One batch takes the table to the next.
+//  2. Decisions are applied only to a table that is onDisk, and valid for the eraser's view.
+//  3. Only the goroutine replaces db and repo, so it reads them without mu.
+type builder struct {
+	*env
+	main   *Main
+	eraser *eraser
+
+	// These belong to the goroutine.
+	quorum       format.QuorumID    // of the last decision
+	number       uint64             // of the last decision
+	stated       fingerprint        // holds for the last decision
+	appliedAt    time.Time          // when it was applied
+	afterArchive bool               // it was an archive, which names no result
+	chainEnded   bool               // an erasure ends the chain there
+	remade       bool               // main was made again, because this node had computed another commit
+	stored       *storage.ErasedSet // what the table has under erasedKey, if that is known
+	proposed     proposal
+	brake        *pace.Brake
+	measured     time.Time // the free space
+
+	// mu guards these.
+	db        *table.Table
+	repo      *gitrepo.Repo
+	late      map[format.QuorumID]uint64 // the first decision of each quorum that came after main had one of its number
+	reordered bool                       // another quorum may be the most important one
+
+	activity   atomic.Int32
+	table      atomic.Int32  // a tableState
+	applied    atomic.Uint64 // copy of number
+	incomplete atomic.Bool   // the last decision that it tried lacks commits or files
+	lacksSpace atomic.Bool   // see checkSpace
+	used       atomic.Bool   // somebody has asked for main since the start
+}
+
+// activity is what a builder does: deferred → idle ⇄ applying. On a full disk it begins and stays idle.
+type activity = int32
+
+const (
+	idle     activity = iota // it has applied all that it can
+	applying                 // or is about to, after the start
+	deferred                 // it waits for the first use, or makes the build that this has begun
+)
+
+// tableState says where a builder's table is: unopened → placeholder ⇄ onDisk.
+type tableState = int32
+
+const (
+	onDisk      tableState = iota
+	placeholder            // empty and in memory: before the first use, and after an erasure has deleted the folder
+	unopened               // the same, but the folder may hold a table that could not be opened; only if readOnly
+)
+
+func (b *builder) isApplying() bool { return b.activity.Load() != idle }
+func (b *builder) isDeferred() bool { return b.activity.Load() == deferred }
+
+// start comes before the goroutine, so that a client who is faster than that waits for the first build.
+func (b *builder) start() {
+	if !b.readOnly {
+		b.activity.CompareAndSwap(idle, applying)
+	}
+	b.brake = pace.NewBrake(b.urgentWork, b.urgentProgress)
+}
 
 // Building main reads every version of every page, and most nodes never serve git. So a node without a repository
 // defers that until its first use. The folder is the only record of this: once it exists, main stays current.
 
 // mayDefer reports whether main can wait for its first use.
-func (m *Main) mayDefer() bool {
-	_, err := os.Stat(m.cfg.Dir)
-	return m.cfg.Needed != nil && errors.Is(err, fs.ErrNotExist)
+func (b *builder) mayDefer() bool {
+	_, err := os.Stat(b.cfg.Dir)
+	return b.cfg.Needed != nil && errors.Is(err, fs.ErrNotExist)
 }
 
-// openPlaceholder lets an empty table in memory stand in until the first use.
-func (m *Main) openPlaceholder() error {
-	m.placeholder = true
-	m.deferred.Store(true)
-	return m.adopt(table.OpenReadOnly("", m.log))
+// openPlaceholder lets an empty table in memory stand in.
+func (b *builder) openPlaceholder() error {
+	err := b.adopt(table.OpenReadOnly("", b.log))
+	if err == nil {
+		b.table.CompareAndSwap(onDisk, placeholder) // an unopened folder stays so until it is deleted
+	}
+	return err
 }
 
 // awaitFirstUse returns when main has to be built. It returns false after Close.
-func (m *Main) awaitFirstUse() bool {
-	for m.placeholder && !m.used.Load() && !m.cfg.Needed() {
-		m.fail(m.followErased())
+func (b *builder) awaitFirstUse() bool {
+	for b.isDeferred() && !b.used.Load() && !b.cfg.Needed() {
+		b.main.fail(b.eraser.follow())
 		select {
-		case <-m.wake:
-		case <-m.ctx.Done():
+		case <-b.main.wake:
+		case <-b.ctx.Done():
 			return false
 		}
 	}
@@ -40,29 +114,29 @@ func (m *Main) awaitFirstUse() bool {
 }
 
 // replacePlaceholder creates the table on disk.
-func (m *Main) replacePlaceholder() error {
-	if m.checkSpace() != nil {
+func (b *builder) replacePlaceholder() error {
+	if b.checkSpace() != nil {
 		return errNoSpace
 	}
-	placeholder := m.db
-	if err := m.openTable(); err != nil {
+	old := b.db
+	if err := b.openTable(); err != nil {
 		return err
 	}
-	m.placeholder = false
-	return placeholder.Close()
+	b.table.Store(onDisk)
+	return old.Close()
 }
 
 // use ends the wait for the first use.
-func (m *Main) use() {
-	if !m.used.Swap(true) {
-		m.wakeUp()
+func (b *builder) use() {
+	if !b.used.Swap(true) {
+		b.main.wakeUp()
 	}
 }
 
 // Build waits until the decisions on this node are applied, or cannot be, however long that takes. It fails only if
 // ctx ends or main is closed before; [Main.Repo] tells whether git can be served.
 func (m *Main) Build(ctx context.Context) error {
-	m.use()
+	m.builder.use()
 	if _, err := m.Repo(); err != nil && !errors.Is(err, errRewriting) {
 		return nil
 	}
@@ -70,7 +144,7 @@ func (m *Main) Build(ctx context.Context) error {
 	defer m.fetches.Add(-1)
 	stepped := false // under constant saves, the next step begins at once
 	built := m.await(ctx, func() bool {
-		done := stepped || !m.applying.Load()
+		done := stepped || !m.builder.isApplying()
 		stepped = true
 		return done
 	})
@@ -83,7 +157,7 @@ func (m *Main) Build(ctx context.Context) error {
 
 // Has reports whether a commit is on main. That is a use of it, so the first call may take long.
 func (m *Main) Has(commit storage.Hash) bool {
-	if m.deferred.Load() && m.Build(m.ctx) != nil {
+	if m.builder.isDeferred() && m.Build(m.ctx) != nil {
 		return false
 	}
 	repo, err := m.Repo()

@@ -39,7 +39,7 @@ func (s followed) encode() []byte {
 }
 
 // followedAt reads a decision that main follows. Number 0 is before the first one.
-func (m *Main) followedAt(number uint64) (followed, error) { return followedIn(m.db, number) }
+func (b *builder) followedAt(number uint64) (followed, error) { return followedIn(b.db, number) }
 
 func followedIn(db *table.Table, number uint64) (s followed, err error) {
 	if number == 0 {
@@ -59,12 +59,12 @@ const maxCopies = 100
 
 // decision returns the decision of a quorum that follows a commit of main, or nil if it is not here. There can be
 // several after a voter was restored from an old backup. Then the one with the smallest text counts.
-func (m *Main) decision(q format.QuorumID, number uint64, after storage.Hash) (least *format.Decision, err error) {
-	copies, err := m.copiesOf(q, number)
+func (b *builder) decision(q format.QuorumID, number uint64, after storage.Hash) (least *format.Decision, err error) {
+	copies, err := b.decisions.copiesOf(q, number)
 	if len(copies) > 1 {
-		m.mu.Lock()
-		m.merge.wanted = true
-		m.mu.Unlock()
+		b.mu.Lock()
+		b.main.merge.wanted = true
+		b.mu.Unlock()
 	}
 	for _, d := range copies {
 		if d.After == after && (least == nil || bytes.Compare(d.Encode(), least.Encode()) < 0) {
@@ -75,17 +75,17 @@ func (m *Main) decision(q format.QuorumID, number uint64, after storage.Hash) (l
 }
 
 // copiesOf returns the decisions of a quorum that have one number.
-func (m *Main) copiesOf(q format.QuorumID, number uint64) (all []*format.Decision, err error) {
-	found, err := m.cfg.Store.History(format.DecisionPath(q, number), 0, maxCopies)
+func (s *decisionStore) copiesOf(q format.QuorumID, number uint64) (all []*format.Decision, err error) {
+	found, err := s.store.History(format.DecisionPath(q, number), 0, maxCopies)
 	if err != nil {
 		return nil, err
 	}
-	return m.parseDecisions(found)
+	return s.parse(found)
 }
 
-func (m *Main) parseDecisions(found []storage.Revision) (all []*format.Decision, err error) {
+func (s *decisionStore) parse(found []storage.Revision) (all []*format.Decision, err error) {
 	for _, r := range found {
-		text, err := m.cfg.Store.Content(r.Hash)
+		text, err := s.store.Content(r.Hash)
 		if err != nil {
 			return nil, err
 		}
@@ -100,24 +100,35 @@ func (m *Main) parseDecisions(found []storage.Revision) (all []*format.Decision,
 
 // next returns the decision after a commit of main, or nil. A quorum makes all decisions until a more important one
 // takes over. That one's first decision follows the same history.
-func (m *Main) next(quorums []format.QuorumID, number uint64, after storage.Hash, quorum format.QuorumID) (*format.Decision, error) {
+func (b *builder) next(quorums []format.QuorumID, number uint64, after storage.Hash, quorum format.QuorumID) (*format.Decision, error) {
 	for _, q := range quorums {
 		if q != quorum && q.First != number {
 			continue
 		}
-		if d, err := m.decision(q, number, after); err != nil || d != nil || q == quorum {
+		if d, err := b.decision(q, number, after); err != nil || d != nil || q == quorum {
 			return d, err
 		}
 	}
 	return nil, nil
 }
 
-// strayed reports whether main follows a decision in whose place another one belongs, which has come since.
-func (m *Main) strayed(quorums []format.QuorumID) (bool, error) {
-	m.mu.Lock()
-	late, reordered := m.late, m.reordered
-	m.late, m.reordered = make(map[format.QuorumID]uint64), false
-	m.mu.Unlock()
+// noteDecision has strayed check a new decision, if main has passed its number. The caller holds mu.
+func (b *builder) noteDecision(q format.QuorumID, number uint64) {
+	if old := b.late[q]; number <= b.applied.Load() && len(b.late) < maxLate && (old == 0 || number < old) {
+		b.late[q] = number
+	}
+}
+
+// noteMembers has strayed check all quorums, whose order depends on the members. The caller holds mu.
+func (b *builder) noteMembers() { b.reordered = true }
+
+// strayed reports whether main follows a decision in whose place another one belongs, which has come since. Walking the
+// whole chain at each step would cost too much, so it looks only where a late decision lies, or a quorum begins.
+func (b *builder) strayed(quorums []format.QuorumID) (bool, error) {
+	b.mu.Lock()
+	late, reordered := b.late, b.reordered
+	b.late, b.reordered = make(map[format.QuorumID]uint64), false
+	b.mu.Unlock()
 	var numbers []uint64
 	for _, n := range late {
 		numbers = append(numbers, n)
@@ -129,18 +140,18 @@ func (m *Main) strayed(quorums []format.QuorumID) (bool, error) {
 	}
 	slices.Sort(numbers)
 	for _, n := range slices.Compact(numbers) {
-		if n > m.number {
+		if n > b.number {
 			break
 		}
-		before, err := m.followedAt(n - 1)
+		before, err := b.followedAt(n - 1)
 		if err != nil {
 			return errors.Is(err, table.ErrNotFound), nil
 		}
-		now, err := m.followedAt(n)
+		now, err := b.followedAt(n)
 		if err != nil {
 			return errors.Is(err, table.ErrNotFound), nil
 		}
-		d, err := m.next(quorums, n, now.after, before.quorum)
+		d, err := b.next(quorums, n, now.after, before.quorum)
 		if err != nil {
 			return false, err
 		}
@@ -153,39 +164,39 @@ func (m *Main) strayed(quorums []format.QuorumID) (bool, error) {
 
 // computedOther returns an error if the next decision follows another commit than this node has computed, and no
 // erasure explains that. It makes main again before, once.
-func (m *Main) computedOther(tip storage.Hash) (again bool, err error) {
-	if m.number == 0 {
+func (b *builder) computedOther(tip storage.Hash) (again bool, err error) {
+	if b.number == 0 {
 		return false, nil
 	}
-	next, err := m.copiesOf(m.quorum, m.number+1)
+	next, err := b.decisions.copiesOf(b.quorum, b.number+1)
 	if err != nil || len(next) == 0 {
 		return false, err
 	}
 	if slices.ContainsFunc(next, func(d *format.Decision) bool { return d.After == tip }) {
 		return false, nil // it has just arrived, and wakes the goroutine
 	}
-	if slices.ContainsFunc(next, m.erasureExplains) {
-		m.breakOff()
+	if slices.ContainsFunc(next, b.eraser.explains) {
+		b.breakOff()
 		return false, nil
 	}
-	now, err := m.followedAt(m.number)
+	now, err := b.followedAt(b.number)
 	if err != nil {
 		return false, err
 	}
-	copies, err := m.cfg.Store.History(format.DecisionPath(m.quorum, m.number), 0, maxCopies)
+	copies, err := b.cfg.Store.History(format.DecisionPath(b.quorum, b.number), 0, maxCopies)
 	if err != nil {
 		return false, err
 	}
 	for _, c := range copies {
-		text, err := m.cfg.Store.Content(c.Hash)
+		text, err := b.cfg.Store.Content(c.Hash)
 		if err != nil || sha256.Sum256(text) != now.sum {
 			return false, err // the next decision follows this one, and a new quorum will go on
 		}
 	}
-	if !m.remade {
-		m.remade = true
+	if !b.remade {
+		b.remade = true
 		return true, nil
 	}
 	return false, fmt.Errorf("decision %d follows another commit than %s, which this node has computed; "+
-		"check that all nodes run the same version, then delete the folder %s and restart", m.number+1, tip, m.cfg.Dir)
+		"check that all nodes run the same version, then delete the folder %s and restart", b.number+1, tip, b.cfg.Dir)
 }

@@ -35,11 +35,11 @@ func (w *wiki) awaitMain(name, text string) storage.Hash {
 // repeat saves another decision in the place of one: of a quorum, at another time.
 func (w *wiki) repeat(number uint64, quorum format.QuorumID, seconds int64) {
 	w.t.Helper()
-	old, err := w.main.followedAt(number)
+	old, err := w.main.builder.followedAt(number)
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	d, err := w.main.decision(old.quorum, number, old.after)
+	d, err := w.main.builder.decision(old.quorum, number, old.after)
 	if err != nil {
 		w.t.Fatal(err)
 	}

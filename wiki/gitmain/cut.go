@@ -16,8 +16,8 @@ const (
 
 // cut is where the next decision ends.
 type cut struct {
-	last     uint64 // arrival of its last edit
-	atAuthor bool   // the next edit has another author
+	last    uint64 // arrival of its last edit
+	backlog backlog
 }
 
 // nextCut ends a decision where the author changes, because a commit has one author. Parents arrive
@@ -36,9 +36,9 @@ func nextCut(changed []logChange) cut {
 	}
 	switch {
 	case len(turns) > 0 && len(turns) <= maxTurns:
-		return cut{turns[0], true}
+		return cut{turns[0], otherAuthor}
 	case len(edits) > maxEdits:
-		return cut{last: edits[maxEdits-1].Arrival}
+		return cut{edits[maxEdits-1].Arrival, tooMany}
 	}
 	return cut{last: math.MaxUint64}
 }

@@ -45,6 +45,7 @@
 // # Goroutines
 //
 // [Open] starts one that applies decisions and makes them, and one that merges orphans. [Main.Close] ends them and waits.
+// The first one runs three parts, whose comments give their states: builder, leader and eraser.
 //
 // # Keys of the table
 //

@@ -30,7 +30,7 @@ type edit struct {
 
 // planEdits turns the commits after base into edits, parents first. Only pages have one for each
 // commit. Of other files, the newest version counts.
-func (m *Main) planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err error) {
+func planEdits(c *gitrepo.Change, base storage.Hash) (all []edit, err error) {
 	tip, tree := c.Tip()
 	old := c.TreeOf(base)
 	final := make(map[string]storage.Hash) // git path → blob
@@ -171,38 +171,38 @@ func resolved(c *gitrepo.Change, old, now storage.Hash, final map[string]storage
 
 // savePushed saves the edits of the last push, unless another leader has done so. It returns the ends
 // of the logs with them, or nil if main contains them already.
-func (m *Main) savePushed() (ends map[storage.LogID]uint64, err error) {
-	base, err := m.lastPush()
+func (l *leader) savePushed() (ends map[storage.LogID]uint64, err error) {
+	base, err := hashesIn(l.builder.db, "P") // the tip before a push whose edits main lacks
 	if err != nil || base == nil {
 		return nil, err
 	}
-	tip, _ := m.repo.Tip()
-	if m.saved.tip == tip {
-		return m.saved.ends, nil
+	tip, _ := l.builder.repo.Tip()
+	if l.saved.tip == tip {
+		return l.saved.ends, nil
 	}
-	c := m.repo.Begin(nil)
+	c := l.builder.repo.Begin(nil)
 	defer c.Drop()
-	edits, err := m.planEdits(c, *base)
+	edits, err := planEdits(c, base[0])
 	if err != nil {
 		return nil, err
 	}
-	if err := m.saveEdits(c, edits); err != nil {
+	if err := l.saveEdits(c, edits); err != nil {
 		return nil, err
 	}
 	ends = make(map[storage.LogID]uint64)
 	for _, e := range edits {
-		h, known, err := m.cfg.Store.Imported(e.commit.String(), e.path)
+		h, known, err := l.cfg.Store.Imported(e.commit.String(), e.path)
 		if err != nil {
 			return nil, err
 		}
 		if !known {
 			continue
 		}
-		r, err := m.cfg.Store.Revision(h)
+		r, err := l.cfg.Store.Revision(h)
 		if err != nil {
 			return nil, err
 		}
-		at, err := m.cfg.Store.Place(r.Commit)
+		at, err := l.cfg.Store.Place(r.Commit)
 		if err != nil {
 			return nil, err
 		}
@@ -211,29 +211,29 @@ func (m *Main) savePushed() (ends map[storage.LogID]uint64, err error) {
 	if len(ends) == 0 { // the push changed nothing that the wiki shows
 		ends = nil
 	}
-	m.saved.tip, m.saved.ends = tip, ends
+	l.saved.tip, l.saved.ends = tip, ends
 	return ends, nil
 }
 
 // saveEdits saves edits that this node does not have yet.
-func (m *Main) saveEdits(c *gitrepo.Change, edits []edit) error {
+func (l *leader) saveEdits(c *gitrepo.Change, edits []edit) error {
 	tip, _ := c.Tip()
-	sent, err := m.pagesOf(tip)
+	sent, err := l.pagesOf(tip)
 	if err != nil {
 		return err
 	}
-	summary, err := summaries(edits, m.cfg.Readers)
+	summary, err := summaries(edits, l.cfg.Readers)
 	if err != nil {
 		return err
 	}
 	pages := sent.NewImporter()
 	previous := make(map[string]string) // path → commit of the last edit
 	for i, e := range edits {
-		heads, err := m.editedHeads(&e)
+		heads, err := l.editedHeads(&e)
 		if err != nil {
 			return err
 		}
-		if saved, err := m.saveRenamed(sent, c, &e, heads, summary[i]); err != nil {
+		if saved, err := l.saveRenamed(sent, c, &e, heads, summary[i]); err != nil {
 			return err
 		} else if saved {
 			continue
@@ -246,7 +246,7 @@ func (m *Main) saveEdits(c *gitrepo.Change, edits []edit) error {
 		case !e.isPage:
 			r.File, _ = page.FileOfPath(e.path)
 			var release func() error
-			if r.Content, release, err = m.content(c, e.blob); release != nil {
+			if r.Content, release, err = l.content(c, e.blob); release != nil {
 				defer release() // until all are saved
 			}
 		case r.Delete:
@@ -265,7 +265,7 @@ func (m *Main) saveEdits(c *gitrepo.Change, edits []edit) error {
 			continue
 		}
 		if e.from != "" {
-			old, err := m.headsOf(e.from)
+			old, err := l.builder.headsOf(e.from)
 			if err != nil {
 				return err
 			}
@@ -277,29 +277,29 @@ func (m *Main) saveEdits(c *gitrepo.Change, edits []edit) error {
 			}
 		}
 		previous[e.path] = r.Source
-		if err := pages.Add(m.ctx, i, r); err != nil {
+		if err := pages.Add(l.ctx, i, r); err != nil {
 			return err
 		}
 	}
-	if err := pages.Flush(m.ctx); err != nil {
+	if err := pages.Flush(l.ctx); err != nil {
 		return err
 	}
 	for _, f := range pages.TakeFailures() {
-		m.log.Warn("change of a git push not saved", "page", string(f.Name), "err", f.Err)
+		l.log.Warn("change of a git push not saved", "page", string(f.Name), "err", f.Err)
 	}
 	return nil
 }
 
 // editedHeads returns the versions that an edit replaces: all that main contains, or only the one that
 // it shows.
-func (m *Main) editedHeads(e *edit) ([]storage.Hash, error) {
-	heads, err := m.headsOf(e.path)
+func (l *leader) editedHeads(e *edit) ([]storage.Hash, error) {
+	heads, err := l.builder.headsOf(e.path)
 	if err != nil {
 		return nil, err
 	}
 	if e.keepOthers && e.isPage && len(heads) > 1 {
 		name, _ := page.NameOfPath(e.path)
-		p, err := m.cfg.Pages.PageAt(m.ctx, name, heads)
+		p, err := l.cfg.Pages.PageAt(l.ctx, name, heads)
 		if err != nil {
 			return nil, err
 		}
@@ -316,12 +316,12 @@ func (m *Main) editedHeads(e *edit) ([]storage.Hash, error) {
 
 // saveRenamed saves an edit of a page that was renamed since the version on main, at its new name. It reports false for
 // other edits, and for one that the new page refuses. The caller saves these at the old name.
-func (m *Main) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, heads []storage.Hash, summary string) (saved bool, err error) {
+func (l *leader) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, heads []storage.Hash, summary string) (saved bool, err error) {
 	name, isPage := page.NameOfPath(e.path)
-	if !isPage || e.blob.IsZero() || m.cfg.Pages.RenamedTo(name) == "" {
+	if !isPage || e.blob.IsZero() || l.cfg.Pages.RenamedTo(name) == "" {
 		return false, nil
 	}
-	old, err := m.headsOf(e.path)
+	old, err := l.builder.headsOf(e.path)
 	if err != nil || !slices.ContainsFunc(old, func(h storage.Head) bool { return h.Kind != storage.KindDelete }) {
 		return false, err
 	}
@@ -331,7 +331,7 @@ func (m *Main) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, head
 	}
 	author, _, _ := strings.Cut(e.by.Author, " <")
 	summary, _, _ = strings.Cut(summary, "\n")
-	_, err = pages.Save(m.ctx, page.Edit{
+	_, err = pages.Save(l.ctx, page.Edit{
 		Name: name, Text: text, Base: heads, Author: author, Summary: strings.ToValidUTF8(summary[:min(len(summary), page.MaxSummary)], ""),
 	})
 	if errors.As(err, new(*page.ConflictError)) || errors.As(err, new(*page.EditError)) || errors.Is(err, scoped.ErrChange) {
@@ -341,7 +341,7 @@ func (m *Main) saveRenamed(pages *page.Service, c *gitrepo.Change, e *edit, head
 }
 
 // content stores the content of a file, until release is called. release may be nil.
-func (m *Main) content(c *gitrepo.Change, blob storage.Hash) (content *storage.Manifest, release func() error, err error) {
+func (l *leader) content(c *gitrepo.Change, blob storage.Hash) (content *storage.Manifest, release func() error, err error) {
 	if blob.IsZero() {
 		return nil, nil, nil
 	}
@@ -350,10 +350,10 @@ func (m *Main) content(c *gitrepo.Change, blob storage.Hash) (content *storage.M
 		return nil, nil, err
 	}
 	if !o.File.IsZero() { // a copy of an uploaded file
-		content, err = m.manifest(o.File)
+		content, err = manifestOf(l.cfg.Store, o.File)
 		return content, nil, err
 	}
-	upload, err := m.cfg.Store.Upload(m.ctx, bytes.NewReader(o.Data), storage.MaxFile)
+	upload, err := l.cfg.Store.Upload(l.ctx, bytes.NewReader(o.Data), storage.MaxFile)
 	if err != nil {
 		return nil, nil, err
 	}

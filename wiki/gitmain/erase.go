@@ -31,13 +31,13 @@ type Rewrite struct {
 // PlanErasure says what erasing commits of pages, files and deletions would do to main. holds, unless it is nil,
 // reports whether an object has a text that is erased. It needs no majority, and builds main only if pushes are affected.
 func (m *Main) PlanErasure(ctx context.Context, commits []storage.Hash, holds func(io.Reader) (bool, error)) (Rewrite, error) {
-	return m.planErasure(ctx, m.tracesOf(commits, holds), func(context.Context, *gitOnlyFiles) {})
+	return m.planErasure(ctx, tracesOf(m.cfg.Store, commits, holds), func(context.Context, *gitOnlyFiles) {})
 }
 
 // PrepareErasure is [Main.PlanErasure], and also saves the files that only git has. They return to main once the pushes
 // are erased.
 func (m *Main) PrepareErasure(ctx context.Context, commits []storage.Hash, holds func(io.Reader) (bool, error)) (Rewrite, error) {
-	return m.planErasure(ctx, m.tracesOf(commits, holds), m.saveArchives)
+	return m.planErasure(ctx, tracesOf(m.cfg.Store, commits, holds), m.eraser.saveArchives)
 }
 
 // plan works out one [Rewrite].
@@ -93,7 +93,7 @@ func (p *plan) searchPushes(ctx context.Context) error {
 	})
 	slices.SortFunc(p.pushes, func(a, b storage.Revision) int { return cmp.Compare(a.Arrival, b.Arrival) })
 	for _, r := range p.pushes {
-		if content, err := p.m.unpack(ctx, r); err != nil || p.traces.inPush(content) {
+		if content, err := unpack(ctx, p.m.cfg.Store, r); err != nil || p.traces.inPush(content) {
 			p.tainted[r.Hash] = true
 		}
 	}
@@ -107,12 +107,12 @@ func (p *plan) affects(d *format.Decision) bool {
 
 // findChain finds the decisions that main follows, and how many of them stay.
 func (p *plan) findChain(ctx context.Context) (err error) {
-	if p.all, err = p.m.allDecisions(ctx); err != nil {
+	if p.all, err = p.m.decisions.all(ctx); err != nil {
 		return err
 	}
 	if len(p.pushes) > 0 && slices.ContainsFunc(p.all, p.affects) {
 		p.built = p.m.awaitPosition(ctx)
-		if p.all, err = p.m.allDecisions(ctx); err != nil { // main may have moved
+		if p.all, err = p.m.decisions.all(ctx); err != nil { // main may have moved
 			return err
 		}
 	}
@@ -163,7 +163,7 @@ func packsOf(decisions []*format.Decision) map[storage.Hash]bool {
 func (p *plan) collect(ctx context.Context, doomed map[storage.Hash]storage.Revision) *gitOnlyFiles {
 	g := newGitOnlyFiles()
 	fromPack := func(r storage.Revision) {
-		content, err := p.m.unpack(ctx, r)
+		content, err := unpack(ctx, p.m.cfg.Store, r)
 		if err != nil {
 			p.m.log.Warn("the files of a git push cannot be kept in an erasure", "push", r.Hash.String(), "err", err)
 		}
@@ -189,7 +189,7 @@ func (p *plan) collect(ctx context.Context, doomed map[storage.Hash]storage.Revi
 		g.source = cmp.Or(g.source, r.Hash)
 		newer := maps.Clone(g.files)
 		fromPack(r)
-		if decided[r.Hash] && p.built != nil && !p.m.rewriting.Load() { // main has gone on without it
+		if decided[r.Hash] && p.built != nil && !p.m.eraser.isRewriting() { // main has gone on without it
 			maps.Copy(g.files, newer)
 		}
 	}
@@ -212,21 +212,21 @@ func (m *Main) MustErasePush(ctx context.Context, push storage.Hash, holds func(
 		return false, err
 	}
 	set := m.cfg.Store.Erased()
-	t := m.tracesOf(slices.Collect(set.All()), holds)
-	content, err := m.unpack(ctx, r)
+	t := tracesOf(m.cfg.Store, slices.Collect(set.All()), holds)
+	content, err := unpack(ctx, m.cfg.Store, r)
 	if errors.Is(err, errIncomplete) { // the node that has its content judges it, and can save its files
 		return false, nil
 	}
 	must := err != nil || t.inPush(content)
 	own := fingerprintOf(set)
 	decided, current := false, false
-	err = m.eachDecision(ctx, func(d *format.Decision, stated fingerprint) {
+	err = m.decisions.each(ctx, func(d *format.Decision, stated fingerprint) {
 		if d.Push != nil && d.Push.Pack == push {
 			decided, current = true, current || stated == own
 		}
 	})
 	if err == nil && !must && !current && !content.tip.IsZero() {
-		must, err = m.followsDropped(ctx, content)
+		must, err = m.eraser.followsDropped(ctx, content)
 	}
 	if err != nil || !must {
 		return false, err
@@ -236,18 +236,18 @@ func (m *Main) MustErasePush(ctx context.Context, push storage.Hash, holds func(
 		g.source = push
 		g.addPush(content)
 		g.leaveOut(t)
-		m.saveArchives(ctx, g)
+		m.eraser.saveArchives(ctx, g)
 	}
 	return true, ctx.Err()
 }
 
 // followsDropped reports whether a push builds on a commit that an erasure has dropped. Without main, it may.
-func (m *Main) followsDropped(ctx context.Context, p *unpacked) (bool, error) {
-	at := m.awaitPosition(ctx)
+func (e *eraser) followsDropped(ctx context.Context, p *unpacked) (bool, error) {
+	at := e.main.awaitPosition(ctx)
 	if at == nil {
 		return true, ctx.Err()
 	}
-	gone, err := m.findGone(ctx, at.repo)
+	gone, err := e.findGone(ctx, at.repo)
 	if err != nil {
 		return false, err
 	}

@@ -35,7 +35,7 @@ func (w *wiki) settle() *gitrepo.Repo {
 	timing.Until(w.t, "main is whole", func() bool {
 		w.quorum.Request(storage.Hash{})() // puts the clock forward
 		quorum, last, _ := w.quorum.Leading()
-		current, err := w.main.isCurrent(quorum, last)
+		current, err := w.main.decisions.isCurrent(quorum, last)
 		w.must(err)
 		repo, err = w.main.Repo()
 		return err == nil && current && w.main.upToDate() && w.main.Decisions() == last
@@ -156,7 +156,7 @@ func TestEraseRevision(t *testing.T) {
 		t.Errorf("without a match: %+v, %v", plan, err)
 	}
 	plan, err := f.PlanErasure(t.Context(), []storage.Hash{leaked}, nil)
-	if err != nil || plan.Kept != 2 || plan.Dropped != 2 || f.used.Load() {
+	if err != nil || plan.Kept != 2 || plan.Dropped != 2 || f.builder.used.Load() {
 		t.Errorf("the plan of a deferred node: %+v, %v", plan, err)
 	}
 	w.erase(leaked)
@@ -301,7 +301,7 @@ func TestNoNeedlessReplay(t *testing.T) {
 	}
 	w.restart(func() {})
 	w.must(w.main.Forget(t.Context()))
-	if len(w.main.served) > 0 {
+	if len(w.main.eraser.served) > 0 {
 		t.Error("main was made again after a restart")
 	}
 	w.wantClean(w.url, "Home.md=five")

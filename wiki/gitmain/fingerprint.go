@@ -42,56 +42,56 @@ func (f fingerprint) at(d *format.Decision) fingerprint {
 }
 
 // mustStateFingerprint reports whether the leader has to state its fingerprint in the place of a decision.
-func (m *Main) mustStateFingerprint(d *format.Decision) bool {
-	goesOn := d.Number == d.Quorum.First && m.rewriting.Load() // which all nodes must learn, even if no edit waits
-	return m.stated.at(d) != m.erased.fingerprint || goesOn || m.afterArchive
+func (l *leader) mustStateFingerprint(d *format.Decision) bool {
+	goesOn := d.Number == d.Quorum.First && l.eraser.isRewriting() // which all nodes must learn, even if no edit waits
+	return l.builder.stated.at(d) != l.eraser.view.fingerprint || goesOn || l.builder.afterArchive
 }
 
-func (m *Main) stateFingerprint(d *format.Decision) {
-	d.Time, d.Rules = int64(m.erased.fingerprint), 0
-	if m.upToDate() && m.nextArchive() == nil {
+func (l *leader) stateFingerprint(d *format.Decision) {
+	d.Time, d.Rules = int64(l.eraser.view.fingerprint), 0
+	if l.main.upToDate() && l.builder.nextArchive() == nil {
 		d.Result = d.After
 	}
 }
 
-func (m *Main) applyFingerprint(d *format.Decision) error {
+func (b *builder) applyFingerprint(d *format.Decision) error {
 	if d.Number == d.Quorum.First {
-		m.rewriting.Store(true)
+		b.eraser.beginRewrite()
 	}
-	c := m.repo.Begin(nil)
-	m.setState(c, d)
+	c := b.repo.Begin(nil)
+	b.setState(c, d)
 	return c.Commit()
 }
 
-// erasureExplains reports whether the next decision may follow another commit because its leader had another erased set.
-func (m *Main) erasureExplains(next *format.Decision) bool {
-	theirs := m.stated.at(next)
+// explains reports whether the next decision may follow another commit because its leader had another erased set.
+func (e *eraser) explains(next *format.Decision) bool {
+	theirs := e.builder.stated.at(next)
 	if theirs != 0 {
-		return theirs != m.erased.fingerprint
+		return theirs != e.view.fingerprint
 	}
-	for h := range m.erased.commits {
-		if m.mayHold(m.db, m.repo, h) {
+	for h := range e.view.commits {
+		if e.mayHold(e.builder.db, e.builder.repo, h) {
 			return true
 		}
 	}
 	return false
 }
 
-// eachDecision calls fn with all stored decisions, revoked ones too, and the fingerprints that hold for them. The most
+// each calls fn with all stored decisions, revoked ones too, and the fingerprints that hold for them. The most
 // important quorum comes first.
-func (m *Main) eachDecision(ctx context.Context, fn func(*format.Decision, fingerprint)) error {
-	quorums, err := m.cfg.Store.Quorums()
+func (s *decisionStore) each(ctx context.Context, fn func(*format.Decision, fingerprint)) error {
+	quorums, err := s.store.Quorums()
 	if err != nil {
 		return err
 	}
 	for _, q := range quorums {
 		var stated fingerprint
 		for n, more := q.First, true; more; n++ {
-			found, err := m.cfg.Store.Revisions(format.DecisionPath(q, n))
+			found, err := s.store.Revisions(format.DecisionPath(q, n))
 			if err = cmp.Or(err, ctx.Err()); err != nil {
 				return err
 			}
-			copies, err := m.parseDecisions(found[:min(len(found), maxCopies)])
+			copies, err := s.parse(found[:min(len(found), maxCopies)])
 			if err != nil {
 				return err
 			}
@@ -105,8 +105,11 @@ func (m *Main) eachDecision(ctx context.Context, fn func(*format.Decision, finge
 	return nil
 }
 
-// lastStated remembers which fingerprint holds for a decision, so that the next search ends there.
-type lastStated struct {
+// decisionStore reads the stored decisions, whether or not main follows them. Any goroutine may use it.
+type decisionStore struct {
+	store *storage.Store
+
+	// The last result of isCurrent, so that the next search ends there.
 	mu     sync.Mutex
 	quorum format.QuorumID
 	number uint64
@@ -114,21 +117,20 @@ type lastStated struct {
 }
 
 // isCurrent reports whether a decision was made under the erased set of this node. It needs no built main.
-func (m *Main) isCurrent(quorum format.QuorumID, number uint64) (bool, error) {
-	own := fingerprintOf(m.cfg.Store.Erased())
-	last := &m.lastStated
-	last.mu.Lock()
-	defer last.mu.Unlock()
-	if own == 0 && last.stated == 0 { // most wikis have never stated one
+func (s *decisionStore) isCurrent(quorum format.QuorumID, number uint64) (bool, error) {
+	own := fingerprintOf(s.store.Erased())
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if own == 0 && s.stated == 0 { // most wikis have never stated one
 		return true, nil
 	}
 	var stated fingerprint
 	for n := number; n >= quorum.First; n-- {
-		if quorum == last.quorum && n == last.number {
-			stated = last.stated
+		if quorum == s.quorum && n == s.number {
+			stated = s.stated
 			break
 		}
-		copies, err := m.copiesOf(quorum, n)
+		copies, err := s.copiesOf(quorum, n)
 		if err != nil || len(copies) == 0 {
 			return false, err
 		}
@@ -137,6 +139,6 @@ func (m *Main) isCurrent(quorum format.QuorumID, number uint64) (bool, error) {
 			break
 		}
 	}
-	last.quorum, last.number, last.stated = quorum, number, stated
+	s.quorum, s.number, s.stated = quorum, number, stated
 	return stated == own, nil
 }

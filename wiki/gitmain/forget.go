@@ -2,13 +2,11 @@ package gitmain
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"slices"
-	"time"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/table"
@@ -66,29 +64,16 @@ func (v erasedView) changes(set *storage.ErasedSet) (erased, restored []storage.
 	return erased, restored
 }
 
-// loadErased reads what a table says about erasures.
-func (m *Main) loadErased(db *table.Table) (erasedView, error) {
-	v := erasedView{commits: make(map[storage.Hash]bool)}
-	list, err := db.Get([]byte(erasedKey))
-	if err != nil && !errors.Is(err, table.ErrNotFound) {
-		return v, err
+// noteTable takes the erased commits for which a new table is valid. The caller holds mu.
+func (e *eraser) noteTable(erased []storage.Hash) {
+	e.view, e.goal = erasedView{commits: make(map[storage.Hash]bool)}, nil
+	for _, h := range erased {
+		e.view.commits[h] = true
 	}
-	for h := range slices.Chunk(list, len(storage.Hash{})) {
-		v.commits[storage.Hash(h)] = true
-	}
-	stated, err := db.Get([]byte(fingerprintKey))
-	if err != nil && !errors.Is(err, table.ErrNotFound) {
-		return v, err
-	}
-	m.stated, m.stored, m.goal = 0, nil, nil
-	if err == nil {
-		m.stated = fingerprint(binary.BigEndian.Uint64(stated))
-	}
-	if mayHave(db, []byte(rewritingKey)) {
-		m.rewriting.Store(true)
-	}
-	return v, nil
 }
+
+// noteSide takes the erased set under which withSide writes its files, or nil once they are deleted.
+func (e *eraser) noteSide(set *storage.ErasedSet) { e.sideErased.Store(set) }
 
 // mayHave reports whether a table has a key, or cannot tell.
 func mayHave(db *table.Table, key []byte) bool {
@@ -97,24 +82,24 @@ func mayHave(db *table.Table, key []byte) bool {
 }
 
 // isOutdated reports whether the table is invalid for an erased set.
-func (m *Main) isOutdated(set *storage.ErasedSet) bool {
-	m.mu.Lock()
-	db, repo, view := m.db, m.repo, m.erased
-	m.mu.Unlock()
+func (e *eraser) isOutdated(set *storage.ErasedSet) bool {
+	e.mu.Lock()
+	db, repo, view := e.builder.db, e.builder.repo, e.view
+	e.mu.Unlock()
 	if view.set == set {
 		return false
 	}
 	erased, restored := view.changes(set)
-	return slices.ContainsFunc(append(erased, restored...), func(h storage.Hash) bool { return m.mayHold(db, repo, h) })
+	return slices.ContainsFunc(append(erased, restored...), func(h storage.Hash) bool { return e.mayHold(db, repo, h) })
 }
 
 // mayHold reports whether a table depends on a commit, or has bytes of it. In doubt it does.
-func (m *Main) mayHold(db *table.Table, repo *gitrepo.Repo, commit storage.Hash) bool {
-	opaque := m.unopened.Load() || mayHave(db, []byte{'F'}) // a reset leaves the former history in the files
+func (e *eraser) mayHold(db *table.Table, repo *gitrepo.Repo, commit storage.Hash) bool {
+	opaque := e.builder.table.Load() == unopened || mayHave(db, []byte{'F'}) // a reset leaves the former history in the files
 	if !opaque && !mayHave(db, []byte{'S'}) {
 		return false
 	}
-	r, err := m.cfg.Store.Revision(commit)
+	r, err := e.cfg.Store.Revision(commit)
 	switch {
 	case err != nil:
 		return !errors.Is(err, storage.ErrNotFound)
@@ -127,13 +112,13 @@ func (m *Main) mayHold(db *table.Table, repo *gitrepo.Repo, commit storage.Hash)
 	case r.Revoked || mayHave(db, revokedKey(r.Path)):
 		return true
 	}
-	read, err := m.hasRead(db, r.Commit)
+	read, err := e.hasRead(db, r.Commit)
 	return read || err != nil
 }
 
 // hasRead reports whether main contains an edit, or may have used it as the base of a merge.
-func (m *Main) hasRead(db *table.Table, c *storage.Commit) (bool, error) {
-	at, err := m.cfg.Store.Place(c)
+func (e *eraser) hasRead(db *table.Table, c *storage.Commit) (bool, error) {
+	at, err := e.cfg.Store.Place(c)
 	if err != nil {
 		return false, err
 	}
@@ -146,92 +131,99 @@ func (m *Main) hasRead(db *table.Table, c *storage.Commit) (bool, error) {
 	return slices.ContainsFunc(heads, func(h storage.Head) bool { return h.Generation > c.Generation }), err
 }
 
-// followErased makes the table valid for the store's erased set. It leaves a placeholder if it has to delete it.
-func (m *Main) followErased() (err error) {
-	set := m.cfg.Store.Erased()
-	if m.erased.set == set {
+// follow makes the table valid for the store's erased set. It leaves a placeholder if it has to delete it.
+func (e *eraser) follow() (err error) {
+	set := e.cfg.Store.Erased()
+	if e.view.set == set {
 		return nil
 	}
-	m.dropChanges()
-	m.gone.Store(nil) // it keeps the repository and its caches
-	if m.forgetErr != nil || m.isOutdated(set) {
-		m.archiveBeforeUndo(set)
-		err = m.discard()
+	e.builder.dropChanges()
+	e.gone.Store(nil) // it keeps the repository and its caches
+	if e.err != nil || e.isOutdated(set) {
+		e.archiveBeforeUndo(set)
+		err = e.discard()
 	}
-	view := viewOf(set)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.forgetErr = err
-	if err == nil {
-		m.erased = view
-		m.merge.wanted = true // a push that is no longer erased may be an orphan
-	}
+	e.record(set, err)
 	return err
 }
 
-// dropChanges forgets what was computed ahead.
-func (m *Main) dropChanges() {
-	m.keep(storage.Hash{}, nil)
-	if m.proposed.change != nil {
-		m.proposed.change.Drop()
+// record notes that the table is valid for an erased set, or why it is not.
+func (e *eraser) record(set *storage.ErasedSet, err error) {
+	view := viewOf(set)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.err = err
+	if err == nil {
+		e.view = view
+		e.main.merge.wanted = true // a push that is no longer erased may be an orphan
 	}
-	m.proposed = proposal{}
+}
+
+// dropChanges forgets what was computed ahead.
+func (b *builder) dropChanges() {
+	b.main.keep(storage.Hash{}, nil)
+	if b.proposed.change != nil {
+		b.proposed.change.Drop()
+	}
+	b.proposed = proposal{}
 }
 
 // trashDir takes the folder of the table before it is deleted, so that a crash leaves no half of a table.
-func (m *Main) trashDir() string { return m.cfg.Dir + ".erased" }
+func (b *builder) trashDir() string { return b.cfg.Dir + ".erased" }
 
 // discard deletes the table with its files. That needs no free space.
-func (m *Main) discard() error {
-	m.log.Info("an erasure changes the git branch main; its history is made again")
-	m.rewriting.Store(true)
-	old, commits := m.db, m.repo.Descendants(storage.Hash{})
-	if err := m.adopt(table.OpenReadOnly("", m.log)); err != nil {
+func (e *eraser) discard() error {
+	e.log.Info("an erasure changes the git branch main; its history is made again")
+	e.beginRewrite()
+	old, commits := e.builder.db, e.builder.repo.Descendants(storage.Hash{})
+	if err := e.builder.openPlaceholder(); err != nil {
 		return err
 	}
-	m.placeholder, m.discarded, m.hurries, m.remade = true, true, true, false
-	m.mu.Lock()
-	m.saves, m.pushed = m.saves+1, 0
-	m.served = commits
-	m.failed = nil
-	if m.readOnly {
-		m.failed = errNoSpace
+	e.state.Store(discarded)
+	e.mu.Lock()
+	e.main.saves, e.main.pushed = e.main.saves+1, 0
+	e.served = commits
+	e.main.failed = nil
+	if e.readOnly {
+		e.main.failed = errNoSpace
 	}
-	m.mu.Unlock()
+	e.mu.Unlock()
+	return e.builder.deleteTable(old)
+}
+
+// deleteTable closes the table that the placeholder has replaced, and deletes its folder.
+func (b *builder) deleteTable(old *table.Table) error {
+	b.remade = false
 	if err := old.Close(); err != nil {
-		m.log.Warn("close the outdated git repository", "err", err)
+		b.log.Warn("close the outdated git repository", "err", err)
 	}
-	if err := os.Rename(m.cfg.Dir, m.trashDir()); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Rename(b.cfg.Dir, b.trashDir()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	m.unopened.Store(false)
-	return os.RemoveAll(m.trashDir())
+	b.table.Store(placeholder)
+	return os.RemoveAll(b.trashDir())
 }
 
 // Forget returns when no file of main has a byte of what is erased now. It does not wait until main is made again.
-func (m *Main) Forget(ctx context.Context) error {
-	look := time.NewTicker(retryEvery)
-	defer look.Stop()
-	m.forgets.Add(1)
-	defer m.forgets.Add(-1)
+func (m *Main) Forget(ctx context.Context) error { return m.eraser.awaitForgotten(ctx) }
+
+func (e *eraser) awaitForgotten(ctx context.Context) error {
+	e.forgets.Add(1)
+	defer e.forgets.Add(-1)
 	for {
-		set := m.cfg.Store.Erased()
-		m.mu.Lock()
-		followed, err := m.erased.set == set, m.forgetErr
-		m.mu.Unlock()
+		set := e.cfg.Store.Erased()
+		e.mu.Lock()
+		followed, err := e.view.set == set, e.err
+		e.mu.Unlock()
 		if err != nil {
 			return fmt.Errorf("delete the history for git: %w", err)
 		}
-		if side := m.sideErased.Load(); followed && (side == nil || side == set) {
+		if side := e.sideErased.Load(); followed && (side == nil || side == set) {
 			return nil
 		}
-		m.wakeUp()
-		select {
-		case <-look.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-m.ctx.Done():
-			return m.ctx.Err()
+		e.main.wakeUp()
+		if err := e.main.pause(ctx); err != nil {
+			return err
 		}
 	}
 }

@@ -107,20 +107,20 @@ func (g *gitOnlyFiles) leaveOut(t *traces) {
 }
 
 // saveArchives saves files as archives. What cannot be saved is lost, because an erasure must not wait for it.
-func (m *Main) saveArchives(ctx context.Context, g *gitOnlyFiles) {
+func (e *eraser) saveArchives(ctx context.Context, g *gitOnlyFiles) {
 	var archives [][]archivedFile
 	size := 0
 	for _, path := range slices.Sorted(maps.Keys(g.files)) {
 		f := g.files[path]
-		if len(archives) == 0 || size+len(f.data) > m.maxStep {
+		if len(archives) == 0 || size+len(f.data) > e.maxStep {
 			archives, size = append(archives, nil), 0
 		}
 		archives[len(archives)-1] = append(archives[len(archives)-1], f)
 		size += len(f.data) + headerSize
 	}
 	for _, files := range archives {
-		if err := m.saveArchive(ctx, g.source, files); err != nil {
-			m.log.Error("files that only git has are lost in an erasure; push them again from a clone", "files", len(files), "err", err)
+		if err := saveArchive(ctx, e.cfg.Store, g.source, files); err != nil {
+			e.log.Error("files that only git has are lost in an erasure; push them again from a clone", "files", len(files), "err", err)
 			for _, f := range files {
 				g.lost = append(g.lost, f.path)
 			}
@@ -130,15 +130,15 @@ func (m *Main) saveArchives(ctx context.Context, g *gitOnlyFiles) {
 
 // archiveBeforeUndo saves the files of the pushes that main is about to drop because an erasure no longer counts. Nobody
 // has prepared that. If anything else is erased at once, it saves nothing, since the files may have that.
-func (m *Main) archiveBeforeUndo(set *storage.ErasedSet) {
-	erased, restored := m.erased.changes(set)
+func (e *eraser) archiveBeforeUndo(set *storage.ErasedSet) {
+	erased, restored := e.view.changes(set)
 	if len(erased) > 0 {
 		return
 	}
-	t := m.placesOf(restored)
+	t := placesOf(e.cfg.Store, restored)
 	var chain []*format.Decision
-	at := m.position()
-	all, err := m.allDecisions(m.ctx)
+	at := e.builder.position()
+	all, err := e.decisions.all(e.ctx)
 	if err == nil {
 		chain, err = at.chain(all)
 	}
@@ -150,7 +150,7 @@ func (m *Main) archiveBeforeUndo(set *storage.ErasedSet) {
 		}
 	}
 	if err != nil {
-		m.log.Error("files that only git has may be lost; push them again from a clone", "err", err)
+		e.log.Error("files that only git has may be lost; push them again from a clone", "err", err)
 	}
-	m.saveArchives(m.ctx, g)
+	e.saveArchives(e.ctx, g)
 }

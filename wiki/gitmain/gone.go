@@ -32,11 +32,11 @@ type goneKey struct {
 	strays uint64
 }
 
-func (m *Main) findGone(ctx context.Context, repo *gitrepo.Repo) (*gone, error) {
-	m.mu.Lock()
-	db, served, key := m.db, m.served, goneKey{repo, m.cfg.Store.Erased(), m.strays}
-	m.mu.Unlock()
-	if g := m.gone.Load(); g != nil && g.goneKey == key {
+func (e *eraser) findGone(ctx context.Context, repo *gitrepo.Repo) (*gone, error) {
+	e.mu.Lock()
+	db, served, key := e.builder.db, e.served, goneKey{repo, e.cfg.Store.Erased(), e.main.strays}
+	e.mu.Unlock()
+	if g := e.gone.Load(); g != nil && g.goneKey == key {
 		return g, nil
 	}
 	g := &gone{key, make(map[storage.Hash]bool), make(map[[sha256.Size]byte]bool), make(map[string]storage.Kind)}
@@ -45,7 +45,7 @@ func (m *Main) findGone(ctx context.Context, repo *gitrepo.Repo) (*gone, error) 
 		return g, nil
 	}
 	g.addCommits(served...)
-	err := m.eachDecision(ctx, func(d *format.Decision, stated fingerprint) {
+	err := e.decisions.each(ctx, func(d *format.Decision, stated fingerprint) {
 		if stated != own {
 			g.addCommits(d.After, d.Result)
 		}
@@ -54,7 +54,7 @@ func (m *Main) findGone(ctx context.Context, repo *gitrepo.Repo) (*gone, error) 
 		return nil, err
 	}
 	for h := range key.set.All() {
-		r, err := m.cfg.Store.Record(h)
+		r, err := e.cfg.Store.Record(h)
 		if errors.Is(err, storage.ErrNotFound) {
 			continue
 		}
@@ -68,7 +68,7 @@ func (m *Main) findGone(ctx context.Context, repo *gitrepo.Repo) (*gone, error) 
 			g.sums[r.SHA256], g.paths[r.Path] = true, r.Kind
 		}
 	}
-	m.gone.Store(g)
+	e.gone.Store(g)
 	return g, nil
 }
 
@@ -178,21 +178,21 @@ func (g *gone) hasContent(file string, data []byte, budget *int) bool {
 
 // mayOverwrite reports whether an erasure has dropped a mirror's tip. Only a node that agrees with the leader on what is
 // erased can tell: another one would force the old history on the mirror.
-func (m *Main) mayOverwrite(ctx context.Context, repo *gitrepo.Repo, tip storage.Hash) (bool, error) {
-	g, err := m.findGone(ctx, repo)
+func (e *eraser) mayOverwrite(ctx context.Context, repo *gitrepo.Repo, tip storage.Hash) (bool, error) {
+	g, err := e.findGone(ctx, repo)
 	if err != nil || !g.commits[tip] {
 		return false, err
 	}
-	quorum, number, err := m.cfg.Store.LastDecision()
+	quorum, number, err := e.cfg.Store.LastDecision()
 	if err != nil {
 		return false, err
 	}
-	current, err := m.isCurrent(quorum, number)
+	current, err := e.decisions.isCurrent(quorum, number)
 	if err != nil {
 		return false, err
 	}
-	at := m.awaitPosition(ctx)
-	if !current || at == nil || at.repo != repo || at.quorum != quorum || at.number < number || m.rewriting.Load() {
+	at := e.main.awaitPosition(ctx)
+	if !current || at == nil || at.repo != repo || at.quorum != quorum || at.number < number || e.isRewriting() {
 		return false, errRewriting
 	}
 	return true, nil

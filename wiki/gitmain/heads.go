@@ -8,8 +8,8 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// heads returns the heads of a path after some commits. old are the heads before.
-func (m *Main) heads(old []storage.Head, added []storage.Revision) ([]storage.Head, error) {
+// headsAfter returns the heads of a path after some commits. old are the heads before.
+func headsAfter(store *storage.Store, old []storage.Head, added []storage.Revision) ([]storage.Head, error) {
 	least := uint64(math.MaxUint64) // no commit below is a head
 	for _, h := range old {
 		least = min(least, h.Generation)
@@ -26,7 +26,7 @@ func (m *Main) heads(old []storage.Head, added []storage.Revision) ([]storage.He
 		if h.Generation <= first {
 			continue
 		}
-		r, err := m.cfg.Store.Revision(h.Hash) // it may follow an added commit, whose log has come later
+		r, err := store.Revision(h.Hash) // it may follow an added commit, whose log has come later
 		if err != nil {
 			return nil, err
 		}
@@ -47,7 +47,7 @@ func (m *Main) heads(old []storage.Head, added []storage.Revision) ([]storage.He
 			continue
 		}
 		// A revoked commit still connects its parents with its children.
-		r, err := m.cfg.Store.Revision(h)
+		r, err := store.Revision(h)
 		if err != nil {
 			return nil, err
 		}
@@ -67,7 +67,7 @@ func (m *Main) heads(old []storage.Head, added []storage.Revision) ([]storage.He
 		}
 		head := storage.Head{Hash: r.Hash, Kind: r.Kind, Generation: r.Generation}
 		if r.Kind == storage.KindFile {
-			stored, err := m.cfg.Store.Record(r.Hash) // it has the sum even if it is erased
+			stored, err := store.Record(r.Hash) // it has the sum even if it is erased
 			if err != nil {
 				return nil, err
 			}
@@ -81,23 +81,23 @@ func (m *Main) heads(old []storage.Head, added []storage.Revision) ([]storage.He
 
 // counted returns the commits of a path that main contains after the change.
 func (t *treeChange) counted(path string) (all []storage.Revision, err error) {
-	revisions, err := t.m.cfg.Store.Revisions(path)
+	revisions, err := t.b.cfg.Store.Revisions(path)
 	for _, r := range revisions {
-		at, placeErr := t.m.cfg.Store.Place(r.Commit)
+		at, placeErr := t.b.cfg.Store.Place(r.Commit)
 		if err = errors.Join(err, placeErr); err != nil {
 			return nil, err
 		}
 		for _, log := range []storage.LogID{at.Log, r.Log} {
 			l, changed := t.logs[log]
 			if !changed {
-				if l, err = t.m.contained(log); err != nil {
+				if l, err = t.b.contained(log); err != nil {
 					return nil, err
 				}
 			}
 			if l.Sequence == 0 {
 				continue
 			}
-			ends, err := t.m.cfg.Store.Resolve(l)
+			ends, err := t.b.cfg.Store.Resolve(l)
 			if err != nil {
 				return nil, err
 			}

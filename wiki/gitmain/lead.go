@@ -10,67 +10,116 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// lead makes the next decision if this node is the leader. It returns when to look again.
-func (m *Main) lead() time.Duration {
-	if _, err := m.missing(1); err != nil { // waiting fetches go on if nothing is missing
-		m.log.Warn("look for edits that the git branch main lacks", "err", err)
+// leader makes decisions. It follows while the quorum has another leader, decides while the quorum's last decision is the
+// builder's, and is stuck otherwise, until it begins a new quorum. While it decides, its backlog sets the pace.
+//
+// Invariants:
+//  1. It runs only when the builder has applied all decisions, so each of its own follows the tip.
+//  2. A decision names only commits and packs that a majority of the voters has.
+//  3. After a push, no other push or save is decided before the edits of that one.
+type leader struct {
+	*env
+	main    *Main
+	builder *builder
+	eraser  *eraser
+
+	// These belong to the goroutine.
+	stuckSince time.Time // zero unless it is stuck
+	backlog    backlog
+	turn       turn
+	saved      struct { // the last push whose edits were saved, and the ends of their logs
+		tip  storage.Hash
+		ends map[storage.LogID]uint64
 	}
-	quorum, last, leading := m.cfg.Quorum.Leading()
+
+	// mu guards these.
+	banned   bool // a ban may have revoked decisions
+	requests []request
+}
+
+// backlog says why the last decision about saves has left out waiting edits.
+type backlog int
+
+const (
+	noBacklog   backlog = iota
+	otherAuthor         // the next edit has another author
+	tooMany             // there are more than fit into a decision
+)
+
+// notePush queues a push, also on a follower, which may come to lead. The caller holds mu.
+func (l *leader) notePush(push format.Push, from storage.NodeID) {
+	l.requests = append(l.requests[max(len(l.requests)-maxRequests+1, 0):], request{push, from, l.cfg.Clock()})
+}
+
+// noteBan gives saveRevoked work. The caller holds mu.
+func (l *leader) noteBan() { l.banned = true }
+
+// lead makes the next decision if this node is the leader. It returns when to look again.
+//
+// The fingerprint comes first, since every later commit depends on it. Pushes go before saves, because a decision about
+// saves moves the tip, and the pusher would have to pull again.
+func (l *leader) lead() time.Duration {
+	if _, err := l.main.missing(1); err != nil { // waiting fetches go on if nothing is missing
+		l.log.Warn("look for edits that the git branch main lacks", "err", err)
+	}
+	quorum, last, leading := l.cfg.Quorum.Leading()
 	if !leading {
-		m.stuckSince = time.Time{}
+		l.stuckSince = time.Time{}
 		return time.Minute
 	}
-	if last != m.number || quorum != m.quorum && quorum.First != m.number+1 {
-		return m.leadAgain()
+	if last != l.builder.number || quorum != l.builder.quorum && quorum.First != l.builder.number+1 {
+		return l.leadAgain()
 	}
-	m.stuckSince = time.Time{}
-	if err := m.saveRevoked(); err != nil {
-		m.log.Warn("decisions of a banned node not saved again yet", "err", err)
+	l.stuckSince = time.Time{}
+	if err := l.saveRevoked(); err != nil {
+		l.log.Warn("decisions of a banned node not saved again yet", "err", err)
 		return time.Second
 	}
-	pushed, err := m.savePushed()
+	pushed, err := l.savePushed()
 	if err != nil {
-		m.log.Warn("changes of a git push not saved yet", "err", err)
+		l.log.Warn("changes of a git push not saved yet", "err", err)
 		return retryEvery
 	}
-	tip, _ := m.repo.Tip()
-	d := &format.Decision{Quorum: quorum, Number: m.number + 1, After: tip, Time: m.cfg.Clock().Unix(), Rules: m.cfg.Rules}
-	if m.mustStateFingerprint(d) {
-		m.stateFingerprint(d)
-		return m.decide(d)
+	tip, _ := l.builder.repo.Tip()
+	d := &format.Decision{Quorum: quorum, Number: l.builder.number + 1, After: tip, Time: l.cfg.Clock().Unix(), Rules: l.cfg.Rules}
+	if l.mustStateFingerprint(d) {
+		l.stateFingerprint(d)
+		return l.decide(d)
 	}
 	waits := time.Minute
-	began := m.cfg.Clock()
+	began := l.cfg.Clock()
 	if pushed == nil {
-		m.noteFarPushes()
-		if d.Push, waits = m.nextPush(); d.Push != nil {
+		l.noteFarPushes()
+		if d.Push, waits = l.nextPush(); d.Push != nil {
 			d.Time, d.Rules = 0, 0
-			m.turn = turn{reset: began}
-			return m.decide(d)
+			l.turn = turn{reset: began}
+			return l.decide(d)
 		}
-		if !m.rewriting.Load() && (m.isHeld() || m.isFarPushesTurn()) {
+		if !l.eraser.isRewriting() && (l.main.isHeld() || l.isFarPushesTurn()) {
 			return retryEvery
 		}
-		if due := m.due(); due > 0 {
+		if due := l.due(); due > 0 {
 			if due < time.Minute {
 				due = min(due, wishEvery)
 			}
 			return min(due, waits)
 		}
 	}
-	if err := m.addLogs(d, pushed); err != nil {
-		m.log.Warn("no decision about the git branch main", "err", err)
+	if err := l.addLogs(d, pushed); err != nil {
+		l.log.Warn("no decision about the git branch main", "err", err)
 		return time.Second
 	}
 	if len(d.Logs) > 0 {
-		m.turn = turn{reset: began}
-		m.nameResult(d)
-		return m.decide(d)
+		l.turn = turn{reset: began}
+		if l.backlog == noBacklog { // a clone must not end at a decision that leaves out waiting edits
+			l.builder.nameResult(d)
+		}
+		return l.decide(d)
 	}
 	if pushed != nil { // the voters will have the edits of the push in a moment
 		return retryEvery
 	}
-	return min(waits, max(m.due(), 0)+retryEvery)
+	return min(waits, max(l.due(), 0)+retryEvery)
 }
 
 // stuckTime is how long a quorum may fail to go on with main before a new one does.
@@ -78,33 +127,34 @@ const stuckTime = 10 * time.Second
 
 // leadAgain begins a new quorum if this one can't go on with main for some time. Its voters were restored from an old
 // backup, two wikis were joined, or an erasure has ended the chain.
-func (m *Main) leadAgain() time.Duration {
-	now := m.cfg.Clock()
-	if m.stuckSince.IsZero() {
-		m.stuckSince = now
+func (l *leader) leadAgain() time.Duration {
+	now := l.cfg.Clock()
+	if l.stuckSince.IsZero() {
+		l.stuckSince = now
 	}
-	if now.Sub(m.stuckSince) < stuckTime && !m.mayRecoverAtOnce() {
+	if now.Sub(l.stuckSince) < stuckTime && !l.mayRecoverAtOnce() {
 		return time.Second
 	}
-	m.stuckSince, m.hurries = time.Time{}, false
-	if m.rewriting.Load() {
-		m.log.Info("the voters begin again where an erasure has ended the git branch main", "decisions", m.number)
+	l.stuckSince = time.Time{}
+	l.eraser.noteRecovery()
+	if l.eraser.isRewriting() {
+		l.log.Info("the voters begin again where an erasure has ended the git branch main", "decisions", l.builder.number)
 	} else {
-		m.log.Warn("the voters do not know all decisions about the git branch main; they begin again", "decisions", m.number)
+		l.log.Warn("the voters do not know all decisions about the git branch main; they begin again", "decisions", l.builder.number)
 	}
-	if err := m.cfg.Quorum.Recover(m.number + 1); err != nil {
-		m.log.Error("begin a new quorum for git", "err", err)
+	if err := l.cfg.Quorum.Recover(l.builder.number + 1); err != nil {
+		l.log.Error("begin a new quorum for git", "err", err)
 	}
 	return time.Second
 }
 
 // mayRecoverAtOnce reports whether this node has just followed an erasure, so that there is no decision to wait for. The wait
 // also lets a leader notice that it is cut off, so it asks the voters instead.
-func (m *Main) mayRecoverAtOnce() bool {
-	if !m.hurries {
+func (l *leader) mayRecoverAtOnce() bool {
+	if l.eraser.state.Load() != discarded {
 		return false
 	}
-	_, err := m.cfg.Quorum.Synced(m.ctx, []storage.Span{{Log: m.cfg.Store.OwnLog()}})
+	_, err := l.cfg.Quorum.Synced(l.ctx, []storage.Span{{Log: l.cfg.Store.OwnLog()}})
 	return err == nil
 }
 
@@ -113,73 +163,73 @@ const enoughKept = 20
 
 // saveRevoked saves decisions again that a banned node had saved as the leader. This node has applied
 // them, but new nodes could not.
-func (m *Main) saveRevoked() error {
-	m.mu.Lock()
-	banned := m.banned
-	m.banned = false
-	m.mu.Unlock()
+func (l *leader) saveRevoked() error {
+	l.mu.Lock()
+	banned := l.banned
+	l.banned = false
+	l.mu.Unlock()
 	if !banned {
 		return nil
 	}
 	var err error
-	for number, kept := m.number, 0; err == nil && number > 0 && kept < enoughKept; number-- {
+	for number, kept := l.builder.number, 0; err == nil && number > 0 && kept < enoughKept; number-- {
 		var at followed
-		if at, err = m.followedAt(number); err != nil {
+		if at, err = l.builder.followedAt(number); err != nil {
 			break
 		}
 		path := format.DecisionPath(at.quorum, number)
 		var all []storage.Revision
-		if all, err = m.cfg.Store.Revisions(path); err != nil || slices.ContainsFunc(all, func(r storage.Revision) bool { return !r.Revoked }) {
+		if all, err = l.cfg.Store.Revisions(path); err != nil || slices.ContainsFunc(all, func(r storage.Revision) bool { return !r.Revoked }) {
 			kept++
 			continue
 		}
 		for _, r := range all[:min(len(all), 1)] {
 			var text []byte
-			if text, err = m.cfg.Store.Content(r.Hash); err == nil {
-				_, err = m.cfg.Store.Save(m.ctx, storage.Draft{Kind: r.Kind, Path: path, Content: text, Author: r.Author, Message: r.Message})
+			if text, err = l.cfg.Store.Content(r.Hash); err == nil {
+				_, err = l.cfg.Store.Save(l.ctx, storage.Draft{Kind: r.Kind, Path: path, Content: text, Author: r.Author, Message: r.Message})
 			}
 		}
 	}
 	if err != nil {
-		m.mu.Lock()
-		m.banned = true
-		m.mu.Unlock()
+		l.mu.Lock()
+		l.banned = true
+		l.mu.Unlock()
 	}
 	return err
 }
 
 // due returns when a decision about saves is due.
-func (m *Main) due() time.Duration {
+func (l *leader) due() time.Duration {
 	every := decideEvery
 	switch {
-	case m.upToDate():
+	case l.main.upToDate():
 		return time.Minute
-	case m.rewriting.Load():
+	case l.eraser.isRewriting():
 		return 0
-	case m.atAuthor:
+	case l.backlog == otherAuthor:
 		every = turnEvery
-	case m.behind, m.cfg.Quorum.Requested(storage.Hash{}):
+	case l.backlog == tooMany, l.cfg.Quorum.Requested(storage.Hash{}):
 		every = wantedEvery
-	case m.cfg.Quorum.Slow():
+	case l.cfg.Quorum.Slow():
 		every = slowEvery
 	}
-	return every - m.cfg.Clock().Sub(m.decided)
+	return every - l.cfg.Clock().Sub(l.builder.appliedAt)
 }
 
 // isAwaited reports whether a git client or an erasure may be waiting for main.
 func (m *Main) isAwaited() bool {
 	m.mu.Lock()
-	pushes, unserved := slices.Clone(m.requests), m.failed != nil
-	mustForget := m.erased.set != m.cfg.Store.Erased() && m.forgets.Load() > 0
+	pushes, unserved := slices.Clone(m.leader.requests), m.failed != nil
+	mustForget := m.eraser.view.set != m.cfg.Store.Erased() && m.eraser.forgets.Load() > 0
 	m.mu.Unlock()
 	return unserved || mustForget || m.fetches.Load() > 0 || m.cfg.Quorum.Requested(storage.Hash{}) ||
 		slices.ContainsFunc(pushes, func(r request) bool { return m.cfg.Quorum.Requested(r.push.Tip) })
 }
 
 // decide makes a decision. The next step applies it.
-func (m *Main) decide(d *format.Decision) time.Duration {
-	if err := m.cfg.Quorum.Decide(d); err != nil && m.ctx.Err() == nil {
-		m.log.Warn("no decision about the git branch main", "err", err)
+func (l *leader) decide(d *format.Decision) time.Duration {
+	if err := l.cfg.Quorum.Decide(d); err != nil && l.ctx.Err() == nil {
+		l.log.Warn("no decision about the git branch main", "err", err)
 		return time.Second
 	}
 	return 0
@@ -203,19 +253,19 @@ type placed struct {
 var errEnough = errors.New("enough edits")
 
 // changedLogs returns the logs that have changed since the last decision, each with a number of edits at most.
-func (m *Main) changedLogs(most int) (all []logChange, err error) {
-	vector, err := m.cfg.Store.CountedVector()
+func (b *builder) changedLogs(most int) (all []logChange, err error) {
+	vector, err := b.cfg.Store.CountedVector()
 	if err != nil {
 		return nil, err
 	}
 	for log, at := range vector {
-		old, err := m.contained(log)
+		old, err := b.contained(log)
 		if err != nil {
 			return nil, err
 		}
 		a := logChange{log: log, old: old.Sequence, upTo: at.Sequence}
 		if at.Sequence > old.Sequence {
-			err = m.cfg.Store.Between(storage.Span{Log: log, After: old.Sequence, UpTo: at.Sequence}, func(at uint64, r storage.Revision) error {
+			err = b.cfg.Store.Between(storage.Span{Log: log, After: old.Sequence, UpTo: at.Sequence}, func(at uint64, r storage.Revision) error {
 				if len(a.edits) == most {
 					return errEnough
 				}
@@ -233,7 +283,7 @@ func (m *Main) changedLogs(most int) (all []logChange, err error) {
 			all = append(all, a)
 		}
 	}
-	slices.SortFunc(all, func(a, b logChange) int { return a.log.Compare(b.log) })
+	slices.SortFunc(all, func(x, y logChange) int { return x.log.Compare(y.log) })
 	return all, nil
 }
 
@@ -245,7 +295,7 @@ func (m *Main) missing(most int) ([]logChange, error) {
 	if saves == included {
 		return nil, nil
 	}
-	changed, err := m.changedLogs(most)
+	changed, err := m.builder.changedLogs(most)
 	if err == nil && len(changed) == 0 {
 		m.mu.Lock()
 		m.included, m.pushed = saves, 0 // there may be more by now
@@ -257,12 +307,12 @@ func (m *Main) missing(most int) ([]logChange, error) {
 // addLogs adds to a decision how far main is to contain the logs: as far as a majority of the voters
 // has them. It adds nothing unless that includes the edits of the last push, whose ends the caller
 // knows.
-func (m *Main) addLogs(d *format.Decision, pushed map[storage.LogID]uint64) error {
+func (l *leader) addLogs(d *format.Decision, pushed map[storage.LogID]uint64) error {
 	most := maxEdits + 1
 	if pushed != nil { // all edits of a push go into one decision
 		most = math.MaxInt
 	}
-	changed, err := m.missing(most)
+	changed, err := l.main.missing(most)
 	if err != nil || len(changed) == 0 {
 		return err
 	}
@@ -270,7 +320,7 @@ func (m *Main) addLogs(d *format.Decision, pushed map[storage.LogID]uint64) erro
 	for i, a := range changed {
 		spans[i] = storage.Span{Log: a.log, After: min(a.old, a.upTo), UpTo: a.upTo}
 	}
-	synced, err := m.cfg.Quorum.Synced(m.ctx, spans)
+	synced, err := l.cfg.Quorum.Synced(l.ctx, spans)
 	if err != nil {
 		return err
 	}
@@ -284,7 +334,7 @@ func (m *Main) addLogs(d *format.Decision, pushed map[storage.LogID]uint64) erro
 		next = nextCut(changed)
 	}
 	last := next.last
-	m.behind, m.atAuthor = last != math.MaxUint64, next.atAuthor
+	l.backlog = next.backlog
 	for i, a := range changed {
 		end := min(a.upTo, synced[i])
 		if first := slices.IndexFunc(a.edits, func(e placed) bool { return e.Arrival > last }); first >= 0 {
@@ -296,7 +346,7 @@ func (m *Main) addLogs(d *format.Decision, pushed map[storage.LogID]uint64) erro
 		}
 		head := format.LogHead{Log: a.log, Sequence: end}
 		if end > 0 {
-			if head.Tip, err = m.cfg.Store.TipAt(storage.LogPlace{Log: a.log, Sequence: end}); err != nil {
+			if head.Tip, err = l.cfg.Store.TipAt(storage.LogPlace{Log: a.log, Sequence: end}); err != nil {
 				return err
 			}
 		}

@@ -1,6 +1,7 @@
 package gitmain
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -19,7 +20,6 @@ import (
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
-	"github.com/erwik/erwik/wiki/internal/pace"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -68,81 +68,56 @@ type Config struct {
 	Unindexed func() uint64
 }
 
+// env is what [Main] shares with its parts.
+type env struct {
+	cfg       Config
+	log       *slog.Logger
+	ctx       context.Context
+	decisions decisionStore
+	readOnly  bool // the disk was full at the start, so main stays as it is
+	maxStep   int  // stepSize, except in tests
+
+	// mu is one lock for all parts, because a client must see a table together with its erased set and its failure.
+	mu sync.Mutex
+}
+
 // Main is the branch main on this node.
 type Main struct {
-	cfg      Config
-	log      *slog.Logger
-	ctx      context.Context
+	env
+	// One goroutine runs these three in turn; see step. Each changes only its own fields, and publishes in those under mu.
+	builder builder
+	leader  leader
+	eraser  eraser
+
 	cancel   context.CancelFunc
 	wg       sync.WaitGroup
 	unwatch  []func()
 	wake     chan struct{}
 	checking chan struct{} // one push is checked at a time, because it needs memory
-	readOnly bool          // the disk was full at the start, so main stays as it is
-	maxStep  int           // stepSize, except in tests
+	fetches  atomic.Int32  // that wait for decisions to be applied
+	mirrors  sync.Map      // address → error of the last push
 
-	// These belong to the goroutine.
-	brake       *pace.Brake
-	quorum      format.QuorumID // of the last decision
-	number      uint64          // of the last decision
-	decided     time.Time       // when the last decision was made here
-	behind      bool            // there are more edits than fit into a decision
-	atAuthor    bool            // it ended where the author changes
-	remade      bool            // main was made again, because this node had computed another commit
-	turn        turn
-	proposed    proposal
-	placeholder bool      // db is in memory; see openPlaceholder
-	measured    time.Time // the free space
-	stuckSince  time.Time // since when this node leads a quorum that can't go on
-	saved       struct {  // the last push whose edits were saved, and the ends of their logs
-		tip  storage.Hash
-		ends map[storage.LogID]uint64
-	}
-	stated       fingerprint              // holds for the last decision
-	stored       *storage.ErasedSet       // what the table has under erasedKey, if that is known
-	goal         map[storage.LogID]uint64 // of a rewrite; see findGoal
-	broken       bool                     // an erasure ends the chain at the last decision
-	discarded    bool                     // this node has deleted its table for the present rewrite
-	hurries      bool                     // and has begun no quorum since
-	afterArchive bool                     // the last decision was an archive, which names no result
-
-	mu       sync.Mutex
-	db       *table.Table // only the goroutine replaces db and repo, so it reads them without mu
-	repo     *gitrepo.Repo
+	// mu guards these.
 	failed   error         // why git is not served
 	changed  chan struct{} // closed after each step
 	saves    uint64        // changes of pages and files, as far as this node has heard of them
 	included uint64        // main contains the changes up to this one
 	pushed   uint64        // of the changes after it, those that came by pushes, so main shows them
-	banned   bool          // a ban may have revoked decisions
-	// late has the first decision of each quorum that came after main had one of its number.
-	late      map[format.QuorumID]uint64
-	reordered bool // another quorum may be the most important one
-	requests  []request
-	prepared  prepared // the last push that was read
-	merge     reconciliation
+	strays   uint64        // counts the decisions that have come out of turn
+	prepared prepared      // the last push that was read
+	merge    reconciliation
 	// waitingSince is since when saves wait although no decision is applied, or zero.
 	waitingSince time.Time
-	erased       erasedView     // only the goroutine replaces this and forgetErr
-	forgetErr    error          // why an outdated table is not deleted
-	served       []storage.Hash // the commits of the last table that was deleted
-	strays       uint64         // counts the decisions that have come out of turn
+}
 
-	forgets    atomic.Int32                      // calls of Forget that wait
-	rewriting  atomic.Bool                       // main is not whole, because of an erasure
-	unopened   atomic.Bool                       // the folder may hold a table that could not be opened
-	sideErased atomic.Pointer[storage.ErasedSet] // under which the files of withSide were written, or nil
-	gone       atomic.Pointer[gone]
-	lastStated lastStated
-
-	applying   atomic.Bool   // the goroutine applies decisions, or has not begun
-	incomplete atomic.Bool   // the last decision that it tried lacks commits or files
-	lacksSpace atomic.Bool   // see checkSpace
-	used       atomic.Bool   // somebody has asked for main since the start
-	deferred   atomic.Bool   // main waits for its first use, or for the end of the build that this has begun
-	fetches    atomic.Int32  // that wait for decisions to be applied
-	applied    atomic.Uint64 // copy of number
-	mirrors    sync.Map      // address → error of the last push
+// newMain returns a branch without a table and without goroutines. Bans and quorums may have come while it was closed.
+func newMain(cfg Config, log *slog.Logger) *Main {
+	m := &Main{wake: make(chan struct{}, 1), checking: make(chan struct{}, 1), changed: make(chan struct{})}
+	m.env = env{cfg: cfg, log: log, decisions: decisionStore{store: cfg.Store}, maxStep: stepSize}
+	m.builder = builder{env: &m.env, main: m, eraser: &m.eraser, reordered: true, late: make(map[format.QuorumID]uint64)}
+	m.leader = leader{env: &m.env, main: m, builder: &m.builder, eraser: &m.eraser, banned: true}
+	m.eraser = eraser{env: &m.env, main: m, builder: &m.builder}
+	return m
 }
 
 // request is a push that waits for a decision of this node.
@@ -154,18 +129,16 @@ type request struct {
 
 // Open opens the branch and starts to follow the decisions.
 func Open(cfg Config) (*Main, error) {
-	m := &Main{cfg: cfg, log: cfg.Logger, wake: make(chan struct{}, 1), checking: make(chan struct{}, 1), changed: make(chan struct{}), saves: 1, banned: true, reordered: true, late: make(map[format.QuorumID]uint64)}
-	m.maxStep = stepSize
+	m := newMain(cfg, cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)))
+	m.saves = 1
+	m.readOnly, _ = cfg.Store.ReadOnly()
 	if cfg.Clock == nil {
 		m.cfg.Clock = time.Now
 	}
-	if m.log == nil {
-		m.log = slog.New(slog.DiscardHandler)
-	}
-	if err := errors.Join(os.RemoveAll(m.sideDir()), os.RemoveAll(m.trashDir())); err != nil { // left by a crash
+	if err := errors.Join(os.RemoveAll(m.sideDir()), os.RemoveAll(m.builder.trashDir())); err != nil { // left by a crash
 		return nil, fmt.Errorf("open git branch: %w", err)
 	}
-	if err := m.openFirstTable(); err != nil {
+	if err := m.builder.openFirstTable(); err != nil {
 		return nil, fmt.Errorf("open git branch: %w", err)
 	}
 	m.ctx, m.cancel = context.WithCancel(context.Background())
@@ -175,8 +148,7 @@ func Open(cfg Config) (*Main, error) {
 	if cfg.Unindexed == nil {
 		m.cfg.Unindexed = func() uint64 { return 0 }
 	}
-	m.applying.Store(!m.readOnly)
-	m.brake = pace.NewBrake(m.urgentWork, m.urgentProgress)
+	m.builder.start()
 	m.unwatch = []func(){cfg.Store.Watch(m.committed), cfg.Store.WatchErased(m.wakeUp)}
 	cfg.Quorum.Notify(m.wakeUp)
 	m.wg.Go(m.run)
@@ -185,51 +157,72 @@ func Open(cfg Config) (*Main, error) {
 }
 
 // load reads the state of a table, and makes it the current one.
-func (m *Main) load(db *table.Table) error {
-	state, err := db.Get([]byte{'S'})
-	if err == nil && len(state) > 8 {
-		m.number = binary.BigEndian.Uint64(state)
-		m.quorum, err = format.ParseQuorumID(string(state[8:]))
-	} else if errors.Is(err, table.ErrNotFound) {
-		m.number, m.quorum, err = 0, format.QuorumID{}, nil
-	}
+func (b *builder) load(db *table.Table) error {
+	state, err := lookUp(db, []byte{'S'})
 	if err != nil {
 		return err
 	}
-	m.applied.Store(m.number)
-	repo, err := gitrepo.Open(db, m.openFile)
+	b.number, b.quorum = 0, format.QuorumID{}
+	if len(state) > 8 {
+		b.number = binary.BigEndian.Uint64(state)
+		if b.quorum, err = format.ParseQuorumID(string(state[8:])); err != nil {
+			return err
+		}
+	}
+	b.applied.Store(b.number)
+	repo, err := gitrepo.Open(db, func(commit storage.Hash) (io.ReadCloser, error) { return openFile(b.cfg.Store, commit) })
 	if err != nil {
 		return err
 	}
-	former, err := db.Get([]byte{'F'})
-	if err != nil && !errors.Is(err, table.ErrNotFound) {
+	former, formerErr := hashesIn(db, "F")
+	erased, erasedErr := hashesIn(db, erasedKey)
+	stated, statedErr := lookUp(db, []byte(fingerprintKey))
+	if err := cmp.Or(formerErr, erasedErr, statedErr); err != nil {
 		return err
 	}
-	erased, err := m.loadErased(db)
-	if err != nil {
-		return err
+	b.stated, b.stored = 0, nil
+	if stated != nil {
+		b.stated = fingerprint(binary.BigEndian.Uint64(stated))
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.erased = erased
-	m.db, m.repo, m.merge = db, repo, reconciliation{wanted: true, since: time.Now()}
-	for tip := range slices.Chunk(former, len(storage.Hash{})) {
-		m.merge.former = append(m.merge.former, storage.Hash(tip))
+	if mayHave(db, []byte(rewritingKey)) {
+		b.eraser.beginRewrite()
 	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.db, b.repo = db, repo
+	b.eraser.noteTable(erased)
+	b.main.merge = reconciliation{wanted: true, since: time.Now(), former: former}
 	return nil
 }
 
+// lookUp returns the value of a key, or nil if the table lacks it.
+func lookUp(db *table.Table, key []byte) ([]byte, error) {
+	value, err := db.Get(key)
+	if errors.Is(err, table.ErrNotFound) {
+		return nil, nil
+	}
+	return value, err
+}
+
+func hashesIn(db *table.Table, key string) (all []storage.Hash, err error) {
+	list, err := lookUp(db, []byte(key))
+	for h := range slices.Chunk(list, len(storage.Hash{})) {
+		all = append(all, storage.Hash(h))
+	}
+	return all, err
+}
+
 // openFile opens the content of an uploaded file.
-func (m *Main) openFile(commit storage.Hash) (io.ReadCloser, error) {
-	manifest, err := m.manifest(commit)
+func openFile(store *storage.Store, commit storage.Hash) (io.ReadCloser, error) {
+	manifest, err := manifestOf(store, commit)
 	if err != nil {
 		return nil, err
 	}
-	return m.cfg.Store.OpenFile(manifest), nil
+	return store.OpenFile(manifest), nil
 }
 
-func (m *Main) manifest(commit storage.Hash) (*storage.Manifest, error) {
-	text, err := m.cfg.Store.Content(commit)
+func manifestOf(store *storage.Store, commit storage.Hash) (*storage.Manifest, error) {
+	text, err := store.Content(commit)
 	if err != nil {
 		return nil, err
 	}
@@ -243,31 +236,18 @@ func (m *Main) Close() error {
 	}
 	m.cancel()
 	m.wg.Wait()
-	m.dropChanges()
-	return m.db.Close()
-}
-
-// lastPush returns the commit of main before a push whose edits main does not contain yet, or nil.
-func (m *Main) lastPush() (*storage.Hash, error) {
-	value, err := m.db.Get([]byte{'P'})
-	if errors.Is(err, table.ErrNotFound) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	base := storage.Hash(value)
-	return &base, nil
+	m.builder.dropChanges()
+	return m.builder.db.Close()
 }
 
 // Decisions returns the number of the last decision that this node has applied.
-func (m *Main) Decisions() uint64 { return m.applied.Load() }
+func (m *Main) Decisions() uint64 { return m.builder.applied.Load() }
 
 // Repo returns the repository, or an error if git can't be served.
 func (m *Main) Repo() (*gitrepo.Repo, error) {
-	outdated := m.isOutdated(m.cfg.Store.Erased())
+	outdated := m.eraser.isOutdated(m.cfg.Store.Erased())
 	repo, err := m.soundRepo()
-	if err == nil && (outdated || m.rewriting.Load()) {
+	if err == nil && (outdated || m.eraser.isRewriting()) {
 		err = m.whyRewriting()
 	}
 	return repo, err
@@ -277,13 +257,13 @@ func (m *Main) Repo() (*gitrepo.Repo, error) {
 func (m *Main) soundRepo() (*gitrepo.Repo, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.failed == nil && m.db.Err() != nil {
-		return m.repo, m.whyDamaged()
+	if m.failed == nil && m.builder.db.Err() != nil {
+		return m.builder.repo, m.whyDamaged()
 	}
 	if m.failed == nil && m.lacksFormer() && time.Since(m.merge.since) < withholdTime {
-		return m.repo, errMerging
+		return m.builder.repo, errMerging
 	}
-	return m.repo, m.failed
+	return m.builder.repo, m.failed
 }
 
 // committed gets each new commit. It runs inside saves.
@@ -297,31 +277,33 @@ func (m *Main) committed(all []storage.Committed) {
 		case c.Kind == storage.KindDecision:
 			urgent = true
 			q, number, err := format.ParseDecisionPath(c.Path)
-			if number != m.applied.Load()+1 || q != m.merge.quorum {
+			if number != m.builder.applied.Load()+1 || q != m.merge.quorum {
 				m.merge.wanted = true
 				m.strays++
 			}
-			if err == nil && number <= m.applied.Load() {
-				if old := m.late[q]; len(m.late) < maxLate && (old == 0 || number < old) {
-					m.late[q] = number
-				}
+			if err == nil {
+				m.builder.noteDecision(q, number)
 			}
 		case c.Kind == storage.KindPush && c.Path == archivePath():
 			urgent = true
 		case c.Kind == storage.KindPush:
 			tip, err := storage.ParseHash(path.Base(c.Path)) // watchers get invalid commits, too
 			if err == nil && !c.Hidden && c.Path == format.PushPath(tip) {
-				m.requests = append(m.requests[max(len(m.requests)-maxRequests+1, 0):], request{format.Push{Tip: tip, Pack: c.Hash}, c.Log.Node, m.cfg.Clock()})
+				m.leader.notePush(format.Push{Tip: tip, Pack: c.Hash}, c.Log.Node)
 				urgent = true
 			}
 		case c.Kind == storage.KindBan:
-			m.banned, m.reordered, urgent = true, true, true
+			m.leader.noteBan()
+			m.builder.noteMembers()
+			urgent = true
 			m.saves++
 		case c.Kind.Listed() || c.MembersChanged:
-			m.reordered = m.reordered || c.MembersChanged
+			if c.MembersChanged {
+				m.builder.noteMembers()
+			}
 			urgent = urgent || m.saves == m.included || c.MembersChanged
 			m.saves++
-			if h, err := storage.ParseHash(c.Import); err == nil && m.repo.Has(h) {
+			if h, err := storage.ParseHash(c.Import); err == nil && m.builder.repo.Has(h) {
 				m.pushed++
 			}
 		}
@@ -396,6 +378,16 @@ func (m *Main) await(ctx context.Context, done func() bool) bool {
 			return false
 		}
 	}
+}
+
+// pause waits for retryEvery, between two looks at what no step announces. It fails if ctx ends, or after Close.
+func (m *Main) pause(ctx context.Context) error {
+	select {
+	case <-time.After(retryEvery):
+	case <-ctx.Done():
+	case <-m.ctx.Done():
+	}
+	return cmp.Or(ctx.Err(), m.ctx.Err())
 }
 
 // showsAll reports whether a clone has all that readers see.

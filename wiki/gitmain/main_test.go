@@ -398,9 +398,9 @@ func TestLateParent(t *testing.T) {
 		}
 		all = append(all, r)
 	}
-	heads, err := w.main.heads(nil, all[2:])
+	heads, err := headsAfter(w.main.cfg.Store, nil, all[2:])
 	if err == nil {
-		heads, err = w.main.heads(heads, all[:1])
+		heads, err = headsAfter(w.main.cfg.Store, heads, all[:1])
 	}
 	if err != nil || len(heads) != 1 || heads[0].Hash != all[2].Hash {
 		t.Errorf("the heads are %v, %v, want %s", heads, err, all[2].Hash)

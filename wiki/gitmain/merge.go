@@ -29,19 +29,19 @@ const (
 // mergeSide makes the tip of another branch an ancestor of main. A merge commit enters main like any push, so nodes
 // of all versions compute the same.
 func (m *Main) mergeSide(repo *gitrepo.Repo, side *Main) error {
-	tip, _ := side.repo.Tip()
+	tip, _ := side.builder.repo.Tip()
 	if tip.IsZero() || repo.Has(tip) {
 		return nil
 	}
 	if err := side.ctx.Err(); err != nil {
 		return err
 	}
-	if _, err := side.savePushed(); err != nil { // its leader may have stopped right after a push
+	if _, err := side.leader.savePushed(); err != nil { // its leader may have stopped right after a push
 		return err
 	}
 	m.awaitSaves(side.ctx)
 	for moved := 0; !repo.Has(tip); {
-		err := m.mergeStep(side.ctx, repo, side.repo)
+		err := m.mergeStep(side.ctx, repo, side.builder.repo)
 		if errors.Is(err, githttp.ErrFetchFirst) && moved < mergeTries {
 			moved++
 		} else if err != nil {

@@ -18,7 +18,7 @@ import (
 func (w *wiki) takeOver(number uint64) {
 	w.t.Helper()
 	timing.Until(w.t, "main has all saves", w.main.upToDate)
-	at, err := w.main.followedAt(number)
+	at, err := w.main.builder.followedAt(number)
 	w.must(err)
 	w.decideInstead(number, at.after)
 }

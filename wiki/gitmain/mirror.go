@@ -35,7 +35,7 @@ func (m *Main) Mirror(url string) error {
 	if err != nil {
 		return err
 	}
-	m.use()
+	m.builder.use()
 	m.wg.Go(func() { m.mirror(to) })
 	return nil
 }
@@ -176,7 +176,7 @@ func (m *Main) mirrorBase(ctx context.Context, repo *gitrepo.Repo, tip storage.H
 	if tip.IsZero() || repo.Has(tip) {
 		return tip, nil
 	}
-	dropped, err := m.mayOverwrite(ctx, repo, tip)
+	dropped, err := m.eraser.mayOverwrite(ctx, repo, tip)
 	own, _ := repo.Tip()
 	switch {
 	case err != nil || repo.Has(tip): // main has caught up

@@ -63,7 +63,7 @@ func TestInvalidPushCommit(t *testing.T) {
 			m.committed([]storage.Committed{{Commit: &storage.Commit{Kind: storage.KindPush, Path: path}, Hidden: hidden}})
 		}
 	}
-	if len(m.requests) > 0 {
-		t.Errorf("requests: %v", m.requests)
+	if len(m.leader.requests) > 0 {
+		t.Errorf("requests: %v", m.leader.requests)
 	}
 }

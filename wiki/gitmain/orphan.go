@@ -93,8 +93,8 @@ func (all *orphans) add(store *storage.Store, q format.QuorumID, number uint64, 
 		}
 		seen[followedOf(d)] = true
 		o := &orphan{Decision: d}
-		tip, err := all.at.db.Get(o.key())
-		if err != nil && !errors.Is(err, table.ErrNotFound) {
+		tip, err := lookUp(all.at.db, o.key())
+		if err != nil {
 			return err
 		}
 		o.known = copy(o.tip[:], tip) > 0
@@ -145,20 +145,20 @@ func (all *orphans) replay(side *Main, to *orphan) error {
 		if err != nil {
 			return err
 		}
-		d, err := side.decision(shared.quorum, n, shared.after)
+		d, err := side.builder.decision(shared.quorum, n, shared.after)
 		if err != nil || d == nil {
 			return cmp.Or(err, errIncomplete)
 		}
-		if err := side.apply(d); err != nil {
+		if err := side.builder.apply(d); err != nil {
 			return err
 		}
 	}
 	for i := 0; i < len(path); i++ {
 		o := path[i]
-		if err := side.apply(o.Decision); err != nil {
+		if err := side.builder.apply(o.Decision); err != nil {
 			return err
 		}
-		o.tip, _ = side.repo.Tip()
+		o.tip, _ = side.builder.repo.Tip()
 		o.known = true
 		batch := all.at.db.NewBatch()
 		batch.Set(o.key(), o.tip[:])
@@ -186,19 +186,19 @@ func (m *Main) withSide(fn func(side *Main) error) (err error) {
 	defer cancel()
 	defer m.cfg.Store.WatchErased(cancel)()
 	erased := m.cfg.Store.Erased()
-	m.sideErased.Store(erased)
-	side := &Main{cfg: m.cfg, log: m.log, ctx: ctx}
-	side.cfg.Dir = m.sideDir()
+	m.eraser.noteSide(erased)
+	side := newMain(m.cfg, m.log)
+	side.ctx, side.cfg.Dir = ctx, m.sideDir()
 	defer func() {
 		left := os.RemoveAll(side.cfg.Dir)
 		if left == nil {
-			m.sideErased.Store(nil)
+			m.eraser.noteSide(nil)
 		}
 		err = errors.Join(err, left)
 	}()
-	if err := side.openTable(); err != nil {
+	if err := side.builder.openTable(); err != nil {
 		return err
 	}
-	side.erased = viewOf(erased)
-	return errors.Join(fn(side), side.db.Close())
+	side.eraser.record(erased, nil)
+	return errors.Join(fn(side), side.builder.db.Close())
 }

@@ -11,9 +11,9 @@ import (
 )
 
 // position returns where main stands. Only the goroutine calls it.
-func (m *Main) position() *position {
-	tip, _ := m.repo.Tip()
-	return &position{m.db, m.repo, m.quorum, m.number, tip}
+func (b *builder) position() *position {
+	tip, _ := b.repo.Tip()
+	return &position{b.db, b.repo, b.quorum, b.number, tip}
 }
 
 // awaitPosition builds main under the present erased set, and returns where its chain ends. It returns nil if main is
@@ -21,26 +21,26 @@ func (m *Main) position() *position {
 func (m *Main) awaitPosition(ctx context.Context) (at *position) {
 	ctx, cancel := context.WithTimeout(ctx, planTime)
 	defer cancel()
-	m.use()
+	m.builder.use()
 	m.fetches.Add(1)
 	defer m.fetches.Add(-1)
 	m.await(ctx, func() bool {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		if m.erased.set != m.cfg.Store.Erased() {
+		if m.eraser.view.set != m.cfg.Store.Erased() {
 			m.wakeUp()
-			return m.forgetErr != nil
+			return m.eraser.err != nil
 		}
 		at = m.merge.settled
 		broken := m.failed != nil && !errors.Is(m.failed, errMerging) && !errors.Is(m.failed, errRebuilding)
-		return at != nil || broken || m.readOnly || m.lacksSpace.Load()
+		return at != nil || broken || m.readOnly || m.builder.lacksSpace.Load()
 	})
 	return at
 }
 
-// allDecisions lists what eachDecision visits.
-func (m *Main) allDecisions(ctx context.Context) (all []*format.Decision, err error) {
-	err = m.eachDecision(ctx, func(d *format.Decision, _ fingerprint) { all = append(all, d) })
+// all lists what each visits.
+func (s *decisionStore) all(ctx context.Context) (all []*format.Decision, err error) {
+	err = s.each(ctx, func(d *format.Decision, _ fingerprint) { all = append(all, d) })
 	return all, err
 }
 

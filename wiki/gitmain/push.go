@@ -196,7 +196,7 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 			c.Drop()
 		}
 	}()
-	gone, err := m.findGone(ctx, repo)
+	gone, err := m.eraser.findGone(ctx, repo)
 	if err != nil {
 		return base, nil, err
 	}
@@ -219,7 +219,7 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 		return base, nil, err
 	}
 	j.summarize()
-	if edits, err = m.planEdits(c, base); err != nil {
+	if edits, err = planEdits(c, base); err != nil {
 		return base, nil, err
 	}
 	if err := checkWrites(ctx, c, old, edits); err != nil {

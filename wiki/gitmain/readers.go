@@ -11,7 +11,6 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
-	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/internal/match"
 	"github.com/erwik/erwik/wiki/internal/rename"
@@ -152,15 +151,12 @@ func (m *Main) reportKept(edits []edit, plan *scoped.Plan, report func(string)) 
 const pusherKey = "U"
 
 // pusher returns the logged-in user who pushed the tip of main. It is zero if there is none.
-func (m *Main) pusher(tip storage.Hash) (route.Identity, error) {
-	value, err := m.db.Get([]byte(pusherKey))
-	if errors.Is(err, table.ErrNotFound) {
-		return route.Identity{}, nil
-	}
-	if err != nil {
+func (b *builder) pusher(tip storage.Hash) (route.Identity, error) {
+	packs, err := hashesIn(b.db, pusherKey)
+	if err != nil || packs == nil {
 		return route.Identity{}, err
 	}
-	pack, err := m.cfg.Store.Revision(storage.Hash(value))
+	pack, err := b.cfg.Store.Revision(packs[0])
 	if err != nil || pack.Path != format.PushPath(tip) { // an older release has applied a later push
 		return route.Identity{}, err
 	}
@@ -168,11 +164,11 @@ func (m *Main) pusher(tip storage.Hash) (route.Identity, error) {
 }
 
 // pagesOf returns the pages for saving the edits of the push that ends in tip.
-func (m *Main) pagesOf(tip storage.Hash) (*page.Service, error) {
-	sender, err := m.pusher(tip)
+func (l *leader) pagesOf(tip storage.Hash) (*page.Service, error) {
+	sender, err := l.builder.pusher(tip)
 	if err != nil {
 		return nil, err
 	}
 	visible, writable := func(string) bool { return true }, func(string) error { return nil } // the push was checked
-	return m.cfg.Pages.Through(scoped.SentBy(m.cfg.Store, sender), visible, writable), nil
+	return l.cfg.Pages.Through(scoped.SentBy(l.cfg.Store, sender), visible, writable), nil
 }

@@ -23,50 +23,50 @@ func (m *Main) whyDamaged() error {
 }
 
 // openFirstTable opens the table at the start, and replaces a damaged one.
-func (m *Main) openFirstTable() error {
-	m.readOnly, _ = m.cfg.Store.ReadOnly()
-	if m.readOnly {
-		return m.openReadOnly()
+func (b *builder) openFirstTable() error {
+	if b.readOnly {
+		return b.openReadOnly()
 	}
-	if m.mayDefer() {
-		return m.openPlaceholder()
+	if b.mayDefer() {
+		b.activity.Store(deferred)
+		return b.openPlaceholder()
 	}
-	err := m.openTable()
+	err := b.openTable()
 	if errors.Is(err, table.ErrDamaged) {
-		return m.rebuild(err)
+		return b.rebuild(err)
 	}
 	return err
 }
 
 // openReadOnly does without git if the table is missing, damaged or outdated, so that pages are still served.
-func (m *Main) openReadOnly() error {
-	_, err := os.Stat(m.cfg.Dir) // the table would call a missing folder damaged
+func (b *builder) openReadOnly() error {
+	_, err := os.Stat(b.cfg.Dir) // the table would call a missing folder damaged
 	if err == nil {
-		err = m.adopt(table.OpenReadOnly(m.cfg.Dir, m.log))
+		err = b.adopt(table.OpenReadOnly(b.cfg.Dir, b.log))
 	}
 	if err == nil {
-		err = m.checkApplied()
+		err = b.checkApplied()
 	}
 	if err == nil {
 		return nil
 	}
-	m.log.Warn("git is not served until the disk has space", "err", err.Error())
-	m.failed = errNoSpace
-	if m.db != nil {
+	b.log.Warn("git is not served until the disk has space", "err", err.Error())
+	b.main.failed = errNoSpace
+	if b.db != nil {
 		return nil
 	}
-	m.unopened.Store(true)
-	return m.adopt(table.OpenReadOnly("", m.log))
+	b.table.Store(unopened)
+	return b.openPlaceholder()
 }
 
 // checkApplied returns an error if the table lacks a decision, as after a crash. Clients may have seen its commit.
-func (m *Main) checkApplied() error {
-	quorums, err := m.cfg.Store.Quorums()
+func (b *builder) checkApplied() error {
+	quorums, err := b.cfg.Store.Quorums()
 	if err != nil || len(quorums) == 0 {
 		return err
 	}
-	tip, _ := m.repo.Tip()
-	d, err := m.next(quorums, m.number+1, tip, m.quorum)
+	tip, _ := b.repo.Tip()
+	d, err := b.next(quorums, b.number+1, tip, b.quorum)
 	if d != nil {
 		return fmt.Errorf("decision %d is not applied", d.Number)
 	}
@@ -74,32 +74,32 @@ func (m *Main) checkApplied() error {
 }
 
 // openTable opens the table and reads its state.
-func (m *Main) openTable() error { return m.adopt(table.Open(m.cfg.Dir, nil, m.log)) }
+func (b *builder) openTable() error { return b.adopt(table.Open(b.cfg.Dir, nil, b.log)) }
 
 // adopt makes a table that was just opened the current one.
-func (m *Main) adopt(db *table.Table, err error) error {
+func (b *builder) adopt(db *table.Table, err error) error {
 	if err != nil {
 		return err
 	}
-	if err := m.load(db); err != nil {
+	if err := b.load(db); err != nil {
 		return errors.Join(err, db.Close())
 	}
 	return nil
 }
 
 // rebuild replaces a damaged table by an empty one. The next steps fill it from the decisions.
-func (m *Main) rebuild(damage error) error {
-	m.log.Error("the git repository is damaged; it is set aside and rebuilt", "kept", datadir.Aside(m.cfg.Dir), "err", damage)
-	m.mu.Lock()
-	m.failed = errRebuilding
-	m.mu.Unlock()
-	if m.db != nil {
-		if err := m.db.Close(); err != nil {
-			m.log.Warn("close the damaged git repository", "err", err)
+func (b *builder) rebuild(damage error) error {
+	b.log.Error("the git repository is damaged; it is set aside and rebuilt", "kept", datadir.Aside(b.cfg.Dir), "err", damage)
+	b.mu.Lock()
+	b.main.failed = errRebuilding
+	b.mu.Unlock()
+	if b.db != nil {
+		if err := b.db.Close(); err != nil {
+			b.log.Warn("close the damaged git repository", "err", err)
 		}
 	}
-	if err := datadir.SetAside(m.cfg.Dir); err != nil {
+	if err := datadir.SetAside(b.cfg.Dir); err != nil {
 		return err
 	}
-	return m.openTable()
+	return b.openTable()
 }

@@ -28,7 +28,7 @@ const (
 
 var errMerging = cause.Mark(errors.New("two histories of main have met and are being merged; try again in a moment"), cause.ErrMerging)
 
-// reconciliation is the state of merging other histories into main. Main.mu guards it.
+// reconciliation is the state of merging other histories into main. env.mu guards it.
 type reconciliation struct {
 	wanted  bool            // there may be new orphans
 	quorum  format.QuorumID // of the last position
@@ -41,7 +41,7 @@ type reconciliation struct {
 
 // lacksFormer reports whether clones of this node could not fast-forward. The caller holds mu.
 func (m *Main) lacksFormer() bool {
-	m.merge.former = slices.DeleteFunc(m.merge.former, m.repo.Has)
+	m.merge.former = slices.DeleteFunc(m.merge.former, m.builder.repo.Has)
 	return len(m.merge.former) > 0
 }
 
@@ -59,7 +59,7 @@ func (m *Main) mergeDue() (delay time.Duration, due bool) {
 	defer m.mu.Unlock()
 	at := m.merge.settled
 	switch {
-	case at == nil || m.rewriting.Load():
+	case at == nil || m.eraser.isRewriting():
 		return 0, false
 	case leads:
 		goesOn := last == at.number && (quorum == at.quorum || quorum.First == last+1)
@@ -96,12 +96,8 @@ func (m *Main) reconcile() {
 
 // poll waits until done returns true. It returns false after Close.
 func (m *Main) poll(done func(waited time.Duration) bool) bool {
-	tick := time.NewTicker(retryEvery)
-	defer tick.Stop()
 	for began := m.cfg.Clock(); !done(m.cfg.Clock().Sub(began)); {
-		select {
-		case <-tick.C:
-		case <-m.ctx.Done():
+		if m.pause(m.ctx) != nil {
 			return false
 		}
 	}
@@ -120,10 +116,10 @@ func (m *Main) reconcileOnce() error {
 	err := m.mergeOrphans(*at)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.db != at.db { // the new table looks for its own orphans
+	if m.builder.db != at.db { // the new table looks for its own orphans
 		return nil
 	}
-	if m.merge.settled != nil && m.repo == at.repo && !m.merge.wanted && err == nil && m.lacksFormer() {
+	if m.merge.settled != nil && m.builder.repo == at.repo && !m.merge.wanted && err == nil && m.lacksFormer() {
 		m.log.Warn("a ban has revoked the decisions about a former tip of the git branch main", "commit", m.merge.former[0].String())
 		m.merge.former = nil
 	}

@@ -30,7 +30,7 @@ func (m *Main) Refresh(ctx context.Context) error {
 	if err := m.awaitRewrite(ctx); err != nil {
 		return err
 	}
-	if m.deferred.Load() { // the build is to end with the saves of the last moment
+	if m.builder.isDeferred() { // the build is to end with the saves of the last moment
 		defer m.cfg.Quorum.Request(storage.Hash{})()
 	}
 	if err := m.Build(ctx); err != nil {

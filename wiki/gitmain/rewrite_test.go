@@ -71,7 +71,7 @@ func (s *scenario) step() {
 	case 5: // the later decisions become orphans, as those of the other side of a partition
 		s.calm()
 		number := 1 + s.random.Uint64()%s.main.Decisions()
-		at, err := s.main.followedAt(number)
+		at, err := s.main.builder.followedAt(number)
 		s.must(err)
 		s.restart(func() { s.decideInstead(number, at.after) })
 	case 6:
@@ -132,7 +132,7 @@ func TestErasuresConverge(t *testing.T) {
 			t.Parallel()
 			s := &scenario{wiki: newWikiAt(t, hurried()), random: rand.New(rand.NewPCG(seed, 1)), hidden: map[storage.Hash]storage.Erasure{}}
 			running, deferred := s.follow(s.followerConfig()), s.follow(s.followerConfig())
-			running.use()
+			running.builder.use()
 			s.sleepy = s.follow(s.followerConfig())
 			s.sleepy.close()
 			s.edit()
@@ -144,7 +144,7 @@ func TestErasuresConverge(t *testing.T) {
 			s.calm()
 			s.check()
 			for name, f := range map[string]*follower{"running": running, "deferred": deferred, "sleepy": s.follow(s.sleepy.cfg)} {
-				f.use()
+				f.builder.use()
 				timing.Until(t, "the "+name+" node has the leader's main", func() bool {
 					want, _ := s.main.State()
 					got, err := f.State()

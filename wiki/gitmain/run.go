@@ -11,11 +11,11 @@ import (
 
 // run applies decisions, and makes them while this node leads.
 func (m *Main) run() {
-	if !m.awaitFirstUse() {
+	if !m.builder.awaitFirstUse() {
 		return
 	}
 	for {
-		old := m.db
+		old := m.builder.db
 		known := old.Err() != nil
 		wait := m.step()
 		full := m.cfg.Store.DiskFull() // then no other node is to blame
@@ -28,8 +28,8 @@ func (m *Main) run() {
 		close(m.changed)
 		m.changed = make(chan struct{})
 		m.mu.Unlock()
-		damaged := m.db.Damaged()
-		if known && m.db == old { // the step could not replace it
+		damaged := m.builder.db.Damaged()
+		if known && m.builder.db == old { // the step could not replace it
 			damaged = nil
 		}
 		timer := time.NewTimer(wait)
@@ -46,79 +46,83 @@ func (m *Main) run() {
 }
 
 // step does what can be done now. It returns when to look again, if nothing happens before.
-func (m *Main) step() (wait time.Duration) {
-	if err := m.ensureTable(); err != nil {
-		m.fail(err)
-		return time.Second
-	}
-	if m.readOnly {
-		return time.Hour
-	}
-	if damage := m.db.Err(); damage != nil {
-		if err := m.rebuild(damage); err != nil {
-			m.fail(err)
-			return time.Minute
-		}
-	}
-	m.applying.Store(true)
-	wait, done := m.applyAll()
-	if done {
-		if err := m.finishRewrite(); err != nil && m.ctx.Err() == nil {
-			m.log.Warn("check whether the git branch main is whole", "err", err)
-		}
-	}
-	m.deferred.Store(false)
-	m.applying.Store(false)
-	if !done {
+func (m *Main) step() time.Duration {
+	if wait, done := m.builder.build(); !done {
 		return wait
 	}
 	m.fail(nil)
-	return m.lead()
+	return m.leader.lead()
+}
+
+// build brings the table up to the decisions on this node. If it is not done, it returns when to try again.
+func (b *builder) build() (wait time.Duration, done bool) {
+	if err := b.ensureTable(); err != nil {
+		b.main.fail(err)
+		return time.Second, false
+	}
+	if b.readOnly {
+		return time.Hour, false
+	}
+	if damage := b.db.Err(); damage != nil {
+		if err := b.rebuild(damage); err != nil {
+			b.main.fail(err)
+			return time.Minute, false
+		}
+	}
+	b.activity.CompareAndSwap(idle, applying)
+	defer b.activity.Store(idle) // last, so that whoever waits for it finds a rewrite finished
+	wait, done = b.applyAll()
+	if done {
+		if err := b.eraser.finishRewrite(); err != nil && b.ctx.Err() == nil {
+			b.log.Warn("check whether the git branch main is whole", "err", err)
+		}
+	}
+	return wait, done
 }
 
 // ensureTable deletes a table that an erasure has outdated, and creates one if there is none.
-func (m *Main) ensureTable() error {
-	if err := m.followErased(); err != nil || m.readOnly || !m.placeholder {
+func (b *builder) ensureTable() error {
+	if err := b.eraser.follow(); err != nil || b.readOnly || b.table.Load() == onDisk {
 		return err
 	}
-	if err := m.replacePlaceholder(); err != nil {
+	if err := b.replacePlaceholder(); err != nil {
 		return err
 	}
-	return m.followErased()
+	return b.eraser.follow()
 }
 
 // applyAll applies the decisions that are here. If it is not done, it returns when to try again.
-func (m *Main) applyAll() (wait time.Duration, done bool) {
-	for m.ctx.Err() == nil {
-		if err := m.ensureTable(); err != nil {
-			m.fail(err)
+func (b *builder) applyAll() (wait time.Duration, done bool) {
+	for b.ctx.Err() == nil {
+		if err := b.ensureTable(); err != nil {
+			b.main.fail(err)
 			return time.Second, false
 		}
-		began, work := time.Now(), pace.Begin(m.cfg.Pages.Position)
-		applied, err := m.applyNext()
-		if m.erased.set != m.cfg.Store.Erased() { // that may be why it has failed
+		began, work := time.Now(), pace.Begin(b.cfg.Pages.Position)
+		applied, err := b.applyNext()
+		if b.eraser.view.set != b.cfg.Store.Erased() { // that may be why it has failed
 			continue
 		}
-		m.incomplete.Store(errors.Is(err, errIncomplete))
+		b.incomplete.Store(errors.Is(err, errIncomplete))
 		if !applied || err != nil {
-			m.settle(err == nil)
+			b.main.settle(err == nil)
 		}
 		if errors.Is(err, storage.ErrDiskFull) {
 			return time.Second, false
 		}
 		if errors.Is(err, errIncomplete) {
-			m.fail(nil)
+			b.main.fail(nil)
 			return max(retryEvery, 10*time.Since(began)), false // a large decision takes long to try
 		}
 		if err != nil {
-			m.fail(err)
+			b.main.fail(err)
 			return time.Minute, false
 		}
 		if !applied {
 			break
 		}
-		work.Yield(m.ctx, m.isAwaited)
-		m.brake.Hold(m.ctx, m.isAwaited)
+		work.Yield(b.ctx, b.main.isAwaited)
+		b.brake.Hold(b.ctx, b.main.isAwaited)
 	}
 	return 0, true
 }
@@ -127,25 +131,25 @@ func (m *Main) applyAll() (wait time.Duration, done bool) {
 func (m *Main) settle(complete bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.merge.settled, m.merge.quorum = nil, m.quorum
+	m.merge.settled, m.merge.quorum = nil, m.builder.quorum
 	if complete {
-		m.merge.settled = m.position()
+		m.merge.settled = m.builder.position()
 	}
 }
 
 // urgentWork returns what main gives way to: a copy, and then the catalog and the search. A leader does not wait for
 // those two, because all nodes wait for it.
-func (m *Main) urgentWork() *api.Copy {
-	work := api.Copy{Missing: m.uncopied()}
-	if _, _, leads := m.cfg.Quorum.Leading(); !leads {
-		work.Missing += m.cfg.Unindexed()
+func (b *builder) urgentWork() *api.Copy {
+	work := api.Copy{Missing: b.main.uncopied()}
+	if _, _, leads := b.cfg.Quorum.Leading(); !leads {
+		work.Missing += b.cfg.Unindexed()
 	}
 	return &work
 }
 
 // urgentProgress grows while commits arrive or are indexed.
-func (m *Main) urgentProgress() uint64 {
-	arrived := m.cfg.Store.LastArrival()
-	indexed := arrived - min(arrived, m.cfg.Unindexed())
+func (b *builder) urgentProgress() uint64 {
+	arrived := b.cfg.Store.LastArrival()
+	indexed := arrived - min(arrived, b.cfg.Unindexed())
 	return arrived + indexed
 }

@@ -12,12 +12,12 @@ const measureEvery = 100 * time.Millisecond
 
 // checkSpace returns storage.ErrDiskFull if main must not grow, because Pebble panics or stalls if a write fails. Only
 // the goroutine calls it.
-func (m *Main) checkSpace() error {
-	if m.lacksSpace.Load() || time.Since(m.measured) >= measureEvery {
-		m.measured = time.Now()
-		m.lacksSpace.Store(!m.fitsOn(m.cfg.Store.Disk()))
+func (b *builder) checkSpace() error {
+	if b.lacksSpace.Load() || time.Since(b.measured) >= measureEvery {
+		b.measured = time.Now()
+		b.lacksSpace.Store(!b.fitsOn(b.cfg.Store.Disk()))
 	}
-	if m.lacksSpace.Load() || m.cfg.Store.DiskFull() {
+	if b.lacksSpace.Load() || b.cfg.Store.DiskFull() {
 		return storage.ErrDiskFull
 	}
 	return nil
@@ -25,10 +25,10 @@ func (m *Main) checkSpace() error {
 
 // fitsOn reports whether main may grow. A long build leaves room for saves, since any reader's clone can begin one.
 // A leader does not, because all nodes wait for it.
-func (m *Main) fitsOn(disk storage.Disk) bool {
+func (b *builder) fitsOn(disk storage.Disk) bool {
 	if disk.Free >= disk.Reserve+disk.Reserve/2 {
 		return true
 	}
-	_, _, leads := m.cfg.Quorum.Leading()
-	return disk.Free >= disk.Reserve && (leads || !m.isFarBehind())
+	_, _, leads := b.cfg.Quorum.Leading()
+	return disk.Free >= disk.Reserve && (leads || !b.main.isFarBehind())
 }

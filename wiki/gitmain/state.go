@@ -21,10 +21,10 @@ type State struct {
 
 // State returns where main stands, without building it. An error says why git is not served.
 func (m *Main) State() (State, error) {
-	deferred := m.deferred.Load() || m.lacksSpace.Load() && m.isFarBehind() // before Repo, which a build replaces
+	unbuilt := m.builder.isDeferred() || m.builder.lacksSpace.Load() && m.isFarBehind() // before Repo, which a build replaces
 	repo, unserved := m.Repo()
-	if deferred {
-		number, result, err := m.lastDecision()
+	if unbuilt {
+		number, result, err := m.decisions.last()
 		return State{Decisions: number, Tip: result, Deferred: true}, cmp.Or(unserved, err)
 	}
 	if errors.Is(unserved, errRewriting) {
@@ -37,29 +37,29 @@ func (m *Main) State() (State, error) {
 // Progress tells a git client how far [Main.Build] is.
 func (m *Main) Progress() githttp.Progress {
 	applied := m.Decisions()
-	last, result, err := m.lastDecision()
+	last, result, err := m.decisions.last()
 	if err != nil || last <= applied { // the build reports the error
 		return githttp.Progress{Done: applied, Total: applied}
 	}
 	p := githttp.Progress{Done: applied, Total: last}
 	hasAll := m.cfg.Copying() == nil && m.cfg.Store.Stats().Incomplete == 0
-	if hasAll && m.applying.Load() && !m.incomplete.Load() && !m.lacksSpace.Load() {
+	if hasAll && m.builder.isApplying() && !m.builder.incomplete.Load() && !m.builder.lacksSpace.Load() {
 		p.Tip = result
 	}
 	return p
 }
 
-// lastDecision returns the number and the result of the most important quorum's last decision. Main ends there,
+// last returns the number and the result of the most important quorum's last decision. Main ends there,
 // except for the moments after two histories have met. The result is zero if it is not known.
-func (m *Main) lastDecision() (number uint64, result storage.Hash, err error) {
-	quorum, number, err := m.cfg.Store.LastDecision()
+func (s *decisionStore) last() (number uint64, result storage.Hash, err error) {
+	quorum, number, err := s.store.LastDecision()
 	if err != nil || number == 0 {
 		return 0, result, err
 	}
-	if current, err := m.isCurrent(quorum, number); err != nil || !current {
+	if current, err := s.isCurrent(quorum, number); err != nil || !current {
 		return number, result, err
 	}
-	copies, err := m.copiesOf(quorum, number)
+	copies, err := s.copiesOf(quorum, number)
 	for _, d := range copies {
 		if !bytes.Equal(d.Encode(), copies[0].Encode()) {
 			return number, storage.Hash{}, nil // only a build tells which one counts
@@ -70,15 +70,12 @@ func (m *Main) lastDecision() (number uint64, result storage.Hash, err error) {
 }
 
 // nameResult computes the commit of a decision about saves before the leader makes it, so that nodes which defer main
-// know its tip. A decision that leaves out waiting edits names none, because a clone must not end there.
-func (m *Main) nameResult(d *format.Decision) {
-	if m.behind {
-		return
-	}
-	c, err := m.changeOf(d)
+// know its tip. It keeps the change for when the decision is applied.
+func (b *builder) nameResult(d *format.Decision) {
+	c, err := b.changeOf(d)
 	if err != nil {
 		return // applying the decision tries again, and reports it
 	}
 	d.Result, _ = c.Tip()
-	m.proposed = proposal{d.Number, followedOf(d), c}
+	b.proposed = proposal{d.Number, followedOf(d), c}
 }

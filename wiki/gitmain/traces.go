@@ -22,14 +22,14 @@ type traces struct {
 }
 
 // placesOf returns traces that serve for decisions only. It skips commits that cannot be read, as main cannot either.
-func (m *Main) placesOf(commits []storage.Hash) *traces {
+func placesOf(store *storage.Store, commits []storage.Hash) *traces {
 	t := &traces{first: make(map[storage.LogID]uint64), objects: make(map[storage.Hash]bool)}
 	for _, h := range commits {
-		r, err := m.cfg.Store.Revision(h)
+		r, err := store.Revision(h)
 		if err != nil || !r.Kind.Listed() {
 			continue
 		}
-		at, err := m.cfg.Store.Place(r.Commit)
+		at, err := store.Place(r.Commit)
 		if old, found := t.first[at.Log]; err == nil && (!found || at.Sequence < old) {
 			t.first[at.Log] = at.Sequence
 		}
@@ -37,18 +37,18 @@ func (m *Main) placesOf(commits []storage.Hash) *traces {
 	return t
 }
 
-func (m *Main) tracesOf(commits []storage.Hash, holds func(io.Reader) (bool, error)) *traces {
-	t := m.placesOf(commits)
+func tracesOf(store *storage.Store, commits []storage.Hash, holds func(io.Reader) (bool, error)) *traces {
+	t := placesOf(store, commits)
 	t.holds = holds
 	for _, h := range commits {
-		r, err := m.cfg.Store.Record(h)
+		r, err := store.Record(h)
 		if err != nil || !r.Kind.Listed() {
 			continue
 		}
 		if source, err := storage.ParseHash(r.Import); err == nil {
 			t.objects[source] = true
 		}
-		if blob, err := m.blobOf(r); err == nil {
+		if blob, err := blobOf(store, r); err == nil {
 			t.objects[blob] = true
 		}
 	}
@@ -59,7 +59,7 @@ func (m *Main) tracesOf(commits []storage.Hash, holds func(io.Reader) (bool, err
 func hashBlob(data []byte) storage.Hash { return format.HashObject(gitrepo.Blob.String(), data) }
 
 // blobOf returns git's hash of a page's text or a file's content.
-func (m *Main) blobOf(r storage.Record) (storage.Hash, error) {
+func blobOf(store *storage.Store, r storage.Record) (storage.Hash, error) {
 	if r.Kind != storage.KindFile {
 		return hashBlob(r.Content), nil
 	}
@@ -67,7 +67,7 @@ func (m *Main) blobOf(r storage.Record) (storage.Hash, error) {
 	if err != nil {
 		return storage.Hash{}, err
 	}
-	file := m.cfg.Store.OpenFile(manifest)
+	file := store.OpenFile(manifest)
 	defer file.Close()
 	return format.HashFile(manifest.Size, file)
 }
@@ -112,9 +112,9 @@ func tipOf(push *storage.Commit) storage.Hash {
 	return tip
 }
 
-func (m *Main) unpack(ctx context.Context, push storage.Revision) (*unpacked, error) {
+func unpack(ctx context.Context, store *storage.Store, push storage.Revision) (*unpacked, error) {
 	p := &unpacked{tip: tipOf(push.Commit)}
-	data, err := m.readPush(push)
+	data, err := readPush(store, push)
 	if err != nil || len(data) == 0 {
 		return p, err
 	}

@@ -26,7 +26,7 @@ const conflictsHead = `# Pages in conflict, and their versions that are not in t
 
 // treeChange collects the changes that a decision makes to the tree of main.
 type treeChange struct {
-	m         *Main
+	b         *builder
 	c         *gitrepo.Change
 	logs      map[storage.LogID]format.LogHead // those that the decision changes
 	files     []gitrepo.File
@@ -35,14 +35,11 @@ type treeChange struct {
 
 func headsKey(path string) []byte { return append([]byte{'H'}, path...) }
 
-func (m *Main) headsOf(path string) ([]storage.Head, error) { return headsIn(m.db, path) }
+func (b *builder) headsOf(path string) ([]storage.Head, error) { return headsIn(b.db, path) }
 
 func headsIn(db *table.Table, path string) ([]storage.Head, error) {
-	value, err := db.Get(headsKey(path))
-	if errors.Is(err, table.ErrNotFound) {
-		return nil, nil
-	}
-	if err != nil {
+	value, err := lookUp(db, headsKey(path))
+	if err != nil || value == nil {
 		return nil, err
 	}
 	return format.ParseHeads(value)
@@ -50,7 +47,7 @@ func headsIn(db *table.Table, path string) ([]storage.Head, error) {
 
 // path changes the file of a page or an uploaded file. With again, all of its commits are read.
 func (t *treeChange) path(path string, added []storage.Revision, again bool) error {
-	old, err := t.m.headsOf(path)
+	old, err := t.b.headsOf(path)
 	if err == nil && again {
 		t.c.Batch.Set(revokedKey(path), nil)
 		old = nil
@@ -59,7 +56,7 @@ func (t *treeChange) path(path string, added []storage.Revision, again bool) err
 	if err != nil {
 		return err
 	}
-	heads, err := t.m.heads(old, added)
+	heads, err := headsAfter(t.b.cfg.Store, old, added)
 	if err != nil {
 		return err
 	}
@@ -70,7 +67,7 @@ func (t *treeChange) path(path string, added []storage.Revision, again bool) err
 	}
 	if isOneText(old) && isOneText(heads) {
 		// The old text is the base of the delta. The store has it whole, and the repository as a chain of deltas.
-		_, _ = t.m.stageText(t.c, old[0].Hash) // after an error, that chain serves
+		_, _ = stageText(t.b.cfg.Store, t.c, old[0].Hash) // after an error, that chain serves
 	}
 	return t.show(path, heads)
 }
@@ -81,8 +78,8 @@ func isOneText(heads []storage.Head) bool {
 }
 
 // stageText stages the text of a commit, and returns its hash.
-func (m *Main) stageText(c *gitrepo.Change, commit storage.Hash) (storage.Hash, error) {
-	read := func() ([]byte, error) { return m.cfg.Store.Content(commit) }
+func stageText(store *storage.Store, c *gitrepo.Change, commit storage.Hash) (storage.Hash, error) {
+	read := func() ([]byte, error) { return store.Content(commit) }
 	text, err := read()
 	if err != nil {
 		return storage.Hash{}, err
@@ -96,8 +93,8 @@ func (t *treeChange) show(path string, heads []storage.Head) error {
 	if !ok {
 		return nil
 	}
-	heads = slices.DeleteFunc(slices.Clone(heads), func(h storage.Head) bool { return t.m.erased.commits[h.Hash] })
-	blob, others, err := t.m.blob(t.c, path, heads)
+	heads = slices.DeleteFunc(slices.Clone(heads), func(h storage.Head) bool { return t.b.eraser.view.commits[h.Hash] })
+	blob, others, err := t.b.blob(t.c, path, heads)
 	if err != nil {
 		return err
 	}
@@ -118,15 +115,15 @@ func (t *treeChange) show(path string, heads []storage.Head) error {
 
 // blob stages the content that readers see, and returns its hash, or zero if there is none. others are
 // the versions that conflict with it.
-func (m *Main) blob(c *gitrepo.Change, path string, heads []storage.Head) (blob storage.Hash, others []*storage.Commit, err error) {
+func (b *builder) blob(c *gitrepo.Change, path string, heads []storage.Head) (blob storage.Hash, others []*storage.Commit, err error) {
 	if len(heads) == 0 {
 		return blob, nil, nil
 	}
 	if name, ok := page.FileOfPath(path); ok {
-		return m.fileBlob(c, name, heads)
+		return b.fileBlob(c, name, heads)
 	}
 	if isOneText(heads) {
-		blob, err = m.stageText(c, heads[0].Hash)
+		blob, err = stageText(b.cfg.Store, c, heads[0].Hash)
 		return blob, nil, err
 	}
 	hashes := make([]storage.Hash, len(heads))
@@ -134,7 +131,7 @@ func (m *Main) blob(c *gitrepo.Change, path string, heads []storage.Head) (blob 
 		hashes[i] = h.Hash
 	}
 	// A cached view may be that of another erased set.
-	read := func() (*page.View, error) { return page.ViewOf(context.Background(), m.cfg.Store, hashes) }
+	read := func() (*page.View, error) { return page.ViewOf(context.Background(), b.cfg.Store, hashes) }
 	p, err := read()
 	if err != nil || !p.Live {
 		return blob, nil, err
@@ -155,12 +152,12 @@ func (m *Main) blob(c *gitrepo.Change, path string, heads []storage.Head) (blob 
 	return blob, others, nil
 }
 
-func (m *Main) fileBlob(c *gitrepo.Change, name page.FileName, heads []storage.Head) (blob storage.Hash, others []*storage.Commit, err error) {
-	f, err := m.cfg.Pages.FileAt(name, heads)
+func (b *builder) fileBlob(c *gitrepo.Change, name page.FileName, heads []storage.Head) (blob storage.Hash, others []*storage.Commit, err error) {
+	f, err := b.cfg.Pages.FileAt(name, heads)
 	if err != nil || !f.Live {
 		return blob, nil, err
 	}
-	content := m.cfg.Store.OpenFile(f.Shown.Manifest)
+	content := b.cfg.Store.OpenFile(f.Shown.Manifest)
 	blob, err = format.HashFile(f.Shown.Manifest.Size, content)
 	if err = errors.Join(err, content.Close()); err != nil {
 		return blob, nil, err
@@ -207,7 +204,7 @@ func (t *treeChange) restoreFiles(tree storage.Hash, emptied []string) (storage.
 		if !ok || changed {
 			continue
 		}
-		heads, err := t.m.headsOf(path)
+		heads, err := t.b.headsOf(path)
 		if err == nil {
 			err = t.show(path, heads)
 		}

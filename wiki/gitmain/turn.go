@@ -40,40 +40,40 @@ func (t *turn) extend(heard time.Time, again time.Duration) {
 func (t *turn) holds(now time.Time) bool { return now.Before(t.until) && now.Sub(t.began) < maxTurn }
 
 // noteFarPushes begins or extends the turn for the pushes that wait. The leader calls it before it judges them.
-func (m *Main) noteFarPushes() {
-	if m.cfg.OtherSite == nil {
+func (l *leader) noteFarPushes() {
+	if l.cfg.OtherSite == nil {
 		return
 	}
-	if !m.turn.holds(m.cfg.Clock()) && m.upToDate() {
-		m.turn = turn{reset: m.turn.reset}
+	if !l.turn.holds(l.cfg.Clock()) && l.main.upToDate() {
+		l.turn = turn{reset: l.turn.reset}
 	}
-	m.mu.Lock()
-	requests := slices.Clone(m.requests)
-	m.mu.Unlock()
+	l.mu.Lock()
+	requests := slices.Clone(l.requests)
+	l.mu.Unlock()
 	for _, r := range requests {
-		if m.repo.Has(r.push.Tip) || !m.cfg.OtherSite(r.from) {
+		if l.builder.repo.Has(r.push.Tip) || !l.cfg.OtherSite(r.from) {
 			continue
 		}
 		heard, again := r.at, againTime
-		if m.cfg.Quorum.Requested(r.push.Tip) {
-			heard = m.cfg.Clock()
+		if l.cfg.Quorum.Requested(r.push.Tip) {
+			heard = l.cfg.Clock()
 		}
-		if m.cfg.Quorum.Slow() {
+		if l.cfg.Quorum.Slow() {
 			again = slowAgainTime
 		}
-		if m.cfg.Clock().Sub(heard) < again { // a new leader finds old requests
-			m.turn.extend(heard, again)
+		if l.cfg.Clock().Sub(heard) < again { // a new leader finds old requests
+			l.turn.extend(heard, again)
 		}
 	}
 }
 
 // isFarPushesTurn reports whether decisions about saves wait for a push from another site. That is no stall.
-func (m *Main) isFarPushesTurn() bool {
-	if !m.turn.holds(m.cfg.Clock()) {
+func (l *leader) isFarPushesTurn() bool {
+	if !l.turn.holds(l.cfg.Clock()) {
 		return false
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.waitingSince = time.Time{}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.main.waitingSince = time.Time{}
 	return true
 }
