@@ -1,36 +1,11 @@
 package gitmain
 
 import (
-	"errors"
 	"time"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
-
-// applyPush adds the commits of a push to main.
-func (b *builder) applyPush(d *format.Decision) error {
-	r, err := b.cfg.Store.Revision(d.Push.Pack)
-	if err != nil {
-		return err
-	}
-	missing, err := b.cfg.Store.MissingBytes(r.Arrival)
-	if err != nil || missing > 0 {
-		return errors.Join(err, errIncomplete)
-	}
-	manifest, err := manifestOf(b.cfg.Store, d.Push.Pack)
-	if err != nil {
-		return err
-	}
-	c, err := b.main.prepare(b.ctx, b.repo, d.Push.Tip, manifest)
-	if err != nil {
-		return err
-	}
-	b.setState(c, d)
-	c.Batch.Set([]byte{'P'}, d.After[:])
-	c.Batch.Set([]byte(pusherKey), d.Push.Pack[:])
-	return c.Commit()
-}
 
 // nextPush returns an archive or a push that can be decided, or nil, and when to look again.
 func (l *leader) nextPush() (*format.Push, time.Duration) {
@@ -120,4 +95,11 @@ func (l *leader) ready(p *format.Push) (ready, over bool) {
 	}
 	l.main.keep(p.Tip, c)
 	return true, false
+}
+
+// request is a push that waits for a decision of this node.
+type request struct {
+	push format.Push
+	from storage.NodeID
+	at   time.Time
 }

@@ -258,3 +258,53 @@ func (b *builder) read(logs []format.LogHead) (*edits, error) {
 	}
 	return e, nil
 }
+
+// applyPush adds the commits of a push to main.
+func (b *builder) applyPush(d *format.Decision) error {
+	r, err := b.cfg.Store.Revision(d.Push.Pack)
+	if err != nil {
+		return err
+	}
+	missing, err := b.cfg.Store.MissingBytes(r.Arrival)
+	if err != nil || missing > 0 {
+		return errors.Join(err, errIncomplete)
+	}
+	manifest, err := manifestOf(b.cfg.Store, d.Push.Pack)
+	if err != nil {
+		return err
+	}
+	c, err := b.main.prepare(b.ctx, b.repo, d.Push.Tip, manifest)
+	if err != nil {
+		return err
+	}
+	b.setState(c, d)
+	c.Batch.Set([]byte{'P'}, d.After[:])
+	c.Batch.Set([]byte(pusherKey), d.Push.Pack[:])
+	return c.Commit()
+}
+
+// nameResult computes the commit of a decision about saves before the leader makes it, so that nodes which defer main
+// know its tip. It keeps the change for when the decision is applied.
+func (b *builder) nameResult(d *format.Decision) {
+	c, err := b.changeOf(d)
+	if err != nil {
+		return // applying the decision tries again, and reports it
+	}
+	d.Result, _ = c.Tip()
+	b.proposed = proposal{d.Number, followedOf(d), c}
+}
+
+// dropChanges forgets what was computed ahead.
+func (b *builder) dropChanges() {
+	b.main.keep(storage.Hash{}, nil)
+	if b.proposed.change != nil {
+		b.proposed.change.Drop()
+	}
+	b.proposed = proposal{}
+}
+
+// breakOff notes that an erasure ends the chain at the last applied decision.
+func (b *builder) breakOff() {
+	b.chainEnded = true
+	b.eraser.beginRewrite()
+}

@@ -74,30 +74,6 @@ func (b *builder) decision(q format.QuorumID, number uint64, after storage.Hash)
 	return least, err
 }
 
-// copiesOf returns the decisions of a quorum that have one number.
-func (s *decisionStore) copiesOf(q format.QuorumID, number uint64) (all []*format.Decision, err error) {
-	found, err := s.store.History(format.DecisionPath(q, number), 0, maxCopies)
-	if err != nil {
-		return nil, err
-	}
-	return s.parse(found)
-}
-
-func (s *decisionStore) parse(found []storage.Revision) (all []*format.Decision, err error) {
-	for _, r := range found {
-		text, err := s.store.Content(r.Hash)
-		if err != nil {
-			return nil, err
-		}
-		d, err := format.ParseDecision(r.Commit, text)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, d)
-	}
-	return all, nil
-}
-
 // next returns the decision after a commit of main, or nil. A quorum makes all decisions until a more important one
 // takes over. That one's first decision follows the same history.
 func (b *builder) next(quorums []format.QuorumID, number uint64, after storage.Hash, quorum format.QuorumID) (*format.Decision, error) {

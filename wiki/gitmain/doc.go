@@ -27,7 +27,7 @@
 // Main leaves out erased commits. If the erased set changes in a commit that main has read, the node deletes its table
 // and replays the decisions (forget.go). The first affected one now makes another commit, so the next one does not
 // follow; an erased push ends the chain, too. The leader begins a new quorum there, and git waits until that has
-// decided the later edits again (rewrite.go). The old decisions attach nowhere, so they are not merged.
+// decided the later edits again (eraser.go). The old decisions attach nowhere, so they are not merged.
 //
 // Leaders state their erased set by its fingerprint (fingerprint.go), so any node knows the dropped commits (gone.go).
 // Archives keep the files that only git has (archive.go).

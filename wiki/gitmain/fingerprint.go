@@ -1,10 +1,7 @@
 package gitmain
 
 import (
-	"cmp"
-	"context"
 	"encoding/binary"
-	"sync"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -75,70 +72,4 @@ func (e *eraser) explains(next *format.Decision) bool {
 		}
 	}
 	return false
-}
-
-// each calls fn with all stored decisions, revoked ones too, and the fingerprints that hold for them. The most
-// important quorum comes first.
-func (s *decisionStore) each(ctx context.Context, fn func(*format.Decision, fingerprint)) error {
-	quorums, err := s.store.Quorums()
-	if err != nil {
-		return err
-	}
-	for _, q := range quorums {
-		var stated fingerprint
-		for n, more := q.First, true; more; n++ {
-			found, err := s.store.Revisions(format.DecisionPath(q, n))
-			if err = cmp.Or(err, ctx.Err()); err != nil {
-				return err
-			}
-			copies, err := s.parse(found[:min(len(found), maxCopies)])
-			if err != nil {
-				return err
-			}
-			for _, d := range copies {
-				stated = stated.at(d)
-				fn(d, stated)
-			}
-			more = len(copies) > 0
-		}
-	}
-	return nil
-}
-
-// decisionStore reads the stored decisions, whether or not main follows them. Any goroutine may use it.
-type decisionStore struct {
-	store *storage.Store
-
-	// The last result of isCurrent, so that the next search ends there.
-	mu     sync.Mutex
-	quorum format.QuorumID
-	number uint64
-	stated fingerprint
-}
-
-// isCurrent reports whether a decision was made under the erased set of this node. It needs no built main.
-func (s *decisionStore) isCurrent(quorum format.QuorumID, number uint64) (bool, error) {
-	own := fingerprintOf(s.store.Erased())
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if own == 0 && s.stated == 0 { // most wikis have never stated one
-		return true, nil
-	}
-	var stated fingerprint
-	for n := number; n >= quorum.First; n-- {
-		if quorum == s.quorum && n == s.number {
-			stated = s.stated
-			break
-		}
-		copies, err := s.copiesOf(quorum, n)
-		if err != nil || len(copies) == 0 {
-			return false, err
-		}
-		if statesFingerprint(copies[0]) {
-			stated = stated.at(copies[0])
-			break
-		}
-	}
-	s.quorum, s.number, s.stated = quorum, number, stated
-	return stated == own, nil
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
@@ -74,12 +72,6 @@ func (e *eraser) noteTable(erased []storage.Hash) {
 
 // noteSide takes the erased set under which withSide writes its files, or nil once they are deleted.
 func (e *eraser) noteSide(set *storage.ErasedSet) { e.sideErased.Store(set) }
-
-// mayHave reports whether a table has a key, or cannot tell.
-func mayHave(db *table.Table, key []byte) bool {
-	_, err := db.Get(key)
-	return !errors.Is(err, table.ErrNotFound)
-}
 
 // isOutdated reports whether the table is invalid for an erased set.
 func (e *eraser) isOutdated(set *storage.ErasedSet) bool {
@@ -159,18 +151,6 @@ func (e *eraser) record(set *storage.ErasedSet, err error) {
 	}
 }
 
-// dropChanges forgets what was computed ahead.
-func (b *builder) dropChanges() {
-	b.main.keep(storage.Hash{}, nil)
-	if b.proposed.change != nil {
-		b.proposed.change.Drop()
-	}
-	b.proposed = proposal{}
-}
-
-// trashDir takes the folder of the table before it is deleted, so that a crash leaves no half of a table.
-func (b *builder) trashDir() string { return b.cfg.Dir + ".erased" }
-
 // discard deletes the table with its files. That needs no free space.
 func (e *eraser) discard() error {
 	e.log.Info("an erasure changes the git branch main; its history is made again")
@@ -189,19 +169,6 @@ func (e *eraser) discard() error {
 	}
 	e.mu.Unlock()
 	return e.builder.deleteTable(old)
-}
-
-// deleteTable closes the table that the placeholder has replaced, and deletes its folder.
-func (b *builder) deleteTable(old *table.Table) error {
-	b.remade = false
-	if err := old.Close(); err != nil {
-		b.log.Warn("close the outdated git repository", "err", err)
-	}
-	if err := os.Rename(b.cfg.Dir, b.trashDir()); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	b.table.Store(placeholder)
-	return os.RemoveAll(b.trashDir())
 }
 
 // Forget returns when no file of main has a byte of what is erased now. It does not wait until main is made again.

@@ -3,7 +3,6 @@ package gitmain
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -18,7 +17,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
-	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
@@ -120,13 +118,6 @@ func newMain(cfg Config, log *slog.Logger) *Main {
 	return m
 }
 
-// request is a push that waits for a decision of this node.
-type request struct {
-	push format.Push
-	from storage.NodeID
-	at   time.Time
-}
-
 // Open opens the branch and starts to follow the decisions.
 func Open(cfg Config) (*Main, error) {
 	m := newMain(cfg, cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)))
@@ -154,62 +145,6 @@ func Open(cfg Config) (*Main, error) {
 	m.wg.Go(m.run)
 	m.wg.Go(m.reconcile)
 	return m, nil
-}
-
-// load reads the state of a table, and makes it the current one.
-func (b *builder) load(db *table.Table) error {
-	state, err := lookUp(db, []byte{'S'})
-	if err != nil {
-		return err
-	}
-	b.number, b.quorum = 0, format.QuorumID{}
-	if len(state) > 8 {
-		b.number = binary.BigEndian.Uint64(state)
-		if b.quorum, err = format.ParseQuorumID(string(state[8:])); err != nil {
-			return err
-		}
-	}
-	b.applied.Store(b.number)
-	repo, err := gitrepo.Open(db, func(commit storage.Hash) (io.ReadCloser, error) { return openFile(b.cfg.Store, commit) })
-	if err != nil {
-		return err
-	}
-	former, formerErr := hashesIn(db, "F")
-	erased, erasedErr := hashesIn(db, erasedKey)
-	stated, statedErr := lookUp(db, []byte(fingerprintKey))
-	if err := cmp.Or(formerErr, erasedErr, statedErr); err != nil {
-		return err
-	}
-	b.stated, b.stored = 0, nil
-	if stated != nil {
-		b.stated = fingerprint(binary.BigEndian.Uint64(stated))
-	}
-	if mayHave(db, []byte(rewritingKey)) {
-		b.eraser.beginRewrite()
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.db, b.repo = db, repo
-	b.eraser.noteTable(erased)
-	b.main.merge = reconciliation{wanted: true, since: time.Now(), former: former}
-	return nil
-}
-
-// lookUp returns the value of a key, or nil if the table lacks it.
-func lookUp(db *table.Table, key []byte) ([]byte, error) {
-	value, err := db.Get(key)
-	if errors.Is(err, table.ErrNotFound) {
-		return nil, nil
-	}
-	return value, err
-}
-
-func hashesIn(db *table.Table, key string) (all []storage.Hash, err error) {
-	list, err := lookUp(db, []byte(key))
-	for h := range slices.Chunk(list, len(storage.Hash{})) {
-		all = append(all, storage.Hash(h))
-	}
-	return all, err
 }
 
 // openFile opens the content of an uploaded file.
@@ -401,4 +336,69 @@ func (m *Main) upToDate() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.saves == m.included
+}
+
+// run applies decisions, and makes them while this node leads.
+func (m *Main) run() {
+	if !m.builder.awaitFirstUse() {
+		return
+	}
+	for {
+		old := m.builder.db
+		known := old.Err() != nil
+		wait := m.step()
+		full := m.cfg.Store.DiskFull() // then no other node is to blame
+		m.mu.Lock()
+		if m.saves == m.included || full {
+			m.waitingSince = time.Time{}
+		} else if m.waitingSince.IsZero() {
+			m.waitingSince = m.cfg.Clock()
+		}
+		close(m.changed)
+		m.changed = make(chan struct{})
+		m.mu.Unlock()
+		damaged := m.builder.db.Damaged()
+		if known && m.builder.db == old { // the step could not replace it
+			damaged = nil
+		}
+		timer := time.NewTimer(wait)
+		select {
+		case <-m.ctx.Done():
+			timer.Stop()
+			return
+		case <-m.wake:
+		case <-damaged:
+		case <-timer.C:
+		}
+		timer.Stop()
+	}
+}
+
+// step does what can be done now. It returns when to look again, if nothing happens before.
+func (m *Main) step() time.Duration {
+	if wait, done := m.builder.build(); !done {
+		return wait
+	}
+	m.fail(nil)
+	return m.leader.lead()
+}
+
+// settle publishes where main stands, if all decisions are applied.
+func (m *Main) settle(complete bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.merge.settled, m.merge.quorum = nil, m.builder.quorum
+	if complete {
+		m.merge.settled = m.builder.position()
+	}
+}
+
+// isAwaited reports whether a git client or an erasure may be waiting for main.
+func (m *Main) isAwaited() bool {
+	m.mu.Lock()
+	pushes, unserved := slices.Clone(m.leader.requests), m.failed != nil
+	mustForget := m.eraser.view.set != m.cfg.Store.Erased() && m.eraser.forgets.Load() > 0
+	m.mu.Unlock()
+	return unserved || mustForget || m.fetches.Load() > 0 || m.cfg.Quorum.Requested(storage.Hash{}) ||
+		slices.ContainsFunc(pushes, func(r request) bool { return m.cfg.Quorum.Requested(r.push.Tip) })
 }

@@ -38,12 +38,6 @@ func (m *Main) awaitPosition(ctx context.Context) (at *position) {
 	return at
 }
 
-// all lists what each visits.
-func (s *decisionStore) all(ctx context.Context) (all []*format.Decision, err error) {
-	err = s.each(ctx, func(d *format.Decision, _ fingerprint) { all = append(all, d) })
-	return all, err
-}
-
 // chain returns those of all decisions that lead to a position, in order.
 func (at *position) chain(all []*format.Decision) ([]*format.Decision, error) {
 	chain := make([]*format.Decision, at.number)

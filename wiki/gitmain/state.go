@@ -1,12 +1,10 @@
 package gitmain
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/githttp"
 )
 
@@ -47,35 +45,4 @@ func (m *Main) Progress() githttp.Progress {
 		p.Tip = result
 	}
 	return p
-}
-
-// last returns the number and the result of the most important quorum's last decision. Main ends there,
-// except for the moments after two histories have met. The result is zero if it is not known.
-func (s *decisionStore) last() (number uint64, result storage.Hash, err error) {
-	quorum, number, err := s.store.LastDecision()
-	if err != nil || number == 0 {
-		return 0, result, err
-	}
-	if current, err := s.isCurrent(quorum, number); err != nil || !current {
-		return number, result, err
-	}
-	copies, err := s.copiesOf(quorum, number)
-	for _, d := range copies {
-		if !bytes.Equal(d.Encode(), copies[0].Encode()) {
-			return number, storage.Hash{}, nil // only a build tells which one counts
-		}
-		result = cmp.Or(result, d.Result)
-	}
-	return number, result, err
-}
-
-// nameResult computes the commit of a decision about saves before the leader makes it, so that nodes which defer main
-// know its tip. It keeps the change for when the decision is applied.
-func (b *builder) nameResult(d *format.Decision) {
-	c, err := b.changeOf(d)
-	if err != nil {
-		return // applying the decision tries again, and reports it
-	}
-	d.Result, _ = c.Tip()
-	b.proposed = proposal{d.Number, followedOf(d), c}
 }

@@ -73,12 +73,6 @@ func isErasedPush(store *storage.Store, d *format.Decision) bool {
 	return d.Push != nil && store.Erased().Has(d.Push.Pack)
 }
 
-// breakOff notes that an erasure ends the chain at the last applied decision.
-func (b *builder) breakOff() {
-	b.chainEnded = true
-	b.eraser.beginRewrite()
-}
-
 // finishRewrite lets main be served again if it is whole. All decisions are applied.
 func (e *eraser) finishRewrite() error {
 	if !e.isRewriting() || e.cfg.Store.DiskFull() {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
@@ -91,15 +92,6 @@ func (b *builder) mayDefer() bool {
 	return b.cfg.Needed != nil && errors.Is(err, fs.ErrNotExist)
 }
 
-// openPlaceholder lets an empty table in memory stand in.
-func (b *builder) openPlaceholder() error {
-	err := b.adopt(table.OpenReadOnly("", b.log))
-	if err == nil {
-		b.table.CompareAndSwap(onDisk, placeholder) // an unopened folder stays so until it is deleted
-	}
-	return err
-}
-
 // awaitFirstUse returns when main has to be built. It returns false after Close.
 func (b *builder) awaitFirstUse() bool {
 	for b.isDeferred() && !b.used.Load() && !b.cfg.Needed() {
@@ -111,19 +103,6 @@ func (b *builder) awaitFirstUse() bool {
 		}
 	}
 	return true
-}
-
-// replacePlaceholder creates the table on disk.
-func (b *builder) replacePlaceholder() error {
-	if b.checkSpace() != nil {
-		return errNoSpace
-	}
-	old := b.db
-	if err := b.openTable(); err != nil {
-		return err
-	}
-	b.table.Store(onDisk)
-	return old.Close()
 }
 
 // use ends the wait for the first use.
@@ -162,4 +141,83 @@ func (m *Main) Has(commit storage.Hash) bool {
 	}
 	repo, err := m.Repo()
 	return err == nil && repo.Has(commit)
+}
+
+// build brings the table up to the decisions on this node. If it is not done, it returns when to try again.
+func (b *builder) build() (wait time.Duration, done bool) {
+	if err := b.ensureTable(); err != nil {
+		b.main.fail(err)
+		return time.Second, false
+	}
+	if b.readOnly {
+		return time.Hour, false
+	}
+	if damage := b.db.Err(); damage != nil {
+		if err := b.rebuild(damage); err != nil {
+			b.main.fail(err)
+			return time.Minute, false
+		}
+	}
+	b.activity.CompareAndSwap(idle, applying)
+	defer b.activity.Store(idle) // last, so that whoever waits for it finds a rewrite finished
+	wait, done = b.applyAll()
+	if done {
+		if err := b.eraser.finishRewrite(); err != nil && b.ctx.Err() == nil {
+			b.log.Warn("check whether the git branch main is whole", "err", err)
+		}
+	}
+	return wait, done
+}
+
+// applyAll applies the decisions that are here. If it is not done, it returns when to try again.
+func (b *builder) applyAll() (wait time.Duration, done bool) {
+	for b.ctx.Err() == nil {
+		if err := b.ensureTable(); err != nil {
+			b.main.fail(err)
+			return time.Second, false
+		}
+		began, work := time.Now(), pace.Begin(b.cfg.Pages.Position)
+		applied, err := b.applyNext()
+		if b.eraser.view.set != b.cfg.Store.Erased() { // that may be why it has failed
+			continue
+		}
+		b.incomplete.Store(errors.Is(err, errIncomplete))
+		if !applied || err != nil {
+			b.main.settle(err == nil)
+		}
+		if errors.Is(err, storage.ErrDiskFull) {
+			return time.Second, false
+		}
+		if errors.Is(err, errIncomplete) {
+			b.main.fail(nil)
+			return max(retryEvery, 10*time.Since(began)), false // a large decision takes long to try
+		}
+		if err != nil {
+			b.main.fail(err)
+			return time.Minute, false
+		}
+		if !applied {
+			break
+		}
+		work.Yield(b.ctx, b.main.isAwaited)
+		b.brake.Hold(b.ctx, b.main.isAwaited)
+	}
+	return 0, true
+}
+
+// urgentWork returns what main gives way to: a copy, and then the catalog and the search. A leader does not wait for
+// those two, because all nodes wait for it.
+func (b *builder) urgentWork() *api.Copy {
+	work := api.Copy{Missing: b.main.uncopied()}
+	if _, _, leads := b.cfg.Quorum.Leading(); !leads {
+		work.Missing += b.cfg.Unindexed()
+	}
+	return &work
+}
+
+// urgentProgress grows while commits arrive or are indexed.
+func (b *builder) urgentProgress() uint64 {
+	arrived := b.cfg.Store.LastArrival()
+	indexed := arrived - min(arrived, b.cfg.Unindexed())
+	return arrived + indexed
 }

@@ -216,16 +216,6 @@ func (l *leader) due() time.Duration {
 	return every - l.cfg.Clock().Sub(l.builder.appliedAt)
 }
 
-// isAwaited reports whether a git client or an erasure may be waiting for main.
-func (m *Main) isAwaited() bool {
-	m.mu.Lock()
-	pushes, unserved := slices.Clone(m.leader.requests), m.failed != nil
-	mustForget := m.eraser.view.set != m.cfg.Store.Erased() && m.eraser.forgets.Load() > 0
-	m.mu.Unlock()
-	return unserved || mustForget || m.fetches.Load() > 0 || m.cfg.Quorum.Requested(storage.Hash{}) ||
-		slices.ContainsFunc(pushes, func(r request) bool { return m.cfg.Quorum.Requested(r.push.Tip) })
-}
-
 // decide makes a decision. The next step applies it.
 func (l *leader) decide(d *format.Decision) time.Duration {
 	if err := l.cfg.Quorum.Decide(d); err != nil && l.ctx.Err() == nil {
