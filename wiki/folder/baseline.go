@@ -172,11 +172,15 @@ func (n *baselines) heldPaths() []string {
 	return slices.Collect(maps.Values(n.held))
 }
 
-// hasSum reports whether a file has these bytes.
-func (n *baselines) hasSum(sum checksum) bool {
+// withSum returns the paths whose files have these bytes.
+func (n *baselines) withSum(sum checksum) []string {
 	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.sums[sum] > 0
+	count := n.sums[sum]
+	n.mu.Unlock()
+	if count == 0 { // as for most new files, which must not each cost a search
+		return nil
+	}
+	return n.paths(func(e *baseline) bool { return e.Sum == sum })
 }
 
 // find returns the first path whose baseline fulfils a condition.

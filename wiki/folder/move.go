@@ -11,7 +11,7 @@ import (
 // takeMove renames the page of a file that got another name, so that its history stays one.
 // It returns nil if the file is new.
 func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
-	old, err := f.findOrigin(ctx, c)
+	old, err := originSearch{f, c}.findOrigin(ctx)
 	if old.baseline == nil || err != nil {
 		return nil, err
 	}

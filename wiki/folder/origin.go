@@ -23,40 +23,46 @@ const (
 // linkFolders matches the start of a link and the folders in its target.
 var linkFolders = regexp.MustCompile(`(\[\[|\]\(|\]: |(?:src|href)=")[^\]|)"\n]*/`)
 
+// originSearch looks for where a new file has come from.
+type originSearch struct {
+	folder *Folder
+	*compared
+}
+
 // findOrigin returns the vanished file of which a new file is the renamed version. Its baseline is
 // nil if there is none. Empty files have none, since any new file may begin so.
-func (f *Folder) findOrigin(ctx context.Context, c *compared) (filed, error) {
-	if o := f.vanished(c, f.baselines.heldAt(c.shown.git)); o.baseline != nil || c.disk.size == 0 {
+func (s originSearch) findOrigin(ctx context.Context) (filed, error) {
+	if o := s.vanished(s.folder.baselines.heldAt(s.shown.git)); o.baseline != nil || s.disk.size == 0 {
 		return o, nil
 	}
-	origins, err := f.matchOrigins(ctx, c, f.pathsWithContent(c.disk))
-	if len(origins) == 0 && err == nil && c.shown.isPage() {
-		origins, err = f.matchOrigins(ctx, c, f.departedNamed(path.Base(c.shown.git)))
+	origins, err := s.matchOrigins(ctx, s.folder.baselines.withSum(s.disk.sum))
+	if len(origins) == 0 && err == nil && s.shown.isPage() {
+		origins, err = s.matchOrigins(ctx, s.folder.departedNamed(path.Base(s.shown.git)))
 	}
-	if len(origins) == 0 && err == nil && c.shown.isPage() {
-		origins, err = f.matchOrigins(ctx, c, append(f.departedPages(), f.baselines.heldPaths()...))
+	if len(origins) == 0 && err == nil && s.shown.isPage() {
+		origins, err = s.matchOrigins(ctx, append(s.folder.departedPages(), s.folder.baselines.heldPaths()...))
 	}
 	if len(origins) == 0 || err != nil {
 		return filed{}, err
 	}
 	if len(origins) > 1 {
-		return f.breakTie(ctx, c, origins)
+		return s.breakTie(ctx, origins)
 	}
-	return f.vanished(c, origins[0]), nil
+	return s.vanished(origins[0]), nil
 }
 
 // breakTie leaves out the origins that fit another new file better, because files are taken in one by one. If that does
 // not decide it, the file is new, but its text must not reach wider readers than any of them had.
-func (f *Folder) breakTie(ctx context.Context, c *compared, origins []string) (filed, error) {
-	waiting := f.baselines.paths(func(n *baseline) bool { return !n.known() })
+func (s originSearch) breakTie(ctx context.Context, origins []string) (filed, error) {
+	waiting := s.folder.baselines.paths(func(n *baseline) bool { return !n.known() })
 	var all, free []filed
 	for _, git := range origins {
-		o := f.vanished(c, git) // again: a file that no longer waits may have taken it
+		o := s.vanished(git) // again: a file that no longer waits may have taken it
 		if o.baseline == nil {
 			continue
 		}
 		all = append(all, o)
-		if !slices.ContainsFunc(waiting, func(other string) bool { return match.Closer(git, other, c.shown.git) }) {
+		if !slices.ContainsFunc(waiting, func(other string) bool { return match.Closer(git, other, s.shown.git) }) {
 			free = append(free, o)
 		}
 	}
@@ -64,19 +70,11 @@ func (f *Folder) breakTie(ctx context.Context, c *compared, origins []string) (f
 		return free[0], nil
 	}
 	for _, o := range all {
-		if err := f.checkReaders(ctx, c, o); err != nil {
+		if err := s.folder.checkReaders(ctx, s.compared, o); err != nil {
 			return filed{}, err
 		}
 	}
 	return filed{}, nil
-}
-
-// pathsWithContent returns the git paths whose files had the bytes of a file.
-func (f *Folder) pathsWithContent(d *diskFile) []string {
-	if !f.baselines.hasSum(d.sum) {
-		return nil
-	}
-	return f.baselines.paths(func(n *baseline) bool { return n.Sum == d.sum })
 }
 
 // departedNamed returns the git paths with a last segment whose files may have moved.
@@ -101,10 +99,10 @@ func (f *Folder) departedPages() (paths []string) {
 	return paths
 }
 
-// vanished returns the baseline of a path if its file is gone and of the same kind as c.
-func (f *Folder) vanished(c *compared, git string) filed {
-	if n := f.baselines.get(git); n != nil && n.known() && (&shown{git: git}).isPage() == c.shown.isPage() {
-		if d, err := f.locate(c.root, n.File); err == nil && !d.there {
+// vanished returns the baseline of a path if its file is gone and of the same kind as the new one.
+func (s originSearch) vanished(git string) filed {
+	if n := s.folder.baselines.get(git); n != nil && n.known() && (&shown{git: git}).isPage() == s.shown.isPage() {
+		if d, err := s.folder.locate(s.root, n.File); err == nil && !d.there {
 			return filed{n, git}
 		}
 	}
@@ -113,27 +111,27 @@ func (f *Folder) vanished(c *compared, git string) filed {
 
 // matchOrigins returns those git paths among some whose vanished files fit a new one best. It disregards the folders in
 // links, which editors rewrite in a move.
-func (f *Folder) matchOrigins(ctx context.Context, c *compared, candidates []string) ([]string, error) {
-	match.Sort(candidates, c.shown.git)
+func (s originSearch) matchOrigins(ctx context.Context, candidates []string) ([]string, error) {
+	match.Sort(candidates, s.shown.git)
 	var gone []match.File
 	for _, git := range slices.Compact(candidates) {
 		if len(gone) == maxOrigins {
 			break
 		}
-		o := f.vanished(c, git)
+		o := s.vanished(git)
 		if o.baseline == nil {
 			continue
 		}
 		gone = append(gone, match.File{Path: git, Sum: string(o.Sum[:]), Text: func() ([]byte, error) {
-			old, err := page.ViewOf(ctx, f.cfg.Store, o.Heads)
+			old, err := page.ViewOf(ctx, s.folder.cfg.Store, o.Heads)
 			if err != nil {
 				return nil, err
 			}
 			return linkFolders.ReplaceAll(old.Text, []byte("$1")), nil
 		}})
 	}
-	return match.Origins(gone, match.File{Path: c.shown.git, Sum: string(c.disk.sum[:]), Text: func() ([]byte, error) {
-		text, err := c.disk.text()
+	return match.Origins(gone, match.File{Path: s.shown.git, Sum: string(s.disk.sum[:]), Text: func() ([]byte, error) {
+		text, err := s.disk.text()
 		return linkFolders.ReplaceAll(text, []byte("$1")), err
 	}})
 }
