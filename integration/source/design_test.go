@@ -2,7 +2,6 @@ package source
 
 import (
 	"go/ast"
-	"go/token"
 	"maps"
 	"os"
 	"path"
@@ -58,8 +57,19 @@ func packagesIn(section string) map[string]bool {
 	return named
 }
 
-// TestTypesHaveFewMethods: a type with more has several jobs. Released types cannot lose their methods, and the
-// program's app has one for each command.
+// largeTypes have more methods than a type may. Lower a number when its type loses some, and never raise one.
+var largeTypes = map[string]int{
+	"cluster.Node":         187,
+	"cluster/mesh.Core":    286,
+	"cmd/erwik.app":        209,
+	"storage.Store":        277,
+	"wiki/catalog.Catalog": 90,
+	"wiki/folder.Folder":   90,
+	"wiki/html.Handler":    210,
+	"wiki/page.Service":    115,
+}
+
+// TestTypesHaveFewMethods: a type with more has several jobs, and may gain none. Private methods count, too.
 func TestTypesHaveFewMethods(t *testing.T) {
 	const most = 80
 	counts := map[string]int{}
@@ -69,16 +79,12 @@ func TestTypesHaveFewMethods(t *testing.T) {
 			if !isFunc || method.Recv == nil || s.isTest() {
 				continue
 			}
-			receiver := typeName(method.Recv.List[0].Type)
-			if !isGuarded(s) || !token.IsExported(receiver) {
-				counts[s.pkg()+"."+receiver]++
-			}
+			counts[s.pkg()+"."+typeName(method.Recv.List[0].Type)]++
 		}
 	}
-	delete(counts, "cmd/erwik.app")
 	for name, count := range counts {
-		if count > most {
-			t.Errorf("%s has %d methods; give one of its jobs to another type", name, count)
+		if limit := max(most, largeTypes[name]); count > limit {
+			t.Errorf("%s: got %d methods, want at most %d; give one of its jobs to another type", name, count, limit)
 		}
 	}
 }
