@@ -77,10 +77,10 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	if kind == importer.Git && f.noHistory {
 		kind = importer.Folder
 	}
-	if kind != importer.MediaWiki && f.files != "" {
+	if !kind.Format().TakesFiles && f.files != "" {
 		return 0, o, usageError{fmt.Errorf("--files: %s is no dump of MediaWiki", path)}
 	}
-	if kind != importer.Git && kind != importer.Federated && f.branch != "" {
+	if !kind.Format().TakesBranch && f.branch != "" {
 		return 0, o, usageError{fmt.Errorf("--branch: %s has no git history", path)}
 	}
 	for _, flag := range []string{"author", "message", "base"} {
@@ -92,11 +92,11 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 }
 
 // checkKey returns the error of the search for the operator key, if the import needs that key.
-func (f *importFlags) checkKey(kind importer.Kind, err error) error {
+func (f *importFlags) checkKey(format importer.Format, err error) error {
 	switch {
-	case err == nil, f.dryRun, kind == importer.Folder:
+	case err == nil, f.dryRun, !format.HasHistory:
 		return nil
-	case kind == importer.Federated:
+	case format.OnlyHistory:
 		return err
 	case f.noHistory:
 		return nil
@@ -113,7 +113,7 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 		a.warn([]string{warning})
 	}
 	_, keyErr := a.choose(credential.Operator, c)
-	if err := f.checkKey(kind, keyErr); err != nil {
+	if err := f.checkKey(kind.Format(), keyErr); err != nil {
 		return err
 	}
 	editor, err := a.choose(credential.Visitor, c)
@@ -131,12 +131,10 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 		return err
 	}
 	defer im.Close()
-	if im.Summary().Engine != "" { // only now is it known what an archive holds
-		if err := f.checkKey(importer.DokuWiki, keyErr); err != nil {
-			return err
-		}
+	if err := f.checkKey(im.Format(), keyErr); err != nil { // only now is it known what an archive holds
+		return err
 	}
-	r := importReport{kind: kind}
+	r := importReport{format: im.Format()}
 	r.result, err = im.Predict(c.Context(), node)
 	r.summary = im.Summary()
 	bar.finish()
@@ -168,7 +166,7 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	for _, warning := range r.result.Warnings {
 		fmt.Fprintf(a.stderr, "erwik: %s\n", warning)
 	}
-	if err == nil && r.result.Failed > 0 && (!f.dryRun || kind == importer.Folder) {
+	if err == nil && r.result.Failed > 0 && (!f.dryRun || !kind.Format().HasHistory) {
 		return silentError{fmt.Errorf("%d failed", r.result.Failed)}
 	}
 	return err

@@ -14,7 +14,7 @@ import (
 
 // importReport is what an import prints.
 type importReport struct {
-	kind    importer.Kind
+	format  importer.Format
 	summary importer.Summary
 	result  *importer.Result
 }
@@ -71,7 +71,7 @@ func (a *app) printImport(r importReport, took time.Duration) error {
 	what := words.Count(r.result.Done, "revision")
 	if r.summary.Engine != "" {
 		what = words.Count(r.result.Pages, "page") + " with " + what
-	} else if r.kind == importer.Folder {
+	} else if !r.format.HasHistory {
 		what = words.Count(r.result.Done, "page")
 	}
 	if r.result.Files > 0 {
@@ -83,7 +83,7 @@ func (a *app) printImport(r importReport, took time.Duration) error {
 
 // describeUpload is the report of an import in the browser.
 func describeUpload(summary importer.Summary, result *importer.Result) string {
-	r := importReport{kind: importer.Folder, summary: summary, result: result}
+	r := importReport{summary: summary, result: result}
 	return r.describeSource() + r.describeOutcomes(true)
 }
 
@@ -98,10 +98,10 @@ func (r importReport) describeSource() string {
 	case s.Engine != "":
 		fmt.Fprintf(&b, "%s of %s with %s, %s%s\n",
 			words.Count(s.Pages, "page"), s.Engine, words.Count(s.Revisions, "revision"), words.Count(s.Files, "other file"), failing)
-	case r.kind == importer.Git:
+	case s.Git != nil:
 		b.WriteString(describeHistory(s.Git, s.Files))
-	case r.kind == importer.Federated:
-		fmt.Fprintf(&b, "%s of Federated Wiki with %s%s\n", words.Count(s.Pages, "page"), words.Count(s.Revisions, "revision"), failing)
+	case r.format.HasHistory:
+		fmt.Fprintf(&b, "%s of %s with %s%s\n", words.Count(s.Pages, "page"), r.format.Name, words.Count(s.Revisions, "revision"), failing)
 	default:
 		fmt.Fprintf(&b, "%s, %s%s\n", words.Count(s.Pages, "page"), words.Count(s.Files, "other file"), failing)
 	}

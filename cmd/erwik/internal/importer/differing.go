@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -11,7 +12,7 @@ import (
 // warnDiffering counts the pages of another engine that stay as they are, although they differ from what the report
 // describes. The node knows them by the IDs of their revisions, and compares their texts only to overwrite them.
 func (im *Import) warnDiffering(ctx context.Context, node Node) error {
-	if im.engine == nil || im.request.Overwrite {
+	if _, ok := im.source.(source.Resumable); !ok || im.request.Overwrite {
 		return nil
 	}
 	var unchanged []*entry

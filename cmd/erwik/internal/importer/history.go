@@ -9,6 +9,7 @@ import (
 	"io"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -84,8 +85,8 @@ func (im *Import) readProgress(body io.Reader, r *Result) error {
 // continueHistories finds the revision at which an earlier import of each page has ended, and predicts those pages
 // again. A dump need not hold that revision: it may have only current texts, or only recent changes.
 func (im *Import) continueHistories(ctx context.Context, node Node) error {
-	e := im.engine
-	if e == nil {
+	e, ok := im.source.(source.Resumable)
+	if !ok {
 		return nil
 	}
 	known := filter(im.entries, func(en *entry) bool {
@@ -111,8 +112,8 @@ func (im *Import) continueHistories(ctx context.Context, node Node) error {
 
 // sendRevisions is sendHistory, but converts and sends only those of another engine that the wiki lacks.
 func (im *Import) sendRevisions(ctx context.Context, node Node, result *Result) error {
-	e := im.engine
-	if e == nil {
+	e, ok := im.source.(source.Resumable)
+	if !ok {
 		return im.sendHistory(ctx, node, result)
 	}
 	wanted := map[string]bool{}

@@ -11,24 +11,21 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/engine"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/federated"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/folder"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/repository"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -49,56 +46,19 @@ type Node interface {
 	LastSource(ctx context.Context, name, prefix string) (string, error)
 }
 
-// Options configure an import. Only Progress is required.
-type Options struct {
-	Into            page.Name // the folder that receives everything
-	Overwrite       bool
-	Base            []string // commits from which the source is derived
-	Branch          string
-	ZipEncoding     string         // of the names in an archive that are not UTF-8; guessed if empty
-	Files           string         // the folder with the uploads of a MediaWiki
-	NoHistory       bool           // of another engine, only the current texts count
-	Author, Summary string         // where the source names none
-	AuthorWins      bool           // Author also replaces the authors in the manifest of an export
-	Secrets         secret.Digests // of the node's files that must stay out
-	Progress        func(stage string, done, total int)
-	// Uploaded says that the source is one file from another machine. Its name identifies it, and nothing around it is read.
-	Uploaded bool
-	// PandocMemory, unless it is 0, replaces the usual bound of pandoc's heap, in bytes.
-	PandocMemory int64
-}
-
-// Kind is a kind of source.
-type Kind int
-
-// The kinds of sources. All but Folder need the operator key.
-const (
-	Folder Kind = iota // also a zip archive, or a single page
-	Git
-	Federated
-	MediaWiki
-	DokuWiki
-)
-
-const sourceHint = "SOURCE is a folder, a zip archive, a Markdown, HTML or Word file, a dump of MediaWiki, " +
-	"a git repository or a git bundle"
+// Options configure an import.
+type Options = source.Options
 
 // Detect returns the kind of the source at a path.
 func Detect(path string) (Kind, error) {
 	info, err := os.Stat(path)
-	switch {
-	case err != nil:
+	if err != nil {
 		return 0, fmt.Errorf("import: %w. %s", err, sourceHint)
-	case info.IsDir() && engine.IsDokuWiki(os.DirFS(path)): // also in a repository, whose other files are not for readers
-		return DokuWiki, nil
-	case !info.IsDir() && engine.IsMediaWiki(path):
-		return MediaWiki, nil
-	case info.IsDir() && gitsource.IsRepository(path):
-		return Git, nil
-	case info.IsDir(), IsArchiveOrDocument(path):
-		return Folder, nil
-	case strings.EqualFold(filepath.Ext(path), ".json"):
-		return Federated, nil
+	}
+	for kind, format := range formats {
+		if format.isAt(path, info.IsDir()) {
+			return Kind(kind), nil
+		}
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -144,13 +104,9 @@ type Import struct {
 	request   api.ImportOptions
 	inventory *inventory.Inventory
 	names     *naming.Table
-	readPage  inventory.PageReader
+	format    Format
+	source    source.Source
 	entries   []*entry // set by Predict
-
-	// At most one of these is set, by the kind of the source.
-	folder *folder.Source
-	git    *gitsource.Report
-	engine *engine.Source
 }
 
 // Open reads a source. The caller closes the import.
@@ -165,80 +121,43 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	if o.Uploaded {
 		location = "upload:" + filepath.Base(path)
 	}
-	source := inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: engine.RefuseMediaWiki, Alone: o.Uploaded}
+	config := inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: engine.RefuseMediaWiki, Alone: o.Uploaded}
 	im := &Import{
 		options:   o,
 		request:   api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite},
-		inventory: inventory.New(source),
+		inventory: inventory.New(config),
 		names:     naming.NewTable(),
+		format:    kind.Format(),
 	}
-	im.readPage = im.inventory.ReadPage
-	switch kind {
-	case Folder, DokuWiki:
-		err = im.openTree(ctx, path)
-	case MediaWiki:
-		err = im.openMediaWiki(ctx, path)
-	case Git:
-		im.git, err = repository.Read(ctx, im.inventory, o.Branch, o.Progress)
-	case Federated:
-		err = federated.Read(ctx, im.inventory)
+	if im.source, err = im.read(ctx, path); err != nil {
+		return nil, errors.Join(fmt.Errorf("import %s: %w", path, err), im.inventory.Close())
 	}
-	if err == nil {
-		err = im.inventory.Check(ctx, im.readPage)
-	}
-	if err != nil {
+	if err := im.inventory.Check(ctx, im.source.ReadPage); err != nil {
 		return nil, errors.Join(fmt.Errorf("import %s: %w", path, err), im.Close())
 	}
 	return im, nil
 }
 
-// openTree reads a folder, an archive or a single file. Only now is it known whether an archive is a DokuWiki.
-func (im *Import) openTree(ctx context.Context, path string) error {
-	t, err := filetree.Open(path, im.options.ZipEncoding)
-	if err != nil {
-		return err
+// read may change the format, because only an open archive shows what it holds.
+func (im *Import) read(ctx context.Context, path string) (source.Source, error) {
+	in := source.Input{Options: im.options, Names: im.names}
+	if im.format.isTree != nil {
+		t, err := filetree.Open(path, im.options.ZipEncoding)
+		if err != nil {
+			return nil, err
+		}
+		im.inventory.UseTree(t)
+		in.Tree = t.FS
+		if t.Only == "" {
+			fits := func(f Format) bool { return f.isTree != nil && f.isTree(t.FS) } // as Folder always does
+			im.format = formats[slices.IndexFunc(formats, fits)]
+		}
 	}
-	im.inventory.UseTree(t)
-	if t.Only == "" && engine.IsDokuWiki(t.FS) {
-		return im.openDokuWiki(ctx, t.FS)
-	}
-	word := docx.Options{Author: im.options.Author, Summary: im.options.Summary, Progress: im.options.Progress}
-	word.Memory = im.options.PandocMemory
-	im.folder, err = folder.Read(ctx, im.inventory, im.names, word)
-	if err != nil {
-		return err
-	}
-	im.readPage = im.folder.ReadPage
-	return nil
+	return im.format.read(ctx, im.inventory, in)
 }
 
-func (im *Import) openMediaWiki(ctx context.Context, path string) error {
-	if err := im.startEngine(); err != nil {
-		return err
-	}
-	return im.engine.ReadMediaWiki(ctx, path, im.options.Files)
-}
-
-func (im *Import) openDokuWiki(ctx context.Context, files fs.FS) error {
-	if err := im.startEngine(); err != nil {
-		return err
-	}
-	return im.engine.ReadDokuWiki(ctx, files)
-}
-
-func (im *Import) startEngine() (err error) {
-	o := im.options
-	im.engine, err = engine.Start(im.inventory, engine.Options{
-		NoHistory: o.NoHistory, Author: o.Author, Summary: o.Summary, Progress: o.Progress, PandocMemory: o.PandocMemory,
-	})
-	return err
-}
+// Format returns what the source has turned out to be.
+func (im *Import) Format() Format { return im.format }
 
 // Close releases the source.
-func (im *Import) Close() error {
-	var err error
-	if im.engine != nil {
-		err = im.engine.Close()
-	}
-	return errors.Join(err, im.inventory.Close())
-}
+func (im *Import) Close() error { return errors.Join(im.source.Close(), im.inventory.Close()) }

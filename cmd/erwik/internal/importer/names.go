@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/notion"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 )
 
@@ -16,7 +17,8 @@ const maxRounds = 32
 // keepNames gives files the names under which they were imported before. The names of their children then
 // change, so it asks again.
 func (im *Import) keepNames(ctx context.Context, node Node) error {
-	if im.folder == nil {
+	arranged, ok := im.source.(source.Arranged)
+	if !ok {
 		return nil
 	}
 	exists := map[inventory.Item]bool{}
@@ -28,7 +30,7 @@ func (im *Import) keepNames(ctx context.Context, node Node) error {
 		if !im.keepBest(probes) {
 			break
 		}
-		im.folder.AssignNames()
+		arranged.AssignNames()
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -32,10 +33,11 @@ func (im *Import) arrange(ctx context.Context, node Node, r *Result) error {
 
 // orders returns the orders of the source, as far as a wiki can store them.
 func (im *Import) orders(r *Result) []api.FolderOrder {
-	if im.folder == nil {
+	arranged, ok := im.source.(source.Arranged)
+	if !ok {
 		return nil
 	}
-	orders := im.folder.Order()
+	orders := arranged.Order()
 	var long []string
 	for i, o := range orders {
 		if len(o.Names) > api.MaxArranged {

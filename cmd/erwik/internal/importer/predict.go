@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -63,7 +64,8 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 
 // spareOtherSource predicts again if the earlier imports from this path were of another source.
 func (im *Import) spareOtherSource(ctx context.Context, node Node) error {
-	knowsOrigin := im.inventory.History.Each != nil || im.engine != nil && im.engine.HasLineages()
+	resumable, ok := im.source.(source.Resumable)
+	knowsOrigin := im.inventory.History.Each != nil || ok && resumable.HasLineages()
 	if knowsOrigin || len(im.request.Base) > 0 || !isAnotherSource(im.entries) {
 		return nil
 	}
@@ -105,12 +107,13 @@ func relatedOrigins(entries []*entry) (related []string) {
 // keepFlatNames gives up Confluence's page tree if the wiki has most of its pages under the flat
 // names of earlier releases, so that they are not imported twice.
 func (im *Import) keepFlatNames(ctx context.Context, node Node) error {
-	if im.folder == nil {
+	arranged, ok := im.source.(source.Arranged)
+	if !ok {
 		return nil
 	}
 	var flat, nested []*entry
 	for _, s := range im.inventory.Pages {
-		if name, ok := im.folder.FlatName(s.File); ok {
+		if name, ok := arranged.FlatName(s.File); ok {
 			flat = append(flat, &entry{tip: &api.ImportItem{Path: name}})
 			nested = append(nested, &entry{tip: &api.ImportItem{Path: s.Name}})
 		}
@@ -122,7 +125,7 @@ func (im *Import) keepFlatNames(ctx context.Context, node Node) error {
 	if n := len(filter(flat, taken)); 2*n <= len(flat) || n <= len(filter(nested, taken)) {
 		return nil
 	}
-	im.folder.Flatten()
+	arranged.Flatten()
 	return nil
 }
 

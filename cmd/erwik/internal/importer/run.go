@@ -1,12 +1,14 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -74,24 +76,19 @@ func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err 
 	switch {
 	case e.tip != nil:
 		item = *e.tip
-		if im.engine != nil {
-			item.Text, err = im.engine.Text(item.Path)
+		if resumable, ok := im.source.(source.Resumable); ok {
+			item.Text, err = resumable.Text(item.Path)
 		}
 		e.telling = isTelling(item.Text)
 		return item, err
 	case e.Sum != "":
 		item = api.ImportItem{Path: e.Name, SHA256: e.Sum}
-		if im.folder != nil {
-			im.folder.Export.Credit(&item, e.File, e.Sum)
-		}
+		im.source.Credit(&item, e.Item)
 	default:
-		item, err = im.readPage(ctx, e.Item)
+		item, err = im.source.ReadPage(ctx, e.Item)
 		e.telling = isTelling(item.Text)
 	}
-	isExported := im.folder != nil && im.folder.Export.Has(e.File)
-	if item.Author == "" || isExported && im.options.AuthorWins {
-		item.Author = im.options.Author
-	}
+	item.Author = cmp.Or(item.Author, im.options.Author)
 	item.Summary = strings.TrimSpace(im.options.Summary + "\n\n" + item.Summary)
 	return item, err
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/gitsource"
 )
 
 // Group counts the files to which one reason applies.
@@ -15,44 +15,17 @@ type Group = report.Group
 type Loss = report.Loss
 
 // Summary describes a source.
-type Summary struct {
-	Pages, Files, Revisions int
-	Git                     *gitsource.Report // nil for other kinds
-	Engine                  string            // such as "MediaWiki", or empty
-	Closed                  []string          // pages and folders that not everybody may read in the source
-	Exported                bool              // the source is an export with a manifest
-	ClosedExport            bool              // and its wiki had closed pages
-	Refused                 []error           // files that the wiki cannot store
-	Renamed                 report.Group
-	Borrowed                report.Group   // files from beside the source
-	Missing                 report.Group   // links to pictures that the source lacks
-	Skipped                 []report.Group // whole files
-	Dropped                 []report.Group // parts of pages
-	Losses                  []report.Loss  // words of converted pages
-}
+type Summary = source.Summary
 
 // Summary describes the source.
 func (im *Import) Summary() Summary {
 	inv := im.inventory
 	s := Summary{
-		Pages: len(inv.Pages) + len(inv.History.Tips), Files: len(inv.Files), Revisions: inv.History.Revisions, Git: im.git,
+		Pages: len(inv.Pages) + len(inv.History.Tips), Files: len(inv.Files), Revisions: inv.History.Revisions,
 		Refused: slices.Clone(inv.Report.Refused), Dropped: inv.Report.Dropped(), Missing: inv.Report.MissingPictures(),
 		Borrowed: inv.Outside(), Skipped: inv.Skipped(), Losses: inv.Report.Losses(),
 	}
-	switch {
-	case im.folder != nil:
-		s.Exported = !im.folder.Export.IsEmpty()
-		s.ClosedExport = im.folder.Export.WasClosed()
-		s.Renamed = im.folder.Renamed()
-		s.Skipped = append(s.Skipped, im.folder.Skipped()...)
-	case im.engine != nil:
-		s.Engine = im.engine.Name()
-		s.Closed = im.engine.Closed()
-		s.Renamed = im.engine.Renamed()
-		s.Skipped = append(s.Skipped, im.engine.Skipped()...)
-	default:
-		s.Renamed = inv.Renamed(nil)
-	}
+	im.source.Describe(&s)
 	s.Skipped = slices.DeleteFunc(s.Skipped, func(g report.Group) bool { return g.Files == 0 })
 	return s
 }
@@ -82,11 +55,8 @@ type Result struct {
 }
 
 func (im *Import) newResult() *Result {
-	r := &Result{Failed: len(im.inventory.Report.Refused), Outcomes: map[api.ImportOutcome][]string{}}
+	r := &Result{Failed: len(im.inventory.Report.Refused) + im.inventory.History.Lost, Outcomes: map[api.ImportOutcome][]string{}}
 	r.Warnings = im.Warnings()
-	if im.git != nil {
-		r.Failed += im.git.Lost
-	}
 	return r
 }
 

@@ -24,21 +24,14 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/oldwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/pandoc"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 )
 
-// Options configure the import of another wiki engine.
-type Options struct {
-	PandocMemory    int64  // see [pandoc.Program]
-	NoHistory       bool   // only the current texts count
-	Author, Summary string // where a revision has none
-	Progress        func(stage string, done, total int)
-}
-
 // Source is a source that another wiki engine has written. It is used by one goroutine, which closes it.
 type Source struct {
-	inv       *inventory.Inventory
-	options   Options
+	source.Plain
+	options   source.Options
 	wiki      *oldwiki.Wiki
 	program   *pandoc.Program // nil unless the markup needs it
 	converter *oldwiki.Converter
@@ -48,6 +41,8 @@ type Source struct {
 	previous    map[string]string
 	unconverted int // revisions that were sent as their source
 }
+
+var _ source.Resumable = (*Source)(nil)
 
 // IsMediaWiki reports whether a file is a dump of MediaWiki.
 func IsMediaWiki(path string) bool {
@@ -65,8 +60,8 @@ func IsDokuWiki(files fs.FS) bool {
 	return found
 }
 
-// ReadMediaWiki enters a dump, and the uploads in a folder. If that is empty, they are in "images" beside it.
-func (e *Source) ReadMediaWiki(ctx context.Context, path, uploadFolder string) error {
+// readMediaWiki enters a dump, and the uploads in a folder. If that is empty, they are in "images" beside it.
+func (e *Source) readMediaWiki(ctx context.Context, path, uploadFolder string) error {
 	dump, size, err := filetree.WithSize(os.Open(path))
 	if err != nil {
 		return err
@@ -80,8 +75,8 @@ func (e *Source) ReadMediaWiki(ctx context.Context, path, uploadFolder string) e
 	if err != nil {
 		return err
 	}
-	e.inv.Path = cmp.Or(uploadFolder, filepath.Join(filepath.Dir(path), "images"))
-	uploads, err := e.inv.UseRoot(e.inv.Path)
+	e.Inventory.Path = cmp.Or(uploadFolder, filepath.Join(filepath.Dir(path), "images"))
+	uploads, err := e.Inventory.UseRoot(e.Inventory.Path)
 	switch {
 	case err == nil:
 		err = site.AddFiles(uploads.FS())
@@ -94,8 +89,8 @@ func (e *Source) ReadMediaWiki(ctx context.Context, path, uploadFolder string) e
 	return e.convertCurrent(ctx)
 }
 
-// ReadDokuWiki enters the wiki among files, from which the inventory must also open its attachments.
-func (e *Source) ReadDokuWiki(ctx context.Context, files fs.FS) error {
+// readDokuWiki enters the wiki among files, from which the inventory must also open its attachments.
+func (e *Source) readDokuWiki(ctx context.Context, files fs.FS) error {
 	dir, _ := dokuwiki.Find(files)
 	progress := func(done, total int) { e.options.Progress("reading", done, total) }
 	if err := dokuwiki.Read(ctx, files, dir, e.confFolder(files, dir), e.wiki, progress); err != nil {
@@ -115,24 +110,37 @@ func (e *Source) ReadDokuWiki(ctx context.Context, files fs.FS) error {
 // confFolder returns the folder with the settings of a DokuWiki, which need not exist. It lies beside that of the
 // data, even if only that was named as the source.
 func (e *Source) confFolder(files fs.FS, dir string) fs.FS {
-	if info, err := os.Stat(e.inv.Path); dir == "." && err == nil && info.IsDir() {
-		return os.DirFS(filepath.Join(e.inv.Path, "..", "conf"))
+	if info, err := os.Stat(e.Inventory.Path); dir == "." && err == nil && info.IsDir() {
+		return os.DirFS(filepath.Join(e.Inventory.Path, "..", "conf"))
 	}
 	conf, _ := fs.Sub(files, path.Join(path.Dir(dir), "conf")) // the path is valid
 	return conf
 }
 
-// Start returns a source that has read nothing yet.
-func Start(inv *inventory.Inventory, o Options) (*Source, error) {
+// OpenMediaWiki is the [source.Reader] of a dump.
+func OpenMediaWiki(ctx context.Context, inv *inventory.Inventory, in source.Input) (source.Source, error) {
+	return open(inv, in.Options, func(e *Source) error { return e.readMediaWiki(ctx, inv.Path, in.Files) })
+}
+
+// OpenDokuWiki is the [source.Reader] of a DokuWiki's folder.
+func OpenDokuWiki(ctx context.Context, inv *inventory.Inventory, in source.Input) (source.Source, error) {
+	return open(inv, in.Options, func(e *Source) error { return e.readDokuWiki(ctx, in.Tree) })
+}
+
+func open(inv *inventory.Inventory, o source.Options, read func(*Source) error) (source.Source, error) {
 	notes := &wikiReport{to: inv.Report, renamed: report.Group{Reason: "renamed"}}
 	wiki, err := oldwiki.New(inv.Prefix, notes)
 	if err != nil {
 		return nil, err
 	}
-	return &Source{
-		inv: inv, options: o, wiki: wiki, report: notes,
+	e := &Source{
+		Plain: source.Plain{Inventory: inv}, options: o, wiki: wiki, report: notes,
 		pages: map[string]*oldwiki.Page{}, previous: map[string]string{},
-	}, nil
+	}
+	if err := read(e); err != nil {
+		return nil, errors.Join(err, e.Close())
+	}
+	return e, nil
 }
 
 // HasLineages reports whether the source shows which wiki it is from, whatever its path.
@@ -153,31 +161,31 @@ func (e *Source) Close() error {
 
 // convertCurrent converts the current pages, and enters them and the attachments.
 func (e *Source) convertCurrent(ctx context.Context) error {
-	if len(e.wiki.Pages)+len(e.inv.Report.Refused) == 0 {
+	if len(e.wiki.Pages)+len(e.Inventory.Report.Refused) == 0 {
 		return errors.New("it has no page with a text")
 	}
 	for _, file := range e.wiki.Files {
-		if err := e.inv.CheckPlace(file.Path); err != nil {
-			e.inv.Report.Refuse(file.Path, err)
+		if err := e.Inventory.CheckPlace(file.Path); err != nil {
+			e.Inventory.Report.Refuse(file.Path, err)
 			continue
 		}
-		e.inv.Files = append(e.inv.Files, inventory.Item{Name: file.Name, File: file.Path})
+		e.Inventory.Files = append(e.Inventory.Files, inventory.Item{Name: file.Name, File: file.Path})
 	}
-	e.inv.StartPage = e.wiki.StartPage
+	e.Inventory.StartPage = e.wiki.StartPage
 	e.converter = e.wiki.NewConverter(e.program)
 	return e.converter.ConvertCurrent(ctx, func(last *oldwiki.Converted) {
 		p := last.Page
 		tip := &api.ImportItem{Path: p.Name, Time: last.Revision.Time}
 		tip.Author, tip.Summary = e.byline(last.Revision)
-		e.inv.History.Revisions++
+		e.Inventory.History.Revisions++
 		if p.Lineage != "" && !e.options.NoHistory {
 			tip.Last = p.ID(last.Revision)
 			tip.First = tip.Last // until Continue finds an earlier import
-			e.inv.History.Revisions += p.Count - 1
+			e.Inventory.History.Revisions += p.Count - 1
 		}
 		e.pages[p.Name] = p
-		e.inv.History.Tips = append(e.inv.History.Tips, tip)
-		e.options.Progress("converting", len(e.inv.History.Tips), len(e.wiki.Pages))
+		e.Inventory.History.Tips = append(e.Inventory.History.Tips, tip)
+		e.options.Progress("converting", len(e.Inventory.History.Tips), len(e.wiki.Pages))
 	})
 }
 

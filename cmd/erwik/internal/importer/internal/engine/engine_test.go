@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory/inventorytest"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 )
 
@@ -19,18 +20,16 @@ func importAfter(t *testing.T, previous string) (sent []api.ImportRevision, skip
 	t.Helper()
 	path := filepath.Join(inventorytest.Write(t, map[string]string{"dump.xml": dump}), "dump.xml")
 	inv := inventorytest.New(t, path, "")
-	source, err := Start(inv, Options{Progress: func(string, int, int) {}})
+	opened, err := OpenMediaWiki(t.Context(), inv, source.Input{Options: source.Options{Progress: func(string, int, int) {}}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer source.Close()
-	if err := source.ReadMediaWiki(t.Context(), path, ""); err != nil {
+	defer opened.Close()
+	wiki := opened.(source.Resumable)
+	if _, err := wiki.Continue(inv.History.Tips[0], previous); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := source.Continue(inv.History.Tips[0], previous); err != nil {
-		t.Fatal(err)
-	}
-	skipped, err = source.SelectRevisions(t.Context(), map[string]bool{"Plan": true})
+	skipped, err = wiki.SelectRevisions(t.Context(), map[string]bool{"Plan": true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -41,17 +41,17 @@ func (e *Source) SelectRevisions(ctx context.Context, wanted map[string]bool) (s
 		}
 		return all
 	}
-	e.inv.History.Revisions = 0
+	e.Inventory.History.Revisions = 0
 	for name := range wanted {
 		all, err := e.wiki.Revisions(e.pages[name])
 		if err != nil {
 			return 0, err
 		}
 		n := len(lacking(e.pages[name], all))
-		e.inv.History.Revisions += n
+		e.Inventory.History.Revisions += n
 		skipped += len(all) - n
 	}
-	e.inv.History.Each = func(visit func(api.ImportRevision) error) error {
+	e.Inventory.History.Each = func(visit func(api.ImportRevision) error) error {
 		return e.converter.Each(ctx, lacking, func(c *oldwiki.Converted) error {
 			if c.Refusal != nil {
 				e.unconverted++

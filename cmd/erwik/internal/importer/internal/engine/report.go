@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/draft"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 )
 
 // unconverted is the reason under which the summary counts pages that arrive as their source.
@@ -19,17 +20,11 @@ type wikiReport struct {
 	renamed report.Group
 }
 
-// Name returns the name of the engine, such as "MediaWiki".
-func (e *Source) Name() string { return e.wiki.Engine }
-
-// Closed names the pages and folders that not everybody may read in the source. "/" is the whole wiki.
-func (e *Source) Closed() []string { return e.wiki.Closed }
-
-// Renamed counts the pages and files whose titles are no names in the wiki.
-func (e *Source) Renamed() report.Group { return e.report.renamed }
-
-// Skipped counts the pages and files that are left out on purpose.
-func (e *Source) Skipped() []report.Group { return e.report.skipped }
+// Describe names the engine, and what was closed there. "/" is the whole wiki.
+func (e *Source) Describe(s *source.Summary) {
+	s.Engine, s.Closed, s.Renamed = e.wiki.Engine, e.wiki.Closed, e.report.renamed
+	s.Skipped = append(s.Skipped, e.report.skipped...)
+}
 
 func (r *wikiReport) Dropped(reason, title string, n int) {
 	if reason == draft.MissingFiles {

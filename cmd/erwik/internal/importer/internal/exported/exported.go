@@ -25,6 +25,8 @@ import (
 
 // Export has the listed files of a source. It is empty if the source has no manifest.
 type Export struct {
+	NoAuthors bool // Credit leaves them out, so that the author of the import counts
+
 	inv      *inventory.Inventory
 	manifest manifest.Manifest
 	entries  map[string]manifest.Entry // by path in NFC, since macOS may decompose names
@@ -124,7 +126,10 @@ func (x *Export) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem
 // Credit gives an item the author and the time of its file, unless somebody has changed that since the export.
 func (x *Export) Credit(item *api.ImportItem, file, sum string) {
 	if e, listed := x.entry(file); listed && e.SHA256 == sum {
-		item.Author, item.Time = e.Author, e.Time
+		item.Time = e.Time
+		if !x.NoAuthors {
+			item.Author = e.Author
+		}
 	}
 }
 

@@ -23,6 +23,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/fedwiki"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -31,6 +32,9 @@ import (
 
 // maxFederated is the largest export of Federated Wiki, in bytes.
 const maxFederated = 1 << 30
+
+// IsExport reports whether a file may be an export, by its name.
+func IsExport(path string) bool { return strings.EqualFold(filepath.Ext(path), ".json") }
 
 // readPages reads a page or the export of a site.
 func readPages(path string) (pages []fedwiki.Page, err error) {
@@ -73,22 +77,22 @@ type federatedSite struct {
 }
 
 // Read enters the pages in the inventory's file, with their journals as history.
-func Read(ctx context.Context, inv *inventory.Inventory) error {
+func Read(ctx context.Context, inv *inventory.Inventory, _ source.Input) (source.Source, error) {
 	pages, err := readPages(inv.Path)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	site := federatedSite{inv: inv, renderer: markdown.New(), byTitle: map[string]string{}, bySlug: map[string]string{}, assets: map[string]bool{}}
 	site.root, err = inv.UseRoot(filepath.Dir(inv.Path))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var all []api.ImportRevision
 	for _, p := range site.name(pages) {
 		revisions, err := site.revisions(ctx, p)
 		switch {
 		case err != nil:
-			return err
+			return nil, err
 		case len(revisions) == 0:
 			inv.Report.Drop("pages without text", p.Title, 1)
 		case len(p.Journal) == 0: // like a file, it has only its current version
@@ -108,7 +112,7 @@ func Read(ctx context.Context, inv *inventory.Inventory) error {
 		return nil
 	}
 	inv.History.Revisions += len(all)
-	return inv.History.Each(inv.History.TipCollector())
+	return source.Plain{Inventory: inv}, inv.History.Each(inv.History.TipCollector())
 }
 
 // name gives the pages their names, and returns those that have one.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory/inventorytest"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 )
 
 func TestLinksGoBySlug(t *testing.T) {
@@ -13,7 +14,7 @@ func TestLinksGoBySlug(t *testing.T) {
 		"a": {"title": "A", "story": [{"type": "paragraph", "id": "1", "text": "See [[mill pond]]."}]},
 		"mill-pond": {"title": "Mill Pond", "story": [{"type": "paragraph", "id": "1", "text": "Water."}]}}`})
 	inv := inventorytest.New(t, filepath.Join(dir, "site.json"), "Old")
-	if err := Read(t.Context(), inv); err != nil {
+	if _, err := Read(t.Context(), inv, source.Input{}); err != nil {
 		t.Fatal(err)
 	}
 	tips := inv.History.Tips

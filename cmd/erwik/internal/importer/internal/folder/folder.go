@@ -14,9 +14,8 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/exported"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/notion"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
 )
@@ -26,13 +25,15 @@ type Source struct {
 	// Export has the files that a manifest lists. They are none of the other kinds, whatever they look like.
 	Export *exported.Export
 
-	inv    *inventory.Inventory
+	source.Plain
 	site   *website.Site
 	notion *notion.Export
 }
 
+var _ source.Arranged = (*Source)(nil)
+
 // Read enters the files of the inventory's tree, and gives them their first names.
-func Read(ctx context.Context, inv *inventory.Inventory, names *naming.Table, word docx.Options) (*Source, error) {
+func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (source.Source, error) {
 	files, err := inv.List()
 	if err != nil {
 		return nil, err
@@ -42,8 +43,9 @@ func Read(ctx context.Context, inv *inventory.Inventory, names *naming.Table, wo
 	if err != nil {
 		return nil, err
 	}
+	export.NoAuthors = in.AuthorWins
 	unlisted := slices.DeleteFunc(slices.Clone(files), export.Has)
-	f := &Source{Export: export, inv: inv, site: website.New(inv, names, unlisted)}
+	f := &Source{Export: export, Plain: source.Plain{Inventory: inv}, site: website.New(inv, in.Names, unlisted)}
 	for _, file := range unlisted {
 		if inv.Admit(file) && !f.site.Take(file) {
 			inv.Enter(file)
@@ -52,7 +54,7 @@ func Read(ctx context.Context, inv *inventory.Inventory, names *naming.Table, wo
 	if err := f.site.AddPages(); err != nil {
 		return nil, err
 	}
-	f.notion, err = notion.Read(inv, names, f.site.Title)
+	f.notion, err = notion.Read(inv, in.Names, f.site.Title)
 	if err != nil {
 		return nil, err
 	}
@@ -65,6 +67,7 @@ func Read(ctx context.Context, inv *inventory.Inventory, names *naming.Table, wo
 	if f.site.IsExport() { // its Word documents are attachments of its pages
 		return f, nil
 	}
+	word := docx.Options{Author: in.Author, Summary: in.Summary, Progress: in.Progress, Memory: in.PandocMemory}
 	return f, docx.AddPages(ctx, inv, documents, word)
 }
 
@@ -72,15 +75,15 @@ func Read(ctx context.Context, inv *inventory.Inventory, names *naming.Table, wo
 func (f *Source) AssignNames() {
 	names := f.site.Names(f.notion.Has)
 	maps.Copy(names, f.notion.Names())
-	f.inv.Rename(names)
+	f.Inventory.Rename(names)
 	f.notion.Relink(names)
-	f.inv.StartPage = f.inv.NameOf(f.site.StartFile())
+	f.Inventory.StartPage = f.Inventory.NameOf(f.site.StartFile())
 }
 
 // Order returns the order of the pages in their folders, where the source has one. Call it after they were read.
 func (f *Source) Order() []api.FolderOrder {
 	sequence := slices.Concat(f.site.Sequence(), f.notion.Sequence())
-	return append(f.Export.Order(), f.inv.OrderOf(sequence)...)
+	return append(f.Export.Order(), f.Inventory.OrderOf(sequence)...)
 }
 
 // FlatName returns the name that a page of Confluence has without its ancestors.
@@ -110,13 +113,17 @@ func (f *Source) convert(ctx context.Context, p inventory.Item) (api.ImportItem,
 	case f.notion.Has(p.File):
 		return f.notion.ReadPage(ctx, p)
 	}
-	return f.inv.ReadPage(ctx, p)
+	return f.Inventory.ReadPage(ctx, p)
 }
 
-// Renamed counts the files whose names in the wiki are not their paths. Web pages are named by their titles, so all count.
-func (f *Source) Renamed() report.Group { return f.inv.Renamed(f.site.Files()) }
+// Credit takes the author of an attachment from the manifest.
+func (f *Source) Credit(item *api.ImportItem, file inventory.Item) {
+	f.Export.Credit(item, file.File, file.Sum)
+}
 
-// Skipped counts the files that web pages, Notion and exports do without. Some groups may be empty.
-func (f *Source) Skipped() []report.Group {
-	return []report.Group{f.site.Layout(), f.notion.Views(), f.Export.Gone()}
+// Describe counts all web pages as renamed, since they are named by their titles.
+func (f *Source) Describe(s *source.Summary) {
+	s.Exported, s.ClosedExport = !f.Export.IsEmpty(), f.Export.WasClosed()
+	s.Renamed = f.Inventory.Renamed(f.site.Files())
+	s.Skipped = append(s.Skipped, f.site.Layout(), f.notion.Views(), f.Export.Gone())
 }

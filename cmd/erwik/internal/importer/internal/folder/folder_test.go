@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory/inventorytest"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 )
 
 func TestMixedKindsLinkToOneAnother(t *testing.T) {
@@ -19,14 +19,14 @@ func TestMixedKindsLinkToOneAnother(t *testing.T) {
 		"web.html":           `<title>Site</title><p><a href="Notes.md">notes</a></p>`,
 	})
 	names := naming.NewTable()
-	source, err := Read(t.Context(), inv, names, docx.Options{})
+	tree, err := Read(t.Context(), inv, source.Input{Names: names})
 	if err != nil {
 		t.Fatal(err)
 	}
-	inventorytest.Want(t, inv, source.ReadPage, map[string]string{"Notes": "[plan](/Plan)", "Plan": "# Plan", "Site": "[[Notes|notes]]"})
+	inventorytest.Want(t, inv, tree.ReadPage, map[string]string{"Notes": "[plan](/Plan)", "Plan": "# Plan", "Site": "[[Notes|notes]]"})
 
 	names.Keep("web.html", "web")
-	source.AssignNames()
+	tree.(source.Arranged).AssignNames()
 	if got := inv.NameOf("web.html"); got != "web" {
 		t.Errorf("the page of an earlier import is named %q", got)
 	}
@@ -34,7 +34,7 @@ func TestMixedKindsLinkToOneAnother(t *testing.T) {
 
 func TestEmptyFolderIsAnError(t *testing.T) {
 	inv, _ := inventorytest.OfFiles(t, "", nil)
-	if _, err := Read(t.Context(), inv, naming.NewTable(), docx.Options{}); err == nil {
+	if _, err := Read(t.Context(), inv, source.Input{Names: naming.NewTable()}); err == nil {
 		t.Error("no error")
 	}
 }
@@ -43,14 +43,14 @@ func TestEmptyFolderIsAnError(t *testing.T) {
 func read(t *testing.T, files map[string]string) (*Source, *inventory.Inventory) {
 	t.Helper()
 	inv, _ := inventorytest.OfFiles(t, "", files)
-	source, err := Read(t.Context(), inv, naming.NewTable(), docx.Options{})
+	tree, err := Read(t.Context(), inv, source.Input{Names: naming.NewTable()})
 	if err == nil {
-		err = inv.Check(t.Context(), source.ReadPage)
+		err = inv.Check(t.Context(), tree.ReadPage)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	return source, inv
+	return tree.(*Source), inv
 }
 
 func TestStructureOfConfluence(t *testing.T) {
@@ -59,26 +59,26 @@ func TestStructureOfConfluence(t *testing.T) {
 		return `<title>Club : ` + title + `</title><div id="main"><div id="main-header"><ol id="breadcrumbs"><a href="index.html">Club</a>` +
 			ancestors + `</ol></div><div id="content" class="view"><div class="page-metadata">ann</div>` + content
 	}
-	source, inv := read(t, map[string]string{
+	tree, inv := read(t, map[string]string{
 		"index.html": `<title>CLUB (Club)</title>` + start + `<img src="images/home_page_16.png">` +
 			`<a href="Rules_2.html">Rules</a><a href="Folder_3.html">Folder</a>`,
 		"Start_1.html":  page("Start", "", text),
 		"Rules_2.html":  page("Rules", start, text),
 		"Folder_3.html": page("Folder", start, ""),
 	})
-	if got := fmt.Sprint(source.Order()); got != "[{Start [Rules Folder]}]" || inv.StartPage != "Start" {
+	if got := fmt.Sprint(tree.Order()); got != "[{Start [Rules Folder]}]" || inv.StartPage != "Start" {
 		t.Errorf("the order is %s, and the start page %q", got, inv.StartPage)
 	}
 }
 
 func TestOrderOfNotion(t *testing.T) {
 	a, b, c := strings.Repeat("a", 32), strings.Repeat("b", 32), strings.Repeat("c", 32)
-	source, _ := read(t, map[string]string{
+	tree, _ := read(t, map[string]string{
 		"Book " + a + ".md":       "# Book\n\n[Start](Book/Start%20" + b + ".md)\n\n[End](Book/End%20" + c + ".md)\n",
 		"Book/Start " + b + ".md": "# Start\n",
 		"Book/End " + c + ".md":   "# End\n",
 	})
-	if got := fmt.Sprint(source.Order()); got != "[{Book [Start End]}]" {
+	if got := fmt.Sprint(tree.Order()); got != "[{Book [Start End]}]" {
 		t.Errorf("the order is %s", got)
 	}
 }

@@ -9,6 +9,7 @@ type History struct {
 	Each      func(func(api.ImportRevision) error) error // parents first
 	Tips      []*api.ImportItem                          // the last revision of each page
 	Revisions int
+	Lost      int // what the source cannot bring; it counts as failed
 }
 
 // TipCollector returns a function that fills tips from revisions in order.

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
@@ -20,29 +21,35 @@ import (
 
 // Read enters the pages of a repository or bundle with their history, and its other files as of the
 // newest commit of a branch. The inventory closes the repository.
-func Read(ctx context.Context, inv *inventory.Inventory, branch string, progress func(stage string, done, total int)) (*gitsource.Report, error) {
-	repository, err := gitsource.Open(inv.Path, branch)
+func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (source.Source, error) {
+	repository, err := gitsource.Open(inv.Path, in.Branch)
 	if err != nil {
 		return nil, err
 	}
-	g := &reader{inv: inv, files: map[string]gitsource.File{}}
+	g := &reader{Plain: source.Plain{Inventory: inv}, files: map[string]gitsource.File{}}
 	inv.UseOpener(g.open, repository)
-	g.plan, err = repository.Plan(ctx, progress)
+	g.plan, err = repository.Plan(ctx, in.Progress)
 	if err != nil {
 		return nil, err
 	}
-	summary := g.plan.Report()
-	inv.History.Revisions = summary.Revisions
+	g.summary = g.plan.Report()
+	inv.History.Revisions, inv.History.Lost = g.summary.Revisions, g.summary.Lost
 	g.addFiles()
-	return &summary, g.addPages(ctx)
+	return g, g.addPages(ctx)
 }
 
 // reader enters one branch into an inventory.
 type reader struct {
-	inv      *inventory.Inventory
+	source.Plain
+	summary  gitsource.Report
 	plan     *gitsource.Plan
 	files    map[string]gitsource.File // that are no pages, by path
 	excluded func(file string) bool
+}
+
+func (g *reader) Describe(s *source.Summary) {
+	g.Plain.Describe(s)
+	s.Git = &g.summary
 }
 
 func (g *reader) open(file string) (filetree.File, int64, error) {
@@ -59,29 +66,29 @@ func (g *reader) addFiles() {
 	}
 	installed := dokuwiki.Exclusion(slices.Collect(maps.Keys(g.files)))
 	g.excluded = installed.Matches
-	g.inv.Exclude(installed)
+	g.Inventory.Exclude(installed)
 	for _, file := range g.plan.Files() {
-		g.inv.Add(file.Path)
+		g.Inventory.Add(file.Path)
 	}
-	if slices.ContainsFunc(g.inv.Files, func(s inventory.Item) bool { return mdx.IsFile(s.File) }) {
-		g.inv.Report.Warn("with a history, .mdx files stay files. To make pages of them, import again with --no-history")
+	if slices.ContainsFunc(g.Inventory.Files, func(s inventory.Item) bool { return mdx.IsFile(s.File) }) {
+		g.Inventory.Report.Warn("with a history, .mdx files stay files. To make pages of them, import again with --no-history")
 	}
 }
 
 func (g *reader) addPages(ctx context.Context) error {
-	g.inv.History.Each = func(visit func(api.ImportRevision) error) error {
+	g.Inventory.History.Each = func(visit func(api.ImportRevision) error) error {
 		return g.plan.Each(g.converting(ctx, visit))
 	}
-	if g.inv.Prefix != "" { // links to all pages must lead into that folder
+	if g.Inventory.Prefix != "" { // links to all pages must lead into that folder
 		err := g.plan.Ends(func(r gitsource.Revision) error {
-			g.inv.NoteTarget(g.inv.Place(string(r.Name)))
+			g.Inventory.NoteTarget(g.Inventory.Place(string(r.Name)))
 			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
-	return g.plan.Ends(g.converting(ctx, g.inv.History.TipCollector()))
+	return g.plan.Ends(g.converting(ctx, g.Inventory.History.TipCollector()))
 }
 
 // converting returns a function that passes revisions to visit, with the names and links that they have in the wiki.
@@ -90,8 +97,8 @@ func (g *reader) converting(ctx context.Context, visit func(api.ImportRevision) 
 		if g.excluded(r.Name.Path()) {
 			return nil
 		}
-		file := inventory.Item{Name: g.inv.Place(string(r.Name)), File: r.Name.Path()}
-		text, err := g.inv.MapLinks(ctx, file, g.revisionText(r), nil)
+		file := inventory.Item{Name: g.Inventory.Place(string(r.Name)), File: r.Name.Path()}
+		text, err := g.Inventory.MapLinks(ctx, file, g.revisionText(r), nil)
 		if err != nil {
 			return err
 		}
@@ -100,7 +107,7 @@ func (g *reader) converting(ctx context.Context, visit func(api.ImportRevision) 
 			Summary: r.Summary, Source: r.Source, Parents: r.Parents,
 		}
 		if r.From != nil {
-			line.From = &api.ImportOrigin{Path: g.inv.Place(string(r.From.Name)), Source: r.From.Source}
+			line.From = &api.ImportOrigin{Path: g.Inventory.Place(string(r.From.Name)), Source: r.From.Source}
 		}
 		return visit(line)
 	}
@@ -108,18 +115,18 @@ func (g *reader) converting(ctx context.Context, visit func(api.ImportRevision) 
 
 // revisionText resolves a Git LFS pointer. One without content stays, as later revisions need their parent.
 func (g *reader) revisionText(r gitsource.Revision) string {
-	object, err := gitsource.OpenLFS(g.inv.Path, r.Text)
+	object, err := gitsource.OpenLFS(g.Inventory.Path, r.Text)
 	text := string(r.Text)
 	if object != nil {
 		defer object.Close()
 		text, err = inventory.DecodeText(r.Name.Path(), object)
 	}
 	if err != nil {
-		g.inv.Report.Drop("texts of pages that are Git LFS pointers", r.Name.Path(), 1)
+		g.Inventory.Report.Drop("texts of pages that are Git LFS pointers", r.Name.Path(), 1)
 		return string(r.Text)
 	}
 	if secret.CheckText([]byte(text)) != nil {
-		g.inv.Report.Drop("private keys of nodes", r.Name.Path(), 1)
+		g.Inventory.Report.Drop("private keys of nodes", r.Name.Path(), 1)
 		return secret.Redact(text)
 	}
 	return text

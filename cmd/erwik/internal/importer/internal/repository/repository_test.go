@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory/inventorytest"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/gittest"
 )
@@ -35,7 +36,7 @@ func TestPagesHaveTheirHistory(t *testing.T) {
 	git("commit", "-a", "-m", "second")
 
 	inv := inventorytest.New(t, dir, "Old")
-	if _, err := Read(t.Context(), inv, "", func(string, int, int) {}); err != nil {
+	if _, err := Read(t.Context(), inv, source.Input{Options: source.Options{Progress: func(string, int, int) {}}}); err != nil {
 		t.Fatal(err)
 	}
 	inventorytest.Want(t, inv, inv.ReadPage, map[string]string{"Old/c.txt": ""})
