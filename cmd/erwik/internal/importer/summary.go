@@ -2,6 +2,7 @@ package importer
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
@@ -60,14 +61,16 @@ func (im *Import) newResult() *Result {
 	return r
 }
 
+// erasedMark is in the detail of each result about an erasure. Released nodes give no other sign of one.
+const erasedMark = "erased in the wiki"
+
 // add counts an entry. The stream counts the revisions that it has sent.
 func (r *Result) add(e *entry) {
 	outcome := e.result.Outcome
-	tellsOfErasure := e.result.Detail != "" && outcome != api.ImportFailed
-	if tellsOfErasure {
+	if e.result.Detail != "" && outcome != api.ImportFailed {
 		r.Warnings = append(r.Warnings, e.result.Path+": "+e.result.Detail)
 	}
-	if tellsOfErasure && outcome == api.ImportKeptDeleted { // its page need not be deleted
+	if outcome == api.ImportKeptDeleted && strings.Contains(e.result.Detail, erasedMark) { // its page need not be deleted
 		r.Skipped++
 		return
 	}
