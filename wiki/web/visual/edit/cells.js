@@ -1,29 +1,12 @@
 // A range of cells. It reaches from the cell with the cursor to a corner, until the cursor moves.
-import { StateEffect, StateField, Transaction } from "@codemirror/state";
 import { newBlock, readCell } from "../markdown/blocks.js";
 import { tokensOf, wordsOf } from "../markdown/tokens.js";
+import { corner, setCorner } from "./corner.js";
 import { cellWith, excerptAround } from "./excerpt.js";
 import { changeCells, editTable, emptyCell } from "./table.js";
 
-/** @import { EditorState, StateEffectType } from "@codemirror/state" */
+/** @import { EditorState } from "@codemirror/state" */
 /** @import { Action } from "./excerpt.js" */
-
-/** @typedef {{row: number, column: number}} Corner */
-
-/** @type {StateEffectType<Corner | null>} */
-export const setCorner = StateEffect.define();
-
-/** @type {StateField<Corner | null>} */
-export const corner = StateField.define({
-  create: () => /** @type {Corner | null} */ (null),
-  update(old, tr) {
-    const asked = tr.effects.find((effect) => effect.is(setCorner));
-    if (asked) return asked.value;
-    if (tr.annotation(Transaction.remote)) return old;
-    const isDragged = tr.isUserEvent("select.pointer"); // the first cell goes on selecting its text
-    return tr.docChanged || !isDragged && !tr.newSelection.eq(tr.startState.selection) ? null : old;
-  },
-});
 
 /** @param {EditorState} state */
 export const cellAtCursor = (state) => cellWith(excerptAround(state, state.selection.main), state.selection.main);

@@ -3,7 +3,7 @@ import { StateEffect, StateField } from "@codemirror/state";
 import { isOpaque } from "../markdown/blocks.js";
 import { isLiteral } from "../markdown/inline.js";
 import { isSpace, splice, tokensOf } from "../markdown/tokens.js";
-import { corner } from "./cells.js";
+import { corner } from "./corner.js";
 import { blocksIn, commit, refuse, selectionIn } from "./excerpt.js";
 import { isInSource } from "./source.js";
 

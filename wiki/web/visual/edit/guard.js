@@ -1,7 +1,7 @@
 // Every change that the browser makes for the writer passes here: typing, corrections of spelling, dropped text.
 import { EditorSelection, EditorState, StateEffect, StateField, Transaction } from "@codemirror/state";
 import { difference } from "../markdown/write.js";
-import { corner } from "./cells.js";
+import { corner } from "./corner.js";
 import { checked, refuse } from "./excerpt.js";
 import { pending } from "./format.js";
 import { layout } from "./layout.js";

@@ -1,6 +1,7 @@
 // What each key does, as far as it does not depend on the lines on the screen.
 import { findClusterBreak } from "@codemirror/state";
-import { cellAtCursor, clearCells, corner, extendCells, setCorner } from "./cells.js";
+import { cellAtCursor, clearCells, extendCells } from "./cells.js";
+import { corner, setCorner } from "./corner.js";
 import { selectionIn } from "./excerpt.js";
 import { toggleFormat } from "./format.js";
 import { leaveSource, moveCursor } from "./motion.js";

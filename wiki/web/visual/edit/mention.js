@@ -1,7 +1,7 @@
 // A mention shows a name in place of its login, so it is edited as a whole.
 import { isLiteral } from "../markdown/inline.js";
 import { tokensOf } from "../markdown/tokens.js";
-import { corner } from "./cells.js";
+import { corner } from "./corner.js";
 import { selectionIn } from "./excerpt.js";
 import { isInSource } from "./source.js";
 import { replaceText } from "./text.js";

@@ -2,7 +2,8 @@
 // the text, the selection and the history.
 import { EditorSelection, EditorState, Transaction } from "@codemirror/state";
 import { Decoration, EditorView } from "@codemirror/view";
-import { corner, selectedCells, setCorner } from "../edit/cells.js";
+import { selectedCells } from "../edit/cells.js";
+import { corner, setCorner } from "../edit/corner.js";
 import { cellWith, excerptAround } from "../edit/excerpt.js";
 import { layout } from "../edit/layout.js";
 import { openedSource, openSource } from "../edit/source.js";
