@@ -17,10 +17,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
-	"github.com/erwik/erwik/cmd/erwik/internal/lograte"
-	"github.com/erwik/erwik/cmd/erwik/internal/memory"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
-	"github.com/erwik/erwik/cmd/erwik/internal/procs"
+	"github.com/erwik/erwik/cmd/erwik/internal/tuning"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -52,9 +50,9 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 		debug.SetMemoryLimit(limit)
 	}
 	if a.getenv("GOGC") == "" {
-		tuning, stop := context.WithCancel(ctx)
+		tuned, stop := context.WithCancel(ctx)
 		var tuner sync.WaitGroup
-		tuner.Go(func() { memory.Tune(tuning, limit) })
+		tuner.Go(func() { tuning.AdaptCollector(tuned, limit) })
 		defer tuner.Wait()
 		defer stop()
 	}
@@ -107,7 +105,7 @@ func raiseProcsAfterErasures(ctx context.Context, n *node.Node) (stop func()) {
 		}
 	})
 	running := task.NewGroup(ctx)
-	running.Go(func(ctx context.Context) { procs.Raise(ctx, erased) })
+	running.Go(func(ctx context.Context) { tuning.RaiseProcs(ctx, erased) })
 	return func() {
 		unwatch()
 		running.Close()
@@ -277,9 +275,9 @@ func (a *app) logger(s *settings) (*slog.Logger, error) {
 	opts := &slog.HandlerOptions{Level: level}
 	switch s.logFormat {
 	case "text":
-		return slog.New(lograte.Limit(slog.NewTextHandler(a.stderr, opts))), nil
+		return slog.New(tuning.LimitLog(slog.NewTextHandler(a.stderr, opts))), nil
 	case "json":
-		return slog.New(lograte.Limit(slog.NewJSONHandler(a.stderr, opts))), nil
+		return slog.New(tuning.LimitLog(slog.NewJSONHandler(a.stderr, opts))), nil
 	}
 	return nil, usageError{fmt.Errorf("--log-format %q: use text or json", s.logFormat)}
 }

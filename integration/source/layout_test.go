@@ -123,7 +123,7 @@ var importers = map[string][]string{
 	"github.com/coreos/go-systemd":       {"cmd/erwik"},
 	"github.com/coreos/go-oidc":          {"internal/team/access"},
 	"github.com/pquerna/otp":             {"internal/team/access", "cmd/erwik/internal/node", "integration"}, // in tests, a user's app
-	"github.com/ccojocar/zxcvbn-go":      {"internal/team/access/strength"},
+	"github.com/ccojocar/zxcvbn-go":      {"internal/team/access/password"},
 	"github.com/mtibben/confusables":     {"internal/team/access/likeness"},
 	"github.com/modelcontextprotocol":    {"internal/team/agent"},
 	"github.com/wneessen/go-mail":        {"internal/team/notify"},

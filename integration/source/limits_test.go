@@ -127,7 +127,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"cmd/erwik/internal/exporter", "unlisted files that an export names", "maxUnlisted"},
 	{"wiki/internal/ingest", "search for a page's previous import", "maxRevisions maxHistoryBytes"},
 	{"internal/team/watch", "watches of created pages", "maxCreated"},
-	{"wiki/internal/taskindex", "open tasks", "maxTasks"},
+	{"wiki/catalog", "open tasks", "maxTasks"},
 	{"internal/team/work", "*My work*", "listLength"},
 	{"internal/compute/runtime", "deployments", "maxDeployments maxSpec maxSidecars"},
 	{"internal/compute/runtime/bundle", "source", "maxFiles maxBytes"},

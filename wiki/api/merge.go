@@ -4,7 +4,6 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/internal/textchange"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -32,7 +31,7 @@ func (h *Handler) Merge(w http.ResponseWriter, r *http.Request) error {
 	if e, err = h.Pages.Rebase(r.Context(), e); err != nil {
 		return err
 	}
-	changes, err := textchange.Between(r.Context(), body.Text, string(e.Text))
+	changes, err := textChanges(r.Context(), body.Text, string(e.Text))
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/internal/stamp"
-	"github.com/erwik/erwik/wiki/internal/taskindex"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -60,7 +59,7 @@ type entries struct {
 	folders map[string]int // how many pages lie below
 	// weighted has the pages whose weights count in each folder, by name.
 	weighted map[string][]*entry
-	assigned taskindex.Index
+	assigned taskIndex
 }
 
 // maxTitle is how much of a title is kept, in bytes.
@@ -109,7 +108,7 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 	c.entries = &entries{
 		whole: c, markdown: renderer, loaded: make(chan struct{}), news: make(chan struct{}),
 		contexts: lru.New[linkID, string](contextBytes, nil), stamps: stamp.NewTable(),
-		index: newIndex(), graph: newGraph(), assigned: taskindex.New(),
+		index: newIndex(), graph: newGraph(), assigned: newTaskIndex(),
 		ordered: btree.NewG(32, func(a, b *entry) bool { return a.key < b.key }),
 		tags:    make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/taskindex"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -26,7 +25,7 @@ func tasksOf(p *page.Page, outline *markdown.Outline) *PageTasks {
 	if p.Latest == nil || bytes.IndexByte(p.Text, '@') < 0 || strings.HasPrefix(string(p.Name), templates) {
 		return nil
 	}
-	tasks := taskindex.Assigned(outline.Tasks())
+	tasks := assignedTasks(outline.Tasks())
 	if len(tasks) == 0 {
 		return nil
 	}

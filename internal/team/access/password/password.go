@@ -17,7 +17,6 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/directory"
-	"github.com/erwik/erwik/internal/team/access/strength"
 )
 
 // docs/LIMITS.md lists these limits.
@@ -71,7 +70,7 @@ func (h *Hasher) Verify(ctx context.Context, plain string, p directory.Password)
 
 // Chosen refuses a weak password that a user has chosen, and hashes a good one.
 func (h *Hasher) Chosen(ctx context.Context, user, plain string) (directory.Password, error) {
-	easy, err := strength.Easy(user, plain)
+	easy, err := isEasy(user, plain)
 	if err != nil {
 		return directory.Password{}, err
 	}
@@ -80,14 +79,14 @@ func (h *Hasher) Chosen(ctx context.Context, user, plain string) (directory.Pass
 
 // Assigned is Chosen for one that an admin sets, perhaps by a script. Of most easy ones it only warns.
 func (h *Hasher) Assigned(ctx context.Context, user, plain string) (p directory.Password, warning string, err error) {
-	easy, err := strength.Easy(user, plain)
+	easy, err := isEasy(user, plain)
 	if err != nil {
 		return directory.Password{}, "", err
 	}
 	if easy {
 		warning = "the password is easy to guess; choose a few unrelated words"
 	}
-	p, err = h.hashUnlessWeak(ctx, plain, easy && strength.Trivial(user, plain))
+	p, err = h.hashUnlessWeak(ctx, plain, easy && isTrivial(user, plain))
 	return p, warning, err
 }
 

@@ -1,6 +1,4 @@
-// Package lograte bounds the rate at which a log repeats a warning or an error, so that one fault cannot fill a
-// disk. The first lines with each message always pass, and later ones count those that were left out.
-package lograte
+package tuning
 
 import (
 	"context"
@@ -11,16 +9,19 @@ import (
 	"github.com/erwik/erwik/internal/lib/lru"
 )
 
+// This file bounds the rate at which a log repeats a warning or an error, so that one fault cannot fill a
+// disk. The first lines with each message always pass, and later ones count those that were left out.
+
 const (
 	burst       = 30               // lines with one message before the limit begins
 	every       = 10 * time.Second // then one line in this time
 	maxMessages = 1024             // that are remembered
 )
 
-// Limit returns a handler that drops warnings and errors whose message comes too often. Attributes do not
+// LimitLog returns a handler that drops warnings and errors whose message comes too often. Attributes do not
 // count, because those of one fault differ by file names and numbers. The next line that passes has the
 // number of dropped ones as the attribute "suppressed".
-func Limit(next slog.Handler) slog.Handler {
+func LimitLog(next slog.Handler) slog.Handler {
 	return handler{next, &messages{seen: lru.New[string, *message](maxMessages, nil)}}
 }
 

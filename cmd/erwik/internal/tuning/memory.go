@@ -1,8 +1,4 @@
-// Package memory adapts the garbage collector to a server that works in bursts.
-//
-// Go's defaults collect a small heap many times a second under load, and keep twice the live heap for
-// minutes after the load has gone. [Tune] does the opposite. It also keeps garbage from using up the memory limit.
-package memory
+package tuning
 
 import (
 	"context"
@@ -10,6 +6,11 @@ import (
 	"runtime/metrics"
 	"time"
 )
+
+// This file adapts the garbage collector to a server that works in bursts.
+//
+// Go's defaults collect a small heap many times a second under load, and keep twice the live heap for
+// minutes after the load has gone. [AdaptCollector] does the opposite. It also keeps garbage from using up the memory limit.
 
 const (
 	lookEvery = time.Second
@@ -26,9 +27,9 @@ const (
 	usualPercent = 70
 )
 
-// Tune controls the garbage collector of the whole process until ctx ends, and then restores its settings.
+// AdaptCollector controls the garbage collector of the whole process until ctx ends, and then restores its settings.
 // It keeps the memory limit at or below most bytes. If most is 0, it leaves the limit alone.
-func Tune(ctx context.Context, most int64) {
+func AdaptCollector(ctx context.Context, most int64) {
 	percent := maxPercent // a start is a burst, and most of it is over before the first look
 	defer debug.SetGCPercent(debug.SetGCPercent(percent))
 	limit := limitFor(0, most)

@@ -1,5 +1,4 @@
-// Package textchange finds the small changes that turn one text into another, so that an editor can keep its cursor.
-package textchange
+package api
 
 import (
 	"context"
@@ -12,6 +11,8 @@ import (
 	"github.com/erwik/erwik/wiki/merge"
 )
 
+// This file finds the small changes that turn one text into another, so that an editor can keep its cursor.
+
 const (
 	maxChangeSteps = 1 << 24  // of all comparisons; after them, changes get coarse
 	maxRefined     = 64 << 10 // bytes of changed lines in a row that are compared by words
@@ -20,9 +21,9 @@ const (
 // word matches a word, or any other character. Scripts without spaces count by the character.
 var word = regexp.MustCompile(`(?s)[\p{Latin}\p{Greek}\p{Cyrillic}\p{N}]+|.`)
 
-// Between returns the changes from old to new, both valid UTF-8. Its only error is that of ctx.
-func Between(ctx context.Context, old, new string) ([]api.TextChange, error) {
-	f := finder{budget: maxChangeSteps}
+// textChanges returns the changes from old to new, both valid UTF-8. Its only error is that of ctx.
+func textChanges(ctx context.Context, old, new string) ([]api.TextChange, error) {
+	f := changeFinder{budget: maxChangeSteps}
 	err := f.compare(ctx, slices.Collect(strings.Lines(old)), slices.Collect(strings.Lines(new)), func(old, new string) error {
 		if old == "" || new == "" || len(old)+len(new) > maxRefined {
 			return f.replace(old, new)
@@ -32,15 +33,15 @@ func Between(ctx context.Context, old, new string) ([]api.TextChange, error) {
 	return f.changes, err
 }
 
-// finder walks through the old text once.
-type finder struct {
+// changeFinder walks through the old text once.
+type changeFinder struct {
 	at      int // in UTF-16 code units
 	budget  int
 	changes []api.TextChange
 }
 
 // compare passes over the parts that old and new share, and calls differ for each run of others.
-func (f *finder) compare(ctx context.Context, old, new []string, differ func(old, new string) error) error {
+func (f *changeFinder) compare(ctx context.Context, old, new []string, differ func(old, new string) error) error {
 	kept, err := merge.Kept(ctx, asLines(old), asLines(new), &f.budget)
 	if err != nil {
 		return err
@@ -64,7 +65,7 @@ func (f *finder) compare(ctx context.Context, old, new []string, differ func(old
 	return differ(strings.Join(old[oldDone:], ""), strings.Join(new[newDone:], ""))
 }
 
-func (f *finder) replace(old, new string) error {
+func (f *changeFinder) replace(old, new string) error {
 	to := f.at + units(old)
 	f.changes = append(f.changes, api.TextChange{From: f.at, To: to, Insert: new})
 	f.at = to

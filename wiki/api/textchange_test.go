@@ -1,4 +1,4 @@
-package textchange
+package api
 
 import (
 	"math/rand/v2"
@@ -10,7 +10,7 @@ import (
 )
 
 func TestChangesAreSmall(t *testing.T) {
-	got, err := Between(t.Context(), "😀 one two three\nsame\n船舶", "😀 1 two 3\nsame\n船长\n")
+	got, err := textChanges(t.Context(), "😀 one two three\nsame\n船舶", "😀 1 two 3\nsame\n船长\n")
 	want := []api.TextChange{{From: 3, To: 6, Insert: "1"}, {From: 11, To: 16, Insert: "3"}, {From: 23, To: 24, Insert: "长\n"}}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v; want %v", got, err, want)
@@ -28,7 +28,7 @@ func TestChangesGiveTheNewText(t *testing.T) {
 	}
 	for range 2000 {
 		old, new := text(), text()
-		changes, err := Between(t.Context(), old, new)
+		changes, err := textChanges(t.Context(), old, new)
 		if err != nil {
 			t.Fatal(err)
 		}

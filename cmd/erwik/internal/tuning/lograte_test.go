@@ -1,4 +1,4 @@
-package lograte
+package tuning
 
 import (
 	"log/slog"
@@ -9,7 +9,7 @@ import (
 
 func TestRepeatedErrorsAreBounded(t *testing.T) {
 	var out strings.Builder
-	log, start := Limit(slog.NewTextHandler(&out, nil)), time.Now()
+	log, start := LimitLog(slog.NewTextHandler(&out, nil)), time.Now()
 	write := func(level slog.Level, text string, after time.Duration) {
 		derived := log.WithAttrs([]slog.Attr{slog.String("part", "any")})
 		if err := derived.Handle(t.Context(), slog.NewRecord(start.Add(after), level, text, 0)); err != nil {

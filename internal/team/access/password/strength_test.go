@@ -1,4 +1,4 @@
-package strength
+package password
 
 import "testing"
 
@@ -12,7 +12,7 @@ func TestEasy(t *testing.T) {
 		false: {"gull tar rope oar", "gulltarropeoar", "x7#Qm2vLp9", "8302 5519 7746 0281", "海鸥焦油绳子船桨灯塔码头"},
 	} {
 		for _, password := range passwords {
-			if easy, err := Easy("annabel.k", password); easy != want || err != nil {
+			if easy, err := isEasy("annabel.k", password); easy != want || err != nil {
 				t.Errorf("%q: got %v, %v", password, easy, err)
 			}
 		}

@@ -1,4 +1,4 @@
-package taskindex
+package catalog
 
 import (
 	"slices"
@@ -10,8 +10,8 @@ import (
 )
 
 func TestPagesByBeginningOfMention(t *testing.T) {
-	long := strings.Repeat("李", maxKey)
-	x := New()
+	long := strings.Repeat("李", maxMentionKey)
+	x := newTaskIndex()
 	for page, prose := range map[string]string{"A": "@Ann, @bob", "B": "请@ａｎｎ写", "C": "@" + long, "D": "@kim@example.org", "E": "@bob"} {
 		x.Add(page, []markdown.Task{{Prose: prose}})
 	}
@@ -24,8 +24,8 @@ func TestPagesByBeginningOfMention(t *testing.T) {
 }
 
 func TestAssignedIsBounded(t *testing.T) {
-	kept := Assigned(slices.Repeat([]markdown.Task{{Prose: "@ann", Text: strings.Repeat("李", maxText)}}, maxTasks+1))
-	if text := kept[0].Text; len(kept) != maxTasks || len(text) > maxText+len("…") || !utf8.ValidString(text) {
+	kept := assignedTasks(slices.Repeat([]markdown.Task{{Prose: "@ann", Text: strings.Repeat("李", maxTaskText)}}, maxTasks+1))
+	if text := kept[0].Text; len(kept) != maxTasks || len(text) > maxTaskText+len("…") || !utf8.ValidString(text) {
 		t.Errorf("%d tasks like %q", len(kept), text)
 	}
 }

@@ -1,7 +1,4 @@
-// Package strength recognises passwords that are among the first to be guessed: those on the lists of zxcvbn, also
-// with digits or signs around them, rows of the keyboard, and names. It unpacks the lists for each check that needs
-// them, so they take no memory in between.
-package strength
+package password
 
 import (
 	"encoding/json"
@@ -13,6 +10,10 @@ import (
 	"github.com/ccojocar/zxcvbn-go/data"
 	"golang.org/x/text/unicode/norm"
 )
+
+// This file recognises passwords that are among the first to be guessed: those on the lists of zxcvbn, also
+// with digits or signs around them, rows of the keyboard, and names. It unpacks the lists for each check that needs
+// them, so they take no memory in between.
 
 const (
 	minDifferent = 5  // characters
@@ -32,8 +33,8 @@ var lists = []string{"Passwords", "English", "FemaleNames", "MaleNames", "Surnam
 // ownWords suggest themselves on any wiki.
 var ownWords = []string{"erwik", "wiki", "admin", "administrator"}
 
-// Easy reports whether a user's password is easy to guess.
-func Easy(user, password string) (bool, error) {
+// isEasy reports whether a user's password is easy to guess.
+func isEasy(user, password string) (bool, error) {
 	folded := fold(password)
 	word := strings.TrimFunc(folded, func(r rune) bool { return !unicode.IsLetter(r) })
 	switch {
@@ -57,9 +58,9 @@ func Easy(user, password string) (bool, error) {
 	return anyListed(isGuessed)
 }
 
-// Trivial reports whether a password is one of the few easy ones that every release has refused. The rules never
+// isTrivial reports whether a password is one of the few easy ones that every release has refused. The rules never
 // grow, because scripts rely on setting all others.
-func Trivial(user, password string) bool {
+func isTrivial(user, password string) bool {
 	const rows = "012345678901234567890 09876543210 abcdefghijklmnopqrstuvwxyz qwertyuiopasdfghjklzxcvbnm 1q2w3e4r5t6y 1qaz2wsx3edc"
 	words := []string{fold(user), "password", "qwerty", "iloveyou", "welcome", "admin", "erwik"}
 	folded := fold(password)

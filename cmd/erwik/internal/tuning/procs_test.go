@@ -1,4 +1,4 @@
-package procs
+package tuning
 
 import (
 	"runtime"
@@ -12,10 +12,10 @@ func TestRaiseEnds(t *testing.T) {
 	usual := runtime.GOMAXPROCS(1)
 	synctest.Test(t, func(t *testing.T) {
 		signals := make(chan struct{})
-		go Raise(t.Context(), signals)
+		go RaiseProcs(t.Context(), signals)
 		signals <- struct{}{}
-		for _, want := range []int{least, usual} {
-			<-time.After(span * 2 / 3)
+		for _, want := range []int{leastProcs, usual} {
+			<-time.After(raisedFor * 2 / 3)
 			if got := runtime.GOMAXPROCS(0); got != want {
 				t.Errorf("%d processors, want %d", got, want)
 			}

@@ -1,0 +1,2 @@
+// Package tuning adapts the process of a node to a small machine: its garbage collector, its processors and its log.
+package tuning
