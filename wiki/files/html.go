@@ -47,7 +47,7 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = server.FilesPath + "?" + url.Values{"prefix": {show.Prefix}, "q": {show.Query}, "cursor": {next}}.Encode()
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Files{FilesData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Files(show))
 }
 
 func (h *Handler) fileForm(r *http.Request) web.FileForm {

@@ -80,7 +80,7 @@ func (s spread) state(lang i18n.Language) *web.State {
 // answerArticle sends a page with an entity tag.
 func (h *Handler) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
 	var buffer bytes.Buffer
-	if err := screens.Write(&buffer, h.Web, screens.Page{PageData: show}); err != nil {
+	if err := screens.Write(&buffer, h.Web, screens.Page(show)); err != nil {
 		return err
 	}
 	sum := sha256.Sum256(buffer.Bytes())

@@ -43,5 +43,5 @@ func (h *Handler) BlamePage(w http.ResponseWriter, r *http.Request) error {
 	if more {
 		show.NextURL = show.Chrome.URL + "?blame&cursor=" + strconv.Itoa(after+page.MaxBlame)
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Blame{BlameData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Blame(show))
 }

@@ -87,7 +87,7 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 	if next != "" {
 		show.NextURL = "/-/pages?" + url.Values{"in": {folder}, "cursor": {children[len(children)-1].Name}}.Encode()
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Folder{FolderData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Folder(show))
 }
 
 // lettersAreInRuns reports whether all names with one first letter stand together.
@@ -146,7 +146,7 @@ func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 	if name, err := page.ParseName(show.Chrome.Query); err == nil && !isFiltered(asked) && !h.Pages.IsLive(name) {
 		show.Create = &web.Link{URL: h.createURL(name), Text: string(name)}
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Search{SearchData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Search(show))
 }
 
 // isFiltered reports whether a query has more than words.
@@ -174,7 +174,7 @@ func (h *Handler) TagsPage(w http.ResponseWriter, r *http.Request) error {
 	for _, t := range tags {
 		show.Tags = append(show.Tags, web.FolderItem{Link: web.Link{URL: markdown.TagURL(t.Name), Text: "#" + t.Name}, Pages: t.Pages})
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Tags{TagsData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Tags(show))
 }
 
 // OrphansPage serves GET /-/orphans.
@@ -200,7 +200,7 @@ func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.Li
 		query.Set("cursor", string(next))
 		show.NextURL = r.URL.Path + "?" + query.Encode()
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List(show))
 }
 
 // WantedPage serves GET /-/wanted, the missing pages to which others link.
@@ -222,7 +222,7 @@ func (h *Handler) WantedPage(w http.ResponseWriter, r *http.Request) error {
 		}
 		show.Items = append(show.Items, web.ListItem{Link: web.Link{URL: h.wantedURL(m.Name, m.From), Text: string(m.Name)}, Note: note})
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List(show))
 }
 
 // BacklinksPage serves GET /-/backlinks/{page}.
@@ -236,7 +236,7 @@ func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = r.URL.EscapedPath() + "?cursor=" + url.QueryEscape(next)
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List{ListData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List(show))
 }
 
 // NewPage serves GET /-/new, the editor of a page that has no name yet. With ?name=, it leads to the editor of that
@@ -265,7 +265,7 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, h.createURL(name), http.StatusSeeOther)
 		return nil
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.NewPage{NewPageData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.NewPage(show))
 }
 
 // createURL is the editor of exactly this name, even if the name redirects to a renamed page.
@@ -296,7 +296,7 @@ func (h *Handler) NameForm(w http.ResponseWriter, r *http.Request) error {
 		show.Language = cookie.Value
 	}
 	show.Chrome.Asks = true
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Name{NameData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Name(show))
 }
 
 // cameFrom returns the page of this wiki from which the reader comes.
@@ -390,5 +390,5 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 		show.MoreUpdated = h.Lang.T("And more.")
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, status, h.Web, screens.Move{MoveData: show})
+	return screens.Respond(w, r, status, h.Web, screens.Move(show))
 }

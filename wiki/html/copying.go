@@ -71,7 +71,7 @@ func (h *Handler) absentPage(w http.ResponseWriter, r *http.Request, p through.R
 	if p.From != "" {
 		show.Heading, show.Detail = h.Lang.T("This page was deleted or renamed"), h.stillCopying(h.Lang.T("The history of the page follows."))
 	}
-	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Absent{ErrorData: show})
+	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Absent(show))
 }
 
 // saveEdit is the [saveFunc] of edits and deletions.

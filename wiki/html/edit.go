@@ -81,7 +81,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	show.Notices = append(show.Notices, h.copyNotices(reading)...)
 	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit{EditData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
 }
 
 // fillOld puts an old version into the editor.
@@ -427,7 +427,7 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 		show.Base, show.Yours, show.Text, show.Marker = JoinBase(now.Heads), f.text, marked.Text, marked.Marker
 	}
 	show.Notices = []web.Notice{notice}
-	return screens.Respond(w, r, p.Status, h.Web, screens.Edit{EditData: show})
+	return screens.Respond(w, r, p.Status, h.Web, screens.Edit(show))
 }
 
 // wasRenamed reports whether a save has failed because its page has another name by now.
@@ -490,5 +490,5 @@ func (h *Handler) previewPage(w http.ResponseWriter, r *http.Request, f *pageFor
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit{EditData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
 }

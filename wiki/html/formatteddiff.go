@@ -11,7 +11,7 @@ import (
 
 // formatDiff returns the screen of a difference. It has only the source if formatted text would show no change.
 func (h *Handler) formatDiff(ctx context.Context, d *page.Difference, show *web.Diff) (screens.Screen, error) {
-	source := screens.Diff{DiffData: show}
+	source := screens.Diff(show)
 	if len(show.Hunks) == 0 || max(len(d.Before), len(d.After)) > richdiff.MaxBytes {
 		return source, nil
 	}

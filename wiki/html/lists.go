@@ -76,7 +76,7 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	if len(revisions) == 0 && before == 0 && !p.Live {
 		status = http.StatusNotFound
 	}
-	return screens.Respond(w, r, status, h.Web, screens.History{HistoryData: show})
+	return screens.Respond(w, r, status, h.Web, screens.History(show))
 }
 
 // followsOthers reports whether the oldest revision that a page has under a name was made on another page's.
@@ -215,7 +215,7 @@ func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 	if len(notices) > 0 {
 		return screens.Respond(w, r, http.StatusOK, h.Web, screens.DeletedWithFolders{RecentData: show, Notices: notices})
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Deleted{RecentData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Deleted(show))
 }
 
 // dayOf returns the reader's day of a revision, which may be a new one at the end of days.

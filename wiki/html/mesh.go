@@ -71,7 +71,7 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	show.Draw()
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Nodes{MeshData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Nodes(show))
 }
 
 // describeGit returns why clones of the wiki get no new edits, or "".

@@ -326,7 +326,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	if len(notices) > 0 {
 		return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.MissingWithFolder{MissingData: show, Notices: notices})
 	}
-	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Missing{MissingData: show})
+	return screens.Respond(w, r, http.StatusNotFound, h.Web, screens.Missing(show))
 }
 
 // followsLink reports whether the reader comes from another page of this wiki. People
@@ -378,7 +378,7 @@ func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.N
 		}}
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, status, h.Web, screens.Delete{DeleteData: show})
+	return screens.Respond(w, r, status, h.Web, screens.Delete(show))
 }
 
 // movedFrom returns the old name of a page by which a reader asked for it, or "".
@@ -423,7 +423,7 @@ func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 	case "no_file":
 		show.Next = h.Lang.T("The list of files is at /-/files/.")
 	}
-	if err := screens.Respond(w, r, p.Status, h.Web, screens.Error{ErrorData: show}); err != nil {
+	if err := screens.Respond(w, r, p.Status, h.Web, screens.Error(show)); err != nil {
 		h.Log.Error("write the page of an error", "err", err)
 	}
 }

@@ -20,7 +20,7 @@ import (
 func (h *Handler) conflictScreen(r *http.Request, show *web.Conflict, p *page.Page) (screens.Screen, error) {
 	text, err := proposal.For(r.Context(), h.Store, p)
 	if err != nil || text == "" {
-		return screens.Conflict{ConflictData: show}, err
+		return screens.Conflict(show), err
 	}
 	doc, err := h.renderText(r.Context(), p.Name, []byte(text), h.Markdown.RenderPart)
 	if err != nil {
@@ -56,11 +56,11 @@ func (h *Handler) conflictsScreen(r *http.Request, show *web.List) (screens.Scre
 		show.Notices = append(show.Notices, web.Notice{Class: "warn", Text: text})
 	}
 	if len(show.Items) == 0 || !h.Principal.Accounts && !h.Guard.MayEdit(r) {
-		return screens.List{ListData: show}, nil
+		return screens.List(show), nil
 	}
 	proposals, _, err := proposal.List(r.Context(), h.Server, query.Get("cursor"))
 	if err != nil || len(proposals) == 0 {
-		return screens.List{ListData: show}, err
+		return screens.List(show), err
 	}
 	screen := screens.ListWithProposals{ListData: show}
 	for _, p := range proposals {

@@ -37,7 +37,7 @@ func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, 
 	fields.Set("confirm", change.To)
 	show.Fields = fields
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusConflict, h.Web, screens.Confirm{ConfirmData: show})
+	return screens.Respond(w, r, http.StatusConflict, h.Web, screens.Confirm(show))
 }
 
 // moveNotices names the links that a move has broken, and the nodes that may still serve readers whom it has shut out.

@@ -50,7 +50,7 @@ func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = "/-/recent" + filter.query(next)
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Recent{RecentData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Recent(show))
 }
 
 // showRow adds changes to the people who made them.

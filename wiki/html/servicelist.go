@@ -79,6 +79,6 @@ func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte
 	}
 	show.Several = len(names) > 1
 	var b bytes.Buffer
-	err := screens.Write(&b, h.Web, screens.ServiceTable{ServiceTableData: show})
+	err := screens.Write(&b, h.Web, screens.ServiceTable(show))
 	return b.Bytes(), err
 }

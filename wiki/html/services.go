@@ -137,7 +137,7 @@ func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
 	case len(list) > 0:
 		show.State, show.Detail = web.State{Text: h.Lang.T("All services work")}, h.Lang.T("Every node leads to each of them.")
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Services{ServicesListData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Services(show))
 }
 
 // hostAndPort returns the port of this node for an example, with a colon.
@@ -170,7 +170,7 @@ func (h *Handler) ServicePage(w http.ResponseWriter, r *http.Request) error {
 			}
 		}
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Service{ServicePageData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Service(show))
 }
 
 func indent(text json.RawMessage) string {

@@ -50,7 +50,7 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	show.Author = keptAuthor(r)
 	show.NeedToken = !h.Principal.Accounts && !h.Guard.MayEdit(r)
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit{EditData: show})
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
 }
 
 // formerFolderNotices warns if the folder of a new page was renamed or has gone, as it may while a draft waits.
@@ -161,5 +161,5 @@ func (h *Handler) refuseTitle(w http.ResponseWriter, r *http.Request, f *pageFor
 	h.fillIn(r, show, f)
 	show.Notices = []web.Notice{{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + why.Text, Links: why.Links}}
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, status, h.Web, screens.Edit{EditData: show})
+	return screens.Respond(w, r, status, h.Web, screens.Edit(show))
 }

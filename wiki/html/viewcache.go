@@ -136,7 +136,7 @@ func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (*ca
 	show.Body = viewcache.Gap
 	f.closed, f.folders = chrome.Closed, chrome.Folders
 	html := bytes.NewBuffer(make([]byte, 0, usualFrameBytes))
-	err = screens.Write(html, h.Web, screens.Page{PageData: show})
+	err = screens.Write(html, h.Web, screens.Page(show))
 	if err != nil {
 		return nil, err
 	}
@@ -194,7 +194,7 @@ func (h *Handler) findForm(pages int) (string, error) {
 		return form, nil
 	}
 	var form strings.Builder
-	if err := screens.Write(&form, h.Web, screens.SearchForm{ChromeData: &web.Chrome{Pages: pages}}); err != nil {
+	if err := screens.Write(&form, h.Web, screens.SearchForm(&web.Chrome{Pages: pages})); err != nil {
 		return "", err
 	}
 	h.forms.Put(formKey{pages, h.Lang}, form.String(), 1)

@@ -5,170 +5,63 @@ import "github.com/erwik/erwik/wiki/web"
 // An embedded type hides each of its own fields that has its name, as Page would hide web.Chrome.Page from the
 // templates. So screens embed the released types under names that no field has.
 type (
-	BlameData        = web.Blame
-	ChromeData       = web.Chrome
-	ConfirmData      = web.Confirm
-	ConflictData     = web.Conflict
-	DeleteData       = web.Delete
-	DiffData         = web.Diff
-	EditData         = web.Edit
-	ErrorData        = web.Error
-	FileData         = web.File
-	FilesData        = web.Files
-	FolderData       = web.Folder
-	HistoryData      = web.History
-	ListData         = web.List
-	LoginData        = web.Login
-	MeshData         = web.Mesh
-	MissingData      = web.Missing
-	MoveData         = web.Move
-	NameData         = web.Name
-	NewPageData      = web.NewPage
-	PageData         = web.Page
-	RecentData       = web.Recent
-	SearchData       = web.Search
-	ServicePageData  = web.ServicePage
-	ServiceTableData = web.ServiceTable
-	ServicesListData = web.ServicesList
-	TagsData         = web.Tags
+	ConflictData = web.Conflict
+	DiffData     = web.Diff
+	FileData     = web.File
+	FilesData    = web.Files
+	ListData     = web.List
+	MissingData  = web.Missing
+	RecentData   = web.Recent
 )
 
-// Page is a page to read.
-type Page struct{ *PageData }
+// The screens that need only a released type.
+var (
+	Page         = shownBy[*web.Page]("page")
+	Missing      = shownBy[*web.Missing]("missing")
+	Absent       = shownBy[*web.Error]("absent") // a page that may not have been copied yet
+	Conflict     = shownBy[*web.Conflict]("conflict")
+	Edit         = shownBy[*web.Edit]("edit")
+	Delete       = shownBy[*web.Delete]("delete")
+	Move         = shownBy[*web.Move]("move")
+	Confirm      = shownBy[*web.Confirm]("confirm")
+	NewPage      = shownBy[*web.NewPage]("new")
+	History      = shownBy[*web.History]("history")
+	Diff         = shownBy[*web.Diff]("diff")
+	Blame        = shownBy[*web.Blame]("blame")
+	Folder       = shownBy[*web.Folder]("folder")
+	Search       = shownBy[*web.Search]("search")
+	Tags         = shownBy[*web.Tags]("tags")
+	List         = shownBy[*web.List]("list")
+	Recent       = shownBy[*web.Recent]("recent")
+	Deleted      = shownBy[*web.Recent]("deleted")
+	Files        = shownBy[*web.Files]("files")
+	File         = shownBy[*web.File]("file")
+	Nodes        = shownBy[*web.Mesh]("nodes")
+	Services     = shownBy[*web.ServicesList]("services")
+	Service      = shownBy[*web.ServicePage]("service")
+	ServiceTable = shownBy[*web.ServiceTable]("servicetable") // within a page; it has no layout
+	SearchForm   = shownBy[*web.Chrome]("find")               // that of the layout, alone
+	Login        = shownBy[*web.Login]("login")
+	Name         = shownBy[*web.Name]("name")
+	Error        = shownBy[*web.Error]("error")
+)
 
-func (Page) templateName() string { return "page" }
+// bare is a screen whose template gets the released data as it is.
+type bare struct {
+	web.Content
+	template string
+}
 
-// Missing stands where no page is.
-type Missing struct{ *MissingData }
+func (b bare) templateName() string { return b.template }
 
-func (Missing) templateName() string { return "missing" }
+func shownBy[Data web.Content](template string) func(Data) Screen {
+	return func(data Data) Screen { return bare{data, template} }
+}
 
-// Absent stands where a page may not have been copied yet.
-type Absent struct{ *ErrorData }
-
-func (Absent) templateName() string { return "absent" }
-
-// Conflict is a page in conflict.
-type Conflict struct{ *ConflictData }
-
-func (Conflict) templateName() string { return "conflict" }
-
-// Edit is the editor.
-type Edit struct{ *EditData }
-
-func (Edit) templateName() string { return "edit" }
-
-// Delete asks whether to delete a page.
-type Delete struct{ *DeleteData }
-
-func (Delete) templateName() string { return "delete" }
-
-// Move asks for a new name.
-type Move struct{ *MoveData }
-
-func (Move) templateName() string { return "move" }
-
-// Confirm asks whether a form may change who can read.
-type Confirm struct{ *ConfirmData }
-
-func (Confirm) templateName() string { return "confirm" }
-
-// NewPage asks for the name of a new page.
-type NewPage struct{ *NewPageData }
-
-func (NewPage) templateName() string { return "new" }
-
-// History lists the revisions of a page.
-type History struct{ *HistoryData }
-
-func (History) templateName() string { return "history" }
-
-// Diff compares two revisions.
-type Diff struct{ *DiffData }
-
-func (Diff) templateName() string { return "diff" }
-
-// Blame shows who wrote each line.
-type Blame struct{ *BlameData }
-
-func (Blame) templateName() string { return "blame" }
-
-// Folder lists a folder.
-type Folder struct{ *FolderData }
-
-func (Folder) templateName() string { return "folder" }
-
-// Search lists the results of a search.
-type Search struct{ *SearchData }
-
-func (Search) templateName() string { return "search" }
-
-// Tags lists the tags.
-type Tags struct{ *TagsData }
-
-func (Tags) templateName() string { return "tags" }
-
-// List is any other list of pages.
-type List struct{ *ListData }
-
-func (List) templateName() string { return "list" }
-
-// Recent lists the recent changes.
-type Recent struct{ *RecentData }
-
-func (Recent) templateName() string { return "recent" }
-
-// Deleted lists the deleted pages.
-type Deleted struct{ *RecentData }
-
-func (Deleted) templateName() string { return "deleted" }
-
-// Files lists the files.
-type Files struct{ *FilesData }
-
-func (Files) templateName() string { return "files" }
-
-// File is one file, with its history.
-type File struct{ *FileData }
-
-func (File) templateName() string { return "file" }
-
-// Nodes shows the mesh.
-type Nodes struct{ *MeshData }
-
-func (Nodes) templateName() string { return "nodes" }
-
-// Services lists the services.
-type Services struct{ *ServicesListData }
-
-func (Services) templateName() string { return "services" }
-
-// Service is one service.
-type Service struct{ *ServicePageData }
-
-func (Service) templateName() string { return "service" }
-
-// ServiceTable is the table of services within a page; it has no layout.
-type ServiceTable struct{ *ServiceTableData }
-
-func (ServiceTable) templateName() string { return "servicetable" }
-
-// SearchForm is the search form of the layout, alone.
-type SearchForm struct{ *ChromeData }
-
-func (SearchForm) templateName() string { return "find" }
-
-// Login asks for the edit token.
-type Login struct{ *LoginData }
-
-func (Login) templateName() string { return "login" }
-
-// Name asks for the reader's name.
-type Name struct{ *NameData }
-
-func (Name) templateName() string { return "name" }
-
-// Error explains a failed request.
-type Error struct{ *ErrorData }
-
-func (Error) templateName() string { return "error" }
+// dataOf returns what the template of a screen gets.
+func dataOf(s Screen) web.Content {
+	if b, isBare := s.(bare); isBare {
+		return b.Content
+	}
+	return s
+}

@@ -1,7 +1,7 @@
-// Package screens has one type for each screen of the web interface, which ties its data to its template.
+// Package screens ties the data of each screen of the web interface to its template.
 //
-// The data types of package web are released, so each of their fields is a promise. A screen embeds one of them,
-// and a new field goes into the screen. Programs may still give a template the bare released type, so the template
+// The data types of package web are released, so each of their fields is a promise. A screen that needs a new
+// field embeds one of them. Programs may still give a template the bare released type, so the template
 // must work without that field; a test checks it.
 package screens
 
@@ -22,12 +22,12 @@ type Screen interface {
 
 // Write writes a screen as HTML.
 func Write(out io.Writer, writer *web.Writer, s Screen) error {
-	return writer.Write(out, s.templateName(), s)
+	return writer.Write(out, s.templateName(), dataOf(s))
 }
 
 // Respond sends a screen. If its template fails, nothing is sent.
 func Respond(w http.ResponseWriter, r *http.Request, status int, writer *web.Writer, s Screen) error {
-	return server.AnswerPage(w, r, status, writer, s.templateName(), s)
+	return server.AnswerPage(w, r, status, writer, s.templateName(), dataOf(s))
 }
 
 // Offline is what browsers keep, and show while the node is unreachable.

@@ -8,13 +8,13 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// withReleasedData lists the screens that embed a released type.
-func withReleasedData() []Screen {
-	return []Screen{
-		Page{}, Missing{}, Absent{}, Conflict{}, Edit{}, Delete{}, Move{}, Confirm{}, NewPage{},
-		History{}, Diff{}, Blame{}, Folder{}, Search{}, Tags{}, List{}, Recent{}, Deleted{},
-		Files{}, File{}, Nodes{}, Services{}, Service{}, ServiceTable{}, SearchForm{}, Login{}, Name{},
-		Error{},
+// withReleasedData lists the functions that make a screen of a released type.
+func withReleasedData() []any {
+	return []any{
+		Page, Missing, Absent, Conflict, Edit, Delete, Move, Confirm, NewPage,
+		History, Diff, Blame, Folder, Search, Tags, List, Recent, Deleted,
+		Files, File, Nodes, Services, Service, ServiceTable, SearchForm, Login, Name,
+		Error,
 	}
 }
 
@@ -34,22 +34,25 @@ func TestReleasedDataIsEnough(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, zero := range withReleasedData() {
-		value := reflect.New(reflect.TypeOf(zero)).Elem()
-		fill(value)
-		screen, released := value.Interface().(Screen), value.Field(0).Interface().(web.Content)
+	for _, show := range withReleasedData() {
+		value := reflect.New(reflect.TypeOf(show).In(0).Elem())
+		fill(value.Elem())
+		screen := reflect.ValueOf(show).Call([]reflect.Value{value})[0].Interface().(Screen)
+		released := value.Interface().(web.Content)
 		var ours, theirs strings.Builder
 		ourError := Write(&ours, writer, screen)
 		theirError := writer.Write(&theirs, screen.templateName(), released)
 		if ourError != nil || theirError != nil || ours.String() != theirs.String() {
-			t.Errorf("%T gives %d bytes and %v; its released data %d bytes and %v", screen, ours.Len(), ourError, theirs.Len(), theirError)
+			t.Errorf("%s gives %d bytes and %v; its released data %d bytes and %v", screen.templateName(), ours.Len(), ourError, theirs.Len(), theirError)
 		}
 	}
 }
 
 // TestScreensHideNoField: a template would get the screen's value in place of the released one.
 func TestScreensHideNoField(t *testing.T) {
-	for _, screen := range withReleasedData() {
+	for _, screen := range []Screen{
+		ConflictWithProposal{}, ListWithProposals{}, Upload{}, RemarkedFile{}, MissingWithFolder{}, DeletedWithFolders{}, FormattedDiff{},
+	} {
 		outer := reflect.TypeOf(screen)
 		released := outer.Field(0).Type.Elem()
 		for field := range outer.Fields() {
