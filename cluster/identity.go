@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"sync"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
@@ -168,37 +167,13 @@ func (n *Node) introduction(to storage.NodeID) tls.Certificate {
 	return n.cert
 }
 
-// admissions wakes handshakes that wait for an admission.
-type admissions struct {
-	mu      sync.Mutex
-	changed chan struct{} // closed at the next change; nil if no handshake waits
-}
-
-func (a *admissions) next() <-chan struct{} {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.changed == nil {
-		a.changed = make(chan struct{})
-	}
-	return a.changed
-}
-
-func (a *admissions) notify() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.changed != nil {
-		close(a.changed)
-		a.changed = nil
-	}
-}
-
 // awaitAdmission reports whether a node is a member. A new member may dial before its
 // admission has reached this node, so the handshake waits up to admissionWait.
 func (n *Node) awaitAdmission(id storage.NodeID) bool {
 	late := time.NewTimer(admissionWait)
 	defer late.Stop()
 	for {
-		changed := n.admissions.next()
+		changed := n.admissions.Changed()
 		if n.cfg.Store.IsMember(id) {
 			return true
 		}

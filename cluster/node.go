@@ -27,6 +27,7 @@ import (
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/link"
 	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -93,7 +94,7 @@ type Node struct {
 	core    *mesh.Core
 	members map[storage.NodeID]bool
 
-	admissions admissions
+	admissions task.Signal // wakes the handshakes that wait for an admission
 	out        mesh.Outputs
 	listed     listWatch
 	ticks      tickTimer
@@ -385,7 +386,7 @@ func (n *Node) updateMembers() {
 	})
 	n.updateVouched()
 	n.syncCarried()
-	n.admissions.notify()
+	n.admissions.Notify()
 	for _, id := range out {
 		n.conns.closePeer(id, errNotAdmitted)
 		n.closeStreams(id)
