@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"unicode"
 
 	"github.com/erwik/erwik/integration/internal/harness"
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -155,14 +154,6 @@ func checkSurfaceIsListed(t *testing.T, r release) {
 	if unlisted := found.without(readSurface(t)); len(unlisted) > 0 {
 		t.Errorf("%s has what %s lacks:\n%s\nAdd it: go test -tags network ./integration/compat -run TestSurface -update",
 			r.commit, surfaceFile, strings.Join(unlisted, "\n"))
-	}
-}
-
-// TestCompatUnicodeTables guards the branch main, which every node computes with the letters of its toolchain.
-func TestCompatUnicodeTables(t *testing.T) {
-	t.Parallel()
-	if unicode.Version != "15.0.0" {
-		t.Errorf("this Go has Unicode %s: merges and names with newer letters would differ from those of earlier releases; freeze the tables first", unicode.Version)
 	}
 }
 

@@ -6,10 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
+	"github.com/erwik/erwik/wiki/internal/unicode15"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -110,7 +109,7 @@ func betterName(file string) string {
 	if err != nil || name.File() == file || isOmitted(name.Path()) {
 		return ""
 	}
-	if norm.NFC.String(file) == name.File() {
+	if unicode15.NFC(file) == name.File() {
 		return fmt.Sprintf(" (its accents are characters of their own: git mv %s %s)", quoted(file), quoted(name.File()))
 	}
 	return fmt.Sprintf(" (rename it to %s)", name.File())

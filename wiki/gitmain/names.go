@@ -5,6 +5,7 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/unicode15"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -81,7 +82,7 @@ func (m *Main) Omitted(fn func(name string)) error {
 // file says. See "fsck.hasDotgit" in git's git-fsck(1).
 func isDotGit(name string) bool {
 	name = strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Cf, r) { // the file system of macOS ignores these
+		if unicode15.IsFormat(r) { // the file system of macOS ignores these
 			return -1
 		}
 		return unicode.ToLower(r)

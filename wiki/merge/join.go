@@ -3,6 +3,8 @@ package merge
 import (
 	"regexp"
 	"strings"
+
+	"github.com/erwik/erwik/wiki/internal/unicode15"
 )
 
 // join merges two additions of whole lines at one place. If one contains the other, it is
@@ -80,7 +82,7 @@ func lastLine(text string) string {
 	return text[strings.LastIndexByte(strings.TrimSuffix(text, "\n"), '\n')+1:]
 }
 
-func isBlank(text string) bool { return strings.TrimSpace(text) == "" }
+func isBlank(text string) bool { return strings.TrimLeftFunc(text, unicode15.IsSpace) == "" }
 
 var item = regexp.MustCompile(`^[ \t]*([-*+]|\d+[.)])\s`)
 

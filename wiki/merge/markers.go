@@ -31,7 +31,7 @@ func MarkerLine(text string, size int) int {
 			continue
 		}
 		rest := strings.TrimLeft(line, line[:1])
-		if len(line)-len(rest) == size && (strings.TrimSpace(rest) == "" || rest[0] == ' ') {
+		if len(line)-len(rest) == size && (isBlank(rest) || rest[0] == ' ') {
 			return number
 		}
 	}

@@ -87,7 +87,7 @@ func findMoves(items []Section, places map[string][]int, sides [2]lineIndex) (mo
 	for i, s := range items {
 		for line := range strings.Lines(s.Base + s.A + s.B) {
 			at := places[line]
-			if len(at) == 0 || strings.TrimSpace(line) == "" || len(sides[0].at[line]) > 1 || len(sides[1].at[line]) > 1 {
+			if len(at) == 0 || isBlank(line) || len(sides[0].at[line]) > 1 || len(sides[1].at[line]) > 1 {
 				continue
 			}
 			if m := (move{min(i, at[0]), max(i, at[len(at)-1])}); m.first < m.last {

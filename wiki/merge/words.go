@@ -2,8 +2,9 @@ package merge
 
 import (
 	"strings"
-	"unicode"
 	"unicode/utf8"
+
+	"github.com/erwik/erwik/wiki/internal/unicode15"
 )
 
 // lineSize returns the length of the first line of text with its line break.
@@ -25,10 +26,10 @@ func wordSize(text string) int {
 	if strings.HasPrefix(text, "[ ]") {
 		return len("[ ]")
 	}
-	gap, last := unicode.IsSpace(first), first
+	gap, last := unicode15.IsSpace(first), first
 	for n < len(text) {
 		r, size := utf8.DecodeRuneInString(text[n:])
-		if r == '\n' || unicode.IsSpace(r) != gap || !gap && !sameWord(last, r) {
+		if r == '\n' || unicode15.IsSpace(r) != gap || !gap && !sameWord(last, r) {
 			break
 		}
 		last, n = r, n+size
@@ -41,10 +42,10 @@ func sameWord(x, y rune) bool {
 	if x < utf8.RuneSelf && y < utf8.RuneSelf {
 		return true
 	}
-	if unicode.Is(unicode.Han, x) || unicode.Is(unicode.Han, y) || isKana(x) != isKana(y) {
+	if unicode15.IsHan(x) || unicode15.IsHan(y) || isKana(x) != isKana(y) {
 		return false
 	}
-	return !isKana(x) || unicode.IsPunct(x) == unicode.IsPunct(y)
+	return !isKana(x) || unicode15.IsPunct(x) == unicode15.IsPunct(y)
 }
 
 // isKana reports whether r is kana or a punctuation mark of Chinese or Japanese.
@@ -53,14 +54,14 @@ func isKana(r rune) bool { return r >= 0x3000 && r < 0x3100 || r >= 0xFF00 && r 
 // isGap reports whether a token is spaces within a line.
 func isGap(token string) bool {
 	r, _ := utf8.DecodeRuneInString(token)
-	return r != '\n' && unicode.IsSpace(r)
+	return r != '\n' && unicode15.IsSpace(r)
 }
 
 // isMark reports whether a token has no letter or digit, as gaps, line breaks, list marks
 // and the boxes of tasks.
 func isMark(token string) bool {
 	return token == "[x]" || token == "[X]" ||
-		!strings.ContainsFunc(token, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+		!strings.ContainsFunc(token, unicode15.IsLetterOrDigit)
 }
 
 // endsSentence reports whether a sentence can end with word, in Chinese and Japanese also

@@ -6,10 +6,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/unicode15"
 )
 
 // File returns the name of the file that an export writes for the page, with
@@ -158,7 +158,7 @@ func means(s string, i int, r rune) bool {
 	case r == '.': // an attachment called x.MD would come back as a page
 		return rest == "" || "."+rest != storage.PageSuffix && slices.ContainsFunc(pageEndings, func(e string) bool { return strings.EqualFold("."+rest, e) })
 	}
-	return i == 0 && (r == '-' || unicode.Is(unicode.Cf, r) || isObeyed(s))
+	return i == 0 && (r == '-' || unicode15.IsFormat(r) || isObeyed(s))
 }
 
 // isObeyed reports whether a program acts on a file because of its name. HEAD makes a

@@ -6,9 +6,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/unicode15"
 )
 
 // The limits of a name, in bytes.
@@ -57,7 +56,7 @@ func ParseName(raw string) (Name, error) {
 	case !utf8.ValidString(raw):
 		return refuse("it is not valid UTF-8", "send it as UTF-8")
 	}
-	name := norm.NFC.String(raw)
+	name := unicode15.NFC(raw)
 	if len(name) > MaxName {
 		return refuse(fmt.Sprintf("it has %d bytes", len(name)), fmt.Sprintf("use at most %d bytes", MaxName))
 	}
@@ -91,7 +90,7 @@ func refuseSegment(s string) (why, do string) {
 	}
 	head, _ := utf8.DecodeRuneInString(s)
 	tail, _ := utf8.DecodeLastRuneInString(s)
-	if unicode.IsSpace(head) || unicode.IsSpace(tail) {
+	if unicode15.IsSpace(head) || unicode15.IsSpace(tail) {
 		return fmt.Sprintf("its part %q has a space at an end", cut(s, 40)), "take the space away"
 	}
 	if len(s) >= 4 && strings.EqualFold(s[len(s)-4:], ".git") {

@@ -8,11 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/unicode15"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -125,12 +124,12 @@ func pagesFirst(a, b string) int {
 
 // newPlan finds all that moves, and checks that it may.
 func newPlan(ctx context.Context, w Wiki, r Request) (*plan, error) {
-	from, isFile := strings.CutPrefix(norm.NFC.String(r.From), page.FilesFolder)
+	from, isFile := strings.CutPrefix(unicode15.NFC(r.From), page.FilesFolder)
 	to, err := parseTarget(r.To, isFile)
 	if err != nil {
 		return nil, err
 	}
-	r.From = norm.NFC.String(r.From)
+	r.From = unicode15.NFC(r.From)
 	err = w.Links.Await(ctx) // before that, links would be missed
 	if err != nil {
 		return nil, fmt.Errorf("move %q: read all changes: %w", r.From, err)
