@@ -32,13 +32,13 @@ func (h *Handler) isWider(name page.FileName, from string) bool {
 // uploadScreen returns the form for a name. from is the page whose link has led to it, or "".
 func (h *Handler) uploadScreen(r *http.Request, name page.FileName, from string) (screens.Upload, error) {
 	show := screens.Upload{
-		FilesData: &web.Files{Chrome: h.Chrome(r, h.Lang.T("Upload a file")), Form: h.fileForm(r)},
-		From:      from, Asks: h.isWider(name, from),
+		FilesData:  &web.Files{Chrome: h.Chrome(r, h.Lang.T("Upload a file")), Form: h.fileForm(r)},
+		LinkedFrom: from, IsWider: h.isWider(name, from),
 	}
 	show.Chrome.NoIndex, show.Form.Path = true, string(name)
 	var err error
 	show.Remarks, err = h.readersNotices(name)
-	if show.Asks {
+	if show.IsWider {
 		text := h.Lang.T("Some of them cannot read the page “%s”. A name that begins with “%s” keeps the file from them.", from, from+"/")
 		show.Remarks = append(show.Remarks, web.Notice{Class: "warn", Text: text})
 	}

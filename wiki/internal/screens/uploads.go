@@ -10,9 +10,9 @@ import (
 // Upload is the form for a file that has a name already, with what follows from that name.
 type Upload struct {
 	*FilesData
-	Remarks []web.Notice
-	From    string // the page whose link has led here
-	Asks    bool   // the name has wider readers than that page
+	Remarks    []web.Notice
+	LinkedFrom string // the page whose link has led here
+	IsWider    bool   // the name has wider readers than that page
 }
 
 func (Upload) templateName() string { return "upload-named" }
