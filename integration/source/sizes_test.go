@@ -42,8 +42,12 @@ func TestSuitesChooseTheSize(t *testing.T) {
 	}
 	for _, lane := range wordsAfter(t, ".ci/test", `all='`) {
 		small, full := selectionOf(t, lane, "small"), selectionOf(t, lane, "full")
+		skipped := "long"
+		if lane == "race" {
+			skipped = "heavy"
+		}
 		for _, test := range testFuncs(t) {
-			want := full.has(t, test) && !slices.Contains(test.suites, "long")
+			want := full.has(t, test) && !slices.Contains(test.suites, skipped)
 			if got := small.has(t, test); got != want {
 				t.Errorf("%s: at the small size, the lane %s runs %s: %v, want %v", test.path, lane, test.name, got, want)
 			}

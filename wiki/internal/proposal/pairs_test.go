@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -86,10 +87,12 @@ func meet(sites ...*site) {
 }
 
 // TestSitesThatMeetInPairs: three sites only append items. Each conflict gets a proposal with every item once.
+//
+//suite:heavy
 func TestSitesThatMeetInPairs(t *testing.T) {
 	for name, plan := range map[string]schedule{
-		"six rounds":           {seed: 0, pages: 500, rounds: 6},
-		"accepting on the way": {seed: 1, pages: 100, rounds: 8, accepts: true},
+		"six rounds":           {seed: 0, pages: testsize.Pick(t, 50, 500), rounds: 6},
+		"accepting on the way": {seed: 1, pages: testsize.Pick(t, 50, 100), rounds: 8, accepts: true},
 		"doubled items":        {seed: 4, pages: 120, rounds: 14, oneWay: true},
 	} {
 		t.Run(name, plan.run)

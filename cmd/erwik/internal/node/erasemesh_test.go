@@ -217,6 +217,7 @@ func (c caller) saveRevisions(count int) storage.Hash {
 	return commits[0].Hash
 }
 
+//suite:heavy
 func TestStolenNodeCannotDestroy(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newSplitMesh(t, 3)
@@ -249,6 +250,8 @@ func TestStolenNodeCannotDestroy(t *testing.T) {
 }
 
 // TestLateCopiesCountTowardsLimit: a forged record names one revision, and claims to have seen nothing else.
+//
+//suite:heavy
 func TestLateCopiesCountTowardsLimit(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newSplitMesh(t, 2)
@@ -264,6 +267,7 @@ func TestLateCopiesCountTowardsLimit(t *testing.T) {
 	})
 }
 
+//suite:heavy
 func TestConfirmedErasureReachesNewNode(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newSplitMesh(t, 1)
