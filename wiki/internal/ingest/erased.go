@@ -8,7 +8,8 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// What a result says about erasures. Clients know these by the words "erased in the wiki".
+// What a result says about erasures. Clients know an erased item by the outcome of a deleted page with a detail, so no
+// other result may have both.
 const (
 	detailErased    = "skipped, because this version was erased in the wiki"
 	detailDerived   = "skipped, because it may hold what was erased in the wiki. Remove that from the source, then import it with --overwrite"

@@ -2,7 +2,6 @@ package importer
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
@@ -61,16 +60,15 @@ func (im *Import) newResult() *Result {
 	return r
 }
 
-// erasedMark is in the detail of each result about an erasure. Released nodes give no other sign of one.
-const erasedMark = "erased in the wiki"
-
 // add counts an entry. The stream counts the revisions that it has sent.
 func (r *Result) add(e *entry) {
 	outcome := e.result.Outcome
-	if e.result.Detail != "" && outcome != api.ImportFailed {
+	hasRemark := e.result.Detail != "" && outcome != api.ImportFailed
+	if hasRemark {
 		r.Warnings = append(r.Warnings, e.result.Path+": "+e.result.Detail)
 	}
-	if outcome == api.ImportKeptDeleted && strings.Contains(e.result.Detail, erasedMark) { // its page need not be deleted
+	// With this outcome, only an erased item has a remark. Its page need not be deleted.
+	if hasRemark && outcome == api.ImportKeptDeleted {
 		r.Skipped++
 		return
 	}
