@@ -63,7 +63,7 @@ var largeTypes = map[string]int{
 	"cluster/mesh.Core":    286,
 	"cmd/erwik.app":        209,
 	"storage.Store":        277,
-	"wiki/catalog.Catalog": 90,
+	"wiki/catalog.Catalog": 88,
 	"wiki/folder.Folder":   90,
 	"wiki/html.Handler":    210,
 	"wiki/page.Service":    115,

@@ -21,11 +21,11 @@ type displacement struct{ preferred, usual string }
 
 // Findings lists the pages that may not show what their authors meant. It hides no name, and reads no page.
 func (c *Catalog) Findings() []api.Finding {
-	return append(c.embedFindings(), c.whole.barFindings()...)
+	return append(embedFindings(c), barFindings(c.whole)...)
 }
 
 // barFindings lists the pages in which release 0.4.0 showed a norm, and later ones show an absolute value.
-func (c *Catalog) barFindings() []api.Finding {
+func barFindings(c *Catalog) []api.Finding {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	var names []string
@@ -49,7 +49,7 @@ func (c *Catalog) barFindings() []api.Finding {
 }
 
 // embedFindings lists the pages in which access rules change an embed, a picture or the macros.
-func (c *Catalog) embedFindings() []api.Finding {
+func embedFindings(c *Catalog) []api.Finding {
 	var texts []string
 	for d, pages := range c.whole.displacements() {
 		slices.Sort(pages)
