@@ -40,7 +40,7 @@ func (s *Service) Changes(ctx context.Context, after uint64) iter.Seq2[Change, e
 			}
 			turned := s.erasures.Turned(turns)
 			turns += len(turned)
-			if after > 0 && !s.yieldTurned(ctx, turned, after, yield) {
+			if after > 0 && !s.repeatAfterErasure(ctx, turned, after, yield) {
 				return
 			}
 			commits, next, err := s.store.Arrivals(after, changeBatch)
@@ -108,9 +108,9 @@ func (w *changeWatch) wake() {
 	}
 }
 
-// yieldTurned repeats the pages that may read differently, because some commits have become erased or readable. It
+// repeatAfterErasure repeats the pages that may read differently, because some commits have become erased or readable. It
 // reports whether the feed goes on.
-func (s *Service) yieldTurned(ctx context.Context, turned []storage.Hash, position uint64, yield func(Change, error) bool) bool {
+func (s *Service) repeatAfterErasure(ctx context.Context, turned []storage.Hash, position uint64, yield func(Change, error) bool) bool {
 	done := map[string]bool{}
 	for _, h := range turned {
 		var p *Page
