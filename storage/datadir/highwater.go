@@ -4,12 +4,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"path/filepath"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/slot"
 )
 
 // HighWater is the high-water mark: the last save that this node acknowledged. It
@@ -22,34 +22,18 @@ type HighWater struct {
 
 const (
 	highWaterName     = "mark"
-	highWaterSlotSize = 128 // two slots, written in turn, so one is always whole
-	highWaterVersion  = 1
+	highWaterSlotSize = 128
 )
 
-// encode lays out a slot: version, turn, log, sequence, hash, zeros, CRC-32C.
-func (m HighWater) encode(turn uint64) []byte {
-	b := make([]byte, 0, highWaterSlotSize)
-	b = append(b, highWaterVersion)
-	b = binary.BigEndian.AppendUint64(b, turn)
+// appendTo appends the payload of a slot: log, sequence, hash.
+func (m HighWater) appendTo(b []byte) []byte {
 	b, _ = m.Log.AppendBinary(b)
 	b = binary.BigEndian.AppendUint64(b, m.Sequence)
-	b = append(b, m.Hash[:]...)
-	b = b[:highWaterSlotSize-4]
-	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
+	return append(b, m.Hash[:]...)
 }
 
-func parseHighWater(b []byte) (m HighWater, turn uint64, ok bool) {
-	if len(b) != highWaterSlotSize || b[0] != highWaterVersion {
-		return m, 0, false
-	}
-	sum := crc32.Checksum(b[:highWaterSlotSize-4], crc32.MakeTable(crc32.Castagnoli))
-	if sum != binary.BigEndian.Uint32(b[highWaterSlotSize-4:]) {
-		return m, 0, false
-	}
-	m.Log = format.LogIDFromBytes(b[9:])
-	m.Sequence = binary.BigEndian.Uint64(b[49:])
-	copy(m.Hash[:], b[57:])
-	return m, binary.BigEndian.Uint64(b[1:]), true
+func parseHighWater(b []byte) HighWater {
+	return HighWater{Log: format.LogIDFromBytes(b), Sequence: binary.BigEndian.Uint64(b[40:]), Hash: format.Hash(b[48:])}
 }
 
 // HighWaterFile is the open file of the mark. One goroutine at a time writes it.
@@ -67,13 +51,9 @@ func OpenHighWater(fs vfs.FS, dir string) (*HighWaterFile, HighWater, error) {
 	}
 	var newest HighWater
 	m := &HighWaterFile{file: f}
-	for i := range int64(2) {
-		b := make([]byte, highWaterSlotSize)
-		if n, err := f.ReadAt(b, i*highWaterSlotSize); n < len(b) && err != nil {
-			continue // not written yet
-		}
-		if slot, turn, ok := parseHighWater(b); ok && turn > m.turn {
-			newest, m.turn = slot, turn
+	for i := range 2 {
+		if turn, payload := slot.Read(f, highWaterSlotSize, i); turn > m.turn {
+			newest, m.turn = parseHighWater(payload), turn
 		}
 	}
 	if err := SyncDir(fs, dir); err != nil {
@@ -86,8 +66,8 @@ func OpenHighWater(fs vfs.FS, dir string) (*HighWaterFile, HighWater, error) {
 // After a power failure it may be older, which can only hide a loss.
 func (m *HighWaterFile) Write(to HighWater) error {
 	m.turn++
-	_, err := m.file.WriteAt(to.encode(m.turn), int64(m.turn%2)*highWaterSlotSize)
-	if err != nil {
+	payload := to.appendTo(make([]byte, 0, highWaterSlotSize))
+	if err := slot.Write(m.file, highWaterSlotSize, m.turn, payload); err != nil {
 		return fmt.Errorf("write high-water mark: %w", err)
 	}
 	return nil

@@ -1,20 +1,20 @@
 package recovery
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
-	"hash/crc32"
 	"path/filepath"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/internal/slot"
 )
 
 const (
 	lengthName     = "manifest-mark" // in the directory of the database; Pebble ignores it
-	lengthSlotSize = 32              // two slots, written in turn
-	lengthVersion  = 1
+	lengthSlotSize = 32
 )
 
 // lengthSlot is the length of a manifest when it was last synced.
@@ -23,25 +23,10 @@ type lengthSlot struct {
 	length         int64
 }
 
-// encode returns version, turn, number of the manifest, its length, zeros, CRC-32C.
+// encode returns the payload of the slot: the number of the manifest, and its length.
 func (e lengthSlot) encode() []byte {
-	b := make([]byte, 0, lengthSlotSize)
-	b = append(b, lengthVersion)
-	b = binary.BigEndian.AppendUint64(b, e.turn)
-	b = binary.BigEndian.AppendUint64(b, e.manifest)
-	b = binary.BigEndian.AppendUint64(b, uint64(e.length))
-	b = b[:lengthSlotSize-4]
-	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
-}
-
-func parseLengthSlot(b []byte) (e lengthSlot, ok bool) {
-	if len(b) != lengthSlotSize || b[0] != lengthVersion {
-		return e, false
-	}
-	if crc32.Checksum(b[:lengthSlotSize-4], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(b[lengthSlotSize-4:]) {
-		return e, false
-	}
-	return lengthSlot{binary.BigEndian.Uint64(b[1:]), binary.BigEndian.Uint64(b[9:]), int64(binary.BigEndian.Uint64(b[17:]))}, true
+	b := binary.BigEndian.AppendUint64(nil, e.manifest)
+	return binary.BigEndian.AppendUint64(b, uint64(e.length))
 }
 
 // manifestLengths records how long the manifests of a database were when they were
@@ -56,10 +41,10 @@ type manifestLengths struct {
 // readManifestLengths reads the file, and ignores damaged slots.
 func readManifestLengths(fs vfs.FS, dir string) *manifestLengths {
 	m := &manifestLengths{fs: fs, path: filepath.Join(dir, lengthName)}
-	b, err := datadir.ReadUpTo(fs, m.path, 2*lengthSlotSize)
+	file, _ := datadir.ReadUpTo(fs, m.path, 2*lengthSlotSize)
 	for i := range m.slots {
-		if at := i * lengthSlotSize; err == nil && len(b) >= at+lengthSlotSize {
-			m.slots[i], _ = parseLengthSlot(b[at : at+lengthSlotSize])
+		if turn, b := slot.Read(bytes.NewReader(file), lengthSlotSize, i); turn > 0 {
+			m.slots[i] = lengthSlot{turn, binary.BigEndian.Uint64(b), int64(binary.BigEndian.Uint64(b[8:]))}
 		}
 	}
 	return m
@@ -67,9 +52,9 @@ func readManifestLengths(fs vfs.FS, dir string) *manifestLengths {
 
 // of returns the recorded length of a manifest, or 0.
 func (m *manifestLengths) of(manifest uint64) (length int64) {
-	for _, slot := range m.slots {
-		if slot.manifest == manifest {
-			length = max(length, slot.length)
+	for _, s := range m.slots {
+		if s.manifest == manifest {
+			length = max(length, s.length)
 		}
 	}
 	return length
@@ -82,7 +67,7 @@ func (m *manifestLengths) write(manifest uint64, length int64) (err error) {
 		return fmt.Errorf("open %s: %w", m.path, err)
 	}
 	m.slots[next.turn%2] = next
-	if _, err = f.WriteAt(next.encode(), int64(next.turn%2)*lengthSlotSize); err != nil {
+	if err = slot.Write(f, lengthSlotSize, next.turn, next.encode()); err != nil {
 		err = fmt.Errorf("write %s: %w", m.path, err)
 	}
 	return joinClose(err, f)
