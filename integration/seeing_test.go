@@ -415,7 +415,7 @@ func TestDoctor(t *testing.T) {
 	expect(a, 0, "refused a join from 127.0.0.1")
 	b.Kill()
 	a.Put("Page", "text")
-	expect(a, 1, "ACT   node e2: dead for", "it missed at most", "and this node at least 0", "connection refused", "Start it there", "erwik network forget e2 --data DIR")
+	expect(a, 1, "ACT   node e2: dead for", "its later saves are unknown", "connection refused", "Start it there", "erwik network forget e2 --data DIR")
 	b.Start().AwaitReady()
 	expect(a, 0, "ok    node e2: reachable")
 	var facts struct {

@@ -23,7 +23,9 @@ import (
 var mustDiffer = map[string]struct {
 	reason     string
 	complaints []string
-}{}
+}{
+	"TestDoctor": {"doctor no longer guesses how many commits a dead node has missed", []string{`no "it missed at most"`}},
+}
 
 // coreScripts are those that CI has the time for.
 var coreScripts = []string{"access", "backup", "doctor", "mesh", "page", "token"}

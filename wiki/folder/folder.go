@@ -20,6 +20,7 @@ import (
 	"github.com/fsnotify/fsnotify"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -211,12 +212,13 @@ func (f *Folder) Status() Status {
 
 // follow adds every page that changes.
 func (f *Folder) follow(position uint64) {
+	attempts := task.NewAttempts("follow changes for the folder", f.cfg.Logger)
 	for f.ctx.Err() == nil {
 		for change, err := range f.cfg.Pages.Changes(f.ctx, position) {
+			if f.ctx.Err() == nil {
+				attempts.Note(err)
+			}
 			if err != nil {
-				if f.ctx.Err() == nil {
-					f.cfg.Logger.Error("follow changes for the folder", "err", err)
-				}
 				break
 			}
 			position = change.Position

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -62,6 +63,8 @@ func (x *Index) rebuild(damage error) {
 	if err := errors.Join(closeErr, setAside(x.dir, damage, x.log)); err != nil {
 		x.log.Warn("drop the damaged search index", "err", err)
 	}
+	attempts := task.NewAttempts("rebuild the search index", x.log)
+	defer attempts.Note(nil)
 	for x.running.Err() == nil {
 		index, err := create(x.dir)
 		if err == nil {
@@ -73,12 +76,9 @@ func (x *Index) rebuild(damage error) {
 			err = errors.Join(err, index.Close())
 		}
 		if x.running.Err() == nil {
-			x.log.Error("rebuild the search index", "err", err)
+			attempts.Note(err)
 		}
-		select {
-		case <-x.running.Done():
-		case <-time.After(rebuildPause):
-		}
+		task.Sleep(x.running, rebuildPause)
 	}
 }
 

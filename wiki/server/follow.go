@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -38,12 +39,15 @@ func (s *Server) follow(position uint64, fn func(page.Change)) {
 // readFeed is the work of a follower, until ctx ends.
 func (s *Server) readFeed(ctx context.Context, position uint64, fn func(page.Change)) {
 	rest := s.newFollowerRest(ctx)
+	attempts := task.NewAttempts("follow changes", s.Log)
+	defer attempts.Note(nil)
 	for ctx.Err() == nil {
 		for change, err := range s.Pages.Changes(ctx, position) {
-			if err != nil || ctx.Err() != nil {
-				if ctx.Err() == nil {
-					s.Log.Error("follow changes", "err", err)
-				}
+			if ctx.Err() != nil {
+				return
+			}
+			attempts.Note(err)
+			if err != nil {
 				break
 			}
 			position = change.Position
@@ -51,7 +55,7 @@ func (s *Server) readFeed(ctx context.Context, position uint64, fn func(page.Cha
 			fn(change)
 			rest.end(change)
 		}
-		pause(ctx, followPause)
+		task.Sleep(ctx, followPause)
 	}
 }
 
@@ -60,9 +64,11 @@ func (s *Server) readFeed(ctx context.Context, position uint64, fn func(page.Cha
 func (s *Server) followAll(what string, load func(context.Context) error, fn func(page.Change)) {
 	position := s.Store.LastArrival()
 	s.following.Go(func() {
+		attempts := task.NewAttempts(what, s.Log)
+		defer attempts.Note(nil)
 		for err := load(s.running); err != nil && s.running.Err() == nil; err = load(s.running) {
-			s.Log.Error(what, "err", err)
-			pause(s.running, followPause)
+			attempts.Note(err)
+			task.Sleep(s.running, followPause)
 		}
 		s.follow(position, fn)
 	})
@@ -133,13 +139,6 @@ func (s *Server) index(c page.Change) {
 		s.Search.Add(c)
 	}
 	s.searchLag.reach(c.Position)
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }
 
 // conflictCount is the set of pages and files in conflict.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -73,7 +74,7 @@ func (r *reconciler) retry(ctx context.Context) {
 			r.run(ctx)
 		}
 		r.mu.Unlock()
-		pause(ctx, time.Second)
+		task.Sleep(ctx, time.Second)
 	}
 }
 

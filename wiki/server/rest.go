@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/wiki/internal/pace"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -59,6 +60,6 @@ func (r *followerRest) end(c page.Change) {
 // rest pauses, and goes on doing so while commits arrive by the hundreds.
 func (r *followerRest) rest() {
 	step := pace.Begin(r.s.Store.LastArrival)
-	pause(r.ctx, min(restFactor*r.worked, maxRest))
+	task.Sleep(r.ctx, min(restFactor*r.worked, maxRest))
 	step.Yield(r.ctx, r.s.Catalog.IsAwaited)
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
@@ -251,7 +252,7 @@ func (s *Server) DataDir(r *http.Request) string {
 // Every runs fn again and again, with a pause before each time, until Close.
 func (s *Server) Every(interval time.Duration, fn func()) {
 	s.Background(func() {
-		for pause(s.running, interval); s.running.Err() == nil; pause(s.running, interval) {
+		for task.Sleep(s.running, interval); s.running.Err() == nil; task.Sleep(s.running, interval) {
 			fn()
 		}
 	})

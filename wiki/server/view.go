@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
@@ -192,7 +193,7 @@ func (s *Server) mayReceive(r *http.Request, e Event) bool {
 func (s *Server) awaitCommit(ctx context.Context, hash storage.Hash) *storage.Commit {
 	ctx, cancel := context.WithTimeout(ctx, commitWait)
 	defer cancel()
-	for ; ctx.Err() == nil; pause(ctx, 20*time.Millisecond) {
+	for ; ctx.Err() == nil; task.Sleep(ctx, 20*time.Millisecond) {
 		if c, err := s.whole.Store.Commit(hash); err == nil {
 			return c
 		}

@@ -145,6 +145,7 @@ func (f *Fetcher) replaceList(now time.Time, missing []storage.MissingChunk) (be
 // finish ends all work on a chunk. The caller holds mu.
 func (f *Fetcher) finish(c *chunk) {
 	c.doneAt = time.Now()
+	f.storing.Note(nil) // it is stored, or no longer wanted
 	for len(c.transfers) > 0 {
 		f.end(c.transfers[0])
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/source"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -55,6 +56,7 @@ type Fetcher struct {
 	store   *storage.Store
 	node    Node
 	log     *slog.Logger
+	storing *task.Attempts
 	wake    chan struct{}
 	writers chan struct{}
 	pieces  sync.WaitGroup // their goroutines
@@ -74,7 +76,7 @@ type Fetcher struct {
 // NewFetcher returns a fetcher that works from Start until life ends.
 func NewFetcher(life context.Context, store *storage.Store, node Node, log *slog.Logger) *Fetcher {
 	return &Fetcher{
-		life: life, store: store, node: node, log: log,
+		life: life, store: store, node: node, log: log, storing: task.NewAttempts("store fetched chunks", log),
 		wake:    make(chan struct{}, 1),
 		writers: make(chan struct{}, maxWriters),
 		backlog: backlog{byID: make(map[storage.ChunkID]*chunk)},

@@ -117,7 +117,7 @@ func (f *Fetcher) fail(t *transfer, err error) {
 			p.paused.at = now.Add(pauseWrong)
 		}
 	case errors.Is(err, errDisk):
-		f.log.Warn("a fetched chunk cannot be stored", "chunk", c.ID.String(), "err", err)
+		f.storing.Note(err)
 		f.pause(now, p, err)
 	default:
 		f.pause(now, p, err)

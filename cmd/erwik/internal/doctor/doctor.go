@@ -6,13 +6,14 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
@@ -35,14 +36,14 @@ type Node struct {
 	Lacking   func(capability string) (lacking, unheard []string, err error)
 	// NameOf returns a name that no other node has.
 	NameOf func(storage.NodeID) string
-	// ClockAhead returns a measured difference of clocks, about which Features has the findings.
+	// ClockAhead returns a measured difference of clocks, about which another part has the findings.
 	ClockAhead func(storage.NodeID) (ahead time.Duration, known bool)
 	// ForgetWarning says what a node leaves undone if it is forgotten, or nothing.
 	ForgetWarning func(storage.NodeID) string
 	// DialSelf connects to an address that the node advertises.
 	DialSelf func(ctx context.Context, address string) (net.Conn, error)
-	// Features are the findings of all other parts about themselves.
-	Features []api.Finding
+	// Brief leaves out the costly checks, for the metrics. None of those may need the operator.
+	Brief bool
 }
 
 const (
@@ -57,54 +58,80 @@ const (
 	diskTight = 10
 )
 
-// Diagnose examines the node. It dials the node's own addresses, and changes nothing.
-func (n *Node) Diagnose(ctx context.Context) *api.Report {
+// Diagnosis is the one list of findings: doctor prints its report, and the metrics have its counts.
+type Diagnosis struct {
+	Report api.Report
+	// Problems counts the findings that need the operator, for each part that was asked.
+	Problems map[string]int
+}
+
+// Add takes the findings of a part.
+func (d *Diagnosis) Add(part string, findings ...api.Finding) {
+	d.Report.Findings = append(d.Report.Findings, findings...)
+	d.count(part, findings)
+}
+
+func (d *Diagnosis) count(part string, findings []api.Finding) {
+	problems := d.Problems[part]
+	for _, f := range findings {
+		if f.Level == api.LevelAct {
+			problems++
+			d.Report.OK = false
+		}
+	}
+	d.Problems[part] = problems
+}
+
+// Diagnose examines the store, the mesh, the folders and git, and changes nothing.
+func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	h := n.Member.Health()
 	sites := n.Member.Topology().Sites(ctx)
 	allowForLines(&h, sites)
-	r := &api.Report{Node: n.Store.Node().String(), Name: n.Store.Name(), Version: n.Version, OK: true, Neighbors: []api.NeighborReport{}}
-	r.Findings = append(r.Findings, n.joinFinding(&h), n.diskFinding())
-	r.Findings = append(r.Findings, n.storeFindings()...)
-	r.Findings = append(r.Findings, n.addressFindings(ctx, &h)...)
+	d := &Diagnosis{Problems: map[string]int{}}
+	d.Report = api.Report{Node: n.Store.Node().String(), Name: n.Store.Name(), Version: n.Version, OK: true, Neighbors: []api.NeighborReport{}}
+	d.Add("mesh", n.joinFinding(&h))
+	d.Add("store", n.diskFinding())
+	d.Add("store", n.storeFindings()...)
+	d.Add("mesh", n.addressFindings(ctx, &h)...)
 	for _, a := range h.Alarms {
-		if a.Kind != mesh.AlarmVersion { // the report about that node has it, as long as it holds
-			r.Findings = append(r.Findings, alarmFinding(a))
+		if a.Kind != mesh.AlarmVersion && a.Kind != mesh.AlarmDead { // the report about that node has it, as long as it holds
+			d.Add("mesh", alarmFinding(a))
 		}
 	}
 	if !h.Refused.At.IsZero() && time.Since(h.Refused.At) < time.Hour {
-		r.Findings = append(r.Findings, advise(api.LevelNote, "joins", fmt.Sprintf("refused a join from %s, %s ago: %s", h.Refused.With, words.Duration(time.Since(h.Refused.At)), h.Refused.What),
+		d.Add("mesh", advise(api.LevelNote, "joins", fmt.Sprintf("refused a join from %s, %s ago: %s", h.Refused.With, words.Duration(time.Since(h.Refused.At)), h.Refused.What),
 			"if it was your node, create a join token here: erwik token --data DIR"))
 	}
-	r.Findings = append(r.Findings, meshFindings(&h)...)
-	r.Findings = append(r.Findings, copyFindings(n.Member.Copying())...)
-	r.Findings = append(r.Findings, siteFindings(sites, n.olderNodes())...)
-	r.Findings = append(r.Findings, stallFindings(&h)...)
-	r.Findings = append(r.Findings, n.folderFindings()...)
-	r.Findings = append(r.Findings, n.gitFindings(h.Peers)...)
-	r.Findings = append(r.Findings, voterFindings(sites, n.Git.Leader)...)
-	r.Findings = append(r.Findings, n.capabilityFindings()...)
-	r.Findings = append(r.Findings, BinaryFindings()...)
-	r.Findings = append(r.Findings, n.Features...)
-	for i := range h.Peers {
-		report := n.neighborReport(&h.Peers[i], placeOf(h.Peers[i].Name, sites))
-		noteReplaced(&report, n.successorOf(&h.Peers[i], &h))
-		if strings.Contains(report.Do, "network forget") {
-			if warning := n.ForgetWarning(h.Peers[i].ID); warning != "" {
+	d.Add("mesh", slices.Concat(meshFindings(&h), copyFindings(n.Member.Copying()), siteFindings(sites, n.olderNodes()), stallFindings(&h))...)
+	d.Add("folders", n.folderFindings()...)
+	d.Add("git", n.gitFindings(h.Peers)...)
+	d.Add("git", voterFindings(sites, n.Git.Leader)...)
+	d.Add("mesh", n.capabilityFindings()...)
+	if !n.Brief {
+		d.Add("git", n.omittedFindings()...)
+		d.Add("binary", BinaryFindings()...)
+	}
+	for _, p := range h.Peers {
+		report := n.neighborReport(&p, placeOf(p.Name, sites))
+		noteReplaced(&report, n.successorOf(&p, &h))
+		if mayBeLost := !report.Reachable && !p.Outdated && report.Level == api.LevelAct; mayBeLost {
+			if warning := n.ForgetWarning(p.ID); warning != "" {
 				report.Do += " ; " + warning
 			}
 		}
-		r.Neighbors = append(r.Neighbors, report)
+		d.Report.Neighbors = append(d.Report.Neighbors, report)
 	}
 	for _, node := range h.Carried {
-		r.Neighbors = append(r.Neighbors, carriedReport(node, time.Now()))
+		d.Report.Neighbors = append(d.Report.Neighbors, carriedReport(node, time.Now()))
 	}
-	for _, f := range r.Findings {
-		r.OK = r.OK && f.Level != api.LevelAct
-	}
-	for _, f := range r.Neighbors {
-		r.OK = r.OK && f.Level != api.LevelAct
-	}
-	return r
+	d.count("neighbors", api.Map(d.Report.Neighbors, func(r api.NeighborReport) api.Finding { return r.Finding }))
+	return d
+}
+
+// FailureFinding reports background work that keeps failing.
+func FailureFinding(f task.Failure) api.Finding {
+	text := fmt.Sprintf("%q has failed %d times in a row, for %s: %v", f.What, f.Count, words.Duration(time.Since(f.Since)), f.Last)
+	return advise(api.LevelAct, "background", text, "mend what the error names, and see the node's log; the work is tried again")
 }
 
 // neighborReport prefers a measured clock to the estimate from the node's last save, which may be outdated.

@@ -23,7 +23,6 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 		}
 		all = append(all, advise(api.LevelAct, "git", "the mirror "+where+" gets no changes: "+err.Error(), do))
 	}
-	all = append(all, n.omittedFindings()...)
 	all = append(all, rebuiltFindings(n.DataDir)...)
 	if err := n.Quorum.Suspended(); err != nil {
 		all = append(all, advise(api.LevelAct, "git", "this node does not vote about the history: "+err.Error(), "free space or repair the disk; it then votes again by itself"))
@@ -145,7 +144,7 @@ func (n *Node) omittedFindings() []api.Finding {
 	})
 	switch {
 	case err != nil:
-		return []api.Finding{advise(api.LevelAct, "git", "list the pages that clones lack: "+err.Error(), "check the disk")}
+		return []api.Finding{advise(api.LevelNote, "git", "list the pages that clones lack: "+err.Error(), "check the disk")}
 	case total == 0:
 		return nil
 	case total > maxOmitted:

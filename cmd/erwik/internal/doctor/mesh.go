@@ -80,6 +80,9 @@ func (n *Node) addressFindings(ctx context.Context, h *cluster.Health) (all []ap
 			all = append(all, advise(api.LevelAct, "address", "other nodes dial "+a+", which works only on this machine", "start with --advertise HOST:PORT, with a host that the other nodes can reach"))
 			continue
 		}
+		if n.Brief {
+			continue
+		}
 		probing, cancel := context.WithTimeout(ctx, probeTime)
 		conn, err := n.DialSelf(probing, a)
 		cancel()
@@ -116,8 +119,6 @@ func alarmFinding(a cluster.Alarm) api.Finding {
 		f.Do = "check its machine; this node ignores its messages. If you do not trust it:  erwik network ban " + a.Node + " --data DIR"
 	case mesh.AlarmBanned:
 		f.Level, f.Do = api.LevelNote, "see  erwik network bans"
-	case mesh.AlarmDead:
-		f.Level, f.Do = api.LevelNote, "see this node below; removed nodes are not listed"
 	default:
 		f.Do = "see docs/OPERATING.md"
 	}
@@ -151,7 +152,7 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 		r.Text = "reachable only via " + p.Via // what it holds is known to its neighbors only
 		r.Do = "saves use the other route. For a direct link: " + dialAdvice(failure)
 	default:
-		r.Text = fmt.Sprintf("%s for %s; %s. Its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)), balance(&r))
+		r.Text = fmt.Sprintf("%s for %s; its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)))
 		r.Level, r.Do = api.LevelAct, dialAdvice(failure)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
 		mayAnswer := !errors.Is(failure, cause.ErrOtherKey)
 		if p.State == mesh.StateUnreachable && api.Seconds(p.GoneFor) < lagTolerance && mayAnswer {
@@ -179,13 +180,10 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 	return r
 }
 
-// balance describes the missing commits of both sides.
+// balance describes the commits that this node and a reachable one are missing.
 func balance(r *api.NeighborReport) string {
-	if r.Reachable {
-		if r.Lacks == 0 && r.Has == 0 {
-			return "in sync"
-		}
-		return fmt.Sprintf("it misses %s (for %s), this node misses %d", words.Count(r.Lacks, "commit"), words.Duration(api.Seconds(r.LacksFor)), r.Has)
+	if r.Lacks == 0 && r.Has == 0 {
+		return "in sync"
 	}
-	return fmt.Sprintf("%s ago it missed at most %s, and this node at least %d", words.Duration(api.Seconds(r.AsOf)), words.Count(r.Lacks, "commit"), r.Has)
+	return fmt.Sprintf("it misses %s (for %s), this node misses %d", words.Count(r.Lacks, "commit"), words.Duration(api.Seconds(r.LacksFor)), r.Has)
 }

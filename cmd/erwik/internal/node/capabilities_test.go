@@ -16,7 +16,7 @@ func awaitDiagnosis(t *testing.T, n *Node, text string, present bool) {
 	t.Helper()
 	const limit = 3 * time.Minute // a node may wait a minute before it dials again
 	timing.Within(t, limit, "the diagnosis of "+n.cfg.Name, func() error {
-		report := fmt.Sprint(n.diagnose(t.Context()))
+		report := fmt.Sprint(n.diagnose(t.Context(), true).Report)
 		if strings.Contains(report, text) != present {
 			return fmt.Errorf("want %q to be there: %v\n%s", text, present, report)
 		}

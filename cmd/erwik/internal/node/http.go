@@ -18,7 +18,6 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/https"
@@ -117,14 +116,27 @@ func (n *Node) Ready() (ready bool, reason string) {
 	return ready, "joining"
 }
 
-func (n *Node) diagnose(ctx context.Context) *api.Report {
+// diagnose asks all parts. Only if it is thorough do they check themselves first.
+func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
+	if thorough {
+		checkParts(ctx, n.parts())
+	}
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
-		Features: askParts(ctx, n.parts()), ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: uniqueNames{n.member}.NameOf,
-		DialSelf: n.cfg.dialSelf,
+		ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: uniqueNames{n.member}.NameOf,
+		DialSelf: n.cfg.dialSelf, Brief: !thorough,
 	}
-	return examined.Diagnose(ctx)
+	d := examined.Diagnose(ctx)
+	for _, p := range n.parts() {
+		if p.findings != nil {
+			d.Add(p.name, p.findings()...)
+		}
+	}
+	if thorough { // it looks at all pages, and has only notes
+		d.Add("caches", n.wiki.Catalog.Findings()...)
+	}
+	return d
 }
 
 func (n *Node) serveHTTP() error {

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"context"
+	"maps"
 	"runtime/debug"
 	"slices"
 
@@ -20,7 +22,13 @@ func (n *Node) samples(yield func(metrics.Sample)) {
 	if n.backups != nil {
 		samples.Backups(n.backups.Status(), yield)
 	}
-	problemSamples(n.parts(), yield)
+	problems := n.diagnose(context.Background(), false).Problems
+	for _, part := range slices.Sorted(maps.Keys(problems)) {
+		yield(metrics.Sample{
+			Name: "erwik_problems", Help: "Findings that need the operator, by part of the node; erwik doctor lists them.",
+			Labels: [][2]string{{"part", part}}, Value: float64(problems[part]),
+		})
+	}
 	if n.certificate != nil {
 		samples.Certificate(n.certificate.Expiry(), yield)
 	}

@@ -81,6 +81,7 @@ type Node struct {
 	files        *doctor.Files
 	proxies      *doctor.Proxies
 	strangers    doctor.Strangers
+	failures     task.Failures // of all background work that has log
 	buckets      *kv.Store
 	broker       *broker.Broker // nil if it is off
 	runtime      *runtime.Runtime
@@ -124,7 +125,8 @@ func Start(cfg Config) (*Node, error) {
 }
 
 func newNode(cfg Config) *Node {
-	n := &Node{cfg: cfg, log: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), feed: server.NewFeed(), failed: make(chan error, 1)}
+	n := &Node{cfg: cfg, feed: server.NewFeed(), failed: make(chan error, 1)}
+	n.log = n.failures.Watch(cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)))
 	n.accessOpen, n.guesses = make(chan struct{}), guess.ForTokens()
 	n.proxies = doctor.NewProxies(cfg.Proxies)
 	n.erasures.node = n

@@ -58,7 +58,7 @@ func TestFailedStartLeaksNothing(t *testing.T) {
 			return nil
 		})
 	}
-	if n := start(t, Config{Name: "e1", Data: data}); n.diagnose(t.Context()).Name != "e1" {
+	if n := start(t, Config{Name: "e1", Data: data}); n.diagnose(t.Context(), true).Report.Name != "e1" {
 		t.Error("the node does not know its name")
 	}
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/erwik/erwik/internal/team/notify"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
-	"github.com/erwik/erwik/wiki/metrics"
 )
 
 // checkTime is how long doctor waits for the checks of the parts. Those that take longer say so in their findings.
@@ -59,7 +58,7 @@ const ofPrograms = "the data of programs"
 // parts lists all parts, also those that are switched off: their data may still be there.
 func (n *Node) parts() []part {
 	return []part{
-		// Package doctor examines the store, the mesh and the caches further, and package storage backs up the store.
+		// Package doctor examines the store, the mesh, git and the folders, and package storage backs up the store.
 		{
 			name:    "store",
 			entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "incoming", "chunks", "mark", "pool", "repair", "damaged"},
@@ -134,6 +133,7 @@ func (n *Node) parts() []part {
 		togetherPart(n),
 		certificatePart(n.certificate, n.serviceCertificates),
 		schedulePart(n.backups),
+		{name: "background", findings: func() []api.Finding { return api.Map(n.failures.Lasting(), doctor.FailureFinding) }},
 	}
 }
 
@@ -228,8 +228,8 @@ func (done forgotten) ask(ctx context.Context, parts []part, erased *storage.Era
 	return failures
 }
 
-// askParts has every part check itself, and returns all findings.
-func askParts(ctx context.Context, parts []part) (all []api.Finding) {
+// checkParts has every part bring its findings up to date.
+func checkParts(ctx context.Context, parts []part) {
 	ctx, cancel := context.WithTimeout(ctx, checkTime)
 	defer cancel()
 	var checking sync.WaitGroup
@@ -239,23 +239,4 @@ func askParts(ctx context.Context, parts []part) (all []api.Finding) {
 		}
 	}
 	checking.Wait()
-	for _, p := range parts {
-		if p.findings != nil {
-			all = append(all, p.findings()...)
-		}
-	}
-	return all
-}
-
-func problemSamples(parts []part, yield func(metrics.Sample)) {
-	for _, p := range parts {
-		if p.findings == nil {
-			continue
-		}
-		problems := slices.DeleteFunc(p.findings(), func(f api.Finding) bool { return f.Level != api.LevelAct })
-		yield(metrics.Sample{
-			Name: "erwik_problems", Help: "Findings that need the operator, by part of the node; erwik doctor lists them.",
-			Labels: [][2]string{{"part", p.name}}, Value: float64(len(problems)),
-		})
-	}
 }

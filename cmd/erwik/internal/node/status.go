@@ -18,10 +18,7 @@ func (n *Node) statusRoutes() []route.Route {
 				return nil, p.Deny("read all pages")
 			}
 			c.NoStore()
-			report := n.diagnose(c.Context())
-			// The catalog is no part, because the metrics would then look at all pages.
-			report.Findings = append(report.Findings, n.wiki.Catalog.Findings()...)
-			return report, nil
+			return &n.diagnose(c.Context(), true).Report, nil
 		}),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
