@@ -92,6 +92,7 @@ func TestBrowserSuspension(t *testing.T) {
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
 	n.MustPut("Pay", "Salaries\n")
 	n.MustPut("Plan", "- [ ] Hire\n")
+	n.RestartAsUpgraded() // a new wiki does not ask
 	n.Administer("user", "add", "ann", "--role", "admin", "--password-file", harness.SecretFile(t, harness.Password))
 	n.Administer("user", "add", "bob", "--role", "editor", "--password-file", harness.SecretFile(t, harness.Password))
 	n.Administer("user", "invite", "amy", "--role", "reader")

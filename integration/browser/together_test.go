@@ -347,6 +347,7 @@ func TestBrowserAloneStaysAlone(t *testing.T) {
 	inBothEditors(t, func(t *testing.T, ann *browser) {
 		n := harness.NewNode(t, "elm").Start().AwaitReady()
 		n.MustPut("Notes", "alpha\n")
+		n.RestartAsUpgraded() // a new wiki needs no admin
 		ann.editAs("Ann", n.Address).typeAfter("alpha", " beta")
 		ann.awaitText("Draft kept")
 		const asked = `performance.getEntriesByType("resource").some((r) => r.name.includes("together"))`

@@ -34,7 +34,7 @@ func checkAppsShutOut(t *testing.T, old release) {
 	a.AwaitServed("hello/", "hello")
 	b.WantRefusal("still draining: a: this release does not know", "stop", "hello", "--now")
 	deploy := harness.RunDiarist(t, "--env", "V=1")
-	b.WantRefusal("these nodes would ignore --volume: a", append(deploy, "--yes")...)
+	b.WantRefusal("--volume: these nodes have not announced .*: a", append(deploy, "--yes")...)
 
 	a.Stop()
 	a.Binary = ""
@@ -84,13 +84,13 @@ web: echo "[$NODE_ENV|$AT|$(cat $DATA_DIR/step)]" >index.html; exec python3 -m h
 	a.MustOperate(deploy...)
 	b.AwaitServed("app/", asBefore)
 	harness.WantText(t, b.MustOperate("redeploy", "app", "--yes", "--schedule", "0 4 * * 7"), "runs without the expansion")
-	b.WantRefusal("these nodes would ignore --mount.*: a", append(deploy, "--mount", "data", "--yes")...)
+	b.WantRefusal("--mount.*: these nodes have not announced .*: a", append(deploy, "--mount", "data", "--yes")...)
 
 	a.Stop()
 	a.Binary = ""
 	a.Start().AwaitServed("app/", asBefore)
 	b.AwaitOutput("add --yes", append(deploy, "--mount", "data")...)
-	b.MustOperate(append(deploy, "--mount", "data", "--yes")...)
+	harness.WantText(t, b.MustOperate(append(deploy, "--mount", "data", "--yes")...), "ends rollbacks")
 	b.WantCall("app/", 200, "[|"+a.Dir+"/volumes/app|released]")
 	wantShutOut(t, old, a, b)
 }

@@ -73,7 +73,7 @@ func messagesInGo(code []source) uses {
 var shownInPages = []string{
 	"internal/route", "internal/team/access", "internal/team/comment", "internal/team/watch", "internal/team/favourite",
 	"wiki/html", "wiki/files", "wiki/internal/mount", "wiki/internal/scoped", "internal/team/order",
-	"cmd/erwik/internal/webimport",
+	"cmd/erwik/internal/webimport", "internal/state/capability",
 }
 
 // keyArguments says, by function, which arguments are keys of the catalogue of errors.

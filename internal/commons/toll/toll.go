@@ -26,9 +26,6 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// Capability says that a node's gateway names callers and charges prices, and that it follows policies.
-const Capability = "sharing"
-
 // Mesh describes the nodes.
 type Mesh interface {
 	Nodes() []api.Node
@@ -51,7 +48,7 @@ type Registry interface {
 // Capabilities is the part of [capability.Tracker] that shuts older releases out.
 type Capabilities interface {
 	Active(capability string) bool
-	Activate(ctx context.Context, capability string) error
+	Activate(ctx context.Context, capability string, confirmed bool) error
 }
 
 // Hosting is the runtime. It asks the toll for ranks and owners, and so opens after it.
@@ -119,7 +116,7 @@ func Open(cfg Config) (*Toll, error) {
 	if err := errors.Join(t.ledger.Refresh(), t.policy.Refresh(), t.loadScores()); err != nil {
 		return nil, errors.Join(err, t.Close())
 	}
-	if t.switchOn() || cfg.Capabilities.Active(Capability) {
+	if t.switchOn() || cfg.Capabilities.Active(capability.Sharing) {
 		t.want()
 	}
 	return t, nil
@@ -207,16 +204,8 @@ func (t *Toll) checkOn() error {
 	return nil
 }
 
-func (t *Toll) activate(ctx context.Context) error {
-	err := t.cfg.Capabilities.Activate(ctx, Capability)
-	if errors.Is(err, capability.ErrHeldBack) {
-		return route.Refuse(http.StatusConflict, "held_back", "see: erwik doctor", "%v", err)
-	}
-	return err
-}
-
 func (t *Toll) enableCredits(ctx context.Context) error {
-	if err := t.activate(ctx); err != nil {
+	if err := t.cfg.Capabilities.Activate(ctx, capability.Sharing, true); err != nil {
 		return err
 	}
 	defer t.switchOn()
@@ -224,7 +213,7 @@ func (t *Toll) enableCredits(ctx context.Context) error {
 }
 
 func (t *Toll) preparePolicy(ctx context.Context, page string) error {
-	if err := t.activate(ctx); err != nil {
+	if err := t.cfg.Capabilities.Activate(ctx, capability.Sharing, true); err != nil {
 		return err
 	}
 	return t.cfg.CarryRules(ctx, page)

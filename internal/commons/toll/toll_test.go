@@ -69,9 +69,9 @@ func (p parts) Dialable(context.Context, storage.NodeID) bool {
 	return true
 }
 
-func (p parts) Activate(context.Context, string) error {
+func (p parts) Activate(context.Context, string, bool) error {
 	if p.heldBack {
-		return capability.ErrHeldBack
+		return route.Refuse(409, capability.HeldBack, "upgrade it", "a node lacks it")
 	}
 	return nil
 }

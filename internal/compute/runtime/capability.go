@@ -3,50 +3,34 @@ package runtime
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
-)
-
-const (
-	// Capability says that a node obeys the settings that release 0.3.0 would drop without a word.
-	Capability = "apps"
-	// MountsCapability says the same of release 0.4.0.
-	MountsCapability = "mounts"
 )
 
 // extension is a set of settings that an older release would ignore.
 type extension struct {
 	capability string
-	older      string // that release
 	bornOp     string // asks a node whether a release with the capability has created it
 	used       func(*version) []string
-	mark       func(*storage.Store) error
 }
 
 func appsExtension() extension {
-	return extension{Capability, "0.3.0", opBorn, (*version).appSettings, (*storage.Store).MarkExtended}
+	return extension{capability.Apps, opBorn, (*version).appSettings}
 }
 
 func mountsExtension() extension {
-	return extension{MountsCapability, "0.4.0", opBornWithMounts, (*version).mountSettings, (*storage.Store).MarkMounts}
+	return extension{capability.Mounts, opBornWithMounts, (*version).mountSettings}
 }
 
 func extensions() []extension { return []extension{appsExtension(), mountsExtension()} }
-
-// Capabilities is the part of [capability.Tracker] that the runtime uses.
-type Capabilities interface {
-	Lacking(capability string) (lacking, unheard []string, err error)
-	Active(capability string) bool
-	Activate(ctx context.Context, capability string) error
-}
 
 // bornState names a stored value: the node's store was empty when a release with the capability opened it.
 func (e extension) bornState() string { return "runtime/born-with-" + e.capability }
@@ -66,7 +50,7 @@ func NoteBirth(store *storage.Store) error {
 // capabilityGate guards the first use of each extension, since that use ends rollback.
 type capabilityGate struct {
 	store         *storage.Store
-	capabilities  Capabilities
+	capabilities  capability.Gate
 	log           *slog.Logger
 	isBornCapable func(ctx context.Context, node storage.NodeID, e extension) bool // asks that node
 }
@@ -105,7 +89,7 @@ func namesOfUsed(all []setting) (names []string) {
 	return names
 }
 
-// appSettings names what a version has that needs [Capability].
+// appSettings names what a version has that needs [capability.Apps].
 func (v *version) appSettings() []string {
 	s := &v.Spec
 	return namesOfUsed([]setting{
@@ -121,7 +105,7 @@ func (v *version) appSettings() []string {
 	})
 }
 
-// mountSettings names what a version has that needs [MountsCapability].
+// mountSettings names what a version has that needs [capability.Mounts].
 func (v *version) mountSettings() []string {
 	return namesOfUsed([]setting{
 		{"--mount", len(v.Spec.Mounts) > 0},
@@ -137,7 +121,7 @@ func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, r
 	err := g.mayActivate(ctx, mountsExtension(), v, confirmed)
 	refusal, refused := errors.AsType[*route.Error](err)
 	if refused && len(v.Spec.Mounts) == 0 && v.Spec.SchedulePath == "" {
-		report.printf("warning: this version runs without %s: %s; %s", strings.Join(v.mountSettings(), " and "), refusal.Detail, refusal.Next)
+		report.printf("warning: this version runs without %s; %s", refusal.Detail, refusal.Next)
 		v.Expand, v.ReleaseID = false, ""
 	} else if err != nil {
 		return err
@@ -145,40 +129,35 @@ func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, r
 	return g.mayActivate(ctx, appsExtension(), v, confirmed)
 }
 
-// mayActivate refuses the first version that needs the capability, unless all members have that, and nobody is
-// surprised that it ends rollback.
+// mayActivate is [capability.Check] for a version, and names its settings in a refusal. It also spares the wikis of
+// releases 0.4.0 and 0.5.0 the question, as those releases did, because their scripts have no --yes.
 func (g capabilityGate) mayActivate(ctx context.Context, e extension, v *version, confirmed bool) error {
-	settings := strings.Join(e.used(v), " and ")
-	if settings == "" || g.capabilities.Active(e.capability) {
+	if !e.isUsedBy(v) {
 		return nil
 	}
-	lacking, unheard, err := g.capabilities.Lacking(e.capability)
-	switch {
-	case err != nil:
+	err := capability.Check(g.capabilities, e.capability, confirmed)
+	refusal, refused := errors.AsType[*route.Error](err)
+	if !refused {
 		return err
-	case len(lacking) > 0:
-		return route.Refuse(http.StatusConflict, "held_back", "upgrade, forget or ban them",
-			"these nodes would ignore %s: %s", settings, strings.Join(lacking, ", "))
-	case len(unheard) > 0:
-		return route.Refuse(http.StatusConflict, "held_back", "start, forget or ban them",
-			"this node has not heard what these nodes support: %s", strings.Join(unheard, ", "))
-	case !confirmed && !g.foundedCapable(ctx, e):
-		return route.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
-			"after the first use of %s, release %s can neither link to this mesh nor open its data directories and backups", settings, e.older)
 	}
-	return nil
+	if refusal.Code == capability.Unconfirmed {
+		if g.foundedCapable(ctx, e) {
+			return nil
+		}
+		refusal.Next = i18n.Phrase("to go ahead, deploy with --yes, or add confirm=true to the query")
+	}
+	refusal.Detail = i18n.Format("%s: %s", strings.Join(e.used(v), " and "), refusal.Detail)
+	return refusal
 }
 
 // activate precedes the record of a version that admit has allowed.
-func (g capabilityGate) activate(ctx context.Context, v *version) error {
+func (g capabilityGate) activate(ctx context.Context, v *version, report progress) error {
+	ctx = capability.WithWarning(ctx, func(warning string) { report("warning: " + warning) })
 	for _, e := range extensions() {
 		if !e.isUsedBy(v) {
 			continue
 		}
-		if err := g.capabilities.Activate(ctx, e.capability); err != nil {
-			return fmt.Errorf("activate the capability %w", err)
-		}
-		if err := e.mark(g.store); err != nil {
+		if err := g.capabilities.Activate(ctx, e.capability, true); err != nil {
 			return err
 		}
 	}
@@ -197,7 +176,7 @@ func (g capabilityGate) shutOutOlder(all map[string]deployment) {
 		if !slices.ContainsFunc(versions, e.isUsedBy) {
 			continue
 		}
-		if err := e.mark(g.store); err != nil {
+		if err := g.capabilities.Enforce(e.capability); err != nil {
 			g.log.Error("raise the format of the data directory", "err", err)
 		}
 	}

@@ -25,7 +25,7 @@ func TestFirstUseOfTheCapability(t *testing.T) {
 		m.obey()
 		m.lacking = []string{"old"}
 		wantText(t, m.change("deployments", webRequest).Version, "v1-")
-		wantText(t, m.change("deployments?confirm=true", graceful).Error, "these nodes would ignore --grace: old")
+		wantText(t, m.change("deployments?confirm=true", graceful).Error, "--grace: these nodes have not announced that they support this: old")
 		m.lacking = nil
 		wantText(t, m.change("deployments", graceful).Code, "confirm")
 

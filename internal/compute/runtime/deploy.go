@@ -90,7 +90,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		return nil, err
 	}
 	hint = "" // the plan works
-	if err := r.gate.activate(ctx, v); err != nil {
+	if err := r.gate.activate(ctx, v, report); err != nil {
 		return nil, err
 	}
 	if s.Volume && old.Home == nil {

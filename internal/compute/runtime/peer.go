@@ -26,10 +26,10 @@ const (
 	opCreateVolume = "create-volume"
 	opRemoveVolume = "remove-volume" // once its service does not use it there
 	opLogs         = "logs"
-	opBorn         = "born" // say whether a release with [Capability] has created the node
+	opBorn         = "born" // say whether a release with [capability.Apps] has created the node
 	opEnd          = "end"  // end the instances of a stopped service
 
-	// Nodes with [MountsCapability] also know these.
+	// Nodes with [capability.Mounts] also know these.
 	opBornWithMounts = "born-with-mounts"
 	opRelease        = "release" // run the release step of a version without a volume
 	opStray          = "stray"   // say which files the instances of a service lose when a version replaces them

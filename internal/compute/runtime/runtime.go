@@ -26,6 +26,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -40,7 +41,7 @@ type Config struct {
 	OwnNames []string // under which the node shows the wiki, in ASCII and lower case
 
 	Store        *storage.Store
-	Capabilities Capabilities
+	Capabilities capability.Gate
 	Blobs        *blob.Store
 	Mesh         Mesh
 	Facts        fact.Kind

@@ -3,6 +3,7 @@ package erase
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -93,15 +95,15 @@ func (s *Service) effects(rewrite api.MainRewrite, cost int) (all []i18n.Message
 		all = append(all, i18n.Format("this exceeds %d revisions in a day, so each node only hides them until its operator runs: erwik erase confirm",
 			ledger.DailyLimit))
 	}
-	if !s.cfg.Capabilities.Active(Capability) {
-		all = append(all, i18n.Phrase("after this first erasure, older versions of erwik can neither join nor open the data"))
+	err = capability.Check(s.cfg.Capabilities, capability.Erase, false)
+	refusal, refused := errors.AsType[*route.Error](err)
+	switch {
+	case !refused:
+		return all, err
+	case refusal.Code == capability.HeldBack:
+		return append(all, refusal.Detail, refusal.Next), nil
 	}
-	nodes, err := s.holdingBack()
-	if len(nodes) > 0 {
-		refusal := heldBack(nodes)
-		all = append(all, refusal.Detail, refusal.Next)
-	}
-	return all, err
+	return append(all, refusal.Detail), nil
 }
 
 // remains says what stays in the wiki itself.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/erase/pattern"
 	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -62,7 +62,7 @@ func (s *Service) erase(ctx context.Context, by route.Principal, request api.Era
 	if request.Plan != "" && request.Plan != p.Plan {
 		return nil, errPlanChanged
 	}
-	if err := s.activate(ctx); err != nil {
+	if err := s.cfg.Capabilities.Activate(ctx, capability.Erase, request.Yes); err != nil {
 		return nil, err
 	}
 	p.ID, err = s.record(ctx, by.Actor(), selected)
@@ -158,36 +158,4 @@ func (s *Service) selectRevisions(ctx context.Context, path string, revisions []
 		commits = append(commits, all[at])
 	}
 	return s.selector.Revisions(ctx, path, commits)
-}
-
-// holdingBack returns the nodes that keep the mesh from its first erasure.
-func (s *Service) holdingBack() ([]string, error) {
-	if s.cfg.Capabilities.Active(Capability) {
-		return nil, nil
-	}
-	lacking, unheard, err := s.cfg.Capabilities.Lacking(Capability)
-	return append(lacking, unheard...), err
-}
-
-func heldBack(nodes []string) *route.Error {
-	return &route.Error{
-		Status: http.StatusConflict, Code: "held_back",
-		Detail: i18n.Format("these nodes have not announced that they can erase: %s", words.List(nodes)),
-		Next: i18n.Format("start them with this version of erwik, or do without them: erwik network forget %s",
-			words.Quote(nodes[0])),
-	}
-}
-
-func (s *Service) activate(ctx context.Context) error {
-	nodes, err := s.holdingBack()
-	if err != nil {
-		return err
-	}
-	if len(nodes) > 0 {
-		return heldBack(nodes)
-	}
-	if err := s.cfg.Capabilities.Activate(ctx, Capability); err != nil {
-		return err
-	}
-	return s.cfg.Store.MarkErased()
 }

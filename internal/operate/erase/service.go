@@ -36,9 +36,6 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// Capability says that a node reads stubs and obeys erasures. The first erasure activates it.
-const Capability = "erase"
-
 const retryAfter = 3 * time.Second
 
 // Wiki is what erasures need of pages and comments.
@@ -74,7 +71,7 @@ type Mesh interface {
 	NameOf(storage.NodeID) string
 	// IsCarried reports whether only sticks reach a member.
 	IsCarried(storage.NodeID) bool
-	// Peers returns the reachable nodes that have the [Capability], the nearest first.
+	// Peers returns the reachable nodes that have the [capability.Erase], the nearest first.
 	Peers() []storage.NodeID
 	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
 	// Copying is nil unless this node is catching up.

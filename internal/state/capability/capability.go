@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -32,9 +31,6 @@ type Mesh interface {
 	Required() []string
 }
 
-// ErrHeldBack is the error of [Tracker.Activate] while a member has not announced the capability.
-var ErrHeldBack = errors.New("not supported by all nodes")
-
 const (
 	statePrefix = api.AnnouncementState
 	retryAfter  = time.Second
@@ -46,6 +42,7 @@ type Tracker struct {
 	mesh        Mesh
 	activations *record.Table[struct{}] // by capability
 	running     *task.Group
+	enforced    sync.Map // the capabilities for which Enforce has succeeded
 
 	mu        sync.Mutex
 	announced map[string][]string // by state name
@@ -67,13 +64,14 @@ func Open(store *storage.Store, mesh Mesh, log *slog.Logger) (*Tracker, error) {
 	loop := task.Loop{
 		What: "track capabilities", Logger: log, Retry: retryAfter, Wake: task.On(mesh.ListChanged, t.activations.Changed),
 	}
-	loop.Start(t.running, func(context.Context) error { return errors.Join(t.noteAnnouncements(), t.enforce()) })
+	loop.Start(t.running, func(context.Context) error { return errors.Join(t.noteAnnouncements(), t.enforceAll()) })
 	return t, nil
 }
 
-// Close must be called before the mesh and the store are closed.
+// Close must be called before the mesh and the store are closed. It enforces what has arrived in the last moment,
+// as from a stick while the node is stopped.
 func (t *Tracker) Close() error {
-	return errors.Join(t.running.Close(), t.activations.Close())
+	return errors.Join(t.running.Close(), t.enforceAll(), t.activations.Close())
 }
 
 // noteAnnouncements stores what the reachable and the carried nodes announce, so that it still counts while they sleep.
@@ -94,11 +92,11 @@ func (t *Tracker) noteAnnouncements() error {
 	return nil
 }
 
-// enforce makes the mesh require what any member has activated. No later ban takes that back.
-func (t *Tracker) enforce() error {
+// enforceAll enforces what any member has activated. No later ban takes that back.
+func (t *Tracker) enforceAll() error {
 	all, err := t.activations.All()
 	for _, r := range all {
-		err = errors.Join(err, t.mesh.Require(r.Key))
+		err = errors.Join(err, t.Enforce(r.Key))
 	}
 	return err
 }
@@ -128,26 +126,4 @@ func (t *Tracker) Lacking(capability string) (lacking, unheard []string, err err
 // Active reports whether a feature may use what older nodes would misread.
 func (t *Tracker) Active(capability string) bool {
 	return slices.Contains(t.mesh.Required(), capability)
-}
-
-// Activate makes a capability active on all nodes, for ever.
-func (t *Tracker) Activate(ctx context.Context, capability string) error {
-	if t.Active(capability) {
-		return nil
-	}
-	lacking, unheard, err := t.Lacking(capability)
-	if err != nil {
-		return err
-	}
-	if len(lacking) > 0 {
-		return fmt.Errorf("%s: %w; upgrade, forget or ban %s", capability, ErrHeldBack, strings.Join(lacking, ", "))
-	}
-	if len(unheard) > 0 {
-		err := fmt.Errorf("%s: this node has not heard what these nodes support; start, forget or ban %s", capability, strings.Join(unheard, ", "))
-		return cause.Mark(err, ErrHeldBack)
-	}
-	if err := t.activations.Put(ctx, capability, struct{}{}); err != nil {
-		return err
-	}
-	return t.enforce()
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -108,21 +109,21 @@ func TestActivationNeedsAllMembersAndLasts(t *testing.T) {
 		mesh := new(fakeMesh)
 		tracker := open(t, store, mesh)
 		mesh.reach('a', "other")
-		err := tracker.Activate(t.Context(), "x")
-		if !errors.Is(err, ErrHeldBack) || !strings.HasSuffix(err.Error(), "upgrade, forget or ban a") || tracker.Active("x") {
+		err := tracker.Activate(t.Context(), "x", true)
+		if codeOf(err) != HeldBack || !strings.HasSuffix(err.Error(), "they support this: a") || tracker.Active("x") {
 			t.Fatal(err)
 		}
 		mesh.reach('a', "other", "x")
-		err = tracker.Activate(t.Context(), "x")
-		if !errors.Is(err, ErrHeldBack) || !strings.HasSuffix(err.Error(), "start, forget or ban b") || tracker.Active("x") {
+		err = tracker.Activate(t.Context(), "x", true)
+		if codeOf(err) != HeldBack || !strings.HasSuffix(err.Error(), "not heard what these nodes support: b") || tracker.Active("x") {
 			t.Fatal(err)
 		}
 		mesh.reach('b', "x")
-		if err := tracker.Activate(t.Context(), "x"); err != nil || !tracker.Active("x") {
+		if err := tracker.Activate(t.Context(), "x", true); err != nil || !tracker.Active("x") {
 			t.Fatal(err)
 		}
 		mesh.reach('b')
-		if err := tracker.Activate(t.Context(), "x"); err != nil {
+		if err := tracker.Activate(t.Context(), "x", true); err != nil {
 			t.Errorf("a rollback of one node takes the capability back: %v", err)
 		}
 		tracker.Close()
@@ -185,9 +186,16 @@ func TestNoActivationOnAFailedStore(t *testing.T) {
 		mesh.reach('a', "x")
 		store.Close()
 		mesh.reach('b', "x")
-		err := tracker.Activate(t.Context(), "x")
-		if err == nil || errors.Is(err, ErrHeldBack) || tracker.Active("x") {
+		err := tracker.Activate(t.Context(), "x", true)
+		if err == nil || codeOf(err) == HeldBack || tracker.Active("x") {
 			t.Error(err)
 		}
 	})
+}
+
+func codeOf(err error) string {
+	if refusal, refused := errors.AsType[*route.Error](err); refused {
+		return refusal.Code
+	}
+	return ""
 }

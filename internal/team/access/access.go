@@ -24,6 +24,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/accounts"
 	"github.com/erwik/erwik/internal/team/access/age"
 	"github.com/erwik/erwik/internal/team/access/audit"
@@ -42,9 +43,7 @@ import (
 // Config configures a [Control].
 type Config struct {
 	Store        *storage.Store
-	Capabilities directory.Capabilities
-	// Require makes this node refuse nodes without a capability.
-	Require func(capability string) error
+	Capabilities capability.Gate
 	// PageName returns the name of the page or file at a commit's path, or "".
 	PageName func(path string) string
 	// ParseFolder returns a valid name of a folder in its normal form.
@@ -93,7 +92,7 @@ func Open(cfg Config) *Control {
 	// The store calls its watchers in order, so the log has an entry before the directory announces the change.
 	c.Audit = audit.Open(cfg.Store, cfg.Clock, append([]string{directory.RecordPrefix}, cfg.Audited...))
 	c.Directory = directory.Open(directory.Config{
-		Store: cfg.Store, Capabilities: cfg.Capabilities, Require: cfg.Require, PageName: cfg.PageName,
+		Store: cfg.Store, Capabilities: cfg.Capabilities, PageName: cfg.PageName,
 		SingleSignOn: cfg.SSO.Enabled(), MergeAccounts: cfg.MergeAccounts, Joining: cfg.Joining, Stuck: cfg.Stuck,
 		Logger: cfg.Logger, Clock: cfg.Clock,
 	})

@@ -2,11 +2,8 @@ package together
 
 import (
 	_ "embed"
-	"errors"
-	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 )
@@ -34,25 +31,21 @@ func (s *Service) activationRoutes() []route.Route {
 	}}
 }
 
+// isOn reports whether people can write together. In a new wiki, the first of them activates the capability.
+func (s *Service) isOn() bool {
+	return capability.Check(s.cfg.Capabilities, capability.Together, false) == nil
+}
+
 func (s *Service) activation(route.Call) (api.Together, error) {
-	if s.cfg.Capabilities.Active(Capability) {
+	if s.isOn() {
 		return api.Together{Active: true}, nil
 	}
-	lacking, unheard, err := s.cfg.Capabilities.Lacking(Capability)
+	lacking, unheard, err := s.cfg.Capabilities.Lacking(capability.Together)
 	return api.Together{HeldBackBy: append(lacking, unheard...)}, err
 }
 
 func (s *Service) activate(c route.Call) (api.Together, error) {
-	err := s.cfg.Capabilities.Activate(c.Context(), Capability)
-	if errors.Is(err, capability.ErrHeldBack) {
-		now, _ := s.activation(c) // that has just worked
-		return now, route.Refuse(http.StatusConflict, "held_back", "start them with this version of erwik, or forget them",
-			"these nodes have not announced that people can write together there: %s", words.List(now.HeldBackBy))
-	}
-	if err != nil {
-		return api.Together{}, err
-	}
-	return api.Together{Active: true}, s.board.markFormat()
+	return api.Together{Active: true}, s.cfg.Capabilities.Activate(c.Context(), capability.Together, true)
 }
 
 func (s *Service) activationPage(c route.Call) (route.Page, error) {

@@ -52,9 +52,8 @@ type board struct {
 	facts   *fact.Table[notice]
 	changed task.Signal // expiry has
 
-	mu       sync.Mutex
-	expiry   map[string]time.Time // of this node's invitations and refusals, by key
-	isMarked bool
+	mu     sync.Mutex
+	expiry map[string]time.Time // of this node's invitations and refusals, by key
 }
 
 func newBoard(cfg Config) *board {
@@ -76,9 +75,6 @@ func (b *board) run(ctx context.Context) {
 		b.announceMissing(now, announced)
 		b.announceMissing(announced, now)
 		announced = now
-		if err := b.markFormat(); err != nil {
-			return err
-		}
 		return b.expire()
 	})
 }
@@ -89,18 +85,6 @@ func (b *board) announceMissing(facts, in map[fact.Fact[notice]]bool) {
 			b.cfg.Announce(b.namesOf(f.Value))
 		}
 	}
-}
-
-// markFormat also acts when another node has activated the capability.
-func (b *board) markFormat() error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.isMarked || !b.cfg.Capabilities.Active(Capability) {
-		return nil
-	}
-	err := b.cfg.MarkFormat()
-	b.isMarked = err == nil
-	return err
 }
 
 func (b *board) expire() error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/team/together/changeset"
@@ -45,7 +46,7 @@ func (s *Service) listOffers(c route.Call, q asking) (offers, error) {
 	if err := checkPage(by, q.Page); err != nil {
 		return offers{}, err
 	}
-	all := offers{Active: s.cfg.Capabilities.Active(Capability), MayActivate: by.Can(route.Admin), HasAccounts: by.Accounts}
+	all := offers{Active: s.isOn(), MayActivate: by.Can(route.Admin), HasAccounts: by.Accounts}
 	all.Session, _ = s.sessionOf(q.Page)
 	refusals := s.board.about(q.Page, refusalKey)
 	for _, f := range s.board.about(q.Page, invitationKey) {
@@ -84,7 +85,7 @@ func (s *Service) open(c route.Call, q asking) (coedit.Draft, coedit.Writer, err
 	if err != nil {
 		return coedit.Draft{}, by, err
 	}
-	if !s.cfg.Capabilities.Active(Capability) {
+	if !s.isOn() {
 		return coedit.Draft{}, by, errInactive
 	}
 	d, err := s.cfg.Pages.Open(c.Context(), q.Page)
@@ -92,6 +93,8 @@ func (s *Service) open(c route.Call, q asking) (coedit.Draft, coedit.Writer, err
 		err = s.cfg.Pages.Check(d)
 	}
 	switch {
+	case err == nil:
+		err = s.cfg.Capabilities.Activate(c.Context(), capability.Together, false)
 	case errors.Is(err, coedit.ErrGone), errors.Is(err, coedit.ErrErased):
 		err = errUnsaved
 	case errors.Is(err, coedit.ErrConflict):

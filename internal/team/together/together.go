@@ -8,7 +8,6 @@ package together
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"log/slog"
 	"maps"
 	"net"
@@ -21,14 +20,13 @@ import (
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 )
 
 const (
-	// Capability guards the marks of commits. Without the rules for them, a node would show doubled text.
-	Capability = "together"
 	// Stream is the protocol by which a node follows a host.
 	Stream = "erwik-together"
 	// FolderName is that of the journals, in the data directory.
@@ -68,13 +66,6 @@ type People interface {
 	ParseAuthor(name string) (string, error)
 }
 
-// Capabilities is the part of the capability tracker that sessions need.
-type Capabilities interface {
-	Active(capability string) bool
-	Activate(ctx context.Context, capability string) error
-	Lacking(capability string) (lacking, unheard []string, err error)
-}
-
 // Config connects sessions to their node. All fields are required.
 type Config struct {
 	Self storage.NodeID
@@ -85,12 +76,10 @@ type Config struct {
 	Locator      pageref.Locator
 	Mesh         Mesh
 	People       People
-	Capabilities Capabilities
+	Capabilities capability.Gate
 	Facts        fact.Kind
 	// IsErased reports whether a commit is erased now.
 	IsErased func(storage.Hash) bool
-	// MarkFormat keeps older releases from opening the data directory. It is repeated.
-	MarkFormat func() error
 	// Announce tells open editors the pages whose sessions or invitations have changed.
 	Announce func(pages []string)
 	Logger   *slog.Logger
@@ -135,7 +124,7 @@ func (s *Service) EndStreams() { s.endStreams() }
 // Close saves the sessions that this node hosts. Their journals stay, so they go on after a restart.
 func (s *Service) Close() error {
 	s.endStreams()
-	return errors.Join(s.running.Close(), s.board.markFormat())
+	return s.running.Close()
 }
 
 func (s *Service) allRooms() []*room {

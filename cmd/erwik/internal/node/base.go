@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/lib/cause"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
@@ -83,6 +84,9 @@ func (n *Node) openStore() (err error) {
 	if err := runtime.NoteBirth(n.store); err != nil {
 		return err
 	}
+	if n.announced, err = capability.Announced(n.store, s.capabilities); err != nil {
+		return err
+	}
 	n.operatorKey, err = operator.Key(s.Data)
 	return err
 }
@@ -111,7 +115,7 @@ func (n *Node) openMesh() (err error) {
 	n.member, err = cluster.Open(cluster.Config{
 		Store: n.store, Dir: s.Data, Name: s.Name, Version: s.Version, MergeRules: merge.RulesVersion, Listen: n.Addr().String(), Advertise: s.Advertise,
 		Site:   s.MeshSite,
-		Secret: s.Secret, Join: s.Join, Token: n.token, Logger: n.log, Dial: s.Dial, PageName: pageName, Capabilities: s.capabilities,
+		Secret: s.Secret, Join: s.Join, Token: n.token, Logger: n.log, Dial: s.Dial, PageName: pageName, Capabilities: n.announced,
 		Greeter: greeter{n}, Publish: func(i *cluster.Item) { n.feed.Publish(i) }, Watched: func() bool { return n.feed.Readers() > 0 },
 	})
 	if err != nil {

@@ -3,27 +3,24 @@ package node
 import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
-	"github.com/erwik/erwik/internal/commons/toll"
-	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/operate/clock"
-	"github.com/erwik/erwik/internal/operate/erase"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/directory"
-	"github.com/erwik/erwik/internal/team/together"
 )
 
 // supported lists the capabilities of this binary. A name is never removed.
 func supported() []string {
 	return []string{
-		"records", directory.Capability, runtimeCapability, toll.Capability, kvCapability, clock.Capability,
-		directory.EpochCapability, directory.LoginsCapability, runtime.Capability, vouchersCapability, quorum.QuietCapability,
-		runtime.MountsCapability, erase.Capability, together.Capability, cluster.PipelineCapability,
+		"records", capability.Access, runtimeCapability, capability.Sharing, kvCapability, clock.Capability,
+		directory.EpochCapability, capability.Logins, capability.Apps, vouchersCapability, quorum.QuietCapability,
+		capability.Mounts, capability.Erase, capability.Together, cluster.PipelineCapability,
 	}
 }
 
 func (n *Node) openCapabilities() (err error) {
 	if n.capabilities, err = capability.Open(n.store, uniqueNames{n.member}, n.log); err == nil {
-		n.onClose(n.capabilities.Close)
+		n.onClose(func() error { return excuseFullDisk(n.log, n.capabilities.Close()) })
 	}
 	return err
 }
@@ -31,3 +28,14 @@ func (n *Node) openCapabilities() (err error) {
 // vouchersCapability says that a node can copy the history of a wiki that was restored under a new key. It is never
 // activated, because older nodes misread nothing.
 const vouchersCapability = "vouchers"
+
+// warnOfActivations lets the responses of some routes say if their request has ended rollbacks.
+func warnOfActivations(routes []route.Route) []route.Route {
+	for i, r := range routes {
+		routes[i].Handler.Serve = func(c route.Call) error {
+			c.R = c.R.WithContext(capability.WithWarning(c.Context(), func(warning string) { c.Warn(warning) }))
+			return r.Handler.Serve(c)
+		}
+	}
+	return routes
+}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/internal/state/capability"
 )
 
 func awaitDiagnosis(t *testing.T, n *Node, text string, present bool) {
@@ -46,12 +45,12 @@ func TestCapabilityActivation(t *testing.T) {
 		// Announcements outlive both nodes' processes.
 		must(errors.Join(office.Close(), laptop.Close(), old.Close()))
 		office = start(t, office.cfg)
-		if err := office.capabilities.Activate(t.Context(), "records"); !errors.Is(err, capability.ErrHeldBack) || !strings.HasSuffix(err.Error(), "ban old") {
+		if err := office.capabilities.Activate(t.Context(), "records", true); err == nil || !strings.HasSuffix(err.Error(), "they support this: old") {
 			t.Fatalf("activation beside an old node: %v", err)
 		}
 		_, err := office.member.Forget("old")
 		must(err)
-		must(office.capabilities.Activate(t.Context(), "records"))
+		must(office.capabilities.Activate(t.Context(), "records", true))
 
 		laptop = join(office, "laptop", laptop.cfg.Data, nil)
 		timing.Until(t, "the activation reaches the laptop", func() bool { return laptop.capabilities.Active("records") })
@@ -74,7 +73,7 @@ func TestAdviceAfterRollback(t *testing.T) {
 		laptop := start(t, Config{Name: "laptop", Secret: secret, Join: []string{office.Addr().String()}})
 		awaitDiagnosis(t, office, "node laptop reachable", true)
 		awaitAnnouncements(t, office)
-		if err := errors.Join(office.capabilities.Activate(t.Context(), "records"), laptop.Close()); err != nil {
+		if err := errors.Join(office.capabilities.Activate(t.Context(), "records", true), laptop.Close()); err != nil {
 			t.Fatal(err)
 		}
 		restart := func(capabilities []string) *Node {
@@ -106,7 +105,7 @@ func TestUnheardAndReplacedNode(t *testing.T) {
 		laptop := start(t, Config{Name: "laptop", Secret: secret, Join: join})
 		awaitDiagnosis(t, office, "node laptop reachable", true)
 		awaitAnnouncements(t, office)
-		if err := errors.Join(office.capabilities.Activate(t.Context(), "records"), laptop.Close()); err != nil {
+		if err := errors.Join(office.capabilities.Activate(t.Context(), "records", true), laptop.Close()); err != nil {
 			t.Fatal(err)
 		}
 		awaitDiagnosis(t, office, "node laptop dead", true)

@@ -60,7 +60,7 @@ func (c *carrier) awaitDecision(ctx context.Context) {
 // Offline opens only what a stick needs of a node that does not run, without a network or a quorum, and calls use.
 // Without a name in cfg, the node keeps its last one. If it runs, the error is [storage.ErrLocked].
 func Offline(cfg Config, use func(*carry.Service) error) (err error) {
-	cfg.Join, cfg.Damaged = nil, nil
+	cfg.Join, cfg.Damaged, cfg.capabilities = nil, nil, supported()
 	if cfg.Name == "" {
 		if cfg.Name, err = lastName(cfg.Data); err != nil {
 			return err
@@ -91,7 +91,7 @@ func (c *carrier) openMesh() (err error) {
 	n := c.node
 	n.member, err = cluster.Open(cluster.Config{
 		Store: n.store, Dir: n.cfg.Data, Name: n.cfg.Name, Version: n.cfg.Version, MergeRules: merge.RulesVersion,
-		PageName: pageName, Capabilities: supported(),
+		PageName: pageName, Capabilities: n.announced,
 		Dial: func(context.Context, string) (net.Conn, error) { return nil, errors.New("the node is stopped") },
 	})
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/comment"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -128,5 +129,5 @@ func splitRewrite(r gitmain.Rewrite, err error) (api.MainRewrite, []storage.Hash
 type eraseMesh struct{ uniqueNames }
 
 func (m eraseMesh) Peers() []storage.NodeID {
-	return api.Map(peersWith(m.Node, erase.Capability), func(p blob.Peer) storage.NodeID { return p.Node })
+	return api.Map(peersWith(m.Node, capability.Erase), func(p blob.Peer) storage.NodeID { return p.Node })
 }

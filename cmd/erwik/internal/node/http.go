@@ -38,14 +38,14 @@ func (n *Node) routes() []route.Route {
 		secretRoutes(n.cfg.SecretFiles),
 		n.cfg.unlessHosted(n.runtime.Routes()),
 		n.messagingRoutes(),
-		n.accessWeb.Routes(),
+		warnOfActivations(n.accessWeb.Routes()),
 		n.teamRoutes(),
-		n.together.Routes(),
+		warnOfActivations(n.together.Routes()),
 		n.arrangement.routes(),
 		n.imports.Routes(),
 		n.erasures.service.Routes(),
 		n.carrier.host.Routes(),
-		n.toll.Routes(n.runtime),
+		warnOfActivations(n.toll.Routes(n.runtime)),
 		n.cfg.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
 	)
 }

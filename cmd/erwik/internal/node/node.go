@@ -65,6 +65,7 @@ type Node struct {
 	member       *cluster.Node
 	port         *cluster.Port
 	capabilities *capability.Tracker
+	announced    []string // by this node
 	access       *access.Control
 	behind       *behind.Mark
 	restore      restoreDoubt

@@ -150,6 +150,6 @@ func TestOlderMemberHoldsCreditsBack(t *testing.T) {
 		operator := startAsOperator(t, Config{Secret: secret})
 		start(t, Config{Name: "old", Secret: secret, Join: []string{operator.node.Addr().String()}, capabilities: []string{"records"}})
 		operator.await("network/nodes", `"old"`)
-		operator.want(409, "POST", "credit/enable", "", "ban old")
+		operator.want(409, "POST", "credit/enable", "", "network forget old")
 	})
 }

@@ -21,9 +21,8 @@ func openTogether(n *Node) (err error) {
 		Self: n.store.Node(), Dir: filepath.Join(n.cfg.Data, together.FolderName), Secret: n.operatorKey, Logger: n.log,
 		Pages: n.wiki.Pages.ForSessions(), Locator: pages, People: togetherPeople{pages},
 		Mesh: togetherMesh{n.member}, Facts: n.facts(replicated.KindTogether), Capabilities: n.capabilities,
-		IsErased:   func(h storage.Hash) bool { return n.store.Erased().Has(h) },
-		MarkFormat: n.store.MarkSessions,
-		Announce:   func(pages []string) { n.wiki.Announce("together", pages) },
+		IsErased: func(h storage.Hash) bool { return n.store.Erased().Has(h) },
+		Announce: func(pages []string) { n.wiki.Announce("together", pages) },
 	})
 	if err == nil {
 		n.onClose(n.together.Close)

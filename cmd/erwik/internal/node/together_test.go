@@ -151,7 +151,7 @@ func journalsOf(c caller) []os.DirEntry {
 
 func TestTogetherNeedsAnAdmin(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{})
+	operator := startUpgraded(t, Config{})
 	ann := operator.addUser("ann", api.RoleEditor)
 	ann.create("Notes", "one")
 	ann.want(409, "POST", "together/invitations", `{"page": "Notes"}`, "not switched on")

@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access"
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/internal/team/access/sso"
@@ -30,6 +31,8 @@ type Replica struct {
 	Store *storage.Store
 	// Lacking and Unheard name the members that hold every capability back.
 	Lacking, Unheard []string
+	// NewWiki says that this release has founded the wiki.
+	NewWiki bool
 
 	cfg   access.Config
 	reach []*Replica                       // whose journals it can ask
@@ -72,7 +75,13 @@ func (r mesh) Lacking(string) (lacking, unheard []string, err error) {
 	return r.Replica.Lacking, r.Unheard, nil
 }
 
-func (mesh) Activate(context.Context, string) error { return nil }
+func (mesh) Active(string) bool   { return false }
+func (r mesh) IsNewWiki() bool    { return r.NewWiki }
+func (mesh) Enforce(string) error { return nil }
+
+func (r mesh) Activate(_ context.Context, name string, confirmed bool) error {
+	return capability.Check(r, name, confirmed)
+}
 
 func (r mesh) CountedMembers() []storage.NodeID { return slices.Clone(r.Store.Members()) }
 
@@ -109,7 +118,7 @@ func NewReplica(t *testing.T, name string) *Replica {
 	r.SetClock(time.Now)
 	r.Store = Got(storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: name}))
 	r.cfg = access.Config{
-		Store: r.Store, Capabilities: mesh{r}, Require: func(string) error { return nil }, Logger: slog.New(slog.DiscardHandler),
+		Store: r.Store, Capabilities: mesh{r}, Logger: slog.New(slog.DiscardHandler),
 		PageName:    func(path string) string { return strings.TrimSuffix(path, ".md") },
 		ParseFolder: func(name string) (string, error) { return name, nil },
 		Journals:    journal.Survey{Self: r.Store.Node(), Own: journal.New(t.TempDir()), Mesh: mesh{r}},

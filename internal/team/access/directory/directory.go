@@ -22,15 +22,14 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 )
 
 // Config configures a [Directory].
 type Config struct {
 	Store        *storage.Store
-	Capabilities Capabilities
-	// Require makes this node refuse nodes without a capability.
-	Require func(capability string) error
+	Capabilities capability.Gate
 	// PageName returns the name of the page or file at a commit's path, or "".
 	PageName func(path string) string
 	// SingleSignOn is whether a provider or a proxy can name users. The wiki then has accounts from the start.
@@ -176,10 +175,10 @@ func (d *Directory) maintain(ctx context.Context) {
 	loop.Run(ctx, func(ctx context.Context) error {
 		return d.Change(func(s *State) (err error) {
 			if s.Restricted {
-				err = d.shutOutOlderReleases()
+				err = d.cfg.Capabilities.Enforce(capability.Access)
 			}
 			if s.Guarded {
-				err = errors.Join(err, d.shutOutUnguarded())
+				err = errors.Join(err, d.cfg.Capabilities.Enforce(capability.Logins))
 			}
 			for _, rewrite := range s.revoked {
 				err = cmp.Or(err, rewrite(ctx))

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -60,11 +61,11 @@ func (d *Directory) Greeting() (json.RawMessage, error) {
 }
 
 func (d *Directory) greeting(s *State) (greeting, error) {
-	outdated, err := d.heldBack(Capability)
+	outdated, err := d.heldBack(capability.Access)
 	if err != nil {
 		return greeting{}, err
 	}
-	unguarded, err := d.heldBack(LoginsCapability)
+	unguarded, err := d.heldBack(capability.Logins)
 	if err != nil {
 		return greeting{}, err
 	}
@@ -115,7 +116,7 @@ func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message jso
 		case !theirs.mustPrecede() || len(d.missing(theirs.Marks)) == 0:
 			return nil
 		}
-		if err := d.shutOutOlderReleases(); err != nil {
+		if err := d.cfg.Capabilities.Enforce(capability.Access); err != nil {
 			return err
 		}
 		return tablesOf(d).barriers.Put(ctx, d.cfg.Store.Node().String(), barrier{s.Members, slices.Concat(s.awaited, theirs.Marks)})

@@ -152,13 +152,18 @@ func (svc *Service) BeginEnrollment(ctx context.Context, user string, client Cli
 	switch {
 	case err != nil:
 		return Session{}, err
-	case !s.Guarded:
+	case !svc.dir.MayGuard(s):
 		return Session{}, route.Refuse(http.StatusConflict, "inactive", "ask an admin to switch them on: erwik logins set --yes",
 			"this wiki has no second factors yet")
 	case s.Factor(user).Enrolled():
 		return Session{}, route.Refuse(http.StatusConflict, "exists", "remove it first", "you have a second factor")
 	}
 	if err := svc.reauthenticate(ctx, s, client, user, plain); err != nil {
+		return Session{}, err
+	}
+	by := route.Identity{User: user, Name: s.UserName(user)}
+	err = svc.dir.Change(func(now *directory.State) error { return svc.dir.Guard(ctx, now, by, false) })
+	if err != nil {
 		return Session{}, err
 	}
 	return svc.newStep(s, user, factor.NewSecret()), nil
@@ -237,7 +242,7 @@ type Credentials struct {
 // CredentialsOf describes how a user logs in, by ID.
 func (svc *Service) CredentialsOf(user string) (Credentials, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (Credentials, error) {
-		c := Credentials{Password: hasPassword(s, user), Guarded: s.Guarded}
+		c := Credentials{Password: hasPassword(s, user), Guarded: svc.dir.MayGuard(s)}
 		for _, hash := range s.Factor(user).Recovery {
 			if !s.IsRemoved(hash) {
 				c.RecoveryCodes++

@@ -185,3 +185,17 @@ func TestFactorAfterAPartitionAndABan(t *testing.T) {
 		t.Error("after the reset, ann cannot log in")
 	}
 }
+
+func TestFirstSecondFactorGuardsANewWiki(t *testing.T) {
+	a := NewReplica(t, "a")
+	a.NewWiki = true
+	a.Add("ann", api.RoleEditor)
+	a.Set("ann", api.UserRequest{Password: GoodPassword})
+	ann := Got(a.Accounts.FindUser("ann"))
+	for _, password := range []string{"wrong", GoodPassword} {
+		_, err := a.Logins.BeginEnrollment(t.Context(), ann, logins.Client{}, password)
+		if got, want := Got(a.Logins.Settings()).Active, password == GoodPassword; got != want || (err == nil) != want {
+			t.Errorf("%q: got active %t and %v, want %t", password, got, err, want)
+		}
+	}
+}

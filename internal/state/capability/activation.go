@@ -1,0 +1,127 @@
+package capability
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+)
+
+// Gate is what features need of a [Tracker].
+type Gate interface {
+	Lacking(capability string) (lacking, unheard []string, err error)
+	Active(capability string) bool
+	IsNewWiki() bool
+	Activate(ctx context.Context, capability string, confirmed bool) error
+	Enforce(capability string) error
+}
+
+// The codes with which [Check] refuses.
+const (
+	HeldBack    = "held_back"
+	Unconfirmed = "confirm"
+)
+
+// Check refuses the first use of a capability, unless all members have it, and nobody is surprised that it ends rollbacks.
+func Check(g Gate, capability string, confirmed bool) error {
+	if g.Active(capability) {
+		return nil
+	}
+	lacking, unheard, err := g.Lacking(capability)
+	switch {
+	case err != nil:
+		return err
+	case len(lacking) > 0:
+		return heldBack(rowOf(capability).lackedBy, lacking)
+	case len(unheard) > 0:
+		return heldBack("this node has not heard what these nodes support: %s", unheard)
+	case confirmed || g.IsNewWiki():
+		return nil
+	}
+	next := i18n.Phrase(`to go ahead, send "confirm": true`)
+	return &route.Error{Status: http.StatusConflict, Code: Unconfirmed, Detail: rowOf(capability).warning(), Next: next}
+}
+
+func heldBack(format string, nodes []string) error {
+	next := i18n.Format("start them with this version of erwik, or do without them: erwik network forget %s", words.Quote(nodes[0]))
+	return &route.Error{Status: http.StatusConflict, Code: HeldBack, Detail: i18n.Format(format, words.List(nodes)), Next: next}
+}
+
+// Activate makes a capability active on all nodes, for ever, if [Check] allows that.
+func (t *Tracker) Activate(ctx context.Context, capability string, confirmed bool) error {
+	if t.Active(capability) {
+		return t.Enforce(capability) // the format may still be the old one
+	}
+	if err := Check(t, capability, confirmed); err != nil {
+		return err
+	}
+	if err := t.activations.Put(ctx, capability, struct{}{}); err != nil {
+		return err
+	}
+	if warn, wanted := ctx.Value(warnKey{}).(func(string)); wanted && !t.IsNewWiki() {
+		warn(rowOf(capability).warning().String())
+	}
+	return t.Enforce(capability)
+}
+
+type warnKey struct{}
+
+// WithWarning returns a context in which an activation says that it has ended rollbacks. A confirmation alone does
+// not show that anybody knows: a script's --yes may be older than the capability.
+func WithWarning(ctx context.Context, warn func(string)) context.Context {
+	return context.WithValue(ctx, warnKey{}, warn)
+}
+
+// Enforce shuts the releases without a capability out of this node's links and data directory. A feature calls it
+// when it meets data that needs the capability, because that may arrive before the record of the activation.
+func (t *Tracker) Enforce(capability string) error {
+	if _, done := t.enforced.Load(capability); done {
+		return nil
+	}
+	err := t.mesh.Require(capability)
+	if raise := rowOf(capability).raiseFormat; raise != nil {
+		err = errors.Join(err, raise(t.store))
+	}
+	if err == nil {
+		t.enforced.Store(capability, true)
+	}
+	return err
+}
+
+// BirthMark names a stored value, and is announced like a capability: release 0.6.0 or a later one has created the
+// node. That covers all rows of the table; one that a later release adds needs another mark.
+const BirthMark = "born-6"
+
+// Announced returns what a node announces. It must be called before the node's first commit.
+func Announced(store *storage.Store, supported []string) ([]string, error) {
+	if store.LastArrival() == 0 && !store.DiskFull() {
+		if err := store.PutState(storage.State{Name: BirthMark, Value: []byte("1")}); err != nil {
+			return nil, err
+		}
+	}
+	stored, err := store.ReadState(BirthMark)
+	if len(stored) == 0 {
+		return supported, err
+	}
+	return append(slices.Clip(supported), BirthMark), nil
+}
+
+// IsNewWiki reports whether the founder has the [BirthMark], so that there is no older release to go back to.
+// While admissions are still arriving, several members seem to be the founder, and all of those must have it.
+func (t *Tracker) IsNewWiki() bool {
+	members := append(t.store.Members(), t.mesh.CountedMembers()...)
+	nearest := t.store.Distance(t.store.Node())
+	for _, id := range members {
+		nearest = min(nearest, t.store.Distance(id))
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return !slices.ContainsFunc(members, func(id storage.NodeID) bool {
+		return t.store.Distance(id) == nearest && !slices.Contains(t.announced[statePrefix+id.String()], BirthMark)
+	})
+}

@@ -1,0 +1,53 @@
+package capability
+
+import (
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/storage"
+)
+
+// The capabilities that are activated. Nodes announce others, too, of which older releases misread nothing.
+const (
+	Access   = "access"   // a node enforces access rules
+	Sharing  = "sharing"  // its gateway names callers and charges prices, and it follows policies
+	Logins   = "logins"   // it enforces restrictions of logins
+	Apps     = "apps"     // it obeys the settings of services that release 0.3.0 would drop
+	Mounts   = "mounts"   // the same for release 0.4.0
+	Erase    = "erase"    // it reads stubs and obeys erasures
+	Together = "together" // it merges the commits of people who write together
+)
+
+// row says what the activation of a capability means.
+type row struct {
+	since       string                     // the first release that has it
+	raiseFormat func(*storage.Store) error // nil if older releases can still open the data
+	lackedBy    string                     // the key of the refusal, which takes the names of nodes
+}
+
+// rowOf is the table of capabilities. Those that one future release adds must share one format.
+func rowOf(capability string) row {
+	switch capability {
+	case Access:
+		return row{"0.3.0", (*storage.Store).MarkRestricted, "these nodes have not announced that they enforce access rules: %s"}
+	case Logins:
+		return row{"0.4.0", (*storage.Store).MarkGuarded, "these nodes have not announced that they enforce restrictions of logins: %s"}
+	case Apps:
+		return row{"0.4.0", (*storage.Store).MarkExtended, lackedBy}
+	case Mounts:
+		return row{"0.5.0", (*storage.Store).MarkMounts, lackedBy}
+	case Erase:
+		return row{"0.5.0", (*storage.Store).MarkErased, "these nodes have not announced that they can erase: %s"}
+	case Together:
+		return row{"0.5.0", (*storage.Store).MarkSessions, "these nodes have not announced that people can write together there: %s"}
+	default: // Sharing
+		return row{"0.3.0", nil, lackedBy}
+	}
+}
+
+const lackedBy = "these nodes have not announced that they support this: %s"
+
+func (r row) warning() i18n.Message {
+	if r.raiseFormat == nil {
+		return i18n.Format("this first use ends rollbacks: older releases, before %s, cannot link to this mesh", r.since)
+	}
+	return i18n.Format("this first use ends rollbacks: older releases, before %s, can neither link to this mesh nor open its data directories and backups", r.since)
+}
