@@ -38,9 +38,11 @@ type PageFeed struct {
 func (b *Broker) PublishChanges(feed PageFeed) {
 	position := b.cfg.Store.LastArrival()
 	loop := task.Loop{What: "read the changes for " + changedSubject, Logger: b.cfg.Logger, Every: feedRetry}
+	failed := false
 	loop.Start(b.tasks, func(ctx context.Context) error {
 		for c, err := range feed.Changes(ctx, position) {
-			if err != nil {
+			if err != nil || failed { // the loop learns only from a result that the feed works again
+				failed = err != nil
 				return err
 			}
 			if c.Position <= position { // a ban repeats the feed
