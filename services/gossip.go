@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // Listing is an entry of the gossip interface, whose maps have addresses as keys.
@@ -288,9 +289,7 @@ func (s *Services) SendList(ctx context.Context) []string {
 		return nil
 	}
 	defer g.sending.Unlock()
-	select {
-	case <-time.After(time.Until(g.sent.Add(time.Second / 10))):
-	case <-ctx.Done():
+	if !task.Sleep(ctx, time.Until(g.sent.Add(time.Second/10))) {
 		return nil
 	}
 	g.sent = time.Now()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 func (a *app) psCommand() *cobra.Command {
@@ -70,9 +71,7 @@ func (a *app) logsCommand() *cobra.Command {
 				return err
 			}
 			query.Set("cursor", logs.Next)
-			select {
-			case <-time.After(time.Second):
-			case <-call.ctx.Done():
+			if !task.Sleep(call.ctx, time.Second) {
 				return nil
 			}
 		}

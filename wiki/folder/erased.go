@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -36,10 +37,7 @@ func (f *Folder) Forget(ctx context.Context) error {
 		if ctx.Err() != nil || f.ctx.Err() != nil || f.suspended() {
 			return fmt.Errorf("the folder %s is not synced, and has erased content in %s", f.cfg.Dir, words.Count(len(left), "file"))
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(quiet):
-		}
+		task.Sleep(ctx, quiet)
 	}
 	return f.baselines.save()
 }

@@ -127,10 +127,8 @@ func openOn(cfg Config, p platform) (*Folder, error) {
 // start compares everything once, and then what changes.
 func (f *Folder) start() {
 	for f.cfg.Ready != nil && !f.cfg.Ready() {
-		select {
-		case <-f.ctx.Done():
+		if !task.Sleep(f.ctx, 100*time.Millisecond) {
 			return
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 	position := f.cfg.Store.LastArrival()
@@ -226,24 +224,15 @@ func (f *Folder) follow(position uint64) {
 				f.jobs.Add(change.Path(), 0)
 			}
 		}
-		select {
-		case <-f.ctx.Done():
-		case <-time.After(time.Second):
-		}
+		task.Sleep(f.ctx, time.Second)
 	}
 }
 
 func (f *Folder) saveBaselines() {
 	for {
-		select {
-		case <-f.ctx.Done():
+		task.Wait(f.ctx, 0, f.baselines.news)
+		if !task.Sleep(f.ctx, saveEvery) {
 			return
-		case <-f.baselines.news:
-		}
-		select {
-		case <-f.ctx.Done():
-			return
-		case <-time.After(saveEvery):
 		}
 		if err := f.baselines.save(); err != nil {
 			f.cfg.Logger.Error("save the baselines of the folder", "err", err)

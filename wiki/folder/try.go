@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // Preview counts the first changes that make a folder and the wiki equal.
@@ -60,10 +62,8 @@ const maxNamed = 20
 // Try compares a folder with the wiki and changes nothing. It waits until cfg.Ready.
 func Try(ctx context.Context, cfg Config) (*Preview, error) {
 	for cfg.Ready != nil && !cfg.Ready() {
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, 100*time.Millisecond) {
 			return nil, ctx.Err()
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 	f, err := open(cfg)

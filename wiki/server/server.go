@@ -252,7 +252,7 @@ func (s *Server) DataDir(r *http.Request) string {
 // Every runs fn again and again, with a pause before each time, until Close.
 func (s *Server) Every(interval time.Duration, fn func()) {
 	s.Background(func() {
-		for task.Sleep(s.running, interval); s.running.Err() == nil; task.Sleep(s.running, interval) {
+		for task.Sleep(s.running, interval) {
 			fn()
 		}
 	})

@@ -172,10 +172,7 @@ func (r *labReport) sum(ctx context.Context) {
 	_, last := discarded()
 	quiet := time.Now()
 	for end := time.Now().Add(labLate); slow && time.Now().Before(end) && time.Since(quiet) < labLate/3 && ctx.Err() == nil; {
-		select {
-		case <-time.After(200 * time.Millisecond):
-		case <-ctx.Done():
-		}
+		task.Sleep(ctx, 200*time.Millisecond)
 		if _, now := discarded(); now != last {
 			last, quiet = now, time.Now()
 		}
