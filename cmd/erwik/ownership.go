@@ -1,10 +1,6 @@
 package main
 
-import (
-	"fmt"
-
-	"github.com/erwik/erwik/cmd/erwik/internal/owner"
-)
+import "fmt"
 
 // These paths in a data directory belong to the user as whom its node runs.
 const (
@@ -12,10 +8,10 @@ const (
 	futureNode   = "."
 )
 
-// preserveOwner is [owner.Preserve], with a warning in place of an error: the command itself has done its work.
+// preserveOwner is [prepareHandOver], with a warning in place of an error: the command itself has done its work.
 // Call the result after the store is closed.
 func (a *app) preserveOwner(data, reference string) (handOver func()) {
-	restore := owner.Preserve(data, reference)
+	restore := prepareHandOver(data, reference)
 	return func() {
 		if err := restore(); err != nil {
 			fmt.Fprintf(a.stderr, "erwik: files in %s may now belong to root: %v\n  Give them to the node's user with chown -R\n", data, err)

@@ -11,7 +11,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/folder/internal/marker"
 )
 
 // A wiki has no ID, and two can merge. So a folder belongs to the wikis that hold what its marker names.
@@ -31,9 +30,9 @@ func (e *holdError) Error() string { return e.why }
 
 // recognise reads the marker, which may be nil. It returns a *holdError unless this wiki may take the files in.
 // foreign is whether they come from another, open wiki.
-func (f *Folder) recognise(root *os.Root) (m *marker.Marker, foreign bool, err error) {
+func (f *Folder) recognise(root *os.Root) (m *marker, foreign bool, err error) {
 	whole := []string{string(f.cfg.Prefix)}
-	if m, err = marker.Read(root); err != nil {
+	if m, err = readMarker(root); err != nil {
 		if f.memory.get().ID != "" && !f.memory.restored() { // its rules have covered the folder so far
 			whole = nil
 		}
@@ -83,7 +82,7 @@ func (f *Folder) checkRules(rules []route.Restriction) error {
 }
 
 // describe brings a marker up to date. It names no closed folder of the wiki that lies outside this one.
-func (f *Folder) describe(m marker.Marker, rules []route.Restriction) (marker.Marker, error) {
+func (f *Folder) describe(m marker, rules []route.Restriction) (marker, error) {
 	m.Closed = len(rules) > 0
 	m.Rules = slices.DeleteFunc(slices.Clone(m.Rules), f.concerns) // the rest is from a node with another prefix
 	for _, r := range rules {
@@ -138,7 +137,7 @@ func ImportWarning(dir string) string {
 	}
 	defer root.Close()
 	const advice = "; an import brings no access rules along, so check who can read here:  erwik access ls"
-	m, err := marker.Read(root)
+	m, err := readMarker(root)
 	if err != nil {
 		return dir + " may hold closed pages of a wiki (" + err.Error() + ")" + advice
 	}

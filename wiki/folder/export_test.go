@@ -58,3 +58,9 @@ func TestEventsNeverBlockTheWatcher(t *testing.T) {
 		t.Errorf("%d events and %d scans are pending, want 2 and 1", len(f.events), len(f.lost))
 	}
 }
+
+// MarkerName is the file that says whose folder it is.
+const MarkerName = markerName
+
+// ClosedMarker returns that file for a folder of a closed wiki.
+func ClosedMarker() []byte { return marker{ID: "id", Closed: true}.encode() }

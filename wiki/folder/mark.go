@@ -13,7 +13,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage/datadir"
-	"github.com/erwik/erwik/wiki/folder/internal/marker"
 )
 
 // marked is what the last check of the marker has seen. While it holds, another is needless.
@@ -31,7 +30,7 @@ func (f *Folder) checkMarker(root *os.Root) error {
 	f.marking.Lock()
 	defer f.marking.Unlock()
 	now := marked{changed: f.cfg.Rules.Changed(), empty: f.cfg.Store.LastArrival() == 0}
-	now.file, _ = root.Lstat(marker.Name) // recognise meets the same error
+	now.file, _ = root.Lstat(markerName) // recognise meets the same error
 	if unchanged(now.file, f.marked.file) && now.changed == f.marked.changed && now.empty == f.marked.empty {
 		return nil
 	}
@@ -88,7 +87,7 @@ func (f *Folder) awaitsNeighbors() bool {
 }
 
 // noteForeign keeps up a warning until that wiki has come, or the folder is adopted.
-func (f *Folder) noteForeign(found *marker.Marker, foreign bool) error {
+func (f *Folder) noteForeign(found *marker, foreign bool) error {
 	if foreign && f.marked.file == nil {
 		f.cfg.Logger.Warn("the folder belongs to another wiki; this one takes its files in, without their history", "dir", f.cfg.Dir, "next", nextSteps)
 	}
@@ -100,8 +99,8 @@ func (f *Folder) noteForeign(found *marker.Marker, foreign bool) error {
 
 // mark writes the marker if it is missing or outdated, and remembers it. That of another, open wiki stays as long as
 // this one is open, too.
-func (f *Folder) mark(root *os.Root, found *marker.Marker, foreign bool, rules []route.Restriction) error {
-	old := marker.Marker{ID: rand.Text()}
+func (f *Folder) mark(root *os.Root, found *marker, foreign bool, rules []route.Restriction) error {
+	old := marker{ID: rand.Text()}
 	if found != nil && (!foreign || len(rules) == 0) {
 		old = *found
 	}
@@ -111,7 +110,7 @@ func (f *Folder) mark(root *os.Root, found *marker.Marker, foreign bool, rules [
 	}
 	// Two nodes that share the folder, and differ in their rules for a while, must not take turns in writing it.
 	news := f.marked.file == nil || !slices.Equal(rules, f.marked.rules)
-	if found == nil || saysMore(next, old) || news && !bytes.Equal(next.Encode(), old.Encode()) {
+	if found == nil || saysMore(next, old) || news && !bytes.Equal(next.encode(), old.encode()) {
 		if err := writeMarker(root, next); err != nil {
 			return err
 		}
@@ -119,22 +118,22 @@ func (f *Folder) mark(root *os.Root, found *marker.Marker, foreign bool, rules [
 	return f.memory.update(func(known *facts) { known.ID, known.Restore = next.ID, f.memory.restore })
 }
 
-func saysMore(next, old marker.Marker) bool {
+func saysMore(next, old marker) bool {
 	isNew := func(r route.Restriction) bool { return !slices.Contains(old.Rules, r) }
 	return next.Closed && !old.Closed || len(next.Origins) > len(old.Origins) || slices.ContainsFunc(next.Rules, isNew)
 }
 
-func writeMarker(root *os.Root, m marker.Marker) error {
-	const temp = marker.Name + ".tmp"
+func writeMarker(root *os.Root, m marker) error {
+	const temp = markerName + ".tmp"
 	if err := remove(root, temp); err != nil { // a crash may have left it
 		return err
 	}
 	_, err := writeTemp(root, temp, &diskFile{}, func(w io.Writer) error {
-		_, err := w.Write(m.Encode())
+		_, err := w.Write(m.encode())
 		return err
 	})
 	if err == nil {
-		err = root.Rename(temp, marker.Name)
+		err = root.Rename(temp, markerName)
 	}
 	if err != nil {
 		return errors.Join(err, remove(root, temp))
@@ -159,7 +158,7 @@ func (f *Folder) Adopt() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	m, err := f.describe(marker.Marker{ID: rand.Text()}, rules)
+	m, err := f.describe(marker{ID: rand.Text()}, rules)
 	if err != nil {
 		return false, err
 	}

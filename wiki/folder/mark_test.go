@@ -12,7 +12,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/folder"
-	"github.com/erwik/erwik/wiki/folder/internal/marker"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -101,7 +100,7 @@ func TestClosedFolderNeedsItsWikiAndRules(t *testing.T) {
 	present.restrict("Team/HR")
 	s.edit("Team/HR/Pay", "4711\n")
 	s.awaitFile("HR/Pay.md", "4711\n")
-	text, err := os.ReadFile(s.path(marker.Name))
+	text, err := os.ReadFile(s.path(folder.MarkerName))
 	if err != nil || !strings.Contains(string(text), "Team/HR") || strings.Contains(string(text), "Layoffs") {
 		t.Fatalf("the marker beside a closed page: %s, %v", text, err)
 	}
@@ -123,7 +122,7 @@ func TestClosedFolderNeedsItsWikiAndRules(t *testing.T) {
 	if p, err := folder.Try(t.Context(), fresh.cfg); err != nil || p.Held == "" {
 		t.Errorf("preview: %+v, %v", p, err)
 	}
-	s.write(marker.Name, "{}")
+	s.write(folder.MarkerName, "{}")
 	fresh.awaitHold(api.HoldUnreadable)
 	if n := fresh.store.Stats().Commits; n > 0 {
 		t.Fatalf("a new wiki has %d commits", n)
@@ -267,9 +266,9 @@ func TestLostFolderComesBack(t *testing.T) {
 	s.awaitFile("a.md", "a\n")
 
 	s.awaitRest()
-	s.must(os.Remove(s.path(marker.Name))) // as git clean does
+	s.must(os.Remove(s.path(folder.MarkerName))) // as git clean does
 	s.await("a new marker", func() error {
-		_, err := os.Stat(s.path(marker.Name))
+		_, err := os.Stat(s.path(folder.MarkerName))
 		return err
 	})
 }

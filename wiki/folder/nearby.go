@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/folder/internal/marker"
 )
 
 // A folder without a marker need not be new: after a move to another machine, it can be a part of a synced folder, or
@@ -40,7 +39,7 @@ func (f *Folder) isClosedElsewhere(dir string) (bool, error) {
 		return false, nil // a folder above may be another user's
 	}
 	defer root.Close()
-	m, err := marker.Read(root)
+	m, err := readMarker(root)
 	if err != nil {
 		return true, nil
 	}
@@ -73,7 +72,7 @@ func markedBelow(root *os.Root) (dirs []string) {
 		case err != nil: // scan reports it
 		case d.IsDir() && file != "." && ignored(file):
 			return fs.SkipDir
-		case d.Name() == marker.Name:
+		case d.Name() == markerName:
 			dirs = append(dirs, filepath.Join(root.Name(), filepath.FromSlash(path.Dir(file))))
 		}
 		return nil

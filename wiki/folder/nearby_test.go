@@ -7,7 +7,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/folder"
-	"github.com/erwik/erwik/wiki/folder/internal/marker"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -38,9 +37,8 @@ func TestFolderAboveOrBelowAClosedOne(t *testing.T) {
 func TestClosedFolderOfAnUnknownWiki(t *testing.T) {
 	t.Parallel()
 	disk, fresh := t.TempDir(), synced(t)
-	closed := marker.Marker{ID: "id", Closed: true}
 	fresh.must(os.Mkdir(filepath.Join(disk, "notes"), 0o777))
-	fresh.must(os.WriteFile(filepath.Join(disk, "notes", marker.Name), closed.Encode(), 0o666))
+	fresh.must(os.WriteFile(filepath.Join(disk, "notes", folder.MarkerName), folder.ClosedMarker(), 0o666))
 	fresh.reopen(func(c *folder.Config) { c.Dir = disk })
 	fresh.awaitHold(api.HoldOtherWiki)
 }

@@ -10,12 +10,11 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
-	"github.com/erwik/erwik/wiki/folder/internal/marker"
 )
 
 // takeOver prepares a folder that the baselines may not describe: it is on another disk, or they are from a backup.
 // A file that it lacks is then no deletion, and one that it has need not be new.
-func (f *Folder) takeOver(root *os.Root, found *marker.Marker, foreign bool) error {
+func (f *Folder) takeOver(root *os.Root, found *marker, foreign bool) error {
 	known, restored := f.memory.get(), f.memory.restored()
 	same := found != nil && found.ID == known.ID
 	if same && !restored {
@@ -44,7 +43,7 @@ func (f *Folder) takeOver(root *os.Root, found *marker.Marker, foreign bool) err
 }
 
 // inherits reports whether this wiki has synced the folder in a time of which this node has no baselines.
-func (f *Folder) inherits(found *marker.Marker, foreign bool) bool {
+func (f *Folder) inherits(found *marker, foreign bool) bool {
 	return found != nil && !foreign && (f.memory.get().ID == "" || f.memory.restored())
 }
 

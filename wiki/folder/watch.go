@@ -14,8 +14,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/fsnotify/fsnotify"
-
-	"github.com/erwik/erwik/wiki/folder/internal/marker"
 )
 
 // scanEvery is how often all files are looked at, because watchers lose events.
@@ -73,7 +71,7 @@ func (f *Folder) event(e fsnotify.Event) {
 	if file == "." && left {
 		f.scan(false)
 	}
-	if file == marker.Name {
+	if file == markerName {
 		f.usable()
 	}
 	file = cmp.Or(PlaceholderOf(file), file)

@@ -12,7 +12,6 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/exported"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/notion"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
@@ -23,7 +22,7 @@ import (
 // Source is a tree of files, in which Markdown, web pages and an export of Notion may be mixed.
 type Source struct {
 	// Export has the files that a manifest lists. They are none of the other kinds, whatever they look like.
-	Export *exported.Export
+	Export *Export
 
 	source.Plain
 	site   *website.Site
@@ -39,7 +38,7 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 		return nil, err
 	}
 	inv.Exclude(dokuwiki.Exclusion(files))
-	export, err := exported.Read(inv, files)
+	export, err := readExport(inv, files)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package exported
+package folder
 
 import (
 	"strings"
@@ -22,7 +22,7 @@ func TestFolderThatChangedAfterItsExport(t *testing.T) {
 	inv, files := inventorytest.OfFiles(t, "Team", map[string]string{
 		manifest.File: string(encoded), "_same.md": "See [[Edited]].\r\n", "Edited.md": "new", "Old.md": text, "Revived.md": "new",
 	})
-	x, err := Read(inv, files)
+	x, err := readExport(inv, files)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,9 +1,4 @@
-// Package exported reads the files that the manifest of an export lists. They keep their names and kinds, and nothing
-// in them is converted.
-//
-// A manifest only replaces guesses. Its files pass the same checks for secrets as any others, and the node checks
-// the rights.
-package exported
+package folder
 
 import (
 	"context"
@@ -23,7 +18,11 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// Export has the listed files of a source. It is empty if the source has no manifest.
+// Export has the files that the manifest of an export lists. They keep their names and kinds, and nothing in them is
+// converted. It is empty if the source has no manifest.
+//
+// A manifest only replaces guesses. Its files pass the same checks for secrets as any others, and the node checks
+// the rights.
 type Export struct {
 	NoAuthors bool // Credit leaves them out, so that the author of the import counts
 
@@ -33,8 +32,8 @@ type Export struct {
 	gone     report.Group
 }
 
-// Read reads the manifest at the top of the inventory's tree, if its files have one.
-func Read(inv *inventory.Inventory, files []string) (*Export, error) {
+// readExport reads the manifest at the top of the inventory's tree, if its files have one.
+func readExport(inv *inventory.Inventory, files []string) (*Export, error) {
 	x := &Export{inv: inv, entries: map[string]manifest.Entry{}, gone: report.Group{Reason: "deleted or renamed in the exported wiki"}}
 	for _, file := range files {
 		if file != manifest.File && path.Base(file) == manifest.File {

@@ -1,6 +1,6 @@
 //go:build unix
 
-package owner
+package main
 
 import (
 	"errors"
@@ -10,9 +10,12 @@ import (
 	"syscall"
 )
 
-// Preserve returns a function that gives what root has created in dir since this call to the owner of reference,
+// prepareHandOver lets root work in another user's data directory without locking that user out of it.
+// It returns a function that gives what root has created in dir since this call to the owner of reference,
 // a path in dir. It does nothing unless the process runs as root and reference belongs to another user.
-func Preserve(dir, reference string) (handOver func() error) {
+//
+// Nothing outside dir changes its owner, nor a path that was root's before. A process that is killed hands nothing over.
+func prepareHandOver(dir, reference string) (handOver func() error) {
 	var owner syscall.Stat_t
 	if os.Geteuid() != 0 || syscall.Stat(filepath.Join(dir, reference), &owner) != nil || owner.Uid == 0 {
 		return func() error { return nil }
