@@ -145,10 +145,7 @@ func editToken() string { return os.Getenv("ERWIK_EDIT_TOKEN") }
 
 // newRequest returns a request to the node.
 func newRequest(ctx context.Context, method, path string, body io.Reader) (*http.Request, error) {
-	node := os.Getenv("ERWIK_NODE")
-	if node == "" {
-		node = "http://127.0.0.1:8000"
-	}
+	node := cmp.Or(os.Getenv("ERWIK_NODE"), "http://127.0.0.1:8000")
 	r, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(node, "/")+path, body)
 	if err != nil {
 		return nil, err

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"crypto/tls"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -43,10 +44,7 @@ func (c *connections) init() {
 func (c *connections) closeAll() {
 	c.mu.Lock()
 	c.closed = true
-	all := make([]*pullconn.Conn, 0, len(c.pulls))
-	for _, p := range c.pulls {
-		all = append(all, p)
-	}
+	all := slices.Collect(maps.Values(c.pulls))
 	c.mu.Unlock()
 	for _, p := range all {
 		p.Close(ErrClosed)
@@ -111,12 +109,7 @@ func (n *Node) Down(peer storage.NodeID, reason error) {
 func (n *Node) linked() []storage.NodeID {
 	n.conns.mu.Lock()
 	defer n.conns.mu.Unlock()
-	all := make([]storage.NodeID, 0, len(n.conns.linked))
-	for id := range n.conns.linked {
-		all = append(all, id)
-	}
-	slices.SortFunc(all, storage.NodeID.Compare)
-	return all
+	return slices.SortedFunc(maps.Keys(n.conns.linked), storage.NodeID.Compare)
 }
 
 func (n *Node) hasLinks() bool {

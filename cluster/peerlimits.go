@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -131,10 +133,7 @@ func (g *peerLimits) frame() (took, first bool) {
 func (c *connections) closePeer(peer storage.NodeID, reason error) {
 	g := c.limitsOf(peer)
 	g.mu.Lock()
-	all := make([]*pullconn.Conn, 0, len(g.conns))
-	for p := range g.conns {
-		all = append(all, p)
-	}
+	all := slices.Collect(maps.Keys(g.conns))
 	g.mu.Unlock()
 	for _, p := range all {
 		p.Close(reason)

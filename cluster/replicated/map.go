@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
+	"maps"
 	"slices"
 
 	"github.com/erwik/erwik/events"
@@ -245,10 +246,6 @@ func (m *Map) Of(id storage.NodeID, kinds ...Kind) (all []*Entry) {
 }
 
 // Owners returns all owners, in order.
-func (m *Map) Owners() (all []storage.NodeID) {
-	for id := range m.owners {
-		all = append(all, id)
-	}
-	slices.SortFunc(all, storage.NodeID.Compare)
-	return all
+func (m *Map) Owners() []storage.NodeID {
+	return slices.SortedFunc(maps.Keys(m.owners), storage.NodeID.Compare)
 }

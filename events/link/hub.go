@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -277,10 +279,7 @@ func (h *Hub) Dial(ctx context.Context, peer storage.NodeID, conn net.Conn) erro
 func (h *Hub) Close() {
 	h.mu.Lock()
 	h.closed = true
-	all := make([]*Link, 0, len(h.links))
-	for _, l := range h.links {
-		all = append(all, l)
-	}
+	all := slices.Collect(maps.Values(h.links))
 	h.mu.Unlock()
 	for _, l := range all {
 		l.fail(ErrClosed)

@@ -2,6 +2,7 @@ package zone
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -33,9 +34,7 @@ func (d *DigitalOcean) Set(ctx context.Context, name string, addresses []netip.A
 	if err != nil {
 		return err
 	}
-	if sub == "" {
-		sub = "@"
-	}
+	sub = cmp.Or(sub, "@")
 	records := d.API + "/v2/domains/" + url.PathEscape(d.Zone) + "/records"
 	send := func(method, path string, record *oceanRecord) error {
 		text, err := json.Marshal(record)

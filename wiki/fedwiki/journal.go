@@ -1,6 +1,7 @@
 package fedwiki
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -72,10 +73,7 @@ func (p *Page) Revisions() (all []Revision) {
 	var story []Item
 	for _, a := range p.Journal {
 		story = a.apply(story)
-		r := Revision{Text: Text(story), Author: a.Author, Time: time.UnixMilli(a.Date)}
-		if r.Author == "" {
-			r.Author = a.Site
-		}
+		r := Revision{Text: Text(story), Author: cmp.Or(a.Author, a.Site), Time: time.UnixMilli(a.Date)}
 		if n := len(all); r.Text != "" && a.Date > 0 && (n == 0 || all[n-1].Text != r.Text) {
 			all = append(all, r)
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"strings"
 
 	"github.com/erwik/erwik/storage"
@@ -63,9 +64,7 @@ func (c *Change) Commit() error {
 		return err
 	}
 	c.r.commits = c.commits
-	for h, n := range c.numbers {
-		c.r.numbers[h] = n
-	}
+	maps.Copy(c.r.numbers, c.numbers)
 	return nil
 }
 

@@ -3,6 +3,7 @@ package gitsource
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/go-git/go-git/v5/plumbing"
@@ -127,10 +128,5 @@ func (p *Plan) touched(c *commit, changed map[int32]content) []int32 {
 	for _, other := range c.parents[1:] {
 		differences(p.tries[c.parents[0]], p.tries[other], p.height, 0, func(n int32) { all[n] = true })
 	}
-	sorted := make([]int32, 0, len(all))
-	for n := range all {
-		sorted = append(sorted, n)
-	}
-	slices.Sort(sorted)
-	return sorted
+	return slices.Sorted(maps.Keys(all))
 }

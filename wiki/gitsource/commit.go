@@ -81,13 +81,7 @@ func cleanMessage(s string) string {
 		}
 		return r
 	}, s)
-	for len(s) > storage.MaxMessage {
-		n := storage.MaxMessage
-		for n > 0 && !utf8.RuneStart(s[n]) {
-			n--
-		}
-		s = s[:n]
-	}
+	s = strings.ToValidUTF8(s[:min(len(s), storage.MaxMessage)], "")
 	return strings.TrimSpace(s)
 }
 

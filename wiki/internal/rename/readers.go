@@ -1,6 +1,7 @@
 package rename
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"path"
@@ -153,10 +154,7 @@ func FolderBeside(readers *scoped.Plan, name page.Name) string {
 // guardSummary gives the default summary to the commits of a step that more people may read than its new name.
 // Readers get that one only if they may read both names. It also marks all commits that have the default summary.
 func (p *plan) guardSummary(step page.Step, name string) {
-	renamed := p.names[name]
-	if renamed == "" {
-		renamed = p.to
-	}
+	renamed := cmp.Or(p.names[name], p.to)
 	for i := range step {
 		at, _ := page.ShownPath(step[i].Path)
 		isWider := p.readers.Widens(renamed, at)

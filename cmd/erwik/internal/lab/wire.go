@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -96,10 +98,7 @@ func (w *wire) speed() int64 {
 func (w *wire) setCut(cut bool) {
 	w.mu.Lock()
 	w.cut = cut
-	all := make([]*wireConn, 0, len(w.conns))
-	for c := range w.conns {
-		all = append(all, c)
-	}
+	all := slices.Collect(maps.Keys(w.conns))
 	w.mu.Unlock()
 	if cut {
 		for _, c := range all {

@@ -2,6 +2,7 @@ package js
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,10 +36,7 @@ func serviceOf(address *url.URL) (name string, ok bool) {
 // allows reports whether an address has an allowed host. One without a port stands for that of the scheme.
 func allows(hosts []string, address *url.URL) bool {
 	host, usual := strings.ToLower(address.Hostname()), map[string]string{"http": "80", "https": "443"}[address.Scheme]
-	port := address.Port()
-	if port == "" {
-		port = usual
-	}
+	port := cmp.Or(address.Port(), usual)
 	return slices.Contains(hosts, net.JoinHostPort(host, port)) || port == usual && slices.Contains(hosts, host)
 }
 

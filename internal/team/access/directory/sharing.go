@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"maps"
@@ -26,9 +27,7 @@ func (t Sharing) narrow(other Sharing, _ bool) Sharing {
 	t.NoGuests = t.NoGuests || other.NoGuests
 	t.Personal = t.Personal && other.Personal
 	t.Outside = t.Outside && other.Outside
-	if t.Parent == "" {
-		t.Parent = other.Parent
-	}
+	t.Parent = cmp.Or(t.Parent, other.Parent)
 	return t
 }
 

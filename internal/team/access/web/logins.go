@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -134,10 +135,7 @@ func (h *Handler) endLogins(c route.Call, name string, form url.Values, confirme
 
 func (h *Handler) changeLoginSettings(c route.Call, form url.Values) (outcome, error) {
 	duration := func(field string) *string {
-		text := strings.TrimSpace(form.Get(field))
-		if text == "" {
-			text = "0"
-		}
+		text := cmp.Or(strings.TrimSpace(form.Get(field)), "0")
 		return &text
 	}
 	lines := strings.FieldsFunc(form.Get("groups"), func(r rune) bool { return r == '\r' || r == '\n' })

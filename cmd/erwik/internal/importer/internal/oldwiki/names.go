@@ -6,7 +6,6 @@ import (
 	"path"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -101,11 +100,5 @@ func withoutControls(r rune) rune {
 }
 
 func shorten(s string, size int) string {
-	if len(s) <= size {
-		return s
-	}
-	for size > 0 && !utf8.RuneStart(s[size]) {
-		size--
-	}
-	return s[:size]
+	return strings.ToValidUTF8(s[:min(len(s), size)], "")
 }
