@@ -101,7 +101,7 @@ func (s *Services) describe(ctx context.Context, client, service string, healthy
 				list = append(list, st)
 			}
 		}
-		index, latest, changed := v.index, v.latest[service], v.changed
+		index, latest, changed := v.index, v.latest[service], v.changed.Changed()
 		v.mu.RUnlock()
 		if latest > after || index < after || ctx.Err() != nil || s.waits.Err() != nil { // index < after: this node has restarted
 			by := s.newAsker(client)

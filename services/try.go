@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/sony/gobreaker/v2"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // repeatable reports whether a request may reach an instance twice.
@@ -60,9 +62,7 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 		queue = queue[1:]
 		second := slices.Contains(unreached, st)
 		if second {
-			select {
-			case <-time.After(rerouteTime):
-			case <-r.Context().Done():
+			if !task.Sleep(r.Context(), rerouteTime) {
 				return nil, r.Context().Err()
 			}
 		}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const (
@@ -25,7 +27,7 @@ type view struct {
 	turns    map[string]uint64    // how often a service was asked for
 	index    uint64               // grows with each change
 	latest   map[string]uint64    // the index of the last change of each service
-	changed  chan struct{}        // closed at the next change
+	changed  task.Signal
 	seed     maphash.Seed
 
 	refresh   sync.Mutex // guards the fields below
@@ -38,7 +40,7 @@ type view struct {
 func (v *view) init() {
 	v.services, v.turns, v.latest = make(map[string][]*Status), make(map[string]uint64), make(map[string]uint64)
 	v.seed = maphash.MakeSeed()
-	v.changed, v.byKey, v.index = make(chan struct{}), make(map[string]*Status), 1
+	v.byKey, v.index = make(map[string]*Status), 1
 }
 
 // publish replaces the view, and reports what has changed.
@@ -114,8 +116,7 @@ func (s *Services) publish(now map[string][]*Status) {
 		}
 	}
 	v.services = now
-	close(v.changed)
-	v.changed = make(chan struct{})
+	v.changed.Notify()
 	v.mu.Unlock()
 	s.gossip.remove(removed)
 	for _, st := range changes {

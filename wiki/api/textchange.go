@@ -5,9 +5,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf16"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/internal/worddiff"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -56,7 +56,7 @@ func (f *changeFinder) compare(ctx context.Context, old, new []string, differ fu
 				return err
 			}
 		}
-		f.at += units(old[o])
+		f.at += worddiff.Units(old[o])
 		oldDone, newDone = o+1, n+1
 	}
 	if oldDone == len(old) && newDone == len(new) {
@@ -66,7 +66,7 @@ func (f *changeFinder) compare(ctx context.Context, old, new []string, differ fu
 }
 
 func (f *changeFinder) replace(old, new string) error {
-	to := f.at + units(old)
+	to := f.at + worddiff.Units(old)
 	f.changes = append(f.changes, api.TextChange{From: f.at, To: to, Insert: new})
 	f.at = to
 	return nil
@@ -80,11 +80,4 @@ func asLines(parts []string) string {
 		b.WriteByte('\n')
 	}
 	return b.String()
-}
-
-func units(text string) (n int) {
-	for _, r := range text {
-		n += utf16.RuneLen(r)
-	}
-	return n
 }

@@ -291,7 +291,7 @@ func (h *Handler) twinOf(name page.Name) page.Name {
 
 // NameForm serves GET /-/name, the question who the reader is.
 func (h *Handler) NameForm(w http.ResponseWriter, r *http.Request) error {
-	show := &web.Name{Chrome: h.Chrome(r, h.Lang.T("Your name")), Next: localPath(cameFrom(r))}
+	show := &web.Name{Chrome: h.Chrome(r, h.Lang.T("Your name")), Next: route.LocalPath(cameFrom(r))}
 	if cookie, err := r.Cookie(i18n.Cookie); err == nil {
 		show.Language = cookie.Value
 	}
@@ -317,7 +317,7 @@ func (h *Handler) Name(w http.ResponseWriter, r *http.Request) error {
 	if form.Has("language") {
 		keepLanguage(w, r, form.Get("language"))
 	}
-	http.Redirect(w, r, localPath(form.Get("next")), http.StatusSeeOther)
+	http.Redirect(w, r, route.LocalPath(form.Get("next")), http.StatusSeeOther)
 	return nil
 }
 

@@ -3,15 +3,15 @@ package html
 import (
 	"errors"
 	"net/http"
-	"strings"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
 
 func (h *Handler) LoginForm(w http.ResponseWriter, r *http.Request) error {
-	return h.showLogin(w, r, http.StatusOK, localPath(r.URL.Query().Get("next")), nil)
+	return h.showLogin(w, r, http.StatusOK, route.LocalPath(r.URL.Query().Get("next")), nil)
 }
 
 func (h *Handler) Login(w http.ResponseWriter, r *http.Request) error {
@@ -19,7 +19,7 @@ func (h *Handler) Login(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	next := localPath(form.Get("next"))
+	next := route.LocalPath(form.Get("next"))
 	switch err := h.Guard.Login(w, r, form.Get("token")); {
 	case errors.Is(err, server.ErrNoToken):
 		return h.showLogin(w, r, http.StatusForbidden, next, []web.Notice{{Class: "bad", Text: h.Lang.T("This is not the edit token.")}})
@@ -34,12 +34,4 @@ func (h *Handler) showLogin(w http.ResponseWriter, r *http.Request, status int, 
 	show := &web.Login{Chrome: h.Chrome(r, h.Lang.T("Edit token")), Notices: notices, Next: next}
 	show.Chrome.NoIndex = true
 	return screens.Respond(w, r, status, h.Web, screens.Login(show))
-}
-
-// localPath returns path if it stays on this wiki. Otherwise it returns the start page.
-func localPath(path string) string {
-	if !strings.HasPrefix(path, "/") || strings.HasPrefix(path, "//") || strings.ContainsAny(path, "\\\r\n\t") {
-		return "/"
-	}
-	return path
 }

@@ -24,10 +24,7 @@ type VersionEntry api.Version
 
 // errMoved returns the error for a page that has new names.
 func errMoved(to []page.Name) error {
-	names := make([]string, len(to))
-	for i, name := range to {
-		names[i] = strconv.Quote(string(name))
-	}
+	names := api.Map(to, func(name page.Name) string { return strconv.Quote(string(name)) })
 	return &route.Error{
 		Status: http.StatusNotFound, Code: "moved", To: string(to[0]),
 		Detail: i18n.Format("the page was moved to %s", strings.Join(names, " and ")), Next: i18n.Phrase("use the new name"),

@@ -166,10 +166,7 @@ func (v *visit) nameOf(node storage.NodeID) string {
 }
 
 func (v *visit) namesOf(nodes []storage.NodeID) []string {
-	names := []string{}
-	for _, node := range nodes {
-		names = append(names, v.nameOf(node))
-	}
+	names := api.Map(nodes, v.nameOf)
 	slices.Sort(names)
 	return slices.Compact(names)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const (
@@ -42,10 +43,8 @@ func (b *Brake) Hold(ctx context.Context, urgent func() bool) {
 		if !b.isBehind() || urgent() {
 			return
 		}
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, lookEvery) {
 			return
-		case <-time.After(lookEvery):
 		}
 	}
 	b.free = time.Now().Add(freeFor)

@@ -5,6 +5,8 @@ package pace
 import (
 	"context"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 const (
@@ -39,10 +41,8 @@ func (s Step) Yield(ctx context.Context, urgent func() bool) {
 		return
 	}
 	for left := min(restFactor*worked, maxRest); left > 0 && credit > 0 && (urgent == nil || !urgent()); left -= lookEvery {
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, lookEvery) {
 			return
-		case <-time.After(lookEvery):
 		}
 		now := s.arrivals()
 		credit, seen = min(credit+time.Duration(now-seen)*bulkGap, maxLull)-lookEvery, now

@@ -51,7 +51,7 @@ func LiveFilesOf(w Wiki, name page.Name) []string {
 // planOwnFiles finds the files of a page that moves without its folder, and takes them along if that is asked for.
 // They lie directly below it. One there that only other pages use is theirs.
 func (p *plan) planOwnFiles() error {
-	return p.eachFileBelow(p.from+"/", func(f *page.File) error {
+	return eachBelow(p.wiki.Pages.Files, p.from+"/", func(f *page.File) error {
 		file := f.Name.Shown()
 		if page.Name(f.Name).Folder() != p.from {
 			return nil

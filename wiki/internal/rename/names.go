@@ -66,21 +66,13 @@ func (p *plan) planNames() error {
 
 // movedBelow finds the new names of all pages and files in a folder.
 func (p *plan) movedBelow(from, to string) error {
-	for after := ""; ; {
-		list, next, err := p.wiki.Pages.Pages(from, after, page.MaxList)
-		if err != nil {
-			return err
-		}
-		for _, found := range list {
-			if err := p.enter(string(found.Name), to+string(found.Name[len(from):])); err != nil {
-				return err
-			}
-		}
-		if after = next; next == "" {
-			break
-		}
+	err := eachBelow(p.wiki.Pages.Pages, from, func(found page.Listed) error {
+		return p.enter(string(found.Name), to+string(found.Name[len(from):]))
+	})
+	if err != nil {
+		return err
 	}
-	return p.eachFileBelow(from, func(f *page.File) error {
+	return eachBelow(p.wiki.Pages.Files, from, func(f *page.File) error {
 		return p.enter(f.Name.Shown(), page.FilesFolder+to+string(f.Name[len(from):]))
 	})
 }
@@ -94,15 +86,15 @@ func (p *plan) enter(old, renamed string) error {
 	return nil
 }
 
-// eachFileBelow visits the live files whose names have a prefix.
-func (p *plan) eachFileBelow(prefix string, visit func(*page.File) error) error {
+// eachBelow visits the live pages or files of a list whose names have a prefix. It stops at the first error.
+func eachBelow[T any](list func(prefix, after string, limit int) ([]T, string, error), prefix string, visit func(T) error) error {
 	for after := ""; ; {
-		list, next, err := p.wiki.Pages.Files(prefix, after, page.MaxList)
+		part, next, err := list(prefix, after, page.MaxList)
 		if err != nil {
 			return err
 		}
-		for _, f := range list {
-			if err := visit(f); err != nil {
+		for _, item := range part {
+			if err := visit(item); err != nil {
 				return err
 			}
 		}

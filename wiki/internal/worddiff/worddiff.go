@@ -161,9 +161,9 @@ func Changes(ctx context.Context, old, new string) ([]api.TextChange, error) {
 		if removed != added {
 			changes = append(changes, replacement(at, removed, added))
 		}
-		at += units(removed)
+		at += Units(removed)
 		if o < len(before) {
-			at += units(before[o])
+			at += Units(before[o])
 		}
 		oldDone, newDone = o+1, n+1
 	}
@@ -180,10 +180,11 @@ func replacement(at int, removed, added string) api.TextChange {
 	for len(old) > 0 && len(new) > 0 && old[len(old)-1] == new[len(new)-1] {
 		old, new = old[:len(old)-1], new[:len(new)-1]
 	}
-	return api.TextChange{From: at, To: at + units(string(old)), Insert: string(new)}
+	return api.TextChange{From: at, To: at + Units(string(old)), Insert: string(new)}
 }
 
-func units(text string) (n int) {
+// Units returns the length of a text in UTF-16 code units, in which an [api.TextChange] counts.
+func Units(text string) (n int) {
 	for _, r := range text {
 		n += utf16.RuneLen(r)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/services/zone"
 )
 
@@ -70,9 +71,7 @@ func (r *robin) run(ctx context.Context) error {
 			reported = err.Error()
 			fmt.Fprintf(r.stderr, "erwik: %v; trying again\n", err)
 		}
-		select {
-		case <-time.After(max(time.Second, time.Until(r.writeAt))):
-		case <-ctx.Done():
+		if !task.Sleep(ctx, max(time.Second, time.Until(r.writeAt))) {
 			return nil
 		}
 	}

@@ -16,10 +16,7 @@ type Set []api.TextChange
 
 // MarshalJSON implements [json.Marshaler].
 func (s Set) MarshalJSON() ([]byte, error) {
-	lists := make([][3]any, len(s))
-	for i, c := range s {
-		lists[i] = [3]any{c.From, c.To, c.Insert}
-	}
+	lists := api.Map(s, func(c api.TextChange) [3]any { return [3]any{c.From, c.To, c.Insert} })
 	return json.Marshal(lists)
 }
 
