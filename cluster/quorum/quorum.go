@@ -15,6 +15,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -125,8 +126,11 @@ func (q *Quorum) Close() error {
 func (q *Quorum) run() {
 	tick := time.NewTicker(manageEvery)
 	defer tick.Stop()
+	attempts := task.NewAttempts("manage the quorum for git", q.log)
 	for {
-		q.manage()
+		if err := q.manage(); q.ctx.Err() == nil {
+			attempts.Note(err)
+		}
 		var leads <-chan bool
 		q.mu.Lock()
 		if q.voter != nil {
@@ -143,10 +147,10 @@ func (q *Quorum) run() {
 }
 
 // manage looks after the part of this node.
-func (q *Quorum) manage() {
+func (q *Quorum) manage() error {
 	q.pruneConns()
 	if !q.checkDisk() {
-		return
+		return nil // Suspended has the reason
 	}
 	v := q.current()
 	q.noteVoter(v)
@@ -155,20 +159,17 @@ func (q *Quorum) manage() {
 		q.takeOver()
 	case v == nil:
 		if q.mayFound() {
-			if err := q.found(format.QuorumID{Term: 1, First: 1, Founder: q.self}); err != nil {
-				q.log.Error("begin the quorum for git", "err", err)
-			}
-		} else if q.isAlone() { // after a restore
+			return q.found(format.QuorumID{Term: 1, First: 1, Founder: q.self})
+		}
+		if q.isAlone() { // after a restore
 			q.takeOver()
 		}
 	case v.raft.State() == raft.Leader:
 		if q.superseded(v) {
 			q.leave("another quorum is responsible")
-			return
+			return nil
 		}
-		if err := q.lead(v); err != nil && q.ctx.Err() == nil {
-			q.log.Warn("lead the quorum", "err", err)
-		}
+		return q.lead(v)
 	default:
 		q.setLeads(false)
 		v.dropSaved(q.cfg.Store)
@@ -181,6 +182,7 @@ func (q *Quorum) manage() {
 			q.finishCatchUp(v)
 		}
 	}
+	return nil
 }
 
 // noteVoter notifies once of each start of Raft.

@@ -229,14 +229,13 @@ func (f *Folder) follow(position uint64) {
 }
 
 func (f *Folder) saveBaselines() {
+	attempts := task.NewAttempts("save the baselines of the folder", f.cfg.Logger)
 	for {
 		task.Wait(f.ctx, 0, f.baselines.news)
 		if !task.Sleep(f.ctx, saveEvery) {
 			return
 		}
-		if err := f.baselines.save(); err != nil {
-			f.cfg.Logger.Error("save the baselines of the folder", "err", err)
-		}
+		attempts.Note(f.baselines.save())
 	}
 }
 
