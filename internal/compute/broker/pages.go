@@ -37,12 +37,13 @@ type PageFeed struct {
 // PublishChanges publishes each change of a page from now on to wiki.changed, until Close.
 func (b *Broker) PublishChanges(feed PageFeed) {
 	position := b.cfg.Store.LastArrival()
-	loop := task.Loop{What: "read the changes for " + changedSubject, Logger: b.cfg.Logger, Every: feedRetry}
-	failed := false
-	loop.Start(b.tasks, func(ctx context.Context) error {
+	attempts := task.NewAttempts("read the changes for "+changedSubject, b.cfg.Logger) // a step that works never returns
+	task.Loop{Every: feedRetry}.Start(b.tasks, func(ctx context.Context) error {
 		for c, err := range feed.Changes(ctx, position) {
-			if err != nil || failed { // the loop learns only from a result that the feed works again
-				failed = err != nil
+			if ctx.Err() == nil {
+				attempts.Note(err)
+			}
+			if err != nil {
 				return err
 			}
 			if c.Position <= position { // a ban repeats the feed
