@@ -17,6 +17,13 @@ func TestOnlyNewProcessesGetDefaults(t *testing.T) {
 	if !first.Defaults {
 		t.Error("a new service got no defaults, want them")
 	}
+	for _, want := range []bool{false, true} {
+		next := process(false)
+		next.follow(deployment{Current: process(want), Home: &home{}}.stopped(), order{})
+		if next.Defaults != want {
+			t.Errorf("after a stop with a volume: got defaults %t, want %t", next.Defaults, want)
+		}
+	}
 	for name, o := range map[string]order{"run": {}, "run --yes": {confirmed: true}, "redeploy": {again: true}, "commit": {polled: true}} {
 		for _, want := range []bool{false, true} {
 			next := process(false)

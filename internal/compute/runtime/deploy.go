@@ -127,7 +127,7 @@ func (v *version) follow(old deployment, o order) {
 		v.ReleaseID = v.ID
 	}
 	v.Expand = v.refersToVariables()
-	v.Defaults = v.Plan.Driver == driver.Process
+	v.Defaults = v.Plan.Driver == driver.Process && !old.NoDefaults
 	if old.Current == nil || old.Current.Plan.Driver != v.Plan.Driver {
 		return
 	}

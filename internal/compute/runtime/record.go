@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record"
@@ -23,6 +24,13 @@ type deployment struct {
 	Failure string `json:"failure,omitempty"` // of the last poll
 	// Home holds the service's volume. It outlasts a stop, and versions without a volume.
 	Home *home `json:"home,omitempty"`
+	// NoDefaults says that a stopped service has written its volume as a process without [version.Defaults].
+	NoDefaults bool `json:"no_defaults,omitempty"`
+}
+
+// stopped returns what remains of a deployed service after a stop.
+func (d deployment) stopped() deployment {
+	return deployment{Home: d.Home, NoDefaults: d.Current.Plan.Driver == driver.Process && !d.Current.Defaults}
 }
 
 // version is an artifact with its settings. It never changes once it is recorded.
@@ -109,7 +117,7 @@ func (r *Runtime) deployment(service string) (deployment, error) {
 func (r *Runtime) recordOf(service string) (deployment, error) {
 	record, err := r.table.Get(service)
 	if err == nil && !usable(record) {
-		return deployment{Home: record.Value.Home}, nil
+		return deployment{Home: record.Value.Home, NoDefaults: record.Value.NoDefaults}, nil
 	}
 	return record.Value, err
 }

@@ -26,7 +26,7 @@ func (r *Runtime) stop(c route.Call) error {
 	d, err := r.deployment(service)
 	if err == nil {
 		note := record.Note{Author: c.Principal().Actor(), Message: i18n.Format("stopped the service %s", service)}
-		err = r.replace(service, d, deployment{Home: d.Home}, note)
+		err = r.replace(service, d, d.stopped(), note)
 	} else if now && d.Current == nil && len(r.hosts().instancesOf(service)) > 0 { // it is draining
 		err = nil
 	}
