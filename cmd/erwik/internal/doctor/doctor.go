@@ -42,6 +42,8 @@ type Node struct {
 	ForgetWarning func(storage.NodeID) string
 	// DialSelf connects to an address that the node advertises.
 	DialSelf func(ctx context.Context, address string) (net.Conn, error)
+	// Ready is what /-/readyz answers.
+	Ready func() (ready bool, reason string)
 	// Brief leaves out the costly checks, for the metrics. None of those may need the operator.
 	Brief bool
 }

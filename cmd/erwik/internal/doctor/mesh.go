@@ -49,6 +49,9 @@ func UnmetFindings(addresses []string) []api.Finding {
 func (n *Node) joinFinding(h *cluster.Health) api.Finding {
 	switch {
 	case h.JoinError == nil && h.Ready:
+		if ready, reason := n.Ready(); !ready {
+			return advise(api.LevelNote, "ready", "the node is not ready: "+reason, "wait a moment")
+		}
 		return api.Finding{Level: api.LevelOK, About: "ready", Text: "the node is ready"}
 	case h.JoinError == nil:
 		return advise(api.LevelNote, "ready", "the node is joining", "wait a moment")

@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/https"
@@ -125,7 +126,7 @@ func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
 		ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: uniqueNames{n.member}.NameOf,
-		DialSelf: n.cfg.dialSelf, Brief: !thorough,
+		DialSelf: n.cfg.dialSelf, Ready: n.Ready, Brief: !thorough,
 	}
 	d := examined.Diagnose(ctx)
 	for _, p := range n.parts() {
@@ -134,7 +135,11 @@ func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
 		}
 	}
 	if thorough { // it looks at all pages, and has only notes
-		d.Add("caches", n.wiki.Catalog.Findings()...)
+		notes := n.wiki.Catalog.Findings()
+		if n.capabilities.IsNewWiki() { // none of its formulas has changed its meaning
+			notes = slices.DeleteFunc(notes, func(f api.Finding) bool { return f.About == "formulas" })
+		}
+		d.Add("caches", notes...)
 	}
 	return d
 }

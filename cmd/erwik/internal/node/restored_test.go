@@ -63,6 +63,7 @@ func TestRestoredNodeTakesNoVisitorsBeforeItHasTheRules(t *testing.T) {
 					n := start(t, cfg)
 					caller{t, n, nil}.want(503, "PUT", "pages/Anonymous", `{"text": "x"}`, "joining")
 					caller{t, n, nil}.want(503, "GET", "/-/readyz", "", "not ready")
+					awaitDiagnosis(t, n, "the node is ready", false)
 					awaitDiagnosis(t, n, "takes no edits of visitors", true)
 					stop(t, n)
 				}
