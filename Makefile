@@ -110,7 +110,7 @@ $(NIGHTLY): nightly-%:
 # Measuring
 
 bench: bench-deps build ## run the benchmarks, write docs/BENCH.md, and check the timing targets (as root, on an idle machine)
-	$(GO) run ./integration/bench -erwik bin/erwik -out docs/BENCH.md; status=$$?; $(MAKE) bench-timing && exit $$status
+	$(GO) run ./integration/bench -erwik bin/erwik -out docs/BENCH.md; status=$$?; make bench-timing && exit $$status
 bench-quick: build ## compare views, saves, search and idle memory with another commit, in a minute: make bench-quick BASE=HEAD~1
 	@.ci/bench-quick '$(or $(BASE),HEAD)' $(BUILDFLAGS)
 bench-timing: test-deps

@@ -55,6 +55,22 @@ func TestSuitesChooseTheSize(t *testing.T) {
 	}
 }
 
+// TestSuitesExist: a mistyped comment would leave its test in another size, unnoticed.
+func TestSuitesExist(t *testing.T) {
+	scripts := readTop(t, "Makefile") + readTop(t, ".ci/nightly") + readTop(t, ".ci/lane")
+	known := map[string]bool{}
+	for _, use := range regexp.MustCompile(`(?:\.ci/suite|\(members|\(skip_if_small) ([a-z-]+)`).FindAllStringSubmatch(scripts, -1) {
+		known[use[1]] = true
+	}
+	for _, test := range testFuncs(t) {
+		for _, suite := range test.suites {
+			if !known[suite] {
+				t.Errorf("%s: %s is in the suite %q, which no target runs", test.path, test.name, suite)
+			}
+		}
+	}
+}
+
 // testFunc is a test, a fuzz target or an example.
 type testFunc struct {
 	path, name string
