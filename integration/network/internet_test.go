@@ -133,6 +133,7 @@ func TestThreeCitiesCanLoseOne(t *testing.T) {
 	t.Parallel()
 	all := farApart(harness.NewInternet(t, wan.Ordinary(150*time.Millisecond), "e1", "e2", "e3"))
 	texts := map[string]string{"Home": "before\n"}
+	defer logLinksIfFailed(t, all)
 	all[0].MustPut("Home", texts["Home"])
 	t.Log("three voters after", harness.AwaitVoters(t, all[0], 3))
 	leader := slices.Index(all, awaitLeader(t, all...))
@@ -155,4 +156,15 @@ func TestThreeCitiesCanLoseOne(t *testing.T) {
 		lost.Start().AwaitReady()
 	}
 	harness.AwaitSameMain(t, timing.Patience, texts, all...)
+}
+
+// logLinksIfFailed shows what decides who may vote.
+func logLinksIfFailed(t *testing.T, all []*harness.Node) {
+	if !t.Failed() {
+		return
+	}
+	for _, n := range all {
+		out, err := n.Exec("sh", "-c", `"$0" status; "$0" network links`, harness.Binary())
+		t.Logf("%s: %v\n%s\n%s", n.Name, err, out, n.Log)
+	}
 }
