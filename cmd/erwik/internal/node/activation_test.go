@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/operate/carry"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
@@ -86,5 +87,19 @@ func TestStickRaisesTheFormatOfAStoppedNode(t *testing.T) {
 			t.Fatal(err)
 		}
 		village.wantFormat("format 6")
+	})
+}
+
+func TestNewWikiStaysNewUnderAnotherKey(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		lost := newSplitMesh(t, 1).nodes[0]
+		lost.create("Notes", "one")
+		backup, cfg := backupOf(lost), lost.node.cfg
+		lost.stop()
+		cfg.Data = filepath.Join(t.TempDir(), "data")
+		if _, err := Restore(t.Context(), cfg.Data, strings.NewReader(backup), RestoreOptions{AsNew: true}); err != nil {
+			t.Fatal(err)
+		}
+		timing.Until(t, "the wiki counts as new", start(t, cfg).capabilities.IsNewWiki)
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
@@ -98,7 +99,7 @@ type RestoreOptions struct {
 
 // Restore makes the data directory dir from a backup.
 func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) (storage.Backup, error) {
-	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState}}
+	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState, capability.BirthMark}}
 	options.Set = append(options.Set, folder.Restored(), storage.State{Name: restoredState, Value: []byte{1}})
 	if o.EndLogins {
 		options.Set = append(options.Set, directory.EndLogins())
