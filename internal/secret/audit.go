@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -22,6 +23,7 @@ import (
 const (
 	auditState = "secret/audit"
 	auditStep  = 1000 // commits between two saves of the state
+	auditEvery = time.Hour
 	maxLeaks   = 1000
 	maxPending = 10_000
 )
@@ -53,7 +55,8 @@ type AuditConfig struct {
 	OperatorKey    string // of this node
 }
 
-// Audit looks for backups and node keys among all revisions of all attachments. It works only when asked.
+// Audit looks for backups and node keys among all revisions of all attachments. It works when asked, and every
+// auditEvery, so that the metrics learn of a leak without doctor.
 type Audit struct {
 	cfg     AuditConfig
 	reading *task.Group
@@ -76,8 +79,16 @@ func OpenAudit(cfg AuditConfig) (*Audit, error) {
 		a.known = progress{}
 		err = cfg.Store.PutState(storage.State{Name: auditState})
 	}
+	if err != nil {
+		return nil, err
+	}
 	a.reading = task.NewGroup(context.Background())
-	return a, err
+	a.reading.Go(func(ctx context.Context) {
+		for task.Sleep(ctx, auditEvery) {
+			a.Check(ctx)
+		}
+	})
+	return a, nil
 }
 
 // Close ends a running pass.

@@ -45,3 +45,12 @@ func TestChunkThatCannotBeStoredIsAProblem(t *testing.T) {
 		awaitDiagnosis(t, office.node, "times in a row", false)
 	})
 }
+
+func TestAttachedBackupIsAProblemWithoutDoctor(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		office := newSplitMesh(t, 1).nodes[0]
+		office.want(201, "PUT", "/-/files/wiki.backup", backupOf(office))
+		timing.Pause(time.Hour + time.Minute)
+		office.want(200, "GET", "/-/metrics", "", `erwik_problems{part="secrets"} 1`)
+	})
+}
