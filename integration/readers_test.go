@@ -46,6 +46,13 @@ func TestPushKeepsReaders(t *testing.T) {
 			t.Errorf("the history of %s should say only %q: %s", name, want, out)
 		}
 	}
+	const add = "mkdir -p Pub; echo template | tee "
+	script("main -> main", reset+add+"HR/draft.md Pub/final.md; git add -A"+push)
+	script("main -> main", "git mv HR/draft.md HR/final.md; git mv Pub/final.md Pub/done.md"+push)
+	script("main -> main", add+"HR/a.md Pub/b.md; git add -A"+push)
+	script("New/c starts without a history", "mkdir New Old; git mv HR/a.md New/c.md; git mv Pub/b.md Old/b.md"+push)
+	n.AwaitStatus(200, "/New/c", "")
+	n.AwaitStatus(404, "/HR/a", hana) // no redirect
 	script("Access rules follow their folders to: People", reset+"git mv HR People"+push)
 	n.AwaitStatus(200, "/People/Plan", hana)
 	n.AwaitStatus(404, "/People/Plan", "")
@@ -56,33 +63,55 @@ func TestPushKeepsReaders(t *testing.T) {
 	}
 }
 
+// TestHeldFilesOfATieKeepAllPages: nobody knows which file is which page, so none may be deleted.
+func TestHeldFilesOfATieKeepAllPages(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	n := harness.NewNode(t, "e1", "--folder", dir).Start().AwaitReady()
+	for _, name := range []string{"g", "h"} {
+		n.MustPut("HR/"+name, "template\n")
+	}
+	n.MustPut("Later", "other words\n")
+	hana := n.AddUser("hana", "editor")
+	n.Restrict("HR", "hana", "hana")
+	awaitDoctor(n, "3 files, equal to the wiki")
+	harness.NoError(t, os.Rename(filepath.Join(dir, "HR/g.md"), filepath.Join(dir, "q.md")))
+	harness.NoError(t, os.Rename(filepath.Join(dir, "HR/h.md"), filepath.Join(dir, "r.md")))
+	awaitDoctor(n, " r --yes")
+	harness.NoError(t, os.Remove(filepath.Join(dir, "Later.md")))
+	n.AwaitStatus(404, "/Later", hana) // so the time for earlier deletions has passed
+	n.AwaitStatus(200, "/HR/g", hana)
+	n.AwaitStatus(200, "/HR/h", hana)
+}
+
+func awaitDoctor(n *harness.Node, text string) {
+	n.T.Helper()
+	timing.Eventually(n.T, "doctor reports "+text, func() error {
+		out, _ := harness.Run("doctor", "--data", n.Dir)
+		return harness.Holds(out, text)
+	})
+}
+
 // TestHeldFileOutlastsRestart: a synced file that has moved to wider readers waits for its confirmation, also after
 // a crash, and if it moved while the node was down.
 func TestHeldFileOutlastsRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	n := harness.NewNode(t, "e1", "--folder", dir).Start().AwaitReady()
-	awaitFinding := func(text string) {
-		t.Helper()
-		timing.Eventually(t, "doctor reports "+text, func() error {
-			out, _ := harness.Run("doctor", "--data", n.Dir)
-			return harness.Holds(out, text)
-		})
-	}
 	n.MustPut("HR/Plan", "Bob leaves at the end of May\n")
 	n.MustPut("HR/Case", "Carl is ill\n")
 	n.MustPut("HR/List", "Stays here\n")
 	hana := n.AddUser("hana", "editor")
 	n.Restrict("HR", "hana", "hana")
-	awaitFinding("3 files, equal to the wiki")
+	awaitDoctor(n, "3 files, equal to the wiki")
 
 	harness.NoError(t, os.Rename(filepath.Join(dir, "HR/Plan.md"), filepath.Join(dir, "Plan.md")))
-	awaitFinding("erwik page mv HR/Plan Plan --yes")
+	awaitDoctor(n, "erwik page mv HR/Plan Plan --yes")
 	n.Kill()
 	harness.NoError(t, os.Rename(filepath.Join(dir, "HR/Case.md"), filepath.Join(dir, "Case.md")))
 	n.Start().AwaitReady()
 	for _, name := range []string{"Plan", "Case"} {
-		awaitFinding("erwik page mv HR/" + name + " " + name + " --yes")
+		awaitDoctor(n, "erwik page mv HR/"+name+" "+name+" --yes")
 		n.AwaitStatus(200, "/HR/"+name, hana)
 		n.AwaitStatus(404, "/"+name, "")
 	}

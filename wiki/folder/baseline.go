@@ -172,6 +172,11 @@ func (n *baselines) heldPaths() []string {
 	return slices.Collect(maps.Values(n.held))
 }
 
+// newPaths returns the paths of the files that are not taken in yet.
+func (n *baselines) newPaths() []string {
+	return n.paths(func(e *baseline) bool { return !e.known() })
+}
+
 // withSum returns the paths whose files have these bytes.
 func (n *baselines) withSum(sum checksum) []string {
 	n.mu.Lock()

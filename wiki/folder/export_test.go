@@ -64,3 +64,18 @@ const MarkerName = markerName
 
 // ClosedMarker returns that file for a folder of a closed wiki.
 func ClosedMarker() []byte { return marker{ID: "id", Closed: true}.encode() }
+
+func TestDeletionWaitsForNewFiles(t *testing.T) {
+	f := &Folder{
+		baselines: &baselines{all: map[string]*baseline{"new.md": {}}}, jobs: newQueue(0, nil),
+		gone: map[string]time.Time{"old.md": {}}, departed: map[string]map[string]bool{},
+	}
+	defer f.jobs.Close()
+	if !f.wasDeleted("old.md") {
+		t.Error("a file that is not taken in holds up a deletion")
+	}
+	f.jobs.Add("new.md", 0)
+	if f.wasDeleted("old.md") {
+		t.Error("a page is deleted before a new file has looked for its origin")
+	}
+}

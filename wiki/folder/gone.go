@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -25,6 +26,7 @@ const (
 func (f *Folder) wasDeleted(git string) bool {
 	f.depart(git)
 	total := f.baselines.count()
+	arriving := slices.ContainsFunc(f.baselines.newPaths(), f.jobs.isDue)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.allowed[git] {
@@ -44,7 +46,10 @@ func (f *Folder) wasDeleted(git string) bool {
 	}
 	n := len(f.gone)
 	if !f.asking && n <= min(max(f.total/10, fewGone), manyGone) && (n < f.total || n == 1) {
-		return true
+		if arriving { // a new file may be this one, and a deleted page cannot be renamed
+			f.jobs.Add(git, 5*quiet)
+		}
+		return !arriving
 	}
 	f.setAsking(true)
 	return false

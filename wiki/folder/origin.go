@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"path"
@@ -32,12 +33,16 @@ type originSearch struct {
 // findOrigin returns the vanished file of which a new file is the renamed version. Its baseline is
 // nil if there is none. Empty files have none, since any new file may begin so.
 func (s originSearch) findOrigin(ctx context.Context) (filed, error) {
-	if o := s.vanished(s.folder.baselines.heldAt(s.shown.git)); o.baseline != nil || s.disk.size == 0 {
-		return o, nil
+	held := s.vanished(s.folder.baselines.heldAt(s.shown.git))
+	if s.disk.size == 0 {
+		return held, nil
 	}
 	origins, err := s.matchOrigins(ctx, s.folder.baselines.withSum(s.disk.sum))
+	if held.baseline != nil && !slices.Contains(origins, held.git) { // otherwise it may be just one of a tie
+		return held, nil
+	}
 	if len(origins) == 0 && err == nil && s.shown.isPage() {
-		origins, err = s.matchOrigins(ctx, s.folder.departedNamed(path.Base(s.shown.git)))
+		origins, err = s.matchNamesakes(ctx)
 	}
 	if len(origins) == 0 && err == nil && s.shown.isPage() {
 		origins, err = s.matchOrigins(ctx, append(s.folder.departedPages(), s.folder.baselines.heldPaths()...))
@@ -51,10 +56,25 @@ func (s originSearch) findOrigin(ctx context.Context) (filed, error) {
 	return s.vanished(origins[0]), nil
 }
 
+// matchNamesakes returns the origins of an edited file among those of its name. The files that have left its directory
+// compete with them, since the name may be chance.
+func (s originSearch) matchNamesakes(ctx context.Context) ([]string, error) {
+	origins, err := s.matchOrigins(ctx, s.folder.departedNamed(path.Base(s.shown.git)))
+	if len(origins) == 0 || err != nil {
+		return nil, err
+	}
+	isElsewhere := func(git string) bool { return path.Dir(git) != path.Dir(s.shown.git) }
+	rivals := slices.DeleteFunc(s.folder.departedPages(), isElsewhere)
+	if len(rivals) == 0 {
+		return origins, nil
+	}
+	return s.matchOrigins(ctx, append(origins, rivals...))
+}
+
 // breakTie leaves out the origins that fit another new file better, because files are taken in one by one. If that does
 // not decide it, the file is new, but its text must not reach wider readers than any of them had.
 func (s originSearch) breakTie(ctx context.Context, origins []string) (filed, error) {
-	waiting := s.folder.baselines.paths(func(n *baseline) bool { return !n.known() })
+	waiting := s.folder.baselines.newPaths()
 	var all, free []filed
 	for _, git := range origins {
 		o := s.vanished(git) // again: a file that no longer waits may have taken it
@@ -69,12 +89,11 @@ func (s originSearch) breakTie(ctx context.Context, origins []string) (filed, er
 	if len(free) == 1 {
 		return free[0], nil
 	}
-	for _, o := range all {
-		if err := s.folder.checkReaders(ctx, s.compared, o); err != nil {
-			return filed{}, err
-		}
+	var err error
+	for _, o := range all { // also after a refusal, since a page that is not held is deleted
+		err = cmp.Or(err, s.folder.checkReaders(ctx, s.compared, o))
 	}
-	return filed{}, nil
+	return filed{}, err
 }
 
 // departedNamed returns the git paths with a last segment whose files may have moved.

@@ -81,6 +81,14 @@ func (q *queue) push(path string, j *job) {
 	q.wake.Signal()
 }
 
+// isDue reports whether a path runs, or only waits for a worker.
+func (q *queue) isDue(path string) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	j := q.jobs[path]
+	return j != nil && (j.ready || j.running)
+}
+
 // Len returns how many paths wait or run.
 func (q *queue) Len() int {
 	q.mu.Lock()

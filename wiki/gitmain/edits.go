@@ -25,6 +25,7 @@ type edit struct {
 	blob       storage.Hash      // zero: it is deleted
 	keepOthers bool              // other versions of the page stay: see resolved
 	from       string            // the old path, if this renames a page
+	tied       bool              // it may rename a page, but which one is unclear
 	beside     []string          // the paths of all that its commit changes
 }
 
@@ -222,6 +223,11 @@ func (l *leader) saveEdits(c *gitrepo.Change, edits []edit) error {
 	if err != nil {
 		return err
 	}
+	plan, err := l.cfg.Readers.Plan()
+	if err != nil {
+		return err
+	}
+	unpairWidening(edits, plan)
 	summary, err := summaries(edits, l.cfg.Readers)
 	if err != nil {
 		return err

@@ -225,7 +225,11 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 	if err := checkWrites(ctx, c, old, edits); err != nil {
 		return base, nil, err
 	}
-	return base, edits, m.checkReaders(ctx, c, old, edits, report)
+	if err := m.checkReaders(ctx, c, old, edits, report); err != nil {
+		return base, nil, err
+	}
+	reportUnpaired(edits, report)
+	return base, edits, nil
 }
 
 // prepared is a push that was read, and may become part of main.

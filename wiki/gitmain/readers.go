@@ -35,7 +35,7 @@ func (m *Main) checkReaders(ctx context.Context, c *gitrepo.Change, old storage.
 	if err != nil {
 		return err
 	}
-	moves, err := findMoves(c, gone, edits, plan)
+	moves, others, err := findMoves(c, gone, edits, plan)
 	if err != nil {
 		return err
 	}
@@ -47,6 +47,10 @@ func (m *Main) checkReaders(ctx context.Context, c *gitrepo.Change, old storage.
 		Pairs:     moves,
 		IsVacated: func(folder string) (bool, error) { return m.isEmptied(folder, deleted) },
 	})
+	if errors.Is(err, scoped.ErrChange) { // only now, so that rules have followed the likeliest pairs
+		isKnown := func(move rename.Pair) bool { return others[move] != "" && !plan.Widens(others[move], move.To) }
+		err = rename.Check(plan, rename.Change{Pairs: slices.DeleteFunc(moves, isKnown)})
+	}
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
 		return fmt.Errorf("%w. If that is intended, do it in the wiki and pull: %s", change, change.Command())
 	}
@@ -56,8 +60,19 @@ func (m *Main) checkReaders(ctx context.Context, c *gitrepo.Change, old storage.
 	if copies := plan.Copies(); len(copies) > 0 {
 		report("Access rules follow their folders to: " + strings.Join(copies, ", "))
 	}
+	unpairWidening(edits, plan)
 	m.reportKept(edits, plan, report)
 	return plan.Save(ctx)
+}
+
+// unpairWidening drops the renames that would take a history to wider readers. In a push that passed the check they are
+// guesses: the text may as well have come from a page that those readers know.
+func unpairWidening(edits []edit, plan *scoped.Plan) {
+	for i, e := range edits {
+		if e.from != "" && plan.Widens(shownName(e.from), shownName(e.path)) {
+			edits[i].from, edits[i].tied = "", true
+		}
+	}
 }
 
 // isEmptied reports whether all pages of a folder are among the deleted paths.
@@ -97,8 +112,9 @@ func deletedBy(c *gitrepo.Change, old storage.Hash, edits []edit) (gone []match.
 
 // findMoves returns old and new names. It finds all that moved unchanged, and the pages that were edited on their way to
 // wider readers. Text can get there without a rename, so it looks further than renameFinder: across commits, at files, at
-// overwritten pages, and at each of several copies.
-func findMoves(c *gitrepo.Change, gone []match.File, edits []edit, plan *scoped.Plan) (moves []rename.Pair, err error) {
+// overwritten pages, and at each of several copies. others has a second source for a move, whose readers know as much of the text.
+func findMoves(c *gitrepo.Change, gone []match.File, edits []edit, plan *scoped.Plan) (moves []rename.Pair, others map[rename.Pair]string, err error) {
+	others = make(map[rename.Pair]string)
 	bySum, byBase := map[string][]match.File{}, map[string][]match.File{}
 	for _, old := range gone {
 		bySum[old.Sum] = append(bySum[old.Sum], old)
@@ -108,29 +124,39 @@ func findMoves(c *gitrepo.Change, gone []match.File, edits []edit, plan *scoped.
 		name := shownName(e.path)
 		written := matchFile(c, name, e.blob, e.isPage)
 		candidates := bySum[written.Sum]
-		if e.from != "" && plan.Widens(shownName(e.from), name) { // its history goes along, whatever the text is
-			moves = append(moves, rename.Pair{From: shownName(e.from), To: name})
-		}
-		if len(candidates) == 0 && e.isPage && e.before.IsZero() && !e.blob.IsZero() {
+		isEdited := len(candidates) == 0
+		if isEdited && e.isPage && e.before.IsZero() && !e.blob.IsZero() {
 			candidates = gone
 			if len(gone)*len(edits) > maxPairs {
 				candidates = byBase[path.Base(name)]
 			}
 			widens := func(old match.File) bool { return old.Text != nil && plan.Widens(old.Path, name) }
 			if !slices.ContainsFunc(candidates, widens) {
-				continue // without reading any text
+				candidates = nil // so that no text is read
 			}
 		}
-		origins, err := match.Origins(candidates, written)
+		saved := shownName(e.from)
+		sources, err := match.Sources(candidates, written, saved)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		if len(origins) > 0 { // in a tie, the readers of any one know as much of the text; that which is saved goes first
-			saved := max(slices.Index(origins, shownName(e.from)), 0)
-			moves = append(moves, rename.Pair{From: origins[saved], To: name})
+		if isEdited && e.from != "" && !slices.Contains(sources, saved) && plan.Widens(saved, name) {
+			moves = append(moves, rename.Pair{From: saved, To: name}) // whatever the text was before the push
+			others[moves[len(moves)-1]] = ""
 		}
+		if len(sources) == 0 {
+			continue
+		}
+		move := rename.Pair{From: sources[0], To: name}
+		open := slices.IndexFunc(sources, func(source string) bool { return !plan.Widens(source, name) })
+		if open < 0 {
+			others[move] = "" // also if another version of the page has one
+		} else if _, seen := others[move]; !seen {
+			others[move] = sources[open]
+		}
+		moves = append(moves, move)
 	}
-	return moves, nil
+	return moves, others, nil
 }
 
 // reportKept names the edits that will not follow their pages, which the wiki has renamed meanwhile.

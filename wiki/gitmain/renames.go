@@ -1,6 +1,7 @@
 package gitmain
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
@@ -47,7 +48,9 @@ func (f *renameFinder) withRenames(commit []edit) (sorted []edit, err error) {
 		moved[from] = true
 	}
 	for _, e := range commit {
-		if e.from = origins[e.path]; e.from != "" {
+		e.from = origins[e.path]
+		e.tied = e.from == "" && !e.blob.IsZero() && f.matcher.HadCandidate(e.path)
+		if e.from != "" {
 			sorted = append(sorted, e, deletions[e.from])
 		} else if !moved[e.path] {
 			sorted = append(sorted, e)
@@ -77,4 +80,25 @@ func (f *renameFinder) dropPassing(all []edit) []edit {
 		}
 	}
 	return slices.DeleteFunc(all, isDropped)
+}
+
+// reportUnpaired tells the pusher of new pages that look renamed, but get no history.
+func reportUnpaired(edits []edit, report func(string)) {
+	const maxNamed = 10
+	count := 0
+	for _, e := range edits {
+		if !e.tied || e.passing {
+			continue
+		}
+		count++
+		if count <= maxNamed {
+			report("Note: " + shownName(e.path) + " starts without a history: pages of like text leave it unclear which was renamed.")
+		}
+	}
+	if count > maxNamed {
+		report(fmt.Sprintf("Note: that holds for %d pages in all.", count))
+	}
+	if count > 0 {
+		report("The histories stay under the old names. To take them along, rename one such page in each commit.")
+	}
 }

@@ -1,6 +1,7 @@
 package gitmain
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/wiki/page"
@@ -49,7 +50,7 @@ func TestTieKeepsTheEditsOfAPush(t *testing.T) {
 	w.git(a, "commit", "-qm", "add both")
 	w.git(a, "rm", "-q", "South.md")
 	w.git(a, "mv", "North.md", "West.md")
-	if out, ok := w.push(a, "keep one"); !ok {
+	if out, ok := w.push(a, "keep one"); !ok || !strings.Contains(out, "West starts without a history") {
 		t.Fatal(out)
 	}
 	for name, want := range map[page.Name]int{"North": 0, "South": 2, "West": 1} {

@@ -86,6 +86,24 @@ func TestOddNamesAndSkips(t *testing.T) {
 	}
 }
 
+func TestRenamesOfEqualTexts(t *testing.T) {
+	long := strings.Repeat("a line that stays\n", 20)
+	s := &stream{}
+	a := s.commit(nil, "begin", slices.Concat(write("e/Acme.md", long), write("e/Zeta.md", long), write("x.md", "tie\n"), write("y.md", "tie\n"))...)
+	deletions := []string{"D e/Acme.md", "D e/Zeta.md", "D x.md", "D y.md"}
+	s.commit([]int{a}, "move", slices.Concat(deletions, write("e/z/Acme.md", long+"more\n"), write("e/a/Zeta.md", long+"more\n"), write("z.md", "tie\n"))...)
+	all := revisions(t, openPlan(t, s.repository(t), ""))
+	for to, want := range map[string]string{"e/z/Acme": "e/Acme", "e/a/Zeta": "e/Zeta", "z": ""} {
+		got := ""
+		if from := find(all, to)[0].From; from != nil {
+			got = string(from.Name)
+		}
+		if got != want {
+			t.Errorf("%s: got the origin %q, want %q", to, got, want)
+		}
+	}
+}
+
 func TestRenames(t *testing.T) {
 	long := strings.Repeat("a line that stays\n", 20)
 	s := &stream{}

@@ -4,62 +4,50 @@ import (
 	"fmt"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/filemode"
-	"github.com/go-git/go-git/v5/plumbing/object"
+
+	"github.com/erwik/erwik/wiki/internal/match"
 )
 
-const (
-	// maxPairs bounds the comparisons of similar texts in one commit, and
-	// maxEqualPairs those of names with equal texts.
-	maxPairs      = 2500
-	maxEqualPairs = 1 << 20
-	// similar is the share of equal lines that counts as a rename, in percent. Git uses
-	// the same.
-	similar = 50
-)
+// maxPairs bounds the comparisons of similar texts in one commit, since a history has many.
+const maxPairs = 2500
 
 // findRenames finds pages that a commit renamed. Its revisions begin at the given
 // index.
 func (p *Plan) findRenames(first int) error {
-	empty := &plumbing.MemoryObject{}
-	empty.SetType(plumbing.TreeObject)
-	tree, err := object.DecodeTree(&p.source.db, empty) // go-git reads the texts through it
-	if err != nil {
-		return err
-	}
-	revisions := make(map[string]int32) // by path
-	var changes object.Changes
-	went := 0
+	revisions := make(map[string]*revision) // by path
+	var deleted, created []match.File
 	for i := first; i < len(p.revisions); i++ {
 		r := &p.revisions[i]
 		path := p.files.all[r.file].path
-		entry := func(c content) object.ChangeEntry {
-			return object.ChangeEntry{Name: path, Tree: tree, TreeEntry: object.TreeEntry{Name: "page", Mode: filemode.Regular, Hash: c.blob}}
-		}
-		revisions[path] = int32(i) + 1
+		revisions[path] = r
 		switch before := p.contentAt(r.parent); {
 		case r.now == gone && before != gone:
-			went++
-			changes = append(changes, &object.Change{From: entry(before)})
+			deleted = append(deleted, p.matchFile(path, before.blob))
 		case r.now != gone && before == gone:
-			changes = append(changes, &object.Change{To: entry(r.now)})
+			created = append(created, p.matchFile(path, r.now.blob))
 		}
 	}
-	if went == 0 || went == len(changes) {
+	if len(deleted) == 0 || len(created) == 0 {
 		return nil
 	}
-	found, err := object.DetectRenames(changes, &object.DiffTreeOptions{OnlyExactRenames: true, RenameLimit: maxEqualPairs})
-	if err == nil && went*(len(changes)-went) <= maxPairs {
-		found, err = object.DetectRenames(found, &object.DiffTreeOptions{RenameScore: similar})
+	if len(deleted) > maxPairs/len(created) {
+		for i := range deleted {
+			deleted[i].Text = nil
+		}
 	}
+	origins, err := new(match.Matcher).Pair(deleted, created)
 	if err != nil {
 		return fmt.Errorf("find renames: %w", err)
 	}
-	for _, c := range found {
-		if c.From.Name != "" && c.To.Name != "" {
-			p.last(revisions[c.To.Name]).from = p.last(revisions[c.From.Name]).parent
-			p.renames++
-		}
+	for to, from := range origins {
+		revisions[to].from = revisions[from].parent
 	}
+	p.renames += len(origins)
 	return nil
+}
+
+// matchFile describes a blob to the matcher.
+func (p *Plan) matchFile(path string, blob plumbing.Hash) match.File {
+	text := func() ([]byte, error) { return p.source.db.read(plumbing.BlobObject, blob) }
+	return match.File{Path: path, Sum: string(blob[:]), Text: text}
 }
