@@ -62,7 +62,7 @@ func TestBrowserTools(t *testing.T) {
 	evaluate[string](b, `document.querySelector("form [data-draft]").style.display = "none"`)
 	evaluate[bool](b, `(t => { t.value = "`+strings.Repeat(`line\n`, 60)+`"; t.setSelectionRange(300, 300); return true; })(document.querySelector("textarea"))`)
 	keys("See [[harb")
-	b.await(`document.querySelector(".complete:not([hidden])")`)
+	b.await(`document.querySelector(".complete:not([hidden]) a")?.textContent.includes("Harbour")`) // the list for "h" may come first
 	// The window has no room below the last line, which is 26 px high, so the list stands above it.
 	b.await(`Math.abs(document.querySelector(".complete").getBoundingClientRect().bottom + 26 - document.querySelector("textarea").getBoundingClientRect().bottom) < 30`)
 	enter()
