@@ -118,6 +118,8 @@ func writeProbes(method, path, name, commit string, op *openapi3.Operation) (all
 
 // TestCanary walks the route table with every role. Who may not read the canary never gets its name or text,
 // gets the same responses for it as for a missing page, and changes nothing about it.
+//
+//suite:heavy
 func TestCanary(t *testing.T) {
 	t.Parallel()
 	operator := startAsOperator(t, Config{EditToken: "shared token", NATS: "127.0.0.1:0"})

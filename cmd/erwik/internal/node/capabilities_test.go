@@ -97,6 +97,8 @@ func TestAdviceAfterRollback(t *testing.T) {
 }
 
 // TestUnheardAndReplacedNode: a node joins while a member is off, and then that member comes back without its data.
+//
+//suite:heavy
 func TestUnheardAndReplacedNode(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		secret := cluster.NewSecret()

@@ -60,6 +60,8 @@ func (c caller) head(name string) string {
 }
 
 // TestNoRouteShowsErasedText walks the route table with warm caches.
+//
+//suite:heavy
 func TestNoRouteShowsErasedText(t *testing.T) {
 	t.Parallel()
 	operator := startAsOperator(t, Config{})

@@ -315,6 +315,8 @@ func awaitSameWiki(nodes ...caller) {
 }
 
 // TestRandomErasuresConverge ends with warm caches on the first node, cold ones on the second, and a new node.
+//
+//suite:heavy
 func TestRandomErasuresConverge(t *testing.T) {
 	for seed := range testsize.Setting(t, "ERWIK_SEEDS", testsize.Pick(t, 2, 20)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
