@@ -100,6 +100,7 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 	}
 	w.Throttle("e1", "e2", "1mbit")
 	e2 := w.Node("e2", "--join", w.IP("e1")+":8000").Start().AwaitReady()
+	defer logLinksIfFailed(t, []*harness.Node{e2})
 	awaitCopying(e2)
 
 	var seen struct {
@@ -107,6 +108,9 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 		Through string
 	}
 	timing.Eventually(t, "e2 reads through e1", func() error { // on a busy machine, the first attempt may be too slow
+		if copying(e2) == nil {
+			t.Fatal("the copy has ended before any page was read through e1")
+		}
 		if err := e2.Get("pages/Shared", &seen); err != nil || seen.Through != "e1" {
 			return fmt.Errorf("%+v, %v", seen, err)
 		}

@@ -158,7 +158,7 @@ func TestThreeCitiesCanLoseOne(t *testing.T) {
 	harness.AwaitSameMain(t, timing.Patience, texts, all...)
 }
 
-// logLinksIfFailed shows what decides who may vote.
+// logLinksIfFailed shows the costs of links, by which nodes choose voters and sources.
 func logLinksIfFailed(t *testing.T, all []*harness.Node) {
 	if !t.Failed() {
 		return
