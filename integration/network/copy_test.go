@@ -99,6 +99,14 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 		t.Fatalf("move: %d %s %v", status, body, err)
 	}
 	w.Throttle("e1", "e2", "1mbit")
+	// On a busy machine, the copy can keep the line's queue of two seconds full. No handshake then ends while a reader
+	// waits. The samples allow for that, but the edit needs an answer, so it gets a shorter queue.
+	limitQueue := func(size string) {
+		w.Sh("ip netns exec %s tc qdisc change dev e0 parent 1:20 handle 20: bfifo limit %s", w.Namespace("e1"), size)
+	}
+	if os.Getenv("ERWIK_TIMING") == "" {
+		limitQueue("48k")
+	}
 	e2 := w.Node("e2", "--join", w.IP("e1")+":8000").Start().AwaitReady()
 	defer logLinksIfFailed(t, []*harness.Node{e2})
 	awaitCopying(e2)
@@ -121,6 +129,7 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 		_, _, err := e2.Put("Shared", "one 19, on e2\n\ntwo\n\nthree\n", seen.Heads...)
 		return err
 	})
+	limitQueue("256k")
 	const merged = "one 19, on e2\n\ntwo\n\nthree, on e1\n"
 
 	samples, marked := 0, 0
