@@ -129,13 +129,24 @@ type Activity struct {
 	DisplayName string `json:"display_name,omitempty"`
 	// WrittenAt has the names under which a comment was written or edited. Readers need the right to read these, too.
 	WrittenAt []string `json:"-"`
+	// Arrival is the number of its commit on this node, or 0. Unlike Time, it depends on no clock.
+	Arrival uint64 `json:"-"`
 }
+
+// Moment is when something happened, by its writer's clock and by the order in which commits have come to this node.
+type Moment struct {
+	Time    time.Time
+	Arrival uint64
+}
+
+// IsSince reports whether an activity follows a moment by either measure. A clock may be behind, and a watch may arrive late.
+func (a Activity) IsSince(m Moment) bool { return !a.Time.Before(m.Time) || a.Arrival > m.Arrival }
 
 // ActivityQuery asks for the activities that may concern a user. It is not sent anywhere.
 type ActivityQuery struct {
 	// Only those that mention, answer or comment on the work of User can be wanted, and those below one of Folders since its time.
 	User    string
-	Folders map[string]time.Time
+	Folders map[string]Moment
 	Wanted  func(Activity) bool
 	Most    int // comments
 }

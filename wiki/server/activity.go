@@ -121,7 +121,7 @@ func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, o
 		}
 		a := api.Activity{
 			Kind: api.PageChanged, ID: r.Hash.String(), Page: ShownPath(r.Path), Author: r.Author.Name, User: scoped.UserOf(r.Commit),
-			Time: r.Committer.When().UTC(), Text: fmt.Sprintf("%.500s", editkind.WithoutMovedNames(r.Commit)),
+			Arrival: r.Arrival, Time: r.Committer.When().UTC(), Text: fmt.Sprintf("%.500s", editkind.WithoutMovedNames(r.Commit)),
 		}
 		if r.Kind == storage.KindDelete {
 			a.Kind = api.PageDeleted

@@ -17,9 +17,10 @@ const (
 
 // backlog is what has arrived since a table was last used.
 type backlog struct {
-	all    bool                // all records must be read again
-	byPath map[string][][]byte // new valid versions; nil if the record must be read again
-	bytes  int
+	all     bool                // all records must be read again
+	byPath  map[string][][]byte // new valid versions; nil if the record must be read again
+	arrived map[string]Arrived  // of those versions
+	bytes   int
 }
 
 // arrivals collects the commits of one type. It is safe for concurrent use, and never waits for the store.
@@ -54,7 +55,7 @@ func (b *backlog) add(c storage.Committed) {
 		return
 	}
 	if b.byPath == nil {
-		b.byPath = map[string][][]byte{}
+		b.byPath, b.arrived = map[string][][]byte{}, map[string]Arrived{}
 	}
 	earlier, listed := b.byPath[c.Path]
 	// Only the store knows whether a hidden commit is revoked, invalid, or just flagged so by an older binary.
@@ -63,6 +64,7 @@ func (b *backlog) add(c storage.Committed) {
 		return
 	}
 	b.byPath[c.Path] = append(earlier, bytes.Clone(c.Content))
+	b.arrived[c.Path] = b.arrived[c.Path].with(c.Arrival)
 	b.bytes += len(c.Content)
 }
 

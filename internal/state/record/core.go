@@ -101,6 +101,7 @@ func (t *core) apply(news backlog) error {
 	for path, contents := range news.byPath {
 		f := t.byPath[path].withAll(contents, t.decode)
 		if f != nil {
+			f.arrived = t.byPath[path].arrivedWith(news.arrived[path])
 			t.set(path, f)
 		} else if err := t.load(path); err != nil {
 			return err
@@ -120,6 +121,7 @@ func (t *core) set(path string, f *folded) {
 func (t *core) load(prefix string) error {
 	var current string
 	var valid, revoked [][]byte
+	var arrived Arrived
 	flush := func() error {
 		if len(valid)+len(revoked) == 0 {
 			return nil
@@ -128,8 +130,9 @@ func (t *core) load(prefix string) error {
 		if err != nil {
 			return err
 		}
+		f.arrived = arrived
 		t.set(current, f)
-		valid, revoked = nil, nil
+		valid, revoked, arrived = nil, nil, Arrived{}
 		return nil
 	}
 	err := t.store.RecordCommits(prefix, func(r storage.Revision, content []byte) error {
@@ -139,6 +142,7 @@ func (t *core) load(prefix string) error {
 			}
 			current = r.Path
 		}
+		arrived = arrived.with(r.Arrival)
 		if r.Revoked {
 			revoked = append(revoked, content)
 		} else {

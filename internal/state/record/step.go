@@ -15,7 +15,8 @@ const maxRemembered = 256
 // folded is a record, with what it takes to fold the next version into it. The record never changes.
 type folded struct {
 	state
-	past past
+	past    past
+	arrived Arrived // set by the table
 }
 
 // past says which versions the latest valid ones have replaced.

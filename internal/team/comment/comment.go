@@ -65,6 +65,8 @@ type comment struct {
 	Authors   []string          `json:"authors,omitempty"` // of the page
 	Worked    map[string]string `json:"worked,omitempty"`  // see [mention.Reach]
 	AlsoAt    []string          `json:"also_at,omitempty"` // see [comment.names]
+
+	arrival uint64 // of its first version; only the index sets it
 }
 
 // Board holds all comments. It starts no goroutine, and is safe for concurrent use.
@@ -373,6 +375,6 @@ func mayResolve(by route.Principal, page string, t api.Thread) bool {
 func (c comment) activity(page string) api.Activity {
 	return api.Activity{
 		Kind: api.CommentAdded, ID: c.ID, Page: page, Author: c.Author, User: c.User, Time: c.Time, Text: c.Text,
-		Mentioned: c.Mentioned, Answered: c.Answered, Authors: c.Authors, WrittenAt: c.names(),
+		Mentioned: c.Mentioned, Answered: c.Answered, Authors: c.Authors, WrittenAt: c.names(), Arrival: c.arrival,
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/testsize"
@@ -286,7 +285,7 @@ func (b board) wantSameAsFresh(pages []string, user string) {
 	if !reflect.DeepEqual(b.index, fresh.index) {
 		b.t.Fatalf("the index is %v, want %v", b.index, fresh.index)
 	}
-	q := api.ActivityQuery{User: user, Folders: map[string]time.Time{"A": {}, "A/B": {}}, Most: 5}
+	q := api.ActivityQuery{User: user, Folders: map[string]api.Moment{"A": {}, "A/B": {}}, Most: 5}
 	q.Wanted = func(a api.Activity) bool {
 		return a.User != user && (a.Page[0] == 'A' || slices.Contains(slices.Concat(a.Mentioned, a.Answered), user))
 	}
@@ -295,7 +294,7 @@ func (b board) wantSameAsFresh(pages []string, user string) {
 	for _, c := range fresh.index.byKey {
 		all = append(all, &filed{c, cmp.Or(b.wiki.moved[c.Page], c.Page)})
 	}
-	slices.SortFunc(all, byTime)
+	slices.SortFunc(all, byArrival)
 	for _, c := range slices.Backward(all) {
 		if c.Text != "" && q.Wanted(c.activity(c.page)) && len(want) < q.Most {
 			want = append(want, c.ID)

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
@@ -30,6 +29,8 @@ func byTime(a, b *filed) int {
 	return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.key, b.key), strings.Compare(a.page, b.page))
 }
 
+func byArrival(a, b *filed) int { return cmp.Or(cmp.Compare(a.arrival, b.arrival), byTime(a, b)) }
+
 func byDepth(a, b *filed) int { return cmp.Or(cmp.Compare(a.Depth, b.Depth), byTime(a, b)) }
 
 // index finds comments by page, folder and user, so that no request reads all of them.
@@ -37,7 +38,7 @@ type index struct {
 	byKey map[string]*entry
 	byRef map[pageref.Ref]map[string]*entry // and by key
 	pages map[string]*pageIndex
-	// The comments that are not deleted, in the order of byTime: below each folder, and concerning each user.
+	// The comments that are not deleted, in the order of byArrival: below each folder, and concerning each user.
 	byFolder, byUser map[string][]*filed
 }
 
@@ -114,10 +115,10 @@ func (x index) change(c *filed, by int) {
 		delete(p.shown, c.Thread)
 	}
 	for folder := range route.Folders(c.page) {
-		edit(x.byFolder, folder, byTime)
+		edit(x.byFolder, folder, byArrival)
 	}
 	for _, user := range distinct(slices.Concat(c.Mentioned, c.Answered, c.Authors)) {
-		edit(x.byUser, user, byTime)
+		edit(x.byUser, user, byArrival)
 	}
 }
 
@@ -152,6 +153,7 @@ func (b *Board) update() error {
 	}
 	for _, now := range changes.Records() {
 		due[now.Key] = new(merged(now))
+		due[now.Key].arrival = b.comments.Arrived(now.Key).First
 		if now.Deleted {
 			due[now.Key] = nil
 		}
@@ -203,7 +205,7 @@ func (b *Board) refile(due map[string]*comment) (counts map[string]int, err erro
 			b.index.remove(old)
 		}
 	}
-	slices.SortFunc(fresh, func(a, b *entry) int { return a.Time.Compare(b.Time) }) // so that most go to the ends of their lists
+	slices.SortFunc(fresh, func(a, b *entry) int { return cmp.Compare(a.arrival, b.arrival) }) // so that most go to the ends of their lists
 	for _, c := range fresh {
 		b.index.add(c)
 	}
@@ -250,22 +252,23 @@ func (b *Board) PagesOf(id string) (pages []string, err error) {
 func (b *Board) Activities(q api.ActivityQuery) ([]api.Activity, error) {
 	var found []*filed
 	err := b.read(func(x index) {
-		found = newest(x.byUser[q.User], time.Time{}, q)
+		found = newest(x.byUser[q.User], api.Moment{}, q)
 		for folder, since := range q.Folders {
 			found = append(found, newest(x.byFolder[folder], since, q)...)
 		}
 	})
-	slices.SortFunc(found, func(a, b *filed) int { return byTime(b, a) })
+	slices.SortFunc(found, func(a, b *filed) int { return byArrival(b, a) })
 	found = slices.CompactFunc(found, func(a, b *filed) bool { return a.key == b.key })
 	return api.Map(found[:min(len(found), q.Most)], func(c *filed) api.Activity { return c.activity(c.page) }), err
 }
 
-func newest(sorted []*filed, since time.Time, q api.ActivityQuery) (found []*filed) {
+func newest(sorted []*filed, since api.Moment, q api.ActivityQuery) (found []*filed) {
 	for _, c := range slices.Backward(sorted) {
-		if len(found) == q.Most || c.Time.Before(since) {
+		a := c.activity(c.page)
+		if len(found) == q.Most || !a.IsSince(since) {
 			break
 		}
-		if q.Wanted(c.activity(c.page)) {
+		if q.Wanted(a) {
 			found = append(found, c)
 		}
 	}

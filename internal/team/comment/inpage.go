@@ -50,17 +50,19 @@ type pageMention struct {
 	Time      time.Time `json:"time"`
 	Text      string    `json:"text"` // the lines with the mentions
 	Mentioned []string  `json:"mentioned"`
+
+	arrival uint64 // of its record; only set in PageMentions.byUser
 }
 
 func (m *pageMention) activity() api.Activity {
 	return api.Activity{
 		Kind: api.PageMentioned, ID: m.Commit.String(), Page: m.Page, Author: m.Author, User: m.User, Time: m.Time,
-		Text: m.Text, Mentioned: m.Mentioned,
+		Text: m.Text, Mentioned: m.Mentioned, Arrival: m.arrival,
 	}
 }
 
 func byMoment(a, b *pageMention) int {
-	return cmp.Or(a.Time.Compare(b.Time), bytes.Compare(a.Commit[:], b.Commit[:]))
+	return cmp.Or(cmp.Compare(a.arrival, b.arrival), bytes.Compare(a.Commit[:], b.Commit[:]))
 }
 
 // PageMentions is safe for concurrent use. Its owner calls [PageMentions.Run].
@@ -352,6 +354,8 @@ func (m *PageMentions) file(changes record.Changes[pageMention]) {
 	}
 	var fresh []*pageMention
 	for old, now := range changes.Records() {
+		arrival := m.records.Arrived(now.Key).First
+		old.Value.arrival, now.Value.arrival = arrival, arrival
 		for _, user := range old.Value.Mentioned {
 			if at, found := slices.BinarySearchFunc(m.byUser[user], &old.Value, byMoment); found {
 				m.byUser[user] = slices.Delete(m.byUser[user], at, at+1)

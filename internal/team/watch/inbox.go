@@ -64,7 +64,8 @@ func (l *Lists) UnreadMentions(by route.Principal) ([]api.InboxItem, error) {
 	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return item.Read }), err
 }
 
-// newest returns the activities of an inbox. Of the changes of a page, only the last one is among them.
+// newest returns the activities of an inbox. They go by arrival, because a clock may be wrong. Of the changes of a
+// page, only the last one is among them.
 func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
 	isHidden := func(name string) bool { return !by.CanRead(name) }
 	all, err := l.wiki.Activities(api.ActivityQuery{
@@ -76,7 +77,7 @@ func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(all, func(a, b api.Activity) int { return b.Time.Compare(a.Time) })
+	slices.SortStableFunc(all, func(a, b api.Activity) int { return cmp.Or(cmp.Compare(b.Arrival, a.Arrival), b.Time.Compare(a.Time)) })
 	kept, changed := all[:0], map[string]bool{}
 	for _, a := range all {
 		if len(kept) == inboxLength {

@@ -73,8 +73,8 @@ func (l *Lists) foldersOf(w watch) ([]string, error) {
 // interest is what one user watches.
 type interest struct {
 	user  string
-	since map[string]time.Time // by present name
-	ever  map[string]time.Time // the same, with former names
+	since map[string]api.Moment // by present name
+	ever  map[string]api.Moment // the same, with former names
 }
 
 func (l *Lists) interestOf(user string) (interest, error) {
@@ -86,22 +86,22 @@ func (l *Lists) interestOf(user string) (interest, error) {
 	if err != nil {
 		return interest{}, err
 	}
-	i := interest{user, map[string]time.Time{}, map[string]time.Time{}}
+	i := interest{user, map[string]api.Moment{}, map[string]api.Moment{}}
 	for _, w := range slices.Concat(watches, created) {
 		present, former, err := l.namesOf(w.watch)
 		if err != nil {
 			return interest{}, err
 		}
-		since := w.Since.Truncate(time.Second) // as commits have it
+		since := api.Moment{Time: w.Since.Truncate(time.Second), Arrival: w.arrival} // commits have whole seconds
 		keepEarliest(i.since, present, since)
 		keepEarliest(i.ever, slices.Concat(present, former), since)
 	}
 	return i, nil
 }
 
-func keepEarliest(times map[string]time.Time, names []string, since time.Time) {
+func keepEarliest(times map[string]api.Moment, names []string, since api.Moment) {
 	for _, name := range names {
-		if known, found := times[name]; !found || since.Before(known) {
+		if known, found := times[name]; !found || since.Time.Before(known.Time) {
 			times[name] = since
 		}
 	}
@@ -109,10 +109,10 @@ func keepEarliest(times map[string]time.Time, names []string, since time.Time) {
 
 func (i interest) names() []string { return slices.Sorted(maps.Keys(i.since)) }
 
-// watched reports whether a name, or a folder above it, was watched at a time.
-func watched(since map[string]time.Time, name string, at time.Time) bool {
+// watched reports whether a name, or a folder above it, was watched before an activity.
+func watched(since map[string]api.Moment, name string, a api.Activity) bool {
 	for folder := range route.Folders(name) {
-		if begin, found := since[folder]; found && !at.Before(begin) {
+		if begin, found := since[folder]; found && a.IsSince(begin) {
 			return true
 		}
 	}
@@ -128,9 +128,9 @@ func (i interest) mayConcern(a api.Activity) bool {
 	case a.IsMention():
 		return slices.Contains(a.Mentioned, i.user)
 	case a.Kind != api.CommentAdded:
-		return watched(i.ever, a.Page, a.Time)
+		return watched(i.ever, a.Page, a)
 	}
-	return watched(i.since, a.Page, a.Time) || slices.Contains(a.Mentioned, i.user) ||
+	return watched(i.since, a.Page, a) || slices.Contains(a.Mentioned, i.user) ||
 		slices.Contains(a.Answered, i.user) || slices.Contains(a.Authors, i.user)
 }
 
@@ -155,7 +155,7 @@ func (l *Lists) concerning(i interest, a api.Activity, canRead func(name string)
 		return "", nil
 	}
 	for _, name := range slices.Concat(place.Names, place.Deleted) {
-		if !watched(i.since, name, a.Time) || !canRead(name) {
+		if !watched(i.since, name, a) || !canRead(name) {
 			continue
 		}
 		if a.Kind == api.PageDeleted && len(place.Via) > 1 { // the rename is a change under the new name
@@ -164,7 +164,7 @@ func (l *Lists) concerning(i interest, a api.Activity, canRead func(name string)
 		return name, nil
 	}
 	for folder := range route.Folders(a.Page) {
-		if folder != a.Page && watched(i.since, folder, a.Time) {
+		if folder != a.Page && watched(i.since, folder, a) {
 			return a.Page, nil
 		}
 	}

@@ -45,7 +45,7 @@ func (t *table) update() error {
 		var versions []stored
 		for _, v := range now.Versions() {
 			if !v.Deleted && v.Err == nil {
-				versions = append(versions, stored{v.Value, now.Key, v.ID})
+				versions = append(versions, stored{v.Value, now.Key, v.ID, t.Arrived(now.Key).Last})
 			}
 		}
 		t.byUser[now.Value.User][now.Key] = versions

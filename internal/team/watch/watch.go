@@ -59,6 +59,7 @@ type stored struct {
 	watch
 	key     string
 	version record.ID
+	arrival uint64 // of the record's last version
 }
 
 // Lists holds the watch lists of all users. It starts no goroutine, and is safe for concurrent use.

@@ -242,3 +242,19 @@ func TestListsEqualThoseFromScratch(t *testing.T) {
 }
 
 func (*testWiki) DisplayName(string) string { return "" }
+
+func TestInboxGoesByArrival(t *testing.T) {
+	l, wiki, store := watchingAll(t)
+	const year = 365 * 24 * time.Hour
+	change := func(page string, clockAhead time.Duration) string {
+		id := wiki.change(page)
+		last := &wiki.activities[len(wiki.activities)-1]
+		last.Time, last.Arrival = time.Now().Add(clockAhead), store.LastArrival()+uint64(len(wiki.activities))
+		return id
+	}
+	l.mark(change("Plan", year))
+	l.want(user("ann"), "Plan")
+	change("Plan", 0)
+	change("Harvest", -year)
+	l.want(user("ann"), "Harvest* Plan*")
+}
