@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -37,6 +38,7 @@ func (n *Node) CarriedState() (api.CarriedState, error) {
 	}
 	members := n.cfg.Store.Members()
 	n.do(func(c *mesh.Core, _ mesh.Time) {
+		state.Members[0].Incarnation = c.EventRecord(n.self).Incarnation
 		for _, id := range members {
 			if _, isCarried := n.carriedMember(c, id); isCarried || id == n.self {
 				continue
@@ -47,7 +49,9 @@ func (n *Node) CarriedState() (api.CarriedState, error) {
 			if r := c.EventRecord(id); r != nil {
 				path := c.PathTo(id)
 				near := !path.Next.IsZero() && !path.Distant && path.Cost < routing.Slow
-				state.Members = append(state.Members, api.CarriedMember{Node: id, Name: r.Name, Version: r.Version, Capabilities: announced[id], Near: near})
+				state.Members = append(state.Members, api.CarriedMember{
+					Node: id, Name: r.Name, Version: r.Version, Capabilities: announced[id], Incarnation: r.Incarnation, Near: near,
+				})
 			}
 		}
 	})
@@ -72,7 +76,7 @@ func (n *Node) lastAnnouncements() (map[storage.NodeID][]string, error) {
 func (n *Node) NoteCarried(states []api.CarriedState) error {
 	n.updateMembers()
 	n.endOutrunPulls()
-	return n.carried.Note(states, time.Now())
+	return errors.Join(n.remover.obey(), n.carried.Note(states, time.Now()))
 }
 
 func (n *Node) endOutrunPulls() {
@@ -101,8 +105,8 @@ func (n *Node) separateCarried(h *Health) {
 
 // followCarried keeps the carried members up to date until the node closes.
 func (n *Node) followCarried() {
-	loop := task.Loop{What: "track carried members", Logger: n.log, Retry: time.Minute, Wake: task.On(n.ListChanged)}
-	loop.Run(n.ctx, func(context.Context) error { return n.carried.Sync() })
+	loop := task.Loop{What: "track carried members", Logger: n.log, Retry: time.Minute, Wake: task.On(n.ListChanged, n.remover.records.Changed)}
+	loop.Run(n.ctx, func(context.Context) error { return errors.Join(n.remover.obey(), n.carried.Sync()) })
 }
 
 // syncCarried is for callers that cannot wait for followCarried, which reports a lasting failure.
@@ -143,8 +147,8 @@ func (n *Node) eachCarried(c *mesh.Core, fn func(storage.NodeID, carried.Member)
 
 // forgotten reports whether an operator has removed a member, and it has not come back. The caller holds coreMu.
 func (n *Node) forgotten(c *mesh.Core, id storage.NodeID) bool {
-	m, isCarried := n.carriedMember(c, id)
-	return !isCarried && (c.Forgotten(id) || m.Forgotten && c.EventRecord(id) == nil)
+	_, isCarried := n.carriedMember(c, id)
+	return !isCarried && (c.Forgotten(id) || n.carried.IsForgotten(id) && c.EventRecord(id) == nil)
 }
 
 // nodes is [mesh.Core.Nodes] with the carried members. The caller holds coreMu.

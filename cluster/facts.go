@@ -130,29 +130,6 @@ func (n *Node) story(h storage.Hash) (api.Story, bool) {
 // ErrSelf means that a node can't do this to itself.
 var ErrSelf = errors.New("this is the node itself")
 
-// Forget removes a node from the mesh, by its id or name.
-func (n *Node) Forget(node string) (storage.NodeID, error) {
-	var found []mesh.NodeInfo
-	ok := false
-	n.do(func(c *mesh.Core, now mesh.Time) {
-		found = n.named(c, node)
-		if len(found) == 1 {
-			ok = c.Forget(now, found[0].ID) || found[0].State == mesh.StateCarried
-		}
-	})
-	unlisted := n.membersByID(node)
-	switch {
-	case len(found) == 0 && len(unlisted) == 1:
-		return storage.NodeID{}, fmt.Errorf("node %q: it is forgotten already, or was never seen from here; to remove it for good: erwik network ban %s",
-			node, unlisted[0].ID)
-	case len(found) != 1:
-		return storage.NodeID{}, notOne(node, found)
-	case !ok:
-		return storage.NodeID{}, fmt.Errorf("forget node %q: %w", node, ErrSelf)
-	}
-	return found[0].ID, n.carried.Forget(found[0].ID)
-}
-
 // named returns the nodes with an id or a name. Nodes with the same name also have
 // longer names.
 func (n *Node) named(c *mesh.Core, node string) (found []mesh.NodeInfo) {

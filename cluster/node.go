@@ -44,6 +44,7 @@ type Config struct {
 	// Capabilities name what this binary supports, each in one word.
 	Capabilities []string
 	Greeter      Greeter  // may be nil
+	Removals     Removals // without it, only the replicated map tells of a forgotten node
 	Listen       string   // HOST:PORT of the port
 	Advertise    string   // HOST:PORT that other nodes dial; "" means detected
 	Secret       string   // shared secret for joins; "" allows only tokens
@@ -110,6 +111,7 @@ type Node struct {
 	copy    copyState
 	loans   loans
 	carried *carried.Table
+	remover *remover
 
 	protocols    protocols
 	capabilities capabilities
@@ -144,6 +146,7 @@ func Open(cfg Config) (*Node, error) {
 	n.joiner = n.newJoiner()
 	n.pulls = pull.New(n.ctx, pull.Config{Store: cfg.Store, Packer: &n.packer, Node: host{n}, Observer: host{n}, Logger: n.log})
 	n.files = files.NewFetcher(n.ctx, cfg.Store, host{n}, n.log)
+	n.remover = newRemover(n)
 	n.loans.init()
 	n.handlers = n.requestHandlers()
 	n.initProtocols()
@@ -163,6 +166,7 @@ func Open(cfg Config) (*Node, error) {
 	if n.hub, err = link.Open(n.self, linkHandler{n}, n.log); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
+	_ = n.remover.obey() // before anybody counts the members; followCarried reports a failure
 	n.observeCopy()
 	n.wg.Go(n.loop)
 	n.wg.Go(n.followCarried)

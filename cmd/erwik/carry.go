@@ -114,6 +114,9 @@ func (a *app) printCarried(w io.Writer, r api.CarryReport) (err error) {
 func carriedText(r api.CarryReport) string {
 	var text strings.Builder
 	line := func(label, value string) { fmt.Fprintf(&text, "%-13s%s\n", label+":", value) }
+	if r.NewStick {
+		text.WriteString("This is a new stick. If you expected a delivery, check that it is mounted.\n")
+	}
 	if len(r.Admitted) > 0 {
 		line("Admitted", words.List(r.Admitted))
 	}

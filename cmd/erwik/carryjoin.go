@@ -32,8 +32,15 @@ func (a *app) joinCarried(ctx context.Context, s *settings) (err error) {
 		case err != nil:
 			return err
 		case standing == carry.Member:
+			if s.tokenFile != "" {
+				invitation, _ = a.openInvitation(ctx, s) // mostly the file has the code of its first join
+			}
+			if invitation != nil && service.IsOfOtherMesh(invitation) {
+				break
+			}
 			if hasCarriedFiles(s.JoinCarried) {
-				a.printWarnings([]string{"this node is in a mesh already, so the stick was not read; for that, run erwik carry"})
+				a.printWarnings([]string{"this node is in a mesh already, so the stick was not read; for that, run erwik carry. " +
+					"To join another mesh, name a valid code of its invitation with --token-file"})
 			}
 			return nil
 		case standing == carry.Alone && invitation == nil:

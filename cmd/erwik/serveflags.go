@@ -59,7 +59,7 @@ func (s *settings) meshFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.Advertise, "advertise", "", "HOST:PORT at which other nodes reach this one (default: detected)")
 	f.StringVar(&s.MeshSite, "mesh-site", "", "site at which this node stands, such as an office; one link joins two sites. To name the wiki, use --site (default: inferred)")
 	f.StringVar(&s.JoinCarried, "join-carried", "", "join without a network, by the stick in this folder and the code of \"erwik carry --invite\"; harmless after the join")
-	f.BoolVar(&s.Accounts.Merge, "merge-accounts", false, "allow --join although both wikis have accounts; the admins of each become admins of both")
+	f.BoolVar(&s.Accounts.Merge, "merge-accounts", false, "allow a join although both wikis have accounts; the admins of each become admins of both")
 }
 
 func (s *settings) copyFlags(f *pflag.FlagSet) {

@@ -11,6 +11,8 @@ import (
 type CarriedState struct {
 	Node    format.NodeID `json:"node"`
 	Written time.Time     `json:"written"` // by its clock
+	// Counter orders the states of a node, whose vector and clock can go back.
+	Counter uint64 `json:"counter"`
 	// Members are the node itself, and the others that it knows from its own network.
 	Members []CarriedMember `json:"members"`
 	// Forgotten are the members of its own network that an operator has removed.
@@ -27,6 +29,7 @@ type CarriedMember struct {
 	Name         string        `json:"name"`
 	Version      string        `json:"version,omitempty"`
 	Capabilities []string      `json:"capabilities,omitempty"`
+	Incarnation  uint64        `json:"incarnation,omitempty"`
 	// Near says that fast links led to it, so that it gets whatever is delivered to the state's node.
 	Near bool `json:"near,omitempty"`
 }
@@ -37,6 +40,17 @@ type CarriedPosition struct {
 	Tip      format.Hash `json:"tip"`
 }
 
+// Removal is the record of a network forget. It names the last signs of life of a member, and covers no later ones.
+type Removal struct {
+	Node        format.NodeID `json:"node"`
+	Incarnation uint64        `json:"incarnation,omitempty"`
+	// Writer, Counter and Written are those of the last [CarriedState] that has told of the member. For a member that
+	// the network has reached since, there is only Written, the time of the removal.
+	Writer  format.NodeID `json:"writer,omitzero"`
+	Counter uint64        `json:"counter,omitempty"`
+	Written time.Time     `json:"written,omitzero"`
+}
+
 // AnnouncementState and a node ID name the stored state with that node's last capabilities, separated by spaces.
 const AnnouncementState = "capabilities/"
 
@@ -44,6 +58,8 @@ const AnnouncementState = "capabilities/"
 type Carried struct {
 	// Written is when its site wrote the newest state that has come here, by the clock there.
 	Written time.Time `json:"written"`
+	// Arrived is when that state came to this site, by the clock here. It is absent if release 0.5.0 has read it.
+	Arrived time.Time `json:"arrived,omitzero"`
 	// Known is false if the node that wrote the state had no fast path to the member. The rest is zero then.
 	Known bool `json:"known"`
 	// Lacks is how many commits of this node it has not confirmed. They may be on a stick already.
@@ -52,8 +68,16 @@ type Carried struct {
 	MissingBytes int64 `json:"missing_bytes"`
 }
 
-// Age is how old the state is. A clock that is ahead gives 0.
-func (c *Carried) Age(now time.Time) time.Duration { return max(0, now.Sub(c.Written)) }
+// LastCarried avoids the clock of the other site, if it can.
+func (c *Carried) LastCarried() time.Time {
+	if c.Arrived.IsZero() {
+		return c.Written
+	}
+	return c.Arrived
+}
+
+// Age is for how long no news has come.
+func (c *Carried) Age(now time.Time) time.Duration { return max(0, now.Sub(c.LastCarried())) }
 
 // Describe returns such as "last carried 9 days ago; lacks 41 commits".
 func (c *Carried) Describe(now time.Time) string {

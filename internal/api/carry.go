@@ -24,11 +24,12 @@ type CarryReport struct {
 	Conflicts     *int `json:"conflicts,omitempty"`
 	MergesToCheck *int `json:"merges_to_check,omitempty"`
 
+	NewStick   bool             `json:"new_stick,omitempty"` // it had no files, as an empty mount point has none
 	Admitted   []string         `json:"admitted,omitempty"`
 	Invitation *CarryInvitation `json:"invitation,omitempty"`
 	NotCarried []string         `json:"not_carried"`
 	Warnings   []string         `json:"warnings,omitempty"`
-	// Refusals say which nodes are shut out, and why. The rest of the work is done.
+	// Refusals say which nodes are shut out or what was not taken in, and why. The rest of the work is done.
 	Refusals []string `json:"refusals,omitempty"`
 }
 

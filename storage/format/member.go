@@ -37,12 +37,13 @@ func (a Admission) Encode() []byte {
 	return b
 }
 
-// ParseAdmission reads the admission in c. It does not read the name.
+// ParseAdmission reads the admission in c.
 func ParseAdmission(c *Commit, content []byte) (a Admission, err error) {
 	name, found := strings.CutPrefix(c.Path, memberFolder)
 	if a.Node, err = ParseNodeID(name); err != nil || !found || len(c.Parents) != 0 || !strings.HasPrefix(string(content), admissionHeader) {
 		return a, fmt.Errorf("%w: not an admission", ErrInvalid)
 	}
+	_, _ = fmt.Sscanf(string(content[len(admissionHeader):]), "name %q", &a.Name) // an admission is valid without one
 	a.Sponsor = strings.HasSuffix(string(content), "\n"+sponsorLine)
 	return a, nil
 }

@@ -185,7 +185,7 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 
 // describeCarried says when a member was last carried, and what it lacks.
 func (h *Handler) describeCarried(c *api.Carried) string {
-	parts := []string{h.Lang.T("Last carried on %s", h.Lang.Date(c.Written))}
+	parts := []string{h.Lang.T("Last carried on %s", h.Lang.Date(c.LastCarried()))}
 	if c.Lacks > 0 {
 		parts = append(parts, h.Lang.T("Still needs %d edits", c.Lacks))
 	}

@@ -45,15 +45,17 @@ type row struct {
 // reading is the member's own last state that this node has read.
 type reading struct {
 	Written time.Time `json:"written"`
+	Arrived time.Time `json:"arrived,omitzero"`
 	Order   int64     `json:"order"`
 	Vector  Vector    `json:"vector"`
 }
 
 // Table is safe for concurrent use. It has at most one row for each node that has been a member.
 type Table struct {
-	store   Store
-	mesh    Mesh
-	members atomic.Pointer[map[storage.NodeID]Member]
+	store    Store
+	mesh     Mesh
+	members  atomic.Pointer[map[storage.NodeID]Member]
+	removals atomic.Pointer[[]api.Removal]
 
 	mu     sync.Mutex
 	rows   map[storage.NodeID]row
@@ -83,6 +85,7 @@ func Open(store Store, mesh Mesh) (*Table, error) {
 		t.put(id, r)
 	}
 	t.show()
+	t.removals.Store(new([]api.Removal))
 	return t, nil
 }
 
@@ -107,12 +110,12 @@ func (t *Table) takes(id storage.NodeID) bool { return id != t.store.Node() && t
 
 func (t *Table) note(state api.CarriedState, own Vector, now time.Time) {
 	read := t.read(state, now)
-	base := Summary{Writer: state.Node, Written: read.Written, Order: read.Order}
+	base := Summary{Writer: state.Node, Written: read.Written, Counter: state.Counter, Arrived: read.Arrived, Order: read.Order}
 	sameSite := slices.ContainsFunc(state.Members, func(m api.CarriedMember) bool { return m.Node == t.store.Node() && m.Near })
 	holds := common(own, read.Vector)
 	for _, m := range state.Members {
 		s := base
-		s.Name, s.Version, s.Capabilities = m.Name, m.Version, m.Capabilities
+		s.Name, s.Version, s.Capabilities, s.Incarnation = m.Name, m.Version, m.Capabilities, m.Incarnation
 		if m.Near || m.Node == state.Node {
 			s.Near, s.Linked, s.Holds, s.MissingBytes = true, sameSite, holds, state.MissingBytes
 		}
@@ -128,7 +131,7 @@ func (t *Table) note(state api.CarriedState, own Vector, now time.Time) {
 func (t *Table) read(state api.CarriedState, now time.Time) reading {
 	r := t.rows[state.Node]
 	if !r.Read.Written.Equal(state.Written) {
-		r.Read.Written = state.Written.UTC()
+		r.Read.Written, r.Read.Arrived = state.Written.UTC(), now.UTC()
 		r.Read.Order = max(r.Read.Order+1, min(state.Written.UnixMilli(), now.UnixMilli()))
 	}
 	r.Read.Vector = make(Vector, len(state.Vector))
@@ -174,6 +177,28 @@ func (t *Table) Forget(id storage.NodeID) error {
 	return t.flush()
 }
 
+// SetRemovals replaces the recorded removals. The next Sync or Note applies them to the rows.
+func (t *Table) SetRemovals(all []api.Removal) { t.removals.Store(&all) }
+
+// IsForgotten reports whether a member was removed, and no stick has shown it alive since. It takes no lock.
+func (t *Table) IsForgotten(id storage.NodeID) bool {
+	if m, found := t.Members()[id]; found {
+		return m.Forgotten
+	}
+	return slices.ContainsFunc(*t.removals.Load(), func(r api.Removal) bool { return r.Node == id })
+}
+
+// obeyRemovals also states them in the map, because older releases do not read the records.
+func (t *Table) obeyRemovals() {
+	for _, removal := range *t.removals.Load() {
+		r, found := t.rows[removal.Node]
+		if found && !r.Summary.Forgotten && r.Summary.isCoveredBy(removal) {
+			r.Summary.Forgotten, r.Own = true, true
+			t.put(removal.Node, r)
+		}
+	}
+}
+
 // Sync exchanges summaries with the replicated map. Call it when that, the paths or the members have changed.
 func (t *Table) Sync() error {
 	t.mu.Lock()
@@ -203,6 +228,7 @@ func (t *Table) flush() error {
 	if len(t.rows) == 0 {
 		return nil
 	}
+	t.obeyRemovals()
 	for _, id := range t.mesh.Reachable() {
 		if r, found := t.rows[id]; found && !r.Summary.Linked {
 			r.Summary.Linked = true

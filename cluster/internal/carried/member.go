@@ -24,6 +24,10 @@ type Summary struct {
 	Capabilities []string       `json:"capabilities,omitempty"`
 	Writer       storage.NodeID `json:"writer"`  // of the state
 	Written      time.Time      `json:"written"` // by the writer's clock
+	// Counter, Arrived and Incarnation are zero if they have passed through release 0.5.0.
+	Counter     uint64    `json:"counter,omitempty"`     // of the state
+	Arrived     time.Time `json:"arrived,omitzero"`      // by the clock of the stick's reader
+	Incarnation uint64    `json:"incarnation,omitempty"` // of the member
 	// Order is Written in milliseconds, corrected so that it grows with each state of the writer.
 	Order int64 `json:"order"`
 	// Near says that the member is the writer, or gets whatever the writer has. Only then its commits are known.
@@ -46,6 +50,20 @@ func (s Summary) replaces(old Summary) bool {
 		return s.Near
 	}
 	return cmp.Or(cmp.Compare(s.Order, old.Order), s.Written.Compare(old.Written), s.Writer.Compare(old.Writer)) > 0
+}
+
+// isCoveredBy reports whether s has no later sign of life than a removal names.
+func (s Summary) isCoveredBy(r api.Removal) bool {
+	hasIncarnations := s.Incarnation != 0 && r.Incarnation != 0
+	switch {
+	case hasIncarnations && s.Incarnation > r.Incarnation:
+		return false
+	case hasIncarnations && !s.Near:
+		return true
+	case s.Writer == r.Writer && s.Counter != 0 && r.Counter != 0:
+		return s.Counter <= r.Counter
+	}
+	return !s.Written.After(r.Written) // both times are of the member's site
 }
 
 // cleaned bounds the texts, and makes them safe for a terminal.
@@ -90,7 +108,7 @@ func (m Member) Has(id storage.NodeID, log storage.LogID, sequence uint64) bool 
 
 // Describe compares the member with the vector of this node.
 func (m Member) Describe(own Vector) *api.Carried {
-	c := &api.Carried{Written: m.Written, Known: m.Near}
+	c := &api.Carried{Written: m.Written, Arrived: m.Arrived, Known: m.Near}
 	if !m.Near {
 		return c
 	}

@@ -6,6 +6,7 @@
 package carry
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"encoding/json"
@@ -13,10 +14,12 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/carry/medium"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Mesh is the node's part in the mesh.
@@ -68,6 +71,8 @@ type Config struct {
 	AwaitDecision func(context.Context)
 	// CountUnresolved counts the pages in conflict, and those with a merge to check.
 	CountUnresolved func(context.Context) (conflicts, toCheck int, err error)
+	// Now dates the states of this node.
+	Now func() time.Time
 }
 
 // Service carries for one node. It starts no goroutine.
@@ -92,6 +97,13 @@ type visit struct {
 	states  states
 	joining *joining // nil unless this node waits for its admission
 	refused map[storage.NodeID]bool
+	// strangers has the states of the writers that are no members here. Those in attested are members elsewhere.
+	strangers states
+	attested  []storage.NodeID
+	// outsiders get no delivery, but need to read the states to find their way back.
+	outsiders  []storage.NodeID
+	lastWriter storage.NodeID               // of the stick, apart from this node; or zero
+	answered   map[storage.NodeID]time.Time // see news.Answers
 }
 
 // Visit is a [medium.Visit]: it takes in what a stick has, and leaves what the others lack.
@@ -101,6 +113,7 @@ func (s *Service) Visit(ctx context.Context, m medium.Medium, request api.CarryR
 	}
 	defer s.busy.Unlock()
 	v := &visit{Service: s, ctx: ctx, request: request, progress: progress, refused: map[storage.NodeID]bool{}}
+	v.strangers, v.attested, v.answered = states{}, loadAttested(s.cfg.Store), map[storage.NodeID]time.Time{}
 	v.report.From, v.report.For = []string{}, []string{}
 	v.report.NotCarried = []string{"messages", "objects", "the list of services", "their sources and volumes"}
 	err := v.run(m)
@@ -111,6 +124,7 @@ func (v *visit) run(m medium.Medium) error {
 	if err := v.open(m); err != nil {
 		return err
 	}
+	v.report.NewStick = len(v.stick.files) == 0
 	if err := v.takeIn(); err != nil {
 		return fmt.Errorf("take in: %w", err)
 	}
@@ -168,13 +182,30 @@ func (v *visit) refuse(node storage.NodeID, name, why string) {
 
 // nameOf also works before the mesh has been told of a state.
 func (v *visit) nameOf(node storage.NodeID) string {
-	if s := v.states[node]; s != nil {
+	if s := cmp.Or(v.states[node], v.strangers[node]); s != nil {
 		return s.name()
 	}
 	if name := v.cfg.Mesh.NameOf(node); name != "" {
 		return name
 	}
-	return node.Short()
+	return cmp.Or(admittedName(v.cfg.Store, node), node.Short())
+}
+
+// admittedName returns the name under which a node has joined, or "".
+func admittedName(store *storage.Store, node storage.NodeID) string {
+	found, err := store.History(format.AdmissionPath(node), 0, 1)
+	if err != nil || len(found) == 0 {
+		return ""
+	}
+	r, err := store.Record(found[0].Hash)
+	if err != nil {
+		return ""
+	}
+	admission, err := format.ParseAdmission(r.Commit, r.Content)
+	if err != nil || storage.CheckIdentText(admission.Name) != nil {
+		return ""
+	}
+	return admission.Name
 }
 
 func (v *visit) namesOf(nodes []storage.NodeID) []string {

@@ -16,6 +16,7 @@ import (
 // attachment is a commit that names chunks.
 type attachment struct {
 	time     int64
+	log      storage.LogID
 	sequence uint64
 	chunks   chunkList
 }
@@ -33,23 +34,23 @@ func chunksOf(r storage.Record) chunkList {
 
 func (d *delivery) noteFile(r storage.Record) {
 	if chunks := chunksOf(r); chunks != nil {
-		d.files[r.Hash] = attachment{r.Committer.Time, r.Sequence, chunks}
+		d.files[r.Hash] = attachment{r.Committer.Time, r.Log, r.Sequence, chunks}
 	}
 }
 
 // wantedChunks returns those that are here and that a receiver lacks, the newest first, with their sizes. The list may
 // repeat one, or have one without a size.
-func (d *delivery) wantedChunks() (order chunkList, sizes map[storage.ChunkID]int64) {
-	store := d.cfg.Store
+func (d *delivery) wantedChunks(n need) (order chunkList, sizes map[storage.ChunkID]int64) {
+	store, held := d.cfg.Store, n.held()
 	newestFirst := func(a, b attachment) int {
 		return cmp.Or(cmp.Compare(b.time, a.time), cmp.Compare(b.sequence, a.sequence))
 	}
 	for _, a := range slices.SortedFunc(maps.Values(d.files), newestFirst) {
-		order = append(order, a.chunks...)
+		if a.sequence > held[a.log] {
+			order = append(order, a.chunks...)
+		}
 	}
-	for _, s := range d.receivers {
-		order = append(order, s.Missing...)
-	}
+	order = append(order, n.chunks...)
 	sizes = map[storage.ChunkID]int64{}
 	for _, id := range order {
 		if _, size, err := store.ReadChunkAt(id, storage.MaxChunk, nil); err == nil { // at the end, nothing is read
@@ -70,18 +71,20 @@ func (d *delivery) wantedChunks() (order chunkList, sizes map[storage.ChunkID]in
 	return order, sizes
 }
 
-func (d *delivery) writeChunks() error {
-	order, wanted := d.wantedChunks()
-	for _, size := range wanted {
-		d.report.Left.FileBytes += size
-	}
-	d.reuseChunks(wanted)
-	parts := d.out.parts(kindChunks, func(i item) { d.countChunk(int64(len(i.data))) })
+func (d *delivery) writeChunks(n need, room *share) error {
+	order, wanted := d.wantedChunks(n)
+	maps.Copy(d.wanted, wanted)
+	maps.DeleteFunc(wanted, func(id storage.ChunkID, _ int64) bool { return d.chunks[id] })
+	d.reuseChunks(wanted, room)
+	parts := d.out.parts(kindChunks, func(i item) { d.chunks[i.chunk] = true })
 	total := len(wanted)
 	for _, id := range order {
 		size, isWanted := wanted[id]
 		if !isWanted {
 			continue
+		}
+		if !room.take(size) {
+			return cmp.Or(parts.flush(), errShareUsed)
 		}
 		delete(wanted, id)
 		d.progress(api.CarryProgress{Stage: "writing files", Done: total - len(wanted), Total: total})
@@ -99,13 +102,8 @@ func (d *delivery) writeChunks() error {
 	return parts.flush()
 }
 
-func (d *delivery) countChunk(size int64) {
-	d.report.Went.FileBytes += size
-	d.report.Left.FileBytes -= size
-}
-
 // reuseChunks keeps the intact parts of which all is still wanted, and takes their chunks out of wanted.
-func (d *delivery) reuseChunks(wanted map[storage.ChunkID]int64) {
+func (d *delivery) reuseChunks(wanted map[storage.ChunkID]int64, room *share) {
 	for _, f := range slices.Clone(d.out.spare) {
 		if slices.ContainsFunc(f.Chunks, func(id storage.ChunkID) bool { return wanted[id] == 0 }) {
 			continue
@@ -113,11 +111,12 @@ func (d *delivery) reuseChunks(wanted map[storage.ChunkID]int64) {
 		if f.size == 0 {
 			d.stick.body(f)
 		}
-		if f.err != nil || !d.out.reuse(f) {
+		if f.err != nil || !room.fits(int64(f.size)) || !d.out.reuse(f) {
 			continue
 		}
+		room.take(int64(f.size))
 		for _, id := range f.Chunks {
-			d.countChunk(wanted[id])
+			d.chunks[id] = true
 			delete(wanted, id)
 		}
 	}

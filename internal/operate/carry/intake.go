@@ -1,6 +1,7 @@
 package carry
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,21 +15,30 @@ import (
 // maxPasses bounds how often the files are tried. One can wait for another: for earlier commits, or an admission.
 const maxPasses = 8
 
+// takeIn goes on after a failure, such as a full disk, because the edits of this node must still leave.
 func (v *visit) takeIn() error {
-	for range maxPasses {
-		before := v.report.Came.Commits
-		if err := runAll(v.checkWriters, v.takeRules, v.takeCommits); err != nil {
-			return err
-		}
-		if v.report.Came.Commits == before {
-			break
-		}
-	}
-	err := runAll(v.cfg.Erasures.Refresh, v.cfg.Rules.Reload, v.takeStates, v.takeContents, v.takeChunks, v.shareStates, v.finishJoin)
-	if err != nil {
+	failure := v.takeLogs()
+	if err := v.cfg.Erasures.Refresh(); err != nil { // a delivery could hold erased text
 		return err
 	}
+	for _, step := range []func() error{v.cfg.Rules.Reload, v.takeStates, v.takeContents, v.takeChunks, v.shareStates, v.noteNews, v.finishJoin} {
+		failure = cmp.Or(failure, step())
+	}
+	if failure != nil {
+		v.report.Refusals = append(v.report.Refusals, fmt.Sprintf("not all was taken in: %v. The rest comes again with the next stick", failure))
+	}
 	return context.Cause(v.ctx)
+}
+
+func (v *visit) takeLogs() error {
+	for range maxPasses {
+		before := v.report.Came.Commits
+		err := runAll(v.checkWriters, v.takeRules, v.takeCommits)
+		if err != nil || v.report.Came.Commits == before {
+			return err
+		}
+	}
+	return nil
 }
 
 func runAll(steps ...func() error) error {
@@ -54,11 +64,14 @@ func (v *visit) checkWriters() error {
 		if v.refused[f.writer] || checked[f.writer] {
 			continue
 		}
-		s, _ := v.stick.readStates(f)
+		s, relayed := v.stick.readStates(f)
 		if s == nil {
 			continue
 		}
 		checked[s.Node] = true
+		if err := v.noteStranger(s, relayed); err != nil {
+			return err
+		}
 		lacked := s.lacksOneOf(v.cfg.Mesh.Required())
 		switch {
 		case lacked != "":
@@ -72,7 +85,19 @@ func (v *visit) checkWriters() error {
 	return nil
 }
 
-func (v *visit) trusts(f *file) bool { return v.cfg.Store.IsMember(f.writer) && !v.refused[f.writer] }
+// statesOfMembers verifies some states, and keeps their order.
+func (v *visit) statesOfMembers(signed [][]byte) (all []*state) {
+	for _, one := range signed {
+		if s, err := parseState(one); err == nil && v.cfg.Store.IsMember(s.Node) {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+func (v *visit) trusts(f *file) bool {
+	return (v.cfg.Store.IsMember(f.writer) || slices.Contains(v.attested, f.writer)) && !v.refused[f.writer]
+}
 
 // trusted returns the untaken files of a kind that members have written.
 func (v *visit) trusted(k kind) []*file {
@@ -121,7 +146,7 @@ func (v *visit) takeCommits() error {
 }
 
 // takeStates follows the commits, which say who is a member.
-func (v *visit) takeStates() error {
+func (v *visit) takeStates() (failure error) {
 	store := v.cfg.Store
 	var writers []storage.NodeID
 	for _, f := range v.trusted(kindStates) {
@@ -129,23 +154,37 @@ func (v *visit) takeStates() error {
 		if own == nil {
 			continue
 		}
-		for _, signed := range append(relayed, own.signed) {
-			s, err := parseState(signed)
-			if err != nil || !store.IsMember(s.Node) {
-				continue
-			}
+		all := v.statesOfMembers(append(relayed, own.signed))
+		for _, s := range all {
 			v.warnOfTwin(s)
-			if err := v.states.keep(store, s); err != nil {
-				return err
-			}
+			failure = cmp.Or(failure, v.states.keep(store, s))
 		}
-		f.taken = true
-		if f.writer != v.self {
-			writers = append(writers, f.writer)
+		f.taken = store.IsMember(f.writer)
+		if f.writer == v.self {
+			v.lastWriter = cmp.Or(v.lastWriter, all[0].Node) // see writeStates
+			continue
 		}
+		writers = append(writers, f.writer)
+		v.noteWriter(own, all)
 	}
 	v.report.From = v.namesOf(writers)
-	return nil
+	return failure
+}
+
+// noteWriter takes the state with which another node has written the stick, and those that it has passed on.
+func (v *visit) noteWriter(writer *state, relayed []*state) {
+	v.lastWriter = writer.Node
+	// A stranger must learn what this node lacks. A writer that has lost count must learn its last counter, or
+	// its states would never end a removal.
+	if known := v.states[writer.Node]; known == nil || known.Counter > writer.Counter {
+		v.outsiders = append(v.outsiders, writer.Node)
+		return
+	}
+	for _, s := range relayed {
+		if s.Node == v.self {
+			v.answered[writer.Node] = s.Written
+		}
+	}
 }
 
 // warnOfTwin notices a state with this node's key that it has not written.

@@ -74,8 +74,7 @@ func (v *visit) invitations() (carried []invitation, err error) {
 	return append(carried, fresh), putStored(v.cfg.Store, invitationsState, append(all, fresh))
 }
 
-// admit makes the node of a state with a proof a member, or refuses it. It needs no greeting: the node began
-// empty, so its accounts are those of this wiki.
+// admit makes the node of a state with a proof a member, or refuses it.
 func (v *visit) admit(s *state) error {
 	all, err := readStored[[]invitation](v.cfg.Store, invitationsState)
 	if err != nil {
@@ -84,6 +83,10 @@ func (v *visit) admit(s *state) error {
 	used, err := findInvitation(all, s)
 	if err != nil {
 		v.refuse(s.Node, s.name(), err.Error()+". If you know that node, invite it again: erwik carry FOLDER --invite")
+		return nil
+	}
+	if err := v.cfg.Greeter.Accept(v.ctx, s.Node, s.Brings); err != nil {
+		v.refuse(s.Node, s.name(), err.Error())
 		return nil
 	}
 	used.UsedBy = s.Node

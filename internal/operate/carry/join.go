@@ -2,6 +2,7 @@ package carry
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/operate/carry/envelope"
 	"github.com/erwik/erwik/internal/operate/carry/medium"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // This file has the newcomer's side of a join.
@@ -23,12 +25,17 @@ type joining struct {
 	Sponsor     storage.NodeID `json:"sponsor"`
 	SponsorName string         `json:"sponsor_name"`
 	Expires     time.Time      `json:"expires"`
+	// Greeting is that of a node with a history, from before it took anything in.
+	Greeting json.RawMessage `json:"greeting,omitempty"`
+	// WasAdmitted says that the node had an admission already, to the mesh that it brings along.
+	WasAdmitted bool `json:"was_admitted,omitempty"`
 }
 
 // Invitation is one that a code has opened.
 type Invitation struct {
 	joining
 	sponsor *state
+	members []storage.NodeID // that the sponsor counts
 }
 
 // OpenInvitation finds the invitation of a code. It needs no node, so that a wrong code leaves nothing behind.
@@ -47,7 +54,7 @@ func OpenInvitation(ctx context.Context, m medium.Medium, code Code) (*Invitatio
 		if f.Invited[at].isExpired() {
 			return nil, fmt.Errorf("the invitation expired on %s. If the clock of this machine is right, ask for a new one", expires.Format(time.DateOnly))
 		}
-		return &Invitation{joining{code, sponsor.Node, sponsor.name(), expires}, sponsor}, nil
+		return &Invitation{joining{Code: code, Sponsor: sponsor.Node, SponsorName: sponsor.name(), Expires: expires}, sponsor, f.To}, nil
 	}
 	return nil, explainNoInvitation(s.files)
 }
@@ -89,33 +96,62 @@ func (s *Service) Standing() (Standing, error) {
 	return Member, err
 }
 
+// IsOfOtherMesh reports whether this node and the writer of an invitation do not know each other.
+func (s *Service) IsOfOtherMesh(i *Invitation) bool {
+	return !s.cfg.Store.Accepts(i.Sponsor) && !slices.Contains(i.members, s.self)
+}
+
 // Join makes the writer of an invitation the sponsor of this node. Call it before the quorum opens, and then Visit.
-// A node that is waiting can take a new invitation to the same wiki.
-func (s *Service) Join(ctx context.Context, i *Invitation) error {
+// As in a join over the network, the node brings its pages and members along, and the greetings can refuse that.
+func (s *Service) Join(ctx context.Context, i *Invitation) (err error) {
 	store := s.cfg.Store
-	quorums, err := store.Quorums()
-	if err != nil {
-		return err
+	if i.Sponsor == s.self {
+		return errors.New("this node has written the invitation itself. Join with another data directory")
 	}
-	hasWiki := store.Stats().Commits > 0 || len(quorums) > 0 || len(store.Members()) > 1
-	if i.Sponsor == s.self || hasWiki && !store.IsMember(i.Sponsor) {
-		return errors.New("this data directory has a wiki already. Join with a new one; erwik export and erwik import bring the pages over")
+	if store.IsBanned(i.Sponsor) {
+		return fmt.Errorf("the invitation is from %s: %w", i.SponsorName, storage.ErrBanned)
+	}
+	join := i.joining
+	join.WasAdmitted = !store.Sponsor(s.self).IsZero()
+	if join.Greeting, err = s.greetingFor(ctx, i.Sponsor); err != nil {
+		return err
 	}
 	if err := s.cfg.Greeter.Accept(ctx, i.Sponsor, i.sponsor.Greeting); err != nil { // from here on, pages wait for their rules
 		return err
 	}
-	if err := putStored(store, joiningState, i.joining); err != nil {
+	if err := putStored(store, joiningState, join); err != nil {
 		return err
 	}
 	return store.AdmitSponsor(ctx, i.Sponsor, i.SponsorName)
 }
 
+// greetingFor describes what this node brings along. A second invitation to the same wiki does not change that.
+func (s *Service) greetingFor(ctx context.Context, sponsor storage.NodeID) (json.RawMessage, error) {
+	earlier, err := s.pendingJoin()
+	switch {
+	case err != nil || s.cfg.Store.Stats().Commits == 0:
+		return nil, err
+	case earlier != nil && s.cfg.Store.IsMember(sponsor):
+		return earlier.Greeting, nil
+	}
+	return s.cfg.Greeter.Greeting(ctx)
+}
+
 // pendingJoin returns nil unless this node waits for its admission.
 func (s *Service) pendingJoin() (*joining, error) {
-	if !s.cfg.Store.Sponsor(s.self).IsZero() {
-		return nil, nil
+	join, err := readStored[*joining](s.cfg.Store, joiningState)
+	if err != nil || join == nil || s.isAdmitted(join) {
+		return nil, err
 	}
-	return readStored[*joining](s.cfg.Store, joiningState)
+	return join, nil
+}
+
+func (s *Service) isAdmitted(join *joining) bool {
+	if !join.WasAdmitted {
+		return !s.cfg.Store.Sponsor(s.self).IsZero()
+	}
+	admissions, err := s.cfg.Store.Revisions(format.AdmissionPath(s.self))
+	return err == nil && slices.ContainsFunc(admissions, func(r storage.Revision) bool { return r.Log.Node == join.Sponsor })
 }
 
 // finishJoin forgets the code once the admission is here.
@@ -123,12 +159,17 @@ func (v *visit) finishJoin() error {
 	switch {
 	case v.joining == nil:
 		return nil
-	case v.cfg.Store.Sponsor(v.self).IsZero():
+	case !v.isAdmitted(v.joining) && !slices.ContainsFunc(v.stick.files, v.showsAdmission):
 		v.warn("this node is not admitted yet; %s", v.joining.advice())
 		return nil
 	}
 	v.joining = nil
 	return v.cfg.Store.PutState(storage.State{Name: joiningState})
+}
+
+// showsAdmission is for a node that has come in through another one meanwhile, so that its sponsor writes no admission.
+func (v *visit) showsAdmission(f *file) bool {
+	return v.joining.WasAdmitted && f.writer == v.joining.Sponsor && slices.Contains(f.To, v.self)
 }
 
 func (j *joining) advice() string {
@@ -139,8 +180,7 @@ func (j *joining) advice() string {
 	return fmt.Sprintf("take the stick to %s before %s, and run erwik carry there", j.SponsorName, date)
 }
 
-// Findings tells of a join that has not ended. The mesh reports on the carried members.
-func (s *Service) Findings() []api.Finding {
+func (s *Service) joinFindings() []api.Finding {
 	pending, err := s.pendingJoin()
 	if err != nil {
 		return []api.Finding{{Level: api.LevelAct, About: "carrying", Text: "the state of the join cannot be read: " + err.Error(), Do: "restart the node"}}

@@ -3,7 +3,6 @@ package carry
 import (
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -15,8 +14,16 @@ type plan struct {
 	header    // what all of its files have in common
 	own       *state
 	receivers []*state
-	spans     []storage.Span
-	commits   uint64 // in the spans
+	all       need   // of all of them together
+	each      []need // of each, in the order in which a small stick serves them
+}
+
+// need is what some receivers lack.
+type need struct {
+	spans   []storage.Span // one for each log
+	commits uint64         // in the spans
+	chunks  chunkList      // of files whose commits they have
+	stubs   []storage.Hash
 }
 
 func (v *visit) makePlan() (p *plan, err error) {
@@ -24,7 +31,8 @@ func (v *visit) makePlan() (p *plan, err error) {
 	if p.Invited, err = v.invitations(); err != nil {
 		return nil, err
 	}
-	if len(p.To)+len(p.Invited) == 1 && len(v.refused) == 0 && !slices.ContainsFunc(v.stick.files, v.trusts) {
+	isOpened := func(f *file) bool { return !f.writer.IsZero() }
+	if len(p.To)+len(p.Invited) == 1 && len(v.refused) == 0 && !slices.ContainsFunc(v.stick.files, isOpened) {
 		return nil, errors.New("this node has no other member to carry for. Invite one with --invite. " +
 			"To join the wiki of a stick, start a new node with: erwik serve --join-carried FOLDER")
 	}
@@ -49,7 +57,7 @@ func (v *visit) makePlan() (p *plan, err error) {
 	if len(p.Invited) > 0 {
 		v.report.For = append(v.report.For, words.Count(len(p.Invited), "invited node"))
 	}
-	return p, v.findSpans(p, whole)
+	return p, v.findNeeds(p, whole)
 }
 
 // recipients returns the members that may read the stick.
@@ -63,12 +71,14 @@ func (v *visit) recipients() []storage.NodeID {
 
 func (v *visit) newState(p *plan) (s *state, err error) {
 	store := v.cfg.Store
-	s = &state{Erased: p.Erased, Counter: uint64(max(0, time.Now().UnixMilli()))} // the clock helps after a restore
-	if last := v.states[v.self]; last != nil {
-		s.Counter = max(s.Counter, last.Counter+1)
-	}
+	s = &state{Erased: p.Erased}
 	if s.CarriedState, err = v.cfg.Mesh.CarriedState(); err != nil {
 		return nil, err
+	}
+	s.Written = v.cfg.Now().UTC()
+	s.Counter = uint64(max(1, s.Written.UnixMilli())) // the clock helps after a restore
+	if last := v.states[v.self]; last != nil {
+		s.Counter = max(s.Counter, last.Counter+1)
 	}
 	missing, err := store.MissingChunks(storage.MissingChunk{}, maxMissing)
 	if err != nil {
@@ -79,7 +89,7 @@ func (v *visit) newState(p *plan) (s *state, err error) {
 	s.Stubs = v.cfg.Erasures.Unexplained()
 	s.Stubs = s.Stubs[:min(len(s.Stubs), maxStubs)]
 	if v.joining != nil {
-		s.Proof = v.joining.Code.prove(v.self, v.joining.Sponsor)
+		s.Proof, s.Brings = v.joining.Code.prove(v.self, v.joining.Sponsor), v.joining.Greeting
 	}
 	if len(p.Invited) > 0 { // after the vector, so that it names all rules among those commits
 		if s.Greeting, err = v.cfg.Greeter.Greeting(v.ctx); err != nil {
@@ -89,7 +99,10 @@ func (v *visit) newState(p *plan) (s *state, err error) {
 	if err := s.sign(store.Key()); err != nil {
 		return nil, err
 	}
-	return s, v.states.keep(store, s)
+	if err := v.states.keep(store, s); err != nil { // the stick brings it back
+		v.warn("the state of this node goes on the stick, but was not stored here: %v", err)
+	}
+	return s, nil
 }
 
 // findReceivers returns the newest state of each other site. Without one, the stick must be for a node that also has a
@@ -144,23 +157,60 @@ func (v *visit) lacks(p *plan) api.CarryAmount {
 	return amount
 }
 
-func (v *visit) findSpans(p *plan, whole bool) error {
-	for log, ours := range p.own.Vector {
-		span := storage.Span{Log: log, After: ours.Sequence, UpTo: ours.Sequence}
-		if whole {
-			span.After = 0
+func (v *visit) findNeeds(p *plan, whole bool) (err error) {
+	receivers := withFirst(p.receivers, func(s *state) bool { return s.Node == v.lastWriter || s.isNear(v.lastWriter) })
+	if whole {
+		receivers = slices.Insert(receivers, 0, &state{}) // one that has nothing
+	}
+	for _, s := range receivers {
+		one, err := v.needOf(p.own, s)
+		if err != nil {
+			return err
 		}
-		for _, s := range p.receivers {
+		if one.commits > 0 || len(one.chunks)+len(one.stubs) > 0 {
+			p.each = append(p.each, one)
+		}
+	}
+	p.all, err = v.needOf(p.own, receivers...)
+	return err
+}
+
+// withFirst returns a copy in which the first match is moved to the front.
+func withFirst(all []*state, matches func(*state) bool) []*state {
+	at := slices.IndexFunc(all, matches)
+	if at < 0 {
+		return slices.Clone(all)
+	}
+	return slices.Concat(all[at:at+1], all[:at], all[at+1:])
+}
+
+func (v *visit) needOf(own *state, receivers ...*state) (n need, err error) {
+	for log, ours := range own.Vector {
+		span := storage.Span{Log: log, After: ours.Sequence, UpTo: ours.Sequence}
+		for _, s := range receivers {
 			shared, err := v.shared(log, s.Vector[log], ours)
 			if err != nil {
-				return err
+				return need{}, err
 			}
 			span.After = min(span.After, shared)
 		}
-		p.spans = append(p.spans, span)
-		p.commits += span.UpTo - span.After
+		n.spans = append(n.spans, span)
+		n.commits += span.UpTo - span.After
 	}
-	return nil
+	for _, s := range receivers {
+		n.chunks = append(n.chunks, s.Missing...)
+		n.stubs = append(n.stubs, s.Stubs...)
+	}
+	return n, nil
+}
+
+// held returns the version vector that the receivers have in common with this node.
+func (n need) held() map[storage.LogID]uint64 {
+	vector := map[storage.LogID]uint64{}
+	for _, span := range n.spans {
+		vector[span.Log] = span.After
+	}
+	return vector
 }
 
 // shared returns up to where a receiver has a log. Nobody can be asked where a log has forked, so it then goes whole.

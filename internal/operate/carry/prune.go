@@ -16,6 +16,7 @@ type leftovers struct {
 	useless []*file
 	states  []*file // useless once the new state is written
 	chunks  []*file // some may serve again, which saves writing gigabytes
+	passing []*file // deliveries for others, which give way to that of this node; their ends come first
 }
 
 func (v *visit) sortOut(p *plan) (l leftovers) {
@@ -27,6 +28,9 @@ func (v *visit) sortOut(p *plan) (l leftovers) {
 		case v.refused[f.writer], f.Kind != kindStates && f.Erased != p.Erased: // it may hold erased text
 			l.useless = append(l.useless, f)
 		case f.writer != v.self && v.mayServeOthers(f):
+			if f.Kind != kindStates && !slices.ContainsFunc(f.Invited, v.isOpen) {
+				l.passing = append(l.passing, f)
+			}
 		case f.Kind == kindStates:
 			l.states = append(l.states, f)
 		case f.Kind == kindChunks && slices.Equal(f.readers(), p.readers()):
@@ -35,6 +39,7 @@ func (v *visit) sortOut(p *plan) (l leftovers) {
 			l.useless = append(l.useless, f)
 		}
 	}
+	slices.Reverse(l.passing)
 	l.useless = append(l.useless, v.sortOutUnusable(unusable)...)
 	v.warnOfStrangers()
 	return l
@@ -49,16 +54,18 @@ func (h *header) readers() []storage.NodeID {
 	return keys
 }
 
+// isOpen reports whether another node may still take an invitation.
+func (v *visit) isOpen(i invitation) bool {
+	return !i.isExpired() && (v.joining == nil || i.Key != v.joining.Code.publicKey())
+}
+
 // mayServeOthers reports whether this node cannot write again what a file holds, or not for all of its readers.
 func (v *visit) mayServeOthers(f *file) bool {
 	isUnknown := func(node storage.NodeID) bool { return !v.cfg.Store.Accepts(node) }
-	isOpen := func(i invitation) bool {
-		return !i.isExpired() && (v.joining == nil || i.Key != v.joining.Code.publicKey())
-	}
 	needsThis := func(part *file) bool {
 		return part.Kind == kindCommits && part.err == nil && !part.taken && part.writer == f.writer && part.Counter == f.Counter
 	}
-	return !f.taken || slices.ContainsFunc(f.To, isUnknown) || slices.ContainsFunc(f.Invited, isOpen) ||
+	return !f.taken || slices.ContainsFunc(f.To, isUnknown) || slices.ContainsFunc(f.Invited, v.isOpen) ||
 		f.Kind == kindRules && slices.ContainsFunc(v.stick.files, needsThis)
 }
 
@@ -105,19 +112,5 @@ func (v *visit) reportExclusion(writers []storage.NodeID) {
 		v.warn("%s", text)
 	} else {
 		v.report.Refusals = append(v.report.Refusals, text)
-	}
-}
-
-func (v *visit) warnOfStrangers() {
-	var strangers []storage.NodeID
-	for _, f := range v.stick.untaken(kindStates) {
-		if !v.refused[f.writer] {
-			strangers = append(strangers, f.writer)
-		}
-	}
-	if len(strangers) > 0 {
-		v.warn("the node with the ID %s… wrote to the stick, and its admission has not arrived here. "+
-			"If it has just joined by a stick, go to the node that invited it first. Otherwise run erwik carry --all there",
-			words.List(v.namesOf(strangers)))
 	}
 }

@@ -32,12 +32,11 @@ const (
 // sites which never meet know of each other.
 type state struct {
 	api.CarriedState
-	// Counter orders the states of a node, whose vector can go back with a restore.
-	Counter  uint64          `json:"counter"`
 	Missing  chunkList       `json:"missing,omitempty"`
 	Stubs    []storage.Hash  `json:"stubs,omitempty"`
 	Erased   string          `json:"erased,omitempty"`   // see erasedDigest
 	Greeting json.RawMessage `json:"greeting,omitempty"` // of a sponsor
+	Brings   json.RawMessage `json:"brings,omitempty"`   // the greeting of a newcomer with a history
 	Proof    *proof          `json:"proof,omitempty"`
 
 	Completion api.ErasureCompletion `json:"completion,omitzero"`

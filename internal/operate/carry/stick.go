@@ -111,14 +111,14 @@ func (s *stick) untaken(k kind) []*file {
 	return slices.DeleteFunc(slices.Clone(s.files), func(f *file) bool { return f.err != nil || f.taken || f.Kind != k })
 }
 
-func (s *stick) add(writer storage.NodeID, data []byte) error {
+func (s *stick) add(name string, data []byte) error {
 	if s.ctx.Err() != nil {
 		return context.Cause(s.ctx)
 	}
 	if s.count >= medium.MaxFiles {
 		return medium.ErrFull
 	}
-	err := s.medium.Write(medium.NewName(writer), data)
+	err := s.medium.Write(name, data)
 	if err == nil {
 		s.count++
 	}

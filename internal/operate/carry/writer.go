@@ -13,6 +13,8 @@ import (
 
 var errLimit = errors.New("--max is reached")
 
+func isOutOfRoom(err error) bool { return errors.Is(err, medium.ErrFull) || errors.Is(err, errLimit) }
+
 // writer seals and numbers the files of one visit, as long as they fit.
 type writer struct {
 	stick          *stick
@@ -20,40 +22,48 @@ type writer struct {
 	header         header
 	limit, written int64
 	spare          []*file // old ones, which give way if the stick is full
+	passing        []*file // those of others, which give way after that
+	files          []*file // written or reused
 }
 
-func (w *writer) write(k kind, chunks chunkList, body []byte) error {
+func (w *writer) write(k kind, chunks chunkList, body []byte, moreReaders ...storage.NodeID) error {
 	h := w.header
 	h.Kind, h.Chunks = k, chunks
 	text, err := json.Marshal(h)
 	if err != nil {
 		return err
 	}
-	data, err := envelope.Seal(w.key, h.readers(), text, body)
+	data, err := envelope.Seal(w.key, append(h.readers(), moreReaders...), text, body)
 	if err != nil {
 		return err
 	}
 	if int64(len(data)) > w.limit-w.written {
 		return errLimit
 	}
-	if err := w.add(data); err != nil {
+	f := &file{name: medium.NewName(envelope.PublicKey(w.key)), header: h, size: len(data)}
+	if err := w.add(f.name, data); err != nil {
 		return err
 	}
+	w.files = append(w.files, f)
 	w.header.Number++
 	w.written += int64(len(data))
 	return nil
 }
 
-func (w *writer) add(data []byte) error {
+func (w *writer) add(name string, data []byte) error {
 	for {
-		err := w.stick.add(envelope.PublicKey(w.key), data)
-		if !errors.Is(err, medium.ErrFull) || len(w.spare) == 0 {
+		err := w.stick.add(name, data)
+		yielding := &w.spare
+		if len(w.spare) == 0 {
+			yielding = &w.passing
+		}
+		if !errors.Is(err, medium.ErrFull) || len(*yielding) == 0 {
 			return err
 		}
-		if err := w.stick.remove(w.spare[0]); err != nil {
+		if err := w.stick.remove((*yielding)[0]); err != nil {
 			return err
 		}
-		w.spare = w.spare[1:]
+		*yielding = (*yielding)[1:]
 	}
 }
 
@@ -63,8 +73,30 @@ func (w *writer) reuse(f *file) bool {
 		return false
 	}
 	w.written += int64(f.size)
+	w.files = append(w.files, f)
 	w.spare = slices.DeleteFunc(w.spare, func(other *file) bool { return other == f })
 	return true
+}
+
+// takeBack frees the room of the files of a kind. Chunks stay as spare ones.
+func (w *writer) takeBack(k kind) error {
+	w.written -= w.sizeOf(k)
+	taken := slices.DeleteFunc(slices.Clone(w.files), func(f *file) bool { return f.Kind != k })
+	w.files = slices.DeleteFunc(w.files, func(f *file) bool { return f.Kind == k })
+	if k == kindChunks {
+		w.spare = append(w.spare, taken...)
+		return nil
+	}
+	return w.stick.remove(taken...)
+}
+
+func (w *writer) sizeOf(k kind) (size int64) {
+	for _, f := range w.files {
+		if f.Kind == k {
+			size += int64(f.size)
+		}
+	}
+	return size
 }
 
 // item is a frame of commits, or a chunk.
@@ -116,7 +148,7 @@ func (p *parts) write(items []item) error {
 		}
 	}
 	err := p.out.write(p.kind, chunks, body)
-	if half := len(items) / 2; half > 0 && (errors.Is(err, medium.ErrFull) || errors.Is(err, errLimit)) {
+	if half := len(items) / 2; half > 0 && isOutOfRoom(err) {
 		if err := p.write(items[:half]); err != nil {
 			return err
 		}

@@ -38,7 +38,7 @@ func (c *carrier) open() error {
 	erasures := carryErasures{n.erasures.ledger, n.erasures.service}
 	c.service = carry.New(carry.Config{
 		Store: n.store, Mesh: n.member, Greeter: greeter{n}, Rules: rules, Erasures: erasures, AwaitDecision: c.awaitDecision,
-		CountUnresolved: c.countUnresolved,
+		CountUnresolved: c.countUnresolved, Now: func() time.Time { return time.Now().Add(n.cfg.clockError) },
 	})
 	c.host = &medium.Host{Visit: c.service.Visit}
 	c.host.Life, c.endVisits = context.WithCancel(context.Background())
@@ -127,7 +127,7 @@ func (c *carrier) openMesh() (err error) {
 	n := c.node
 	n.member, err = cluster.Open(cluster.Config{
 		Store: n.store, Dir: n.cfg.Data, Name: n.cfg.Name, Version: n.cfg.Version, MergeRules: merge.RulesVersion,
-		PageName: pageName, Capabilities: n.announced,
+		PageName: pageName, Capabilities: n.announced, Removals: openRemovals(n),
 		Dial: func(context.Context, string) (net.Conn, error) { return nil, errors.New("the node is stopped") },
 	})
 	if err != nil {

@@ -1,0 +1,36 @@
+package node
+
+import (
+	"context"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/state/record"
+)
+
+// removals gives the mesh its records of forgotten nodes, each under the ID of its node.
+type removals struct{ table *record.Table[api.Removal] }
+
+func openRemovals(n *Node) removals {
+	table := record.Open[api.Removal](n.store, "forgotten-node")
+	n.onClose(table.Close)
+	return removals{table}
+}
+
+func (r removals) Put(ctx context.Context, removal api.Removal) error {
+	return r.table.Put(ctx, removal.Node.String(), removal)
+}
+
+// All includes concurrent versions, because two sites may have seen different signs of life.
+func (r removals) All() (all []api.Removal, err error) {
+	records, err := r.table.All()
+	for _, found := range records {
+		for _, v := range found.Versions() {
+			if !v.Deleted && v.Err == nil {
+				all = append(all, v.Value)
+			}
+		}
+	}
+	return all, err
+}
+
+func (r removals) Changed() <-chan struct{} { return r.table.Changed() }

@@ -1,0 +1,63 @@
+package carry
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/internal/operate/carry/envelope"
+	"github.com/erwik/erwik/storage"
+)
+
+// This file deals with writers whose admission is not here.
+
+// attestedState names the stored list of attested strangers. The next state of this node may replace the only one that
+// attests them, and a small stick needs several trips to reach their admission.
+const attestedState = "carry/attested"
+
+func loadAttested(store *storage.Store) []storage.NodeID {
+	all, _ := readStored[[]storage.NodeID](store, attestedState) // without it, the report asks for --all
+	return slices.DeleteFunc(all, store.Accepts)
+}
+
+// noteStranger takes the state of a writer, and those that it passes on. It ignores members.
+func (v *visit) noteStranger(s *state, relayed [][]byte) error {
+	if v.cfg.Store.IsMember(s.Node) {
+		return nil
+	}
+	v.strangers[s.Node] = s
+	if slices.Contains(v.attested, s.Node) || len(v.attested) >= envelope.MaxRecipients || !v.isAttested(s.Node, relayed) {
+		return nil
+	}
+	v.attested = append(v.attested, s.Node)
+	return putStored(v.cfg.Store, attestedState, v.attested)
+}
+
+// isAttested reports whether a member has signed that it holds commits of a stranger. Then this node only lacks the
+// admission, as after the restore of an older backup. The former keys of a copied wiki have commits too, and no rights.
+func (v *visit) isAttested(stranger storage.NodeID, relayed [][]byte) bool {
+	vouched, err := v.cfg.Store.Vouched()
+	if err != nil || slices.Contains(vouched.Nodes, stranger) {
+		return false
+	}
+	for _, s := range v.statesOfMembers(relayed) {
+		for log := range s.Vector {
+			if log.Node == stranger {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (v *visit) warnOfStrangers() {
+	for _, node := range slices.SortedFunc(maps.Keys(v.strangers), storage.NodeID.Compare) {
+		if v.refused[node] || v.cfg.Store.IsMember(node) {
+			continue
+		}
+		advice := "If it has just joined by a stick, go to the node that invited it first. Otherwise run erwik carry --all there"
+		if slices.Contains(v.attested, node) {
+			advice = "Take this stick there and back"
+		}
+		v.warn("%q, with the ID %s…, wrote to the stick, and its admission has not arrived here. %s", v.nameOf(node), node.Short(), advice)
+	}
+}
