@@ -90,7 +90,8 @@ func (d *delivery) count() {
 
 // writeStates passes on that of the last writer first, so that a second visit before the trip still knows who that was.
 func (d *delivery) writeStates(old []*file) error {
-	outsiders := slices.DeleteFunc(slices.Clone(d.outsiders), func(node storage.NodeID) bool { return slices.Contains(d.To, node) })
+	outsiders := slices.Compact(slices.SortedFunc(slices.Values(d.outsiders), storage.NodeID.Compare))
+	outsiders = slices.DeleteFunc(outsiders, func(node storage.NodeID) bool { return slices.Contains(d.To, node) })
 	readers := slices.Concat(d.To, outsiders)
 	others := slices.DeleteFunc(d.states.ofOthers(d.cfg.Store), func(s *state) bool { return !slices.Contains(readers, s.Node) })
 	others = withFirst(others, func(s *state) bool { return s.Node == d.lastWriter })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/operate/carry/medium"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -31,8 +32,7 @@ func (v *visit) makePlan() (p *plan, err error) {
 	if p.Invited, err = v.invitations(); err != nil {
 		return nil, err
 	}
-	isOpened := func(f *file) bool { return !f.writer.IsZero() }
-	if len(p.To)+len(p.Invited) == 1 && len(v.refused) == 0 && !slices.ContainsFunc(v.stick.files, isOpened) {
+	if len(p.To)+len(p.Invited) == 1 && len(v.refused) == 0 && !slices.ContainsFunc(v.stick.files, v.isOfThisWiki) {
 		return nil, errors.New("this node has no other member to carry for. Invite one with --invite. " +
 			"To join the wiki of a stick, start a new node with: erwik serve --join-carried FOLDER")
 	}
@@ -58,6 +58,12 @@ func (v *visit) makePlan() (p *plan, err error) {
 		v.report.For = append(v.report.For, words.Count(len(p.Invited), "invited node"))
 	}
 	return p, v.findNeeds(p, whole)
+}
+
+// isOfThisWiki also knows the files of a member that has forgotten this node.
+func (v *visit) isOfThisWiki(f *file) bool {
+	isWriter := func(node storage.NodeID) bool { return medium.IsNamedBy(f.name, node) }
+	return !f.writer.IsZero() || slices.ContainsFunc(v.cfg.Store.Members(), isWriter)
 }
 
 // recipients returns the members that may read the stick.

@@ -98,6 +98,7 @@ func (v *visit) sortOutUnusable(files []*file) (useless []*file) {
 		v.warn("left %s alone, from another wiki or a node that is not known here", words.Count(len(foreign), "file"))
 	}
 	v.reportExclusion(excluding)
+	v.outsiders = append(v.outsiders, excluding...) // or two nodes that have forgotten each other would never meet again
 	return useless
 }
 

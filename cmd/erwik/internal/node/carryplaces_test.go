@@ -124,6 +124,19 @@ func TestForgetTravelsUntilTheNodeReturns(t *testing.T) {
 	})
 }
 
+func TestPlacesThatForgotEachOtherMeetAgain(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		town := startAsOperator(t, Config{Name: "town"})
+		village, stick := town.addCarried("village")
+		town.carry(stick)
+		town.want(200, "POST", "network/forget", `{"node": "village"}`)
+		village.want(200, "POST", "network/forget", `{"node": "town"}`)
+		tour(stick, town, village, town, village)
+		town.wantCounted(village, true)
+		village.wantCounted(town, true)
+	})
+}
+
 func TestForgetReachesTheNodesOwnSite(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		secret := cluster.NewSecret()
