@@ -130,3 +130,25 @@ func TestErasureSurvivesKillAndRepair(t *testing.T) {
 	e1.WantRead("/Servers?rev="+saved.Commit, 410, "operator")
 	awaitNoLeak(t, map[string]string{"Servers": "[erased]\n"}, all...)
 }
+
+func TestErasureWaitsForMirror(t *testing.T) {
+	t.Parallel()
+	mirror := t.TempDir()
+	harness.Git(t, mirror, "init", "-q", "--bare", "-b", "main")
+	harness.Git(t, mirror, "config", "receive.denyNonFastForwards", "true")
+	e1 := harness.NewNode(t, "e1").Start().AwaitReady()
+	e1.MustPut("Router", leakedText)
+	harness.AwaitSameMain(t, timing.Patience, map[string]string{"Router": leakedText}, e1)
+	e2 := harness.NewNode(t, "e2", "--join", e1.Address, "--mirror", "file://"+mirror).Start().AwaitReady()
+	timing.Eventually(t, "the mirror has the page", func() error {
+		_, err := harness.TryGit(mirror, "show", "main:Router.md")
+		return err
+	})
+	harness.WantText(t, eraseLeak(e1), mirror+" (e2)")
+	e1.AwaitOutput(mirror+" of e2 may still have it", "erase", "ls")
+	e2.Stop()
+	harness.Git(t, mirror, "config", "receive.denyNonFastForwards", "false")
+	e2.Start()
+	e1.AwaitOutput(`"done": true`, "erase", "ls", "--json")
+	harness.WantText(t, harness.Git(t, mirror, "show", "main:Router.md"), "[erased]")
+}

@@ -52,11 +52,13 @@ const (
 	erasedBackup = 7
 	// sessionsBackup differs from that only in its number; see [Store.MarkSessions].
 	sessionsBackup = 8
-	unreadEntry    = "database/unread."
-	aboutEntry     = "about"
-	databasePart   = "database/"
-	chunkPart      = "chunks/"
-	backupStep     = 1 << 20 // bytes of the database in one entry, or a little more
+	// choicesBackup differs from that only in its number; see [MarkChoices].
+	choicesBackup = 9
+	unreadEntry   = "database/unread."
+	aboutEntry    = "about"
+	databasePart  = "database/"
+	chunkPart     = "chunks/"
+	backupStep    = 1 << 20 // bytes of the database in one entry, or a little more
 )
 
 // Backup describes a backup.
@@ -99,6 +101,8 @@ func (d description) formatText() string {
 		return datadir.ErasedText + text
 	case sessionsBackup:
 		return datadir.SessionsText + text
+	case choicesBackup:
+		return datadir.ChoicesText + text
 	}
 	return text
 }
@@ -174,6 +178,8 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
 	_, extension, _ := s.readFormat()
 	switch {
+	case extension == datadir.ChoicesText:
+		about.Format, about.Guarded = choicesBackup, s.isGuarded()
 	case extension == datadir.SessionsText:
 		about.Format, about.Guarded = sessionsBackup, s.isGuarded()
 	case extension == datadir.ErasedText:
@@ -371,8 +377,8 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && (about.Format < backupFormat || about.Format > sessionsBackup) {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, sessionsBackup)
+	if err == nil && (about.Format < backupFormat || about.Format > choicesBackup) {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, choicesBackup)
 	}
 	for err == nil {
 		if name, content, err = in.Next(); err == nil {

@@ -26,6 +26,7 @@ func TestMarksAreIndependent(t *testing.T) {
 		{[]func(*Store) error{mount, extend, restrict}, datadir.MountsText + datadir.RestrictedText, mountsBackup},
 		{[]func(*Store) error{guard, extend, mount, mount}, datadir.MountsText + datadir.GuardedText, mountsBackup},
 		{[]func(*Store) error{erase, (*Store).MarkSessions, guard, erase}, datadir.SessionsText + datadir.GuardedText, sessionsBackup},
+		{[]func(*Store) error{erase, MarkChoices, guard, (*Store).MarkSessions}, datadir.ChoicesText + datadir.GuardedText, choicesBackup},
 		{[]func(*Store) error{mount, erase, guard, mount, extend}, datadir.ErasedText + datadir.GuardedText, erasedBackup},
 	} {
 		fs := vfs.NewMem()

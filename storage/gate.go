@@ -67,6 +67,10 @@ func (s *Store) MarkErased() error { return s.extendFormat(datadir.ErasedText) }
 // changes, but releases that would merge the commits of people who write together differently refuse both.
 func (s *Store) MarkSessions() error { return s.extendFormat(datadir.SessionsText) }
 
+// MarkChoices raises the format of the data directory to 8, and that of its backups to 9, for ever. Nothing else
+// changes, but releases that would widen an erasure, or carry out a cancelled one, refuse both.
+func MarkChoices(s *Store) error { return s.extendFormat(datadir.ChoicesText) }
+
 // extendFormat never lowers the format.
 func (s *Store) extendFormat(to string) error {
 	s.marking.Lock()
@@ -75,7 +79,7 @@ func (s *Store) extendFormat(to string) error {
 	if errors.Is(err, os.ErrNotExist) { // a repair has set it aside
 		base, err = datadir.FormatText, nil
 	}
-	order := []string{datadir.ExtendedText, datadir.MountsText, datadir.ErasedText, datadir.SessionsText}
+	order := []string{datadir.ExtendedText, datadir.MountsText, datadir.ErasedText, datadir.SessionsText, datadir.ChoicesText}
 	if err != nil || slices.Index(order, extension) >= slices.Index(order, to) {
 		return err
 	}

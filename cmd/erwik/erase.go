@@ -15,7 +15,11 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-var errNotErased = errors.New("nothing was erased, and an erasure cannot be undone\n  to go ahead, add --yes")
+var (
+	errNotErased    = errors.New("nothing was erased, and an erasure cannot be undone\n  to go ahead, add --yes")
+	errDeclined     = errors.New("nothing was erased")
+	errNotCancelled = errors.New("nothing was cancelled\n  to go ahead, add --yes")
+)
 
 func (a *app) eraseCommand() *cobra.Command {
 	text := a.eraser(api.EraseText, &cobra.Command{
@@ -23,7 +27,10 @@ func (a *app) eraseCommand() *cobra.Command {
 		Long: `Erase all revisions, files and comments that have a text, which is read from the terminal or standard input.
 
 Current pages and comments get [erased] in its place. Earlier revisions lose their whole text, and files
-are deleted. Case matters.`,
+are deleted. Case matters.
+
+If you type the text, the command asks about matches in longer words and in binary files, and then whether to erase.
+With --yes it takes them all, unless a flag leaves them out.`,
 	})
 	revision := a.eraser(api.EraseRevision, &cobra.Command{
 		Use: "revision PAGE REV...", Short: "Erase some revisions of a page", Args: cobra.MinimumNArgs(2),
@@ -34,10 +41,10 @@ back to the one before. For a file, PAGE is /-/files/PATH.`,
 		Use: "page PAGE", Short: "Erase all revisions of a page, also under earlier names, and its comments", Args: cobra.ExactArgs(1),
 	})
 	file := a.eraser(api.EraseFile, &cobra.Command{
-		Use: "file PATH", Short: "Erase all revisions of a file", Args: cobra.ExactArgs(1),
+		Use: "file PATH", Short: "Erase all revisions of a file, also under earlier names", Args: cobra.ExactArgs(1),
 	})
 	list := a.forAdmin(&cobra.Command{
-		Use: "ls", Short: "List the erasures, and the nodes and backups that still have their content", Args: cobra.NoArgs,
+		Use: "ls", Short: "List the erasures, and the nodes, mirrors and backups that still have their content", Args: cobra.NoArgs,
 	}, func(c adminCall) error {
 		all, _, err := apiclient.Get[api.List[api.Erasure]](c.ctx, c.client, "erasures", nil)
 		if err != nil {
@@ -49,8 +56,8 @@ back to the one before. For a file, PAGE is /-/files/PATH.`,
 		Use: "erase", Short: "Take a password or personal data out of the history of all nodes",
 		Long: `Take a password or personal data out of the history of all nodes. This cannot be undone.
 
-Without --yes, each command only shows what would go, what it does to the git branch main, and what it cannot reach.`,
-	}, text, revision, page, file, list, a.eraseConfirm())
+Without --yes, each command shows what would go, what it does to the git branch main, and what it cannot reach.`,
+	}, text, revision, page, file, list, a.eraseConfirm(), eraseCancel(a))
 }
 
 // noSecretArguments does not repeat them, as cobra would.
@@ -65,17 +72,26 @@ func (a *app) eraser(kind string, command *cobra.Command) *cobra.Command {
 	request := api.EraseRequest{Kind: kind}
 	command.Flags().BoolVar(&request.Yes, "yes", false, "erase, and accept that the first erasure shuts out older releases")
 	command.Flags().StringVar(&request.Reason, "reason", "", "why; admins see it for ever")
+	if kind == api.EraseText {
+		command.Flags().BoolVar(&request.WholeWords, "whole-words", false, "leave out matches within longer words")
+		command.Flags().BoolVar(&request.SkipBinary, "skip-binary", false, "leave out binary files, such as pictures and PDFs")
+		command.Flags().StringArrayVar(&request.Except, "except", nil, "leave out the page or file at `PATH`, or all below FOLDER/; may be repeated")
+	}
 	return a.forAdmin(command, func(c adminCall) (err error) {
 		if kind != api.EraseText {
 			request.Path, request.Revisions = strings.TrimPrefix(c.args[0], "/"), c.args[1:]
 		} else if request.Text, err = readSecretText(a); err != nil {
 			return err
 		}
+		if kind == api.EraseText && !request.Yes && !a.json && a.keyboard() != nil {
+			dialog := eraseDialog{call: c, answers: bufio.NewReader(a.stdin), request: request}
+			return dialog.run()
+		}
 		plan, raw, err := apiclient.Send[api.ErasePlan](c.ctx, c.client, http.MethodPost, "erasures", request)
 		if err != nil {
 			return err
 		}
-		if err := c.print(raw, "%s", describePlan(plan)); err != nil || plan.Erased {
+		if err := c.print(raw, "%s%s", describePlan(plan), describeChoices(plan, request)); err != nil || plan.Erased {
 			return err
 		}
 		return errNotErased
@@ -140,6 +156,30 @@ The limit keeps a stolen node from destroying the wiki. So this needs the operat
 		return errNotErased
 	})
 	command.Flags().BoolVar(&request.Yes, "yes", false, "destroy it")
+	command.Flags().StringVar(&request.Reason, "reason", "", "why, for the audit log")
+	return command
+}
+
+func eraseCancel(a *app) *cobra.Command {
+	var request api.EraseCancellation
+	command := a.forAdmin(&cobra.Command{
+		Use: "cancel ID", Short: "Take back an erasure that is only hidden so far", Args: cobra.ExactArgs(1),
+		Long: `Take back an erasure that exceeds the daily limit, and is only hidden so far. Pages, files and comments get their
+content back on all nodes, and later edits stay.
+
+It needs the operator key. If any node has confirmed the erasure, even one that is away now, the erasure wins.`,
+	}, func(c adminCall) error {
+		request.ID = c.args[0]
+		plan, raw, err := apiclient.Send[api.CancelPlan](c.ctx, c.client, http.MethodPost, "erasures/cancel", request)
+		if err != nil {
+			return err
+		}
+		if err := c.print(raw, "%s", describeCancellation(plan)); err != nil || request.Yes {
+			return err
+		}
+		return errNotCancelled
+	})
+	command.Flags().BoolVar(&request.Yes, "yes", false, "cancel it, and accept that this shuts out releases before 0.6.0")
 	command.Flags().StringVar(&request.Reason, "reason", "", "why, for the audit log")
 	return command
 }

@@ -18,6 +18,8 @@ import (
 // limitRows names the constants behind the rows of the manual's limits, in the order of their figures.
 var limitRows = []struct{ label, constants string }{
 	{"texts of one conflict", "maxVersionBytes"},
+	{"paths that an erasure leaves out", "maxExceptions"},
+	{"surroundings in its preview, for each page or file", "MaxSurroundings"},
 	{"blame", "MaxBlame maxBlameSteps stepsOfRevision"},
 	{"client connections", "maxConnections"},
 	{"connections per address (IPv6: /64)", "DefaultConnectionsFrom"},
@@ -192,7 +194,8 @@ func TestLimitsTable(t *testing.T) {
 	}
 	all := sources(t)
 	values, undocumented := make(map[string]int64), make(map[string]string)
-	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "internal/secret/guess", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go"} {
+	for _, file := range []string{"wiki/server/limits.go", "wiki/html/limits.go", "internal/secret/guess", "wiki/limit/progress.go", "cluster/limits.go", "wiki/page/limits.go", "cmd/erwik/internal/node/http.go", "cluster/mesh/limits.go", "storage/limits.go", "services/limits.go",
+		"internal/operate/erase/request.go", "internal/operate/erase/selection/survey.go"} {
 		for name, value := range constantsOf(all, file) {
 			if _, taken := values[name]; !taken {
 				values[name] = value

@@ -31,6 +31,8 @@ const (
 	ErasedText = "erwik data directory, format 6\n"
 	// SessionsText replaces any of those once people may write together. Commits may have marks that decide merges.
 	SessionsText = "erwik data directory, format 7\n"
+	// ChoicesText replaces any of those once an erasure may leave matches out, or be cancelled.
+	ChoicesText = "erwik data directory, format 8\n"
 	// UnfinishedText is the content of FormatName while a backup is restored.
 	UnfinishedText  = "erwik data directory, unfinished restore\n"
 	KeyName         = "node.key"
@@ -58,7 +60,7 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
 	case namesNewerFormat(string(b)):
-		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 7. Use a newer erwik. Nothing was changed. "+
+		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 8. Use a newer erwik. Nothing was changed. "+
 			"If no newer one has used the directory, this file is damaged: delete it", ErrFormat, path, strings.TrimSpace(string(b)))
 	}
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
@@ -66,7 +68,7 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 
 // SplitFormat divides the content of FormatName into the line of a format from 4 on, if it has one, and the rest.
 func SplitFormat(text string) (extension, base string) {
-	for _, line := range []string{ExtendedText, MountsText, ErasedText, SessionsText} {
+	for _, line := range []string{ExtendedText, MountsText, ErasedText, SessionsText, ChoicesText} {
 		if rest, found := strings.CutPrefix(text, line); found {
 			return line, rest
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
@@ -93,8 +94,8 @@ func (f *Folder) checkBuffer(ctx context.Context, n *baseline, text string) (sta
 		if err != nil {
 			return false, err
 		}
-		marks := strings.Count(clean, format.ErasedMark)
-		if marks == 0 || strings.Count(text, format.ErasedMark) < marks {
+		marks := countMarks(clean)
+		if marks == 0 || countMarks(text) < marks {
 			return false, errMayBeErased
 		}
 	}
@@ -104,6 +105,10 @@ func (f *Folder) checkBuffer(ctx context.Context, n *baseline, text string) (sta
 		return false, err
 	}
 	return false, errMayBeErased
+}
+
+func countMarks(text string) int {
+	return strings.Count(text, format.ErasedMark) + strings.Count(text, api.RoundErasedMark)
 }
 
 // doubt notes that a file was refused with errMayBeErased.

@@ -94,6 +94,7 @@ type Main struct {
 	checking chan struct{} // one push is checked at a time, because it needs memory
 	fetches  atomic.Int32  // that wait for decisions to be applied
 	mirrors  sync.Map      // address → error of the last push
+	mirrored sync.Map      // address → its tip, or zero if that is not known
 
 	// mu guards these.
 	failed   error         // why git is not served

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -36,6 +37,7 @@ func (m *Main) Mirror(url string) error {
 		return err
 	}
 	m.builder.use()
+	m.mirrored.Store(to.address(), storage.Hash{})
 	m.wg.Go(func() { m.mirror(to) })
 	return nil
 }
@@ -44,6 +46,12 @@ func (m *Main) Mirror(url string) error {
 type remote struct {
 	endpoint *transport.Endpoint
 	auth     transport.AuthMethod // nil for SSH, where go-git asks the agent
+}
+
+func (r remote) address() string {
+	public := *r.endpoint
+	public.User = ""
+	return public.String()
 }
 
 func parseRemote(url string) (remote, error) {
@@ -75,11 +83,22 @@ func (m *Main) MirrorErrors() map[string]error {
 	return all
 }
 
+// OutdatedMirrors returns the addresses of the mirrors that may have commits which an erasure has taken from main.
+func (m *Main) OutdatedMirrors() (all []string) {
+	repo, err := m.Repo()
+	m.mirrored.Range(func(where, tip any) bool {
+		if err != nil || !repo.Has(tip.(storage.Hash)) {
+			all = append(all, where.(string))
+		}
+		return true
+	})
+	slices.Sort(all)
+	return all
+}
+
 func (m *Main) mirror(to remote) {
 	var done storage.Hash
-	public := *to.endpoint
-	public.User = ""
-	where := public.String()
+	where := to.address()
 	for wait := mirrorEvery; ; {
 		m.await(m.ctx, func() bool {
 			repo, err := m.Repo()
@@ -93,8 +112,10 @@ func (m *Main) mirror(to remote) {
 		if err != nil {
 			continue
 		}
+		m.mirrored.Store(where, storage.Hash{}) // a push may arrive although it fails
 		if tip, err := m.pushTo(m.ctx, repo, to); err == nil {
 			m.mirrors.Delete(where)
+			m.mirrored.Store(where, tip)
 			done, wait = tip, mirrorEvery
 			m.log.Debug("git mirror", "to", where, "commit", tip.String())
 		} else if m.ctx.Err() == nil {

@@ -75,6 +75,16 @@ func (x *Index) SearchVisible(
 	return results, total, nil
 }
 
+// HasPhrase reports whether the search for a phrase would find it in a page with some source. It needs no index.
+func (x *Index) HasPhrase(ctx context.Context, source []byte, phrase string) bool {
+	text := string(source)
+	if outline, err := x.markdown.Outline(ctx, source); err == nil {
+		text = outline.Title + "\n" + plainText(outline)
+	}
+	terms := folded(phrase)
+	return terms != "" && strings.Contains(" "+folded(text)+" ", " "+terms+" ")
+}
+
 // textLength is the average length of the texts, when the index had a number of pages.
 type textLength struct {
 	pages   int

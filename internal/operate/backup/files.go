@@ -44,21 +44,29 @@ func (s *Schedule) list() (all []Entry, future []string, err error) {
 	}
 	entries, err := os.ReadDir(s.cfg.Dir)
 	for _, entry := range entries {
-		stamp, ours := strings.CutPrefix(entry.Name(), s.prefix())
-		e := Entry{Incomplete: strings.Contains(stamp, "incomplete")}
-		at, err := time.Parse(e.layout(), stamp)
+		e, ours := s.entryOf(entry.Name())
 		switch {
-		case !ours || err != nil || !entry.Type().IsRegular():
-		case at.After(time.Now()):
+		case !ours || !entry.Type().IsRegular():
+		case e.Time.After(time.Now()):
 			future = append(future, entry.Name())
 		default:
-			all = append(all, Entry{at, e.Incomplete})
+			all = append(all, e)
 		}
 	}
 	return all, future, err
 }
 
+// entryOf reports false for the name of any file but a backup of this node.
+func (s *Schedule) entryOf(name string) (Entry, bool) {
+	stamp, ours := strings.CutPrefix(name, s.prefix())
+	e := Entry{Incomplete: strings.Contains(stamp, "incomplete")}
+	at, err := time.Parse(e.layout(), stamp)
+	e.Time = at
+	return e, ours && err == nil
+}
+
 func (s *Schedule) write(ctx context.Context, at time.Time) (Entry, error) {
+	s.lastBegun.Store(&at)
 	partial := filepath.Join(s.cfg.Dir, "."+s.prefix()+"partial")
 	os.Remove(partial) // a crash may have left it
 	file, err := os.OpenFile(partial, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)

@@ -16,30 +16,57 @@ func (s *Schedule) Forget(context.Context) error {
 	return nil
 }
 
-// Before returns the files of the backups that began up to a time, the oldest first. It does not touch the directory.
-func (s *Schedule) Before(t time.Time) (files []string) {
-	for _, e := range s.Status().All {
-		if !e.Time.After(t) {
+// listed returns the backups that the directory had last, also those from the future.
+func (s *Schedule) listed() []Entry {
+	status := s.Status()
+	all := slices.Clone(status.All)
+	for _, name := range status.Future {
+		e, _ := s.entryOf(name) // it was listed as one
+		all = append(all, e)
+	}
+	return all
+}
+
+// Existing returns when each backup began, with the last one that was begun. It returns nothing if the directory may have
+// others. Like [Schedule.Files], it does not touch the directory.
+func (s *Schedule) Existing() (all []time.Time) {
+	if s.Status().Failure != nil {
+		return nil
+	}
+	if began := s.lastBegun.Load(); began != nil {
+		all = append(all, *began)
+	}
+	for _, e := range s.listed() {
+		all = append(all, e.Time)
+	}
+	return all
+}
+
+// Files returns those of the backups that are wanted, by their dates.
+func (s *Schedule) Files(isWanted func(began time.Time) bool) (files []string) {
+	for _, e := range s.listed() {
+		if isWanted(e.Time) {
 			files = append(files, s.file(e))
 		}
 	}
 	return files
 }
 
-// erasedAt ignores a time that a wrong clock has left, which would make every backup outdated.
-func (s *Schedule) erasedAt() time.Time {
-	if s.cfg.ErasedAt == nil || s.cfg.ErasedAt().After(time.Now()) {
-		return time.Time{}
-	}
-	return s.cfg.ErasedAt()
+// isOutdated is false while a wrong clock would make the next backup outdated too.
+func (s *Schedule) isOutdated(began time.Time) bool {
+	return s.cfg.Outdated != nil && s.cfg.Outdated(began) && !s.cfg.Outdated(time.Now().Add(time.Second))
 }
 
 // dueAfter returns when the backup after one is to begin.
 func (s *Schedule) dueAfter(last Entry) time.Time {
-	if erased := s.erasedAt(); !last.Time.IsZero() && !last.Time.After(erased) {
-		return erased.Truncate(time.Second).Add(time.Second)
+	now := time.Now().Truncate(time.Second)
+	switch {
+	case last.Time.IsZero() || !s.isOutdated(last.Time):
+		return last.Time.Add(s.cfg.Every)
+	case s.isOutdated(now):
+		return now.Add(time.Second)
 	}
-	return last.Time.Add(s.cfg.Every)
+	return last.Time.Add(time.Second)
 }
 
 // endsEarly reports whether the newest of some backups was written for an erasure.
@@ -48,7 +75,7 @@ func (s *Schedule) endsEarly(all []Entry) bool {
 		return false
 	}
 	before, last := all[len(all)-2].Time, all[len(all)-1].Time
-	return last.Sub(before) < s.cfg.Every && !before.After(s.erasedAt())
+	return last.Sub(before) < s.cfg.Every && s.isOutdated(before)
 }
 
 // dropEarly removes an early backup that the newest has followed.

@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -42,8 +43,8 @@ type Config struct {
 	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
 	Write  func(context.Context, io.Writer) error
 	Verify func(io.Reader) (lacking int, err error)
-	// ErasedAt returns when the node has last destroyed content, or zero. It may be nil.
-	ErasedAt func() time.Time
+	// Outdated reports whether a backup may have content that the node has destroyed since. It may be nil.
+	Outdated func(began time.Time) bool
 	Logger   *slog.Logger
 }
 
@@ -63,6 +64,8 @@ type Schedule struct {
 	running *task.Group
 	erased  task.Signal
 	warned  bool // of the backups of unknown nodes; only step uses it
+
+	lastBegun atomic.Pointer[time.Time]
 
 	mu     sync.Mutex
 	status Status

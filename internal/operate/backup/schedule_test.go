@@ -108,7 +108,7 @@ func TestErasuresDisplaceNoBackup(t *testing.T) {
 		run(t, cfg, 70*time.Minute, api.LevelOK, " old")
 		for range 3 {
 			erased := time.Now()
-			cfg.ErasedAt = func() time.Time { return erased }
+			cfg.Outdated = func(began time.Time) bool { return !began.After(erased) }
 			run(t, cfg, time.Minute, api.LevelOK, " old")
 		}
 		const early = "erwik-a-20000101T011201Z.backup"

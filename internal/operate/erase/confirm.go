@@ -28,7 +28,7 @@ func (s *Service) confirm(ctx context.Context, by route.Principal, request api.E
 	})
 	for _, id := range request.IDs {
 		if !slices.ContainsFunc(held, func(e *ledger.Erasure) bool { return e.ID == id }) {
-			return nil, route.Refuse(http.StatusNotFound, "not_held", "see erwik erase ls", "no erasure %.40q waits on this node", id)
+			return nil, notHeld(id)
 		}
 	}
 	if request.Yes {
@@ -41,9 +41,16 @@ func (s *Service) confirm(ctx context.Context, by route.Principal, request api.E
 	return s.describeAll(held), nil
 }
 
+func notHeld(id string) error {
+	return route.Refuse(http.StatusNotFound, "not_held", "see erwik erase ls", "no erasure %.40q waits on this node", id)
+}
+
 func (s *Service) release(ctx context.Context, by route.Principal, e *ledger.Erasure, reason string) error {
 	action := i18n.Format("confirmed the erasure %s, with the reason: %s", e.ID, words.OrDash(reason))
 	if err := s.cfg.Audit(ctx, by.Identity, "erasure "+e.ID, action); err != nil {
+		return err
+	}
+	if err := s.cfg.Ledger.Uphold(ctx, e); err != nil {
 		return err
 	}
 	for _, r := range e.Valid() {

@@ -8,18 +8,31 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/internal/operate/erase/pattern"
 	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
 )
 
+// carryOutAndWait is the step of a loop, which repeats it only while a record is between its stubs and its end.
+func (s *Service) carryOutAndWait(ctx context.Context) error {
+	if err := s.carryOut(ctx); err != nil || s.isFinishing() {
+		return err
+	}
+	return task.ErrIdle
+}
+
+func (s *Service) isFinishing() bool {
+	return len(s.recordsFrom(ledger.Stubbed)) > len(s.recordsFrom(ledger.Done))
+}
+
 // carryOut takes all records as far as they can go.
 func (s *Service) carryOut(ctx context.Context) error {
 	if len(s.cfg.Ledger.All()) == 0 {
 		return nil
 	}
-	err := errors.Join(s.cfg.Store.MarkErased(), s.stubAll(ctx), s.forget(ctx))
+	err := errors.Join(s.cfg.Store.MarkErased(), s.enforceChoices(), s.stubAll(ctx), s.forget(ctx))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.failure = ""
@@ -42,6 +55,10 @@ func (s *Service) stubAll(ctx context.Context) error {
 	for before := -1; len(tried) > before; { // a search may add a record
 		before = len(tried)
 		for _, e := range s.cfg.Ledger.All() {
+			if failed := s.overrule(ctx, e); failed != nil {
+				err = errors.Join(err, failed)
+				continue
+			}
 			for _, r := range e.Valid() {
 				if !tried[r.Commit.Hash] {
 					tried[r.Commit.Hash] = true
@@ -66,6 +83,9 @@ func (s *searchPass) search(ctx context.Context, e *ledger.Erasure, r *ledger.Re
 	if p.Stage >= ledger.Searched {
 		return nil
 	}
+	if r.Upholds && len(r.Targets) == 0 {
+		return s.cfg.Ledger.SetProgress(r, ledger.Progress{Stage: ledger.Done})
+	}
 	whole := s.countWhole(r)
 	nothingLeft := whole == 0 && p.Whole > 0 // the stubs have arrived after their record
 	if p.Stage == ledger.Held && !nothingLeft {
@@ -77,7 +97,7 @@ func (s *searchPass) search(ctx context.Context, e *ledger.Erasure, r *ledger.Re
 		cost = 0
 	}
 	allowance := s.cfg.Ledger.Allowance()
-	if s.cfg.Ledger.Progress(e.First()).Stage == ledger.Held { // its records go together
+	if r.Held || s.cfg.Ledger.Progress(e.First()).Stage == ledger.Held { // its records go together
 		allowance = 0
 	}
 	exceeds := func() bool { return !p.Confirmed && cost > allowance }
@@ -94,6 +114,9 @@ func (s *searchPass) search(ctx context.Context, e *ledger.Erasure, r *ledger.Re
 	}
 	if err := s.recordLate(ctx, e, late); err != nil {
 		return fmt.Errorf("erase late copies: %w", err)
+	}
+	if p.Unsaved, err = s.sessionsWith(ctx, late.Pattern); err != nil {
+		return fmt.Errorf("end sessions: %w", err)
 	}
 	if !p.Confirmed {
 		p.Cost = cost
@@ -171,6 +194,7 @@ func (s *Service) stub(ctx context.Context) error {
 			continue
 		}
 		p.Stage, p.Time = ledger.Stubbed, time.Now()
+		p.Backups = s.existingBackups()
 		if err := s.cfg.Ledger.SetProgress(r, p); err != nil {
 			return err
 		}
@@ -187,7 +211,7 @@ func (s *Service) forget(ctx context.Context) error {
 	if err == nil {
 		err = s.cfg.Store.MarkPurged(due)
 	}
-	if err != nil {
+	if err != nil || len(s.awaitedMirrors()) > 0 {
 		return err
 	}
 	for _, r := range s.recordsFrom(ledger.Stubbed) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -36,6 +37,10 @@ func (plainWiki) Prepare(context.Context, []storage.Hash, Holds) (api.MainRewrit
 	return api.MainRewrite{}, nil, nil
 }
 
+func (plainWiki) Search(context.Context, string) (map[string]bool, uint64) {
+	return nil, math.MaxUint64
+}
+
 func noError(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -51,7 +56,10 @@ func open(t *testing.T, fs vfs.FS) *Service {
 	noError(t, err)
 	t.Cleanup(func() { noError(t, errors.Join(records.Close(), store.Close())) })
 	forget := func(context.Context) error { return store.PutState(storage.State{Name: "copy"}) }
-	s, err := New(Config{Store: store, Ledger: records, Wiki: plainWiki{}, Git: plainWiki{}, Sessions: noSessions{}, Forget: forget})
+	s, err := New(Config{
+		Store: store, Ledger: records, Wiki: plainWiki{}, Git: plainWiki{}, Forget: forget,
+		Sessions: noSessions{}, Backups: noCopies{}, Mirrors: noCopies{},
+	})
 	noError(t, err)
 	return s
 }
@@ -64,7 +72,7 @@ func leak(t *testing.T, s *Service) *selection.Selection {
 		noError(t, err)
 	}
 	save("First.md")
-	selected, err := s.selectText(t.Context(), secret)
+	selected, err := s.selectText(t.Context(), api.EraseRequest{Text: secret})
 	noError(t, errors.Join(err, s.cfg.Store.PutState(storage.State{Name: "copy", Value: []byte(secret)})))
 	save("Late.md")
 	return selected
@@ -106,7 +114,7 @@ func TestCrashAfterEachStep(t *testing.T) {
 	for range len(crashes) {
 		after := open(t, <-crashes)
 		if len(after.cfg.Ledger.All()) == 0 { // the command has failed, and the admin repeats it
-			selected, err := after.selectText(t.Context(), secret)
+			selected, err := after.selectText(t.Context(), api.EraseRequest{Text: secret})
 			noError(t, err)
 			_, err = after.record(t.Context(), "admin", selected)
 			noError(t, err)
@@ -168,3 +176,40 @@ type noSessions struct{}
 func (noSessions) Unsaved(func(string) bool) []string { return nil }
 
 func (noSessions) Forget(context.Context) error { return nil }
+
+type noCopies struct {
+	Backups
+	Mirrors
+}
+
+func (noCopies) Existing() []time.Time { return nil }
+
+func (noCopies) Outdated() []string { return nil }
+
+// someCopies has a mirror until it is emptied, and a backup that is dated later than the clock.
+type someCopies struct {
+	noCopies
+	mirrors []string
+	backup  time.Time
+}
+
+func (c *someCopies) Existing() []time.Time { return []time.Time{c.backup} }
+
+func (c *someCopies) Outdated() []string { return c.mirrors }
+
+func TestCopiesOutsideTheStore(t *testing.T) {
+	s := open(t, vfs.NewMem())
+	copies := &someCopies{mirrors: []string{"protected"}, backup: time.Now().Add(time.Hour)}
+	s.cfg.Backups, s.cfg.Mirrors = copies, copies
+	_, err := s.record(t.Context(), "admin", leak(t, s))
+	noError(t, errors.Join(err, s.carryOutAndWait(t.Context())))
+	e := s.cfg.Ledger.All()[0]
+	if s.stateHere(e) != api.ErasureWorking || len(s.awaitedMirrors()) != 1 {
+		t.Error("the erasure does not wait for the mirror")
+	}
+	if !s.cfg.Ledger.Outdates(copies.backup, e) || s.cfg.Ledger.Outdates(time.Now().Add(-time.Hour), e) {
+		t.Error("backups are judged by their dates")
+	}
+	copies.mirrors = nil
+	wantDone(t, s)
+}

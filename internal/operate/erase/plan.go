@@ -38,27 +38,52 @@ func (s *Service) planOf(ctx context.Context, selected *selection.Selection) (*p
 	if err != nil {
 		return nil, err
 	}
-	counts, remains := selected.Counts, s.remains(selected.Remains)
-	for _, page := range s.cfg.Sessions.Unsaved(selected.Pattern.Has) {
-		remains = append(remains, i18n.Format("people are writing “%s” together, and their unsaved text has it; have them save, and erase again", page))
+	counts := selected.Counts
+	remains, err := s.stillHaving(selected)
+	if err != nil {
+		return nil, err
 	}
 	if len(counts) == 0 && len(pushes) == 0 {
 		return nil, nothingToErase(remains)
 	}
 	p := &plan{ErasePlan: api.ErasePlan{
-		Plan: fingerprint(selected.Commits()), Items: []api.ErasedItem{}, Main: rewrite, Pushes: len(pushes),
+		Plan: planID(selected), Items: []api.ErasedItem{}, Main: rewrite, Pushes: len(pushes),
 		Revisions: counts[storage.KindPage] + counts[storage.KindFile] + counts[storage.KindDelete], Comments: counts[storage.KindRecord],
 	}}
-	for _, path := range selected.Paths() {
-		outcome, err := selected.Outcome(ctx, path)
-		if err != nil {
-			return nil, err
-		}
-		p.Items = append(p.Items, api.ErasedItem{Path: s.cfg.Wiki.NameOf(path), Revisions: selected.At(path), Current: outcome})
+	if err := s.listItems(ctx, &p.ErasePlan, selected); err != nil {
+		return nil, err
 	}
-	p.unreachable = append(remains, s.outOfReach(selected)...)
-	p.effects, err = s.effects(rewrite, selected.Cost()+len(pushes))
+	p.unreachable = append(remains, s.outOfReach(ctx, selected)...)
+	p.effects = s.effects(selected, rewrite, selected.Cost()+len(pushes))
+	activation, err := s.activationEffects(capabilitiesFor(selected)[0])
+	p.effects = append(p.effects, activation...)
 	return p, err
+}
+
+// planID changes with anything that would be erased. The choice of whole words changes what a cleaned page loses.
+func planID(selected *selection.Selection) string {
+	id := fingerprint(selected.Commits())
+	if selected.WholeWords {
+		id += "w"
+	}
+	return id
+}
+
+// stillHaving names what keeps the content at this node.
+func (s *Service) stillHaving(selected *selection.Selection) ([]i18n.Message, error) {
+	all := s.remains(selected.Remains)
+	if left := s.namesOf(selected.Survey.LeftOut); len(left) > 0 {
+		all = append(all, i18n.Format("the matches that you have left out stay in %s", words.List(left)))
+	}
+	for _, page := range s.cfg.Sessions.Unsaved(selected.Pattern.Has) {
+		all = append(all, i18n.Format("people are writing “%s” together, and their unsaved text has it; have them save, and erase again", page))
+	}
+	accounts, err := s.cfg.Wiki.Accounts(selected.Pattern.Has)
+	if len(accounts) > 0 {
+		all = append(all, i18n.Format("these accounts have or had it in their profile, which stays on the disks and in backups even after their removal: %s",
+			words.List(accounts)))
+	}
+	return all, err
 }
 
 func nothingToErase(remains []i18n.Message) error {
@@ -68,6 +93,9 @@ func nothingToErase(remains []i18n.Message) error {
 	}
 	if len(remains) > 0 {
 		refusal.Next = remains[0]
+		for _, more := range remains[1:] {
+			refusal.Next = i18n.Format("%s. Also, %s", refusal.Next, more)
+		}
 	}
 	return refusal
 }
@@ -80,7 +108,11 @@ func fingerprint(commits []storage.Hash) string {
 	return fmt.Sprintf("%.12x", sum.Sum(nil))
 }
 
-func (s *Service) effects(rewrite api.MainRewrite, cost int) (all []i18n.Message, err error) {
+func (s *Service) effects(selected *selection.Selection, rewrite api.MainRewrite, cost int) (all []i18n.Message) {
+	if reused := s.namesOf(selected.Remains.Reused); len(reused) > 0 {
+		all = append(all, i18n.Format("these were deleted and saved again, and the earlier revisions go too; if they were something else, erase only the later ones: %s",
+			words.List(reused)))
+	}
 	if rewrite.Dropped == 0 {
 		all = append(all, i18n.Phrase("the git branch main does not have it yet, and keeps its commits"))
 	} else {
@@ -93,9 +125,14 @@ func (s *Service) effects(rewrite api.MainRewrite, cost int) (all []i18n.Message
 	all = append(all, i18n.Phrase("each node deletes what its repairs have set aside in the folder damaged"))
 	if cost > s.cfg.Ledger.Allowance() {
 		all = append(all, i18n.Format("this exceeds %d revisions in a day, so each node only hides them until its operator runs: erwik erase confirm",
-			ledger.DailyLimit))
+			ledger.DailyLimit), i18n.Phrase("until a node has confirmed it, the operator can take it back with: erwik erase cancel"))
 	}
-	err = capability.Check(s.cfg.Capabilities, capability.Erase, false)
+	return all
+}
+
+// activationEffects says what the first use of a capability does, or why it is refused.
+func (s *Service) activationEffects(needed string) (all []i18n.Message, err error) {
+	err = capability.Check(s.cfg.Capabilities, needed, false)
 	refusal, refused := errors.AsType[*route.Error](err)
 	switch {
 	case !refused:
@@ -108,8 +145,13 @@ func (s *Service) effects(rewrite api.MainRewrite, cost int) (all []i18n.Message
 
 // remains says what stays in the wiki itself.
 func (s *Service) remains(r selection.Remains) (all []i18n.Message) {
-	list := func(paths map[string]bool) string {
-		return words.List(api.Map(slices.Sorted(maps.Keys(paths)), s.cfg.Wiki.NameOf))
+	list := func(paths map[string]bool) string { return words.List(s.namesOf(paths)) }
+	if len(r.Found) > 0 {
+		all = append(all, i18n.Format("search finds it in another spelling, or with markup inside, in %s; erase that too", list(r.Found)))
+	}
+	for _, path := range slices.Sorted(maps.Keys(r.Others)) {
+		all = append(all, i18n.Format("another page or file has stood at %s, and stays; if it must go too, erase its revisions: %s",
+			s.cfg.Wiki.NameOf(path), words.List(api.Map(r.Others[path], shortHash))))
 	}
 	if len(r.Copies) > 0 {
 		all = append(all, i18n.Format("all or some of the content stays in other revisions of %s; erase those too, or the text", list(r.Copies)))
@@ -135,14 +177,19 @@ func (s *Service) remains(r selection.Remains) (all []i18n.Message) {
 	return all
 }
 
-func (s *Service) outOfReach(selected *selection.Selection) (all []i18n.Message) {
+func shortHash(h storage.Hash) string { return fmt.Sprintf("%.10s", h) }
+
+func (s *Service) outOfReach(ctx context.Context, selected *selection.Selection) (all []i18n.Message) {
 	if selected.Pattern != nil {
-		all = append(all, i18n.Phrase("pictures and packed files, such as PDF and Word, are not searched"))
+		all = append(all, i18n.Phrase("only the bytes of files are searched, so it is missed in pictures, and in the packed text of formats such as PDF and Word"))
+	}
+	if mirrors := s.cfg.Mirrors.All(ctx); len(mirrors) > 0 {
+		all = append(all, i18n.Format("these mirrors keep it until they accept a forced push: %s", words.List(mirrors)))
 	}
 	if away := s.away(); len(away) > 0 {
 		all = append(all, i18n.Format("these nodes keep it until they return: %s", words.List(away)))
 	}
-	if backups := s.cfg.Backups(time.Now()); len(backups) > 0 {
+	if backups := s.cfg.Backups.Files(func(time.Time) bool { return true }); len(backups) > 0 {
 		all = append(all, i18n.Format("these scheduled backups keep it: %s", words.List(backups)))
 	}
 	return append(all,

@@ -16,17 +16,20 @@ import (
 const (
 	// maxReported bounds each list of a report, which must fit into an entry of the replicated map.
 	maxReported = 100
+	maxUnsaved  = 10               // pages, whose names may be long
 	donePrefix  = "erasures-done/" // and a node ID → the records that it has carried out
 )
 
 // report is what a node says about itself. It names only the erasures that need attention, so it does not grow.
 type report struct {
 	// Known is the fingerprint of its valid records. It is empty if Open is cut.
-	Known   string            `json:"known"`
-	Open    map[string]string `json:"open,omitempty"` // erasure → its state, unless that is done
-	Problem string            `json:"problem,omitempty"`
-	Backups []string          `json:"backups,omitempty"` // the oldest first
-	Older   map[string]int    `json:"older,omitempty"`   // erasure → how many of those are older
+	Known   string              `json:"known"`
+	Open    map[string]string   `json:"open,omitempty"` // erasure → its state, unless that is done
+	Problem string              `json:"problem,omitempty"`
+	Backups []string            `json:"backups,omitempty"` // the oldest first
+	Older   map[string]int      `json:"older,omitempty"`   // erasure → how many of those are older
+	Mirrors []string            `json:"mirrors,omitempty"` // that the open erasures wait for
+	Unsaved map[string][]string `json:"unsaved,omitempty"` // erasure → pages
 	// Carried are the carried members that have done all.
 	Carried []storage.NodeID `json:"carried,omitempty"`
 }
@@ -66,11 +69,12 @@ func (s *Service) reportOn(all []*ledger.Erasure) report {
 	r := report{Known: fingerprint(recordsOf(all...)), Open: map[string]string{}, Older: map[string]int{}, Problem: s.problem()}
 	r.Carried = s.carriedOf(s.othersDone(all))
 	r.Carried = r.Carried[:min(len(r.Carried), maxReported)]
-	backups := s.cfg.Backups(s.cfg.Ledger.DestroyedAt(all...))
+	r.Mirrors, r.Unsaved = s.awaitedMirrors(), s.unsavedIn(all)
+	backups := s.olderBackups(all...)
 	r.Backups = api.Map(backups[:min(len(backups), maxReported)], filepath.Base)
 	for _, e := range slices.Backward(all) {
-		if older := len(s.cfg.Backups(s.cfg.Ledger.DestroyedAt(e))); older > 0 && len(r.Older) < maxReported {
-			r.Older[e.ID] = older
+		if older := s.olderBackups(e); len(older) > 0 && len(r.Older) < maxReported {
+			r.Older[e.ID] = 1 + slices.Index(backups, older[len(older)-1])
 		}
 		switch state := s.stateHere(e); {
 		case state == api.ErasureDone:
@@ -81,6 +85,17 @@ func (s *Service) reportOn(all []*ledger.Erasure) report {
 		}
 	}
 	return r
+}
+
+func (s *Service) unsavedIn(all []*ledger.Erasure) map[string][]string {
+	unsaved, room := map[string][]string{}, maxUnsaved
+	for _, e := range slices.Backward(all) {
+		if pages := s.unsavedOf(e); len(pages) > 0 && room > 0 {
+			unsaved[e.ID] = pages[:min(len(pages), room)]
+			room -= len(pages)
+		}
+	}
+	return unsaved
 }
 
 func (s *Service) exchangeReports(context.Context) error {

@@ -19,10 +19,11 @@ import (
 )
 
 const (
-	filesFolder  = "-/files/"
-	maxReason    = 500 // bytes
-	maxRevisions = 1000
-	minRevision  = 7 // digits
+	filesFolder   = "-/files/"
+	maxReason     = 500 // bytes
+	maxRevisions  = 1000
+	maxExceptions = 1000
+	minRevision   = 7 // digits
 )
 
 var (
@@ -32,7 +33,8 @@ var (
 		"the wiki has changed since the preview, and nothing was erased")
 )
 
-// erase returns what a request takes away, and does it if the request says so.
+// erase returns what a request takes away, and does it if the request says so. With errPlanChanged, it returns the
+// new plan.
 func (s *Service) erase(ctx context.Context, by route.Principal, request api.EraseRequest) (*plan, error) {
 	release, err := s.takeTurn(ctx)
 	if err != nil {
@@ -60,14 +62,24 @@ func (s *Service) erase(ctx context.Context, by route.Principal, request api.Era
 		return p, err
 	}
 	if request.Plan != "" && request.Plan != p.Plan {
-		return nil, errPlanChanged
+		return p, errPlanChanged
 	}
-	if err := s.cfg.Capabilities.Activate(ctx, capability.Erase, request.Yes); err != nil {
-		return nil, err
+	for _, needed := range capabilitiesFor(selected) {
+		if err := s.cfg.Capabilities.Activate(ctx, needed, request.Yes); err != nil {
+			return nil, err
+		}
 	}
 	p.ID, err = s.record(ctx, by.Actor(), selected)
 	p.Erased = err == nil
 	return p, err
+}
+
+// capabilitiesFor returns the newest first. Every node that has it has the others.
+func capabilitiesFor(selected *selection.Selection) []string {
+	if selected.Choices.Any() {
+		return []string{capability.EraseChoices, capability.Erase}
+	}
+	return []string{capability.Erase}
 }
 
 // record cleans the heads first, so that whoever gets the record has them.
@@ -75,6 +87,7 @@ func (s *Service) record(ctx context.Context, by string, selected *selection.Sel
 	if err := s.addPushes(ctx, selected); err != nil {
 		return "", err
 	}
+	selected.Held = selected.Cost() > s.cfg.Ledger.Allowance()
 	ctx = context.WithoutCancel(ctx) // clean heads alone would look like an erasure
 	if err := selected.Clean(ctx, by); err != nil {
 		return "", err
@@ -111,7 +124,9 @@ func (s *Service) selectFor(ctx context.Context, r api.EraseRequest) (*selection
 		isText && r.Path != "", !isText && r.Text != "", isRevision != (len(r.Revisions) > 0):
 		return nil, route.BadRequest("kind", "text takes a text, revision a path and revisions, and page and file a path")
 	case isText:
-		return s.selectText(ctx, r.Text)
+		return s.selectText(ctx, r)
+	case r.WholeWords, r.SkipBinary, len(r.Except) > 0:
+		return nil, route.BadRequest("kind", "only the erasure of a text can leave something out")
 	case r.Kind == api.EraseFile:
 		r.Path = filesFolder + strings.TrimPrefix(r.Path, filesFolder)
 	}
@@ -122,20 +137,64 @@ func (s *Service) selectFor(ctx context.Context, r api.EraseRequest) (*selection
 	case isRevision:
 		return s.selectRevisions(ctx, path, r.Revisions)
 	case strings.HasPrefix(r.Path, filesFolder):
-		return s.selector.File(ctx, path)
+		return s.selector.File(ctx, func() ([]storage.Hash, error) { return s.cfg.Wiki.AllCommits(path) })
 	}
 	return s.selector.Page(ctx, func() ([]storage.Hash, error) { return s.cfg.Wiki.AllCommits(path) })
 }
 
-func (s *Service) selectText(ctx context.Context, text string) (*selection.Selection, error) {
-	p, err := pattern.New(text)
+func (s *Service) selectText(ctx context.Context, r api.EraseRequest) (*selection.Selection, error) {
+	_, err := pattern.New(r.Text)
 	if errors.Is(err, pattern.ErrMark) {
 		return nil, route.BadRequest("text", "it is a part of %s, which would take its place", format.ErasedMark)
 	}
-	if err != nil || len(text) > pattern.MaxLength {
+	if err != nil || len(r.Text) > pattern.MaxLength {
 		return nil, route.BadRequest("text", "it must have %d to %d bytes of UTF-8", pattern.MinLength, pattern.MaxLength)
 	}
-	return s.selector.Text(ctx, p)
+	if len(r.Except) > maxExceptions {
+		return nil, route.BadRequest("except", "it takes at most %d names; name a folder instead", maxExceptions)
+	}
+	q := selection.Query{Text: r.Text, Options: pattern.Options{WholeWords: r.WholeWords, SkipBinary: r.SkipBinary}}
+	q.Except.Commits = map[storage.Hash]bool{}
+	for _, name := range r.Except {
+		if err := s.addException(&q.Except, strings.TrimPrefix(name, "/")); err != nil {
+			return nil, err
+		}
+	}
+	return s.selector.Text(ctx, q)
+}
+
+// addException refuses a name that nothing has had, because a typo would erase what it is meant to keep.
+func (s *Service) addException(except *selection.Exceptions, name string) error {
+	path, members, err := s.pathsAt(name)
+	if err != nil {
+		return err
+	}
+	found := false
+	for _, member := range members {
+		commits, err := s.cfg.Wiki.History(member)
+		if err != nil {
+			return err
+		}
+		for _, h := range commits {
+			except.Commits[h], found = true, true
+		}
+	}
+	if !found {
+		return route.BadRequest("except", "nothing is called %.200q; a file begins with -/files/, and a folder ends with a slash", name)
+	}
+	except.Paths = append(except.Paths, path)
+	return nil
+}
+
+// pathsAt returns the path of a page or file twice. For a folder, it returns its prefix and all paths below it.
+func (s *Service) pathsAt(name string) (path string, members []string, err error) {
+	name, isFolder := strings.CutSuffix(name, "/")
+	if path, err = s.cfg.Wiki.PathOf(name); err != nil || !isFolder {
+		return path, []string{path}, err
+	}
+	path = strings.TrimSuffix(path, storage.PageSuffix) + "/"
+	below, err := s.cfg.Store.Paths(path, "", selection.MaxCommits)
+	return path, api.Map(below, func(p storage.PathHeads) string { return p.Path }), err
 }
 
 func (s *Service) selectRevisions(ctx context.Context, path string, revisions []string) (*selection.Selection, error) {

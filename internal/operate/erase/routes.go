@@ -2,7 +2,9 @@ package erase
 
 import (
 	_ "embed"
+	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
@@ -26,6 +28,9 @@ type view struct {
 	Request  api.EraseRequest
 	Plan     *api.ErasePlan
 	Erasures []api.Erasure
+	// Words and Binary are the answers so far: "erase", "keep", or none.
+	Words, Binary string
+	Changed       bool // the plan is not the one that was agreed to
 }
 
 // Routes returns the API and the page for admins.
@@ -45,6 +50,12 @@ func (s *Service) Routes() []route.Route {
 		Handler: route.JSON(func(c route.Call, request api.EraseConfirmation) (api.List[api.Erasure], error) {
 			held, err := s.confirm(c.Context(), c.Principal(), request)
 			return api.ListOf(held, ""), err
+		}),
+	}, {
+		Method: http.MethodPost, Path: route.V1 + "erasures/cancel", Permission: route.Operate,
+		Summary: "Says what the cancellation of a held erasure would bring back, and does it if yes is set.",
+		Handler: route.JSON(func(c route.Call, request api.EraseCancellation) (api.CancelPlan, error) {
+			return s.cancel(c.Context(), c.Principal(), request)
 		}),
 	}, {
 		Method: http.MethodGet, Path: address, Permission: route.Admin, Summary: "Shows the forms for an erasure, and the earlier ones.",
@@ -77,21 +88,28 @@ func (s *Service) onForm(c route.Call) error {
 	if err != nil {
 		return err
 	}
-	request := api.EraseRequest{
+	v := view{Words: form.Get("words"), Binary: form.Get("binary")}
+	v.Request = api.EraseRequest{
 		Kind: form.Get("kind"), Text: form.Get("text"), Path: form.Get("path"), Revisions: form["rev"],
 		Reason: form.Get("reason"), Plan: form.Get("plan"), Yes: form.Get("plan") != "",
+		WholeWords: v.Words == "keep", SkipBinary: v.Binary == "keep", Except: slices.Compact(slices.Sorted(slices.Values(form["except"]))),
 	}
-	p, err := s.erase(c.Context(), c.Principal(), request)
-	if err != nil {
+	p, err := s.erase(c.Context(), c.Principal(), v.Request)
+	v.Changed = errors.Is(err, errPlanChanged)
+	if err != nil && !v.Changed {
 		return err
 	}
 	if p.Erased {
 		c.Redirect(address + "#erasures")
 		return nil
 	}
-	page, err := render(c, view{Request: request, Plan: new(p.in(c.Language().Translate))})
+	v.Plan = new(p.in(c.Language().Translate))
+	page, err := render(c, v)
 	if err != nil {
 		return err
+	}
+	if v.Changed {
+		page.Status = http.StatusConflict
 	}
 	return c.Host.WritePage(c.W, c.R, page)
 }

@@ -6,11 +6,11 @@
 // The node of the admin selects the commits, saves clean heads, and writes a record that names the commits. Each node
 // that gets the record takes these steps, and repeats one after a crash:
 //
-//  1. It hides the commits. A ban of the signer undoes that.
+//  1. It hides the commits. A ban of the signer undoes that, and so does a cancellation.
 //  2. It looks for copies that the signer could not see, cleans their heads, and writes a record of its own.
 //     Beyond [ledger.DailyLimit], it first waits for its operator.
 //  3. It turns the commits into stubs.
-//  4. It has every part of the node forget its copies, and reports that it is done.
+//  4. It has every part of the node forget its copies, waits for its mirrors, and reports that it is done.
 //
 // A stub that no valid record explains is a missing text, which the node asks the others for.
 //
@@ -36,7 +36,11 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-const retryAfter = 3 * time.Second
+const (
+	retryAfter = 3 * time.Second
+	// mirrorPause is how often an erasure that waits for a mirror looks again.
+	mirrorPause = 2 * time.Second
+)
 
 // Wiki is what erasures need of pages and comments.
 type Wiki interface {
@@ -45,10 +49,12 @@ type Wiki interface {
 	PathOf(name string) (string, error)
 	// NameOf reverses PathOf.
 	NameOf(path string) string
-	// AllCommits returns those of the page at a path, also under earlier names.
+	// AllCommits returns those of the page or file at a path, also under earlier names.
 	AllCommits(path string) ([]storage.Hash, error)
-	// History adds the commits of whatever else has stood there. It also works for a file.
+	// History adds the commits of whatever else has stood there.
 	History(path string) ([]storage.Hash, error)
+	// Accounts returns the users, also removed ones, of whose profile any version is wanted.
+	Accounts(isWanted func(text string) bool) ([]string, error)
 }
 
 // Holds reports whether a content has the erased text. It is nil if no text is erased.
@@ -86,13 +92,13 @@ type Config struct {
 	Git          Git
 	Mesh         Mesh
 	Sessions     Sessions
+	Backups      Backups
+	Mirrors      Mirrors
 	Reports      fact.Kind
 	Capabilities *capability.Tracker
 	Logger       *slog.Logger
 	// Forget has every part of the node remove its copies of what is erased now.
 	Forget func(context.Context) error
-	// Backups returns the files of the scheduled backups that began before a time, the oldest first.
-	Backups func(before time.Time) []string
 	// Audit adds an entry to the audit log.
 	Audit func(ctx context.Context, by route.Identity, topic string, action i18n.Message) error
 }
@@ -135,7 +141,7 @@ func (s *Service) Run(ctx context.Context) {
 		loop := task.Loop{What: what, Logger: s.cfg.Logger, Every: every, Retry: retryAfter, Wake: wake}
 		loops.Go(func() { loop.Run(ctx, step) })
 	}
-	run("destroy erased content", 0, s.carryOut, s.cfg.Ledger.Changed)
+	run("destroy erased content", mirrorPause, s.carryOutAndWait, s.cfg.Ledger.Changed)
 	run("report on erasures", time.Minute, s.exchangeReports, s.cfg.Ledger.Changed, s.reports.Changed, s.failed.Changed)
 	run("fetch missing texts", refillAfter, s.refills.step, s.cfg.Ledger.Changed)
 	loops.Wait()

@@ -3,6 +3,7 @@ package erase
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -60,19 +61,48 @@ func (s *Service) describe(e *ledger.Erasure) api.Erasure {
 	first := e.First()
 	d := api.Erasure{
 		ID: e.ID, Kind: first.Kind, Reason: first.Reason, By: first.Commit.Author.Name, Node: first.Commit.Committer.Name,
-		Time: first.Commit.Committer.When(), Revoked: first.Commit.Revoked, Nodes: []api.ErasureNode{},
+		Time: first.Commit.Committer.When(), Revoked: first.Commit.Revoked || e.Cancelled, Cancelled: e.Cancelled, Nodes: []api.ErasureNode{},
 	}
+	if len(e.Cancellations()) > 0 {
+		d.UpheldBy = e.UpheldBy()
+	}
+	var late []storage.Hash
 	counted := map[storage.Hash]bool{}
 	for _, r := range e.Records {
+		if r.Cancels && e.Cancelled {
+			continue
+		}
 		for _, t := range r.Targets {
-			if r.IsLate() && !counted[t.Commit] {
-				d.Late++
+			if r.IsLate() && !r.Cancels && !counted[t.Commit] {
+				late = append(late, t.Commit)
 			}
 			counted[t.Commit] = true
 		}
 	}
+	d.Late, d.LateCopies = len(late), s.lateCopies(late)
 	d.Commits, d.Review = len(counted), s.toReview(e, time.Time{})
 	return d
+}
+
+// lateCopies lists commits by their paths. It withholds a name that readers no longer see anywhere.
+func (s *Service) lateCopies(commits []storage.Hash) (items []api.ErasedItem) {
+	byName := map[string][]storage.Hash{}
+	for _, h := range commits {
+		name := ""
+		if c, err := s.cfg.Store.Commit(h); err == nil && c.Kind.Listed() && s.isShown(c.Path) {
+			name = s.cfg.Wiki.NameOf(c.Path)
+		}
+		byName[name] = append(byName[name], h)
+	}
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		items = append(items, api.ErasedItem{Path: name, Revisions: byName[name]})
+	}
+	return items
+}
+
+func (s *Service) isShown(path string) bool {
+	heads, err := s.cfg.Store.Heads(path)
+	return err == nil && slices.ContainsFunc(heads, func(h storage.Head) bool { return !s.cfg.Store.Erased().Has(h.Hash) })
 }
 
 // toReview returns the late edits that were kept after a time, and have not been erased since.
@@ -90,16 +120,16 @@ func (s *Service) toReview(e *ledger.Erasure, after time.Time) (items []api.Eras
 }
 
 func (s *Service) here(e *ledger.Erasure, name string) api.ErasureNode {
-	n := api.ErasureNode{Name: name, State: s.stateHere(e), Backups: s.cfg.Backups(s.cfg.Ledger.DestroyedAt(e))}
+	n := api.ErasureNode{Name: name, State: s.stateHere(e), Backups: s.olderBackups(e), Unsaved: s.unsavedOf(e)}
 	if n.State == api.ErasureWorking {
-		n.Problem = s.problem()
+		n.Problem, n.Mirrors = s.problem(), s.awaitedMirrors()
 	}
 	return n
 }
 
 func (s *Service) at(e *ledger.Erasure, m member) api.ErasureNode {
 	older := min(max(m.report.Older[e.ID], 0), len(m.report.Backups))
-	n := api.ErasureNode{Name: m.name, Backups: m.report.Backups[:older]}
+	n := api.ErasureNode{Name: m.name, Backups: m.report.Backups[:older], Unsaved: m.report.Unsaved[e.ID]}
 	switch open := m.report.Open[e.ID]; {
 	case open == api.ErasureHeld:
 		n.State = api.ErasureHeld
@@ -107,6 +137,7 @@ func (s *Service) at(e *ledger.Erasure, m member) api.ErasureNode {
 		n.State = api.ErasureDone
 	case m.reachable:
 		n.State, n.Problem = api.ErasureWorking, m.report.Problem
+		n.Mirrors = m.report.Mirrors
 	default:
 		n.State, n.Carried = api.ErasureUnknown, s.cfg.Mesh.IsCarried(m.id)
 	}
@@ -121,8 +152,11 @@ func (s *Service) Findings() (all []api.Finding) {
 	for _, e := range s.describeAll(erasures) {
 		for _, n := range e.Nodes {
 			if n.State != api.ErasureDone {
-				work := openWork{n.Name, n.State, n.Problem, n.Carried}
+				work := openWork{n.Name, n.State, n.Problem, words.List(n.Mirrors), n.Carried}
 				open[work] = append(open[work], e.ID)
+			}
+			if len(n.Unsaved) > 0 {
+				all = append(all, unsavedFinding(e, n))
 			}
 			if len(n.Backups) > len(backups[n.Name]) {
 				backups[n.Name] = n.Backups
@@ -166,15 +200,15 @@ func ReviewAdvice(kind string) string {
 
 // openWork is why a node is not done.
 type openWork struct {
-	node, state, problem string
-	carried              bool
+	node, state, problem, mirrors string
+	carried                       bool
 }
 
 func (w openWork) finding(ids string) api.Finding {
 	switch {
 	case w.state == api.ErasureHeld:
 		return finding(api.LevelAct, "see who has erased with  erwik erase ls . If that is right, run on that node  erwik erase confirm --data DIR . "+
-			"If not, ban the node that signed it, also on that node",
+			"If it is a mistake, run  erwik erase cancel ID --data DIR . If the node that signed it is stolen, ban that, also on that node",
 			"%s only hides %s, because it destroys at most %d revisions a day", w.node, ids, ledger.DailyLimit)
 	case w.carried:
 		return finding(api.LevelNote, "take a stick there and back", "no stick has told yet that %s has finished %s", w.node, ids)
@@ -183,6 +217,8 @@ func (w openWork) finding(ids string) api.Finding {
 			"%s is away, and may still have the content of %s", w.node, ids)
 	case w.problem != "":
 		return finding(api.LevelAct, "remove the cause; it tries again by itself", "%s cannot finish %s: %s", w.node, ids, w.problem)
+	case w.mirrors != "":
+		return finding(api.LevelNote, MirrorAdvice, "the mirror %s of %s may still have the content of %s", w.mirrors, w.node, ids)
 	}
 	return finding(api.LevelNote, "", "%s has not finished %s yet", w.node, ids)
 }

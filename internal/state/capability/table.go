@@ -14,6 +14,8 @@ const (
 	Mounts   = "mounts"   // the same for release 0.4.0
 	Erase    = "erase"    // it reads stubs and obeys erasures
 	Together = "together" // it merges the commits of people who write together
+
+	EraseChoices = "erase-choices" // it widens no erasure that leaves matches out, and obeys cancellations
 )
 
 // row says what the activation of a capability means.
@@ -38,6 +40,8 @@ func rowOf(capability string) row {
 		return row{"0.5.0", (*storage.Store).MarkErased, "these nodes have not announced that they can erase: %s"}
 	case Together:
 		return row{"0.5.0", (*storage.Store).MarkSessions, "these nodes have not announced that people can write together there: %s"}
+	case EraseChoices:
+		return row{"0.6.0", storage.MarkChoices, lackedBy}
 	default: // Sharing
 		return row{"0.3.0", nil, lackedBy}
 	}

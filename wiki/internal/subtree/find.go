@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/page"
@@ -67,6 +68,7 @@ func (f Folder) First(member storage.Hash) (storage.Hash, error) {
 	if err != nil {
 		return storage.Hash{}, err
 	}
+	earlier = api.Map(earlier, f.original)
 	slices.SortFunc(earlier, func(a, b storage.Revision) int { return cmp.Compare(b.Arrival, a.Arrival) })
 	for _, r := range earlier {
 		if first.Committer.When().Sub(r.Committer.When()) > maxPause {

@@ -26,7 +26,30 @@ func (f Folder) revision(h storage.Hash) (storage.Revision, error) {
 	if errors.Is(err, storage.ErrNotFound) {
 		return r, page.ErrNoRevision
 	}
-	return r, err
+	if err != nil {
+		return r, err
+	}
+	return f.original(r), nil
+}
+
+// original returns the deletion that an erasure has repeated on a cleaned version, or else its argument.
+func (f Folder) original(deletion storage.Revision) storage.Revision {
+	for slices.Contains(deletion.Parents, deletion.Previous) {
+		version, err := f.Store.Revision(deletion.Previous)
+		if err != nil || len(version.Parents) == 0 {
+			break
+		}
+		address := version.Committer.Email
+		if !version.Erased && address != api.CleanerAddress && address != api.RestorerAddress {
+			break
+		}
+		earlier, err := f.Store.Revision(version.Parents[0])
+		if err != nil || earlier.Kind != storage.KindDelete {
+			break
+		}
+		deletion = earlier
+	}
+	return deletion
 }
 
 // standing returns a wanted deletion of each page and file that the caller may restore.
@@ -40,7 +63,7 @@ func (f Folder) standing(wanted func(storage.Revision) bool) (all []storage.Revi
 			if err != nil {
 				return err
 			}
-			if !r.Erased && wanted(r) && f.Wiki.Pages.Erasures().Check(r.Parents...) == nil {
+			if !r.Erased && wanted(f.original(r)) && f.Wiki.Pages.Erasures().Check(r.Parents...) == nil {
 				all = append(all, r)
 				break
 			}

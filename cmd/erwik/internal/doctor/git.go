@@ -17,7 +17,7 @@ import (
 // gitFindings reports problems of the branch main.
 func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 	for where, err := range n.Main.MirrorErrors() {
-		do := "check its address, name and password in --mirror"
+		do := "check its address, name and password in --mirror. After an erasure, its branch main must accept a forced push"
 		if strings.HasPrefix(where, "ssh://") {
 			do = "SSH needs an agent with the key (SSH_AUTH_SOCK) and the host in ~/.ssh/known_hosts; or use an https:// address with a token"
 		}

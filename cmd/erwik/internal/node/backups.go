@@ -34,7 +34,7 @@ func (n *Node) startBackups() error {
 		return err
 	}
 	n.backups = backup.Start(backup.Config{
-		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Data: data, ErasedAt: n.erasures.destroyedAt,
+		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Data: data, Outdated: n.erasures.outdates,
 		Known:   func() map[string]bool { return knownNodes(n.store) },
 		Copying: func() bool { return n.member.Copying() != nil || n.access.Directory.Waiting() || n.restore.lasts() },
 		Empty:   func() bool { return n.store.Stats().Commits == 0 },

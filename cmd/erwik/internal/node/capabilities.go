@@ -14,7 +14,7 @@ func supported() []string {
 	return []string{
 		"records", capability.Access, runtimeCapability, capability.Sharing, kvCapability, clock.Capability,
 		directory.EpochCapability, capability.Logins, capability.Apps, vouchersCapability, quorum.QuietCapability,
-		capability.Mounts, capability.Erase, capability.Together, cluster.PipelineCapability,
+		capability.Mounts, capability.Erase, capability.Together, cluster.PipelineCapability, capability.EraseChoices,
 	}
 }
 

@@ -14,6 +14,8 @@ import (
 	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/capability"
+	"github.com/erwik/erwik/internal/team/access/copies"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/comment"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -40,8 +42,8 @@ func (e *erasures) open() (err error) {
 	e.service, err = erase.New(erase.Config{
 		Store: n.store, Ledger: e.ledger, Wiki: eraseWiki{node: n}, Git: eraseGit{n.main}, Mesh: eraseMesh{uniqueNames{n.member}},
 		Reports: n.facts(replicated.KindErasures), Capabilities: n.capabilities, Logger: n.log,
-		Sessions: n.together,
-		Audit:    n.access.Audit.NoteActivity, Backups: e.backupsBefore,
+		Sessions: n.together, Backups: eraseBackups{n}, Mirrors: eraseMirrors{n},
+		Audit:  n.access.Audit.NoteActivity,
 		Forget: func(ctx context.Context) error { return done.ask(ctx, n.parts(), n.store.Erased()) },
 	})
 	if err != nil {
@@ -56,14 +58,41 @@ func (e *erasures) start() error {
 	return nil
 }
 
-func (e *erasures) backupsBefore(t time.Time) []string {
-	if e.node.backups == nil {
-		return nil
-	}
-	return e.node.backups.Before(t)
+func (e *erasures) outdates(backup time.Time) bool {
+	return e.ledger.Outdates(backup, e.ledger.All()...)
 }
 
-func (e *erasures) destroyedAt() time.Time { return e.ledger.DestroyedAt(e.ledger.All()...) }
+// eraseBackups implements [erase.Backups], also without a schedule.
+type eraseBackups struct{ node *Node }
+
+func (b eraseBackups) Existing() []time.Time {
+	if b.node.backups == nil {
+		return nil
+	}
+	return b.node.backups.Existing()
+}
+
+func (b eraseBackups) Files(isWanted func(time.Time) bool) []string {
+	if b.node.backups == nil {
+		return nil
+	}
+	return b.node.backups.Files(isWanted)
+}
+
+// eraseMirrors implements [erase.Mirrors].
+type eraseMirrors struct{ node *Node }
+
+func (m eraseMirrors) All(ctx context.Context) []string {
+	n := m.node
+	return copies.Survey{Self: n.store.Node(), Own: api.Map(n.cfg.Mirrors, copies.Mirror), Mesh: n.member}.Mirrors(ctx)
+}
+
+func (m eraseMirrors) Outdated() []string {
+	if m.node.main == nil {
+		return nil
+	}
+	return m.node.main.OutdatedMirrors()
+}
 
 // eraseWiki implements [erase.Wiki].
 type eraseWiki struct {
@@ -86,20 +115,58 @@ func (eraseWiki) PathOf(name string) (string, error) {
 	return parsed.Path(), err
 }
 
+// AllCommits gives the name that a file has left its revisions under that name.
 func (w eraseWiki) AllCommits(path string) ([]storage.Hash, error) {
-	name, _ := page.NameOfPath(path)
-	return w.node.wiki.Pages.AllCommits(name)
+	all, err := w.node.wiki.Pages.AllCommits(page.Name(pageName(path)))
+	if _, isFile := page.FileOfPath(path); isFile && isVacant(err) {
+		return w.History(path)
+	}
+	return all, err
+}
+
+// isVacant reports whether an error of [page.Service.AllCommits] says that no page has the name.
+func isVacant(err error) bool {
+	_, moved := errors.AsType[*page.EditError](err)
+	return moved || errors.Is(err, page.ErrNoPage)
 }
 
 func (w eraseWiki) History(path string) ([]storage.Hash, error) {
+	all, err := w.node.wiki.Pages.AllCommits(page.Name(pageName(path)))
+	if err != nil && !isVacant(err) {
+		return nil, err
+	}
 	revisions, err := w.node.store.Revisions(path)
-	all := api.Map(revisions, func(r storage.Revision) storage.Hash { return r.Hash })
-	if name, isPage := page.NameOfPath(path); isPage && w.node.wiki.Pages.IsLive(name) {
-		renamed, otherErr := w.AllCommits(path)
-		all, err = append(all, renamed...), errors.Join(err, otherErr)
+	for _, r := range revisions {
+		all = append(all, r.Hash)
 	}
 	slices.SortFunc(all, storage.Hash.Compare)
 	return slices.Compact(all), err
+}
+
+func (w eraseWiki) Widens(from, to string) bool {
+	return w.node.wiki.Readers.Widens(pageName(from), pageName(to))
+}
+
+func (w eraseWiki) Accounts(isWanted func(string) bool) ([]string, error) {
+	return directory.UsersWith(w.node.store, isWanted)
+}
+
+// Search takes the candidates from the filter, which spares their snippets. Without an answer, no page counts as indexed.
+func (w eraseWiki) Search(ctx context.Context, phrase string) (paths map[string]bool, indexed uint64) {
+	index := w.node.wiki.Search
+	paths, indexed = map[string]bool{}, index.Position()
+	_, _, err := index.SearchVisible(ctx, `"`+strings.ReplaceAll(phrase, `"`, " ")+`"`, 0, 1, func(name string) bool {
+		paths[name+storage.PageSuffix] = true
+		return false
+	})
+	if err != nil {
+		return paths, 0
+	}
+	return paths, min(indexed, index.Position()) // another erasure may have emptied it
+}
+
+func (w eraseWiki) HasPhrase(ctx context.Context, text []byte, phrase string) bool {
+	return w.node.wiki.Search.HasPhrase(ctx, text, phrase)
 }
 
 func (eraseWiki) View(ctx context.Context, g selection.Graph, heads []storage.Hash) (selection.View, error) {

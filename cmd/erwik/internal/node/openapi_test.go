@@ -201,6 +201,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "POST", "erasures", `{"kind": "text", "text": "hunter2", "yes": true}`)
 	c.do(200, "GET", "erasures", "")
 	c.do(200, "POST", "erasures/confirm", "{}")
+	c.cancelErasure()
 	c.do(200, "POST", "network/ban", `{"node": "e2"}`)
 	c.do(200, "GET", "network/bans", "")
 	c.do(200, "POST", "network/unban", `{"node": "e2"}`)

@@ -76,6 +76,9 @@ func (l *Ledger) Refresh() error {
 	if err != nil {
 		return fmt.Errorf("read erasures: %w", err)
 	}
+	for _, e := range erasures {
+		e.Cancelled = len(e.Cancellations()) > 0 && e.UpheldBy() == "" && !l.hasBegun(e)
+	}
 	l.erasures = erasures
 	l.hide()
 	return nil

@@ -20,7 +20,7 @@ func TestLargestValueFits(t *testing.T) {
 	}
 	v := Value{Reason: strings.Repeat("<", 500), Seen: SeenOf(vector), Review: make([]storage.Hash, 2*maxReview)}
 	for range maxTargets + 1 {
-		v.Targets = append(v.Targets, Target{Match: pattern.Match{At: storage.MaxFile, Length: pattern.MaxMatch}})
+		v.Targets = append(v.Targets, Target{Match: pattern.Match{At: storage.MaxFile, Length: pattern.MaxMatch, Escaped: true}})
 	}
 	if drafts, err := v.drafts("key", "admin", "note"); len(drafts) != 2 || drafts[1].Message != "" {
 		t.Errorf("%d drafts: %v", len(drafts), err)

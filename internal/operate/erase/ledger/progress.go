@@ -3,6 +3,7 @@ package ledger
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +25,7 @@ const (
 	Held           // by [DailyLimit]
 	Searched       // for late copies, so its targets may go
 	Stubbed
-	Done // no part has a copy
+	Done // no part and no mirror has a copy
 )
 
 // Progress belongs to one node. If it is lost, the steps are repeated.
@@ -37,6 +38,11 @@ type Progress struct {
 	Cost  int `json:"cost,omitempty"`
 	// Time is when it became Searched, and then when it became Stubbed.
 	Time time.Time `json:"time,omitzero"`
+	// Backups are the scheduled ones that existed when it became Stubbed, by the Unix times in their names. It is nil
+	// if those were not known.
+	Backups []int64 `json:"backups"`
+	// Unsaved are the pages in which people were writing the text together when it became Searched.
+	Unsaved []string `json:"unsaved,omitempty"`
 }
 
 func readProgress(store *storage.Store) (map[storage.Hash]Progress, error) {
@@ -75,6 +81,7 @@ func (l *Ledger) setProgress(commit storage.Hash, p Progress) error {
 	l.progress[commit] = p
 	if p.Stage == Searched {
 		l.hide()
+		l.arrived.Notify() // a cancellation that has arrived during the search is too late
 	}
 	l.changed.Notify()
 	return nil
@@ -93,15 +100,25 @@ func (l *Ledger) Allowance() int {
 	return max(left, 0)
 }
 
-// DestroyedAt returns when this node has last destroyed content for some erasures, or zero. Its backups from before
-// may have that content.
-func (l *Ledger) DestroyedAt(erasures ...*Erasure) (last time.Time) {
+// Outdates reports whether a scheduled backup of this node may have content that it has destroyed for some erasures.
+func (l *Ledger) Outdates(began time.Time, erasures ...*Erasure) bool {
 	for _, e := range erasures {
 		for _, r := range e.Valid() {
-			if p := l.Progress(r); p.Stage >= Stubbed && p.Whole > 0 && p.Time.After(last) {
-				last = p.Time
+			if l.Progress(r).outdates(began) {
+				return true
 			}
 		}
 	}
-	return last
+	return false
+}
+
+// outdates compares dates only as a last resort, because the clock may have been wrong.
+func (p Progress) outdates(began time.Time) bool {
+	switch {
+	case p.Stage < Stubbed || p.Whole == 0:
+		return false
+	case p.Backups != nil:
+		return slices.Contains(p.Backups, began.Unix())
+	}
+	return !began.After(p.Time)
 }

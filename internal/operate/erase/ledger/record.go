@@ -30,12 +30,29 @@ type Target struct {
 	pattern.Match
 }
 
+// Choices are what an admin has left out. Searches for late copies keep to them.
+type Choices struct {
+	pattern.Options
+	// Except says that some pages or files keep the text. A record cannot name them, so only late edits of erased
+	// revisions go unasked.
+	Except bool `json:"except,omitempty"`
+}
+
+// Any reports whether an older release would erase more.
+func (c Choices) Any() bool { return c != Choices{} }
+
 // Value is what a record says. It holds no byte of the content, and no name.
 type Value struct {
 	Kind    string   `json:"kind,omitempty"`
 	Reason  string   `json:"reason,omitempty"`
 	Targets []Target `json:"targets,omitempty"`
 	Seen    Seen     `json:"seen,omitempty"`
+	Choices
+	// Held makes every node wait for its operator, whatever its own allowance is, so that a cancellation is in time.
+	Held bool `json:"held,omitempty"`
+	// Cancels and Upholds are set with Of; see [Ledger.Cancel] and [Ledger.Uphold].
+	Cancels bool `json:"cancels,omitempty"`
+	Upholds bool `json:"upholds,omitempty"`
 	// Of is set if the targets are late copies: it is the commit of the record that an admin has made.
 	Of storage.Hash `json:"of,omitzero"`
 	// Review lists late edits that may have the content, and were kept.
@@ -80,16 +97,17 @@ func (r *Record) IsLate() bool { return !r.Of.IsZero() }
 
 // Erasure is what one command has erased. It never changes.
 type Erasure struct {
-	ID      string
-	Records []*Record // an admin has made the first
+	ID        string
+	Records   []*Record // an admin has made the first
+	Cancelled bool
 }
 
 // First returns the record that says who has erased, when and why.
 func (e *Erasure) First() *Record { return e.Records[0] }
 
-// Valid returns the records that no ban has revoked. Late ones go with the first.
+// Valid returns the records that neither a ban nor a cancellation has taken back. Late ones go with the first.
 func (e *Erasure) Valid() []*Record {
-	if e.First().Commit.Revoked {
+	if e.First().Commit.Revoked || e.Cancelled {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(e.Records), func(r *Record) bool { return r.Commit.Revoked })

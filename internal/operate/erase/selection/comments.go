@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/erase/pattern"
+	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -24,19 +25,35 @@ func (s *Selection) addComments(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		ref, _ := s.wiki.Anchor(e.Value)
 		if s.Kind == api.ErasePage {
-			return s.addIfOnPage(r, e.Value)
+			err = s.addIfOnPage(r, ref)
+		} else {
+			err = s.addIfChanged(ctx, r, ref, content, e.Value)
 		}
-		clean, err := s.cleanComment(ctx, r.Path, e.Value)
-		if err != nil || bytes.Equal(clean, e.Value) {
-			return err
+		if path := ref.Page + storage.PageSuffix; s.has(r.Hash) {
+			s.Survey.Commented[path] = append(s.Survey.Commented[path], r.Hash)
 		}
-		return s.addIfLate(r, s.Pattern.Find(s.commentTexts(r.Path, content)))
+		return err
 	})
 }
 
-func (s *Selection) addIfOnPage(r storage.Revision, value []byte) error {
-	ref, _ := s.wiki.Anchor(value)
+func (s *Selection) addIfChanged(ctx context.Context, r storage.Revision, ref pageref.Ref, content, value []byte) error {
+	at := place{path: ref.Page + storage.PageSuffix, comment: true}
+	at.excepted = s.except.cover(at.path, ref.Commit)
+	texts := s.commentTexts(r.Path, content)
+	s.Pattern.Occurrences(texts, func(o pattern.Occurrence) { s.Survey.note(at, o) })
+	clean, err := s.cleanComment(ctx, r.Path, value)
+	if err != nil || at.excepted || bytes.Equal(clean, value) {
+		return err
+	}
+	if s.takes(ref.Commit) {
+		return s.addIfLate(r, s.Pattern.Find(texts))
+	}
+	return s.addIfChosen(r, s.Pattern.Find(texts))
+}
+
+func (s *Selection) addIfOnPage(r storage.Revision, ref pageref.Ref) error {
 	_, earlierVersion := s.byPath[r.Path]
 	_, sameName := s.byPath[ref.Page+storage.PageSuffix]
 	if earlierVersion || s.takes(ref.Commit) {
@@ -124,7 +141,11 @@ type versionID = [sha256.Size]byte
 type version struct {
 	*format.Envelope
 	id     versionID
-	commit storage.Hash
+	commit *storage.Commit
+}
+
+func (v version) successor(value []byte) format.Envelope {
+	return format.Envelope{Key: v.Key, Clock: v.Clock + 1, Replaces: []versionID{v.id}, Value: value}
 }
 
 // cleanRecord saves a successor of each current version of a comment. It also replaces what the targets have replaced:
@@ -138,15 +159,15 @@ func (s *Selection) cleanRecord(ctx context.Context, path string) error {
 	var uncovered []versionID
 	for _, v := range versions {
 		for _, id := range v.Replaces {
-			if s.has(v.commit) && !slices.Contains(uncovered, id) && len(uncovered) < format.MaxRecordReplaces-1 {
+			if s.has(v.commit.Hash) && !slices.Contains(uncovered, id) && len(uncovered) < format.MaxRecordReplaces-1 {
 				uncovered = append(uncovered, id)
 			}
 			replaced[id] = true
 		}
 	}
 	for _, v := range versions {
-		isHidden := s.store.Erased().Has(v.commit)
-		if replaced[v.id] || !s.has(v.commit) && (isHidden || len(uncovered) == 0) {
+		isHidden := s.store.Erased().Has(v.commit.Hash)
+		if replaced[v.id] || !s.has(v.commit.Hash) && (isHidden || len(uncovered) == 0) {
 			continue
 		}
 		replaced[v.id] = true
@@ -169,7 +190,7 @@ func (s *Selection) versionsAt(path string) (all []version, err error) {
 			return nil, err
 		}
 		if e, err := format.ParseEnvelope(r.Content); err == nil { // otherwise it is a stub, or a push
-			all = append(all, version{e, sha256.Sum256(r.Content), r.Hash})
+			all = append(all, version{e, sha256.Sum256(r.Content), r.Commit})
 		}
 	}
 	return all, nil
@@ -180,18 +201,27 @@ func (s *Selection) saveSuccessor(ctx context.Context, path string, v version, a
 	if err != nil {
 		return err
 	}
-	next := format.Envelope{Key: v.Key, Clock: v.Clock + 1, Replaces: append([]versionID{v.id}, alsoReplaces...), Value: value}
-	content, err := next.Encode()
+	next := v.successor(value)
+	next.Replaces = append(next.Replaces, alsoReplaces...)
+	_, err = s.saveVersion(ctx, path, next, api.CleanerAddress)
+	return err
+}
+
+func (s *Selection) saveVersion(ctx context.Context, path string, e format.Envelope, address string) (*storage.Commit, error) {
+	content, err := e.Encode()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	_, names := s.wiki.Anchor(value)
+	_, names := s.wiki.Anchor(e.Value)
 	if err := s.wiki.CarryRules(ctx, names...); err != nil {
-		return err
+		return nil, err
 	}
 	author := storage.Ident{Name: s.store.Name()}
-	_, err = s.store.Save(ctx, storage.Draft{
-		Kind: storage.KindRecord, Path: path, Content: content, Author: author, CommitterEmail: cleanerAddress, Urgent: true,
+	commits, err := s.store.Save(ctx, storage.Draft{
+		Kind: storage.KindRecord, Path: path, Content: content, Author: author, CommitterEmail: address, Urgent: true,
 	})
-	return err
+	if err != nil {
+		return nil, err
+	}
+	return commits[0], nil
 }

@@ -5,22 +5,11 @@ import (
 	"context"
 	"errors"
 	"io"
-	"slices"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/erase/pattern"
 	"github.com/erwik/erwik/storage"
 )
-
-// Text selects the revisions, files and comments that have a text.
-func (f Selector) Text(ctx context.Context, p *pattern.Pattern) (*Selection, error) {
-	s := f.begin(api.EraseText)
-	s.Pattern = p
-	if err := s.scan(ctx, storage.Kind.Listed, s.search); err != nil {
-		return nil, err
-	}
-	return s, s.addComments(ctx)
-}
 
 // search adds a revision if its content or its summary has the text.
 func (s *Selection) search(r storage.Revision, content []byte) error {
@@ -30,12 +19,17 @@ func (s *Selection) search(r storage.Revision, content []byte) error {
 	} else if err != nil {
 		return err
 	}
+	return s.judge(r, m)
+}
+
+// judge is search for a content whose first match is known.
+func (s *Selection) judge(r storage.Revision, m pattern.Match) error {
 	inSummary := s.Pattern.Has(r.Message)
 	if inSummary {
 		s.Remains.Summaries[r.Path] = true
 	}
 	if m.Found() || inSummary {
-		if err := s.addIfLate(r, m); err != nil {
+		if err := s.addIfChosen(r, m); err != nil {
 			return err
 		}
 	}
@@ -89,6 +83,9 @@ func (f Selector) Revisions(ctx context.Context, path string, commits []storage.
 			return nil, err
 		}
 	}
+	if err := s.noteDuplicates(ctx); err != nil {
+		return nil, err
+	}
 	return s, s.addComments(ctx)
 }
 
@@ -103,11 +100,7 @@ func predecessors(c *storage.Commit) []storage.Hash {
 
 // Page selects all commits of a page, and its comments.
 func (f Selector) Page(ctx context.Context, commits func() ([]storage.Hash, error)) (*Selection, error) {
-	s := f.begin(api.ErasePage) // first, so that an edit is either listed or late
-	all, err := commits()
-	if err == nil {
-		err = s.Add(all...)
-	}
+	s, err := f.lineage(api.ErasePage, commits)
 	if err != nil {
 		return nil, err
 	}
@@ -117,52 +110,30 @@ func (f Selector) Page(ctx context.Context, commits func() ([]storage.Hash, erro
 	return s, s.addComments(ctx)
 }
 
-// File selects all commits at a path, and those of the file before it was moved there.
-func (f Selector) File(ctx context.Context, path string) (*Selection, error) {
-	s := f.begin(api.EraseFile)
-	revisions, err := s.store.Revisions(path)
+// File selects all commits of a file.
+func (f Selector) File(ctx context.Context, commits func() ([]storage.Hash, error)) (*Selection, error) {
+	s, err := f.lineage(api.EraseFile, commits)
 	if err != nil {
 		return nil, err
 	}
-	var earlier []storage.Hash
-	for _, r := range slices.Backward(revisions) {
-		s.add(r.Commit, pattern.Match{})
-		earlier = append(earlier, predecessors(r.Commit)...)
-	}
-	if err := s.addUploads(earlier); err != nil {
-		return nil, err
-	}
-	contents, err := s.contentsOf(s.Commits())
-	if err != nil {
-		return nil, err
-	}
-	return s, s.scan(ctx, storage.Kind.Listed, func(r storage.Revision, content []byte) error {
-		if r.Kind == storage.KindDelete && slices.ContainsFunc(r.Parents, s.has) {
-			s.add(r.Commit, pattern.Match{})
-		}
-		if r.Kind == storage.KindFile && !s.has(r.Hash) && contents.has(content) {
-			s.Remains.Copies[r.Path] = true
-		}
-		return nil
-	})
+	return s, s.noteDuplicates(ctx)
 }
 
-// addUploads adds revisions of a file with their ancestors, back to a deletion.
-func (s *Selection) addUploads(open []storage.Hash) error {
-	for ; len(open) > 0; open = open[1:] {
-		c, err := s.store.Commit(open[0])
-		if errors.Is(err, storage.ErrNotFound) {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		if c.Kind == storage.KindFile && !s.has(c.Hash) {
-			s.add(c, pattern.Match{})
-			open = append(open, predecessors(c)...)
+func (f Selector) lineage(kind string, commits func() ([]storage.Hash, error)) (*Selection, error) {
+	s := f.begin(kind) // first, so that an edit is either listed or late
+	all, err := commits()
+	if err != nil {
+		return nil, err
+	}
+	if err := s.Add(all...); err != nil {
+		return nil, err
+	}
+	for _, path := range s.Paths() {
+		if err := s.noteNamesakes(path); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return s, nil
 }
 
 func isLive(h storage.Head) bool { return h.Kind != storage.KindDelete }

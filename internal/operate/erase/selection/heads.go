@@ -20,14 +20,32 @@ const (
 	Deleted  = "deleted"
 )
 
-const (
-	// cleanerAddress marks the commits that take the place of erased heads. As the committer's, no request can set it.
-	cleanerAddress = "erasure@erwik.invalid"
-	// maxAttempts is how often a path is cleaned anew because somebody has saved it meanwhile.
-	maxAttempts = 20
-)
+// Outcome is what [Selection.Clean] does at a path; see [api.ErasedItem].
+type Outcome struct {
+	Current            string
+	Absent, Restorable bool
+}
 
-func isCleaning(c *storage.Commit) bool { return c.Committer.Email == cleanerAddress }
+// maxAttempts is how often a path is cleaned anew because somebody has saved it meanwhile.
+const maxAttempts = 20
+
+// label is what the commits of an erasure say about themselves.
+type label struct{ author, summary, address string }
+
+func cleaningBy(author string) label { return label{author, format.ErasedMark, api.CleanerAddress} }
+
+// apply leaves a repeated deletion its own words.
+func (l label) apply(path string, drafts []storage.Draft) {
+	for i := range drafts {
+		d := &drafts[i]
+		d.Path, d.Urgent = path, true
+		if d.Author.Name == "" {
+			d.Author, d.Message, d.CommitterEmail = storage.Ident{Name: l.author}, l.summary, l.address
+		}
+	}
+}
+
+func isCleaning(c *storage.Commit) bool { return c.Committer.Email == api.CleanerAddress }
 
 // Clean saves successors of the targets that readers see, and merges whose base will be gone. If a whole page or file
 // goes, its deletion becomes a target too, which hides the name.
@@ -49,11 +67,7 @@ func (s *Selection) cleanPath(ctx context.Context, path, by string) error {
 	if err != nil || len(c.drafts) == 0 {
 		return err
 	}
-	for i := range c.drafts {
-		d := &c.drafts[i]
-		d.Path, d.Message, d.Urgent = path, format.ErasedMark, true
-		d.Author, d.CommitterEmail = storage.Ident{Name: by}, cleanerAddress
-	}
+	cleaningBy(by).apply(path, c.drafts)
 	c.drafts[0].CheckHeads, c.drafts[0].IfHeads = true, hashes(c.heads)
 	commits, err := s.store.Save(ctx, c.drafts...)
 	if err == nil && s.takesAll() && commits[0].Kind == storage.KindDelete {
@@ -63,7 +77,7 @@ func (s *Selection) cleanPath(ctx context.Context, path, by string) error {
 }
 
 // Outcome returns what [Selection.Clean] would do at a path.
-func (s *Selection) Outcome(ctx context.Context, path string) (string, error) {
+func (s *Selection) Outcome(ctx context.Context, path string) (Outcome, error) {
 	c, err := s.cleaningOf(ctx, path)
 	return c.outcome, err
 }
@@ -72,15 +86,28 @@ func (s *Selection) Outcome(ctx context.Context, path string) (string, error) {
 type cleaning struct {
 	heads   []storage.Head
 	drafts  []storage.Draft
-	outcome string
+	outcome Outcome
 }
 
-func (s *Selection) cleaningOf(ctx context.Context, path string) (cleaning, error) {
-	heads, view, err := s.view(ctx, path)
-	if err != nil {
-		return cleaning{}, err
+func (s *Selection) cleaningOf(ctx context.Context, path string) (c cleaning, err error) {
+	if c.heads, err = s.store.Heads(path); err != nil {
+		return c, err
 	}
-	c := cleaning{heads: heads, outcome: Kept}
+	if slices.ContainsFunc(c.heads, isLive) {
+		err = s.cleanLive(ctx, path, &c)
+	} else {
+		err = s.cleanDeleted(ctx, path, &c)
+	}
+	return c, err
+}
+
+func (s *Selection) cleanLive(ctx context.Context, path string, c *cleaning) error {
+	heads := c.heads
+	view, err := s.viewAt(ctx, path, heads)
+	if err != nil {
+		return err
+	}
+	c.outcome.Current = Kept
 	going := slices.DeleteFunc(slices.Clone(heads), func(h storage.Head) bool { return !isLive(h) || !s.has(h.Hash) })
 	reverts := s.Kind == api.EraseRevision && s.earlier == nil
 	switch {
@@ -89,33 +116,43 @@ func (s *Selection) cleaningOf(ctx context.Context, path string) (cleaning, erro
 		textStays := s.earlier != nil && s.Pattern.Find(view.Text).Found()
 		if view.Merged && !textStays {
 			c.drafts = s.onAllHeads(heads, view)
-		} else if !slices.ContainsFunc(heads, isLive) {
-			c.outcome = Deleted
 		}
 	case s.takesAll():
-		err = s.remove(&c)
+		err = s.remove(c)
 	case view.Live && !view.Conflict && !reverts:
-		c.drafts, c.outcome = s.onAllHeads(heads, view), Cleaned
+		c.drafts, c.outcome.Current = s.onAllHeads(heads, view), Cleaned
 	default:
 		for _, h := range going {
-			err = errors.Join(err, s.replace(&c, h.Hash, reverts))
+			err = errors.Join(err, s.replace(c, h.Hash, reverts))
 		}
 	}
-	return c, err
+	return err
 }
 
-// view is empty for a file. It does not merge a head that another record has erased, which would bring that back.
 func (s *Selection) view(ctx context.Context, path string) ([]storage.Head, View, error) {
 	heads, err := s.store.Heads(path)
-	if err != nil || len(heads) == 0 || !strings.HasSuffix(path, storage.PageSuffix) {
+	if err != nil || len(heads) == 0 {
 		return heads, View{}, err
 	}
+	view, err := s.viewAt(ctx, path, heads)
+	return heads, view, err
+}
+
+// viewAt does not merge a head that another record has erased, which would bring that back.
+func (s *Selection) viewAt(ctx context.Context, path string, heads []storage.Head) (View, error) {
 	isGone := func(h storage.Head) bool { return isLive(h) && s.store.Erased().Has(h.Hash) && !s.has(h.Hash) }
 	if slices.ContainsFunc(heads, isGone) || len(heads) > storage.MaxParents {
-		return heads, View{Live: true, Conflict: true}, nil
+		return View{Live: true, Conflict: true}, nil
 	}
-	view, err := s.wiki.View(ctx, Graph{s.store}, hashes(heads))
-	return heads, view, err
+	return s.merge(ctx, path, hashes(heads))
+}
+
+// merge is empty for a file.
+func (s *Selection) merge(ctx context.Context, path string, heads []storage.Hash) (View, error) {
+	if !strings.HasSuffix(path, storage.PageSuffix) {
+		return View{}, nil
+	}
+	return s.wiki.View(ctx, Graph{s.store}, heads)
 }
 
 func (s *Selection) onAllHeads(heads []storage.Head, view View) []storage.Draft {
@@ -125,10 +162,10 @@ func (s *Selection) onAllHeads(heads []storage.Head, view View) []storage.Draft 
 // remove deletes a page or file. If another one has the same name, that stays, and without a conflict.
 func (s *Selection) remove(c *cleaning) error {
 	d := storage.Draft{Kind: storage.KindDelete}
-	c.outcome = Deleted
+	c.outcome.Current = Deleted
 	for _, h := range c.heads {
 		isOther := !s.has(h.Hash) && !s.store.Erased().Has(h.Hash)
-		if isOther && (!isLive(h) || c.outcome == Kept) {
+		if isOther && (!isLive(h) || c.outcome.Current == Kept) {
 			continue
 		}
 		d.Parents = append(d.Parents, h.Hash)
@@ -137,7 +174,7 @@ func (s *Selection) remove(c *cleaning) error {
 			if err != nil {
 				return err
 			}
-			d.Kind, d.Content, c.outcome = h.Kind, content, Kept
+			d.Kind, d.Content, c.outcome.Current = h.Kind, content, Kept
 		}
 	}
 	c.drafts = []storage.Draft{d}
@@ -161,11 +198,12 @@ func (s *Selection) replace(c *cleaning, head storage.Hash, reverts bool) error 
 	case r.Kind == storage.KindDelete, s.matches[head].Found(): // changed bytes would break most files
 		d.Kind, d.Content, outcome = storage.KindDelete, nil, Deleted
 	}
-	c.drafts, c.outcome = append(c.drafts, d), outcome
+	c.drafts, c.outcome.Current = append(c.drafts, d), outcome
 	return nil
 }
 
-// survivor returns the nearest ancestor that readers can still get, or else a deletion.
+// survivor returns the nearest ancestor that readers can still get, or else a deletion. It does not go back to a
+// name that has fewer readers.
 func (s *Selection) survivor(of storage.Hash) (storage.Record, error) {
 	visited := map[storage.Hash]bool{}
 	for open := []storage.Hash{of}; len(open) > 0; open = open[1:] {
@@ -180,8 +218,8 @@ func (s *Selection) survivor(of storage.Hash) (storage.Record, error) {
 			return s.store.Record(r.Hash)
 		}
 		visited[r.Hash] = true
-		if r.From == nil { // the texts before a rename may have had fewer readers
-			open = append(open, r.Parents...)
+		if r.From == nil || !s.wiki.Widens(r.From.Path, r.Path) {
+			open = append(open, predecessors(r.Commit)...)
 		}
 	}
 	return storage.Record{Commit: &storage.Commit{Kind: storage.KindDelete}}, nil

@@ -3,12 +3,12 @@ package selection
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
-	"github.com/erwik/erwik/internal/operate/erase/pattern"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -17,6 +17,10 @@ type conflicting struct{ Wiki }
 
 func (conflicting) View(context.Context, Graph, []storage.Hash) (View, error) {
 	return View{Live: true, Conflict: true}, nil
+}
+
+func (conflicting) Search(context.Context, string) (map[string]bool, uint64) {
+	return nil, math.MaxUint64
 }
 
 func must[T any](value T, err error) T {
@@ -29,7 +33,7 @@ func must[T any](value T, err error) T {
 func TestCleanVersionsOfAConflict(t *testing.T) {
 	for want, choose := range map[string]func(f Selector, saved []*storage.Commit) (*Selection, error){
 		"a [erased], b [erased], c": func(f Selector, _ []*storage.Commit) (*Selection, error) {
-			return f.Text(t.Context(), must(pattern.New("hunter2")))
+			return f.Text(t.Context(), Query{Text: "hunter2"})
 		},
 		"b hunter2, base, c": func(f Selector, saved []*storage.Commit) (*Selection, error) {
 			return f.Revisions(t.Context(), "P.md", []storage.Hash{saved[1].Hash})

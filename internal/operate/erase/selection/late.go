@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
@@ -22,6 +23,7 @@ const maxForms = 8
 func (f Selector) Late(ctx context.Context, r *ledger.Record, known []*pattern.Pattern) (*Selection, error) {
 	s := f.begin(r.Kind)
 	s.earlier, s.listed = r, map[storage.Hash]bool{}
+	s.Choices = r.Choices
 	s.doubtful = map[storage.Hash]pattern.Match{}
 	l := &lateSearch{Selection: s, known: known}
 	if err := l.readTargets(); err != nil {
@@ -71,7 +73,7 @@ func (l *lateSearch) readTargets() (err error) {
 		if err != nil {
 			return err
 		}
-		if form != "" && len(forms) < maxForms && !slices.Contains(forms, form) {
+		if form != "" && utf8.ValidString(form) && len(forms) < maxForms && !slices.Contains(forms, form) {
 			forms = append(forms, form)
 		}
 	}
@@ -79,6 +81,7 @@ func (l *lateSearch) readTargets() (err error) {
 		l.since = first
 	}
 	l.Pattern, _ = pattern.New(forms...) // without one, edits are kept for a review
+	l.Pattern = l.Pattern.With(l.Options)
 	l.contents, err = l.contentsOf(here)
 	return err
 }
@@ -104,6 +107,9 @@ func (l *lateSearch) readMatch(t ledger.Target) (string, error) {
 	if errors.Is(err, storage.ErrNotFound) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return "", nil
 	}
+	if t.Escaped {
+		return pattern.Unescape(string(form)), err
+	}
 	return string(form), err
 }
 
@@ -119,8 +125,10 @@ func (l *lateSearch) reconstruct(h storage.Hash, cleanings int) (storage.Record,
 		return r, nil
 	}
 	for _, p := range l.known {
-		if text := p.Replace(parent.Content); storage.ContentSum(r.Kind, r.Path, text) == r.SHA256 {
-			r.Erased, r.Content = false, text
+		for _, text := range [][]byte{p.Replace(parent.Content), p.ReplacePlain(parent.Content)} {
+			if storage.ContentSum(r.Kind, r.Path, text) == r.SHA256 {
+				r.Erased, r.Content = false, text
+			}
 		}
 	}
 	return r, err
@@ -177,6 +185,7 @@ func (l *lateSearch) followEdits(ctx context.Context) error {
 		}
 	case l.Pattern != nil:
 		l.addHeirs()
+		l.dropLeftOut()
 	case slices.ContainsFunc(l.earlier.Targets, ledger.Target.Found):
 		return l.reviewUnsearched(ctx)
 	}
@@ -192,6 +201,21 @@ func (l *lateSearch) addHeirs() {
 		}
 		if l.has(r.Hash) {
 			l.texts[r.Hash] = r.Kind == storage.KindPage
+		}
+	}
+}
+
+// dropLeftOut asks for no review of an edit whose page has kept the text although it was searched.
+func (l *lateSearch) dropLeftOut() {
+	kept := map[storage.Hash]bool{}
+	isLeftOut := func(h storage.Hash) bool {
+		r, err := l.store.Record(h)
+		return kept[h] || err == nil && l.earlier.Seen.Has(r.Commit) && !l.ledger.Names(h) && l.Pattern.Find(r.Content).Found()
+	}
+	for _, r := range l.edits {
+		if l.Except && slices.ContainsFunc(predecessors(r.Commit), isLeftOut) {
+			kept[r.Hash] = true
+			delete(l.doubtful, r.Hash)
 		}
 	}
 }

@@ -62,3 +62,15 @@ func (s *Selection) addIfLate(r storage.Revision, m pattern.Match) error {
 	}
 	return err
 }
+
+// addIfChosen is addIfLate for a commit that may stand at a path which the admin has left out.
+func (s *Selection) addIfChosen(r storage.Revision, m pattern.Match) error {
+	if s.earlier == nil || !s.Except {
+		return s.addIfLate(r, m)
+	}
+	how, err := s.latenessOf(r)
+	if how != notLate {
+		s.doubtful[r.Hash] = m
+	}
+	return err
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -18,13 +19,61 @@ const minSample = 12
 
 // Remains holds sets of paths.
 type Remains struct {
-	Names     map[string]bool // that have the text
-	Authors   map[string]bool // with revisions whose author's name has it
-	Summaries map[string]bool // with revisions whose summary has it
-	Unread    map[string]bool // files that are not wholly here
-	Copies    map[string]bool // that keep all or some of the content
-	Below     map[string]bool // that lie below an erased page
-	Mentions  map[string]bool // whose texts or summaries have its name
+	Names     map[string]bool           // that have the text
+	Authors   map[string]bool           // with revisions whose author's name has it
+	Summaries map[string]bool           // with revisions whose summary has it
+	Unread    map[string]bool           // files that are not wholly here
+	Copies    map[string]bool           // that keep all or some of the content
+	Below     map[string]bool           // that lie below an erased page
+	Mentions  map[string]bool           // whose texts or summaries have its name
+	Found     map[string]bool           // in which search finds the text in another spelling
+	Others    map[string][]storage.Hash // revisions of other pages or files that have stood there
+	Reused    map[string]bool           // whose lineage goes on after a deletion; both parts go
+}
+
+func newRemains() Remains {
+	set := func() map[string]bool { return map[string]bool{} }
+	return Remains{
+		Names: set(), Authors: set(), Summaries: set(), Unread: set(), Copies: set(), Below: set(), Mentions: set(),
+		Found: set(), Reused: set(), Others: map[string][]storage.Hash{},
+	}
+}
+
+// noteNamesakes notes what else has stood at a path of an erased page or file, or may be taken for something else.
+func (s *Selection) noteNamesakes(path string) error {
+	revisions, err := s.store.Revisions(path)
+	deletions := map[storage.Hash]bool{}
+	for _, r := range slices.Backward(revisions) {
+		switch {
+		case r.Kind == storage.KindDelete:
+			deletions[r.Hash] = s.has(r.Hash)
+		case r.Erased:
+		case !s.has(r.Hash):
+			s.Remains.Others[path] = append(s.Remains.Others[path], r.Hash)
+		case r.From == nil && len(r.Parents) == 1 && deletions[r.Parents[0]]:
+			s.Remains.Reused[path] = true
+		}
+	}
+	return err
+}
+
+// noteDuplicates notes the revisions that equal a target, or have the longest line that the targets have brought in.
+func (s *Selection) noteDuplicates(ctx context.Context) error {
+	contents, err := s.contentsOf(s.Commits())
+	if err != nil {
+		return err
+	}
+	sample, err := s.longestLine()
+	if err != nil {
+		return err
+	}
+	return s.scan(ctx, storage.Kind.Listed, func(r storage.Revision, content []byte) error {
+		isCopy := len(sample) >= minSample && bytes.Contains(content, sample) || contents.has(content)
+		if isCopy && !s.has(r.Hash) {
+			s.Remains.Copies[r.Path] = true
+		}
+		return nil
+	})
 }
 
 // noteInherited notes a path if a revision that stays has a word that its erased parent has brought in.
@@ -108,15 +157,26 @@ func (s *Selection) noteTraces(ctx context.Context) error {
 	})
 }
 
-// longestLine returns that of the targets, without headings, which a duplicate changes.
+// longestLine returns that of the targets, without headings, which a duplicate changes, and without the lines of
+// the revisions before them that stay.
 func (s *Selection) longestLine() (longest []byte, err error) {
 	for _, t := range s.Targets {
 		r, err := s.store.Record(t.Commit)
 		if err != nil {
 			return nil, err
 		}
+		if r.Kind != storage.KindPage {
+			continue
+		}
+		var before storage.Record
+		if !s.takesAll() {
+			if before, err = s.survivor(t.Commit); err != nil {
+				return nil, err
+			}
+		}
 		for line := range bytes.Lines(r.Content) {
-			if line = bytes.TrimSpace(line); len(line) > len(longest) && line[0] != '#' {
+			line = bytes.TrimSpace(line)
+			if len(line) > len(longest) && line[0] != '#' && !bytes.Contains(before.Content, line) {
 				longest = line
 			}
 		}

@@ -37,6 +37,12 @@ type Wiki interface {
 	Rewrite(path string, value []byte, change func(text string, excerpt bool) string) []byte
 	// CarryRules makes the access rules of pages precede this node's next record.
 	CarryRules(ctx context.Context, pages ...string) error
+	// Widens reports whether a text would gain readers at another path.
+	Widens(from, to string) bool
+	// Search returns a set with the paths of all pages that have a phrase, unless they have changed after an arrival.
+	Search(ctx context.Context, phrase string) (paths map[string]bool, indexed uint64)
+	// HasPhrase reports whether search finds a phrase in a page with some text.
+	HasPhrase(ctx context.Context, text []byte, phrase string) bool
 }
 
 // Graph reads commits as they are stored, so that a merge can use a base that is hidden.
@@ -73,12 +79,15 @@ type Selection struct {
 	Counts map[storage.Kind]int
 	// Remains says where the content stays.
 	Remains Remains
+	// Survey says what has matched.
+	Survey Survey
 	// UnseenPushes are those that the writer of an earlier record could not judge.
 	UnseenPushes []storage.Hash
 
 	store   *storage.Store
 	ledger  *ledger.Ledger
 	wiki    Wiki
+	except  Exceptions
 	matches map[storage.Hash]pattern.Match // of all targets
 	byPath  map[string][]storage.Hash      // the same; also the paths of earlier, without commits
 	earlier *ledger.Record                 // whose late copies these are, or nil
@@ -89,12 +98,11 @@ type Selection struct {
 }
 
 func (f Selector) begin(kind string) *Selection {
-	set := func() map[string]bool { return map[string]bool{} }
 	return &Selection{
 		Value:   ledger.Value{Kind: kind, Seen: ledger.SeenOf(f.Store.Vector())},
 		Counts:  map[storage.Kind]int{},
-		Remains: Remains{set(), set(), set(), set(), set(), set(), set()},
-		store:   f.Store, ledger: f.Ledger, wiki: f.Wiki,
+		Remains: newRemains(), Survey: newSurvey(),
+		store: f.Store, ledger: f.Ledger, wiki: f.Wiki,
 		matches: map[storage.Hash]pattern.Match{}, byPath: map[string][]storage.Hash{},
 	}
 }

@@ -27,16 +27,20 @@ const (
 // Copy is a mirror or synced folder.
 type Copy struct {
 	What   string `json:"what"`
-	Prefix string `json:"prefix"` // the part of the wiki that it holds
+	Prefix string `json:"prefix"`           // the part of the wiki that it holds
+	Mirror string `json:"mirror,omitempty"` // its address, if it is one
 }
 
 // Mirror describes a git mirror, without the password in its URL.
 func Mirror(url string) Copy {
-	return Copy{What: fmt.Sprintf("the mirror %s", url[strings.LastIndexByte(url, '@')+1:])}
+	address := url[strings.LastIndexByte(url, '@')+1:]
+	return Copy{What: fmt.Sprintf("the mirror %s", address), Mirror: address}
 }
 
 // Folder describes a synced folder.
-func Folder(dir, prefix string) Copy { return Copy{fmt.Sprintf("the synced folder %s", dir), prefix} }
+func Folder(dir, prefix string) Copy {
+	return Copy{What: fmt.Sprintf("the synced folder %s", dir), Prefix: prefix}
+}
 
 // Mesh leads to the other members.
 type Mesh interface {
@@ -76,6 +80,25 @@ func (s Survey) Warnings(ctx context.Context, folder string) []string {
 		warnings = append(warnings, fmt.Sprintf("there is no page in %s yet; capitals count", folder))
 	}
 	return warnings
+}
+
+// Mirrors returns those of the members that respond within three seconds, each with the name of its node.
+func (s Survey) Mirrors(ctx context.Context) []string {
+	members := s.Mesh.CountedMembers()
+	byMember := make([][]string, len(members))
+	var asking sync.WaitGroup
+	for i, node := range members {
+		asking.Go(func() {
+			all, _ := s.ask(ctx, node)
+			for _, c := range all {
+				if c.Mirror != "" {
+					byMember[i] = append(byMember[i], fmt.Sprintf("%s (%s)", c.Mirror, s.Mesh.NameOf(node)))
+				}
+			}
+		})
+	}
+	asking.Wait()
+	return slices.Concat(byMember...)
 }
 
 func (s Survey) warningsAbout(ctx context.Context, node storage.NodeID, folder string) (warnings []string) {
