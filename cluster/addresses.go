@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -59,16 +61,61 @@ func (n *Node) readReached() error {
 }
 
 // candidates returns the addresses to try for a node: the one that worked last, those that it
-// advertises, and the one that this node was told to join.
+// advertises, the one that this node was told to join, and one at which it may be by now.
 func (n *Node) candidates(id storage.NodeID, advertised []string) (all []string) {
 	n.conns.mu.Lock()
 	defer n.conns.mu.Unlock()
-	for _, address := range slices.Concat([]string{n.conns.reached[id]}, advertised, []string{n.conns.joined[id]}) {
+	for _, address := range slices.Concat([]string{n.conns.reached[id]}, advertised, []string{n.conns.joined[id], n.conns.hinted[id]}) {
 		if address != "" && !slices.Contains(all, address) {
 			all = append(all, address)
 		}
 	}
 	return all
+}
+
+// otherNodeError says who has answered in the place of the node that was dialed.
+type otherNodeError struct{ found, want storage.NodeID }
+
+func (e otherNodeError) Error() string {
+	return fmt.Sprintf("cluster: node %s… is at this address, not node %s…. If that one has moved, set its --advertise", e.found.Short(), e.want.Short())
+}
+
+// hintAddress learns from a member that has answered at the address of another, as after a power cut with DHCP. The
+// handshake has ended before it proved its key, so the hint is tried last, and displaces no other address.
+func hintAddress(n *Node, address string, err error) {
+	other, isOther := errors.AsType[otherNodeError](err)
+	if !isOther || !n.cfg.Store.IsMember(other.found) {
+		return
+	}
+	former := formerAddress(n.cfg.Store)
+	n.conns.mu.Lock()
+	defer n.conns.mu.Unlock()
+	if other.found != n.self {
+		n.conns.hinted[other.found] = address
+	} else if n.conns.hinted[other.want] == "" { // the two may have swapped
+		n.conns.hinted[other.want] = former
+	}
+}
+
+// ownState names the address that this node had when it last dialed a neighbor with success.
+const ownState = "own-address"
+
+func formerAddress(store *storage.Store) string {
+	kept, _ := store.ReadState(ownState) // it is only a hint
+	if len(kept) == 0 {
+		return ""
+	}
+	return string(kept[0].Value)
+}
+
+func rememberOwn(n *Node) {
+	store, own := n.cfg.Store, n.state.ownAddresses()
+	if len(own) == 0 || own[0] == formerAddress(store) || store.DiskFull() {
+		return
+	}
+	if err := store.PutStateUnsynced(storage.State{Name: ownState, Value: []byte(own[0])}); err != nil {
+		n.log.Warn("store the own address", "err", err)
+	}
 }
 
 // foundAt notes which node is at an address of Config.Join. Such an address is often a host name,

@@ -22,6 +22,7 @@ type connections struct {
 	mu        sync.Mutex
 	pulls     map[storage.NodeID]*pullconn.Conn
 	dialing   map[storage.NodeID]chan struct{}
+	hinted    map[storage.NodeID]string    // see hintAddress
 	joined    map[storage.NodeID]string    // address of the join
 	reached   map[storage.NodeID]string    // address that worked last
 	linked    map[storage.NodeID]time.Time // since when
@@ -34,6 +35,7 @@ type connections struct {
 func (c *connections) init() {
 	c.pulls = make(map[storage.NodeID]*pullconn.Conn)
 	c.dialing = make(map[storage.NodeID]chan struct{})
+	c.hinted = make(map[storage.NodeID]string)
 	c.joined = make(map[storage.NodeID]string)
 	c.reached = make(map[storage.NodeID]string)
 	c.linked = make(map[storage.NodeID]time.Time)

@@ -126,12 +126,16 @@ func (n *Node) dialAddress(ctx context.Context, address, proto string, want stor
 	secure := tls.Client(counted, n.clientTLS(proto, want))
 	if err := secure.HandshakeContext(ctx); err != nil {
 		conn.Close()
+		hintAddress(n, address, err)
 		return nil, markAlert(cause.Mark(fmt.Errorf("verify key of %s: %w", address, err), cause.ErrHandshake))
 	}
 	if peer, err := peerKey(secure.ConnectionState()); err == nil {
 		counted.belongs(n.health.peer(peer))
 	}
 	n.sawOwn(conn.LocalAddr())
+	if proto == protoLink {
+		rememberOwn(n)
+	}
 	return secure, nil
 }
 

@@ -211,8 +211,7 @@ func (n *Node) clientTLS(proto string, want storage.NodeID) *tls.Config {
 			return cause.Mark(err, cause.ErrJoinRefused)
 		}
 		if !want.IsZero() && id != want {
-			err := fmt.Errorf("cluster: node %s… is at this address, not node %s…. If that one has moved, set its --advertise", id.Short(), want.Short())
-			return cause.Mark(err, cause.ErrOtherKey)
+			return cause.Mark(otherNodeError{id, want}, cause.ErrOtherKey)
 		}
 		return n.checkCapabilities(id, state)
 	}

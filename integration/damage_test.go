@@ -86,6 +86,9 @@ func filesWithContent(t *testing.T, dir string) (files []string) {
 // newerFormat is damage that cannot be told from the data directory of a later release.
 var newerFormat = regexp.MustCompile(`^erwik data directory, format [3-9]\n`)
 
+// intactKey is an operator key that a request can carry.
+var intactKey = regexp.MustCompile(`^[^\x00-\x08\x0a-\x1f\x7f]{32,}$`)
+
 func wantRefusal(t *testing.T, n *harness.Node, cause string) {
 	t.Helper()
 	out, err := n.ExecWithin(time.Minute, harness.Binary(), "serve", "--listen", "127.0.0.1:0", "--data", n.Dir)
@@ -96,7 +99,7 @@ func wantRefusal(t *testing.T, n *harness.Node, cause string) {
 
 func survivesDamage(t *testing.T, n *harness.Node, file, pushed string) {
 	key, _ := os.ReadFile(filepath.Join(n.Dir, "operator.key"))
-	if file == "node.key" || len(key) < 32 {
+	if file == "node.key" || !intactKey.Match(bytes.TrimSpace(key)) {
 		wantRefusal(t, n, file)
 		return
 	}

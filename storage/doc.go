@@ -53,8 +53,8 @@
 //  14. [Store.Erase] changes no hash, head or digest, and every signature still verifies. After [Store.Purge],
 //     no file of the store has the erased contents.
 //
-// If the disk is damaged, acknowledged saves that no neighbor has may be lost. The
-// high-water mark then raises [Stats].Regressed.
+// If the disk is damaged, acknowledged saves that no neighbor has may be lost. [Losses]
+// says so until they are back, as by [MergeBackup], or the loss is accepted.
 //
 // # Goroutines
 //
@@ -76,6 +76,7 @@
 //	chunks/new  uploads
 //	chunks/part chunks that are being fetched
 //	mark        high-water mark
+//	vector      how far each log has reached, see package reach
 //	pool        second copy of the members, see state.go
 //	repair      phase of a repair, see repair.go
 //	damaged     what repairs have moved aside, in numbered folders; chunks in a folder "chunks"

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-
-	"github.com/erwik/erwik/storage/datadir"
 )
 
 // Committed is a commit that this node has added to its logs.
@@ -31,8 +29,7 @@ type publisher struct {
 	counters counters
 	vector   map[LogID]Position
 	watchers []*watcher
-	lostMark datadir.HighWater // the high-water mark that the database does not reach, or zero
-	arrival  atomic.Uint64     // copy of counters.arrival, readable without mu
+	arrival  atomic.Uint64 // copy of counters.arrival, readable without mu
 }
 
 type publication struct {
@@ -80,26 +77,13 @@ func (s *Store) publish(arrival uint64) {
 		p.queue[0] = publication{}
 		p.queue = p.queue[1:]
 		p.counters = batch.counters
-		var own *Commit
 		for _, c := range batch.commits {
 			if c.Fork != nil {
 				p.vector[c.Fork.Log], p.vector[c.Fork.Branch] = c.Fork.Kept, c.Fork.Moved
 			}
 			p.vector[c.At.Log] = Position{c.At.Sequence, c.Hash, false}
-			if c.Own {
-				own = c.Commit
-			}
 		}
-		// While saves are missing, the old mark stays, so the next start notices the loss, too.
-		if own != nil && p.lostMark.Log.IsZero() {
-			if err := s.highWater.Write(datadir.HighWater{Log: own.Log, Sequence: own.Sequence, Hash: own.Hash}); err != nil {
-				s.log.Error("high-water mark not written", "err", err)
-			}
-		}
-		if r := p.lostMark; !r.Log.IsZero() && (p.vector[r.Log].Sequence >= r.Sequence || p.vector[r.Log].Closed) {
-			p.lostMark = datadir.HighWater{}
-			s.log.Info("missing saves are back", "log", r.Log.String(), "sequence", r.Sequence)
-		}
+		s.losses.noteBatch(batch.commits)
 		p.arrival.Store(batch.counters.arrival)
 		for _, w := range p.watchers {
 			w.fn(batch.commits)
@@ -163,11 +147,12 @@ type Stats struct {
 	Arrival    uint64 // arrival of the last commit
 	Pending    int    // pending commits
 	Incomplete int    // files with missing chunks
-	Regressed  bool   // acknowledged saves are missing and not pulled back yet
+	Regressed  bool   // acknowledged saves are missing; see [Losses]
 }
 
 // Stats returns the totals.
 func (s *Store) Stats() Stats {
+	loss := s.losses.Now()
 	s.mu.Lock()
 	pending, incomplete := s.mu.pending.count, s.mu.incomplete
 	s.mu.Unlock()
@@ -176,6 +161,6 @@ func (s *Store) Stats() Stats {
 	c := s.pub.counters
 	return Stats{
 		Pages: c.pages, Files: c.files, Commits: c.commits, Digest: c.digest, Arrival: c.arrival,
-		Pending: pending, Incomplete: incomplete, Regressed: !s.pub.lostMark.Log.IsZero(),
+		Pending: pending, Incomplete: incomplete, Regressed: loss.Commits > 0,
 	}
 }

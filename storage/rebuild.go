@@ -206,19 +206,7 @@ func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 	rest := e.Key[1:]
 	switch e.Key[0] {
 	case keyPage:
-		if len(rest) < 10 || e.Deleted {
-			return nil
-		}
-		if rest[len(rest)-9] == partEntry { // the key ends with: 0, part, arrival (8 bytes)
-			order := append(append([]byte{sortArrival}, rest[len(rest)-8:]...), rest[:len(rest)-10]...)
-			if err := batch.Set(order, nil, nil); err != nil {
-				return err
-			}
-			if c, err := format.ParseEntry(e.Value); err == nil && c.Erased {
-				return batch.Set(append([]byte{sortStub}, rest[len(rest)-8:]...), e.Value, nil)
-			}
-		}
-		return batch.Set(e.Key, e.Value, nil)
+		return collectCommit(batch, e)
 	case keyArrival:
 		if !e.Deleted {
 			return batch.Set(append([]byte{sortIndex}, rest...), e.Value, nil)
@@ -240,6 +228,24 @@ func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 		}
 	}
 	return nil
+}
+
+// collectCommit copies the entry or the content of a commit to the batch, for sortedRecord.
+func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
+	rest := e.Key[1:]
+	if len(rest) < 10 || e.Deleted {
+		return nil
+	}
+	if rest[len(rest)-9] == partEntry { // the key ends with: 0, part, arrival (8 bytes)
+		order := append(append([]byte{sortArrival}, rest[len(rest)-8:]...), rest[:len(rest)-10]...)
+		if err := batch.Set(order, nil, nil); err != nil {
+			return err
+		}
+		if c, err := format.ParseEntry(e.Value); err == nil && c.Erased {
+			return batch.Set(append([]byte{sortStub}, rest[len(rest)-8:]...), e.Value, nil)
+		}
+	}
+	return batch.Set(e.Key, e.Value, nil)
 }
 
 // copyCommits adds the sorted commits to a new database, in the order of their arrival.

@@ -52,6 +52,7 @@ func RestoreWith(ctx context.Context, cfg Config, from io.Reader, options Restor
 	if cfg.Clock == nil {
 		cfg.Clock = time.Now
 	}
+	options.Keep = append(slices.Clip(options.Keep), lossState)
 	r := &restorer{s: &Store{cfg: cfg, fs: cfg.FS, log: cfg.Logger}, ctx: ctx, RestoreOptions: options}
 	if err := r.begin(); err != nil {
 		return Backup{}, fmt.Errorf("restore to %s: %w", cfg.Dir, err)

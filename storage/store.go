@@ -48,19 +48,20 @@ type Config struct {
 
 // Store keeps the commits of one node. All methods are safe for concurrent use.
 type Store struct {
-	cfg       Config
-	fs        vfs.FS
-	db        *pebble.DB
-	log       *slog.Logger
-	key       ed25519.PrivateKey
-	self      NodeID
-	highWater *datadir.HighWaterFile
-	lock      io.Closer
-	gate      atomic.Pointer[Gate]
-	marking   sync.Mutex // see MarkRestricted
-	copying   sync.Mutex // see writeMembersCopy
-	paced     *engine.PacedFS
-	erased    erasedState
+	cfg     Config
+	fs      vfs.FS
+	db      *pebble.DB
+	log     *slog.Logger
+	key     ed25519.PrivateKey
+	self    NodeID
+	losses  *Losses
+	lock    io.Closer
+	gate    atomic.Pointer[Gate]
+	marking sync.Mutex // see MarkRestricted
+	copying sync.Mutex // see writeMembersCopy
+	merging sync.Mutex // see MergeBackup
+	paced   *engine.PacedFS
+	erased  erasedState
 
 	// mu is the lock of the write path. It is held while commits get their sequence and
 	// signature and are applied to Pebble, never during a sync. Lock order: mu, pub.mu.
@@ -200,6 +201,9 @@ func (s *Store) openDatabase() error {
 		return fmt.Errorf("stat database: %w", err)
 	}
 	s.removeIncoming()
+	if err := s.fs.RemoveAll(filepath.Join(s.cfg.Dir, sortName)); err != nil { // it may hold erased contents
+		return fmt.Errorf("remove the rest of a backup: %w", err)
+	}
 	if err := s.openPebble(databaseName); err != nil {
 		return err
 	}
@@ -214,7 +218,7 @@ func (s *Store) openDatabase() error {
 		// Both may have saved commits, which a repair can lose. A new log makes sure that
 		// their sequences are not used again.
 		s.mu.own = LogID{}
-		return errors.Join(err, s.db.Close(), s.highWater.Close())
+		return errors.Join(err, s.db.Close(), s.losses.close())
 	}
 	return nil
 }
@@ -276,7 +280,7 @@ func (s *Store) create() error {
 	return datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(datadir.FormatText))
 }
 
-// load reads the state that the store keeps in memory, and checks the high-water mark.
+// load reads the state that the store keeps in memory, and looks for lost commits.
 func (s *Store) load() error {
 	if err := s.loadState(); err != nil {
 		return err
@@ -285,7 +289,9 @@ func (s *Store) load() error {
 		return err
 	}
 	s.pub.init(s)
-	return s.checkHighWater()
+	var err error
+	s.losses, err = openLosses(s)
+	return err
 }
 
 func (s *Store) loadState() error {
@@ -337,23 +343,6 @@ func (s *Store) loadState() error {
 	return s.loadBans()
 }
 
-// checkHighWater opens the high-water mark, and reports a loss if the database is
-// behind it.
-func (s *Store) checkHighWater() error {
-	m, newest, err := datadir.OpenHighWater(s.fs, s.cfg.Dir)
-	if err != nil {
-		return err
-	}
-	s.highWater = m
-	// After a fork, the sequences of the branches cannot be compared with the mark.
-	if held := s.mu.logs[newest.Log]; !newest.Log.IsZero() && held.sequence < newest.Sequence && s.mu.logBranches[newest.Log] == nil {
-		s.pub.lostMark = newest
-		s.log.Error("acknowledged saves are missing from the database",
-			"log", newest.Log.String(), "have", held.sequence, "acknowledged", newest.Sequence)
-	}
-	return nil
-}
-
 // Close waits for running calls and closes the database. Later calls return ErrClosed.
 func (s *Store) Close() error {
 	s.calls.mu.Lock()
@@ -366,7 +355,7 @@ func (s *Store) Close() error {
 	s.pub.stop()
 	s.damage.callbacks.Wait()
 	s.saveMembersCopy()
-	return errors.Join(s.db.Close(), s.highWater.Close(), s.lock.Close())
+	return errors.Join(s.db.Close(), s.losses.close(), s.lock.Close())
 }
 
 // Node returns the id of this node.

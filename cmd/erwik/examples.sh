@@ -108,6 +108,8 @@ erwik backup wiki.backup --data wiki
 erwik backup - --data wiki | gzip > wiki.backup.gz
 erwik restore wiki.backup --data restored
 gunzip < wiki.backup.gz | erwik restore - --data copy --as-new
+erwik repair wiki.backup --data wiki
+erwik repair --accept-loss --data wiki
 
 erwik token --data wiki --ttl 1h > token.txt
 erwik token secret > secret.txt

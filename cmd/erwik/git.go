@@ -13,7 +13,8 @@ import (
 func (a *app) networkRecover() *cobra.Command {
 	return a.clientOf(credential.Operator, &cobra.Command{
 		Use: "recover", Short: "Restore git after a majority of its voters was lost", Args: cobra.NoArgs,
-		Long: `Restore git after a majority of its voters was lost for good.
+		Long: `Restore git after a majority of its voters was lost for good. On the leader, it also ends
+the wait of a branch main that names lost saves.
 
 Pages and files are not affected by such a loss. This node then decides alone about the
 git branch main, until other nodes have joined it. Run this on one node, and only if the

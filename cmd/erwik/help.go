@@ -24,7 +24,7 @@ People:
   user, group, access, logins   Manage accounts, and who may read and write
 Nodes:
   status, doctor                Show a node's state; find its problems
-  backup, restore               Copy a node to a file, and bring it back
+  backup, restore, repair       Copy a node to a file, and bring it back
   token, network, carry         Add nodes; see the mesh; sync by USB stick
   lab, farm                     Try a mesh in one process; host many wikis
 Services:

@@ -115,7 +115,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.deploymentCommands()...)
 	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.loginsCommand(), a.loginCommand(), a.logoutCommand())
 	root.AddCommand(a.webhookCommand(), a.mailCommand(), a.settingsCommand(), a.togetherCommand(), a.mcpCommand())
-	root.AddCommand(a.topicCommand(), a.kvCommand(), a.eraseCommand())
+	root.AddCommand(a.topicCommand(), a.kvCommand(), a.eraseCommand(), repairCommand(a))
 	addHelp(root)
 	return root
 }

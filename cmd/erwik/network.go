@@ -290,7 +290,7 @@ func (a *app) statusCommand() *cobra.Command {
 					fmt.Fprintf(a.stdout, "pending: %s with missing parents\n", words.Count(s.Staged, "commit"))
 				}
 				if s.Regressed {
-					fmt.Fprintln(a.stdout, "acknowledged saves are missing; neighbors are sending them back")
+					fmt.Fprintln(a.stdout, "acknowledged saves are missing; see: erwik doctor")
 				}
 				w := tabwriter.NewWriter(a.stdout, 0, 0, 2, ' ', 0)
 				for _, n := range s.Neighbors {

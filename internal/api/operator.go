@@ -37,3 +37,19 @@ type Banned struct {
 	WithAdmitted bool     `json:"with_admitted"` // they are banned, too
 	Warning      string   `json:"warning,omitempty"`
 }
+
+// Repaired is the response of POST repair.
+type Repaired struct {
+	Commits    int    `json:"commits"`    // taken from the backup
+	FileBytes  int64  `json:"file_bytes"` // likewise
+	Left       int    `json:"left"`       // commits of the backup that the node could not take
+	Missing    uint64 `json:"missing"`    // lost commits that are not back, at most
+	Incomplete int    `json:"incomplete"` // file revisions that still lack content
+}
+
+// AcceptedLoss is the response of POST repair/accept-loss.
+type AcceptedLoss struct {
+	Commits uint64   `json:"commits"`          // given up, at most
+	Access  bool     `json:"access"`           // accounts, access rules or erasures may be among them
+	Closed  []string `json:"closed,omitempty"` // the folders that were closed to visitors
+}

@@ -27,3 +27,16 @@ func SetAside(dir string) error {
 	}
 	return nil
 }
+
+// KeepAside is SetAside for a folder that may be the last copy of something. It replaces none, and returns the new path.
+func KeepAside(dir string) (kept string, err error) {
+	if err := os.MkdirAll(filepath.Dir(Aside(dir)), 0o700); err != nil {
+		return "", err
+	}
+	for number := 1; ; number++ {
+		kept = fmt.Sprintf("%s.%d", Aside(dir), number)
+		if _, err := os.Stat(kept); err != nil {
+			return kept, os.Rename(dir, kept)
+		}
+	}
+}

@@ -90,13 +90,17 @@ func IsRestricted(fs vfs.FS, dir string) bool {
 	return err == nil && (base == RestrictedText || base == GuardedText)
 }
 
+// lostKeyAdvice keeps the saves that are newer than the backup.
+const lostKeyAdvice = "With a backup of this node, run  erwik restore BACKUP --data NEW  and copy node.key from NEW, then delete NEW. " +
+	"Otherwise let a new data directory join another node"
+
 // LoadKey reads the key of the node, or makes one if fresh is set. The lines of the
 // file are a header, the seed in hex, and 8 bytes of the seed's SHA-256.
 func LoadKey(fs vfs.FS, dir string, fresh bool, random io.Reader) (ed25519.PrivateKey, error) {
 	path := filepath.Join(dir, KeyName)
 	b, err := ReadFile(fs, path)
 	if errors.Is(err, os.ErrNotExist) && !fresh {
-		return nil, fmt.Errorf("%w: %s is missing. Restore it, or start with a new data directory", ErrCorrupt, path)
+		return nil, fmt.Errorf("%w: %s is missing. %s", ErrCorrupt, path, lostKeyAdvice)
 	}
 	if errors.Is(err, os.ErrNotExist) {
 		if random == nil {
@@ -121,7 +125,7 @@ func LoadKey(fs vfs.FS, dir string, fresh bool, random io.Reader) (ed25519.Priva
 			return ed25519.NewKeyFromSeed(seed), nil
 		}
 	}
-	return nil, fmt.Errorf("%w: %s does not hold a node key with a matching checksum. Restore it, or start with a new data directory", ErrCorrupt, path)
+	return nil, fmt.Errorf("%w: %s does not hold a node key with a matching checksum. %s", ErrCorrupt, path, lostKeyAdvice)
 }
 
 func keyFile(seed []byte) []byte {

@@ -50,6 +50,9 @@ func (b *builder) applyNext() (applied bool, err error) {
 		return false, nil
 	}
 	err = b.apply(d)
+	if errors.Is(err, errIncomplete) && b.isGivenUp(d) {
+		return false, nil
+	}
 	return err == nil, err
 }
 

@@ -89,9 +89,18 @@ func (m *Main) reconcile() {
 			continue
 		}
 		m.log.Warn("another history of the git branch main is not merged yet", "err", err, "next_try", retry.String())
-		m.poll(func(waited time.Duration) bool { return waited >= retry })
+		strays := m.countStrays() // a history that is lost for good must not delay the next one
+		m.poll(func(waited time.Duration) bool {
+			return waited >= retry || waited >= mergeRetry && m.countStrays() != strays
+		})
 		retry = min(2*retry, maxMergeRetry)
 	}
+}
+
+func (m *Main) countStrays() uint64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.strays
 }
 
 // poll waits until done returns true. It returns false after Close.
@@ -133,6 +142,7 @@ func (m *Main) mergeOrphans(at position) (failed error) {
 	if err != nil {
 		return err
 	}
+	onlyWaits := true
 	blocked := make(map[*orphan]bool)
 	for _, number := range slices.Sorted(maps.Keys(all.byNumber)) {
 		for _, o := range all.byNumber[number] {
@@ -146,13 +156,19 @@ func (m *Main) mergeOrphans(at position) (failed error) {
 			if blocked[o] = blocked[o.parent]; blocked[o] {
 				continue
 			}
-			err = m.withSide(func(side *Main) error { // what could be replayed is merged in any case
-				return errors.Join(all.replay(side, o), m.mergeSide(at.repo, side))
-			})
+			if err = checkHeld(m.cfg.Store, o.Decision); err == nil {
+				err = m.withSide(func(side *Main) error { // what could be replayed is merged in any case
+					return errors.Join(all.replay(side, o), m.mergeSide(at.repo, side))
+				})
+			}
 			if err != nil {
+				onlyWaits = onlyWaits && errors.Is(err, errIncomplete)
 				blocked[o], failed = true, errors.Join(failed, fmt.Errorf("the history of quorum %.20s from decision %d: %w", o.Quorum, number, err))
 			}
 		}
+	}
+	if failed != nil && onlyWaits {
+		return cause.Mark(failed, cause.ErrIncomplete)
 	}
 	return failed
 }

@@ -41,8 +41,16 @@ func (b *builder) openFirstTable() error {
 		return b.openPlaceholder()
 	}
 	err := b.openTable()
-	if errors.Is(err, table.ErrDamaged) {
+	if err == nil {
+		err = b.checkNotAhead()
+	}
+	switch {
+	case errors.Is(err, errAhead):
+		return b.replaceAhead()
+	case errors.Is(err, table.ErrDamaged):
 		return b.rebuild(err)
+	case err != nil && b.db != nil:
+		return errors.Join(err, b.db.Close())
 	}
 	return err
 }
@@ -54,7 +62,7 @@ func (b *builder) openReadOnly() error {
 		err = b.adopt(table.OpenReadOnly(b.cfg.Dir, b.log))
 	}
 	if err == nil {
-		err = b.checkApplied()
+		err = cmp.Or(b.checkNotAhead(), b.checkApplied())
 	}
 	if err == nil {
 		return nil

@@ -80,6 +80,9 @@ func Open(dir string, pages *page.Service, renderer *markdown.Renderer, log *slo
 		return nil, fmt.Errorf("open search index: %w", err)
 	}
 	x := &Index{pages: pages, markdown: renderer, log: log, dir: dir, bleve: opened, changes: make(chan page.Change)}
+	if x.Position() > pages.Position() {
+		x.damage.Store(new(errors.New("it is ahead of the database")))
+	}
 	x.clears = make(chan chan error)
 	x.running, x.stop = context.WithCancel(context.Background())
 	x.writer.Go(x.write)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -53,6 +54,13 @@ func NewNode(t testing.TB, name string, args ...string) *Node {
 // same address.
 func (n *Node) Start(args ...string) *Node {
 	n.T.Helper()
+	NoError(n.T, n.TryStart(args...))
+	return n
+}
+
+// TryStart is Start for a node that may refuse.
+func (n *Node) TryStart(args ...string) error {
+	n.T.Helper()
 	if n.Address == "" {
 		n.Address = "127.0.0.1:" + FreePort(n.T)
 	}
@@ -76,11 +84,11 @@ func (n *Node) Start(args ...string) *Node {
 	case a := <-listening:
 		n.Address = a
 	case <-n.Ended:
-		n.T.Fatalf("%s ended: %s", n.Name, n.Log)
+		return fmt.Errorf("%s ended: %s", n.Name, n.Log)
 	case <-time.After(timing.Patience):
 		n.T.Fatalf("%s does not listen: %s", n.Name, n.Log)
 	}
-	return n
+	return nil
 }
 
 func (n *Node) follow(out io.Reader, listening chan<- string, ready, ended chan struct{}, cmd *exec.Cmd) {

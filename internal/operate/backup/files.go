@@ -38,8 +38,7 @@ func (s *Schedule) file(e Entry) string {
 // left: they would suspend the schedule, and displace newer ones. They are not pruned, because it may be the
 // present clock that is wrong.
 func (s *Schedule) list() (all []Entry, future []string, err error) {
-	// Parents are not created: a missing one is probably a disk that is not mounted.
-	if err := os.Mkdir(s.cfg.Dir, 0o700); err != nil && !errors.Is(err, os.ErrExist) {
+	if err := s.makeDir(); err != nil {
 		return nil, nil, err
 	}
 	entries, err := os.ReadDir(s.cfg.Dir)
@@ -101,6 +100,41 @@ func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err er
 		return 0, fmt.Errorf("read back: %w", err)
 	}
 	return incomplete, nil
+}
+
+// Best returns the file of the newest complete backup, or else of the newest from before the start, or "".
+func (s *Schedule) Best() string {
+	all := s.Status().All
+	for _, e := range slices.Backward(all) {
+		if !e.Incomplete {
+			return s.file(e)
+		}
+	}
+	if count := s.countEarlier(all); count > 0 {
+		return s.file(all[count-1])
+	}
+	return ""
+}
+
+// countEarlier counts the backups from before the start.
+func (s *Schedule) countEarlier(all []Entry) (count int) {
+	for count < len(all) && all[count].Time.Before(s.began) {
+		count++
+	}
+	return count
+}
+
+// sparing applies a removal, but not to the backups that may have what the node has lost. It finds a loss at its start.
+func (s *Schedule) sparing(all []Entry, remove func([]Entry) ([]Entry, error)) ([]Entry, error) {
+	spared := 0
+	if s.cfg.Lost != nil && s.cfg.Lost() {
+		spared = s.countEarlier(all)
+	}
+	if spared == len(all) {
+		return all, nil
+	}
+	kept, err := remove(all[spared:])
+	return slices.Concat(all[:spared], kept), err
 }
 
 // prune removes the oldest backups, but never the newest complete one. It returns those that stay.

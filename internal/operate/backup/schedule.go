@@ -1,5 +1,5 @@
 // Package backup writes a node's backups on a schedule. A file gets its name only after it was synced
-// and read back whole, and only then are older ones removed. The files are the schedule's only state.
+// and read back whole, and only then are older ones removed. The files decide what is due.
 package backup
 
 import (
@@ -40,6 +40,9 @@ type Config struct {
 	Known func() map[string]bool
 	// Copying reports whether the node still gets the wiki from others, and Empty whether it has no pages. Both may be nil.
 	Copying, Empty func() bool
+	// Lost reports whether the node lacks saves that it has had. It may be nil, as may Memory.
+	Lost   func() bool
+	Memory Memory
 	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
 	Write  func(context.Context, io.Writer) error
 	Verify func(io.Reader) (lacking int, err error)
@@ -55,6 +58,9 @@ type Status struct {
 	Overdue time.Time // when the next one is half an interval late
 	Failure error     // of the last attempt
 	Future  []string  // files that are dated later than now
+
+	remade  bool      // the directory had vanished; see vanished.go
+	emptied time.Time // when its backups were found missing, or zero
 }
 
 // Schedule makes backups until it is closed.
@@ -99,6 +105,7 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 			status.Last = earlier[len(earlier)-1]
 		}
 		status.All = earlier
+		s.noteVanished(&status)
 		s.report(status)
 	}
 	if err == nil && len(earlier) == 0 && s.tooEarly() {
@@ -109,11 +116,12 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 		if written, err = s.write(ctx, now); err == nil {
 			s.cfg.Logger.Info("backup written", "file", s.file(written))
 			status.Last = written
-			earlier, err = s.dropEarly(append(earlier, written))
+			earlier, err = s.sparing(append(earlier, written), s.dropEarly)
 		}
 	}
 	if err == nil {
-		status.All, err = s.prune(earlier)
+		s.rememberDir()
+		status.All, err = s.sparing(earlier, s.prune)
 	}
 	status.Failure = err
 	s.report(status)
@@ -154,7 +162,7 @@ func (s *Schedule) Status() Status {
 
 // Findings describes the status for erwik doctor.
 func (s *Schedule) Findings() []api.Finding {
-	all := []api.Finding{s.finding()}
+	all := append([]api.Finding{s.finding()}, s.vanishedFindings()...)
 	if future := s.Status().Future; len(future) > 0 {
 		all = append(all, api.Finding{
 			Level: api.LevelNote, About: "backup", Text: "dated in the future, and so never removed: " + words.List(future),
@@ -178,7 +186,7 @@ func (s *Schedule) finding() api.Finding {
 		f.Level, f.Text, f.Do = api.LevelAct, "overdue: "+f.Text, "check that its disk responds, or raise --backup-every"
 	case status.Last.Incomplete:
 		f.Level, f.Do = api.LevelNote, "start the nodes that have them, and see that this one has space to fetch them"
-		f.Text += ", and lacks the content of some files, objects or services"
+		f.Text += ", and lacks saves, or the content of some files, objects or services"
 	}
 	return f
 }

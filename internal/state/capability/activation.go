@@ -99,7 +99,7 @@ const BirthMark = "born-6"
 
 // Announced returns what a node announces. It must be called before the node's first commit.
 func Announced(store *storage.Store, supported []string) ([]string, error) {
-	if store.LastArrival() == 0 && !store.DiskFull() {
+	if store.LastArrival() == 0 && !store.DiskFull() && !store.Stats().Regressed {
 		if err := store.PutState(storage.State{Name: BirthMark, Value: []byte("1")}); err != nil {
 			return nil, err
 		}

@@ -42,7 +42,7 @@ func (c *Control) identify(r *http.Request, creds route.Credentials) route.Princ
 	case !s.HasAccounts && !isToken:
 		return open
 	case s.Awaiting():
-		err = directory.ErrAwaiting
+		err = s.WhyAwaiting()
 	case isToken:
 		who = rules.Caller{}
 		who.User, who.Token, err = accounts.CheckToken(s, creds.Bearer, c.cfg.Clock())
@@ -70,7 +70,7 @@ func (c *Control) PrincipalOf(user string) route.Principal {
 	case err != nil:
 		return refused(err, false)
 	case s.Awaiting():
-		return refused(directory.ErrAwaiting, false)
+		return refused(s.WhyAwaiting(), false)
 	case !s.HasUser(user):
 		return refused(directory.ErrRemoved, false)
 	case s.Standing(user).Suspended:

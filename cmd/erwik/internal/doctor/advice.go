@@ -18,6 +18,9 @@ const twinAdvice = "two nodes use the same node.key. Stop the copy, and run ther
 	"erwik restore FILE --data NEW --as-new.  Start it with NEW and a new --name, and let it join. " +
 	"Then restart the original, which ends this alarm"
 
+// movedAdvice is for members that have all got new addresses, so that none can dial another.
+const movedAdvice = ". If it runs at a new address, restart this node with --join and that address; members need no token"
+
 // joinAdvice returns the solution for a failing join.
 func joinAdvice(err error) string {
 	switch {

@@ -26,6 +26,8 @@ func (n *Node) diskFinding() api.Finding {
 		return advise(api.LevelAct, "disk", "disk full: "+stuckEffects+"; "+text, "free some space; then saves work again")
 	case n.Store.DiskFull():
 		return advise(api.LevelAct, "disk", "disk full: saves are refused, reading works; "+text, "free some space; then saves work again")
+	case lacksInodes(n.DataDir):
+		return advise(api.LevelAct, "disk", "no inodes are left, so uploads and the next start may fail", "delete files on this disk; see: df -i")
 	case d.Free < d.Size/diskTight && d.Free < 4*d.Reserve:
 		return advise(api.LevelAct, "disk", text, "free some space, or saves will be refused")
 	}
@@ -38,13 +40,7 @@ func (n *Node) storeFindings() []api.Finding {
 	if err := n.Store.Failed(); err != nil {
 		all = append(all, advise(api.LevelAct, "saves", "saves are refused, because a write failed: "+err.Error(), "check the disk, then restart the node"))
 	}
-	if s.Regressed && len(n.Store.Members()) == 1 {
-		all = append(all, advise(api.LevelAct, "saves", "acknowledged saves are missing, and there is no other node to send them",
-			"check the disk; a backup may have them"))
-	} else if s.Regressed {
-		all = append(all, advise(api.LevelAct, "saves", "acknowledged saves are missing; neighbors send them back",
-			"check the disk; keep the other nodes running until this note disappears"))
-	}
+	all = append(all, lossFindings(n.Store.Losses().Now(), n.isAlone(), n.Backup)...)
 	all = append(all, damageFindings(n.Store.Damage())...)
 	if last, _ := n.Store.Scrubbed(); !last.Ended.IsZero() {
 		all = append(all, api.Finding{Level: api.LevelOK, About: "scrub", Text: fmt.Sprintf("last check of the database and attachments %s ago: %s, %s, %d damaged",
@@ -54,12 +50,7 @@ func (n *Node) storeFindings() []api.Finding {
 		all = append(all, api.Finding{Level: api.LevelNote, About: "saves", Text: "parents are missing, and are being fetched: " + words.Count(s.Pending, "commit")})
 	}
 	if s.Incomplete > 0 {
-		do := "wait; if files stay incomplete, start the nodes that have them, or upload the same content again"
-		if n.Member.HasCarried() {
-			do += ". Those of a carried member come with the next round trip of a stick"
-		}
-		all = append(all, advise(api.LevelNote, "files", fmt.Sprintf("incomplete: %s (%s)", words.Count(s.Incomplete, "file revision"), listed(incompleteNames(n.Store))),
-			do))
+		all = append(all, n.incompleteFinding(s.Incomplete))
 	}
 	return all
 }
@@ -67,16 +58,16 @@ func (n *Node) storeFindings() []api.Finding {
 // damageFindings reports damage of the database.
 func damageFindings(d storage.Damage) (all []api.Finding) {
 	if d.What != "" {
-		all = append(all, advise(api.LevelNote, "disk", "a database file is damaged: "+d.What,
+		all = append(all, advise(api.LevelAct, "disk", "a database file is damaged: "+d.What,
 			"check the disk; the node restarts and repairs the file"))
 	}
 	if d.Repaired {
 		all = append(all, advise(api.LevelNote, "disk", "the database was damaged and repaired at the last start; the damaged copy is in "+d.Kept,
-			"check the disk. Delete the copy once this node has the same digest as a neighbor"))
+			"check the disk. Delete the copy once no saves are missing"))
 	}
 	if d.Detached > 0 {
-		all = append(all, advise(api.LevelNote, "saves", "earlier commits were damaged, and neighbors send them back; affected: "+words.Count(d.Detached, "commit"),
-			"keep the other nodes running until this note disappears"))
+		all = append(all, advise(api.LevelNote, "saves", "shown here, but kept from git and new nodes, because earlier commits are lost: "+words.Count(d.Detached, "commit"),
+			"another node or a backup may have those. Otherwise see docs/BACKUP.md, \"Lost saves\""))
 	}
 	return all
 }
@@ -86,7 +77,15 @@ func rebuiltFindings(data string) (all []api.Finding) {
 	for _, name := range []string{"git", "quorum", "search"} {
 		kept := datadir.Aside(filepath.Join(data, name))
 		if _, err := os.Stat(kept); err == nil {
-			all = append(all, advise(api.LevelNote, "disk", name+"/ was damaged and has been replaced; no page was affected", "check the disk, then delete "+kept))
+			all = append(all, advise(api.LevelNote, "disk", name+"/ was damaged and has been replaced", "check the disk, then delete "+kept))
+		}
+	}
+	aside := datadir.Aside(filepath.Join(data, "git"))
+	entries, _ := os.ReadDir(filepath.Dir(aside)) // most nodes have no such folder
+	for _, entry := range entries {
+		if kept := filepath.Join(filepath.Dir(aside), entry.Name()); strings.HasPrefix(kept, aside+".") {
+			all = append(all, advise(api.LevelNote, "disk", "git/ was ahead of the database and has been replaced; it may be the last copy of lost pages",
+				"once no saves are missing, delete "+kept))
 		}
 	}
 	return all

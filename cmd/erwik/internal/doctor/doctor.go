@@ -31,6 +31,8 @@ type Node struct {
 	Folders []folder.Status
 	DataDir string
 	Version string
+	// Backup is the file of the scheduled backup to repair from, or "".
+	Backup string
 	// Supported lists the capabilities of this binary, and Lacking the members without one, or not heard from.
 	Supported []string
 	Lacking   func(capability string) (lacking, unheard []string, err error)

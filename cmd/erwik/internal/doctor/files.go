@@ -141,8 +141,8 @@ func (f *Files) noteBroken(chunk storage.MissingChunk, name string) {
 	}
 }
 
-// Findings names the attachments that checks have found damaged or gone since the start.
-func (f *Files) Findings() (all []api.Finding) {
+// Findings names the attachments that checks have found damaged or gone since the start. backup is [Node.Backup].
+func (f *Files) Findings(backup string) (all []api.Finding) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.failure != nil {
@@ -159,7 +159,7 @@ func (f *Files) Findings() (all []api.Finding) {
 	}
 	if len(lacking) > 0 {
 		all = append(all, advise(api.LevelAct, "files", "damaged or gone on this disk, and no neighbor has sent them: "+listed(lacking),
-			"start a node that has them, or upload the same content again with  erwik file put.  Git clones may fail until then"))
+			lostFileAdvice(slices.Min(lacking), backup)))
 	}
 	if len(back) > 0 {
 		all = append(all, advise(api.LevelNote, "files", "damaged or gone on this disk, and replaced since: "+listed(back), "check the disk"))
@@ -168,8 +168,7 @@ func (f *Files) Findings() (all []api.Finding) {
 }
 
 func listed(names []string) string {
-	slices.Sort(names)
-	return words.List(slices.Compact(names))
+	return words.List(slices.Compact(slices.Sorted(slices.Values(names))))
 }
 
 // incompleteNames returns the names of some attachments that lack chunks.

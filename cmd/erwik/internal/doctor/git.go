@@ -27,7 +27,11 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 	if err := n.Quorum.Suspended(); err != nil {
 		all = append(all, advise(api.LevelAct, "git", "this node does not vote about the history: "+err.Error(), "free space or repair the disk; it then votes again by itself"))
 	}
-	if err := n.Main.MergeError(); err != nil {
+	isAway := func(p cluster.PeerHealth) bool { return p.State != mesh.StateAlive }
+	if err := n.Main.MergeError(); errors.Is(err, cause.ErrIncomplete) && !slices.ContainsFunc(peers, isAway) { // there is nobody to start
+		all = append(all, advise(api.LevelNote, "git", "another history of main is not merged: "+err.Error(),
+			"it is merged if they arrive. A clone that has it can bring it back: git pull --no-rebase --allow-unrelated-histories && git push"))
+	} else if err != nil {
 		all = append(all, advise(api.LevelAct, "git", "another history of main is not merged yet: "+err.Error(),
 			"start the nodes that had it; the merge is retried. Or merge it in a clone that has it: git pull --no-rebase --allow-unrelated-histories && git push"))
 	}
@@ -45,6 +49,8 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 			Text: "a site that only a stick reaches decides the history; clones get main as of the last delivery, and pushes are refused"})
 	case n.Quorum.Unavailable() != nil && (s.Decisions > 0 || merging):
 		return append(all, n.leaderlessFinding(peers))
+	case n.isBlocked():
+		return append(all, n.blockedFinding())
 	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
 		return append(all, advise(api.LevelAct, "git", "clones have got no new edits for "+words.Duration(n.Main.Stalled())+", although "+s.Leader+" leads",
 			"run  erwik doctor  on "+strings.Join(s.Voters, ", ")+", and look for full disks and incomplete files"))

@@ -49,7 +49,9 @@ func UnmetFindings(addresses []string) []api.Finding {
 func (n *Node) joinFinding(h *cluster.Health) api.Finding {
 	switch {
 	case h.JoinError == nil && h.Ready:
-		if ready, reason := n.Ready(); !ready {
+		if ready, reason := n.Ready(); !ready && n.Store.Losses().Now().Access {
+			return advise(api.LevelNote, "ready", "the node is not ready: "+reason, "see saves")
+		} else if !ready {
 			return advise(api.LevelNote, "ready", "the node is not ready: "+reason, "wait a moment")
 		}
 		return api.Finding{Level: api.LevelOK, About: "ready", Text: "the node is ready"}
@@ -156,7 +158,7 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 		r.Do = "saves use the other route. For a direct link: " + dialAdvice(failure)
 	default:
 		r.Text = fmt.Sprintf("%s for %s; its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)))
-		r.Level, r.Do = api.LevelAct, dialAdvice(failure)+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
+		r.Level, r.Do = api.LevelAct, dialAdvice(failure)+movedAdvice+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
 		mayAnswer := !errors.Is(failure, cause.ErrOtherKey)
 		if p.State == mesh.StateUnreachable && api.Seconds(p.GoneFor) < lagTolerance && mayAnswer {
 			r.Level, r.Do = api.LevelNote, "wait a moment"

@@ -46,6 +46,9 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) erro
 		why := "this node is still copying the wiki"
 		plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{"later edits"}, Why: why, Expected: true})
 	}
+	if loss := n.store.Losses().Now(); loss.Commits > 0 {
+		plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{"lost saves"}, Why: "the node is damaged; see erwik doctor"})
+	}
 	return n.store.BackupWith(ctx, w, func(ctx context.Context) (storage.Supplement, error) {
 		for _, p := range n.parts() {
 			if p.backup == nil {
@@ -100,7 +103,7 @@ type RestoreOptions struct {
 // Restore makes the data directory dir from a backup.
 func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) (storage.Backup, error) {
 	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState, capability.BirthMark}}
-	options.Set = append(options.Set, folder.Restored(), storage.State{Name: restoredState, Value: []byte{1}})
+	options.Set = append(options.Set, folder.Restored(), storage.State{Name: restoredState, Value: []byte{1}}, storage.State{Name: backupDirState})
 	if o.EndLogins {
 		options.Set = append(options.Set, directory.EndLogins())
 	}

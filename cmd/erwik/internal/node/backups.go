@@ -37,8 +37,9 @@ func (n *Node) startBackups() error {
 		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Data: data, Outdated: n.erasures.outdates,
 		Known:   func() map[string]bool { return knownNodes(n.store) },
 		Copying: func() bool { return n.member.Copying() != nil || n.access.Directory.Waiting() || n.restore.lasts() },
-		Empty:   func() bool { return n.store.Stats().Commits == 0 },
-		Write:   func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, n.cfg.Backups.Messages) },
+		Lost:    func() bool { return n.store.Stats().Regressed }, Memory: backupMemory{n.store},
+		Empty: func() bool { return n.store.Stats().Commits == 0 },
+		Write: func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, n.cfg.Backups.Messages) },
 		Verify: func(r io.Reader) (int, error) {
 			about, err := storage.CheckBackup(r)
 			return about.Incomplete, err
@@ -58,4 +59,34 @@ func knownNodes(store *storage.Store) map[string]bool {
 		known[log.Node.Short()] = true
 	}
 	return known
+}
+
+// backupDirState names the stored directory of the last scheduled backup. A restore clears it: the machine may be another.
+const backupDirState = "node/backup-dir"
+
+// backupMemory implements [backup.Memory].
+type backupMemory struct{ store *storage.Store }
+
+func (m backupMemory) LastDir() string {
+	stored, _ := m.store.ReadState(backupDirState) // the store reports its own failures
+	if len(stored) == 0 {
+		return ""
+	}
+	return string(stored[0].Value)
+}
+
+func (m backupMemory) SetLastDir(dir string) error {
+	if m.store.DiskFull() {
+		return storage.ErrDiskFull
+	}
+	return m.store.PutState(storage.State{Name: backupDirState, Value: []byte(dir)})
+}
+
+// bestBackup returns the scheduled backup to repair from, or "".
+func bestBackup(backups *backup.Schedule) string {
+	if backups == nil || backups.Best() == "" {
+		return ""
+	}
+	file, _ := filepath.Abs(backups.Best()) // doctor can do without
+	return file
 }

@@ -145,10 +145,17 @@ func ExplainData(dir string, err error) error {
 		return err
 	case errors.Is(err, syscall.ENOTDIR):
 		return fmt.Errorf("data directory %s: not a directory; choose another with --data", dir)
+	case errors.As(err, &path) && hasNode(dir): // another directory would be a new, open wiki
+		return fmt.Errorf("lock data directory %s: %w; make it writable, or move all of it to a disk that is", dir, path)
 	case errors.As(err, &path):
 		return fmt.Errorf("lock data directory %s: %w; choose another with --data", dir, path)
 	}
 	return cause.Mark(fmt.Errorf("data directory %s: in use by another erwik; stop it, or choose another with --data", dir), storage.ErrLocked)
+}
+
+func hasNode(dir string) bool {
+	_, err := storage.ReadNodeID(dir)
+	return !errors.Is(err, os.ErrNotExist)
 }
 
 // pageName returns the name of a page or file for events, or "".

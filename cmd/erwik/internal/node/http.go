@@ -54,7 +54,8 @@ func (n *Node) routes() []route.Route {
 func (n *Node) operatorRoutes() []route.Route {
 	operated := &operator.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Folders: n.folders,
-		Restrictions: n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
+		ShutOutVisitors: n.access.Rules.ShutOutVisitors,
+		Restrictions:    n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
 	}
 	return operated.Routes()
 }
@@ -62,6 +63,9 @@ func (n *Node) operatorRoutes() []route.Route {
 // openWiki opens the pages, on which other features build. mountWiki adds those features to it.
 func (n *Node) openWiki() (err error) {
 	s := &n.cfg
+	if err := dropOutdatedIndex(n.store, n.searchDir()); err != nil {
+		return err
+	}
 	n.urls = publicurl.Open(n.facts(replicated.KindURLs))
 	n.wiki, err = wiki.Open(server.Config{
 		Store: n.store, SearchDir: n.searchDir(), DataDir: absolute(s.Data), Logger: n.log,
@@ -105,6 +109,9 @@ func (n *Node) serveRemoteSaves() error {
 // Ready reports whether the node may be used, and otherwise why not.
 func (n *Node) Ready() (ready bool, reason string) {
 	ready, err := n.member.Ready()
+	if n.store.Losses().Now().Access {
+		return false, "accounts, access rules or erasures may be lost"
+	}
 	if ready && n.access.Directory.Waiting() {
 		return false, "copying the access rules"
 	}
@@ -126,7 +133,7 @@ func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
 		ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: uniqueNames{n.member}.NameOf,
-		DialSelf: n.cfg.dialSelf, Ready: n.Ready, Brief: !thorough,
+		DialSelf: n.cfg.dialSelf, Ready: n.Ready, Brief: !thorough, Backup: bestBackup(n.backups),
 	}
 	d := examined.Diagnose(ctx)
 	for _, p := range n.parts() {

@@ -61,7 +61,7 @@ func (n *Node) parts() []part {
 		// Package doctor examines the store, the mesh, git and the folders, and package storage backs up the store.
 		{
 			name:    "store",
-			entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "incoming", "chunks", "mark", "pool", "repair", "damaged"},
+			entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "pebble.sort", "incoming", "chunks", "mark", "vector", "pool", "repair", "damaged"},
 			forget:  n.store.Purge,
 		},
 		{name: "mesh", entries: []string{addressName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens"},
@@ -78,7 +78,7 @@ func (n *Node) parts() []part {
 		{
 			name:     "files",
 			check:    func(ctx context.Context) { n.files.Check(ctx) },
-			findings: func() []api.Finding { return n.files.Findings() },
+			findings: func() []api.Finding { return n.files.Findings(bestBackup(n.backups)) },
 		}, {
 			name:      "access",
 			entries:   []string{journal.FileName},

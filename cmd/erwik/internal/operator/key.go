@@ -32,8 +32,11 @@ func ReadKey(dir string) (string, error) {
 		return "", fmt.Errorf("read operator key: %w", err)
 	}
 	key := strings.TrimSpace(string(text))
-	if len(key) < 32 {
+	if len(key) < 32 || strings.ContainsFunc(key, isUnsendable) {
 		return "", fmt.Errorf("operator key %s: damaged; delete the file, and the node creates a new one", path)
 	}
 	return key, nil
 }
+
+// isUnsendable reports whether HTTP allows a character in no header.
+func isUnsendable(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f }

@@ -1,5 +1,5 @@
 // Package operator serves the calls that only the operator of a node may make: bans, removals, the recovery of the
-// quorum, and decisions about synced folders. It also keeps the key by which the operator is known.
+// quorum, repairs, and decisions about synced folders. It also keeps the key by which the operator is known.
 package operator
 
 import (
@@ -35,6 +35,8 @@ type Node struct {
 	Folders []*folder.Folder
 	// Restrictions returns the access rules that restrict reading.
 	Restrictions func() ([]route.Restriction, error)
+	// ShutOutVisitors closes all folders that visitors can read, and returns them.
+	ShutOutVisitors func(context.Context, route.Identity) ([]string, error)
 	// ForgetWarning says what is lost with a node, or is empty.
 	ForgetWarning func(storage.NodeID) string
 }
@@ -49,6 +51,8 @@ func (n *Node) Routes() []route.Route {
 		operatorRoute("network/unban", "Revokes the bans of a node.", onNode(n.Member.Unban)),
 		operatorRoute("network/forget", "Removes a node that will not come back.", aboutNode(n.onForget)),
 		operatorRoute("network/recover", "Starts a new quorum after most voters were lost.", route.Returns(n.onRecover)),
+		operatorRoute("repair", "Takes lost saves and attachments from a backup.", route.Returns(n.onRepair).Accepts(route.Media("application/octet-stream"))),
+		operatorRoute("repair/accept-loss", "Goes on without the saves that are lost.", route.Returns(n.onAcceptLoss)),
 	}
 }
 
@@ -135,7 +139,7 @@ func (n *Node) onRecover(c route.Call) (api.Empty, error) {
 			return api.Empty{}, err
 		}
 	}
-	if !n.Quorum.IsLost() { // also if the voters have returned meanwhile
+	if !n.Quorum.IsLost() && !n.cannotAdvance() { // also if the voters have returned meanwhile
 		return api.Empty{}, refuse("there is nothing to do; erwik doctor lists problems",
 			"recover: nothing is lost; enough of the nodes that agree on the history for git can be reached")
 	}

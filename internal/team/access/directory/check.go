@@ -14,6 +14,8 @@ import (
 
 // The refusals of callers who have no rights at present.
 var (
+	errLost = route.Refuse(http.StatusServiceUnavailable, "damaged", "use another node, or ask the operator to run: erwik doctor",
+		"this node has lost data, and stays closed until it is repaired")
 	ErrAwaiting = route.Refuse(http.StatusServiceUnavailable, "joining",
 		"try again in a moment, or use another node; a node without a network needs the next stick",
 		"this node is still copying the access rules")

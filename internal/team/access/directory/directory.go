@@ -188,10 +188,10 @@ func (d *Directory) maintain(ctx context.Context) {
 	})
 }
 
-// announceExpiry outdates a state that is overdue.
+// announceExpiry outdates a state that is overdue, or from before the begin or end of a loss.
 func (d *Directory) announceExpiry() {
 	s := d.folded.Load()
-	if s != nil && s.isOverdue(d.cfg.Clock) && s.until == d.Changed() {
+	if s != nil && (s.isOverdue(d.cfg.Clock) || s.lost != d.cfg.Store.Losses().Now().Access) && s.until == d.Changed() {
 		d.announceChange()
 	}
 }

@@ -107,6 +107,8 @@ func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message jso
 		switch {
 		case err != nil:
 			return err
+		case !theirs.Restricted && d.cfg.Store.Losses().Now().Rules: // it would serve the pages without them
+			return errors.New("one node has lost access rules; first do there what erwik doctor says")
 		case ours.Restricted && theirs.Outdated || theirs.Restricted && ours.Outdated:
 			return errors.New("one wiki has access rules, and the other has nodes that cannot enforce them; upgrade those first")
 		case ours.Guarded && theirs.Unguarded || theirs.Guarded && ours.Unguarded:
@@ -190,5 +192,17 @@ func (d *Directory) Waiting() bool {
 	return err != nil || s.Awaiting()
 }
 
-// Awaiting reports whether this node lacks records that a join has named. It must serve nothing until it has them.
-func (s *State) Awaiting() bool { return len(s.awaited) > 0 }
+// Awaiting reports whether this node lacks records that a join has named, or that it has lost. It must serve nothing
+// until it has them.
+func (s *State) Awaiting() bool { return len(s.awaited) > 0 || s.lost }
+
+// WhyAwaiting returns the refusal of a node that is [State.Awaiting].
+func (s *State) WhyAwaiting() error {
+	if s.lost {
+		return errLost
+	}
+	return ErrAwaiting
+}
+
+// HasLost reports whether damage is a reason for [State.Awaiting].
+func (s *State) HasLost() bool { return s.lost }

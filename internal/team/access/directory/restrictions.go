@@ -14,8 +14,8 @@ import (
 // Restrictions implements [route.Restrictions]. A removed rule counts if its folder now follows a closed parent.
 func (d *Directory) Restrictions() ([]route.Restriction, error) {
 	return Read(d, func(s *State) (all []route.Restriction, err error) {
-		if len(s.awaited) > 0 {
-			return nil, ErrAwaiting
+		if s.Awaiting() {
+			return nil, s.WhyAwaiting()
 		}
 		for _, folder := range slices.Sorted(maps.Keys(s.rules)) {
 			if _, r := s.RuleOf(folder); r.Read.MetBy([]string{Everyone}) {

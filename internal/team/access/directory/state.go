@@ -61,6 +61,7 @@ type State struct {
 
 	hadUsers bool   // even if all are removed
 	awaited  []mark // records without which this node serves nothing
+	lost     bool   // records may be missing after damage, with the same effect
 
 	revoked []func(context.Context) error // each writes what remains of a record after a ban
 	until   <-chan struct{}               // closed when the state is outdated
@@ -68,7 +69,7 @@ type State struct {
 
 // load returns the current state. The caller holds folding.
 func (d *Directory) load() (*State, error) {
-	members := d.cfg.Store.Members()
+	members, lost := d.cfg.Store.Members(), d.cfg.Store.Losses().Now().Access
 	awaited, err := d.awaited() // first, so that all that counts as arrived is read below
 	if err != nil {
 		return nil, err
@@ -77,9 +78,9 @@ func (d *Directory) load() (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Members, s.awaited = members, awaited
+	s.Members, s.awaited, s.lost = members, awaited, lost
 	s.Restricted = len(s.rules) > 0 || len(s.awaited) > 0
-	s.HasAccounts = s.Restricted || len(s.users) > 0 || d.cfg.SingleSignOn
+	s.HasAccounts = s.Restricted || len(s.users) > 0 || d.cfg.SingleSignOn || lost
 	return &s, nil
 }
 
@@ -157,7 +158,11 @@ func (d *Directory) AwaitsAdmin(s *State) bool {
 
 // Findings reports records that this node lacks, and users whom a partition has given the same name.
 func (s *State) Findings() (all []api.Finding) {
-	if s.Awaiting() {
+	if !s.Awaiting() && !s.HasAdmin() && (s.hadUsers || s.Restricted) {
+		all = append(all, Finding(api.LevelNote, "no user is an admin, so only the operator can manage this wiki",
+			"to change that:  erwik user add NAME --role admin --data DIR"))
+	}
+	if len(s.awaited) > 0 {
 		all = append(all, Finding(api.LevelAct, "this node serves nothing until it has the access rules",
 			"wait; if the node that it joined is lost, join another with a new token. If an older release has restored that node with --as-new, upgrade it. "+
 				"A node without a network gets them with the next stick"))

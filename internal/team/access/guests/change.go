@@ -67,7 +67,7 @@ func (svc *Service) put(ctx context.Context, s *directory.State, by route.Princi
 func checkMaker(s *directory.State, by route.Principal, page string) error {
 	switch {
 	case s.Awaiting():
-		return directory.ErrAwaiting
+		return s.WhyAwaiting()
 	case s.Sharing.NoGuests:
 		return errForbidden
 	case !rules.MayShare(s, by, page):

@@ -41,7 +41,7 @@ func (svc *Service) Login(ctx context.Context, client Client, name, plain string
 func (svc *Service) authenticate(ctx context.Context, s *directory.State, client Client, name, plain string) (user string, err error) {
 	switch {
 	case s.Awaiting():
-		return "", directory.ErrAwaiting
+		return "", s.WhyAwaiting()
 	case s.Settings.NoPasswords:
 		return "", ErrNoPasswords
 	}

@@ -121,7 +121,7 @@ func (svc *Service) prepareParent(ctx context.Context, s *directory.State, by ro
 
 func (svc *Service) checkEmpty(s *directory.State, parent string) error {
 	if s.Awaiting() {
-		return directory.ErrAwaiting
+		return s.WhyAwaiting()
 	}
 	holds, err := svc.wiki.Holds(parent)
 	if err != nil {

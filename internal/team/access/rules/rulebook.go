@@ -32,8 +32,8 @@ func (svc *Service) Rulebook(by route.Principal) (route.Rulebook, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.Awaiting() {
-		return nil, directory.ErrAwaiting
+	if s.Awaiting() && !(s.HasLost() && by.Can(route.Operate)) { // the operator may have to correct them
+		return nil, s.WhyAwaiting()
 	}
 	return svc.rulebookOf(svc.policyOf(s), by), nil
 }

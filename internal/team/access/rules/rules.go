@@ -73,6 +73,30 @@ func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by r
 	return svc.putRule(ctx, svc.policyOf(s), by, "", directory.Rule{Read: users, Write: users, Own: true})
 }
 
+// ShutOutVisitors gives to users what everyone has, in the whole wiki. It returns the folders whose rules it has changed.
+// It is for a wiki that has had rules, so it activates nothing.
+func (svc *Service) ShutOutVisitors(ctx context.Context, by route.Identity) (closed []string, err error) {
+	visitor := []string{directory.Everyone}
+	err = svc.change(func(s policy) error {
+		for _, folder := range slices.Compact(append([]string{""}, s.RulesIn("")...)) {
+			_, r := s.RuleOf(folder)
+			if !r.Read.MetBy(visitor) {
+				continue
+			}
+			r.Read, r.Own = directory.Condition{{directory.Users}}, true
+			if r.Write.MetBy(visitor) {
+				r.Write = r.Read
+			}
+			if err := svc.putRule(ctx, s, by, folder, r); err != nil {
+				return err
+			}
+			closed = append(closed, directory.ShownFolder(folder))
+		}
+		return nil
+	})
+	return closed, err
+}
+
 func (svc *Service) putRule(ctx context.Context, s policy, by route.Identity, folder string, r directory.Rule) error {
 	shown := s.describeRule(folder, r)
 	return svc.dir.PutRule(ctx, folder, r, audit.Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))

@@ -39,7 +39,7 @@ func (svc *Service) warnAboutClaim(c Claims, claim, why string) {
 func (svc *Service) saveUser(ctx context.Context, s *directory.State, c Claims) (id string, err error) {
 	switch {
 	case s.Awaiting():
-		return "", directory.ErrAwaiting
+		return "", s.WhyAwaiting()
 	case svc.dir.Doubts().Joining: // an account would make the join fail
 		return "", directory.ErrJoining
 	case c.Subject == "" || len(c.Subject) > directory.MaxSubject || !utf8.ValidString(c.Subject):

@@ -1,0 +1,98 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/credential"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+func repairCommand(a *app) *cobra.Command {
+	accept := false
+	c := a.calling(credential.Operator, &cobra.Command{
+		Use: "repair [BACKUP]", Short: "Take what a running node has lost from a backup", Args: cobra.MaximumNArgs(1),
+		Long: `Give a running node the saves and attachments that it has lost, from a backup of any node
+of its wiki. Later saves stay, and bans and erasures hold. It can be repeated with other
+backups. The exit status is 1 while something is still missing.
+
+If no backup and no other node has the rest, --accept-loss ends the wait. Removed users
+may then be back, and users may read what a lost rule had closed. So first correct what
+"erwik user ls" and "erwik access ls" show. If access rules are lost, it also shuts visitors
+out of the whole wiki, until you open it again.`,
+	}, func(call adminCall) (err error) {
+		switch {
+		case accept == (len(call.args) == 1):
+			return usageError{errors.New("repair: name a backup, or give --accept-loss")}
+		case accept:
+			err = acceptLoss(call)
+		default:
+			err = repairFrom(call, call.args[0])
+		}
+		if apiclient.IsUnknownRoute(err) {
+			return errors.New("this node is too old for a repair; upgrade it")
+		}
+		return err
+	})
+	c.Flags().BoolVar(&accept, "accept-loss", false, "go on without the saves that are still missing")
+	return c
+}
+
+func repairFrom(call adminCall, name string) error {
+	from := call.stdin
+	if name != "-" {
+		file, err := os.Open(name)
+		if err != nil {
+			return fmt.Errorf("repair: %w", err)
+		}
+		defer file.Close()
+		from = file
+	}
+	bar := call.byteProgress(-1, "reading")
+	done, raw, err := apiclient.Do[api.Repaired](call.ctx, call.client, apiclient.Request{
+		Method: http.MethodPost, Path: apiclient.Prefix + "repair", Body: io.TeeReader(from, bar), Length: -1, ContentType: "application/octet-stream",
+	})
+	bar.Finish()
+	if err != nil {
+		return err
+	}
+	if done.Left > 0 {
+		call.printWarnings([]string{"not taken, as part of another wiki or for lack of earlier ones: " + words.Count(done.Left, "commit")})
+	}
+	err = call.print(raw, "took %s and %s of attachments from the backup\n", words.Count(done.Commits, "commit"), words.Size(uint64(done.FileBytes)))
+	switch {
+	case err != nil:
+		return err
+	case done.Missing > 0:
+		return fmt.Errorf("still missing: up to %s. Try another backup, or go on without them:  erwik repair --accept-loss --data DIR",
+			words.Count(done.Missing, "commit"))
+	case done.Incomplete > 0:
+		return fmt.Errorf("still incomplete: %s. Try another backup, or see:  erwik doctor --data DIR", words.Count(done.Incomplete, "file revision"))
+	}
+	return nil
+}
+
+func acceptLoss(call adminCall) error {
+	loss, raw, err := apiclient.Send[api.AcceptedLoss](call.ctx, call.client, http.MethodPost, "repair/accept-loss", api.Empty{})
+	if err != nil {
+		return err
+	}
+	if loss.Commits == 0 {
+		return call.print(raw, "no saves are missing\n")
+	}
+	if len(loss.Closed) > 0 {
+		call.printWarnings([]string{"access rules were lost, so these folders are now closed to visitors: " + strings.Join(loss.Closed, ", ")})
+	}
+	if loss.Access {
+		call.printWarnings([]string{"changes of accounts and rules, and erasures, may be undone. Check:  erwik user ls  and  erwik access ls"})
+	}
+	return call.print(raw, "the node goes on without up to %s; see what is left to do:  erwik doctor --data DIR\n", words.Count(loss.Commits, "commit"))
+}

@@ -1,0 +1,271 @@
+package storage
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/reach"
+)
+
+// A database can lose commits without an error: Pebble cuts a damaged write-ahead log, and a folder can be replaced by
+// an older one. Logs only grow, also under bans and erasures. So a log that ends earlier than it once did has lost some.
+
+const (
+	vectorName = "vector"
+	// lossState holds the entries of that file which the database does not reach. So a backup has them, and its
+	// restore does not pass for a wiki without rules.
+	lossState = "storage/loss"
+
+	// Every program that opens a store must classify these alike, so they are no settings.
+	accessRecords   = ".erwik/records/access-"
+	ruleRecords     = accessRecords + "rule/"
+	activityRecords = accessRecords + "activity/" // only for the audit log
+	erasureRecords  = ".erwik/records/erasure/"
+)
+
+// Loss describes the commits that a store has held, and lacks now.
+type Loss struct {
+	Commits uint64 // those behind the first gap of each log, so also the detached ones
+	Access  bool   // accounts, access rules or erasures may be among them
+	Rules   bool   // access rules may be among them
+}
+
+// Losses compares a store with what it has held. It is safe for concurrent use, but not inside a watcher.
+type Losses struct {
+	s     *Store
+	lasts atomic.Bool // short is not empty
+
+	// publisher.mu guards the rest.
+	held *reach.File
+	mark *datadir.HighWaterFile // older releases know only this
+	// short has the logs that end before their entry. The zero log stands for rules of which only "format" knows.
+	short    map[LogID]bool
+	versions map[[sha256.Size]byte]bool // of the records about access. Logs repeat them, and a lost copy opens nothing
+	hasRule  bool
+}
+
+// Losses returns the store's knowledge of lost commits.
+func (s *Store) Losses() *Losses { return s.losses }
+
+// openLosses runs before anybody else uses the store.
+func openLosses(s *Store) (*Losses, error) {
+	l := &Losses{s: s, short: map[LogID]bool{}, versions: map[[sha256.Size]byte]bool{}}
+	l.held = reach.Open(s.fs, filepath.Join(s.cfg.Dir, vectorName))
+	stored, err := s.get(append([]byte{keyState}, lossState...))
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		return nil, err
+	}
+	reach.Each(stored, func(_ int64, log LogID, e reach.End) { l.raise(log, e) })
+	if err := l.noteDatabase(); err != nil {
+		return nil, err
+	}
+	var newest datadir.HighWater
+	if l.mark, newest, err = datadir.OpenHighWater(s.fs, s.cfg.Dir); err != nil {
+		return nil, err
+	}
+	isGuess := l.expect(newest.Log, newest.Sequence)
+	if s.repaired != nil {
+		isGuess = isGuess || len(l.held.Ends) == 0
+		for log, sequence := range s.repaired.held {
+			isGuess = l.expect(log, sequence) || isGuess
+		}
+	}
+	if isGuess && !l.hasRule && datadir.IsRestricted(s.fs, s.cfg.Dir) {
+		l.raise(LogID{}, reach.End{Last: 1, Access: 1, Rule: 1})
+	}
+	if err := l.compare(stored); err != nil {
+		return nil, errors.Join(err, l.close())
+	}
+	return l, nil
+}
+
+func (l *Losses) close() error { return errors.Join(l.held.Close(), l.mark.Close()) }
+
+func (l *Losses) raise(log LogID, to reach.End) { l.held.Set(log, l.held.Ends[log].Max(to)) }
+
+// noteDatabase adds what the database holds. The file may be new, or an older release may have run since.
+func (l *Losses) noteDatabase() error {
+	s := l.s
+	for log, at := range s.pub.vector {
+		if s.mu.branches[log].first.IsZero() {
+			l.raise(log, reach.End{Last: at.Sequence})
+		}
+	}
+	return errors.Join(l.noteRecords(accessRecords), l.noteRecords(erasureRecords))
+}
+
+// noteRecords reads the records below a prefix. The entries of each path precede its contents.
+func (l *Losses) noteRecords(prefix string) error {
+	entries := map[uint64]*Commit{}
+	return l.s.scan(pathKey(nil, keyPage, prefix), func(key, value []byte) error {
+		if len(key) < 10 {
+			return nil
+		}
+		arrival := binary.BigEndian.Uint64(key[len(key)-8:])
+		if key[len(key)-9] == partEntry {
+			entries[arrival], _ = format.ParseEntry(value) // the scrub reports damage
+			return nil
+		}
+		c := entries[arrival]
+		delete(entries, arrival)
+		if c != nil && c.Sequence <= l.s.pub.vector[c.Log].Sequence { // not a detached one, whose gap may be accepted
+			l.note(c, value)
+		}
+		return nil
+	})
+}
+
+// note adds a durable commit.
+func (l *Losses) note(c *Commit, content []byte) {
+	end := reach.End{Last: c.Sequence}
+	if decidesAccess(c.Path) {
+		version := sha256.Sum256(content)
+		if !l.versions[version] {
+			l.versions[version], end.Access = true, c.Sequence
+		}
+		if strings.HasPrefix(c.Path, ruleRecords) {
+			l.hasRule, end.Rule = true, end.Access
+		}
+	}
+	l.raise(c.Log, end)
+}
+
+func decidesAccess(path string) bool {
+	return strings.HasPrefix(path, accessRecords) && !strings.HasPrefix(path, activityRecords) || strings.HasPrefix(path, erasureRecords)
+}
+
+// noteBatch records durable commits, without a sync.
+func (l *Losses) noteBatch(commits []Committed) {
+	var own *Commit
+	for _, c := range commits {
+		l.note(c.Commit, c.Content)
+		if c.Own {
+			own = c.Commit
+		}
+	}
+	err := l.held.Write()
+	if own != nil {
+		err = errors.Join(err, l.mark.Write(datadir.HighWater{Log: own.Log, Sequence: own.Sequence, Hash: own.Hash}))
+	}
+	if err != nil {
+		l.s.log.Error("high-water mark not written", "err", err)
+	}
+}
+
+// expect adds a sequence that only another trace knows, and reports whether it is news. In a wiki with rules, commits
+// of an unknown kind may be rules.
+func (l *Losses) expect(log LogID, sequence uint64) bool {
+	if sequence <= l.held.Ends[log].Last || l.s.pub.vector[log].Closed {
+		return false
+	}
+	end := reach.End{Last: sequence}
+	if datadir.IsRestricted(l.s.fs, l.s.cfg.Dir) {
+		end.Access, end.Rule = sequence, sequence
+	}
+	l.raise(log, end)
+	return true
+}
+
+// Expect tells of commits that this node has held, by the word of data that was derived from them.
+func (l *Losses) Expect(places ...LogPlace) error {
+	unlock := l.lock()
+	for _, at := range places {
+		l.expect(at.Log, at.Sequence)
+	}
+	unlock()
+	return l.compare(nil)
+}
+
+func (l *Losses) lock() (unlock func()) {
+	l.s.mu.Lock()
+	l.s.pub.mu.Lock()
+	return func() {
+		l.s.pub.mu.Unlock()
+		l.s.mu.Unlock()
+	}
+}
+
+// compare finds the short logs, and records them. stored is the present value of lossState.
+func (l *Losses) compare(stored []byte) error {
+	unlock := l.lock()
+	for log := range l.held.Ends {
+		l.short[log] = true
+	}
+	loss := l.sum()
+	var entries []byte
+	for _, log := range slices.SortedFunc(maps.Keys(l.short), LogID.Compare) {
+		entries = reach.Append(entries, log, l.held.Ends[log])
+	}
+	if !l.s.readOnly {
+		l.noteBatch(nil)
+	}
+	unlock()
+	if loss.Commits > 0 {
+		l.s.log.Error("acknowledged saves are missing from the database; see: erwik doctor", "commits", loss.Commits, "access", loss.Access)
+	}
+	if l.s.readOnly || bytes.Equal(entries, stored) {
+		return nil
+	}
+	return l.s.PutState(State{lossState, entries})
+}
+
+// sum drops the logs that are whole again, and describes the others. The caller holds both locks.
+func (l *Losses) sum() (loss Loss) {
+	for log := range l.short {
+		held, at := l.held.Ends[log], l.s.pub.vector[log]
+		if v := l.s.mu.revocations[log.Node]; v.banned { // nobody has to send revoked commits back
+			held = held.UpTo(v.upTo[log])
+		}
+		// After a fork, the sequences of the branches cannot be compared.
+		if at.Sequence >= held.Last || at.Closed || log.IsZero() && l.hasRule {
+			delete(l.short, log)
+			continue
+		}
+		loss.Commits += held.Last - at.Sequence
+		loss.Access = loss.Access || at.Sequence < held.Access
+		loss.Rules = loss.Rules || at.Sequence < held.Rule
+	}
+	l.lasts.Store(len(l.short) > 0)
+	return loss
+}
+
+// Now returns what is missing. While nothing is, it takes no lock.
+func (l *Losses) Now() Loss {
+	if !l.lasts.Load() {
+		return Loss{}
+	}
+	defer l.lock()()
+	loss := l.sum()
+	if loss.Commits == 0 {
+		l.s.log.Info("missing saves are back")
+	}
+	return loss
+}
+
+// Accept ends the wait for what is missing. It may still arrive.
+func (l *Losses) Accept() error {
+	s := l.s
+	if !s.beginCall() {
+		return ErrClosed
+	}
+	defer s.endCall()
+	if err := s.PutState(State{Name: lossState}); err != nil {
+		return err
+	}
+	s.saveMembersCopy() // or a repair would bring that value back
+	defer l.lock()()
+	for log := range l.short {
+		l.held.Set(log, l.held.Ends[log].UpTo(s.pub.vector[log].Sequence))
+	}
+	l.sum()
+	return errors.Join(l.mark.Write(datadir.HighWater{}), l.mark.Write(datadir.HighWater{}), l.held.Sync()) // the mark has two slots
+}
