@@ -54,6 +54,7 @@ type singleDrill struct {
 	files     map[string]string // name → content
 	safe      map[string]bool   // the pages and files that a backup has, or that were saved after the harm
 	removed   string            // the token of a removed user, until the operator accepts a loss
+	mayLose   bool              // the database was harmed
 	done      map[string]bool   // the remedies so far
 }
 
@@ -190,6 +191,7 @@ func (d *singleDrill) strike() {
 		}
 	}
 	harm, turn := harms[d.seed%len(harms)], d.seed%100/len(harms)
+	d.mayLose = turn == 0 || turn >= len(entries)
 	if turn < len(entries) {
 		harm(entries[turn])
 		return
@@ -234,7 +236,7 @@ func (d *singleDrill) damage(entry string) {
 	})
 }
 
-// rewrite changes one file of an entry, if any has content. Of two that it draws, it takes the larger.
+// rewrite changes one file of an entry, if any has content. Of four that it draws, it takes the largest.
 func (d *singleDrill) rewrite(entry, how string, change func(content []byte, at int) []byte) {
 	files := slices.DeleteFunc(filesWithContent(d.t, d.m.Dir), func(file string) bool { return !strings.HasPrefix(file+"/", entry+"/") })
 	if len(files) == 0 {
@@ -243,7 +245,7 @@ func (d *singleDrill) rewrite(entry, how string, change func(content []byte, at 
 	}
 	var file string
 	var content []byte
-	for range 2 {
+	for range 4 {
 		drawn := files[d.random.IntN(len(files))]
 		if other := harness.ContentOf(d.t, filepath.Join(d.m.Dir, drawn)); len(other) > len(content) {
 			file, content = drawn, other

@@ -66,6 +66,9 @@ func (d *singleDrill) mendAlone() {
 // follow runs the first command of the findings that it has not tried for them.
 func (d *singleDrill) follow(findings []finding) error {
 	for _, f := range findings {
+		if f.About == "saves" && !d.mayLose {
+			d.t.Fatalf("a false alarm: %s", f)
+		}
 		for _, command := range commandsIn(f.Do) {
 			if d.done[f.About+command] {
 				continue

@@ -49,6 +49,8 @@ func TestLostRuleOpensNothing(t *testing.T) {
 	}
 	n.Kill()
 	n.Start().AwaitReady().AwaitResponse("/HR/Pay.md", "salaries")
+	n.MustOperate("user", "rm", "ann")
+	n.AwaitFinding("the last admin was removed")
 }
 
 // TestNeighborEndsALoss: a member stays closed while it is alone, and needs no operator afterwards.

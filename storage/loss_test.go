@@ -69,7 +69,7 @@ func TestLossSaysWhatMayBeMissing(t *testing.T) {
 			wantLoss(t, restoredAsNew(t, s), want)
 			mustMerge(t, s, whole)
 			wantLoss(t, s, Loss{})
-			wantPages(t, "Later.md", s)
+			wantPages(t, "Later", s)
 			wantLoss(t, reopen(t, s), Loss{})
 		})
 	}
@@ -126,7 +126,7 @@ func TestBansHoldAndAreNoLoss(t *testing.T) {
 	if got := mustMerge(t, a, backup(t, b)); got.Commits != 1 {
 		t.Errorf("got %+v", got)
 	}
-	wantPages(t, "Early.md", a)
+	wantPages(t, "Early", a)
 	wantLoss(t, rolledBack(t, a, early), Loss{})
 }
 

@@ -83,7 +83,9 @@ func (c *contract) do(status int, method, path, body string) []byte {
 	r := httptest.NewRequest(method, "http://localhost"+path, strings.NewReader(body))
 	r.RemoteAddr = "127.0.0.1:1"
 	r.Header.Set("Authorization", "Bearer "+cmp.Or(c.token, c.node.operatorKey))
-	if body != "" {
+	if path == route.V1+"repair" {
+		r.Header.Set("Content-Type", "application/octet-stream")
+	} else if body != "" {
 		r.Header.Set("Content-Type", "application/json")
 	}
 	found, vars, err := c.router.FindRoute(r)
@@ -216,6 +218,8 @@ func TestOpenAPI(t *testing.T) {
 	c.do(400, "POST", "folder/confirm", "")
 	c.do(400, "POST", "folder/adopt", `{"dir": "/notes"}`)
 
+	c.do(200, "POST", "repair", string(c.do(200, "GET", "backup", "")))
+	c.do(200, "POST", "repair/accept-loss", "")
 	afterLoss := []string{"network/forget", "network/recover", "folder/confirm", "folder/restore", "folder/adopt"} // these need a lost node or file
 	for _, name := range c.untested {
 		if !slices.Contains(afterLoss, strings.TrimPrefix(name, "POST "+route.V1)) {

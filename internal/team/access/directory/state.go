@@ -60,6 +60,7 @@ type State struct {
 	nextExpiry time.Time           // zero if none will
 
 	hadUsers bool   // even if all are removed
+	hadAdmin bool   // likewise
 	awaited  []mark // records without which this node serves nothing
 	lost     bool   // records may be missing after damage, with the same effect
 
@@ -86,6 +87,7 @@ func (d *Directory) load() (*State, error) {
 
 func (s *State) index() {
 	for id, u := range s.users {
+		s.hadAdmin = s.hadAdmin || u.Role == api.RoleAdmin
 		if s.IsRemoved(id) || !slices.Contains(Roles, u.Role) {
 			delete(s.users, id)
 			id = ""
@@ -158,8 +160,8 @@ func (d *Directory) AwaitsAdmin(s *State) bool {
 
 // Findings reports records that this node lacks, and users whom a partition has given the same name.
 func (s *State) Findings() (all []api.Finding) {
-	if !s.Awaiting() && !s.HasAdmin() && (s.hadUsers || s.Restricted) {
-		all = append(all, Finding(api.LevelNote, "no user is an admin, so only the operator can manage this wiki",
+	if !s.Awaiting() && !s.HasAdmin() && s.hadAdmin {
+		all = append(all, Finding(api.LevelNote, "the last admin was removed, so only the operator can manage this wiki",
 			"to change that:  erwik user add NAME --role admin --data DIR"))
 	}
 	if len(s.awaited) > 0 {
