@@ -31,12 +31,12 @@ func TestLostRuleOpensNothing(t *testing.T) {
 	n.Restrict("HR", "users", "users")
 	n.Kill()
 	rollBack(n, open)
-	n.Start().AwaitFinding("serves only its operator")
+	n.Start().AwaitFinding("ACT +saves: .*serves only its operator")
 	for _, caller := range []string{"", token} {
 		harness.WantText(t, n.Exchange(caller, "GET", "/-/api/v1/pages/HR/Pay", ""), "503 ", `"damaged"`)
 	}
 	newcomer := harness.NewNode(t, "e2").Start("--join", n.Address)
-	newcomer.AwaitFinding("has lost access rules")
+	newcomer.AwaitFinding("ACT +join: .*has lost access rules")
 	newcomer.Kill()
 
 	n.Restrict("Board", "admins", "admins")
@@ -50,7 +50,7 @@ func TestLostRuleOpensNothing(t *testing.T) {
 	n.Kill()
 	n.Start().AwaitReady().AwaitResponse("/HR/Pay.md", "salaries")
 	n.MustOperate("user", "rm", "ann")
-	n.AwaitFinding("the last admin was removed")
+	n.AwaitFinding("note +access: the last admin was removed")
 }
 
 // TestNeighborEndsALoss: a member stays closed while it is alone, and needs no operator afterwards.
@@ -81,15 +81,30 @@ func TestGitAheadOfTheDatabase(t *testing.T) {
 	harness.AwaitSameMain(t, timing.Patience, map[string]string{"Two": "two\n"}, n)
 	n.Stop()
 	rollBack(n, early, "vector", "mark")
-	n.Start().AwaitFinding("acknowledged saves are missing")
-	n.AwaitFinding("last copy of lost pages")
+	n.Start().AwaitFinding("ACT +saves: acknowledged saves are missing")
+	n.AwaitFinding("note +disk: .*last copy of lost pages")
 	n.MustPut("Three", "three\n")
 	n.MustOperate("repair", "--accept-loss")
-	n.AwaitFinding("names saves that this node lacks")
+	n.AwaitFinding("ACT +git: .*names saves that this node lacks")
 	n.MustOperate("network", "recover")
 	harness.AwaitSameMain(t, timing.Patience, map[string]string{"One": "one\n", "Three": "three\n"}, n)
-	n.AwaitFinding("another history of main is not merged")
+	n.AwaitFinding("note +git: another history of main is not merged")
 	n.AwaitWell()
+}
+
+// TestLostPack: git goes on with the pages of a push whose commits are lost.
+//
+//suite:disk
+func TestLostPack(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.PushFiles("Pushed.md", "pushed\n")
+	n.MustPut("Later", "later\n")
+	n.Stop()
+	harness.NoError(t, os.RemoveAll(filepath.Join(n.Dir, "chunks")), os.RemoveAll(filepath.Join(n.Dir, "git")))
+	n.Start().AwaitFinding("ACT +git: .*names saves that this node lacks")
+	n.MustOperate("network", "recover")
+	harness.AwaitSameMain(t, timing.Patience, map[string]string{"Pushed": "pushed\n", "Later": "later\n"}, n)
 }
 
 // TestExchangedAddresses: each node starts at the former address of the next.

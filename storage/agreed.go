@@ -153,7 +153,8 @@ func (s *Store) Between(span Span, fn func(sequence uint64, r Revision) error) e
 }
 
 // Complete returns the last sequence of a span up to which this node has all commits, and all bytes of
-// their files, on its disk. It is span.After if the first one is missing.
+// their files, on its disk. It is span.After if the first one is missing. The pack of a push counts only at the end of
+// the span: no later save needs it, and nobody can upload or erase a lost one.
 func (s *Store) Complete(span Span) (uint64, error) {
 	end := min(span.UpTo, s.Position(span.Log).Sequence)
 	if !s.beginCall() {
@@ -168,7 +169,13 @@ func (s *Store) Complete(span Span) (uint64, error) {
 		if err != nil {
 			return 0, fmt.Errorf("log %s at %d: %w", span.Log, sequence, err)
 		}
-		if missing, err := s.hasPrefix(missingChunkKey(nil, at.arrival, 0)[:9]); err != nil || missing {
+		missing, err := s.hasPrefix(missingChunkKey(nil, at.arrival, 0)[:9])
+		if err == nil && missing && sequence < span.UpTo {
+			var where location
+			where, err = s.readLocation(at.hash)
+			missing = format.ListedPath(where.path)
+		}
+		if err != nil || missing {
 			return sequence - 1, err
 		}
 	}

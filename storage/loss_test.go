@@ -175,3 +175,26 @@ func TestMergeRefusesWrongFiles(t *testing.T) {
 		t.Errorf("another wiki: %+v", got)
 	}
 }
+
+func TestLostPackHoldsUpNoLaterSave(t *testing.T) {
+	s := newStore(t, "e1")
+	leak(t, s)
+	var manifest []byte
+	for _, r := range ownRecords(t, s) {
+		if r.Kind == KindFile {
+			manifest = r.Content
+		}
+	}
+	pack := mustSave(t, s, Draft{Kind: KindPush, Path: format.PushPath(Hash{1}), Content: manifest, Author: Ident{Name: "ann"}})[0]
+	mustSave(t, s, page("Later.md", "later"))
+	noError(t, s.fs.RemoveAll("/data/chunks"))
+	s = reopen(t, s)
+	_, err := s.RecheckChunks(pack.Hash)
+	noError(t, err)
+	at := pack.Sequence
+	for upTo, want := range map[uint64]uint64{at: at - 1, at + 1: at + 1} {
+		if got, err := s.Complete(Span{Log: pack.Log, After: at - 1, UpTo: upTo}); got != want || err != nil {
+			t.Errorf("up to %d: got %d, %v, want %d", upTo, got, err, want)
+		}
+	}
+}

@@ -34,7 +34,7 @@ func lossFindings(loss storage.Loss, alone bool, backup string) []api.Finding {
 
 // lostFileAdvice is the remedy for an attachment without its content.
 func lostFileAdvice(name, backup string) string {
-	return fmt.Sprintf("start a node that has them, upload the same content again, or take them from a backup:  %s  "+
+	return fmt.Sprintf("start a node that has them, upload the same content again (erwik file put), or take them from a backup:  %s  "+
 		"If one is lost for good, erase all its revisions, and git goes on:  erwik erase file %s --data DIR", repairCommand(backup), words.Quote(name))
 }
 

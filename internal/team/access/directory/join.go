@@ -40,6 +40,7 @@ type greeting struct {
 	Merge      bool           `json:"merge,omitempty"`
 	Guarded    bool           `json:"guarded,omitempty"`
 	Unguarded  bool           `json:"unguarded,omitempty"` // a member cannot enforce restrictions of logins
+	LostRules  bool           `json:"lost_rules,omitempty"`
 }
 
 // related reports whether both sides have the same accounts, as a restored backup and its mesh do.
@@ -72,7 +73,7 @@ func (d *Directory) greeting(s *State) (greeting, error) {
 	g := greeting{
 		Marks: slices.Clone(s.awaited), Accounts: len(s.rules)+len(s.users) > 0, Restricted: s.Restricted,
 		Outdated: !s.Restricted && outdated, Merge: d.cfg.MergeAccounts,
-		Guarded: s.Guarded, Unguarded: !s.Guarded && unguarded,
+		Guarded: s.Guarded, Unguarded: !s.Guarded && unguarded, LostRules: d.cfg.Store.Losses().Now().Rules,
 	}
 	logs, seen := map[storage.LogID][]*storage.Commit{}, map[record.ID]bool{}
 	err = d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, content []byte) error {
@@ -107,7 +108,7 @@ func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message jso
 		switch {
 		case err != nil:
 			return err
-		case !theirs.Restricted && d.cfg.Store.Losses().Now().Rules: // it would serve the pages without them
+		case ours.LostRules && !theirs.Restricted || theirs.LostRules && !ours.Restricted: // the other would serve closed pages
 			return errors.New("one node has lost access rules; first do there what erwik doctor says")
 		case ours.Restricted && theirs.Outdated || theirs.Restricted && ours.Outdated:
 			return errors.New("one wiki has access rules, and the other has nodes that cannot enforce them; upgrade those first")
