@@ -50,8 +50,8 @@ func TestNarrowerRightWins(t *testing.T) {
 			t.Errorf("ann is %s, and the removed user has %+v", role, r.Bearer(late))
 		}
 	}
-	if findings := c.Findings(); len(findings) != 3 {
-		t.Errorf("want a finding for each of three rules: %v", findings)
+	if findings := c.Findings(); len(findings) != 4 {
+		t.Errorf("want a finding for each of three rules, and one for the removed admin: %v", findings)
 	}
 	c.Restrict("Both", "ann")
 	c.WantReaders("Both", "ann")
