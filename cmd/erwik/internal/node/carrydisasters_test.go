@@ -1,7 +1,12 @@
 package node
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 )
@@ -10,7 +15,7 @@ import (
 
 func (d *carriedDrill) disasters() []func(*carriedPlace) {
 	return []func(*carriedPlace){
-		d.loseStick, d.findOldStick, d.neglect, d.restoreOlderBackup, d.losePlace, d.forgetTooEarly, d.setWrongClock,
+		d.loseStick, d.findOldStick, d.neglect, d.restoreOlderBackup, d.losePlace, d.forgetTooEarly, d.setWrongClock, d.harmDisk,
 	}
 }
 
@@ -58,6 +63,7 @@ func (d *carriedDrill) writeOff() {
 	for address, count := range lackedBy {
 		if count == len(d.places) {
 			d.t.Logf("%s was on no other disk", address)
+			d.writtenOff[address] = d.saved[address]
 			delete(d.saved, address)
 		}
 	}
@@ -94,4 +100,85 @@ func (d *carriedDrill) setWrongClock(p *carriedPlace) {
 	p.want(200, "GET", "doctor", "", "check the date on both machines")
 	other.want(200, "GET", "doctor", "", "check the date on both machines")
 	p.caller = p.withClock(0)
+}
+
+// harmDisk leaves out the keys and the format, whose remedies need no other node.
+func (d *carriedDrill) harmDisk(p *carriedPlace) {
+	d.mend()
+	cfg, earlier := p.node.cfg, d.t.TempDir()
+	p.stop()
+	d.must(os.CopyFS(earlier, os.DirFS(cfg.Data)))
+	p.caller = startAsOperator(d.t, cfg)
+	d.work()
+	lacked := len(d.missing(p))
+	p.stop()
+
+	entry := "pebble"
+	if others := []string{"chunks", "vector", "git", "quorum", "search", "mark", "pool"}; d.random.IntN(3) == 0 {
+		entry = others[d.random.IntN(len(others))]
+	}
+	d.t.Logf("== the disk of %s fails in %s", p, entry)
+	d.harm(filepath.Join(cfg.Data, entry), filepath.Join(earlier, entry))
+	p.caller = startAsOperator(d.t, cfg)
+	d.snoop(p)
+	_ = p.node.writeBackup(d.t.Context(), io.Discard, false) // the nightly backup meets the damage, if the start has not
+	d.restartIfDamaged(p)
+	if missing := d.missing(p); len(missing) > lacked && len(p.urgent()) == 0 {
+		d.t.Fatalf("all is well at %s, which lacks %s", p, missing)
+	}
+	d.writeOff()
+	d.mend()
+}
+
+func (d *carriedDrill) harm(path, earlier string) {
+	switch d.random.IntN(4) {
+	case 0:
+		d.t.Log("it is removed")
+		d.must(os.RemoveAll(path))
+	case 1:
+		d.t.Log("it is rolled back")
+		d.must(os.RemoveAll(path))
+		if err := os.Rename(earlier, path); !errors.Is(err, fs.ErrNotExist) {
+			d.must(err)
+		}
+	case 2:
+		d.t.Log("it is cut")
+		d.rewriteLargest(path, func(content []byte, at int) []byte { return content[:at] })
+	default:
+		d.t.Log("a bit flips")
+		d.rewriteLargest(path, func(content []byte, at int) []byte { return slices.Replace(content, at, at+1, content[at]^4) })
+	}
+}
+
+// rewriteLargest changes the largest file at or below a path, if there is one.
+func (d *carriedDrill) rewriteLargest(root string, change func(content []byte, at int) []byte) {
+	var largest string
+	var content []byte
+	d.must(filepath.WalkDir(root, func(path string, _ fs.DirEntry, _ error) error {
+		if found, err := os.ReadFile(path); err == nil && len(found) > len(content) {
+			largest, content = path, found
+		}
+		return nil
+	}))
+	at := int(d.random.Float64() * float64(len(content)))
+	if largest != "" {
+		d.must(errors.Join(os.Remove(largest), os.WriteFile(largest, change(content, at), 0o600))) // it may be read-only
+	}
+}
+
+// restartIfDamaged does what erwik serve does by itself.
+func (d *carriedDrill) restartIfDamaged(p *carriedPlace) {
+	if what := p.node.store.Damage().What; what != "" {
+		d.t.Logf("%s restarts: %s", p, what)
+		p.stop()
+		p.caller = startAsOperator(d.t, p.node.cfg)
+		d.snoop(p)
+	}
+}
+
+func (d *carriedDrill) must(err error) {
+	d.t.Helper()
+	if err != nil {
+		d.t.Fatal(err)
+	}
 }

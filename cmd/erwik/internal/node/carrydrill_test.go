@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -16,9 +17,11 @@ import (
 
 // TestCarriedDrill plays disasters on a closed wiki at three places that only sticks connect. The traveller does what
 // carry and doctor print. The seed fixes the disasters and the routes, but not the keys.
+//
+//suite:drill
 func TestCarriedDrill(t *testing.T) {
 	first := testsize.Setting(t, "ERWIK_DRILL_SEED", 0)
-	for i := range testsize.Setting(t, "ERWIK_DRILL_SEEDS", testsize.Pick(t, 2, 100)) {
+	for i := range testsize.Setting(t, "ERWIK_DRILL_SEEDS", testsize.Pick(t, 1, 100)) {
 		t.Run(fmt.Sprint(first+i), func(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
 				d := newCarriedDrill(t, first+i)
@@ -42,15 +45,16 @@ const (
 )
 
 type carriedDrill struct {
-	t        *testing.T
-	random   *rand.Rand
-	places   []*carriedPlace
-	lost     []string // the IDs of the nodes that are gone for good
-	stick    *testStick
-	drawer   []*testStick      // earlier contents of the stick
-	wantsAll bool              // the last visit has asked for --all
-	saved    map[string]string // address → text, of all saves that a surviving disk has had
-	saves    int
+	t          *testing.T
+	random     *rand.Rand
+	places     []*carriedPlace
+	lost       []string // the IDs of the nodes that are gone for good
+	stick      *testStick
+	drawer     []*testStick      // earlier contents of the stick
+	wantsAll   bool              // the last visit has asked for --all
+	saved      map[string]string // address → text, of all saves that a surviving disk has had
+	writtenOff map[string]string // the others
+	saves      int
 }
 
 type carriedPlace struct {
@@ -62,6 +66,7 @@ func (p *carriedPlace) String() string { return p.node.cfg.Name }
 
 func newCarriedDrill(t *testing.T, seed int) *carriedDrill {
 	d := &carriedDrill{t: t, random: rand.New(rand.NewPCG(uint64(seed), 0)), stick: newStick(), saved: map[string]string{}}
+	d.writtenOff = map[string]string{}
 	town := &carriedPlace{caller: startAsOperator(t, Config{Name: "town"})}
 	d.save(town) // it is older than its rule
 	town.addUser("ann", api.RoleAdmin)
@@ -71,7 +76,7 @@ func newCarriedDrill(t *testing.T, seed int) *carriedDrill {
 	d.found("village")
 	d.found("farm")
 	d.mend()
-	if seed%2 == 1 {
+	if seed%2 == 0 {
 		d.stick.room = smallStick
 	}
 	return d
@@ -123,6 +128,7 @@ func (d *carriedDrill) travel(among []*carriedPlace, visits int) {
 }
 
 func (d *carriedDrill) visit(p *carriedPlace) {
+	d.restartIfDamaged(p)
 	report, err := p.tryCarry(d.stick, api.CarryRequest{All: d.wantsAll})
 	said := strings.Join(slices.Concat(report.Warnings, report.Refusals), "; ")
 	if err != nil {
@@ -168,7 +174,7 @@ func (p *carriedPlace) urgent() []api.Finding {
 
 // mend goes round until each place has all saves and counts the others, and doctor asks for nothing.
 func (d *carriedDrill) mend() {
-	const rounds, patientRounds = 25, 12
+	const rounds, patientRounds = 25, 6
 	var problems []string
 	for round := range rounds {
 		for _, p := range d.places {
@@ -210,14 +216,28 @@ func (d *carriedDrill) follow(p *carriedPlace, f api.Finding, givesUp bool) {
 			d.forget(p, id)
 		}
 	}
-	if givesUp && strings.Contains(f.Do, "erwik network recover") {
+	if !givesUp {
+		return
+	}
+	if strings.Contains(f.Do, "erwik repair BACKUP") {
+		d.command(p, "repair", p.backups[len(p.backups)-1])
+	}
+	if strings.Contains(f.Do, "erwik repair --accept-loss") {
+		d.command(p, "repair/accept-loss", "")
+	}
+	if strings.Contains(f.Do, "erwik network recover") {
 		d.command(p, "network/recover", "")
+	}
+	for address, text := range d.writtenOff {
+		if strings.Contains(f.Do, "upload the same content again") && strings.Contains(f.Text, path.Base(address)) {
+			d.t.Logf("at %s: upload of %s: %d", p, address, p.send("PUT", address, text).Code)
+		}
 	}
 }
 
 // command may be refused, as when its reason has just ended. What counts is how the drill ends.
-func (d *carriedDrill) command(p *carriedPlace, path, body string) {
-	d.t.Logf("at %s: %s %s: %s", p, path, body, p.send("POST", path, body).Body)
+func (d *carriedDrill) command(p *carriedPlace, route, body string) {
+	d.t.Logf("at %s: %s: %s", p, route, p.send("POST", route, body).Body)
 }
 
 func (d *carriedDrill) forget(at *carriedPlace, id string) {
