@@ -188,11 +188,11 @@ func (v *visit) nameOf(node storage.NodeID) string {
 	if name := v.cfg.Mesh.NameOf(node); name != "" {
 		return name
 	}
-	return cmp.Or(admittedName(v.cfg.Store, node), node.Short())
+	return cmp.Or(AdmittedName(v.cfg.Store, node), node.Short())
 }
 
-// admittedName returns the name under which a node has joined, or "".
-func admittedName(store *storage.Store, node storage.NodeID) string {
+// AdmittedName returns the name under which a node has joined, or "".
+func AdmittedName(store *storage.Store, node storage.NodeID) string {
 	found, err := store.History(format.AdmissionPath(node), 0, 1)
 	if err != nil || len(found) == 0 {
 		return ""

@@ -5,6 +5,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/storage"
 )
 
 // carryTolerance is for how long no stick may come from a member before doctor mentions it.
@@ -23,4 +24,16 @@ func carriedReport(node api.Node, now time.Time) api.NeighborReport {
 		r.Do = carryAdvice + ". If it will not come back, run  erwik network forget " + words.Quote(node.Name) + " --data DIR"
 	}
 	return r
+}
+
+// lostUploads names the incomplete attachments that this node has acknowledged, if only a stick can bring them back.
+// Those of other nodes may just not have fitted on a stick yet.
+func (n *Node) lostUploads() []string {
+	if !n.Member.HasCarried() || len(n.Member.Reachable()) > 1 {
+		return nil
+	}
+	return incompleteWhere(n.Store, func(a storage.Arrival) bool {
+		found, err := n.Store.History(a.Path, a.Number+1, 1)
+		return err == nil && len(found) == 1 && found[0].Log.Node == n.Store.Node()
+	})
 }

@@ -172,14 +172,18 @@ func listed(names []string) string {
 }
 
 // incompleteNames returns the names of some attachments that lack chunks.
-func incompleteNames(store *storage.Store) (names []string) {
+func incompleteNames(store *storage.Store) []string {
+	return incompleteWhere(store, func(storage.Arrival) bool { return true })
+}
+
+func incompleteWhere(store *storage.Store, wanted func(storage.Arrival) bool) (names []string) {
 	missing, _ := store.MissingChunks(storage.MissingChunk{}, maxBroken) // the count stands without names
 	for _, chunk := range slices.CompactFunc(missing, func(a, b storage.MissingChunk) bool { return a.Arrival == b.Arrival }) {
 		arrivals, _, _ := store.Arrivals(chunk.Arrival-1, 1)
 		if len(arrivals) == 0 || arrivals[0].Number != chunk.Arrival {
 			continue
 		}
-		if name, isFile := page.FileOfPath(arrivals[0].Path); isFile {
+		if name, isFile := page.FileOfPath(arrivals[0].Path); isFile && wanted(arrivals[0]) {
 			names = append(names, string(name))
 		}
 	}

@@ -48,6 +48,10 @@ func (n *Node) incompleteFinding(count int) api.Finding {
 	case n.isAlone():
 		return advise(api.LevelAct, "files", text+"; git waits for them", lostFileAdvice(names[0], n.Backup))
 	}
+	if own := n.lostUploads(); len(own) > 0 {
+		return advise(api.LevelAct, "files", text+"; uploaded here, and lost since: "+listed(own),
+			"take a stick there and back. If that does not bring them, "+lostFileAdvice(own[0], n.Backup))
+	}
 	do := "wait"
 	if n.Member.HasCarried() {
 		do += ". Those of a carried member come with the next round trip of a stick"

@@ -111,6 +111,7 @@ func TestForgetTravelsUntilTheNodeReturns(t *testing.T) {
 		tour(stick, town, village)
 		mill, _ := village.addCarried("mill")
 		mill.wantCounted(farm, false)
+		wantSentence(t, []string{describedName(mill.node, farm.node.store.Node())}, "farm (")
 		village = restored(t, village, village.backup(), RestoreOptions{})
 		village.carry(old)
 		village.wantCounted(farm, false)
@@ -241,5 +242,23 @@ func TestEditsLeaveAfterAFailedIntake(t *testing.T) {
 		wantSentence(t, village.carry(stick).Refusals, "not all was taken in")
 		town.carry(stick)
 		town.want(200, "GET", "/Help.md", "", noise(1, 5000))
+	})
+}
+
+func TestCarriedPlaceSaysThatItLostAnUpload(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		town := startAsOperator(t, Config{Name: "town"})
+		village, stick := town.addCarried("village")
+		village.attach("ledger.csv")
+		tour(stick, village, town)
+		village.stop()
+		if err := os.RemoveAll(filepath.Join(village.node.cfg.Data, "chunks")); err != nil {
+			t.Fatal(err)
+		}
+		village = startAsOperator(t, village.node.cfg)
+		village.want(503, "GET", "/-/files/ledger.csv", "")
+		village.want(200, "GET", "doctor", "", "uploaded here, and lost since: ledger.csv")
+		tour(stick, village, town, village)
+		village.lacks("doctor", "lost since")
 	})
 }

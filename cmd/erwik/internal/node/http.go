@@ -26,6 +26,7 @@ import (
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
@@ -132,7 +133,7 @@ func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
-		ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: uniqueNames{n.member}.NameOf,
+		ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: func(id storage.NodeID) string { return describedName(n, id) },
 		DialSelf: n.cfg.dialSelf, Ready: n.Ready, Brief: !thorough, Backup: bestBackup(n.backups),
 	}
 	d := examined.Diagnose(ctx)

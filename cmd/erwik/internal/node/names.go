@@ -2,6 +2,7 @@ package node
 
 import (
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/operate/carry"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -16,4 +17,16 @@ func (m uniqueNames) NameOf(id storage.NodeID) string {
 		}
 	}
 	return id.Short()
+}
+
+// describedName also names a member that no list has, such as a forgotten one. Commands know that only by its ID.
+func describedName(n *Node, id storage.NodeID) string {
+	listed := uniqueNames{n.member}.NameOf(id)
+	if listed != id.Short() {
+		return listed
+	}
+	if name := carry.AdmittedName(n.store, id); name != "" {
+		return name + " (" + id.Short() + ")"
+	}
+	return listed
 }
