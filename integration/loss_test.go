@@ -69,6 +69,18 @@ func TestNeighborEndsALoss(t *testing.T) {
 	all[1].AwaitReady().AwaitStatus(401, "/-/api/v1/pages/Pay", "")
 }
 
+// TestFolderOutlastsALoss: its files are the last copy of the pages.
+func TestFolderOutlastsALoss(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1", "--folder", harness.SourceDir(t, "Notes.md", "only here\n")).Start()
+	n.AwaitResponse("/Notes.md", "only here")
+	n.Stop()
+	harness.NoError(t, os.RemoveAll(filepath.Join(n.Dir, "pebble")))
+	n.Start().AwaitFinding("note +folder .*not synced")
+	n.MustOperate("repair", "--accept-loss")
+	n.AwaitResponse("/Notes.md", "only here")
+}
+
 // TestGitAheadOfTheDatabase: only git and the quorum know of a lost save.
 //
 //suite:disk

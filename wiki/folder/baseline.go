@@ -2,6 +2,7 @@ package folder
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -155,6 +156,27 @@ func (n *baselines) uncheck() {
 		again := *e
 		again.checked = false
 		n.all[path] = &again
+	}
+}
+
+// dropLost forgets the revisions that the store has lost. Such a file may be the last copy of its page, so it must count
+// as new, and not as outdated.
+func (n *baselines) dropLost() {
+	isLost := func(heads []storage.Hash) bool {
+		return slices.ContainsFunc(heads, func(h storage.Hash) bool {
+			_, err := n.store.Revision(h)
+			return errors.Is(err, storage.ErrNotFound)
+		})
+	}
+	for _, e := range n.byFile() {
+		switch {
+		case isLost(e.Heads):
+			n.set(e.git, nil)
+		case slices.ContainsFunc(e.Older, isLost):
+			shorter := *e.baseline
+			shorter.Older = nil
+			n.set(e.git, &shorter)
+		}
 	}
 }
 

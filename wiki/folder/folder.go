@@ -131,6 +131,7 @@ func (f *Folder) start() {
 			return
 		}
 	}
+	f.baselines.dropLost()
 	position := f.cfg.Store.LastArrival()
 	rules := f.cfg.Rules.Changed()
 	defer f.cfg.Pages.Erasures().Watch(f.addErased)()

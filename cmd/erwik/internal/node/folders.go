@@ -89,7 +89,10 @@ func (n *Node) openFolders() error {
 	return nil
 }
 
-func (n *Node) readyForFolders() bool { return upToDate(n.member) && !n.access.Directory.Waiting() }
+func (n *Node) readyForFolders() bool {
+	awaitsRepair := n.store.Stats().Regressed && !n.cfg.DryRun // files would become pages without their history
+	return upToDate(n.member) && !n.access.Directory.Waiting() && !awaitsRepair
+}
 
 // heardNeighbor reports whether a neighbor is known to have all commits of this node, or there is no other member.
 func heardNeighbor(member *cluster.Node, store *storage.Store) bool {
