@@ -60,7 +60,7 @@ renames, and is suspended while the page has fewer readers than now.`,
 		a.printWarnings(link.Warnings)
 		return a.print(raw, "%s\n", link.URL)
 	})
-	add.Flags().DurationVar(&ttl, "ttl", 30*24*time.Hour, "how long the link works, up to 8760h")
+	add.Flags().DurationVar(&ttl, "ttl", 30*24*time.Hour, "how long the link works, up to 365d")
 	return add
 }
 

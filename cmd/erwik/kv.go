@@ -65,6 +65,7 @@ func (a *app) kvPut() *cobra.Command {
 		Args: keyFirst(cobra.ExactArgs(3)),
 	}
 	ttl := c.Flags().String("ttl", "", "keep it only in the cache, for a time such as 10s (default: durable)")
+	takeDays(c.Flags(), "ttl")
 	return a.forEditor(c, func(c adminCall) error {
 		key, raw, err := apiclient.Do[api.Key](c.ctx, c.client, apiclient.Request{
 			Method: http.MethodPut, Path: apiclient.Prefix + keyPath(c.args), Query: url.Values{"ttl": {*ttl}}, Body: a.payload(c.args[2]),

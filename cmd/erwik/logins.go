@@ -46,6 +46,7 @@ With --yes alone, it changes none, and lets users set up a second factor.`,
 	groups := f.StringSlice("sign-up-group", nil, "single sign-on adds only people with such a group; '' is any")
 	invited := f.Bool("invited-only", false, "single sign-on adds nobody; --invited-only=false undoes that")
 	groupLifetime := f.String("group-lifetime", "", "`duration` after which claimed groups expire; 0 is never")
+	takeDays(f, "lifetime", "idle-timeout", "group-lifetime")
 	var confirmed bool
 	confirmFlag(f, &confirmed)
 	return a.forAdmin(c, func(c adminCall) error {

@@ -117,6 +117,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.webhookCommand(), a.mailCommand(), a.settingsCommand(), a.togetherCommand(), a.mcpCommand())
 	root.AddCommand(a.topicCommand(), a.kvCommand(), a.eraseCommand(), repairCommand(a))
 	addHelp(root)
+	takeDaysEverywhere(root)
 	return root
 }
 

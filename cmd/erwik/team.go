@@ -46,6 +46,7 @@ func (a *app) pageUndo() *cobra.Command {
 	})
 	c.Flags().StringVar(&request.By, "by", "", "the author, as the history names them")
 	c.Flags().StringVar(&since, "since", "", "a time such as 2026-03-01, \"2026-03-01 14:30\" or RFC 3339, or a duration such as 2h")
+	takeDays(c.Flags(), "since")
 	c.Flags().BoolVar(&request.Confirm, "yes", false, "also take back what gives text wider readers")
 	c.Flags().BoolVar(&request.DryRun, "dry-run", false, "only print what would change")
 	c.Flags().StringVar(&request.Author, "author", author(a.getenv), "your name in the history (ERWIK_AUTHOR)")

@@ -134,6 +134,7 @@ func (a *app) printMessages(events message.Events, count uint) (cursor string, e
 func (a *app) topicKeep() *cobra.Command {
 	c := &cobra.Command{Use: "keep SUBJECT", Short: "Keep the messages of a subject for late subscribers", Args: subjectFirst(1)}
 	age := c.Flags().String("for", "24h", "how long a message is kept")
+	takeDays(c.Flags(), "for")
 	size := c.Flags().String("max-bytes", "64MiB", "how much is kept of what one node has received; the oldest messages go first")
 	off := c.Flags().Bool("off", false, "stop keeping the subject")
 	return a.forEditor(c, func(c adminCall) error {

@@ -217,6 +217,7 @@ Otherwise the link resets the password of an existing user. It ends that user's 
 	c.Flags().StringVar((*string)(&request.Role), "role", "", "add the user as reader, editor or admin")
 	c.Flags().StringVar(&request.DisplayName, "display-name", "", "what people call the new user, in any script")
 	c.Flags().StringVar(&request.TTL, "ttl", "72h", "validity of the link")
+	takeDays(c.Flags(), "ttl")
 	return c
 }
 
@@ -231,7 +232,8 @@ func (a *app) userToken() *cobra.Command {
 	f := c.Flags()
 	f.Int64Var(&request.Spend, "spend", 0, "credits that it may spend in all (default: none)")
 	f.StringVar(&request.Scope, "scope", "", "read, write or admin (default: what the role allows)")
-	f.StringVar(&request.TTL, "ttl", "", "validity, such as 720h (default: until it is revoked)")
+	f.StringVar(&request.TTL, "ttl", "", "validity, such as 30d (default: until it is revoked)")
+	takeDays(f, "ttl")
 	f.StringVar(&request.Label, "label", "", "what the token is for")
 	f.StringArrayVar(&request.Subjects, "subject", nil, "limit messages and storage to this subject, such as 'orders.>'; repeatable")
 	f.StringArrayVar(&request.Buckets, "bucket", nil, "limit messages and storage to this bucket; repeatable")

@@ -39,6 +39,15 @@ type Belonging struct {
 	Opens bool
 }
 
+// Contents is what the readers of a page or folder get besides its present text.
+type Contents struct {
+	Pages, Files []string // below it
+	Gone         []string // deleted or renamed ones, whose revisions stay
+	Revisions    int      // that are not current
+	Comments     int
+	Partial      bool // a limit has ended the count
+}
+
 // IsClosed reports whether a name is kept from the wiki's ordinary readers, who are those of its top. If only admins
 // read there, that holds for all but public names.
 func IsClosed(rules Rulebook, name string) bool {

@@ -37,6 +37,8 @@ type Rulebook interface {
 	// Keep plans a copy of the rule that a name has of its own, unless the new name has one. If the caller could
 	// set it, it holds as it is; otherwise it only narrows, as those of Follow do.
 	Keep(from, to string) (planned bool, err error)
+	// Narrow plans a rule for a name that has none. It only shuts out those whom the own rule of from does not let read.
+	Narrow(from, to string) error
 	// Hide plans that an old name, and all below it, is closed to those who may not read the new one.
 	Hide(old, renamed string) error
 	// Save writes what was planned. Each later save of this node follows it in the log.

@@ -10,6 +10,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
@@ -264,7 +265,11 @@ func (h *Handler) DeletePage(w http.ResponseWriter, r *http.Request) error {
 	if err := server.SetBase(&e, base); err != nil {
 		return err
 	}
-	return h.saveJSON(w, r, e)
+	warning, err := h.Readers.DeletionWarning(i18n.English, name, name)
+	if err != nil {
+		return err
+	}
+	return h.saveWithWarning(w, r, e, warning)
 }
 
 // Move serves POST move.

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"strings"
@@ -200,10 +201,10 @@ func (l *links) Exists(name string) bool {
 // Page implements markdown.Links.
 func (l *links) Page() string { return string(l.from) }
 
-// Read implements markdown.Links.
+// Read implements markdown.Links. It follows a rename, as the address of the name does.
 func (l *links) Read(ctx context.Context, name string) (markdown.Source, error) {
-	found := page.Name(name)
-	l.trace.Pages.Add(stamp.Heads, name)
+	found := cmp.Or(l.catalog.pages.RenamedTo(page.Name(name)), page.Name(name))
+	l.trace.Pages.Add(stamp.Heads, string(found))
 	version := l.catalog.pages.Version(found) // an edit after this line makes it outdated
 	p, err := l.catalog.pages.Page(ctx, found)
 	if err != nil {

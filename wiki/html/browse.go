@@ -363,7 +363,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	if !p.Live && below == 0 || p.Starter {
 		return page.ErrNoPage
 	}
-	show := &web.Move{Chrome: h.pageChrome(r, name, "move"), Base: JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}
+	show := screens.Rename{MoveData: &web.Move{Chrome: h.pageChrome(r, name, "move"), Base: JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}}
 	show.Chrome.Asks = true
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {
@@ -371,6 +371,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](last.why); ok {
 		show.Confirm, show.Attachments, show.CanHide = true, change.Attachments, change.CanHide
+		show.KeepsRule = len(change.Changes) == 0 && len(change.BeyondFolder) > 0
 	}
 	if readers, err := h.Readers.Plan(); err == nil {
 		show.HasRule = p.Live && readers.HasRule(string(name))
@@ -378,6 +379,8 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 	if last.form != nil {
 		show.LeavesRule, show.LeavesBelow = !last.form.Has("rule"), !last.form.Has("below")
 	}
+	chosen := newName{from: name, to: to, withRule: show.HasRule && !show.LeavesRule, withBelow: p.Live && below > 0 && !show.LeavesBelow}
+	show.Readers, show.Asked = chosen.readers(h), chosen.boxes()
 	links, next, err := h.Catalog.Backlinks(r.Context(), string(name), "", shownUpdated)
 	if err != nil {
 		return err
@@ -390,5 +393,5 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Nam
 		show.MoreUpdated = h.Lang.T("And more.")
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, status, h.Web, screens.Move(show))
+	return screens.Respond(w, r, status, h.Web, show)
 }

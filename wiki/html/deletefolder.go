@@ -30,8 +30,11 @@ func (h *Handler) deleteFolderPage(w http.ResponseWriter, r *http.Request, name 
 		Chrome: h.questionChrome(r, name, "delete"), What: h.pagesAndFiles(len(d.Pages), d.Files), Kept: d.Kept, Digest: d.Digest(),
 		Items: api.Map(d.Pages[:min(len(d.Pages), shownDeleted)], h.pageItem), More: max(0, len(d.Pages)-shownDeleted),
 	}
+	if show.Notices, err = guestNotices(h, name, d.Pages...); err != nil {
+		return err
+	}
 	if status == http.StatusConflict {
-		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("Not deleted yet: the folder has changed since you opened this list.")}}
+		show.Notices = append(show.Notices, web.Notice{Class: "warn", Text: h.Lang.T("Not deleted yet: the folder has changed since you opened this list.")})
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, status, h.Web, show)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/internal/rename"
@@ -46,17 +45,16 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, name pag
 		}
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
+	chosen := newName{from: name, to: to, isCopy: true, withRule: show.HasRule && !show.LeavesRule}
+	show.Readers, show.Asked = chosen.readers(h), chosen.boxes()
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, status, h.Web, show)
 }
 
 // duplicate serves the answer.
 func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit, form url.Values) error {
-	to := strings.TrimSpace(form.Get("to"))
-	if strings.HasSuffix(to, "/") {
-		to += e.Name.Title()
-	}
-	request := rename.CopyRequest{From: e.Name, Author: e.Author, WithRule: form.Has("rule"), Confirm: form.Get("confirm") == to}
+	to := newNameIn(form, e.Name, true).to
+	request := rename.CopyRequest{From: e.Name, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, to)}
 	var redirected []page.Name
 	_, err := h.Save(w, r, func() (_ page.Saved, err error) {
 		request.To, err = page.ParseName(to)

@@ -285,7 +285,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 		}
 		err := h.rename(w, r, catalog.Move{
 			From: f.moved(), To: to, Base: e.Base, UpdateLinks: !f.values.Has("keep_links"), Retitle: true, Author: e.Author, Summary: e.Summary,
-			Confirm: f.values.Get("confirm") == to, Attachments: f.values.Has("attachments"), CloseOld: f.values.Has("close_old"),
+			Confirm: isConfirmed(f.values, to), Attachments: f.values.Has("attachments"), CloseOld: f.values.Has("close_old"),
 			WithRule: f.values.Has("rule"),
 		})
 		if h.whyNotMoved(err, to) != nil {

@@ -57,6 +57,8 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return h.editPage(w, r, name)
 	case query.Has("delete"):
 		return h.deletePage(w, r, name, http.StatusOK)
+	case query.Has("readers") && (query.Has("duplicate") || query.Has("move")):
+		return sendReaders(h, w, query, name)
 	case query.Has("duplicate"):
 		return h.duplicatePage(w, r, name, h.nameOfCopy(name), refusedMove{})
 	case query.Has("delete-folder"):
@@ -377,6 +379,11 @@ func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.N
 			Links: []web.Link{{URL: server.PageURL(name) + "?diff=", Text: h.Lang.T("See what changed")}},
 		}}
 	}
+	guests, err := guestNotices(h, name, name)
+	if err != nil {
+		return err
+	}
+	show.Notices = append(guests, show.Notices...)
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, status, h.Web, screens.Delete(show))
 }

@@ -141,11 +141,8 @@ func (e embeds) render(w util.BufWriter, _ []byte, node ast.Node, entering bool)
 // embedded returns the HTML of a page or of its part with a heading. It returns nil if the
 // part is missing or if a limit is reached.
 func (r *Renderer) embedded(s *renderState, page, heading string) []byte {
-	depth := 0
-	for outer := s; outer != nil; outer = outer.around {
-		if depth++; depth > maxEmbedDepth || outer.links.Page() == page {
-			return nil
-		}
+	if !s.mayEmbed(page) {
+		return nil
 	}
 	count := s.embedded
 	if count.steps -= costEmbed; count.steps < 0 {
@@ -155,7 +152,11 @@ func (r *Renderer) embedded(s *renderState, page, heading string) []byte {
 	if err != nil {
 		panic(abort{err})
 	}
+	page = source.Links.Page() // it may have been renamed
 	s.doc.Embedded[page] = source.Version
+	if !s.mayEmbed(page) {
+		return nil
+	}
 	count.pages++
 	inner := newState(s.budget.ctx, source.Links)
 	inner.around, inner.embedded, inner.part = s, count, heading
@@ -182,6 +183,17 @@ func (r *Renderer) embedded(s *renderState, page, heading string) []byte {
 	html = balance(out.Bytes())
 	count.bytes += len(html)
 	return html
+}
+
+// mayEmbed is false for a page that would lie too deep, or within itself.
+func (s *renderState) mayEmbed(page string) bool {
+	depth := 0
+	for outer := s; outer != nil; outer = outer.around {
+		if depth++; depth > maxEmbedDepth || outer.links.Page() == page {
+			return false
+		}
+	}
+	return true
 }
 
 // footnotePrefix begins the ids of the footnotes of an embedded page.

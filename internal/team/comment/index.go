@@ -274,3 +274,9 @@ func newest(sorted []*filed, since api.Moment, q api.ActivityQuery) (found []*fi
 	}
 	return found
 }
+
+// CountOn returns how many comments a page has, without deleted ones. It checks no rights.
+func (b *Board) CountOn(page string) (count int, err error) {
+	err = b.read(func(x index) { count = x.page(page).live })
+	return count, err
+}

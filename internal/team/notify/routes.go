@@ -80,6 +80,9 @@ func (s *Sender) addHook(c route.Call, request api.WebhookRequest) (api.Webhook,
 	}
 	shown := s.describeHook(strings.ToLower(rand.Text()[:10]), hook)
 	shown.Warnings = closedWarnings(rules, hook)
+	if route.IsLoopback(hook.Origin) && !route.IsLoopback(hook.URL) {
+		c.Warn("the links in its messages begin with " + hook.Origin + ", and so work only on this machine. For others, start the nodes with --url")
+	}
 	shown.Secret = "whsec_" + base64.StdEncoding.EncodeToString(hook.Key)
 	return shown, s.tableOf(hook).PutNoted(c.Context(), shown.ID, hook, hookNote(c, hookAdded, shown.ID, hook))
 }

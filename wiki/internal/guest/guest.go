@@ -128,6 +128,8 @@ func (v visit) readPage() (show screens.Guest, named map[string]bool, err error)
 		Heading: template.HTML(addresses.rewrite(doc.HeadingHTML)),
 		Body:    template.HTML(addresses.rewrite(doc.HTML)),
 		Lang:    property.Language(p.Text),
+
+		InConflict: p.Conflict,
 	}
 	return show, addresses.files, nil
 }

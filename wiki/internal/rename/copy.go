@@ -27,7 +27,7 @@ const (
 type CopyRequest struct {
 	From, To page.Name
 	Author   string
-	WithRule bool // the copy gets the rule that the original has of its own
+	WithRule bool // the rule that the original has of its own narrows the readers of the copy
 	Confirm  bool // it may have wider readers
 }
 
@@ -83,10 +83,8 @@ func newCopyPlan(ctx context.Context, w Wiki, r CopyRequest) (*copyPlan, error) 
 	if err := w.Links.Await(ctx); err != nil {
 		return nil, err
 	}
-	if r.WithRule {
-		if err := readers.Keep(p.from, p.to); err != nil {
-			return nil, err
-		}
+	if err := readers.Copy(p.from, p.to, r.WithRule); err != nil {
+		return nil, err
 	}
 	return p, p.nameFiles()
 }
@@ -164,7 +162,7 @@ func (p *copyPlan) checkReaders() error {
 	if len(gains)+len(webhooks) == 0 {
 		return nil
 	}
-	return &scoped.ChangeError{From: p.from, To: p.to, Changes: gains, Webhooks: webhooks}
+	return &scoped.ChangeError{From: p.from, To: p.to, Changes: gains, Webhooks: webhooks, Opened: p.opened()}
 }
 
 func (p *copyPlan) copyPage(ctx context.Context) (page.Step, error) {

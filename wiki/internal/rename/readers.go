@@ -39,13 +39,34 @@ func (p *plan) planReaders() (err error) {
 	if err := p.noteGuests(change); err != nil {
 		return err
 	}
+	change.Opened, change.BeyondFolder = p.opened(), p.beyondFolder()
 	p.change = change
-	mustAsk := changesReaders || len(change.GuestsReturn) > 0 || p.Interactive && len(change.Webhooks) > 0
+	mustAsk := changesReaders || len(change.GuestsReturn) > 0 || p.Interactive && len(change.Webhooks)+len(change.BeyondFolder) > 0
 	if p.Confirm || !mustAsk {
 		return nil
 	}
 	change.CanHide = !p.CloseOld && change.Narrows() && p.readers.MayHide() && p.checkVacated() == nil
 	return change
+}
+
+// opened returns what gains readers besides the page or file that the request names.
+func (p *plan) opened() []string {
+	var names []string
+	for from, to := range p.names {
+		if !p.isFile && from != p.from && p.readers.Widens(from, to) {
+			names = append(names, from)
+		}
+	}
+	return sortedBare(names)
+}
+
+// beyondFolder names whom a page's own rule lets into a place with another rule. People go by where a page lies.
+func (p *plan) beyondFolder() []string {
+	above := p.readers.Compare(page.Name(p.from).Folder(), page.Name(p.to).Folder())
+	if !p.readers.HasRule(p.from) || above.From == above.To {
+		return nil
+	}
+	return p.readers.BeyondFolder(p.to)
 }
 
 // noteGuests notes the pages whose guest links the move may suspend, or bring back.

@@ -7,7 +7,9 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // Outsiders knows who gets a text although no rule names them.
@@ -32,6 +34,25 @@ func (p *Plan) GuestLinks(name string) ([]api.GuestLink, error) {
 		return nil, nil
 	}
 	return p.readers.outsiders.GuestLinks(p.readers.by, name)
+}
+
+// DeletionWarning names the guest links that the deletion of some pages at or below a name would end, or is empty.
+func (r *Readers) DeletionWarning(lang i18n.Language, name page.Name, pages ...page.Name) (string, error) {
+	if r == nil || r.outsiders == nil {
+		return "", nil
+	}
+	links, err := r.outsiders.GuestLinks(r.by, string(name))
+	var ended []string
+	for _, l := range links {
+		if l.State != api.GuestLinkDeleted && slices.Contains(pages, page.Name(l.Page)) {
+			ended = append(ended, l.Page+" ("+l.ID+")")
+		}
+	}
+	if len(ended) == 0 {
+		return "", err
+	}
+	slices.Sort(ended)
+	return lang.T("these guest links end for good, even if you restore their pages: %s", list(lang, ended)), err
 }
 
 // hasGuests reports whether a link may show a page, or a file directly below it. Unknown counts as yes.

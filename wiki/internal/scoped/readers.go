@@ -158,13 +158,42 @@ func (p *Plan) Keep(from, to string) error {
 		return err
 	}
 	if occupied {
-		return &page.EditError{Field: "to", Why: "the page's rule would also hold for what is there already"}
+		return errOccupied()
 	}
 	planned, err := p.book.Keep(from, to)
 	if planned && !slices.Contains(p.copies, to) {
 		p.copies = append(p.copies, to)
 	}
 	return err
+}
+
+func errOccupied() error {
+	return &page.EditError{Field: "to", Why: "the page's rule would also hold for what is there already"}
+}
+
+// Copy plans the rule of a duplicate. That has the writers of its folder, and no other readers. With the original's rule,
+// it has only those among them who may read that.
+func (p *Plan) Copy(from, to string, withRule bool) error {
+	if p.book == nil {
+		return nil
+	}
+	occupied, err := p.readers.occupied(to)
+	switch {
+	case err != nil:
+		return err
+	case !occupied && len(p.BeyondFolder(to)) > 0:
+		return &page.EditError{Field: "to", Why: "it has an access rule that lets more people read than its folder does"}
+	case !withRule || !p.HasRule(from) || p.HasRule(to) || !p.Widens(from, to):
+		return nil
+	case occupied:
+		return errOccupied()
+	}
+	return p.book.Narrow(from, to)
+}
+
+// BeyondFolder names who may read a page, but not the folder in which it lies.
+func (p *Plan) BeyondFolder(name string) []string {
+	return p.Compare(page.Name(name).Folder(), name).Gain
 }
 
 // Copies returns the folders that get a rule by [Plan.Follow] and [Plan.Keep].
@@ -222,6 +251,10 @@ type ChangeError struct {
 	GuestsLeave, GuestsReturn []string
 	// Shared are files that would go to fewer readers, although pages that stay use them too.
 	Shared []string
+	// BeyondFolder names who may not read the new folder, and keeps the page by its own rule.
+	BeyondFolder []string
+	// Opened are the other pages and the files that gain readers.
+	Opened []string
 	// CanHide is whether the mover may close the old name.
 	CanHide bool
 }

@@ -62,6 +62,9 @@ func (e *ChangeError) summary(lang i18n.Language) string {
 		parts = append(parts, lang.T("%d more folders change", more))
 	}
 	parts = append(parts, e.sideEffects(lang)...)
+	if len(e.Changes) == 0 && len(e.BeyondFolder) > 0 {
+		return strings.Join(parts, "; ")
+	}
 	return lang.T("taking text from “%s” to “%s” changes who can read: %s", shown(e.From), shown(e.To), strings.Join(parts, "; "))
 }
 
@@ -70,6 +73,12 @@ func (e *ChangeError) sideEffects(lang i18n.Language) []string {
 	parts := api.Map(e.Webhooks, func(id string) string {
 		return lang.T("the webhook %s obeys no rules, and gets the page names, summaries and comments of “%s”", id, e.To)
 	})
+	if len(e.BeyondFolder) > 0 {
+		parts = append(parts, lang.T("its own rule keeps “%s” open to %s, who cannot read its new folder", e.To, people(lang, e.BeyondFolder)))
+	}
+	if len(e.Opened) > 0 {
+		parts = append(parts, lang.T("the new readers also get %s", list(lang, e.Opened)))
+	}
 	if len(e.GuestsLeave) > 0 {
 		parts = append(parts, lang.T("guest links may stop working for %s", list(lang, e.GuestsLeave)))
 	}

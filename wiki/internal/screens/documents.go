@@ -16,9 +16,25 @@ type Duplicate struct {
 	To                  string
 	Confirm             bool // the copy would have wider readers
 	HasRule, LeavesRule bool // as in [web.Move]
+	NewReaders
 }
 
 func (Duplicate) templateName() string { return "duplicate" }
+
+// NewReaders is what the forms for a new name say about access.
+type NewReaders struct {
+	Readers string // a sentence; empty without rules
+	Asked   string // the choices to which a confirmation refers
+}
+
+// Rename asks for the new name of a page or folder.
+type Rename struct {
+	*MoveData
+	NewReaders
+	KeepsRule bool // the question is whether the page stays more open than its new folder
+}
+
+func (Rename) templateName() string { return "rename" }
 
 // DeleteFolder asks whether to delete a folder.
 type DeleteFolder struct {

@@ -12,6 +12,7 @@ type Guest struct {
 	Heading, Body template.HTML // without a heading, the title is shown
 	Lang          string        // of the text, or empty
 	Advice        string        // in place of the text, if the link does not work
+	InConflict    bool
 }
 
 func (Guest) templateName() string { return "guest" }

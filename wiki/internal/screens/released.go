@@ -11,6 +11,7 @@ type (
 	FilesData    = web.Files
 	ListData     = web.List
 	MissingData  = web.Missing
+	MoveData     = web.Move
 	RecentData   = web.Recent
 )
 
@@ -22,7 +23,6 @@ var (
 	Conflict     = shownBy[*web.Conflict]("conflict")
 	Edit         = shownBy[*web.Edit]("edit")
 	Delete       = shownBy[*web.Delete]("delete")
-	Move         = shownBy[*web.Move]("move")
 	Confirm      = shownBy[*web.Confirm]("confirm")
 	NewPage      = shownBy[*web.NewPage]("new")
 	History      = shownBy[*web.History]("history")

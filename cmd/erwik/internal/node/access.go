@@ -114,7 +114,11 @@ func (n *Node) openAccessWeb() error {
 		Warnings: func(ctx context.Context, folder string) []string {
 			return append(survey.Warnings(ctx, folder), n.team.sender.Warnings(folder)...)
 		},
-		Belongings:  func(by route.Principal) route.Belongings { return n.wiki.For(by).Catalog.Belongings() },
+		Belongings: func(by route.Principal) route.Belongings { return n.wiki.For(by).Catalog.Belongings() },
+		Contents: func(folder string, isWanted func(string) bool) (route.Contents, error) {
+			return contentsOf(n, folder, isWanted)
+		},
+		Outside:     outside(n.Addr()),
 		Webhooks:    outsiders{n}.Webhooks,
 		Unconfirmed: receipts.Missing,
 	})

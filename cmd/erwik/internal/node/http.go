@@ -223,6 +223,16 @@ func (s *Config) names(certificate *https.Keeper) []string {
 	return slices.Compact(names)
 }
 
+// outside returns the host name of this machine, which is among the node's names, unless no other can reach its address.
+func outside(address net.Addr) route.Outside {
+	host, port, err := net.SplitHostPort(address.String())
+	name, nameErr := os.Hostname()
+	if err != nil || nameErr != nil || name == "localhost" || net.ParseIP(host).IsLoopback() {
+		return ""
+	}
+	return route.Outside(net.JoinHostPort(name, port))
+}
+
 // absolute returns the absolute path of a file, quoted for a shell.
 func absolute(path string) string {
 	if full, err := filepath.Abs(path); err == nil {

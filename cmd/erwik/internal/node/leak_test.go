@@ -30,6 +30,8 @@ import (
 //   - Others get them only under a name that the page's dialog lists, and that the responsible step has told of.
 //   - A webhook gets closed pages only if it was told of, and never if it skips them.
 //   - A guest gets the present text and its own files directly below it, while no reader has lost the page.
+//   - A copy has no reader whom its folder lacks, and only named ones whom the original lacks.
+//   - What is typed in a session goes to its page or nowhere, and reaches no writer who has lost that.
 //   - A node that keeps a lost right is named.
 //
 // More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100
@@ -53,7 +55,7 @@ func TestNoWordLeaks(t *testing.T) {
 // leakSteps is small, because each step reads all revisions so far.
 const leakSteps = 60
 
-// No rule or group names dan, so a page is closed if he cannot read it.
+// Only the top of the wiki is for dan, so a page is closed if he cannot read it.
 var leakPeople = []string{"ann", "bob", "cat", "dan", "visitors"}
 
 var leakWord = regexp.MustCompile(`word\d+x`)
@@ -117,8 +119,14 @@ func newLeakModel(t *testing.T, seed uint64) *leakModel {
 		}
 	}
 	first.want(204, "PATCH", "groups/crew", `{"add": ["ann"]}`)
-	first.restrict("/", "users", "users")
+	top := "users"
+	if seed%2 == 0 { // then a move into the crew's folder narrows, and widens to its future members
+		first.want(204, "PATCH", "groups/staff", `{"add": ["ann", "bob", "cat", "dan"]}`)
+		top = "@staff"
+	}
+	first.restrict("/", top, top)
 	first.restrict("Dc", "@crew", "@crew")
+	first.enableTogether()
 	m.must(first.node.store.Admit(t.Context(), second.node.store.Node(), "e2"))
 	m.must(second.node.store.Admit(t.Context(), first.node.store.Node(), "e1"))
 	m.exchange()

@@ -50,7 +50,7 @@ func (s *leakStep) run() {
 		s.create, s.edit, s.drop, s.uploadBeside, s.uploadMissing, s.comment, s.editComment, s.editComment,
 		s.rename, s.rename, s.rename, s.rename, s.renameFolder, s.renameFolder, s.setRule, s.setRule,
 		s.setRule, s.setRule, s.removeRule, s.removeRule,
-		s.changeGroup, s.addWebhook, s.addGuest,
+		s.changeGroup, s.addWebhook, s.addGuest, s.duplicate, s.duplicate, s.renameInSession, s.renameInSession,
 	})()
 }
 
@@ -127,7 +127,7 @@ func (s *leakStep) freeName() string {
 }
 
 func (s *leakStep) create() {
-	if len(s.pages) == 5 {
+	if len(s.pages) >= 5 {
 		s.comment()
 		return
 	}

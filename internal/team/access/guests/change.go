@@ -5,7 +5,9 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -128,6 +130,32 @@ func (svc *Service) SetSettings(ctx context.Context, by route.Identity, wanted a
 		sharing.NoGuests = !wanted.Allowed
 		return s.UpdateSharing(ctx, sharing, why)
 	})
+}
+
+// DropRemovedReaders takes removed users and groups out of the links that work. Call it before a rule changes: afterwards
+// nobody can tell whether they were shut out before their removal, which keeps a link suspended.
+func (svc *Service) DropRemovedReaders(ctx context.Context) error {
+	return svc.dir.Change(func(s *directory.State) error {
+		all, err := svc.all(s)
+		for id, l := range all {
+			if slices.ContainsFunc(slices.Concat(l.Readers...), s.IsRemoved) {
+				err = errors.Join(err, svc.dropRemovedReaders(ctx, s, id, l))
+			}
+		}
+		return err
+	})
+}
+
+func (svc *Service) dropRemovedReaders(ctx context.Context, s *directory.State, id string, l link) error {
+	if _, state, err := svc.locate(s, l); err != nil || state != api.GuestLinkActive {
+		return err
+	}
+	// As for a new link, since a node may get this version first.
+	if err := svc.dir.CarryRules(ctx, append(s.RulesIn(l.Page), l.Page)...); err != nil {
+		return err
+	}
+	l.Readers = rules.WithoutRemoved(s, l.Readers)
+	return svc.table.Put(ctx, id, l)
 }
 
 // endWithRights revokes the links whose makers a change has deprived of the right to make them. They work no longer

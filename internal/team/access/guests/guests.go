@@ -1,6 +1,6 @@
 // Package guests keeps the links that read one page without a login.
 //
-// A link's record never changes. It has the hash of the secret, a reference to the page, and who could read the page
+// A link's record has the hash of the secret, a reference to the page, and who could read the page
 // when the link was made. Each request compares that with the present, so a link also obeys the moves and rules of
 // nodes that know no guest links.
 package guests

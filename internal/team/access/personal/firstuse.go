@@ -45,5 +45,5 @@ func hidesTarget(r *http.Request) bool {
 	case route.V1 + "move", route.V1 + "import/items", route.V1 + "access/rules", "/-/files/":
 		return r.Method == http.MethodPost || r.Method == http.MethodPut
 	}
-	return r.URL.RawQuery == "move"
+	return r.URL.RawQuery == "move" || r.URL.RawQuery == "duplicate"
 }

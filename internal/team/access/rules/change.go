@@ -19,6 +19,8 @@ type Change struct {
 	Before, After route.Rulebook
 	// Gain and Lose name who gets and loses the right to read the folder; see [route.ReaderChange].
 	Gain, Lose []string
+	// Opens reports whether somebody gets the right to read a name. It is not safe for concurrent use.
+	Opens func(name string) bool
 
 	service  *Service
 	by       route.Principal
@@ -53,8 +55,22 @@ func (svc *Service) plan(by route.Principal, name string, fill func(policy, *Cha
 		_, before := s.RuleOf(folder)
 		_, after := next.RuleOf(folder)
 		c.Gain, c.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
+		c.Opens = opened(s, next)
 		return c, nil
 	})
+}
+
+func opened(present, next policy) func(name string) bool {
+	known := map[[2]string]bool{} // by the folders whose rules hold
+	return func(name string) bool {
+		from, before := present.RuleOf(name)
+		to, after := next.RuleOf(name)
+		folders := [2]string{from, to}
+		if _, found := known[folders]; !found {
+			known[folders] = len(present.gainers(before.Read, after.Read)) > 0
+		}
+		return known[folders]
+	}
 }
 
 // PlanRule plans to replace the rule of a folder.

@@ -8,9 +8,14 @@ import (
 )
 
 // ReadCondition returns who may read a name, for [Service.Narrowed]. Removed users and groups are left out.
-func ReadCondition(s *directory.State, name string) (readers directory.Condition) {
+func ReadCondition(s *directory.State, name string) directory.Condition {
 	_, r := s.RuleOf(name)
-	for _, list := range r.Read {
+	return WithoutRemoved(s, r.Read)
+}
+
+// WithoutRemoved returns a copy of a condition without removed users and groups.
+func WithoutRemoved(s *directory.State, c directory.Condition) (readers directory.Condition) {
+	for _, list := range c {
 		readers = append(readers, slices.DeleteFunc(slices.Clone(list), s.IsRemoved))
 	}
 	return readers

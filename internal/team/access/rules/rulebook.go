@@ -128,6 +128,18 @@ func (b *rulebook) Keep(from, to string) (planned bool, err error) {
 	return true, nil
 }
 
+func (b *rulebook) Narrow(from, to string) error {
+	if err := b.checkReserve(to); err != nil {
+		return err
+	}
+	readers := b.present.Rule(from).Read
+	if err := b.plan(to, directory.Rule{Read: readers, Write: readers}, from); err != nil {
+		return err
+	}
+	b.future = b.future.withRules(map[string]directory.Rule{to: b.planned[to].rule})
+	return nil
+}
+
 // checkReserve keeps the last rules for admins. Each rename leaves one behind, so an editor could take them all.
 func (b *rulebook) checkReserve(folder string) error {
 	if !b.by.Accounts || b.by.Can(route.Admin) {

@@ -58,7 +58,8 @@ func (h *Handler) inviteUser(c route.Call, form url.Values) (outcome, error) {
 func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (outcome, error) {
 	link, err := h.invite(c, request)
 	about := []any{request.Name, wording{c.Language()}.moment(link.Expires)}
-	return outcome{Done: i18n.Mark("Send this link to %s. It works once, until %s."), about: about, Secret: link.URL, Invitee: request.Name}, err
+	sent := outcome{Done: i18n.Mark("Send this link to %s. It works once, until %s."), about: about, Invitee: request.Name}
+	return sent.withLink(link.URL, h.Outside), err
 }
 
 // invitationLink is shown only once by the node, which does not keep it. So the form carries it to the next page.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/rules"
@@ -81,7 +82,12 @@ func (h *Handler) ruleRoutes() []route.Route {
 
 func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invitation, error) {
 	code, expires, err := h.Invitations.Invite(c.Context(), actor(c), request)
-	return api.Invitation{URL: h.linkTo(c.Origin(), code), Expires: expires}, err
+	if err != nil {
+		return api.Invitation{}, err
+	}
+	link := h.linkTo(c.Origin(), code)
+	c.Warn(api.Map(h.Outside.Notes(link), i18n.Message.String)...)
+	return api.Invitation{URL: link, Expires: expires}, nil
 }
 
 // linkTo returns the link with a code, at the public address if there is one.

@@ -47,6 +47,7 @@ func (h guestHandler) add(c route.Call, request api.GuestLinkRequest) (api.Guest
 	}
 	link, err := h.Guests.Add(c.Context(), c.Principal(), c.Origin(), request)
 	link.Warnings = api.Map(offer.Notes(), i18n.Message.String)
+	c.Warn(api.Map(h.Outside.Notes(link.URL), i18n.Message.String)...)
 	return link, err
 }
 
@@ -104,7 +105,7 @@ func (h guestHandler) section(c route.Call, folder string) (section guestSection
 func (h guestHandler) takeLink(c route.Call, form url.Values, page string) (outcome, error) {
 	link, err := h.Guests.Add(c.Context(), c.Principal(), c.Origin(), api.GuestLinkRequest{Page: page, TTL: form.Get("ttl")})
 	done := i18n.Mark("Copy the link now: it cannot be shown again. It works until %s.")
-	return outcome{Done: done, about: []any{wording{c.Language()}.moment(link.Expires)}, Secret: link.URL}, err
+	return outcome{Done: done, about: []any{wording{c.Language()}.moment(link.Expires)}}.withLink(link.URL, h.Outside), err
 }
 
 func (h guestHandler) takeRevocation(c route.Call, form url.Values) (outcome, error) {

@@ -37,10 +37,14 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 	if err != nil {
 		return api.Rule{}, err
 	}
+	gains, err := h.gainNotes(c, change)
+	if err != nil {
+		return api.Rule{}, err
+	}
 	rule, notes, err := h.apply(c, change, choices{
 		confirmed: request.Confirm, moveFiles: request.Attachments, openFiles: request.OpenFiles, closeOld: request.CloseOld,
 	})
-	rule.Warnings = append(rule.Warnings, api.Map(notes, i18n.Message.String)...)
+	rule.Warnings = append(rule.Warnings, api.Map(append(gains, notes...), i18n.Message.String)...)
 	return rule, err
 }
 
@@ -50,11 +54,15 @@ func (h *Handler) removeRule(c route.Call) error {
 	if err != nil {
 		return err
 	}
+	gains, err := h.gainNotes(c, change)
+	if err != nil {
+		return err
+	}
 	rule, notes, err := h.apply(c, change, choices{})
 	if err != nil {
 		return err
 	}
-	c.Warn(api.Map(append(removalNotes(change), notes...), i18n.Message.String)...)
+	c.Warn(api.Map(slices.Concat(removalNotes(change), gains, notes), i18n.Message.String)...)
 	c.Warn(rule.Warnings...)
 	return nil
 }
@@ -85,7 +93,11 @@ func (h *Handler) takeChange(c route.Call, form url.Values, change *rules.Change
 	if err != nil {
 		return outcome{}, err
 	}
-	notes := slices.Concat(guesses, removalNotes(change), revived)
+	gains, err := h.gainNotes(c, change)
+	if err != nil {
+		return outcome{}, err
+	}
+	notes := slices.Concat(guesses, removalNotes(change), gains, revived)
 	if len(notes) > 0 || found.hasNews() || len(change.Lose) > 0 && len(found.webhooks) > 0 {
 		if q := ask(form, notes, found); q != nil {
 			return outcome{Question: q}, nil
@@ -139,6 +151,9 @@ func ask(form url.Values, notes []i18n.Message, found survey) *question {
 
 // apply saves a change, and returns notes about the belongings that it has not reached.
 func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api.Rule, []i18n.Message, error) {
+	if err := h.Guests.DropRemovedReaders(c.Context()); err != nil {
+		return api.Rule{}, nil, err
+	}
 	rule, err := change.Save(c.Context(), chosen.confirmed)
 	if err != nil {
 		return rule, nil, err

@@ -27,6 +27,7 @@ type outcome struct {
 	Done     string // a message
 	about    []any  // its arguments
 	Secret   string // shown once, for copying
+	Better   string // the same link for other machines, if Secret leads to loopback
 	Invitee  string // whom Secret invites
 	Warnings []string
 	Notes    []i18n.Message // warnings with their keys
@@ -35,6 +36,15 @@ type outcome struct {
 	Recovery *recoveryCodes
 	Question *question
 	redirect string
+}
+
+// withLink shows a link that is meant for somebody else.
+func (o outcome) withLink(link string, outside route.Outside) outcome {
+	o.Secret, o.Better = link, outside.Better(link)
+	if o.Better == "" {
+		o.Notes = outside.Notes(link)
+	}
+	return o
 }
 
 // view is what a template gets.

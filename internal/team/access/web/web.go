@@ -38,6 +38,8 @@ type Config struct {
 	LogoutURL string
 	// URL is the public address for links. Empty: the address of the request.
 	URL string
+	// Outside is offered beside a link to loopback.
+	Outside route.Outside
 	// Site names the wiki in authenticator apps.
 	Site string
 	// EditToken is whether the node has a shared edit token.
@@ -46,6 +48,8 @@ type Config struct {
 	Warnings func(ctx context.Context, folder string) []string
 	// Belongings returns the wiki as a principal may use it.
 	Belongings func(by route.Principal) route.Belongings
+	// Contents counts what lies at and below a name, as far as it is wanted.
+	Contents func(folder string, isWanted func(name string) bool) (route.Contents, error)
 	// Webhooks returns those that also tell of closed pages.
 	Webhooks func() ([]route.Webhook, error)
 	// Unconfirmed names the members that are not known to have all that this node has written. It waits a moment.

@@ -1,0 +1,61 @@
+package node
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// maxCounted bounds the names, and the revisions, that a question about new readers counts.
+const maxCounted = 10_000
+
+// contentsOf counts what the rule of a page or folder governs, as far as it is wanted.
+func contentsOf(n *Node, folder string, isWanted func(name string) bool) (found route.Contents, err error) {
+	below, err := n.store.Paths(strings.TrimPrefix(folder+"/", "/"), "", maxCounted)
+	if err != nil {
+		return found, err
+	}
+	found.Partial = len(below) == maxCounted
+	for _, p := range append([]storage.PathHeads{{Path: folder + storage.PageSuffix}, {Path: folder}}, below...) {
+		name := pageName(p.Path)
+		if name == "" || !isWanted(name) {
+			continue
+		}
+		if err := addContents(n, &found, p.Path, folder); err != nil {
+			return found, err
+		}
+	}
+	return found, nil
+}
+
+func addContents(n *Node, found *route.Contents, path, folder string) error {
+	name := pageName(path)
+	limit := max(2, maxCounted-found.Revisions)
+	revisions, err := n.store.History(path, 0, limit)
+	if err != nil {
+		return err
+	}
+	found.Partial = found.Partial || len(revisions) == limit
+	revisions = slices.DeleteFunc(revisions, func(r storage.Revision) bool { return r.Erased || r.Kind == storage.KindDelete })
+	if len(revisions) == 0 {
+		return nil
+	}
+	bare, isFile := strings.CutPrefix(name, page.FilesFolder)
+	found.Revisions += len(revisions) - 1
+	switch {
+	case !n.wiki.Pages.Exists(name):
+		found.Gone = append(found.Gone, bare)
+		found.Revisions++
+	case bare == folder:
+	case isFile:
+		found.Files = append(found.Files, bare)
+	default:
+		found.Pages = append(found.Pages, name)
+	}
+	comments, err := n.team.comments.CountOn(name)
+	found.Comments += comments
+	return err
+}

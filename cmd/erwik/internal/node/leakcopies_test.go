@@ -1,0 +1,89 @@
+package node
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/coedit/coedittest"
+	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// duplicate copies a text without words, because each word has one page. Both get a new one afterwards.
+func (s *leakStep) duplicate() {
+	original, to := pick(s.model, s.pages), s.freeName()
+	files, err := s.site.store.Files(original.name+"/", "", 1)
+	s.must(err)
+	if len(s.pages) == 7 || len(files) > 0 {
+		return
+	}
+	text := s.root.want(200, "GET", "/"+original.name+".md", "")
+	s.root.overwrite(original.name, "template\n")
+	form := formIn(s.root.want(200, "GET", "/"+original.name+"?duplicate", ""))
+	form.Set("action", "duplicate")
+	form.Set("to", to)
+	form.Del("rule")
+	if s.random.IntN(4) > 0 {
+		form.Set("rule", "on")
+	}
+	w := s.send("POST", "/"+original.name, form.Encode())
+	if w.Code == http.StatusConflict {
+		s.said = notesIn(w.Body.String())
+		form.Set("confirm", to)
+		w = s.send("POST", "/"+original.name, form.Encode())
+	}
+	s.root.overwrite(original.name, text)
+	s.rewrite(original, "")
+	if w.Code < http.StatusBadRequest {
+		s.addCopy(&leakPage{name: to, readers: original.readers})
+	}
+}
+
+func (s *leakStep) addCopy(p *leakPage) {
+	ofFolder := s.readersAt(s.site, url.QueryEscape("/"+page.Name(p.name).Folder()))
+	isOccupied, err := s.site.store.Files(p.name+"/", "", 1)
+	s.must(err)
+	if more := without(s.readersAt(s.site, p.name), ofFolder); len(more) > 0 && len(isOccupied) == 0 {
+		s.fail("%s read the copy %s, but not its folder", more, p.name)
+	}
+	p.word = s.newWord(p, false)
+	s.pages, s.choseThePlace = append(s.pages, p), true
+	s.root.overwrite(p.name, "secret "+p.word+"\n")
+}
+
+func (s *leakStep) browserOf(who string) coedittest.Browser {
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	return coedittest.Browser{Client: client, URL: "http://" + s.site.Addr().String(), Header: s.site.as[who].header, Name: who}
+}
+
+// renameInSession moves a page while it is written together, and goes on typing.
+func (s *leakStep) renameInSession() {
+	ctx, cancel := context.WithTimeout(s.t.Context(), timing.Patience)
+	defer cancel()
+	p, to, who := pick(s.model, s.pages), s.freeName(), pick(s.model, leakPeople[:4])
+	from := p.name
+	host := s.root.writer(s.browserOf("root").Begin(ctx, from, s.root.head(from)))
+	defer host.Close()
+	other, err := s.browserOf(who).Join(ctx, from)
+	if err == nil { // otherwise they may not write it
+		defer other.Close()
+	}
+	if s.move(from, to) {
+		p.name = to
+	}
+	word := s.newWord(p, false)
+	s.log = append(s.log, "\troot types "+word+" beside "+who)
+	s.must(host.Replace(ctx, strings.Index(host.Text(), p.word), len(p.word), word))
+	problem, err := host.Command(ctx, "save")
+	s.log = append(s.log, "\tand saves: "+problem)
+	s.must(err)
+	if other != nil && strings.Contains(other.Text(), word) && !slices.Contains(s.readersAt(s.site, p.name), who) {
+		s.fail("%s has lost %s, and still gets its keys", who, p.name)
+	}
+	if strings.Contains(s.root.want(200, "GET", "/"+p.name+".md", ""), word) {
+		p.word = word
+	}
+}
