@@ -46,6 +46,7 @@ erwik erase ls --data wiki
 erwik erase revision Guides/Install 9f3c2ab --data wiki --yes
 erwik erase file scans/passport.jpg --data wiki --yes
 erwik erase confirm --data wiki
+erwik erase cancel 5d41402abc4b --data wiki --yes
 
 erwik settings --data wiki
 erwik settings --line-breaks --data wiki

@@ -65,7 +65,7 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.IntVar(&o.ScaleUp, "scale-up", o.ScaleUp, "load in percent above which instances are added")
 	f.IntVar(&o.ScaleDown, "scale-down", o.ScaleDown, "load in percent below which one is removed")
 	f.StringVar(&o.Cooldown, "cooldown", o.Cooldown, "how long the load must be low for that")
-	takeDays(f, "timeout", "grace", "cooldown")
+	takeDays(f, "poll", "timeout", "grace", "cooldown")
 	f.BoolVar(&o.Stateful, "stateful", false, "keep calls with one Erwik-Transaction header on one instance")
 	f.StringVar(&o.Schedule, "schedule", "", "call it at these times, written as in a crontab, in UTC")
 	f.StringVar(&o.SchedulePath, "schedule-path", "", "path to which those calls are posted (default /)")

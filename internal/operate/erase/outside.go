@@ -24,7 +24,7 @@ type Backups interface {
 
 // Mirrors are the git repositories to which nodes push main.
 type Mirrors interface {
-	// All describes those of the nodes that respond.
+	// All describes those of the nodes that respond, and their synced folders.
 	All(ctx context.Context) []string
 	// Outdated returns the addresses of this node's that may have commits which main has lost.
 	Outdated() []string

@@ -184,7 +184,7 @@ func (s *Service) outOfReach(ctx context.Context, selected *selection.Selection)
 		all = append(all, i18n.Phrase("only the bytes of files are searched, so it is missed in pictures, and in the packed text of formats such as PDF and Word"))
 	}
 	if mirrors := s.cfg.Mirrors.All(ctx); len(mirrors) > 0 {
-		all = append(all, i18n.Format("these mirrors keep it until they accept a forced push: %s", words.List(mirrors)))
+		all = append(all, i18n.Format("these copies may keep it until their nodes can overwrite them: %s", words.List(mirrors)))
 	}
 	if away := s.away(); len(away) > 0 {
 		all = append(all, i18n.Format("these nodes keep it until they return: %s", words.List(away)))

@@ -11,7 +11,7 @@ import (
 // withReleasedData lists the functions that make a screen of a released type.
 func withReleasedData() []any {
 	return []any{
-		Page, Missing, Absent, Conflict, Edit, Delete, Move, Confirm, NewPage,
+		Page, Missing, Absent, Conflict, Edit, Delete, shownBy[*web.Move]("move"), Confirm, NewPage,
 		History, Diff, Blame, Folder, Search, Tags, List, Recent, Deleted,
 		Files, File, Nodes, Services, Service, ServiceTable, SearchForm, Login, Name,
 		Error,

@@ -98,12 +98,8 @@ func (n *Node) openAccess() error {
 func (n *Node) openAccessWeb() error {
 	s := &n.cfg
 	personal := newPersonal(n)
-	survey := copies.Survey{Self: n.store.Node(), Own: api.Map(s.Mirrors, copies.Mirror), Mesh: n.member}
+	survey := surveyOfCopies(n)
 	survey.IsEmpty = func(folder string) bool { return hasNoPage(n.wiki.Pages, folder) && !personal.IsParent(folder) }
-	folders, _ := s.sharedFolders() // openFolders reports the error
-	for _, f := range folders {
-		survey.Own = append(survey.Own, copies.Folder(f.dir, string(f.prefix)))
-	}
 	receipts := receipt.Collector{Store: n.store, Mesh: accessMesh{n.member}}
 	n.accessWeb = accessweb.New(accessweb.Config{
 		Accounts: n.access.Accounts, Logins: n.access.Logins, Invitations: n.access.Invitations,
@@ -222,4 +218,13 @@ func (g greeter) HoldsRules(greeting json.RawMessage) bool {
 	default:
 		return false
 	}
+}
+
+func surveyOfCopies(n *Node) copies.Survey {
+	survey := copies.Survey{Self: n.store.Node(), Own: api.Map(n.cfg.Mirrors, copies.Mirror), Mesh: n.member}
+	folders, _ := n.cfg.sharedFolders() // openFolders reports the error
+	for _, f := range folders {
+		survey.Own = append(survey.Own, copies.Folder(f.dir, string(f.prefix)))
+	}
+	return survey
 }

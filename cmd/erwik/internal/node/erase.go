@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/capability"
-	"github.com/erwik/erwik/internal/team/access/copies"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/comment"
 	"github.com/erwik/erwik/storage"
@@ -82,10 +81,7 @@ func (b eraseBackups) Files(isWanted func(time.Time) bool) []string {
 // eraseMirrors implements [erase.Mirrors].
 type eraseMirrors struct{ node *Node }
 
-func (m eraseMirrors) All(ctx context.Context) []string {
-	n := m.node
-	return copies.Survey{Self: n.store.Node(), Own: api.Map(n.cfg.Mirrors, copies.Mirror), Mesh: n.member}.Mirrors(ctx)
-}
+func (m eraseMirrors) All(ctx context.Context) []string { return surveyOfCopies(m.node).All(ctx) }
 
 func (m eraseMirrors) Outdated() []string {
 	if m.node.main == nil {

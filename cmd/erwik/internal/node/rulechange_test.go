@@ -160,10 +160,11 @@ func TestDialogKeepsACopiedRule(t *testing.T) {
 	o.operator.restrict("Dept/Payroll", "@payroll", "@payroll")
 	o.hana.create("Dept/Payroll/May", "text")
 	o.root.move("Dept/Payroll", "Dept/Pay")
-	o.root.sendDialog(200, "Dept/Pay", "add=ted", `value="partial" selected`)
+	question := o.root.sendDialog(409, "Dept/Pay", "add=ted&level=write", "Dept/Pay/May")
+	o.root.want(200, "POST", dialogOf("Dept/Pay"), formIn(question).Encode(), `value="partial" selected`)
 	o.root.want(200, "GET", "access/check?page=Dept/Pay", "", `"readers":["hana","root","ted"],"writers":["hana","root","ted"]`)
 	o.root.lacks("access/rules", "concurrently")
-	o.root.sendDialog(200, "Dept/Pay", "level:@payroll=write")
+	o.root.agree("Dept/Pay", o.root.sendDialog(409, "Dept/Pay", "level:@payroll=write"))
 	o.root.want(200, "GET", "access/rules", "", `"read":"@payroll,ted"`)
 }
 

@@ -27,20 +27,16 @@ const (
 // Copy is a mirror or synced folder.
 type Copy struct {
 	What   string `json:"what"`
-	Prefix string `json:"prefix"`           // the part of the wiki that it holds
-	Mirror string `json:"mirror,omitempty"` // its address, if it is one
+	Prefix string `json:"prefix"` // the part of the wiki that it holds
 }
 
 // Mirror describes a git mirror, without the password in its URL.
 func Mirror(url string) Copy {
-	address := url[strings.LastIndexByte(url, '@')+1:]
-	return Copy{What: fmt.Sprintf("the mirror %s", address), Mirror: address}
+	return Copy{What: fmt.Sprintf("the mirror %s", url[strings.LastIndexByte(url, '@')+1:])}
 }
 
 // Folder describes a synced folder.
-func Folder(dir, prefix string) Copy {
-	return Copy{What: fmt.Sprintf("the synced folder %s", dir), Prefix: prefix}
-}
+func Folder(dir, prefix string) Copy { return Copy{fmt.Sprintf("the synced folder %s", dir), prefix} }
 
 // Mesh leads to the other members.
 type Mesh interface {
@@ -68,34 +64,31 @@ func (s Survey) Serve(_ storage.NodeID, conn net.Conn) {
 
 // Warnings says where a new rule for a folder has no effect. It waits at most three seconds.
 func (s Survey) Warnings(ctx context.Context, folder string) []string {
-	members := s.Mesh.CountedMembers()
-	byMember := make([][]string, len(members))
-	var asking sync.WaitGroup
-	for i, node := range members {
-		asking.Go(func() { byMember[i] = s.warningsAbout(ctx, node, folder) })
-	}
-	asking.Wait()
-	warnings := slices.Concat(byMember...)
+	warnings := s.fromEach(func(node storage.NodeID) []string { return s.warningsAbout(ctx, node, folder) })
 	if folder != "" && s.IsEmpty(folder) {
 		warnings = append(warnings, fmt.Sprintf("there is no page in %s yet; capitals count", folder))
 	}
 	return warnings
 }
 
-// Mirrors returns those of the members that respond within three seconds, each with the name of its node.
-func (s Survey) Mirrors(ctx context.Context) []string {
+// All describes the copies of the members that respond within three seconds.
+func (s Survey) All(ctx context.Context) []string {
+	return s.fromEach(func(node storage.NodeID) (described []string) {
+		all, _ := s.ask(ctx, node)
+		for _, c := range all {
+			described = append(described, fmt.Sprintf("%s (%s)", c.What, s.Mesh.NameOf(node)))
+		}
+		return described
+	})
+}
+
+// fromEach asks all members at once.
+func (s Survey) fromEach(ask func(storage.NodeID) []string) []string {
 	members := s.Mesh.CountedMembers()
 	byMember := make([][]string, len(members))
 	var asking sync.WaitGroup
 	for i, node := range members {
-		asking.Go(func() {
-			all, _ := s.ask(ctx, node)
-			for _, c := range all {
-				if c.Mirror != "" {
-					byMember[i] = append(byMember[i], fmt.Sprintf("%s (%s)", c.Mirror, s.Mesh.NameOf(node)))
-				}
-			}
-		})
+		asking.Go(func() { byMember[i] = ask(node) })
 	}
 	asking.Wait()
 	return slices.Concat(byMember...)
