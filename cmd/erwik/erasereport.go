@@ -101,6 +101,9 @@ func describeCancellation(plan api.CancelPlan) string {
 	e := plan.Erasure
 	fmt.Fprintf(&b, "%s erased %s on %s. The reason: %s\n", e.By, words.Count(e.Commits, "commit"), localTime(e.Time), words.OrDash(e.Reason))
 	fmt.Fprintf(&b, "What gets its content back:\n  pages and files: %s\n  comments: %d\n", words.OrDash(words.List(plan.Restored)), plan.Comments)
+	if len(plan.Merged) > 0 {
+		fmt.Fprintf(&b, "What was changed or renamed since, and may get a conflict; see erwik conflicts:\n  %s\n", strings.Join(plan.Merged, "\n  "))
+	}
 	if len(plan.Unchanged) > 0 {
 		fmt.Fprintf(&b, "What stays as it is, because it was deleted or erased since:\n  %s\n", strings.Join(plan.Unchanged, "\n  "))
 	}
@@ -152,6 +155,9 @@ func courseOf(e api.Erasure) (lines []string) {
 	}
 	if e.UpheldBy != "" {
 		lines = append(lines, "its cancellation has no effect, because "+e.UpheldBy+" had confirmed it")
+	}
+	for _, item := range e.Pending {
+		lines = append(lines, "the confirmation also takes late copies in "+cmp.Or(item.Path, "erased pages or comments")+": "+listRevisions(item))
 	}
 	for _, item := range e.LateCopies {
 		lines = append(lines, "it also took late copies in "+cmp.Or(item.Path, "erased pages, comments or pushes")+": "+listRevisions(item))

@@ -19,7 +19,7 @@ func TestBrowserClosingAsks(t *testing.T) {
 	ann.renamePage(n, "Sketch", "Salaries")
 
 	ann.openSharing()
-	ann.saveSharing("the user with the login li", "add", "李明", "users", "none")
+	ann.saveSharing("the user with the login li", "add", "李明", "level", "write", "users", "none")
 	ann.awaitText("stay readable for bob, new users: pay.txt")
 	ann.awaitText("earlier names: Sketch")
 	ann.inspectShown("closing")

@@ -19,6 +19,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 const (
@@ -29,7 +30,10 @@ const (
 // use presses a side of the switch: "visual" or "markdown".
 func (b *browser) use(editor string) {
 	b.t.Helper()
-	b.click("[data-use=" + editor + "]")
+	timing.Until(b.t, "the click hits its button", func() bool { // which moves when the preview comes or goes
+		b.click("[data-use=" + editor + "]")
+		return evaluate[string](b, `localStorage["erwik editor"] ?? ""`) == editor
+	})
 	b.choice = editor
 	b.await(map[string]string{"visual": showsVisual, "markdown": showsMarkdown}[editor])
 }

@@ -105,6 +105,7 @@ type Erasure struct {
 	Review  []ErasedItem  `json:"review,omitempty"` // late edits that may have the content, and were kept
 
 	LateCopies []ErasedItem `json:"late_copies,omitempty"` // without a path if that is erased too, or for comments and pushes
+	Pending    []ErasedItem `json:"pending,omitempty"`     // from erasures/confirm: the late copies that it takes too
 	Cancelled  bool         `json:"cancelled,omitempty"`   // then it is also revoked
 	UpheldBy   string       `json:"upheld_by,omitempty"`   // the node whose confirmation has defeated a cancellation
 }
@@ -139,6 +140,8 @@ type CancelPlan struct {
 	Erasure  Erasure  `json:"erasure"`
 	Restored []string `json:"restored"` // pages and files whose current version gets its content back
 	Comments int      `json:"comments"`
+	// Merged are those among them that were changed or renamed since, and so may get a conflict.
+	Merged []string `json:"merged"`
 	// Unchanged are those that keep their cleaned version, because they were deleted or erased since.
 	Unchanged []string `json:"unchanged"`
 	Effects   []string `json:"effects"`

@@ -124,8 +124,8 @@ func (s *Schedule) countEarlier(all []Entry) (count int) {
 	return count
 }
 
-// sparing applies a removal, but not to the backups that may have what the node has lost. It finds a loss at its start.
-func (s *Schedule) sparing(all []Entry, remove func([]Entry) ([]Entry, error)) ([]Entry, error) {
+// pruneSparing spares the backups that may have what the node has lost. It finds a loss at its start.
+func (s *Schedule) pruneSparing(all []Entry) ([]Entry, error) {
 	spared := 0
 	if s.cfg.Lost != nil && s.cfg.Lost() {
 		spared = s.countEarlier(all)
@@ -133,16 +133,13 @@ func (s *Schedule) sparing(all []Entry, remove func([]Entry) ([]Entry, error)) (
 	if spared == len(all) {
 		return all, nil
 	}
-	kept, err := remove(all[spared:])
+	kept, err := s.prune(all[spared:])
 	return slices.Concat(all[:spared], kept), err
 }
 
 // prune removes the oldest backups, but never the newest complete one. It returns those that stay.
 func (s *Schedule) prune(all []Entry) (kept []Entry, err error) {
-	surplus := len(all) - s.cfg.Keep
-	if s.endsEarly(all) {
-		surplus--
-	}
+	surplus := s.surplus(all)
 	for i, e := range all {
 		goes := i < surplus && (e.Incomplete || slices.ContainsFunc(all[i+1:], func(later Entry) bool { return !later.Incomplete }))
 		if !goes {

@@ -2,13 +2,15 @@ package backup
 
 import (
 	"context"
-	"os"
 	"slices"
 	"time"
 )
 
 // An erasure outdates all backups, so the next one is written early. The old ones stay as long as they would have:
 // they are the only way back from an erasure by a stolen node, which could otherwise displace them all.
+
+// maxEarly bounds the early backups between two regular ones.
+const maxEarly = 3
 
 // Forget has a backup written without what is erased now. It does not wait for it.
 func (s *Schedule) Forget(context.Context) error {
@@ -57,35 +59,37 @@ func (s *Schedule) isOutdated(began time.Time) bool {
 	return s.cfg.Outdated != nil && s.cfg.Outdated(began) && !s.cfg.Outdated(time.Now().Add(time.Second))
 }
 
-// dueAfter returns when the backup after one is to begin.
-func (s *Schedule) dueAfter(last Entry) time.Time {
-	now := time.Now().Truncate(time.Second)
+// dueAfter returns when the backup after some is to begin.
+func (s *Schedule) dueAfter(all []Entry) time.Time {
+	if len(all) == 0 {
+		return time.Time{}
+	}
+	last, now := all[len(all)-1].Time, time.Now().Truncate(time.Second)
+	earlyAtEnd := len(all) - 1 - slices.Max(s.regular(all))
 	switch {
-	case last.Time.IsZero() || !s.isOutdated(last.Time):
-		return last.Time.Add(s.cfg.Every)
+	case !s.isOutdated(last) || earlyAtEnd >= maxEarly:
+		return last.Add(s.cfg.Every)
 	case s.isOutdated(now):
 		return now.Add(time.Second)
 	}
-	return last.Time.Add(time.Second)
+	return last.Add(time.Second)
 }
 
-// endsEarly reports whether the newest of some backups was written for an erasure.
-func (s *Schedule) endsEarly(all []Entry) bool {
-	if len(all) < 2 {
-		return false
+// regular returns the indexes of the backups that were not written for an erasure.
+func (s *Schedule) regular(all []Entry) (indexes []int) {
+	for i, e := range all {
+		if i == 0 || e.Time.Sub(all[i-1].Time) >= s.cfg.Every || !s.isOutdated(all[i-1].Time) {
+			indexes = append(indexes, i)
+		}
 	}
-	before, last := all[len(all)-2].Time, all[len(all)-1].Time
-	return last.Sub(before) < s.cfg.Every && s.isOutdated(before)
+	return indexes
 }
 
-// dropEarly removes an early backup that the newest has followed.
-func (s *Schedule) dropEarly(all []Entry) ([]Entry, error) {
-	last := len(all) - 1
-	if !s.endsEarly(all[:last]) || !s.endsEarly(all) || all[last].Incomplete && !all[last-1].Incomplete {
-		return all, nil
+// surplus returns how many of the oldest backups may go. An early one goes with the regular one before it.
+func (s *Schedule) surplus(all []Entry) int {
+	regular := s.regular(all)
+	if len(regular) <= s.cfg.Keep {
+		return 0
 	}
-	if err := os.Remove(s.file(all[last-1])); err != nil {
-		return all, err
-	}
-	return slices.Delete(slices.Clone(all), last-1, last), nil
+	return regular[len(regular)-s.cfg.Keep]
 }

@@ -111,17 +111,17 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 	if err == nil && len(earlier) == 0 && s.tooEarly() {
 		return time.Second
 	}
-	if now := time.Now().Truncate(time.Second); err == nil && !now.Before(s.dueAfter(status.Last)) {
+	if now := time.Now().Truncate(time.Second); err == nil && !now.Before(s.dueAfter(earlier)) {
 		var written Entry
 		if written, err = s.write(ctx, now); err == nil {
 			s.cfg.Logger.Info("backup written", "file", s.file(written))
 			status.Last = written
-			earlier, err = s.sparing(append(earlier, written), s.dropEarly)
+			earlier = append(earlier, written)
 		}
 	}
 	if err == nil {
 		s.rememberDir()
-		status.All, err = s.sparing(earlier, s.prune)
+		status.All, err = s.pruneSparing(earlier)
 	}
 	status.Failure = err
 	s.report(status)
@@ -129,7 +129,7 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 		s.cfg.Logger.Error("backup failed", "err", err)
 		return min(retryAfter, s.cfg.Every)
 	}
-	return min(max(time.Until(s.dueAfter(status.Last)), time.Second), checkEvery)
+	return min(max(time.Until(s.dueAfter(status.All)), time.Second), checkEvery)
 }
 
 // tooEarly reports whether the first backup should wait, at most until it is overdue. It would be the newest in the

@@ -106,14 +106,18 @@ func TestErasuresDisplaceNoBackup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg := hourly(t)
 		run(t, cfg, 70*time.Minute, api.LevelOK, " old")
-		for range 3 {
+		for range maxEarly + 1 {
 			erased := time.Now()
 			cfg.Outdated = func(began time.Time) bool { return !began.After(erased) }
 			run(t, cfg, time.Minute, api.LevelOK, " old")
 		}
-		const early = "erwik-a-20000101T011201Z.backup"
-		wantFiles(t, cfg.Dir, "erwik-a-20000101T000000Z.backup", "erwik-a-20000101T010000Z.backup", early)
+		all := api.Map([]string{"000000", "010000", "011001", "011101", "011201", "021201", "031201"}, func(at string) string {
+			return "erwik-a-20000101T" + at + "Z.backup"
+		})
+		wantFiles(t, cfg.Dir, all[:5]...)
 		run(t, cfg, time.Hour, api.LevelOK, " old")
-		wantFiles(t, cfg.Dir, early, "erwik-a-20000101T021201Z.backup")
+		wantFiles(t, cfg.Dir, all[1:6]...)
+		run(t, cfg, time.Hour, api.LevelOK, " old")
+		wantFiles(t, cfg.Dir, all[5:]...)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
+	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 )
@@ -44,6 +45,7 @@ func (s *Service) cancel(ctx context.Context, by route.Principal, request api.Er
 	return api.CancelPlan{
 		Erasure: s.describeAll([]*ledger.Erasure{s.byID(e.ID)})[0], Effects: api.Map(effects, i18n.Message.String),
 		Restored: api.Map(undo.Restored, s.cfg.Wiki.NameOf), Unchanged: api.Map(undo.Unchanged, s.cfg.Wiki.NameOf), Comments: undo.Comments,
+		Merged: api.Map(undo.Merged, s.cfg.Wiki.NameOf),
 	}, err
 }
 
@@ -92,7 +94,7 @@ func (s *Service) whoHasBegun(e *ledger.Erasure) string {
 
 func (s *Service) cancelEffects() ([]i18n.Message, error) {
 	all := []i18n.Message{
-		i18n.Phrase("readers get the hidden revisions again, and the git branch main is rewritten once more"),
+		i18n.Phrase("whoever may read those places today gets the hidden revisions, and the git branch main is rewritten once more"),
 		i18n.Phrase("if any node has confirmed the erasure, even one that is away now, it wins, and the pages are cleaned again"),
 	}
 	activation, err := s.activationEffects(capability.EraseChoices)
@@ -118,6 +120,19 @@ func (s *Service) overrule(ctx context.Context, e *ledger.Erasure) error {
 		}
 	}
 	return nil
+}
+
+// countRestorations returns how many whole targets of a record only repeat what this node has agreed to destroy.
+func (s *Service) countRestorations(e *ledger.Erasure, r *ledger.Record) (count int) {
+	if !r.Cancels || !s.cfg.Ledger.HasBegun(e) {
+		return 0
+	}
+	for _, h := range r.Commits() {
+		if stored, err := s.cfg.Store.Record(h); err == nil && !stored.Erased && selection.IsRestoration(stored.Commit, e) {
+			count++
+		}
+	}
+	return count
 }
 
 // enforceChoices is for records that arrive before the activation that they need.

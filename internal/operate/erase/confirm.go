@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
 )
 
 // confirm returns the erasures that this node holds, and lets it destroy them if the request says so. It counts for
@@ -31,6 +32,12 @@ func (s *Service) confirm(ctx context.Context, by route.Principal, request api.E
 			return nil, notHeld(id)
 		}
 	}
+	late := map[string][]api.ErasedItem{}
+	for _, e := range held {
+		if late[e.ID], err = s.pendingCopies(ctx, e); err != nil {
+			return nil, err
+		}
+	}
 	if request.Yes {
 		for _, e := range held {
 			if err := s.release(ctx, by, e, request.Reason); err != nil {
@@ -38,7 +45,28 @@ func (s *Service) confirm(ctx context.Context, by route.Principal, request api.E
 			}
 		}
 	}
-	return s.describeAll(held), nil
+	described := s.describeAll(held)
+	for i := range described {
+		described[i].Pending = late[described[i].ID]
+	}
+	return described, nil
+}
+
+// pendingCopies returns the late copies that this node will destroy too, and that no preview has shown.
+func (s *Service) pendingCopies(ctx context.Context, e *ledger.Erasure) ([]api.ErasedItem, error) {
+	var commits []storage.Hash
+	for _, r := range e.Valid() {
+		if s.cfg.Ledger.Progress(r).Stage >= ledger.Searched {
+			continue
+		}
+		late, err := s.selector.Late(ctx, r, nil)
+		if err != nil {
+			return nil, err
+		}
+		commits = append(commits, late.Commits()...)
+	}
+	slices.SortFunc(commits, storage.Hash.Compare)
+	return s.lateCopies(slices.Compact(commits)), nil
 }
 
 func notHeld(id string) error {

@@ -92,7 +92,7 @@ func (s *searchPass) search(ctx context.Context, e *ledger.Erasure, r *ledger.Re
 		return nil
 	}
 	p.Whole, p.Stage = whole, ledger.Held
-	cost := whole
+	cost := whole - s.countRestorations(e, r)
 	if p.Paid {
 		cost = 0
 	}

@@ -33,7 +33,7 @@ func (p *plan) in(translate func(i18n.Message) string) api.ErasePlan {
 	return whole
 }
 
-func (s *Service) planOf(ctx context.Context, selected *selection.Selection) (*plan, error) {
+func (s *Service) planOf(ctx context.Context, by route.Principal, selected *selection.Selection) (*plan, error) {
 	rewrite, pushes, err := s.cfg.Git.Plan(ctx, selected.At(selected.Paths()...), holdsOf(selected))
 	if err != nil {
 		return nil, err
@@ -55,8 +55,12 @@ func (s *Service) planOf(ctx context.Context, selected *selection.Selection) (*p
 	}
 	p.unreachable = append(remains, s.outOfReach(ctx, selected)...)
 	p.effects = s.effects(selected, rewrite, selected.Cost()+len(pushes))
+	guests, err := s.guestEffects(by, p.Items)
+	if err != nil {
+		return nil, err
+	}
 	activation, err := s.activationEffects(capabilitiesFor(selected)[0])
-	p.effects = append(p.effects, activation...)
+	p.effects = slices.Concat(guests, p.effects, activation)
 	return p, err
 }
 
@@ -123,11 +127,33 @@ func (s *Service) effects(selected *selection.Selection, rewrite api.MainRewrite
 		all = append(all, i18n.Format("these files exist only in git, and are lost: %s", words.List(rewrite.Files)))
 	}
 	all = append(all, i18n.Phrase("each node deletes what its repairs have set aside in the folder damaged"))
+	if s.cfg.Store.Stats().Regressed {
+		all = append(all, i18n.Phrase("this node lacks acknowledged saves, and that folder may have their last copy; copy it elsewhere first"))
+	}
 	if cost > s.cfg.Ledger.Allowance() {
 		all = append(all, i18n.Format("this exceeds %d revisions in a day, so each node only hides them until its operator runs: erwik erase confirm",
 			ledger.DailyLimit), i18n.Phrase("until a node has confirmed it, the operator can take it back with: erwik erase cancel"))
 	}
 	return all
+}
+
+// guestEffects names the guest links that end with their pages.
+func (s *Service) guestEffects(by route.Principal, items []api.ErasedItem) ([]i18n.Message, error) {
+	deleted := map[string]bool{}
+	for _, item := range items {
+		deleted[item.Path] = item.Current == selection.Deleted && !item.Absent
+	}
+	links, err := s.cfg.Wiki.GuestLinks(by, "")
+	var ended []string
+	for _, l := range links {
+		if deleted[l.Page] && l.State != api.GuestLinkDeleted {
+			ended = append(ended, l.Page+" ("+l.ID+")")
+		}
+	}
+	if len(ended) == 0 {
+		return nil, err
+	}
+	return []i18n.Message{i18n.Format("these guest links end for good, even if you restore their pages: %s", words.List(ended))}, err
 }
 
 // activationEffects says what the first use of a capability does, or why it is refused.
@@ -147,7 +173,7 @@ func (s *Service) activationEffects(needed string) (all []i18n.Message, err erro
 func (s *Service) remains(r selection.Remains) (all []i18n.Message) {
 	list := func(paths map[string]bool) string { return words.List(s.namesOf(paths)) }
 	if len(r.Found) > 0 {
-		all = append(all, i18n.Format("search finds it in another spelling, or with markup inside, in %s; erase that too", list(r.Found)))
+		all = append(all, i18n.Format("another spelling, or one with markup inside, stays in the text or comments of %s; if it means the same, erase that too", list(r.Found)))
 	}
 	for _, path := range slices.Sorted(maps.Keys(r.Others)) {
 		all = append(all, i18n.Format("another page or file has stood at %s, and stays; if it must go too, erase its revisions: %s",

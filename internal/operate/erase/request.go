@@ -57,7 +57,7 @@ func (s *Service) erase(ctx context.Context, by route.Principal, request api.Era
 			return nil, err
 		}
 	}
-	p, err := s.planOf(ctx, selected)
+	p, err := s.planOf(ctx, by, selected)
 	if err != nil || !request.Yes {
 		return p, err
 	}

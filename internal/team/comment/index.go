@@ -275,8 +275,14 @@ func newest(sorted []*filed, since api.Moment, q api.ActivityQuery) (found []*fi
 	return found
 }
 
-// CountOn returns how many comments a page has, without deleted ones. It checks no rights.
-func (b *Board) CountOn(page string) (count int, err error) {
-	err = b.read(func(x index) { count = x.page(page).live })
+// CountUnder returns how many comments a caller may read that lie, or were written, under a wanted name. It reads all.
+func (b *Board) CountUnder(by route.Principal, isWanted func(name string) bool) (count int, err error) {
+	err = b.read(func(x index) {
+		for _, c := range x.byFolder[""] {
+			if by.CanRead(c.page) && c.isReadableBy(by) && slices.ContainsFunc(append(c.names(), c.page), isWanted) {
+				count++
+			}
+		}
+	})
 	return count, err
 }

@@ -32,7 +32,9 @@ export async function share(link) {
       failure.textContent = tr("The rule was not changed: %s", whyFailed(response));
       dialog.querySelector(".body")?.prepend(failure);
     }
-    dialog.querySelector("footer")?.querySelector("button")?.focus({ preventScroll: true });
+    const buttons = dialog.querySelector("footer")?.querySelectorAll("button");
+    const isQuestion = Boolean(dialog.querySelector("[data-question]")); // a second Enter must not agree to it
+    buttons?.[isQuestion ? buttons.length - 1 : 0]?.focus({ preventScroll: true });
     dialog.querySelector(".body")?.scrollTo(0, 0);
     sending = false;
   }

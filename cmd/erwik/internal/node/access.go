@@ -111,8 +111,8 @@ func (n *Node) openAccessWeb() error {
 			return append(survey.Warnings(ctx, folder), n.team.sender.Warnings(folder)...)
 		},
 		Belongings: func(by route.Principal) route.Belongings { return n.wiki.For(by).Catalog.Belongings() },
-		Contents: func(folder string, isWanted func(string) bool) (route.Contents, error) {
-			return contentsOf(n, folder, isWanted)
+		Contents: func(by route.Principal, folder string, isWanted func(string) bool) (route.Contents, error) {
+			return contentsOf(n, by, folder, isWanted)
 		},
 		Outside:     outside(n.Addr()),
 		Webhooks:    outsiders{n}.Webhooks,

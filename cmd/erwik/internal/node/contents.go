@@ -13,7 +13,7 @@ import (
 const maxCounted = 10_000
 
 // contentsOf counts what the rule of a page or folder governs, as far as it is wanted.
-func contentsOf(n *Node, folder string, isWanted func(name string) bool) (found route.Contents, err error) {
+func contentsOf(n *Node, by route.Principal, folder string, isWanted func(name string) bool) (found route.Contents, err error) {
 	below, err := n.store.Paths(strings.TrimPrefix(folder+"/", "/"), "", maxCounted)
 	if err != nil {
 		return found, err
@@ -21,14 +21,15 @@ func contentsOf(n *Node, folder string, isWanted func(name string) bool) (found 
 	found.Partial = len(below) == maxCounted
 	for _, p := range append([]storage.PathHeads{{Path: folder + storage.PageSuffix}, {Path: folder}}, below...) {
 		name := pageName(p.Path)
-		if name == "" || !isWanted(name) {
+		if name == "" || !by.CanRead(name) || !isWanted(name) {
 			continue
 		}
 		if err := addContents(n, &found, p.Path, folder); err != nil {
 			return found, err
 		}
 	}
-	return found, nil
+	found.Comments, err = n.team.comments.CountUnder(by, isWanted)
+	return found, err
 }
 
 func addContents(n *Node, found *route.Contents, path, folder string) error {
@@ -39,7 +40,9 @@ func addContents(n *Node, found *route.Contents, path, folder string) error {
 		return err
 	}
 	found.Partial = found.Partial || len(revisions) == limit
-	revisions = slices.DeleteFunc(revisions, func(r storage.Revision) bool { return r.Erased || r.Kind == storage.KindDelete })
+	revisions = slices.DeleteFunc(revisions, func(r storage.Revision) bool { // an erasure that only hides may be cancelled
+		return n.store.Erased().IsStub(r.Hash) || r.Kind == storage.KindDelete
+	})
 	if len(revisions) == 0 {
 		return nil
 	}
@@ -55,7 +58,5 @@ func addContents(n *Node, found *route.Contents, path, folder string) error {
 	default:
 		found.Pages = append(found.Pages, name)
 	}
-	comments, err := n.team.comments.CountOn(name)
-	found.Comments += comments
-	return err
+	return nil
 }

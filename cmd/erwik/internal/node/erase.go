@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/operate/erase"
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/internal/operate/erase/selection"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -141,6 +142,10 @@ func (w eraseWiki) History(path string) ([]storage.Hash, error) {
 
 func (w eraseWiki) Widens(from, to string) bool {
 	return w.node.wiki.Readers.Widens(pageName(from), pageName(to))
+}
+
+func (w eraseWiki) GuestLinks(by route.Principal, folder string) ([]api.GuestLink, error) {
+	return w.node.guests.Visible(by, folder)
 }
 
 func (w eraseWiki) Accounts(isWanted func(string) bool) ([]string, error) {

@@ -7,13 +7,16 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
+	"github.com/erwik/erwik/internal/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
 )
 
 // spendAllowance has a node hold its erasures for a day.
-func spendAllowance(t *testing.T, n *Node) {
+func spendAllowance(t *testing.T, n *Node) { setSpent(t, n, ledger.DailyLimit) }
+
+func setSpent(t *testing.T, n *Node, commits int) {
 	earlier := &ledger.Record{Commit: storage.Revision{Commit: &storage.Commit{}}}
-	if err := n.erasures.ledger.SetProgress(earlier, ledger.Progress{Cost: ledger.DailyLimit, Time: time.Now()}); err != nil {
+	if err := n.erasures.ledger.SetProgress(earlier, ledger.Progress{Cost: commits, Time: time.Now()}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -75,7 +78,7 @@ func TestCancelledErasureIsUndone(t *testing.T) {
 		s := newSlip(t)
 		office, branch := s.nodes[0], s.nodes[1]
 		branch.rename("Renamed", "Moved")
-		branch.want(200, "POST", "erasures/cancel", `{"id": "`+s.ids[0]+`"}`, `"Plain"`, `"comments":1`)
+		branch.want(200, "POST", "erasures/cancel", `{"id": "`+s.ids[0]+`"}`, `"Plain"`, `"comments":1`, `"merged":["Edited","Renamed"]`)
 		branch.addUser("admin", api.RoleAdmin).cancel(401, s.ids[0])
 		branch.wantSource("Plain", servers("top", "[erased]", "end"))
 		for _, id := range s.ids {
@@ -107,9 +110,12 @@ func TestConfirmationDefeatsCancellation(t *testing.T) {
 			office.cancel(200, id)
 		}
 		timing.Pause(time.Minute)
+		spendAllowance(t, laptop.node)
 		s.restart(1, false)
 		awaitSameWiki(s.nodes...)
 		office.want(200, "GET", "erasures", "", `"upheld_by":"e2"`)
+		awaitDiagnosis(t, office.node, "e2 only hides", false)
+		setSpent(t, s.nodes[1].node, 0)
 		office.cancel(409, s.ids[0], "e2 has confirmed")
 		office.want(410, "GET", s.first, "")
 		office.want(404, "GET", "/-/files/key.txt", "")
@@ -119,6 +125,44 @@ func TestConfirmationDefeatsCancellation(t *testing.T) {
 		awaitErased(leaked, s.nodes...)
 		awaitErased("zqwhole", s.nodes...)
 		office.wantWithout("conflicts", `"path"`)
+	})
+}
+
+func TestConfirmationShowsWhatElseGoes(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := newSplitMesh(t, 2)
+		office := m.nodes[0]
+		office.create("Servers", leaked)
+		awaitSameLogs(m.nodes...)
+		m.restart(1, true).create("Unaware", leaked)
+		spendAllowance(t, office.node)
+		office.eraseText(leaked)
+		laptop := m.restart(1, false)
+		awaitDiagnosis(t, laptop.node, "e2 only hides", true)
+		laptop.create("Later", leaked)
+		laptop.want(200, "POST", "erasures/confirm", "{}", `"pending":[{"path":"Unaware"`)
+		laptop.want(200, "POST", "erasures/confirm", `{"yes": true}`)
+		office.await("erasures", `"review":[{"path":"Later"`)
+		laptop.wantSource("Unaware", "[erased]")
+		laptop.wantSource("Later", leaked)
+	})
+}
+
+func TestCancelAfterInterruptedErasure(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		c := startAsOperator(t, Config{})
+		c.create("Servers", leaked)
+		selector := selection.Selector{Store: c.node.store, Ledger: c.node.erasures.ledger, Wiki: eraseWiki{node: c.node}}
+		interrupted, err := selector.Text(t.Context(), selection.Query{Text: leaked})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := interrupted.Clean(t.Context(), "admin"); err != nil {
+			t.Fatal(err)
+		}
+		spendAllowance(t, c.node)
+		c.cancel(200, c.eraseText(leaked).ID)
+		c.wantSource("Servers", leaked)
 	})
 }
 

@@ -208,13 +208,14 @@ func TestResultNamesWhatStillHasTheText(t *testing.T) {
 		office.create("Both", "zora, or Zora")
 		office.create("Clean", "zora")
 		office.create("Notes", "text")
+		office.comment("Notes", "ZORA", "")
 		timing.Pause(time.Minute)
 		w := branch.begin("Notes")
 		w.write(0, "zora ")
 		office.create("Unindexed", "**zo**ra")
 		const request = `{"kind": "text", "text": "zora", "yes": true}`
 		for _, status := range []int{200, 404} {
-			office.want(status, "POST", "erasures", request, "in Both, Unindexed;", "their removal: zora")
+			office.want(status, "POST", "erasures", request, "of Both, Notes, Unindexed;", "their removal: zora")
 			office.await("erasures", `"state":"done","unsaved":["Notes"]`)
 		}
 		w.command("save", "")

@@ -88,6 +88,23 @@ func TestSharingSaysWhatElseOpens(t *testing.T) {
 	ann.sendDialog(200, "People/ann/Plain", "add=bob", "is set")
 }
 
+func TestGainsThatLieElsewhere(t *testing.T) {
+	t.Parallel()
+	operator, ann, _ := annAndBob(t)
+	operator.want(204, "PATCH", "groups/hr", `{"add": ["ann"]}`)
+	operator.restrict("HR", "@hr", "@hr")
+	ann.create("HR/Pay", "text")
+	ann.comment("HR/Pay", "a remark", "")
+	ann.want(201, "POST", "move", `{"from": "HR/Pay", "to": "Pay", "confirm": true}`)
+	if said := api.Warnings(operator.send("PATCH", "groups/hr", `{"add": ["bob"]}`).Header()); !strings.HasSuffix(strings.Join(said, ""), "comments: HR") {
+		t.Errorf("a new member is added with %q", said)
+	}
+	ann.attach("HR/held.csv")
+	spendAllowance(t, operator.node)
+	operator.erase(api.EraseRequest{Kind: api.EraseFile, Path: "HR/held.csv"})
+	operator.restrict("HR", "users", "@hr", "HR/held.csv", "comments (1)")
+}
+
 func TestGuestLinksStopWithoutSurprise(t *testing.T) {
 	t.Parallel()
 	operator, ann, _ := annAndBob(t)
@@ -106,6 +123,7 @@ func TestGuestLinksStopWithoutSurprise(t *testing.T) {
 	const warning = "even if you restore their pages: Tidied/Terms ("
 	ann.want(200, "GET", "/Tidied?delete-folder", "", warning)
 	ann.want(200, "GET", "/Tidied/Terms?delete", "", warning)
+	operator.preview(api.EraseRequest{Kind: api.ErasePage, Path: "Tidied/Terms"}, warning)
 	ann.want(200, "DELETE", "pages/Tidied/Terms?base=current", "", warning)
 }
 

@@ -2,6 +2,7 @@ package pattern
 
 import (
 	"bytes"
+	"slices"
 	"unicode"
 	"unicode/utf8"
 
@@ -23,13 +24,14 @@ const (
 func (p *Pattern) Replace(content []byte) []byte {
 	body := frontmatter.Length(content)
 	isDefined := bytes.Contains(content, []byte(format.ErasedMark+":")) // all such marks may be links
+	diagrams := diagramsIn(content)
 	return p.replace(content, func(s span) string {
 		if s.from < body {
 			return api.RoundErasedMark
 		}
 		before, after := content[max(body, s.from-maxLookBack):s.from], content[s.to:]
 		switch {
-		case needsLetters(before, after):
+		case needsLetters(before, after), slices.ContainsFunc(diagrams, func(d span) bool { return d.from <= s.from && s.from < d.to }):
 			return bareMark
 		case isDefined, wouldLink(before, after):
 			return api.RoundErasedMark
@@ -63,6 +65,24 @@ func (p *Pattern) replace(content []byte, markFor func(span) string) []byte {
 		markFor = func(span) string { return "" }
 	}
 	return content
+}
+
+// diagramsIn returns the blocks of Mermaid, in which all brackets are syntax.
+func diagramsIn(content []byte) (all []span) {
+	at, isInside := 0, false
+	for line := range bytes.Lines(content) {
+		at += len(line)
+		if bytes.Contains(line, []byte("```")) || bytes.Contains(line, []byte("~~~")) && !isInside {
+			isInside = bytes.Contains(line, []byte("mermaid"))
+			if isInside {
+				all = append(all, span{at, at})
+			}
+		} else if isInside {
+			all[len(all)-1].to = at
+			isInside = !bytes.HasSuffix(bytes.TrimSpace(line), []byte("~~~")) // within a line, that is an edge
+		}
+	}
+	return all
 }
 
 // needsLetters reports whether any bracket would change what its neighbors mean. Whether a sign begins or ends an

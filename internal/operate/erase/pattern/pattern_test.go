@@ -32,6 +32,7 @@ func TestReplace(t *testing.T) {
 		{"Zora", "---\nby: Zora (sales)\nto: [Zora, b]\n---\nZora", "---\nby: (erased) (sales)\nto: [(erased), b]\n---\n[erased]"},
 		{"Zora", "[[Staff|Zora]] [Zora](x) Zora(x) Zora[^1]", "[[Staff|(erased)]] [(erased)](x) (erased)(x) (erased)[^1]"},
 		{"Zora", `[1]Zora C:\Zora **Zora**s **Zora** a=Zora`, `[1]erased C:\erased **erased**s **[erased]** a=[erased]`},
+		{"Zora", "```mermaid\nZora ~~~ B[Zora]\n```\nZora", "```mermaid\nerased ~~~ B[erased]\n```\n[erased]"},
 		{"]abc", "]abcabc", "[erased"},
 	} {
 		p, err := New(c.text)

@@ -44,6 +44,9 @@ func (s *Selection) addIfChanged(ctx context.Context, r storage.Revision, ref pa
 	texts := s.commentTexts(r.Path, content)
 	s.Pattern.Occurrences(texts, func(o pattern.Occurrence) { s.Survey.note(at, o) })
 	clean, err := s.cleanComment(ctx, r.Path, value)
+	if s.phrase != "" && !at.excepted && s.wiki.HasPhrase(ctx, s.Pattern.Replace(texts), s.phrase) {
+		s.Remains.Found[at.path] = true
+	}
 	if err != nil || at.excepted || bytes.Equal(clean, value) {
 		return err
 	}
@@ -203,11 +206,11 @@ func (s *Selection) saveSuccessor(ctx context.Context, path string, v version, a
 	}
 	next := v.successor(value)
 	next.Replaces = append(next.Replaces, alsoReplaces...)
-	_, err = s.saveVersion(ctx, path, next, api.CleanerAddress)
+	_, err = s.saveVersion(ctx, path, next, label{address: api.CleanerAddress})
 	return err
 }
 
-func (s *Selection) saveVersion(ctx context.Context, path string, e format.Envelope, address string) (*storage.Commit, error) {
+func (s *Selection) saveVersion(ctx context.Context, path string, e format.Envelope, l label) (*storage.Commit, error) {
 	content, err := e.Encode()
 	if err != nil {
 		return nil, err
@@ -218,7 +221,7 @@ func (s *Selection) saveVersion(ctx context.Context, path string, e format.Envel
 	}
 	author := storage.Ident{Name: s.store.Name()}
 	commits, err := s.store.Save(ctx, storage.Draft{
-		Kind: storage.KindRecord, Path: path, Content: content, Author: author, CommitterEmail: address, Urgent: true,
+		Kind: storage.KindRecord, Path: path, Content: content, Author: author, Message: l.summary, CommitterEmail: l.address, Urgent: true,
 	})
 	if err != nil {
 		return nil, err

@@ -1,6 +1,8 @@
 package selection
 
 import (
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/internal/operate/erase/pattern"
 	"github.com/erwik/erwik/storage"
 )
@@ -31,7 +33,9 @@ func (s *Selection) latenessOf(r storage.Revision) (lateness, error) {
 	record := s.earlier.Commit
 	cameFirst := r.Arrival < record.Arrival
 	switch {
-	case savedHere, cameFirst && r.Committer.Time <= s.erasedAt():
+	case savedHere && s.isFromTheHold(r):
+		return maybeLate, nil
+	case savedHere, cameFirst && r.Committer.Time <= s.admins().Commit.Committer.Time:
 		return late, nil
 	case cameFirst, s.isOwn(r):
 		return maybeLate, nil
@@ -39,14 +43,23 @@ func (s *Selection) latenessOf(r storage.Revision) (lateness, error) {
 	return notLate, nil
 }
 
-// erasedAt returns the time of the admin's record. That of late copies may follow it by months.
-func (s *Selection) erasedAt() int64 {
+// isFromTheHold reports whether somebody has saved a commit while this node waited for its operator. That may take days,
+// and the content was hidden all the while, or its erasure seemed to be cancelled.
+func (s *Selection) isFromTheHold(r storage.Revision) bool {
+	first := s.admins()
+	p := s.ledger.Progress(first)
+	wasHeld := p.Confirmed || p.Stage == ledger.Held
+	return wasHeld && r.Arrival > first.Commit.Arrival && r.Committer.Email != api.RestorerAddress && !isCleaning(r.Commit)
+}
+
+// admins returns the record that an admin has made. That of late copies may follow it by months.
+func (s *Selection) admins() *ledger.Record {
 	for _, e := range s.ledger.All() {
-		if first := e.First().Commit; first.Hash == s.earlier.Of {
-			return first.Committer.Time
+		if e.First().Commit.Hash == s.earlier.Of {
+			return e.First()
 		}
 	}
-	return s.earlier.Commit.Committer.Time
+	return s.earlier
 }
 
 func (s *Selection) isOwn(r storage.Revision) bool { return r.Log.Node == s.store.Node() }

@@ -87,6 +87,7 @@ type Selection struct {
 	store   *storage.Store
 	ledger  *ledger.Ledger
 	wiki    Wiki
+	phrase  string // the text as the admin has given it
 	except  Exceptions
 	matches map[storage.Hash]pattern.Match // of all targets
 	byPath  map[string][]storage.Hash      // the same; also the paths of earlier, without commits

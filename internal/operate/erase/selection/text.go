@@ -38,7 +38,7 @@ func (f Selector) Text(ctx context.Context, q Query) (*Selection, error) {
 		return nil, err
 	}
 	s := f.begin(api.EraseText)
-	s.Pattern, s.except = p.With(q.Options), q.Except
+	s.Pattern, s.phrase, s.except = p.With(q.Options), q.Text, q.Except
 	s.Choices = ledger.Choices{Options: q.Options, Except: len(q.Except.Paths) > 0}
 	s.Survey.options = q.Options
 	candidates, indexed := s.wiki.Search(ctx, q.Text)
@@ -51,7 +51,7 @@ func (f Selector) Text(ctx context.Context, q Query) (*Selection, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.noteFound(ctx, q.Text, candidates); err != nil {
+	if err := s.noteFound(ctx, candidates); err != nil {
 		return nil, err
 	}
 	return s, s.addComments(ctx)
@@ -95,14 +95,14 @@ func (s *Selection) occurrences(c *storage.Commit, content []byte, visit func(o 
 	return s.Pattern.OccurrencesIn(file, visit)
 }
 
-// noteFound notes the pages in which search will still find a text, because it ignores case, accents and markup.
-func (s *Selection) noteFound(ctx context.Context, text string, candidates map[string]bool) error {
+// noteFound notes the pages in which search will still find the text, because it ignores case, accents and markup.
+func (s *Selection) noteFound(ctx context.Context, candidates map[string]bool) error {
 	for path := range candidates {
 		_, view, err := s.view(ctx, path)
 		if err != nil {
 			return err
 		}
-		if !s.except.cover(path, storage.Hash{}) && s.wiki.HasPhrase(ctx, s.Pattern.Replace(view.Text), text) {
+		if !s.except.cover(path, storage.Hash{}) && s.wiki.HasPhrase(ctx, s.Pattern.Replace(view.Text), s.phrase) {
 			s.Remains.Found[path] = true
 		}
 	}

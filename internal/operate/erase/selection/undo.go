@@ -17,9 +17,9 @@ import (
 // Undo saves, on each of some commits, what stood before it. Later edits are merged with that like any concurrent ones.
 // A repetition saves nothing twice.
 type Undo struct {
-	// Restored and Unchanged are paths; see [api.CancelPlan].
-	Restored, Unchanged []string
-	Comments            int
+	// These are paths; see [api.CancelPlan].
+	Restored, Merged, Unchanged []string
+	Comments                    int
 
 	saved   *Selection // its targets are the new commits
 	label   label
@@ -52,25 +52,41 @@ func restorationBy(author string, e *ledger.Erasure) label {
 	return label{author, "cancelled the erasure " + e.ID, api.RestorerAddress}
 }
 
+// IsRestoration reports whether the cancellation of an erasure has saved a commit, or one that this repeats after a rename.
+func IsRestoration(c *storage.Commit, e *ledger.Erasure) bool {
+	l := restorationBy("", e)
+	return c.Kind != storage.KindDelete && c.Committer.Email == l.address && c.Message == l.summary
+}
+
 // UndoCleanings gives pages, files and comments back what an erasure has only hidden.
 func (f Selector) UndoCleanings(ctx context.Context, e *ledger.Erasure, by string, dryRun bool) (*Undo, error) {
 	u := f.newUndo(e, restorationBy(by, e))
 	u.dryRun = dryRun
-	first := e.First()
-	u.isMeant = func(c *storage.Commit) bool { // a node saves them between its search and its record
-		return isCleaning(c) && c.Log == first.Commit.Log && !first.Seen.Has(c) && c.Sequence < first.Commit.Sequence
-	}
+	u.isMeant = func(c *storage.Commit) bool { return isCleaning(c) && (precedes(c, e.First()) || u.isLeftOver(c)) }
 	return u, u.run(ctx, slices.Collect(maps.Keys(u.erased)), u.comment)
+}
+
+// precedes reports whether a node has saved a commit between its search and its record.
+func precedes(c *storage.Commit, r *ledger.Record) bool {
+	return c.Log == r.Commit.Log && !r.Seen.Has(c) && c.Sequence < r.Commit.Sequence
+}
+
+// isLeftOver reports whether a cleaning is from an attempt that a crash has ended before its record: it is still a head,
+// and no other erasure explains it.
+func (u *Undo) isLeftOver(c *storage.Commit) bool {
+	isOurs := func(h storage.Hash) bool {
+		_, erased := u.erased[h]
+		return erased && !u.isGone(h)
+	}
+	heads, err := u.saved.store.Heads(c.Path)
+	return err == nil && slices.Contains(hashes(heads), c.Hash) && slices.ContainsFunc(c.Parents, isOurs)
 }
 
 // CleanAgain undoes a cancellation that has lost. Comments need nothing: without the restored version, the cleaned one
 // is current again.
 func (f Selector) CleanAgain(ctx context.Context, e *ledger.Erasure) error {
 	u := f.newUndo(e, cleaningBy(e.First().Commit.Author.Name))
-	restoration := restorationBy("", e)
-	u.isMeant = func(c *storage.Commit) bool { // also the copies that have followed a rename
-		return c.Committer.Email == restoration.address && c.Message == restoration.summary
-	}
+	u.isMeant = func(c *storage.Commit) bool { return IsRestoration(c, e) }
 	var restored []storage.Hash
 	err := f.Store.Scan(ctx, u.isMeant, func(r storage.Revision, _ []byte) error {
 		restored = append(restored, r.Hash)
@@ -149,13 +165,13 @@ func (u *Undo) revision(ctx context.Context, r storage.Revision, revisions []sto
 	}
 	var commits []*storage.Commit
 	for _, later := range revisions {
-		isSaved := func(d storage.Draft) bool { return u.says(later.Commit, d) }
+		isSaved := func(d storage.Draft) bool { return slices.Contains(later.Parents, r.Hash) || u.says(later.Commit, d) }
 		if later.Arrival > r.Arrival && later.Committer.Email == u.label.address && slices.ContainsFunc(drafts, isSaved) {
 			commits = append(commits, later.Commit)
 		}
 	}
 	if len(commits) == 0 {
-		if commits, err = u.saveOn(ctx, r.Commit, drafts); err != nil {
+		if commits, err = u.saveOn(ctx, r.Commit, drafts, revisions); err != nil {
 			return err
 		}
 	}
@@ -164,7 +180,7 @@ func (u *Undo) revision(ctx context.Context, r storage.Revision, revisions []sto
 			u.saved.add(c, m)
 		}
 	}
-	if !slices.Contains(u.Restored, r.Path) {
+	if len(u.Restored) == 0 || u.Restored[len(u.Restored)-1] != r.Path {
 		u.Restored = append(u.Restored, r.Path)
 	}
 	return nil
@@ -210,7 +226,7 @@ func (u *Undo) before(ctx context.Context, c *storage.Commit, revisions []storag
 }
 
 // saveOn leaves a page deleted if anything but the commit has deleted it.
-func (u *Undo) saveOn(ctx context.Context, c *storage.Commit, drafts []storage.Draft) ([]*storage.Commit, error) {
+func (u *Undo) saveOn(ctx context.Context, c *storage.Commit, drafts []storage.Draft, revisions []storage.Revision) ([]*storage.Commit, error) {
 	heads, err := u.saved.store.Heads(c.Path)
 	if err != nil {
 		return nil, err
@@ -218,16 +234,46 @@ func (u *Undo) saveOn(ctx context.Context, c *storage.Commit, drafts []storage.D
 	for i := range drafts {
 		drafts[i].Parents = []storage.Hash{c.Hash}
 	}
+	if edit, found := editBeside(c, heads, revisions); found && !isCleaning(c) && !u.saved.store.Erased().Has(edit) {
+		// Two nodes may clean again, and three heads do not merge across a hidden base. Two equal ones do.
+		r, err := u.saved.store.Record(edit)
+		if err != nil {
+			return nil, err
+		}
+		drafts = []storage.Draft{{Kind: r.Kind, Content: r.Content, Parents: []storage.Hash{c.Hash, edit}}}
+	}
 	if c.Kind != storage.KindDelete && !slices.ContainsFunc(heads, isLive) {
 		if drafts, err = u.underDeletion(c, heads, drafts); err != nil {
 			return nil, err
 		}
+	}
+	if !slices.Equal(drafts[0].Parents, hashes(heads)) {
+		u.Merged = slices.Compact(append(u.Merged, c.Path))
 	}
 	if u.dryRun {
 		return nil, nil
 	}
 	u.label.apply(c.Path, drafts)
 	return u.saved.store.Save(ctx, drafts...)
+}
+
+// editBeside returns another live head that has grown from the parent of one. revisions has the newest first.
+func editBeside(head *storage.Commit, heads []storage.Head, revisions []storage.Revision) (edit storage.Hash, found bool) {
+	if !slices.Contains(hashes(heads), head.Hash) || len(head.Parents) != 1 {
+		return edit, false
+	}
+	grown := map[storage.Hash]bool{head.Parents[0]: true}
+	for _, r := range slices.Backward(revisions) {
+		if r.Committer.Email != head.Committer.Email && slices.ContainsFunc(r.Parents, func(h storage.Hash) bool { return grown[h] }) {
+			grown[r.Hash] = true
+		}
+	}
+	for _, h := range heads {
+		if grown[h.Hash] && isLive(h) {
+			return h.Hash, true
+		}
+	}
+	return edit, false
 }
 
 func (u *Undo) underDeletion(c *storage.Commit, heads []storage.Head, drafts []storage.Draft) ([]storage.Draft, error) {
@@ -276,7 +322,7 @@ func (u *Undo) version(ctx context.Context, cleaned, original version, all []ver
 	if u.dryRun {
 		return nil
 	}
-	c, err := u.saved.saveVersion(ctx, cleaned.commit.Path, cleaned.successor(original.Value), u.label.address)
+	c, err := u.saved.saveVersion(ctx, cleaned.commit.Path, cleaned.successor(original.Value), u.label)
 	if err == nil {
 		u.saved.add(c, m)
 	}

@@ -119,7 +119,8 @@ func (h *Handler) changeGroups(c route.Call, form url.Values) (outcome, error) {
 	if outside != "" {
 		request.AddOutside = []string{outside}
 	}
-	return outcome{Done: i18n.Mark("Saved.")}, h.Accounts.ChangeGroup(c.Context(), actor(c), group, request)
+	notes, err := h.changeMembers(c, group, request)
+	return outcome{Done: i18n.Mark("Saved."), Notes: notes}, err
 }
 
 func (h *Handler) describeRules(route.Call) ([]rules.Description, error) { return h.Rules.Describe() }

@@ -100,7 +100,9 @@ func (h *Handler) changeGroup(c route.Call) error {
 	if err := c.Host.ReadJSON(c.W, c.R, &request); err != nil {
 		return err
 	}
-	return h.Accounts.ChangeGroup(c.Context(), actor(c), c.Var("group"), request)
+	notes, err := h.changeMembers(c, c.Var("group"), request)
+	c.Warn(api.Map(notes, i18n.Message.String)...)
+	return err
 }
 
 func (h *Handler) rights(c route.Call) (api.Rights, error) {

@@ -1,6 +1,9 @@
 package web
 
 import (
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -12,7 +15,7 @@ func (h *Handler) gainNotes(c route.Call, change *rules.Change) ([]i18n.Message,
 	if len(change.Gain) == 0 {
 		return nil, nil
 	}
-	found, err := h.Contents(change.Folder, func(name string) bool { return c.Principal().CanRead(name) && change.Opens(name) })
+	found, err := h.Contents(c.Principal(), change.Folder, change.Opens)
 	parts := describeContents(found)
 	if err != nil || len(parts) == 0 {
 		return nil, err
@@ -22,6 +25,29 @@ func (h *Handler) gainNotes(c route.Call, change *rules.Change) ([]i18n.Message,
 		notes = append(notes, i18n.Phrase("to share only the present text of a page, duplicate it, and share the copy"))
 	}
 	return notes, nil
+}
+
+// changeMembers changes a group, and says which folders its new members gain.
+func (h *Handler) changeMembers(c route.Call, group string, request api.GroupRequest) ([]i18n.Message, error) {
+	before, beforeErr := h.Rules.Rulebook(c.Principal())
+	if err := h.Accounts.ChangeGroup(c.Context(), actor(c), group, request); err != nil || len(request.Add) == 0 {
+		return nil, err
+	}
+	after, afterErr := h.Rules.Rulebook(c.Principal())
+	if beforeErr != nil || afterErr != nil { // the rules are not here yet, and the change is made
+		return nil, nil
+	}
+	var gained []string
+	for _, folder := range after.Folders() {
+		readers := before.Readers(folder)
+		if slices.ContainsFunc(after.Readers(folder), func(who string) bool { return !slices.Contains(readers, who) }) {
+			gained = append(gained, directory.ShownFolder(folder))
+		}
+	}
+	if len(gained) == 0 {
+		return nil, nil
+	}
+	return []i18n.Message{i18n.Format("the new members can now read these, with their subpages, files, revisions and comments: %s", nameList(gained))}, nil
 }
 
 func describeContents(found route.Contents) (parts i18n.List) {

@@ -49,7 +49,7 @@ type Config struct {
 	// Belongings returns the wiki as a principal may use it.
 	Belongings func(by route.Principal) route.Belongings
 	// Contents counts what lies at and below a name, as far as it is wanted.
-	Contents func(folder string, isWanted func(name string) bool) (route.Contents, error)
+	Contents func(by route.Principal, folder string, isWanted func(name string) bool) (route.Contents, error)
 	// Webhooks returns those that also tell of closed pages.
 	Webhooks func() ([]route.Webhook, error)
 	// Unconfirmed names the members that are not known to have all that this node has written. It waits a moment.
