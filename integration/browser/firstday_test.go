@@ -84,7 +84,7 @@ func (team firstTeam) keepBoardPrivate() {
 	ann.openSharing()
 	ann.await(`document.querySelector("dialog.share [name=add]").list.querySelector("[value=li]").label.includes("李明")`)
 	ann.saveSharing(`no user "bo"`, "add", "bo", "users", "none")
-	ann.saveSharing("The rule for Board is set", "add", "bob")
+	ann.saveSharing("The rule for Board is set", "add", "bob", "level", "write")
 	ann.click("dialog.share [formmethod=dialog]")
 	ann.awaitText("Closed")
 
