@@ -104,6 +104,26 @@ func TestGitAheadOfTheDatabase(t *testing.T) {
 	n.AwaitWell()
 }
 
+// TestDerivedDataProvesALoss: as in a file copy of a running node, one folder is newer than all others.
+//
+//suite:disk
+func TestDerivedDataProvesALoss(t *testing.T) {
+	t.Parallel()
+	for newer, older := range map[string]string{"search": "quorum", "quorum": "search"} {
+		t.Run(newer, func(t *testing.T) {
+			t.Parallel()
+			n := harness.NewNode(t, "e1").Start().AwaitReady()
+			early, _, _ := n.BackUp()
+			n.MustPut("Late", "zebrafish\n")
+			n.AwaitResponse("/-/api/v1/search?q=zebrafish", "Late")
+			harness.AwaitSameMain(t, timing.Patience, map[string]string{"Late": "zebrafish\n"}, n)
+			n.Kill()
+			rollBack(n, early, "vector", "mark", "git", older)
+			n.Start().AwaitFinding("ACT +saves: acknowledged saves are missing")
+		})
+	}
+}
+
 // TestLostPack: git goes on with the pages of a push whose commits are lost.
 //
 //suite:disk

@@ -112,5 +112,8 @@ func (t *tx) finish() error {
 		return t.s.poison(err)
 	}
 	t.s.publish(t.counters.arrival)
+	if slices.ContainsFunc(t.committed, func(c Committed) bool { return c.Kind.ChangesMembers() }) {
+		t.s.losses.noteBans()
+	}
 	return t.batch.Close()
 }

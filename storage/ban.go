@@ -49,8 +49,15 @@ func (t *tx) indexBan(c *Commit, content []byte) error {
 // valid.
 func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
 	s.mu.Lock()
-	obstacle, banned := s.banObstacle(s.self, node), s.mu.revocations[node].banned
 	text := format.Ban{Node: node, Name: name, Ends: s.logEnds(node)}
+	s.mu.Unlock()
+	return saveBan(ctx, s, text)
+}
+
+func saveBan(ctx context.Context, s *Store, text format.Ban) error {
+	node := text.Node
+	s.mu.Lock()
+	obstacle, banned := s.banObstacle(s.self, node), s.mu.revocations[node].banned
 	s.mu.Unlock()
 	if obstacle != "" {
 		return fmt.Errorf("ban node %s: %w: %s", node, ErrInvalid, obstacle)
@@ -166,11 +173,11 @@ func (s *Store) Banned() []NodeID {
 	return all
 }
 
-// IsBanned reports whether node has a valid ban.
+// IsBanned reports whether node has a valid ban, or a lost one.
 func (s *Store) IsBanned(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.mu.revocations[node].banned
+	return s.mu.revocations[node].banned || hasLostBan(s, node)
 }
 
 // loadBans reads the bans, and computes what they and the vouchers leave valid.

@@ -35,7 +35,7 @@ const (
 // Loss describes the commits that a store has held, and lacks now.
 type Loss struct {
 	Commits uint64 // those behind the first gap of each log, so also the detached ones
-	Access  bool   // accounts, access rules or erasures may be among them
+	Access  bool   // accounts, access rules, bans or erasures may be among them
 	Rules   bool   // access rules may be among them
 }
 
@@ -51,6 +51,7 @@ type Losses struct {
 	short    map[LogID]bool
 	versions map[[sha256.Size]byte]bool // of the records about access. Logs repeat them, and a lost copy opens nothing
 	hasRule  bool
+	newest   LogPlace // of the commits since the start
 }
 
 // Losses returns the store's knowledge of lost commits.
@@ -64,7 +65,7 @@ func openLosses(s *Store) (*Losses, error) {
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, err
 	}
-	reach.Each(stored, func(_ int64, log LogID, e reach.End) { l.raise(log, e) })
+	l.held.Add(stored)
 	if err := l.noteDatabase(); err != nil {
 		return nil, err
 	}
@@ -82,6 +83,7 @@ func openLosses(s *Store) (*Losses, error) {
 	if isGuess && !l.hasRule && datadir.IsRestricted(s.fs, s.cfg.Dir) {
 		l.raise(LogID{}, reach.End{Last: 1, Access: 1, Rule: 1})
 	}
+	l.findLostBans()
 	if err := l.compare(stored); err != nil {
 		return nil, errors.Join(err, l.close())
 	}
@@ -148,6 +150,7 @@ func (l *Losses) noteBatch(commits []Committed) {
 	var own *Commit
 	for _, c := range commits {
 		l.note(c.Commit, c.Content)
+		l.newest = LogPlace{c.Log, c.Sequence}
 		if c.Own {
 			own = c.Commit
 		}
@@ -205,6 +208,9 @@ func (l *Losses) compare(stored []byte) error {
 	for _, log := range slices.SortedFunc(maps.Keys(l.short), LogID.Compare) {
 		entries = reach.Append(entries, log, l.held.Ends[log])
 	}
+	for _, node := range slices.SortedFunc(maps.Keys(l.s.mu.lostBans), NodeID.Compare) {
+		entries = reach.AppendBan(entries, node, l.s.mu.lostBans[node])
+	}
 	if !l.s.readOnly {
 		l.noteBatch(nil)
 	}
@@ -251,6 +257,13 @@ func (l *Losses) Now() Loss {
 	return loss
 }
 
+// WouldShrink reports whether a node that has a log up to a sequence can bring lost commits back.
+func (l *Losses) WouldShrink(at LogPlace) bool {
+	defer l.lock()()
+	l.sum()
+	return l.short[at.Log] && l.s.pub.vector[at.Log].Sequence < at.Sequence
+}
+
 // Accept ends the wait for what is missing. It may still arrive.
 func (l *Losses) Accept() error {
 	s := l.s
@@ -262,6 +275,7 @@ func (l *Losses) Accept() error {
 		return err
 	}
 	s.saveMembersCopy() // or a repair would bring that value back
+	l.dropLostBans()
 	defer l.lock()()
 	for log := range l.short {
 		l.held.Set(log, l.held.Ends[log].UpTo(s.pub.vector[log].Sequence))

@@ -198,3 +198,52 @@ func TestLostPackHoldsUpNoLaterSave(t *testing.T) {
 		}
 	}
 }
+
+func TestLostBanHolds(t *testing.T) {
+	a, b := newStore(t, "e1"), newStore(t, "e2")
+	join(t, b, a)
+	settle(t, a, b)
+	early := backup(t, a)
+	mustSave(t, b, page("Early.md", "valid"))
+	settle(t, a, b)
+	mustBan(t, a, b.Node())
+	a = reopen(t, rolledBack(t, a, early))
+	wantLoss(t, a, Loss{Commits: 2, Access: true})
+	a = rolledBack(t, a, backup(t, a), vectorName) // a backup knows of it
+	if a.IsMember(b.Node()) || !a.IsBanned(b.Node()) || len(a.Members()) != 1 || len(a.FormerMembers()) != 1 {
+		t.Error("the banned node is back")
+	}
+	noError(t, a.Losses().RepeatBan(t.Context(), b.Node(), "e2"))
+	noError(t, a.Losses().Accept())
+	a = reopen(t, a)
+	wantLoss(t, a, Loss{})
+	mustSave(t, b, page("Late.md", "revoked"))
+	mustMerge(t, a, backup(t, b))
+	wantPages(t, "Early", a)
+
+	noError(t, a.Unban(t.Context(), b.Node()))
+	if a = rolledBack(t, a, early); !a.IsMember(b.Node()) {
+		t.Error("a ban that was taken back keeps its node out")
+	}
+}
+
+func TestTraceProvesALossOnce(t *testing.T) {
+	s := newStore(t, "e1")
+	const dir = "/data/search"
+	noError(t, s.fs.MkdirAll(dir, 0o700))
+	early := backup(t, s)
+	mustSave(t, s, recordDraft(t, "access-rule"))
+	s.Losses().LeaveTrace(dir)
+	s = reopen(t, s)
+	noError(t, s.Losses().ReadTrace(dir))
+	wantLoss(t, s, Loss{})
+
+	s = rolledBack(t, s, early, vectorName, "mark")
+	noError(t, s.Losses().ReadTrace(dir))
+	s = reopen(t, s)
+	wantLoss(t, s, Loss{Commits: 1, Access: true, Rules: true})
+	noError(t, s.Losses().Accept())
+	s = reopen(t, s)
+	noError(t, s.Losses().ReadTrace(dir))
+	wantLoss(t, s, Loss{})
+}

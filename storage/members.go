@@ -144,7 +144,7 @@ func (s *Store) IsMember(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	_, removed := s.mu.revocations[node]
-	return s.mu.members.accepted[node] && !removed
+	return s.mu.members.accepted[node] && !removed && !hasLostBan(s, node)
 }
 
 // Accepts reports whether all commits of node are accepted. It is true for banned nodes
@@ -162,6 +162,11 @@ func (s *Store) FormerMembers() []NodeID {
 	former := make(map[NodeID]bool)
 	for node, v := range s.mu.revocations {
 		if v.banned || s.mu.members.accepted[node] { // the others are only vouched for
+			former[node] = true
+		}
+	}
+	for node := range s.mu.lostBans {
+		if hasLostBan(s, node) {
 			former[node] = true
 		}
 	}
@@ -216,7 +221,7 @@ func (s *Store) Members() []NodeID {
 	defer s.mu.Unlock()
 	var all []NodeID
 	for id := range s.mu.members.accepted {
-		if _, removed := s.mu.revocations[id]; !removed {
+		if _, removed := s.mu.revocations[id]; !removed && !hasLostBan(s, id) {
 			all = append(all, id)
 		}
 	}

@@ -244,9 +244,27 @@ func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
 		return 0, err
 	}
 	if missing > 0 && !before {
+		if err := batch.Set(lostContentKey(h), []byte{1}, nil); err != nil {
+			return 0, err
+		}
 		s.mu.incomplete++
 	}
 	return missing, s.commitUnsynced(batch)
+}
+
+// lostContentKey marks a file that was whole, and then lacked chunks. As a state, it outlasts a repair.
+func lostContentKey(h Hash) []byte {
+	return append([]byte{keyState}, "storage/lost-content/"+h.String()...)
+}
+
+// WasWhole reports whether this node has had all chunks of a file that is incomplete now.
+func (l *Losses) WasWhole(file Hash) bool {
+	if !l.s.beginCall() {
+		return false
+	}
+	defer l.s.endCall()
+	_, err := l.s.get(lostContentKey(file))
+	return err == nil
 }
 
 // writeMissingChunks adds the missing chunks of a file to the index, and returns how

@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/internal/engine"
+	"github.com/erwik/erwik/storage/internal/reach"
 )
 
 // Config holds the settings of a store. Only Dir is required.
@@ -82,6 +83,7 @@ type Store struct {
 		failed      error // the error that ended all writing
 		bans        []ban // all bans, valid or not, in the order in which they take effect
 		unbans      []unban
+		lostBans    map[NodeID]reach.Place // at the start; see hasLostBan
 		vouchers    vouchers
 		revocations map[NodeID]revocation // nodes of which not all commits are valid
 		void        map[Hash]string       // invalid bans → reason

@@ -45,5 +45,8 @@ func (s *raftStore) commit(batch *table.Batch) error {
 		f.Write(count)
 		f.Close()
 	}
+	if s.written != nil {
+		s.written()
+	}
 	return nil
 }

@@ -25,6 +25,7 @@ type raftStore struct {
 	first, last uint64 // 0: the log is empty
 	writes      uint64 // see writesKey
 	mark        string // path of the file that counts them, too
+	written     func() // called after each of them, if mark is set; may be nil
 }
 
 var errNoValue = errors.New("not found") // Raft compares the text

@@ -119,6 +119,7 @@ func (q *Quorum) start(id format.QuorumID, how startMode) (_ *voter, err error) 
 	if err := v.openLog(q.cfg.Dir); err != nil {
 		return nil, err
 	}
+	v.logs.written = func() { q.cfg.Store.Losses().LeaveTrace(q.cfg.Dir) }
 	if err := v.loadRole(how); err != nil {
 		return nil, err
 	}

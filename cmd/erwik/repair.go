@@ -17,7 +17,7 @@ import (
 )
 
 func repairCommand(a *app) *cobra.Command {
-	accept := false
+	accept, force := false, false
 	c := a.calling(credential.Operator, &cobra.Command{
 		Use: "repair [BACKUP]", Short: "Take what a running node has lost from a backup", Args: cobra.MaximumNArgs(1),
 		Long: `Give a running node the saves and attachments that it has lost, from a backup of any node
@@ -27,13 +27,17 @@ backups. The exit status is 1 while something is still missing.
 If no backup and no other node has the rest, --accept-loss ends the wait. Removed users
 may then be back, and users may read what a lost rule had closed. So first correct what
 "erwik user ls" and "erwik access ls" show. If access rules are lost, it also shuts visitors
-out of the whole wiki, until you open it again.`,
+out of the whole wiki, on all nodes, until you open it again. It repeats lost bans.
+Without --force, it first takes what the node's scheduled backups have, and refuses while
+a stick could bring saves back.`,
 	}, func(call adminCall) (err error) {
 		switch {
 		case accept == (len(call.args) == 1):
 			return usageError{errors.New("repair: name a backup, or give --accept-loss")}
+		case force && !accept:
+			return usageError{errors.New("repair: --force needs --accept-loss")}
 		case accept:
-			err = acceptLoss(call)
+			err = acceptLoss(call, force)
 		default:
 			err = repairFrom(call, call.args[0])
 		}
@@ -43,6 +47,7 @@ out of the whole wiki, until you open it again.`,
 		return err
 	})
 	c.Flags().BoolVar(&accept, "accept-loss", false, "go on without the saves that are still missing")
+	c.Flags().BoolVar(&force, "force", false, "with --accept-loss: also if a scheduled backup or a carried member may have them")
 	return c
 }
 
@@ -76,20 +81,35 @@ func repairFrom(call adminCall, name string) error {
 			words.Count(done.Missing, "commit"))
 	case done.Incomplete > 0:
 		return fmt.Errorf("still incomplete: %s. Try another backup, or see:  erwik doctor --data DIR", words.Count(done.Incomplete, "file revision"))
+	case done.Left > 0 && done.Commits == 0 && done.FileBytes == 0:
+		return errors.New("nothing in this backup fits this node. Try another backup")
 	}
 	return nil
 }
 
-func acceptLoss(call adminCall) error {
-	loss, raw, err := apiclient.Send[api.AcceptedLoss](call.ctx, call.client, http.MethodPost, "repair/accept-loss", api.Empty{})
+func acceptLoss(call adminCall, force bool) error {
+	path := "repair/accept-loss"
+	if force {
+		path += "?force=1"
+	}
+	loss, raw, err := apiclient.Send[api.AcceptedLoss](call.ctx, call.client, http.MethodPost, path, api.Empty{})
 	if err != nil {
 		return err
+	}
+	if loss.Taken > 0 {
+		call.printWarnings([]string{"taken from a scheduled backup, and not given up: " + words.Count(loss.Taken, "commit")})
 	}
 	if loss.Commits == 0 {
 		return call.print(raw, "no saves are missing\n")
 	}
 	if len(loss.Closed) > 0 {
-		call.printWarnings([]string{"access rules were lost, so these folders are now closed to visitors: " + strings.Join(loss.Closed, ", ")})
+		call.printWarnings([]string{"access rules were lost, so these folders are now closed to visitors, on all nodes and at all sites: " + strings.Join(loss.Closed, ", ")})
+	}
+	if len(loss.Banned) > 0 {
+		call.printWarnings([]string{"bans were lost, so these nodes are banned again: " + strings.Join(loss.Banned, ", ")})
+	}
+	if len(loss.Unbanned) > 0 {
+		call.printWarnings([]string{"bans were lost that this node may not repeat. On the mesh's founder, ban: " + strings.Join(loss.Unbanned, ", ")})
 	}
 	if loss.Access {
 		call.printWarnings([]string{"changes of accounts and rules, and erasures, may be undone. Check:  erwik user ls  and  erwik access ls"})

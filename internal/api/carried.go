@@ -77,7 +77,13 @@ func (c *Carried) LastCarried() time.Time {
 }
 
 // Age is for how long no news has come.
-func (c *Carried) Age(now time.Time) time.Duration { return max(0, now.Sub(c.LastCarried())) }
+func (c *Carried) Age(now time.Time) time.Duration {
+	last := c.LastCarried()
+	if c.Written.After(last) && !c.Written.After(now) { // the clock here was behind, and is corrected
+		last = c.Written
+	}
+	return max(0, now.Sub(last))
+}
 
 // Describe returns such as "last carried 9 days ago; lacks 41 commits".
 func (c *Carried) Describe(now time.Time) string {

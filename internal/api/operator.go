@@ -50,6 +50,10 @@ type Repaired struct {
 // AcceptedLoss is the response of POST repair/accept-loss.
 type AcceptedLoss struct {
 	Commits uint64   `json:"commits"`          // given up, at most
-	Access  bool     `json:"access"`           // accounts, access rules or erasures may be among them
+	Access  bool     `json:"access"`           // accounts, access rules, bans or erasures may be among them
 	Closed  []string `json:"closed,omitempty"` // the folders that were closed to visitors
+	Taken   int      `json:"taken,omitempty"`  // commits that the node's scheduled backups still had
+	// Of the nodes whose bans were lost, Banned are banned again. Only another node can ban those in Unbanned.
+	Banned   []string `json:"banned,omitempty"`
+	Unbanned []string `json:"unbanned,omitempty"`
 }

@@ -53,11 +53,30 @@ func checksums(dir string) (list []byte, err error) {
 
 // seal records the checksums of a closed index.
 func seal(dir string) error {
+	if err := syncOwnFiles(dir); err != nil {
+		return err
+	}
 	list, err := checksums(dir)
 	if err != nil {
 		return err
 	}
 	return datadir.WriteFile(nil, dir, sealName, list)
+}
+
+// syncOwnFiles syncs the files beside bleve's folder, or a power failure could break the seal.
+func syncOwnFiles(dir string) error {
+	entries, err := os.ReadDir(dir)
+	for _, entry := range entries {
+		if entry.IsDir() {
+			continue
+		}
+		file, openErr := os.OpenFile(filepath.Join(dir, entry.Name()), os.O_WRONLY, 0)
+		if openErr != nil {
+			return openErr
+		}
+		err = errors.Join(err, file.Sync(), file.Close())
+	}
+	return err
 }
 
 // unseal verifies an index before it is opened. It reports false if there is none, or if it was not closed. So whatever

@@ -50,6 +50,9 @@ const (
 // Index is an index of all pages. Make one with [Open] and Close it. Its methods may be
 // called concurrently.
 type Index struct {
+	// BeforeBatch is called before changes are indexed, and may write a file into the folder. Set it before the first Add.
+	BeforeBatch func()
+
 	pages    *page.Service
 	markdown *markdown.Renderer
 	log      *slog.Logger
@@ -236,6 +239,9 @@ func (x *Index) writeBatch(c page.Change, wait time.Duration) {
 			return
 		}
 		break
+	}
+	if x.BeforeBatch != nil {
+		x.BeforeBatch()
 	}
 	defer pace.Begin(x.pages.Position).Yield(x.running, nil)
 	err := x.use(func(index *engine) error { return x.apply(index, b) })

@@ -154,6 +154,8 @@ type Config struct {
 	// SearchDir is the folder of the search index, which is a cache. Empty: it is kept in
 	// memory.
 	SearchDir string
+	// BeforeIndexing is called before changes enter that index. It may be nil.
+	BeforeIndexing func()
 	// CatalogDir is the folder for a snapshot of the catalog, which is a cache. Empty: each start parses all pages.
 	CatalogDir string
 	// CacheBytes bounds the cache of rendered pages. Zero: 32 MiB.

@@ -189,6 +189,7 @@ func New(cfg Config) (*Server, error) {
 	if s.Search, err = search.Open(cfg.SearchDir, s.Pages, s.Markdown, s.Log); err != nil {
 		return nil, err
 	}
+	s.Search.BeforeBatch = cfg.BeforeIndexing
 	s.Federated = fedwiki.NewIndex()
 	s.Federated.Fill = new(s.fillFederated)
 	s.Catalog.Snapshot = s.snapshotIn(cfg.CatalogDir)

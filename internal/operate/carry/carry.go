@@ -39,6 +39,9 @@ type Mesh interface {
 type Greeter interface {
 	Greeting(ctx context.Context) (json.RawMessage, error)
 	Accept(ctx context.Context, peer storage.NodeID, greeting json.RawMessage) error
+	// MustPrecede reports whether a greeting names rules to wait for, and HoldsRules whether this node has them.
+	MustPrecede(greeting json.RawMessage) bool
+	HoldsRules(greeting json.RawMessage) bool
 }
 
 // Rules lets changes of access take effect before their commits, which a partial delivery may lack.

@@ -57,6 +57,8 @@ func (v *visit) deliver(p *plan) error {
 	err := runAll(d.writeRules, d.serveAll)
 	d.count()
 	switch {
+	case isOutOfRoom(err) && d.bringsRules() && !d.hasAllCommits:
+		v.warn("%v, so %s will not admit this node: %s", err, v.joining.SponsorName, needsWholeWiki)
 	case isOutOfRoom(err) && v.report.Went == api.CarryAmount{}:
 		v.warn("%v before any commit or file has fitted; the next trip needs more room", err)
 	case isOutOfRoom(err):
@@ -161,6 +163,11 @@ func (d *delivery) writeCommits(n need, room *share) error {
 	}
 	if err := parts.flush(); err != nil {
 		return err
+	}
+	if n.commits == d.all.commits && d.bringsRules() {
+		if err := d.out.endCommits(); err != nil {
+			return err
+		}
 	}
 	d.hasAllCommits = n.commits == d.all.commits
 	return nil

@@ -127,3 +127,19 @@ func (n news) lackFindings(store *storage.Store) []api.Finding {
 	}
 	return []api.Finding{f}
 }
+
+// HoldersOfLost names the members whose last state has commits that this node has lost.
+func (s *Service) HoldersOfLost() (names []string, err error) {
+	store := s.cfg.Store
+	all, err := loadStates(store)
+	counted := s.cfg.Mesh.CountedMembers()
+	for _, other := range all.ofOthers(store) {
+		for log, theirs := range other.Vector {
+			if slices.Contains(counted, other.Node) && store.Losses().WouldShrink(storage.LogPlace{Log: log, Sequence: theirs.Sequence}) {
+				names = append(names, other.name())
+				break
+			}
+		}
+	}
+	return names, err
+}

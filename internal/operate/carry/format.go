@@ -43,6 +43,8 @@ type header struct {
 	// HasRules says that the commits of the delivery must not be taken without its file of kindRules.
 	HasRules bool      `json:"has_rules,omitempty"`
 	Chunks   chunkList `json:"chunks,omitempty"`
+	// Parts is the number of files of kindCommits, in the last of them; see whole.go.
+	Parts int `json:"parts,omitempty"`
 }
 
 var errMalformed = errors.New("malformed")

@@ -65,6 +65,9 @@ func (v *visit) invitations() (carried []invitation, err error) {
 	if !v.request.Invite {
 		return carried, nil
 	}
+	if v.cfg.Store.Losses().Now().Rules {
+		return nil, errors.New("this node has lost access rules, so it invites nobody; first do what erwik doctor says")
+	}
 	if len(all) >= maxInvitations {
 		return nil, fmt.Errorf("this node has made %d invitations that have not expired, which is the limit", maxInvitations)
 	}
@@ -83,6 +86,10 @@ func (v *visit) admit(s *state) error {
 	used, err := findInvitation(all, s)
 	if err != nil {
 		v.refuse(s.Node, s.name(), err.Error()+". If you know that node, invite it again: erwik carry FOLDER --invite")
+		return nil
+	}
+	if v.wouldStopServing(s) {
+		v.refuse(s.Node, s.name(), needsWholeWiki+". Run erwik carry there again, with enough room")
 		return nil
 	}
 	if err := v.cfg.Greeter.Accept(v.ctx, s.Node, s.Brings); err != nil {

@@ -75,7 +75,7 @@ func (d *delivery) takeCommitsBack(frameSize int64) error {
 
 // makeRoom takes back a delivery of some size. Its commits stay if they are whole, and leave most of the room.
 func (d *delivery) makeRoom(size int64) error {
-	if !d.hasAllCommits || d.out.sizeOf(kindCommits) > size/4 {
+	if !d.hasAllCommits || d.out.sizeOf(kindCommits) > size/4 && !d.bringsRules() {
 		if err := d.takeCommitsBack(size / int64(8*len(d.each))); err != nil {
 			return err
 		}

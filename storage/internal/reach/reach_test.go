@@ -40,7 +40,14 @@ func TestDamageCostsOneEntry(t *testing.T) {
 
 func FuzzEach(f *testing.F) {
 	f.Add(Append(Append(nil, logOf(1), End{3, 2, 1}), logOf(2), End{}))
+	f.Add(AppendBan(nil, format.NodeID{3}, Place{logOf(1), 2}))
 	f.Fuzz(func(t *testing.T, b []byte) {
+		eachBan(b, func(offset int64, node format.NodeID, at Place) {
+			const fields = 1 + format.LogIDSize + 8 + 32
+			if again := AppendBan(nil, node, at); string(again[:fields]) != string(b[offset:offset+fields]) {
+				t.Errorf("the ban at %d becomes %x", offset, again)
+			}
+		})
 		Each(b, func(offset int64, log format.LogID, e End) {
 			const fields = 1 + format.LogIDSize + 3*8
 			if again := Append(nil, log, e); string(again[:fields]) != string(b[offset:offset+fields]) {

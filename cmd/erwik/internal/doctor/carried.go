@@ -26,14 +26,14 @@ func carriedReport(node api.Node, now time.Time) api.NeighborReport {
 	return r
 }
 
-// lostUploads names the incomplete attachments that this node has acknowledged, if only a stick can bring them back.
-// Those of other nodes may just not have fitted on a stick yet.
-func (n *Node) lostUploads() []string {
+// lostFiles names the incomplete attachments that this node has had, if only a stick can bring them back.
+// The others may just not have fitted on a stick yet.
+func (n *Node) lostFiles() []string {
 	if !n.Member.HasCarried() || len(n.Member.Reachable()) > 1 {
 		return nil
 	}
 	return incompleteWhere(n.Store, func(a storage.Arrival) bool {
 		found, err := n.Store.History(a.Path, a.Number+1, 1)
-		return err == nil && len(found) == 1 && found[0].Log.Node == n.Store.Node()
+		return err == nil && len(found) == 1 && (found[0].Log.Node == n.Store.Node() || n.Store.Losses().WasWhole(found[0].Hash))
 	})
 }

@@ -40,7 +40,8 @@ func (n *Node) storeFindings() []api.Finding {
 	if err := n.Store.Failed(); err != nil {
 		all = append(all, advise(api.LevelAct, "saves", "saves are refused, because a write failed: "+err.Error(), "check the disk, then restart the node"))
 	}
-	all = append(all, lossFindings(n.Store.Losses().Now(), n.isAlone(), n.Backup)...)
+	all = append(all, removedFindings(n.DataDir)...)
+	all = append(all, n.lossFindings()...)
 	all = append(all, damageFindings(n.Store.Damage())...)
 	if last, _ := n.Store.Scrubbed(); !last.Ended.IsZero() {
 		all = append(all, api.Finding{Level: api.LevelOK, About: "scrub", Text: fmt.Sprintf("last check of the database and attachments %s ago: %s, %s, %d damaged",

@@ -2,11 +2,14 @@ package doctor
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/storage"
 )
 
 // This file has the ways back for what is lost on this disk. Each ends with a way to give up.
@@ -16,20 +19,40 @@ func repairCommand(backup string) string {
 	return "erwik repair " + words.Quote(cmp.Or(backup, "BACKUP")) + " --data DIR"
 }
 
-func lossFindings(loss storage.Loss, alone bool, backup string) []api.Finding {
+func (n *Node) lossFindings() []api.Finding {
+	loss := n.Store.Losses().Now()
 	if loss.Commits == 0 {
 		return nil
 	}
 	text := "acknowledged saves are missing: up to " + words.Count(loss.Commits, "commit")
 	if loss.Access {
-		text += ". Accounts, access rules or erasures may be among them, so this node serves only its operator"
+		text += ". Accounts, access rules, bans or erasures may be among them, so this node serves only its operator"
 	}
-	do := "check the disk. Take them from a backup, which keeps later saves:  "
-	if !alone {
-		do = "check the disk, and keep the other nodes running: they send back what they have. Take the rest from a backup:  "
+	if banned := n.Store.Losses().Bans(); len(banned) > 0 {
+		text += ". It keeps out the nodes whose bans are lost: " + listed(api.Map(banned, n.NameOf))
 	}
-	do += repairCommand(backup) + "  If no backup has them:  erwik repair --accept-loss --data DIR"
+	do := "check the disk, and keep the other nodes running: they send back what they have. Take the rest from a backup:  "
+	switch {
+	case n.isAlone():
+		do = "check the disk. Take them from a backup, which keeps later saves:  "
+	case n.Member.HasCarried():
+		do = "check the disk, and take a stick to another site and back: the other nodes send back what they have. Take the rest from a backup:  "
+	}
+	do += repairCommand(n.Backup) + "  If no backup has them"
+	if loss.Rules && !n.isAlone() {
+		do += ", give up, which closes the wiki to visitors on all nodes"
+	}
+	do += ":  erwik repair --accept-loss --data DIR"
 	return []api.Finding{advise(api.LevelAct, "saves", text, do)}
+}
+
+// removedFindings reports a database that lives on only in memory and in open files.
+func removedFindings(data string) []api.Finding {
+	if _, err := os.Stat(filepath.Join(data, "pebble")); !errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return []api.Finding{advise(api.LevelAct, "disk", "pebble/ is gone from the data directory, so the pages may be lost when this node stops",
+		"at once, run  erwik backup FILE --data DIR  Then restart the node, and run doctor again")}
 }
 
 // lostFileAdvice is the remedy for an attachment without its content.
@@ -48,9 +71,9 @@ func (n *Node) incompleteFinding(count int) api.Finding {
 	case n.isAlone():
 		return advise(api.LevelAct, "files", text+"; git waits for them", lostFileAdvice(names[0], n.Backup))
 	}
-	if own := n.lostUploads(); len(own) > 0 {
-		return advise(api.LevelAct, "files", text+"; uploaded here, and lost since: "+listed(own),
-			"take a stick there and back. If that does not bring them, "+lostFileAdvice(own[0], n.Backup))
+	if lost := n.lostFiles(); len(lost) > 0 {
+		return advise(api.LevelAct, "files", text+"; whole here once, and lost since: "+listed(lost),
+			"take a stick there and back. If that does not bring them, "+lostFileAdvice(lost[0], n.Backup))
 	}
 	do := "wait"
 	if n.Member.HasCarried() {

@@ -210,6 +210,9 @@ func (n *Node) SetupLink(origin string, forLog bool) (string, error) {
 	return n.accessWeb.SetupLink(origin)
 }
 
+// MustPrecede implements carry.Greeter.
+func (greeter) MustPrecede(greeting json.RawMessage) bool { return directory.MustPrecede(greeting) }
+
 // HoldsRules lets the mesh check that a neighbor's page is under no rule that has yet to arrive.
 func (g greeter) HoldsRules(greeting json.RawMessage) bool {
 	select {

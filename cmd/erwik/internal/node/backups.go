@@ -90,3 +90,10 @@ func bestBackup(backups *backup.Schedule) string {
 	file, _ := filepath.Abs(backups.Best()) // doctor can do without
 	return file
 }
+
+func earlierBackups(backups *backup.Schedule) ([]string, error) {
+	if backups == nil {
+		return nil, nil
+	}
+	return backups.Earlier()
+}

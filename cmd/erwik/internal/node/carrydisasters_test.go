@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"time"
@@ -111,7 +110,7 @@ func (d *carriedDrill) harmDisk(p *carriedPlace) {
 	d.must(os.CopyFS(earlier, os.DirFS(cfg.Data)))
 	p.caller = startAsOperator(d.t, cfg)
 	d.work()
-	lacked := d.missing(p)
+	lacked := len(d.missing(p))
 	p.stop()
 
 	entry := "pebble"
@@ -124,14 +123,8 @@ func (d *carriedDrill) harmDisk(p *carriedPlace) {
 	d.snoop(p)
 	_ = p.node.writeBackup(d.t.Context(), io.Discard, false) // the nightly backup meets the damage, if the start has not
 	d.restartIfDamaged(p)
-	for _, address := range d.missing(p) {
-		if slices.Contains(lacked, address) || len(p.urgent()) > 0 {
-			continue
-		}
-		if d.uploadedAt[address] == nil || d.uploadedAt[address] == p {
-			d.t.Fatalf("all is well at %s, which has lost %s", p, address)
-		}
-		p.want(200, "GET", "doctor", "", path.Base(address)) // a note, as for any file that has yet to come
+	if missing := d.missing(p); len(missing) > lacked && len(p.urgent()) == 0 {
+		d.t.Fatalf("all is well at %s, which lacks %s", p, missing)
 	}
 	d.writeOff()
 	d.mend()

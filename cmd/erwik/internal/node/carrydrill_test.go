@@ -50,11 +50,10 @@ type carriedDrill struct {
 	places     []*carriedPlace
 	lost       []string // the IDs of the nodes that are gone for good
 	stick      *testStick
-	drawer     []*testStick             // earlier contents of the stick
-	wantsAll   bool                     // the last visit has asked for --all
-	saved      map[string]string        // address → text, of all saves that a surviving disk has had
-	writtenOff map[string]string        // the others
-	uploadedAt map[string]*carriedPlace // by the address of a file
+	drawer     []*testStick      // earlier contents of the stick
+	wantsAll   bool              // the last visit has asked for --all
+	saved      map[string]string // address → text, of all saves that a surviving disk has had
+	writtenOff map[string]string // the others
 	saves      int
 }
 
@@ -67,7 +66,7 @@ func (p *carriedPlace) String() string { return p.node.cfg.Name }
 
 func newCarriedDrill(t *testing.T, seed int) *carriedDrill {
 	d := &carriedDrill{t: t, random: rand.New(rand.NewPCG(uint64(seed), 0)), stick: newStick(), saved: map[string]string{}}
-	d.writtenOff, d.uploadedAt = map[string]string{}, map[string]*carriedPlace{}
+	d.writtenOff = map[string]string{}
 	town := &carriedPlace{caller: startAsOperator(t, Config{Name: "town"})}
 	d.save(town) // it is older than its rule
 	town.addUser("ann", api.RoleAdmin)
@@ -105,7 +104,6 @@ func (d *carriedDrill) save(p *carriedPlace) {
 	address := fmt.Sprintf("/-/files/f%d.txt", d.saves)
 	if d.saves%3 == 0 {
 		p.want(201, "PUT", address, text)
-		d.uploadedAt[address] = p
 	} else {
 		p.create(fmt.Sprint("P", d.saves), text)
 		address = fmt.Sprintf("/P%d.md", d.saves)

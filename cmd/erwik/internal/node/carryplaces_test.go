@@ -245,20 +245,19 @@ func TestEditsLeaveAfterAFailedIntake(t *testing.T) {
 	})
 }
 
-func TestCarriedPlaceSaysThatItLostAnUpload(t *testing.T) {
+func TestCarriedPlaceSaysThatItLostAFile(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		town := startAsOperator(t, Config{Name: "town"})
 		village, stick := town.addCarried("village")
 		village.attach("ledger.csv")
 		tour(stick, village, town)
-		village.stop()
-		if err := os.RemoveAll(filepath.Join(village.node.cfg.Data, "chunks")); err != nil {
-			t.Fatal(err)
+		for _, place := range []*caller{&village, &town} {
+			*place = place.restartWithout("chunks")
+			place.want(503, "GET", "/-/files/ledger.csv", "")
+			*place = place.restartWithout()
+			place.want(200, "GET", "doctor", "", "lost since: ledger.csv")
+			tour(stick, village, town, village, town)
+			place.lacks("doctor", "lost since")
 		}
-		village = startAsOperator(t, village.node.cfg)
-		village.want(503, "GET", "/-/files/ledger.csv", "")
-		village.want(200, "GET", "doctor", "", "uploaded here, and lost since: ledger.csv")
-		tour(stick, village, town, village)
-		village.lacks("doctor", "lost since")
 	})
 }

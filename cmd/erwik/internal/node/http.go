@@ -21,6 +21,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/operate/carry"
 	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/operate/publicurl"
 	"github.com/erwik/erwik/internal/registry"
@@ -55,8 +56,10 @@ func (n *Node) routes() []route.Route {
 func (n *Node) operatorRoutes() []route.Route {
 	operated := &operator.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Folders: n.folders,
-		ShutOutVisitors: n.access.Rules.ShutOutVisitors,
-		Restrictions:    n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
+		ShutOutVisitors: n.access.Rules.ShutOutVisitors, CarriedHolders: n.carrier.service.HoldersOfLost,
+		EarlierBackups: func() ([]string, error) { return earlierBackups(n.backups) },
+		AdmittedName:   func(id storage.NodeID) string { return carry.AdmittedName(n.store, id) },
+		Restrictions:   n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
 	}
 	return operated.Routes()
 }
@@ -76,7 +79,7 @@ func (n *Node) openWiki() (err error) {
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
 		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: openAuthority(n),
 		Services: n.services, Copying: n.member.Copying, Backlog: n.member.Topology().Backlog, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
-		PublicURLs: n.urls.All,
+		PublicURLs: n.urls.All, BeforeIndexing: func() { n.store.Losses().LeaveTrace(n.searchDir()) },
 	})
 	if err != nil {
 		return err
@@ -111,7 +114,7 @@ func (n *Node) serveRemoteSaves() error {
 func (n *Node) Ready() (ready bool, reason string) {
 	ready, err := n.member.Ready()
 	if n.store.Losses().Now().Access {
-		return false, "accounts, access rules or erasures may be lost"
+		return false, "accounts, access rules, bans or erasures may be lost"
 	}
 	if ready && n.access.Directory.Waiting() {
 		return false, "copying the access rules"

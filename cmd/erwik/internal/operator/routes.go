@@ -37,12 +37,20 @@ type Node struct {
 	Restrictions func() ([]route.Restriction, error)
 	// ShutOutVisitors closes all folders that visitors can read, and returns them.
 	ShutOutVisitors func(context.Context, route.Identity) ([]string, error)
+	// EarlierBackups returns the files of the scheduled backups that may have lost commits.
+	EarlierBackups func() ([]string, error)
+	// CarriedHolders names the members whose last stick has shown that they have lost commits of this node.
+	CarriedHolders func() ([]string, error)
+	// AdmittedName returns the name under which a node has joined, or "".
+	AdmittedName func(storage.NodeID) string
 	// ForgetWarning says what is lost with a node, or is empty.
 	ForgetWarning func(storage.NodeID) string
 }
 
 // Routes returns the calls. Each needs the permission [route.Operate].
 func (n *Node) Routes() []route.Route {
+	acceptLoss := operatorRoute("repair/accept-loss", "Goes on without the saves that are lost.", route.Returns(n.onAcceptLoss))
+	acceptLoss.Query = []route.Param{route.String("force", "1 does not look for them in scheduled backups and at carried members.")}
 	return []route.Route{
 		operatorRoute("folder/adopt", "Syncs a folder although its marker names another wiki, or rules that are not here.", route.JSON(n.onAdopt)),
 		operatorRoute("folder/confirm", "Deletes the pages of files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Confirm))),
@@ -52,7 +60,7 @@ func (n *Node) Routes() []route.Route {
 		operatorRoute("network/forget", "Removes a node that will not come back.", aboutNode(n.onForget)),
 		operatorRoute("network/recover", "Starts a new quorum after most voters were lost.", route.Returns(n.onRecover)),
 		operatorRoute("repair", "Takes lost saves and attachments from a backup.", route.Returns(n.onRepair).Accepts(route.Media("application/octet-stream"))),
-		operatorRoute("repair/accept-loss", "Goes on without the saves that are lost.", route.Returns(n.onAcceptLoss)),
+		acceptLoss,
 	}
 }
 

@@ -23,6 +23,8 @@ type mark struct {
 	Commit storage.Hash `json:"commit"`
 	// Member wrote it, and a ban may still cut it off. It is zero if the commit has outlived a ban.
 	Member storage.NodeID `json:"member,omitzero"`
+
+	joinedHere bool // this side has admitted Member
 }
 
 // barrier is stored under the ID of the node that took part in the join.
@@ -139,8 +141,12 @@ func (d *Directory) renewBarrier(ctx context.Context, s *State, theirs greeting)
 func (d *Directory) awaited() (marks []mark, err error) {
 	all, err := tablesOf(d).barriers.All()
 	for _, r := range all {
-		if slices.Contains(r.Value.For, d.cfg.Store.Node()) {
-			marks = append(marks, d.missing(r.Value.Marks)...)
+		if !slices.Contains(r.Value.For, d.cfg.Store.Node()) {
+			continue
+		}
+		for _, m := range d.missing(r.Value.Marks) {
+			m.joinedHere = slices.Contains(r.Value.For, d.cfg.Store.Sponsor(m.Member))
+			marks = append(marks, m)
 		}
 	}
 	return marks, err
@@ -160,6 +166,22 @@ func (d *Directory) missing(marks []mark) []mark {
 func (d *Directory) Holds(message json.RawMessage) bool {
 	var theirs greeting
 	return json.Unmarshal(message, &theirs) == nil && len(d.missing(theirs.Marks)) == 0
+}
+
+// MustPrecede reports whether a node that accepts a greeting serves nothing until it holds the records named there.
+func MustPrecede(message json.RawMessage) bool {
+	g, err := parseGreeting(message)
+	return err == nil && g.mustPrecede()
+}
+
+// banAdvice says how to give up on the records of a node that has joined this one.
+func (s *State) banAdvice() string {
+	at := slices.IndexFunc(s.awaited, func(m mark) bool { return m.joinedHere })
+	if at < 0 {
+		return ""
+	}
+	return ". If the node that has joined with rules of its own is lost, give them up, " +
+		"which can open the pages that it has brought:  erwik network ban " + s.awaited[at].Member.String() + " --data DIR"
 }
 
 // HasAccounts reports whether the node of a greeting has users or rules. One that cannot be read counts as such.

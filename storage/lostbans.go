@@ -1,0 +1,95 @@
+package storage
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/reach"
+)
+
+// A node whose ban is lost would get new pages at once. So the file "vector" also has the place of each valid ban,
+// and its node is no member while the log does not reach that place. That writes no commit, because the ban may have
+// been taken back elsewhere.
+
+// findLostBans runs once, when the store opens.
+func (l *Losses) findLostBans() {
+	s := l.s
+	s.mu.lostBans = maps.Clone(l.held.Bans)
+	for node, at := range s.mu.lostBans {
+		if !hasLostBan(s, node) {
+			delete(s.mu.lostBans, node)
+			continue
+		}
+		l.raise(at.Log, reach.End{Last: at.Sequence, Access: at.Sequence}) // it may have revoked accounts and rules
+	}
+	l.noteBans()
+}
+
+// hasLostBan reports whether a node is kept out by a ban that the database lacks. The caller holds mu.
+func hasLostBan(s *Store, node NodeID) bool {
+	at, found := s.mu.lostBans[node]
+	if !found || s.mu.forked[at.Log] || s.mu.revocations[at.Log.Node].banned {
+		return false
+	}
+	return s.mu.logs[at.Log].sequence < at.Sequence
+}
+
+// noteBans records the bans that are valid and durable, or lost.
+func (l *Losses) noteBans() {
+	s := l.s
+	defer l.lock()()
+	places := map[NodeID]reach.Place{}
+	for node, at := range l.held.Bans {
+		places[node] = reach.Place{}
+		if hasLostBan(s, node) {
+			places[node] = at
+		}
+	}
+	for _, b := range s.mu.bans {
+		if c := b.commit; s.mu.void[c.Hash] == "" && c.Sequence <= s.pub.vector[c.Log].Sequence {
+			places[b.Node] = reach.Place{Log: c.Log, Sequence: c.Sequence}
+		}
+	}
+	for node, at := range places {
+		l.held.SetBan(node, at)
+	}
+	if !s.readOnly {
+		l.noteBatch(nil)
+	}
+}
+
+// Bans returns the nodes whose bans are lost, in the order of their ids. They count as banned.
+func (l *Losses) Bans() []NodeID {
+	s := l.s
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := slices.SortedFunc(maps.Keys(s.mu.lostBans), NodeID.Compare)
+	return slices.DeleteFunc(all, func(node NodeID) bool { return !hasLostBan(s, node) || s.mu.revocations[node].banned })
+}
+
+// RepeatBan replaces a lost ban. Call it before Accept. It returns ErrInvalid if this node may not ban the other.
+func (l *Losses) RepeatBan(ctx context.Context, node NodeID, name string) error {
+	return saveBan(ctx, l.s, format.Ban{Node: node, Name: name, Ends: l.formerEnds(node)})
+}
+
+// formerEnds is logEnds with the lost commits, which a ban would otherwise revoke on the nodes that still have them.
+func (l *Losses) formerEnds(node NodeID) []format.LogEnd {
+	defer l.lock()()
+	ends := l.s.logEnds(node)
+	for log := range l.short {
+		if log.Node == node {
+			ends = append(ends, format.LogEnd{Nonce: log.Nonce, Sequence: l.held.Ends[log].Last})
+		}
+	}
+	slices.SortFunc(ends, format.LogEnd.Compare)
+	return ends
+}
+
+func (l *Losses) dropLostBans() {
+	l.s.mu.Lock()
+	l.s.mu.lostBans = nil
+	l.s.mu.Unlock()
+	l.noteBans()
+}
