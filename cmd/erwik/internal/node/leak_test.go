@@ -31,7 +31,7 @@ import (
 //   - A webhook gets closed pages only if it was told of, and never if it skips them.
 //   - A guest gets the present text and its own files directly below it, while no reader has lost the page.
 //   - A copy has no reader whom its folder lacks, and only named ones whom the original lacks.
-//   - What is typed in a session goes to its page or nowhere, and reaches no writer who has lost that.
+//   - What is typed in a session reaches nobody who has lost its page.
 //   - A node that keeps a lost right is named.
 //
 // More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100

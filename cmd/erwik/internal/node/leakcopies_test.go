@@ -67,6 +67,7 @@ func (s *leakStep) renameInSession() {
 	from := p.name
 	host := s.root.writer(s.browserOf("root").Begin(ctx, from, s.root.head(from)))
 	defer host.Close()
+	s.must(host.Await(ctx, func() bool { return strings.Contains(host.Text(), p.word) })) // an earlier session may lag
 	other, err := s.browserOf(who).Join(ctx, from)
 	if err == nil { // otherwise they may not write it
 		defer other.Close()
@@ -85,5 +86,15 @@ func (s *leakStep) renameInSession() {
 	}
 	if strings.Contains(s.root.want(200, "GET", "/"+p.name+".md", ""), word) {
 		p.word = word
+	} else if from != p.name && s.site.wiki.Pages.IsLive(page.Name(from)) {
+		s.dropKeptEdit(from, p)
 	}
+}
+
+// dropKeptEdit checks a save that has stayed under the old name, and ends that conflict: the model's pages have one name.
+func (s *leakStep) dropKeptEdit(old string, p *leakPage) {
+	if more := without(s.readersAt(s.site, old), s.readersAt(s.site, p.name)); len(more) > 0 {
+		s.fail("the session of %s has saved at %s, which %s read", p.name, old, more)
+	}
+	s.mustCall("DELETE", "pages/"+old+"?base=current", nil)
 }
