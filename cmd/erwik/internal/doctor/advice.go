@@ -33,7 +33,7 @@ func joinAdvice(err error) string {
 	case errors.Is(err, storage.ErrDiskFull):
 		return "free some space here; the join is retried"
 	case errors.Is(err, cause.ErrJoinRefused) && !errors.Is(err, cause.ErrLacksCapability):
-		return "the other node refuses this one. Run  erwik token --data DIR  there, and start this node with that --token"
+		return "the other node refuses this one. Unless it names another remedy, run  erwik token --data DIR  there, and start this node with that --token"
 	}
 	return dialAdvice(err)
 }

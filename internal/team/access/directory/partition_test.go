@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
@@ -104,6 +105,22 @@ func TestJoinWaitsForRules(t *testing.T) {
 		if p := r.Visitor(); !p.CanRead("Home") || p.CanRead("Pay/List") {
 			t.Errorf("%s with the rule: %+v", r.Store.Name(), p)
 		}
+	}
+}
+
+func TestWaitForALostNewcomerHasAnEnd(t *testing.T) {
+	sponsor, newcomer := NewReplica(t, "sponsor"), NewReplica(t, "newcomer")
+	newcomer.Add("ann", api.RoleAdmin)
+	newcomer.Restrict("Pay", "ann")
+	sponsor.Must(newcomer.Join(sponsor))
+	s, err := sponsor.Directory.Current()
+	sponsor.Must(err)
+	if got := s.Findings(); len(got) != 1 || !strings.Contains(got[0].Do, "erwik network ban "+newcomer.Store.Node().String()) {
+		t.Errorf("got %+v", got)
+	}
+	sponsor.Must(sponsor.Store.Ban(t.Context(), newcomer.Store.Node(), "newcomer"))
+	if sponsor.Directory.Waiting() {
+		t.Error("the ban has not ended the wait")
 	}
 }
 
