@@ -74,7 +74,7 @@ func TestBrowserHandlesDocuments(t *testing.T) {
 	b.enterOn("[data-more] summary", "Delete folder")
 	b.enterOn(`a[href$="?delete-folder"]`, "This deletes 3 pages and 2 files")
 	b.inspectWithAxe("delete-folder")
-	b.enterOn("main .go", "Nothing is lost")
+	b.enterOn("main .go", "can be restored")
 	b.inspectWithAxe("deleted-folder")
 	b.enterOn("main .go", "Closing the shop")
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/search"
 )
 
 // erasures connects package erase to the node.
@@ -152,15 +153,15 @@ func (w eraseWiki) Accounts(isWanted func(string) bool) ([]string, error) {
 	return directory.UsersWith(w.node.store, isWanted)
 }
 
-// Search takes the candidates from the filter, which spares their snippets. Without an answer, no page counts as indexed.
+// Search counts no page as indexed unless it has all results.
 func (w eraseWiki) Search(ctx context.Context, phrase string) (paths map[string]bool, indexed uint64) {
 	index := w.node.wiki.Search
 	paths, indexed = map[string]bool{}, index.Position()
-	_, _, err := index.SearchVisible(ctx, `"`+strings.ReplaceAll(phrase, `"`, " ")+`"`, 0, 1, func(name string) bool {
-		paths[name+storage.PageSuffix] = true
-		return false
-	})
-	if err != nil {
+	found, total, err := index.Search(ctx, `"`+strings.ReplaceAll(phrase, `"`, " ")+`"`, 0, search.MaxFound)
+	for _, result := range found {
+		paths[result.Name.Path()] = true
+	}
+	if err != nil || total > search.MaxFound {
 		return paths, 0
 	}
 	return paths, min(indexed, index.Position()) // another erasure may have emptied it
