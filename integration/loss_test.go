@@ -124,6 +124,19 @@ func TestDerivedDataProvesALoss(t *testing.T) {
 	}
 }
 
+func TestRepairFailsWithAWrongBackup(t *testing.T) {
+	t.Parallel()
+	n, other := harness.NewNode(t, "e1").Start().AwaitReady(), harness.NewNode(t, "other").Start().AwaitReady()
+	other.MustPut("Foreign", "foreign\n")
+	foreign, _, _ := other.BackUp()
+	cut, _, _ := n.BackUp()
+	harness.NoError(t, os.Truncate(cut, 100))
+	for _, file := range []string{foreign, cut} {
+		out, err := n.Operate("repair", file)
+		harness.WantText(t, fmt.Sprint(out, err), "Try another backup", "exit status 1")
+	}
+}
+
 // TestLostPack: git goes on with the pages of a push whose commits are lost.
 //
 //suite:disk
