@@ -41,6 +41,7 @@ func TestDrillOfSingleNode(t *testing.T) {
 			d.crash(d.m) // what is mended or accepted stays so
 			d.start("1h")
 			d.wantNoLoss()
+			d.wantSameOnNewNode()
 		})
 	}
 }

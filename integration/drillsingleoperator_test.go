@@ -159,3 +159,12 @@ func (d *singleDrill) wantNoLoss() {
 		d.t.Errorf("after a restart: %s", api.Map(findings, finding.String))
 	}
 }
+
+// wantSameOnNewNode shows that no harm to the database keeps pages, or their rules, from other nodes.
+func (d *singleDrill) wantSameOnNewNode() {
+	if !d.mayLose {
+		return
+	}
+	d.addMachine()
+	timing.Eventually(d.t, "the same pages on a new node", d.checkWhole)
+}

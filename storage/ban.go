@@ -204,7 +204,7 @@ func (s *Store) loadBans() error {
 	if err != nil {
 		return err
 	}
-	if len(s.mu.bans) == 0 && len(s.mu.vouchers.bySigner) == 0 {
+	if len(s.mu.bans) == 0 && len(s.mu.vouchers.bySigner) == 0 && !s.reissues.exist() {
 		return nil
 	}
 	_, err = s.get([]byte{keyMeta, metaRecheck})

@@ -149,7 +149,7 @@ func (t *tx) continuesLog(c *Commit) bool {
 	if c.Kind.ChangesMembers() && (c.Kind != KindAdmit || len(mu.bans)+len(mu.vouchers.bySigner) > 0) {
 		return false
 	}
-	if t.s.mustStrip(c) {
+	if t.s.mustStrip(c) || listsReissues(c) {
 		return false
 	}
 	l, _ := t.logState(c.Log)

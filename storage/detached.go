@@ -11,7 +11,7 @@ import (
 
 // A detached commit is visible, although a damaged file has lost its parent or an earlier
 // entry of its log. The vector ends before it, so neighbors send the missing part.
-// Then the commit rejoins its log.
+// Then the commit rejoins its log. The children of a detached commit are detached too.
 
 // detachedCommits summarizes the detached commits. It is guarded by Store.mu.
 type detachedCommits struct {
@@ -33,6 +33,7 @@ func (s *Store) loadDetached() error {
 	if err != nil {
 		return err
 	}
+	s.reissues.hasDetached.Store(s.mu.detached.count > 0)
 	return s.scan([]byte{keyMissingParent}, func(key, _ []byte) error {
 		if len(key) != len(Hash{}) {
 			return fmt.Errorf("%w: key of a missing parent has %d bytes", ErrCorrupt, len(key))
@@ -40,6 +41,58 @@ func (s *Store) loadDetached() error {
 		s.mu.detached.missing[Hash(key)] = true
 		return nil
 	})
+}
+
+// isDetached needs the hash of c.
+func isDetached(s *Store, c *Commit) (bool, error) {
+	_, err := s.get(detachedKey(nil, c.Log, c.Sequence, c.Hash))
+	if errors.Is(err, ErrNotFound) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// readDetached returns nil unless a commit is here, and detached.
+func readDetached(s *Store, h Hash) (*Commit, error) {
+	p, err := s.readLocation(h)
+	if errors.Is(err, ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	c, err := s.readEntry(p)
+	if err != nil {
+		return nil, err
+	}
+	c.Hash = h
+	if found, err := isDetached(s, c); !found {
+		return nil, err
+	}
+	return c, nil
+}
+
+// checkAttached returns ErrNotFound for a commit that is detached after this batch.
+func (t *tx) checkAttached(h Hash) error {
+	isDetached, isChanged := t.isDetached[h]
+	if !isChanged && t.s.mu.detached.count > 0 {
+		c, err := readDetached(t.s, h)
+		if err != nil {
+			return err
+		}
+		isDetached = c != nil
+	}
+	if isDetached {
+		return ErrNotFound
+	}
+	return nil
+}
+
+func (t *tx) setDetached(h Hash, to bool) {
+	if t.isDetached == nil {
+		t.isDetached = make(map[Hash]bool)
+	}
+	t.isDetached[h] = to
 }
 
 // detachedArrival returns the arrival of r if it is a detached commit.
@@ -83,11 +136,13 @@ func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 		t.reattached = make(map[LogID]int)
 	}
 	t.reattached[r.Log]++
+	t.setDetached(r.Hash, false)
+	t.rejoined = append(t.rejoined, r.Commit)
 	p, err := t.s.readLocation(r.Hash)
 	if err != nil {
 		return err
 	}
-	if p.revoked != t.s.revoked(at) { // it belongs to another branch now
+	if p.revoked != t.s.revoked(at) { // it belongs to another branch now, or was hidden behind its copy
 		t.recheck, t.recheckAll = true, true
 	}
 	hidden := p.invalid || p.revoked || r.Kind == KindRecord && t.s.isErased(r.Commit)
@@ -141,6 +196,9 @@ func (s *Store) reattachBatch() (*tx, error) {
 	t := s.begin()
 	t.logIndexes = make(map[logIndexKey]logIndex)
 	total, err := t.reattachReady()
+	if err == nil && total > 0 {
+		err = t.releasePending(&Received{})
+	}
 	if err != nil || total == 0 {
 		return nil, errors.Join(err, t.batch.Close())
 	}
@@ -228,6 +286,7 @@ func (t *tx) addDetached(r Record, invalid bool) error {
 		t.detached, t.missingParents = make(map[LogID]int), make(map[Hash]bool)
 	}
 	t.detached[r.Log]++
+	t.setDetached(r.Hash, true)
 	for _, h := range missing {
 		t.missingParents[h] = true
 		if err := t.batch.Set(missingParentKey(nil, h), nil, nil); err != nil {
@@ -245,7 +304,7 @@ func (t *tx) isMissingParent(h Hash) bool {
 // parentArrived records that a missing parent has arrived.
 func (t *tx) parentArrived(c *Commit) error {
 	h := c.Hash
-	if len(t.s.mu.revocations) > 0 { // a revoked commit may lie between it and its children
+	if len(t.s.mu.revocations) > 0 || t.s.reissues.exist() { // a revoked commit may lie between it and its children
 		if t.affectedPaths == nil {
 			t.affectedPaths = make(map[string]bool)
 		}
@@ -274,4 +333,43 @@ func (t *tx) applyDetached() {
 	}
 	maps.DeleteFunc(i.missing, func(h Hash, _ bool) bool { return t.arrivedParents[h] })
 	maps.Copy(i.missing, t.missingParents)
+	t.s.reissues.hasDetached.Store(i.count > 0)
+	t.s.reissues.add(t.reissues)
+	t.s.reissues.noteRejoined(t.rejoined)
+}
+
+// eachDetached visits the detached commits of a log. isCopied is set for a revision that has been reissued.
+func eachDetached(s *Store, id LogID, visit func(where LogPlace, at logIndex, isCopied bool) error) error {
+	prefix := detachedKey(nil, id, 0, Hash{})[:1+LogIDSize]
+	return s.scan(prefix, func(key, value []byte) error {
+		if len(key) != 8+len(Hash{}) || len(value) != 8 {
+			return fmt.Errorf("%w: detached commit of %d and %d bytes", ErrCorrupt, len(key), len(value))
+		}
+		where, at := LogPlace{id, binary.BigEndian.Uint64(key)}, logIndex{Hash(key[8:]), binary.BigEndian.Uint64(value)}
+		if !isReissued(s, at.hash) {
+			return visit(where, at, false)
+		}
+		p, err := s.readLocation(at.hash)
+		if err != nil {
+			return err
+		}
+		return visit(where, at, format.ListedPath(p.path))
+	})
+}
+
+// recheckDetached is recheckLog for detached commits.
+func (t *tx) recheckDetached(id LogID, paths map[string]bool) error {
+	return eachDetached(t.s, id, func(where LogPlace, at logIndex, isCopied bool) error {
+		return t.recheckCommit(at, isCopied || t.s.revoked(where), paths)
+	})
+}
+
+// hideReissued is recheckDetached for a log whose other commits keep their marks.
+func (t *tx) hideReissued(id LogID, paths map[string]bool) error {
+	return eachDetached(t.s, id, func(_ LogPlace, at logIndex, isCopied bool) error {
+		if !isCopied {
+			return nil
+		}
+		return t.recheckCommit(at, true, paths)
+	})
 }

@@ -54,7 +54,7 @@
 //     no file of the store has the erased contents.
 //
 // If the disk is damaged, acknowledged saves that no neighbor has may be lost. [Losses]
-// says so until they are back, as by [MergeBackup], or the loss is accepted.
+// says so until they are back, as by [MergeBackup], or the loss is accepted. [ReissueDetached] passes on what follows them.
 //
 // # Goroutines
 //

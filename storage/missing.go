@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -291,11 +292,14 @@ func (s *Store) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival uin
 type pendingCommits struct {
 	logs  map[LogID][]Record // in order of sequence, beginning after the end of the log
 	sizes map[LogID]int      // bytes of each log
+	since map[LogID]time.Time
 	count int
 	bytes int
 }
 
-func (st *pendingCommits) init() { st.logs, st.sizes = make(map[LogID][]Record), make(map[LogID]int) }
+func (st *pendingCommits) init() {
+	st.logs, st.sizes, st.since = make(map[LogID][]Record), make(map[LogID]int), make(map[LogID]time.Time)
+}
 
 // recordSize estimates the memory that a record takes.
 func recordSize(r Record) int {
@@ -324,6 +328,7 @@ func (st *pendingCommits) pop(id LogID) {
 	if len(pending) == 1 {
 		delete(st.logs, id)
 		delete(st.sizes, id)
+		delete(st.since, id)
 	} else {
 		st.logs[id] = pending[1:]
 	}

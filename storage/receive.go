@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/erwik/erwik/storage/format"
 )
@@ -70,7 +71,9 @@ func (s *Store) Receive(ctx context.Context, records []Record) (Received, error)
 	if err := t.finish(); err != nil || result.Accepted == 0 {
 		return result, err
 	}
-	return result, s.reattachAll()
+	err = s.reattachAll()
+	mergeReturned(ctx, s)
+	return result, err
 }
 
 func (r *Received) refuse(reason string, err error) {
@@ -273,8 +276,21 @@ func (t *tx) keepPending(r Record, at LogPlace, result *Received) error {
 		result.refuse(RefusedPending, err)
 		return nil
 	}
+	if len(t.s.mu.pending.logs[at.Log]) == 1 {
+		t.s.mu.pending.since[at.Log] = t.s.cfg.Clock()
+	}
 	result.Pending++
 	return nil
+}
+
+// PendingFor returns the longest time for which a log has had pending commits without a break.
+func PendingFor(s *Store) (longest time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, since := range s.mu.pending.since {
+		longest = max(longest, s.cfg.Clock().Sub(since))
+	}
+	return longest
 }
 
 func (r *Received) noteDiverged(log LogID) {

@@ -330,9 +330,12 @@ func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	t.changedCommits = make(map[uint64]bool)
 	for id, l := range logs {
 		if changed[id.Node] {
-			if err := t.recheckLog(id, l, paths); err != nil {
-				return nil, errors.Join(err, t.batch.Close())
-			}
+			err = t.recheckLog(id, l, paths)
+		} else if s.mu.detached.logs[id] > 0 && s.reissues.exist() {
+			err = t.hideReissued(id, paths)
+		}
+		if err != nil {
+			return nil, errors.Join(err, t.batch.Close())
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(paths)) {
@@ -356,7 +359,7 @@ func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 		if err != nil {
 			return err
 		}
-		return t.recheckCommit(LogPlace{id, binary.BigEndian.Uint64(key)}, at, paths)
+		return t.recheckCommit(at, t.s.revoked(LogPlace{id, binary.BigEndian.Uint64(key)}), paths)
 	})
 	if err != nil || t.s.mu.detached.logs[id] == 0 {
 		return err
@@ -364,20 +367,8 @@ func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 	return t.recheckDetached(id, paths)
 }
 
-// recheckDetached is recheckLog for detached commits.
-func (t *tx) recheckDetached(id LogID, paths map[string]bool) error {
-	prefix := detachedKey(nil, id, 0, Hash{})[:1+LogIDSize]
-	return t.s.scan(prefix, func(key, value []byte) error {
-		if len(key) != 8+len(Hash{}) || len(value) != 8 {
-			return fmt.Errorf("%w: detached commit of %d and %d bytes", ErrCorrupt, len(key), len(value))
-		}
-		at := logIndex{Hash(key[8:]), binary.BigEndian.Uint64(value)}
-		return t.recheckCommit(LogPlace{id, binary.BigEndian.Uint64(key)}, at, paths)
-	})
-}
-
-// recheckCommit updates whether one commit is revoked.
-func (t *tx) recheckCommit(where LogPlace, at logIndex, paths map[string]bool) error {
+// recheckCommit stores whether one commit is revoked.
+func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) error {
 	stored, err := t.s.get(arrivalKey(make([]byte, 0, 16), at.arrival))
 	if err != nil {
 		return fmt.Errorf("read arrival %d: %w", at.arrival, err)
@@ -386,7 +377,6 @@ func (t *tx) recheckCommit(where LogPlace, at logIndex, paths map[string]bool) e
 	if err != nil {
 		return err
 	}
-	revoked := t.s.revoked(where)
 	if a.revoked == revoked {
 		if t.recheckAll && revoked && !a.invalid {
 			paths[a.path] = true

@@ -47,6 +47,10 @@ func (s *Store) Save(ctx context.Context, drafts ...Draft) ([]*Commit, error) {
 			return nil, err
 		}
 	}
+	drafts, err := rebase(ctx, s, drafts)
+	if err != nil {
+		return nil, err
+	}
 	now, size := s.cfg.Clock(), 0
 	commits := make([]*Commit, len(drafts))
 	for i := range drafts {
@@ -182,7 +186,7 @@ func (t *tx) addDraft(d *Draft, c *Commit, before []*Commit) error {
 	c.Log = t.s.mu.own
 	l, _ := t.logState(c.Log)
 	c.Sequence, c.Previous = l.sequence+1, l.tip
-	if c.Kind.HasChunks() {
+	if c.Kind.HasChunks() && !t.copying {
 		if err := t.s.checkChunks(d.Content); err != nil {
 			return err
 		}

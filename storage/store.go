@@ -64,6 +64,8 @@ type Store struct {
 	paced   *engine.PacedFS
 	erased  erasedState
 
+	reissues reissues
+
 	// mu is the lock of the write path. It is held while commits get their sequence and
 	// signature and are applied to Pebble, never during a sync. Lock order: mu, pub.mu.
 	mu struct {
@@ -334,6 +336,9 @@ func (s *Store) loadState() error {
 		return err
 	}
 	if err := s.loadDetached(); err != nil {
+		return err
+	}
+	if err := loadReissues(s); err != nil {
 		return err
 	}
 	if err := s.mu.members.load(s); err != nil {

@@ -44,6 +44,10 @@ type tx struct {
 	detached       map[LogID]int // new detached commits
 	missingParents map[Hash]bool // parents that turned out to be missing
 	arrivedParents map[Hash]bool // missing parents that have arrived
+	isDetached     map[Hash]bool // of the commits for which this batch changes that
+	rejoined       []*Commit     // those that are no longer detached
+	reissues       []reissue
+	copying        bool // the drafts are copies, which may lack the same chunks as their originals
 
 	branches    map[LogID]branch // changed branches
 	logBranches map[LogID][]LogID
@@ -130,11 +134,15 @@ func (t *tx) readInfo(h Hash, path string) (commitInfo, error) {
 	return commitInfo{p, c.Generation, c.Parents}, nil
 }
 
-// parentInfos reads all parents of c. It returns ErrNotFound if one is not visible.
+// parentInfos reads all parents of c. It returns ErrNotFound if one is not visible, or is detached:
+// a log takes only what other nodes can take from it.
 func (t *tx) parentInfos(c *Commit) ([]commitInfo, error) {
 	var found []commitInfo
 	for _, p := range c.Parents {
 		m, err := t.readInfo(p, c.Path)
+		if err == nil {
+			err = t.checkAttached(p)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -235,6 +243,7 @@ func (t *tx) indexKind(c *Commit, content []byte, arrival uint64) error {
 		return t.indexBan(c, content)
 	case c.Kind == KindRecord:
 		t.indexVoucher(c, content)
+		return t.indexReissues(c, content)
 	}
 	return nil
 }

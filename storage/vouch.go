@@ -154,7 +154,7 @@ func (s *Store) detachedTips(owners map[NodeID]bool) ([]voucher.Tip, error) {
 		if err != nil {
 			return err
 		}
-		tip.Revoked = where.revoked
+		tip.Revoked = where.revoked && !isReissued(s, tip.Hash)
 		last := len(tips) - 1
 		if last >= 0 && tips[last].Log == tip.Log && tips[last].Revoked == tip.Revoked {
 			tips = tips[:last] // the keys ascend

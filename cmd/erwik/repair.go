@@ -99,6 +99,9 @@ func acceptLoss(call adminCall, force bool) error {
 	if loss.Taken > 0 {
 		call.printWarnings([]string{"taken from a scheduled backup, and not given up: " + words.Count(loss.Taken, "commit")})
 	}
+	if loss.Reissued > 0 {
+		call.printWarnings([]string{"still readable, and saved again under new hashes, so that git and other nodes get them: " + words.Count(loss.Reissued, "commit")})
+	}
 	if loss.Commits == 0 {
 		return call.print(raw, "no saves are missing\n")
 	}

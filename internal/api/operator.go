@@ -56,4 +56,6 @@ type AcceptedLoss struct {
 	// Of the nodes whose bans were lost, Banned are banned again. Only another node can ban those in Unbanned.
 	Banned   []string `json:"banned,omitempty"`
 	Unbanned []string `json:"unbanned,omitempty"`
+	// Reissued counts the commits behind a gap that were saved again.
+	Reissued int `json:"reissued,omitempty"`
 }

@@ -167,7 +167,7 @@ func (s *Service) recordLate(ctx context.Context, e *ledger.Erasure, late *selec
 	if len(late.Targets) == 0 && len(late.Review) == 0 {
 		return nil
 	}
-	return s.cfg.Ledger.AddLate(ctx, e, late.Value)
+	return s.cfg.Ledger.AddLate(ctx, e, withDuplicates(s.cfg.Store, late.Value))
 }
 
 // recordsFrom returns the valid records that have reached a stage.

@@ -92,7 +92,7 @@ func (s *Service) record(ctx context.Context, by string, selected *selection.Sel
 	if err := selected.Clean(ctx, by); err != nil {
 		return "", err
 	}
-	return s.cfg.Ledger.Add(ctx, selected.Value, by, i18n.Phrase("erased content from the history").String())
+	return s.cfg.Ledger.Add(ctx, withDuplicates(s.cfg.Store, selected.Value), by, i18n.Phrase("erased content from the history").String())
 }
 
 func (s *Service) addPushes(ctx context.Context, selected *selection.Selection) error {

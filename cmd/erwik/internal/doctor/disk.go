@@ -42,13 +42,14 @@ func (n *Node) storeFindings() []api.Finding {
 	}
 	all = append(all, removedFindings(n.DataDir)...)
 	all = append(all, n.lossFindings()...)
+	all = append(all, n.gapFindings()...)
 	all = append(all, damageFindings(n.Store.Damage())...)
 	if last, _ := n.Store.Scrubbed(); !last.Ended.IsZero() {
 		all = append(all, api.Finding{Level: api.LevelOK, About: "scrub", Text: fmt.Sprintf("last check of the database and attachments %s ago: %s, %s, %d damaged",
 			words.Duration(time.Since(last.Ended)), words.Count(last.Commits, "commit"), words.Size(last.Bytes), last.Found)})
 	}
 	if s.Pending > 0 {
-		all = append(all, api.Finding{Level: api.LevelNote, About: "saves", Text: "parents are missing, and are being fetched: " + words.Count(s.Pending, "commit")})
+		all = append(all, pendingFinding(s.Pending, storage.PendingFor(n.Store), n.Member.Copying()))
 	}
 	if s.Incomplete > 0 {
 		all = append(all, n.incompleteFinding(s.Incomplete))
@@ -65,10 +66,6 @@ func damageFindings(d storage.Damage) (all []api.Finding) {
 	if d.Repaired {
 		all = append(all, advise(api.LevelNote, "disk", "the database was damaged and repaired at the last start; the damaged copy is in "+d.Kept,
 			"check the disk. Delete the copy once no saves are missing"))
-	}
-	if d.Detached > 0 {
-		all = append(all, advise(api.LevelNote, "saves", "shown here, but kept from git and new nodes, because earlier commits are lost: "+words.Count(d.Detached, "commit"),
-			"another node or a backup may have those. Otherwise see docs/BACKUP.md, \"Lost saves\""))
 	}
 	return all
 }

@@ -39,7 +39,8 @@ func (n *Node) onAcceptLoss(c route.Call) (accepted api.AcceptedLoss, err error)
 	loss := n.Store.Losses().Now()
 	accepted.Commits, accepted.Access = loss.Commits, loss.Access
 	if loss.Commits == 0 {
-		return accepted, nil
+		accepted.Reissued, err = n.reissue(c.Context())
+		return accepted, err
 	}
 	if accepted.Banned, accepted.Unbanned, err = n.repeatBans(c.Context()); err != nil {
 		return accepted, err
@@ -48,6 +49,9 @@ func (n *Node) onAcceptLoss(c route.Call) (accepted api.AcceptedLoss, err error)
 		if accepted.Closed, err = n.ShutOutVisitors(c.Context(), c.Principal().Identity); err != nil {
 			return accepted, err
 		}
+	}
+	if accepted.Reissued, err = n.reissue(c.Context()); err != nil {
+		return accepted, err
 	}
 	return accepted, n.Store.Losses().Accept()
 }
