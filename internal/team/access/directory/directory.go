@@ -15,7 +15,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -93,12 +92,15 @@ func (d *Directory) Changed() <-chan struct{} { return *d.changed.Load() }
 
 // advance moves a position to the last of the commits that concerns access or membership.
 func (d *Directory) advance(position *atomic.Uint64, commits []storage.Committed) {
-	for _, c := range slices.Backward(commits) {
+	var newest uint64
+	for _, c := range commits {
 		if c.MembersChanged || c.Kind == storage.KindAdmit || c.Kind == storage.KindRecord && strings.HasPrefix(c.Path, RecordPrefix) {
-			position.Store(c.Arrival)
-			d.announceChange()
-			return
+			newest = max(newest, c.Arrival)
 		}
+	}
+	if newest > 0 {
+		position.Store(max(newest, position.Load())) // a commit that rejoins its log keeps its old arrival
+		d.announceChange()
 	}
 }
 
