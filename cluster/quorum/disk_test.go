@@ -46,6 +46,26 @@ func TestEmptyFolder(t *testing.T) {
 	}
 }
 
+type joinedMesh struct{ *pair }
+
+func (joinedMesh) Joined() bool { return true }
+
+// TestRecoveryOfALoneLeader: its leaving wakes manage, which must not begin another quorum.
+func TestRecoveryOfALoneLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q, err := Open(Config{Store: openStoreIn(t, t.TempDir()), Mesh: joinedMesh{&pair{}}, Dir: t.TempDir()})
+		check(t, err)
+		defer q.Close()
+		for next := uint64(2); next < 40; next++ {
+			check(t, q.Recover(next))
+			timing.Pause(5 * electionTime)
+			if id, _, leads := q.Leading(); !leads || id.First != next {
+				t.Fatalf("got quorum %s, leads %v; want one from decision %d", id, leads, next)
+			}
+		}
+	})
+}
+
 // TestDamagedState: a node never votes with a part of its state.
 func TestDamagedState(t *testing.T) {
 	data, intact := t.TempDir(), filepath.Join(t.TempDir(), "quorum")

@@ -58,6 +58,10 @@ type Config struct {
 
 // Quorum is this node's part in the quorum: a voter or not.
 type Quorum struct {
+	// managing keeps manage out of a recovery, where it would find no voter, and begin a quorum of its own. It precedes mu.
+	// It is a channel because it is held across timeouts, and a wait for a mutex would stop the clock of synctest.
+	managing chan struct{}
+
 	cfg    Config
 	log    *slog.Logger
 	self   storage.NodeID
@@ -105,6 +109,7 @@ func Open(cfg Config) (*Quorum, error) {
 		q.log = slog.New(slog.DiscardHandler)
 	}
 	q.ctx, q.cancel = context.WithCancel(context.Background())
+	q.managing = make(chan struct{}, 1)
 	q.lastLed = time.Now()
 	q.checkDisk()
 	q.wg.Go(q.run)
@@ -148,6 +153,8 @@ func (q *Quorum) run() {
 
 // manage looks after the part of this node.
 func (q *Quorum) manage() error {
+	q.managing <- struct{}{}
+	defer func() { <-q.managing }()
 	q.pruneConns()
 	if !q.checkDisk() {
 		return nil // Suspended has the reason

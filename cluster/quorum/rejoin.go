@@ -98,7 +98,7 @@ func (q *Quorum) takeOver() {
 	next := last + 1
 	if err == nil {
 		q.log.Warn("too few nodes can vote about git; this one begins a new quorum", "decision", next)
-		err = q.Recover(next)
+		err = q.beginAnew(next)
 	}
 	if err != nil {
 		q.log.Error("begin a new quorum for git", "err", err)

@@ -203,6 +203,13 @@ func (q *Quorum) leave(why string) {
 // Recover begins a new quorum with this node as its only voter, after most voters were lost for good.
 // next is the number of the first decision that it makes.
 func (q *Quorum) Recover(next uint64) error {
+	q.managing <- struct{}{}
+	defer func() { <-q.managing }()
+	return q.beginAnew(next)
+}
+
+// beginAnew is Recover for a caller that holds managing.
+func (q *Quorum) beginAnew(next uint64) error {
 	best, _ := q.leader()
 	known := []format.QuorumID{best.quorum}
 	if v := q.current(); v != nil {
