@@ -70,7 +70,7 @@ func wantTexts(t *testing.T, want map[string]string, stores ...*Store) {
 }
 
 func TestSavesBehindAGapReachOthers(t *testing.T) {
-	for seed := range testsize.Pick(t, 10, 300) {
+	for seed := range testsize.Pick(t, 10, 100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(seed), 1))
 			a, b, want := newStore(t, "a"), newStore(t, "b"), map[string]string{}

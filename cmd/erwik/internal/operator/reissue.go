@@ -3,9 +3,7 @@ package operator
 import (
 	"context"
 	"errors"
-	"net/http"
 
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -13,7 +11,7 @@ import (
 func (n *Node) reissue(ctx context.Context) (int, error) {
 	count, err := storage.ReissueDetached(context.WithoutCancel(ctx), n.Store)
 	if errors.Is(err, storage.ErrNeedsRepair) {
-		return 0, route.Refuse(http.StatusConflict, "conflict", "repeat the command after the restart",
+		return 0, refuse("repeat the command after the restart",
 			"later saves build on lost ones, so the node first restarts and rebuilds its database")
 	}
 	return count, err
