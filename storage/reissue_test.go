@@ -69,6 +69,7 @@ func wantTexts(t *testing.T, want map[string]string, stores ...*Store) {
 	}
 }
 
+//suite:heavy
 func TestSavesBehindAGapReachOthers(t *testing.T) {
 	for seed := range testsize.Pick(t, 10, 100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -153,6 +154,7 @@ func TestReissueKeepsMembersAndErasures(t *testing.T) {
 	}
 }
 
+//suite:heavy
 func TestReissueKeepsARenameInOneBatch(t *testing.T) {
 	a := newStore(t, "a")
 	var drafts []Draft

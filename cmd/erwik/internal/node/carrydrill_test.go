@@ -19,6 +19,7 @@ import (
 // carry and doctor print. The seed fixes the disasters and the routes, but not the keys.
 //
 //suite:drill
+//suite:heavy
 func TestCarriedDrill(t *testing.T) {
 	first := testsize.Setting(t, "ERWIK_DRILL_SEED", 0)
 	for i := range testsize.Setting(t, "ERWIK_DRILL_SEEDS", testsize.Pick(t, 1, 100)) {

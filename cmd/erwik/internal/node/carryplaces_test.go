@@ -24,6 +24,7 @@ func threePlaces(t *testing.T) (town, village, farm caller, stick *testStick) {
 	return town, village, farm, stick
 }
 
+//suite:heavy
 func TestSmallStickStarvesNoPlace(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		town, village, farm, stick := threePlaces(t)
