@@ -14,6 +14,7 @@ func (r *room) handle(from *follower, q request) {
 	r.checkRights()
 	switch {
 	case q.Change != nil:
+		r.checkMove()
 		r.submit(*q.Change)
 	case q.Enter != nil:
 		r.enter(from, *q.Enter)
@@ -90,6 +91,15 @@ func (r *room) checkRights() {
 		if !r.admits(w.By) {
 			r.endTab(tab, endForbidden)
 		}
+	}
+}
+
+// checkMove removes the writers whom a move has just shut out. The next tick would come after they have got more keys.
+func (r *room) checkMove() {
+	closedName, err := r.cfg.Pages.ClosedName(coedit.Draft{Page: r.log.Page(), Base: r.log.Base()})
+	if err == nil && closedName != r.closedName { // the tick reports an error
+		r.closedName, r.rights = closedName, nil
+		r.checkRights()
 	}
 }
 
