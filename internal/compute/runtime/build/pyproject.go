@@ -23,7 +23,11 @@ type pyproject struct {
 		Poetry struct {
 			Dependencies map[string]poetryConstraint
 			Scripts      map[string]toml.Primitive
+			Source       []packageIndex
 		}
+		UV  uvSettings
+		PDM struct{ Source []packageIndex }
+		Rye struct{ Sources []packageIndex }
 	}
 	inSrc bool // its packages can be imported only once it is installed
 }
@@ -51,7 +55,7 @@ func (p pyproject) command() string {
 
 // install returns the build command, or "". Most apps are no package that pip could build, so they only get their
 // dependencies.
-func (p pyproject) install(hasScript bool) string {
+func (p pyproject) install(pip string, hasScript bool) string {
 	isPackage := slices.Contains(p.Project.Dynamic, "dependencies") || !hasScript && (p.inSrc || len(p.scripts()) > 0)
 	requirements := slices.Clone(p.Project.Dependencies)
 	for _, name := range slices.Sorted(maps.Keys(p.Tool.Poetry.Dependencies)) {
@@ -61,12 +65,12 @@ func (p pyproject) install(hasScript bool) string {
 		}
 	}
 	if isPackage {
-		return pipInstall + " ."
+		return pip + " ."
 	}
 	if len(requirements) == 0 {
 		return ""
 	}
-	command := pipInstall + " --"
+	command := pip + " --"
 	for _, requirement := range requirements {
 		command += " " + words.Quote(strings.Join(strings.Fields(requirement), " "))
 	}
@@ -77,10 +81,12 @@ func (p pyproject) install(hasScript bool) string {
 type poetryConstraint struct {
 	specifier            string // what follows the name, for pip
 	understood, optional bool
+	located, indexed     bool // it has a path or URL; it names an index other than PyPI
 }
 
 // UnmarshalTOML takes a version, or a table with a version and extras.
 func (c *poetryConstraint) UnmarshalTOML(value any) error {
+	c.noteSource(value)
 	table, isTable := value.(map[string]any)
 	if !isTable {
 		table = map[string]any{"version": value}
@@ -95,6 +101,24 @@ func (c *poetryConstraint) UnmarshalTOML(value any) error {
 		c.understood = c.understood && slices.Contains([]string{"version", "extras", "optional"}, key)
 	}
 	return nil
+}
+
+// noteSource takes a constraint, or a list of alternatives.
+func (c *poetryConstraint) noteSource(value any) {
+	switch value := value.(type) {
+	case []any:
+		for _, alternative := range value {
+			c.noteSource(alternative)
+		}
+	case []map[string]any:
+		for _, alternative := range value {
+			c.noteSource(alternative)
+		}
+	case map[string]any:
+		index, _ := value["source"].(string)
+		c.indexed = c.indexed || index != "" && !strings.EqualFold(index, "pypi")
+		c.located = c.located || value["path"] != nil || value["file"] != nil || value["git"] != nil || value["url"] != nil
+	}
 }
 
 var poetryRange = regexp.MustCompile(`^([~^]?)(\d{1,9}(?:\.\d{1,9})*)([\w.*]*)$`)

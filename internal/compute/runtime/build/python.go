@@ -26,10 +26,12 @@ func (s source) python() (d Detection, err error) {
 	if script != "" {
 		d.Start = s.pythonStart(script)
 	}
+	options, misdirected := s.pipOptions()
+	pip := pipInstall + options
 	if s.has(requirementsFile) {
-		d.Build, d.uses = pipInstall+" -r "+requirementsFile, []string{requirementsFile}
+		d.Build, d.uses = pip+" -r "+requirementsFile, []string{requirementsFile}
 	} else if project, _ := s.pyproject(); script != "" || !s.has(packageFile) || project.command() != "" {
-		d.Build = project.install(script != "")
+		d.Build = project.install(pip, script != "")
 		if d.Start == "" && !s.has(packageFile) {
 			d.Start = project.command()
 		}
@@ -39,6 +41,10 @@ func (s source) python() (d Detection, err error) {
 	}
 	if d.Start != "" || d.Build != "" {
 		d.Found = "a Python app"
+	}
+	if d.Build != "" && misdirected != nil {
+		d.Build = "" // no hint may suggest it either
+		return d, misdirected
 	}
 	return d, nil
 }
