@@ -57,12 +57,18 @@ func (s *Store) checkUrgent(n int) error {
 	return nil
 }
 
-// checkDrafts returns ErrDiskFull if drafts of n bytes may not be saved.
+// checkDrafts returns ErrDiskFull, or the error of [Config].MaySave, if drafts of n bytes may not be saved.
 func (s *Store) checkDrafts(drafts []Draft, n int) error {
 	for i := range drafts {
-		if !s.isUrgent(&drafts[i]) {
-			return s.checkSpace(n)
+		if s.isUrgent(&drafts[i]) {
+			continue
 		}
+		if s.cfg.MaySave != nil {
+			if err := s.cfg.MaySave(); err != nil {
+				return err
+			}
+		}
+		return s.checkSpace(n)
 	}
 	return s.checkUrgent(n)
 }

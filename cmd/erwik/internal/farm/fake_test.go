@@ -32,6 +32,7 @@ type visit struct {
 	PID           int
 	Client, Proto string
 	FromFarm      bool
+	Unpaid        bool
 }
 
 // fakeWiki serves until its input ends. The wiki named "broken" fails to start.
@@ -47,6 +48,7 @@ func fakeWiki() {
 		io.Copy(io.Discard, r.Body)
 		json.NewEncoder(w).Encode(visit{
 			Host: job.Host, PID: os.Getpid(), FromFarm: r.Header.Get(api.FarmHeader) == job.Secret,
+			Unpaid: r.Header.Get(api.UnpaidHeader) == "true",
 			Client: r.Header.Get("X-Forwarded-For") + r.Header.Get("X-Real-Ip"), Proto: r.Header.Get("X-Forwarded-Proto"),
 		})
 	}))

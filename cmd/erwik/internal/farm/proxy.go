@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -35,17 +36,17 @@ func (f *Farm) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, r, http.StatusNotFound, "no_wiki", fmt.Sprintf("this farm has no wiki %s", host), "check the address")
 	case err != nil: // tend logs it
 		unavailable(w, r, errFailed)
-	case changes(r) && f.biller.unfunded(f.running.Context(), s):
-		refuse(w, r, http.StatusPaymentRequired, "no_credit", "this wiki is read-only, because its owner has no credits",
-			"go back to keep your text, and ask the owner to add credits")
 	default:
 		f.forward(w, r, s)
 	}
 }
 
-func changes(r *http.Request) bool {
-	harmless := []string{"/-/login", "/-/login/password", "/-/logout", "/wiki.git/git-upload-pack", route.V1 + "preview"}
-	return !slices.Contains([]string{"GET", "HEAD", "OPTIONS"}, r.Method) && !slices.Contains(harmless, r.URL.Path)
+// tellFunding lets the wiki decide what it refuses without credits. Readers do not wait for the ledger.
+func (f *Farm) tellFunding(out *http.Request, s Settings) {
+	out.Header.Del(api.UnpaidHeader)
+	if !slices.Contains([]string{"GET", "HEAD", "OPTIONS"}, out.Method) {
+		out.Header.Set(api.UnpaidHeader, strconv.FormatBool(f.biller.unfunded(f.running.Context(), s)))
+	}
 }
 
 func refuse(w http.ResponseWriter, r *http.Request, status int, code, detail, next string) {
@@ -73,6 +74,7 @@ func (f *Farm) forward(w http.ResponseWriter, r *http.Request, s Settings) {
 	proxy := httputil.ReverseProxy{
 		Transport: f.transport, ErrorLog: slog.NewLogLogger(f.cfg.Logger.Handler(), slog.LevelDebug),
 		Rewrite: func(r *httputil.ProxyRequest) {
+			f.tellFunding(r.Out, s)
 			if f.address(r, p); r.Out.Body != nil {
 				r.Out.Body = counted{r.Out.Body, traffic}
 			}

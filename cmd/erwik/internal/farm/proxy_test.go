@@ -106,10 +106,10 @@ func TestWikiWithoutCreditsIsReadOnly(t *testing.T) {
 		}
 	})
 	f := untended(t, cfg)
-	for owner, want := range map[string]int{"rich": 200, "poor": 402, "unknown": 402, "unanswered": 200} {
+	for owner, want := range map[string]bool{"rich": false, "poor": true, "unknown": true, "unanswered": false} {
 		must(t, cfg.Dir.Add(Settings{Host: owner, Owner: owner, Quota: minQuota}))
-		if got := f.do("PUT", "http://"+owner+"/A").Code; got != want {
-			t.Errorf("%s: got %d, want %d", owner, got, want)
+		if got := decodeVisit(t, f.do("PUT", "http://"+owner+"/A")).Unpaid; got != want {
+			t.Errorf("%s: unpaid is %t, want %t", owner, got, want)
 		}
 	}
 	f.visit(t, "poor")

@@ -72,7 +72,7 @@ func (n *Node) openStore() (err error) {
 	s := &n.cfg
 	n.store, err = storage.Open(storage.Config{
 		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: n.reportDamage, Fatal: s.Fatal, Quota: s.hosting.quota,
-		Urgent: []string{directory.RecordPrefix, capabilityRecords, noteRecords}, Bulk: true,
+		Urgent: []string{directory.RecordPrefix, capabilityRecords, noteRecords}, Bulk: true, MaySave: n.funding.check,
 	})
 	if err != nil {
 		return ExplainData(s.Data, err)

@@ -55,6 +55,7 @@ func (n *Node) interceptor() route.Interceptor {
 	return func(front route.Front, w http.ResponseWriter, r *http.Request) bool {
 		if subtle.ConstantTimeCompare([]byte(r.Header.Get(api.FarmHeader)), []byte(n.cfg.hosting.secret)) == 1 {
 			r.RemoteAddr = farmAddress + ":0"
+			n.funding.hear(r.Header)
 		} else if !front.Principal(r).Can(route.Operate) {
 			http.Error(w, "this port is for other nodes; the wiki is at "+n.cfg.hosting.host, http.StatusMisdirectedRequest)
 			return true

@@ -52,6 +52,7 @@ type Node struct {
 	failed  chan error
 	opened  chan struct{} // closed when the start has succeeded or failed
 	running bool          // it has succeeded; valid once opened is closed
+	funding funding       // in a farm
 
 	token               cluster.Token
 	https               *tls.Config     // nil without HTTPS
