@@ -10,6 +10,7 @@ import (
 
 	"github.com/sony/gobreaker/v2"
 
+	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/upstream"
 )
 
@@ -45,8 +46,8 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.Body = callerBody{r.Body}
 	}
 	answer, err := b.Execute(func() (*http.Response, error) {
-		answer, err := t.g.direct.RoundTrip(r)
-		if err == nil && answer.StatusCode >= 500 {
+		answer, err := t.g.direct.of(i).RoundTrip(r)
+		if err == nil && grpcwire.Outcome(answer) >= 500 {
 			err = errStatus
 		}
 		if err != nil && !blamed {

@@ -17,13 +17,16 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/grpcwire"
+	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/storage"
 )
 
 // checks runs the health checks of this node.
 type checks struct {
-	s      *Services
-	client *http.Client
+	s          *Services
+	transports transports
 
 	mu      sync.Mutex
 	running map[string]*probe // by key of the instance
@@ -41,10 +44,8 @@ type probe struct {
 
 func (c *checks) init(s *Services) {
 	c.s, c.running = s, make(map[string]*probe)
-	c.client = &http.Client{
-		Transport:     &http.Transport{DialContext: s.cfg.dialer(0), DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeader},
-		CheckRedirect: noRedirects,
-	}
+	general := &http.Transport{DialContext: s.cfg.dialer(0), DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeader}
+	c.transports = transports{general, h2c.NewTransport(general)}
 }
 
 // noRedirects keeps a program from sending this node to a third party.
@@ -76,7 +77,7 @@ func (c *checks) update(all map[string][]*Status) {
 	for _, st := range wanted {
 		mine[st.key] = true
 		p := c.running[st.key]
-		if p != nil && p.instance.Address == st.Address && p.instance.Check == st.Check {
+		if p != nil && p.instance.Address == st.Address && p.instance.Check == st.Check && p.instance.Protocol == st.Protocol {
 			continue
 		}
 		if p != nil {
@@ -216,12 +217,19 @@ func (c *checks) look(ctx context.Context, key string, p *probe) result {
 		conn.Close()
 		return result{State: Passing}
 	}
+	client := http.Client{Transport: c.transports.of(&p.instance), CheckRedirect: noRedirects}
+	if p.instance.Protocol == api.H2C && check.HTTP == grpcwire.HealthPath {
+		if err := grpcwire.CheckHealth(ctx, client.Transport, p.instance.Address); err != nil {
+			return result{State: Failing, Reason: shorten(err)}
+		}
+		return result{State: Passing}
+	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+p.instance.Address+check.HTTP, nil)
 	if err != nil {
 		return result{State: Failing, Reason: shorten(err)}
 	}
 	r.Header.Set("User-Agent", "erwik health check")
-	answer, err := c.client.Do(r)
+	answer, err := client.Do(r)
 	if err != nil {
 		return result{State: Failing, Reason: shorten(err)}
 	}

@@ -70,7 +70,8 @@ func (g *gateway) wake(r *http.Request, service string) ([]*Status, error) {
 		return nil, fmt.Errorf("%w: %s: %v", errNoInstance, service, err)
 	}
 	st := &Status{Instance: Instance{Service: service, ID: id}, owner: node, key: keyOf(node, service, id), deployed: true}
-	st.outcomes = new(outcomes)
+	reservation, _ := g.s.reservation(service)
+	st.outcomes, st.Protocol = new(outcomes), reservation.Protocol
 	return []*Status{st}, nil
 }
 

@@ -4,13 +4,17 @@ import (
 	"io"
 	"net/http"
 	"sync/atomic"
+
+	"github.com/erwik/erwik/internal/lib/h2c"
 )
 
 // fullDuplex lets a handler read the request body after its response has begun. By default,
 // net/http discards the unread bytes at that moment, which cuts them out of a proxied upload.
 func fullDuplex(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ContentLength != 0 {
+		if r.ProtoMajor == 2 { // it is always full duplex, and other calls share its connection
+			r = h2c.Forwardable(r)
+		} else if r.ContentLength != 0 {
 			// Only a writer without a connection lacks this, and it discards nothing.
 			_ = http.NewResponseController(w).EnableFullDuplex()
 			body := &upload{ReadCloser: r.Body}

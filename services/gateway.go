@@ -15,24 +15,26 @@ import (
 	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/grpcwire"
+	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/lib/upstream"
 	"github.com/erwik/erwik/storage"
 )
 
 // The headers of a call between nodes.
 const (
-	keyHeader    = "Erwik-Instance"        // names the instance
-	othersHeader = "Erwik-Others-Work"     // a failure of this call counts against the instance
-	holdsHeader  = "Erwik-Holds"           // only asks whether the instance holds this transaction
-	callerHeader = "Erwik-Calling-Service" // names the service whose guest calls
+	keyHeader      = "Erwik-Instance"        // names the instance
+	othersHeader   = "Erwik-Others-Work"     // a failure of this call counts against the instance
+	holdsHeader    = "Erwik-Holds"           // only asks whether the instance holds this transaction
+	callerHeader   = "Erwik-Calling-Service" // names the service whose guest calls
+	streamedHeader = "Erwik-Streamed"        // names the deployed service, if the sender cannot repeat the body
 )
 
 // dropInnerHeaders removes the headers that only a gateway may set, also with the underscores that CGI reads as dashes.
 func dropInnerHeaders(h http.Header) {
 	for name := range h {
 		switch http.CanonicalHeaderKey(strings.ReplaceAll(name, "_", "-")) {
-		case othersHeader, holdsHeader, callerHeader, api.DepthHeader, api.CallerHeader, api.CallerNameHeader,
+		case othersHeader, holdsHeader, callerHeader, streamedHeader, api.DepthHeader, api.CallerHeader, api.CallerNameHeader,
 			api.SubjectHeader, api.AttemptHeader, api.ErrorHeader, api.ScheduleHeader:
 			delete(h, name)
 		}
@@ -42,9 +44,9 @@ func dropInnerHeaders(h http.Header) {
 // gateway passes calls to instances, over the nodes that own them.
 type gateway struct {
 	s       *Services
-	direct  *upstream.Transport // to instances of this node
-	mesh    *http.Transport     // to other nodes
-	patient *http.Transport     // to their runtimes, which have the timeout of each service
+	direct  transports // to instances of this node
+	mesh    transports // to other nodes
+	patient transports // to their runtimes, which have the timeout of each service
 	proxy   http.Handler
 	inner   *http.Server // answers the calls of other nodes
 	nodes   nodeListener
@@ -100,11 +102,11 @@ func (l nodeListener) Addr() net.Addr { return &net.TCPAddr{} }
 func newGateway(s *Services) *gateway {
 	g := &gateway{s: s, breakers: make(map[string]*breaker), nodes: nodeListener{make(chan net.Conn), make(chan struct{}), new(sync.Once)}}
 	g.waiting, g.bindings = newQuota(maxWaiting, maxWaitingForOne), lru.New[string, binding](maxTransactions, nil)
-	g.direct = upstream.New(&http.Transport{
+	g.direct = toInstances(&http.Transport{
 		DialContext: s.cfg.dialer(connectTime), MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime,
 		ResponseHeaderTimeout: answerTime, MaxResponseHeaderBytes: maxHeader, DisableCompression: true,
 	})
-	g.mesh = &http.Transport{
+	mesh := &http.Transport{
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
 			host, _, _ := net.SplitHostPort(address)
 			node, err := storage.ParseNodeID(host)
@@ -119,10 +121,11 @@ func newGateway(s *Services) *gateway {
 		},
 		MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime, ResponseHeaderTimeout: answerTime, DisableCompression: true,
 	}
-	g.patient = g.mesh.Clone()
-	g.patient.ResponseHeaderTimeout = 0
+	patient := mesh.Clone()
+	patient.ResponseHeaderTimeout = 0
+	g.mesh, g.patient = toNodes(mesh), toNodes(patient)
 	log := slog.NewLogLogger(s.log.Handler(), slog.LevelDebug)
-	g.proxy = fullDuplex(&httputil.ReverseProxy{
+	outer := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL.RawQuery = r.In.URL.RawQuery // ReverseProxy drops parameters that Go can't parse
 			r.SetXForwarded()
@@ -131,7 +134,8 @@ func newGateway(s *Services) *gateway {
 			}
 		},
 		Transport: g, BufferPool: &buffers{}, ErrorLog: log, ErrorHandler: g.fail,
-	})
+	}
+	g.proxy = grpcwire.Refusals(fullDuplex(outer))
 	inner := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL.RawQuery = r.In.URL.RawQuery
@@ -139,7 +143,7 @@ func newGateway(s *Services) *gateway {
 				r.Out.Header[name] = r.In.Header[name]
 			}
 		},
-		Transport: innerTransport{g}, BufferPool: &buffers{}, ErrorLog: log,
+		Transport: nodeTransport{g}, BufferPool: &buffers{}, ErrorLog: log,
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
 			if isUnsent(err) {
 				w.Header().Set(unsentHeader, "1")
@@ -148,6 +152,7 @@ func newGateway(s *Services) *gateway {
 		},
 	}
 	g.inner = &http.Server{Handler: fullDuplex(inner), ReadHeaderTimeout: answerTime, IdleTimeout: 2 * idleTime, ErrorLog: log}
+	g.inner.Protocols, g.inner.HTTP2 = h2c.ServerProtocols(), nodeStreams()
 	s.wg.Go(func() { g.inner.Serve(g.nodes) })
 	return g
 }
@@ -155,9 +160,9 @@ func newGateway(s *Services) *gateway {
 func (g *gateway) close() {
 	g.inner.Close()
 	g.nodes.Close()
-	g.direct.CloseIdleConnections()
-	g.mesh.CloseIdleConnections()
-	g.patient.CloseIdleConnections()
+	g.direct.closeIdle()
+	g.mesh.closeIdle()
+	g.patient.closeIdle()
 }
 
 // plainConn hides that a connection uses TLS. net/http refuses its protocol (ALPN).

@@ -64,7 +64,7 @@ func (s *Services) refuseReserved(service string) error {
 func (h Hosting) Host(in api.Instance, transport http.RoundTripper) error {
 	fact := announced{Deployed: true, Instance: Instance{
 		Service: in.Service, ID: in.ID, Address: in.Address, Version: in.Version, Doc: in.Doc, Source: in.Source, External: in.External,
-		Price: in.Price, Account: in.Account,
+		Price: in.Price, Account: in.Account, Protocol: in.Protocol,
 		Endpoints: api.Map(in.Endpoints, func(e api.Endpoint) Endpoint { return Endpoint(e) }),
 		Check:     Check{TTL: Duration(maxInterval)}, // older releases leave such checks to the owner
 	}}

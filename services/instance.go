@@ -22,6 +22,8 @@ type Instance struct {
 	// Address is HOST:PORT with an IP address.
 	Address string `json:"address"`
 	Version string `json:"version,omitempty"`
+	// Protocol is "h2c" for HTTP/2 without TLS, as gRPC needs it. The default is "http", which means HTTP/1.1.
+	Protocol string `json:"protocol,omitempty"`
 	// Doc is the name of a page, or a URL. Source is a URL, and Owner a person.
 	Doc    string            `json:"doc,omitempty"`
 	Source string            `json:"source,omitempty"`
@@ -129,6 +131,8 @@ func (i *Instance) normalize() error {
 		return refuse("id", "it has other characters", "use up to 64 letters, digits, dots, dashes and underscores")
 	case err != nil || address.Port() == 0:
 		return refuse("address", "it is not an IP address with a port", "send one such as 10.0.0.5:9000, or only :9000")
+	case !api.ValidProtocol(i.Protocol):
+		return refuse("protocol", "it is unknown", "use http or h2c")
 	case i.Price < 0 || i.Price > api.MaxCredits:
 		return refuse("price", "it is out of range", fmt.Sprint("use 0 to ", int64(api.MaxCredits)))
 	case i.Weight < 1 || i.Weight > maxWeight:

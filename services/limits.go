@@ -69,6 +69,9 @@ const (
 	barTime  = 10 * time.Second
 	// maxIdle bounds the unused connections to one instance or node.
 	maxIdle = 256
+	// maxStreams calls share an HTTP/2 connection between two nodes. It gets a ping when it was silent for pingAfter.
+	maxStreams = 100
+	pingAfter  = 30 * time.Second
 )
 
 // The limits of DNS over TCP.

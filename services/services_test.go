@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/internal/lib/upstream"
 )
 
 func answer(text string) http.HandlerFunc {
@@ -112,7 +113,7 @@ func TestSlowProgram(t *testing.T) {
 	held, release := context.WithCancel(t.Context())
 	defer release()
 	n.program("slow", `,"check":{"ttl":"1h"}`, func(_ http.ResponseWriter, _ *http.Request) { <-held.Done() })
-	n.gateway.direct.DialContext = new(net.Dialer).DialContext // a busy machine may need long for so many connections
+	n.gateway.direct.http1.(*upstream.Transport).DialContext = new(net.Dialer).DialContext // a busy machine may need long for so many connections
 	n.await("slow=passing")
 	ended := make(chan int, 2*maxCalls)
 	for client := range maxCalls / maxCallsOfClient {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -48,9 +49,9 @@ func (g *gateway) passToll(toll api.Toll, r *http.Request, to call) (response *h
 	case terms.Price > 0 && repeatsCall(r, response):
 		settle(0, took)
 	case terms.Price == 0 || response.StatusCode == http.StatusSwitchingProtocols:
-		settle(response.StatusCode, took)
+		settle(grpcwire.Outcome(response), took)
 	default:
-		response.Body = &paidBody{ReadCloser: response.Body, request: r, status: response.StatusCode, took: took, settle: settle}
+		response.Body = &paidBody{ReadCloser: response.Body, request: r, response: response, took: took, settle: settle}
 	}
 	return response, err
 }
@@ -89,12 +90,12 @@ func (g *gateway) noteForwarded(r *http.Request, st *Status, err error) {
 // paidBody settles a call when its response ends. One that breaks off has failed, unless the client has left.
 type paidBody struct {
 	io.ReadCloser
-	request *http.Request
-	status  int
-	size    int64
-	took    time.Duration
-	settle  func(int, time.Duration)
-	once    sync.Once
+	request  *http.Request
+	response *http.Response
+	size     int64
+	took     time.Duration
+	settle   func(int, time.Duration)
+	once     sync.Once
 }
 
 func (b *paidBody) end(status int) { b.once.Do(func() { b.settle(status, b.took) }) }
@@ -105,8 +106,10 @@ func (b *paidBody) Read(p []byte) (int, error) {
 	switch {
 	case route.ExceedsResponseLimit(b.request.Context(), b.size):
 		b.end(0) // the caller gets nothing, through no fault of the service
+	case b.size > 0 && grpcwire.Is(b.response.Header): // a caller could make any stream fail in the end, by its deadline
+		b.end(b.response.StatusCode)
 	case err == io.EOF:
-		b.end(b.status)
+		b.end(grpcwire.Outcome(b.response))
 	case err != nil && b.request.Context().Err() == nil:
 		b.end(http.StatusBadGateway)
 	}
@@ -114,7 +117,7 @@ func (b *paidBody) Read(p []byte) (int, error) {
 }
 
 func (b *paidBody) Close() error {
-	b.end(b.status)
+	b.end(grpcwire.Outcome(b.response))
 	return b.ReadCloser.Close()
 }
 

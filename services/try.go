@@ -14,6 +14,7 @@ import (
 
 	"github.com/sony/gobreaker/v2"
 
+	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/task"
 )
 
@@ -78,6 +79,9 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 		default:
 			again.Body = http.NoBody
 		}
+		if !whole && st.deployed && st.owner != g.s.self {
+			again.Header.Set(streamedHeader, st.Service)
+		}
 		if attempt.blames(st, all) {
 			again.Header.Set(othersHeader, "1")
 		}
@@ -86,7 +90,7 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 			send = g.sendUntilFailing
 		}
 		answer, err := send(again, st)
-		st.outcomes.record(attempt, err != nil || answer.StatusCode >= 500)
+		st.outcomes.record(attempt, err != nil || grpcwire.Outcome(answer) >= 500)
 		g.noteForwarded(r, st, err)
 		unsent := isUnsent(err)
 		if err == nil {
@@ -192,7 +196,7 @@ func (g *gateway) send(r *http.Request, st *Status) (*http.Response, error) {
 	}
 	r.URL.Scheme, r.URL.Host = "http", owner.String()
 	if st.deployed {
-		return g.patient.RoundTrip(r)
+		return g.patient.of(&st.Instance).RoundTrip(r)
 	}
-	return g.mesh.RoundTrip(r)
+	return g.mesh.of(&st.Instance).RoundTrip(r)
 }

@@ -67,7 +67,7 @@ func apiStatus(st *Status) api.InstanceStatus {
 func (i *Instance) toAPI() api.Instance {
 	return api.Instance{
 		Service: i.Service, ID: i.ID, Address: i.Address, Version: i.Version, Doc: i.Doc, Source: i.Source, Owner: i.Owner,
-		Labels: i.Labels, Weight: i.Weight, External: i.External, Price: i.Price, Account: i.Account,
+		Labels: i.Labels, Weight: i.Weight, External: i.External, Price: i.Price, Account: i.Account, Protocol: i.Protocol,
 		Endpoints: api.Map(i.Endpoints, func(e Endpoint) api.Endpoint { return api.Endpoint(e) }),
 		Check:     api.Check{HTTP: i.Check.HTTP, Interval: i.Check.Interval.toAPI(), Timeout: i.Check.Timeout.toAPI(), TTL: i.Check.TTL.toAPI()},
 	}

@@ -54,6 +54,12 @@ func (a *app) printDeployments(all []api.Deployment) error {
 		} else if len(d.Instances) == 0 {
 			note(d.Versions[0].Version, "idle", "the next call starts an instance")
 		}
+		if d.CrashLoop != "" {
+			note(d.Versions[0].Version, "crashing", d.CrashLoop)
+		}
+		if d.Unreadable != "" {
+			note("-", "unreadable", d.Unreadable)
+		}
 		if d.Failure != "" {
 			note("-", "rejected", d.Failure)
 		}

@@ -100,6 +100,7 @@ func (s *settings) hostFlags(f *pflag.FlagSet) {
 	f.IntVar(&s.Capacity, "capacity", runtime.DefaultCapacity, "most that the instances on this node may add up to, each by its \"erwik service run --cost\"")
 	f.StringArrayVar(&s.Labels, "label", nil, "KEY=VALUE by which \"erwik service run --prefer\" can choose this node; repeatable")
 	f.IntVar(&s.HostCost, "host-cost", 0, "cost of this node as a host; nodes with a lower one get instances of services first")
+	f.BoolVar(&s.LogServices, "log-services", false, "also write the output of the services that run here to this node's log")
 	f.StringVar(&s.RuntimeCache, "runtime-cache", "", "directory for the caches of the compilers that build services (default: in the data directory)")
 }
 

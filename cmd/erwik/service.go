@@ -37,6 +37,8 @@ func (a *app) serviceCommand() *cobra.Command {
 	return c
 }
 
+const protocolUsage = "what the program speaks: http (default), or h2c, which is HTTP/2 without TLS, as for gRPC"
+
 func (a *app) serviceRegister() *cobra.Command {
 	i := services.Instance{Labels: make(map[string]string)}
 	check, file := "", ""
@@ -76,14 +78,20 @@ The node checks the instance, and remembers it over a restart.`,
 			if _, _, err := net.SplitHostPort(i.Address); err != nil {
 				return usageError{fmt.Errorf("--address %q: want HOST:PORT, or only :PORT", i.Address)}
 			}
+			if !api.ValidProtocol(i.Protocol) {
+				return usageError{fmt.Errorf("--protocol %q: want http or h2c", i.Protocol)}
+			}
 			var before []string
 			if i.ID == "" {
 				i.ID = instanceID(i.Address)
 				before = a.addressesOf(c.Context(), args[0], i.ID)
 			}
-			_, raw, err := apiclient.Send[api.Instance](c.Context(), a.api(), http.MethodPut, "services/"+url.PathEscape(args[0])+"/"+url.PathEscape(i.ID), i)
+			registered, raw, err := apiclient.Send[api.Instance](c.Context(), a.api(), http.MethodPut, "services/"+url.PathEscape(args[0])+"/"+url.PathEscape(i.ID), i)
 			if err != nil {
 				return err
+			}
+			if i.Protocol == api.H2C && registered.Protocol != api.H2C {
+				return fmt.Errorf("the node has registered %s for HTTP/1.1, because it knows no h2c; upgrade it, and register again", i.ID)
 			}
 			state, reason := a.awaitCheck(c.Context(), args[0], i.ID)
 			if state != "" && state != string(services.Passing) {
@@ -101,6 +109,7 @@ The node checks the instance, and remembers it over a restart.`,
 	f.StringVar(&i.Address, "address", "", "where the program listens: HOST:PORT, or :PORT on this machine")
 	f.StringVar(&i.ID, "id", "", "name of the instance (default: name of this machine and the port)")
 	f.StringVar(&check, "check", "", "health check: http:/PATH, or tcp (default)")
+	f.StringVar(&i.Protocol, "protocol", "", protocolUsage)
 	f.DurationVar(&interval, "interval", 0, "time between two checks (default 1s)")
 	f.DurationVar(&timeout, "timeout", 0, "timeout of a health check (default 1s)")
 	f.DurationVar(&ttl, "ttl", 0, "the program has to register again within this time")
@@ -174,6 +183,7 @@ func withFlags(d, flags services.Instance) services.Instance {
 	set(&d.Address, flags.Address)
 	set(&d.ID, flags.ID)
 	set(&d.Version, flags.Version)
+	set(&d.Protocol, flags.Protocol)
 	set(&d.Doc, flags.Doc)
 	set(&d.Source, flags.Source)
 	set(&d.Owner, flags.Owner)

@@ -18,9 +18,10 @@ type ServiceSpec struct {
 	Command  []string          `json:"command,omitempty"`
 	Sidecars []Sidecar         `json:"sidecars,omitempty"`
 	Env      map[string]string `json:"env,omitempty"`
-	Volume   bool              `json:"volume,omitempty"` // it has a lasting directory, and runs only on the host of that
-	Mounts   []string          `json:"mounts,omitempty"` // paths of the app that lie on the volume; they imply Volume
-	Check    string            `json:"check,omitempty"`  // a path that a healthy instance answers with 2xx
+	Volume   bool              `json:"volume,omitempty"`   // it has a lasting directory, and runs only on the host of that
+	Mounts   []string          `json:"mounts,omitempty"`   // paths of the app that lie on the volume; they imply Volume
+	Check    string            `json:"check,omitempty"`    // a path that a healthy instance answers with 2xx
+	Protocol string            `json:"protocol,omitempty"` // as in [Instance]
 
 	Memory      string `json:"memory"`
 	Timeout     string `json:"timeout"`
@@ -97,6 +98,9 @@ type Deployment struct {
 	Failure   string             `json:"failure,omitempty"`  // why the source's newest commit is not deployed
 	Stopped   bool               `json:"stopped,omitempty"`  // it has no versions, and its instances are draining
 	Spec      *ServiceSpec       `json:"spec,omitempty"`     // for admins only
+
+	CrashLoop  string `json:"crash_loop,omitempty"` // how often the current version has crashed, and why
+	Unreadable string `json:"unreadable,omitempty"` // why the last poll of its git source has failed
 }
 
 // DeployedVersion is a version of a [Deployment].
@@ -118,6 +122,7 @@ type DeployedInstance struct {
 	Load    int       `json:"load"`   // percent of the concurrency
 	Reason  string    `json:"reason"` // why it runs there, drains, or has failed
 	Since   time.Time `json:"since"`
+	Crashes int       `json:"crashes,omitempty"` // the recent ones of its version, on all hosts
 }
 
 // Volume is an item of GET volumes.
@@ -168,6 +173,7 @@ type Reservation struct {
 	Account            Party
 	Spend              int64 // see [ServiceSpec]; it counts if Capped is set
 	Capped             bool
+	Protocol           string
 }
 
 // Panel describes a deployment on the pages of services.

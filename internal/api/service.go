@@ -31,6 +31,8 @@ type Instance struct {
 	// Address is HOST:PORT with an IP address.
 	Address string `json:"address" jsonschema:"required"`
 	Version string `json:"version,omitempty"`
+	// Protocol is "h2c" for HTTP/2 without TLS, as gRPC needs it. The default is "http", which means HTTP/1.1.
+	Protocol string `json:"protocol,omitempty"`
 	// Doc is the name of a page, or a URL. Source is a URL, and Owner a person.
 	Doc    string            `json:"doc,omitempty"`
 	Source string            `json:"source,omitempty"`
@@ -46,6 +48,15 @@ type Instance struct {
 	Price   int64  `json:"price,omitempty"`
 	Account string `json:"account,omitempty"`
 }
+
+// The protocols of instances.
+const (
+	HTTP1 = "http"
+	H2C   = "h2c"
+)
+
+// ValidProtocol reports whether a name is that of a protocol, or empty.
+func ValidProtocol(name string) bool { return name == "" || name == HTTP1 || name == H2C }
 
 // Endpoint describes a request that a service accepts.
 type Endpoint struct {

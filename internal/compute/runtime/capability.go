@@ -18,7 +18,7 @@ import (
 // extension is a set of settings that an older release would ignore.
 type extension struct {
 	capability string
-	bornOp     string // asks a node whether a release with the capability has created it
+	bornOp     string // asks a node whether a release with the capability has created it; empty after 0.5.0
 	used       func(*version) []string
 }
 
@@ -30,7 +30,7 @@ func mountsExtension() extension {
 	return extension{capability.Mounts, opBornWithMounts, (*version).mountSettings}
 }
 
-func extensions() []extension { return []extension{appsExtension(), mountsExtension()} }
+func extensions() []extension { return []extension{appsExtension(), mountsExtension(), h2cExtension()} }
 
 // bornState names a stored value: the node's store was empty when a release with the capability opened it.
 func (e extension) bornState() string { return "runtime/born-with-" + e.capability }
@@ -44,7 +44,7 @@ func NoteBirth(store *storage.Store) error {
 		return nil
 	}
 	born := func(e extension) storage.State { return storage.State{Name: e.bornState(), Value: []byte("1")} }
-	return store.PutState(api.Map(extensions(), born)...)
+	return store.PutState(born(appsExtension()), born(mountsExtension()))
 }
 
 // capabilityGate guards the first use of each extension, since that use ends rollback.
@@ -118,6 +118,9 @@ func (v *version) mountSettings() []string {
 // admit refuses a version with flags that the mesh cannot use yet. What release 0.4.0 deploys is never refused: it
 // then runs as it did there, with a warning.
 func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, report progress) error {
+	if err := g.mayActivate(ctx, h2cExtension(), v, confirmed); err != nil {
+		return err
+	}
 	err := g.mayActivate(ctx, mountsExtension(), v, confirmed)
 	refusal, refused := errors.AsType[*route.Error](err)
 	if refused && len(v.Spec.Mounts) == 0 && v.Spec.SchedulePath == "" {
@@ -141,7 +144,7 @@ func (g capabilityGate) mayActivate(ctx context.Context, e extension, v *version
 		return err
 	}
 	if refusal.Code == capability.Unconfirmed {
-		if g.foundedCapable(ctx, e) {
+		if e.bornOp != "" && g.foundedCapable(ctx, e) {
 			return nil
 		}
 		refusal.Next = i18n.Phrase("to go ahead, deploy with --yes, or add confirm=true to the query")

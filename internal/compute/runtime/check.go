@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/task"
 )
 
@@ -30,6 +31,12 @@ const (
 // check asks for the service's check path. Without one, any response to "OPTIONS *" will do.
 func (i *instance) check(ctx context.Context) error {
 	path := i.v.Spec.Check
+	switch {
+	case i.v.Spec.speaksH2C() && path == "":
+		return i.checkGreeting(ctx)
+	case i.v.Spec.speaksH2C() && path == grpcwire.HealthPath:
+		return i.checkGRPC(ctx)
+	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+path, nil)
 	if err != nil {
 		return err
@@ -37,6 +44,7 @@ func (i *instance) check(ctx context.Context) error {
 	if path == "" {
 		r.Method, r.URL.Opaque = http.MethodOptions, "*"
 	}
+	r.Host = i.checkAs.of(&i.v.Spec)
 	i.log.expectCheck(r.URL.Path)
 	response, err := i.client.RoundTrip(r)
 	if err != nil {
@@ -45,9 +53,28 @@ func (i *instance) check(ctx context.Context) error {
 	defer response.Body.Close()
 	io.CopyN(io.Discard, response.Body, 4<<10)
 	if path != "" && response.StatusCode/100 != 2 {
+		i.checkAs.refused()
 		return fmt.Errorf("its health check returns %d", response.StatusCode)
 	}
+	i.checkAs.accepted = true
 	return nil
+}
+
+// checkName is the host name in checks. Many apps accept only their own, so a starting guest gets each in turn.
+type checkName struct {
+	turn     int
+	accepted bool
+}
+
+func (c *checkName) of(s *spec) string {
+	names := slices.Concat([]string{"localhost"}, s.Hosts, []string{s.Name + ".service.erwik"})
+	return names[c.turn%len(names)]
+}
+
+func (c *checkName) refused() {
+	if !c.accepted {
+		c.turn++
+	}
 }
 
 var errNoResponse = errors.New("it does not respond on $PORT")
@@ -72,7 +99,7 @@ func (i *instance) probe() bool {
 
 // takesProbes ends a trial, and reports whether the guest has stayed alive and silent after a probe.
 func (i *instance) takesProbes() bool {
-	if driver.Sandboxed(i.v.Plan.Driver) || i.v.Spec.Check != "" {
+	if driver.Sandboxed(i.v.Plan.Driver) || i.v.Spec.Check != "" || i.v.Spec.speaksH2C() {
 		return false
 	}
 	for range trialProbes {

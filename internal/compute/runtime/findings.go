@@ -55,6 +55,14 @@ func (r *Runtime) deploymentFindings(d deployment, hosts hostViews) (all []api.F
 	case instances == 0 && !onDemand:
 		add(api.LevelNote, "it is starting", "wait a moment")
 	}
+	trouble := r.troubles.of(v)
+	if loop := trouble.crashLoop(); loop != "" {
+		add(api.LevelAct, loop, fmt.Sprintf("read  erwik logs %s.  If the last version worked:  erwik rollback %[1]s", name))
+	}
+	if trouble.Unreadable != "" {
+		add(api.LevelNote, "it gets no new commits: "+trouble.Unreadable,
+			fmt.Sprintf("let that node read the repository again, or stop looking:  erwik redeploy %s --poll 0", name))
+	}
 	if d.Failure != "" {
 		add(api.LevelNote, "its source has changed, but was not deployed: "+d.Failure, "see  erwik ps")
 	}

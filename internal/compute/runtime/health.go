@@ -5,11 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // engineSlack is the memory that a sandbox needs for connections and buffers, beside its guest.
@@ -30,7 +34,7 @@ func (i *instance) watchProcess(healthy <-chan struct{}) error {
 				limit, measure = limit+i.guest.Memory()+engineSlack, time.Tick(reconcileEvery)
 			}
 		case <-measure:
-			if i.guest.Memory() > limit {
+			if i.guest.Exceeds(limit) {
 				return errMemory
 			}
 		case <-i.guest.Done():
@@ -50,6 +54,7 @@ func (i *instance) awaitHealth() error {
 	ctx, cancel := context.WithTimeout(i.ctx, limit)
 	defer cancel()
 	var loaded time.Time
+	explained := driver.Sandboxed(i.v.Plan.Driver)
 	for begun := time.Now(); ; {
 		// Once a guest is loaded, the timeout of its calls bounds the rest.
 		if loaded.IsZero() && i.guest.Loaded() {
@@ -68,13 +73,44 @@ func (i *instance) awaitHealth() error {
 		if err == nil {
 			return nil
 		}
+		if err == errNoResponse && !explained && time.Since(begun) > explainTime {
+			explained = true
+			if cause, _ := i.explainSilence(); cause != "" {
+				i.log.note("still waiting: %v%s", err, cause)
+			}
+		}
 		if !task.Sleep(ctx, min(2*time.Millisecond+time.Since(begun)/20, reconcileEvery)) {
 			if err == errNoResponse && !driver.Sandboxed(i.v.Plan.Driver) {
-				err = fmt.Errorf("%w; if it reads its port from another variable, add --env 'NAME=$PORT'", err)
+				cause, hint := i.explainSilence()
+				err = fmt.Errorf("%w%s; %s", err, cause, hint)
 			}
 			return cmp.Or(context.Cause(i.ctx), fmt.Errorf("not healthy after %s: %w", time.Since(begun).Round(time.Second), err))
 		}
 	}
+}
+
+// explainTime is after how long a start says what it waits for. It goes on, as a program may open other ports first.
+const explainTime = 5 * time.Second
+
+// explainSilence continues the text of errNoResponse with what is known, and says what may help.
+func (i *instance) explainSilence() (cause, hint string) {
+	const otherVariable = "if it reads its port from another variable, add --env 'NAME=$PORT'"
+	ctx, cancel := context.WithTimeout(i.ctx, probeTime)
+	defer cancel()
+	conn, err := i.guest.Dial(ctx)
+	if err != nil {
+		if ports := i.guest.Ports(); len(ports) > 0 {
+			return ", but listens on port " + words.List(api.Map(ports, strconv.Itoa)), "make it use $PORT, or " + otherVariable
+		}
+		return "", otherVariable
+	}
+	switch greets := h2c.Greets(ctx, conn); {
+	case greets && !i.v.Spec.speaksH2C():
+		return " to HTTP/1.1, but to HTTP/2", "for gRPC, add --protocol h2c"
+	case !greets && i.v.Spec.speaksH2C():
+		return " to HTTP/2 without TLS", "a server of HTTP/1.1 needs --protocol http"
+	}
+	return "", otherVariable
 }
 
 // staysHealthy is part of a trial. A program may answer once while it starts, and then hang or exit.

@@ -219,6 +219,7 @@ func (h *host) keep(s *hosted, i *instance) {
 		pause := task.Backoff{First: minBackoff, Max: maxBackoff}.After(s.crashes)
 		s.failure, s.retry = i.instanceFact, time.Now().Add(pause)
 		s.counters.failures.Add(1)
+		h.r.troubles.noteCrash(i.v, i.Reason)
 		if s.displacedBy == i.Version {
 			h.r.background("take back "+s.name+" "+i.Version, func() error { return h.takeBack(s, i.v, err) })
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/upstream"
 )
@@ -32,7 +33,8 @@ type instance struct {
 	log     *lineWriter
 	traffic *traffic
 	guest   *driver.Guest
-	client  *upstream.Transport
+	client  upstream.Pool
+	checkAs checkName
 
 	onTrial bool
 	after   []*instance // they must be gone before it gets the volume
@@ -55,9 +57,9 @@ func newInstance(r *Runtime, v *version, c *counters) *instance {
 	i := &instance{
 		instanceFact: instanceFact{ID: randomID(8), Version: v.ID, Cost: v.Spec.Cost},
 		r:            r, v: v, traffic: newTraffic(v.Spec.Concurrency, c),
-		log:   newLineWriter(func(text string) { r.logs.add(v.Spec.Name, v.ID, text) }),
 		ready: make(chan struct{}), retired: make(chan struct{}), gone: make(chan struct{}),
 	}
+	i.log = newLineWriter(func(text string) { r.logs.addFrom(v.Spec.Name, v.ID, i.ID, text) })
 	i.ctx, i.end = context.WithCancelCause(r.ctx)
 	return i
 }
@@ -145,10 +147,7 @@ func (i *instance) run(use func() error) (err error) {
 		if err := i.startGuest(d, p); err != nil {
 			return err
 		}
-		i.client = upstream.New(&http.Transport{
-			DialContext:         func(ctx context.Context, _, _ string) (net.Conn, error) { return i.guest.Dial(ctx) },
-			MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: 256 << 10, DisableCompression: true,
-		})
+		i.client = i.newClient()
 		defer i.client.CloseIdleConnections()
 		var watching sync.WaitGroup
 		defer watching.Wait()
@@ -226,6 +225,7 @@ func (i *instance) openPort() (address string, closePort func(), err error) {
 	}
 	name := i.v.Spec.Name + ".service.erwik"
 	server := &http.Server{ReadHeaderTimeout: 5 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
+	server.Protocols = h2c.ServerProtocols()
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// Under any other name, a web page could reach the service by DNS rebinding.
 		host := strings.TrimSuffix((&url.URL{Host: r.Host}).Hostname(), ".")

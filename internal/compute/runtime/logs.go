@@ -21,11 +21,17 @@ const gatherTime = 10 * time.Second
 
 // logs holds the last lines of each service on this node, in memory. The times of a service's lines increase strictly.
 type logs struct {
+	copy *logCopy
+
 	mu    sync.Mutex
 	lines map[string][]api.LogLine
 }
 
-func (l *logs) add(service, version, text string) {
+// add takes a line of no instance, such as one of a build.
+func (l *logs) add(service, version, text string) { l.addFrom(service, version, "", text) }
+
+func (l *logs) addFrom(service, version, instance, text string) {
+	l.copy.write(service, version, instance, text)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.lines == nil {

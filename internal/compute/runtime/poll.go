@@ -39,6 +39,8 @@ func (p poller) poll(r *Runtime, all map[string]deployment, hosts hostViews) {
 		state.last = time.Now()
 		if repository, ok := d.Current.Spec.repository(); ok && r.polls(d.Current, repository, hosts) {
 			r.background("poll "+name, func() error { return state.poll(r, d, repository) })
+		} else {
+			r.troubles.notePoll(d.Current, "") // another node has taken over
 		}
 	}
 }
@@ -58,6 +60,11 @@ func (p *polled) poll(r *Runtime, d deployment, repository build.Repository) err
 		head, err = repository.Head(r.ctx, work, io.Discard)
 		return err
 	})
+	failure := ""
+	if err != nil {
+		failure = fmt.Sprintf("%s cannot read its git source: %v", r.cfg.Store.Name(), err)
+	}
+	r.troubles.notePoll(d.Current, failure)
 	known := head == "" || head == d.Seen || head == d.Current.Revision
 	if err != nil || known || head == p.failed && time.Since(p.failedAt) < retryCommit {
 		return err

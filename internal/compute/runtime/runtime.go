@@ -55,6 +55,8 @@ type Config struct {
 	// Entrance is the node's HTTP handler, whose checks also apply at the ports of instances.
 	Entrance http.Handler
 	Logger   *slog.Logger
+	// LogServices copies the lines of services to Logger.
+	LogServices bool
 }
 
 // Mesh connects the nodes.
@@ -89,6 +91,7 @@ type Runtime struct {
 	sources   sourceReader
 	gate      capabilityGate
 	logs      logs
+	troubles  *troubles
 	loads     loadHistory
 	flows     atomic.Pointer[[]api.Flow]
 	domains   atomic.Pointer[domains]
@@ -125,6 +128,10 @@ func Open(cfg Config) (*Runtime, error) {
 	r.tasks = task.NewGroup(context.Background())
 	r.ctx = r.tasks.Context()
 	r.facts = fact.Open[hostEntry](cfg.Facts)
+	r.troubles = openTroubles(cfg.Facts, cfg.Logger)
+	if cfg.LogServices {
+		r.logs.copy = newLogCopy(cfg.Logger)
+	}
 	r.table, r.host = record.Open[deployment](cfg.Store, recordType), newHost(r)
 	if _, err := r.reserve(); err != nil {
 		return nil, errors.Join(err, r.Close())
@@ -209,6 +216,7 @@ func (r *Runtime) follow(ctx context.Context) {
 			pause = reconcileEvery
 		}
 		r.loads.sample(all, hosts)
+		r.troubles.expire(all)
 		polls.poll(r, all, hosts)
 		calls.call(r, all, hosts)
 		if time.Since(tidied) >= tidyEvery && r.background("tidy", r.evictCode) {
@@ -230,7 +238,7 @@ func (r *Runtime) reserve() (map[string]deployment, error) {
 		s := &d.Current.Spec
 		names[name] = api.Reservation{
 			External: s.External, Stateful: s.Stateful, OnDemand: s.Min == 0 && !s.PerNode, Price: s.Price, Account: s.Account,
-			Spend: s.spend(), Capped: s.Spend != nil,
+			Spend: s.spend(), Capped: s.Spend != nil, Protocol: s.Protocol,
 		}
 	}
 	r.cfg.Registry.Reserve(names, r.wake)

@@ -57,6 +57,7 @@ func (s *spec) check() error {
 	}{
 		{"name", validService(s.Name), "up to 63 of a-z, 0-9 and inner dashes"},
 		{"driver", badDriver == nil, "wasm, js, static, process or container"},
+		{"protocol", api.ValidProtocol(s.Protocol), "http or h2c"},
 		{"min", s.Min >= 0, "0 or more"},
 		{"max", s.Max >= max(1, s.Min) && s.Max <= 1000, "1 to 1000, and at least min"},
 		{"cost", s.Cost >= 1 && s.Cost <= 1e6, "1 to 1000000"},
@@ -102,6 +103,9 @@ func (s *spec) checkFor(plan build.Plan) error {
 	}
 	if driver.Sandboxed(plan.Driver) && len(s.Command)+len(s.Sidecars) > 0 {
 		return errors.New("a command or sidecar needs --driver process or container")
+	}
+	if driver.Sandboxed(plan.Driver) && s.speaksH2C() {
+		return errors.New("--protocol h2c needs --driver process or container")
 	}
 	if plan.Driver != driver.JS && len(s.AllowHosts) > 0 {
 		return errors.New("--allow-host is for fetch in the js driver; it would neither open nor close anything here")
@@ -167,7 +171,7 @@ func (s *spec) grace() time.Duration { return duration(cmp.Or(s.Grace, api.Defau
 func (s *spec) description() api.Instance {
 	return api.Instance{
 		Service: s.Name, Doc: s.Doc, Source: s.Source, Endpoints: s.Endpoints, External: s.External,
-		Price: s.Price, Account: string(s.Account),
+		Price: s.Price, Account: string(s.Account), Protocol: s.Protocol,
 	}
 }
 

@@ -16,7 +16,9 @@ func (r *Runtime) list(c route.Call) (api.List[api.Deployment], error) {
 	all, err := r.deployments()
 	hosts, list := r.hosts(), api.List[api.Deployment]{Items: []api.Deployment{}}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		list.Items = append(list.Items, all[name].describe(hosts, c.Principal()))
+		item := all[name].describe(hosts, c.Principal())
+		r.troubles.of(all[name].Current).addTo(&item)
+		list.Items = append(list.Items, item)
 	}
 	if c.Query("stopped") != "true" {
 		return list, err

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/grpcwire"
 )
 
 // counters sum up a service on this node.
@@ -83,7 +85,7 @@ func (t *traffic) record(begun time.Time, response *http.Response) {
 	now := time.Now()
 	t.calls.Add(1)
 	t.nanoseconds.Add(int64(now.Sub(begun)))
-	if response == nil || response.StatusCode >= 500 {
+	if response == nil || grpcwire.Outcome(response) >= 500 {
 		t.errors.Add(1)
 	}
 	t.mu.Lock()

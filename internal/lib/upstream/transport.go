@@ -27,6 +27,12 @@ const (
 	defaultMaxHeader = 1 << 20
 )
 
+// Pool is a transport that keeps its connections.
+type Pool interface {
+	http.RoundTripper
+	CloseIdleConnections()
+}
+
 // Transport is an [http.RoundTripper] for http URLs. It has no goroutine of its own.
 type Transport struct {
 	*http.Transport // serves the other requests

@@ -16,6 +16,7 @@ const (
 	Together = "together" // it merges the commits of people who write together
 
 	EraseChoices = "erase-choices" // it widens no erasure that leaves matches out, and obeys cancellations
+	H2C          = "h2c"           // it speaks HTTP/2 to the deployed services that ask for it
 )
 
 // row says what the activation of a capability means.
@@ -40,7 +41,7 @@ func rowOf(capability string) row {
 		return row{"0.5.0", (*storage.Store).MarkErased, "these nodes have not announced that they can erase: %s"}
 	case Together:
 		return row{"0.5.0", (*storage.Store).MarkSessions, "these nodes have not announced that people can write together there: %s"}
-	case EraseChoices:
+	case H2C, EraseChoices:
 		return row{"0.6.0", storage.MarkChoices, lackedBy}
 	default: // Sharing
 		return row{"0.3.0", nil, lackedBy}

@@ -59,6 +59,7 @@ type Config struct {
 	GossipFanOut   int
 
 	Runtime            []string // drivers; the program's main must hand child.Argument to guest.Main
+	LogServices        bool
 	RuntimeCache       string
 	Capacity, HostCost int
 	Labels             []string // each KEY=VALUE

@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/gather"
+	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/carry"
 	"github.com/erwik/erwik/internal/operate/https"
@@ -40,10 +41,10 @@ func (n *Node) routes() []route.Route {
 		n.operatorRoutes(),
 		secretRoutes(n.cfg.SecretFiles),
 		n.cfg.unlessHosted(n.runtime.Routes()),
-		n.messagingRoutes(),
+		n.funding.guard(n.messagingRoutes()),
 		warnOfActivations(n.accessWeb.Routes()),
 		n.teamRoutes(),
-		warnOfActivations(n.together.Routes()),
+		n.funding.guard(warnOfActivations(n.together.Routes())),
 		n.arrangement.routes(),
 		n.imports.Routes(),
 		n.erasures.service.Routes(),
@@ -202,6 +203,7 @@ func newServer(handler http.Handler, log *slog.Logger) *http.Server {
 			MaxReceiveBufferPerStream: maxUnread / 2, // fills 50 Mbit/s at 250 ms, and one waiting upload blocks no other
 		},
 		ErrorLog:    slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		Protocols:   h2c.ServerProtocols(),
 		ConnContext: gather.ConnContext,
 	}
 }

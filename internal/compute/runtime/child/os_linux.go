@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"syscall"
 
 	"github.com/landlock-lsm/go-landlock/landlock"
@@ -34,6 +35,33 @@ func (p *Process) Memory() (size int64) {
 		size += resident(d.pid)
 	}
 	return size
+}
+
+// Exceeds reports whether the child uses more than some bytes. Memory counts the pages that forked workers share once
+// for each. The exact figure takes a walk through all pages, so it only confirms.
+func (p *Process) Exceeds(memory int64) bool {
+	if p.Memory() <= memory {
+		return false
+	}
+	if p.sandbox {
+		return true
+	}
+	var size int64
+	for _, d := range descendants(p.cmd.Process.Pid) {
+		size += proportional(d.pid)
+	}
+	return size > memory
+}
+
+// proportional is resident with each page divided among its users, if the kernel tells that.
+func proportional(pid int) int64 {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/smaps_rollup", pid))
+	_, rest, _ := strings.Cut(string(text), "\nPss_Anon:")
+	var kib int64
+	if _, err := fmt.Sscan(rest, &kib); err != nil {
+		return resident(pid)
+	}
+	return kib << 10
 }
 
 func resident(pid int) int64 {

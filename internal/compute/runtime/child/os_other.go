@@ -17,6 +17,8 @@ func executable() (string, error)                    { return os.Executable() }
 func attributes(bool) *syscall.SysProcAttr           { return nil }
 func KillGroup(leader *os.Process)                   { leader.Kill() }
 func (p *Process) Memory() int64                     { return 0 }
+func (p *Process) Exceeds(int64) bool                { return false }
+func (p *Process) Ports() []int                      { return nil }
 func LimitData(int64) error                          { return nil }
 func LimitFiles(int64) error                         { return nil }
 func CanConfine() bool                               { return false }

@@ -14,7 +14,7 @@ const measureEvery = 250 * time.Millisecond
 type Running interface {
 	Done() <-chan struct{}
 	Wait() error
-	Memory() int64
+	Exceeds(memory int64) bool
 }
 
 // WaitWithin waits for a job that may use some bytes of memory; 0 means any. It does not stop the job.
@@ -26,7 +26,7 @@ func WaitWithin(ctx context.Context, job Running, memory int64) error {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-measure:
-			if memory > 0 && job.Memory() > memory {
+			if memory > 0 && job.Exceeds(memory) {
 				return OutOfMemory(words.Size(uint64(memory)), memory)
 			}
 		}

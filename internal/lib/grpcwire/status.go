@@ -1,0 +1,138 @@
+// Package grpcwire has what a proxy must know of gRPC: its status codes and its health check.
+package grpcwire
+
+import (
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+)
+
+const (
+	mediaType     = "application/grpc"
+	statusHeader  = "Grpc-Status"
+	messageHeader = "Grpc-Message"
+	maxMessage    = 1 << 10 // bytes of the text of a refusal
+)
+
+// The status codes.
+const (
+	ok = iota
+	canceled
+	unknown
+	invalidArgument
+	deadlineExceeded
+	notFound
+	alreadyExists
+	permissionDenied
+	resourceExhausted
+	failedPrecondition
+	aborted
+	outOfRange
+	unimplemented
+	internal
+	unavailable
+	dataLoss
+	unauthenticated
+)
+
+// Is reports whether a request or response belongs to a gRPC call.
+func Is(h http.Header) bool {
+	rest, found := strings.CutPrefix(h.Get("Content-Type"), mediaType)
+	return found && (rest == "" || rest[0] == '+' || rest[0] == ';')
+}
+
+// Outcome returns the status of a response. For a failed gRPC call, which has 200, it is 500 if the server is at
+// fault, and else 400. Trailers count once the body is read.
+func Outcome(response *http.Response) int {
+	if response.StatusCode != http.StatusOK || !Is(response.Header) {
+		return response.StatusCode
+	}
+	text := response.Header.Get(statusHeader)
+	if text == "" {
+		text = response.Trailer.Get(statusHeader)
+	}
+	code, _ := strconv.Atoi(text) // without one, nothing has failed so far
+	switch code {
+	case ok:
+		return http.StatusOK
+	case unknown, internal, unavailable, dataLoss:
+		return http.StatusInternalServerError
+	}
+	return http.StatusBadRequest
+}
+
+func codeOf(status int) int {
+	switch status {
+	case http.StatusUnauthorized:
+		return unauthenticated
+	case http.StatusForbidden:
+		return permissionDenied
+	case http.StatusPaymentRequired, http.StatusTooManyRequests:
+		return resourceExhausted
+	case http.StatusNotFound:
+		return unimplemented
+	case http.StatusBadGateway, http.StatusServiceUnavailable:
+		return unavailable
+	case http.StatusGatewayTimeout:
+		return deadlineExceeded
+	}
+	return unknown
+}
+
+// Refusals moves the text of an HTTP error into a gRPC status, if the client speaks gRPC. The HTTP status stays.
+func Refusals(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.ProtoMajor != 2 || !Is(r.Header) {
+			next.ServeHTTP(w, r)
+			return
+		}
+		held := &refusal{ResponseWriter: w}
+		next.ServeHTTP(held, r)
+		held.send()
+	})
+}
+
+// refusal holds an error back until its text is complete, and lets other responses pass.
+type refusal struct {
+	http.ResponseWriter
+	status int // 0 unless it is an error
+	text   []byte
+}
+
+func (w *refusal) WriteHeader(status int) {
+	if status >= http.StatusBadRequest && !Is(w.Header()) {
+		w.status = status
+		return
+	}
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w *refusal) Write(p []byte) (int, error) {
+	if w.status == 0 {
+		return w.ResponseWriter.Write(p)
+	}
+	w.text = append(w.text, p[:min(len(p), maxMessage-len(w.text))]...)
+	return len(p), nil
+}
+
+func (w *refusal) FlushError() error {
+	if w.status != 0 {
+		return nil
+	}
+	return http.NewResponseController(w.ResponseWriter).Flush()
+}
+
+func (w *refusal) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func (w *refusal) send() {
+	if w.status == 0 {
+		return
+	}
+	h := w.Header()
+	h.Del("Content-Length")
+	h.Set("Content-Type", mediaType)
+	h.Set(statusHeader, strconv.Itoa(codeOf(w.status)))
+	h.Set(messageHeader, url.PathEscape(strings.TrimSpace(string(w.text))))
+	w.ResponseWriter.WriteHeader(w.status)
+}
