@@ -153,7 +153,7 @@ func newGateway(s *Services) *gateway {
 	}
 	g.inner = &http.Server{Handler: fullDuplex(inner), ReadHeaderTimeout: answerTime, IdleTimeout: 2 * idleTime, ErrorLog: log}
 	g.inner.Protocols, g.inner.HTTP2 = h2c.ServerProtocols(), nodeStreams()
-	s.wg.Go(func() { g.inner.Serve(g.nodes) })
+	s.wg.Go(func() { g.inner.Serve(h2c.Listener{Listener: g.nodes}) })
 	return g
 }
 

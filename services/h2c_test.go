@@ -46,7 +46,7 @@ func (n *testNode) stream(t *testing.T, path string, body io.Reader) *http.Respo
 	r.ContentLength = -1
 	r.Header.Set("Content-Type", "application/grpc")
 	r.Header.Set("Grpc-Timeout", "1H")
-	response, err := h2c.NewTransport(new(http.Transport)).RoundTrip(r)
+	response, err := h2c.NewTransport(&http.Transport{DialContext: new(net.Dialer).DialContext}).RoundTrip(r)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,12 +24,19 @@ func ServerProtocols() *http.Protocols {
 // Transport is an [http.RoundTripper] for http URLs that speaks only HTTP/2.
 type Transport struct{ *http.Transport }
 
-// NewTransport takes the dialer and the limits from general.
+// NewTransport takes the dialer and the limits from general, which needs DialContext.
 func NewTransport(general *http.Transport) Transport {
 	t := general.Clone()
 	t.Protocols = new(http.Protocols)
 	t.Protocols.SetUnencryptedHTTP2(true)
 	t.HTTP2 = &http.HTTP2Config{MaxReceiveBufferPerStream: StreamWindow}
+	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := general.DialContext(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return newBatchedConn(conn), nil
+	}
 	return Transport{t}
 }
 

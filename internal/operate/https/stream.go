@@ -40,7 +40,8 @@ func PaceStreams(next http.Handler) http.Handler {
 	})
 }
 
-// deadline is in force only during a read or write.
+// deadline is in force only during a read or write. It has its own timer, because each change of net/http's is a
+// message to the goroutine of the connection.
 type deadline struct {
 	otherwise time.Duration // for each operation while at is zero; 0 means no limit
 
@@ -48,6 +49,8 @@ type deadline struct {
 	apply  func(time.Time) error // nil once the handler has returned, when net/http would panic
 	at     time.Time
 	active bool
+	due    time.Time // of the running operation; zero means never
+	timer  *time.Timer
 }
 
 func (d *deadline) set(at time.Time) { d.change(func() { d.at = at }) }
@@ -59,15 +62,37 @@ func (d *deadline) change(edit func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	edit()
-	at := d.at
-	if !d.active {
-		at = time.Time{}
-	} else if at.IsZero() && d.otherwise > 0 {
-		at = time.Now().Add(d.otherwise)
+	d.due = d.at
+	if !d.active || d.apply == nil {
+		d.due = time.Time{}
+	} else if d.due.IsZero() && d.otherwise > 0 {
+		d.due = time.Now().Add(d.otherwise)
 	}
-	if d.apply != nil {
-		_ = d.apply(at) // HTTP/2 streams always have deadlines
+	d.enforce()
+}
+
+// enforce ends an operation that is overdue, or else sets the timer. The caller holds mu.
+func (d *deadline) enforce() {
+	if d.due.IsZero() {
+		if d.timer != nil {
+			d.timer.Stop()
+		}
+		return
 	}
+	switch left := time.Until(d.due); {
+	case left <= 0:
+		_ = d.apply(d.due) // HTTP/2 streams always have deadlines
+	case d.timer == nil:
+		d.timer = time.AfterFunc(left, d.expire)
+	default:
+		d.timer.Reset(left)
+	}
+}
+
+func (d *deadline) expire() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.enforce()
 }
 
 type stream struct {

@@ -169,7 +169,7 @@ func (n *Node) serveHTTP() error {
 		web.RegisterOnShutdown(n.broker.EndSubscriptions)
 	}
 	var serving sync.WaitGroup
-	serving.Go(func() { n.failed <- web.Serve(n.port.HTTP()) })
+	serving.Go(func() { n.failed <- web.Serve(h2c.Listener{Listener: n.port.HTTP()}) })
 	n.onClose(func() error {
 		defer serving.Wait()
 		closeErr := errors.Join(n.closeFolders(), n.closeWiki()) // the wiki's event streams would hold up the shutdown
