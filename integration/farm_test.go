@@ -93,9 +93,13 @@ func TestFarmJoinsAndCharges(t *testing.T) {
 	f := startFarm(t, "--ledger", "http://"+home.Address, "--ledger-token-file", filepath.Join(home.Dir, datadir.OperatorKeyName),
 		"--bill-every", "200ms", "--traffic-price", fmt.Sprint(1<<20))
 	paid := addWiki(f, "paid.test", "--owner", "ann")
+	paid.AwaitHTTP(200, "bob", "POST", "/-/api/v1/users",
+		`{"name": "bob", "role": "reader", "password": "long enough words"}`, paid.OperatorHeader())
 	paid.MustPut("Long", strings.Repeat("word ", 30<<10))
 	home.AwaitCommand(`ann has -50\n`, "credit", "balance", "ann")
-	paid.AwaitHTTP(402, "read-only", "DELETE", "/-/api/v1/pages/Missing", "", nil)
+	paid.AwaitHTTP(402, "read-only", "DELETE", "/-/api/v1/kv/bucket/missing", "", paid.OperatorHeader())
+	paid.AwaitHTTP(402, "read-only", "PUT", "/-/api/v1/pages/New", `{"text": "new"}`, map[string]string{"Erwik-Unpaid": "false", "Content-Type": "application/json"})
+	paid.AwaitHTTP(204, "", "DELETE", "/-/api/v1/users/bob", "", paid.OperatorHeader())
 	paid.AwaitHTTP(200, "word", "GET", "/Long.md", "", nil)
 	home.MustOperate("credit", "grant", "ann", "100000")
 	paid.AwaitHTTP(201, "", "PUT", "/-/api/v1/pages/New", `{"text": "new"}`, paid.OperatorHeader())

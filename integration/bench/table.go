@@ -51,6 +51,7 @@ func (b *bench) parts() []part {
 		{name: "internet", run: b.internet, needs: []string{"ip", "git", "syncthing"}, method: fmt.Sprintf(internetMethod, congestionControl())},
 		{name: "folder", run: b.folder, method: folderMethod},
 		{name: "idle", run: b.idle, method: idleMethod},
+		{name: "grpc", run: grpcBench{b}.measure, needs: []string{"nginx", grpcProgram()}, method: grpcMethod},
 		{name: "gateway", run: b.gateway, needs: []string{"nginx", "wrk"}, method: "The gateway and nginx as proxies of the same backend."},
 		{name: "runtime", run: runtimeBench{b}.measure, needs: []string{"wrk", "go", "clang", "gunicorn", workerdProgram()}, method: runtimeMethod},
 		{name: "messages", run: messagesBench{b}.messages, method: messagesMethod},

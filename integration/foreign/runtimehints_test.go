@@ -61,6 +61,7 @@ func hintedDeployments() map[string]hinted {
 		},
 		"memory":  {files: []string{"app.py", "import time\nheld = b'x' * 140_000_000\ntime.sleep(3)" + python}, flags: process, hints: 1},
 		"address": {files: []string{"app.py", strings.Replace(python, `environ["PORT"]`, `getenv("NAME", 0)`, 1)}, flags: process, hints: 1},
+		"h2c":     {files: []string{"package.json", "{}", "server.js", strings.Replace(nodeServer, "http", "http2", 1)}, flags: process, hints: 1},
 		"volume":  {files: []string{"app.py", python}, flags: process + "--env 'DB=$DATA_DIR/db'", hints: 1},
 		"unmount": {files: []string{"app.py", python}, earlier: process + "--mount data", flags: process, hints: 1},
 		"knex": {
