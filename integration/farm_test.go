@@ -93,6 +93,7 @@ func TestFarmJoinsAndCharges(t *testing.T) {
 	f := startFarm(t, "--ledger", "http://"+home.Address, "--ledger-token-file", filepath.Join(home.Dir, datadir.OperatorKeyName),
 		"--bill-every", "200ms", "--traffic-price", fmt.Sprint(1<<20))
 	paid := addWiki(f, "paid.test", "--owner", "ann")
+	paid.MustPut("Short", "word") // the first start makes the operator key
 	paid.AwaitHTTP(200, "bob", "POST", "/-/api/v1/users",
 		`{"name": "bob", "role": "reader", "password": "long enough words"}`, paid.OperatorHeader())
 	paid.MustPut("Long", strings.Repeat("word ", 30<<10))

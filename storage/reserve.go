@@ -63,7 +63,7 @@ func (s *Store) checkDrafts(drafts []Draft, n int) error {
 		if s.isUrgent(&drafts[i]) {
 			continue
 		}
-		if s.cfg.MaySave != nil {
+		if s.cfg.MaySave != nil && drafts[i].Kind != KindDecision {
 			if err := s.cfg.MaySave(); err != nil {
 				return err
 			}

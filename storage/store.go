@@ -37,7 +37,7 @@ type Config struct {
 	// Urgent are the prefixes of paths whose commits may use half of the disk's reserve, as bans, admissions
 	// and received commits do.
 	Urgent []string
-	// MaySave, if not nil, can refuse the saves that are not urgent.
+	// MaySave, if not nil, can refuse the saves that are neither urgent nor decisions, which git needs to show the others.
 	MaySave func() error
 	// Bulk allows [Store.ReceiveBulk]. Watchers and the gate get the pages that it stores without their Content.
 	Bulk bool
