@@ -34,7 +34,8 @@ func TestGRPC(t *testing.T) {
 	server.Env = []string{"PORT=" + port}
 	harness.StartProgram(t, server)
 	const health = "/grpc.health.v1.Health/Check"
-	host.Command("service", "register", "registered", "--address", ":"+port, "--protocol", "h2c", "--check", "http:"+health)
+	host.Command("service", "register", "registered", "--node", "http://"+host.Address,
+		"--address", ":"+port, "--protocol", "h2c", "--check", "http:"+health)
 	host.AwaitOperator("run", harness.SourceDir(t, "empty", ""), "--name", "deployed", "--driver", "process",
 		"--command", program+" serve", "--protocol", "h2c")
 	for _, service := range []string{"registered", "deployed"} {
@@ -48,9 +49,10 @@ func TestGRPC(t *testing.T) {
 	harness.NoError(t, host.Get("services/deployed", &instances))
 	harness.WantText(t, client("deployed", "test", instances.Items[0].Address), "passed")
 
-	ann := host.AddUser("ann", "editor")
+	host.AddUser("ann", "editor")
 	host.MustOperate("credit", "enable")
 	host.MustOperate("credit", "grant", "ann", "3")
+	ann := host.Administer("user", "token", "ann", "--spend", "10")
 	host.MustOperate("redeploy", "deployed", "--price", "2", "--check", health)
 	harness.WantText(t, client("deployed", "-token", ann, "fail", host.Address), "Unimplemented")
 	harness.WantText(t, client("deployed", "-token", ann, "call", host.Address), "OK <nil>")

@@ -53,16 +53,17 @@ func TestRuntimeNamesAFixedPort(t *testing.T) {
 func TestRuntimeNamesAnUnreadableSource(t *testing.T) {
 	t.Parallel()
 	all := harness.HostMesh(t, "js", "js")
+	ps := func() string { return all[1].Command("ps", "--node", "http://"+all[1].Address) }
 	source := harness.SourceDir(t, "index.js", harness.Returning("a"))
 	harness.Git(t, source, "init")
 	harness.Git(t, source, "add", ".")
 	harness.Git(t, source, "commit", "-m", "first")
 	all[0].MustOperate("run", "file://"+source, "--name", "shop", "--poll", "200ms")
 	harness.NoError(t, os.Rename(source+"/.git", source+"/away"))
-	all[1].AwaitFinding("e1 cannot read its git source")
-	harness.WantText(t, all[1].Command("ps"), "unreadable")
+	all[1].AwaitFinding("note .* e1 cannot read its git source")
+	harness.WantText(t, ps(), "unreadable")
 	harness.NoError(t, os.Rename(source+"/away", source+"/.git"))
-	timing.Eventually(t, "the next poll", func() error { return harness.Same(harness.LineWith(all[1].Command("ps"), "unreadable"), "") })
+	timing.Eventually(t, "the next poll", func() error { return harness.Same(harness.LineWith(ps(), "unreadable"), "") })
 }
 
 // TestRsyslogRecipe uses the settings in the manual, with other folders.

@@ -1,4 +1,5 @@
 // Package grpcwire has what a proxy must know of gRPC: its status codes and its health check.
+// It decodes no message of a call, and so needs no schema and no library.
 package grpcwire
 
 import (

@@ -1,4 +1,5 @@
 // Package h2c sets up net/http for HTTP/2 without TLS, as a proxy needs it.
+// Either side can end a stream at any time, and a body that no server has begun to read stays whole for the next.
 package h2c
 
 import (
