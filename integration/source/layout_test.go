@@ -99,7 +99,7 @@ var importers = map[string][]string{
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
 	"github.com/blevesearch":             {"wiki", "internal/canary"},
 	"github.com/google/btree":            {"wiki"},
-	"golang.org/x/text":                  {"internal/lib/i18n", "internal/operate/erase/pattern", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
+	"golang.org/x/text":                  {"internal/lib/filesys", "internal/lib/i18n", "internal/operate/erase/pattern", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},
 	"github.com/dop251/goja":             {"internal/compute/runtime"},
 	"github.com/nlnwa/whatwg-url":        {"internal/compute/runtime"},
@@ -133,7 +133,7 @@ var importers = map[string][]string{
 	"golang.org/x/tools":                 {"integration/internal/typecheck"},
 	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki", "integration/network"},
-	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime"},
+	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime", "internal/lib/filesys"},
 	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki", "internal/team/access"}, // property tests
 	"github.com/chromedp":                {"integration"},                                                  // browser tests
 	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                                                    // scripts of the command line

@@ -62,11 +62,14 @@ type baselines struct {
 	sums    map[checksum]int  // how many files have these bytes
 	held    map[string]string // HeldAt → path
 	unsaved map[string]bool
+
+	spellings spellings
 }
 
 func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
 	n := &baselines{store: store, prefix: prefix, news: make(chan struct{}, 1), all: map[string]*baseline{}, sums: map[checksum]int{}, unsaved: map[string]bool{}}
 	n.held = map[string]string{}
+	n.spellings = spellings{owners: map[string][]string{}, waiting: map[string][]string{}}
 	states, err := store.ReadState(prefix)
 	if err != nil {
 		return nil, fmt.Errorf("read the baselines of the folder: %w", err)
@@ -75,6 +78,7 @@ func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
 		var e baseline
 		if json.Unmarshal(s.Value, &e) == nil { // otherwise the file counts as new
 			n.all[s.Name[len(prefix):]] = &e
+			n.spellings.move(s.Name[len(prefix):], nil, &e)
 			n.sums[e.Sum]++
 			if e.HeldAt != "" {
 				n.held[e.HeldAt] = s.Name[len(prefix):]
@@ -97,6 +101,20 @@ func (n *baselines) set(path string, e *baseline) {
 	n.put(path, e)
 }
 
+// setFile notes where the file of a path lies.
+func (n *baselines) setFile(path, file string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	var next baseline
+	if e := n.all[path]; e != nil {
+		next = *e
+	}
+	if next.File != file {
+		next.File = file
+		n.put(path, &next)
+	}
+}
+
 // update is set after a comparison that began with the baseline old. If the file was touched
 // since, the next comparison reads it again.
 func (n *baselines) update(path string, old, e *baseline) {
@@ -113,6 +131,7 @@ func (n *baselines) update(path string, old, e *baseline) {
 
 func (n *baselines) put(path string, e *baseline) {
 	before := n.all[path]
+	n.spellings.move(path, before, e)
 	if before != nil {
 		delete(n.held, before.HeldAt)
 		if n.sums[before.Sum]--; n.sums[before.Sum] == 0 {
@@ -208,18 +227,6 @@ func (n *baselines) withSum(sum checksum) []string {
 		return nil
 	}
 	return n.paths(func(e *baseline) bool { return e.Sum == sum })
-}
-
-// find returns the first path whose baseline fulfils a condition.
-func (n *baselines) find(match func(path string, e *baseline) bool) (string, *baseline) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	for path, e := range n.all {
-		if match(path, e) {
-			return path, e
-		}
-	}
-	return "", nil
 }
 
 // paths returns the paths whose baselines fulfil a condition.

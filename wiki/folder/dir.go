@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret"
 )
@@ -110,7 +111,7 @@ func (f *Folder) begin(root *os.Root) error {
 	if err := f.checkMarker(root); err != nil {
 		return err
 	}
-	same, err := sameCase(root)
+	caseless, err := filesys.IgnoresCase(root, tempPrefix)
 	if err != nil {
 		return err
 	}
@@ -123,7 +124,7 @@ func (f *Folder) begin(root *os.Root) error {
 	f.askAgain(root)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.dir, f.same = dir, same
+	f.dir, f.caseless = dir, caseless
 	f.started, f.hold, f.trouble = true, nil, ""
 	delete(f.failures, "")
 	return nil
@@ -136,6 +137,9 @@ func (f *Folder) takeLeftovers(root *os.Root) {
 		switch {
 		case err != nil:
 			return nil // scan reports it
+		case d.IsDir() && strings.HasPrefix(file, probePrefix):
+			_ = root.RemoveAll(file) // it is hidden, and has no content
+			return fs.SkipDir
 		case d.IsDir() && file != "." && ignored(file):
 			return fs.SkipDir
 		case ownTemp.MatchString(d.Name()):

@@ -40,7 +40,6 @@ type diskFile struct {
 	sum   checksum
 	size  int64
 	time  int64 // modification time in nanoseconds
-	mode  fs.FileMode
 }
 
 // errChanged: the file changed while it was read or replaced. Read it again.
@@ -53,6 +52,14 @@ type unfitError struct {
 }
 
 func (e *unfitError) Error() string { return e.why }
+
+var (
+	errInUse    = &unfitError{why: "another program has the file open", advice: "close it there; it is tried again"}
+	errRestless = &unfitError{
+		why:    "the file keeps changing, or its disk refuses to replace it",
+		advice: "stop the program that writes it, or rename it; it is tried again",
+	}
+)
 
 func unfit(format string, a ...any) error { return &unfitError{why: fmt.Sprintf(format, a...)} }
 
@@ -76,7 +83,7 @@ func look(root *os.Root, file string) (*diskFile, error) {
 	case !info.Mode().IsRegular():
 		return nil, unfit("it is not a file")
 	}
-	return &diskFile{there: true, size: info.Size(), time: info.ModTime().UnixNano(), mode: info.Mode().Perm()}, nil
+	return &diskFile{there: true, size: info.Size(), time: info.ModTime().UnixNano()}, nil
 }
 
 // read returns a file with its hash, and for a page with its bytes.

@@ -18,7 +18,8 @@
 // # Guarantees
 //
 //  1. A text that a user wrote to a file is in the file, the history or a listed conflict.
-//  2. No conflict marker enters a file. Its line ends and byte order mark stay.
+//  2. No conflict marker enters a file. Its line ends and byte order mark stay, and so do its owner
+//     and attributes, where the node may set them.
 //  3. If many files vanish at once, their pages stay until a user confirms it.
 //  4. Links, hidden files, and the copies that editors make are neither read nor written.
 //  5. No backup, data directory, node key or file of [Config.Secrets] is read into the wiki.

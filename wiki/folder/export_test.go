@@ -28,11 +28,26 @@ func OpenAs(cfg Config, goos string) (*Folder, error) {
 	return openOn(cfg, p)
 }
 
+// OpenRefusing opens a folder whose disk refuses names with some characters.
+func OpenRefusing(cfg Config, characters string) (*Folder, error) {
+	p := platformOf("linux")
+	p.accepts = func(_ *os.Root, _, name string) (bool, error) { return !strings.ContainsAny(name, characters), nil }
+	return openOn(cfg, p)
+}
+
+// OpenRestless opens a folder whose files always seem to be changing.
+func OpenRestless(cfg Config) (*Folder, error) {
+	p := platformOf("linux")
+	p.maxRetries = 2
+	p.look = func(*os.Root, string) (*diskFile, error) { return nil, errChanged }
+	return openOn(cfg, p)
+}
+
 // IgnoreCase overrides what the folder has found out about its file system.
 func (f *Folder) IgnoreCase() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.same = false
+	f.caseless = true
 }
 
 // UseTimers replaces time.AfterFunc for the delays before files are compared.

@@ -64,6 +64,7 @@ type Folder struct {
 	jobs      *queue
 	watcher   *fsnotify.Watcher
 	platform  platform
+	preview   bool // nothing may be written
 	events    chan fsnotify.Event
 	lost      chan struct{} // events were dropped
 
@@ -73,6 +74,7 @@ type Folder struct {
 
 	comparing sync.RWMutex // held for reading by each comparison
 	moving    sync.Mutex   // see checkReaders
+	pairing   sync.Mutex   // held while a file and a page are paired; it is locked before mu
 
 	marking sync.Mutex // guards marked and the marker; it is locked before mu
 	marked  marked
@@ -86,7 +88,7 @@ type Folder struct {
 	hold     *holdError
 	trouble  string // why dir is nil, as it was logged
 	total    int    // of the files when the first of gone vanished
-	same     bool   // upper and lower case make different files
+	caseless bool   // the disk ignores case
 	gone     map[string]time.Time
 	departed map[string]map[string]bool // git paths whose files may have moved, by last segment
 	recased  map[string]bool            // files that were renamed in case only
@@ -98,6 +100,7 @@ type Folder struct {
 	last     time.Time
 	started  bool
 	failures map[string]error // by git path; "" stands for the folder
+	retries  map[string]int   // by git path: the comparisons in a row that have ended in errChanged
 }
 
 // Status describes a folder. Everybody may see its JSON, so that has no paths.
@@ -164,11 +167,11 @@ func open(cfg Config) (*Folder, error) {
 		return nil, err
 	}
 	f := &Folder{
-		cfg: cfg, opened: time.Now(), names: newNames(cfg.Prefix), baselines: known, memory: remembered, watcher: watcher, same: true,
+		cfg: cfg, opened: time.Now(), names: newNames(cfg.Prefix), baselines: known, memory: remembered, watcher: watcher,
 		platform: platformOf(runtime.GOOS), events: make(chan fsnotify.Event, maxEvents), lost: make(chan struct{}, 1),
 		descriptors: map[string]int{}, departed: map[string]map[string]bool{}, recased: map[string]bool{},
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
-		failures: map[string]error{}, advice: map[string]string{},
+		failures: map[string]error{}, advice: map[string]string{}, retries: map[string]int{},
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil
@@ -255,12 +258,24 @@ func (f *Folder) setUnfit(what string, err error) {
 	}
 	if err == nil {
 		delete(f.unfit, what)
+		delete(f.retries, what)
 		return
 	}
 	if _, known := f.unfit[what]; !known {
 		f.cfg.Logger.Warn("a file and its page differ", "file", what, "err", err)
 	}
 	f.unfit[what] = err.Error()
+}
+
+// countRetry reports a file with which the sync gets nowhere.
+func (f *Folder) countRetry(git string) {
+	f.mu.Lock()
+	f.retries[git]++
+	lasts := f.retries[git] >= f.platform.maxRetries
+	f.mu.Unlock()
+	if lasts {
+		f.setUnfit(git, errRestless)
+	}
 }
 
 // setFailure notes an error that is no fault of a file; nil removes it.

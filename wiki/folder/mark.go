@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/rand"
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"slices"
@@ -128,7 +127,7 @@ func writeMarker(root *os.Root, m marker) error {
 	if err := remove(root, temp); err != nil { // a crash may have left it
 		return err
 	}
-	_, err := writeTemp(root, temp, &diskFile{}, func(w io.Writer) error {
+	_, err := writeTemp(root, temp, &diskFile{}, func(w *os.File) error {
 		_, err := w.Write(m.encode())
 		return err
 	})

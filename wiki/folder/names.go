@@ -74,6 +74,11 @@ func (n names) file(git string) (file string, inside bool) {
 	if back, err := n.path(file); err == nil && back == git && runtime.GOOS != "windows" {
 		return file, true
 	}
+	return n.escaped(git)
+}
+
+// escaped returns where an export would write the page or file at a git path.
+func (n names) escaped(git string) (file string, ok bool) {
 	if name, ok := page.NameOfPath(git); ok {
 		return strings.TrimPrefix(name.File(), n.disk), true
 	}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/fsnotify/fsnotify"
+
+	"github.com/erwik/erwik/internal/lib/filesys"
 )
 
 const (
@@ -23,10 +25,12 @@ type platform struct {
 	descriptors int  // the budget where a watch opens every file of its directory; otherwise 0
 	pollEvery   time.Duration
 	look        func(root *os.Root, file string) (*diskFile, error)
+	accepts     func(root *os.Root, prefix, name string) (bool, error)
+	maxRetries  int
 }
 
 func platformOf(goos string) platform {
-	p := platform{pollEvery: pollEvery, look: look}
+	p := platform{pollEvery: pollEvery, look: look, accepts: filesys.Accepts, maxRetries: maxRetries}
 	switch goos {
 	case "windows":
 		p.rootOnly = true

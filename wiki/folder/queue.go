@@ -89,6 +89,13 @@ func (q *queue) isDue(path string) bool {
 	return j != nil && (j.ready || j.running)
 }
 
+// has reports whether a path waits or runs.
+func (q *queue) has(path string) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.jobs[path] != nil
+}
+
 // Len returns how many paths wait or run.
 func (q *queue) Len() int {
 	q.mu.Lock()

@@ -11,6 +11,9 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/errno"
+	"github.com/erwik/erwik/internal/lib/filesys"
 )
 
 // A new file is written under a random name that begins with tempPrefix. When it is complete,
@@ -41,13 +44,23 @@ func parseTemp(name string) (base, sums string) {
 // replace writes a file whose bytes have the hash sum. It replaces the file that was seen, or
 // creates it. If a user changed the file since, that text stays, and the error is
 // errChanged.
-func replace(root *os.Root, file string, seen *diskFile, sum checksum, write func(io.Writer) error) (*diskFile, error) {
+func (f *Folder) replace(root *os.Root, file string, seen *diskFile, sum checksum, write func(io.Writer) error) (*diskFile, error) {
 	dir := path.Dir(file)
 	if err := root.MkdirAll(dir, 0o777); err != nil {
 		return nil, err
 	}
 	incomplete := path.Join(dir, tempPrefix+rand.Text())
-	written, err := writeTemp(root, incomplete, seen, write)
+	written, err := writeTemp(root, incomplete, seen, func(out *os.File) error {
+		if seen.there {
+			if err := f.keepAttributes(root, file, out); err != nil {
+				return err
+			}
+		}
+		return write(out)
+	})
+	if errors.Is(err, fs.ErrNotExist) { // the file has just gone, or the directory with its last one
+		err = errChanged
+	}
 	if err != nil {
 		return nil, errors.Join(err, remove(root, incomplete))
 	}
@@ -72,16 +85,29 @@ func replace(root *os.Root, file string, seen *diskFile, sum checksum, write fun
 	return written, remove(root, temp)
 }
 
+// keepAttributes gives the successor of a file its owner, access list and tags.
+func (f *Folder) keepAttributes(root *os.Root, file string, successor *os.File) error {
+	err := filesys.CopyAttributes(root, file, successor)
+	if errors.Is(err, fs.ErrNotExist) || errno.IsUnavailable(err) || errno.IsDiskFull(err) { // a later attempt can keep them
+		return err
+	}
+	if err != nil {
+		f.cfg.Logger.Warn("a rewritten file cannot keep its owner or some attributes", "file", file, "err", err)
+	}
+	return nil
+}
+
 // writeTemp returns the file as it is before anybody else can write to it.
-func writeTemp(root *os.Root, temp string, seen *diskFile, write func(io.Writer) error) (*diskFile, error) {
-	out, err := root.OpenFile(temp, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666)
+func writeTemp(root *os.Root, temp string, seen *diskFile, write func(*os.File) error) (*diskFile, error) {
+	mode := fs.FileMode(0o666)
+	if seen.there {
+		mode = 0o600 // until it has the readers of the old file
+	}
+	out, err := root.OpenFile(temp, os.O_CREATE|os.O_EXCL|os.O_WRONLY, mode)
 	if err != nil {
 		return nil, err
 	}
 	err = write(out)
-	if err == nil && seen.there {
-		err = out.Chmod(seen.mode)
-	}
 	if err == nil {
 		err = out.Sync() // otherwise a power cut can leave an empty file
 	}
@@ -108,8 +134,12 @@ func (e *leftError) Error() string { return "folder: written at the same time, s
 // removeSeen deletes a file, unless a user changed it since it was seen.
 func removeSeen(root *os.Root, file string, seen *diskFile) error {
 	temp := tempName(file, seen.sum, seen.sum)
-	if err := moveNew(root, file, temp); err != nil {
+	err := moveNew(root, file, temp)
+	if errors.Is(err, errChanged) {
 		return errors.Join(&leftError{temp}, err)
+	}
+	if err != nil {
+		return err
 	}
 	<-time.After(lateWrites)
 	if same, err := hasSum(root, temp, seen.sum); err != nil || !same {
@@ -142,15 +172,4 @@ func remove(root *os.Root, file string) error {
 		return err
 	}
 	return nil
-}
-
-// sameCase reports whether upper and lower case make different files.
-func sameCase(root *os.Root) (bool, error) {
-	name := tempPrefix + strings.ToLower(rand.Text())
-	out, err := root.Create(name)
-	if err != nil {
-		return false, err
-	}
-	_, err = root.Lstat(strings.ToUpper(name))
-	return errors.Is(err, fs.ErrNotExist), errors.Join(out.Close(), root.Remove(name))
 }

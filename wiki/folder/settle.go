@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/erased"
@@ -23,6 +24,10 @@ const (
 	emptyWait = time.Second
 	// maxSteps bounds the actions on one file before others have their turn.
 	maxSteps = 5
+	// maxRetries is how often in a row a file may change under the sync before that is reported. It takes about 30 s.
+	maxRetries = 150
+	// failurePause is the time until a comparison that has failed is repeated.
+	failurePause = 10 * time.Second
 )
 
 // shown is a page or file of the wiki, as readers see it.
@@ -55,6 +60,7 @@ func (f *Folder) settle(git string) {
 		return // the next scan adds it again
 	}
 	defer root.Close()
+	defer f.retryClaims()
 	for step := 0; err == nil && f.ctx.Err() == nil; step++ {
 		if step == maxSteps {
 			f.jobs.Add(git, quiet)
@@ -86,14 +92,20 @@ func (f *Folder) settle(git string) {
 	refused := (*unfitError)(nil)
 	switch {
 	case f.ctx.Err() != nil:
-	case errors.Is(err, errChanged), errors.Is(err, errWait):
+	case errno.IsInUse(err):
+		f.setUnfit(git, errInUse)
+		f.jobs.Add(git, failurePause)
+	case errors.Is(err, errChanged):
+		f.countRetry(git)
+		f.jobs.Add(git, 5*quiet)
+	case errors.Is(err, errWait):
 		f.jobs.Add(git, 5*quiet)
 	case errors.As(err, &refused), isSecret(err), cannotHold(err):
 		f.setUnfit(git, err)
 	default:
 		f.cfg.Logger.Error("compare a file with its page", "file", git, "err", err)
 		f.setFailure(git, err)
-		f.jobs.Add(git, 10*time.Second)
+		f.jobs.Add(git, failurePause)
 	}
 }
 
@@ -129,10 +141,9 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 		if other, err := f.names.path(file); err == nil && other != git {
 			return nil, unfit("the file of this name belongs to %s; rename it in the wiki", other)
 		}
-		if err := f.sameFile(git, file); err != nil {
+		if err := f.assignFile(c, file); err != nil {
 			return nil, err
 		}
-		c.baseline = &baseline{File: file}
 	}
 	if c.disk, err = f.locate(root, c.baseline.File); err != nil {
 		f.notGone(git)

@@ -72,6 +72,7 @@ func Try(ctx context.Context, cfg Config) (*Preview, error) {
 	}
 	defer f.watcher.Close()
 	defer f.stop()
+	f.preview = true
 	p := &Preview{Dir: f.cfg.Dir, Differ: []string{}, Unfit: []string{}}
 	paths, err := f.pagesBelow()
 	if err != nil {

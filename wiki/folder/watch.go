@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/fsnotify/fsnotify"
 )
@@ -121,56 +120,6 @@ func (f *Folder) touch(files ...string) {
 		f.baselines.reread(git)
 		f.jobs.Add(git, quiet)
 	}
-}
-
-// place returns the git path of a file, and remembers where the file lies.
-func (f *Folder) place(file string) (git string, ok bool) {
-	if !utf8.ValidString(file) {
-		f.setUnfit(fmt.Sprintf("%q", file), unfit("its name is not valid UTF-8; rename it"))
-		return "", false
-	}
-	git, err := f.names.path(file)
-	if err == nil {
-		err = f.sameFile(git, file)
-	}
-	if err != nil {
-		if f.listed(file) {
-			f.setUnfit(file, err)
-		}
-		return "", false
-	}
-	if f.baselines.get(git) == nil {
-		f.baselines.set(git, &baseline{File: file})
-	}
-	return git, true
-}
-
-// sameFile returns an error if the wiki has the same name for another file.
-func (f *Folder) sameFile(git, file string) error {
-	f.mu.Lock()
-	same := f.same
-	f.mu.Unlock()
-	n := f.baselines.get(git)
-	byCase := n == nil && !same
-	if byCase {
-		_, n = f.baselines.find(func(_ string, n *baseline) bool { return n.File != file && strings.EqualFold(n.File, file) })
-	}
-	if n == nil || n.File == file {
-		return nil
-	}
-	if f.listed(n.File) {
-		return unfit("the file %s has the same name in the wiki; rename one of them", n.File)
-	}
-	if byCase { // takeMove renames the page
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		f.recased[n.File] = true
-		return nil
-	}
-	moved := *n // only its file was renamed
-	moved.File = file
-	f.baselines.set(git, &moved)
-	return nil
 }
 
 // walk watches a folder and those in it, and calls fn for each file.

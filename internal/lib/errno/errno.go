@@ -23,6 +23,9 @@ var (
 		// LOCK_VIOLATION, NO_SYSTEM_RESOURCES
 		windows: []syscall.Errno{4, 8, 14, 19, 32, 33, 1450},
 	}
+	inUse = class{
+		windows: []syscall.Errno{32, 33}, // SHARING_VIOLATION, LOCK_VIOLATION
+	}
 	unreachable = class{
 		posix:   []syscall.Errno{syscall.EHOSTUNREACH, syscall.ENETUNREACH, syscall.ETIMEDOUT},
 		windows: []syscall.Errno{10051, 10060, 10065}, // WSAENETUNREACH, WSAETIMEDOUT, WSAEHOSTUNREACH
@@ -43,6 +46,9 @@ func IsDiskFull(err error) bool { return diskFull.contains(runtime.GOOS, err) }
 
 // IsUnavailable reports whether a file is locked or read-only, or memory or descriptors ran out.
 func IsUnavailable(err error) bool { return unavailable.contains(runtime.GOOS, err) }
+
+// IsInUse reports whether Windows refuses a file because a program has it open.
+func IsInUse(err error) bool { return inUse.contains(runtime.GOOS, err) }
 
 // IsRefused reports whether nothing listens at an address.
 func IsRefused(err error) bool { return refused.contains(runtime.GOOS, err) }

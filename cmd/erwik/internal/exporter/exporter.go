@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/words"
 )
 
 // Options configure an export. Progress is required.
@@ -74,6 +75,10 @@ func Run(ctx context.Context, node apiclient.Client, dir string, o Options) (Res
 	// Also after an error, the manifest must describe the files that were written.
 	err = errors.Join(err, e.writeManifest(m))
 	e.Replaced = folder.replaced
+	if len(folder.stripped) > 0 {
+		count := words.Count(len(folder.stripped), "file")
+		e.Warnings = append(e.Warnings, fmt.Sprintf("the owner or some attributes of %s could not be kept, such as %q", count, folder.stripped[0]))
+	}
 	return e.Result, err
 }
 

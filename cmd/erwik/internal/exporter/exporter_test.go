@@ -116,3 +116,26 @@ func TestRenameToTheSameFile(t *testing.T) {
 	}
 	check()
 }
+
+// TestTwinsOnDiskThatIgnoresCase: the names decide, because such a disk may give each spelling its own inode number.
+func TestTwinsOnDiskThatIgnoresCase(t *testing.T) {
+	f, err := openFolder(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	for _, file := range []string{"IT.md", "Maße.md", "ΟΔΟΣ.md"} {
+		if _, err := f.write(file, strings.NewReader(file), false); err != nil {
+			t.Fatal(err)
+		}
+	}
+	f.caseless = true
+	for file, want := range map[string]string{"It.md": "It (2).md", "Masse.md": "Masse.md", "οδος.md": "οδος (2).md"} {
+		if got := f.withoutClash(file); got != want {
+			t.Errorf("%s is written as %s, want %s", file, got, want)
+		}
+	}
+	if !f.hasWritten("it.md", "") {
+		t.Error("a file that was just written would be pruned under its earlier spelling")
+	}
+}

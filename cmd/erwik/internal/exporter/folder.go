@@ -10,9 +10,9 @@ import (
 	"os"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/internal/lib/errno"
+	"github.com/erwik/erwik/internal/lib/filesys"
 )
 
 const (
@@ -25,9 +25,11 @@ const (
 // folder is the directory of an export. No path leads out of it.
 type folder struct {
 	*os.Root
-	written  map[string]string   // paths, by their lower case
+	caseless bool                // the disk ignores case
+	written  map[string][]string // paths, by their folded spelling
 	bySum    map[string][]string // the same paths, by the SHA-256 of their content
 	replaced []string            // paths whose earlier files are in ReplacedFolder
+	stripped []string            // paths that have lost their owner or some attributes
 }
 
 // pathError means that the folder cannot store a file under one path. It can still store others.
@@ -41,7 +43,11 @@ func openFolder(dir string) (*folder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("export: %w", err)
 	}
-	return &folder{Root: root, written: map[string]string{}, bySum: map[string][]string{}}, nil
+	caseless, err := filesys.IgnoresCase(root, partPrefix)
+	if err != nil {
+		return nil, fmt.Errorf("export: %w\n  Choose a folder in which you can write", errors.Join(err, root.Close()))
+	}
+	return &folder{Root: root, caseless: caseless, written: map[string][]string{}, bySum: map[string][]string{}}, nil
 }
 
 // write replaces a file once all of its content has come, and returns its SHA-256. With keepOld, other content
@@ -63,7 +69,8 @@ func (f *folder) write(file string, content io.Reader, keepOld bool) (string, er
 	if err != nil {
 		return "", errors.Join(err, f.Remove(temporary))
 	}
-	f.written[strings.ToLower(file)] = file
+	key := filesys.Fold(file)
+	f.written[key] = append(f.written[key], file)
 	f.bySum[sum] = append(f.bySum[sum], file)
 	return sum, nil
 }
@@ -99,7 +106,11 @@ func (f *folder) begin(file, temporary string) (*os.File, error) {
 	default:
 		mode = old.Mode().Perm()
 	}
-	return f.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	out, err := f.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	if err == nil && old != nil && filesys.CopyAttributes(f.Root, file, out) != nil {
+		f.stripped = append(f.stripped, file)
+	}
+	return out, err
 }
 
 func blamePath(err error) error {
@@ -131,11 +142,19 @@ func (f *folder) sumOf(file string) (string, error) {
 
 // hasWritten reports whether a file with some checksum is one that this export has written, under any path.
 func (f *folder) hasWritten(file, sum string) bool {
-	return slices.ContainsFunc(f.bySum[sum], func(other string) bool { return f.sameFile(file, other) })
+	return f.hasWrittenName(file) || slices.ContainsFunc(f.bySum[sum], func(other string) bool { return f.sameFile(file, other) })
 }
 
-// sameFile reports whether two paths lead to one file. On macOS and Windows, they may differ in case.
+// hasWrittenName reports whether this export has written a path, in any spelling that leads to the same file.
+func (f *folder) hasWrittenName(file string) bool {
+	return slices.ContainsFunc(f.written[filesys.Fold(file)], func(other string) bool { return f.sameFile(file, other) })
+}
+
+// sameFile reports whether two paths lead to one file, by their spelling or through a link.
 func (f *folder) sameFile(a, b string) bool {
+	if f.caseless && filesys.SameButForCase(a, b) {
+		return true
+	}
 	first, err := f.Stat(a)
 	if err != nil {
 		return false

@@ -42,12 +42,11 @@ func (f *folder) withoutClash(file string) string {
 }
 
 func (f *folder) isTaken(name string, forDirectory bool) bool {
-	info, err := f.Stat(name)
-	if err != nil {
-		return false
+	if f.hasWrittenName(name) {
+		return true
 	}
-	other := f.written[strings.ToLower(name)]
-	return info.IsDir() != forDirectory || other != "" && f.sameFile(other, name)
+	info, err := f.Stat(name)
+	return err == nil && info.IsDir() != forDirectory
 }
 
 // withSuffix adds to a name before its ending.

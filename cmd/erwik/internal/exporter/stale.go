@@ -7,8 +7,6 @@ import (
 	"io/fs"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
 )
 
@@ -98,6 +96,5 @@ func (e *export) findUnlisted() error {
 // lists reports whether a file has an entry. A file system may spell its path in another way.
 func (e *export) lists(file string) bool {
 	_, listed := e.entries[file]
-	other := e.folder.written[strings.ToLower(norm.NFC.String(file))]
-	return listed || other != "" && e.folder.sameFile(file, other)
+	return listed || e.folder.hasWrittenName(file)
 }

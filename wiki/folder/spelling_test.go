@@ -1,0 +1,80 @@
+package folder_test
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// These tests imitate other disks. The lanes wine and exfat use real drivers.
+
+func shareOn(t *testing.T, open func(folder.Config) (*folder.Folder, error)) *shared {
+	s := share(t, nil)
+	s.close()
+	var err error
+	s.sync, err = open(s.cfg)
+	s.must(err)
+	return s
+}
+
+func (s *shared) awaitReport(git, why string) {
+	s.t.Helper()
+	s.await("a report about "+git, func() error {
+		if !strings.Contains(s.sync.Status().Unfit[git], why) {
+			return errors.New("there is none")
+		}
+		return nil
+	})
+}
+
+func TestOnlyRefusedNamesAreEscaped(t *testing.T) {
+	t.Parallel()
+	s := shareOn(t, func(cfg folder.Config) (*folder.Folder, error) { return folder.OpenRefusing(cfg, "?") })
+	for name, file := range map[page.Name]string{"a:b/Why?": "a:b/Why%3F.md", "Who?/a:b": "Who%3F/a:b.md"} {
+		s.edit(name, "one\n")
+		s.awaitFile(file, "one\n")
+		s.awaitRest()
+		s.write(file, "one\ntwo\n")
+		s.awaitPage(name, "one\ntwo\n")
+	}
+}
+
+func TestTwinGetsThePlaceThatBecomesFree(t *testing.T) {
+	t.Parallel()
+	s := share(t, map[string]string{"IT.md": "department\n"})
+	s.awaitPage("IT", "department\n")
+	s.sync.IgnoreCase()
+	s.edit("It", "novel\n")
+	s.awaitReport("It.md", "ignores capitals")
+	_, err := s.pages.Save(t.Context(), page.Edit{Name: "IT", Delete: true, OnTop: true})
+	s.must(err)
+	s.awaitFile("It.md", "novel\n")
+}
+
+func TestFileInAnotherSpellingOfItsDirectory(t *testing.T) {
+	t.Parallel()
+	s := share(t, map[string]string{"team/B.md": "one\n"})
+	s.awaitPage("team/B", "one\n")
+	s.awaitRest()
+	s.sync.IgnoreCase()
+	s.must(os.Mkdir(s.path("Team"), 0o777))
+	s.must(os.Link(s.path("team/B.md"), s.path("Team/B.md")))
+	s.write("Team/B.md", "one\ntwo\n")
+	s.awaitPage("team/B", "one\ntwo\n")
+	s.awaitRest()
+	s.awaitPage("Team/B", "")
+	if unfit := s.sync.Status().Unfit; len(unfit) > 0 {
+		t.Errorf("reported: %v", unfit)
+	}
+}
+
+func TestLastingRetryIsReported(t *testing.T) {
+	t.Parallel()
+	s := shareOn(t, folder.OpenRestless)
+	s.edit("Plan", "one\n")
+	s.awaitReport("Plan.md", "keeps changing")
+}
