@@ -27,20 +27,35 @@ type tiff struct {
 	order binary.ByteOrder
 }
 
-// gpsDirectory returns the GPS directory of the structure with which data begins, or nil.
-func gpsDirectory(data []byte) (t tiff, directory []byte) {
+// byteOrderOf returns that of the structure with which data begins, or nil. The raw files of Panasonic and Olympus have
+// signatures of their own.
+func byteOrderOf(data []byte) binary.ByteOrder {
 	const headerSize = 8
-	switch {
-	case len(data) < headerSize:
-		return t, nil
-	case bytes.HasPrefix(data, []byte(littleTIFF)):
-		t = tiff{data, binary.LittleEndian}
-	case bytes.HasPrefix(data, []byte(bigTIFF)):
-		t = tiff{data, binary.BigEndian}
-	default:
+	if len(data) < headerSize {
+		return nil
+	}
+	switch string(data[:4]) {
+	case littleTIFF, "IIU\x00", "IIRO", "IIRS":
+		return binary.LittleEndian
+	case bigTIFF, "MMOR":
+		return binary.BigEndian
+	}
+	return nil
+}
+
+// firstDirectory returns that of the structure with which data begins, or nil.
+func firstDirectory(data []byte) (t tiff, directory []byte) {
+	t = tiff{data, byteOrderOf(data)}
+	if t.order == nil {
 		return t, nil
 	}
-	for _, entry := range entriesOf(t.directory(data[4:])) {
+	return t, t.directory(data[4:])
+}
+
+// gpsDirectory returns the GPS directory of the structure with which data begins, or nil.
+func gpsDirectory(data []byte) (t tiff, directory []byte) {
+	t, first := firstDirectory(data)
+	for _, entry := range entriesOf(first) {
 		if t.order.Uint16(entry) == gpsDirectoryTag {
 			return t, t.directory(entry[8:])
 		}
@@ -95,13 +110,22 @@ func (t tiff) isCoordinate(entry []byte) bool {
 
 // hasExif reports whether a structure anywhere in data has a position.
 func hasExif(data []byte) bool {
-	for _, at := range append(placesOf(data, littleTIFF), placesOf(data, bigTIFF)...) {
+	for _, at := range slices.Concat([]int{0}, placesOf(data, littleTIFF), placesOf(data, bigTIFF)) {
 		t, directory := gpsDirectory(data[at:])
 		if slices.ContainsFunc(entriesOf(directory), t.isCoordinate) {
 			return true
 		}
 	}
 	return false
+}
+
+// hasCanonPosition finds the box of a CR3 whose first directory has the GPS tags.
+func hasCanonPosition(data []byte) bool {
+	const box = "CMT4"
+	return slices.ContainsFunc(placesOf(data, box), func(at int) bool {
+		t, directory := firstDirectory(data[at+len(box):])
+		return slices.ContainsFunc(entriesOf(directory), t.isCoordinate)
+	})
 }
 
 // cleanExif leaves an empty GPS directory, if that has a position.

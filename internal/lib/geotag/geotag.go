@@ -28,7 +28,8 @@ const (
 	jpegFormat
 	pngFormat
 	webpFormat
-	otherFormat // HEIC, AVIF, TIFF, and the raw formats that build on it
+	jxlFormat
+	otherFormat // HEIC, AVIF, GIF, TIFF and raw formats
 )
 
 func formatOf(file []byte) format {
@@ -36,7 +37,7 @@ func formatOf(file []byte) format {
 		return notPhoto
 	}
 	head := string(file[:HeadSize])
-	heifBrands := []string{"heic", "heix", "heim", "heis", "hevc", "mif1", "msf1", "avif", "avis"}
+	brands := []string{"heic", "heix", "heim", "heis", "hevc", "mif1", "msf1", "avif", "avis", "crx "} // the last is CR3
 	switch {
 	case head[:3] == "\xff\xd8\xff":
 		return jpegFormat
@@ -44,7 +45,11 @@ func formatOf(file []byte) format {
 		return pngFormat
 	case head[:4] == "RIFF" && head[8:] == "WEBP":
 		return webpFormat
-	case head[:4] == littleTIFF, head[:4] == bigTIFF, head[4:8] == "ftyp" && slices.Contains(heifBrands, head[8:]):
+	case head[4:8] == "JXL ": // a bare codestream has no metadata
+		return jxlFormat
+	case head[:4] == "GIF8", head[:8] == "FUJIFILM", head[:4] == "\x00MRM", head[:4] == "FOVb":
+		return otherFormat
+	case byteOrderOf(file) != nil, head[4:8] == "ftyp" && slices.Contains(brands, head[8:]):
 		return otherFormat
 	}
 	return notPhoto
@@ -58,7 +63,10 @@ func Has(file []byte) bool {
 	if formatOf(file) == pngFormat && len(encodedPositions(file)) > 0 {
 		return true
 	}
-	return IsPhoto(file) && (hasExif(file) || hasXMP(file) || hasVideoPosition(file))
+	if formatOf(file) == jxlFormat && hasCompressedMetadata(file) {
+		return true
+	}
+	return IsPhoto(file) && (hasExif(file) || hasCanonPosition(file) || hasXMP(file) || hasVideoPosition(file))
 }
 
 // Remove overwrites the position of a photo. After [ErrStays], its only error, it may have overwritten some of it.
@@ -75,6 +83,11 @@ func Remove(file []byte) error {
 		return ErrStays
 	}
 	return nil
+}
+
+// hasCompressedMetadata finds the boxes of JPEG XL that only Brotli opens. They count as a position, since they may have one.
+func hasCompressedMetadata(file []byte) bool {
+	return bytes.Contains(file, []byte("brobExif")) || bytes.Contains(file, []byte("brobxml "))
 }
 
 // hasVideoPosition finds that of the MP4 in a motion photo: a name, a length, a language, and a signed latitude.

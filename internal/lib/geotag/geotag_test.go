@@ -84,6 +84,13 @@ func TestTagAsText(t *testing.T) {
 func TestPositionsThatStay(t *testing.T) {
 	for name, file := range map[string]string{
 		"HEIC":         "\x00\x00\x00\x18ftypheic" + exifPrefix + exif,
+		"CR3":          "\x00\x00\x00\x18ftypcrx CMT4" + bigTIFF + "\x00\x00\x00\x26" + exif[8:],
+		"RAF":          "FUJIFILMCCD-RAW " + jpegWith(exif, ""),
+		"RW2":          "IIU\x00\x18\x00\x00\x00" + jpegWith(exif, ""),
+		"ORF":          "MMOR" + exif[4:],
+		"JPEG XL":      "\x00\x00\x00\x0cJXL \r\n\x87\n" + exif,
+		"with Brotli":  "\x00\x00\x00\x0cJXL \r\n\x87\n\x00\x00\x00\x20brobExif",
+		"GIF":          "GIF89a\x21\xff\x0bXMP DataXMP" + attribute,
 		"TIFF":         exif,
 		"motion photo": jpegWith("", "") + "\xa9xyz\x00\x12\x15\xc7+52.5200+013.4000/",
 		"cut off":      jpegWith(exif, "") + strings.Repeat(" ", MaxBytes),
@@ -96,7 +103,7 @@ func TestPositionsThatStay(t *testing.T) {
 
 func TestFilesWithoutPosition(t *testing.T) {
 	noSignal := exifStart + latitudeEntry + strings.Repeat("\x00\x00\x00\x00\x00\x00\x00\x01", 3)
-	for _, file := range []string{"", "A text about" + attribute, jpegWith(noSignal, ` exif:GPSLatitude="0,0.0N"`)} {
+	for _, file := range []string{"", "GIF89a and its pixels", "A text about" + attribute, jpegWith(noSignal, ` exif:GPSLatitude="0,0.0N"`)} {
 		if Has([]byte(file)) {
 			t.Errorf("a position in %q", file)
 		}
