@@ -112,9 +112,23 @@ func TestEditCannotOverwriteBlindly(t *testing.T) {
 	for _, arguments := range []string{`{"path":"A","text":"t","base":["current"]}`, `{"path":"A","text":"t"}`} {
 		var wiki fakeWiki
 		text, failed := wiki.call(t, toolCall("edit", arguments))
-		if !failed || !strings.Contains(text, "base") || wiki.last != nil {
+		if !failed || !strings.Contains(text, "base") || wiki.last != nil && wiki.last.Method != http.MethodGet {
 			t.Errorf("%s: %s", arguments, text)
 		}
+	}
+}
+
+func TestNewPageNeedsNoBase(t *testing.T) {
+	wiki := fakeWiki{respond: func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			route.WriteProblem(w, route.Refuse(http.StatusNotFound, "no_page", "create it", "no such page"))
+			return
+		}
+		io.WriteString(w, apiResponse)
+	}}
+	text, failed := wiki.call(t, toolCall("edit", `{"path":"A","text":"t"}`))
+	if failed || wiki.last.Method != http.MethodPut || strings.Contains(wiki.body, "current") {
+		t.Errorf("%s, after the request %s", text, wiki.body)
 	}
 }
 

@@ -67,11 +67,22 @@ func (t tools) read(ctx context.Context, in readInput) (json.RawMessage, error) 
 	return json.Marshal(part)
 }
 
+var errNoBase = errors.New("base: pass the heads that read returned, so that no edit of another person is overwritten")
+
+// exists may miss a page, because the wiki lets no save without a base overwrite one.
+func (t tools) exists(ctx context.Context, p ofPage) bool {
+	_, _, err := apiclient.Get[api.Page](ctx, t.node, p.below("pages"), nil)
+	return err == nil
+}
+
 func (t tools) edit(ctx context.Context, in editInput) (json.RawMessage, error) {
-	if slices.Contains(in.Base, "current") || in.Base == nil && in.Replace == nil {
-		return nil, errors.New("base: pass the heads that read returned, so that no edit of another person is overwritten")
+	if slices.Contains(in.Base, "current") {
+		return nil, errNoBase
 	}
 	in.ofPage = t.withoutEnding(ctx, in.ofPage)
+	if in.Base == nil && in.Replace == nil && t.exists(ctx, in.ofPage) {
+		return nil, errNoBase
+	}
 	if in.Replace != nil {
 		var err error
 		in, err = t.asWholeText(ctx, in)

@@ -65,7 +65,7 @@ type (
 		ofPage
 		Text    string   `json:"text" jsonschema:"the whole new text of the page, or, with replace, what takes the place of that passage"`
 		Replace *string  `json:"replace,omitempty" jsonschema:"a passage that the page has exactly once; only it is changed"`
-		Base    []string `json:"base,omitempty" jsonschema:"the heads that read returned; empty for a new page; needless with replace"`
+		Base    []string `json:"base,omitempty" jsonschema:"the heads that read returned; needless for a new page, and with replace"`
 		Summary string   `json:"summary,omitempty" jsonschema:"what changed, for the history"`
 	}
 	commentInput struct {
