@@ -127,7 +127,7 @@ func findMoves(c *gitrepo.Change, gone []match.File, edits []edit, plan *scoped.
 		isEdited := len(candidates) == 0
 		if isEdited && e.isPage && e.before.IsZero() && !e.blob.IsZero() {
 			candidates = gone
-			if len(gone)*len(edits) > maxPairs {
+			if int64(len(gone))*int64(len(edits)) > maxPairs {
 				candidates = byBase[path.Base(name)]
 			}
 			widens := func(old match.File) bool { return old.Text != nil && plan.Widens(old.Path, name) }

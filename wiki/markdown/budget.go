@@ -68,6 +68,11 @@ func (b *budget) spend(steps int) {
 	}
 }
 
+// spendEach is spend for a product of two sizes, which may not fit into an int of 32 bits.
+func (b *budget) spendEach(count, cost int64) {
+	b.spend(int(min(count*cost, budgetSteps+1)))
+}
+
 // boundedOutput is a buffer that aborts the render when it is full.
 type boundedOutput struct {
 	bytes []byte

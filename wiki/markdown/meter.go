@@ -124,10 +124,10 @@ func (paragraphMeter) Transform(node *ast.Paragraph, reader text.Reader, pc pars
 	if columns == 0 {
 		return
 	}
-	s.budget.spend(columns * lines.Len() * costNode)
+	s.budget.spendEach(int64(columns)*int64(lines.Len()), costNode)
 	// goldmark searches for each escaped pipe of the page in each code span.
 	s.pipes, s.ticks = s.pipes+pipes, s.ticks+ticks
-	s.budget.spend(costStep * (pipes*s.ticks + ticks*s.pipes))
+	s.budget.spendEach(int64(pipes)*int64(s.ticks)+int64(ticks)*int64(s.pipes), costStep)
 }
 
 // depthMeter refuses deep trees before anything walks them by recursion.

@@ -260,7 +260,7 @@ func (r *Renderer) format(source []byte, state *renderState) (html []byte, err e
 func (r *Renderer) parse(source []byte, state *renderState) (root ast.Node, err error) {
 	defer recoverAbort(&err)
 	lines := bytes.Count(source, []byte("\n")) - bytes.Count(source, []byte("\n\n"))
-	state.budget.spend(costNode * (2*lines + bytes.Count(source, []byte("<"))))
+	state.budget.spendEach(int64(2*lines+bytes.Count(source, []byte("<"))), costNode)
 	pc := &meteredContext{parser.NewContext(), state, source}
 	pc.Set(stateKey, state)
 	return r.markdown.Parser().Parse(lineMeter{text.NewReader(source), &state.budget}, parser.WithContext(pc)), nil

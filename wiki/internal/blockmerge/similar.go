@@ -92,7 +92,8 @@ func (t matcher) compare(o, b *block) (p pair, isSimilar bool) {
 	if o.words[0] == b.words[0] {
 		shared += t.words.weight(o.words[0])
 	}
-	p = pair{old: o, new: b, score: 2 * exact * shared / all, inPlace: t.inOneHunk(o, b)}
+	score := 2 * exact * int64(shared) / int64(all) // the same on machines of 32 bits
+	p = pair{old: o, new: b, score: int(score), inPlace: t.inOneHunk(o, b)}
 	if o.kind != b.kind {
 		return p, p.inPlace && p.score >= minScore || o.content == b.content
 	}

@@ -50,7 +50,7 @@ func renameLabels(ctx context.Context, m Merge) (Merge, error) {
 func freeLabel(n name, text string) string {
 	taken := usesOf(text)
 	prefix := n.label + "-"
-	if _, err := strconv.Atoi(n.label); err == nil {
+	if _, err := strconv.ParseInt(n.label, 10, 64); err == nil {
 		prefix = ""
 	}
 	for number := 2; ; number++ {

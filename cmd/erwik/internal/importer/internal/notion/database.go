@@ -76,7 +76,7 @@ func (n *Export) readRows(file string) ([][]string, error) {
 		return nil, report.NewRefusal(file, err)
 	case len(rows) == 0:
 		return nil, report.NewRefusal(file, errors.New("it is empty"))
-	case len(rows)*len(rows[0]) > maxTableCells:
+	case int64(len(rows))*int64(len(rows[0])) > maxTableCells:
 		return nil, report.NewRefusal(file, fmt.Errorf("it has more than %d cells", maxTableCells))
 	}
 	return rows, nil
