@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/archive"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 func backup(t testing.TB, s *Store) []byte {
@@ -29,7 +30,7 @@ func backup(t testing.TB, s *Store) []byte {
 func restore(t testing.TB, file []byte, asNew bool) (*vfs.MemFS, Backup) {
 	t.Helper()
 	fs := vfs.NewMem()
-	about, err := Restore(t.Context(), Config{Dir: "/data", FS: fs}, bytes.NewReader(file), asNew)
+	about, err := Restore(t.Context(), Config{Dir: "/data", FS: windowsfs.Wrap(fs)}, bytes.NewReader(file), asNew)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +112,7 @@ func TestDamagedBackup(t *testing.T) {
 		changed[at] ^= 1
 		for what, bad := range map[string][]byte{"cut": file[:at], "changed": changed} {
 			fs := vfs.NewMem()
-			if _, err := Restore(t.Context(), Config{Dir: "/data", FS: fs}, bytes.NewReader(bad), false); !errors.Is(err, archive.ErrDamaged) {
+			if _, err := Restore(t.Context(), Config{Dir: "/data", FS: windowsfs.Wrap(fs)}, bytes.NewReader(bad), false); !errors.Is(err, archive.ErrDamaged) {
 				t.Errorf("%s at %d: %v", what, at, err)
 			}
 			if _, err := fs.Stat("/data"); !errors.Is(err, os.ErrNotExist) {
@@ -124,7 +125,7 @@ func TestDamagedBackup(t *testing.T) {
 	other := openTest(t, fs, "e2")
 	mustSave(t, other, page("B.md", "kept"))
 	for range 2 { // while the node runs, and afterwards
-		if _, err := Restore(t.Context(), Config{Dir: "/data", FS: fs}, bytes.NewReader(file), false); !errors.Is(err, ErrHasData) {
+		if _, err := Restore(t.Context(), Config{Dir: "/data", FS: windowsfs.Wrap(fs)}, bytes.NewReader(file), false); !errors.Is(err, ErrHasData) {
 			t.Errorf("into a directory with data: %v", err)
 		}
 		other.Close()
@@ -141,7 +142,7 @@ func TestInterruptedRestore(t *testing.T) {
 	mustSave(t, s, page("A.md", "one"))
 	file := backup(t, s)
 	fs := vfs.NewMem()
-	r := &restorer{s: &Store{cfg: Config{Dir: "/data", FS: fs, Clock: s.cfg.Clock}, fs: fs, log: s.log}, ctx: t.Context()}
+	r := &restorer{s: &Store{cfg: Config{Dir: "/data", FS: windowsfs.Wrap(fs), Clock: s.cfg.Clock}, fs: fs, log: s.log}, ctx: t.Context()}
 	if err := r.begin(); err != nil {
 		t.Fatal(err)
 	}
@@ -151,10 +152,10 @@ func TestInterruptedRestore(t *testing.T) {
 	if err := errors.Join(r.s.db.Close(), r.s.lock.Close()); err != nil { // the process ends here
 		t.Fatal(err)
 	}
-	if _, err := Open(Config{Dir: "/data", FS: fs}); !errors.Is(err, datadir.ErrUnfinished) {
+	if _, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs)}); !errors.Is(err, datadir.ErrUnfinished) {
 		t.Errorf("open: %v", err)
 	}
-	if _, err := Restore(t.Context(), Config{Dir: "/data", FS: fs}, bytes.NewReader(file), false); err != nil {
+	if _, err := Restore(t.Context(), Config{Dir: "/data", FS: windowsfs.Wrap(fs)}, bytes.NewReader(file), false); err != nil {
 		t.Fatal(err)
 	}
 	if again := openTest(t, fs, "e1"); again.Stats().Pages != 1 || again.Node() != s.Node() {

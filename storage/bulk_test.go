@@ -17,6 +17,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // history is a store with several logs, forks of pages, deletions and files.
@@ -92,7 +94,7 @@ func (h *history) deltas(t testing.TB) []Delta {
 // receiver opens a store that has admitted the source.
 func (h *history) receiver(t testing.TB, fs vfs.FS) *Store {
 	t.Helper()
-	s, err := Open(Config{Dir: "/data", FS: fs, Name: "e1", Bulk: true})
+	s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs), Name: "e1", Bulk: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -55,8 +55,12 @@ func (s *Store) removeChunks(ids []ChunkID) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	if err := s.chunks.Remove(ids); err != nil || s.readOnly { // the next start removes their keys
+	if err := s.chunks.Remove(ids); err != nil { // Windows removes no chunk that is being downloaded
+		s.chunkUse.addLeftovers(ids)
 		return err
+	}
+	if s.readOnly { // the next start removes their keys
+		return nil
 	}
 	batch := s.db.NewBatch()
 	defer batch.Close()
@@ -66,6 +70,36 @@ func (s *Store) removeChunks(ids []ChunkID) error {
 		}
 	}
 	return s.commitUnsynced(batch)
+}
+
+// addLeftovers notes chunks that nobody needs, but that could not be removed. A commit may still come to name them.
+func (c *chunkUse) addLeftovers(ids []ChunkID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, id := range ids {
+		if _, known := c.mu.unused[id]; !known {
+			c.mu.unused[id] = 0
+		}
+	}
+}
+
+// removeLeftovers tries those again. The caller holds moveMu.
+func removeLeftovers(s *Store) error {
+	use := &s.chunkUse
+	var left []ChunkID
+	s.mu.Lock() // a concurrent save may need a chunk
+	use.mu.Lock()
+	for id, uploads := range use.mu.unused {
+		if uploads == 0 {
+			delete(use.mu.unused, id)
+			s.chunks.Hide(id)
+			left = append(left, id)
+		}
+	}
+	use.mu.Unlock()
+	s.mu.Unlock()
+	defer s.chunks.Show(left)
+	return s.removeChunks(left)
 }
 
 // commitUnsynced writes a batch that can be computed again after a crash.

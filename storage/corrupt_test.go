@@ -20,6 +20,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // damaged is the data directory of a store after a crash.
@@ -213,7 +214,7 @@ func (d *damaged) pick(t *testing.T, disk *vfs.MemFS, kind string, rng *rand.Ran
 }
 
 func openLogged(disk *vfs.MemFS, log io.Writer) (*Store, error) {
-	return Open(Config{Dir: "/data", FS: disk, Name: "e1", Logger: slog.New(slog.NewTextHandler(log, nil))})
+	return Open(Config{Dir: "/data", FS: windowsfs.Wrap(disk), Name: "e1", Logger: slog.New(slog.NewTextHandler(log, nil))})
 }
 
 // TestCorruption damages one file in each of 250 cases, in half of them while the store

@@ -18,6 +18,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // crashWorld drives one store on a file system that can crash. It records what the store
@@ -44,7 +45,7 @@ func (w *crashWorld) acknowledged() []*Commit {
 
 // run opens the store on fs, saves, receives and closes. It returns the first error.
 func (w *crashWorld) run(fs vfs.FS, rng *rand.Rand, steps int) error {
-	s, err := Open(Config{Dir: "/data", FS: fs, Name: "e1"})
+	s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs), Name: "e1"})
 	if err != nil {
 		return err
 	}
@@ -139,7 +140,7 @@ func fetchMissing(s, from *Store) error {
 // everything must be consistent.
 func (w *crashWorld) check(left vfs.FS, acked []*Commit, when string) {
 	w.t.Helper()
-	s, err := Open(Config{Dir: "/data", FS: left, Name: "e1"})
+	s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(left), Name: "e1"})
 	if err != nil {
 		w.t.Fatalf("%s: the store does not open: %v", when, err)
 	}
@@ -387,7 +388,7 @@ func TestFailedWritePoisons(t *testing.T) {
 	}))
 	fatal := make(chan error, 8)
 	stop := make(chan struct{})
-	s, err := Open(Config{Dir: "/data", FS: wrapped, Fatal: func(err error) { fatal <- err; <-stop }})
+	s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(wrapped), Fatal: func(err error) { fatal <- err; <-stop }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 	"github.com/erwik/erwik/storage/recovery"
 )
 
@@ -148,6 +149,38 @@ func TestEraseKeepsSharedChunks(t *testing.T) {
 			t.Errorf("%s has %d chunks, and %+v", s.Name(), countChunks(t, s), s.Stats())
 		}
 		wantNoCanary(t, s)
+	}
+}
+
+// eraseDuringDownload leaves a chunk that Windows has refused to remove.
+func eraseDuringDownload(t *testing.T, s *Store) {
+	file := mustSave(t, s, upload(t, s, "wrong.bin", canary))[0].Hash
+	download, err := s.OpenChunk(checkedManifest(t, s, file).Chunks[0])
+	noError(t, err)
+	defer download.Close()
+	for _, err := range []error{s.Erase(t.Context(), []Hash{file}), s.Purge(t.Context())} {
+		if !errors.Is(err, windowsfs.ErrInUse) {
+			t.Errorf("while the chunk is open: %v", err)
+		}
+	}
+}
+
+func TestPurgeRemovesChunkThatWasOpen(t *testing.T) {
+	s := openTest(t, vfs.NewMem(), "a")
+	eraseDuringDownload(t, s)
+	noError(t, s.Purge(t.Context()))
+	wantNoCanary(t, s)
+}
+
+func TestChunkThatWasOpenCanBeUsedAgain(t *testing.T) {
+	disk := vfs.NewMem()
+	s := openTest(t, disk, "a")
+	eraseDuringDownload(t, s)
+	again := mustSave(t, s, upload(t, s, "right.bin", canary))[0].Hash
+	noError(t, s.Purge(t.Context()))
+	noError(t, s.Close())
+	if got := readAll(t, openTest(t, disk, "a"), again); string(got) != canary {
+		t.Errorf("after a restart, the file has %q", got)
 	}
 }
 

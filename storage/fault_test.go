@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // A read inside Range returns ErrClosed while Close waits, so both end.
@@ -62,7 +63,7 @@ func TestLostKeyIsNotReplaced(t *testing.T) {
 	if err := fs.Remove("/data/" + datadir.KeyName); err != nil {
 		t.Fatal(err)
 	}
-	if s, err := Open(Config{Dir: "/data", FS: fs}); !errors.Is(err, ErrCorrupt) {
+	if s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs)}); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("got %v", err)
 		s.Close()
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // TestMarksAreIndependent: in any order, each mark outlasts the others, and a backup.
@@ -30,7 +31,7 @@ func TestMarksAreIndependent(t *testing.T) {
 		{[]func(*Store) error{mount, erase, guard, mount, extend}, datadir.ErasedText + datadir.GuardedText, erasedBackup},
 	} {
 		fs := vfs.NewMem()
-		s, err := Open(Config{Dir: "/first", FS: fs})
+		s, err := Open(Config{Dir: "/first", FS: windowsfs.Wrap(fs)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -39,7 +40,7 @@ func TestMarksAreIndependent(t *testing.T) {
 		}
 		var backup bytes.Buffer
 		err = errors.Join(err, s.Backup(t.Context(), &backup), s.Close())
-		about, restoreErr := Restore(t.Context(), Config{Dir: "/second", FS: fs}, &backup, false)
+		about, restoreErr := Restore(t.Context(), Config{Dir: "/second", FS: windowsfs.Wrap(fs)}, &backup, false)
 		if err := errors.Join(err, restoreErr); err != nil || about.Format != c.backup {
 			t.Fatalf("backup format %d: %v", about.Format, err)
 		}

@@ -83,7 +83,7 @@ func (s *Store) purgeCopies(context.Context) error {
 	}
 	s.chunkUse.moveMu.Lock()
 	defer s.chunkUse.moveMu.Unlock()
-	return errors.Join(s.chunks.RemoveParts(s.isMissingChunk), s.writeMembersCopy())
+	return errors.Join(removeLeftovers(s), s.chunks.RemoveParts(s.isMissingChunk), s.writeMembersCopy())
 }
 
 func (s *Store) purgeTables(ctx context.Context) error {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // TestCrashInRepair crashes before each file operation of a repair. The next open
@@ -60,7 +61,7 @@ func TestCrashInRepair(t *testing.T) {
 		operations++
 		return nil
 	})
-	s, err := Open(Config{Dir: "/data", FS: errorfs.Wrap(cloneable{mem, &mu}, inject), Name: "e1", Logger: slog.New(slog.DiscardHandler)})
+	s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(errorfs.Wrap(cloneable{mem, &mu}, inject)), Name: "e1", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +82,7 @@ func TestCrashInRepair(t *testing.T) {
 
 func (d *damaged) survives(t *testing.T, fs *vfs.MemFS, when, table string) {
 	t.Helper()
-	s, err := Open(Config{Dir: "/data", FS: fs, Name: "e1"})
+	s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs), Name: "e1"})
 	if err != nil {
 		t.Fatalf("%s: the store does not open: %v", when, err)
 	}

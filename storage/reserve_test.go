@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // fillingDisk has 64 MiB, so its reserve is 16 MiB.
@@ -40,7 +42,7 @@ func onFillingDisk(t *testing.T) (*fillingDisk, Config) {
 	disk.free.Store(60 << 20)
 	var seconds atomic.Int64
 	clock := func() time.Time { return time.Unix(1_800_000_000+seconds.Add(1), 0) }
-	return disk, Config{Dir: "/data", FS: disk, Clock: clock, Urgent: []string{"Urgent"}}
+	return disk, Config{Dir: "/data", FS: windowsfs.Wrap(disk), Clock: clock, Urgent: []string{"Urgent"}}
 }
 
 func openWith(t *testing.T, cfg Config) *Store {

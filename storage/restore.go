@@ -90,7 +90,7 @@ func (r *restorer) begin() error {
 	if err := checkEmpty(s.fs, dir); err != nil {
 		return err
 	}
-	if err := datadir.MakeDir(s.fs, dir); err != nil {
+	if err := datadir.MakePrivateDir(s.fs, dir); err != nil {
 		return err
 	}
 	if s.lock, err = s.fs.Lock(filepath.Join(dir, lockName)); err != nil {
@@ -239,7 +239,7 @@ func (r *restorer) finish(about description) error {
 	}
 	for name, content := range r.keys {
 		if err == nil && !r.AsNew {
-			err = datadir.WriteFile(s.fs, dir, name, content)
+			err = datadir.WriteSecret(s.fs, dir, name, content)
 		}
 	}
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // scrubClock is a clock that moves only while the scrub rests and the test allows it.
@@ -61,7 +62,7 @@ func (c *scrubClock) until(t *testing.T, what string, done func() bool) {
 
 func (c *scrubClock) open(t *testing.T, fs vfs.FS, damaged func(string)) *Store {
 	t.Helper()
-	s, err := Open(Config{Dir: "/data", FS: fs, Name: "b", Clock: c.Now, ScrubRest: c.rest, Damaged: damaged})
+	s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs), Name: "b", Clock: c.Now, ScrubRest: c.rest, Damaged: damaged})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -145,7 +145,7 @@ func Open(cfg Config) (*Store, error) {
 
 func (s *Store) open() (err error) {
 	dir := s.cfg.Dir
-	if err := datadir.MakeDir(s.fs, dir); err != nil {
+	if err := datadir.MakePrivateDir(s.fs, dir); err != nil {
 		return err
 	}
 	// The lock comes first, because two processes could otherwise make two keys.

@@ -21,12 +21,13 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
 // openTest opens a store on fs. The name also seeds its key and its log ids.
 func openTest(t testing.TB, fs vfs.FS, name string) *Store {
 	t.Helper()
-	s, err := Open(Config{Dir: "/data", FS: fs, Name: name, Host: "host"})
+	s, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs), Name: name, Host: "host"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -403,12 +404,12 @@ func TestNewerFormatIsRefused(t *testing.T) {
 	if err := datadir.WriteFile(fs, "/data", datadir.FormatName, []byte("erwik data directory, format 7\n")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(Config{Dir: "/data", FS: fs}); !errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), "newer") {
+	if _, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs)}); !errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), "newer") {
 		t.Errorf("got %v", err)
 	}
 	datadir.WriteFile(fs, "/data", datadir.FormatName, []byte(datadir.FormatText))
 	datadir.WriteFile(fs, "/data", datadir.KeyName, []byte("erwik node key 1\nzz\n"))
-	if _, err := Open(Config{Dir: "/data", FS: fs}); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), datadir.KeyName) {
+	if _, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs)}); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), datadir.KeyName) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -413,7 +413,7 @@ func TestRepairOfARestoredWiki(t *testing.T) {
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}
-		for _, table := range listFiles(t, s.fs.(*vfs.MemFS))["table"] {
+		for _, table := range listFiles(t, vfs.Root(s.fs).(*vfs.MemFS))["table"] {
 			flipAt(t, s.fs, table, rng)
 		}
 		s = repaired(t, s)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/internal/lib/geotag"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/page"
@@ -195,7 +196,12 @@ func writeWhole(name string, mode os.FileMode, from io.Reader) (n int64, err err
 	if err != nil {
 		return 0, err
 	}
-	n, err = io.Copy(file, from)
+	if isPrivate := mode&0o077 == 0; isPrivate {
+		err = filesys.Restrict(file.Name())
+	}
+	if err == nil {
+		n, err = io.Copy(file, from)
+	}
 	if err == nil {
 		err = errors.Join(file.Chmod(mode), file.Sync())
 	}

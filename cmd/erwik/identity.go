@@ -82,7 +82,7 @@ func createKey(file string) (ed25519.PrivateKey, error) {
 		return nil, err
 	}
 	text := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})
-	return key, datadir.WriteFile(nil, filepath.Dir(file), filepath.Base(file), text)
+	return key, datadir.WriteSecret(nil, filepath.Dir(file), filepath.Base(file), text)
 }
 
 func (a *app) trustCommand() *cobra.Command {

@@ -12,27 +12,12 @@ import (
 
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
-
-// windowsFS refuses to sync a file that is open only for reading, as Windows does.
-type windowsFS struct{ vfs.FS }
-
-func (w windowsFS) Open(name string, options ...vfs.OpenOption) (vfs.File, error) {
-	file, err := w.FS.Open(name, options...)
-	if err != nil {
-		return nil, err
-	}
-	return readOnlyFile{file}, nil
-}
-
-type readOnlyFile struct{ vfs.File }
-
-func (readOnlyFile) Sync() error     { return os.ErrPermission }
-func (readOnlyFile) SyncData() error { return os.ErrPermission }
 
 func newDir(t *testing.T) (*Dir, vfs.FS) {
 	t.Helper()
-	fs := windowsFS{vfs.NewMem()}
+	fs := windowsfs.Wrap(vfs.NewMem())
 	d := NewDir(fs, "/data/chunks", "/data/damaged", slog.New(slog.DiscardHandler))
 	if err := d.Open(); err != nil {
 		t.Fatal(err)

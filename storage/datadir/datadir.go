@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/lib/errno"
+	"github.com/erwik/erwik/internal/lib/filesys"
 )
 
 var (
@@ -53,7 +54,22 @@ func ReadUpTo(fs vfs.FS, path string, most int64) ([]byte, error) {
 
 // WriteFile writes and syncs a file that only its owner can read. After a crash the
 // file has either its old or its new content. A nil fs is that of the operating system.
+//
+// On Windows the file has the readers of dir, so that an administrator's command does not lock the node out.
 func WriteFile(fs vfs.FS, dir, name string, content []byte) error {
+	return writeFile(fs, dir, name, content, setPrivateMode)
+}
+
+// WriteSecret is WriteFile for a key or token, which is private also on Windows.
+func WriteSecret(fs vfs.FS, dir, name string, content []byte) error {
+	return writeFile(fs, dir, name, content, func(path string) error {
+		return errors.Join(setPrivateMode(path), filesys.Restrict(path))
+	})
+}
+
+func setPrivateMode(path string) error { return os.Chmod(path, 0o600) }
+
+func writeFile(fs vfs.FS, dir, name string, content []byte, protect func(path string) error) error {
 	if fs == nil {
 		fs = vfs.Default
 	}
@@ -63,7 +79,7 @@ func WriteFile(fs vfs.FS, dir, name string, content []byte) error {
 		return fmt.Errorf("create %s: %w", path, err)
 	}
 	if fs == vfs.Default {
-		err = os.Chmod(path+".new", 0o600)
+		err = protect(path + ".new")
 	}
 	if err == nil {
 		_, err = f.Write(append([]byte(nil), content...)) // a copy, because vfs.File.Write may change it
@@ -99,6 +115,17 @@ func MakeDir(fs vfs.FS, dir string) error {
 		}
 	}
 	return nil
+}
+
+// MakePrivateDir is MakeDir for a data directory itself. A new one is private also on Windows, with all that it will hold.
+func MakePrivateDir(fs vfs.FS, dir string) error {
+	if _, err := fs.Stat(dir); err == nil {
+		return nil
+	}
+	if err := MakeDir(fs, dir); err != nil || fs != vfs.Default {
+		return err
+	}
+	return filesys.Restrict(dir)
 }
 
 // SyncDir makes the names in dir durable. A nil fs is that of the operating system.

@@ -110,7 +110,7 @@ func LoadKey(fs vfs.FS, dir string, fresh bool, random io.Reader) (ed25519.Priva
 		if _, err := io.ReadFull(random, seed); err != nil {
 			return nil, fmt.Errorf("draw a node key: %w", err)
 		}
-		if err := WriteFile(fs, dir, KeyName, keyFile(seed)); err != nil {
+		if err := WriteSecret(fs, dir, KeyName, keyFile(seed)); err != nil {
 			return nil, err
 		}
 		return ed25519.NewKeyFromSeed(seed), nil

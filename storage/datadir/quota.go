@@ -30,7 +30,7 @@ func Size(dir string) (bytes int64) {
 
 // Lock creates a directory of the machine and takes its lock, unless somebody holds it.
 func Lock(dir string) (io.Closer, error) {
-	if err := MakeDir(vfs.Default, dir); err != nil {
+	if err := MakePrivateDir(vfs.Default, dir); err != nil {
 		return nil, err
 	}
 	return vfs.Default.Lock(filepath.Join(dir, LockName))

@@ -56,7 +56,7 @@ func ReadTable(fs vfs.FS, path string, fn func(Entry) error) (damaged []string, 
 	options := sstable.ReaderOptions{Comparer: pebble.DefaultComparer, KeySchemas: sstable.MakeKeySchemas(&schema)}
 	reader, err := sstable.NewReader(context.Background(), readable, options)
 	if err != nil {
-		return unread(err)
+		return unread(joinClose(err, readable))
 	}
 	defer func() { err = joinClose(err, reader) }()
 	layout, err := reader.Layout()

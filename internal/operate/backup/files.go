@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -86,6 +87,9 @@ func (s *Schedule) write(ctx context.Context, at time.Time) (Entry, error) {
 }
 
 func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err error) {
+	if err := filesys.Restrict(file.Name()); err != nil {
+		return 0, err
+	}
 	if err := s.cfg.Write(ctx, file); err != nil {
 		return 0, err
 	}

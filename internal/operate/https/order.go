@@ -140,5 +140,5 @@ func (a *account) store(name string, content []byte) error {
 	if err := os.MkdirAll(a.dir, 0o700); err != nil {
 		return err
 	}
-	return datadir.WriteFile(nil, a.dir, name, content)
+	return datadir.WriteSecret(nil, a.dir, name, content)
 }

@@ -127,7 +127,7 @@ func (l Logins) Store(o Origin, token string) error {
 	if err := os.Chmod(string(l), 0o700); err != nil { // it may have been there
 		return fmt.Errorf("store the login: %w", err)
 	}
-	return datadir.WriteFile(nil, string(l), filepath.Base(l.File(o)), []byte(token+"\n"))
+	return datadir.WriteSecret(nil, string(l), filepath.Base(l.File(o)), []byte(token+"\n"))
 }
 
 // Remove deletes the token for an origin, or returns [ErrNoLogin].

@@ -18,7 +18,7 @@ func Key(dir string) (string, error) {
 		return key, err
 	}
 	key = rand.Text() + rand.Text()
-	if err := datadir.WriteFile(nil, dir, datadir.OperatorKeyName, []byte(key+"\n")); err != nil {
+	if err := datadir.WriteSecret(nil, dir, datadir.OperatorKeyName, []byte(key+"\n")); err != nil {
 		return "", fmt.Errorf("create operator key: %w", err)
 	}
 	return key, nil

@@ -12,6 +12,8 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
+	"runtime"
 	"strings"
 )
 
@@ -90,10 +92,14 @@ func headerOf(fsys fs.FS, name string, entry fs.DirEntry) (*tar.Header, error) {
 	case info.IsDir():
 		return &tar.Header{Typeflag: tar.TypeDir, Name: name + "/", Mode: 0o755}, nil
 	case info.Mode().IsRegular():
-		return &tar.Header{Typeflag: tar.TypeReg, Name: name, Size: info.Size(), Mode: int64(modeOf(info))}, nil
+		mode := modeOf(info)
+		if runtime.GOOS == "windows" {
+			mode, err = modeByContent(fsys, name)
+		}
+		return &tar.Header{Typeflag: tar.TypeReg, Name: name, Size: info.Size(), Mode: int64(mode)}, err
 	case info.Mode()&fs.ModeSymlink != 0:
 		target, err := fs.ReadLink(fsys, name)
-		return &tar.Header{Typeflag: tar.TypeSymlink, Name: name, Linkname: target}, err
+		return &tar.Header{Typeflag: tar.TypeSymlink, Name: name, Linkname: filepath.ToSlash(target)}, err
 	}
 	return nil, errIrregular(name)
 }
@@ -107,6 +113,21 @@ func modeOf(info fs.FileInfo) fs.FileMode {
 		return 0o755
 	}
 	return 0o644
+}
+
+// modeByContent is for a system without execute bits. It marks scripts and Linux programs, so that other hosts can run them.
+func modeByContent(fsys fs.FS, name string) (fs.FileMode, error) {
+	const script, elf = "#!", "\x7fELF"
+	file, err := fsys.Open(name)
+	if err != nil {
+		return 0, err
+	}
+	defer file.Close()
+	head, err := io.ReadAll(io.LimitReader(file, int64(len(elf))))
+	if strings.HasPrefix(string(head), script) || string(head) == elf {
+		return 0o755, err
+	}
+	return 0o644, err
 }
 
 // Reader returns what [Pack] writes. The caller closes it.

@@ -54,3 +54,11 @@ func TestUnpackStaysInside(t *testing.T) {
 		}
 	}
 }
+
+func TestModeByContent(t *testing.T) {
+	for content, want := range map[string]fs.FileMode{"#!/bin/sh\n": 0o755, "\x7fELF\x02": 0o755, "# Notes": 0o644, "": 0o644} {
+		if got, err := modeByContent(fstest.MapFS{"file": {Data: []byte(content)}}, "file"); got != want || err != nil {
+			t.Errorf("%q: got %v, %v, want %v", content, got, err, want)
+		}
+	}
+}
