@@ -18,7 +18,7 @@ test: export ERWIK_TEST_SIZE := $(or $(ERWIK_TEST_SIZE),small)
 export ERWIK_TEST_SIZE ?= full
 # The seed of the property tests: 0 picks a random one.
 export RAPID_SEED ?= 1
-export ALL_TAGS := browser,network,foreign,compat,deploy,nightly
+export ALL_TAGS := browser,network,foreign,compat,deploy,nightly,systems
 # The root certificates that go into the image.
 CA_BUNDLE ?= $(firstword $(wildcard /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem /etc/ssl/cert.pem))
 WEB_LIBS := temml/dist/temml.min.js temml/dist/Temml-Local.css temml/dist/Temml.woff2 temml/contrib/mhchem/mhchem.min.js temml/contrib/texvc/texvc.js
@@ -66,8 +66,8 @@ clean: ## remove what build made
 
 test: ## run the units with few seeds, and the main paths of the whole program. Other lanes: LANES=browser. More: WITH=lint
 	@.ci/test $(or $(LANES),--available scripts units loopback samples main-paths triangle) $(WITH)
-test-all: ## run all lanes with all seeds, the builds of real applications, and upgrades from all releases (as root)
-	@ERWIK_TEST_SIZE=full .ci/test all
+test-all: ## run all lanes with all seeds, the builds of real applications, upgrades from all releases, Windows under wine, and exFAT (as root)
+	@ERWIK_TEST_SIZE=full .ci/test all wine exfat
 check: lint ## run lint and `go test ./...`; needs only Go and git
 	ERWIK_TEST_SIZE=small $(GO) test -vet=off ./...
 lint: ## gofmt, vet and staticcheck find nothing to change, and all compiles for macOS and Windows
@@ -101,8 +101,8 @@ fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@set -o pipefail; .ci/suite decoders --list | xargs -P 2 -I{} .ci/fuzz {} 10s
 
-NIGHTLY := $(addprefix nightly-,chaos drill mesh disk idle lines nodes kills apps deploy kubernetes race fuzz vet)
-nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, live fuzzing
+NIGHTLY := $(addprefix nightly-,chaos drill mesh disk idle lines nodes kills apps deploy kubernetes arm memory race fuzz vet)
+nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, ARM under qemu, live fuzzing
 	$(MAKE) -j1 --keep-going $(NIGHTLY)
 $(NIGHTLY): nightly-%:
 	@.ci/nightly $*

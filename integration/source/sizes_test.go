@@ -15,7 +15,7 @@ import (
 // TestEveryTestIsRun: a test with a wrong build tag, or in a folder that no lane names, would never fail.
 func TestEveryTestIsRun(t *testing.T) {
 	var lanes []selection
-	for _, lane := range wordsAfter(t, ".ci/test", `all='`) {
+	for _, lane := range append(wordsAfter(t, ".ci/test", `all='`), wordsAfter(t, ".ci/test", `systems='`)...) {
 		lanes = append(lanes, selectionOf(t, lane, "full"))
 	}
 	nightly := nightlySuites(t)

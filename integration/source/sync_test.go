@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestNoSyncWithoutWriteAccess: Windows refuses to sync what Open has returned, and no test runs there.
+// TestNoSyncWithoutWriteAccess: Windows refuses to sync what Open has returned, and the lane wine reaches only some of the code.
 func TestNoSyncWithoutWriteAccess(t *testing.T) {
 	wrong := parsed(t, "p/p.go", "package p; func f() { file, _ := os.Open(name); file.Sync() }")
 	if len(readOnlySyncs(wrong[0])) != 1 {
