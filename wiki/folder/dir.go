@@ -124,7 +124,8 @@ func (f *Folder) begin(root *os.Root) error {
 	f.askAgain(root)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.dir, f.caseless = dir, caseless
+	f.pairing.caseless.Store(caseless)
+	f.dir = dir
 	f.started, f.hold, f.trouble = true, nil, ""
 	delete(f.failures, "")
 	return nil

@@ -44,11 +44,7 @@ func OpenRestless(cfg Config) (*Folder, error) {
 }
 
 // IgnoreCase overrides what the folder has found out about its file system.
-func (f *Folder) IgnoreCase() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.caseless = true
-}
+func (f *Folder) IgnoreCase() { f.pairing.caseless.Store(true) }
 
 // UseTimers replaces time.AfterFunc for the delays before files are compared.
 func (f *Folder) UseTimers(after func(time.Duration, func()) *time.Timer) {

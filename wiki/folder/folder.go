@@ -60,6 +60,7 @@ type Folder struct {
 	opened    time.Time
 	names     names
 	baselines *baselines
+	pairing   pairing
 	memory    *memory
 	jobs      *queue
 	watcher   *fsnotify.Watcher
@@ -74,7 +75,6 @@ type Folder struct {
 
 	comparing sync.RWMutex // held for reading by each comparison
 	moving    sync.Mutex   // see checkReaders
-	pairing   sync.Mutex   // held while a file and a page are paired; it is locked before mu
 
 	marking sync.Mutex // guards marked and the marker; it is locked before mu
 	marked  marked
@@ -88,7 +88,6 @@ type Folder struct {
 	hold     *holdError
 	trouble  string // why dir is nil, as it was logged
 	total    int    // of the files when the first of gone vanished
-	caseless bool   // the disk ignores case
 	gone     map[string]time.Time
 	departed map[string]map[string]bool // git paths whose files may have moved, by last segment
 	recased  map[string]bool            // files that were renamed in case only
@@ -173,6 +172,7 @@ func open(cfg Config) (*Folder, error) {
 		gone: map[string]time.Time{}, allowed: map[string]bool{}, unfit: map[string]string{}, withheld: map[string]bool{},
 		failures: map[string]error{}, advice: map[string]string{}, retries: map[string]int{},
 	}
+	f.pairing.folder = f
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f, nil
 }

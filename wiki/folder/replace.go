@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path"
 	"regexp"
@@ -44,7 +45,7 @@ func parseTemp(name string) (base, sums string) {
 // replace writes a file whose bytes have the hash sum. It replaces the file that was seen, or
 // creates it. If a user changed the file since, that text stays, and the error is
 // errChanged.
-func (f *Folder) replace(root *os.Root, file string, seen *diskFile, sum checksum, write func(io.Writer) error) (*diskFile, error) {
+func replace(log *slog.Logger, root *os.Root, file string, seen *diskFile, sum checksum, write func(io.Writer) error) (*diskFile, error) {
 	dir := path.Dir(file)
 	if err := root.MkdirAll(dir, 0o777); err != nil {
 		return nil, err
@@ -52,7 +53,7 @@ func (f *Folder) replace(root *os.Root, file string, seen *diskFile, sum checksu
 	incomplete := path.Join(dir, tempPrefix+rand.Text())
 	written, err := writeTemp(root, incomplete, seen, func(out *os.File) error {
 		if seen.there {
-			if err := f.keepAttributes(root, file, out); err != nil {
+			if err := keepAttributes(log, root, file, out); err != nil {
 				return err
 			}
 		}
@@ -86,13 +87,13 @@ func (f *Folder) replace(root *os.Root, file string, seen *diskFile, sum checksu
 }
 
 // keepAttributes gives the successor of a file its owner, access list and tags.
-func (f *Folder) keepAttributes(root *os.Root, file string, successor *os.File) error {
+func keepAttributes(log *slog.Logger, root *os.Root, file string, successor *os.File) error {
 	err := filesys.CopyAttributes(root, file, successor)
 	if errors.Is(err, fs.ErrNotExist) || errno.IsUnavailable(err) || errno.IsDiskFull(err) { // a later attempt can keep them
 		return err
 	}
 	if err != nil {
-		f.cfg.Logger.Warn("a rewritten file cannot keep its owner or some attributes", "file", file, "err", err)
+		log.Warn("a rewritten file cannot keep its owner or some attributes", "file", file, "err", err)
 	}
 	return nil
 }

@@ -60,7 +60,7 @@ func (f *Folder) settle(git string) {
 		return // the next scan adds it again
 	}
 	defer root.Close()
-	defer f.retryClaims()
+	defer f.pairing.retryClaims()
 	for step := 0; err == nil && f.ctx.Err() == nil; step++ {
 		if step == maxSteps {
 			f.jobs.Add(git, quiet)
@@ -141,7 +141,7 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 		if other, err := f.names.path(file); err == nil && other != git {
 			return nil, unfit("the file of this name belongs to %s; rename it in the wiki", other)
 		}
-		if err := f.assignFile(c, file); err != nil {
+		if err := f.pairing.assignFile(c, file); err != nil {
 			return nil, err
 		}
 	}

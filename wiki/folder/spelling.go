@@ -6,6 +6,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/lib/filesys"
@@ -16,10 +18,11 @@ import (
 // probePrefix begins the name of a directory in which a name is tried.
 const probePrefix = ".erwik.probe."
 
-func (f *Folder) ignoresCase() bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.caseless
+// pairing decides which file belongs to which page.
+type pairing struct {
+	folder   *Folder
+	caseless atomic.Bool // the disk ignores case
+	mu       sync.Mutex  // held while a pair is made; it is locked before the folder's
 }
 
 // place returns the git path of a file, and remembers where the file lies.
@@ -28,21 +31,22 @@ func (f *Folder) place(file string) (git string, ok bool) {
 		f.setUnfit(fmt.Sprintf("%q", file), unfit("its name is not valid UTF-8; rename it"))
 		return "", false
 	}
-	git, err := f.pair(file)
+	git, err := f.pairing.pathOf(file)
 	if err != nil && f.listed(file) {
 		f.setUnfit(file, err)
 	}
 	return git, err == nil
 }
 
-func (f *Folder) pair(file string) (git string, err error) {
+func (p *pairing) pathOf(file string) (git string, err error) {
+	f := p.folder
 	git, err = f.names.path(file)
 	if err != nil {
 		return "", err
 	}
-	caseless := f.ignoresCase()
-	f.pairing.Lock()
-	defer f.pairing.Unlock()
+	caseless := p.caseless.Load()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	twins := f.baselines.twinsOf(file)
 	for _, twin := range twins {
 		// The pages Team/A and team/B share a directory there, so its spelling says nothing about a known file.
@@ -72,18 +76,18 @@ func errSameName(file string) error {
 }
 
 // assignFile gives a baseline to the comparison of a page that has no file yet.
-func (f *Folder) assignFile(c *compared, usual string) error {
-	git := c.shown.git
-	file, err := f.acceptedName(c.root, git, usual)
+func (p *pairing) assignFile(c *compared, usual string) error {
+	f, git := p.folder, c.shown.git
+	file, err := p.acceptedName(c.root, git, usual)
 	if err != nil {
 		return err
 	}
 	c.baseline = &baseline{File: file}
-	if !f.ignoresCase() {
+	if !p.caseless.Load() {
 		return nil
 	}
-	f.pairing.Lock()
-	defer f.pairing.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	// The name is taken before the file is written, or that could be read as another page.
 	switch owner := f.baselines.claim(git, c.baseline); {
 	case owner.git == git:
@@ -97,7 +101,8 @@ func (f *Folder) assignFile(c *compared, usual string) error {
 }
 
 // acceptedName escapes those parts of a path that the disk refuses, as an export does.
-func (f *Folder) acceptedName(root *os.Root, git, usual string) (string, error) {
+func (p *pairing) acceptedName(root *os.Root, git, usual string) (string, error) {
+	f := p.folder
 	exported, _ := f.names.escaped(git)
 	parts, escaped := strings.Split(usual, "/"), strings.Split(exported, "/")
 	if len(escaped) < len(parts) || f.preview {
@@ -192,9 +197,9 @@ func (n *baselines) claim(git string, first *baseline) filed {
 }
 
 // retryClaims compares the pages again whose twins have gone.
-func (f *Folder) retryClaims() {
-	for _, git := range f.baselines.takeFreed() {
-		f.jobs.Add(git, 0)
+func (p *pairing) retryClaims() {
+	for _, git := range p.folder.baselines.takeFreed() {
+		p.folder.jobs.Add(git, 0)
 	}
 }
 

@@ -239,7 +239,7 @@ func (f *Folder) writeOut(ctx context.Context, c *compared) (*baseline, error) {
 	written := c.disk
 	if !c.disk.there || c.disk.sum != sum {
 		var err error
-		if written, err = f.replace(c.root, c.baseline.File, c.disk, sum, write); err != nil {
+		if written, err = replace(f.cfg.Logger, c.root, c.baseline.File, c.disk, sum, write); err != nil {
 			return nil, err
 		}
 	}
