@@ -63,7 +63,7 @@ type Commands struct {
 	Dir      string
 	Env      []string
 	Steps    [][]string    // run one after the other; each must succeed
-	Daemons  [][]string    // then run together, until one ends
+	Daemons  [][]string    // then run together, until one ends; the first is stopped before the others
 	Cleanup  [][]string    // run in the end, even if the node has died
 	Output   string        // file for the standard output of the steps; empty: the log
 	FileSize int64         // limit of each written file; 0: none
@@ -74,6 +74,14 @@ type Commands struct {
 	LinksLock string // a file that whoever does that keeps locked
 	// Confine applies to the steps. They run below a second child, because a confined one cannot see its descendants.
 	Confine *Confinement
+}
+
+// TotalGrace allows for the first daemon, and then for the others.
+func (c *Commands) TotalGrace() time.Duration {
+	if len(c.Daemons) > 1 {
+		return 2 * c.Grace
+	}
+	return c.Grace
 }
 
 // WriteBack does that for the links. Nobody else can until release, which must be called unless it is nil.
@@ -112,7 +120,7 @@ func Start(job Job, log io.Writer) (*Process, error) {
 	}
 	p := &Process{cmd: exec.Command(self, Argument), sandbox: job.Commands == nil, done: make(chan struct{})}
 	if job.Commands != nil {
-		p.grace = job.Commands.Grace
+		p.grace = job.Commands.TotalGrace()
 	}
 	p.cmd.Args[0], p.cmd.Stderr = "erwik", log
 	p.cmd.Env = []string{"GOTRACEBACK=none", "GOGC=400"} // a collection would delay the start, and each call leaves a VM behind
@@ -191,7 +199,7 @@ func AwaitUnlocked(ctx context.Context, path string) error {
 	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, MaxGrace+stopTime)
+	ctx, cancel := context.WithTimeout(ctx, 2*MaxGrace+stopTime)
 	defer cancel()
 	file, err := Lock(ctx, path)
 	if err != nil {

@@ -64,9 +64,24 @@ func readRelative(name string) (r relative, ok bool) {
 	return relative{pid, parent, fields[0][0]}, err == nil
 }
 
-// SignalDescendants sends signals to all descendants of this process, and counts those that it may signal.
-func SignalDescendants(signals ...syscall.Signal) (count int) {
+// Children returns those of this process, also the adopted ones.
+func Children() (pids []int) {
 	for _, d := range descendants(os.Getpid()) {
+		if d.parent == os.Getpid() {
+			pids = append(pids, d.pid)
+		}
+	}
+	return pids
+}
+
+// SignalDescendants sends signals to the descendants of this process, and counts those that it may signal. It spares
+// some, and adds their descendants to them.
+func SignalDescendants(spared map[int]bool, signals ...syscall.Signal) (count int) {
+	for _, d := range descendants(os.Getpid()) {
+		if spared[d.pid] || spared[d.parent] {
+			spared[d.pid] = true
+			continue
+		}
 		for _, signal := range signals {
 			syscall.Kill(d.pid, signal)
 		}

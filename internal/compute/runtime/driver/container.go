@@ -66,10 +66,12 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 		addContainer(c, p, names[i+1], flags, cmp.Or(sidecar.Image, p.Image), sidecar.Command)
 	}
 	g.containers = names
-	c.Cleanup = [][]string{
-		append([]string{"docker", "stop", "-t", fmt.Sprint(math.Ceil(p.Grace.Seconds()))}, names...),
-		append([]string{"docker", "rm", "--force", "--volumes"}, names...),
+	stop := []string{"docker", "stop", "-t", fmt.Sprint(math.Ceil(p.Grace.Seconds()))}
+	c.Cleanup = [][]string{slices.Concat(stop, names[:1])}
+	if sidecars := names[1:]; len(sidecars) > 0 {
+		c.Cleanup = append(c.Cleanup, slices.Concat(stop, sidecars))
 	}
+	c.Cleanup = append(c.Cleanup, append([]string{"docker", "rm", "--force", "--volumes"}, names...))
 	env := strings.Join(p.environment(containerPort, containerData, node), "\n") // in a file, to keep it out of the process list
 	return child.Job{Commands: c}, os.WriteFile(filepath.Join(p.Dir, "env"), []byte(env), 0o600)
 }

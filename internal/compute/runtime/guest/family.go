@@ -24,6 +24,7 @@ const (
 // family is the commands that this process has started, with all their descendants.
 type family struct {
 	inherited []*os.File
+	spared    map[int]bool // from signals, with their descendants
 
 	mu      sync.Mutex
 	started map[int]*os.Process // until they have ended
@@ -31,8 +32,8 @@ type family struct {
 
 func newFamily() *family { return &family{started: make(map[int]*os.Process)} }
 
-// start starts a command. ended must have room for its result.
-func (f *family) start(args []string, output *os.File, ended chan<- error) {
+// start starts a command, and returns the ID of its process, or 0. ended must have room for its result.
+func (f *family) start(args []string, output *os.File, ended chan<- error) (pid int) {
 	report := func(err error) {
 		if err != nil {
 			err = fmt.Errorf("%s: %w", filepath.Base(args[0]), err)
@@ -45,7 +46,7 @@ func (f *family) start(args []string, output *os.File, ended chan<- error) {
 	defer f.mu.Unlock()
 	if err := cmd.Start(); err != nil {
 		report(err)
-		return
+		return 0
 	}
 	f.started[cmd.Process.Pid] = cmd.Process
 	go func() {
@@ -55,6 +56,7 @@ func (f *family) start(args []string, output *os.File, ended chan<- error) {
 		delete(f.started, cmd.Process.Pid)
 		report(err)
 	}()
+	return cmd.Process.Pid
 }
 
 // reapOrphans keeps adopted processes from staying zombies, until stop.
@@ -86,17 +88,33 @@ func (f *family) reap() {
 // signal sends signals to all members, and reports whether any is left.
 func (f *family) signal(signals ...syscall.Signal) (left bool) {
 	f.reap()
-	if child.SignalDescendants(signals...) > 0 {
+	if child.SignalDescendants(f.spared, signals...) > 0 {
 		return true
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, p := range f.started { // a system without /proc knows only these
+		if f.spared[p.Pid] {
+			continue
+		}
 		for _, s := range signals {
 			p.Signal(s)
 		}
+		left = true
 	}
-	return len(f.started) > 0
+	return left
+}
+
+// endProgram is end for one command and its descendants, which may need the sidecars until then. A process that has
+// already left its parent counts as a sidecar, as a database does that has gone into the background.
+func (f *family) endProgram(program int, sidecars []int, grace time.Duration) {
+	f.signal(child.Continue)
+	f.spared = make(map[int]bool)
+	for _, pid := range append(child.Children(), sidecars...) {
+		f.spared[pid] = pid != program
+	}
+	f.end(grace)
+	f.spared = nil
 }
 
 // end sends SIGTERM to all members, waits for them, and kills those that outlast the grace period.

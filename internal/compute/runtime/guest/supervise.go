@@ -45,8 +45,12 @@ func supervise(ctx context.Context, c *child.Commands) error {
 	}
 	defer f.end(c.Grace)
 	ended := make(chan error, len(c.Daemons))
+	var pids []int
 	for _, args := range c.Daemons {
-		f.start(args, os.Stderr, ended)
+		pids = append(pids, f.start(args, os.Stderr, ended))
+	}
+	if len(pids) > 1 {
+		defer f.endProgram(pids[0], pids[1:], c.Grace)
 	}
 	select {
 	case err := <-ended:
@@ -103,7 +107,7 @@ func enter(c *child.Commands) error {
 }
 
 func cleanUp(c *child.Commands) {
-	ctx, cancel := context.WithTimeout(context.Background(), c.Grace+cleanupTime)
+	ctx, cancel := context.WithTimeout(context.Background(), c.TotalGrace()+cleanupTime)
 	defer cancel()
 	for _, args := range c.Cleanup {
 		exec.CommandContext(ctx, args[0], args[1:]...).Run() // it fails for what a step never created

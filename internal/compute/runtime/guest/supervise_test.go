@@ -91,3 +91,13 @@ func TestOrphansAreReaped(t *testing.T) {
 		t.Errorf("a zombie has stayed: %s", first)
 	}
 }
+
+func TestSidecarsEndAfterTheirProgram(t *testing.T) {
+	const idle = `while :; do sleep 1 & wait; done`
+	const program = `until [ -e ready ]; do sleep 0.01; done; sh -c 'trap "sleep 0.1; echo program; exit" TERM; echo up; ` + idle + `'; true`
+	const sidecar = `(setsid sh -c 'trap "echo sidecar; exit" TERM; touch ready; ` + idle + `' &); sleep 600`
+	_, stop := supervised(t, child.Commands{Daemons: append(shell(program), shell(sidecar)...), Grace: time.Minute})
+	if rest := stop(); rest != "program\nsidecar\n" {
+		t.Errorf("after SIGTERM: %q", rest)
+	}
+}
