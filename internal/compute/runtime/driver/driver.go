@@ -23,6 +23,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 )
 
 // The names of the drivers.
@@ -60,6 +61,10 @@ type Program struct {
 	Volume string   // the lasting directory; may be empty
 	Mounts []string // the paths that lie on it
 	Lock   string   // a file to keep locked while any process may use Volume; may be empty
+	// OnVolume puts the working directory of a process on its volume. The caller removes it in the end.
+	OnVolume bool
+	// Leftovers are what new mounts begin with.
+	Leftovers volume.Leftovers
 
 	Dir   string // an empty folder, which the caller removes in the end
 	Cache string // a folder that all guests with this artifact share
@@ -143,6 +148,9 @@ func Start(ctx context.Context, d Driver, p *Program) (*Guest, error) {
 func (g *Guest) Dial(ctx context.Context) (net.Conn, error) {
 	return new(net.Dialer).DialContext(ctx, g.network, g.address)
 }
+
+// HasPort reports whether a port is the guest's $PORT.
+func (g *Guest) HasPort(port int) bool { return strings.HasSuffix(g.address, fmt.Sprint(":", port)) }
 
 // ListensOnAllAddresses reports whether a process is known to take connections that do not come from its node.
 func (g *Guest) ListensOnAllAddresses(ctx context.Context) bool {

@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -53,7 +54,30 @@ func (l layer) strayFiles(ctx context.Context) ([]stray.File, error) {
 	return c.Files(), err
 }
 
+func (layer) unmount() error { return nil }
+
+// hasData cannot ask for the time of a file.
+func (layer) hasData(_ stray.File, use Use) bool { return use.Called }
+
+func (l layer) keep(ctx context.Context, to volume.Dir, files []stray.File) error {
+	for _, mount := range stray.Summarize(files).Mounts {
+		target, err := l.resolve(ctx, mount)
+		if err != nil {
+			return err
+		}
+		if err := l.seed(ctx, to, target); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (l layer) seed(ctx context.Context, to volume.Dir, mount string) error {
+	return l.seedFor(ctx, &Program{Volume: string(to)}, mount)
+}
+
+// seedFor gives a program's volume what the container has at a mount, below the program's leftovers.
+func (l layer) seedFor(ctx context.Context, p *Program, mount string) error {
 	target, err := l.resolve(ctx, mount)
 	if err != nil {
 		return err
@@ -63,7 +87,9 @@ func (l layer) seed(ctx context.Context, to volume.Dir, mount string) error {
 	if _, err := docker(ctx, "cp", "--follow-link", l.container+":"+target, copied); err != nil {
 		return err
 	}
-	if err := to.Seed(mount, copied); err != nil || os.Geteuid() != 0 {
+	to := volume.Dir(p.Volume)
+	seed := func() error { return to.Seed(mount, copied) }
+	if err := p.restoreLeftovers(target, copied, seed); err != nil || os.Geteuid() != 0 {
 		return err
 	}
 	return shareAll(to.Path(mount))
@@ -96,8 +122,8 @@ func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error)
 		if stray.Within(containerData, target) && dir.Lacks(mount) && hadData {
 			continue // an earlier version has kept its files there, by --volume alone
 		}
-		if err = l.seedFromImage(ctx, dir, mount, target); err == nil {
-			err = dir.Provide(mount, false)
+		if err = l.seedFromImage(ctx, p, mount, target); err == nil {
+			err = cmp.Or(dir.Provide(mount, false), p.setLeftoversAside(target))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--mount %s: %w", mount, err)
@@ -108,8 +134,8 @@ func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error)
 }
 
 // seedFromImage copies from a container that never starts. Its anonymous volume makes the folder exist.
-func (l layer) seedFromImage(ctx context.Context, to volume.Dir, mount, target string) error {
-	if !to.Lacks(mount) {
+func (l layer) seedFromImage(ctx context.Context, p *Program, mount, target string) error {
+	if !volume.Dir(p.Volume).Lacks(mount) {
 		return nil
 	}
 	l.container += "-seed"
@@ -118,5 +144,5 @@ func (l layer) seedFromImage(ctx context.Context, to volume.Dir, mount, target s
 	if _, err := docker(ctx, "create", "--name", l.container, "--label=erwik", anonymous, "--", l.image, "unused"); err != nil {
 		return err
 	}
-	return l.seed(ctx, to, mount)
+	return l.seedFor(ctx, p, mount)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/bundle"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 )
 
 const (
@@ -24,6 +25,11 @@ type process struct{}
 
 func (process) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, err error) {
 	home := filepath.Join(p.Dir, "app")
+	if p.OnVolume {
+		if home, err = volume.Dir(p.Volume).MakeWorkDir(); err != nil {
+			return job, err
+		}
+	}
 	if err := bundle.UnpackWhole(p.Artifact, home); err != nil {
 		return job, err
 	}

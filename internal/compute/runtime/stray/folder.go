@@ -15,6 +15,7 @@ const maxEntries = 100_000
 // Folder is the working directory of a process, as it was before the start. It is safe for concurrent use.
 type Folder struct {
 	dir     string
+	mounts  []string
 	before  map[string]stamp
 	hasCode map[string]bool // by folder, at any depth
 }
@@ -25,9 +26,9 @@ type stamp struct {
 	size, modified int64
 }
 
-// Snapshot remembers what a folder holds.
-func Snapshot(dir string) *Folder {
-	f := &Folder{dir: dir, before: list(dir), hasCode: map[string]bool{".": true}}
+// Snapshot remembers what a folder holds, apart from the mounts that are in it and not behind links.
+func Snapshot(dir string, mounts ...string) *Folder {
+	f := &Folder{dir: dir, mounts: mounts, before: list(dir, mounts), hasCode: map[string]bool{".": true}}
 	for name := range f.before {
 		for above := path.Dir(name); isCode(name) && !f.hasCode[above]; above = path.Dir(above) {
 			f.hasCode[above] = true
@@ -36,8 +37,8 @@ func Snapshot(dir string) *Folder {
 	return f
 }
 
-// list follows no link, and so stays out of mounts. It skips what vanishes meanwhile.
-func list(dir string) map[string]stamp {
+// list follows no link, and skips what vanishes meanwhile.
+func list(dir string, mounts []string) map[string]stamp {
 	all := make(map[string]stamp)
 	fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -45,8 +46,10 @@ func list(dir string) map[string]stamp {
 			return nil
 		case len(all) >= maxEntries:
 			return fs.SkipAll
-		case entry.IsDir() && isDisposable(entry.Name()):
+		case entry.IsDir() && (isDisposable(entry.Name()) || Covered(mounts, name)):
 			return fs.SkipDir
+		case Covered(mounts, name):
+			return nil
 		}
 		if info, err := entry.Info(); err == nil {
 			all[name] = stamp{entry.Type(), info.Size(), info.ModTime().UnixNano()}
@@ -70,7 +73,7 @@ func isAsset(name string) bool {
 
 // Files returns those that are new or changed, in the order of their paths.
 func (f *Folder) Files() (files []File) {
-	now := list(f.dir)
+	now := list(f.dir, f.mounts)
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		if now[name].kind.IsRegular() && now[name] != f.before[name] {
 			files = append(files, File{Path: name, Mount: f.mountFor(name)})

@@ -21,34 +21,34 @@ import (
 const restoredName = ".restored"
 
 // Pack writes a directory as a tar archive, whose names begin with that of the service. It keeps modes, times, owners
-// and symbolic links, and leaves out sockets and pipes. Nothing may change the directory meanwhile.
+// and symbolic links, and leaves out sockets, pipes and a working directory. Nothing may change the directory meanwhile.
 func (f Folder) Pack(ctx context.Context, service string, to io.Writer) error {
-	root, err := os.OpenRoot(f.Path(service))
+	dir := f.Dir(service)
+	work, _, err := dir.relink()
+	if err == nil && !work.Linked { // a crash may have left the mounts halfway
+		err = dir.Unmount()
+	}
 	if err != nil {
 		return err
 	}
-	defer root.Close()
 	out := tar.NewWriter(to)
-	err = fs.WalkDir(root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err := cmp.Or(err, ctx.Err()); err != nil {
-			return err
-		}
-		if entry.Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
+	err = dir.walk(ctx, func(e entry) error {
+		if e.Mode().Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
 			return nil
 		}
-		return packEntry(out, root, name, path.Join(service, name))
+		return packEntry(out, e, path.Join(service, e.as))
 	})
-	return cmp.Or(err, out.Close())
-}
-
-func packEntry(out *tar.Writer, root *os.Root, name, as string) error {
-	info, err := root.Lstat(name)
 	if err != nil {
 		return err
 	}
+	return out.Close()
+}
+
+func packEntry(out *tar.Writer, e entry, as string) (err error) {
+	info := e.FileInfo
 	var target string
 	if info.Mode()&fs.ModeSymlink != 0 {
-		if target, err = root.Readlink(name); err != nil {
+		if target, err = e.root.Readlink(e.name); err != nil {
 			return err
 		}
 	}
@@ -60,7 +60,7 @@ func packEntry(out *tar.Writer, root *os.Root, name, as string) error {
 	if err := out.WriteHeader(header); err != nil || !info.Mode().IsRegular() {
 		return err
 	}
-	file, err := root.Open(name)
+	file, err := e.root.Open(e.name)
 	if err != nil {
 		return err
 	}

@@ -3,10 +3,8 @@ package volume
 import (
 	"cmp"
 	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"time"
 
@@ -24,16 +22,6 @@ func (f Folder) Dir(service string) Dir { return Dir(f.Path(service)) }
 
 // Path returns the place of a mount.
 func (d Dir) Path(mount string) string { return filepath.Join(string(d), filepath.FromSlash(mount)) }
-
-// IsEmpty reports whether a volume is known to hold no file of its program.
-func (d Dir) IsEmpty() bool {
-	return nil == fs.WalkDir(os.DirFS(string(d)), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() && !strings.HasPrefix(name, OwnPrefix) {
-			return fs.ErrExist
-		}
-		return err
-	})
-}
 
 // move gives a file or folder the place of a mount. After a crash, it is there whole or not at all.
 func (d Dir) move(mount, from string) error {

@@ -12,7 +12,7 @@ import (
 )
 
 // Links has the targets of the symbolic links to a volume's files, by the paths of the links. Many programs save a
-// file by renaming a new one over it, and so replace its link.
+// file by renaming a new one over it, and so replace its link. Only a working directory outside the volume needs this.
 type Links map[string]string
 
 // WriteBack gives each file that has replaced a link to the link's target. Calls must not overlap.

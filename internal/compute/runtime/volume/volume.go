@@ -1,4 +1,4 @@
-// Package volume keeps the lasting directories of services on one node, and copies them for backups.
+// Package volume keeps the lasting directories of services on one node, and copies them for backups and moves.
 //
 // The folder has a directory for each service, under its name. Names that begin with a dot are the package's own.
 package volume
@@ -15,6 +15,9 @@ import (
 
 // FolderName is that of the folder in the data directory.
 const FolderName = "volumes"
+
+// removedPrefix begins the name of a directory that is being deleted.
+const removedPrefix = ".removed."
 
 // Folder holds the volumes of a node. The caller checks the names of services.
 type Folder string
@@ -53,12 +56,17 @@ func (f Folder) Create(service string) error {
 	if err := os.MkdirAll(f.Path(service), 0o700); err != nil {
 		return err
 	}
+	return f.sync()
+}
+
+// sync makes the folder's own name durable, and the names in it.
+func (f Folder) sync() error {
 	return errors.Join(datadir.SyncDir(nil, string(f)), datadir.SyncDir(nil, filepath.Dir(string(f))))
 }
 
 // Remove deletes a directory. After a crash, it is whole or gone.
 func (f Folder) Remove(service string) error {
-	trash := f.Path(".removed." + service)
+	trash := f.Path(removedPrefix + service)
 	if err := removeAll(trash); err != nil {
 		return err
 	}
