@@ -107,7 +107,10 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.files(inFiles.List), route.Of[api.List[api.File]]()), Query: []route.Param{paramLimit, paramCursor, paramPrefix}},
 		{Method: "GET", Path: route.V1 + "backup", Permission: route.Operate, Limit: route.Unlimited, Summary: "Sends a backup of the whole node, for the operator.",
 			Handler: responds(h.api(inAPI.GetBackup), route.Media("application/zstd")),
-			Query:   []route.Param{route.String("messages", "With true, the backup includes kept messages.")}},
+			Query: []route.Param{
+				route.String("messages", "With true, the backup includes kept messages."),
+				route.String("volumes", "With true, it also fetches the volumes of other hosts."),
+			}},
 		{Method: "POST", Path: route.V1 + "import", Permission: route.Operate, Summary: "Imports pages with their history, for the operator.",
 			Handler: responds(h.api(inAPI.Import), route.Media("application/x-ndjson")).Accepts(route.Media("application/x-ndjson"))},
 		{Method: "POST", Path: route.V1 + "import/items", Permission: route.EditSome, Summary: "Imports the current versions of pages, and merges them with later edits.",

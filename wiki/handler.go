@@ -56,8 +56,8 @@ func Open(cfg server.Config) (*Handler, error) {
 }
 
 // Mount is the second half of [NewHandler]; call it once. Of features, it reads Routes, OperatorCalls,
-// Intercept and LoginPage, which Open ignores. It also reads Sources, Registry, Git, Folders, Backup, Team,
-// LineBreaks, Order and Credits; those that are nil keep what Open was given.
+// Intercept and LoginPage, which Open ignores. It also reads Sources, Registry, Git, Folders, Backup, BackupWith,
+// Team, LineBreaks, Order and Credits; those that are nil keep what Open was given.
 func (h *Handler) Mount(features server.Config) error {
 	for _, source := range features.Sources {
 		h.Metrics.Add(source)
@@ -73,6 +73,9 @@ func (h *Handler) Mount(features server.Config) error {
 	}
 	if features.Backup != nil {
 		h.Backup = features.Backup
+	}
+	if features.BackupWith != nil {
+		h.BackupWith = features.BackupWith
 	}
 	if features.LineBreaks != nil {
 		h.LineBreaks = features.LineBreaks

@@ -20,15 +20,17 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/server"
 )
 
 func (a *app) backupCommand() *cobra.Command {
-	messages := false
+	var options server.BackupOptions
 	c := a.nodeFlags(credential.Operator, &cobra.Command{
 		Use: "backup FILE", Short: "Copy the whole node to one file, while it runs", Args: cobra.ExactArgs(1),
 		Long: `Copy the whole node to one file: pages, history, attachments, accounts, objects,
 deployed services, members and keys, as of one moment. People can go on saving. Kept
-messages are included only with --messages. The command names whatever the file lacks.
+messages are included only with --messages, and the volumes of other hosts only with
+--volumes. The command names whatever the file lacks.
 
 The file contains the private key of the node, so only its owner can read it. This needs
 the operator key, so run it on the machine of the node, with --data. It also works while
@@ -44,15 +46,16 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 			defer stop()
 			data := dataOf(c)
 			defer a.preserveOwner(data, existingNode)()
-			from, err := a.openBackup(ctx, c, data, messages)
+			from, err := a.openBackup(ctx, c, data, options)
 			if err != nil {
 				return err
 			}
 			defer from.Close()
-			return a.writeBackup(from, args[0], messages)
+			return a.writeBackup(from, args[0], options.Messages)
 		},
 	})
-	c.Flags().BoolVar(&messages, "messages", false, "include the kept messages that the node holds")
+	c.Flags().BoolVar(&options.Messages, "messages", false, "include the kept messages that the node holds")
+	c.Flags().BoolVar(&options.Volumes, "volumes", false, "also fetch the volumes that other hosts have")
 	return c
 }
 
@@ -66,11 +69,11 @@ func untilSignal(ctx context.Context) (context.Context, context.CancelFunc) {
 
 // openBackup begins a backup. It asks the node, or reads the data directory if the node is
 // stopped.
-func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string, messages bool) (io.ReadCloser, error) {
+func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string, options server.BackupOptions) (io.ReadCloser, error) {
 	named := c.Flags().Changed("data") || a.getenv("ERWIK_DATA") != ""
 	asked := a.nodeIsNamed(c)
 	if named && !asked {
-		from, err := openStopped(ctx, data, messages)
+		from, err := openStopped(ctx, data, options)
 		if !errors.Is(err, storage.ErrLocked) {
 			return from, err
 		}
@@ -79,10 +82,11 @@ func (a *app) openBackup(ctx context.Context, c *cobra.Command, data string, mes
 		return nil, err
 	}
 	a.gatherBlobs(ctx, a.api())
-	request := apiclient.Request{Path: apiclient.Prefix + "backup", Query: url.Values{"messages": {strconv.FormatBool(messages)}}}
+	query := url.Values{"messages": {strconv.FormatBool(options.Messages)}, "volumes": {strconv.FormatBool(options.Volumes)}}
+	request := apiclient.Request{Path: apiclient.Prefix + "backup", Query: query}
 	response, err := a.api().Open(ctx, request)
 	if errno.IsRefused(err) && !named && !asked {
-		return openStopped(ctx, data, messages)
+		return openStopped(ctx, data, options)
 	}
 	if err != nil {
 		return nil, err
@@ -99,7 +103,7 @@ type stopped struct {
 
 // openStopped begins the backup of a stopped node. It returns storage.ErrLocked if the node
 // runs.
-func openStopped(ctx context.Context, data string, messages bool) (io.ReadCloser, error) {
+func openStopped(ctx context.Context, data string, options server.BackupOptions) (io.ReadCloser, error) {
 	if _, err := storage.ReadNodeID(data); err != nil {
 		return nil, fmt.Errorf("backup: %w", err)
 	}
@@ -111,7 +115,7 @@ func openStopped(ctx context.Context, data string, messages bool) (io.ReadCloser
 	s := &stopped{reader, store, make(chan struct{})}
 	go func() {
 		defer close(s.done)
-		writer.CloseWithError(node.BackupStopped(ctx, store, data, writer, messages))
+		writer.CloseWithError(node.BackupStopped(ctx, store, data, writer, options))
 	}()
 	return s, nil
 }

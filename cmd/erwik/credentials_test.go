@@ -39,7 +39,7 @@ var clientCalls = [][]string{{
 	"logins show", "logins set --yes", "logins audit", "settings", "together", "together enable", "mail test a", "webhook add u", "webhook ls",
 	"webhook rm 1", "webhook test 1", "webhook refused 1", "webhook resend 1", "erase text", "erase revision P 1",
 	"erase page P", "erase file f", "erase ls", "erase confirm", "erase cancel i", "run wiki:P", "redeploy s", "logs s", "stop s",
-	"rollback s", "volume ls", "volume rebind s n", "volume rm s --yes", "service export s --kubernetes",
+	"rollback s", "volume ls", "volume move s n", "volume rebind s n", "volume rm s --yes", "service export s --kubernetes",
 	"kv quota b 1MiB", "topic resend s", "credit enable", "credit grant a 1", "credit revoke a 1", "credit send a 1",
 	"credit statement", "policy propose P", "policy approve 1",
 }, {

@@ -157,6 +157,7 @@ erwik service redeploy hello --env MODE=live --max 2 --data wiki
 erwik service rollback hello --data wiki
 erwik service stop hello --data wiki
 erwik service volume ls --data wiki
+erwik service volume move shop e2 --data wiki
 erwik service volume rebind shop e2 --data wiki
 erwik service volume rm shop --yes --data wiki
 erwik service export web --kubernetes --data wiki > web.yaml

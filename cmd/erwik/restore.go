@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -84,6 +85,10 @@ func restoreWarnings(b storage.Backup, options node.RestoreOptions) []string {
 		warnings = append(warnings, "the backup is from an earlier release: it has no kept messages, and does not say "+
 			"whether it lacks objects or deployed services. After the start, erwik doctor does")
 	}
+	if services := node.VolumesIn(b); len(services) > 0 {
+		warnings = append(warnings, "a volume has only one copy, so no other node brings back what was written after the backup to: "+
+			strings.Join(services, ", ")+". If its host was another node, and is lost:  erwik volume rebind "+services[0]+" HOST")
+	}
 	if outdated := outdatedRules(b, options.AsNew); outdated != "" {
 		warnings = append(warnings, outdated)
 	}
@@ -119,13 +124,17 @@ func afterRestore(b storage.Backup, data string, asNew bool) string {
 		name = "NAME"
 	}
 	const oldFlags = "Add the flags or the --config that it had, such as --listen, --url and --runtime: a backup does not hold them.\n"
+	exception := ""
+	if len(node.VolumesIn(b)) > 0 {
+		exception = ", but not writes to volumes"
+	}
 	switch {
 	case asNew:
 		return "To join the wiki again:   " + serve + " --name NAME --join HOST:PORT --token TOKEN\n" +
 			"As a wiki of its own:     " + serve + " --name NAME\n"
 	case b.Members > 1:
 		return "Start the node:  " + serve + " --name " + name + "\n" + oldFlags +
-			"The old node must never run again. Later saves come back from the other nodes.\n" +
+			"The old node must never run again. Later saves come back from the other nodes" + exception + ".\n" +
 			"When the node has found them, look for problems:  erwik doctor\n"
 	}
 	return "Start the node:  " + serve + " --name " + name + "\n" + oldFlags + "The old node must never run again.\n" +

@@ -134,10 +134,13 @@ func (a *app) followDeployment(ctx context.Context, client *apiclient.Client, pa
 			return fmt.Errorf("the node stopped reporting: %w\n  See what runs: erwik ps", err)
 		case e.Error != "":
 			return &api.Problem{Detail: e.Error, Code: e.Code, Next: e.Next}
-		case e.Version == "":
+		case e.Version == "" && e.Node == "":
 			fmt.Fprintln(a.stderr, e.Progress)
 		case a.json:
 			return a.printJSON(e)
+		case e.Node != "":
+			_, err := fmt.Fprintf(a.stdout, "%s now has its volume on %s\n", e.Service, e.Node)
+			return err
 		default:
 			_, err := fmt.Fprintf(a.stdout, "%s %s is ready at %s/-/call/%[1]s/\n", e.Service, e.Version, strings.TrimSuffix(a.node, "/"))
 			if len(e.Hosts) > 0 {
@@ -161,7 +164,8 @@ func (a *app) stopCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "stop NAME", Short: "Stop a deployed service, and forget its versions", Args: cobra.ExactArgs(1),
 		Long: `Stop a deployed service, and forget its versions. Its instances finish their open calls
-first, and erwik service ps lists them until then.`,
+first, and erwik service ps lists them until then. If the service has a volume, the command
+returns when its program has ended.`,
 	}
 	now := c.Flags().Bool("now", false, "do not wait for open calls, and return when the instances have ended")
 	return a.forAdmin(c, func(call adminCall) error {

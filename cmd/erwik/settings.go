@@ -75,7 +75,7 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 			s.Author = u.Username
 		}
 	}
-	for _, name := range []string{"backup-every", "backup-keep", "backup-messages"} {
+	for _, name := range []string{"backup-every", "backup-keep", "backup-messages", "backup-volumes"} {
 		if f := c.Flags().Lookup(name); s.Backups.Dir == "" && (f.Changed || f.Value.String() != f.DefValue) {
 			return usageError{fmt.Errorf("--%s needs --backup-dir", name)}
 		}

@@ -17,16 +17,18 @@ import (
 
 func (a *app) volumeCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "volume", Short: "List, rebind and delete the volumes of services",
+		Use: "volume", Short: "List, move, rebind and delete the volumes of services",
 		Long: `A service that is deployed with --volume keeps its data in volumes/NAME, in the data
-directory of one host, and runs only there. If that directory is lost, copy it back from a
-restored backup. If the host is lost, put the copy on another host, and rebind the service.`,
+directory of one host, and runs only there. To retire that host, move the volume. If the
+directory is lost, copy it back from a restored backup. If the host is lost, put the copy on
+another host, and rebind the service.`,
 	}
 	c.AddCommand(
 		a.forAdmin(&cobra.Command{Use: "ls", Short: "List the volumes, with their hosts", Args: cobra.NoArgs}, adminCall.listVolumes),
 		a.forAdmin(&cobra.Command{
 			Use: "rebind NAME HOST", Short: "Run a service with the copy of its volume that another host has", Args: cobra.ExactArgs(2),
 		}, adminCall.rebindVolume),
+		moveVolumeCommand(a),
 		a.removeVolumeCommand(),
 	)
 	return c
@@ -62,6 +64,23 @@ func (c adminCall) rebindVolume() error {
 		return err
 	}
 	return c.print(raw, "%s now has its volume on %s\n", v.Service, v.Node)
+}
+
+func moveVolumeCommand(a *app) *cobra.Command {
+	c := &cobra.Command{
+		Use: "move NAME HOST", Short: "Move a service with its volume to another host", Args: cobra.ExactArgs(2),
+		Long: `Stop the program, copy its volume to HOST, check the copy, and start the program there with
+all its settings. Calls wait meanwhile, for up to a minute. The old host keeps its copy as a
+spare. If the command is interrupted, nothing is lost: repeat it.`,
+	}
+	confirmed := c.Flags().Bool("yes", false, "accept that a spare on HOST is deleted, and that links move without their targets")
+	return a.forAdmin(c, func(call adminCall) error {
+		body, err := json.Marshal(api.VolumeHost{Node: call.args[1]})
+		if err != nil {
+			return err
+		}
+		return call.deploy(volumePath(call.args[0])+"/move", url.Values{}, body, *confirmed)
+	})
 }
 
 func (a *app) removeVolumeCommand() *cobra.Command {

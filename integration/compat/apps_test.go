@@ -94,3 +94,38 @@ web: echo "[$NODE_ENV|$AT|$(cat $DATA_DIR/step)]" >index.html; exec python3 -m h
 	b.WantCall("app/", 200, "[|"+a.Dir+"/volumes/app|released]")
 	wantShutOut(t, old, a, b)
 }
+
+//suite:long
+func TestCompatVolumes(t *testing.T) {
+	t.Parallel()
+	withReleases(t, checkVolumeLayout, lastRelease)
+}
+
+// checkVolumeLayout: mounts stay links, which the old release can go back to, until somebody confirms the change.
+func checkVolumeLayout(t *testing.T, old release) {
+	a := harness.NewNode(t, "a", "--runtime", "process")
+	a.Binary = old.binary
+	a.Start().AwaitReady()
+	b := harness.NewNode(t, "b", "--runtime", "process", "--join", a.Address).Start().AwaitReady()
+	a.AwaitNodes(2)
+	b.AwaitNodes(2)
+	source := harness.SourceDir(t, "Procfile", `web: stat --printf '%F,' data >>data/starts; exec python3 -m http.server -b 127.0.0.1 $PORT`)
+	a.AwaitOutput("is ready", "run", source, "--name", "app", "--driver", "process", "--mount", "data", "--prefer", "node=a")
+	b.AwaitServed("app/data/starts", "link,")
+	b.WantRefusal("nothing has moved: a", "volume", "move", "app", "b")
+	harness.WantText(t, b.MustOperate("redeploy", "app", "--yes"), "runs without real folders")
+
+	a.Stop()
+	a.Binary = ""
+	a.Start().AwaitServed("app/data/starts", "link,")
+	b.AwaitOutput("deploy with --yes", "redeploy", "app")
+	b.MustOperate("volume", "move", "app", "b")
+	b.Stop()
+	b.Binary = old.binary
+	b.Start().AwaitServed("app/data/starts", "link,symbolic link,")
+	b.Stop()
+	b.Binary = ""
+	b.Start().AwaitOutput("ends rollbacks", "redeploy", "app", "--yes")
+	b.WantCall("app/data/starts", 200, "link,symbolic link,directory,")
+	wantShutOut(t, old, a, b)
+}

@@ -79,11 +79,13 @@ type Sidecar struct {
 }
 
 // DeployEvent is a line of the response to a deployment or rollback. The last one has Version or Error.
+// After the move of a volume, it has Node or Error.
 type DeployEvent struct {
 	Progress string   `json:"progress,omitempty"`
 	Service  string   `json:"service,omitempty"`
 	Version  string   `json:"version,omitempty"`
 	Hosts    []string `json:"hosts,omitempty"`
+	Node     string   `json:"node,omitempty"`
 	Error    string   `json:"error,omitempty"`
 	Code     string   `json:"code,omitempty"` // of some errors, as in a [Problem]
 	Next     string   `json:"next,omitempty"`
@@ -135,9 +137,9 @@ type Volume struct {
 	State string `json:"state"`
 }
 
-// VolumeHost is the request of PUT volumes/{service}.
+// VolumeHost is the request of PUT volumes/{service}, and of POST volumes/{service}/move.
 type VolumeHost struct {
-	Node string `json:"node" jsonschema:"required"` // the name or ID of a host that has a copy
+	Node string `json:"node" jsonschema:"required"` // the name or ID of a host
 }
 
 // LogLine is a line that a service or its host has written.

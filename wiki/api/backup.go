@@ -35,21 +35,28 @@ func (h *Handler) GetBackup(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return server.BadRequest("messages", "want true or false")
 	}
+	volumes, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("volumes"), "false"))
+	if err != nil {
+		return server.BadRequest("volumes", "want true or false")
+	}
 	w.Header().Set("Content-Type", "application/zstd")
 	w.Header().Set("Cache-Control", "no-store")
 	if r.Method == http.MethodHead {
 		return nil
 	}
-	if err := h.backup(r.Context(), pieces{w}, messages); err != nil {
+	if err := h.backup(r.Context(), pieces{w}, server.BackupOptions{Messages: messages, Volumes: volumes}); err != nil {
 		h.Log.Warn("backup not finished", "err", err)
 		panic(http.ErrAbortHandler)
 	}
 	return nil
 }
 
-func (h *Handler) backup(ctx context.Context, w io.Writer, messages bool) error {
-	if h.Backup == nil {
-		return h.Store.Backup(ctx, w)
+func (h *Handler) backup(ctx context.Context, w io.Writer, o server.BackupOptions) error {
+	switch {
+	case h.BackupWith != nil:
+		return h.BackupWith(ctx, w, o)
+	case h.Backup != nil:
+		return h.Backup(ctx, w, o.Messages)
 	}
-	return h.Backup(ctx, w, messages)
+	return h.Store.Backup(ctx, w)
 }

@@ -109,6 +109,8 @@ type Config struct {
 	Doctor func(context.Context) (any, error)
 	// Backup writes a backup for GET backup, with kept messages if they are wanted. Nil: that of the store.
 	Backup func(ctx context.Context, w io.Writer, messages bool) error
+	// BackupWith is Backup with all options. If it is not nil, it takes the place of that.
+	BackupWith func(ctx context.Context, w io.Writer, options BackupOptions) error
 	// Folders returns the state of the folders that are kept equal to the wiki. Nil: none.
 	Folders func() []folder.Status
 	// Private keeps pages of other sites from reading the wiki in a reader's browser.
@@ -178,4 +180,10 @@ type FileChunks interface {
 	Upload(ctx context.Context, r io.Reader, most int64) (*storage.Upload, error)
 	OpenChunk(id storage.ChunkID) (*storage.Chunk, error)
 	RecheckChunks(h storage.Hash) (missing int, err error)
+}
+
+// BackupOptions say what a backup holds beyond the usual.
+type BackupOptions struct {
+	Messages bool // kept messages
+	Volumes  bool // the volumes of other hosts
 }

@@ -51,6 +51,7 @@ type Server struct {
 	Ready      func() (ready bool, reason string)
 	Doctor     func(context.Context) (any, error)                          // nil for a single node
 	Backup     func(ctx context.Context, w io.Writer, messages bool) error // see Config
+	BackupWith func(context.Context, io.Writer, BackupOptions) error       // see Config
 	Folders    func() []folder.Status
 	Git        func() GitStatus
 	OnMain     func(commit storage.Hash) bool // the git branch main has it; nil without git
@@ -119,6 +120,7 @@ func New(cfg Config) (*Server, error) {
 		Metrics: metrics.New(cmp.Or(cfg.Version, "unknown"), cmp.Or(cfg.Commit, "unknown")),
 		Log:     cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
 		Node:    cfg.Store.Node(), Version: cfg.Version, Ready: cfg.Ready, Doctor: cfg.Doctor, Backup: cfg.Backup, Folders: cfg.Folders, ReadRemote: cfg.ReadRemote,
+		BackupWith: cfg.BackupWith,
 	}
 	s.shared = &shared{
 		whole: s, dataDir: cfg.DataDir, trusted: cfg.Trusted,

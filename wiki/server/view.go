@@ -45,6 +45,7 @@ func (s *Server) For(p route.Principal) *Server {
 		NodeEvents: whole.NodeEvents,
 		Doctor:     whole.Doctor,
 		Backup:     whole.Backup,
+		BackupWith: whole.BackupWith,
 		Order:      whole.Order,
 		ReadRemote: whole.ReadRemote,
 		SaveRemote: whole.SaveRemote,

@@ -36,7 +36,7 @@ func Same[T any](got, want T) error {
 }
 
 // WantText reports each part that a text lacks.
-func WantText(t *testing.T, text string, parts ...string) {
+func WantText(t testing.TB, text string, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
 		if !strings.Contains(text, part) {

@@ -10,145 +10,48 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
-	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
-	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
 
-// pauses remembers when a backup has last held an instance.
-type pauses struct {
-	mu     sync.Mutex
-	paused bool
-	ended  time.Time
-}
+// BackupKind is that of volumes in the inventory of a backup.
+const BackupKind = "volume"
 
-func (p *pauses) set(paused bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.paused, p.ended = paused, time.Now()
-}
-
-func (p *pauses) since(when time.Time) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.paused || p.ended.After(when)
-}
-
-// volumeUse is the use of one directory. Its lock is held while a guest starts or stops, and during a copy.
-type volumeUse struct {
-	sync.Mutex
-	by *instance // whose guest runs; may be nil
-}
-
-func (r *Runtime) useOf(service string) *volumeUse {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.uses[service] == nil {
-		r.uses[service] = new(volumeUse)
-	}
-	return r.uses[service]
-}
-
-func (i *instance) hasVolume() bool { return i.v.Spec.Volume && !i.onTrial }
-
-func (i *instance) startGuest(d driver.Driver, p *driver.Program) (err error) {
-	if !i.hasVolume() {
-		i.guest, err = driver.Start(i.ctx, d, p)
-		return err
-	}
-	use := i.r.useOf(i.v.Spec.Name)
-	use.Lock()
-	defer use.Unlock()
-	if err := child.AwaitUnlocked(i.ctx, p.Lock); err != nil {
-		return err
-	}
-	if i.guest, err = driver.Start(i.ctx, d, p); err == nil {
-		use.by = i
-	}
-	return err
-}
-
-func (i *instance) stopGuest() {
-	handover, due := i.handover()
-	if due || i.hasVolume() {
-		use := i.r.useOf(i.v.Spec.Name)
-		use.Lock()
-		defer use.Unlock()
-		if use.by == i {
-			use.by = nil
-		}
-	}
-	i.handOver(handover)
-}
-
-// hold keeps everything from changing the directory of a service, until release.
-func (r *Runtime) hold(ctx context.Context, service string) (release func() error, err error) {
-	use := r.useOf(service)
-	for {
-		use.Lock()
-		i := use.by
-		if i == nil {
-			if err := child.AwaitUnlocked(ctx, r.volumes.LockPath(service)); err != nil {
-				use.Unlock()
-				return nil, err
-			}
-			return func() error { use.Unlock(); return nil }, nil
-		}
-		if i.hasServed() { // before, it may not have started all its processes, and a pause would count against its start
-			return i.pause(ctx, use.Unlock)
-		}
-		use.Unlock()
-		if !task.Sleep(ctx, 50*time.Millisecond) {
-			return nil, context.Cause(ctx)
-		}
-	}
-}
-
-// pause holds the guest and its health checks. It calls unlock when that has ended, or has failed.
-func (i *instance) pause(ctx context.Context, unlock func()) (resume func() error, err error) {
-	begun := time.Now()
-	i.pauses.set(true)
-	resume = func() error {
-		defer unlock()
-		defer i.pauses.set(false)
-		i.log.note("a backup has paused it for %s", time.Since(begun).Round(time.Millisecond))
-		return i.guest.Resume()
-	}
-	if err := i.guest.Pause(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("pause the service: %w", err), resume())
-	}
-	return resume, nil
-}
-
-// VolumeCopies adds the volumes of a node to one backup.
+// VolumeCopies adds volumes to one backup.
 type VolumeCopies struct {
 	DataDir string
 	Store   *storage.Store
 	Runtime *Runtime // nil if the node is stopped
+	Fetch   bool     // it also takes those of other hosts
 
 	scratch string
+	fetched []string
 }
 
 // Supplement copies each volume to scratch space, so that a slow backup does not prolong the pause of its service.
 // The caller must Close the copies when the backup is written.
 func (c *VolumeCopies) Supplement(ctx context.Context, to *storage.Supplement) error {
-	services, err := volume.In(c.DataDir).List()
+	here, err := volume.In(c.DataDir).List()
 	if err != nil {
 		return err
 	}
-	held := storage.BackupItem{Kind: "volume"}
-	for _, service := range services {
+	err = c.addOthers(ctx, to, here)
+	held := slices.Clone(c.fetched)
+	for _, service := range here {
+		if slices.Contains(c.fetched, service) {
+			const why = "it holds the volume in use instead"
+			to.Lacks = append(to.Lacks, storage.BackupItem{Kind: "spare", Count: 1, Names: []string{service}, Why: why, Expected: true})
+			continue
+		}
 		if file, err := c.copy(ctx, service); err != nil {
-			to.Lacks = append(to.Lacks, storage.BackupItem{Kind: "volume", Count: 1, Names: []string{service}, Why: err.Error()})
+			to.Lacks = append(to.Lacks, storage.BackupItem{Kind: BackupKind, Count: 1, Names: []string{service}, Why: err.Error()})
 		} else {
-			to.Volumes, held.Names, held.Count = append(to.Volumes, file), append(held.Names, service), held.Count+1
+			to.Volumes, held = append(to.Volumes, file), append(held, service)
 		}
 		if c.Runtime == nil {
 			continue
@@ -157,35 +60,63 @@ func (c *VolumeCopies) Supplement(ctx context.Context, to *storage.Supplement) e
 			to.Lacks = append(to.Lacks, item)
 		}
 	}
-	if held.Count > 0 {
-		to.Holds = append(to.Holds, held)
+	if len(held) > 0 {
+		to.Holds = append(to.Holds, storage.BackupItem{Kind: BackupKind, Count: len(held), Names: held})
 	}
-	return c.nameOthers(to, services)
+	return err
 }
 
-// nameOthers adds the volumes that services are bound to, and that this node does not have.
-func (c *VolumeCopies) nameOthers(to *storage.Supplement, here []string) error {
-	table := record.Open[deployment](c.Store, recordType)
+// addOthers fetches or names the volumes that services are bound to, and that this node does not have.
+func (c *VolumeCopies) addOthers(ctx context.Context, to *storage.Supplement, here []string) error {
+	table := openDeployments(c.Store)
 	defer table.Close()
 	records, err := table.All()
 	for _, r := range records {
-		lacking := storage.BackupItem{Kind: "volume", Count: 1, Names: []string{r.Key}}
+		lacking := storage.BackupItem{Kind: BackupKind, Count: 1, Names: []string{r.Key}}
 		switch home := r.Value.Home; {
-		case home == nil:
+		case home == nil, home.Node == c.Store.Node() && slices.Contains(here, r.Key), !validService(r.Key):
 			continue
-		case home.Node != c.Store.Node():
-			lacking.Why, lacking.Expected = "only a backup of "+home.Name+" has the one in use", true
-		case !slices.Contains(here, r.Key):
+		case home.Node == c.Store.Node():
 			lacking.Why = "its directory is missing"
+		case !c.Fetch:
+			lacking.Why = "only a backup of " + home.Name + " has the one in use, or one with --volumes or --backup-volumes"
+			lacking.Expected = true
 		default:
-			continue
+			file, err := c.fetch(ctx, r.Key, home)
+			if err == nil {
+				to.Volumes, c.fetched = append(to.Volumes, file), append(c.fetched, r.Key)
+				continue
+			}
+			lacking.Why = fmt.Sprintf("it has not come from %s: %v", home.Name, err)
 		}
 		to.Lacks = append(to.Lacks, lacking)
 	}
 	return err
 }
 
+func (c *VolumeCopies) fetch(ctx context.Context, service string, from *home) (name string, err error) {
+	r := c.Runtime
+	if r == nil {
+		return "", errors.New("this node is stopped")
+	}
+	// A scheduled backup may begin with the node, before its links.
+	if _, found := r.awaitHosts(ctx, func(hosts hostViews) bool { return hosts[from.Node.String()] != nil }); !found {
+		return "", errors.New("it is away or hosts no services")
+	}
+	return c.inScratch(ctx, service, func(file io.Writer) error {
+		return r.host.fetchVolume(ctx, from.Node, request{Service: service}, func(archive io.Reader) error {
+			_, err := io.Copy(file, archive)
+			return err
+		})
+	})
+}
+
 func (c *VolumeCopies) copy(ctx context.Context, service string) (name string, err error) {
+	return c.inScratch(ctx, service, func(file io.Writer) error { return c.pack(ctx, service, file) })
+}
+
+// inScratch returns the name of a file that write has filled.
+func (c *VolumeCopies) inScratch(ctx context.Context, service string, write func(io.Writer) error) (name string, err error) {
 	if c.scratch == "" {
 		work := scratch.WorkRoot(c.DataDir)
 		if err := os.MkdirAll(work, 0o700); err != nil {
@@ -199,13 +130,14 @@ func (c *VolumeCopies) copy(ctx context.Context, service string) (name string, e
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(c.pack(ctx, service, file), file.Close()); err != nil {
+	out := bufio.NewWriterSize(sparingWriter{ctx, file, c.Store}, 1<<20)
+	if err := cmp.Or(write(out), out.Flush(), file.Close()); err != nil {
 		return "", errors.Join(err, os.Remove(file.Name()))
 	}
 	return file.Name(), nil
 }
 
-func (c *VolumeCopies) pack(ctx context.Context, service string, file *os.File) (err error) {
+func (c *VolumeCopies) pack(ctx context.Context, service string, to io.Writer) (err error) {
 	volumes := volume.In(c.DataDir)
 	release := func() error { return nil }
 	if c.Runtime != nil {
@@ -216,8 +148,29 @@ func (c *VolumeCopies) pack(ctx context.Context, service string, file *os.File) 
 	if err != nil {
 		return err
 	}
-	out := bufio.NewWriterSize(sparingWriter{ctx, file, c.Store}, 1<<20)
-	return errors.Join(cmp.Or(volumes.Pack(ctx, service, out), out.Flush()), release())
+	return errors.Join(volumes.Pack(ctx, service, to), release())
+}
+
+// fetchState names the stored time of the last backup that has fetched a volume. No such name begins another.
+func fetchState(service string) string { return "runtime/fetched/" + service + "/" }
+
+// NoteWritten says that the backup is whole.
+func (c *VolumeCopies) NoteWritten() error {
+	if len(c.fetched) == 0 || c.Store.DiskFull() {
+		return nil
+	}
+	now := []byte(time.Now().UTC().Format(time.RFC3339))
+	return c.Store.PutState(api.Map(c.fetched, func(service string) storage.State {
+		return storage.State{Name: fetchState(service), Value: now}
+	})...)
+}
+
+// lastFetch is zero in doubt.
+func lastFetch(store *storage.Store, service string) (last time.Time) {
+	if stored, _ := store.ReadState(fetchState(service)); len(stored) > 0 {
+		last, _ = time.Parse(time.RFC3339, string(stored[0].Value))
+	}
+	return last
 }
 
 // Close removes the copies.

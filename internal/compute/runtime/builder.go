@@ -7,21 +7,31 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/artifact"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/compute/runtime/scratch"
+	"github.com/erwik/erwik/internal/compute/runtime/trial"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/storage"
 )
 
+const untriedNote = "note: a trial would meet the live sidecars, so the old version stops first; it returns if this one does not start"
+
+// refusedTime is how long a trial goes on after its guard has refused something, for which the program may be waiting.
+const refusedTime = 5 * time.Second
+
 // buildAnywhere has a version built and tried by the best-ranked host that can, which is likely to run it too. It
 // returns that host.
-func (r *Runtime) buildAnywhere(ctx context.Context, v *version, lenient bool, report progress) (storage.NodeID, error) {
-	hosts := r.hosts()
+func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress) (storage.NodeID, error) {
+	v, hosts := q.Version, r.hosts()
 	var refusals []string
+	var occupied []storage.NodeID
 	ranked := r.rank(hosts, v)
 	if at := slices.IndexFunc(ranked, func(p placement.Host) bool { return v.mayRunOn(hosts[p.ID].id) }); at > 0 {
 		ranked[0], ranked[at] = ranked[at], ranked[0]
@@ -31,18 +41,31 @@ func (r *Runtime) buildAnywhere(ctx context.Context, v *version, lenient bool, r
 		if !driver.Offered(h.Drivers, v.Plan.Driver) {
 			continue
 		}
-		a, err := r.ask(ctx, h.id, request{Op: opBuild, Version: v, Lenient: lenient}, report)
+		a, err := r.ask(ctx, h.id, q, report)
 		v.Untried, v.Probes = a.Untried, a.Probes
-		if v.product = cmp.Or(a.Product, v.product); err == nil || a.Faulty {
+		v.product = cmp.Or(a.Product, v.product)
+		switch {
+		case err == nil && a.Occupied:
+			occupied = append(occupied, h.id)
+		case err == nil || a.Faulty:
+			if len(q.Ports) > 0 {
+				v.FreeHost = p.ID
+			}
 			return h.id, err
+		default:
+			refusals = append(refusals, fmt.Sprintf("%s: %v", h.name, err))
 		}
-		refusals = append(refusals, fmt.Sprintf("%s: %v", h.name, err))
+	}
+	if len(occupied) > 0 && len(refusals) == 0 {
+		report(untriedNote)
+		return occupied[0], nil
 	}
 	return storage.NodeID{}, cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build and start it: %s", strings.Join(refusals, "; ")))
 }
 
 // buildAndTry builds a version unless it has an artifact, and sees whether it becomes healthy.
-func (r *Runtime) buildAndTry(ctx context.Context, v version, lenient bool, report progress) (reply, error) {
+func (r *Runtime) buildAndTry(ctx context.Context, q request, report progress) (reply, error) {
+	v := *q.Version
 	if !driver.Offered(r.cfg.Drivers, v.Plan.Driver) || v.Platform != "" && v.Platform != build.Platform {
 		return reply{}, errors.New("it does not run such programs")
 	}
@@ -58,27 +81,57 @@ func (r *Runtime) buildAndTry(ctx context.Context, v version, lenient bool, repo
 			return reply{Faulty: !errors.Is(err, scratch.ErrDiskFull) && !errors.Is(err, blob.ErrFull)}, fmt.Errorf("the build failed: %w", err)
 		}
 	}
-	log.note("trying %s on %s", v.ID, r.cfg.Store.Name())
-	trial := newInstance(r, &v, new(counters))
-	trial.log, trial.onTrial = log, true
-	defer context.AfterFunc(ctx, func() { trial.end(context.Cause(ctx)) })()
-	a := reply{Product: v.product}
-	err := trial.run(func() error {
-		err := trial.examine()
-		a.Probes = err == nil && trial.takesProbes()
-		return err
-	})
-	a.Untried = err != nil && v.ReleaseID != ""
-	if a.Untried && lenient && ctx.Err() == nil {
-		log.note("warning: it goes on, because it may need its release step to start; the trial has failed: %v", err)
-	} else if err != nil {
-		a.Faulty = driver.Sandboxed(v.Plan.Driver) // a process or container also depends on what its host has installed
-		return a, fmt.Errorf("the service failed to start: %w", err)
+	var a reply
+	var err error
+	switch {
+	case q.NoTrial:
+		err = r.prepare(&v)
+	case r.host.meetsSidecar(q):
+		a.Occupied = true
+	default:
+		i := newInstance(r, &v, new(counters))
+		i.log = log
+		a, err = i.try(ctx, q.Lenient)
+	}
+	if a.Product = v.product; err != nil {
+		return a, err
 	}
 	for _, id := range v.blobs() {
 		if err := r.artifacts.Replicate(ctx, id); err != nil {
 			log.note("warning: only one node holds this version so far: %v", err)
 		}
+	}
+	return a, nil
+}
+
+// try runs an instance as a trial.
+func (i *instance) try(ctx context.Context, lenient bool) (a reply, err error) {
+	i.log.note("trying %s on %s", i.v.ID, i.r.cfg.Store.Name())
+	i.onTrial, i.guard = true, trial.New()
+	defer context.AfterFunc(ctx, func() { i.end(context.Cause(ctx)) })()
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	watching.Go(func() {
+		task.Wait(i.ctx, 0, i.guard.Refused())
+		if task.Sleep(i.ctx, refusedTime) {
+			i.end(errors.New("it is still starting"))
+		}
+	})
+	err = i.run(func() error {
+		err := i.examine()
+		a.Probes = err == nil && i.takesProbes()
+		return err
+	})
+	a.Untried = err != nil && i.v.ReleaseID != ""
+	switch refused := clip(i.guard.FirstRefusal(), maxReason); {
+	case err == nil:
+	case refused != "" && ctx.Err() == nil:
+		i.log.note("warning: it goes on, because a trial gets no %s, which it may need to start; the trial has failed: %v", refused, err)
+	case a.Untried && lenient && ctx.Err() == nil:
+		i.log.note("warning: it goes on, because it may need its release step to start; the trial has failed: %v", err)
+	default:
+		a.Faulty = driver.Sandboxed(i.v.Plan.Driver) // a process or container also depends on what its host has installed
+		return a, fmt.Errorf("the service failed to start: %w", err)
 	}
 	return a, nil
 }

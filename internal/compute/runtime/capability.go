@@ -30,7 +30,15 @@ func mountsExtension() extension {
 	return extension{capability.Mounts, opBornWithMounts, (*version).mountSettings}
 }
 
-func extensions() []extension { return []extension{appsExtension(), mountsExtension(), h2cExtension()} }
+func volumesExtension() extension {
+	return extension{capability: capability.Volumes, used: func(v *version) []string {
+		return namesOfUsed([]setting{{"real folders as its mounts", v.OnVolume}})
+	}}
+}
+
+func extensions() []extension {
+	return []extension{appsExtension(), mountsExtension(), h2cExtension(), volumesExtension()}
+}
 
 // bornState names a stored value: the node's store was empty when a release with the capability opened it.
 func (e extension) bornState() string { return "runtime/born-with-" + e.capability }
@@ -115,8 +123,8 @@ func (v *version) mountSettings() []string {
 	})
 }
 
-// admit refuses a version with flags that the mesh cannot use yet. What release 0.4.0 deploys is never refused: it
-// then runs as it did there, with a warning.
+// admit refuses a version with flags that the mesh cannot use yet. What an older release deploys is never refused:
+// it then runs as it did there, with a warning.
 func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, report progress) error {
 	if err := g.mayActivate(ctx, h2cExtension(), v, confirmed); err != nil {
 		return err
@@ -129,7 +137,16 @@ func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, r
 	} else if err != nil {
 		return err
 	}
-	return g.mayActivate(ctx, appsExtension(), v, confirmed)
+	if err := g.mayActivate(ctx, appsExtension(), v, confirmed); err != nil {
+		return err
+	}
+	err = g.mayActivate(ctx, volumesExtension(), v, confirmed)
+	if refusal, refused := errors.AsType[*route.Error](err); refused {
+		report.printf("warning: a mount that the program deletes comes back, because this version runs without %s; %s", refusal.Detail, refusal.Next)
+		v.OnVolume = false
+		return nil
+	}
+	return err
 }
 
 // mayActivate is [capability.Check] for a version, and names its settings in a refusal. It also spares the wikis of

@@ -10,6 +10,12 @@ import (
 	"strings"
 )
 
+func reportChanges(old, next *version, report progress) {
+	for _, line := range changes(&old.Spec, &next.Spec) {
+		report("changes " + line)
+	}
+}
+
 // changes names the settings in which two versions differ. It shows no value of the environment.
 func changes(old, next *spec) (lines []string) {
 	before, after := old.settings(), next.settings()

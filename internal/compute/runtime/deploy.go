@@ -51,9 +51,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		return nil, err
 	}
 	if old.Current != nil {
-		for _, line := range changes(&old.Current.Spec, &v.Spec) {
-			report("changes " + line)
-		}
+		reportChanges(old.Current, v, report)
 	}
 	defer func() {
 		if _, refused := err.(*route.Error); err != nil && hint != "" && !refused {
@@ -82,7 +80,12 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := r.warnOfLoss(ctx, old, v, report); err != nil && !o.confirmed {
 		return nil, err
 	}
-	builder, err := r.buildAnywhere(ctx, v, mayFailTrial(old, o), report)
+	build := planTrial(ctx, r, old, v)
+	build.Lenient = mayFailTrial(old, o)
+	if build.NoTrial {
+		report(untriedNote)
+	}
+	builder, err := r.buildAnywhere(ctx, build, report)
 	if err != nil {
 		if v.Untried {
 			hint = releaseHint
@@ -107,7 +110,21 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if o.again { // a rollback lasts
 		next.Seen = old.Seen
 	}
+	if o.again && v.repeats(old.Current) && old.Previous != nil { // a restart does not use up the way back
+		next.Previous = old.Previous
+	}
+	if next.Previous != nil && v.OnVolume {
+		next.Previous = next.Previous.onVolume()
+	}
+	if s.Volume && !o.again {
+		report.printf("note: the volume of %s has only one copy, on %s; back that host up, or any node with --volumes", s.Name, v.Home.Name)
+	}
 	return v, r.rollOut(ctx, old, next, note, report)
+}
+
+// repeats reports whether a version has the source and the settings of another, which may be nil.
+func (v *version) repeats(other *version) bool {
+	return other != nil && v.Source == other.Source && v.Expand == other.Expand && len(changes(&other.Spec, &v.Spec)) == 0
 }
 
 // follow completes a version that has its plan, as the next one of a deployment.
@@ -127,6 +144,7 @@ func (v *version) follow(old deployment, o order) {
 		v.ReleaseID = v.ID
 	}
 	v.Expand = v.refersToVariables()
+	v.OnVolume = v.hasProcessMounts()
 	v.Defaults = v.Plan.Driver == driver.Process && !old.NoDefaults
 	if old.Current == nil || old.Current.Plan.Driver != v.Plan.Driver {
 		return
@@ -200,7 +218,7 @@ func (r *Runtime) rollOut(ctx context.Context, old, next deployment, note record
 		switch {
 		case err != nil:
 			note.Message = i18n.Format("took back %s of the service %s, which no host could start", v.ID, v.Spec.Name)
-			old.Current, old.Previous, old.Home = next.Previous, old.Previous.withMountsOf(v), next.Home
+			old.Current, old.Previous, old.Home = old.Current.withMountsOf(v), old.Previous.withMountsOf(v), next.Home
 			if backErr := r.replace(v.Spec.Name, next, old, note); backErr != nil || old.Current == nil {
 				return errors.Join(fmt.Errorf("%w\n  see why: erwik logs %s", err, v.Spec.Name), backErr)
 			}

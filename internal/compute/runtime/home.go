@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
@@ -28,6 +29,8 @@ const takeBackTime = 5 * time.Second
 type home struct {
 	Node storage.NodeID `json:"node"`
 	Name string         `json:"name"` // when it got the volume
+	// Moves counts those that have led here since the last rebind.
+	Moves int `json:"moves,omitempty"`
 }
 
 func sameHome(a, b *home) bool { return a == b || a != nil && b != nil && a.Node == b.Node }
@@ -62,7 +65,7 @@ func (r *Runtime) chooseHome(v *version, report progress) (*home, error) {
 	} else {
 		report.printf("its volume will be on %s", h.name)
 	}
-	return &home{h.id, h.name}, nil
+	return &home{Node: h.id, Name: h.name}, nil
 }
 
 // mountVolume gives a program its directory, when that is free. A trial gets an empty one.
@@ -78,12 +81,13 @@ func (i *instance) mountVolume(p *driver.Program) error {
 		return errors.New("its volume is missing; see: erwik volume --help")
 	}
 	p.Volume, p.Lock = volumes.Path(service), volumes.LockPath(service)
+	p.Leftovers = i.leftovers()
 	err := awaitEnds(i.ctx, i.after)
 	i.after = nil
 	return err
 }
 
-// The caller of the next two methods holds the host's lock.
+// The caller of the next three methods holds the host's lock.
 
 // volumeUsers returns the instances that have the service's directory, or wait for it.
 func (s *hosted) volumeUsers() []*instance {
@@ -101,12 +105,26 @@ func (s *hosted) yieldVolume(v *version) []*instance {
 		reason = "the service now uses the volume on " + v.Home.Name
 	}
 	for _, i := range users {
-		if i.live() && i.Version != v.ID {
-			s.displacedBy = v.ID
-		}
-		i.retire(reason)
+		s.displace(i, v, reason)
 	}
 	return users
+}
+
+// displace retires an instance for whose end a version waits.
+func (s *hosted) displace(i *instance, by *version, reason string) {
+	if i.live() && i.Version != by.ID {
+		s.displacedBy, s.displaced = by.ID, i.v
+	}
+	i.awaited.Store(true)
+	i.retire(reason)
+}
+
+func (h *host) affirmBindings() {
+	h.r.recording.Lock()
+	defer h.r.recording.Unlock()
+	if err := h.r.table.affirm(h.r.ctx, h.r.self); err != nil {
+		h.r.cfg.Logger.Warn("repeat the binding of a volume for older nodes", "err", err)
+	}
 }
 
 // takeBack returns to the version that has made way for one that does not start. Usually the deploying node is
@@ -116,13 +134,16 @@ func (h *host) takeBack(s *hosted, v *version, cause error) error {
 		return nil
 	}
 	h.mu.Lock()
-	down := s.displacedBy == v.ID
+	down, displaced := s.displacedBy == v.ID, s.displaced
 	h.mu.Unlock()
 	d, err := h.r.recordOf(s.name)
 	if err != nil || !down || d.id() != v.ID || d.Previous == nil {
 		return err
 	}
 	back := deployment{Current: d.Previous, Seen: d.Seen, Home: d.Home, Failure: clip(v.ID+": "+cause.Error(), maxReason)}
+	if v.repeats(displaced) && displaced.ID != d.Previous.ID { // a restart has kept the version before that
+		back.Current, back.Previous = displaced.withHome(d.Home), d.Previous
+	}
 	return h.r.replace(s.name, d, back, record.Note{Message: i18n.Format("took back %s of the service %s, which did not start", v.ID, s.name)})
 }
 
@@ -141,7 +162,7 @@ func (h *host) removeVolume(ctx context.Context, service string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(h.r.volumes.Remove(service), release())
+	return errors.Join(h.r.volumes.Remove(service), volume.LeftoversOf(h.r.cfg.DataDir, service).Remove(), release())
 }
 
 // usersOf is volumeUsers for a caller that does not hold the lock.

@@ -53,7 +53,7 @@ func TestVolumeMovesOnlyByRebinding(t *testing.T) {
 
 func TestNodeWithAVolumeSaysThatItLacksRuntime(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		here := &home{m.self, "self"}
+		here := &home{Node: m.self, Name: "self"}
 		v := &version{ID: "v1", Spec: webSpec(), Home: here}
 		must(t, m.replace("web", deployment{}, deployment{Current: v, Home: here}, record.Note{}))
 		wantText(t, m.Findings(), "its volume is on this node, self, which runs without --runtime")
@@ -62,7 +62,7 @@ func TestNodeWithAVolumeSaysThatItLacksRuntime(t *testing.T) {
 
 func TestHostTakesBackAVersionThatHasDisplacedAnother(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		here := &home{m.self, "self"}
+		here := &home{Node: m.self, Name: "self"}
 		old, broken := &version{ID: "v1", Spec: webSpec(), Home: here}, &version{ID: "v2", Spec: webSpec(), Home: here}
 		must(t, m.replace("web", deployment{}, deployment{Current: broken, Previous: old, Home: here, Seen: "commit"}, record.Note{}))
 		must(t, m.host.takeBack(&hosted{name: "web"}, broken, errors.New("it has recovered")))

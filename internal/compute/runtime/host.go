@@ -17,9 +17,10 @@ type host struct {
 	r     *Runtime
 	begun time.Time
 
-	mu       sync.Mutex
-	services map[string]*hosted
-	leaving  bool
+	mu         sync.Mutex
+	services   map[string]*hosted
+	departures map[string]*departure // by service
+	leaving    bool
 }
 
 // hosted is a service on this node.
@@ -31,8 +32,9 @@ type hosted struct {
 	shared    []instanceFact
 	prepared  string // the ID of the version whose artifact was fetched in advance
 	counters  counters
-	// displacedBy is the ID of a version for which another has given up the volume, until it is healthy.
+	// displacedBy is the ID of a version for which another has given up the volume or a port, until it is healthy.
 	displacedBy string
+	displaced   *version // that other one
 
 	failure instanceFact // the last one
 	crashes int          // in a row
@@ -40,7 +42,7 @@ type hosted struct {
 }
 
 func newHost(r *Runtime) *host {
-	return &host{r: r, begun: time.Now(), services: make(map[string]*hosted)}
+	return &host{r: r, begun: time.Now(), services: make(map[string]*hosted), departures: make(map[string]*departure)}
 }
 
 // reconcile acts on the decisions of placement, and reports whether any service is left on this node.
@@ -139,7 +141,10 @@ func (h *host) start(s *hosted, v *version, reason string) *instance {
 	}
 	i := newInstance(h.r, v, &s.counters)
 	if v.Spec.Volume {
-		i.after = s.yieldVolume(v)
+		i.after, i.departure = s.yieldVolume(v), h.departures[s.name]
+	}
+	if i.departure != nil {
+		reason = "its volume moves to " + i.departure.to
 	}
 	i.enter(starting, reason)
 	if !h.r.tasks.Go(func(context.Context) { h.keep(s, i) }) {

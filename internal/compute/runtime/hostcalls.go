@@ -14,7 +14,11 @@ import (
 // hostCalls returns all that a guest can ask of its node. The paths are those of the node's HTTP interface, so that
 // package client works in a guest, but no request ever gets there.
 func (i *instance) hostCalls() http.Handler {
-	messaging := guestAPI(i.r.cfg.Messaging.Routes(), i.v.Spec.principal())
+	routes := i.r.cfg.Messaging.Routes()
+	if i.onTrial {
+		routes = i.guard.Routes(routes)
+	}
+	messaging := guestAPI(routes, i.v.Spec.principal())
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if service, ok := i.r.cfg.Registry.Named(r.Host); ok {
 			i.call(w, r, service)
@@ -32,6 +36,12 @@ func (i *instance) hostCalls() http.Handler {
 }
 
 func (i *instance) call(w http.ResponseWriter, r *http.Request, service string) {
+	if i.onTrial {
+		if err := i.guard.CheckCall(r, service); err != nil {
+			route.WriteProblem(w, err)
+			return
+		}
+	}
 	depth, _ := strconv.Atoi(r.Header.Get(api.DepthHeader))
 	switch {
 	case depth >= maxDepth:

@@ -24,6 +24,7 @@ func (i *instance) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !i.traffic.add(1, 0) {
 		return nil, &net.OpError{Op: "dial", Net: "guest", Err: errRetired} // the gateway may try elsewhere
 	}
+	i.relinkMounts()
 	begun := time.Now()
 	ctx, cancel := context.WithCancel(r.Context())
 	timer := time.AfterFunc(i.v.Spec.timeout(), cancel)

@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/trial"
 	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/upstream"
@@ -39,6 +40,12 @@ type instance struct {
 	onTrial bool
 	after   []*instance // they must be gone before it gets the volume
 	pauses  pauses
+
+	guard     *trial.Guard // of a trial
+	departure *departure   // of its volume, which it waits for; may be nil
+	awaited   atomic.Bool  // another instance waits for its end
+	unlinked  atomic.Bool  // its mounts cannot be relinked
+	healthyAt time.Time    // set before ready is closed
 
 	strayPaths atomic.Pointer[string] // the next value of Stray
 
@@ -78,7 +85,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 	p := &driver.Program{
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
 		CPUs: s.CPUs, Grace: s.grace(), Cache: r.scratch.CodeCache(v.Artifact), Log: io.Discard,
-		AllowHosts: s.AllowHosts, Mounts: s.Mounts, Expand: v.Expand, Defaults: v.Defaults,
+		AllowHosts: s.AllowHosts, Mounts: s.Mounts, Expand: v.Expand, Defaults: v.Defaults, OnVolume: v.OnVolume,
 	}
 	if v.Plan.Driver == driver.Process {
 		p.Command, p.Built = v.command(), v.Plan.Build != "" || v.Plan.Start != ""
@@ -135,6 +142,12 @@ func (i *instance) run(use func() error) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := i.awaitDeparture(); err != nil {
+		return err
+	}
+	if err := i.freePorts(); err != nil {
+		return err
+	}
 	if err := i.releaseOnVolume(); err != nil {
 		return err
 	}
@@ -155,7 +168,9 @@ func (i *instance) run(use func() error) (err error) {
 		healthy := make(chan struct{})
 		watching.Go(func() { i.end(i.watchProcess(healthy)) })
 		if err = i.awaitHealth(); err == nil {
+			i.healthyAt = time.Now()
 			close(healthy)
+			watching.Go(i.watchMounts)
 			watching.Go(i.watchFiles)
 			err = use()
 		}
@@ -183,19 +198,25 @@ func (i *instance) serve(registered func()) error {
 		return err
 	}
 	i.mark("quarantined", "it is draining")
-	if _, due := i.handover(); due || i.v.Spec.Volume { // its successor waits, and so do the calls that it refuses
-		ctx, cancel := context.WithTimeout(i.ctx, i.v.Spec.grace())
-		defer cancel()
-		for !i.traffic.closeIfIdle() && task.Sleep(ctx, 20*time.Millisecond) {
-		}
-		return errRetired
-	}
-	for begun := time.Now(); task.Sleep(i.ctx, reconcileEvery) && time.Since(begun) < drainTime; {
-		if time.Since(begun) > lingerTime && !registry.InTransaction(entry.Service, i.ID) && i.traffic.closeIfIdle() {
-			break
-		}
-	}
+	i.drain()
 	return errRetired
+}
+
+// drain lets the open calls end. They have only the grace period if a successor waits, since new calls then wait too.
+func (i *instance) drain() {
+	_, due := i.handover()
+	for begun := time.Now(); !due && !i.v.Spec.Volume && !i.awaited.Load(); {
+		if !task.Sleep(i.ctx, reconcileEvery) || time.Since(begun) >= drainTime {
+			return
+		}
+		if time.Since(begun) > lingerTime && !i.r.cfg.Registry.InTransaction(i.v.Spec.Name, i.ID) && i.traffic.closeIfIdle() {
+			return
+		}
+	}
+	ctx, cancel := context.WithTimeout(i.ctx, i.v.Spec.grace())
+	defer cancel()
+	for !i.traffic.closeIfIdle() && task.Sleep(ctx, 20*time.Millisecond) {
+	}
 }
 
 func (i *instance) hasServed() bool {

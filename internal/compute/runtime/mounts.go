@@ -7,12 +7,14 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -73,13 +75,65 @@ func (v *version) withMountsOf(later *version) *version {
 	if slices.Equal(s.Mounts, v.Spec.Mounts) || next.check() != nil {
 		return v
 	}
+	next.OnVolume = later.OnVolume
 	return next.at(later.Home)
+}
+
+func (v *version) hasProcessMounts() bool {
+	return v.Plan.Driver == driver.Process && len(v.Spec.Mounts) > 0
+}
+
+// onVolume returns a version as it must run after one that has had real mounts: links would undo deletions.
+func (v *version) onVolume() *version {
+	next := *v
+	next.OnVolume = v.hasProcessMounts()
+	return &next
+}
+
+// relinkEvery is how often a host looks at the links of a program that gets no calls.
+const relinkEvery = 200 * time.Millisecond
+
+func (i *instance) watchMounts() {
+	for i.v.OnVolume && task.Sleep(i.ctx, relinkEvery) {
+		i.relinkMounts()
+	}
+}
+
+// relinkMounts lets a program find under one name of a mount what it has put in place of the other.
+func (i *instance) relinkMounts() {
+	if !i.v.OnVolume || i.onTrial || i.unlinked.Load() {
+		return
+	}
+	dir := i.r.volumes.Dir(i.v.Spec.Name)
+	if dir.AreLinked(i.v.Spec.Mounts) {
+		return
+	}
+	use := i.r.useOf(i.v.Spec.Name)
+	use.Lock()
+	defer use.Unlock()
+	changed, err := dir.Relink()
+	if err != nil {
+		i.unlinked.Store(true)
+		i.log.note("warning: its working directory and $DATA_DIR no longer show the same data: %v", err)
+	} else if len(changed) > 0 {
+		i.log.note("the link of %s was replaced; unless it was renamed, the old data is in $DATA_DIR/%s", words.List(changed), volume.ReplacedName)
+	}
+}
+
+func (i *instance) leftovers() volume.Leftovers {
+	return volume.LeftoversOf(i.r.cfg.DataDir, i.v.Spec.Name)
+}
+
+// plainHandover is that to no mounts.
+func (i *instance) plainHandover() driver.Handover {
+	use := driver.Use{Since: i.healthyAt, Called: i.traffic.respondedSince(time.Time{})}
+	return driver.Handover{Volume: i.r.volumes.Dir(i.v.Spec.Name), Leftovers: i.leftovers(), Use: use}
 }
 
 // handoverTo returns the mounts that a version has on this node, and the instance does not. They begin with the
 // instance's files, or the advice to add a mount would lose all that was written until then.
 func (i *instance) handoverTo(v *version) driver.Handover {
-	to := driver.Handover{Volume: i.r.volumes.Dir(v.Spec.Name)}
+	to := i.plainHandover()
 	for _, mount := range v.Spec.Mounts {
 		if v.mayRunOn(i.r.self) && !stray.Covered(i.v.Spec.Mounts, mount) {
 			to.Mounts = append(to.Mounts, mount)
@@ -92,7 +146,7 @@ func (i *instance) handoverTo(v *version) driver.Handover {
 func (i *instance) handover() (h driver.Handover, due bool) {
 	d, err := i.r.deployment(i.v.Spec.Name)
 	if err != nil || !i.hasServed() || !i.r.volumes.Has(i.v.Spec.Name) {
-		return h, false
+		return i.plainHandover(), false
 	}
 	h = i.handoverTo(d.Current)
 	return h, len(h.Mounts) > 0
@@ -111,9 +165,11 @@ func (i *instance) handOver(h driver.Handover) {
 	} else if err != nil && len(h.Mounts) > 0 {
 		i.log.note("its files could not be moved to the volume: %v", err)
 		i.r.cfg.Logger.Error("move the files of an instance to its volume", "service", service, "err", err)
+	} else if err != nil && fate.Lost.Count > 0 {
+		i.log.note("its files could not be kept: %v", err)
 	}
 	if fate.Lost.Count > 0 {
-		i.log.note("warning: these files end with the instance: %s; %s", fate.Lost, i.v.Spec.remedy(fate.Lost))
+		i.log.note("warning: these files end with the instance: %s; %s", fate.Lost, i.v.Spec.lateRemedy(fate))
 		i.r.cfg.Logger.Warn("files end with their instance", "service", service, "files", fate.Lost.String())
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/storage"
 )
@@ -33,6 +34,14 @@ const (
 	opBornWithMounts = "born-with-mounts"
 	opRelease        = "release" // run the release step of a version without a volume
 	opStray          = "stray"   // say which files the instances of a service lose when a version replaces them
+
+	// Nodes with [capability.Volumes] also know these.
+	opPorts         = "ports" // name those of live sidecars that a version would use
+	opMeasureVolume = "measure-volume"
+	opSendVolume    = "send-volume"
+	opGiveVolume    = "give-volume" // move it to a host
+	opTakeVolume    = "take-volume" // fetch it from a host that gives it
+	opStartMoved    = "start-moved"
 )
 
 const (
@@ -47,6 +56,17 @@ type request struct {
 	After   int64    `json:"after,omitempty"`
 	Version *version `json:"version,omitempty"`
 	Lenient bool     `json:"lenient,omitempty"` // a failed trial is only a warning
+	NoTrial bool     `json:"no_trial,omitempty"`
+	Ports   []int    `json:"ports,omitempty"` // a trial needs them to be free
+
+	// These belong to a move.
+	Binding   int    `json:"binding,omitempty"` // that the request presumes
+	Host      *home  `json:"host,omitempty"`    // the other one
+	Actor     string `json:"actor,omitempty"`
+	Bytes     int64  `json:"bytes,omitempty"`
+	Departing bool   `json:"departing,omitempty"` // the volume is wanted for one
+
+	content io.Writer // takes the parts that follow replies
 }
 
 type reply struct {
@@ -62,6 +82,14 @@ type reply struct {
 	Untried  bool          `json:"untried,omitempty"` // a version with a release step has failed its trial
 	Probes   bool          `json:"probes,omitempty"`  // see [version.Probes]
 	Stray    driver.Fate   `json:"stray,omitzero"`
+	Ports    []int         `json:"ports,omitempty"`
+	Occupied bool          `json:"occupied,omitempty"` // there was no trial, because live sidecars have its ports
+	Binding  int           `json:"binding,omitempty"`  // the last one that a host knows which cannot wake a service
+
+	Usage  volume.Usage `json:"usage,omitzero"`
+	Room   int64        `json:"room,omitempty"`   // for a volume, in bytes
+	Part   int64        `json:"part,omitempty"`   // so many bytes follow the line
+	SHA256 string       `json:"sha256,omitempty"` // of all parts, once they are decompressed
 }
 
 // progress shows a line to whoever deploys. It is not called concurrently.
@@ -76,7 +104,7 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 	}
 	conn, err := r.cfg.Mesh.OpenStream(ctx, node, Stream)
 	if err != nil {
-		return reply{}, err
+		return reply{}, cmp.Or(context.Cause(ctx), err)
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
@@ -93,6 +121,10 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 			return a, errors.New(a.Error)
 		case a.Final:
 			return a, nil
+		case a.Part > 0 && q.content != nil:
+			if _, err := io.CopyN(q.content, lines, a.Part); err != nil {
+				return reply{}, fmt.Errorf("the connection ended: %w", cmp.Or(context.Cause(ctx), err))
+			}
 		case report != nil:
 			report(a.Progress)
 		}
@@ -133,6 +165,7 @@ func (r *Runtime) serve(conn net.Conn) {
 			cancel()
 		}
 	}
+	q.content = partWriter{lines}
 	a, err := r.answer(ctx, q, func(line string) { send(reply{Progress: line}) })
 	if a.Final = true; err != nil {
 		a.Error = err.Error()
@@ -140,17 +173,40 @@ func (r *Runtime) serve(conn net.Conn) {
 	send(a)
 }
 
+// partWriter sends each write as one part.
+type partWriter struct{ to *jsonline.Conn }
+
+func (w partWriter) Write(p []byte) (int, error) {
+	w.to.SetWriteDeadline(time.Now().Add(requestTime))
+	if err := jsonline.Send(w.to, reply{Part: int64(len(p))}); err != nil {
+		return 0, err
+	}
+	return w.to.Write(p)
+}
+
 func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply, error) {
 	switch {
 	case q.Op == opBuild && q.Version != nil:
-		return r.buildAndTry(ctx, *q.Version, q.Lenient, report)
+		return r.buildAndTry(ctx, q, report)
 	case q.Op == opRelease && q.Version != nil:
 		return reply{}, r.releaseWithoutVolume(ctx, q.Version, report)
 	case q.Op == opStray && q.Version != nil:
 		return r.host.strayReply(ctx, q.Version)
 	case q.Op == opWake:
-		id, err := r.host.wake(ctx, q.Service)
-		return reply{Instance: id}, err
+		return r.host.wakeReply(ctx, q.Service)
+	case q.Op == opPorts && q.Version != nil:
+		_, ports := r.host.rivalsOf(q.Version)
+		return reply{Ports: ports}, nil
+	case q.Op == opMeasureVolume && validService(q.Service):
+		return r.host.measureVolume(ctx, q.Service)
+	case q.Op == opSendVolume && validService(q.Service):
+		return r.host.sendVolume(ctx, q)
+	case q.Op == opGiveVolume && validService(q.Service) && q.Host != nil:
+		return reply{}, r.host.giveVolume(ctx, q, report)
+	case q.Op == opTakeVolume && validService(q.Service) && q.Host != nil:
+		return reply{}, r.host.takeVolume(ctx, q, report)
+	case q.Op == opStartMoved:
+		return r.host.startMoved(ctx, q.Service, q.Binding)
 	case q.Op == opCreateVolume && validService(q.Service):
 		return reply{}, cmp.Or(r.volumes.Create(q.Service), r.shareOffer(ctx))
 	case q.Op == opRemoveVolume && validService(q.Service):

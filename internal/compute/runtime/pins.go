@@ -1,9 +1,11 @@
 package runtime
 
 import (
+	"errors"
+
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/state/blob"
-	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -17,12 +19,12 @@ func (r *Runtime) Pins() ([]blob.Pin, error) { return pinsOf(r.table) }
 
 // ReadPins is Pins for a node that does not run.
 func ReadPins(store *storage.Store) ([]blob.Pin, error) {
-	table := record.Open[deployment](store, recordType)
+	table := openDeployments(store)
 	defer table.Close()
 	return pinsOf(table)
 }
 
-func pinsOf(table *record.Table[deployment]) (pins []blob.Pin, err error) {
+func pinsOf(table deploymentTable) (pins []blob.Pin, err error) {
 	records, err := table.All() // also those that only a newer release can run
 	for _, r := range records {
 		for _, v := range r.Value.versions() {
@@ -41,12 +43,13 @@ func pinsOf(table *record.Table[deployment]) (pins []blob.Pin, err error) {
 	return pins, err
 }
 
-// evictCode removes machine code that no version needs.
-func (r *Runtime) evictCode() error {
+// tidy removes old leftovers, and machine code that no version needs.
+func (r *Runtime) tidy() error {
+	expiry := volume.ExpireLeftovers(r.cfg.DataDir)
 	pins, err := r.Pins()
 	if err != nil {
 		return err
 	}
 	pinned := api.Map(pins, func(pin blob.Pin) blob.ID { return pin.ID })
-	return r.scratch.EvictCode(pinned, slowStartTime) // a younger module may be on trial
+	return errors.Join(expiry, r.scratch.EvictCode(pinned, slowStartTime)) // a younger module may be on trial
 }

@@ -24,6 +24,8 @@ type deployment struct {
 	Failure string `json:"failure,omitempty"` // of the last poll
 	// Home holds the service's volume. It outlasts a stop, and versions without a volume.
 	Home *home `json:"home,omitempty"`
+	// Binding counts the rebinds, moves and deletions of the volume. Only [Runtime.replace] sets it.
+	Binding int `json:"binding,omitempty"`
 	// NoDefaults says that a stopped service has written its volume as a process without [version.Defaults].
 	NoDefaults bool `json:"no_defaults,omitempty"`
 }
@@ -57,6 +59,10 @@ type version struct {
 	// ReleaseID is set if the plan's release step runs. Unlike ID, it stays when the volume moves.
 	ReleaseID string `json:"release_id,omitempty"`
 	Untried   bool   `json:"untried,omitempty"` // it has failed its trial, which has no release step
+	// OnVolume puts the working directory of a process with mounts on its volume.
+	OnVolume bool `json:"on_volume,omitempty"`
+	// FreeHost is the ID of a host on which the ports of the previous version's sidecars were free.
+	FreeHost string `json:"free_host,omitempty"`
 }
 
 // product is what a build adds to a version.
@@ -117,7 +123,7 @@ func (r *Runtime) deployment(service string) (deployment, error) {
 func (r *Runtime) recordOf(service string) (deployment, error) {
 	record, err := r.table.Get(service)
 	if err == nil && !usable(record) {
-		return deployment{Home: record.Value.Home, NoDefaults: record.Value.NoDefaults}, nil
+		return deployment{Home: record.Value.Home, Binding: record.Value.Binding, NoDefaults: record.Value.NoDefaults}, nil
 	}
 	return record.Value, err
 }
@@ -134,14 +140,18 @@ func (r *Runtime) replace(service string, old, next deployment, note record.Note
 	r.recording.Lock()
 	defer r.recording.Unlock()
 	now, err := r.table.Get(service)
+	next.Binding = now.Value.Binding
+	if old.Home != nil && !sameHome(old.Home, next.Home) {
+		next.Binding++
+	}
 	switch {
 	case err != nil:
 	case usable(now) && now.Value.id() != old.id(), !usable(now) && old.Current != nil, !sameHome(now.Value.Home, old.Home):
 		err = errOvertaken
-	case next.Current == nil && next.Home == nil:
+	case next.Current == nil && next.Home == nil && next.Binding == 0:
 		err = r.table.DeleteNoted(r.ctx, service, note)
 	default:
-		err = r.table.PutNoted(r.ctx, service, next, note)
+		err = r.table.Replace(r.ctx, now, next, note)
 	}
 	if err == nil {
 		_, err = r.reserve()

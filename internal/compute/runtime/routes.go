@@ -20,7 +20,7 @@ func (r *Runtime) Routes() []route.Route {
 	const all, one = route.V1 + "deployments", route.V1 + "deployments/{service}"
 	events := route.Media(eventsType)
 	confirm := route.String("confirm", "true accepts that the first use of newer settings shuts out older releases.")
-	return append(r.volumeRoutes(), []route.Route{{
+	return append(volumeAPI{r}.routes(), []route.Route{{
 		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
 		Permission: route.Read, Handler: route.Returns(r.list),
 		Query: []route.Param{route.String("stopped", "true adds stopped services whose instances are still draining.")},
@@ -34,7 +34,7 @@ func (r *Runtime) Routes() []route.Route {
 			route.String("derived_name", "true refuses to replace a service that has another source."),
 		},
 	}, {
-		Method: http.MethodDelete, Path: one, Summary: "Stops a deployed service.",
+		Method: http.MethodDelete, Path: one, Summary: "Stops a deployed service. If it has a volume, this waits for the end of its program.",
 		Permission: route.Admin, Handler: route.NoContent(r.stop),
 		Query: []route.Param{route.String("now", "true ends its instances without draining, and waits for that.")},
 	}, {
@@ -63,16 +63,27 @@ const eventsType = "application/x-ndjson"
 
 // stream responds with the progress and the result of a change.
 func (r *Runtime) stream(c route.Call, change func(context.Context, progress) (*version, error)) error {
+	return streamEvents(c, func(ctx context.Context, report progress) (api.DeployEvent, error) {
+		v, err := change(ctx, report)
+		if err != nil {
+			return api.DeployEvent{}, err
+		}
+		return api.DeployEvent{Service: v.Spec.Name, Version: v.ID, Hosts: v.Spec.Hosts}, nil
+	})
+}
+
+// streamEvents is [Runtime.stream] for a change that makes the last event itself.
+func streamEvents(c route.Call, change func(context.Context, progress) (api.DeployEvent, error)) error {
 	c.NoStore()
 	c.W.Header().Set("Content-Type", eventsType)
 	send := func(e api.DeployEvent) { // a client that has left ends the context
 		json.NewEncoder(c.W).Encode(e)
 		http.NewResponseController(c.W).Flush()
 	}
-	if v, err := change(c.Context(), func(line string) { send(api.DeployEvent{Progress: line}) }); err != nil {
+	if last, err := change(c.Context(), func(line string) { send(api.DeployEvent{Progress: line}) }); err != nil {
 		send(failureEvent(err))
 	} else {
-		send(api.DeployEvent{Service: v.Spec.Name, Version: v.ID, Hosts: v.Spec.Hosts})
+		send(last)
 	}
 	return nil
 }
@@ -167,6 +178,7 @@ func (r *Runtime) rollback(c route.Call) error {
 	action := i18n.Format("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
 	note := record.Note{Author: c.Principal().Actor(), Message: action}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) {
+		reportChanges(d.Current, d.Previous, report)
 		warnOfDroppedMounts(d.Current, d.Previous, report)
 		_ = r.warnOfLoss(ctx, d, d.Previous, report) // a rollback never asks
 		return d.Previous, r.rollOut(ctx, d, deployment{Current: d.Previous, Previous: d.Current, Seen: d.Seen, Home: d.Home}, note, report)

@@ -28,7 +28,6 @@ import (
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
-	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -80,9 +79,11 @@ type Registry interface {
 
 // Runtime is the runtime of one node.
 type Runtime struct {
+	Volumes *VolumeReport
+
 	cfg       Config
 	self      storage.NodeID
-	table     *record.Table[deployment]
+	table     deploymentTable
 	facts     *fact.Table[hostEntry]
 	host      *host
 	volumes   volume.Folder
@@ -125,6 +126,9 @@ func Open(cfg Config) (*Runtime, error) {
 	if err := r.volumes.FinishRestore(); err != nil {
 		cfg.Logger.Error("finish the restore", "err", err)
 	}
+	if err := r.volumes.RemoveUnfinished(); err != nil {
+		cfg.Logger.Warn("remove unfinished copies of volumes", "err", err)
+	}
 	r.tasks = task.NewGroup(context.Background())
 	r.ctx = r.tasks.Context()
 	r.facts = fact.Open[hostEntry](cfg.Facts)
@@ -132,7 +136,8 @@ func Open(cfg Config) (*Runtime, error) {
 	if cfg.LogServices {
 		r.logs.copy = newLogCopy(cfg.Logger)
 	}
-	r.table, r.host = record.Open[deployment](cfg.Store, recordType), newHost(r)
+	r.table, r.host = openDeployments(cfg.Store), newHost(r)
+	r.Volumes = &VolumeReport{r: r}
 	if _, err := r.reserve(); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
@@ -203,6 +208,7 @@ func (r *Runtime) follow(ctx context.Context) {
 			if fresh, err := r.reserve(); err == nil {
 				all, tidied = fresh, time.Time{}
 				r.gate.shutOutOlder(all)
+				r.host.affirmBindings()
 			} else {
 				r.cfg.Logger.Error("read the deployments", "err", err)
 				task.Sleep(ctx, tidyEvery)
@@ -219,7 +225,7 @@ func (r *Runtime) follow(ctx context.Context) {
 		r.troubles.expire(all)
 		polls.poll(r, all, hosts)
 		calls.call(r, all, hosts)
-		if time.Since(tidied) >= tidyEvery && r.background("tidy", r.evictCode) {
+		if time.Since(tidied) >= tidyEvery && r.background("tidy", r.tidy) {
 			tidied = time.Now()
 		}
 	}

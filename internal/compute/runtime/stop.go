@@ -30,10 +30,31 @@ func (r *Runtime) stop(c route.Call) error {
 	} else if now && d.Current == nil && len(r.hosts().instancesOf(service)) > 0 { // it is draining
 		err = nil
 	}
-	if err != nil || !now {
-		return err
+	if err == nil && now {
+		err = r.endEverywhere(c.Context(), service)
 	}
-	return r.endEverywhere(c.Context(), service)
+	if err == nil && d.usesVolume() {
+		c.Warn(awaitLastWrite(c.Context(), r, d.Current)...)
+	}
+	return err
+}
+
+// awaitLastWrite returns when the program of a stopped version has ended, so that its volume can be copied, or else
+// with a warning. It reads the facts of the host, which every release shares.
+func awaitLastWrite(ctx context.Context, r *Runtime, v *version) (warnings []string) {
+	limit := 3*v.Spec.grace() + time.Minute // for its calls, itself and its sidecars
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	for {
+		switch h := r.hosts()[v.Home.Node.String()]; {
+		case h == nil:
+			return []string{v.Home.Name + " has the volume, and is away; the program may go on writing there until that host hears of this"}
+		case len(h.instances[v.Spec.Name]) == 0:
+			return nil
+		case h.DiskFull, !task.Sleep(ctx, 20*time.Millisecond):
+			return []string{"the program may still write to its volume on " + h.name + "; see: erwik ps"}
+		}
+	}
 }
 
 // endEverywhere has the reachable hosts end the instances of a stopped service.

@@ -54,6 +54,14 @@ func (s *spec) remedy(files stray.Report) string {
 	return clip(strings.Join(ways, "; "), maxLogLine)
 }
 
+// lateRemedy is remedy for the files of an instance that ends.
+func (s *spec) lateRemedy(fate driver.Fate) string {
+	if fate.Kept {
+		return "its host keeps them for a day; " + s.remedy(fate.Lost)
+	}
+	return s.remedy(fate.Lost)
+}
+
 func (s *spec) outside() string {
 	if s.Volume {
 		return "outside its volume"
@@ -137,9 +145,17 @@ func reportFate(fate driver.Fate, host string, old, next *version, report progre
 		report.printf("warning: the volume has %s already; what the instance on %s has written there is set aside in volumes/%s/%s",
 			words.List(fate.Aside), host, next.Spec.Name, volume.AsideName)
 	}
+	aside := "volumes/" + next.Spec.Name + "/" + volume.AsideName
+	if len(fate.Restored) > 0 {
+		report.printf("what an earlier instance on %s has written to %s moves to the volume; what the last start has made there is set aside in %s",
+			host, words.List(fate.Restored), aside)
+	}
+	if len(fate.Displaced) > 0 {
+		report.printf("note: what earlier instances on %s have written to %s is set aside in %s", host, words.List(fate.Displaced), aside)
+	}
 	if fate.Lost.Count > 0 {
 		report.printf("warning: this ends what the instance on %s has written %s: %s; %s",
-			host, old.Spec.outside(), clip(fate.Lost.String(), maxLogLine), next.Spec.remedy(fate.Lost))
+			host, old.Spec.outside(), clip(fate.Lost.String(), maxLogLine), next.Spec.lateRemedy(fate))
 	}
 }
 

@@ -25,30 +25,37 @@ const (
 	volumeSpare   = "spare"
 )
 
-func (r *Runtime) volumeRoutes() []route.Route {
+// volumeAPI serves the routes of volumes.
+type volumeAPI struct{ r *Runtime }
+
+func (v volumeAPI) routes() []route.Route {
 	const one = route.V1 + "volumes/{service}"
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "volumes", Summary: "Lists the volumes of services.",
-		Permission: route.Admin, Handler: route.Returns(r.listVolumes),
+		Permission: route.Admin, Handler: route.Returns(v.list),
 	}, {
 		Method: http.MethodPut, Path: one, Summary: "Binds a service to the copy of its volume that a host has.",
-		Permission: route.Admin, Handler: route.JSON(r.rebind),
+		Permission: route.Admin, Handler: route.JSON(v.rebind),
+	}, {
+		Method: http.MethodPost, Path: one + "/move", Summary: "Moves a volume and its service to a host, and streams the progress as lines of JSON.",
+		Permission: route.Admin, Handler: route.Handler{Serve: v.move, Request: route.Of[api.VolumeHost](), Response: route.Media(eventsType)},
+		Query: []route.Param{route.String("confirm", "true accepts that a spare on that host is deleted, and that links move without their targets.")},
 	}, {
 		Method: http.MethodDelete, Path: one, Summary: "Deletes a volume that its service does not use.",
-		Permission: route.Admin, Handler: route.NoContent(r.deleteVolume),
+		Permission: route.Admin, Handler: route.NoContent(v.delete),
 		Query: []route.Param{route.String("node", "The name or ID of a host with a spare directory, which is deleted instead.")},
 	}}
 }
 
-func (r *Runtime) listVolumes(c route.Call) (api.List[api.Volume], error) {
+func (v volumeAPI) list(c route.Call) (api.List[api.Volume], error) {
 	c.NoStore()
-	all, err := r.allVolumes(r.hosts())
+	all, err := allVolumes(v.r.table, v.r.hosts())
 	return api.ListOf(all, ""), err
 }
 
 // allVolumes returns those that services are bound to, and the spare directories of the reachable hosts.
-func (r *Runtime) allVolumes(hosts hostViews) (all []api.Volume, err error) {
-	records, err := r.table.All()
+func allVolumes(table deploymentTable, hosts hostViews) (all []api.Volume, err error) {
+	records, err := table.All()
 	bound := make(map[string]string)
 	for _, record := range records {
 		d := record.Value
@@ -61,7 +68,7 @@ func (r *Runtime) allVolumes(hosts hostViews) (all []api.Volume, err error) {
 			v.State = volumeAway
 		case !slices.Contains(h.Volumes, v.Service):
 			v.State = volumeMissing
-		case d.Current != nil && d.Current.Home != nil:
+		case d.usesVolume():
 			v.State = volumeUsed
 		}
 		all, bound[v.Service] = append(all, v), v.NodeID
@@ -79,14 +86,19 @@ func (r *Runtime) allVolumes(hosts hostViews) (all []api.Volume, err error) {
 	return all, err
 }
 
-// holder returns the host that a name or the beginning of an ID means, if that has a directory of a service.
-func (hosts hostViews) holder(service, node string) (*hostView, error) {
-	var found []*hostView
+// named returns the hosts that a name or the beginning of an ID means.
+func (hosts hostViews) named(node string) (found []*hostView) {
 	for id, h := range hosts {
-		if (h.name == node || len(node) >= 6 && strings.HasPrefix(id, node)) && slices.Contains(h.Volumes, service) {
+		if h.name == node || len(node) >= 6 && strings.HasPrefix(id, node) {
 			found = append(found, h)
 		}
 	}
+	return found
+}
+
+// holder returns the named host that has a directory of a service.
+func (hosts hostViews) holder(service, node string) (*hostView, error) {
+	found := slices.DeleteFunc(hosts.named(node), func(h *hostView) bool { return !slices.Contains(h.Volumes, service) })
 	switch len(found) {
 	case 0:
 		return nil, route.Refuse(http.StatusNotFound, "no_volume", "see: erwik volume ls",
@@ -94,7 +106,11 @@ func (hosts hostViews) holder(service, node string) (*hostView, error) {
 	case 1:
 		return found[0], nil
 	}
-	return nil, route.Refuse(http.StatusConflict, "ambiguous", "use the ID from: erwik volume ls", "several hosts are named %.70q", node)
+	return nil, errAmbiguousHost(node)
+}
+
+func errAmbiguousHost(node string) error {
+	return route.Refuse(http.StatusConflict, "ambiguous", "use the ID from: erwik volume ls", "several hosts are named %.70q", node)
 }
 
 func errNoVolume(service string) error {
@@ -111,7 +127,8 @@ func (v *version) at(h *home) *version {
 	return &moved
 }
 
-func (r *Runtime) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
+func (v volumeAPI) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
+	r := v.r
 	service, hosts := c.Var("service"), r.hosts()
 	d, err := r.recordOf(service)
 	if err != nil || d.Home == nil {
@@ -125,11 +142,9 @@ func (r *Runtime) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
 	if err != nil {
 		return api.Volume{}, err
 	}
-	next := d
-	next.Home = &home{h.id, h.name}
-	next.Current, next.Previous = d.Current.at(next.Home), d.Previous.at(next.Home)
+	next := d.at(&home{Node: h.id, Name: h.name})
 	bound := api.Volume{Service: service, Node: h.name, NodeID: h.id.String(), State: volumeKept}
-	used := d.Current != nil && d.Current.Home != nil
+	used := d.usesVolume()
 	if used {
 		bound.State = volumeUsed
 	}
@@ -138,7 +153,7 @@ func (r *Runtime) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
 	case old == h:
 		return bound, nil
 	case used && old != nil && slices.Contains(old.Volumes, service):
-		return bound, route.Refuse(http.StatusConflict, "in_use", "stop the service, copy its directory, rebind it, and deploy it again",
+		return bound, route.Refuse(http.StatusConflict, "in_use", "use erwik volume move; to go back to the copy, stop the service first",
 			"%s is reachable, and a copy would lack what the service writes there", old.name)
 	case used && h.misfit(next.Current) != "":
 		return bound, route.Refuse(http.StatusConflict, "misfit", "choose another host", "%s: %s", h.name, h.misfit(next.Current))
@@ -147,7 +162,8 @@ func (r *Runtime) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
 	return bound, r.replace(service, d, next, note)
 }
 
-func (r *Runtime) deleteVolume(c route.Call) error {
+func (v volumeAPI) delete(c route.Call) error {
+	r := v.r
 	service, hosts := c.Var("service"), r.hosts()
 	d, err := r.recordOf(service)
 	if err != nil {
@@ -165,7 +181,7 @@ func (r *Runtime) deleteVolume(c route.Call) error {
 	if d.Home == nil {
 		return errNoVolume(service)
 	}
-	if d.Current != nil && d.Current.Home != nil {
+	if d.usesVolume() {
 		return route.Refuse(http.StatusConflict, "in_use", "first: erwik stop "+service, "the service %s uses its volume", service)
 	}
 	if h := hosts[d.Home.Node.String()]; h != nil { // otherwise the directory is a spare when the host returns
@@ -186,24 +202,4 @@ func (r *Runtime) removeAt(ctx context.Context, h *hostView, service string) err
 		return route.Refuse(http.StatusBadGateway, "not_removed", "try again", "%s has not deleted the volume: %v", h.name, err)
 	}
 	return nil
-}
-
-// volumeFindings reports the volumes that are lost, or that no service is bound to.
-func (r *Runtime) volumeFindings(hosts hostViews) (all []api.Finding) {
-	volumes, _ := r.allVolumes(hosts) // Findings has the error
-	for _, v := range volumes {
-		f := api.Finding{About: "service " + v.Service}
-		switch v.State {
-		case volumeMissing:
-			f.Level, f.Text = api.LevelAct, "its volume is missing on "+v.Node
-			f.Do = fmt.Sprintf("copy volumes/%s there from a restored backup.  To start empty:  erwik stop %[1]s;  erwik volume rm %[1]s", v.Service)
-		case volumeSpare:
-			f.Level, f.Text = api.LevelNote, v.Node+" has a directory of it that it is not bound to"
-			f.Do = fmt.Sprintf("erwik volume rm %s %s,  or, once the service is stopped or its host is away,  erwik volume rebind %[1]s %[2]s", v.Service, v.Node)
-		default:
-			continue
-		}
-		all = append(all, f)
-	}
-	return all
 }

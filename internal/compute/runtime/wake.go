@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -28,7 +29,7 @@ func (r *Runtime) wake(ctx context.Context, service string) (node storage.NodeID
 		return node, "", err
 	}
 	select {
-	case result := <-r.waking.DoChan(service, func() (any, error) { return r.wakeAnywhere(d.Current) }):
+	case result := <-r.waking.DoChan(service, func() (any, error) { return r.wakeAnywhere(d, r.hosts()) }):
 		found := result.Val.(woken)
 		return found.node, found.id, result.Err
 	case <-ctx.Done():
@@ -37,10 +38,10 @@ func (r *Runtime) wake(ctx context.Context, service string) (node storage.NodeID
 }
 
 // wakeAnywhere asks the hosts in an order on which gateways agree, so that they start only one instance.
-func (r *Runtime) wakeAnywhere(v *version) (woken, error) {
+func (r *Runtime) wakeAnywhere(d deployment, hosts hostViews) (woken, error) {
 	ctx, cancel := context.WithTimeoutCause(r.ctx, startTime, errors.New("the instance is still starting"))
 	defer cancel()
-	hosts := r.hosts()
+	v := d.Current
 	ranked := r.rank(hosts, v)
 	readiness := func(h placement.Host) int {
 		return slices.Index([]bool{h.Running || h.Outdated, h.Starting, h.Obstacle == "", true}, true)
@@ -53,10 +54,36 @@ func (r *Runtime) wakeAnywhere(v *version) (woken, error) {
 			if err == nil {
 				return woken{h.id, a.Instance}, nil
 			}
+			if moved, found := awaitMove(ctx, r, d, a.Binding); found {
+				hosts = r.hosts()
+				maps.DeleteFunc(hosts, func(_ string, h *hostView) bool { return !moved.isBoundTo(h.id) })
+				return r.wakeAnywhere(moved, hosts)
+			}
 			failure = cmp.Or(failure, fmt.Errorf("%s: %w", h.name, err))
 		}
 	}
 	return woken{}, cmp.Or(failure, errors.New(hosts.obstacles(v)))
+}
+
+// awaitMove returns the deployment with a later binding that a host has named, so that waiting calls follow a volume.
+func awaitMove(ctx context.Context, r *Runtime, known deployment, binding int) (moved deployment, found bool) {
+	if binding <= known.Binding {
+		return moved, false
+	}
+	found = r.awaitRecord(ctx, known.Current.Spec.Name, func(d deployment) bool {
+		moved = d
+		return d.Binding >= binding
+	})
+	return moved, found && moved.usesVolume()
+}
+
+func (h *host) wakeReply(ctx context.Context, service string) (reply, error) {
+	id, err := h.wake(ctx, service)
+	if err == nil {
+		return reply{Instance: id}, nil
+	}
+	d, _ := h.r.recordOf(service) // the first error is the better one
+	return reply{Binding: d.Binding}, err
 }
 
 // wake returns the ID of a healthy instance on this node.

@@ -29,6 +29,7 @@ type Plan struct {
 	Every    time.Duration // at least a second
 	Keep     int           // at least 1
 	Messages bool          // they include kept messages
+	Volumes  bool          // and the volumes of other hosts
 }
 
 // Config configures a [Schedule].

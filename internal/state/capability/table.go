@@ -17,6 +17,7 @@ const (
 
 	EraseChoices = "erase-choices" // it widens no erasure that leaves matches out, and obeys cancellations
 	H2C          = "h2c"           // it speaks HTTP/2 to the deployed services that ask for it
+	Volumes      = "volumes"       // it knows a working directory in a volume, and the mounts in that
 )
 
 // row says what the activation of a capability means.
@@ -41,7 +42,7 @@ func rowOf(capability string) row {
 		return row{"0.5.0", (*storage.Store).MarkErased, "these nodes have not announced that they can erase: %s"}
 	case Together:
 		return row{"0.5.0", (*storage.Store).MarkSessions, "these nodes have not announced that people can write together there: %s"}
-	case H2C, EraseChoices:
+	case H2C, Volumes, EraseChoices:
 		return row{"0.6.0", storage.MarkChoices, lackedBy}
 	default: // Sharing
 		return row{"0.3.0", nil, lackedBy}

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/wiki/server"
 )
 
 // This file makes one backup from all parts, and restores it. backups.go has the schedule.
@@ -30,10 +31,9 @@ type backupPlan struct {
 	earlierPins []blob.Pin // from before the moment of the backup
 }
 
-// writeBackup writes a backup, with kept messages if they are wanted.
-func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) error {
-	plan := &backupPlan{messages: messages}
-	plan.volumes = runtime.VolumeCopies{DataDir: n.cfg.Data, Store: n.store, Runtime: n.runtime}
+func (n *Node) writeBackup(ctx context.Context, w io.Writer, o server.BackupOptions) error {
+	plan := &backupPlan{messages: o.Messages}
+	plan.volumes = runtime.VolumeCopies{DataDir: n.cfg.Data, Store: n.store, Runtime: n.runtime, Fetch: o.Volumes}
 	defer plan.volumes.Close()
 	plan.Name = n.cfg.Name
 	plan.earlierPins, _ = n.blobs.Pins() // the part meets an error again
@@ -49,7 +49,7 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) erro
 	if loss := n.store.Losses().Now(); loss.Commits > 0 {
 		plan.Lacks = append(plan.Lacks, storage.BackupItem{Kind: "part", Count: 1, Names: []string{"lost saves"}, Why: "the node is damaged; see erwik doctor"})
 	}
-	return n.store.BackupWith(ctx, w, func(ctx context.Context) (storage.Supplement, error) {
+	err := n.store.BackupWith(ctx, w, func(ctx context.Context) (storage.Supplement, error) {
 		for _, p := range n.parts() {
 			if p.backup == nil {
 				continue
@@ -60,6 +60,13 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, messages bool) erro
 		}
 		return plan.Supplement, ctx.Err()
 	})
+	if err != nil {
+		return err
+	}
+	if err := plan.volumes.NoteWritten(); err != nil {
+		n.log.Warn("note the backup of volumes", "err", err)
+	}
+	return nil
 }
 
 func storedName(store *storage.Store) (string, error) {
@@ -79,7 +86,7 @@ func (n *Node) noteName() error {
 }
 
 // BackupStopped writes the backup of a node that does not run. store is that of the data directory dir.
-func BackupStopped(ctx context.Context, store *storage.Store, dir string, w io.Writer, messages bool) (err error) {
+func BackupStopped(ctx context.Context, store *storage.Store, dir string, w io.Writer, o server.BackupOptions) (err error) {
 	n := &Node{cfg: Config{Data: dir}, store: store}
 	if n.cfg.Name, err = storedName(n.store); err != nil {
 		return err
@@ -90,7 +97,7 @@ func BackupStopped(ctx context.Context, store *storage.Store, dir string, w io.W
 	}
 	n.buckets = kv.Open(store, n.blobs, nil)
 	n.blobs.PinnedBy(versions, n.buckets.PinChanges)
-	err = n.writeBackup(ctx, w, messages)
+	err = n.writeBackup(ctx, w, o)
 	return errors.Join(err, n.buckets.Close())
 }
 
@@ -119,6 +126,19 @@ func MayHaveUsers(b storage.Backup) bool { return b.Inventory == nil || lists(b,
 
 // ListsRules reports whether a backup says that it has access rules. Those of release 0.4.0 and earlier never do.
 func ListsRules(b storage.Backup) bool { return lists(b, directory.RuleBackupKind) }
+
+// VolumesIn returns the services whose volumes a backup holds.
+func VolumesIn(b storage.Backup) (services []string) {
+	if b.Inventory == nil {
+		return nil
+	}
+	for _, item := range b.Inventory.Holds {
+		if item.Kind == runtime.BackupKind {
+			services = append(services, item.Names...)
+		}
+	}
+	return services
+}
 
 func lists(b storage.Backup, kind string) bool {
 	return b.Inventory != nil && slices.ContainsFunc(b.Inventory.Holds, func(item storage.BackupItem) bool { return item.Kind == kind })

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/server"
 )
 
 const maxBackups = 10_000
@@ -39,7 +40,9 @@ func (n *Node) startBackups() error {
 		Copying: func() bool { return n.member.Copying() != nil || n.access.Directory.Waiting() || n.restore.lasts() },
 		Lost:    func() bool { return n.store.Stats().Regressed }, Memory: backupMemory{n.store},
 		Empty: func() bool { return n.store.Stats().Commits == 0 },
-		Write: func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, n.cfg.Backups.Messages) },
+		Write: func(ctx context.Context, w io.Writer) error {
+			return n.writeBackup(ctx, w, server.BackupOptions{Messages: n.cfg.Backups.Messages, Volumes: n.cfg.Backups.Volumes})
+		},
 		Verify: func(r io.Reader) (int, error) {
 			about, err := storage.CheckBackup(r)
 			return about.Incomplete, err

@@ -15,6 +15,7 @@ func supported() []string {
 		"records", capability.Access, runtimeCapability, capability.Sharing, kvCapability, clock.Capability,
 		directory.EpochCapability, capability.Logins, capability.Apps, vouchersCapability, quorum.QuietCapability,
 		capability.Mounts, capability.Erase, capability.Together, cluster.PipelineCapability, capability.EraseChoices,
+		capability.Volumes,
 		capability.H2C,
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/operate/carry/medium"
+	"github.com/erwik/erwik/wiki/server"
 )
 
 func TestMistreatedSticksCostOnlyTime(t *testing.T) {
@@ -167,7 +168,7 @@ func TestStatesAreRelayed(t *testing.T) {
 
 func (c caller) backup() string {
 	var file bytes.Buffer
-	if err := c.node.writeBackup(c.t.Context(), &file, false); err != nil {
+	if err := c.node.writeBackup(c.t.Context(), &file, server.BackupOptions{}); err != nil {
 		c.t.Fatal(err)
 	}
 	return file.String()

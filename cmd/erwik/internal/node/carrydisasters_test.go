@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/erwik/erwik/wiki/server"
 )
 
 // This file has the disasters of [TestCarriedDrill]. Each gets a place as its victim.
@@ -121,7 +123,7 @@ func (d *carriedDrill) harmDisk(p *carriedPlace) {
 	d.harm(filepath.Join(cfg.Data, entry), filepath.Join(earlier, entry))
 	p.caller = startAsOperator(d.t, cfg)
 	d.snoop(p)
-	_ = p.node.writeBackup(d.t.Context(), io.Discard, false) // the nightly backup meets the damage, if the start has not
+	_ = p.node.writeBackup(d.t.Context(), io.Discard, server.BackupOptions{}) // the nightly backup meets the damage, if the start has not
 	d.restartIfDamaged(p)
 	if missing := d.missing(p); len(missing) > lacked && len(p.urgent()) == 0 {
 		d.t.Fatalf("all is well at %s, which lacks %s", p, missing)

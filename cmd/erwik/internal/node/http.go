@@ -97,7 +97,7 @@ func (n *Node) mountWiki() error {
 	return n.wiki.Mount(server.Config{
 		Routes: n.routes(), Intercept: n.accessWeb.KeepingLogins(intercept), LoginPage: n.accessWeb.LoginPage,
 		Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
-		Git:      n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
+		Git:      n.gitStatus, Folders: n.folderStatus, BackupWith: n.writeBackup, Sources: []metrics.Source{n.samples},
 		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
 		Order: n.arrangement.order.Current, Created: n.team.watches.WatchCreated,
 	})

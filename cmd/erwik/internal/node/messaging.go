@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
@@ -161,7 +162,10 @@ func (g guestMessaging) CallLater(w http.ResponseWriter, r *http.Request, caller
 	return g.broker.CallLater(w, r, caller, call)
 }
 
-func (n *Node) forgetWarning(node storage.NodeID) string { return broker.ForgetWarning(n.store, node) }
+func (n *Node) forgetWarning(node storage.NodeID) string {
+	warnings := []string{n.runtime.Volumes.ForgetWarning(node), broker.ForgetWarning(n.store, node)}
+	return strings.Join(slices.DeleteFunc(warnings, func(text string) bool { return text == "" }), ". Also, ")
+}
 
 // startBroker admits clients, and feeds wiki.changed.
 func (n *Node) startBroker() error {

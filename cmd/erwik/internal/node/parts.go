@@ -110,6 +110,7 @@ func (n *Node) parts() []part {
 		}, {
 			name:      "services",
 			entries:   []string{"runtime", volume.FolderName},
+			check:     func(ctx context.Context) { n.runtime.Volumes.Check(ctx) },
 			findings:  func() []api.Finding { return append(n.runtime.Findings(), volume.In(n.cfg.Data).Findings()...) },
 			backup:    func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
 			noContent: ofPrograms,

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/server"
 )
 
 func claimedEntries(n *Node) (all []string) {
@@ -136,7 +137,7 @@ func TestCopyKeepsRecentCharges(t *testing.T) {
 	ann.want(200, "GET", "/-/call/paid/", "")
 	operator.await("credit/balance?account=ann", `"balance":7`)
 	var backup bytes.Buffer
-	if err := operator.node.writeBackup(t.Context(), &backup, false); err != nil {
+	if err := operator.node.writeBackup(t.Context(), &backup, server.BackupOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	restored(t, operator, backup.String(), RestoreOptions{AsNew: true}).want(200, "GET", "credit/balance?account=ann", "", `"balance":7`)
@@ -150,7 +151,7 @@ func TestRestoreEndsTokensOnAllNodes(t *testing.T) {
 		early := operator.addUser("ann", api.RoleAdmin)
 		other.await("users", `"ann"`)
 		var backup bytes.Buffer
-		if err := operator.node.writeBackup(t.Context(), &backup, false); err != nil {
+		if err := operator.node.writeBackup(t.Context(), &backup, server.BackupOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		if about, err := storage.CheckBackup(bytes.NewReader(backup.Bytes())); err != nil || !MayHaveUsers(about) {

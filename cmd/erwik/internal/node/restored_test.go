@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/wiki/server"
 )
 
 // restoreCutOff stops a node, and returns the settings of its restored backup, which is told to join another node, but cannot dial.
@@ -32,7 +33,7 @@ func stop(t *testing.T, n *Node) {
 
 func backupOf(c caller) string {
 	var backup strings.Builder
-	if err := c.node.writeBackup(c.t.Context(), &backup, false); err != nil {
+	if err := c.node.writeBackup(c.t.Context(), &backup, server.BackupOptions{}); err != nil {
 		c.t.Fatal(err)
 	}
 	return backup.String()

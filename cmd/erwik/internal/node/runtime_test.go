@@ -46,5 +46,6 @@ func (c *contract) volumes() {
 	}
 	c.do(200, "GET", "volumes", "")
 	c.do(200, "PUT", "volumes/stopped", fmt.Sprintf(`{"node": %q}`, c.node.store.Node()))
+	c.do(200, "POST", "volumes/stopped/move", fmt.Sprintf(`{"node": %q}`, c.node.store.Node()))
 	c.do(204, "DELETE", "volumes/stopped", "")
 }
