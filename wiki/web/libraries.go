@@ -20,6 +20,13 @@ var libraries embed.FS
 // style sheet names the font, and mermaid.json the parts.
 var libraryNames = []string{"mermaid.js", "mermaid.json", "temml.min.js", "mhchem.min.js", "texvc.js", "Temml-Local.css", "Temml.woff2", "visual.js", "together.js"}
 
+// HasLibraries reports whether the binary was built with the visual editor, diagrams and formulas. It has all, or none.
+func HasLibraries() bool {
+	w := Writer{addresses: map[string]string{}}
+	w.addLibraries()
+	return len(w.addresses) > 0
+}
+
 // addLibraries gives addresses to the libraries that the binary has. They stay in it, compressed.
 func (w *Writer) addLibraries() {
 	names := slices.Clone(libraryNames)

@@ -6,13 +6,7 @@ import (
 )
 
 // BinaryFindings says what this binary lacks if it was built without the libraries from npm, as by go install.
-func BinaryFindings() []api.Finding {
-	writer, err := web.New("")
-	if err != nil { // then no node starts
-		return nil
-	}
-	return libraryFindings(writer.Asset("visual.js") != "") // a binary offers all of its libraries, or none
-}
+func BinaryFindings() []api.Finding { return libraryFindings(web.HasLibraries()) }
 
 func libraryFindings(present bool) []api.Finding {
 	if present {
