@@ -119,3 +119,13 @@ func TestBrowserAsksAboutAPosition(t *testing.T) {
 		}
 	}
 }
+
+// TestBrowserGivesBasesAHeight: WebKit draws no script whose base has none. The lane engines looks at its pixels.
+func TestBrowserGivesBasesAHeight(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
+	n.MustPut("Water", `H$_2$O, m$^2$, ${}^{14}_6C$, $\ce{CO2}$, $\,_2$, $\smash{x}_2$, $\underset{2}{}$`)
+	b.visit(n, "/Water", "Water")
+	b.await(`[...document.querySelectorAll(":is(msub, msup, msubsup, munder) > :first-child")]
+		.filter((base) => base.getBoundingClientRect().height > 0).length === 7`)
+}

@@ -77,6 +77,7 @@ func TestMarkdown(t *testing.T) {
 		{"characters", "File &gt; Save, a &lt; b, &lt;b&gt;, R&amp;D, 2*3, [1], #tag C# 100%% a==b", "File > Save, a < b, \\<b>, R&D, 2\\*3, \\[1], \\#tag C# 100\\%% a\\==b"},
 		{"begins of lines", "<p>&gt; a</p><p>1. b</p><p># c</p><p>- d</p><p>---</p>", "\\> a\n\n1\\. b\n\n\\# c\n\n\\- d\n\n\\---"},
 		{"no text", "<meta charset=utf-8><style>p{}</style><script>a<b</script><svg><title>t</title></svg><!-- c -->", ""},
+		{"WebKit", `<p>at<span class="Apple-converted-space">&nbsp;</span><b>4&nbsp;bar</b></p>`, "at **4\u00a0bar**"},
 		{"Word", "<html xmlns:o='x'><body><!--StartFragment--><p class=MsoNormal>a<o:p></o:p></p><p>b<o:p>&nbsp;</o:p></p><!--EndFragment--></body></html>", "a\n\nb"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

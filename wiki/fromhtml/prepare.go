@@ -55,6 +55,7 @@ func (d *Document) prepareElement(n *html.Node, names Names) {
 	case atom.Img:
 		d.picture(n, names)
 	case atom.Span, atom.Font:
+		restoreSpace(n)
 		unwrap(n)
 	case atom.Rp:
 		n.Parent.RemoveChild(n)
@@ -88,6 +89,16 @@ func (d *Document) prepareElement(n *html.Node, names Names) {
 		d.prepareTable(n)
 	case atom.Div:
 		callout(n)
+	}
+}
+
+// restoreSpace undoes how WebKit copies an ordinary space beside a link or bold words: as a no-break space.
+func restoreSpace(n *html.Node) {
+	if !hasClass(n, "Apple-converted-space") {
+		return
+	}
+	for child := range n.ChildNodes() {
+		child.Data = strings.ReplaceAll(child.Data, "\u00a0", " ")
 	}
 }
 

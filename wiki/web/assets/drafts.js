@@ -84,7 +84,13 @@ const drafts = (function () {
     sharedOf,
     newKey: () => Date.now().toString(36) + Math.random().toString(36).slice(2, 8),
     /** leave keeps a draft while its page closes, for which put would be too slow. @param {Draft} draft */
-    leave: (draft) => localStorage.setItem(left + draft.key, JSON.stringify(draft)),
+    leave(draft) {
+      try {
+        localStorage.setItem(left + draft.key, JSON.stringify(draft));
+      } catch { // it is full or switched off
+        put(draft).catch(() => {});
+      }
+    },
     /** @param {string} key */
     remove: (key) => run("readwrite", (all) => all.delete(key)),
     /** move gives the drafts of a page that was renamed to its new name. @param {string} from @param {string} to */

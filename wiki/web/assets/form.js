@@ -1,5 +1,5 @@
 // What the scripts of the editor share: its bars, its status line and its requests.
-/* global element, fieldOf, partOf, sendChange */
+/* global button, element, fieldOf, partOf, sendChange */
 "use strict";
 
 /** @typedef {import("../visual/interface.js").Editor} Editor */
@@ -38,6 +38,14 @@ function showBar(form, name, words, ...buttons) {
   const bar = partOf(form, name);
   bar.replaceChildren(element("span", {}, words), ...buttons);
   bar.hidden = !words;
+}
+
+/** showError tells the writer, and the console, of an exception that has ended a step. @param {HTMLFormElement} form @param {unknown} error */
+function showError(form, error) {
+  reportError(error);
+  say(form, "");
+  const close = button(tr("Close"), () => showBar(form, "unsaved", ""));
+  showBar(form, "unsaved", tr("This did not work in your browser (%s). Try again, or copy your text before you leave.", String(error)), close);
 }
 
 /**

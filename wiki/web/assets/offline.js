@@ -16,7 +16,8 @@
  */
 
 const workerReady = navigator.serviceWorker?.register(document.currentScript?.dataset.worker ?? "", { scope: "/" })
-  .then(() => navigator.serviceWorker.ready, () => navigator.serviceWorker.getRegistration());
+  .then(() => navigator.serviceWorker.ready, () => navigator.serviceWorker.getRegistration())
+  .catch(() => {}); // storage is switched off
 
 /**
  * askWorker resolves to the reader's offline state after a request.
@@ -32,6 +33,11 @@ async function askWorker(type, fields) {
   }
   worker.postMessage({ type, ...fields }, [channel.port2]);
   return new Promise((done) => { channel.port1.onmessage = ({ data }) => done({ ...data, problem: tr(data.problem) }); });
+}
+
+/** persistStorage asks the browser not to evict copies and edits. Not every browser can be asked. */
+function persistStorage() {
+  navigator.storage?.persist?.().catch(() => {});
 }
 
 /** unsentShared resolves to the drafts of a page that have changes which their session lacks. @param {string} page */
@@ -137,7 +143,7 @@ async function unsentShared(page) {
     box.disabled = Boolean(show(await askWorker("state")));
     box.addEventListener("change", async () => {
       note.textContent = tr("Copying …");
-      navigator.storage.persist();
+      persistStorage();
       show(await askWorker("mark", { folder, on: box.checked }));
     });
   }

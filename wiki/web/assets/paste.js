@@ -1,6 +1,6 @@
 // Text from other programs keeps its links, headings, lists, tables and pictures: the node turns it
 // into Markdown. The writer is told whatever is left out.
-/* global button, clipboardHTML, element, pagePath, partOf, post, say, showBar, whyFailed */
+/* global button, clipboardHTML, element, pagePath, partOf, post, say, showBar, showError, whyFailed */
 "use strict";
 
 /**
@@ -101,6 +101,8 @@ function acceptPaste(form, editor, mark, uploads) {
       const converted = await Promise.race([convert(html, pasted, stop.signal), stopped]);
       const markdown = converted === null ? asWords(plain) : withSpaces(converted, plain);
       if (markdown) place.put(markdown);
+    } catch (error) {
+      showError(form, error);
     } finally {
       place.release();
       clearTimeout(timer);

@@ -1,5 +1,5 @@
 // Saves the page. It never leaves the editor without an answer, and the text can be changed while the node is down.
-/* global askWorker, button, editedPage, fieldOf, say, showBar */
+/* global askWorker, button, editedPage, fieldOf, say, showBar, showError */
 "use strict";
 
 /** @typedef {{save: () => Promise<void>, isSaving: () => boolean}} Saver */
@@ -107,7 +107,13 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
   async function save() {
     if (isSaving) return;
     isSaving = true;
-    isSaving = await sendUntilAnswered();
+    try {
+      isSaving = await sendUntilAnswered();
+    } catch (error) {
+      isSaving = false;
+      showError(form, error);
+      editor.lock(false);
+    }
   }
 
   // A page that Back shows from memory would have the old base, and be locked.

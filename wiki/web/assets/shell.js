@@ -1,5 +1,5 @@
 // The page /-/offline, which the service worker also shows in place of editors, searches and pages that it lacks.
-/* global askWorker, button, drafts, element, fieldOf, pagePath, partOf, showBar, startWriting, unsentShared */
+/* global askWorker, button, drafts, element, fieldOf, pagePath, partOf, persistStorage, showBar, showError, startWriting, unsentShared */
 "use strict";
 
 (async function () {
@@ -83,7 +83,7 @@
       showBar(form, "unsaved", tr("Not saved yet: the text still has lines that begin with <<<, === or >>>. Keep what you want, and delete these lines."));
       return false;
     }
-    navigator.storage.persist();
+    persistStorage();
     await draft.followSent();
     const { base = "", continues } = draft.current();
     const edit = { user, author: me, page: name, base: base.split(" ").filter(Boolean), text: textToSave(), language: document.documentElement.lang };
@@ -112,11 +112,15 @@
     if (!id) writing.offerElsewhere(); // an edit that waits here would arrive twice
     form.addEventListener("submit", async (event) => {
       event.preventDefault();
-      await writing.ready();
-      if (editor.isLocked()) return;
-      editor.lock(true);
-      if (await save(form, writing)) await leave(draft);
-      else editor.lock(false);
+      try {
+        await writing.ready();
+        if (editor.isLocked()) return;
+        editor.lock(true);
+        if (await save(form, writing)) return await leave(draft);
+      } catch (error) {
+        showError(form, error);
+      }
+      editor.lock(false);
     });
     partOf(form, "discard").addEventListener("click", () => {
       if (!draft.isChanged() || confirm(tr("Discard your changes?"))) leave(draft);

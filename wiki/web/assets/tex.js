@@ -80,6 +80,23 @@ function spellLabels(tex) {
   return tex.replace(/(\\(?:label|ref|eqref))\s*\{([^{}#]*)\}/g, (_, command, label) => `${command}{${spell(label)}}`);
 }
 
+/**
+ * fillEmptyBases gives a height to each base that has none, as in H$_2$O. WebKit would not draw its scripts.
+ * @param {Element} formula
+ */
+function fillEmptyBases(formula) {
+  const smashed = "mpadded[height='0px']"; // by \smash or \hphantom
+  for (const base of formula.querySelectorAll(":is(msub, msup, msubsup, mmultiscripts, munder, mover, munderover) > :first-child")) {
+    const isSmashed = base.matches(smashed) || base.querySelector(smashed);
+    if (base.textContent?.trim() && !isSmashed) continue;
+    const row = document.createElementNS(base.namespaceURI, "mrow");
+    const strut = document.createElementNS(base.namespaceURI, "mspace");
+    strut.setAttribute("height", "1ex");
+    base.replaceWith(row);
+    row.append(strut, base);
+  }
+}
+
 /** @typedef {{row: Element, label: string, number: string}} Equation */
 
 /**

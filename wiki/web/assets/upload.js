@@ -1,6 +1,6 @@
 // Files that people drop on a text, paste or choose. They are uploaded below the name of the
 // page, so that its rule covers them, and the text names them.
-/* global askForName, button, element, fieldOf, namingOf, pagePath, partOf, say, sendChange, showBar, whyFailed */
+/* global askForName, button, element, fieldOf, namingOf, pagePath, partOf, say, sendChange, showBar, showError, whyFailed */
 "use strict";
 
 /** @typedef {{path: string, link: string}} Uploaded */
@@ -109,7 +109,10 @@ function acceptFiles(form, editor, mark, fail) {
   /** inTurn runs a step after all earlier ones. @template T @param {() => T | Promise<T>} step */
   function inTurn(step) {
     const result = last.then(step);
-    last = result.catch(reportError);
+    last = result.catch((error) => {
+      failures++;
+      showError(form, error);
+    });
     return result;
   }
 

@@ -63,19 +63,32 @@
     }
   }
 
+  // copyText reports whether it has copied an element as plain text. navigator.clipboard would be missing on plain HTTP.
+  function copyText(code) {
+    getSelection().selectAllChildren(code);
+    code.oncopy = (event) => {
+      event.clipboardData.setData("text/plain", code.innerText);
+      event.preventDefault();
+    };
+    const isCopied = document.execCommand("copy");
+    code.oncopy = null;
+    getSelection().empty();
+    return isCopied;
+  }
+
   // copyButtons puts a button on each block of code.
   function copyButtons() {
-    if (!navigator.clipboard) return;
     for (const code of document.querySelectorAll(".text pre")) {
       const box = document.createElement("div"), copy = document.createElement("button");
       box.className = "code";
       copy.className = "btn quiet copy";
       copy.type = "button";
       copy.textContent = tr("Copy");
-      copy.addEventListener("click", () => navigator.clipboard.writeText(code.innerText).then(() => {
+      copy.addEventListener("click", () => {
+        if (!copyText(code)) return;
         copy.textContent = tr("Copied");
         setTimeout(() => { copy.textContent = tr("Copy"); }, 2000);
-      }));
+      });
       code.replaceWith(box);
       box.append(code, copy);
     }

@@ -262,8 +262,10 @@ async function image(request) {
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (e) => e.waitUntil(self.clients.claim()));
 self.addEventListener("message", (e) => e.waitUntil((async () => {
-  const problem = await Promise.resolve(requests[e.data.type]?.(e.data)).then(() => "", (error) => error.message);
-  e.ports[0].postMessage({ ...await ownState(), problem });
+  // Each request gets an answer, also with broken storage: a locked editor may be waiting for it.
+  const problem = await Promise.resolve(e.data).then(requests[e.data.type]).then(() => "", (error) => error.message);
+  const state = await ownState().catch((error) => ({ pages: [], folders: [], edits: [], problem: error.message }));
+  e.ports[0].postMessage({ problem, ...state });
 })()));
 self.addEventListener("fetch", (e) => {
   const { request } = e, url = new URL(request.url);

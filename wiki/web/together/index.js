@@ -9,7 +9,7 @@
 //   binding.js, screen.js, draft.js  connect that to the editor, its bars and its drafts
 //   question.js, steady.js           ask about a clash, and keep the writer's line in place
 //   newpage.js, carry.js             lead into a session while the writer types on
-/* global button, drafts, editedPage, element, fieldOf, namingOf, partOf, post, showBar, whyFailed */
+/* global button, drafts, editedPage, element, fieldOf, namingOf, partOf, post, showBar, showError, whyFailed */
 import { changesBetween, selectionAfter, sleep, wordEnded } from "./carry.js";
 import { cross, listOf, unpack } from "./changes.js";
 import { Client } from "./client.js";
@@ -60,6 +60,8 @@ export class Offer {
     try {
       await this.resumed;
       if (!this.isShared) await act();
+    } catch (error) {
+      showError(this.form, error);
     } finally {
       delete this.form.dataset.joining;
     }

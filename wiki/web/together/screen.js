@@ -1,5 +1,5 @@
 // What the editor shows and does during a session: who writes, what is wrong, Save and Done.
-/* global button, drafts, editedPage, fieldOf, localeOfPage, pagePath, partOf, say, showBar, whyFailed */
+/* global button, drafts, editedPage, fieldOf, localeOfPage, pagePath, partOf, say, showBar, showError, whyFailed */
 import { avatarOf } from "../visual/view/avatar.js";
 import { Session } from "./session.js";
 import { keepLineSteady } from "./steady.js";
@@ -76,7 +76,12 @@ export class Screen {
     if (this.session.merger.question.isOpen) return this.insist();
     this.writing.editor.focus(); // or the button would take the keys until the answer comes
     this.session.isBusy = true;
-    await act().finally(() => { this.session.isBusy = false; });
+    try {
+      await act();
+    } catch (error) {
+      showError(this.form, error);
+    }
+    this.session.isBusy = false;
   }
 
   /** Leads to the open question. Whoever has saved with a key keeps the focus in the text. */

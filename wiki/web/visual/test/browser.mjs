@@ -10,7 +10,7 @@ export function launch(program) {
   const executablePath = execFileSync("sh", ["-c", 'command -v "$0"', program], { encoding: "utf8" }).trim();
   const common = { executablePath, timeout: 3 * patience, defaultViewport: { width: 1280, height: 900 } };
   if (program.startsWith("firefox")) {
-    const extraPrefsFirefox = { "network.proxy.type": 1, "network.proxy.http": "127.0.0.1", "network.proxy.http_port": 1, "network.proxy.ssl": "127.0.0.1", "network.proxy.ssl_port": 1 }; // only loopback is reached
+    const extraPrefsFirefox = { "network.proxy.type": 1, "network.proxy.http": "127.0.0.1", "network.proxy.http_port": 1, "network.proxy.ssl": "127.0.0.1", "network.proxy.ssl_port": 1, "network.proxy.no_proxies_on": "wiki.test" }; // only loopback is reached
     return puppeteer.launch({ ...common, browser: "firefox", extraPrefsFirefox });
   }
   return puppeteer.launch({ ...common, headless: "shell", args: ["--disable-gpu", ...process.getuid() === 0 ? ["--no-sandbox"] : []] });
