@@ -52,7 +52,7 @@ func TestMakeRunsItsLanes(t *testing.T) {
 		"test LANES=network":              {inOrder: "samples:small", never: "units:small"},
 		"test LANES=all":                  {inOrder: "lint:small units:small compat:small race:small", never: "triangle:small"},
 		"test ERWIK_TEST_SIZE=full":       {inOrder: "units:full"},
-		"test-all":                        {inOrder: "lint:full units:full foreign:full wine:full exfat:full"},
+		"test-all":                        {inOrder: "lint:full units:full foreign:full wine:full exfat:full engines:full"},
 		"test LANES=all WITH=exfat":       {inOrder: "compat:small exfat:small", never: "wine:small", says: "Not run: wine."},
 		"test-units":                      {inOrder: "units:full", never: "loopback:full"},
 		"test LACKING=triangle":           {inOrder: "loopback:small", never: "triangle:small", says: "LEFT OUT triangle, which needs: a program"},
