@@ -71,8 +71,11 @@ func TestRuntimeMountIsAFolder(t *testing.T) {
 	n.WantCall(inShell("cd $DATA_DIR; printf renamed, >next; mv next book.db"), 200, "")
 	check := inShell("test ! -e seed.json; cat book.db data/*")
 	n.WantCall(check, 200, "[renamed,new]")
+	n.WantCall(inShell("printf late >late.txt"), 200, "")
 	n.Kill()
 	n.Start().AwaitServed(check, "[renamed,new]")
+	n.MustOperate("redeploy", "pad", "--mount", "book.db", "--mount", "data", "--mount", "seed.json", "--mount", "late.txt")
+	n.WantCall(inShell("cat late.txt"), 200, "[late]")
 	n.MustOperate("rollback", "pad")
 	n.WantCall(check, 200, "[renamed,new]")
 }

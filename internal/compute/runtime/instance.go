@@ -169,6 +169,7 @@ func (i *instance) run(use func() error) (err error) {
 		watching.Go(func() { i.end(i.watchProcess(healthy)) })
 		if err = i.awaitHealth(); err == nil {
 			i.healthyAt = time.Now()
+			i.prepareRescue(p.Dir)
 			close(healthy)
 			watching.Go(i.watchMounts)
 			watching.Go(i.watchFiles)

@@ -124,6 +124,15 @@ func (i *instance) leftovers() volume.Leftovers {
 	return volume.LeftoversOf(i.r.cfg.DataDir, i.v.Spec.Name)
 }
 
+func (i *instance) prepareRescue(dir string) {
+	if i.onTrial {
+		return
+	}
+	if err := i.guest.PrepareRescue(dir, i.plainHandover()); err != nil {
+		i.log.note("warning: a crash of the node would lose its files outside the mounts: %v", err)
+	}
+}
+
 // plainHandover is that to no mounts.
 func (i *instance) plainHandover() driver.Handover {
 	use := driver.Use{Since: i.healthyAt, Called: i.traffic.respondedSince(time.Time{})}
@@ -150,6 +159,23 @@ func (i *instance) handover() (h driver.Handover, due bool) {
 	}
 	h = i.handoverTo(d.Current)
 	return h, len(h.Mounts) > 0
+}
+
+// awaitTurn waits for the earlier instances that are still draining, and reports whether this is the last one that
+// has served. Only that fills new mounts, so that the result does not depend on which of them ends first.
+func (i *instance) awaitTurn() (isLast bool) {
+	h := i.r.host
+	h.mu.Lock()
+	all := h.service(i.v.Spec.Name).instances
+	at := slices.Index(all, i)
+	earlier := slices.DeleteFunc(slices.Clone(all[:max(0, at)]), (*instance).live)
+	isLast = !slices.ContainsFunc(all[at+1:], (*instance).hasServed)
+	h.mu.Unlock()
+	for _, other := range earlier {
+		other.awaited.Store(true)
+		<-other.gone
+	}
+	return isLast
 }
 
 // handOver stops the guest, and logs what becomes of its files. If there are mounts, the caller holds the volume's use.

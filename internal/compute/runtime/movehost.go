@@ -157,6 +157,9 @@ func (h *host) startMoved(ctx context.Context, service string, binding int) (rep
 	if !h.r.awaitRecord(ctx, service, func(d deployment) bool { return d.Binding == binding && d.isBoundTo(h.r.self) }) {
 		return reply{}, errors.New("it has not heard of the move")
 	}
+	if err := h.r.table.Repeat(ctx, service); err != nil { // a ban of the old host must not undo the move
+		return reply{}, err
+	}
 	if d, err := h.r.recordOf(service); err != nil || !d.usesVolume() {
 		return reply{}, err
 	}

@@ -45,7 +45,7 @@ func pinsOf(table deploymentTable) (pins []blob.Pin, err error) {
 
 // tidy removes old leftovers, and machine code that no version needs.
 func (r *Runtime) tidy() error {
-	expiry := volume.ExpireLeftovers(r.cfg.DataDir)
+	expiry := volume.ExpireLeftovers(r.cfg.DataDir, r.cfg.Store.DiskFull())
 	pins, err := r.Pins()
 	if err != nil {
 		return err

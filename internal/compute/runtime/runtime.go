@@ -21,6 +21,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/artifact"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -119,6 +120,9 @@ func Open(cfg Config) (*Runtime, error) {
 	r.artifacts = artifact.NewMaker(cfg.Blobs, r.scratch)
 	r.sources = sourceReader{artifacts: r.artifacts, script: cfg.Script}
 	r.gate = capabilityGate{store: cfg.Store, capabilities: cfg.Capabilities, log: cfg.Logger, isBornCapable: r.askBorn}
+	if err := driver.Rescue(context.Background(), scratch.WorkRoot(cfg.DataDir)); err != nil {
+		cfg.Logger.Warn("keep the stray files of earlier guests", "err", err)
+	}
 	if err := r.scratch.Clear(); err != nil {
 		cfg.Logger.Warn("remove the folders of earlier guests", "err", err)
 	}

@@ -78,6 +78,9 @@ func (i *instance) startGuest(d driver.Driver, p *driver.Program) (err error) {
 
 func (i *instance) stopGuest() {
 	handover, due := i.handover()
+	if due && !i.awaitTurn() {
+		handover.Mounts = nil
+	}
 	if due || i.hasVolume() {
 		use := i.r.useOf(i.v.Spec.Name)
 		use.Lock()

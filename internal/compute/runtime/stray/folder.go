@@ -12,26 +12,27 @@ import (
 // maxEntries bounds one walk. It is twice what a source may have.
 const maxEntries = 100_000
 
-// Folder is the working directory of a process, as it was before the start. It is safe for concurrent use.
+// Folder is the working directory of a process, as it was before the start. It is safe for concurrent use,
+// and can be stored as JSON.
 type Folder struct {
-	dir     string
-	mounts  []string
-	before  map[string]stamp
-	hasCode map[string]bool // by folder, at any depth
+	Dir     string
+	Mounts  []string
+	Before  map[string]stamp
+	HasCode map[string]bool // by folder, at any depth
 }
 
 // stamp tells the versions of a file apart.
 type stamp struct {
-	kind           fs.FileMode
-	size, modified int64
+	Kind           fs.FileMode
+	Size, Modified int64
 }
 
 // Snapshot remembers what a folder holds, apart from the mounts that are in it and not behind links.
 func Snapshot(dir string, mounts ...string) *Folder {
-	f := &Folder{dir: dir, mounts: mounts, before: list(dir, mounts), hasCode: map[string]bool{".": true}}
-	for name := range f.before {
-		for above := path.Dir(name); isCode(name) && !f.hasCode[above]; above = path.Dir(above) {
-			f.hasCode[above] = true
+	f := &Folder{Dir: dir, Mounts: mounts, Before: list(dir, mounts), HasCode: map[string]bool{".": true}}
+	for name := range f.Before {
+		for above := path.Dir(name); isCode(name) && !f.HasCode[above]; above = path.Dir(above) {
+			f.HasCode[above] = true
 		}
 	}
 	return f
@@ -73,9 +74,9 @@ func isAsset(name string) bool {
 
 // Files returns those that are new or changed, in the order of their paths.
 func (f *Folder) Files() (files []File) {
-	now := list(f.dir, f.mounts)
+	now := list(f.Dir, f.Mounts)
 	for _, name := range slices.Sorted(maps.Keys(now)) {
-		if now[name].kind.IsRegular() && now[name] != f.before[name] {
+		if now[name].Kind.IsRegular() && now[name] != f.Before[name] {
 			files = append(files, File{Path: name, Mount: f.mountFor(name)})
 		}
 	}
@@ -86,8 +87,8 @@ func (f *Folder) Files() (files []File) {
 func (f *Folder) mountFor(name string) string {
 	var made string
 	for at := name; at != "."; at = path.Dir(at) {
-		was, existed := f.before[at]
-		if was.kind == fs.ModeSymlink { // the program has replaced a mount
+		was, existed := f.Before[at]
+		if was.Kind == fs.ModeSymlink { // the program has replaced a mount
 			return ""
 		}
 		if !existed && at != name {
@@ -99,13 +100,13 @@ func (f *Folder) mountFor(name string) string {
 		return made + "/"
 	case made != "":
 		return made
-	case !f.hasCode[path.Dir(name)]:
+	case !f.HasCode[path.Dir(name)]:
 		return path.Dir(name)
 	}
 	for _, suffix := range Journals() {
 		name = strings.TrimSuffix(name, suffix)
 	}
-	if _, existed := f.before[name]; existed || NamesFile(name) && !isAsset(name) {
+	if _, existed := f.Before[name]; existed || NamesFile(name) && !isAsset(name) {
 		return name
 	}
 	return ""

@@ -135,13 +135,13 @@ func (l Leftovers) SetAside(mount string, to Dir) (found bool, err error) {
 // Remove deletes all of them.
 func (l Leftovers) Remove() error { return removeAll(string(l)) }
 
-// ExpireLeftovers deletes those of all services that have had their day.
-func ExpireLeftovers(dataDir string) (err error) {
+// ExpireLeftovers deletes those of all services that have had their day, or that keep the wiki from saving.
+func ExpireLeftovers(dataDir string, diskFull bool) (err error) {
 	services, _ := os.ReadDir(leftoverRoot(dataDir)) // it appears with the first one
 	for _, service := range services {
 		for _, instance := range LeftoversOf(dataDir, service.Name()).instances() {
 			ended, _ := strconv.ParseInt(filepath.Base(string(instance)), 10, 64)
-			if time.Since(time.Unix(0, ended)) > leftoverTime {
+			if diskFull || time.Since(time.Unix(0, ended)) > leftoverTime {
 				err = errors.Join(err, removeAll(string(instance)))
 				os.Remove(filepath.Dir(string(instance))) // if it is empty
 			}

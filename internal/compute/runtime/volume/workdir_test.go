@@ -174,7 +174,7 @@ func TestLeftoversLastADay(t *testing.T) {
 		wantSame(t, "the files of one instance", app.files(t), "a.db=x")
 		for _, want := range []bool{true, false} {
 			timing.Pause(23 * time.Hour)
-			must(t, ExpireLeftovers(data))
+			must(t, ExpireLeftovers(data, false))
 			if l.Has("first") != want || l.Has("crash") {
 				t.Errorf("want the first file %t, got %v", want, l.instances())
 			}
