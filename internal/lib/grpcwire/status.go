@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 )
 
 const (
@@ -82,13 +83,15 @@ func codeOf(status int) int {
 }
 
 // Refusals moves the text of an HTTP error into a gRPC status, if the client speaks gRPC. The HTTP status stays.
+// A stream that a proxy aborts gets a status, too: a reset would read as INTERNAL, after which clients do not call again.
 func Refusals(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ProtoMajor != 2 || !Is(r.Header) {
 			next.ServeHTTP(w, r)
 			return
 		}
-		held := &refusal{ResponseWriter: w}
+		held := &refusal{ResponseWriter: w, request: r, begun: time.Now()}
+		defer held.endAborted()
 		next.ServeHTTP(held, r)
 		held.send()
 	})
@@ -97,8 +100,10 @@ func Refusals(next http.Handler) http.Handler {
 // refusal holds an error back until its text is complete, and lets other responses pass.
 type refusal struct {
 	http.ResponseWriter
-	status int // 0 unless it is an error
-	text   []byte
+	request *http.Request
+	begun   time.Time
+	status  int // 0 unless it is an error
+	text    []byte
 }
 
 func (w *refusal) WriteHeader(status int) {
@@ -126,6 +131,26 @@ func (w *refusal) FlushError() error {
 
 func (w *refusal) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
+// isLate reports whether the deadline has passed. A server then resets the stream, perhaps before the client has noticed.
+func (w *refusal) isLate() bool { return hasExpired(w.request.Header, time.Since(w.begun)) }
+
+// endAborted must be deferred.
+func (w *refusal) endAborted() {
+	cause := recover()
+	if cause == nil {
+		return
+	}
+	if cause != http.ErrAbortHandler || !Is(w.Header()) {
+		panic(cause)
+	}
+	code, text := unavailable, "the instance has ended, or the way to it is cut"
+	if w.isLate() {
+		code, text = deadlineExceeded, "the deadline has passed"
+	}
+	w.Header().Set(http.TrailerPrefix+statusHeader, strconv.Itoa(code))
+	w.Header().Set(http.TrailerPrefix+messageHeader, text)
+}
+
 func (w *refusal) send() {
 	if w.status == 0 {
 		return
@@ -133,7 +158,11 @@ func (w *refusal) send() {
 	h := w.Header()
 	h.Del("Content-Length")
 	h.Set("Content-Type", mediaType)
-	h.Set(statusHeader, strconv.Itoa(codeOf(w.status)))
+	code := codeOf(w.status)
+	if code == unavailable && w.isLate() {
+		code, w.status = deadlineExceeded, http.StatusOK // some clients read no other response's code
+	}
+	h.Set(statusHeader, strconv.Itoa(code))
 	h.Set(messageHeader, url.PathEscape(strings.TrimSpace(string(w.text))))
 	w.ResponseWriter.WriteHeader(w.status)
 }
