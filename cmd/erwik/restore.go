@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
@@ -56,19 +57,22 @@ links and tokens on all nodes, when this one starts. Passwords stay.`,
 			if errors.Is(err, storage.ErrLocked) {
 				return node.ExplainData(data, err)
 			}
-			if err != nil {
+			var packed error
+			if errors.Is(err, volume.ErrPacked) {
+				packed = fmt.Errorf("%w\n  All else is restored, and the node can start. Unpack that archive in the folder volumes of a Linux host", err)
+			} else if err != nil {
 				return err
 			}
 			seconds := time.Since(begin).Seconds()
 			warnings := restoreWarnings(about, options)
 			a.warn(warnings)
 			if a.json {
-				return a.printJSON(restoreOutput{Backup: about, Data: data, Seconds: seconds, Warnings: warnings})
+				return errors.Join(a.printJSON(restoreOutput{Backup: about, Data: data, Seconds: seconds, Warnings: warnings}), packed)
 			}
 			fmt.Fprint(a.stderr, afterRestore(about, data, options.AsNew))
 			_, err = fmt.Fprintf(a.stdout, "restored %s of node %s, as of %s, to %s in %.1f s\n%s",
 				contents(about), nodeOf(about), localTime(about.Time), data, seconds, furtherContents(about))
-			return err
+			return errors.Join(err, packed)
 		},
 	}
 	c.Flags().StringVar(&data, "data", a.dataByDefault(), "data directory to make (ERWIK_DATA)")

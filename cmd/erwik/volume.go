@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
@@ -91,7 +92,8 @@ is away, the service is only unbound, and the directory is a spare when the host
 	}
 	confirmed := c.Flags().Bool("yes", false, "accept that the data is deleted")
 	return a.forAdmin(c, func(call adminCall) error {
-		warning := "this deletes the data of " + call.args[0] + ", and only a backup can bring it back"
+		what := strings.Join(call.args, " on ")
+		warning := "this deletes the data of " + what + ", and only a backup can bring it back"
 		if !*confirmed && !a.agrees(warning) {
 			return errors.New(warning + "\n  to go ahead, add --yes")
 		}
@@ -99,6 +101,6 @@ is away, the service is only unbound, and the directory is a spare when the host
 		if len(call.args) > 1 {
 			request.Query = url.Values{"node": call.args[1:]}
 		}
-		return call.change(request, "removed the volume of "+call.args[0])
+		return call.change(request, "removed the volume of "+what)
 	})
 }

@@ -61,6 +61,7 @@ func TestRuntimeVolumeMoves(t *testing.T) {
 	e1, e2 := all[0], all[1]
 	source := harness.SourceDir(t, "app.py", notepad)
 	harness.WantText(t, e1.MustOperate(runNotepad(source, "--mount", "notes.db", "--env", "A=b", "--prefer", "node=e1")...), "only one copy, on e1")
+	e1.WantCall("pad/up/stray?a", 200, "[a]")
 	w := keepWriting(e1, "pad/db")
 	for _, host := range []string{"e2", "e1", "e2", "e2"} {
 		harness.WantText(t, e1.MustOperate("volume", "move", "pad", host), "now has its volume on "+host)
@@ -73,7 +74,8 @@ func TestRuntimeVolumeMoves(t *testing.T) {
 	e1.AwaitOutput("in a backup of this node", "doctor")
 
 	e1.Kill()
-	e2.MustOperate("redeploy", "pad")
+	e2.MustOperate("redeploy", "pad", "--mount", "notes.db", "--mount", "up")
+	e2.WantCall("pad/up/stray", 200, "[a]")
 	e2.WantCall("pad/env", 200, "A=b")
 	w.wantAllAt(e2)
 
@@ -120,7 +122,7 @@ func TestRuntimeMoveIsKilled(t *testing.T) {
 func TestRuntimeVolumeMovesBackIfItDoesNotStart(t *testing.T) {
 	t.Parallel()
 	n := harness.HostMesh(t, "process", "process")[0]
-	command := fmt.Sprintf("case $DATA_DIR in %s/*|*/data) exec python3 app.py; esac", n.Dir) // here, or on trial
+	command := fmt.Sprintf("case $DATA_DIR in %s/*|*/data) exec python3 app.py; esac; echo ruined >data/notes", n.Dir) // here, or on trial
 	n.MustOperate(runNotepad(harness.SourceDir(t, "app.py", notepad), "--mount", "data", "--prefer", "node=e1", "--command", command)...)
 	n.WantCall("pad/data/notes?a", 200, "[a]")
 	n.WantRefusal("the volume is back on e1", "volume", "move", "pad", "e2")

@@ -100,15 +100,17 @@ func (c *VolumeCopies) fetch(ctx context.Context, service string, from *home) (n
 		return "", errors.New("this node is stopped")
 	}
 	// A scheduled backup may begin with the node, before its links.
-	if _, found := r.awaitHosts(ctx, func(hosts hostViews) bool { return hosts[from.Node.String()] != nil }); !found {
+	hosts, found := r.awaitHosts(ctx, func(hosts hostViews) bool { return hosts[from.Node.String()] != nil })
+	if !found {
 		return "", errors.New("it is away or hosts no services")
 	}
-	return c.inScratch(ctx, service, func(file io.Writer) error {
+	name, err = c.inScratch(ctx, service, func(file io.Writer) error {
 		return r.host.fetchVolume(ctx, from.Node, request{Service: service}, func(archive io.Reader) error {
 			_, err := io.Copy(file, archive)
 			return err
 		})
 	})
+	return name, hosts[from.Node.String()].explain(r, err)
 }
 
 func (c *VolumeCopies) copy(ctx context.Context, service string) (name string, err error) {

@@ -118,6 +118,18 @@ func TestMoveRefusesBeforeItStopsAnything(t *testing.T) {
 	}
 }
 
+func TestArrivingVolumeIsNotDeleted(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		must(t, m.table.Put(t.Context(), "web", boundTo("a", "v1", 0)))
+		for _, copied := range []time.Time{{}, time.Now()} {
+			m.host.setArrival("web", arrival{binding: 1, copied: copied})
+			wantText(t, m.host.removeVolume(t.Context(), "web"), "is moving there")
+		}
+		m.host.setArrival("web", arrival{binding: 1, copied: time.Now().Add(-bindingTime)})
+		must(t, m.host.removeVolume(t.Context(), "web"))
+	})
+}
+
 func TestFetchedVolumeIsChecked(t *testing.T) {
 	var part bytes.Buffer
 	zip := gzip.NewWriter(&part)

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
@@ -155,6 +157,7 @@ func (g capabilityGate) mayActivate(ctx context.Context, e extension, v *version
 	if !e.isUsedBy(v) {
 		return nil
 	}
+	g.awaitAnnouncements(ctx, e)
 	err := capability.Check(g.capabilities, e.capability, confirmed)
 	refusal, refused := errors.AsType[*route.Error](err)
 	if !refused {
@@ -168,6 +171,14 @@ func (g capabilityGate) mayActivate(ctx context.Context, e extension, v *version
 	}
 	refusal.Detail = i18n.Format("%s: %s", strings.Join(e.used(v), " and "), refusal.Detail)
 	return refusal
+}
+
+// awaitAnnouncements allows for a member that has just joined, and has not yet said what it supports.
+func (g capabilityGate) awaitAnnouncements(ctx context.Context, e extension) {
+	ctx, cancel := context.WithTimeout(ctx, placement.Period)
+	defer cancel()
+	for g.capabilities.IsNewWiki() && capability.Check(g.capabilities, e.capability, true) != nil && task.Sleep(ctx, 50*time.Millisecond) {
+	}
 }
 
 // activate precedes the record of a version that admit has allowed.

@@ -33,6 +33,8 @@ type home struct {
 	Moves int `json:"moves,omitempty"`
 }
 
+func (h *hostView) home() *home { return &home{Node: h.id, Name: h.name} }
+
 func sameHome(a, b *home) bool { return a == b || a != nil && b != nil && a.Node == b.Node }
 
 func (v *version) mayRunOn(node storage.NodeID) bool { return v.Home == nil || v.Home.Node == node }
@@ -65,7 +67,7 @@ func (r *Runtime) chooseHome(v *version, report progress) (*home, error) {
 	} else {
 		report.printf("its volume will be on %s", h.name)
 	}
-	return &home{Node: h.id, Name: h.name}, nil
+	return h.home(), nil
 }
 
 // mountVolume gives a program its directory, when that is free. A trial gets an empty one.
@@ -152,6 +154,9 @@ func (h *host) removeVolume(ctx context.Context, service string) error {
 	unused := func(d deployment) bool {
 		return d.Current == nil || d.Current.Home == nil || d.Current.Home.Node != h.r.self
 	}
+	if err := h.refuseArriving(service); err != nil {
+		return err
+	}
 	if !h.r.awaitRecord(ctx, service, unused) {
 		return errors.New("the service still uses it")
 	}
@@ -161,6 +166,13 @@ func (h *host) removeVolume(ctx context.Context, service string) error {
 	release, err := h.r.hold(ctx, service)
 	if err != nil {
 		return err
+	}
+	err = h.refuseArriving(service) // a move may have come first
+	if d, _ := h.r.recordOf(service); !unused(d) {
+		err = errors.New("the service still uses it")
+	}
+	if err != nil {
+		return errors.Join(err, release())
 	}
 	return errors.Join(h.r.volumes.Remove(service), volume.LeftoversOf(h.r.cfg.DataDir, service).Remove(), release())
 }

@@ -20,6 +20,7 @@ type host struct {
 	mu         sync.Mutex
 	services   map[string]*hosted
 	departures map[string]*departure // by service
+	arrivals   map[string]arrival    // likewise
 	leaving    bool
 }
 
@@ -42,7 +43,10 @@ type hosted struct {
 }
 
 func newHost(r *Runtime) *host {
-	return &host{r: r, begun: time.Now(), services: make(map[string]*hosted), departures: make(map[string]*departure)}
+	return &host{
+		r: r, begun: time.Now(), services: make(map[string]*hosted),
+		departures: make(map[string]*departure), arrivals: make(map[string]arrival),
+	}
 }
 
 // reconcile acts on the decisions of placement, and reports whether any service is left on this node.
@@ -205,6 +209,7 @@ func (h *host) keep(s *hosted, i *instance) {
 		return i.serve(func() {
 			h.mu.Lock()
 			defer h.mu.Unlock()
+			delete(h.arrivals, s.name)
 			if i.State == starting {
 				i.enter(running, i.Reason)
 				s.displacedBy = ""

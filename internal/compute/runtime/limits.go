@@ -32,7 +32,7 @@ const (
 const (
 	maxLogLines = 1000
 	maxLogLine  = 2 << 10 // bytes
-	maxLogRate  = 500     // lines of one guest per second
+	maxLogRate  = 1000    // lines of one guest per second
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 )
 
 // move is the part of the node at which somebody asks to move a volume. It keeps no state, and may die at any time:
-// the old host decides, as movehost.go explains.
+// the old host decides, as departure.go explains.
 type move struct {
 	r        *Runtime
 	service  string
@@ -75,27 +75,23 @@ func (m *move) run(ctx context.Context, confirmed bool, report progress) error {
 		return fmt.Errorf("nothing has moved: %s: %w", m.to.name, err)
 	}
 	binding := m.before.Binding
-	if err := m.transfer(ctx, m.from, m.to, binding, report); err != nil {
+	if err := m.transfer(ctx, report); err != nil {
 		return err
 	}
 	if m.before.usesVolume() {
 		report.printf("starting it on %s", m.to.name)
 	}
-	a, err := m.start(ctx, m.to, binding+1)
+	a, err := m.start(ctx, m.to, binding+1, m.from.home())
 	switch {
 	case err == nil:
 		report.printf("%s keeps the old copy as a spare; to delete that:  erwik volume rm %s %s", m.from.name, m.service, words.Quote(m.from.name))
 		return nil
 	case !a.Faulty:
-		return fmt.Errorf("the volume has moved, but %s has not confirmed that: %w\n  keep %s until erwik volume ls there shows the move", m.to.name, err, m.from.name)
+		return fmt.Errorf("the volume has moved, but %s has not confirmed its start: %w\n  keep %s, and see: erwik doctor", m.to.name, err, m.from.name)
 	}
 	err = fmt.Errorf("it does not start on %s: %w", m.to.name, err)
-	report.printf("%v; moving it back", err)
-	if backErr := m.transfer(ctx, m.to, m.from, binding+1, report); backErr != nil {
-		return errors.Join(err, backErr)
-	}
-	_, backErr := m.start(ctx, m.from, binding+2)
-	return errors.Join(fmt.Errorf("%w\n  the volume is back on %s; see why: erwik logs %s", err, m.from.name, m.service), backErr)
+	_, backErr := m.start(ctx, m.from, binding+2, nil)
+	return errors.Join(fmt.Errorf("%w\n  the volume is back on %s, as it was before; see why: erwik logs %s", err, m.from.name, m.service), backErr)
 }
 
 // check refuses what it can while the program still runs.
@@ -135,7 +131,7 @@ func (m *move) check(ctx context.Context, confirmed bool) error {
 func (m *move) measure(ctx context.Context, h *hostView) (reply, error) {
 	a, err := askWhileReachable(ctx, m.r, h.id, request{Op: opMeasureVolume, Service: m.service}, nil)
 	if err != nil {
-		return a, fmt.Errorf("nothing has moved: %s: %w", h.name, err)
+		return a, fmt.Errorf("nothing has moved: %s: %w", h.name, h.explain(m.r, err))
 	}
 	return a, nil
 }
@@ -145,17 +141,21 @@ func (m *move) try(ctx context.Context, report progress) error {
 	if !m.before.usesVolume() {
 		return nil
 	}
-	v := m.before.Current.withHome(&home{Node: m.to.id, Name: m.to.name})
+	v := m.before.Current.withHome(m.to.home())
 	if misfit := m.to.misfit(v); misfit != "" {
 		return errors.New(misfit)
 	}
 	q := request{Op: opBuild, Version: v, NoTrial: v.Untried || v.hasLocalSidecars()}
+	if q.NoTrial {
+		report.printf("note: it gets no trial on %s; if it does not start there, it returns", m.to.name)
+	}
 	_, err := askWhileReachable(ctx, m.r, m.to.id, q, report)
 	return err
 }
 
-func (m *move) transfer(ctx context.Context, from, to *hostView, binding int, report progress) error {
-	q := request{Op: opGiveVolume, Service: m.service, Binding: binding, Host: &home{Node: to.id, Name: to.name}, Actor: m.actor}
+func (m *move) transfer(ctx context.Context, report progress) error {
+	from := m.from
+	q := request{Op: opGiveVolume, Service: m.service, Binding: m.before.Binding, Host: m.to.home(), Actor: m.actor}
 	a, err := askWhileReachable(ctx, m.r, from.id, q, report)
 	switch {
 	case err == nil:
@@ -166,9 +166,11 @@ func (m *move) transfer(ctx context.Context, from, to *hostView, binding int, re
 	return fmt.Errorf("%s has stopped reporting: %w\n  nothing is lost; when it is back, repeat this command", from.name, err)
 }
 
-// start returns when both a host and this node know a binding, and the service is healthy there.
-func (m *move) start(ctx context.Context, h *hostView, binding int) (reply, error) {
-	a, err := askWhileReachable(ctx, m.r, h.id, request{Op: opStartMoved, Service: m.service, Binding: binding}, nil)
+// start returns when both a host and this node know a binding, and the service is healthy there. If it fails to
+// start, the host binds it to the fallback, which may be nil.
+func (m *move) start(ctx context.Context, h *hostView, binding int, fallback *home) (reply, error) {
+	q := request{Op: opStartMoved, Service: m.service, Binding: binding, Host: fallback, Actor: m.actor}
+	a, err := askWhileReachable(ctx, m.r, h.id, q, nil)
 	if err != nil {
 		return a, err
 	}

@@ -41,7 +41,7 @@ const (
 	opSendVolume    = "send-volume"
 	opGiveVolume    = "give-volume" // move it to a host
 	opTakeVolume    = "take-volume" // fetch it from a host that gives it
-	opStartMoved    = "start-moved"
+	opStartMoved    = "start-moved" // or bind it back to a host, and say so by Faulty
 )
 
 const (
@@ -206,7 +206,7 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 	case q.Op == opTakeVolume && validService(q.Service) && q.Host != nil:
 		return reply{}, r.host.takeVolume(ctx, q, report)
 	case q.Op == opStartMoved:
-		return r.host.startMoved(ctx, q.Service, q.Binding)
+		return r.host.startMoved(ctx, q)
 	case q.Op == opCreateVolume && validService(q.Service):
 		return reply{}, cmp.Or(r.volumes.Create(q.Service), r.shareOffer(ctx))
 	case q.Op == opRemoveVolume && validService(q.Service):

@@ -107,7 +107,7 @@ func (v *VolumeReport) findings(hosts hostViews) (all []api.Finding) {
 		switch {
 		case one.State == volumeMissing:
 			f.Level, f.Text = api.LevelAct, "its volume is missing on "+one.Node
-			f.Do = fmt.Sprintf("copy volumes/%s there from a restored backup.  To start empty:  erwik stop %[1]s;  erwik volume rm %[1]s", one.Service)
+			f.Do = fmt.Sprintf("copy volumes/%s there from a restored backup, or rebind it to a spare.  To start empty:  erwik stop %[1]s;  erwik volume rm %[1]s", one.Service)
 		case one.State == volumeSpare:
 			f.Text, f.Do = v.describeSpare(one)
 		case one.NodeID != v.r.self.String():

@@ -142,7 +142,7 @@ func (v volumeAPI) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
 	if err != nil {
 		return api.Volume{}, err
 	}
-	next := d.at(&home{Node: h.id, Name: h.name})
+	next := d.at(h.home())
 	bound := api.Volume{Service: service, Node: h.name, NodeID: h.id.String(), State: volumeKept}
 	used := d.usesVolume()
 	if used {

@@ -187,7 +187,7 @@ func (s *Schedule) finding() api.Finding {
 		f.Level, f.Text, f.Do = api.LevelAct, "overdue: "+f.Text, "check that its disk responds, or raise --backup-every"
 	case status.Last.Incomplete:
 		f.Level, f.Do = api.LevelNote, "start the nodes that have them, and see that this one has space to fetch them"
-		f.Text += ", and lacks the content of some pages, files, objects or services"
+		f.Text += ", and lacks the content of some pages, files, objects or services, or a volume"
 	}
 	return f
 }

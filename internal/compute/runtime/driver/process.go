@@ -37,6 +37,9 @@ func (process) plan(ctx context.Context, p *Program, g *Guest) (job child.Job, e
 	if err != nil {
 		return job, err
 	}
+	if p.Trial {
+		warnOfLineEnds(p.Log, p.Command, files.snapshot)
+	}
 	node, err := g.serveCalls("127.0.0.1", p.Calls)
 	if err != nil {
 		return job, err

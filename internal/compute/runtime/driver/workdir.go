@@ -37,7 +37,7 @@ func openWorkDir(ctx context.Context, dir string, p *Program) (*workDir, error) 
 	}
 	w.on = volume.Dir(p.Volume)
 	w.snapshot = stray.Snapshot(dir, p.Mounts...)
-	return w, w.on.Mount(p.Mounts)
+	return w, w.on.Mount(layoutOf(p, w.snapshot))
 }
 
 // prepare gives the volume a mount, and takes away what the source has in its place.

@@ -69,6 +69,9 @@ func packEntry(out *tar.Writer, e entry, as string) (err error) {
 	return err
 }
 
+// ErrPacked means that a volume of a backup stays an archive, because this disk lacks room for it or refuses its names.
+var ErrPacked = errors.New("a volume could not be unpacked")
+
 // FinishRestore turns the archives that a restore has left into directories. After a crash, it continues.
 func (f Folder) FinishRestore() error {
 	archives, err := os.ReadDir(f.Path(restoredName))
@@ -77,14 +80,19 @@ func (f Folder) FinishRestore() error {
 	} else if err != nil {
 		return err
 	}
+	var failures []error
 	for _, archive := range archives {
 		name := f.Path(path.Join(restoredName, archive.Name()))
 		if err := f.unpack(name); err != nil {
-			return fmt.Errorf("unpack the volume in %s: %w", name, err)
+			failures = append(failures, fmt.Errorf("%w, and stays the tar archive %s: %w", ErrPacked, name, err))
+			continue
 		}
 		if err := os.Remove(name); err != nil {
 			return err
 		}
+	}
+	if len(failures) > 0 {
+		return errors.Join(failures...)
 	}
 	return errors.Join(os.Remove(f.Path(restoredName)), datadir.SyncDir(nil, string(f)))
 }

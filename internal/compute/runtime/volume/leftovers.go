@@ -132,6 +132,19 @@ func (l Leftovers) SetAside(mount string, to Dir) (found bool, err error) {
 	return found, nil
 }
 
+// CopyTo replaces other leftovers with these.
+func (l Leftovers) CopyTo(other Leftovers) error {
+	if err := other.Remove(); err != nil || l.IsEmpty() {
+		return err
+	}
+	return fs.WalkDir(os.DirFS(string(l)), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
+			return err
+		}
+		return Dir(other).Keep(name, Dir(l).Path(name))
+	})
+}
+
 // Remove deletes all of them.
 func (l Leftovers) Remove() error { return removeAll(string(l)) }
 

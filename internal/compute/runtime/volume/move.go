@@ -26,8 +26,14 @@ func (d Dir) NoteMove(number int) error {
 	return d.writeLines(movedName, []string{strconv.Itoa(number)})
 }
 
+// Leftovers returns the place in which those travel with a move.
+func (d Dir) Leftovers() Leftovers { return Leftovers(d.Path(OwnPrefix + "stray")) }
+
 // ForgetMove must precede the start of a program.
 func (d Dir) ForgetMove() error {
+	if err := d.Leftovers().Remove(); err != nil {
+		return err
+	}
 	if d.isAbsent(movedName) {
 		return nil
 	}
@@ -68,7 +74,8 @@ func (f Folder) Receive(service string, from io.Reader, accept func(Dir) error) 
 
 // Install makes a received copy the directory of a service, in place of any other.
 func (f Folder) Install(service string, received Dir) error {
-	if err := f.Remove(service); err != nil {
+	replaced := filepath.Join(filepath.Dir(string(received)), removedPrefix) // Receive deletes it
+	if err := os.Rename(f.Path(service), replaced); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	if err := os.Rename(string(received), f.Path(service)); err != nil {

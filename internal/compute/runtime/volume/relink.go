@@ -121,15 +121,15 @@ func (d Dir) placeOfLink(m workMount) string {
 }
 
 // noteDeleted keeps the source from seeding a mount again. A folder that has vanished from $DATA_DIR, or along with
-// the working directory, counts as lost instead: more likely a person has removed it.
+// the working directory, counts as lost instead if the program does not know that place: a person has removed it.
 func (d Dir) noteDeleted(s workState) error {
 	before := d.lines(deletedName)
 	deleted := slices.Clone(before)
 	for _, m := range s.Mounts {
 		deleted = slices.DeleteFunc(deleted, func(place string) bool { return place == m.Path })
 		data, _ := m.names()
-		isLost := d.isAbsent(WorkName) || m.Reversed && slices.Contains(d.mounts(), m.Path+"/")
-		if d.isAbsent(data) && !isLost {
+		viaDataDir := d.isAbsent(WorkName) || m.Reversed && slices.Contains(d.mounts(), m.Path+"/")
+		if d.isAbsent(data) && (!viaDataDir || s.UsesDataDir) {
 			deleted = append(deleted, m.Path)
 		}
 	}

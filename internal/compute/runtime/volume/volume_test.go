@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 )
@@ -62,5 +63,20 @@ func TestCopyIsFaithful(t *testing.T) {
 	must(t, from.Remove("shop"), to.Remove("shop"), to.Remove("shop"))
 	if left, _ := os.ReadDir(string(to)); len(left) > 0 {
 		t.Errorf("left: %v", left)
+	}
+}
+
+func TestVolumeThatDoesNotFitHoldsUpNoOther(t *testing.T) {
+	from, to := In(t.TempDir()), In(t.TempDir())
+	must(t, from.Create("odd"), from.Create("plain"), os.MkdirAll(to.Path(restoredName), 0o700))
+	var odd, plain bytes.Buffer
+	must(t, from.Pack(t.Context(), "odd", &odd), from.Pack(t.Context(), "plain", &plain))
+	twins := bytes.Repeat(odd.Bytes()[:odd.Len()-1024], 2) // as on a disk that ignores case
+	must(t, os.WriteFile(to.Path(restoredName+"/0"), twins, 0o600), os.WriteFile(to.Path(restoredName+"/1"), plain.Bytes(), 0o600))
+	if err := to.FinishRestore(); !errors.Is(err, ErrPacked) || to.Has("odd") || !to.Has("plain") {
+		t.Errorf("got %v", err)
+	}
+	if found := fmt.Sprint(to.Findings()); !strings.Contains(found, "could not be unpacked") {
+		t.Errorf("doctor says %s", found)
 	}
 }

@@ -33,7 +33,8 @@ const (
 type workState struct {
 	Mounts []workMount `json:"mounts,omitempty"`
 	// Linked says that each mount has had its link, so that a missing one is the program's doing.
-	Linked bool `json:"linked,omitempty"`
+	Linked      bool `json:"linked,omitempty"`
+	UsesDataDir bool `json:"uses_data_dir,omitempty"` // see [Layout]
 	// Checksum guards against a flipped bit, by which a mount would be deleted along with the directory.
 	Checksum uint32 `json:"checksum"`
 }
@@ -95,11 +96,19 @@ func (d Dir) MakeWorkDir() (string, error) {
 	return d.Path(WorkName), os.Mkdir(d.Path(WorkName), 0o700)
 }
 
+// Layout says how a program gets its mounts.
+type Layout struct {
+	Mounts []string
+	Stay   []string // those that get a link in the working directory instead
+	// UsesDataDir says that the program knows that variable, and so may be the one who deletes a folder there.
+	UsesDataDir bool
+}
+
 // Mount moves mounts into the working directory, where their places and those of their journals must be free.
-func (d Dir) Mount(mounts []string) error {
-	var s workState
-	for _, mount := range mounts {
-		s.Mounts = append(s.Mounts, workMount{Path: placeOf(mount)})
+func (d Dir) Mount(l Layout) error {
+	s := workState{UsesDataDir: l.UsesDataDir}
+	for _, mount := range l.Mounts {
+		s.Mounts = append(s.Mounts, workMount{Path: placeOf(mount), Reversed: slices.Contains(l.Stay, mount)})
 	}
 	if err := d.syncAbove(s); err != nil { // what the source had in those places must not return
 		return err
@@ -109,7 +118,7 @@ func (d Dir) Mount(mounts []string) error {
 	}
 	for i := range s.Mounts {
 		if err := d.mount(&s.Mounts[i]); err != nil {
-			return fmt.Errorf("--mount %s: %w", mounts[i], err)
+			return fmt.Errorf("--mount %s: %w", l.Mounts[i], err)
 		}
 	}
 	if err := d.syncAbove(s); err != nil {
@@ -119,9 +128,9 @@ func (d Dir) Mount(mounts []string) error {
 	return d.writeWork(s)
 }
 
-// mount leaves in its place what an operator has put on another disk.
+// mount also leaves in its place what an operator has put on another disk.
 func (d Dir) mount(m *workMount) error {
-	if _, err := os.Readlink(d.Path(m.Path)); err == nil {
+	if _, err := os.Readlink(d.Path(m.Path)); err == nil || m.Reversed {
 		m.Reversed = true
 		return d.link(*m)
 	}

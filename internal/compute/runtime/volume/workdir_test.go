@@ -88,7 +88,7 @@ func TestMountsBehaveLikeFolders(t *testing.T) {
 		"mkdir \"$(printf 'var/数据/\\351')\"; echo 2 >\"$(printf 'var/数据/\\351/f')\"": seeded + " var/数据/\xe9/f=2",
 	} {
 		f, d := withWorkDir(t)
-		must(t, d.Mount(testMounts()))
+		must(t, d.Mount(Layout{Mounts: testMounts()}))
 		for step := range strings.SplitSeq(script, "|") {
 			if !d.AreLinked(testMounts()) {
 				_, err := d.Relink()
@@ -106,6 +106,20 @@ func TestMountsBehaveLikeFolders(t *testing.T) {
 				t.Errorf("%s, %s: the source would seed a mount again", script, what)
 			}
 		}
+	}
+}
+
+func TestMountsThatStayInTheDataDir(t *testing.T) {
+	for script, want := range map[string]string{
+		"mv $D/a.db $D/b.db; echo 2 >a.db; cp -r $D/var/数据 $D/copy": "a.db=2 a.db-wal=w b.db=1 copy/f=1 var/数据/f=1",
+		"rm -r a.db var/数据; mkdir var/数据; echo 2 >var/数据/g":         "var/数据/g=2",
+		"rm -r $D/var/数据": "a.db=1 a.db-wal=w",
+	} {
+		_, d := withWorkDir(t)
+		must(t, d.Mount(Layout{Mounts: testMounts(), Stay: testMounts(), UsesDataDir: true}))
+		d.sh(t, WorkName, script)
+		must(t, d.RemoveWorkDir(), d.Provide("var/数据", false))
+		wantSame(t, script, d.files(t), want)
 	}
 }
 
@@ -128,7 +142,7 @@ func TestHalfMountedVolumeIsWhole(t *testing.T) {
 func TestWorkDirIsNotRemovedInDoubt(t *testing.T) {
 	for _, harm := range []string{"rm .erwik-work", "echo x >.erwik-work", "sed -i s/a.db/b.db/ .erwik-work"} {
 		_, d := withWorkDir(t)
-		must(t, d.Mount(testMounts()))
+		must(t, d.Mount(Layout{Mounts: testMounts()}))
 		d.sh(t, ".", harm)
 		d.RemoveWorkDir()
 		if _, err := d.MakeWorkDir(); err == nil {
@@ -141,7 +155,7 @@ func TestWorkDirIsNotRemovedInDoubt(t *testing.T) {
 func TestMountOnAnotherDiskStaysThere(t *testing.T) {
 	_, d := withWorkDir(t)
 	d.sh(t, ".", "mv var/数据 ../disk; ln -s ../../disk var/数据")
-	must(t, d.Mount(testMounts()))
+	must(t, d.Mount(Layout{Mounts: testMounts()}))
 	d.sh(t, WorkName, "echo 2 >var/数据/f")
 	usage, err := d.Measure(t.Context())
 	must(t, err, d.RemoveWorkDir())
