@@ -16,32 +16,42 @@ func copyAttributes(from, to *os.File) error {
 	if err != nil {
 		return err
 	}
-	mode := old.Mode().Perm()
-	extendedErr := copyExtended(from, to)
-	listErr := copyAccessList(from, to)
-	if listErr != nil {
-		mode &^= 0o070 // the mask of the list would become the rights of the group
-	}
 	now, err := to.Stat()
 	if err != nil {
 		return err
 	}
-	if now.Mode().Perm() != mode { // a disk without modes may refuse the call
-		err = to.Chmod(mode)
+	// Each member of a group may give it a file, but only root may give one to a user.
+	const unchanged = -1
+	wanted, present := old.Sys().(*syscall.Stat_t), now.Sys().(*syscall.Stat_t)
+	var groupErr, userErr error
+	if wanted.Gid != present.Gid { // first, so that no other group ever has its rights
+		groupErr = to.Chown(unchanged, int(wanted.Gid))
 	}
-	ownerErr := copyOwner(old.Sys().(*syscall.Stat_t), now.Sys().(*syscall.Stat_t), to)
-	return errors.Join(extendedErr, listErr, err, ownerErr)
+	extendedErr := copyExtended(from, to)
+	rightsErr := copyRights(from, to, old.Mode().Perm(), groupErr == nil)
+	if wanted.Uid != present.Uid {
+		userErr = to.Chown(int(wanted.Uid), unchanged)
+	}
+	return errors.Join(groupErr, extendedErr, rightsErr, userErr)
 }
 
-// copyOwner takes two steps, because each member of a group may give it a file, but only root may give one to a user.
-func copyOwner(old, now *syscall.Stat_t, to *os.File) error {
-	const unchanged = -1
-	var groupErr, userErr error
-	if old.Gid != now.Gid {
-		groupErr = to.Chown(unchanged, int(old.Gid))
+// copyRights copies the access list or the mode. With another group, people change between the group and the others,
+// so these get only the rights that both had.
+func copyRights(from, to *os.File, mode os.FileMode, sameGroup bool) error {
+	copied, listErr := copyAccessList(from, to, sameGroup)
+	switch {
+	case listErr != nil:
+		mode &^= 0o070 // the mask of the list would become the rights of the group
+	case copied:
+		return nil // a list includes the mode
 	}
-	if old.Uid != now.Uid {
-		userErr = to.Chown(int(old.Uid), unchanged)
+	if !sameGroup {
+		common := mode & (mode >> 3) & 0o7
+		mode = mode&0o700 | common<<3 | common
 	}
-	return errors.Join(groupErr, userErr)
+	now, err := to.Stat()
+	if err == nil && now.Mode().Perm() != mode { // a disk without modes may refuse the call
+		err = to.Chmod(mode)
+	}
+	return errors.Join(listErr, err)
 }

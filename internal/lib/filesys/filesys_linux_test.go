@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -78,5 +79,28 @@ func TestProbesLeaveNothing(t *testing.T) {
 	}
 	if left, err := os.ReadDir(root.Name()); len(left) > 0 || err != nil {
 		t.Errorf("left: %v, %v", left, err)
+	}
+}
+
+func TestAnotherGroupGainsNothing(t *testing.T) {
+	groupReads := strings.Replace(readerList, "\x04\x00\x00\x00\xff", "\x04\x00\x04\x00\xff", 1)
+	for before, want := range map[attributes]attributes{
+		{mode: 0o640}:                   {mode: 0o600},
+		{mode: 0o664}:                   {mode: 0o644},
+		{mode: 0o604}:                   {mode: 0o600},
+		{mode: 0o640, list: groupReads}: {mode: 0o640, list: readerList},
+	} {
+		root := newRoot(t)
+		old, err := root.Create("old")
+		must(t, err)
+		next, err := root.Create("new")
+		must(t, err)
+		if before.list != "" {
+			must(t, unix.Setxattr(old.Name(), accessList, []byte(before.list), 0))
+		}
+		must(t, copyRights(old, next, os.FileMode(before.mode), false), old.Close(), next.Close())
+		if got := attributesAt(t, next.Name()); got.mode&0o777 != want.mode || got.list != want.list {
+			t.Errorf("%#v became %#v, want %#v", before, got, want)
+		}
 	}
 }

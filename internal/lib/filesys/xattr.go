@@ -33,19 +33,50 @@ func copyExtended(from, to *os.File) error {
 	return err
 }
 
-func copyAccessList(from, to *os.File) error {
+func copyAccessList(from, to *os.File, sameGroup bool) (copied bool, err error) {
 	names, err := attributesOf(from)
 	if err != nil {
-		return err
+		return false, err
 	}
+	if !slices.Contains(names, accessList) {
+		return false, removeAccessList(to) // the directory's default would add readers
+	}
+	list, err := readAttribute(from, accessList)
+	if err != nil {
+		return false, os.NewSyscallError("read the access list", err)
+	}
+	if !sameGroup {
+		narrowGroup(list)
+	}
+	err = unix.Fsetxattr(int(to.Fd()), accessList, list, 0)
+	return err == nil, os.NewSyscallError("set the access list", err)
+}
+
+func removeAccessList(file *os.File) error {
+	names, err := attributesOf(file)
 	if slices.Contains(names, accessList) {
-		return copyAttribute(from, to, accessList)
-	}
-	inherited, err := attributesOf(to)
-	if slices.Contains(inherited, accessList) { // the directory's default would add readers
-		return os.NewSyscallError("remove the inherited access list", unix.Fremovexattr(int(to.Fd()), accessList))
+		return os.NewSyscallError("remove the inherited access list", unix.Fremovexattr(int(file.Fd()), accessList))
 	}
 	return err
+}
+
+// narrowGroup leaves the file's group and the others only the rights that they and all named groups have.
+func narrowGroup(list []byte) {
+	const (
+		header, entry, rights      = 4, 8, 2                // two sizes, and an offset in an entry
+		owner, user, group, others = 0x01, 0x02, 0x04, 0x20 // the tags that begin entries
+	)
+	common := byte(0o7)
+	for i := header; i+entry <= len(list); i += entry {
+		if list[i] != owner && list[i] != user {
+			common &= list[i+rights]
+		}
+	}
+	for i := header; i+entry <= len(list); i += entry {
+		if list[i] == group || list[i] == others {
+			list[i+rights] = common
+		}
+	}
 }
 
 func attributesOf(file *os.File) ([]string, error) {
@@ -57,7 +88,7 @@ func attributesOf(file *os.File) ([]string, error) {
 }
 
 func copyAttribute(from, to *os.File, name string) error {
-	value, err := readSized(func(into []byte) (int, error) { return unix.Fgetxattr(int(from.Fd()), name, into) })
+	value, err := readAttribute(from, name)
 	if err == nil {
 		err = unix.Fsetxattr(int(to.Fd()), name, value, 0)
 	}
@@ -65,6 +96,10 @@ func copyAttribute(from, to *os.File, name string) error {
 		return fmt.Errorf("attribute %s: %w", name, err)
 	}
 	return nil
+}
+
+func readAttribute(from *os.File, name string) ([]byte, error) {
+	return readSized(func(into []byte) (int, error) { return unix.Fgetxattr(int(from.Fd()), name, into) })
 }
 
 // readSized makes a system call that tells the size of its result if it gets no buffer.
