@@ -13,11 +13,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -50,6 +52,7 @@ type export struct {
 	earlier manifest.Manifest
 	entries map[string]manifest.Entry // by path: the earlier ones, until they are replaced or removed
 	current map[identity]string       // the paths of what the wiki has, also if it could not be written
+	edited  map[string]bool           // paths that were changed in the folder, and are written again
 }
 
 // identity tells the pages and files of a wiki apart.
@@ -66,6 +69,7 @@ func Run(ctx context.Context, node apiclient.Client, dir string, o Options) (Res
 	}
 	defer folder.Close()
 	e := &export{Options: o, node: &node, folder: folder, entries: map[string]manifest.Entry{}, current: map[identity]string{}}
+	e.edited = map[string]bool{}
 	if err := e.readStatus(ctx); err != nil {
 		return Result{}, err
 	}
@@ -74,12 +78,27 @@ func Run(ctx context.Context, node apiclient.Client, dir string, o Options) (Res
 	err = e.run(ctx, &m)
 	// Also after an error, the manifest must describe the files that were written.
 	err = errors.Join(err, e.writeManifest(m))
-	e.Replaced = folder.replaced
+	e.reportReplaced()
 	if len(folder.stripped) > 0 {
 		count := words.Count(len(folder.stripped), "file")
 		e.Warnings = append(e.Warnings, fmt.Sprintf("the owner or some attributes of %s could not be kept, such as %q", count, folder.stripped[0]))
 	}
 	return e.Result, err
+}
+
+// reportReplaced names the files that were moved aside, by their reason.
+func (e *export) reportReplaced() {
+	var edited []string
+	for _, file := range e.folder.replaced {
+		if e.edited[file] {
+			edited = append(edited, strconv.Quote(file))
+		} else {
+			e.Replaced = append(e.Replaced, file)
+		}
+	}
+	if len(edited) > 0 {
+		e.Warnings = append(e.Warnings, fmt.Sprintf("replaced what was changed in the folder: %s. The changed files are in %s", words.List(edited), ReplacedFolder))
+	}
 }
 
 func (e *export) run(ctx context.Context, m *manifest.Manifest) error {
@@ -114,6 +133,8 @@ func (e *export) readManifest() {
 	}
 	for _, entry := range e.earlier.Entries {
 		e.entries[entry.Path] = entry
+		key := filesys.Fold(entry.Path)
+		e.folder.earlier[key] = append(e.folder.earlier[key], entry)
 	}
 }
 

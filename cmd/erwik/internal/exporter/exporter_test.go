@@ -139,3 +139,19 @@ func TestTwinsOnDiskThatIgnoresCase(t *testing.T) {
 		t.Error("a file that was just written would be pruned under its earlier spelling")
 	}
 }
+
+func TestChangedFileIsMovedAside(t *testing.T) {
+	dir, check := goodCopy(t)
+	if err := os.WriteFile(filepath.Join(dir, "docs/a.txt"), []byte("mine"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	r, err := newFakeNode("docs/a.txt").prune(t, dir)
+	kept, _ := filepath.Glob(filepath.Join(dir, ReplacedFolder, "docs/*"))
+	if err != nil || len(kept) != 1 || len(r.Warnings) != 1 {
+		t.Fatalf("got %+v, %v, and %v is kept", r, err, kept)
+	}
+	if content, err := os.ReadFile(kept[0]); string(content) != "mine" {
+		t.Errorf("kept %q, %v", content, err)
+	}
+	check()
+}

@@ -11,12 +11,14 @@ import (
 	"path"
 	"slices"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
 	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/internal/lib/filesys"
 )
 
 const (
-	// ReplacedFolder has the files that an export has replaced, although the node lacked their versions.
+	// ReplacedFolder has the files that an export has replaced, although the node lacked their versions, or
+	// somebody had changed them.
 	ReplacedFolder = ".erwik.replaced"
 	// partPrefix begins the name of a file that is being written.
 	partPrefix = ".erwik.part."
@@ -25,11 +27,12 @@ const (
 // folder is the directory of an export. No path leads out of it.
 type folder struct {
 	*os.Root
-	caseless bool                // the disk ignores case
-	written  map[string][]string // paths, by their folded spelling
-	bySum    map[string][]string // the same paths, by the SHA-256 of their content
-	replaced []string            // paths whose earlier files are in ReplacedFolder
-	stripped []string            // paths that have lost their owner or some attributes
+	caseless bool                        // the disk ignores case
+	written  map[string][]string         // paths, by their folded spelling
+	bySum    map[string][]string         // the same paths, by the SHA-256 of their content
+	earlier  map[string][]manifest.Entry // those of the last export, by their folded paths
+	replaced []string                    // paths whose earlier files are in ReplacedFolder
+	stripped []string                    // paths that have lost their owner or some attributes
 }
 
 // pathError means that the folder cannot store a file under one path. It can still store others.
@@ -47,7 +50,7 @@ func openFolder(dir string) (*folder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("export: %w\n  Choose a folder in which you can write", errors.Join(err, root.Close()))
 	}
-	return &folder{Root: root, caseless: caseless, written: map[string][]string{}, bySum: map[string][]string{}}, nil
+	return &folder{Root: root, caseless: caseless, written: map[string][]string{}, bySum: map[string][]string{}, earlier: map[string][]manifest.Entry{}}, nil
 }
 
 // write replaces a file once all of its content has come, and returns its SHA-256. With keepOld, other content
@@ -104,7 +107,7 @@ func (f *folder) begin(file, temporary string) (*os.File, error) {
 	case err != nil:
 		return nil, err
 	default:
-		mode = old.Mode().Perm()
+		mode = 0o600 // until it has the attributes of the old file
 	}
 	out, err := f.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err == nil && old != nil && filesys.CopyAttributes(f.Root, file, out) != nil {
@@ -138,6 +141,25 @@ func (f *folder) sumOf(file string) (string, error) {
 	}
 	defer in.Close()
 	return checksum(in)
+}
+
+// earlierAt returns the entry of the last export to which a path leads, in any spelling.
+func (f *folder) earlierAt(file string) (found manifest.Entry, listed bool) {
+	for _, entry := range f.earlier[filesys.Fold(file)] {
+		if entry.Path == file {
+			return entry, true
+		}
+		if f.sameFile(file, entry.Path) {
+			found, listed = entry, true
+		}
+	}
+	return found, listed
+}
+
+// isChanged reports whether the file of an entry has other content than was exported.
+func (f *folder) isChanged(entry manifest.Entry) bool {
+	sum, err := f.sumOf(entry.Path)
+	return err == nil && sum != entry.SHA256
 }
 
 // hasWritten reports whether a file with some checksum is one that this export has written, under any path.

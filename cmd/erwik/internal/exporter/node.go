@@ -126,7 +126,10 @@ func (e *export) write(ctx context.Context, entry manifest.Entry, content io.Rea
 	if err != nil {
 		return err
 	}
-	entry.SHA256, err = e.folder.write(entry.Path, content, !known)
+	if earlier, listed := e.folder.earlierAt(entry.Path); listed && known && e.folder.isChanged(earlier) {
+		e.edited[entry.Path] = true
+	}
+	entry.SHA256, err = e.folder.write(entry.Path, content, !known || e.edited[entry.Path])
 	if _, unfit := errors.AsType[pathError](err); unfit {
 		e.fail(entry, err)
 		return nil
@@ -143,7 +146,7 @@ func (e *export) write(ctx context.Context, entry manifest.Entry, content io.Rea
 // knowsEarlier reports whether the node has the version that an entry replaces, if there is one. Otherwise the folder
 // may have its only copy.
 func (e *export) knowsEarlier(ctx context.Context, entry manifest.Entry) (bool, error) {
-	earlier, listed := e.entries[entry.Path]
+	earlier, listed := e.folder.earlierAt(entry.Path)
 	if !listed || slices.Equal(earlier.Heads, entry.Heads) {
 		return true, nil
 	}

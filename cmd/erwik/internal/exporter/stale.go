@@ -96,5 +96,6 @@ func (e *export) findUnlisted() error {
 // lists reports whether a file has an entry. A file system may spell its path in another way.
 func (e *export) lists(file string) bool {
 	_, listed := e.entries[file]
-	return listed || e.folder.hasWrittenName(file)
+	_, wasListed := e.folder.earlierAt(file)
+	return listed || wasListed || e.folder.hasWrittenName(file)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -51,15 +52,47 @@ func readExport(inv *inventory.Inventory, files []string) (*Export, error) {
 	for _, e := range x.manifest.Entries {
 		x.entries[norm.NFC.String(e.Path)] = e
 	}
+	x.matchSpellings(files)
 	x.warnOfMissing(files)
 	return x, nil
 }
 
-func (x *Export) warnOfMissing(files []string) {
+// matchSpellings gives an entry without a file the one unlisted file that differs from it only in case. A disk that
+// ignores case keeps the first spelling of a name, and so does a copy of it.
+func (x *Export) matchSpellings(files []string) {
+	unlisted := map[string][]string{}
+	for _, file := range files {
+		if !x.Has(file) {
+			key := filesys.Fold(file)
+			unlisted[key] = append(unlisted[key], file)
+		}
+	}
+	found := x.foundAmong(files)
+	for _, e := range x.manifest.Entries {
+		twins := slices.Clone(unlisted[filesys.Fold(e.Path)])
+		twins = slices.DeleteFunc(twins, func(file string) bool { return !filesys.SameButForCase(file, e.Path) })
+		if found[norm.NFC.String(e.Path)] || len(twins) != 1 {
+			continue
+		}
+		if rival, taken := x.entry(twins[0]); !taken || rival.Gone || !e.Gone && x.isUnchanged(twins[0], e) {
+			x.entries[norm.NFC.String(twins[0])] = e
+		}
+	}
+}
+
+// foundAmong returns the paths, in NFC, of the entries that have a file.
+func (x *Export) foundAmong(files []string) map[string]bool {
 	found := map[string]bool{}
 	for _, file := range files {
-		found[norm.NFC.String(file)] = true
+		if e, listed := x.entry(file); listed {
+			found[norm.NFC.String(e.Path)] = true
+		}
 	}
+	return found
+}
+
+func (x *Export) warnOfMissing(files []string) {
+	found := x.foundAmong(files)
 	var missing []string
 	for _, e := range x.manifest.Entries {
 		if !e.Gone && !found[norm.NFC.String(e.Path)] {

@@ -38,3 +38,27 @@ func TestFolderThatChangedAfterItsExport(t *testing.T) {
 		t.Errorf("%v is gone, the order is %v, and the warnings are %s", x.Gone(), x.Order(), warnings)
 	}
 }
+
+func TestExportFromDiskThatIgnoresCase(t *testing.T) {
+	var m manifest.Manifest
+	want := map[string]string{"Team/A": "one", "team/B": "two", "It": "three"}
+	for name, text := range want {
+		m.Entries = append(m.Entries, manifest.Entry{Path: name + ".md", Name: name, Kind: manifest.Page, SHA256: sumOf(text)})
+	}
+	encoded, err := m.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	inv, files := inventorytest.OfFiles(t, "", map[string]string{
+		manifest.File: string(encoded), "Team/A.md": "one", "Team/B.md": "two", "IT.md": "three", "Team/a.md": "added",
+	})
+	x, err := readExport(inv, files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	x.Enter(files)
+	inventorytest.Want(t, inv, x.ReadPage, want)
+	if len(inv.Warnings()) > 0 || x.Has("Team/a.md") {
+		t.Errorf("warnings: %v; the added file is listed: %v", inv.Warnings(), x.Has("Team/a.md"))
+	}
+}
