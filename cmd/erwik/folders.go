@@ -26,7 +26,7 @@ func folderState(s api.Folder) string {
 	case s.Waiting > 0:
 		return "to be compared: " + words.Count(s.Waiting, "file")
 	case s.OneSide > 0:
-		return "only on one side: " + words.Count(s.OneSide, "file") + "; see  erwik doctor"
+		return "not synced: " + words.Count(s.OneSide, "file") + "; see  erwik doctor"
 	case s.Changed.IsZero():
 		return "equal to the wiki"
 	}

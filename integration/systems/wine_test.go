@@ -79,7 +79,7 @@ func (s system) openFile(t *testing.T) {
 	n.MustPut("Edited", "two\n")
 	operate(n, "page", "rm", "Deleted")
 	for _, file := range []string{"Edited.md", "Deleted.md"} {
-		awaitPrinted(n, file+" is only on one side: another program has the file open", "doctor")
+		awaitPrinted(n, file+" is not synced: another program has the file open", "doctor")
 	}
 	releaseEdited()
 	releaseDeleted()

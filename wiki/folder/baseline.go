@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -50,6 +51,28 @@ func (n *baseline) updated(disk *diskFile, heads []storage.Hash) *baseline {
 	return u
 }
 
+// storedBaseline is a baseline in the store. Its File has the capitals of the wiki's folders, because 0.5.0 would
+// otherwise read that file as a second page.
+type storedBaseline struct {
+	baseline
+	OnDisk string `json:"on_disk,omitempty"` // the path as the disk spells it, if that differs
+}
+
+// isStored reports whether a baseline, which may be nil, says more than the path of its file does.
+func (n *baseline) isStored(git string) bool {
+	return n != nil && (n.known() || withCapitalsOf(git, n.File) != n.File)
+}
+
+func (n *baseline) encode(git string) []byte {
+	stored := storedBaseline{baseline: *n}
+	stored.File = withCapitalsOf(git, n.File)
+	if stored.File != n.File {
+		stored.OnDisk = n.File
+	}
+	value, _ := json.Marshal(stored) // it has only texts and numbers
+	return value
+}
+
 // baselines holds the baseline of each file of a folder. A copy is in the store, so that
 // edits made while the node is stopped have their base.
 type baselines struct {
@@ -69,14 +92,16 @@ type baselines struct {
 func openBaselines(store *storage.Store, prefix string) (*baselines, error) {
 	n := &baselines{store: store, prefix: prefix, news: make(chan struct{}, 1), all: map[string]*baseline{}, sums: map[checksum]int{}, unsaved: map[string]bool{}}
 	n.held = map[string]string{}
-	n.spellings = spellings{owners: map[string][]string{}, waiting: map[string][]string{}}
+	n.spellings = spellings{owners: map[string][]string{}, waiting: map[string][]string{}, directories: directories{}}
 	states, err := store.ReadState(prefix)
 	if err != nil {
 		return nil, fmt.Errorf("read the baselines of the folder: %w", err)
 	}
 	for _, s := range states {
-		var e baseline
-		if json.Unmarshal(s.Value, &e) == nil { // otherwise the file counts as new
+		var stored storedBaseline
+		if json.Unmarshal(s.Value, &stored) == nil { // otherwise the file counts as new
+			e := stored.baseline
+			e.File = cmp.Or(stored.OnDisk, e.File)
 			n.all[s.Name[len(prefix):]] = &e
 			n.spellings.move(s.Name[len(prefix):], nil, &e)
 			n.sums[e.Sum]++
@@ -147,7 +172,7 @@ func (n *baselines) put(path string, e *baseline) {
 			n.held[e.HeldAt] = path
 		}
 	}
-	if before != nil && before.known() || e != nil && e.known() {
+	if before.isStored(path) || e.isStored(path) {
 		n.unsaved[path] = true
 		select {
 		case n.news <- struct{}{}:
@@ -267,8 +292,8 @@ func (n *baselines) save() error {
 	var states []storage.State
 	for path := range n.unsaved {
 		s := storage.State{Name: n.prefix + path}
-		if e := n.all[path]; e != nil && e.known() {
-			s.Value, _ = json.Marshal(e) // it has only texts and numbers
+		if e := n.all[path]; e.isStored(path) {
+			s.Value = e.encode(path)
 		}
 		states = append(states, s)
 	}

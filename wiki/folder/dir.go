@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"io/fs"
@@ -119,12 +120,12 @@ func (f *Folder) begin(root *os.Root) error {
 	if err != nil {
 		return err
 	}
+	f.pairing.caseless.Store(caseless)
 	f.takeLeftovers(root)
 	f.baselines.uncheck()
 	f.askAgain(root)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.pairing.caseless.Store(caseless)
 	f.dir = dir
 	f.started, f.hold, f.trouble = true, nil, ""
 	delete(f.failures, "")
@@ -162,6 +163,7 @@ func (f *Folder) takeLeftover(root *os.Root, temp string) error {
 	if err != nil {
 		return err
 	}
+	git = cmp.Or(f.pairing.ownerOf(dir+base), git)
 	s := &shown{git: git}
 	d, err := readChecked(root, temp, s.isPage(), secret.Check)
 	if err != nil || !d.there {

@@ -66,3 +66,47 @@ func TestUnmount(t *testing.T) {
 		return nil
 	})
 }
+
+func (s *shared) renamePage(from, to page.Name) {
+	s.t.Helper()
+	old, err := s.pages.Page(s.t.Context(), from)
+	s.must(err)
+	next, err := s.pages.Page(s.t.Context(), to)
+	s.must(err)
+	_, err = s.pages.Move(s.t.Context(), "bob", "", []page.Step{page.MoveStep(old, next, old.Text)}, nil)
+	s.must(err)
+}
+
+func TestRenameInWikiKeepsAttributes(t *testing.T) {
+	t.Parallel()
+	s := share(t, map[string]string{"A.md": "private\n"})
+	s.must(os.Chmod(s.path("A.md"), 0o640))
+	s.must(unix.Setxattr(s.path("A.md"), "user.xdg.tags", []byte("red"), 0))
+	s.awaitPage("A", "private\n")
+	s.awaitRest()
+	check := func(old, file string) {
+		t.Helper()
+		s.awaitFile(file, "private\n")
+		s.awaitFile(old, "")
+		s.awaitRest()
+		info, err := os.Stat(s.path(file))
+		s.must(err)
+		tag := make([]byte, 3)
+		_, err = unix.Getxattr(s.path(file), "user.xdg.tags", tag)
+		if info.Mode() != 0o640 || string(tag) != "red" {
+			t.Fatalf("%s has the mode %v and the tag %q, %v", file, info.Mode(), tag, err)
+		}
+	}
+	s.renamePage("A", "sub/B")
+	check("A.md", "sub/B.md")
+
+	s.close()
+	s.renamePage("sub/B", "C")
+	s.renamePage("C", "D")
+	s.open()
+	check("sub/B.md", "D.md")
+
+	s.sync.IgnoreCase()
+	s.renamePage("D", "d")
+	check("D.md", "d.md")
+}

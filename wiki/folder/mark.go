@@ -127,7 +127,7 @@ func writeMarker(root *os.Root, m marker) error {
 	if err := remove(root, temp); err != nil { // a crash may have left it
 		return err
 	}
-	_, err := writeTemp(root, temp, &diskFile{}, func(w *os.File) error {
+	_, err := writeTemp(root, temp, 0o666, func(w *os.File) error {
 		_, err := w.Write(m.encode())
 		return err
 	})

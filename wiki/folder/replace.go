@@ -44,16 +44,20 @@ func parseTemp(name string) (base, sums string) {
 
 // replace writes a file whose bytes have the hash sum. It replaces the file that was seen, or
 // creates it. If a user changed the file since, that text stays, and the error is
-// errChanged.
-func replace(log *slog.Logger, root *os.Root, file string, seen *diskFile, sum checksum, write func(io.Writer) error) (*diskFile, error) {
+// errChanged. The file gets the attributes of predecessor, unless that is "".
+func replace(log *slog.Logger, root *os.Root, file, predecessor string, seen *diskFile, sum checksum, write func(io.Writer) error) (*diskFile, error) {
 	dir := path.Dir(file)
 	if err := root.MkdirAll(dir, 0o777); err != nil {
 		return nil, err
 	}
 	incomplete := path.Join(dir, tempPrefix+rand.Text())
-	written, err := writeTemp(root, incomplete, seen, func(out *os.File) error {
-		if seen.there {
-			if err := keepAttributes(log, root, file, out); err != nil {
+	mode := fs.FileMode(0o666)
+	if predecessor != "" {
+		mode = 0o600 // until it has the readers of the old file
+	}
+	written, err := writeTemp(root, incomplete, mode, func(out *os.File) error {
+		if predecessor != "" {
+			if err := keepAttributes(log, root, predecessor, out); err != nil {
 				return err
 			}
 		}
@@ -99,11 +103,7 @@ func keepAttributes(log *slog.Logger, root *os.Root, file string, successor *os.
 }
 
 // writeTemp returns the file as it is before anybody else can write to it.
-func writeTemp(root *os.Root, temp string, seen *diskFile, write func(*os.File) error) (*diskFile, error) {
-	mode := fs.FileMode(0o666)
-	if seen.there {
-		mode = 0o600 // until it has the readers of the old file
-	}
+func writeTemp(root *os.Root, temp string, mode fs.FileMode, write func(*os.File) error) (*diskFile, error) {
 	out, err := root.OpenFile(temp, os.O_CREATE|os.O_EXCL|os.O_WRONLY, mode)
 	if err != nil {
 		return nil, err
@@ -132,13 +132,19 @@ type leftError struct{ temp string }
 
 func (e *leftError) Error() string { return "folder: written at the same time, see " + e.temp }
 
+// moveAside gives a file with the hash sum a temporary name.
+func moveAside(root *os.Root, file string, sum checksum) (temp string, err error) {
+	temp = tempName(file, sum, sum)
+	err = moveNew(root, file, temp)
+	if errors.Is(err, errChanged) {
+		err = errors.Join(&leftError{temp}, err)
+	}
+	return temp, err
+}
+
 // removeSeen deletes a file, unless a user changed it since it was seen.
 func removeSeen(root *os.Root, file string, seen *diskFile) error {
-	temp := tempName(file, seen.sum, seen.sum)
-	err := moveNew(root, file, temp)
-	if errors.Is(err, errChanged) {
-		return errors.Join(&leftError{temp}, err)
-	}
+	temp, err := moveAside(root, file, seen.sum)
 	if err != nil {
 		return err
 	}

@@ -205,7 +205,7 @@ func (f *Folder) apply(ctx context.Context, c *compared) (err error) {
 	case writeOut:
 		next, err = f.writeOut(ctx, c)
 	case removeFile:
-		err = removeSeen(c.root, c.baseline.File, c.disk)
+		err = f.pairing.retire(ctx, c)
 	case deletePage:
 		err = f.deletePage(ctx, c)
 	}

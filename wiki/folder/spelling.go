@@ -47,14 +47,14 @@ func (p *pairing) pathOf(file string) (git string, err error) {
 	caseless := p.caseless.Load()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	twins := f.baselines.twinsOf(file)
-	for _, twin := range twins {
-		// The pages Team/A and team/B share a directory there, so its spelling says nothing about a known file.
-		if twin.File == file || caseless && path.Base(twin.File) == path.Base(file) {
-			f.baselines.setFile(twin.git, file)
-			return twin.git, nil
-		}
+	if owner := p.ownerOf(file); owner != "" {
+		f.baselines.setFile(owner, file)
+		return owner, nil
 	}
+	if f.baselines.get(git) == nil {
+		git = p.besideNeighbors(git, file)
+	}
+	twins := f.baselines.twinsOf(file)
 	known := f.baselines.get(git)
 	switch {
 	case known != nil && f.listed(known.File):
@@ -71,6 +71,21 @@ func (p *pairing) pathOf(file string) (git string, err error) {
 	return git, nil
 }
 
+// ownerOf returns the git path with which a file is paired, or "".
+func (p *pairing) ownerOf(file string) string {
+	for _, twin := range p.folder.baselines.twinsOf(file) {
+		// The pages Team/A and team/B may share a directory, so its spelling says nothing about a known file.
+		if p.isSameFile(twin.File, file) && path.Base(twin.File) == path.Base(file) {
+			return twin.git
+		}
+	}
+	return ""
+}
+
+func (p *pairing) isSameFile(a, b string) bool {
+	return a == b || p.caseless.Load() && filesys.SameButForCase(a, b)
+}
+
 func errSameName(file string) error {
 	return unfit("the file %s has the same name in the wiki; rename one of them", file)
 }
@@ -83,7 +98,7 @@ func (p *pairing) assignFile(c *compared, usual string) error {
 		return err
 	}
 	c.baseline = &baseline{File: file}
-	if !p.caseless.Load() {
+	if !p.caseless.Load() && p.ownerOf(file) == "" {
 		return nil
 	}
 	p.mu.Lock()
@@ -95,6 +110,8 @@ func (p *pairing) assignFile(c *compared, usual string) error {
 		return nil
 	case f.jobs.has(owner.git): // after a rename, it is about to go
 		return errWait
+	case owner.File == file:
+		return unfit("the file of this name belongs to %s; rename it in the wiki", owner.git)
 	default:
 		return unfit("the disk ignores capitals, and has the file %s; rename one of them", owner.File)
 	}
@@ -139,6 +156,8 @@ type spellings struct {
 	owners  map[string][]string // git paths
 	waiting map[string][]string // git paths that have no file, because another spelling has its place
 	freed   []string            // those of them whose place has since become free
+
+	directories directories
 }
 
 // move notes that a baseline has changed. Either may be nil.
@@ -147,6 +166,7 @@ func (s *spellings) move(git string, before, after *baseline) {
 		return
 	}
 	if before != nil {
+		s.directories.add(git, before.File, -1)
 		key := filesys.Fold(before.File)
 		s.owners[key] = slices.DeleteFunc(s.owners[key], func(owner string) bool { return owner == git })
 		if len(s.owners[key]) == 0 {
@@ -156,6 +176,7 @@ func (s *spellings) move(git string, before, after *baseline) {
 		delete(s.waiting, key)
 	}
 	if after != nil {
+		s.directories.add(git, after.File, 1)
 		key := filesys.Fold(after.File)
 		s.owners[key] = append(s.owners[key], git)
 	}
@@ -194,6 +215,13 @@ func (n *baselines) claim(git string, first *baseline) filed {
 		n.spellings.waiting[key] = append(n.spellings.waiting[key], git)
 	}
 	return twins[0]
+}
+
+// isAwaited reports whether another page needs the place of a file.
+func (n *baselines) isAwaited(file string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return len(n.spellings.waiting[filesys.Fold(file)]) > 0
 }
 
 // retryClaims compares the pages again whose twins have gone.

@@ -78,3 +78,65 @@ func TestLastingRetryIsReported(t *testing.T) {
 	s.edit("Plan", "one\n")
 	s.awaitReport("Plan.md", "keeps changing")
 }
+
+// openCopy syncs a copy of the folder, in which a directory has other capitals.
+func (s *shared) openCopy(from, to string, changed map[string]string) {
+	s.t.Helper()
+	old := s.dir
+	s.dir = s.t.TempDir()
+	s.cfg.Dir = s.dir
+	s.must(os.CopyFS(s.dir, os.DirFS(old)))
+	s.must(os.Rename(s.path(from), s.path(to)))
+	for file, text := range changed {
+		s.write(file, text)
+	}
+	s.open()
+}
+
+func TestCopyWithOtherCapitals(t *testing.T) {
+	t.Parallel()
+	s := share(t, map[string]string{"Doc/Same.md": "same\n", "Doc/Old.md": "old\n", "Doc/Edited.md": "one\n", "Doc/a.png": "PNG"})
+	s.awaitPage("Doc/Same", "same\n")
+	s.awaitPage("Doc/Old", "old\n")
+	s.awaitPage("Doc/Edited", "one\n")
+	s.awaitRest()
+	s.close()
+	s.edit("Doc/Old", "newer\n")
+	s.openCopy("Doc", "DOC", map[string]string{"DOC/Edited.md": "two\n", "DOC/sub/New.md": "new\n"})
+	s.awaitPage("Doc/sub/New", "new\n")
+	s.awaitFile("DOC/Old.md", "newer\n")
+	s.awaitRest()
+	s.close()
+	s.write("DOC/Same.md", "same\nand more\n")
+	s.open()
+	s.awaitPage("Doc/Same", "same\nand more\n")
+	s.awaitRest()
+	if twins, err := s.store.Paths("DOC/", "", 10); len(twins) > 0 || err != nil {
+		t.Errorf("new in the wiki: %v, %v", twins, err)
+	}
+
+	s.edit("DOC/Same", "another page\n")
+	s.awaitReport("DOC/Same.md", "belongs to Doc/Same.md")
+	s.awaitPage("DOC/Same", "another page\n")
+}
+
+// TestBaselineKeepsCapitalsOfWiki: by these, 0.5.0 sees that Team/B.md is no new page.
+func TestBaselineKeepsCapitalsOfWiki(t *testing.T) {
+	t.Parallel()
+	s := share(t, map[string]string{"team/B.md": "one\n"})
+	s.awaitPage("team/B", "one\n")
+	s.close()
+	s.openCopy("team", "Team", nil)
+	s.edit("team/B", "two\n")
+	s.awaitFile("Team/B.md", "two\n")
+	s.close()
+	states, err := s.store.ReadState("folder/")
+	if len(states) == 0 || err != nil {
+		t.Fatalf("no baselines: %v", err)
+	}
+	for _, state := range states {
+		if !strings.Contains(string(state.Value), `"file":"team/B.md"`) {
+			t.Errorf("stored: %s", state.Value)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package folder
 
 import (
 	"bytes"
+	"context"
 	"io/fs"
 	"os"
 	"slices"
@@ -19,6 +20,9 @@ func (f *Folder) takeOver(root *os.Root, found *marker, foreign bool) error {
 	same := found != nil && found.ID == known.ID
 	if same && !restored {
 		return nil
+	}
+	if err := (pageSearch{f, root, found != nil && !foreign}).pairAll(); err != nil {
+		return err
 	}
 	absent := f.absent(root)
 	switch {
@@ -50,15 +54,20 @@ func (f *Folder) inherits(found *marker, foreign bool) bool {
 // findBaselines recognises the files that an earlier node has written, and whose pages were since deleted or
 // renamed. The same goes for outdated attachments. For outdated pages, see findRevision.
 func (f *Folder) findBaselines(root *os.Root) error {
+	return eachFile(f.ctx, root, func(file string) error { return f.findBaseline(root, file) })
+}
+
+// eachFile visits the files that are not ignored.
+func eachFile(ctx context.Context, root *os.Root, visit func(file string) error) error {
 	return fs.WalkDir(root.FS(), ".", func(file string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil: // scan reports it
 		case d.IsDir() && file != "." && ignored(file):
 			return fs.SkipDir
 		case d.Type().IsRegular() && !ignored(file):
-			return f.findBaseline(root, file)
+			return visit(file)
 		}
-		return f.ctx.Err()
+		return ctx.Err()
 	})
 }
 
@@ -82,20 +91,28 @@ func (f *Folder) findBaseline(root *os.Root, file string) error {
 	if disk.isNewerThan(revisions) {
 		return nil
 	}
+	heads, err := disk.findAmong(f.cfg.Store, revisions)
+	if heads != nil {
+		f.baselines.set(git, (&baseline{File: file}).updated(disk, heads))
+	}
+	return err
+}
+
+// findAmong returns the first revision that a file shows, or nil.
+func (d *diskFile) findAmong(store *storage.Store, revisions []storage.Revision) ([]storage.Hash, error) {
 	for _, r := range revisions {
 		if r.Erased {
 			continue
 		}
-		content, err := f.cfg.Store.Content(r.Hash)
+		content, err := store.Content(r.Hash)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if !r.Revoked && disk.shows(r.Kind, content) {
-			f.baselines.set(git, (&baseline{File: file}).updated(disk, []storage.Hash{r.Hash}))
-			break
+		if !r.Revoked && d.shows(r.Kind, content) {
+			return []storage.Hash{r.Hash}, nil
 		}
 	}
-	return nil
+	return nil, nil
 }
 
 // isNewerThan reports whether a file was written after all revisions. It is then no leftover, even if it has an old

@@ -42,7 +42,7 @@ func (p *Preview) String() string {
 	}{
 		{p.Equal, "equal"}, {p.NewPages, "from the folder into the wiki"}, {p.NewFiles, "from the wiki into the folder"},
 		{p.Updated, "outdated in the folder, updated from the wiki"}, {p.Removed, "deleted, because the other side was"},
-		{len(p.Differ), "different: the wiki will list them as conflicts, with both texts"}, {len(p.Unfit), "only on one side"},
+		{len(p.Differ), "different: the wiki will list them as conflicts, with both texts"}, {len(p.Unfit), "not synced"},
 	} {
 		if line.n > 0 {
 			fmt.Fprintf(&b, "  %6d %s\n", line.n, line.what)
@@ -92,6 +92,9 @@ func Try(ctx context.Context, cfg Config) (*Preview, error) {
 		p.Held = hold.why
 		return p, nil
 	}
+	if err == nil && (found == nil || found.ID != f.memory.get().ID || f.memory.restored()) {
+		err = pageSearch{f, root, found != nil && !foreign}.pairAll()
+	}
 	if err == nil && f.inherits(found, foreign) {
 		err = f.findBaselines(root)
 	}
@@ -119,6 +122,9 @@ func Try(ctx context.Context, cfg Config) (*Preview, error) {
 	slices.Sort(paths)
 	for _, git := range slices.Compact(paths) {
 		c, err := f.compare(ctx, root, git)
+		if err == nil && c.do == takeIn && !c.baseline.known() {
+			err = f.pairing.checkSpelling(git, c.baseline.File)
+		}
 		if refused := (*unfitError)(nil); errors.As(err, &refused) || isSecret(err) {
 			f.setUnfit(git, err)
 			continue

@@ -105,6 +105,11 @@ func (f *Folder) takeIn(ctx context.Context, c *compared) (*baseline, error) {
 			return n, err
 		}
 	}
+	if !c.baseline.known() {
+		if err := f.pairing.checkSpelling(c.shown.git, c.baseline.File); err != nil {
+			return nil, err
+		}
+	}
 	if c.disk.size == 0 && c.baseline.known() && time.Since(time.Unix(0, c.disk.time)) < emptyWait {
 		return nil, errWait
 	}
@@ -238,8 +243,11 @@ func (f *Folder) writeOut(ctx context.Context, c *compared) (*baseline, error) {
 	}
 	written := c.disk
 	if !c.disk.there || c.disk.sum != sum {
-		var err error
-		if written, err = replace(f.cfg.Logger, c.root, c.baseline.File, c.disk, sum, write); err != nil {
+		predecessor, err := f.pairing.predecessor(c)
+		if err != nil {
+			return nil, err
+		}
+		if written, err = replace(f.cfg.Logger, c.root, c.baseline.File, predecessor, c.disk, sum, write); err != nil {
 			return nil, err
 		}
 	}

@@ -52,7 +52,7 @@ func folderFinding(about string, s folder.Status, data string) api.Finding {
 	case s.Waiting > 0:
 		return advise(api.LevelOK, about, files+", waiting to be compared: "+words.Count(s.Waiting, "file"), "")
 	case s.OneSide > 0:
-		return advise(api.LevelOK, about, files+", only on one side: "+words.Count(s.OneSide, "file"), "")
+		return advise(api.LevelOK, about, files+", not synced: "+words.Count(s.OneSide, "file"), "")
 	}
 	return advise(api.LevelOK, about, files+", equal to the wiki", "")
 }
@@ -79,7 +79,7 @@ func oneSideFindings(about string, s folder.Status) (all []api.Finding) {
 			withheld[why] = append(withheld[why], what)
 		} else {
 			advice := cmp.Or(s.Advice[what], "rename or change it")
-			all = append(all, advise(api.LevelNote, about, what+" is only on one side: "+why, advice))
+			all = append(all, advise(api.LevelNote, about, what+" is not synced: "+why, advice))
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(withheld)) {

@@ -139,7 +139,7 @@ func TestSyncedFolderKeepsReaders(t *testing.T) {
 
 	rename("HR/Plan.md", "Plan.md")
 	o.operator.await("doctor", "erwik page mv HR/Plan Plan --yes")
-	o.operator.await("doctor", "only on one side: 1 file")
+	o.operator.await("doctor", "not synced: 1 file")
 	o.operator.lacks("doctor", "equal to the wiki", "rename or change it")
 	if err := os.Remove(filepath.Join(dir, "Last.md")); err != nil {
 		t.Fatal(err)
