@@ -248,4 +248,11 @@ CMD ["/server"]`)
 	n.WantCall("scribe/b", 200, "[seed/a/b][seed/a/b]")
 	text, err := os.ReadFile(filepath.Join(n.Dir, "volumes/scribe/srv/notes"))
 	harness.NoError(t, err, harness.Same(string(text), "seed/a/b"))
+
+	late := []string{"run", source, "--name", "late", "--driver", "container", "--mount", "data"}
+	n.MustOperate(late...)
+	n.WantCall("late/a", 200, "[seed/a][seed/a]")
+	n.MustOperate("stop", "late")
+	n.MustOperate(append(late, "--mount", "/srv")...)
+	n.WantCall("late/b", 200, "[seed/a/b][seed/a/b]")
 }

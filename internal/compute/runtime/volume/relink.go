@@ -64,6 +64,9 @@ func (d Dir) relink() (s workState, changed []string, err error) {
 	if err != nil || !s.Linked {
 		return s, nil, err
 	}
+	if err := d.remakeLinks(s); err != nil {
+		return s, nil, err
+	}
 	for i, m := range s.Mounts {
 		if d.hasLink(m) {
 			continue
@@ -80,6 +83,22 @@ func (d Dir) relink() (s workState, changed []string, err error) {
 		return s, nil, err
 	}
 	return s, changed, d.writeWork(s)
+}
+
+// remakeLinks puts back those that have gone with the whole working directory. Nobody has meant their data by that.
+func (d Dir) remakeLinks(s workState) error {
+	if !d.isAbsent(WorkName) {
+		return nil
+	}
+	for _, m := range s.Mounts {
+		if !m.Reversed {
+			continue
+		}
+		if err := d.link(m); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // reverse makes a link of the name that has the data.

@@ -113,7 +113,8 @@ func TestMountsThatStayInTheDataDir(t *testing.T) {
 	for script, want := range map[string]string{
 		"mv $D/a.db $D/b.db; echo 2 >a.db; cp -r $D/var/数据 $D/copy": "a.db=2 a.db-wal=w b.db=1 copy/f=1 var/数据/f=1",
 		"rm -r a.db var/数据; mkdir var/数据; echo 2 >var/数据/g":         "var/数据/g=2",
-		"rm -r $D/var/数据": "a.db=1 a.db-wal=w",
+		"rm -r $D/*; echo 2 >$D/a.db":                               "a.db=2",
+		"rm -r $D/var/数据":                                           "a.db=1 a.db-wal=w",
 	} {
 		_, d := withWorkDir(t)
 		must(t, d.Mount(Layout{Mounts: testMounts(), Stay: testMounts(), UsesDataDir: true}))
