@@ -8,6 +8,7 @@ require (
 	filippo.io/age v1.4.0
 	github.com/BurntSushi/toml v1.6.0
 	github.com/JohannesKaufmann/html-to-markdown/v2 v2.5.2
+	github.com/andybalholm/brotli v1.2.6
 	github.com/beevik/etree v1.8.1
 	github.com/bep/imagemeta v1.1.0
 	github.com/blevesearch/bleve/v2 v2.6.3

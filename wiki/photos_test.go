@@ -72,6 +72,29 @@ func TestUploadOfAPosition(t *testing.T) {
 	}
 }
 
+func TestUncheckedUploadWarns(t *testing.T) {
+	const video = "\x00\x00\x00\x18ftypmp42"
+	w := newWorld(t, nil)
+	for _, c := range []struct {
+		name, file, gps string
+		warns           bool
+	}{
+		{"a.mp4", video, "remove", true},
+		{"b.mp4", video, "ask", false},
+		{"damaged.jxl", "\x00\x00\x00\x0cJXL \r\n\x87\n\x00\x00\x00\x20brobExif", "remove", true},
+		{"bare.jxl", "\xff\x0a and its pixels", "remove", false},
+	} {
+		response := w.do("PUT", "/-/files/"+c.name+"?gps="+c.gps, c.file)
+		wantStatus(t, response, http.StatusCreated)
+		if warning := response.Header().Get("Erwik-Warning"); strings.Contains(warning, "cannot be checked") != c.warns {
+			t.Errorf("%s has the warning %q", c.name, warning)
+		}
+		if saved := w.get("/-/files/" + c.name).Body.String(); saved != c.file {
+			t.Errorf("%s is saved as %q", c.name, saved)
+		}
+	}
+}
+
 func TestFormAsksAboutAPosition(t *testing.T) {
 	w := newWorld(t, nil)
 	send := func(base, gps string) *httptest.ResponseRecorder {

@@ -78,6 +78,9 @@ func (a *app) filePut() *cobra.Command {
 				body = file
 			}
 			body, hasPosition, err := screenPhoto(body, removeGPS)
+			if errors.Is(err, geotag.ErrUnchecked) {
+				return fmt.Errorf("nothing was saved: %w\n  Check it with another program, then upload it without --remove-gps", err)
+			}
 			if err != nil {
 				return fmt.Errorf("nothing was saved: %w", err)
 			}
@@ -107,7 +110,7 @@ func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition 
 	}
 	if !geotag.IsPhoto(head) {
 		if removeGPS { // a video can have a position, too
-			return nil, false, geotag.ErrStays
+			return nil, false, geotag.Remove(head)
 		}
 		return in, false, nil
 	}

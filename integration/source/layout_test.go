@@ -89,6 +89,7 @@ var importers = map[string][]string{
 	"github.com/nats-io/nats-server":     {"events", "internal/compute/broker", "integration"},
 	"github.com/klauspost/compress":      {"cluster", "internal/operate/carry", "internal/secret", "storage", "wiki", "cmd/erwik/internal/node"}, // tests of the last look into sticks
 	"filippo.io/age":                     {"internal/operate/carry/envelope"},
+	"github.com/andybalholm/brotli":      {"internal/lib/geotag"},
 	"github.com/mikelolasagasti/xz":      {"internal/secret"},
 	"github.com/invopop/jsonschema":      {"internal/route"},
 	"github.com/getkin/kin-openapi":      {"cmd/erwik/internal/node"}, // tests of the OpenAPI document

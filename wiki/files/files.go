@@ -234,7 +234,8 @@ func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e page.FileEd
 	if err := in.Grow(storage.MaxChunk); err != nil {
 		return page.Saved{}, nil, err
 	}
-	content, err := screenPosition(in, gps, r.ContentLength)
+	warn := func(warning string) { api.AddWarning(w.Header(), warning) }
+	content, err := screenPosition(in, gps, r.ContentLength, warn)
 	if err != nil {
 		return page.Saved{}, nil, err
 	}

@@ -24,8 +24,8 @@ const (
 )
 
 // screenPosition returns what to save of an upload. choice is "keep" or empty, "remove", or "ask". declared is
-// the length of the request, or -1. A photo stays in memory until in is released.
-func screenPosition(in *limit.Body, choice string, declared int64) (io.Reader, error) {
+// the length of the request, or -1. A photo stays in memory until in is released. warn is told of a file that passes unchecked.
+func screenPosition(in *limit.Body, choice string, declared int64, warn func(string)) (io.Reader, error) {
 	switch choice {
 	case "", "keep":
 		return &fileBody{in}, nil
@@ -39,7 +39,7 @@ func screenPosition(in *limit.Body, choice string, declared int64) (io.Reader, e
 		return nil, err
 	}
 	if !geotag.IsPhoto(head) {
-		return body, nil
+		return body, applyChoice(head, choice, warn)
 	}
 	size := int64(geotag.MaxBytes)
 	if declared >= 0 {
@@ -52,18 +52,23 @@ func screenPosition(in *limit.Body, choice string, declared int64) (io.Reader, e
 	if _, err := photo.ReadFrom(io.LimitReader(body, size)); err != nil {
 		return nil, err
 	}
-	if err := applyChoice(photo.Bytes(), choice); err != nil {
+	if err := applyChoice(photo.Bytes(), choice, warn); err != nil {
 		_, _ = io.CopyN(io.Discard, body, storage.MaxFile) // a browser shows no response before it has sent everything
 		return nil, err
 	}
 	return io.MultiReader(photo, body), nil
 }
 
-func applyChoice(photo []byte, choice string) error {
+func applyChoice(photo []byte, choice string, warn func(string)) error {
 	if choice == "ask" && !geotag.Has(photo) {
 		return nil
 	}
-	if geotag.Remove(photo) != nil {
+	err := geotag.Remove(photo)
+	if errors.Is(err, geotag.ErrUnchecked) {
+		warn(err.Error() + ". Nothing was removed; check it with another program")
+		return nil
+	}
+	if err != nil {
 		return &route.Error{
 			Status: http.StatusUnprocessableEntity, Code: codePositionStays,
 			Detail: i18n.Phrase("the GPS position cannot be removed from this file"),

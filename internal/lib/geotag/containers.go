@@ -86,7 +86,7 @@ func cleanPNG(file []byte) {
 	}
 }
 
-// The limits of the texts of a PNG that are decoded.
+// The limits of the texts of a PNG or JPEG XL that are decoded.
 const (
 	maxTexts    = 16
 	maxTextSize = 1 << 20

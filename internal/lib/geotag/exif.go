@@ -27,15 +27,15 @@ type tiff struct {
 	order binary.ByteOrder
 }
 
-// byteOrderOf returns that of the structure with which data begins, or nil. The raw files of Panasonic and Olympus have
-// signatures of their own.
+// byteOrderOf returns that of the structure with which data begins, or nil. JPEG XR and the raw files of Panasonic
+// and Olympus have signatures of their own.
 func byteOrderOf(data []byte) binary.ByteOrder {
 	const headerSize = 8
 	if len(data) < headerSize {
 		return nil
 	}
 	switch string(data[:4]) {
-	case littleTIFF, "IIU\x00", "IIRO", "IIRS":
+	case littleTIFF, "IIU\x00", "IIRO", "IIRS", "II\xbc\x01":
 		return binary.LittleEndian
 	case bigTIFF, "MMOR":
 		return binary.BigEndian

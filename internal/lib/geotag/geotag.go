@@ -8,18 +8,22 @@ package geotag
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"slices"
 )
 
 const (
 	// HeadSize is how much of a file [IsPhoto] needs.
 	HeadSize = 12
-	// MaxBytes is how much of a file callers hold in memory. A file of this size may be cut off, so [Remove] refuses it.
+	// MaxBytes is how much of a file callers hold in memory. A file of this size may be cut off, so [Remove] fails for it.
 	MaxBytes = 32 << 20
 )
 
 // ErrStays is the error for a file whose position cannot be removed.
 var ErrStays = errors.New("a GPS position can only be removed from a JPEG, PNG or WebP below 32 MiB, and not from a video in it")
+
+// ErrUnchecked is the error for a file that may have a position, although none was found.
+var ErrUnchecked = errors.New("this file cannot be checked for a GPS position")
 
 type format int
 
@@ -29,7 +33,9 @@ const (
 	pngFormat
 	webpFormat
 	jxlFormat
-	otherFormat // HEIC, AVIF, GIF, TIFF and raw formats
+	heifFormat // HEIC and AVIF
+	tiffFormat
+	otherFormat
 )
 
 func formatOf(file []byte) format {
@@ -37,7 +43,7 @@ func formatOf(file []byte) format {
 		return notPhoto
 	}
 	head := string(file[:HeadSize])
-	brands := []string{"heic", "heix", "heim", "heis", "hevc", "mif1", "msf1", "avif", "avis", "crx "} // the last is CR3
+	brands := []string{"heic", "heix", "heim", "heis", "hevc", "mif1", "msf1", "avif", "avis"}
 	switch {
 	case head[:3] == "\xff\xd8\xff":
 		return jpegFormat
@@ -45,11 +51,19 @@ func formatOf(file []byte) format {
 		return pngFormat
 	case head[:4] == "RIFF" && head[8:] == "WEBP":
 		return webpFormat
-	case head[4:8] == "JXL ": // a bare codestream has no metadata
+	case head[4:8] == "JXL ":
 		return jxlFormat
-	case head[:4] == "GIF8", head[:8] == "FUJIFILM", head[:4] == "\x00MRM", head[:4] == "FOVb":
+	case head[4:8] == "ftyp" && slices.Contains(brands, head[8:]):
+		return heifFormat
+	case head[:4] == littleTIFF, head[:4] == bigTIFF:
+		return tiffFormat
+	case head[:4] == "GIF8", head[:4] == "8BPS", head[4:8] == "jP  ": // GIF, Photoshop, JPEG 2000
 		return otherFormat
-	case byteOrderOf(file) != nil, head[4:8] == "ftyp" && slices.Contains(brands, head[8:]):
+	case head[:2] == "\xff\x0a", head[:4] == "\xff\x4f\xff\x51": // bare codestreams of JPEG XL and JPEG 2000
+		return otherFormat
+	case head[6:] == "HEAPCC", head[4:] == "ftypcrx ": // CRW, CR3
+		return otherFormat
+	case head[:8] == "FUJIFILM", head[:4] == "\x00MRM", head[:4] == "FOVb", byteOrderOf(file) != nil:
 		return otherFormat
 	}
 	return notPhoto
@@ -59,17 +73,34 @@ func formatOf(file []byte) format {
 func IsPhoto(head []byte) bool { return formatOf(head) != notPhoto }
 
 // Has reports whether a file is a photo with a position.
-func Has(file []byte) bool {
-	if formatOf(file) == pngFormat && len(encodedPositions(file)) > 0 {
-		return true
+func Has(file []byte) bool { return errors.Is(check(file), ErrStays) }
+
+// check returns [ErrStays] for a position, nil if there is none, or else [ErrUnchecked].
+func check(file []byte) error {
+	kind := formatOf(file)
+	if kind == notPhoto {
+		return fmt.Errorf("%w: it is in none of the photo formats that erwik reads", ErrUnchecked)
 	}
-	if formatOf(file) == jxlFormat && hasCompressedMetadata(file) {
-		return true
+	found, isComplete := false, true
+	switch kind {
+	case pngFormat:
+		found = len(encodedPositions(file)) > 0
+	case jxlFormat:
+		found, isComplete = searchCompressedBoxes(file)
 	}
-	return IsPhoto(file) && (hasExif(file) || hasCanonPosition(file) || hasXMP(file) || hasVideoPosition(file))
+	switch {
+	case found, hasExif(file), hasCanonPosition(file), hasXMP(file), hasVideoPosition(file):
+		return ErrStays
+	case len(file) >= MaxBytes:
+		return fmt.Errorf("%w: only its first 32 MiB are searched", ErrUnchecked)
+	case !isComplete:
+		return fmt.Errorf("%w: it is damaged, or its compressed metadata are too large", ErrUnchecked)
+	}
+	return nil
 }
 
-// Remove overwrites the position of a photo. After [ErrStays], its only error, it may have overwritten some of it.
+// Remove overwrites the position of a photo. After [ErrStays], it may have overwritten some of it. After [ErrUnchecked],
+// its only other error, the file is unchanged.
 func Remove(file []byte) error {
 	switch formatOf(file) {
 	case jpegFormat:
@@ -78,16 +109,13 @@ func Remove(file []byte) error {
 		cleanPNG(file)
 	case webpFormat:
 		cleanWebP(file)
+	case notPhoto, jxlFormat, otherFormat:
+		return check(file) // uploads of these are accepted at any size, so only a position refuses them
 	}
-	if len(file) >= MaxBytes || Has(file) {
+	if len(file) >= MaxBytes {
 		return ErrStays
 	}
-	return nil
-}
-
-// hasCompressedMetadata finds the boxes of JPEG XL that only Brotli opens. They count as a position, since they may have one.
-func hasCompressedMetadata(file []byte) bool {
-	return bytes.Contains(file, []byte("brobExif")) || bytes.Contains(file, []byte("brobxml "))
+	return check(file)
 }
 
 // hasVideoPosition finds that of the MP4 in a motion photo: a name, a length, a language, and a signed latitude.

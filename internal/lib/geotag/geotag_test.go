@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/andybalholm/brotli"
 )
 
 const (
@@ -45,6 +47,21 @@ func webpWith(exif, xmp string) string {
 		return kind + string(binary.LittleEndian.AppendUint32(nil, uint32(len(data)))) + data + "\x00"[:len(data)%2]
 	}
 	return part("RIFF", "WEBP"+part("VP8 ", "odd")+part("EXIF", exif)+part("XMP ", xmp))
+}
+
+const jxlStart = "\x00\x00\x00\x0cJXL \r\n\x87\n"
+
+func box(kind, content string) string {
+	return string(binary.BigEndian.AppendUint32(nil, uint32(len(content)+8))) + kind + content
+}
+
+// compressed repeats a text, since Brotli would store a short one as it is.
+func compressed(text string) string {
+	var data strings.Builder
+	out := brotli.NewWriter(&data)
+	fmt.Fprint(out, strings.Repeat(text, 8))
+	out.Close()
+	return data.String()
 }
 
 func wantCleaned(t *testing.T, before, after string) {
@@ -88,8 +105,14 @@ func TestPositionsThatStay(t *testing.T) {
 		"RAF":          "FUJIFILMCCD-RAW " + jpegWith(exif, ""),
 		"RW2":          "IIU\x00\x18\x00\x00\x00" + jpegWith(exif, ""),
 		"ORF":          "MMOR" + exif[4:],
-		"JPEG XL":      "\x00\x00\x00\x0cJXL \r\n\x87\n" + exif,
-		"with Brotli":  "\x00\x00\x00\x0cJXL \r\n\x87\n\x00\x00\x00\x20brobExif",
+		"JPEG XL":      jxlStart + box("Exif", exif),
+		"Brotli, Exif": jxlStart + box("brob", "Exif"+compressed("\x00\x00\x00\x00"+exif)),
+		"Brotli, XMP":  jxlStart + box("brob", "Exifdamaged") + box("brob", "xml "+compressed(attribute)),
+		"box sizes":    jxlStart + "\x00\x00\x00\x01jxlc\x00\x00\x00\x00\x00\x00\x00\x11." + "\x00\x00\x00\x00brobxml " + compressed(attribute),
+		"CRW":          "II\x1a\x00\x00\x00HEAPCCDR" + attribute,
+		"JPEG 2000":    box("jP  ", "\r\n\x87\n") + box("uuid", exif),
+		"JPEG XR":      "II\xbc\x01\x08\x00\x00\x00" + attribute,
+		"Photoshop":    "8BPS\x00\x01" + exif,
 		"GIF":          "GIF89a\x21\xff\x0bXMP DataXMP" + attribute,
 		"TIFF":         exif,
 		"motion photo": jpegWith("", "") + "\xa9xyz\x00\x12\x15\xc7+52.5200+013.4000/",
@@ -110,10 +133,35 @@ func TestFilesWithoutPosition(t *testing.T) {
 	}
 }
 
+func TestCleanAndUncheckedFiles(t *testing.T) {
+	metadata := "xml " + compressed(packet)
+	for name, c := range map[string]struct {
+		file string
+		want error
+	}{
+		"Brotli":         {jxlStart + box("brob", metadata), nil},
+		"bare JPEG XL":   {"\xff\x0a and its pixels", nil},
+		"bare JPEG 2000": {"\xff\x4f\xff\x51 and its pixels", nil},
+		"cut stream":     {jxlStart + box("brob", metadata[:20]), ErrUnchecked},
+		"cut box":        {jxlStart + box("brob", metadata)[:20], ErrUnchecked},
+		"large box":      {jxlStart + box("brob", "xml "+compressed(strings.Repeat(" ", maxTextSize/4))), ErrUnchecked},
+		"many boxes":     {jxlStart + strings.Repeat(box("brob", metadata), maxTexts+1), ErrUnchecked},
+		"large GIF":      {"GIF89a" + strings.Repeat(" ", MaxBytes), ErrUnchecked},
+		"large TIFF":     {bigTIFF + strings.Repeat(" ", MaxBytes), ErrStays},
+		"video":          {"\x00\x00\x00\x18ftypmp42", ErrUnchecked},
+	} {
+		file := []byte(c.file)
+		if err := Remove(file); !errors.Is(err, c.want) || Has(file) {
+			t.Errorf("%s: got %v and a position: %t; want %v and none", name, err, Has(file), c.want)
+		}
+	}
+}
+
 func FuzzRemove(f *testing.F) {
 	for _, file := range []string{jpegWith(exif, attribute), pngWith(exif, element), webpWith(exif, element), exif} {
 		f.Add([]byte(file))
 	}
+	f.Add([]byte(jxlStart + box("brob", "Exif"+compressed(exif))))
 	f.Fuzz(func(t *testing.T, file []byte) {
 		cleaned := bytes.Clone(file)
 		if Remove(cleaned) == nil && Has(cleaned) {
