@@ -13,6 +13,7 @@ import { eventually, patience } from "./wait.mjs";
  * @property {(selector: string) => Promise<unknown>} click
  * @property {(...keys: string[]) => Promise<unknown>} press holds keys together: characters, or those of `namedKeys`.
  * @property {() => Promise<string>} screenshot returns a PNG in base64.
+ * @property {(png: string) => Promise<unknown>} [copyPicture] puts one on the system's clipboard, which headless browsers lack.
  * @property {() => Promise<unknown>} close
  */
 
@@ -85,6 +86,11 @@ async function openWebKit() {
       return post("/actions", { actions: [{ type: "key", id: "keyboard", actions }] });
     },
     screenshot: () => request("GET", session + "/screenshot"),
+    copyPicture(png) {
+      const xclip = spawn("xclip", ["-selection", "clipboard", "-t", "image/png"], { env, stdio: ["pipe", "ignore", "ignore"] });
+      xclip.stdin.end(png, "base64");
+      return once(xclip, "exit"); // its child holds the clipboard until the display ends
+    },
     close: () => request("DELETE", session).finally(() => {
       server.kill();
       display.kill();

@@ -44,23 +44,45 @@ await step("reading", async () => {
   await ann.sees("A red valve");
 });
 
-await step("formulas", async () => {
-  const formulas = String.raw`\frac{1}{x^2} _2 ^2 _1^2 {}^{14}_6C \ce{CO2} \ce{SO4^2-} \ce{^{14}_6C} \prescript{1}{2}{X} R^1{}_2
-    \text{}_2 \,^2 \,_2 \!_2 \vphantom{X}_2 \underset{2}{} \overset{2}{} {\color{red}}_2 {\,\,}_2 \smash{x}_2 \hphantom{x}_2 ~_2 {}_{{}_2}`.split(/\s+/);
-  await put(elm, "Formulas", formulas.map((tex) => `H$${tex}$O`).join(", ") + "\n");
-  await ann.visit("/Formulas");
+async function showFormulas(page, formulas) {
+  await put(elm, page, formulas.map((tex) => `H$${tex}$O`).join(", ") + "\n");
+  await ann.visit("/" + page);
   await ann.until((count) => document.querySelectorAll(".text math").length === count && document.fonts.status === "loaded", formulas.length);
+}
 
-  // A number can have a box and yet not be drawn. So each gets a color of its own, which the screen must show.
-  const names = await driver.evaluate(() => Array.from(document.querySelectorAll(".text mn:not(mphantom *)"), (number, index) => {
-    number.style.background = `rgb(250 200 ${index})`;
-    return `${number.textContent} in ${number.closest(".formula").dataset.tex}`;
-  }));
-  assert.equal(names.length, formulas.join().match(/\d+/g).length);
-  await eventually("all numbers are drawn", async () => {
+// An element can have a box and yet not be drawn. So each gets a color of its own, which the screen must show.
+async function assertDrawn(selector, count) {
+  const names = await driver.evaluate((selector) => Array.from(document.querySelectorAll(selector), (part, index) => {
+    part.style.background = `rgb(250 200 ${index})`;
+    return `${part.textContent} in ${part.closest(".formula").dataset.tex}`;
+  }), `.text ${selector}:not(mphantom *)`);
+  assert.equal(names.length, count);
+  await eventually(`each ${selector} is drawn`, async () => {
     const colors = await ann.colorsOnScreen();
     assert.deepEqual(names.filter((_, index) => !colors.includes(`250 200 ${index}`)), []);
     return true;
+  });
+}
+
+await step("formulas", async () => {
+  const formulas = String.raw`\frac{1}{x^2} _2 ^2 _1^2 {}^{14}_6C \ce{CO2} \ce{SO4^2-} \ce{^{14}_6C} \prescript{1}{2}{X} R^1{}_2
+    \text{}_2 \,^2 \,_2 \!_2 \vphantom{X}_2 \underset{2}{} \overset{2}{} {\color{red}}_2 {\,\,}_2 \smash{x}_2 \hphantom{x}_2 ~_2 {}_{{}_2}
+    \smash{2} x\smash[t]{2} \smash[b]{2} \sqrt{\smash{2}}`.split(/\s+/);
+  await showFormulas("Formulas", formulas);
+  await assertDrawn("mn", formulas.join().match(/\d+/g).length);
+});
+
+await step("arrows", async () => {
+  await showFormulas("Arrows", ["<=>>", "<<=>", "<=>>[a][b]", "<<=>[a]"].map((arrow) => `\\ce{A ${arrow} B}`));
+  await assertDrawn("mo[stretchy=true]", 8);
+});
+
+await step("brackets stretch", async () => {
+  await showFormulas("Brackets", [String.raw`\begin{cases}a\\b\\c\\d\end{cases}`, String.raw`\underbrace{abcdefgh}`]);
+  await ann.until(() => {
+    const boxOf = (selector) => document.querySelector(".text " + selector).getBoundingClientRect();
+    // Chromium reports the width that the brace had before it stretched. Without a math font, WebKit's has none.
+    return boxOf("mo").height > 0.8 * boxOf("mtable").height && boxOf("munder > mo").width > 0;
   });
 });
 
@@ -110,6 +132,27 @@ await step("pasting code", async () => {
   await ann.save();
   assert.match((await get(elm, "Script")).text, /^```\nsudo pump --start\n {2}pump --stop\n+```\n$/);
 });
+
+async function pastePicture(page, isVisual) {
+  await put(elm, page, "See\n");
+  await ann.edit(page);
+  await driver.copyPicture(await driver.screenshot());
+  if (!isVisual) await ann.switchEditor("Markdown", "textarea");
+  await driver.press("Control", "v");
+  if (!isSecure) await ann.sees("save it as a file");
+  else if (isVisual) await ann.until(() => document.querySelector(".v-text img[src]") !== null);
+  else await ann.until(() => document.activeElement.value.includes("![["));
+  if (!isVisual) await ann.switchEditor("Visual", ".cm-content"); // the browser remembers the choice
+  if (!isSecure) return;
+  await ann.save();
+  assert.match((await get(elm, page)).text, /^See\s*!\[\[.*Pasted image \d+\.png\]\]\n$/);
+  await ann.until(() => document.querySelector(".text img").naturalWidth > 100);
+}
+
+if (driver.copyPicture) {
+  await step("pasting a picture", () => pastePicture("Shot", true));
+  await step("pasting a picture into Markdown", () => pastePicture("Source", false));
+}
 
 await step("a save while the node is away", async () => {
   await put(elm, "Log", "Monday\n");

@@ -55,6 +55,12 @@ export class User {
     await this.driver.press("Control", "End");
   }
 
+  // switchEditor presses the button with a label, and waits until a field has the focus.
+  async switchEditor(label, field) {
+    await this.driver.evaluate((label) => Array.from(document.querySelectorAll("button")).find((button) => button.innerText.trim() === label).click(), label);
+    await this.until((field) => document.activeElement.matches(field), field);
+  }
+
   async type(text) {
     for (const key of text) await this.driver.press(key === "\n" ? "Enter" : key);
   }

@@ -1,5 +1,5 @@
 // Shows formulas and diagrams. Their libraries load only when a text has one.
-/* global adaptEnvironments, askWorker, commonMacros, element, fillEmptyBases, onText, resolveReferences, spellLabels, temml */
+/* global adaptEnvironments, askWorker, commonMacros, element, mendFormula, onText, resolveReferences, spellLabels, temml */
 "use strict";
 
 (function () {
@@ -128,9 +128,9 @@
     const around = source.closest(".text"), macros = { ...macrosOf.get(around) ?? preamble }; // a copy, since an error leaves local ones in it
     temml.render(spellLabels(adaptEnvironments(lasting(tex))), shown, { displayMode, macros, throwOnError: true, maxSize: [50, 500] });
     macrosOf.set(around, macros);
-    fillEmptyBases(shown);
     shown.dataset.tex = tex; // it survives copying
     for (const styled of shown.querySelectorAll("[style]")) styled.style.cssText = styled.getAttribute("style"); // the policy ignores the attribute
+    mendFormula(shown);
     (source.closest(".code") ?? source).replaceWith(shown);
   }
 

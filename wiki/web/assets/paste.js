@@ -121,10 +121,31 @@ function acceptPaste(form, editor, mark, uploads) {
     return hasMarkup ? "" : element("a", { href: address }, words || address).outerHTML;
   }
 
+  /** readPicture asks the clipboard itself, since WebKitGTK leaves a picture out of the event. Plain HTTP does not allow that. */
+  async function readPicture() {
+    if (!navigator.vendor.startsWith("Apple")) return null; // other engines leave nothing out, and would ask for a permission
+    for (const item of await navigator.clipboard?.read() ?? []) {
+      const type = item.types.find((offered) => offered.startsWith("image/"));
+      if (type) return new File([await item.getType(type)], type.replace("/", ".").replace("+xml", ""), { type });
+    }
+    return null;
+  }
+
+  async function takeEmptyPaste() {
+    const picture = await readPicture().catch(() => null);
+    const advice = tr("The browser gave the editor nothing to paste. If you copied a picture, save it as a file and insert that with the toolbar.");
+    if (picture) uploads.insert([picture], editor.selection().to, true);
+    else if (!losses.includes(advice)) tell(advice);
+  }
+
   /** @param {ClipboardEvent} event */
   function take({ clipboardData: data }) {
     if (!data) return false;
     const plain = data.getData("text/plain"), html = linkToOwnPage(plain.trim()) || data.getData("text/html"), files = Array.from(data.files);
+    if (!plain && !html && files.length === 0) {
+      takeEmptyPaste().catch((error) => showError(form, error));
+      return true;
+    }
     const pasted = clipboardHTML.parse(html);
     const isOnlyFiles = files.length > 0 && !pasted.body.textContent?.trim() && pasted.images.length <= files.length;
     if (!isOnlyFiles && !editor.isLocked() && clipboardHTML.hasForm(pasted)) {

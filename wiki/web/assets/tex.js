@@ -97,6 +97,33 @@ function fillEmptyBases(formula) {
   }
 }
 
+/**
+ * openFlatBoxes gives a height to each box that has none, as in \smash{x} or \ce{A <=>> B}. WebKit would not draw its content.
+ * @param {Element} formula
+ */
+function openFlatBoxes(formula) {
+  for (const box of formula.querySelectorAll("mpadded[height='0px']")) box.setAttribute("height", "0.1px");
+  // Temml means a negative length as a difference, as MathML 3 did. Browsers take it as zero.
+  for (const box of formula.querySelectorAll("mpadded:is([height^='-'], [depth^='-'])")) {
+    box.removeAttribute("height");
+    box.removeAttribute("depth");
+  }
+}
+
+// Only a font with a MATH table stretches brackets and places scripts. Temml names the first three, and the generic family misses many.
+const mathFonts = `"Cambria Math", STIXTwoMath-Regular, NotoSansMath-Regular, "STIX Two Math", "Latin Modern Math", "Libertinus Math",
+  "TeX Gyre Termes Math", "TeX Gyre Pagella Math", "DejaVu Math TeX Gyre", "TeX Gyre DejaVu Math", "XITS Math", "STIX Math", "Noto Sans Math", math`;
+
+/**
+ * mendFormula changes what Temml has set so that all browsers draw it.
+ * @param {Element} formula
+ */
+function mendFormula(formula) {
+  fillEmptyBases(formula);
+  openFlatBoxes(formula);
+  for (const math of formula.querySelectorAll("math")) math.style.fontFamily = mathFonts;
+}
+
 /** @typedef {{row: Element, label: string, number: string}} Equation */
 
 /**
