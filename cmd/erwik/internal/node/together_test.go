@@ -214,6 +214,7 @@ func TestRemovedWriterGetsNoFurtherKey(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
 				m := newMeeting(t, "one")
 				m.bob.write(-1, " bob")
+				m.ann.awaitText("one bob")
 				remove(m.nodes[0])
 				m.ann.write(-1, " secret") // before the rule can have reached Bob's node
 				m.bob.awaitEnd("forbidden")
