@@ -101,9 +101,10 @@ func measured(written time.Time, move int) reply {
 
 func TestMoveRefusesBeforeItStopsAnything(t *testing.T) {
 	for want, target := range map[string]reply{
-		"this deletes the spare on b": measured(wireTime, 0),
-		"b has room for":              {Room: 9},
-		"nothing has moved: b: old":   {Error: "old"},
+		"this deletes the spare on b":   measured(wireTime, 0),
+		"last written 2000-01-01 01:00": measured(wireTime.Add(time.Hour), 1),
+		"b has room for":                {Room: 9},
+		"nothing has moved: b: old":     {Error: "old"},
 	} {
 		inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
 			must(t, m.table.Put(t.Context(), "web", boundTo("a", "v1", 0)))

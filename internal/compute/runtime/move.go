@@ -116,7 +116,8 @@ func (m *move) check(ctx context.Context, confirmed bool) error {
 		return nil
 	}
 	var losses []error
-	if target.Found && !m.before.supersedes(target.Usage) {
+	isNewer := target.Usage.Written.After(source.Usage.Written) // the host may have been restored from a backup
+	if target.Found && (isNewer || !m.before.supersedes(target.Usage)) {
 		losses = append(losses, fmt.Errorf("this deletes the spare on %s (%s), which may have writes that the volume lacks", m.to.name, describeUsage(target.Usage)))
 	}
 	if link := source.Usage.Outside; link != "" {
