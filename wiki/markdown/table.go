@@ -13,8 +13,8 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
-// tables are GitHub's, with three differences: a table needs a bar, a formula may keep its bars, and cells
-// beyond those of the header stay in the last cell instead of being dropped.
+// tables are GitHub's, with three differences: a table needs a bar, formulas, links and code may keep their bars, and
+// cells beyond those of the header stay in the last cell instead of being dropped.
 type tables struct{ parser.ParagraphTransformer }
 
 // Extend implements goldmark.Extender.
@@ -35,7 +35,7 @@ func (t tables) Transform(node *ast.Paragraph, reader text.Reader, pc parser.Con
 	if !found {
 		return
 	}
-	reader = stateOf(pc).hideFormulaBars(lines.At(at), lines.Sliced(at+1, lines.Len()), reader)
+	reader = stateOf(pc).hideEnclosedBars(lines.At(at), lines.Sliced(at-1, lines.Len()), reader)
 	t.ParagraphTransformer.Transform(node, reader, pc)
 	table := parent.LastChild()
 	if next != nil {

@@ -2,11 +2,13 @@ package markdown
 
 import (
 	"bytes"
+	"regexp"
 
 	"github.com/yuin/goldmark/text"
 )
 
-// In a table, a bar ends a cell, and \| stands for a bar. TeX has its own meanings for both.
+// In a table, a bar ends a cell, and \| stands for a bar. TeX has its own meanings for both, and writers of links and code
+// forget the backslash. wiki/web/visual/markdown/table.js has the same rules, and testdata/cells.json tests both.
 
 // withoutBarEscapes cuts a formula in a cell into the parts around each backslash before a bar, as GitHub does for code.
 func (s *renderState) withoutBarEscapes(formula text.Segment, source []byte) (parts []text.Segment) {
@@ -25,22 +27,14 @@ func (s *renderState) withoutBarEscapes(formula text.Segment, source []byte) (pa
 	}
 }
 
-// hideFormulaBars returns a reader for the parser of tables, in which the bar of $P(A|B)$ ends no cell. That holds only
-// for rows that have enough cells without such bars, so a row that fits its header is cut as on GitHub.
-func (s *renderState) hideFormulaBars(delimiterRow text.Segment, rows []text.Segment, reader text.Reader) text.Reader {
+// hideEnclosedBars returns a reader for the parser of tables, in which the bars of $P(A|B)$, [[Page|label]] and `a|b`
+// end no cell. That holds only for rows with too many cells, so a row that fits its table is cut as on GitHub.
+func (s *renderState) hideEnclosedBars(delimiterRow text.Segment, rows []text.Segment, reader text.Reader) text.Reader {
 	source := reader.Source()
 	needed := len(innerBars(delimiterRow.Value(source)))
 	for _, row := range rows {
-		line := source[row.Start:row.Stop]
-		if !bytes.ContainsAny(line, `$\`) {
-			continue
-		}
-		bars := innerBars(line)
-		if len(bars) <= needed {
-			continue
-		}
-		hidden := s.withinFormulas(line, bars, source)
-		if len(hidden) == 0 || len(bars)-len(hidden) < needed {
+		hidden := s.enclosedBars(source[row.Start:row.Stop], needed, source)
+		if len(hidden) == 0 {
 			continue
 		}
 		if s.forTables == nil {
@@ -52,6 +46,49 @@ func (s *renderState) hideFormulaBars(delimiterRow text.Segment, rows []text.Seg
 		}
 	}
 	return reader
+}
+
+// enclosedBars returns the places of the bars that end no cell, in a row that should have needed bars between its cells.
+func (s *renderState) enclosedBars(row []byte, needed int, source []byte) []int {
+	if !bytes.ContainsAny(row, "$\\[`") {
+		return nil
+	}
+	bars := innerBars(row)
+	if len(bars) <= needed {
+		return nil
+	}
+	hidden := s.withinFormulas(row, bars, source)
+	if len(bars)-len(hidden) < needed { // these dollars are prices
+		hidden = nil
+	}
+	if len(bars)-len(hidden) == needed {
+		return hidden
+	}
+	return append(hidden, s.withinLinksAndCode(row, bars)...)
+}
+
+// linkInCell matches a wikilink, or a link of Markdown, at the start of a text.
+var linkInCell = regexp.MustCompile(`^\[(?:\[[^\[\]]+\]\]|[^\[\]]*\]\([^()]*\))`)
+
+// withinLinksAndCode returns those of some ascending places that lie in a link or a code span of a line.
+func (s *renderState) withinLinksAndCode(line []byte, places []int) (within []int) {
+	for at := 0; len(places) > 0; {
+		length := 1
+		switch line[at] {
+		case '[':
+			s.budget.spend(costNode)
+			length = max(1, len(linkInCell.Find(line[at:min(len(line), at+maxWikilink)])))
+		case '`', '\\':
+			length = s.tokenLength(line, at)
+		}
+		at += length
+		for ; len(places) > 0 && places[0] < at; places = places[1:] {
+			if length > 1 {
+				within = append(within, places[0])
+			}
+		}
+	}
+	return within
 }
 
 // innerBars returns the places of the bars between the cells of a row.
