@@ -56,20 +56,17 @@ func (c *Catalog) byWeight(folder string) []string {
 		if weights[a] != weights[b] {
 			return cmp.Compare(weights[a], weights[b])
 		}
-		return strings.Compare(orderOf(a), orderOf(b))
+		return menuView{c}.compare(folder, a, b)
 	})
 }
 
-// leading returns the entries of a folder that come before those in the order of names, and their places.
+// leading returns the entries of a folder that come before those in the order of titles, and their places. The
+// caller holds the lock.
 func (c *Catalog) leading(folder string, first []string) (all []Child, places map[string]int) {
-	c.mu.RLock()
-	defer c.mu.RUnlock()
 	places = map[string]int{}
 	for _, name := range slices.Concat(first, c.byWeight(folder)) {
-		child := Child{Name: name, Path: path.Join(folder, name)}
-		e := c.byName[child.Path]
-		child.Page, child.Pages = e != nil && !c.hides(e), c.pagesBelow(child.Path)
-		if _, repeated := places[name]; !repeated && (child.Page || child.Pages > 0) {
+		child, isSeen := menuView{c}.child(path.Join(folder, name))
+		if _, repeated := places[name]; !repeated && isSeen {
 			places[name] = len(all)
 			all = append(all, child)
 		}
@@ -78,20 +75,21 @@ func (c *Catalog) leading(folder string, first []string) (all []Child, places ma
 }
 
 // Arranged lists one level of a folder as the tree shows it: the names in first, then those with a weight in their
-// front matter, then the rest as [Catalog.Children] does. It begins with the child from, or at the top if that is
+// front matter, then the rest by their titles. It begins with the child from, or at the top if that is
 // empty. next is the child after the last one, or empty at the end.
 func (c *Catalog) Arranged(folder string, first []string, from string, limit int) (all []Child, next string) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
 	leading, places := c.leading(folder, first)
 	if at, leads := places[from]; leads || from == "" {
 		all, from = leading[at:min(len(leading), at+limit+1)], ""
 	}
-	if len(all) <= limit {
-		rest, _ := c.ChildrenFrom(folder, from, limit+1-len(all)+len(leading))
-		all = append(all, slices.DeleteFunc(rest, func(child Child) bool {
-			_, leads := places[child.Name]
-			return leads
-		})...)
-	}
+	menuView{c}.ascend(folder, from, func(child Child) bool {
+		if _, leads := places[child.Name]; !leads {
+			all = append(all, child)
+		}
+		return len(all) <= limit
+	})
 	if len(all) > limit {
 		return slices.Clone(all[:limit]), all[limit].Name
 	}

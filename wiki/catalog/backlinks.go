@@ -68,7 +68,7 @@ func (c *Catalog) lookUpLinksTo(name string) {
 	c.whole.lookUpSlice(linking, urgentLinks)
 }
 
-// keysOf returns the last parts of the names of a page or file, in lower case.
+// keysOf returns the last parts of the names and the title of a page or file, in lower case.
 func keysOf(e *entry) []string {
 	keys := []string{lastPart(strings.ToLower(e.name))}
 	if slices.ContainsFunc(indexNames, func(index string) bool { return strings.EqualFold(index, keys[0]) }) {
@@ -76,6 +76,9 @@ func keysOf(e *entry) []string {
 	}
 	for _, alias := range e.aliases {
 		keys = append(keys, lastPart(strings.ToLower(alias)))
+	}
+	if e.hasOwnTitle() {
+		keys = append(keys, lastPart(foldTitle(e.title)))
 	}
 	return keys
 }

@@ -55,6 +55,7 @@ type entries struct {
 	index
 	graph
 	ordered *btree.BTreeG[*entry]
+	menu    *btree.BTreeG[menuItem]
 	tags    map[string]*tag
 	folders map[string]int // how many pages lie below
 	// weighted has the pages whose weights count in each folder, by name.
@@ -110,6 +111,7 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 		contexts: lru.New[linkID, string](contextBytes, nil), stamps: stamp.NewTable(),
 		index: newIndex(), graph: newGraph(), assigned: newTaskIndex(),
 		ordered: btree.NewG(32, func(a, b *entry) bool { return a.key < b.key }),
+		menu:    btree.NewG(32, menuItem.before),
 		tags:    make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
 	}
 	c.rules.Store(&knownRules{})
@@ -131,7 +133,7 @@ func (c *Catalog) Stamps() *stamp.Table {
 func (c *Catalog) Heading(name page.Name) string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if e := c.byName[string(name)]; e != nil && !c.hides(e) && !strings.EqualFold(e.title, name.Title()) {
+	if e := c.byName[string(name)]; e != nil && !c.hides(e) && e.hasOwnTitle() {
 		return e.title
 	}
 	return ""
@@ -199,10 +201,10 @@ func (c *Catalog) put(e *entry) {
 		return
 	}
 	if old.title != e.title {
-		c.names.Add(1)
+		c.retitle(old, e.title)
 	}
 	c.unlink(old)
-	old.head, old.title, old.tags, old.links = e.head, e.title, e.tags, e.links
+	old.head, old.tags, old.links = e.head, e.tags, e.links
 	old.tasks, old.bars = e.tasks, e.bars
 	c.link(old)
 }
@@ -213,6 +215,7 @@ func (c *Catalog) add(e *entry) {
 	c.turn(e)
 	if !e.isFile() {
 		c.ordered.ReplaceOrInsert(e)
+		c.menu.ReplaceOrInsert(pageItem(e))
 		c.count(e.name, 1)
 		c.weigh(e, true)
 	}
@@ -235,6 +238,7 @@ func (c *Catalog) remove(e *entry) {
 	c.turn(e)
 	if !e.isFile() {
 		c.ordered.Delete(e)
+		c.menu.Delete(pageItem(e))
 		c.count(e.name, -1)
 		c.weigh(e, false)
 	}
@@ -258,10 +262,17 @@ func topKey(name string) string { return name[:strings.IndexByte(name, '/')+1] }
 // count adds n to all folders of a page.
 func (c *Catalog) count(name string, n int) {
 	for i := range len(name) {
-		if name[i] == '/' {
-			if c.folders[name[:i]] += n; c.folders[name[:i]] == 0 {
-				delete(c.folders, name[:i])
-			}
+		if name[i] != '/' {
+			continue
+		}
+		folder := name[:i]
+		c.folders[folder] += n
+		switch c.folders[folder] {
+		case 0:
+			delete(c.folders, folder)
+			c.menu.Delete(folderItem(folder))
+		case n:
+			c.menu.ReplaceOrInsert(folderItem(folder))
 		}
 	}
 	c.folders[""] += n

@@ -16,12 +16,13 @@ type index struct {
 	byFold  map[string][]*entry // by the name in lower case
 	byEnd   map[string][]*entry // by the last part of the name, and by the last two, in lower case
 	byAlias map[string][]*entry // by the alias in lower case
+	byTitle map[string][]*entry // by foldTitle, unless the title is the name
 }
 
 func newIndex() index {
 	return index{
 		byName: make(map[string]*entry), byFold: make(map[string][]*entry),
-		byEnd: make(map[string][]*entry), byAlias: make(map[string][]*entry),
+		byEnd: make(map[string][]*entry), byAlias: make(map[string][]*entry), byTitle: make(map[string][]*entry),
 	}
 }
 
@@ -37,6 +38,7 @@ func (x index) add(e *entry) {
 	for _, alias := range e.aliases {
 		insert(x.byAlias, strings.ToLower(alias), e, compare)
 	}
+	x.addTitle(e)
 }
 
 func (x index) remove(e *entry) {
@@ -47,6 +49,7 @@ func (x index) remove(e *entry) {
 	for _, alias := range e.aliases {
 		drop(x.byAlias, strings.ToLower(alias), e, compare)
 	}
+	x.removeTitle(e)
 }
 
 // maxSameEnd is how many pages with the same end of the name a link is compared
@@ -73,11 +76,12 @@ func (x index) find(q lookup) (name string, ok bool) {
 
 // lookup is the target of a link that is no exact name.
 type lookup struct {
-	target string
-	file   bool
-	folder string // of the linking page
-	within *route.Scope
-	admits func(name string) bool // nil admits all
+	target  string
+	file    bool
+	byTitle bool   // only titles fit
+	folder  string // of the linking page
+	within  *route.Scope
+	admits  func(name string) bool // nil admits all
 }
 
 // match is a page or file that fits a lookup.
@@ -99,7 +103,13 @@ func (x index) best(q lookup, hidden map[string]bool) match {
 		root = page.FilesFolder
 	}
 	end := lastTwoParts(folded)
-	for fit, list := range [...][]*entry{x.byFold[root+folded], x.byEnd[end], x.byAlias[folded]} {
+	var lists [sameAlias + 1][]*entry
+	if q.byTitle {
+		lists[sameAlias] = x.byTitle[folded]
+	} else {
+		lists = [...][]*entry{x.byFold[root+folded], x.byEnd[end], x.byAlias[folded]}
+	}
+	for fit, list := range lists {
 		fits := func(e *entry) bool {
 			return !hidden[e.name] && q.within.Has(e.name) && (q.admits == nil || q.admits(e.name)) && (fit == otherCapitals ||
 				e.isFile() == q.file && (fit == sameAlias || end == folded || endsWithParts(e.folded, folded)))

@@ -152,8 +152,12 @@ func (l *links) Rival(target string) string {
 	target = norm.NFC.String(mdsuffix.Trim(target))
 	l.trace.Targets.Add(stamp.Names, lastPart(strings.ToLower(target)))
 	l.catalog.mu.RLock()
-	defer l.catalog.mu.RUnlock()
-	return l.catalog.index.rival(l.lookup(target, false))
+	rival := l.catalog.index.rival(l.lookup(target, false))
+	l.catalog.mu.RUnlock()
+	if rival == "" {
+		return l.rivalByTitle(target)
+	}
+	return rival
 }
 
 // indexNames are the pages that stand for their folder, the preferred one first.

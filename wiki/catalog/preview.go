@@ -96,6 +96,9 @@ func (c *Catalog) beforeAndAfter(names map[string]string) (before, after *moving
 		e := entry{name: old}
 		if known := c.byName[old]; known != nil {
 			e.aliases = known.aliases
+			if known.hasOwnTitle() {
+				e.title = known.title
+			}
 		}
 		before.moved.add(new(e))
 		e.name = renamed

@@ -67,18 +67,19 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 	if after != "" && len(children) > 0 && children[0].Name == after {
 		children = children[1:]
 	}
-	hasLetters := len(children) >= minLetters && lettersAreInRuns(children)
+	branches := h.branchesOf(children)
+	hasLetters := len(branches) >= minLetters && lettersAreInRuns(branches)
 	last := ""
-	for i, branch := range h.branchesOf(children) {
+	for i, branch := range branches {
 		c := children[i]
 		item := web.FolderItem{Link: branch.Link, Pages: c.Pages}
-		if branch.Title != "" || hasLetters && firstLetter(item.Text) != firstLetter(c.Name) {
+		if branch.Title != "" {
 			item.Text += " (" + c.Name + ")"
 		}
 		if c.Pages > 0 && (c.Page || h.Catalog.IndexOf(c.Path) != "") {
 			item.URL = folderURL(c.Path)
 		}
-		if first := firstLetter(c.Name); first != last && hasLetters {
+		if first := firstLetter(branch.Text); first != last && hasLetters {
 			item.Group, last = first, first
 			show.Letters = append(show.Letters, web.Link{URL: letterURL(first), Text: first})
 		}
@@ -90,9 +91,9 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Folder(show))
 }
 
-// lettersAreInRuns reports whether all names with one first letter stand together.
-func lettersAreInRuns(children []catalog.Child) bool {
-	runs := slices.Compact(api.Map(children, func(c catalog.Child) string { return firstLetter(c.Name) }))
+// lettersAreInRuns reports whether all titles with one first letter stand together.
+func lettersAreInRuns(branches []web.Branch) bool {
+	runs := slices.Compact(api.Map(branches, func(b web.Branch) string { return firstLetter(b.Text) }))
 	count := len(runs)
 	slices.Sort(runs)
 	return len(slices.Compact(runs)) == count

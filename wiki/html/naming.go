@@ -38,7 +38,6 @@ func (n naming) name() (page.Name, error) {
 
 var (
 	asciiPunctuation = regexp.MustCompile(`[[:punct:]]`)
-	firstHeading     = regexp.MustCompile(`^\s*# .*\n*`)
 	headingMarker    = regexp.MustCompile(`^[ >]*#{1,5}[ \t]`)
 )
 
@@ -109,8 +108,8 @@ func (h *Handler) withTemplateTitle(ctx context.Context, text string, name page.
 		return text, err
 	}
 	if outline.Title != "" {
-		at := frontmatter.Length([]byte(text))
-		text = text[:at] + firstHeading.ReplaceAllString(text[at:], "")
+		retitled, _, err := h.Markdown.Retitle(ctx, []byte(text), title)
+		return string(retitled), err
 	}
 	return h.withTitle(ctx, text, name, title)
 }

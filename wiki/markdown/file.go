@@ -102,7 +102,7 @@ func (s *renderState) embedPage(image *ast.Image, target string, short bool) ast
 	if name, _ := splitTarget(target); looksLikeFile(name) {
 		return image
 	}
-	address, class, ok := s.wikilink(target)
+	address, class, ok := s.wikilinkByName(target)
 	if !ok {
 		return image
 	}

@@ -204,6 +204,11 @@ func (s *renderState) link(destination string) (address, class string) {
 		return destination, ""
 	}
 	name, exists := pathTarget(s.links, s.exists, path)
+	if !exists {
+		if page, _ := titleTarget(s.links, s.exists, path, false); page != "" {
+			name, exists = page, true
+		}
+	}
 	switch {
 	case name == "":
 		return destination, ""

@@ -33,6 +33,8 @@ type Outline struct {
 	source []byte   // behind the properties
 	root   ast.Node
 
+	hasTitleHeading bool // otherwise a title is a property
+
 	placing sync.Once
 	words   map[ast.Node]string // of the blocks with links
 	places  map[ast.Node]int    // of the links, in those words
@@ -73,10 +75,14 @@ func (r *Renderer) Outline(ctx context.Context, source []byte) (*Outline, error)
 	state.outline, state.offset = o, len(source)-len(body)
 	root, err := r.parse(body, state)
 	if errors.Is(err, errTooComplex) {
-		o.Links = nil
+		o.Title, o.Links = findTitleProperty(source).words, nil
 		return o, nil
 	}
 	o.Title, o.Headings, o.root = state.doc.Title, state.doc.Headings, root
+	o.hasTitleHeading = o.Title != ""
+	if !o.hasTitleHeading {
+		o.Title = findTitleProperty(source).words
+	}
 	slices.SortStableFunc(o.Links, func(a, b Reference) int { return cmp.Compare(a.Start, b.Start) })
 	return o, err
 }
@@ -153,8 +159,19 @@ func (r Reference) Meant(links Links) Reference {
 
 // Find returns the page or file that a link means, and whether it exists. The name is
 // empty if the link can't lead to one.
-func (r Reference) Find(links Links) (name string, exists bool) { return r.Meant(links).find(links) }
+func (r Reference) Find(links Links) (name string, exists bool) {
+	r = r.Meant(links)
+	name, exists = r.find(links)
+	if exists {
+		return name, true
+	}
+	if page, _ := r.titled(links); page != "" {
+		return page, true
+	}
+	return name, false
+}
 
+// find is Find by names alone.
 func (r Reference) find(links Links) (name string, exists bool) {
 	if found := r.shows(links); found.name != "" {
 		return found.name, true
@@ -191,6 +208,9 @@ func (r Reference) Heading(links Links) string {
 	}
 	if file, part := fileTarget(links, links.Exists, r.Target); file != "" {
 		return part
+	}
+	if page, heading := r.titled(links); page != "" {
+		return heading
 	}
 	if _, heading := splitTarget(r.Target); heading != "#" {
 		return heading
@@ -269,7 +289,7 @@ func (o *Outline) Text() string {
 		if !entering || n.Type() != ast.TypeBlock {
 			return ast.WalkContinue, nil
 		}
-		if o.Title != "" && n == o.root.FirstChild() {
+		if o.hasTitleHeading && n == o.root.FirstChild() {
 			return ast.WalkSkipChildren, nil
 		}
 		switch n := n.(type) {

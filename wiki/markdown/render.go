@@ -74,8 +74,8 @@ type Heading struct {
 type Document struct {
 	HTML     []byte
 	Headings []Heading
-	// Title is the heading that begins the page, if it is the only one of level 1. Then
-	// HeadingHTML is its element, which HTML does not contain.
+	// Title is the heading that begins the page, if it is the only one of level 1, or else the property "title".
+	// HeadingHTML is its element, which HTML does not contain. TitleID is empty for a property.
 	Title       string
 	TitleID     string
 	HeadingHTML []byte
@@ -86,10 +86,17 @@ type Document struct {
 	Pages map[string]bool
 	// Embedded are the pages whose text the HTML contains, with their versions.
 	Embedded map[string]string
+
+	hasTitleProperty bool
 }
 
 // Whole returns the HTML with the heading that begins the page.
-func (d *Document) Whole() []byte { return slices.Concat(d.HeadingHTML, d.HTML) }
+func (d *Document) Whole() []byte {
+	if d.hasTitleProperty { // HTML lists it already
+		return slices.Clone(d.HTML)
+	}
+	return slices.Concat(d.HeadingHTML, d.HTML)
+}
 
 // maxNesting bounds how deep blocks and inline markup nest; a page with deeper
 // ones is shown as plain text.
@@ -182,7 +189,9 @@ func (r *Renderer) render(ctx context.Context, source []byte, links Links, polic
 	html, err := r.format(body, state)
 	collect(source) // the syntax tree
 	if errors.Is(err, errTooComplex) {
-		return &Document{HTML: plain(source), Pages: state.doc.Pages}, nil
+		doc := &Document{HTML: plain(source), Pages: state.doc.Pages}
+		doc.takeTitleProperty(source)
+		return doc, nil
 	}
 	if err != nil {
 		return nil, err
@@ -202,6 +211,7 @@ func (r *Renderer) render(ctx context.Context, source []byte, links Links, polic
 		end += len("</h1>")
 		state.doc.HeadingHTML, state.doc.HTML = state.doc.HTML[:end:end], state.doc.HTML[end:]
 	}
+	state.doc.takeTitleProperty(source)
 	return state.doc, nil
 }
 

@@ -90,7 +90,7 @@ func (wikilinkParser) Parse(_ ast.Node, block text.Reader, pc parser.Context) as
 
 // isLabelFirst reports whether a wikilink has the order of GitHub's wikis; see [Reference.Meant].
 func (s *renderState) isLabelFirst(first, second string) bool {
-	if _, class, ok := s.wikilink(decodeTarget.Replace(first)); ok && class == "wikilink" || isWebAddress(first) {
+	if _, class, ok := s.wikilinkByName(decodeTarget.Replace(first)); ok && class == "wikilink" || isWebAddress(first) {
 		return false
 	}
 	page, _ := s.find(decodeTarget.Replace(second))
@@ -115,6 +115,18 @@ func (s *renderState) ambiguity(target string) []byte {
 
 // wikilink returns the address and class of a wikilink.
 func (s *renderState) wikilink(target string) (destination, class string, ok bool) {
+	destination, class, ok = s.wikilinkByName(target)
+	if ok && class == "wikilink" {
+		return destination, class, ok
+	}
+	if name, heading := titleTarget(s.links, s.exists, target, true); name != "" {
+		return URL(name) + anchor(heading), "wikilink", true
+	}
+	return destination, class, ok
+}
+
+// wikilinkByName is wikilink without regard to titles.
+func (s *renderState) wikilinkByName(target string) (destination, class string, ok bool) {
 	if name, heading := s.find(target); name != "" {
 		return URL(name) + anchor(heading), "wikilink", true
 	}

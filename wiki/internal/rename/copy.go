@@ -183,12 +183,9 @@ func (p *copyPlan) copyPage(ctx context.Context) (page.Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	outline, err := p.wiki.Markdown.Outline(ctx, text)
+	text, err = titleOfCopy(ctx, p.wiki.Markdown, text, from.Name.Title(), to.Name.Title())
 	if err != nil {
 		return nil, err
-	}
-	if outline.Title != "" {
-		text = titleOfCopy(text, from.Name.Title(), to.Name.Title())
 	}
 	return page.EditStep(to, text), nil
 }

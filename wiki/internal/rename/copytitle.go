@@ -1,36 +1,27 @@
 package rename
 
 import (
-	"regexp"
-	"slices"
+	"context"
 	"strings"
 
-	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
-)
-
-var (
-	// titleWords matches a first heading, behind a # or above a line of =. One of its groups has the words.
-	titleWords = regexp.MustCompile(`^\s*(?:#[ \t]+(.+?)(?:[ \t]+#+)?|(.+?)\r?\n=+)[ \t\r]*(?:\n|$)`)
-	markupSign = regexp.MustCompile("[\\\\`*_~=$%&#<{:\\[\\]]")
 )
 
 // titleOfCopy lets the title tell a copy from its original. What the new name adds to the old one is added to the
 // title; any other name replaces it.
-func titleOfCopy(text []byte, oldName, newName string) []byte {
-	body := frontmatter.Length(text)
-	at := titleWords.FindSubmatchIndex(text[body:])
-	if at == nil {
-		return text
+func titleOfCopy(ctx context.Context, renderer *markdown.Renderer, text []byte, oldName, newName string) ([]byte, error) {
+	outline, err := renderer.Outline(ctx, text)
+	if err != nil {
+		return nil, err
 	}
-	start, end := body+max(at[2], at[4]), body+max(at[3], at[5])
-	words, isAdded := strings.CutPrefix(newName, oldName)
-	if isAdded {
-		start = end
+	title := newName
+	if added, isLonger := strings.CutPrefix(newName, oldName); isLonger {
+		title = outline.Title + added
 	}
-	titled := slices.Concat(text[:start], markupSign.ReplaceAll([]byte(words), []byte(`\$0`)), text[end:])
+	titled, _, err := renderer.Retitle(ctx, text, title)
 	if len(titled) > page.MaxText {
-		return text
+		return text, err
 	}
-	return titled
+	return titled, err
 }

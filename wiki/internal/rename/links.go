@@ -47,6 +47,7 @@ type Relinker struct {
 	names    map[string]string
 	preview  Preview
 	markdown *markdown.Renderer
+	retitled string // the old name of a page that also gets another title, or ""
 }
 
 // NewRelinker prepares a move from old names to new ones.
@@ -64,7 +65,7 @@ func (r *Relinker) LinkingPages() []string {
 	for from, links := range r.preview.Candidates() {
 		isConcerned := func(l markdown.Reference) bool {
 			was, want, still := r.leads(l, from, from)
-			return was != want || !still
+			return !still || was != want && !l.GoesByTitle(r.preview.Before(from))
 		}
 		if r.names[string(from)] == "" && r.preview.MayWrite(from) && slices.ContainsFunc(links, isConcerned) {
 			linking = append(linking, string(from))
@@ -83,7 +84,11 @@ func (r *Relinker) leads(l markdown.Reference, from, renamed page.Name) (was, wa
 		return "", "", true
 	}
 	want = cmp.Or(r.names[was], was)
-	name, _ := l.Find(r.preview.After(renamed))
+	after := r.preview.After(renamed)
+	if l.GoesByTitle(after) && (was == r.retitled || !l.GoesByTitle(r.preview.Before(from))) {
+		return was, want, false // a link by name must not come to depend on a title, which any edit can change
+	}
+	name, _ := l.Find(after)
 	return was, want, name == want
 }
 
@@ -120,6 +125,9 @@ func (r *Relinker) rewrite(
 		if was == "" || was == want && still && sameBase || l.Start < last { // several links can use one definition
 			continue
 		}
+		if still && l.GoesByTitle(r.preview.Before(from.Name)) {
+			continue
+		}
 		if !may(l, want) {
 			kept = append(kept, l)
 			continue
@@ -154,7 +162,7 @@ func (r *Relinker) wikiTarget(l markdown.Reference, from page.Name, was, want st
 	leadsThere := func(target string) bool {
 		l.Target = target + heading
 		name, _ := l.Find(r.preview.After(from))
-		return name == want
+		return name == want && !l.GoesByTitle(r.preview.After(from))
 	}
 	whole := renamed
 	if l.Embed && !leadsThere(whole) && leadsThere("/"+whole) { // a name at the top would count as a short one

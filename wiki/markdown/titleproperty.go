@@ -1,0 +1,122 @@
+package markdown
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/erwik/erwik/internal/lib/frontmatter"
+)
+
+// The property "title" is read by itself, so a mistake in another property does not cost a page its title.
+// wiki/web/visual/markdown/title-property.js has the same rules, and testdata/titles.json tests both.
+
+// titleProperty is the title in the properties of a page. It is zero if there is none.
+type titleProperty struct {
+	words      string
+	start, end int                  // of the value in the page, with its quotes and without a comment
+	notation   frontmatter.Notation // None for Logseq's "title:: words"
+}
+
+var (
+	// The group of these patterns is the value, with the lines that continue it.
+	yamlTitle   = regexp.MustCompile(`(?im)^["']?title["']?[ \t]*:(?:[ \t]+|\r?$)(.*(?:\n[ \t]+\S.*)*)`)
+	tomlTitle   = regexp.MustCompile(`(?im)^[ \t]*["']?title["']?[ \t]*=[ \t]*("""(?s:.*?)"""|'''(?s:.*?)'''|.*)`)
+	logseqTitle = regexp.MustCompile(`(?i)^(?:- )?(?:\pL[\pL\pN_.-]*::.*\n[ \t]*)*?title::[ \t]+(.*)`)
+	tomlTable   = regexp.MustCompile(`(?m)^[ \t]*\[`)
+
+	quotedValue  = regexp.MustCompile(`(?s)^\s*(""".*"""|'''.*'''|"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')\s*(?:#.*)?$`)
+	blockValue   = regexp.MustCompile(`^[>|][-+\d]*[ \t]*(?:#.*)?\r?\n`)
+	valueComment = regexp.MustCompile(`(?s)(?:^|\s)#.*`)
+	// noWords matches values that are no text: nothing, a list, a map, or the placeholder of a template.
+	noWords = regexp.MustCompile(`(?is)^(?:~|null|\[.*\]|\{.*\}|\r?\n\s*(?:-|[\w-]+:)\s.*)$`)
+	// plainWords matches what YAML reads as the same text without quotes, except for otherTypes.
+	plainWords = regexp.MustCompile(`^\pL[^:#]*$`)
+	otherTypes = regexp.MustCompile(`(?i)^(?:true|false|yes|no|on|off|null|y|n)$`)
+)
+
+func findTitleProperty(source []byte) titleProperty {
+	parts := frontmatter.Cut(source)
+	body := len(source) - len(parts.Body)
+	data := parts.Data[:min(len(parts.Data), maxProperties)]
+	var at []int
+	switch parts.Notation {
+	case frontmatter.YAML:
+		at = yamlTitle.FindSubmatchIndex(data)
+	case frontmatter.TOML:
+		if table := tomlTable.FindIndex(data); table != nil {
+			data = data[:table[0]]
+		}
+		at = tomlTitle.FindSubmatchIndex(data)
+	case frontmatter.None:
+		return findTitleField(parts.Body, body)
+	}
+	if at == nil {
+		return titleProperty{}
+	}
+	words, length := readTitleValue(string(data[at[2]:at[3]]))
+	start := body - len(parts.Close) - len(parts.Data) + at[2]
+	return titleProperty{oneLine(words), start, start + length, parts.Notation}
+}
+
+// findTitleField is findTitleProperty for the fields with which a body begins at offset.
+func findTitleField(body []byte, offset int) titleProperty {
+	if !isField(body) {
+		return titleProperty{}
+	}
+	at := logseqTitle.FindSubmatchIndex(body[:min(len(body), maxProperties)])
+	if at == nil {
+		return titleProperty{}
+	}
+	value := bytes.TrimRight(body[at[2]:at[3]], " \t\r")
+	start := offset + at[2]
+	return titleProperty{oneLine(string(value)), start, start + len(value), frontmatter.None}
+}
+
+// readTitleValue returns the text of a value of YAML or TOML, and its length without a comment. What the notation would
+// refuse, such as a second colon, is taken as it stands.
+func readTitleValue(value string) (words string, length int) {
+	if at := quotedValue.FindStringSubmatchIndex(value); at != nil {
+		return unquote(value[at[2]:at[3]]), at[3]
+	}
+	header := blockValue.FindString(value)
+	if header == "" {
+		value = valueComment.ReplaceAllString(value, "")
+	}
+	value = strings.TrimRight(value, " \t\r\n")
+	if noWords.MatchString(value) {
+		return "", len(value)
+	}
+	return strings.TrimPrefix(value, header), len(value)
+}
+
+// unquote reads a quoted value. The escapes of TOML are among those of YAML.
+func unquote(value string) string {
+	if quotes := strings.Repeat(value[:1], 3); len(value) >= 6 && strings.HasPrefix(value, quotes) && strings.HasSuffix(value, quotes) {
+		value = value[2 : len(value)-2]
+	}
+	var node yaml.Node
+	err := yaml.Unmarshal([]byte("["+value+"]"), &node)
+	if err != nil || len(node.Content[0].Content) != 1 {
+		return value[1 : len(value)-1]
+	}
+	return node.Content[0].Content[0].Value
+}
+
+// set returns the page with another title in the property. A value that had quotes keeps some.
+func (p titleProperty) set(source []byte, title string) []byte {
+	hadQuotes := source[p.start] == '"' || source[p.start] == '\''
+	isPlain := p.notation == frontmatter.YAML && !hadQuotes && plainWords.MatchString(title) && !otherTypes.MatchString(title)
+	if p.notation != frontmatter.None && !isPlain {
+		title = strconv.QuoteToGraphic(title)
+	}
+	if before := source[p.start-1]; before == ':' || before == '\r' { // the value began on the next line
+		p.start = bytes.LastIndexByte(source[:p.start], ':') + 1
+		title = " " + title
+	}
+	return slices.Concat(source[:p.start], []byte(title), source[p.end:])
+}
