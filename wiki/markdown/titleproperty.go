@@ -107,10 +107,10 @@ func unquote(value string) string {
 	return node.Content[0].Content[0].Value
 }
 
-// set returns the page with another title in the property. A value that had quotes keeps some.
+// set returns the page with another title in the property. An author who quotes without need keeps the quotes.
 func (p titleProperty) set(source []byte, title string) []byte {
 	hadQuotes := source[p.start] == '"' || source[p.start] == '\''
-	isPlain := p.notation == frontmatter.YAML && !hadQuotes && plainWords.MatchString(title) && !otherTypes.MatchString(title)
+	isPlain := p.notation == frontmatter.YAML && !needsQuotes(title) && (!hadQuotes || needsQuotes(p.words))
 	if p.notation != frontmatter.None && !isPlain {
 		title = strconv.QuoteToGraphic(title)
 	}
@@ -119,4 +119,8 @@ func (p titleProperty) set(source []byte, title string) []byte {
 		title = " " + title
 	}
 	return slices.Concat(source[:p.start], []byte(title), source[p.end:])
+}
+
+func needsQuotes(words string) bool {
+	return !plainWords.MatchString(words) || otherTypes.MatchString(words)
 }

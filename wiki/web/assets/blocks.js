@@ -11,8 +11,8 @@
   const lineEnd = (value, at) => (value + "\n").indexOf("\n", at);
   const inCode = (text) => (text.value.slice(0, text.selectionStart).match(/^\s*(```|~~~)/gm) ?? []).length % 2 === 1;
 
-  // escapeBars keeps the bars of [[Page|label]] and $P(A|B)$ from ending a cell.
-  const unbroken = /\[\[[^\]]*\]\]|(?<=\s)\$(?![\s\d])(?:[^$|]|(?<!\s)\||\|(?!\s))+(?<!\s)\$(?=\s)/g;
+  // escapeBars keeps the bars of links, `a|b` and $P(A|B)$ from ending a cell.
+  const unbroken = /`[^`\s][^`]*`|\[[^[\]]*\]\([^()]*\)|\[\[[^\]]*\]\]|(?<=\s)\$(?![\s\d])(?:[^$|]|(?<!\s)\||\|(?!\s))+(?<!\s)\$(?=\s)/g;
   const escapeBars = (line) => line.replace(unbroken, (part) => part.split(bar).join("\\|"));
   const cellsOf = (line) => escapeBars(line).trim().replace(/^\||(?<!\\)\|$/g, "").split(bar).map((cell) => cell.trim());
 

@@ -91,6 +91,10 @@
     const typed = /\[\[([^\[\]|#\n]*)$/.exec(before)?.[1];
     if (!typed?.trim()) return null;
     const { items } = await (await fetch("/-/api/v1/suggest?limit=6&q=" + encodeURIComponent(typed), { signal })).json();
-    return { typed, closer: "]]", offers: items.map((page) => ({ label: page.path, words: page.link })) };
+    const offers = items.map(({ path, title, link }) => {
+      const needsLabel = title !== path.split("/").pop() && !/[[\]|]/.test(title);
+      return needsLabel ? { label: title, hint: path, words: link + "|" + title } : { label: path, words: link };
+    });
+    return { typed, closer: "]]", offers };
   }
 })();

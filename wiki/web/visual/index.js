@@ -38,7 +38,7 @@ export function objection(text) {
  * @returns {VisualEditor}
  */
 export function createVisualEditor(options) {
-  const title = new Title(options);
+  const title = new Title(options, (changes) => view.dispatch({ changes, filter: false }));
   let isApplying = false;
   /** @param {Change[]} changes */
   function onChange(changes) {

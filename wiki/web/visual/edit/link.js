@@ -69,6 +69,19 @@ export function wikilink(target, marks) {
 }
 
 /**
+ * Returns the tokens of a link to a page that shows other words than its name.
+ * @param {string} target
+ * @param {string} words
+ * @param {Mark[]} marks
+ */
+export function labelledLink(target, words, marks) {
+  const plain = wikilink(target, marks);
+  const tokens = typed(words, "cell", plain.marks);
+  setMark(tokens, "a", { tag: "a", target, open: plain.source.slice(0, -2) + "|", close: "]]" });
+  return tokens;
+}
+
+/**
  * Makes, changes or removes the link at the selection.
  * @param {Link} link
  * @returns {Action}
@@ -90,8 +103,7 @@ export const setLink = ({ words, target }) => (state) => {
   } else if (isPage) {
     if (/[[\]]/.test(words)) return refuse(tr("The words of a link to a page cannot have square brackets."));
     if (tokens.some((token) => token.kind !== "char" && token.kind !== "soft")) return refuse(tr("A link to a page can have only words. For a picture, give the address of the page."));
-    tokens = typed(wordsOf(tokens), "cell", marks);
-    setMark(tokens, "a", { tag: "a", target, open: wikilink(target, []).source.slice(0, -2) + "|", close: "]]" });
+    tokens = labelledLink(target, wordsOf(tokens), marks);
   } else {
     const address = addressOf(target).replace(/[\s<>()|\\]/g, (char) => char === "(" ? "%28" : char === ")" ? "%29" : encodeURIComponent(char));
     setMark(tokens, "a", { tag: "a", target: address, open: "[", close: `](${address})` });

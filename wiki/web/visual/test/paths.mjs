@@ -170,6 +170,21 @@ test("a long title wraps", async (t) => {
   assert.equal(await tab.page.$eval(".page-title", (field) => field.rows), 1);
 });
 
+test("a title in the properties is changed there, and completion inserts it", async (t) => {
+  await open(t, "step-1", "---\ntitle: First week # shown\nweight: 2\n---\n\nKeys\n");
+  assert.equal(await tab.page.$eval(".page-title", (field) => field.value), "First week");
+  await tab.page.focus(".page-title");
+  await tab.press("@Control+a", "Not yet");
+  assert.equal(await tab.text(), "---\ntitle: Not yet # shown\nweight: 2\n---\n\nKeys\n");
+  await tab.press(": 1");
+  const words = await tab.placeOf("Keys");
+  await tab.page.mouse.click(words.x, words.y);
+  await tab.press("@End", " [[First w");
+  await tab.page.waitForSelector(".v-menu:not([hidden]) ::-p-text(First week)");
+  await tab.press("@Enter");
+  assert.equal(await tab.text(), '---\ntitle: "Not yet: 1" # shown\nweight: 2\n---\n\nKeys [[' + prefix + "step-1|First week]]\n");
+});
+
 test("a handle drags a block", async (t) => {
   await open(t, "Dragged", "1. one\n2. two\n3. three\n");
   const [from, to] = [await tab.placeOf("three"), await tab.placeOf("one")];

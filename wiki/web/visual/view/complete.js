@@ -1,13 +1,13 @@
 // The menus that open while typing: blocks behind a slash, pages behind [[, people behind @, and emoji behind a colon.
 import { commit, selectionIn } from "../edit/excerpt.js";
-import { wikilink } from "../edit/link.js";
+import { labelledLink, wikilink } from "../edit/link.js";
 import { isInSource } from "../edit/source.js";
 import { decodeTarget, isLiteral } from "../markdown/inline.js";
 import { splice, tokensOf, typed } from "../markdown/tokens.js";
 import { blocks, inCell, matching } from "./choices.js";
 import { run } from "./dom.js";
 import { findEmoji } from "./emoji.js";
-import { PageFinder } from "./pages.js";
+import { choiceOf, labelOf, PageFinder } from "./pages.js";
 import { PeopleFinder, typedMention } from "./people.js";
 
 /** @import { EditorState, Transaction } from "@codemirror/state" */
@@ -38,7 +38,9 @@ const replaceTrigger = (trigger, page, words = "") => (state) => {
   const tokens = tokensOf(block);
   const from = tokens.slice(0, index).findLastIndex((_, i) => Array.from(trigger).every((char, k) => tokens[i + k]?.shows === char));
   if (from < 0) return null;
-  const link = page ? [wikilink(page, tokens[from].marks)] : typed(words, block.kind, tokens[from].marks);
+  const { marks } = tokens[from];
+  let link = typed(words, block.kind, marks);
+  if (page) link = words ? labelledLink(page, words, marks) : [wikilink(page, marks)];
   splice(block, from, index, link);
   return commit(excerpt, { block, index: from + link.length });
 };
@@ -115,8 +117,8 @@ export class Completion {
       if (slash[0] !== words && slash[1] !== "") surface.menu.choose(-1); // in a sentence, it may be a path, and Enter may only end that
     } else if (page) {
       const pages = await this.finder.find(page);
-      const pick = (/** @type {string} */ link) => () => run(surface.view, replaceTrigger("[[", decodeTarget(link)));
-      if (pages) surface.openMenu(pages.map(({ path, link }) => ({ label: path, pick: pick(link) })), null);
+      const choices = pages?.map((found) => choiceOf(found, () => run(surface.view, replaceTrigger("[[", decodeTarget(found.link), labelOf(found)))));
+      if (choices) surface.openMenu(choices, null);
     } else if (emoji !== undefined) {
       this.showEmoji(emoji);
       if (!this.wantsEmoji) surface.menu.choose(-1); // it may be a word such as :root

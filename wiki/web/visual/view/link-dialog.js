@@ -4,16 +4,17 @@ import { addressOf, isAddress, linkAt, setLink } from "../edit/link.js";
 import { decodeTarget } from "../markdown/inline.js";
 import { element, run } from "./dom.js";
 import { Menu } from "./menu.js";
-import { PageFinder } from "./pages.js";
+import { choiceOf, labelOf, PageFinder } from "./pages.js";
 
 /** @import { EditorView } from "@codemirror/view" */
 
 /**
  * Offers the pages that match what is typed into a field.
  * @param {HTMLInputElement} field
+ * @param {HTMLInputElement} label gets the title of the page that is picked, unless it has words.
  * @param {HTMLElement} dialog
  */
-function completePages(field, dialog) {
+function completePages(field, label, dialog) {
   const menu = new Menu(dialog, "ui:pages");
   const finder = new PageFinder();
   function close() {
@@ -29,9 +30,12 @@ function completePages(field, dialog) {
     close();
     const pages = words && !isAddress(words) && await finder.find(words);
     if (!pages) return;
-    const choices = pages.map(({ path, link }) => ({ label: path, pick: () => { field.value = decodeTarget(link); } }));
+    const choices = pages.map((page) => choiceOf(page, () => {
+      field.value = decodeTarget(page.link);
+      label.value ||= labelOf(page);
+    }));
     const exact = pages.findIndex(({ path, link }) => [path, link].some((name) => name.toLowerCase() === words.toLowerCase()));
-    if (exact < 0 && pages.length > 0) choices.push({ label: tr("Link to the new page “%s”", words), pick: () => {} });
+    if (exact < 0 && pages.length > 0) choices.push({ label: tr("Link to the new page “%s”", words), hint: "", pick: () => {} });
     menu.open(choices, field, field.getBoundingClientRect(), exact >= 0 || words.includes("#") ? -1 : 0);
   });
 }
@@ -74,7 +78,7 @@ export function editLink(view, focus) {
     finish({ words: words.value, target: target.value.trim() });
   });
   dialog.addEventListener("cancel", () => finish(null));
-  completePages(target, dialog);
+  completePages(target, words, dialog);
   document.body.append(dialog);
   dialog.showModal();
   target.select();

@@ -1,4 +1,5 @@
 // The title field above the text. The view has only the body, so this also translates between its places and the page's.
+import { oneLine, titleProperty } from "../markdown/title-property.js";
 import { cutTitle, retitle, titleOf, titlePlace } from "../markdown/title.js";
 import { difference } from "../markdown/write.js";
 import { element } from "./dom.js";
@@ -6,6 +7,8 @@ import { element } from "./dom.js";
 /** @import { Change, VisualOptions } from "../interface.js" */
 
 const mostRows = 8;
+/** How many characters of a page without front matter are searched for "title::". */
+const fieldsLength = 4000;
 
 /**
  * Makes the field as high as its wrapped words. Not every browser has field-sizing.
@@ -18,8 +21,14 @@ export function fitTitle(field) {
 }
 
 export class Title {
-  /** @param {VisualOptions} options */
-  constructor({ titleField, page, onChange }) {
+  /**
+   * @param {VisualOptions} options
+   * @param {(change: Change) => void} changeBody is for a title in the properties, which are a part of the body.
+   */
+  constructor({ titleField, page, onChange }, changeBody) {
+    this.changeBody = changeBody;
+    /** The start of the body, with all its properties. */
+    this.properties = "";
     this.onChange = onChange;
     this.name = page.slice(page.lastIndexOf("/") + 1);
     /** A new page brings its own field, and gets its heading from the node. */
@@ -47,14 +56,17 @@ export class Title {
     const { heading, body } = cutTitle(text);
     this.at = titlePlace(body);
     const before = this.heading;
+    const shown = this.wordsOf(before);
+    this.properties = body.slice(0, this.at || fieldsLength);
+    const isOverruled = heading === null && !this.property;
     const isBeingTyped = document.activeElement === this.field;
     if (!isBeingTyped || heading !== before) this.heading = this.original = heading ?? "";
-    if (isBeingTyped && heading !== null) this.follow(this.wordsOf(before), this.wordsOf(heading));
+    if (isBeingTyped && !isOverruled) this.follow(shown, this.wordsOf(this.heading));
     else this.field.value = this.wordsOf(this.heading);
     this.sharesBlank = Boolean(heading) && this.at > 0 && body[this.at] === "\n";
     fitTitle(this.field);
-    this.field.readOnly = heading === null;
-    this.field.title = heading === null ? tr("A Heading 1 in the text overrules the title. Use Heading 2 for sections.") : "";
+    this.field.readOnly = isOverruled;
+    this.field.title = isOverruled ? tr("A Heading 1 in the text overrules the title. Use Heading 2 for sections.") : "";
     return body;
   }
 
@@ -67,9 +79,13 @@ export class Title {
     return this.at + (start < 0 ? end : Math.min(end, start + field.selectionEnd));
   }
 
+  get property() {
+    return titleProperty(this.properties, this.at);
+  }
+
   /** @param {string} heading */
   wordsOf(heading) {
-    return heading ? titleOf(heading) : this.name;
+    return heading ? titleOf(heading) : this.property?.words || this.name;
   }
 
   /**
@@ -93,6 +109,11 @@ export class Title {
 
   edit() {
     const words = this.field.value.replaceAll("\n", " ");
+    const { property } = this;
+    if (property && !this.original && !this.heading) {
+      this.changeBody(difference(this.properties.slice(property.from, property.to), property.write(oneLine(words)), property.from));
+      return;
+    }
     const needsNone = words.trim() === "" || words === this.name && this.original === "";
     const heading = needsNone ? "" : retitle(this.original || (this.at > 0 ? "\n# \n" : "# \n\n"), words);
     if (heading === null) this.field.value = titleOf(this.heading);
@@ -124,6 +145,8 @@ export class Title {
     const outer = changes.map(({ from, to, insert }) => ({ from: this.inPage(from), to: this.inPage(to), insert }));
     const hadProperties = this.at > 0;
     if (changes[0].from <= this.at) this.at = titlePlace(body.toString());
+    this.properties = body.sliceString(0, this.at || fieldsLength);
+    if (this.isInText && !this.heading && document.activeElement !== this.field) this.field.value = this.wordsOf("");
     this.onChange(outer);
     if (this.sharesBlank && hadProperties !== this.at > 0) { // the blank line goes with them, and Undo brings it back
       this.endHeading(body.sliceString(this.at, this.at + 1) === "\n" ? "\n" : "\n\n");
