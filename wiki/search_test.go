@@ -110,3 +110,62 @@ func TestSearchRanking(t *testing.T) {
 		}
 	}
 }
+
+func TestSearchWithAndWithoutHyphens(t *testing.T) {
+	w := newWorld(t, nil)
+	for name, text := range map[string]string{
+		"A": "The Wi-Fi, your 401(k), form SF\u2011182 and an up-to-date co-op. Die E-Mail-Adresse.",
+		"B": "Ask for the wifi by emails. See 401k, sf182 and uptodate. Room 12.",
+		"C": "Say wi fi to the cooperation. Rooms 1-2.",
+	} {
+		w.write("In/"+name, text)
+	}
+	w.write("Last", "zeppelin")
+	w.awaitBody(api+"search?q=zeppelin", "Last")
+	for query, want := range map[string]string{
+		"wifi": "AB", "WI-FI": "ABC", `"wifi"`: "B", "email": "AB", "e-mail": "AB", "emails": "AB", "Email-Adresse": "A", "401k": "AB", "401(k)": "AB",
+		"sf182": "AB", "SF-182": "AB", "uptodate": "AB", "up-to-date": "AB", "co-op": "A", "12": "B", "1-2": "C",
+	} {
+		got := w.values("search?q=in:In+"+url.QueryEscape(query), "title")
+		slices.Sort(got)
+		if strings.Join(got, "") != want {
+			t.Errorf("%s: %q, want %s", query, got, want)
+		}
+	}
+	wantBody(t, w.get(api+"search?q=wifi"), "The <mark>Wi</mark>-<mark>Fi</mark>, your")
+}
+
+func TestExcerptsShowNoMarkup(t *testing.T) {
+	w := newWorld(t, nil)
+	w.write("Regatta", "---\nlayout: wide\nowner: Quentin\n---\n> [!tip] Oars\n> Bring **two** ==zeppelins==. ^id\n\n"+
+		"![[Regatta/Pasted image 1.png|300]] ![](Regatta/b.png) <img src=c.png> %%hidden%%\n\n- [ ] See [the map](https://maps.test/lake){.x}\n\n```mermaid\ngraph TD; Quay-->Buoy\n```\n\n$$\n\\frac{a}{b}\n$$")
+	w.awaitBody(api+"search?q=zeppelins", "Regatta")
+	for query, want := range map[string]string{
+		"zeppelins":  "Oars Bring two <mark>zeppelins</mark>. See the map",
+		"regatta":    "Oars Bring two zeppelins. See the map",
+		"pasted+png": "Regatta/<mark>Pasted</mark> image 1.<mark>png</mark>",
+		"quentin":    "<mark>Quentin</mark>",
+		"lake":       "https://maps.test/<mark>lake</mark>",
+		"quay":       "graph TD; <mark>Quay</mark>--&gt;Buoy",
+	} {
+		if got := w.values("search?q="+query, "snippet"); len(got) == 0 || got[0] != want {
+			t.Errorf("%s: %q, want %q", query, got, want)
+		}
+	}
+}
+
+func TestSearchListsFilesByName(t *testing.T) {
+	w := newWorld(t, nil)
+	for _, name := range []string{"Forms/Mileage-claim.csv", "Forms/Café_menu.pdf", "1.log", "2.log", "3.log", "4.log", "5.log", "6.log"} {
+		wantStatus(t, w.do("PUT", "/-/files/"+name, "x"), 201)
+	}
+	for query, want := range map[string]string{
+		"claim+MILEAGE": `href="/-/files/Forms/Mileage-claim.csv"`, "mileageclaim&in=Forms": "Mileage-claim.csv", "cafe-menu": "Café_menu.pdf",
+		"log": `?prefix=&amp;q=log">Show more`, "zeppelin": "contents are not searched",
+	} {
+		wantBody(t, w.get("/-/search?q="+query), want)
+	}
+	if got := w.values("search?q=mileage", "path"); len(got) > 0 {
+		t.Errorf("the API lists %q as pages", got)
+	}
+}

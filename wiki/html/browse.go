@@ -3,7 +3,6 @@ package html
 import (
 	"cmp"
 	"errors"
-	"html/template"
 	"math"
 	"net/http"
 	"net/url"
@@ -111,49 +110,6 @@ func firstLetter(name string) string {
 // letterURL leads to the first entry with a letter. The colon is escaped, or the template would take
 // what stands before it for an unsafe scheme.
 func letterURL(letter string) string { return "#ui%3A" + url.PathEscape(letter) }
-
-// SearchPage serves GET /-/search?q=&in=.
-func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
-	skip, err := server.SkipOf(r)
-	if err != nil {
-		return err
-	}
-	query := r.URL.Query()
-	show := &web.Search{Chrome: h.Chrome(r, h.Lang.T("Search"))}
-	show.Chrome.Query, show.Chrome.Asks = strings.TrimSpace(query.Get("q")), true
-	asked := show.Chrome.Query
-	if folder := query.Get("in"); folder != "" && asked != "" {
-		asked += ` in:"` + folder + `"`
-		show.Chrome.Query = asked
-	}
-	lags := through.MarkSearch(h.Server, w)
-	if lags {
-		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("The results may be incomplete: the node is still indexing pages.")}}
-	}
-	results, total, err := h.Find(r.Context(), asked, skip, listLength/4)
-	if err != nil {
-		return err
-	}
-	show.Total = total
-	for _, found := range results {
-		show.Items = append(show.Items, web.ListItem{
-			Link: web.Link{URL: server.PageURL(found.Name), Text: found.Title}, Badge: found.Name.Folder(),
-			Snippet: template.HTML(found.Snippet), // made by package search
-		})
-	}
-	if skip+listLength/4 < total {
-		show.NextURL = "/-/search?" + url.Values{"q": {asked}, "cursor": {strconv.Itoa(skip + listLength/4)}}.Encode()
-	}
-	if name, err := page.ParseName(show.Chrome.Query); err == nil && !isFiltered(asked) && !h.Pages.IsLive(name) {
-		show.Create = &web.Link{URL: h.createURL(name), Text: string(name)}
-	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Search(show))
-}
-
-// isFiltered reports whether a query has more than words.
-func isFiltered(query string) bool {
-	return strings.ContainsAny(query, `:"`) || strings.Contains(" "+query, " -") || strings.Contains(" "+query, " #")
-}
 
 // awaitLists waits a moment for the links and tags of all pages. It returns a notice if some are still missing.
 func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notice {

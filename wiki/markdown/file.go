@@ -192,3 +192,18 @@ func widthOf(image *ast.Image) string {
 	width, _ := attribute.([]byte)
 	return string(width)
 }
+
+var pictureName = regexp.MustCompile(`(?i)\.(png|jpe?g|gif|webp|avif|svg|bmp)$`)
+
+// isDescription reports whether the words of a picture say more than that it is one. Editors put in its file's name.
+func isDescription(words string) bool {
+	return words != "" && words != "image" && !pictureName.MatchString(words)
+}
+
+func descriptionOf(picture *ast.Image, source []byte) string {
+	var words strings.Builder
+	for n := picture.FirstChild(); n != nil; n = n.NextSibling() {
+		words.WriteString(plainText(n, source))
+	}
+	return words.String()
+}

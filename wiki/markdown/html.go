@@ -150,6 +150,9 @@ func (s *renderState) imageTag(tag html.Token) string {
 	if source == nil {
 		return ""
 	}
+	if s.outline != nil && !isDescription(words) {
+		return ""
+	}
 	address, class, shown := s.picture(strings.TrimSpace(*source))
 	words = html.EscapeString(words)
 	switch {

@@ -39,7 +39,7 @@ type renderState struct {
 	inLink bool
 	// texParentheses is the result of usesTeXParentheses, once it is known.
 	texParentheses *bool
-	// forTables reads a copy of the text, once hideFormulaBars has needed one.
+	// forTables reads a copy of the text, once hideEnclosedBars has needed one.
 	forTables text.Reader
 	counts
 }
@@ -158,6 +158,7 @@ func (s *renderState) resolveImage(n *ast.Image, source []byte) {
 	}
 	switch {
 	case shown:
+	case s.outline != nil && !isDescription(descriptionOf(n, source)): // it stays a picture, which has no words
 	case s.inLink:
 		replaceByWords(n)
 	default:

@@ -281,16 +281,42 @@ func (o *Outline) Context(r Reference) string {
 
 // Text returns the words below the title without markup, a line for each block.
 func (o *Outline) Text() string {
-	if o.root == nil {
-		return string(o.source)
-	}
 	var b strings.Builder
+	o.writeText(&b, &b)
+	return b.String()
+}
+
+// TextAndFigures is Text, with the source of diagrams and of formulas that are blocks apart. Readers see those drawn.
+func (o *Outline) TextAndFigures() (text, figures string) {
+	var words, sources strings.Builder
+	o.writeText(&words, &sources)
+	return words.String(), sources.String()
+}
+
+func (o *Outline) isFigure(block ast.Node) bool {
+	if code, isCode := block.(*ast.FencedCodeBlock); isCode {
+		language := string(code.Language(o.source))
+		_, isFormula := code.AttributeString("math")
+		return isFormula || language == "mermaid" || language == "math"
+	}
+	return block.ChildCount() == 1 && block.FirstChild().Kind() == kindMath
+}
+
+func (o *Outline) writeText(words, figures *strings.Builder) {
+	if o.root == nil {
+		words.Write(o.source)
+		return
+	}
 	err := ast.Walk(o.root, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering || n.Type() != ast.TypeBlock {
 			return ast.WalkContinue, nil
 		}
 		if o.hasTitleHeading && n == o.root.FirstChild() {
 			return ast.WalkSkipChildren, nil
+		}
+		b := words
+		if o.isFigure(n) {
+			b = figures
 		}
 		switch n := n.(type) {
 		case *ast.CodeBlock, *ast.FencedCodeBlock:
@@ -305,7 +331,6 @@ func (o *Outline) Text() string {
 		return ast.WalkSkipChildren, nil
 	})
 	_ = err // the function above returns none
-	return b.String()
 }
 
 // htmlText returns the text of raw HTML, without its tags.

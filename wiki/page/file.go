@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
@@ -133,13 +132,13 @@ func (s *Service) Files(prefix, after string, limit int) (files []*File, next st
 	return s.FindFiles(prefix, "", after, limit)
 }
 
-// FindFiles is Files for the names that contain a text, in whatever case.
+// FindFiles is Files for the names that contain each word of a text. Capitals, accents and hyphens do not count.
 func (s *Service) FindFiles(prefix, text, after string, limit int) (files []*File, next string, err error) {
-	text = strings.ToLower(text)
+	query := newNameQuery(text)
 	read := func(after string, limit int) ([]storage.PathHeads, error) { return s.store.Files(prefix, after, limit) }
 	return collect(after, limit, read, func(p storage.PathHeads) (*File, bool, error) {
 		name, ok := FileOfPath(p.Path)
-		if !ok || !strings.Contains(strings.ToLower(string(name)), text) {
+		if !ok || !query.matches(name) {
 			return nil, false, nil
 		}
 		f, err := s.FileAt(name, p.Heads)

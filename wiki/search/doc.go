@@ -26,6 +26,8 @@
 // A word is also found in a longer one, such as user in getUserName. It is found at the end of
 // long words, such as Haltestelle in Straßenbahnhaltestelle.
 //
+// A word is found with and without hyphens: wifi and Wi-Fi, 401k and 401(k). In quotes, it counts as it was typed.
+//
 // C++ and C# are words of their own. -D does not leave out pages that have "-D" themselves, so a
 // pasted command finds its page.
 //

@@ -60,7 +60,9 @@ func newDocument(p *page.Page, outline *markdown.Outline) *document.Document {
 		author = folded(p.Latest.Author.Name)
 	}
 	d.AddField(textField(fieldAuthor, author))
-	d.AddField(setField(fieldParts, strings.FieldsSeq(partsOf(name, titles, text))))
+	written, _, _ := strings.Cut(text, beforeAddresses)
+	parts := slices.AppendSeq(joinedTermsOf(name, titles, written), strings.FieldsSeq(partsOf(name, titles, text)))
+	d.AddField(setField(fieldParts, slices.Values(parts)))
 	d.AddField(setField(fieldTags, slices.Values(tagsOf(outline))))
 	d.AddField(setField(fieldFolders, slices.Values(foldersOf(p.Name))))
 	packed := packShown(p.Text, shown{titleOf(p.Name, outline), text})
@@ -95,15 +97,23 @@ func foldersOf(name page.Name) (folders []string) {
 	return folders
 }
 
-// plainText returns the words of a page, then its properties, then the addresses behind its links.
+// These control characters stand between the sections of a plain text.
+const (
+	endOfWords      = "\x1e"
+	beforeAddresses = "\x1f"
+)
+
+// plainText returns the words of a page, then the source of its figures, its properties, and the addresses behind its links.
 func plainText(outline *markdown.Outline) string {
-	lines := []string{outline.Text()}
+	words, figures := outline.TextAndFigures()
+	lines := []string{words + endOfWords, figures}
 	for _, p := range outline.Properties.All {
 		lines = append(lines, strings.Join(p.Values, ", "))
 	}
+	lines = append(lines, beforeAddresses)
 	addresses := slices.Clone(outline.Addresses)
 	for _, l := range outline.Links {
-		if !l.Wiki || l.Label != "" { // other wikilinks show their target
+		if !l.Wiki || l.Embed || l.Label != "" { // other wikilinks show their target
 			addresses = append(addresses, l.Target)
 		}
 	}

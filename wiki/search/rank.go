@@ -56,6 +56,7 @@ type scorer struct {
 	usualText float32
 	typos     bool           // similar words count
 	marks     map[string]int // words of the index that have matched, with the number of their part
+	phrases   []run          // hyphenated words that have matched
 	part      int
 	// typed counts the fields that have the current part as it was typed, and typedInEnglish those of English pages.
 	typed, typedInEnglish int
@@ -77,6 +78,8 @@ func (s *scorer) score(p part) scores {
 		s.add(found, 1, fieldFolders, strings.ToLower(strings.Trim(p.value, "/")))
 	case p.filter == "by":
 		s.add(found, 1, fieldAuthor, p.terms...)
+	case p.isHyphenated():
+		s.addHyphenated(found, p)
 	case p.phrase || p.not || p.filler || len(p.terms) > 1:
 		s.addPhrase(found, p.terms)
 	default:
@@ -116,8 +119,9 @@ func (s *scorer) add(found scores, score float32, field string, terms ...string)
 // variant is a term or phrase of the index that counts for a part of the query.
 type variant struct {
 	terms  []string
-	weight float32   // in any page; 1 if it was typed
-	formIn languages // in pages of these, it has sameStemWeight
+	weight float32      // in any page; 1 if it was typed
+	formIn languages    // in pages of these, it has sameStemWeight
+	only   map[int]bool // the documents in which a phrase has hyphens; nil for other variants
 }
 
 // mark has snippets show some terms for the current part.
@@ -141,7 +145,7 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 			if writtenIn&v.formIn != 0 {
 				weight, counts = sameStemWeight, true
 			}
-			if weight == 0 {
+			if weight == 0 || v.only != nil && !v.only[p.doc] {
 				continue
 			}
 			if v.weight == 1 {
@@ -154,7 +158,7 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 			}
 			s.frequency[p.doc] += weight * p.count / (1 - lengthBias + perWord*p.length)
 		}
-		if counts {
+		if counts && v.only == nil {
 			s.mark(v.terms...)
 		}
 	}
@@ -175,8 +179,9 @@ func (s *scorer) addPhrase(found scores, terms []string) {
 func (s *scorer) addWord(found scores, forms forms) {
 	word := forms.word
 	letters := utf8.RuneCountInString(word)
+	hyphenated := s.withHyphens(forms, nil)
 	for _, f := range scoredFields {
-		s.addField(found, f, s.variants(f.name, forms)...)
+		s.addField(found, f, append(s.variants(f.name, forms), hyphenated...)...)
 	}
 	s.add(found, tagWeight, fieldTags, word)
 	var longer []string

@@ -51,7 +51,7 @@ func (x *Index) SearchVisible(
 		r.restrict(visible) // after usualText, which all readers share
 		hits := s.find(q)
 		total = len(hits)
-		marker := newMarker(q, s.marks)
+		marker := newMarker(q, s.marks, s.phrases...)
 		for _, h := range r.best(hits, skip, limit) {
 			p, err := x.pages.Page(ctx, page.Name(r.names[h.doc]))
 			if err != nil {
@@ -64,7 +64,7 @@ func (x *Index) SearchVisible(
 			if err != nil {
 				return err
 			}
-			results = append(results, Result{p.Name, now.title, marker.snippet(now.text)})
+			results = append(results, Result{p.Name, now.title, marker.excerpt(p.Name, now)})
 		}
 		x.scratches.Put(s.scratch)
 		return nil

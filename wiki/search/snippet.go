@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // Lengths in a snippet count a character that stands alone as 1, and any other word as wordWidth.
@@ -27,13 +29,14 @@ type marker struct {
 	inLonger bool             // words that contain a word of the query count
 }
 
-// run is a phrase with characters that stand alone. They are marked only together, since each is in many words.
+// run is a hyphenated word, or a phrase with characters that stand alone. Its terms are marked only together, since
+// each is in many words.
 type run struct {
 	terms []string
 	bit   uint64
 }
 
-func newMarker(q query, marks map[string]int) marker {
+func newMarker(q query, marks map[string]int, phrases ...run) marker {
 	m := marker{query: q, marks: make(map[string]int, len(marks)), runs: map[string][]run{}}
 	for word, part := range marks {
 		if isSpaceless(word) {
@@ -44,6 +47,9 @@ func newMarker(q query, marks map[string]int) marker {
 		if p := q.parts[part]; !p.filler && !p.not {
 			m.wanted |= 1 << part
 		}
+	}
+	for _, phrase := range phrases {
+		m.addPhrase(phrase)
 	}
 	next := len(q.parts) // pieces take the free bits, and then share them
 	for i, p := range q.parts {
@@ -64,12 +70,15 @@ func (m *marker) addInitial(word string) {
 }
 
 func (m *marker) addRun(terms []string, number int) {
-	if !slices.ContainsFunc(terms, isSpaceless) {
-		return
+	if slices.ContainsFunc(terms, isSpaceless) {
+		m.addPhrase(run{terms, 1 << number})
 	}
-	m.runs[terms[0]] = append(m.runs[terms[0]], run{terms, 1 << number})
-	m.addInitial(terms[0])
-	m.wanted |= 1 << number
+}
+
+func (m *marker) addPhrase(r run) {
+	m.runs[r.terms[0]] = append(m.runs[r.terms[0]], r)
+	m.addInitial(r.terms[0])
+	m.wanted |= r.bit
 }
 
 // markedWord is a word of a text.
@@ -176,12 +185,33 @@ func (m *marker) bestStart(text string) (start int, found bool) {
 	return start, most > 0
 }
 
-// snippet returns the best stretch of a text as HTML.
-func (m marker) snippet(text string) string {
+// excerpt returns what a result shows of a page, as HTML. That is a part of its text. A line of a diagram, a property or
+// the address of a link takes its place only if nothing else explains why the page was found.
+func (m marker) excerpt(name page.Name, s shown) string {
+	text, unseen, _ := strings.Cut(s.text, endOfWords)
+	snippet, found := m.snippet(text)
+	if found || m.wanted == 0 {
+		return snippet
+	}
+	if _, found := m.snippet(name.Title() + "\n" + s.title); found {
+		return snippet
+	}
+	most := 0
+	for line := range strings.Lines(unseen) {
+		other, _ := m.snippet(line)
+		if marks := strings.Count(other, "<mark>"); marks > most {
+			snippet, most = other, marks
+		}
+	}
+	return snippet
+}
+
+// snippet returns the best stretch of a text as HTML, and whether it has a word of the query.
+func (m marker) snippet(text string) (snippet string, found bool) {
 	start, found := m.bestStart(text)
 	if !found && m.wanted != 0 {
 		m.inLonger = true
-		start, _ = m.bestStart(text)
+		start, found = m.bestStart(text)
 	}
 	var b strings.Builder
 	if text = text[start:]; start > 0 {
@@ -213,7 +243,7 @@ func (m marker) snippet(text string) string {
 	} else {
 		b.WriteString(clipped(text[last:]))
 	}
-	return strings.Join(strings.Fields(b.String()), " ")
+	return strings.Join(strings.Fields(b.String()), " "), found
 }
 
 // clipped returns the HTML of a word or of a gap between words, shortened if it is very long.

@@ -13,6 +13,7 @@ type (
 	MissingData  = web.Missing
 	MoveData     = web.Move
 	RecentData   = web.Recent
+	SearchData   = web.Search
 )
 
 // The screens that need only a released type.

@@ -81,8 +81,9 @@
     for (const n of names.items) entry(address(n.path), n.title, folder(n.path) + (snippets.get(n.path) || ""));
     for (const t of texts.items) if (!named.has(t.path)) entry(address(t.path), t.title, folder(t.path) + t.snippet);
     if (texts.total > texts.items.length) entry("/-/search?q=" + encodeURIComponent(words), tr("All %d results", texts.total));
+    else if (!loggedOut) entry("/-/search?q=" + encodeURIComponent(words), tr("Search pages and files"));
     if (loggedOut) entry("/-/search?q=" + encodeURIComponent(words), tr("Your login has ended. Log in to search"));
-    else if (!/[:"]/.test(words) && !names.items.some((n) => n.path.toLowerCase() === words.toLowerCase())) entry("/-/new?name=" + encodeURIComponent(words), tr("Create “%s”", words));
+    else if (!/[:"]/.test(words) && !names.items.some((n) => [n.path, n.title].some((name) => name.toLowerCase() === words.toLowerCase()))) entry("/-/new?name=" + encodeURIComponent(words), tr("Create “%s”", words));
     list.hidden = false;
     shown = words;
     field.setAttribute("aria-expanded", "true");
