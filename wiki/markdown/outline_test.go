@@ -27,12 +27,12 @@ func TestOutline(t *testing.T) {
 	for _, l := range o.Links {
 		got = append(got, link{l.Target, text[l.Start:l.End], o.Context(l), l.Wiki})
 	}
-	const line = "See tyres, the list and chain.png."
+	const line = "See tyres, the list and ." // the name of a picture is no word of the text
 	want := []link{
 		{"Ann", "Ann", "", true},
 		{"Repair#Tyres", "Repair#Tyres", line, true},
 		{"../Parts list.md", "../Parts%20list.md", line, false},
-		{"chain.png", "chain.png", "", true},
+		{"chain.png", "chain.png", line, true},
 		{"Price", "Price", "cost", true},
 		{"Big wheel", "Big wheel", "x", false},
 		{"/Docs/A.md", "/Docs/A.md", "Use ref, web or [[code]].", false},

@@ -118,13 +118,17 @@ func (v visit) readPage() (show screens.Guest, named map[string]bool, err error)
 	if err != nil {
 		return show, nil, err
 	}
+	outline, err := v.view.Markdown.Outline(v.Context(), p.Text) // its title may be one of the properties
+	if err != nil {
+		return show, nil, err
+	}
 	pass, err := v.readmit()
 	if err != nil {
 		return show, nil, err
 	}
 	addresses := addresses{v.key, pass, map[string]bool{}}
 	show = screens.Guest{
-		Chrome:  &web.Chrome{Title: cmp.Or(doc.Title, p.Name.Title())},
+		Chrome:  &web.Chrome{Title: cmp.Or(outline.Title, p.Name.Title())},
 		Heading: template.HTML(addresses.rewrite(doc.HeadingHTML)),
 		Body:    template.HTML(addresses.rewrite(doc.HTML)),
 		Lang:    property.Language(p.Text),
