@@ -13,6 +13,6 @@ export default [
   { files: [assets + "*.js"], ignores: [assets + "{messages,worker}.js"], languageOptions: { globals: { tr: "readonly", trParts: "readonly" } } },
   { files: ["wiki/web/{visual,together}/**/*.js"], languageOptions: { sourceType: "module", globals: { ...globals.browser, tr: "readonly" } } },
   { files: [assets + "worker.js"], languageOptions: { globals: globals.serviceworker } },
-  { files: [assets + "share.js"], languageOptions: { sourceType: "module" } },
+  { files: [assets + "{share,sort}.js"], languageOptions: { sourceType: "module" } },
   { ignores: [assets + "{search,tools,wiki}.js", "integration/browser/contrast.js"] }, // older than this file
 ];

@@ -15,8 +15,10 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/api"
 	"github.com/erwik/erwik/wiki/html"
+	"github.com/erwik/erwik/wiki/internal/download"
 	"github.com/erwik/erwik/wiki/internal/guest"
 	"github.com/erwik/erwik/wiki/internal/mount"
+	"github.com/erwik/erwik/wiki/internal/picker"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -30,7 +32,8 @@ func (h *Handler) mount(cfg *server.Config) error {
 	}
 	h.site, h.loginPage = site, cfg.LoginPage
 	h.host = &mount.Host{Server: h.Server, Layout: h.layout}
-	h.rows = slices.Concat(h.apiRoutes(), cfg.Routes, h.defaultRoutes(cfg), guest.Routes(site, h.guests), h.siteRoutes())
+	aroundPages := slices.Concat(guest.Routes(site, h.guests), download.Routes(site), picker.Routes(h.Server))
+	h.rows = slices.Concat(h.apiRoutes(), cfg.Routes, h.defaultRoutes(cfg), aroundPages, h.siteRoutes())
 	if err := route.Check(h.rows); err != nil {
 		return err
 	}

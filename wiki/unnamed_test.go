@@ -9,7 +9,7 @@ import (
 func TestTitleNamesNewPage(t *testing.T) {
 	w := newWorld(t, nil)
 	wantBody(t, w.get("/-/new?in=Team"), `name="in" value="Team"`, `name="title"></textarea>`, `data-uploads=""`)
-	wantBody(t, w.get("/-/new?in=Team&title=a/b"), "Create Team/a-b", `data-uploads="Team/a-b/"`)
+	wantBody(t, w.get("/-/new?in=Team&title=a/b"), "New page: Team/a-b", `data-uploads="Team/a-b/"`)
 	long := strings.Repeat("字", 70)
 	for _, c := range []struct{ title, fixed, text, name, want string }{
 		{"Plain", "", "x\n", "Plain", "x\n"},

@@ -31,6 +31,7 @@ func (b *browser) inspectWithAxe(name string) {
 		b.t.Fatalf("%v; run make web-libs", err)
 	}
 	b.script(string(source) + `
+		window.axeFound = undefined;
 		axe.run().then(({violations}) => { window.axeFound = violations.map((v) => v.id + " " + v.nodes[0].html).join() })`)
 	b.await(`window.axeFound !== undefined`)
 	if found := evaluate[string](b, "window.axeFound"); found != "" {

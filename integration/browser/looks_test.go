@@ -37,8 +37,12 @@ func TestBrowserLayout(t *testing.T) {
 		}
 	}
 
+	b.sortsAndEnlarges(n)
+
 	b.do(chromedp.Navigate("http://" + n.Address + "/-/pages"))
 	b.await(`!!document.querySelector(".abc") || (location.reload(), false)`)
+	b.await(`((menu, tree) => menu.scrollHeight <= menu.clientHeight && tree.scrollHeight > tree.clientHeight)(
+		document.querySelector(".side-l"), document.querySelector("[data-tree]"))`)
 	b.click(`.abc a:nth-child(3)`)
 	b.await(`document.querySelector(":target")?.textContent === "C"`)
 	b.do(chromedp.KeyEvent("n"))

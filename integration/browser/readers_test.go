@@ -33,7 +33,7 @@ func TestBrowserAsksAboutReaders(t *testing.T) {
 
 		b.visit(n, "/HR/Cases", "Closed")
 		b.script(`document.querySelector("article a.missing").click()`)
-		b.awaitText("Create HR/Warning")
+		b.awaitText("New page: HR/Warning")
 		b.awaitText("Who can read this page: hana and admins")
 		b.visit(n, "/hr/Review?edit", "not in the closed folder “HR”")
 

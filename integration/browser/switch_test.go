@@ -151,7 +151,7 @@ func TestBrowserWithoutVisual(t *testing.T) {
 	n, b := harness.NewNode(t, "e1").Start().AwaitReady(), newDefaultBrowser(t)
 	b.beforeEachPage(`document.addEventListener("readystatechange", () => { document.querySelector(".visual").dataset.visualScript = ""; })`)
 	b.visit(n, "/Page?edit", "This build of erwik has no visual editor")
-	b.visit(n, "/Other?edit", "Create Other")
+	b.visit(n, "/Other?edit", "New page: Other")
 	b.await(showsMarkdown + ` && document.querySelector("[data-switch]").hidden && document.querySelector("[data-why-markdown]").hidden`)
 }
 

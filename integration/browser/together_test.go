@@ -318,7 +318,7 @@ func TestBrowserTogetherOutlivesItsHost(t *testing.T) {
 	writeUntil(func() bool {
 		return tooLate() || evaluate[bool](bob, `Boolean(`+troubleBar+`.querySelector("button"))`)
 	}, func() {})
-	bob.pressInBar("Continue from here")
+	bob.pressInBar("Reconnect")
 	if !evaluate[bool](bob, `document.activeElement.name === "text"`) {
 		t.Error("keys are dropped until the takeover is over")
 	}

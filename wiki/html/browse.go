@@ -46,6 +46,7 @@ func (h *Handler) PagesPage(w http.ResponseWriter, r *http.Request) error {
 func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder string) error {
 	show := &web.Folder{Chrome: h.Chrome(r, h.Lang.T("All pages")), Folder: folder, Total: h.Catalog.Count(folder)}
 	if folder == "" {
+		show.Chrome.Active = "pages"
 		show.Links = []web.Link{{URL: "/-/tags", Text: h.Lang.T("Tags")}, {URL: "/-/wanted", Text: h.Lang.T("Wanted pages")}, {URL: "/-/orphans", Text: h.Lang.T("Pages without links to them")}, {URL: "/-/deleted", Text: h.Lang.T("Deleted pages")}}
 	} else if name, err := page.ParseName(folder); err == nil {
 		show.Chrome = h.pageChrome(r, name, "folder")

@@ -111,7 +111,7 @@ func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.Principal.User
 	show.HasSession = p.Live && h.HasSession != nil && h.HasSession(string(p.Name))
 	if !p.Live {
-		show.Heading, show.Chrome.Missing = h.Lang.T("Create %s", p.Name), true
+		show.Heading, show.Chrome.Missing = h.Lang.T("New page: %s", p.Name), true
 	}
 	h.showReaders(show, p.Name)
 	show.CanManage = p.Live && !p.Starter

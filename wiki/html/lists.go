@@ -261,11 +261,11 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 	return screens.Respond(w, r, http.StatusOK, h.Web, screen)
 }
 
-// spreadWords describes how many nodes hold a revision.
+// spreadWords describes how many nodes hold a revision, unless all do.
 func (h *Handler) spreadWords(s server.NodesEntry) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:
-		return h.Lang.T("It is on all %d nodes.", s.Of)
+		return ""
 	case s.Have <= 1 && h.nodes.get(h).carried == 0:
 		return h.Lang.T("The other %d nodes get it when they are back.", others)
 	default:

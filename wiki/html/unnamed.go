@@ -107,6 +107,10 @@ func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n naming) {
 	show.Elsewhere = h.elsewhere(r, newPagePath+"?edit")
 	if name, err := n.name(); err != nil || string(name) != show.Chrome.Page {
 		show.Uploads = "" // files wait for the name
+		show.Heading = show.Chrome.Title
+		if n.folder != "" {
+			show.Heading = h.Lang.T("New page in %s", h.titleInFolder(page.Name(n.folder)))
+		}
 	}
 }
 

@@ -32,7 +32,7 @@ type asset func() (*assetBody, error)
 type assetBody struct{ plain, packed []byte } // packed by gzip
 
 // partsOf returns the files that are served as one under a name, since each request costs a round trip.
-// A first view fetches all but editor.js, also for offline use, and that view must fit a slow line.
+// A first view fetches all but editor.js and forms.js, also for offline use, and that view must fit a slow line.
 func partsOf(file string) []string {
 	switch file {
 	case "writing.js":
@@ -40,10 +40,12 @@ func partsOf(file string) []string {
 	case "wiki.js":
 		return []string{
 			"messages.js", "drafts.js", "dom.js", "times.js", "controls.js", "stream.js", file, "search.js", "offline.js", "tree.js",
-			"arrange.js", "favourites.js", "progress.js", "login.js", "mentions.js", "figures.js", "team.js", "unsent.js", "comments.js",
+			"arrange.js", "favourites.js", "reading.js", "login.js", "mentions.js", "figures.js", "team.js", "unsent.js", "comments.js",
 		}
 	case "style.css":
-		return []string{file, "comments.css", "access.css", "editor.css"}
+		return []string{file, "comments.css", "access.css"}
+	case "forms.js":
+		return []string{"progress.js", "picker.js", file}
 	case "editor.js":
 		return append(partsOf("writing.js"),
 			"complete.js", "tools.js", "blocks.js", "preview.js", "save.js", "news.js", "choose.js", "naming.js", "threads.js",
@@ -119,12 +121,12 @@ func (w *Writer) addAsset(file string, prefix, source []byte) (address string) {
 	return Static + name
 }
 
-// styleComment is exact for the wiki's own style sheet, whose strings have no such signs.
+// styleComment is exact for the wiki's own style sheets, whose strings have no such signs.
 var styleComment = regexp.MustCompile(`(?s)/\*.*?\*/`)
 
-// prepareAsset minifies a script, drops the comments of the style sheet, and compresses any file.
+// prepareAsset minifies a script, drops the comments of a style sheet, and compresses any file.
 func prepareAsset(file string, source []byte) (*assetBody, error) {
-	if file == "style.css" {
+	if path.Ext(file) == ".css" {
 		source = styleComment.ReplaceAll(source, nil)
 	}
 	if path.Ext(file) == ".js" {

@@ -8,12 +8,13 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
 )
 
 // functions returns what templates can call, besides the functions of package i18n.
 func (w *Writer) functions() template.FuncMap {
 	return template.FuncMap{
-		"asset": w.Asset, "icon": w.icon, "initial": initial, "standsFor": standsFor,
+		"asset": w.Asset, "icon": w.icon, "initial": initial, "standsFor": standsFor, "address": route.PagePath,
 		"translated": func(file string) string { return w.Asset(translatedFile(w.lang, file)) },
 		"ago":        w.ago, "moment": w.moment, "day": w.day, "full": w.full,
 		"backlog": w.backlog, "linkOf": func(e MeshEdge) MeshLink { return e.link },

@@ -32,8 +32,8 @@ func TestChangesDisplaceNoMention(t *testing.T) {
 	for i := range inboxLength {
 		wiki.change(fmt.Sprint("P", i))
 	}
-	for _, want := range []int{1, 0} {
-		unread, err := l.UnreadMentions(user("ann"))
+	for _, want := range []int{inboxLength + 1, inboxLength} {
+		unread, err := l.Unread(user("ann"))
 		if err != nil || len(unread) != want {
 			t.Fatalf("unread: %v, %v; want %d", unread, err, want)
 		}

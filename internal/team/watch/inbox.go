@@ -58,9 +58,19 @@ func (l *Lists) mentions(by route.Principal) ([]api.InboxItem, error) {
 	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return !slices.Contains(item.Mentioned, by.User) }), err
 }
 
-// UnreadMentions returns those in pages and comments, the newest first.
-func (l *Lists) UnreadMentions(by route.Principal) ([]api.InboxItem, error) {
-	items, err := l.mentions(by)
+// Unread returns the unread items of the inbox, followed by the unread mentions that changes have displaced from it.
+func (l *Lists) Unread(by route.Principal) ([]api.InboxItem, error) {
+	box, err := l.inbox(by)
+	if err != nil {
+		return nil, err
+	}
+	mentions, err := l.mentions(by)
+	items := box.Entries
+	for _, mention := range mentions {
+		if !slices.ContainsFunc(box.Entries, func(item api.InboxItem) bool { return item.ID == mention.ID }) {
+			items = append(items, mention)
+		}
+	}
 	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return item.Read }), err
 }
 

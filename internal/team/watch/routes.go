@@ -16,13 +16,25 @@ var renderInbox = route.Template[inboxPage](inboxHTML)
 
 type inboxPage struct {
 	inbox
+	call           route.Call
 	wiki           Wiki
 	Offer          string // a page that the user may want to watch
 	WatchesCreated bool
 }
 
-// Title returns what the page calls a name of the inbox, all of which the user may read.
-func (p inboxPage) Title(name string) string { return p.wiki.Title(name) }
+// Title returns what the page calls a name.
+func (p inboxPage) Title(name string) string {
+	switch {
+	case name == "/":
+		return p.call.Language().T("The whole wiki")
+	case !p.call.Principal().CanRead(name): // anybody can put a name into the address
+		return name
+	}
+	return p.wiki.Title(name)
+}
+
+// Picker chooses what to watch.
+func (inboxPage) Picker() route.Picker { return route.Picker{Form: "/-/inbox", Field: "watch"} }
 
 // Titled returns an activity whose headline has the title of its page.
 func (p inboxPage) Titled(a api.Activity) api.Activity {
@@ -75,7 +87,7 @@ func (l *Lists) page(c route.Call) (route.Page, error) {
 		return route.Page{}, err
 	}
 	c.NoStore()
-	body, err := renderInbox(c.Language(), inboxPage{box, l.wiki, c.Query("page"), watchesCreated})
+	body, err := renderInbox(c.Language(), inboxPage{box, c, l.wiki, cmp.Or(c.Query("watch"), c.Query("page")), watchesCreated})
 	return route.Page{Title: c.Language().T("Inbox"), Body: body}, err
 }
 

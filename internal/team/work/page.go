@@ -21,11 +21,11 @@ type view struct {
 	For        string // empty for a user's own tasks
 	IsComplete bool
 	Tasks      api.List[Task]
-	Mentions   []mention
+	Unread     []notification
 	Edited     []Edited
 }
 
-type mention struct {
+type notification struct {
 	api.Activity
 	Says string
 }
@@ -46,7 +46,7 @@ func (o Overview) page(c route.Call) (page route.Page, err error) {
 	if v.Tasks, err = o.tasks(v.By, v.For, c.Query("cursor"), listLength); err != nil {
 		return page, err
 	}
-	if v.Mentions, err = o.mentions(c); err != nil {
+	if v.Unread, err = o.unread(c); err != nil {
 		return page, err
 	}
 	if v.Edited, err = o.Wiki.Edited(v.By, typed, recentPages); err != nil {
@@ -57,15 +57,17 @@ func (o Overview) page(c route.Call) (page route.Page, err error) {
 	return route.Page{Title: c.Language().T("My work"), Body: body}, err
 }
 
-func (o Overview) mentions(c route.Call) ([]mention, error) {
+func (o Overview) unread(c route.Call) ([]notification, error) {
 	by := c.Principal()
 	if !by.Can(route.Account) {
 		return nil, nil
 	}
-	unread, err := o.Wiki.UnreadMentions(by)
-	return api.Map(unread, func(item api.InboxItem) mention {
+	unread, err := o.Wiki.Unread(by)
+	return api.Map(unread, func(item api.InboxItem) notification {
 		titled := item.Activity
-		titled.Page = o.Wiki.Title(item.Page)
-		return mention{item.Activity, titled.HeadlineIn(c.Language(), by.User)}
+		if item.Kind != api.PageDeleted { // another page may have its name by now
+			titled.Page = o.Wiki.Title(item.Page)
+		}
+		return notification{item.Activity, titled.HeadlineIn(c.Language(), by.User)}
 	}), err
 }

@@ -64,7 +64,7 @@ type Wiki interface {
 	Tick(route.Call, Tick) (found bool, err error)
 	// Edited returns the last pages of a user, or else of a typed name, or else of anybody.
 	Edited(by route.Principal, typed string, most int) ([]Edited, error)
-	UnreadMentions(route.Principal) ([]api.InboxItem, error)
+	Unread(route.Principal) ([]api.InboxItem, error)
 	// Title returns what lists call a page.
 	Title(name string) string
 	// TypedName returns the name that a visitor has given, or "".

@@ -1,5 +1,5 @@
 // Shows the comments of a page, and marks their passages. The node writes their HTML.
-/* global completeIn, completePeople, element, keepBeside, keepComments, pagePath, sendChange, whyFailed */
+/* global completeIn, completePeople, element, keepBeside, keepComments, pageOrder, pagePath, sendChange, whyFailed */
 "use strict";
 
 (function start() {
@@ -119,28 +119,43 @@
     };
   }
 
-  function rangeOf(text, from, to) {
-    const range = new Range(), walker = document.createTreeWalker(text, NodeFilter.SHOW_TEXT);
-    for (let at = 0; at < to && walker.nextNode(); at += walker.currentNode.length) {
-      if (at <= from) range.setStart(walker.currentNode, Math.min(from - at, walker.currentNode.length));
-      range.setEnd(walker.currentNode, Math.min(to - at, walker.currentNode.length));
+  // Passages refer to the order of the page, also where the reader has sorted a table.
+  const nodesOf = (node) => node instanceof Text ? [node] : [...pageOrder.get(node) ?? node.childNodes].flatMap(nodesOf);
+  const wordsOf = (nodes) => nodes.map((node) => node.data).join("");
+  const sortedRowOf = (node) => node && (node.parentElement?.matches("[data-sorted]") ? node : sortedRowOf(node.parentElement));
+
+  // rangesIn returns a passage as one range, or as one for each sorted row.
+  function rangesIn(nodes, from, to) {
+    const ranges = [];
+    let at = 0, row;
+    for (const node of nodes) {
+      if (at < to && at + node.length > from) {
+        if (row !== sortedRowOf(node)) {
+          row = sortedRowOf(node);
+          ranges.push(new Range());
+          ranges.at(-1).setStart(node, Math.max(0, from - at));
+        }
+        ranges.at(-1).setEnd(node, Math.min(to - at, node.length));
+      }
+      at += node.length;
     }
-    return range;
+    return ranges;
   }
 
   function mark() {
     if (document.querySelector("[data-editor]")) return document.dispatchEvent(new Event("wiki:threads")); // for threads.js
-    const versions = texts().map((text) => [text, text.textContent]), marked = [], passages = new Map();
-    const rangesOf = (words, around) => versions.flatMap(([text, all]) => {
+    const versions = texts().map(nodesOf).map((nodes) => [nodes, wordsOf(nodes)]), marked = [], passages = new Map();
+    const placesOf = (words, around) => versions.flatMap(([nodes, all]) => {
       const place = find(all, words, around);
-      return place ? [rangeOf(text, ...place)] : [];
+      return place ? [rangesIn(nodes, ...place)] : [];
     });
     const note = (box, ranges) => {
       marked.push(...ranges);
       if (ranges.length > 0 && document.querySelector("main > article")) passages.set(box, ranges[0]);
     };
     for (const q of section.querySelectorAll("summary q")) {
-      const ranges = rangesOf(q.textContent, q.dataset), same = ranges.find((range) => range.toString() === q.textContent), range = same ?? ranges[0];
+      const places = placesOf(q.textContent, q.dataset), ranges = places.flat();
+      const same = places.find((parts) => parts.join("") === q.textContent), [range] = same ?? ranges;
       const thread = q.closest("details"), state = same ? "" : range ? tr("Edited since.") : tr("No longer on the page.");
       const go = () => range.startContainer.parentElement.scrollIntoView({ block: "center" });
       q.nextElementSibling?.remove();
@@ -150,7 +165,7 @@
       if (thread.open && !q.previousElementSibling) note(thread, ranges); // a badge says that it is resolved
     }
     const begun = formOf(""), { quote, before, after } = begun?.elements ?? {};
-    if (quote?.value) note(begun, rangesOf(quote.value, { before: before.value, after: after.value }));
+    if (quote?.value) note(begun, placesOf(quote.value, { before: before.value, after: after.value }).flat());
     CSS.highlights?.set("commented", new Highlight(...marked));
     if (putBeside) return putBeside(passages);
     if (!wide.matches || passages.size === 0) return;
@@ -169,10 +184,12 @@
   // quote begins a comment on the selected passage.
   async function quote() {
     const { range, text } = selected(), start = new Range(), form = formOf("");
-    start.setStart(text, 0);
+    const nodes = nodesOf(text), row = sortedRowOf(range.startContainer), part = row ?? text; // a passage ends with its sorted row
+    const above = wordsOf(nodes.slice(0, nodes.findIndex((node) => part.contains(node)))).length;
+    start.setStart(part, 0);
     start.setEnd(range.startContainer, range.startOffset);
-    const from = start.toString().length, to = from + Math.min(range.toString().trimEnd().length, longest);
-    const passage = passageOf(text.textContent, from, to);
+    const from = above + start.toString().length, to = from + Math.min(range.toString().trimEnd().length, longest);
+    const passage = passageOf(wordsOf(nodes), from, Math.min(to, above + part.textContent.length));
     for (const [name, value] of Object.entries(passage)) form.elements[name].value = value;
     Object.assign(form.querySelector("q"), { hidden: false, textContent: passage.quote });
     unsent.keep(form);
@@ -209,7 +226,7 @@
   });
   document.addEventListener("wiki:comments", ({ detail }) => { if (!detail || detail.page === page) load(); });
   document.addEventListener("wiki:missed", load);
-  if (texts().length > 0) for (const name of ["figures", "text", "mentions"]) document.addEventListener("wiki:" + name, mark);
+  if (texts().length > 0) for (const name of ["figures", "text", "mentions", "sorted"]) document.addEventListener("wiki:" + name, mark);
   wide.addEventListener("change", mark);
   section.before(offer);
   reportSave();

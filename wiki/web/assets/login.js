@@ -1,6 +1,5 @@
 // Keeps the login of somebody who types or clicks, and leaves a page that Back shows after its login has ended.
-// It also loads the dialog for sharing, and offers to copy links and keys.
-/* global button, element */
+// It also loads the dialog for sharing.
 "use strict";
 
 (function () {
@@ -30,19 +29,6 @@
     import(link.dataset.share).then((module) => module.share(link)).catch(() => location.assign(link.href));
   }
 
-  // offerCopy puts a button beside a field. navigator.clipboard would be missing on plain HTTP.
-  function offerCopy(field) {
-    const row = element("div", { className: "copyable" });
-    const copy = button(tr("Copy"), () => {
-      field.select();
-      if (document.execCommand("copy")) copy.textContent = tr("Copied");
-      copy.focus();
-    });
-    field.replaceWith(row);
-    row.append(field, copy);
-  }
-
-  document.querySelectorAll(".callout > [data-secret]").forEach(offerCopy);
   document.addEventListener("click", share);
   for (const name of ["input", "click"]) document.addEventListener(name, report, true);
   addEventListener("pageshow", (e) => { if (e.persisted) check(); });

@@ -6,6 +6,7 @@
   if (!document.currentScript.hasAttribute("data-team")) return;
   const { user, me } = document.body.dataset;
   const namedPage = () => document.querySelector("[data-unnamed]") ? "" : document.body.dataset.page;
+  const mostFaces = 5;
   let page = namedPage();
   const read = (path) => fetch("/-/api/v1/" + path).then((r) => r.ok ? r.json() : null).catch(() => null);
   const send = (method, path) => fetch("/-/api/v1/" + path, { method, keepalive: true }).catch(() => null);
@@ -23,13 +24,16 @@
     const list = await read("editors" + pagePath(page) + (editing ? "?" + new URLSearchParams({ tab }) : ""));
     const others = list?.items.filter((e) => e.tab !== tab && (e.user ? e.user !== user : e.name !== me)) ?? [];
     const names = [...new Set(others.map(nameOf))], who = new Intl.ListFormat(document.documentElement.lang).format(names);
-    Object.assign(document.querySelector("[data-editors]"), { hidden: names.length === 0, textContent: sayEditing(who, names.length > 1) });
+    const place = document.querySelector("[data-editors]"), words = sayEditing(who, names.length > 1);
+    place.replaceChildren(...names.slice(0, mostFaces).map(faceOf), element("span", {}, words));
+    place.hidden = names.length === 0;
     if (editing && names.length > 0) document.dispatchEvent(new Event("wiki:others"));
   }
 
+  function faceOf([initial = "?"]) { return element("b", { className: "me", ariaHidden: "true" }, initial.toUpperCase()); }
+
   function nameOf({ name, display_name: called }) {
-    if (called && called !== name) return `${called} (${name})`;
-    return name === "Somebody" ? tr("Somebody") : name;
+    return called || (name === "Somebody" ? tr("Somebody") : name);
   }
 
   function sayEditing(who, several) {

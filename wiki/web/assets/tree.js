@@ -71,12 +71,12 @@ function tellInMenu(words) {
     if (!altKey && link.querySelector(".i") && key === (link.nextElementSibling ? "ArrowLeft" : "ArrowRight")) toggle(link);
   });
 
-  const menu = /** @type {HTMLElement} */ (tree.closest("nav")), current = tree.querySelector("[aria-current]");
-  const below = (current?.getBoundingClientRect().bottom ?? 0) - menu.getBoundingClientRect().bottom;
-  if (below > 0) menu.scrollTop = below + menu.clientHeight / 2;
+  const current = tree.querySelector("[aria-current]");
+  const below = (current?.getBoundingClientRect().bottom ?? 0) - tree.getBoundingClientRect().bottom;
+  if (below > 0) tree.scrollTop = below + tree.clientHeight / 2;
   // Only a reader who scrolls needs more, so a plain view costs no request.
   for (const type of ["wheel", "touchmove"]) {
-    menu.addEventListener(type, () => {
+    tree.addEventListener(type, () => {
       const last = /** @type {HTMLAnchorElement[]} */ (Array.from(tree.querySelectorAll('li:last-child > a[href^="/-/"]')));
       last.filter((link) => link.getBoundingClientRect().top < innerHeight + 200 && link.getBoundingClientRect().top > 0).forEach(fillGap);
     }, { passive: true });

@@ -207,7 +207,7 @@
         spread.textContent = words;
         spread.dataset.spread = all ? "whole" : "partial";
         const note = document.querySelector("[data-spread-note]");
-        if (note && p.nodes.have > 1) note.textContent = " " + tr("It is %s.", words);
+        if (note && p.nodes.have > 1) note.textContent = all ? "" : " " + tr("It is %s.", words);
         if (p.nodes.have < p.nodes.of) setTimeout(() => refresh(tries - 1), tries > 28 ? 150 : 1000);
       }).catch(() => {});
     }
@@ -228,7 +228,8 @@
     function showChange() {
       const article = document.querySelector("article");
       if (!article || Date.now() - ticked < 3000) return;
-      if (location.search || scrollY > 200 || article.contains(document.activeElement) || !getSelection().isCollapsed) offer();
+      const isInUse = article.contains(document.activeElement) || article.querySelector("[aria-sort]") || !getSelection().isCollapsed;
+      if (location.search || scrollY > 200 || isInUse) offer();
       else renew().catch(offer);
     }
 
@@ -262,28 +263,3 @@
     if (spread && spread.dataset.spread === "partial") refresh(30);
   }
 })();
-
-// A form with data-try sends its text to a service, and shows the answer.
-document.addEventListener("submit", async event => {
-  const form = event.target.closest("form[data-try]");
-  if (!form) return;
-  event.preventDefault();
-  const [method, address] = form.dataset.try.split(" "), out = form.querySelector("pre");
-  out.hidden = false;
-  out.textContent = "…";
-  try {
-    // The request carries the reader's login, so neither its address nor a redirect may leave the service.
-    const service = new URL(location.pathname.replace("/-/services/", "/-/call/") + "/", location.href);
-    const target = new URL(address, location.href);
-    if (!target.href.startsWith(service.href)) throw new Error(tr("the address lies outside the service"));
-    const body = form.querySelector("textarea").value;
-    const answer = await fetch(target, { method, body, headers: { "Content-Type": "application/json" }, redirect: "manual" });
-    if (answer.type === "opaqueredirect") {
-      out.textContent = tr("The service answered with a redirect, which is not followed.");
-      return;
-    }
-    out.textContent = answer.status + " " + answer.statusText + "\n" + (await answer.text()).slice(0, 100000);
-  } catch (error) {
-    out.textContent = tr("No answer: %s", error.message);
-  }
-});

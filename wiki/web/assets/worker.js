@@ -78,6 +78,7 @@ async function partsOf(html) {
   const hasFormulas = /class="math"|data-language="math"/i.test(html), hasDiagrams = /data-language="mermaid"/i.test(html);
   const { usesVisual, folders } = await ownState();
   const attributes = ["src", "href", (usesVisual || folders.length > 0) && "data-visual-script", hasFormulas && "data-math-\\w+", hasDiagrams && "data-diagram-\\w+"];
+  if (folders.length > 0) attributes.push("data-sort-script");
   const find = (pattern) => new Set(Array.from(html.matchAll(pattern), (match) => match[1].replaceAll("&#39;", "'").replaceAll("&amp;", "&")));
   const parts = new Map();
   const named = find(new RegExp(` (?:${attributes.filter(Boolean).join("|")})="(/-/static/[^"#]+)`, "g"));
@@ -274,5 +275,5 @@ self.addEventListener("fetch", (e) => {
   if (url.pathname.startsWith("/-/static/")) respond(copyOf(url.pathname).then((copy) => copy ?? fetch(request)));
   else if (url.pathname.startsWith("/-/files/") && request.destination === "image") respond(image(request));
   else if (url.search === "?macros" && request.mode !== "navigate") respond(image(request));
-  else if (request.mode === "navigate" && !/^\/-\/(call\/|api\/|files\/.|login\/oidc)/.test(url.pathname)) respond(navigate(request, url));
+  else if (request.mode === "navigate" && !/^\/-\/(call\/|api\/|export\/|files\/.|login\/oidc)/.test(url.pathname)) respond(navigate(request, url));
 });

@@ -157,7 +157,7 @@ export class Screen {
     if (Math.max(away, waited) > warnAfter || problem === "failed") {
       const why = problem === "away" || problem === "failed" ? explain(problem) : tr("Your last changes are not confirmed yet.");
       const mayTakeOver = host !== undefined && Math.max(away, waited) > takeOverAfter;
-      return { words: why + " " + lost, action: mayTakeOver ? [tr("Continue from here"), () => this.run(() => this.takeOver())] : undefined };
+      return { words: why + " " + lost, action: mayTakeOver ? [tr("Reconnect"), () => this.run(() => this.takeOver())] : undefined };
     }
     if (problem === "conflict" || problem === "by_hand") {
       const words = session.wasRescued ? tr("What you wrote while you were cut off is saved, as another version of the page.") : explain(problem);

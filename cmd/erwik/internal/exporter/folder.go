@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
+	"github.com/erwik/erwik/internal/api/exportformat"
 	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/internal/lib/filesys"
 )
@@ -87,7 +88,7 @@ func (f *folder) moveAside(file, successor string) error {
 	if err != nil {
 		return err
 	}
-	aside := path.Join(ReplacedFolder, withSuffix(file, "."+sum[:12]))
+	aside := path.Join(ReplacedFolder, exportformat.WithSuffix(file, "."+sum[:12]))
 	if err := f.MkdirAll(path.Dir(aside), 0o700); err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/manifest"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/exportformat"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -117,8 +118,8 @@ func (e *export) noteConflict(name string, conflict bool) {
 
 // write writes the file of an entry, and counts it.
 func (e *export) write(ctx context.Context, entry manifest.Entry, content io.Reader, count *int) error {
-	usual := e.folder.withDashes(entry.Path)
-	entry.Path = e.folder.withoutClash(usual)
+	usual := exportformat.WithDashes(entry.Path, e.folder.has)
+	entry.Path = exportformat.WithoutClash(usual, e.folder.isTaken)
 	if entry.Path != usual {
 		e.Warnings = append(e.Warnings, fmt.Sprintf("%q is written as %q, because its path is taken", entry.Name, entry.Path))
 	}

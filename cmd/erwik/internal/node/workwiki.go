@@ -137,8 +137,8 @@ func (w workWiki) lastChanges(by route.Principal, typed string) ([]api.Activity,
 	})
 }
 
-func (w workWiki) UnreadMentions(by route.Principal) ([]api.InboxItem, error) {
-	return w.team.watches.UnreadMentions(by)
+func (w workWiki) Unread(by route.Principal) ([]api.InboxItem, error) {
+	return w.team.watches.Unread(by)
 }
 
 func (workWiki) TypedName(r *http.Request) string { return html.TypedName(r) }

@@ -229,7 +229,7 @@ func (w *world) catchUp(n *node) {
 	}
 }
 
-// takeOver is "Continue from here".
+// takeOver is "Reconnect".
 func (w *world) takeOver(t *tab) {
 	n := t.node
 	if t.cut || n.down {

@@ -1,0 +1,136 @@
+package download
+
+import (
+	"archive/zip"
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"path"
+	"time"
+
+	"github.com/erwik/erwik/internal/api/exportformat"
+	"github.com/erwik/erwik/internal/lib/filesys"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// archive is a zip that is being written.
+type archive struct {
+	zip      *zip.Writer
+	wiki     *server.Server
+	check    func(name string) error
+	manifest exportformat.Manifest
+	paths    map[string]usedPath // by [filesys.Fold], since the zip may be unpacked on any disk
+}
+
+type usedPath struct {
+	spelling    string
+	isDirectory bool
+}
+
+// writeZip writes what the command export would write into a folder. check is asked before each page and file.
+func (c *contents) writeZip(w io.Writer, check func(name string) error) error {
+	a := &archive{zip: zip.NewWriter(w), wiki: c.wiki, check: check, paths: map[string]usedPath{}}
+	a.manifest.Order = c.order()
+	for _, p := range c.pages {
+		if err := a.addPage(p); err != nil {
+			return err
+		}
+	}
+	for _, f := range c.files {
+		if err := a.addFile(f); err != nil {
+			return err
+		}
+	}
+	if err := a.addManifest(); err != nil {
+		return err
+	}
+	return a.zip.Close()
+}
+
+func (a *archive) addPage(p *page.Page) error {
+	entry := exportformat.Entry{Path: p.Name.File(), Name: string(p.Name), Kind: exportformat.Page, Heads: p.Heads}
+	if p.Latest != nil {
+		entry.Author, entry.Time = p.Latest.Author.Name, p.Latest.Author.When().UTC()
+	}
+	return a.add(string(p.Name), entry, zip.Deflate, func(w io.Writer) error {
+		_, err := w.Write(p.Text)
+		return err
+	})
+}
+
+// addFile does not compress, because most attachments are compressed already.
+func (a *archive) addFile(f *page.File) error {
+	entry := exportformat.Entry{
+		Path: f.Name.Disk(), Name: string(f.Name), Kind: exportformat.Attachment, Heads: f.Heads,
+		Author: f.Shown.Author.Name, Time: f.Shown.Author.When().UTC(),
+	}
+	return a.add(server.ShownPath(f.Shown.Path), entry, zip.Store, func(w io.Writer) error {
+		for index := range f.Shown.Manifest.Chunks {
+			if err := a.copyChunk(w, f.Shown, index); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (a *archive) copyChunk(w io.Writer, v *page.FileVersion, index int) error {
+	chunk, err := a.wiki.Store.OpenChunk(v.Manifest.Chunks[index])
+	if err != nil {
+		return err
+	}
+	defer chunk.Close()
+	_, err = io.CopyN(w, io.NewSectionReader(chunk, 0, chunk.Size), int64(v.Manifest.ChunkSize(index)))
+	return err
+}
+
+// add writes a page or file, to which the access rules of a name apply.
+func (a *archive) add(name string, entry exportformat.Entry, method uint16, write func(io.Writer) error) error {
+	if err := a.check(name); err != nil {
+		return err
+	}
+	entry.Path = a.claimPath(entry.Path)
+	w, err := a.zip.CreateHeader(&zip.FileHeader{Name: entry.Path, Method: method, Modified: cmp.Or(entry.Time, time.Now())})
+	if err != nil {
+		return err
+	}
+	sum := sha256.New()
+	if err := write(io.MultiWriter(w, sum)); err != nil {
+		return fmt.Errorf("export %q: %w", name, err)
+	}
+	entry.SHA256 = hex.EncodeToString(sum.Sum(nil))
+	a.manifest.Entries = append(a.manifest.Entries, entry)
+	a.manifest.Closed = a.manifest.Closed || a.wiki.Audience(name) != ""
+	return nil
+}
+
+func (a *archive) claimPath(wanted string) string {
+	wanted = exportformat.WithDashes(wanted, func(string) bool { return false })
+	file := exportformat.WithoutClash(wanted, a.isTaken)
+	for part := file; part != "."; part = path.Dir(part) {
+		a.paths[filesys.Fold(part)] = usedPath{spelling: part, isDirectory: part != file}
+	}
+	return file
+}
+
+func (a *archive) isTaken(name string, forDirectory bool) bool {
+	used, found := a.paths[filesys.Fold(name)]
+	isSameDirectory := forDirectory && used.isDirectory && used.spelling == name
+	return found && !isSameDirectory
+}
+
+func (a *archive) addManifest() error {
+	text, err := a.manifest.Encode()
+	if err != nil {
+		return err
+	}
+	w, err := a.zip.CreateHeader(&zip.FileHeader{Name: exportformat.File, Method: zip.Deflate, Modified: time.Now()})
+	if err != nil {
+		return err
+	}
+	_, err = w.Write(text)
+	return err
+}
