@@ -7,7 +7,9 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/url"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -132,5 +134,25 @@ func TestExportComesBackWhole(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestZipComesBackWhole imports the zip of a page into a new wiki.
+func TestZipComesBackWhole(t *testing.T) {
+	t.Parallel()
+	first, second := harness.NewNode(t, "first").Start().AwaitReady(), harness.NewNode(t, "second").Start().AwaitReady()
+	w := &randomWiki{node: first, names: map[string][]string{"Top": awkwardNames}}
+	for _, name := range awkwardNames {
+		w.send("PUT", "pages/Top/"+url.PathEscape(name), []byte(`{"text": "![[plan.png]]", "author": "ann"}`))
+	}
+	first.PutFile("Top/plan.png", []byte(strings.Repeat("several chunks", 100_000)))
+	w.arrange()
+	_, packed, err := first.Do("GET", "/-/export/Top", nil, nil)
+	harness.NoError(t, err)
+	file := filepath.Join(t.TempDir(), "Top.zip")
+	harness.NoError(t, os.WriteFile(file, packed, 0o600))
+	second.MustOperate("import", file)
+	if want, got := describeWiki(first), describeWiki(second); !slices.Equal(got, want) {
+		t.Errorf("imported:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 }

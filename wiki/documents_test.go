@@ -28,7 +28,7 @@ func TestDuplicate(t *testing.T) {
 	}
 	w.put("T/Other", "![[logo.png]]\n")
 	w.put("T/How", "# A how-to\n\n![[a.png]] ![[T/How/b.png|200]] [x](old.pdf) ![[logo.png]] [o](Other.md)\n")
-	to := field(t, w.get("/T/How?duplicate"), "to")
+	const to = "T/How (copy)"
 	wantStatus(t, w.form("/T/How", "action", "duplicate", "to", to), 303)
 	wantBody(t, w.get("/T/How%20(copy).md"), "# A how-to (copy)\n", "![[T/How (copy)/b.png|200]]", "![[logo.png]]")
 	wantBody(t, w.get("/T/How"), `src="/-/files/T/How/a.png`)

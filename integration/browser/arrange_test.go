@@ -62,7 +62,7 @@ func TestBrowserArranges(t *testing.T) {
 	b.click("[data-favourite] button")
 	b.await(`document.querySelector("[data-favourites] li a")?.pathname === "/Docs/B"`)
 	b.dragBranch("Docs/B", "Log", 0.5)
-	b.await(`document.querySelector("[name=to]")?.value === "Log/B"`)
+	b.await(`document.querySelector("[name=parent]")?.value === "Log"`)
 	b.submit("This page was moved from Docs/B")
 	b.await(`document.querySelector("[data-favourites] li a")?.pathname === "/Log/B"`)
 

@@ -36,6 +36,6 @@ func TestBrowserClosingAsks(t *testing.T) {
 
 func (b *browser) renamePage(n *harness.Node, from, to string) {
 	b.t.Helper()
-	b.visit(n, "/"+from+"?move", "New name")
-	b.submit("the list", "to", to)
+	b.visit(n, "/"+from+"?rename", "Title")
+	b.submit("the list", "title", to)
 }

@@ -58,17 +58,17 @@ func TestBrowserHandlesDocuments(t *testing.T) {
 	b.enterOn("[data-more] summary", "New subpage")
 	b.enterOn(`a[href$="?duplicate"]`, "The copy gets")
 	b.inspectWithAxe("duplicate")
-	b.enterOn("[name=to]", "Opening the shop (copy)")
-	b.visit(n, "/-/files/Shop/open (copy)/keys.txt?history", "New name")
+	b.enterOn("[name=title]", "Opening the shop (copy)")
+	b.visit(n, "/-/files/Shop/Opening the shop (copy)/keys.txt?history", "New name")
 	b.inspectWithAxe("rename-file")
 
 	b.visit(n, "/Shop/open", "blue")
 	b.dragBranch("Shop/close", "Shop/open", 0.5)
-	b.await(`document.querySelector("[name=to]")?.value === "Shop/open/close"`)
-	for key, want := range map[string]string{kb.ArrowRight: "Shop/close/open", kb.ArrowLeft: "open"} {
+	b.await(`document.querySelector("[name=parent]")?.value === "Shop/open"`)
+	for key, want := range map[string]string{kb.ArrowRight: "Shop/close", kb.ArrowLeft: "/"} {
 		b.visit(n, "/Shop/open", "blue")
 		b.do(chromedp.Focus(chromedp.CSS(branch("Shop/open"))), chromedp.KeyEvent(key, chromedp.KeyModifiers(kb.ModifierAlt, kb.ModifierShift)))
-		b.await(`document.querySelector("[name=to]")?.value === "` + want + `"`)
+		b.await(`document.querySelector("[name=parent]")?.value === "` + want + `"`)
 	}
 
 	b.visit(n, "/Shop", "3 pages")
@@ -78,6 +78,25 @@ func TestBrowserHandlesDocuments(t *testing.T) {
 	b.enterOn("main .go", "can be restored")
 	b.inspectWithAxe("deleted-folder")
 	b.enterOn("main .go", "Closing the shop")
+	b.renamesAndMoves(n)
+}
+
+// renamesAndMoves uses the picker with the keyboard alone.
+func (b *browser) renamesAndMoves(n *harness.Node) {
+	b.visit(n, "/Shop/close?rename", "Rename “Closing the shop”")
+	b.inspectWithAxe("rename")
+	b.submit("moved from Shop/close", "title", "Evening/night")
+	b.await(`document.querySelector("h1").textContent === "Evening/night" && document.querySelector(".side-l [aria-current]").text === "Evening/night"`)
+	b.enterOn("[data-more] summary", "New subpage")
+	b.enterOn(`a[href$="?move"]`, "Parent")
+	b.enterOn("[data-picker]", "Top level")
+	b.inspectWithAxe("picker")
+	b.enterOn(`dialog .at[href*="in=Shop"]`, "Top level /")
+	b.do(chromedp.KeyEvent(kb.ArrowDown), chromedp.KeyEvent(kb.Enter))
+	b.await(`document.querySelector("[data-chosen]").textContent === "Opening the shop" && document.activeElement.matches("[data-picker]")`)
+	b.inspectWithAxe("move")
+	b.enterOn("main .go", "moved from Shop/Evening-night")
+	b.await(`location.pathname === "/Shop/open/Evening-night"`)
 }
 
 func TestBrowserImportsUpload(t *testing.T) {

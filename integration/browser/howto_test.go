@@ -88,7 +88,7 @@ func TestHowToWithoutMarkdown(t *testing.T) {
 	b.visit(elm, "/Print-scan%20setup", "Stop watching")
 	b.enterOn("[data-more] summary", "Duplicate")
 	b.enterOn(`a[href$="?duplicate"]`, "The copy gets")
-	b.enterOn("[name=to]", "orders paper")
+	b.enterOn("[name=title]", "orders paper")
 	newDefaultBrowser(t).tickCopiedTask(nodes[1])
 }
 
@@ -107,7 +107,7 @@ func (b *browser) tickCopiedTask(n *harness.Node) {
 	b.do(chromedp.EmulateViewport(1280, 900))
 	b.press("n")
 	b.awaitEditor()
-	b.press("TonerHalf a thought")
+	b.press("Toner\rHalf a thought")
 	b.await(`(drafts.of().then((all) => { window.kept = all[0]?.text }), window.kept?.includes("thought") === true)`)
 	b.visit(n, "/", "My work")
 	b.enterOn(`nav a[href="/-/work"]`, "Drafts in this browser")
@@ -117,6 +117,8 @@ func (b *browser) tickCopiedTask(n *harness.Node) {
 	b.inspectWithAxe("work")
 
 	b.visit(n, "/-/inbox", "Watch the pages that I create")
+	b.enterOn("[data-picker]", "Find a page")
+	b.enterOn(`[data-value="/"]`, "The whole wiki ×")
 	b.inspectWithAxe("inbox-created")
 	b.visit(n, "/-/work", "Toner")
 	b.await(`document.querySelectorAll(".tasks li").length === 1 && !document.querySelector('` + copied + `')`)

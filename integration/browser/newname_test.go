@@ -15,9 +15,10 @@ func TestBrowserSaysWhoWillReadACopy(t *testing.T) {
 	n.MustOperate("access", "set", "Board", "--read", "admins", "--write", "admins")
 	b := newBrowser(t)
 	b.visit(n, "/Prices?duplicate", "Who will read “Prices (copy)”: everyone.")
-	for name, want := range map[string]string{"Board/Prices": "You cannot use this name.", "Shop/": "Who will read “Shop/Prices”: everyone."} {
-		b.script(`document.querySelector("[name=to]").select()`)
-		b.insertText(name)
-		b.awaitText(want)
+	for parent, want := range map[string]string{"Board": "You cannot use this name.", "Shop": "Who will read “Shop/Prices (copy)”: everyone."} {
+		b.enterOn("[data-picker]", "Find a page")
+		b.insertText(parent)
+		b.awaitText("New folder")
+		b.enterOn("[data-value]", want)
 	}
 }

@@ -71,8 +71,8 @@ func TestPeopleRename(t *testing.T) {
 		n.MustPut(fmt.Sprintf("Day %d", i), "See [[Hours|when we open]].\n")
 	}
 	b := newBrowser(t)
-	b.do(chromedp.Navigate("http://" + n.Address + "/Hours?move"))
-	b.do(chromedp.SetValue(chromedp.CSS(`input[name=to]`), "Shop/Opening hours"))
+	b.do(chromedp.Navigate("http://" + n.Address + "/Hours?rename&parent=Shop"))
+	b.do(chromedp.SetValue(chromedp.CSS(`input[name=title]`), "Opening hours"))
 	b.click(`button[value=move]`)
 	b.await(`document.querySelector("h1")?.textContent === "Opening hours"`)
 	for _, i := range []int{0, links / 2, links - 1} {

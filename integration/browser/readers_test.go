@@ -37,8 +37,8 @@ func TestBrowserAsksAboutReaders(t *testing.T) {
 		b.awaitText("Who can read this page: hana and admins")
 		b.visit(n, "/hr/Review?edit", "not in the closed folder “HR”")
 
-		b.visit(n, "/Notes?move", "New name")
-		b.submit("The old revisions stay readable at “Notes”", "to", "HR/Notes")
+		b.visit(n, "/Notes?move", "Parent")
+		b.submit("The old revisions stay readable at “Notes”", "parent", "HR")
 		b.script(`document.querySelector("[name=confirm]").click()`)
 		b.submit("This page was moved from Notes")
 

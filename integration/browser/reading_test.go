@@ -71,7 +71,7 @@ func (b *browser) sortsAndEnlarges(n *harness.Node) {
 	n.AwaitBody("/Stock.md", strings.Replace(stock, "[ ] chain", "[x] chain", 1))
 
 	b.await(`document.querySelectorAll(".zoom").length === 1 && document.querySelector(".zoom img").src.endsWith("?width=100")`)
-	b.enterOn(".zoom", "Open the original")
+	b.do(chromedp.Focus(chromedp.CSS(".zoom")), chromedp.KeyEvent(" "))
 	b.await(`document.querySelector("dialog img").naturalWidth === 900`)
 	b.inspectWithAxe("enlarged")
 	b.do(chromedp.KeyEvent(kb.Escape))

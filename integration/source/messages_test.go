@@ -196,7 +196,7 @@ func nameOf(expr ast.Expr) string {
 func interfaceFiles(t *testing.T, extension string) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
-	for _, root := range []string{"../../wiki/web", "../../internal", "../../cmd/erwik/internal/webimport"} {
+	for _, root := range []string{"../../wiki/web", "../../wiki/internal/picker", "../../internal", "../../cmd/erwik/internal/webimport"} {
 		err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 			if err == nil && d.IsDir() && slices.Contains([]string{"testdata", "test", "js"}, d.Name()) {
 				return fs.SkipDir

@@ -16,7 +16,7 @@ type Move struct {
 	// Base holds the heads of the page that the mover saw. If empty, the current heads.
 	Base            []storage.Hash
 	UpdateLinks     bool // in all pages that link to a moved one
-	Retitle         bool // a first heading that is the old name becomes the new one
+	Retitle         bool // a title that is the old name becomes the new one
 	DryRun          bool // save nothing
 	Author, Summary string
 	// Allow, if not nil, gets the old and new name of all that moves, before anything is saved. Its error refuses the move.
@@ -33,6 +33,8 @@ type Move struct {
 	WithRule bool
 	// Interactive says that a person can be asked. What is otherwise a warning about readers then needs Confirm.
 	Interactive bool
+	// Title, if not empty, becomes that of the page From. To may then be the name that the page has.
+	Title string
 }
 
 // Moved describes what a move has changed, or would change.

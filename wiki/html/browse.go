@@ -2,7 +2,6 @@ package html
 
 import (
 	"cmp"
-	"errors"
 	"math"
 	"net/http"
 	"net/url"
@@ -18,7 +17,6 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/internal/accents"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -277,79 +275,4 @@ func (h *Handler) Name(w http.ResponseWriter, r *http.Request) error {
 	}
 	http.Redirect(w, r, route.LocalPath(form.Get("next")), http.StatusSeeOther)
 	return nil
-}
-
-// shownUpdated is how many pages with changed links a question about a move names.
-const shownUpdated = 20
-
-// whyNotMoved describes why a page can't have a new name, or returns nil for other errors.
-func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
-	if errors.Is(err, server.ErrReadersChange) {
-		return &web.Notice{Class: "warn", Text: h.Lang.T("Not renamed yet: %s.", h.aboutReaders(err))}
-	}
-	if denied, ok := errors.AsType[*route.Error](err); ok && denied.Status == http.StatusForbidden {
-		return &web.Notice{Class: "bad", Text: h.asSentence(h.Lang.Translate(denied.Detail))}
-	}
-	if errors.Is(err, page.ErrPageExists) {
-		return &web.Notice{Class: "bad", Text: h.Lang.T("There is a page “%s” already. Choose another name.", to), Links: []web.Link{{URL: markdown.URL(to), Text: h.Lang.T("Open it")}}}
-	}
-	if name, ok := errors.AsType[*page.NameError](err); ok {
-		return &web.Notice{Class: "bad", Text: h.Lang.T("This name is refused: %s.", h.explain(name.Why)) + " " + h.sentence(name.Do)}
-	}
-	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "to" {
-		return &web.Notice{Class: "bad", Text: h.Lang.T("This name is refused: %s.", h.explain(field.Why))}
-	}
-	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "close_old" {
-		return &web.Notice{Class: "bad", Text: h.Lang.T("Not renamed: %s.", h.explain(field.Why))}
-	}
-	return nil
-}
-
-// refusedMove is the last answer to the question for a new name. It is zero before the first.
-type refusedMove struct {
-	why  error // see whyNotMoved
-	form url.Values
-}
-
-// movePage serves GET /{page}?move, the question for the new name.
-func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, name page.Name, to string, last refusedMove) error {
-	p, err := h.Pages.Page(r.Context(), name)
-	if err != nil {
-		return err
-	}
-	below := h.Catalog.Count(string(name))
-	if !p.Live && below == 0 || p.Starter {
-		return page.ErrNoPage
-	}
-	show := screens.Rename{MoveData: &web.Move{Chrome: h.pageChrome(r, name, "move"), Base: JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}}
-	show.Chrome.Asks = true
-	status := http.StatusOK
-	if notice := h.whyNotMoved(last.why, to); notice != nil {
-		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
-	}
-	if change, ok := errors.AsType[*scoped.ChangeError](last.why); ok {
-		show.Confirm, show.Attachments, show.CanHide = true, change.Attachments, change.CanHide
-		show.KeepsRule = len(change.Changes) == 0 && len(change.BeyondFolder) > 0
-	}
-	if readers, err := h.Readers.Plan(); err == nil {
-		show.HasRule = p.Live && readers.HasRule(string(name))
-	}
-	if last.form != nil {
-		show.LeavesRule, show.LeavesBelow = !last.form.Has("rule"), !last.form.Has("below")
-	}
-	chosen := newName{from: name, to: to, withRule: show.HasRule && !show.LeavesRule, withBelow: p.Live && below > 0 && !show.LeavesBelow}
-	show.Readers, show.Asked = chosen.readers(h), chosen.boxes()
-	links, next, err := h.Catalog.Backlinks(r.Context(), string(name), "", shownUpdated)
-	if err != nil {
-		return err
-	}
-	show.Updated = h.linkItems(slices.DeleteFunc(links, func(l catalog.Backlink) bool { // links of starter pages do not change
-		from, err := h.Pages.Page(r.Context(), l.Name)
-		return err == nil && from.Starter || !h.Principal.Writes.Has(string(l.Name)) || h.Readers.Widens(to, string(l.Name))
-	}))
-	if next != "" {
-		show.MoreUpdated = h.Lang.T("And more.")
-	}
-	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, status, h.Web, show)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -17,18 +18,23 @@ import (
 // maxCopyNumber is how many names are tried for a copy.
 const maxCopyNumber = 100
 
-// nameOfCopy suggests a name beside a page. No page has had it, since the copy would continue that one's history.
-func (h *Handler) nameOfCopy(name page.Name) string {
-	first := h.Lang.T("%s (copy)", string(name))
-	free := first
-	for number := 2; number <= maxCopyNumber && h.Pages.Holds(page.Name(free)); number++ {
-		free = fmt.Sprint(first, " ", number)
+// askToDuplicate serves GET /{page}?duplicate. It suggests a title whose name no page has had, since the copy would
+// continue that one's history.
+func askToDuplicate(h *Handler, w http.ResponseWriter, r *http.Request, name page.Name) error {
+	through.AwaitSaves(r.Context(), h.Server)
+	first := h.Lang.T("%s (copy)", h.shownTitle(name))
+	form := url.Values{"title": {first}, "parent": {r.URL.Query().Get("parent")}}
+	chosen := newNameIn(h, form, name, true)
+	for number := 2; number <= maxCopyNumber && h.Pages.Holds(page.Name(chosen.to)); number++ {
+		form.Set("title", fmt.Sprint(first, " ", number))
+		chosen = newNameIn(h, form, name, true)
 	}
-	return free
+	return h.duplicatePage(w, r, chosen, refusedMove{})
 }
 
-// duplicatePage serves GET /{page}?duplicate, the question for the name of the copy.
-func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, name page.Name, to string, last refusedMove) error {
+// duplicatePage shows the question for the title and the parent of the copy.
+func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen newName, last refusedMove) error {
+	name, to := chosen.from, chosen.to
 	if !h.Pages.IsLive(name) {
 		return page.ErrNoPage
 	}
@@ -45,7 +51,8 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, name pag
 		}
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
-	chosen := newName{from: name, to: to, isCopy: true, withRule: show.HasRule && !show.LeavesRule}
+	chosen.withRule = show.HasRule && !show.LeavesRule
+	show.NameFields = chosen.fields(h)
 	show.Readers, show.Asked = chosen.readers(h), chosen.boxes()
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, status, h.Web, show)
@@ -53,10 +60,14 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, name pag
 
 // duplicate serves the answer.
 func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit, form url.Values) error {
-	to := newNameIn(form, e.Name, true).to
-	request := rename.CopyRequest{From: e.Name, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, to)}
+	chosen := newNameIn(h, form, e.Name, true)
+	to := chosen.to
+	request := rename.CopyRequest{From: e.Name, Title: chosen.title, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, to)}
 	var redirected []page.Name
 	_, err := h.Save(w, r, func() (_ page.Saved, err error) {
+		if chosen.refusal != nil {
+			return page.Saved{}, chosen.refusal
+		}
 		request.To, err = page.ParseName(to)
 		if err == nil {
 			redirected, err = rename.Copy(r.Context(), h.Catalog.WithLinks(), request)
@@ -64,7 +75,7 @@ func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit,
 		return page.Saved{}, err
 	})
 	if h.whyNotMoved(err, to) != nil {
-		return h.duplicatePage(w, r, e.Name, to, refusedMove{err, form})
+		return h.duplicatePage(w, r, chosen, refusedMove{err, form})
 	}
 	if err != nil {
 		return err
@@ -76,6 +87,6 @@ func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit,
 	for _, name := range redirected[:min(len(redirected), shownUpdated)] {
 		redirects.Pages = append(redirects.Pages, string(name))
 	}
-	h.awaitLists(w, r) // so that the menu has the copy, and short links find its files
+	through.AwaitSaves(r.Context(), h.Server) // so that the menu has the copy, and short links find its files
 	return h.leadOn(w, r, request.To, withQuery(request.To, "saved", ""), screens.RedirectNotices(h.Lang, redirects))
 }

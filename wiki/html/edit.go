@@ -270,56 +270,14 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 		}
 		if back != "" {
 			f.name = present
-			err := h.rename(w, r, catalog.Move{From: f.moved(), To: back, UpdateLinks: true, Retitle: true, Author: e.Author, Summary: e.Summary})
-			if errors.Is(err, server.ErrReadersChange) {
-				return h.movePage(w, r, f.name, back, refusedMove{err, f.values})
-			}
-			return err
+			return undoMove(h, w, r, f, catalog.Move{To: back, Title: titleBefore(r.Context(), h, present, rev), Author: e.Author, Summary: e.Summary})
 		}
 		e.Ask = true
 		return h.afterSave(w, r, e, at(rev, h.Pages.Undo))
 	case "move":
-		to := f.values.Get("to")
-		if strings.HasSuffix(to, "/") { // a folder
-			to += f.name.Title()
-		}
-		err := h.rename(w, r, catalog.Move{
-			From: f.moved(), To: to, Base: e.Base, UpdateLinks: !f.values.Has("keep_links"), Retitle: true, Author: e.Author, Summary: e.Summary,
-			Confirm: isConfirmed(f.values, to), Attachments: f.values.Has("attachments"), CloseOld: f.values.Has("close_old"),
-			WithRule: f.values.Has("rule"),
-		})
-		if h.whyNotMoved(err, to) != nil {
-			return h.movePage(w, r, f.name, to, refusedMove{err, f.values})
-		}
-		return err
+		return postMove(h, w, r, f, e)
 	}
 	return server.BadRequest("action", "%.40q is none of save, accept, preview, task, delete, restore, move, revert, undo", action)
-}
-
-// rename moves a page or folder, and sends the reader to its new name.
-func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move) error {
-	below := strings.HasSuffix(m.From, "/")
-	joins := below && h.Catalog.Count(strings.Trim(m.To, "/")) > 0
-	m.WithFiles, m.Interactive = true, true
-	moved, err := h.Move(w, r, m)
-	if err != nil {
-		return err
-	}
-	notices := h.moveNotices(m, moved)
-	if !h.Pages.IsLive(moved.Name) { // a folder without a page of its own
-		return h.leadOn(w, r, moved.Name, server.PageURL(moved.Name), notices)
-	}
-	pairs := []string{"from", strings.TrimSuffix(m.From, "/")}
-	if !joins { // else Undo would move pages that were there before
-		pairs = append(pairs, "saved", moved.Commit.Hash.String())
-	}
-	for _, name := range moved.Accepted[:min(len(moved.Accepted), maxAcceptedShown)] {
-		pairs = append(pairs, "accepted", string(name))
-	}
-	if below {
-		pairs = append(pairs, "below", "1") // for Undo
-	}
-	return h.leadOn(w, r, moved.Name, withQuery(moved.Name, pairs...), notices)
 }
 
 // tick changes a task item of the text that the reader sees, which may not be the newest.

@@ -1,30 +1,85 @@
 package html
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/starter"
 )
 
-// newName is the state of a form that renames or duplicates a page.
+// newName is the state of a form that renames, moves or duplicates a page.
 type newName struct {
 	from                page.Name
 	to                  string
+	title               string // that the form has, or empty
+	refusal             error  // why that title gives no name
+	isTyped             bool   // the form has given the whole name
+	hasTitle            bool
 	isCopy              bool
 	withRule, withBelow bool
 }
 
-func newNameIn(form url.Values, from page.Name, isCopy bool) newName {
-	n := newName{from: from, to: strings.TrimSpace(form.Get("to")), isCopy: isCopy, withRule: form.Has("rule"), withBelow: form.Has("below")}
-	if strings.HasSuffix(n.to, "/") {
-		n.to += from.Title()
+// newNameIn reads the field to, or else title and parent. Whichever of those two is missing stays as it is.
+func newNameIn(h *Handler, form url.Values, from page.Name, isCopy bool) newName {
+	n := newName{from: from, isCopy: isCopy, withRule: form.Has("rule"), withBelow: form.Has("below")}
+	if n.isTyped = form.Has("to"); n.isTyped {
+		n.to = strings.TrimSpace(form.Get("to"))
+		if strings.HasSuffix(n.to, "/") {
+			n.to += from.Title()
+		}
+		return n
+	}
+	parent := strings.Trim(cmp.Or(form.Get("parent"), from.Folder()), "/")
+	n.to = strings.TrimPrefix(parent+"/"+from.Title(), "/")
+	n.title, n.hasTitle = namingOf(form).title, form.Has("title")
+	if !n.hasTitle || !isCopy && n.title != "" && keepsName(h, from) {
+		return n
+	}
+	name, err := naming{folder: parent, title: n.title}.name()
+	if err != nil {
+		n.refusal = err
+		return n
+	}
+	n.to = string(name)
+	if twin := h.twinOf(name); twin != "" && (isCopy || twin != from) {
+		n.to, n.refusal = string(twin), page.ErrPageExists
 	}
 	return n
+}
+
+// keepsName reports whether it is its name that makes a page the start of the wiki or of its folder.
+func keepsName(h *Handler, name page.Name) bool {
+	return name == starter.Home || name.Folder() != "" && h.Catalog.IndexOf(name.Folder()) == name
+}
+
+// fields returns what the form asks for. A whole name that only changes the folder is shown as a parent.
+func (n newName) fields(h *Handler) screens.NameFields {
+	to, err := page.ParseName(n.to)
+	if n.isTyped && (err != nil || n.isCopy || to.Title() != n.from.Title()) {
+		return screens.NameFields{}
+	}
+	fields := screens.NameFields{AsksTitle: n.hasTitle, NewTitle: n.title}
+	if n.hasTitle && !n.isCopy && to.Folder() == n.from.Folder() {
+		return fields
+	}
+	picker := route.Picker{Form: server.PageURL(n.from) + "?move", Field: "parent", Without: string(n.from), IsParent: true}
+	if n.isCopy {
+		picker.Form, picker.Without = server.PageURL(n.from)+"?duplicate", ""
+	}
+	fields.Parent = &screens.Parent{Value: "/", Title: h.Lang.T("Top level"), Picker: picker.Address()}
+	if folder := to.Folder(); folder != "" {
+		fields.Parent.Value, fields.Parent.Title = folder, h.titleInFolder(page.Name(folder))
+	}
+	return fields
 }
 
 // boxes describes those that decide about readers.
@@ -32,7 +87,8 @@ func (n newName) boxes() string { return fmt.Sprint(n.withRule, n.withBelow) }
 
 // isConfirmed reports whether a form agrees to the question that was asked about this name, with these boxes.
 func isConfirmed(form url.Values, to string) bool {
-	return form.Get("confirm") == to && (!form.Has("asked") || form.Get("asked") == newNameIn(form, "", false).boxes())
+	ticked := newName{withRule: form.Has("rule"), withBelow: form.Has("below")}
+	return form.Get("confirm") == to && (!form.Has("asked") || form.Get("asked") == ticked.boxes())
 }
 
 // readers says who will read the result. It is empty in a wiki without rules.
@@ -42,7 +98,7 @@ func (n newName) readers(h *Handler) string {
 		return ""
 	}
 	to, err := page.ParseName(n.to)
-	if err != nil || n.planRules(h, plan, string(to)) != nil {
+	if err != nil || n.refusal != nil || n.planRules(h, plan, string(to)) != nil {
 		return h.Lang.T("You cannot use this name.")
 	}
 	return h.Lang.T("Who will read “%s”: %s.", to, plan.Who(h.Lang, string(to)))
@@ -74,6 +130,6 @@ func sendReaders(h *Handler, w http.ResponseWriter, query url.Values, name page.
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	_, err := io.WriteString(w, newNameIn(query, name, query.Has("duplicate")).readers(h))
+	_, err := io.WriteString(w, newNameIn(h, query, name, query.Has("duplicate")).readers(h))
 	return err
 }

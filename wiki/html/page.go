@@ -1,7 +1,6 @@
 package html
 
 import (
-	"cmp"
 	"errors"
 	"html/template"
 	"net/http"
@@ -60,13 +59,13 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	case query.Has("readers") && (query.Has("duplicate") || query.Has("move")):
 		return sendReaders(h, w, query, name)
 	case query.Has("duplicate"):
-		return h.duplicatePage(w, r, name, h.nameOfCopy(name), refusedMove{})
+		return askToDuplicate(h, w, r, name)
 	case query.Has("delete-folder"):
 		return h.deleteFolderPage(w, r, name, http.StatusOK)
 	case query.Has("deleted-folder"):
 		return h.deletedFolderPage(w, r, name, query.Get("deleted-folder"))
-	case query.Has("move"):
-		return h.movePage(w, r, name, cmp.Or(query.Get("to"), string(name)), refusedMove{})
+	case query.Has("move"), query.Has("rename"):
+		return askToMove(h, w, r, name)
 	case query.Has("history"):
 		return h.historyPage(w, r, name)
 	case query.Has("diff"):

@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/internal/titling"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -134,7 +135,7 @@ func (h *Handler) postUnnamed(w http.ResponseWriter, r *http.Request, values url
 	if err != nil || n.title == "" {
 		return h.refuseTitle(w, r, f, http.StatusBadRequest, objection)
 	}
-	if f.text, err = h.withTitle(r.Context(), f.text, wanted, n.title); err != nil {
+	if f.text, err = titling.Add(r.Context(), h.Markdown, f.text, wanted, n.title); err != nil {
 		return h.failEdit(w, r, f, err)
 	}
 	meeting := meetingPage{h, wanted}

@@ -331,7 +331,7 @@ func (b *Board) person(id, otherwise string) api.Person {
 	return user.Person()
 }
 
-// mentioned is person for a mention, which shows only one name, and must still tell namesakes apart.
+// mentioned is person for a mention or a byline, which shows only one name, and must still tell namesakes apart.
 func (b *Board) mentioned(id, otherwise string) api.Person {
 	return api.Person{Name: b.person(id, otherwise).Name, DisplayName: b.wiki.Byline(id)}
 }

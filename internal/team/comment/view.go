@@ -47,7 +47,7 @@ func (v view) HasReport(t api.Thread) bool {
 	return v.Report != "" && slices.ContainsFunc(t.Comments, func(c api.Comment) bool { return c.ID == v.Saved })
 }
 
-func (v view) AuthorOf(c api.Comment) api.Person { return v.board.person(c.User, c.Author) }
+func (v view) AuthorOf(c api.Comment) api.Person { return v.board.mentioned(c.User, c.Author) }
 
 // Markup returns one of the texts of a comment as HTML.
 func (v view) Markup(c api.Comment, text string) template.HTML {

@@ -36,11 +36,12 @@ func (p inboxPage) Title(name string) string {
 // Picker chooses what to watch.
 func (inboxPage) Picker() route.Picker { return route.Picker{Form: "/-/inbox", Field: "watch"} }
 
-// Titled returns an activity whose headline has the title of its page.
+// Titled returns an activity whose headline has the title of its page, and one name for its author.
 func (p inboxPage) Titled(a api.Activity) api.Activity {
 	if a.Kind != api.PageDeleted { // another page may have its name by now
 		a.Page = p.Title(a.Page)
 	}
+	a.Author, a.DisplayName = cmp.Or(p.wiki.Byline(a.User), a.Author), ""
 	return a
 }
 

@@ -38,6 +38,8 @@ type Wiki interface {
 	Folders(name string, held []pageref.Ref) ([]string, error)
 	// DisplayName returns "" unless there is a user with this ID who has one.
 	DisplayName(user string) string
+	// Byline returns the display name of a user, with the login if another user has a similar one.
+	Byline(user string) string
 	// Title returns what lists call a page or folder. It checks no rights.
 	Title(name string) string
 	// ParseFolder returns the normal form of the name of a page or folder.

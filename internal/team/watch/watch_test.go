@@ -241,6 +241,8 @@ func TestListsEqualThoseFromScratch(t *testing.T) {
 	}
 }
 
+func (*testWiki) Byline(string) string { return "" }
+
 func (*testWiki) DisplayName(string) string { return "" }
 
 func TestInboxGoesByArrival(t *testing.T) {

@@ -65,6 +65,7 @@ func (o Overview) unread(c route.Call) ([]notification, error) {
 	unread, err := o.Wiki.Unread(by)
 	return api.Map(unread, func(item api.InboxItem) notification {
 		titled := item.Activity
+		titled.Author, titled.DisplayName = cmp.Or(o.Wiki.Byline(item.User), item.Author), ""
 		if item.Kind != api.PageDeleted { // another page may have its name by now
 			titled.Page = o.Wiki.Title(item.Page)
 		}

@@ -65,6 +65,8 @@ type Wiki interface {
 	// Edited returns the last pages of a user, or else of a typed name, or else of anybody.
 	Edited(by route.Principal, typed string, most int) ([]Edited, error)
 	Unread(route.Principal) ([]api.InboxItem, error)
+	// Byline returns the display name of a user, with the login if another user has a similar one.
+	Byline(user string) string
 	// Title returns what lists call a page.
 	Title(name string) string
 	// TypedName returns the name that a visitor has given, or "".

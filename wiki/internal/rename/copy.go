@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/titling"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -26,6 +27,7 @@ const (
 // CopyRequest asks for a new page with the text and the files of another.
 type CopyRequest struct {
 	From, To page.Name
+	Title    string // of the copy; if it is empty, the names decide
 	Author   string
 	WithRule bool // the rule that the original has of its own narrows the readers of the copy
 	Confirm  bool // it may have wider readers
@@ -73,6 +75,7 @@ func newCopyPlan(ctx context.Context, w Wiki, r CopyRequest) (*copyPlan, error) 
 		return nil, err
 	}
 	p := &copyPlan{plan{wiki: w, readers: readers, from: string(r.From), to: string(r.To)}}
+	p.Title = r.Title
 	p.names = map[string]string{p.from: p.to}
 	if err := readers.CheckWrite(p.to); err != nil {
 		return nil, err
@@ -183,7 +186,11 @@ func (p *copyPlan) copyPage(ctx context.Context) (page.Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err = titleOfCopy(ctx, p.wiki.Markdown, text, from.Name.Title(), to.Name.Title())
+	if p.Title != "" {
+		text, err = titling.Set(ctx, p.wiki.Markdown, text, to.Name, p.Title)
+	} else {
+		text, err = titleOfCopy(ctx, p.wiki.Markdown, text, from.Name.Title(), to.Name.Title())
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -31,6 +31,7 @@ type Request struct {
 	WithFiles       bool
 	WithRule        bool
 	Interactive     bool
+	Title           string
 }
 
 // Result has the fields of the released catalog.Moved.
@@ -75,22 +76,16 @@ type plan struct {
 
 // Run renames a page, file or folder, as catalog.Catalog.Move describes.
 func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
+	if r.Title != "" && strings.TrimSuffix(r.From, "/") == r.To {
+		return retitleInPlace(ctx, w, r)
+	}
 	p, err := newPlan(ctx, w, r)
 	if err != nil {
 		return nil, err
 	}
-	concerned := slices.SortedFunc(maps.Keys(p.names), pagesFirst)
-	p.links = relinkerUnder(p.readers, w, p.names)
-	p.broken = p.links.endangered()
-	if r.UpdateLinks {
-		concerned = append(concerned, p.links.LinkingPages()...)
-	}
-	steps := make([]page.Step, len(concerned))
-	for i, name := range concerned {
-		steps[i], err = p.planStep(ctx, name)
-		if err != nil {
-			return nil, err
-		}
+	concerned, steps, err := p.planSteps(ctx)
+	if err != nil {
+		return nil, err
 	}
 	result := p.count()
 	if !r.DryRun {
@@ -103,11 +98,36 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	if err == nil && !r.DryRun && p.change.Narrows() {
 		result.Unconfirmed = p.readers.Unconfirmed(ctx)
 	}
+	p.reportLinks(result)
+	return result, err
+}
+
+// planSteps returns what moves, and the pages whose links change, with a step for each.
+func (p *plan) planSteps(ctx context.Context) (concerned []string, steps []page.Step, err error) {
+	concerned = slices.SortedFunc(maps.Keys(p.names), pagesFirst)
+	p.links = relinkerUnder(p.readers, p.wiki, p.names)
+	if p.Title != "" {
+		p.links.retitled = p.from
+	}
+	p.broken = p.links.endangered()
+	if p.UpdateLinks {
+		concerned = append(concerned, p.links.LinkingPages()...)
+	}
+	steps = make([]page.Step, len(concerned))
+	for i, name := range concerned {
+		steps[i], err = p.planStep(ctx, name)
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	return concerned, steps, nil
+}
+
+func (p *plan) reportLinks(result *Result) {
 	result.Broken = p.brokenPages()
 	result.Warnings = append(result.Warnings, linkWarnings(result.Broken)...)
 	result.Updated = slices.Sorted(maps.Keys(p.updated))
 	result.Accepted = slices.Compact(slices.Sorted(slices.Values(p.accepted)))
-	return result, err
 }
 
 // pagesFirst orders names so that the first commit of a move is that of a page.

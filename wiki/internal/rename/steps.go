@@ -1,7 +1,6 @@
 package rename
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -39,6 +38,9 @@ func (p *plan) planDrafts(ctx context.Context, name string) (page.Step, error) {
 		p.noteWarnings(from, from.Name)
 		return page.EditStep(from, text), nil
 	}
+	if renamed == name {
+		return p.planTitle(ctx, from)
+	}
 	target, err := page.ParseName(renamed)
 	if err != nil {
 		return nil, err
@@ -50,20 +52,24 @@ func (p *plan) planDrafts(ctx context.Context, name string) (page.Step, error) {
 	if err := page.CheckMove(from, to); err != nil {
 		return nil, err
 	}
+	text, err := p.textAt(ctx, from, target)
+	return page.MoveStep(from, to, text), err
+}
+
+// textAt returns the text that a page has under its new name.
+func (p *plan) textAt(ctx context.Context, from *page.Page, target page.Name) (text []byte, err error) {
+	name := string(from.Name)
 	if len(p.Base) > 0 && name == p.From && !slices.Equal(from.Heads, p.Base) {
 		return nil, fmt.Errorf("move %q: it was edited since you read it: %w", name, page.ErrBusy)
 	}
 	p.noteWarnings(from, target)
-	text := from.Text
+	text = from.Text
 	if p.UpdateLinks {
 		if text, err = p.relink(ctx, from, target); err != nil {
 			return nil, err
 		}
 	}
-	if p.Retitle {
-		text = retitle(text, from.Name.Title(), target.Title())
-	}
-	return page.MoveStep(from, to, text), nil
+	return p.retitle(ctx, text, from.Name, target)
 }
 
 // noteWarnings notes a page that gets a commit under a name, if that ends the warnings of its merge.
@@ -71,17 +77,6 @@ func (p *plan) noteWarnings(from *page.Page, name page.Name) {
 	if len(from.Warnings) > 0 {
 		p.accepted = append(p.accepted, name)
 	}
-}
-
-func retitle(text []byte, old, title string) []byte {
-	first, rest, more := bytes.Cut(text, []byte("\n"))
-	if string(bytes.TrimSpace(first)) != "# "+old {
-		return text
-	}
-	if title = "# " + title; more {
-		title += "\n"
-	}
-	return append([]byte(title), rest...)
 }
 
 func (p *plan) planFile(name page.FileName, renamed string) (page.Step, error) {

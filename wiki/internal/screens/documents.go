@@ -17,9 +17,23 @@ type Duplicate struct {
 	Confirm             bool // the copy would have wider readers
 	HasRule, LeavesRule bool // as in [web.Move]
 	NewReaders
+	NameFields
 }
 
 func (Duplicate) templateName() string { return "duplicate" }
+
+// NameFields says how a form asks for a new name. If it is zero, the form has one field for the whole name.
+type NameFields struct {
+	AsksTitle bool
+	NewTitle  string
+	Parent    *Parent // nil if the form does not ask for it
+}
+
+// Parent is the page or folder below which a page will lie.
+type Parent struct {
+	Value, Title string
+	Picker       string // the address at which another is chosen
+}
 
 // NewReaders is what the forms for a new name say about access.
 type NewReaders struct {
@@ -31,6 +45,8 @@ type NewReaders struct {
 type Rename struct {
 	*MoveData
 	NewReaders
+	NameFields
+	KeepsName bool // only the title changes
 	KeepsRule bool // the question is whether the page stays more open than its new folder
 }
 

@@ -1,6 +1,7 @@
 package through
 
 import (
+	"context"
 	"net/http"
 	"time"
 
@@ -23,6 +24,16 @@ func AwaitCatalog(s *server.Server, w http.ResponseWriter, r *http.Request) bool
 	}
 	w.Header().Set(OutdatedHeader, "1")
 	return false
+}
+
+// savesWait is how long [AwaitSaves] waits.
+const savesWait = 5 * time.Second
+
+// AwaitSaves waits a moment until the catalog has all saves so far, and reports whether it has.
+func AwaitSaves(ctx context.Context, s *server.Server) bool {
+	ctx, cancel := context.WithTimeout(ctx, savesWait)
+	defer cancel()
+	return s.Catalog.Await(ctx) == nil
 }
 
 // MarkSearch sets [OutdatedHeader] if the search index is far behind, and reports whether it is. Call it before

@@ -1,5 +1,5 @@
 // Lets editors put the tree in order, by dragging or with Alt and the arrow keys. A drop on a page or folder leads to
-// the form that renames.
+// the form that moves.
 /* global pagePath, pathOfBranch, sendChange, tellInMenu, whyFailed */
 "use strict";
 
@@ -35,9 +35,9 @@
     });
   }
 
-  /** askToMove opens the form that renames. @param {string} path @param {string} folder with its slash */
+  /** askToMove opens the form that moves. @param {string} path @param {string} folder with its slash */
   function askToMove(path, folder) {
-    location.assign(pagePath(path) + "?move&" + new URLSearchParams({ to: folder + nameOf(path) }));
+    location.assign(pagePath(path) + "?move&" + new URLSearchParams({ parent: folder || "/" }));
   }
 
   /** placeAt returns where a drop would put the dragged item. @param {DragEvent} event @returns {DropPlace | null} */

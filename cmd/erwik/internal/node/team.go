@@ -36,7 +36,7 @@ func (n *Node) openTeam() (err error) {
 	t.settings = setting.Open(n.store)
 	t.editors = presence.New(presence.Config{
 		Self: n.store.Node(), Wiki: pages, Facts: n.facts(replicated.KindEditors), Distant: n.member.Distant, Logger: n.log,
-		DisplayName: pages.DisplayName,
+		DisplayName: pages.Byline,
 		Announce:    func(pages []string) { n.wiki.Announce("editors", pages) },
 	})
 	n.onClose(func() error {

@@ -1,0 +1,71 @@
+package rename
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/titling"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// retitleSummary has no title, because the pages whose links change may have other readers.
+const retitleSummary = "changed the title of a page"
+
+// retitleInPlace is [Run] for a page that keeps its name. Links that have reached it by its old title get the name.
+func retitleInPlace(ctx context.Context, w Wiki, r Request) (*Result, error) {
+	name, err := page.ParseName(r.To)
+	if err != nil {
+		return nil, err
+	}
+	readers, err := w.Readers.Plan()
+	if err != nil {
+		return nil, err
+	}
+	r.From, r.Summary = string(name), cmp.Or(r.Summary, retitleSummary)
+	p := &plan{
+		Request: r, wiki: w, from: r.From, to: r.From, readers: readers,
+		names: map[string]string{r.From: r.From}, updated: map[page.Name]bool{},
+	}
+	if err := cmp.Or(readers.CheckWrite(p.from), p.askCaller(), w.Links.Await(ctx)); err != nil {
+		return nil, err
+	}
+	concerned, steps, err := p.planSteps(ctx)
+	if err != nil {
+		return nil, err
+	}
+	result := &Result{Name: name}
+	if !r.DryRun {
+		result.Commit, err = p.save(editkind.NewContext(ctx, editkind.Edit), concerned, steps)
+	}
+	p.reportLinks(result)
+	return result, err
+}
+
+// planTitle is the step of the page that keeps its name.
+func (p *plan) planTitle(ctx context.Context, from *page.Page) (page.Step, error) {
+	switch {
+	case !from.Live:
+		return nil, fmt.Errorf("retitle %q: %w", from.Name, page.ErrNoPage)
+	case from.Conflict:
+		return nil, fmt.Errorf("retitle %q: %w", from.Name, page.ErrInConflict)
+	}
+	text, err := p.textAt(ctx, from, from.Name)
+	return page.EditStep(from, text), err
+}
+
+// retitle returns the text of a page with the title that it has under its new name.
+func (p *plan) retitle(ctx context.Context, text []byte, old, renamed page.Name) ([]byte, error) {
+	if p.Title != "" && string(old) == p.from {
+		return titling.Set(ctx, p.wiki.Markdown, text, renamed, p.Title)
+	}
+	if !p.Retitle || old.Title() == renamed.Title() {
+		return text, nil
+	}
+	outline, err := p.wiki.Markdown.Outline(ctx, text)
+	if err != nil || outline.Title != old.Title() {
+		return text, err
+	}
+	return titling.Set(ctx, p.wiki.Markdown, text, renamed, renamed.Title())
+}
