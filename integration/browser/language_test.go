@@ -18,7 +18,7 @@ func foreignScreens(t *testing.T) (*harness.Node, *browser, map[string]string) {
 	nodes, b := harness.Mesh(t, "e1", "e2"), newDefaultBrowser(t)
 	n := nodes[0]
 	b.do(chromedp.Navigate(n.Administer("user", "invite", "юля", "--role", "admin")))
-	b.submit("Inbox", "password", harness.Password, "again", harness.Password)
+	b.submit("My work", "password", harness.Password, "again", harness.Password)
 	const text = "# План\n\nМы открываем магазин в мае. #цех [[Нет]]\n\n## Раз\n\n- [ ] свет\n\n## Два\n\n| А | Б |\n|---|---|\n| 1 | 2 |\n\n## Три\n"
 	n.MustPut("Цех/План", text)
 	n.MustPut("Цех/План", text+"\nЕщё.\n", "current")

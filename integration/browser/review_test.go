@@ -89,7 +89,7 @@ func TestBrowserReview(t *testing.T) {
 	n, ann, bob := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t), newDefaultBrowser(t)
 	for b, user := range map[*browser][2]string{ann: {"ann", "admin"}, bob: {"bob", "editor"}} {
 		b.do(chromedp.Navigate(n.Administer("user", "invite", user[0], "--role", user[1])), chromedp.EmulateViewport(1280, 900))
-		b.submit("Inbox", "password", harness.Password, "again", harness.Password)
+		b.submit("My work", "password", harness.Password, "again", harness.Password)
 	}
 	n.Restrict("Offer", "users", "ann")
 	ann.letReadersComment(n)

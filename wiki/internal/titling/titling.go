@@ -1,4 +1,6 @@
 // Package titling gives the text of a page the title that somebody has typed into a form.
+//
+// Readers then see exactly those words as the title, also if they look like markup. The other words of the text stay.
 package titling
 
 import (

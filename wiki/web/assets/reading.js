@@ -32,7 +32,7 @@ const pageOrder = new WeakMap();
 
   /** showDialog shows something until any click. @param {string} ariaLabel @param {Node} content @param {...Node} actions */
   function showDialog(ariaLabel, content, ...actions) {
-    const close = () => dialog.close(), footer = element("footer", {}, button(tr("Close"), close), ...actions);
+    const close = () => { dialog.close(); }, footer = element("footer", {}, button(tr("Close"), close), ...actions);
     const dialog = element("dialog", { className: "large", ariaLabel, onclick: close, onclose: () => dialog.remove() }, content, footer);
     document.body.append(dialog);
     dialog.showModal();

@@ -29,7 +29,7 @@ function decimalMarkOf(all, lang) {
 
 /** @param {string[]} column @param {string} lang @returns {Reader} */
 function numberReader(column, lang) {
-  const found = column.flatMap((text) => number.exec(text)?.groups ?? []);
+  const found = column.map((text) => number.exec(text)?.groups).filter((parts) => parts !== undefined);
   const mark = decimalMarkOf(found.map(({ digits }) => digits), lang);
   const fit = (/** @type {Record<string, number>} */ family) => found.filter(({ unit }) => Object.hasOwn(family, unit)).length;
   const units = new Map(Object.entries(unitFamilies.reduce((best, family) => fit(family) > fit(best) ? family : best)));

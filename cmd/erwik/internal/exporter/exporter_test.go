@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/exportformat"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/storage"
 )
@@ -131,7 +132,7 @@ func TestTwinsOnDiskThatIgnoresCase(t *testing.T) {
 	}
 	f.caseless = true
 	for file, want := range map[string]string{"It.md": "It (2).md", "Masse.md": "Masse.md", "οδος.md": "οδος (2).md"} {
-		if got := f.withoutClash(file); got != want {
+		if got := exportformat.WithoutClash(file, f.isTaken); got != want {
 			t.Errorf("%s is written as %s, want %s", file, got, want)
 		}
 	}
