@@ -29,6 +29,7 @@ func (h *Handler) Convert(w http.ResponseWriter, r *http.Request) error {
 	document, err := fromhtml.Paste([]byte(body.HTML))
 	if err == nil {
 		document.HeadingAt = fragmentOf
+		document.ForEditor = true
 		text, err = document.Markdown(h.namesAt(h.ownHosts(r)))
 	}
 	if errors.Is(err, fromhtml.ErrTooLarge) {

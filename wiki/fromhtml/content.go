@@ -33,6 +33,9 @@ type Document struct {
 	Anchors map[string]string
 	// HeadingAt may be set to find the heading of another page at which an address points.
 	HeadingAt func(address string) string
+	// ForEditor may be set to get the editor's own spelling, with empty rows and the widths of pictures. Imports leave
+	// it unset, because another spelling would change every page that is imported again.
+	ForEditor bool
 	// Visible is the text that a browser shows of a file, without menus and formulas.
 	Visible string
 	// Around are the texts that were taken for menus, headers and footers, without links, title and byline.
@@ -41,7 +44,7 @@ type Document struct {
 	Dropped map[string]int
 
 	content *html.Node
-	classes map[string][]atom.Atom // formats of CSS classes
+	classes map[string]classStyle
 }
 
 // Paste reads HTML from the clipboard.
@@ -50,9 +53,11 @@ func Paste(source []byte) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Document{content: root, Dropped: map[string]int{}, classes: classFormats(root)}
+	d := &Document{content: root, Dropped: map[string]int{}, classes: classStyles(root)}
 	d.keepSources(root)
 	gatherWordLists(root)
+	nestDocsLists(root)
+	markBoxes(root, 0)
 	removePageControls(root)
 	restoreMentions(root)
 	d.remove(root, false)
@@ -69,9 +74,10 @@ func Read(source []byte) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Document{Title: title(root), Anchors: map[string]string{}, Dropped: map[string]int{}, classes: classFormats(root)}
+	d := &Document{Title: title(root), Anchors: map[string]string{}, Dropped: map[string]int{}, classes: classStyles(root)}
 	d.keepSources(root)
 	gatherWordLists(root)
+	nestDocsLists(root)
 	if isNotion(root) {
 		d.readNotion(root)
 	}
@@ -88,6 +94,7 @@ func Read(source []byte) (*Document, error) {
 	d.Visible = visible.String()
 	d.readAround(root, main, attached, false)
 	offered := permalinks(main)
+	markBoxes(main, 0)
 	d.remove(main, true)
 	if attached != nil {
 		d.addAttachments(main, attached)

@@ -22,6 +22,7 @@ const (
 	lostLinks    = "targets of links"
 	lostAnchors  = "anchors of links"
 	lostGeometry = "table layouts"
+	lostColors   = "colors of cells"
 	lostHiding   = "the hiding of words, so that pages show them"
 )
 

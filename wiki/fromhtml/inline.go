@@ -16,7 +16,7 @@ import (
 // formats maps the inline elements that are kept to their usual names.
 var formats = map[atom.Atom]atom.Atom{
 	atom.B: atom.Strong, atom.Strong: atom.Strong, atom.I: atom.Em, atom.Em: atom.Em,
-	atom.S: atom.Del, atom.Strike: atom.Del, atom.Del: atom.Del, atom.Sup: atom.Sup, atom.Sub: atom.Sub,
+	atom.S: atom.Del, atom.Strike: atom.Del, atom.Del: atom.Del, atom.Sup: atom.Sup, atom.Sub: atom.Sub, atom.Mark: atom.Mark,
 }
 
 // styles are the CSS declarations that stand for an element.
@@ -45,16 +45,22 @@ func formatsOf(css string) (tags []atom.Atom) {
 	return tags
 }
 
-// classFormats reads the rules for single classes, with which Google Docs and Excel format text.
-func classFormats(root *html.Node) map[string][]atom.Atom {
-	classes := map[string][]atom.Atom{}
+// classStyle is what the rule for a class of CSS says.
+type classStyle struct {
+	formats    []atom.Atom
+	background string
+}
+
+// classStyles reads the rules for single classes, with which Google Docs and Excel format text.
+func classStyles(root *html.Node) map[string]classStyle {
+	classes := map[string]classStyle{}
 	for n := range root.Descendants() {
 		if n.DataAtom != atom.Style {
 			continue
 		}
 		for rule := range strings.SplitSeq(textOf(n), "}") {
 			if found := classRule.FindStringSubmatch(rule); found != nil {
-				classes[found[1]] = formatsOf(rule)
+				classes[found[1]] = classStyle{formatsOf(rule), backgroundIn(rule)}
 			}
 		}
 	}
@@ -93,7 +99,7 @@ func (d *Document) takeFormats(n *html.Node) []atom.Atom {
 	css := attribute(n, "style")
 	tags := formatsOf(css)
 	for class := range strings.FieldsSeq(attribute(n, "class")) {
-		tags = append(tags, d.classes[class]...)
+		tags = append(tags, d.classes[class].formats...)
 	}
 	if n.DataAtom != atom.Span && n.DataAtom != atom.Font { // browsers copy the weight of headings as a style
 		tags = slices.DeleteFunc(tags, func(tag atom.Atom) bool { return tag != atom.Del })
@@ -141,13 +147,15 @@ func breaksLine(n *html.Node) bool {
 // renderFormat writes a format as HTML where Markdown lacks it, or would not recognize its delimiters.
 func renderFormat(ctx converter.Context, w converter.Writer, n *html.Node) converter.RenderStatus {
 	tag, ok := formats[n.DataAtom]
-	if !ok || tag != atom.Sup && tag != atom.Sub && isDelimited(n) {
+	if !ok || tag != atom.Sup && tag != atom.Sub && tag != atom.Mark && isDelimited(n) {
 		return converter.RenderTryNext
 	}
 	var content bytes.Buffer
 	ctx.RenderChildNodes(ctx, &content, n)
 	if words := content.String(); strings.TrimSpace(words) == "" {
 		w.WriteString(words)
+	} else if tag == atom.Mark && isDelimited(n) && words == strings.Trim(words, "= \u00a0") {
+		w.WriteString("==" + words + "==")
 	} else {
 		w.WriteString("<" + tag.String() + ">" + words + "</" + tag.String() + ">")
 	}

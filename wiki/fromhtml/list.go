@@ -42,7 +42,7 @@ func labelLists(n *html.Node, next int) int {
 			if inner := labelLists(child, noList); next == noList {
 				next = inner
 			}
-		case child.DataAtom == atom.Li, child.DataAtom == atom.Blockquote:
+		case child.DataAtom == atom.Li, child.DataAtom == atom.Blockquote, attribute(child, blocksKey) != "", attribute(child, boxKey) != "":
 			labelLists(child, noList)
 			next = noList
 		case child.FirstChild != nil:
@@ -167,10 +167,7 @@ func spellLabels(list *html.Node, items []*html.Node, labels []string) {
 		rename(list, atom.Ul)
 	}
 	for i, item := range items {
-		start := item
-		for first := firstShown(start); first != nil && (first.DataAtom == atom.P || first.DataAtom == atom.Div); first = firstShown(start) {
-			start = first
-		}
+		start := firstParagraph(item)
 		start.InsertBefore(text(strings.Map(plainCharacter, labels[i])+" "), start.FirstChild)
 		if !indented {
 			item.DataAtom, item.Data = atom.Div, atom.Div.String()
@@ -191,3 +188,13 @@ func firstShown(n *html.Node) *html.Node {
 	}
 	return nil
 }
+
+// firstParagraph returns the innermost paragraph that begins an item, or else the item.
+func firstParagraph(item *html.Node) *html.Node {
+	for first := firstShown(item); first != nil && isParagraph(first); first = firstShown(item) {
+		item = first
+	}
+	return item
+}
+
+func isParagraph(n *html.Node) bool { return n.DataAtom == atom.P || n.DataAtom == atom.Div }

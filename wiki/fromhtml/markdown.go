@@ -21,8 +21,11 @@ import (
 // as it changes the document.
 func (d *Document) Markdown(names Names) (string, error) {
 	d.countHidden(d.content)
+	d.countColors()
+	markBlockCells(d.content, false)
 	labelLists(d.content, noList)
 	d.placeBookmarks()
+	nameLanguages(d.content)
 	splitCode(d.content)
 	d.applyFormats(d.content, nil, nil)
 	d.prepare(d.content, names, false)
@@ -38,7 +41,7 @@ func (d *Document) Markdown(names Names) (string, error) {
 		),
 		strikethrough.NewStrikethroughPlugin(),
 		table.NewTablePlugin(
-			table.WithHeaderPromotion(true), table.WithSkipEmptyRows(true), table.WithPresentationTables(true),
+			table.WithHeaderPromotion(true), table.WithSkipEmptyRows(!d.ForEditor), table.WithPresentationTables(true),
 			table.WithNewlineBehavior(table.NewlineBehaviorPreserve), table.WithCellPaddingBehavior(table.CellPaddingBehaviorMinimal),
 		),
 	))
@@ -48,9 +51,12 @@ func (d *Document) Markdown(names Names) (string, error) {
 	}, converter.PriorityEarly)
 	c.Register.Renderer(separateCode, converter.PriorityEarly)
 	c.Register.Renderer(renderFormat, converter.PriorityEarly)
-	c.Register.Renderer(renderMergedTable, converter.PriorityEarly)
+	c.Register.Renderer(renderHTMLTable, converter.PriorityEarly)
 	c.Register.RendererFor("blockquote", converter.TagTypeBlock, renderQuote, converter.PriorityEarly)
-	c.Register.PostRenderer(tidy, converter.PriorityLate-1) // while a block of code is one line
+	c.Register.PostRenderer(tidy, converter.PriorityLate-2) // while a block of code is one line
+	if d.ForEditor {
+		c.Register.PostRenderer(spellAsEditor, converter.PriorityLate-1)
+	}
 	source, err := c.ConvertNode(d.content)
 	if err != nil {
 		return "", fmt.Errorf("convert HTML: %w", err)

@@ -1,6 +1,7 @@
 package fromhtml
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,8 +28,6 @@ func isWithin(n *html.Node, tag atom.Atom) bool {
 	}
 	return false
 }
-
-func isInCell(n *html.Node) bool { return isWithin(n, atom.Td) || isWithin(n, atom.Th) }
 
 func attribute(n *html.Node, key string) string {
 	for _, a := range n.Attr {
@@ -83,4 +82,22 @@ func unwrap(n *html.Node) {
 		n.Parent.InsertBefore(child, n)
 	}
 	n.Parent.RemoveChild(n)
+}
+
+func replace(n, by *html.Node) {
+	n.Parent.InsertBefore(by, n)
+	n.Parent.RemoveChild(n)
+}
+
+// setAttribute adds an attribute. A key with a space cannot come from the source.
+func setAttribute(n *html.Node, key, value string) {
+	n.Attr = append(n.Attr, html.Attribute{Key: key, Val: value})
+}
+
+// firstGroup returns the first group of a pattern's first match, or "".
+func firstGroup(pattern *regexp.Regexp, s string) string {
+	if found := pattern.FindStringSubmatch(s); found != nil {
+		return found[1]
+	}
+	return ""
 }

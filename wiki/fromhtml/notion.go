@@ -55,6 +55,8 @@ func (d *Document) notionBlock(n *html.Node) {
 		if next := n.NextSibling; next != nil && next.Type == html.ElementNode {
 			n.AppendChild(text(", "))
 		}
+	case n.DataAtom == atom.Mark && !strings.HasSuffix(attribute(n, "class"), "_background"):
+		rename(n, atom.Span) // it only colors the letters
 	case hasClass(n, "callout"):
 		notionCallout(n)
 	case n.DataAtom == atom.Details:

@@ -65,3 +65,20 @@ func showName(link *html.Node, name, heading string) {
 	}
 	link.AppendChild(text(mark.Replace(words)))
 }
+
+// restoreEmbed writes an embedded page as ![[name]], so that its text is not copied. It returns false for any other
+// element, and for a page of another wiki.
+func (d *Document) restoreEmbed(n *html.Node, names Names) bool {
+	if !hasClass(n, "embed") || !hasClass(firstElement(n), "from") {
+		return false
+	}
+	name, heading, ok := d.targetOf(attribute(firstElement(n), "href"), names)
+	if !ok {
+		return false
+	}
+	if heading != "" {
+		name += "#" + heading
+	}
+	replace(n, element(atom.P, verbatim("![["+markdown.WikiTarget(name)+"]]", "x")))
+	return true
+}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -37,7 +36,7 @@ func (d *Document) prepare(n *html.Node, names Names, code bool) {
 		if child.Type == html.TextNode && !code {
 			child.Data = mark.Replace(child.Data)
 		}
-		if child.Type == html.ElementNode {
+		if child.Type == html.ElementNode && !d.restoreEmbed(child, names) {
 			d.prepare(child, names, code || isCode(child))
 			d.prepareElement(child, names)
 		}
@@ -47,6 +46,10 @@ func (d *Document) prepare(n *html.Node, names Names, code bool) {
 
 func (d *Document) prepareElement(n *html.Node, names Names) {
 	if prepareTask(n) {
+		return
+	}
+	if kind := attribute(n, boxKey); kind != "" && n.DataAtom != atom.Details {
+		callout(n, kind)
 		return
 	}
 	switch n.DataAtom {
@@ -75,8 +78,6 @@ func (d *Document) prepareElement(n *html.Node, names Names) {
 		}
 	case atom.Details:
 		toggle(n)
-	case atom.Pre:
-		language(n)
 	case atom.Dt:
 		words := element(atom.Strong)
 		for child := n.FirstChild; child != nil; child = n.FirstChild {
@@ -87,8 +88,8 @@ func (d *Document) prepareElement(n *html.Node, names Names) {
 		n.AppendChild(words)
 	case atom.Table:
 		d.prepareTable(n)
-	case atom.Div:
-		callout(n)
+	case atom.Li:
+		joinTask(n)
 	}
 }
 
@@ -100,112 +101,6 @@ func restoreSpace(n *html.Node) {
 	for child := range n.ChildNodes() {
 		child.Data = strings.ReplaceAll(child.Data, "\u00a0", " ")
 	}
-}
-
-// prepareTask writes the state of a task, in the notations of common editors. It reports whether
-// that has replaced n.
-func prepareTask(n *html.Node) (replaced bool) {
-	state := cmp.Or(attribute(n, "aria-checked"), attribute(n, "data-checked"), attribute(n, "data-task-state"))
-	done := state == "true" || state == "DONE" || hasClass(n, "checked") || hasClass(n, "checkbox-on") ||
-		slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "checked" })
-	kind := strings.ToLower(attribute(n, "type"))
-	switch {
-	case n.DataAtom == atom.Input && (kind == "checkbox" || kind == "radio"), hasClass(n, "checkbox-on"), hasClass(n, "checkbox-off"):
-		n.Parent.InsertBefore(task(done), n)
-		unwrap(n)
-		return true
-	case state != "", n.DataAtom == atom.Li && hasClass(n.Parent, "inline-task-list"):
-		for at := range n.Descendants() {
-			if at.Type == html.TextNode && strings.TrimSpace(at.Data) != "" {
-				for at.Parent != n && !isBlock(at.Parent) {
-					at = at.Parent
-				}
-				if !hasTask(at) {
-					at.Parent.InsertBefore(task(done), at)
-				}
-				return false
-			}
-		}
-		n.AppendChild(task(done))
-	}
-	return false
-}
-
-func hasTask(n *html.Node) bool {
-	is := func(n *html.Node) bool { box := attribute(n, asWritten); return box == "[x]" || box == "[ ]" }
-	return is(n) || find(n, is) != nil
-}
-
-func task(done bool) *html.Node {
-	if done {
-		return verbatim("[x] ", "x ")
-	}
-	return verbatim("[ ] ", "x ")
-}
-
-var brush = regexp.MustCompile(`brush:\s*([\w+#-]+)`)
-
-// language notes the language of code, as Confluence names it.
-func language(n *html.Node) {
-	if found := brush.FindStringSubmatch(attribute(n, "data-syntaxhighlighter-params")); found != nil && found[1] != "text" && found[1] != "plain" {
-		n.Attr = []html.Attribute{{Key: "class", Val: "language-" + found[1]}}
-	}
-}
-
-// callouts are the kinds of callouts, by the classes of Confluence.
-var callouts = map[string]string{"information": "info", "note": "warning", "warning": "danger", "tip": "tip"}
-
-// callout makes a callout of a panel of Confluence.
-func callout(n *html.Node) {
-	for _, class := range strings.Fields(attribute(n, "class")) {
-		kind, ok := callouts[strings.TrimPrefix(class, "confluence-information-macro-")]
-		if !ok || !hasClass(n, "confluence-information-macro") {
-			continue
-		}
-		title := element(atom.P, verbatim("[!"+kind+"]", "x"))
-		if first := find(n, func(n *html.Node) bool { return hasClass(n, "title") }); first != nil {
-			first.Parent.RemoveChild(first)
-			(&line{}).join(first)
-			title.AppendChild(text(" "))
-			title.AppendChild(first)
-			unwrap(first)
-		}
-		rename(n, atom.Blockquote)
-		n.InsertBefore(title, n.FirstChild)
-		return
-	}
-}
-
-// isToggleTitle reports whether a summary becomes the title of a callout that readers can fold.
-func isToggleTitle(n *html.Node) bool {
-	depth := 0
-	for above := range n.Ancestors() {
-		if isCell(above) || above.DataAtom == atom.A || level(above) > 0 || isCode(above) {
-			return false
-		}
-		if isIndented(above) || above.DataAtom == atom.Details {
-			depth++
-		}
-	}
-	return n.Parent.DataAtom == atom.Details && firstElement(n.Parent) == n && depth <= maxIndent
-}
-
-// toggle makes a callout that readers can fold.
-func toggle(n *html.Node) {
-	title := firstElement(n)
-	if title == nil || title.DataAtom != atom.Summary {
-		return
-	}
-	fold := "-"
-	if slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "open" }) {
-		fold = "+"
-	}
-	(&line{}).join(title)
-	title.InsertBefore(verbatim("[!note]"+fold+" ", "x "), title.FirstChild)
-	rename(title, atom.P)
-	rename(n, atom.Blockquote)
-	n.RemoveChild(title)
-	n.InsertBefore(title, n.FirstChild)
 }
 
 // link gives a link the address of its page, or leaves only its words.
@@ -313,11 +208,17 @@ func (d *Document) picture(n *html.Node, names Names) {
 	for _, key := range []string{fullPicture, "data-src", "src"} {
 		address := attribute(n, key)
 		name, ok := names(address)
+		if ok && d.ForEditor && embedPicture(n, name) {
+			return
+		}
 		if ok {
 			address = markdown.URL(strings.TrimPrefix(name, page.FilesFolder))
 		}
 		if ok || isAddress(address) && !strings.HasPrefix(address, "mailto:") {
 			words = strings.TrimSuffix(words, path.Ext(words))
+			if d.ForEditor {
+				words += widthOf(n)
+			}
 			n.Attr = []html.Attribute{{Key: "src", Val: address}, {Key: "alt", Val: words}}
 			return
 		}

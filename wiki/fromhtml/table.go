@@ -50,16 +50,8 @@ func (d *Document) prepareTable(n *html.Node) {
 		d.drop(lostGeometry, 1)
 	}
 	for child := range n.Descendants() {
-		if isCell(child) {
-			(&line{}).join(child)
-		}
-	}
-	for child := range n.Descendants() { // a bar would end the cell, even in code or in an image
-		if child.Type == html.TextNode {
-			child.Data = markBars.Replace(child.Data)
-		} else if child.DataAtom == atom.Img {
-			child.Attr[0].Val = strings.ReplaceAll(child.Attr[0].Val, "|", "%7C")
-			child.Attr[1].Val = markBars.Replace(child.Attr[1].Val)
+		if isLineCell(child) && tableOf(child) == n {
+			joinCell(child)
 		}
 	}
 }
@@ -218,15 +210,7 @@ func (l *line) word(n *html.Node) {
 
 // code replaces a block of code by its lines.
 func (l *line) code(n *html.Node) {
-	words := ""
-	for child := range n.Descendants() {
-		if child.Type == html.TextNode {
-			words += child.Data
-		} else if child.DataAtom == atom.Br {
-			words += "\n"
-		}
-	}
-	for row := range strings.Lines(words) {
+	for row := range strings.Lines(codeOf(n)) {
 		if row = strings.TrimRight(row, "\r\n"); strings.TrimSpace(row) != "" {
 			code := element(atom.Code, text(row))
 			n.Parent.InsertBefore(code, n)

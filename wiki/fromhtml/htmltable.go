@@ -11,23 +11,25 @@ import (
 	"golang.org/x/net/html/atom"
 )
 
-// hasMergedCells reports whether a table needs HTML, because Markdown's cells cannot span.
-func hasMergedCells(table *html.Node) bool {
-	return find(table, func(n *html.Node) bool { return isCell(n) && span(n, "colspan")*span(n, "rowspan") > 1 }) != nil
+// needsHTML reports whether a table has cells that span or hold blocks, which those of Markdown cannot.
+func needsHTML(table *html.Node) bool {
+	return find(table, func(n *html.Node) bool {
+		return isCell(n) && (!isLineCell(n) || span(n, "colspan")*span(n, "rowspan") > 1)
+	}) != nil
 }
 
 // plainCell matches text that means the same in Markdown and in HTML.
 var plainCell = regexp.MustCompile(`^[\pL\pN ,;?'/]*$`)
 
-// renderMergedTable writes a table with merged cells as HTML. Blank lines around the content of a
+// renderHTMLTable writes such a table. Blank lines around the content of a
 // cell make it Markdown again.
-func renderMergedTable(ctx converter.Context, w converter.Writer, table *html.Node) converter.RenderStatus {
-	if table.DataAtom != atom.Table || !hasMergedCells(table) {
+func renderHTMLTable(ctx converter.Context, w converter.Writer, table *html.Node) converter.RenderStatus {
+	if table.DataAtom != atom.Table || !needsHTML(table) {
 		return converter.RenderTryNext
 	}
 	w.WriteString("\n\n<table>\n")
 	for row := range table.Descendants() {
-		if row.DataAtom != atom.Tr {
+		if row.DataAtom != atom.Tr || tableOf(row) != table {
 			continue
 		}
 		w.WriteString("<tr>\n")

@@ -1,0 +1,58 @@
+package fromhtml
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
+)
+
+// The color of a cell can be all that it says, and pages have no colors. Grey and white only decorate a table.
+
+// minChroma is by how much red, green and blue must differ, out of 255, for a color that is not grey.
+const minChroma = 16
+
+var (
+	backgroundStyle = regexp.MustCompile(`(?i)\bbackground(?:-color)?\s*:\s*(rgba?\([^)]*|#?\w+)`)
+	backgroundClass = regexp.MustCompile(`\b(?:highlight|block-color)-(#?[a-z0-9]+)`)
+	noColor         = regexp.MustCompile(`^$|gr[ae]y|white|black|silver|gainsboro|transparent|none|inherit|initial|unset|default|^(url|var)$`)
+)
+
+// countColors counts the colored cells outside of headers.
+func (d *Document) countColors() {
+	for n := range d.content.Descendants() {
+		if n.DataAtom == atom.Td && isColor(cmp.Or(d.backgroundOf(n), d.backgroundOf(n.Parent))) {
+			d.drop(lostColors, 1)
+		}
+	}
+}
+
+func (d *Document) backgroundOf(n *html.Node) string {
+	color := cmp.Or(backgroundIn(attribute(n, "style")), attribute(n, "bgcolor"), attribute(n, "data-highlight-colour"))
+	for class := range strings.FieldsSeq(attribute(n, "class")) {
+		color = cmp.Or(color, d.classes[class].background, firstGroup(backgroundClass, class))
+	}
+	return strings.ToLower(color)
+}
+
+func backgroundIn(css string) string { return firstGroup(backgroundStyle, css) }
+
+func isColor(value string) bool {
+	if noColor.MatchString(value) {
+		return false
+	}
+	if len(value) == len("#rgb") && value[0] == '#' {
+		value = string([]byte{'#', value[1], value[1], value[2], value[2], value[3], value[3]})
+	}
+	rgb := make([]int, 3)
+	for _, notation := range []string{"#%2x%2x%2x", "rgb(%d,%d,%d", "rgba(%d,%d,%d", "rgb(%d %d %d"} {
+		if _, err := fmt.Sscanf(value, notation, &rgb[0], &rgb[1], &rgb[2]); err == nil {
+			return slices.Max(rgb)-slices.Min(rgb) >= minChroma
+		}
+	}
+	return true
+}

@@ -1,0 +1,51 @@
+package fromhtml
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/JohannesKaufmann/html-to-markdown/v2/converter"
+	"golang.org/x/net/html"
+
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// This file has what [Document.ForEditor] changes.
+
+var (
+	tableRuler  = regexp.MustCompile(`(?m)^[> ]*(?:\|:?-+:?)+\|$`)
+	rulerCell   = regexp.MustCompile(`:?-+:?`)
+	divider     = regexp.MustCompile(`(?m)^([> ]*)\* \* \*$`)
+	gapAfterBox = regexp.MustCompile(`(?m)^([> ]*> \[!\w+\].*\n)[> ]+\n([> ]*(?:\pL|\*+\pL|\[\[))`)
+)
+
+// spellAsEditor writes tables, dividers and callouts as the editor does.
+func spellAsEditor(_ converter.Context, source []byte) []byte {
+	source = tableRuler.ReplaceAllFunc(source, func(ruler []byte) []byte { return rulerCell.ReplaceAll(ruler, []byte(" $0 ")) })
+	source = divider.ReplaceAll(source, []byte("$1***"))
+	return gapAfterBox.ReplaceAll(source, []byte("$1$2"))
+}
+
+// maxWidth is the greatest width that a page can give a picture, in pixels.
+const maxWidth = 9999
+
+// widthOf returns what gives a picture its width behind its words, or "".
+func widthOf(picture *html.Node) string {
+	width := numberOr(attribute(picture, "width"), 0)
+	if width < 1 || width > maxWidth {
+		return ""
+	}
+	return escapeMark + "|" + strconv.Itoa(width)
+}
+
+// embedPicture writes an attachment as ![[name]] if it has no other words than its name, and reports whether it did.
+func embedPicture(picture *html.Node, name string) bool {
+	file, isFile := strings.CutPrefix(name, page.FilesFolder)
+	if !isFile || !strings.HasSuffix(name, "/"+attribute(picture, "alt")) {
+		return false
+	}
+	replace(picture, verbatim("![["+markdown.WikiTarget(file)+widthOf(picture)+"]]", "x"))
+	return true
+}
