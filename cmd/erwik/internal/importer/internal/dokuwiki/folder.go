@@ -99,6 +99,7 @@ type archived struct {
 // Read adds the pages and media in the folder dir to a wiki. The folder conf has its settings, or does not exist.
 func Read(ctx context.Context, files fs.FS, dir string, conf fs.FS, w *oldwiki.Wiki, progress func(done, total int)) error {
 	r := &reader{site: newSite(w, readSettings(conf, w.Report.Warn)), files: files, dir: dir, attic: map[string][]archived{}}
+	r.prefixes.read(conf, w.Report.Warn)
 	w.Engine, w.Markup = "DokuWiki", r.site
 	if r.settings.readsMarkdown() {
 		w.Format = markdownFormat

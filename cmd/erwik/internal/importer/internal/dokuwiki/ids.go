@@ -16,13 +16,17 @@ import (
 type site struct {
 	wiki         *oldwiki.Wiki
 	settings     settings
+	prefixes     interwiki
 	markupStart  *regexp.Regexp
 	pages, media names
 	titles       map[string]string // first headings, by name in the wiki, if links show them
 }
 
 func newSite(w *oldwiki.Wiki, s settings) *site {
-	return &site{wiki: w, settings: s, markupStart: markupStartOf(s), pages: names{}, media: names{}, titles: map[string]string{}}
+	return &site{
+		wiki: w, settings: s, prefixes: defaultInterwiki(), markupStart: markupStartOf(s),
+		pages: names{}, media: names{}, titles: map[string]string{},
+	}
 }
 
 // names has those in the wiki, by ID.

@@ -14,14 +14,6 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// otherWikis are the prefixes of links to other sites that DokuWiki knows from the start.
-var otherWikis = map[string]string{
-	"wp": "https://en.wikipedia.org/wiki/", "wpde": "https://de.wikipedia.org/wiki/", "wpfr": "https://fr.wikipedia.org/wiki/",
-	"wpes": "https://es.wikipedia.org/wiki/", "wppl": "https://pl.wikipedia.org/wiki/", "wpjp": "https://ja.wikipedia.org/wiki/",
-	"wpru": "https://ru.wikipedia.org/wiki/", "wpmeta": "https://meta.wikimedia.org/wiki/", "doku": "https://www.dokuwiki.org/",
-	"rfc": "https://www.rfc-editor.org/rfc/rfc", "phpfn": "https://www.php.net/", "tel": "tel:",
-}
-
 var (
 	externalTarget = regexp.MustCompile(`(?i)^(?:[a-z0-9.+-]+://|mailto:)`)
 	mailAddress    = regexp.MustCompile(`^[^\s@:]+@[\w.-]+\.\w+$`)
@@ -49,14 +41,29 @@ func (c *conversion) linkTo(target, label string) string {
 		return draft.Link(strings.ReplaceAll(target, " ", "%20"), cmp.Or(label, html.EscapeString(target)))
 	case mailAddress.MatchString(target):
 		return draft.Link("mailto:"+target, cmp.Or(label, html.EscapeString(target)))
-	case other != nil && otherWikis[strings.ToLower(other[1])] != "":
-		address := otherWikis[strings.ToLower(other[1])] + strings.ReplaceAll(other[2], " ", "_")
-		return draft.Link(address, cmp.Or(label, html.EscapeString(other[2])))
-	case other != nil && other[1] == "user":
-		target = ":user:" + other[2]
-	case other != nil, strings.HasPrefix(target, `\\`): // a prefix of this wiki's own, or a share of Windows
+	case other != nil:
+		return c.prefixedLink(other[1], other[2], label)
+	case strings.HasPrefix(target, `\\`): // a share of Windows
 		return strings.TrimSpace(label + " " + c.d.Code(target))
 	}
+	return c.pageLink(target, label)
+}
+
+// prefixedLink is like linkTo, for a link such as [[wp>Gull]].
+func (c *conversion) prefixedLink(prefix, name, label string) string {
+	target := c.prefixes.resolve(prefix, strings.TrimSpace(name))
+	switch {
+	case target == "":
+		c.d.Changes[lostPrefixes]++
+		return strings.TrimSpace(label + " " + c.d.Code(prefix+">"+name))
+	case target[0] == ':':
+		return c.pageLink(target, cmp.Or(label, html.EscapeString(name)))
+	}
+	return draft.Link(target, cmp.Or(label, html.EscapeString(cmp.Or(name, target))))
+}
+
+// pageLink is like linkTo, for the ID of a page.
+func (c *conversion) pageLink(target, label string) string {
 	id, heading, _ := strings.Cut(target, "#")
 	id, _, _ = strings.Cut(id, "?")
 	name, exists := c.pageName(c.id, cmp.Or(id, ":"+c.id))

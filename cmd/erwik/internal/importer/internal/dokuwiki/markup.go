@@ -12,6 +12,7 @@ import (
 // What the report counts.
 const (
 	keptPlugins  = "effects of plugins, whose calls stay visible"
+	lostPrefixes = "links with an unknown prefix, which stay visible"
 	lostBoxes    = "layouts of boxes"
 	lostComments = "hidden comments"
 )
@@ -21,26 +22,38 @@ type conversion struct {
 	*site
 	d     *draft.Draft
 	id    string
-	wraps []bool // for each open <WRAP>, whether it hides
+	wraps []wrap // that are open
 }
 
 // Convert implements [oldwiki.Markup].
 func (s *site) Convert(d *draft.Draft, p *oldwiki.Page, text string) string {
 	c := &conversion{site: s, d: d, id: p.Title}
-	text = c.footnotes(c.tokens("\n" + text))
-	if s.settings.readsOwnMarkup() {
+	return c.body(c.tokens("\n" + text))
+}
+
+// body returns the HTML of a page or a cell with tokens.
+func (c *conversion) body(text string) string {
+	text = c.footnotes(text)
+	if c.settings.readsOwnMarkup() {
 		text = c.struckLines(text)
 	}
-	if s.settings.readsMarkdown() {
+	if c.settings.readsMarkdown() {
 		return c.markdownBlocks(text)
 	}
 	return c.blocks(text)
 }
 
+const (
+	boxTag     = `</?(?:WRAP|wrap|note|box|color)\b[^<>\n]*>`
+	literalTag = `<(?:code|file|sxh|html|HTML|php|PHP|nowiki)\b[^<>\n]*>`
+)
+
+var knownTag = regexp.MustCompile(boxTag + "|" + literalTag)
+
 // markupStartOf returns a pattern for the beginning of all markup within which no other counts.
 func markupStartOf(s settings) *regexp.Regexp {
 	starts := []string{
-		`</?(?:WRAP|wrap|note|box|color)\b[^<>\n]*>`,
+		boxTag,
 		`<[\w.+-]+@[\w.-]+\.\w+>`,
 		`~~(?:NOTOC|NOCACHE|[A-Z]+:[^~\n]*)~~`,
 		`\b(?:https?|s?ftps?|ssh|smb|git|file|irc|ldap|telnet|gopher)://[\w/#~:.?+=&%@!;,$-]*[\w/#~+=&%@!$]`,
@@ -51,7 +64,7 @@ func markupStartOf(s settings) *regexp.Regexp {
 	if s.readsOwnMarkup() {
 		starts = append(starts,
 			`\n ?={2,}.+={2,}[ \t]*(?m:$)`, // a heading
-			`<(?:code|file|sxh|html|HTML|php|PHP|nowiki)\b[^<>\n]*>`,
+			literalTag,
 			`%%|\[\[|\{\{`,
 			`\\\\(?:[ \t]|(?m:$))`,
 		)
@@ -59,7 +72,7 @@ func markupStartOf(s settings) *regexp.Regexp {
 	if s.readsMarkdown() {
 		starts = append(starts, fenceStart, "`+", escape, inlineLink)
 	} else {
-		starts = append(starts, `~~[A-Z]+~~`)
+		starts = append(starts, `~~[A-Z]+~~`, draft.AnyTag)
 	}
 	return regexp.MustCompile(strings.Join(starts, "|"))
 }
@@ -87,6 +100,9 @@ func (c *conversion) token(s *draft.Scanner, start string) string {
 	case '<':
 		if address := strings.Trim(start, "<>"); mailAddress.MatchString(address) {
 			return c.d.Literal(c.linkTo(address, ""), start)
+		}
+		if !knownTag.MatchString(start) {
+			return c.unknownTag(s, start)
 		}
 		return c.tag(s, start)
 	case '\\':
@@ -146,9 +162,9 @@ func (c *conversion) tag(s *draft.Scanner, start string) string {
 	case name == "color":
 		return c.d.Text("")
 	case name == "wrap" && start[1] == '/':
-		return c.closeWrap()
+		return c.closeWrap(s)
 	case name == "wrap":
-		return c.openWrap(options)
+		return c.openWrap(s, options)
 	}
 	content, closed := s.Until("</" + name + ">")
 	switch {

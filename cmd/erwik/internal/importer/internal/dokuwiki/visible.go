@@ -24,7 +24,7 @@ var (
 	shownMixed = regexp.MustCompile(shownMarkdown + shownOwn + shownAlways)
 	// shown has those patterns, by syntax.
 	shown = map[string]*regexp.Regexp{
-		"dw": regexp.MustCompile(shownOwn + shownAlways), "md": regexp.MustCompile(shownMarkdown + shownAlways),
+		"dw": regexp.MustCompile(shownOwn + shownAlways + "|" + draft.AnyTag), "md": regexp.MustCompile(shownMarkdown + shownAlways),
 		"dw+md": shownMixed, "md+dw": shownMixed,
 	}
 	formatPair = regexp.MustCompile(`\*\*(.*?)\*\*|//(.*?)//|__(.*?)__|''(.*?)''`)
@@ -88,6 +88,9 @@ func visibleTag(scanner *draft.Scanner, start string) string {
 		_, title, _ := strings.Cut(start, "|")
 		return " " + title
 	}
+	if !knownTag.MatchString(start) {
+		return visiblePlugin(scanner, start)
+	}
 	content, _ := scanner.Until("</" + name + ">")
 	switch name {
 	case "nowiki":
@@ -96,6 +99,15 @@ func visibleTag(scanner *draft.Scanner, start string) string {
 		content = html.UnescapeString(htmlMarkup.ReplaceAllString(content, " "))
 	}
 	return " " + content + " "
+}
+
+// visiblePlugin takes the lines between a plugin's tags as they are.
+func visiblePlugin(scanner *draft.Scanner, start string) string {
+	if pair, found := scanner.FindPair(start); found && isCode(pair) {
+		scanner.Until(pair.End())
+		return " " + pair.Content + " "
+	}
+	return start
 }
 
 func (s *site) visibleLink(target, label string) string {

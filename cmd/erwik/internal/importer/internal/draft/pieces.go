@@ -133,7 +133,7 @@ func (d *Draft) Heading(level int, html, source string) string {
 // Cell is a cell of a table.
 type Cell struct {
 	HTML          string
-	Style         string // from [Style]
+	Style         string // CSS
 	Header        bool
 	Columns, Rows int // that it spans; 0 means 1
 }

@@ -1,16 +1,18 @@
 package draft
 
 import (
+	"bytes"
 	"regexp"
 	"strings"
 )
 
 // Scanner copies a text, while its user replaces parts of it. It takes linear time even if marks are never closed.
 type Scanner struct {
-	rest    string
-	lower   string // rest, with ASCII in lower case
-	out     strings.Builder
-	missing map[string]bool
+	rest     string
+	lower    string // rest, with ASCII in lower case
+	out      bytes.Buffer
+	missing  map[string]bool
+	searched int // by FindPair, in bytes
 }
 
 // NewScanner returns a scanner at the beginning of a text.
@@ -79,6 +81,15 @@ func (s *Scanner) Flush() string {
 
 // Line returns the last line of the copy, or the end of one with more bytes than limit.
 func (s *Scanner) Line(limit int) string {
-	out := s.out.String()[max(0, s.out.Len()-limit):]
-	return out[strings.LastIndexByte(out, '\n')+1:]
+	out := s.out.Bytes()[max(0, s.out.Len()-limit):]
+	return string(out[bytes.LastIndexByte(out, '\n')+1:])
+}
+
+// Len returns the length of the copy.
+func (s *Scanner) Len() int { return s.out.Len() }
+
+// TakeBack removes and returns what the copy has gained since it had a length.
+func (s *Scanner) TakeBack(length int) string {
+	defer s.out.Truncate(length)
+	return string(s.out.Bytes()[length:])
 }

@@ -19,7 +19,7 @@ var (
 	blockTag   = regexp.MustCompile(`(?i)^\s*</?(?:` + blockElements + `)[\s/>]`)
 	allowedTag = regexp.MustCompile(`(?i)^</?(?:` + blockElements + `|` + inlineElements + `)(?:\s[^<>]*)?/?>$`)
 	// meaningless matches what only tells MediaWiki where to show something.
-	meaningless = regexp.MustCompile(`(?i)</?(?:onlyinclude|translate|tvar(?:\s[^<>]*)?)>|<(?:languages|section\s[^<>]*)\s*/>|` +
+	meaningless = regexp.MustCompile(`(?i)</?(?:onlyinclude|translate|tvar(?:\s[^<>]*)?)>|<(?:languages|(?:section|templatestyles)\s[^<>]*)\s*/>|` +
 		`__(?:(?:NO|FORCE)?TOC|NOEDITSECTION|(?:NO)?NEWSECTIONLINK|(?:NO)?INDEX|HIDDENCAT|NOGALLERY|NOTITLE|` +
 		`(?:KEIN_)?INHALTSVERZEICHNIS)__`)
 	tagOrAddress = regexp.MustCompile(`(?i:</?(?:` + blockElements + `|` + inlineElements + `)(?:\s[^<>]*)?/?>)|` + bareURL)
@@ -125,7 +125,28 @@ func (c *conversion) tagOrLink(found string) string {
 		if strings.Contains(strings.ToLower(found), "blockquote") {
 			c.inQuote = found[1] != '/'
 		}
-		return c.d.Block(substitutes.Replace(found), found) + c.anchor(found)
+		return c.d.Block(substitutes.Replace(wellFormed(found)), found) + c.anchor(found)
 	}
-	return c.anchor(found) + c.d.Inline(found, found)
+	return c.anchor(found) + c.d.Inline(wellFormed(found), found)
+}
+
+// sloppyAttribute matches an attribute whose value may lack its closing quote.
+var sloppyAttribute = regexp.MustCompile(`([\w:-]+)(?:\s*=\s*(?:"([^"]*)"?|'([^']*)'?|(\S*)))?`)
+
+// wellFormed writes a tag anew. MediaWiki ends it at the first ">", where HTML would go on to the next quote.
+func wellFormed(tag string) string {
+	afterName := strings.IndexAny(tag, " \t\n")
+	if afterName < 0 {
+		return tag
+	}
+	var b strings.Builder
+	b.WriteString(tag[:afterName])
+	for _, found := range sloppyAttribute.FindAllStringSubmatch(strings.TrimRight(tag[afterName:], "/>"), -1) {
+		value := strings.ReplaceAll(found[2]+found[3]+found[4], `"`, "&quot;")
+		b.WriteString(" " + found[1] + `="` + value + `"`)
+	}
+	if strings.HasSuffix(tag, "/>") {
+		b.WriteString("/")
+	}
+	return b.String() + ">"
 }

@@ -46,7 +46,7 @@ type braceParser struct {
 
 const (
 	// literalTags are those whose content is not wikitext.
-	literalTags = `nowiki|pre|source|syntaxhighlight|math|chem|ce|includeonly`
+	literalTags = `nowiki|pre|source|syntaxhighlight|math|chem|ce|includeonly|` + unknownTag
 	// wikitextTags are those whose content is read by itself, so its bars separate no arguments.
 	wikitextTags = `gallery|ref|references|poem`
 )

@@ -56,7 +56,7 @@ func (c *conversion) plainCode(code, lineBreak string) string {
 		case !closed[name]:
 			return written
 		case meaningful[name]:
-			return c.anchor(written) + c.d.Inline(written, written)
+			return c.anchor(written) + c.d.Inline(wellFormed(written), written)
 		}
 		return c.anchor(written)
 	})

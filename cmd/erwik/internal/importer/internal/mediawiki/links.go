@@ -16,7 +16,7 @@ import (
 var externalTarget = regexp.MustCompile(`(?i)^\s*(?:[a-z]+://|mailto:)`)
 
 // bracketedURL matches an external link, with its address and its label as groups.
-var bracketedURL = regexp.MustCompile(`(?i)\[((?:(?:https?|ftps?|sftp|ssh|git|svn|ircs?|news)://|mailto:|tel:)[^\s\[\]<>"]+)([^\]\n]*)\]`)
+var bracketedURL = regexp.MustCompile(`(?i)\[((?:(?:https?|ftps?|sftp|ssh|git|svn|ircs?|news)://|//|mailto:|tel:)[^\s\[\]<>"]+)([^\]\n]*)\]`)
 
 // bareURL matches an address in prose, which ends at a token or at the marks of a format.
 const bareURL = `\b(?:[a-z]+://|mailto:)(?:'?[^\s\pZ\pC\[\]<>"'])+`
@@ -49,6 +49,9 @@ func (c *conversion) label(text string) string {
 func (c *conversion) externalLink(source string) string {
 	found := bracketedURL.FindStringSubmatch(source)
 	address := draft.Unescape(c.d.Plain(found[1]))
+	if strings.HasPrefix(address, "//") {
+		address = "https:" + address
+	}
 	label := cmp.Or(c.label(found[2]), html.EscapeString(address))
 	return c.d.Inline(draft.Link(address, label), source)
 }

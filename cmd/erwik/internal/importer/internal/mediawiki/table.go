@@ -112,8 +112,8 @@ func (c *conversion) tableHTML(t *tableParts) string {
 	for i, row := range t.rows {
 		rowStyle := ""
 		for _, in := range row {
-			rowStyle += draft.Style(in.ofRow)
-			out := &draft.Cell{HTML: c.cellHTML(in), Header: in.header, Style: rowStyle + draft.Style(in.attributes)}
+			rowStyle += draft.Style(in.ofRow) + background(in.ofRow)
+			out := &draft.Cell{HTML: c.cellHTML(in), Header: in.header, Style: background(in.attributes) + rowStyle + draft.Style(in.attributes)}
 			out.Columns, _ = strconv.Atoi(valueOf(in.attributes, "colspan")) // 0 without one
 			out.Rows, _ = strconv.Atoi(valueOf(in.attributes, "rowspan"))
 			rows[i] = append(rows[i], out)
@@ -136,4 +136,14 @@ func styled(attributes, blocks string) string {
 		return `<div style="` + css + `">` + blocks + "</div>"
 	}
 	return blocks
+}
+
+var backgroundColor = regexp.MustCompile(`(?i)\b(?:bgcolor\s*=\s*["']?|background(?:-color)?\s*:)\s*(#?\w+(?:\([\d\s,.]*\))?)`)
+
+// background returns CSS for the color that attributes give a cell, so that its loss is counted.
+func background(attributes string) string {
+	if found := backgroundColor.FindStringSubmatch(attributes); found != nil {
+		return "background:" + found[1] + ";"
+	}
+	return ""
 }

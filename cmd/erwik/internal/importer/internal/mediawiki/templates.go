@@ -3,6 +3,7 @@ package mediawiki
 import (
 	"cmp"
 	"html"
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
@@ -26,15 +27,14 @@ const (
 
 // template is a page as others include it.
 type template struct {
-	nodes    []node
-	computes bool // it calls parser functions, which erwik does not run
-	whole    bool // it shows others what it shows itself
+	nodes []node
+	whole bool // it shows others what it shows itself
 }
 
 var (
-	// parserFunction matches the call of one. Those of MediaWiki's core have no number sign.
-	parserFunction = regexp.MustCompile(`(?i)(?:\{\{|\}\}\}|subst:)\s*(?:#\pL+|[lu]c(?:first)?|(?:url|anchor)encode|` +
-		`(?:full|local|canonical)urle?|filepath|nse?|int|formatnum|pad(?:left|right)|plural|grammar|gender):`)
+	// moduleCall matches the call of a module of Lua, and bareModuleCall a text that says nothing else.
+	moduleCall      = regexp.MustCompile(`(?i)` + callStart + `#invoke:`)
+	bareModuleCall  = regexp.MustCompile(`^\s*` + moduleCall.String() + `[^\x{FDE0}-\x{FDE3}]*` + callBar + `[^\x{FDE0}-\x{FDE3}]*` + callEnd + `\s*$`)
 	inclusionMarkup = regexp.MustCompile(`(?i)<(?:noinclude|includeonly|onlyinclude)>|\{\{\{`)
 	modifier        = regexp.MustCompile(`(?i)^\s*(?:(?:safe)?subst:|msg:|raw:)?\s*`)
 	blockStart      = regexp.MustCompile(`^(?:\{\||[:;#*])`)
@@ -50,8 +50,8 @@ func (s *Site) template(p *oldwiki.Page) (template, error) {
 	if err != nil {
 		return template{}, err
 	}
-	text, _ := withoutHidden(withoutCallMarks.Replace(source), true)
-	t := template{nodes: parseBraces(text), computes: parserFunction.MatchString(text), whole: !inclusionMarkup.MatchString(source)}
+	text, _ := withoutHidden(markUnknown(withoutCallMarks.Replace(source)), true)
+	t := template{nodes: parseBraces(text), whole: !inclusionMarkup.MatchString(source)}
 	s.templates.Put(p, t, len(text)+nodeCost)
 	return t, nil
 }
@@ -74,12 +74,13 @@ type arguments map[string]*argument
 
 type argument struct {
 	value string
+	place int // in the call
 	used  bool
 }
 
 // expand returns a text without comments and with its templates, and counts what it leaves out.
 func (s *Site) expand(page title, text string) (_ string, changes map[string]int, err error) {
-	text, comments := withoutHidden(withoutCallMarks.Replace(text), false)
+	text, comments := withoutHidden(markUnknown(withoutCallMarks.Replace(text)), false)
 	nodes := []node{{text: text}}
 	if strings.Contains(text, "{{") {
 		nodes = parseBraces(text)
@@ -146,6 +147,12 @@ func (e *expansion) call(n node, args arguments, canEmbed bool) string {
 	if value, known := e.variable(name); known {
 		return value
 	}
+	if value, known := e.function(name, n.parts[1:], args); known {
+		return value
+	}
+	if strings.HasPrefix(name, "#") && templateName.MatchString(name) {
+		return e.keep(name, n.parts[1:], args, true)
+	}
 	p := e.pages[e.called(name)]
 	if p == nil || p.Language != "" {
 		return e.keep(written, n.parts[1:], args, templateName.MatchString(name))
@@ -156,10 +163,10 @@ func (e *expansion) call(n node, args arguments, canEmbed bool) string {
 	switch {
 	case isPage && canEmbed && t.whole && len(n.parts) == 1:
 		return callStart + callEmbeds + url.QueryEscape(p.Name) + callEnd
-	case t.computes && !isPage, e.shallow, len(e.callers) >= maxCallDepth, slices.Contains(e.callers, p):
+	case e.shallow, len(e.callers) >= maxCallDepth, slices.Contains(e.callers, p):
 		return e.keep(written, n.parts[1:], args, true)
 	}
-	return e.apply(p, t, e.bind(n.parts[1:], args))
+	return e.apply(name, p, t, e.bind(n.parts[1:], args))
 }
 
 // called returns the page that the name in a call means.
@@ -178,28 +185,49 @@ func (e *expansion) called(name string) title {
 func (e *expansion) bind(parts []part, outer arguments) arguments {
 	args := arguments{}
 	number := 0
-	for _, p := range parts {
+	for i, p := range parts {
 		value := e.text(p.value, outer)
 		if p.named {
-			args[strings.TrimSpace(e.text(p.key, outer))] = &argument{value: strings.TrimSpace(value)}
+			args[strings.TrimSpace(e.text(p.key, outer))] = &argument{value: strings.TrimSpace(value), place: i}
 			continue
 		}
 		number++
-		args[strconv.Itoa(number)] = &argument{value: value}
+		args[strconv.Itoa(number)] = &argument{value: value, place: i}
 	}
 	return args
 }
 
-func (e *expansion) apply(p *oldwiki.Page, t template, args arguments) string {
+func (e *expansion) apply(name string, p *oldwiki.Page, t template, args arguments) string {
 	e.callers = append(e.callers, p)
 	text := e.text(t.nodes, args)
 	e.callers = e.callers[:len(e.callers)-1]
+	if isUnknown(text) && moduleCall.MatchString(text) {
+		return withUnused(text, name, args)
+	}
 	for _, a := range args {
 		if len(e.callers) == 0 && !a.used && strings.TrimSpace(a.value) != "" {
 			e.changes[lostArguments]++
 		}
 	}
 	return text
+}
+
+// withUnused adds the arguments that a template has not used to its text, since a module in it may show them.
+func withUnused(text, name string, args arguments) string {
+	var unused strings.Builder
+	for _, key := range slices.SortedFunc(maps.Keys(args), func(a, b string) int { return args[a].place - args[b].place }) {
+		if a := args[key]; !a.used && strings.TrimSpace(a.value) != "" {
+			unused.WriteString(callBar + key + callEquals + a.value)
+		}
+	}
+	call := callStart + name + unused.String() + callEnd
+	switch {
+	case bareModuleCall.MatchString(text):
+		return call
+	case unused.Len() == 0:
+		return text
+	}
+	return text + " " + call
 }
 
 // keep returns a call with expanded arguments. If it is no call, its braces belong to code, and stay.

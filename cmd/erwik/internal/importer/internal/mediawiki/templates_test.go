@@ -30,7 +30,7 @@ func TestTemplates(t *testing.T) {
 		"Template:Row", "{{!}}-\n{{!}} {{{1}}} {{!}}{{!}} {{PAGENAME}}",
 		"Template:List", "* a<includeonly>[[Category:Lists]]</includeonly>",
 		"Template:Loop", "a {{Loop}}",
-		"Template:If", "{{#if:{{{1|}}}|a|b}}",
+		"Template:Lua", "{{#invoke:Box|main}}",
 		"Rules", "Wear a vest.",
 		"Part", "a<noinclude>b</noinclude>",
 	}
@@ -44,7 +44,7 @@ func TestTemplates(t *testing.T) {
 		{"{{Call|Note|a}} {{Call|Note}}", "**Note:** a **Note:** none"},
 		{"b {{List}}", "---\ntags: [\"Lists\"]\n---\n\nb\n\n- a"},
 		{"{{Loop}}", `a \[Loop]`},
-		{"{{If|[[Rules]]|empty=|list=\n* a\n* b}}", "> [!note]+ If\n>\n> [[Rules]]\n>\n> **list:**\n>\n> - a\n> - b"},
+		{"{{Lua|[[Rules]]|empty=|list=\n* a\n* b}}", "> [!note]+ Lua\n>\n> [[Rules]]\n>\n> **list:**\n>\n> - a\n> - b"},
 		{"{{:Rules}}", "![[/Rules]]"},
 		{"{{:Part}} {{:Rules}}", "a Wear a vest."},
 		{"{|\n| a\n|\n{{:Rules}}\n|}", "| a | Wear a vest. |\n|---|---|"},

@@ -1,6 +1,7 @@
 package mediawiki
 
 import (
+	"strconv"
 	"strings"
 )
 
@@ -26,6 +27,12 @@ func (e *expansion) variable(name string) (value string, known bool) {
 		return e.name, true
 	case "NAMESPACE":
 		return e.folders[e.page.namespace], true
+	case "NAMESPACENUMBER":
+		return strconv.Itoa(e.page.namespace), true
+	case "TALKSPACE": // it has the odd number after that of its subject
+		return e.folders[e.page.namespace|1], true
+	case "SUBJECTSPACE":
+		return e.folders[e.page.namespace&^1], true
 	case "PAGENAME":
 		return text, true
 	case "FULLPAGENAME":

@@ -74,6 +74,8 @@ func visibleTags(text string, notes map[tag]bool) string {
 			s.Write(oldwiki.WithoutSigns(draft.Unescape(t.content)))
 		case "pre":
 			s.Write(" " + oldwiki.WithoutSigns(draft.Unescape(nowikiTag.ReplaceAllString(t.content, ""))) + " ")
+		case unknownTag:
+			s.Write(" " + oldwiki.WithoutSigns(draft.Unescape(t.content)) + " ")
 		case "source", "syntaxhighlight":
 			s.Write(" " + oldwiki.WithoutSigns(t.content) + " ")
 		case "math", "chem", "ce":

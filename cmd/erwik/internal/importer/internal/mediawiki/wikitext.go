@@ -126,6 +126,8 @@ func (c *conversion) tag(name, start, content string) string {
 			return d.Code(content)
 		}
 		return d.CodeBlock(valueOf(start, "lang"), content)
+	case unknownTag:
+		return c.unknown(valueOf(start, "name"), content)
 	case "math":
 		return c.formula(content, valueOf(start, "display") == "block" || strings.Contains(content, `\begin{align`))
 	case "chem", "ce":
