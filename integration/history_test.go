@@ -56,7 +56,7 @@ func madeUpHistory(commits int) string {
 	rng := rand.New(rand.NewPCG(8, 8))
 	file := func() string {
 		n := rng.IntN(300)
-		return []string{fmt.Sprintf("d%d/p%d.md", n%7, n), fmt.Sprintf("p%d.md", n), fmt.Sprintf(".d/ö %d.md", n)}[n%3]
+		return []string{fmt.Sprintf("d%d/p%d.md", n%7, n), fmt.Sprintf("p%d.md", n), fmt.Sprintf("dot/.ö %d.md", n)}[n%3]
 	}
 	for i := 1; i <= commits; i++ {
 		fmt.Fprintf(&b, "commit refs/heads/main\nmark :%d\nauthor Ann %d <ann@example.org> %d +0130\ncommitter Bob <bob@example.org> %d +0000\ndata 10\nsummary %02d\n",
@@ -231,7 +231,7 @@ func TestImportHistory(t *testing.T) {
 		t.Fatalf("export: %v: %s", err, text)
 	}
 	realGit(t, "", "", "clone", "-q", "-b", "main", repository, tree)
-	if out, err := exec.Command("diff", "-r", "-x", ".git", "-x", ".d", "-x", "%2Ed", "-x", "..md", "-x", "%2E.md", "-x", ".erwik.export", tree, exported).CombinedOutput(); err != nil {
+	if out, err := exec.Command("diff", "-r", "-x", ".git", "-x", ".ö*", "-x", "%2Eö*", "-x", "..md", "-x", "%2E.md", "-x", ".erwik.export", tree, exported).CombinedOutput(); err != nil {
 		t.Errorf("the exported folder differs: %v: %s", err, out)
 	}
 }

@@ -33,8 +33,9 @@ of any of these, a single page, a git repository or a git bundle.
 
 Markdown files (.md, .mdx) and web pages (.html) become pages, and all other files become
 attachments. Links between them work as before. Temporary files are skipped, and so are
-hidden files, except pictures and documents that a page uses. Those also come from the
-static folder of a site. Backups, keys and secret files of a node are refused.
+hidden folders and hidden attachments, except pictures and documents that a page uses.
+Those also come from the static folder of a site. Backups, keys and secret files of a
+node are refused.
 
 From a repository or a bundle, the whole history of the pages is imported. It keeps
 authors, times, messages, merges, renames and deletions. Attachments come from the

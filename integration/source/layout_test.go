@@ -132,7 +132,7 @@ var importers = map[string][]string{
 	"golang.org/x/oauth2":                {"internal/team/access"},
 	"golang.org/x/term":                  {"cmd/erwik"},
 	"golang.org/x/tools":                 {"integration/internal/typecheck"},
-	"go.yaml.in/yaml":                    {"integration", "wiki"}, // alert rules; front matter
+	"go.yaml.in/yaml":                    {"cmd", "integration", "wiki"}, // mkdocs.yml; alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki", "integration/network"},
 	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime", "internal/lib/filesys"},
 	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki", "internal/team/access"}, // property tests

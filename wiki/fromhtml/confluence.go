@@ -1,8 +1,10 @@
 package fromhtml
 
 import (
+	"path"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/net/html"
@@ -80,4 +82,25 @@ func addComments(root, content *html.Node) {
 
 func contains(outer, n *html.Node) bool {
 	return n == outer || slices.Contains(slices.Collect(n.Ancestors()), outer)
+}
+
+// linkAttachments makes the links of the attachments macro lead to the exported files, which a section lists.
+// The macro itself links to the server.
+func linkAttachments(content, section *html.Node) {
+	exported := map[string]string{} // by the id of an attachment
+	for n := range section.Descendants() {
+		if address := attribute(n, "href"); address != "" {
+			id, _, _ := strings.Cut(path.Base(address), ".")
+			exported[id] = address
+		}
+	}
+	for row := range content.Descendants() {
+		address := exported[attribute(row, "data-attachment-id")]
+		if address == "" || !hasClass(row, "attachment-row") {
+			continue
+		}
+		if link := find(row, func(n *html.Node) bool { return hasClass(n, "filename") }); link != nil {
+			link.Attr = []html.Attribute{{Key: "href", Val: address}}
+		}
+	}
 }

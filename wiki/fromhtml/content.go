@@ -88,6 +88,9 @@ func Read(source []byte) (*Document, error) {
 	addComments(root, main)
 	d.drop(layoutWords, visibleWords(root, main))
 	attached := attachments(root)
+	if attached != nil {
+		linkAttachments(main, attached)
+	}
 	d.addresses(root, &d.Layout, main)
 	var visible strings.Builder
 	writeVisible(&visible, main)

@@ -63,3 +63,15 @@ func TestColorsOfCellsAreCounted(t *testing.T) {
 		}
 	}
 }
+
+func TestAttachmentsMacro(t *testing.T) {
+	d, err := fromhtml.Read([]byte(`<div class=wiki-content><table><tr class=attachment-row data-attachment-id=m>` +
+		`<td><a class=filename href="/download/Map.pdf">Map</a></table></div>` +
+		`<div class=pageSection><h2 id=attachments>Attachments</h2><a href=m.pdf>Map.pdf</a></div>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := d.Markdown(names); got != "[Map](/m.pdf)\n" {
+		t.Errorf("got %q, %v", got, err)
+	}
+}

@@ -56,18 +56,19 @@ func TestOddNamesAndSkips(t *testing.T) {
 		names = append(names, string(r.Name))
 	}
 	slices.Sort(names)
-	want := []string{"!", "%", "%2E", "%2Ex", "[[", "a b", "a/%2Ehidden/b", "bin", "bin", "deep/er/c", "jc.json", "latin", "~", "Ünï", "Über"}
+	want := []string{"!", "%", "%2E", "%2Ex", "[[", "a b", "bin", "bin", "deep/er/c", "jc.json", "latin", "~", "Ünï", "Über"}
 	slices.Sort(want)
 	if !slices.Equal(names, want) {
 		t.Errorf("got  %q\nwant %q", names, want)
 	}
+	others := map[string]string{"README": "text", "picture.png": "\x89PNG", "a/.hidden/b.md": "text of a/.hidden/b.md"}
 	for _, f := range p.Files() {
-		if content, err := p.Read(f); err != nil || f.Path != "README" && string(content) != "\x89PNG" {
+		if content, err := p.Read(f); err != nil || string(content) != others[f.Path] {
 			t.Errorf("file %s: %q (%v)", f.Path, content, err)
 		}
 	}
-	if len(p.Files()) != 2 {
-		t.Errorf("%d other files, want 2", len(p.Files()))
+	if len(p.Files()) != 3 {
+		t.Errorf("%d other files, want 3", len(p.Files()))
 	}
 	bin := find(all, "bin")
 	if string(bin[1].Text) != "text again" || !slices.Equal(bin[1].Parents, []string{bin[0].Source}) {
@@ -80,7 +81,7 @@ func TestOddNamesAndSkips(t *testing.T) {
 	if lost := p.Report().Lost; lost != 8 { // all except two files that were text later
 		t.Errorf("%d files of the tip are lost, want 8", lost)
 	}
-	wantCounts := map[string]string{skipOther: "2 2 2", skipName: "5 5 5", skipTwice: "2 2 2", skipLink: "1 1 1", skipModule: "1 1 1", skipText: "2 3 2", skipLarge: "1 1 1"}
+	wantCounts := map[string]string{skipOther: "3 3 3", skipName: "5 5 5", skipTwice: "2 2 2", skipLink: "1 1 1", skipModule: "1 1 1", skipText: "2 3 2", skipLarge: "1 1 1"}
 	if fmt.Sprint(counts) != fmt.Sprint(wantCounts) {
 		t.Errorf("left out %v\nwant     %v", counts, wantCounts)
 	}

@@ -62,7 +62,7 @@ func (f *files) get(path []byte) int32 {
 	}
 	n := int32(len(f.all))
 	x := file{path: string(path)}
-	if !page.IsPageFile(x.path) {
+	if !page.IsPageFile(x.path) || isInHiddenFolder(x.path) {
 		x.skip = skipOther
 	} else if name, err := page.NameOfFile(x.path); err != nil {
 		x.skip = skipName
@@ -75,6 +75,12 @@ func (f *files) get(path []byte) int32 {
 	f.all = append(f.all, x)
 	f.number[x.path] = n
 	return n
+}
+
+// isInHiddenFolder reports whether a file lies where programs keep their settings, old versions and deleted notes.
+func isInHiddenFolder(path string) bool {
+	dir := path[:strings.LastIndexByte(path, '/')+1]
+	return strings.Contains("/"+dir, "/.")
 }
 
 func (f *files) skip(n int32, reason string) {

@@ -38,7 +38,7 @@ type Plan struct {
 	others    []File
 }
 
-// File is a file of the newest commit that is no Markdown file.
+// File is a file of the newest commit that is no Markdown file, or lies in a hidden folder.
 type File struct {
 	Path string
 	blob plumbing.Hash

@@ -33,11 +33,11 @@ func (im *Import) arrange(ctx context.Context, node Node, r *Result) error {
 
 // orders returns the orders of the source, as far as a wiki can store them.
 func (im *Import) orders(r *Result) []api.FolderOrder {
-	arranged, ok := im.source.(source.Arranged)
+	ordered, ok := im.source.(source.Ordered)
 	if !ok {
 		return nil
 	}
-	orders := arranged.Order()
+	orders := ordered.Order()
 	var long []string
 	for i, o := range orders {
 		if len(o.Names) > api.MaxArranged {

@@ -42,8 +42,9 @@ func (im *Import) Warnings() []string {
 
 // Result is what an import did, or would do.
 type Result struct {
-	Done     int // pages, or revisions of a history
-	Pages    int // that were written
+	Done     int      // pages, or revisions of a history
+	Pages    int      // that were written
+	Written  []string // their names
 	Files    int
 	Skipped  int // unchanged, or deleted in the wiki
 	Failed   int
@@ -80,6 +81,7 @@ func (r *Result) add(e *entry) {
 	}
 	if e.Sum == "" && e.writes() {
 		r.Pages++
+		r.Written = append(r.Written, e.result.Path)
 	}
 	switch {
 	case e.streamed:

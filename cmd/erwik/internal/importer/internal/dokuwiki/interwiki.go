@@ -48,6 +48,8 @@ var (
 	confComment = regexp.MustCompile(`(^|[^&\\])#.*`)
 	prefixLine  = regexp.MustCompile(`^([\w.-]+)(?:[\s\x{A0}]+([^\x{FFFD}]+))?$`)
 	placeholder = regexp.MustCompile(`\{(?:URL|NAME|SCHEME|HOST|PORT|PATH|QUERY)\}`)
+	// anywhere makes what is escaped for a query fit a path, too.
+	anywhere = strings.NewReplacer("+", "%20", "%3A", ":")
 	// inAddress escapes what an address cannot hold.
 	inAddress = strings.NewReplacer(" ", "%20", "%", "%25", "[", "%5B", "]", "%5D", `\`, "%5C", "#", "%23")
 )
@@ -95,7 +97,7 @@ func fillAddress(pattern, name string) string {
 		parts = &url.URL{}
 	}
 	return strings.NewReplacer(
-		"{URL}", strings.ReplaceAll(url.QueryEscape(name), "+", "%20"), "{NAME}", inAddress.Replace(name),
+		"{URL}", anywhere.Replace(url.QueryEscape(name)), "{NAME}", inAddress.Replace(name),
 		"{SCHEME}", parts.Scheme, "{HOST}", parts.Hostname(), "{PORT}", parts.Port(), "{PATH}", parts.EscapedPath(), "{QUERY}", parts.RawQuery,
 	).Replace(pattern)
 }

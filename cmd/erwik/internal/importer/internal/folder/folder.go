@@ -5,6 +5,7 @@
 package folder
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -13,10 +14,12 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/docx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mkdocs"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/notion"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // Source is a tree of files, in which Markdown, web pages and an export of Notion may be mixed.
@@ -27,6 +30,7 @@ type Source struct {
 	source.Plain
 	site   *website.Site
 	notion *notion.Export
+	mkdocs mkdocs.Site
 }
 
 var _ source.Arranged = (*Source)(nil)
@@ -62,6 +66,9 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 	if inv.Empty() {
 		return nil, errors.New("the folder is empty")
 	}
+	if export.IsEmpty() {
+		f.mkdocs = mkdocs.Read(inv, files, f.pageOf)
+	}
 	f.AssignNames()
 	if f.site.IsExport() { // its Word documents are attachments of its pages
 		return f, nil
@@ -70,19 +77,27 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 	return f, docx.AddPages(ctx, inv, documents, word)
 }
 
+// pageOf returns the page of a Markdown file, or "".
+func (f *Source) pageOf(file string) string {
+	if !page.IsPageFile(file) {
+		return ""
+	}
+	return f.Inventory.NameOf(file)
+}
+
 // AssignNames names all files that have a choice. Call it again when the table of names has changed.
 func (f *Source) AssignNames() {
 	names := f.site.Names(f.notion.Has)
 	maps.Copy(names, f.notion.Names())
 	f.Inventory.Rename(names)
 	f.notion.Relink(names)
-	f.Inventory.StartPage = f.Inventory.NameOf(f.site.StartFile())
+	f.Inventory.StartPage = cmp.Or(f.mkdocs.StartPage, f.Inventory.NameOf(f.site.StartFile()))
 }
 
 // Order returns the order of the pages in their folders, where the source has one. Call it after they were read.
 func (f *Source) Order() []api.FolderOrder {
 	sequence := slices.Concat(f.site.Sequence(), f.notion.Sequence())
-	return append(f.Export.Order(), f.Inventory.OrderOf(sequence)...)
+	return slices.Concat(f.Export.Order(), f.mkdocs.Order(), f.Inventory.OrderOf(sequence))
 }
 
 // FlatName returns the name that a page of Confluence has without its ancestors.
@@ -112,7 +127,11 @@ func (f *Source) convert(ctx context.Context, p inventory.Item) (api.ImportItem,
 	case f.notion.Has(p.File):
 		return f.notion.ReadPage(ctx, p)
 	}
-	return f.Inventory.ReadPage(ctx, p)
+	item, err := f.Inventory.ReadPage(ctx, p)
+	if err == nil {
+		item.Text, err = f.mkdocs.Convert(ctx, p, item.Text)
+	}
+	return item, err
 }
 
 // Credit takes the author of an attachment from the manifest.

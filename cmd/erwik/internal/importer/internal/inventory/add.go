@@ -3,7 +3,9 @@ package inventory
 import (
 	"errors"
 	"io/fs"
+	"path"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -97,15 +99,21 @@ func (inv *Inventory) MayPublish(file string) bool {
 	return false
 }
 
+// serverFile matches the files at the top of a site that a node serves by itself. Their names are reserved.
+var serverFile = regexp.MustCompile(`^(robots\.txt|sitemap\.xml|favicon\.[^/]*)$`)
+
 // Enter lists a file that was admitted. A Markdown file becomes a page, and so does MDX if the source is a tree.
-// Any other file becomes an attachment; a hidden one only if a page uses it.
+// Any other file becomes an attachment; a hidden one only if a page uses it. Hidden folders have no pages.
 func (inv *Inventory) Enter(file string) {
+	dir, _ := path.Split(file)
 	bare := strings.TrimSuffix(file, filepath.Ext(file))
 	switch {
-	case page.IsPageFile(file):
+	case page.IsPageFile(file) && !IsHidden(dir):
 		inv.enterPage(file, bare, file)
 	case IsHidden(file):
 		inv.optional.addHidden(file)
+	case serverFile.MatchString(file):
+		inv.forServer.Add(file)
 	case inv.isMDXPage(file):
 		inv.MarkMoved(file)
 		inv.enterPage(file, bare, bare+".md")

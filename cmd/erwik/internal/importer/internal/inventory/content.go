@@ -8,6 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 	"unicode/utf8"
 
@@ -69,7 +72,7 @@ func (inv *Inventory) ReadMarkdown(ctx context.Context, p Item, find Finder) (st
 			return "", err
 		}
 	}
-	return inv.MapLinks(ctx, p, text, find)
+	return inv.MapLinks(ctx, p, inv.Translate(p.File, text), find)
 }
 
 func (inv *Inventory) fromMDX(p Item, text string) string {
@@ -97,6 +100,34 @@ func (inv *Inventory) ReadText(name string) (string, error) {
 		return "", err
 	}
 	return text, refuseSecret(name, secret.CheckText([]byte(text)))
+}
+
+// ReadBeside reads a text in the folder above the source, and returns the name that the source has there.
+// The error is [fs.ErrNotExist] if there is none, or if the source is no folder on this machine.
+func (inv *Inventory) ReadBeside(name string) (text, folder string, err error) {
+	if inv.tree == nil || inv.tree.Dir == "" || inv.tree.Only != "" {
+		return "", "", fs.ErrNotExist
+	}
+	above, folder := filepath.Split(secret.Resolve(inv.tree.Dir))
+	if info, err := os.Lstat(above + name); err != nil || !info.Mode().IsRegular() {
+		return "", "", fs.ErrNotExist
+	}
+	file, err := os.Open(above + name)
+	if err != nil {
+		return "", "", err
+	}
+	defer file.Close()
+	text, err = DecodeText(name, file)
+	return text, folder, err
+}
+
+// TitleOf returns the title that a Markdown text gives its page, or "".
+func (inv *Inventory) TitleOf(ctx context.Context, text string) (string, error) {
+	outline, err := inv.renderer.Outline(ctx, []byte(text))
+	if err != nil {
+		return "", err
+	}
+	return outline.Title, nil
 }
 
 // DecodeText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.

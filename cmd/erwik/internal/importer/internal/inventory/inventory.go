@@ -65,6 +65,7 @@ type Inventory struct {
 
 	temporary report.Group // copies that editors and systems make
 	links     report.Group // links and special files
+	forServer report.Group
 	excluded  report.Group
 }
 
@@ -81,6 +82,7 @@ func New(cfg Config) *Inventory {
 		targets: map[string]bool{}, byFile: map[string]string{}, linkNames: map[string]string{},
 		moved: map[string]bool{}, endings: map[string]bool{}, optional: newOptionalFiles(), embedded: map[string][]byte{},
 		temporary: report.Group{Reason: "temporary file"}, links: report.Group{Reason: "link or special file"},
+		forServer: report.Group{Reason: "file for a web server"},
 	}
 	inv.optional.looked = cfg.Alone
 	if cfg.Into != "" {
@@ -130,12 +132,13 @@ func (inv *Inventory) Items() []Item { return slices.Concat(inv.Pages, inv.Files
 
 // Empty reports whether the source has shown no file to import, to refuse or to exclude.
 func (inv *Inventory) Empty() bool {
-	return len(inv.Pages)+len(inv.Files)+len(inv.Report.Refused)+inv.excluded.Files == 0
+	hidesPages := slices.ContainsFunc(inv.optional.hidden, page.IsPageFile)
+	return !hidesPages && len(inv.Pages)+len(inv.Files)+len(inv.Report.Refused)+inv.excluded.Files == 0
 }
 
 // Skipped counts the files that are left out on purpose. Some groups may be empty.
 func (inv *Inventory) Skipped() []report.Group {
-	return []report.Group{inv.hiddenGroup(), inv.temporary, inv.links, inv.excluded}
+	return []report.Group{inv.hiddenGroup(), inv.temporary, inv.links, inv.forServer, inv.excluded}
 }
 
 // Outside counts the files from beside the source that pages use.

@@ -3,7 +3,6 @@ package inventory
 import (
 	"context"
 	"path"
-	"regexp"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -13,9 +12,6 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// sizedPicture matches how Azure DevOps gives a picture a size: ![words](/.attachments/a.png =500x).
-var sizedPicture = regexp.MustCompile(`(!\[[^\[\]\n]*)(\]\(\S*\.attachments/\S+) =(\d{1,4})x\d{0,4}\)`)
-
 // Finder returns the file, in NFC, that a source has under another spelling of a path, or "".
 type Finder func(path string) (file string)
 
@@ -23,9 +19,6 @@ type Finder func(path string) (file string)
 // paths, and into the import's folder. Until the list of files is final, it also counts the pictures that the source
 // lacks. find may be nil.
 func (inv *Inventory) MapLinks(ctx context.Context, p Item, text string, find Finder) (string, error) {
-	if strings.Contains(text, ".attachments/") {
-		text = mdtext.MapProse(text, func(line string) string { return sizedPicture.ReplaceAllString(line, "$1|$3$2)") })
-	}
 	namesStay := len(inv.moved) == 0 && inv.Prefix == ""
 	if !mdtext.HasLinks(text) || namesStay && (inv.optional.closed || !mayLinkToOptional.MatchString(text)) {
 		return text, nil

@@ -60,7 +60,7 @@ func newOptionalFiles() optionalFiles {
 
 func (r *optionalFiles) addHidden(file string) {
 	r.hidden = append(r.hidden, file)
-	if !mdtext.IsMedia(file) && !uploads.MatchString(file) || discarded.MatchString(file) {
+	if !mdtext.IsMedia(file) && !uploads.MatchString(file) || discarded.MatchString(file) || page.IsPageFile(file) {
 		return
 	}
 	key := norm.NFC.String(file)

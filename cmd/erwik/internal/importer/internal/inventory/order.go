@@ -10,11 +10,15 @@ import (
 
 // OrderOf returns the orders that put the pages of some files into that sequence, each within its folder. Only the
 // first mention of a file counts.
-func (inv *Inventory) OrderOf(files []string) (orders []api.FolderOrder) {
+func (inv *Inventory) OrderOf(files []string) []api.FolderOrder {
+	return OrderOfNames(api.Map(files, inv.NameOf))
+}
+
+// OrderOfNames is OrderOf for the names of pages and folders in the wiki.
+func OrderOfNames(names []string) (orders []api.FolderOrder) {
 	index := map[string]int{} // in orders, by folder
 	seen := map[string]bool{"": true}
-	for _, file := range files {
-		name := inv.NameOf(file)
+	for _, name := range names {
 		if seen[name] {
 			continue
 		}

@@ -29,7 +29,7 @@ func RewriteLinks(ctx context.Context, renderer *markdown.Renderer, text string,
 		before, written := text[:r.Start], text[r.Start:r.End]
 		target := replace(r, written)
 		if target != written && r.Wiki && strings.HasPrefix(text[r.End:], "]]") && !strings.HasSuffix(before, "![[") {
-			target += labelBar(text, r.Start) + written
+			target += LabelBar(text, r.Start) + written
 		}
 		b.WriteString(before[at:] + target)
 		at = r.End
@@ -37,8 +37,8 @@ func RewriteLinks(ctx context.Context, renderer *markdown.Renderer, text string,
 	return b.String() + text[at:], nil
 }
 
-// labelBar returns the separator of a wikilink's label, which is escaped on what may be a table row.
-func labelBar(text string, at int) string {
+// LabelBar returns the separator of a wikilink's label, which is escaped on what may be a table row.
+func LabelBar(text string, at int) string {
 	line, _, _ := strings.Cut(text[strings.LastIndexByte(text[:at], '\n')+1:], "\n")
 	if strings.HasPrefix(line, "|") || strings.Contains(line, " | ") {
 		return `\|`

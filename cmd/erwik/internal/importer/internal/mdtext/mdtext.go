@@ -51,6 +51,48 @@ func MapProse(text string, change func(line string) string) string {
 	return b.String()
 }
 
+// MapPassages is like MapProse, but changes all lines between two blocks of code at once.
+func MapPassages(text string, change func(prose string) string) string {
+	var b, prose strings.Builder
+	var code Fence
+	for line := range strings.Lines(text) {
+		if !code.Holds(line) {
+			prose.WriteString(line)
+			continue
+		}
+		b.WriteString(change(prose.String()) + line)
+		prose.Reset()
+	}
+	return b.String() + change(prose.String())
+}
+
+var codeSpan = regexp.MustCompile("``+.*?``+|`[^`]*`")
+
+// MapOutsideCode changes the parts of a line that are not code.
+func MapOutsideCode(line string, change func(words string) string) string {
+	var b strings.Builder
+	at := 0
+	for _, code := range codeSpan.FindAllStringIndex(line, -1) {
+		b.WriteString(change(line[at:code[0]]) + line[code[0]:code[1]])
+		at = code[1]
+	}
+	return b.String() + change(line[at:])
+}
+
+// RenameLanguage changes the name of a language in the lines that begin blocks of code.
+func RenameLanguage(text, from, to string) string {
+	var b strings.Builder
+	var code Fence
+	for line := range strings.Lines(text) {
+		wasProse := code == ""
+		if code.Holds(line) && wasProse && strings.HasSuffix(strings.TrimSpace(line), string(code)+from) {
+			line = strings.Replace(line, from, to, 1)
+		}
+		b.WriteString(line)
+	}
+	return b.String()
+}
+
 // markupSigns matches what Markdown would not show as it is.
 var markupSigns = regexp.MustCompile("[\\\\`*\\[\\]<|$~{]|\\b_|_\\b|==|%%|&#?\\w+;|(^|\\s)#")
 

@@ -122,12 +122,22 @@ func (c *conversion) tagOrLink(found string) string {
 	case found[0] != '<':
 		return c.bareLink(found)
 	case blockTag.MatchString(found):
-		if strings.Contains(strings.ToLower(found), "blockquote") {
-			c.inQuote = found[1] != '/'
-		}
+		c.noteOpen(strings.ToLower(found))
 		return c.d.Block(substitutes.Replace(wellFormed(found)), found) + c.anchor(found)
 	}
 	return c.anchor(found) + c.d.Inline(wellFormed(found), found)
+}
+
+// noteOpen follows the elements within which a leading space means something else.
+func (c *conversion) noteOpen(tag string) {
+	switch {
+	case strings.Contains(tag, "blockquote"):
+		c.inQuote = tag[1] != '/'
+	case strings.HasPrefix(tag, "<table"):
+		c.htmlTables++
+	case strings.HasPrefix(tag, "</table"):
+		c.htmlTables = max(0, c.htmlTables-1)
+	}
 }
 
 // sloppyAttribute matches an attribute whose value may lack its closing quote.

@@ -68,14 +68,21 @@ func (c *conversion) isPreformatted(line string) bool {
 	if c.inQuote || !strings.HasPrefix(line, " ") || strings.TrimSpace(line) == "" {
 		return false
 	}
-	return !blockTag.MatchString(line) && !c.d.HasBlock(line)
+	return !c.holdsBlock(line)
+}
+
+var tableTag = regexp.MustCompile(`(?i)</?(?:table|t[dhr])[\s>]`)
+
+// holdsBlock reports whether a line is indented only for the eye, as templates do with their tables.
+func (c *conversion) holdsBlock(line string) bool {
+	return blockTag.MatchString(line) || c.d.HasBlock(line) || c.htmlTables > 0 && tableTag.MatchString(line)
 }
 
 // preformatted returns the token of the code at the beginning of lines, and how many it takes.
 func (c *conversion) preformatted(lines []string) (token string, n int) {
 	var code strings.Builder
 	for _, line := range lines {
-		if !strings.HasPrefix(line, " ") || opensTable(line) || blockTag.MatchString(line) || c.d.HasBlock(line) {
+		if !strings.HasPrefix(line, " ") || opensTable(line) || c.holdsBlock(line) {
 			break
 		}
 		code.WriteString(line[1:] + "\n")

@@ -34,6 +34,7 @@ func TestUnknownAndSloppyTags(t *testing.T) {
 		{"<pre>\n<x>\na\n</x>\n</pre>", "```\n<x>\na\n</x>\n```", ""},
 		{"<span style=\"color:red>a</span>\n\n<div class='x>b</div>\n\nc", "a\n\nb\n\nc", ""},
 		{"<span style=\"text-decoration:line-through>a</span> b", "~~a~~ b", ""},
+		{"<table><tr><td>\n  a</td>\n<td>b</td></tr></table>", "| a | b |\n|---|---|", ""},
 		{"[//example.org/a b]", "[b](https://example.org/a)", ""},
 		{"{|\n|- bgcolor=red\n| a\n| style=\"background:#fff\" | b\n|}", "| a | b |\n|---|---|", "1 colors of cells"},
 	} {

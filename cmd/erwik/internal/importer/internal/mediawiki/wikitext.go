@@ -26,13 +26,14 @@ const (
 // conversion is that of one revision. Like MediaWiki, it reads templates first, then tags, links, and lines.
 type conversion struct {
 	*Site
-	d       *draft.Draft
-	page    title
-	notes   map[string]*note // by name
-	depth   int
-	tables  int // that are open
-	inLink  bool
-	inQuote bool // a leading space begins no code there
+	d          *draft.Draft
+	page       title
+	notes      map[string]*note // by name
+	depth      int
+	tables     int // that are open
+	htmlTables int // likewise, of those in HTML
+	inLink     bool
+	inQuote    bool // a leading space begins no code there
 }
 
 // Convert implements [oldwiki.Markup].

@@ -13,10 +13,12 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mkdocs"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // Read enters the pages of a repository or bundle with their history, and its other files as of the
@@ -35,7 +37,10 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 	g.summary = g.plan.Report()
 	inv.History.Revisions, inv.History.Lost = g.summary.Revisions, g.summary.Lost
 	g.addFiles()
-	return g, g.addPages(ctx)
+	if err := g.addPages(ctx); err != nil {
+		return nil, err
+	}
+	return g, g.readMenu(ctx)
 }
 
 // reader enters one branch into an inventory.
@@ -44,6 +49,7 @@ type reader struct {
 	summary  gitsource.Report
 	plan     *gitsource.Plan
 	files    map[string]gitsource.File // that are no pages, by path
+	mkdocs   mkdocs.Site
 	excluded func(file string) bool
 }
 
@@ -91,6 +97,32 @@ func (g *reader) addPages(ctx context.Context) error {
 	return g.plan.Ends(g.converting(ctx, g.Inventory.History.TipCollector()))
 }
 
+// readMenu takes the order and the start page of a site of MkDocs. Today's labels are not written into old revisions.
+func (g *reader) readMenu(ctx context.Context) error {
+	inv := g.Inventory
+	current := map[string]bool{}
+	for _, tip := range inv.History.Tips {
+		current[tip.Path] = !tip.Deleted
+	}
+	g.mkdocs = mkdocs.Read(inv, slices.Collect(maps.Keys(g.files)), func(file string) string {
+		name, err := page.NameOfFile(file)
+		if err != nil || !current[inv.Place(string(name))] {
+			return ""
+		}
+		return inv.Place(string(name))
+	})
+	inv.StartPage = g.mkdocs.StartPage
+	for _, tip := range inv.History.Tips {
+		if err := g.mkdocs.CountLabel(ctx, inventory.Item{Name: tip.Path, File: tip.Path}, tip.Text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Order implements [source.Ordered].
+func (g *reader) Order() []api.FolderOrder { return g.mkdocs.Order() }
+
 // converting returns a function that passes revisions to visit, with the names and links that they have in the wiki.
 func (g *reader) converting(ctx context.Context, visit func(api.ImportRevision) error) func(gitsource.Revision) error {
 	return func(r gitsource.Revision) error {
@@ -98,7 +130,7 @@ func (g *reader) converting(ctx context.Context, visit func(api.ImportRevision) 
 			return nil
 		}
 		file := inventory.Item{Name: g.Inventory.Place(string(r.Name)), File: r.Name.Path()}
-		text, err := g.Inventory.MapLinks(ctx, file, g.revisionText(r), nil)
+		text, err := g.Inventory.MapLinks(ctx, file, g.Inventory.Translate(file.File, g.revisionText(r)), nil)
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -19,7 +20,10 @@ func TestMain(m *testing.M) {
 }
 
 func TestPagesHaveTheirHistory(t *testing.T) {
-	dir := inventorytest.Write(t, map[string]string{"A.md": "[[B]]\n", "B.md": "one\n", "c.txt": "file"})
+	dir := inventorytest.Write(t, map[string]string{
+		"A.md": "[[B]]\n", "B.md": "one\n", "c.txt": "file", ".recycle/Pay.md": "deleted",
+		".config/mkdocs.yml": "docs_dir: ..\nnav: [B.md, A.md]",
+	})
 	git := func(args ...string) {
 		t.Helper()
 		args = append([]string{"-C", dir, "-c", "user.name=Ann", "-c", "user.email=ann@example.org"}, args...)
@@ -36,12 +40,17 @@ func TestPagesHaveTheirHistory(t *testing.T) {
 	git("commit", "-a", "-m", "second")
 
 	inv := inventorytest.New(t, dir, "Old")
-	if _, err := Read(t.Context(), inv, source.Input{Options: source.Options{Progress: func(string, int, int) {}}}); err != nil {
+	read, err := Read(t.Context(), inv, source.Input{Options: source.Options{Progress: func(string, int, int) {}}})
+	if err != nil {
 		t.Fatal(err)
+	}
+	order := fmt.Sprint(read.(source.Ordered).Order())
+	if hidden := inv.Skipped()[0]; hidden.Files != 2 || order != "[{Old [B A]}]" {
+		t.Errorf("skipped %v, and ordered %s", hidden, order)
 	}
 	inventorytest.Want(t, inv, inv.ReadPage, map[string]string{"Old/c.txt": ""})
 	texts := map[string]string{}
-	err := inv.History.Each(func(r api.ImportRevision) error {
+	err = inv.History.Each(func(r api.ImportRevision) error {
 		texts[r.Path] += r.Text
 		return nil
 	})

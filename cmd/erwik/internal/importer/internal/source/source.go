@@ -37,12 +37,17 @@ type Source interface {
 	Close() error
 }
 
+// Ordered is a [Source] that knows the order of its pages in their folders.
+type Ordered interface {
+	Order() []api.FolderOrder
+}
+
 // Arranged is a [Source] that chooses the names and the order of its pages. Package folder documents the methods.
 type Arranged interface {
 	AssignNames()
 	FlatName(file string) (name string, nested bool)
 	Flatten()
-	Order() []api.FolderOrder
+	Ordered
 }
 
 // Resumable is a [Source] that converts only the revisions that the wiki lacks. Package engine documents the methods.

@@ -1,0 +1,108 @@
+package mkdocs
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+const (
+	// maxEntries bounds the nodes of a menu that are read, since aliases can repeat them.
+	maxEntries = 100_000
+	// maxDepth is how deeply they may be nested. An alias can lead to itself.
+	maxDepth = 50
+)
+
+// config is what an import takes from mkdocs.yml.
+type config struct {
+	docsDir        string
+	nav            []entry // in the order of the menu
+	inheritsNav    bool
+	hasDefinitions bool // the extension def_list is on
+
+	visited int
+}
+
+// entry is a page or a link of the menu. A section without a page of its own has no target.
+type entry struct{ label, target string }
+
+// parse reads nodes, not values, so tags such as !!python/name need no meaning.
+func parse(source string) (*config, error) {
+	var document yaml.Node
+	if err := yaml.Unmarshal([]byte(source), &document); err != nil {
+		return nil, err
+	}
+	if len(document.Content) == 0 || document.Content[0].Kind != yaml.MappingNode {
+		return nil, errors.New("it has no settings")
+	}
+	settings := map[string]*yaml.Node{}
+	for pairs := document.Content[0].Content; len(pairs) > 1; pairs = pairs[2:] {
+		settings[pairs[0].Value] = pairs[1]
+	}
+	c := &config{docsDir: cmp.Or(slashed(valueOf(settings["docs_dir"])), "docs"), hasDefinitions: strings.Contains(source, "def_list")}
+	nav := cmp.Or(settings["nav"], settings["pages"]) // its name before MkDocs 1.0
+	if nav == nil {
+		c.inheritsNav = settings["INHERIT"] != nil
+		return c, nil
+	}
+	return c, c.readNav(nav, "", 0)
+}
+
+// valueOf returns the text of a setting, or "". For !ENV, that is the default: the import reads no variables.
+func valueOf(n *yaml.Node) string {
+	if n == nil {
+		return ""
+	}
+	switch n = cmp.Or(n.Alias, n); {
+	case n.Tag == "!ENV" && len(n.Content) > 1:
+		return n.Content[len(n.Content)-1].Value
+	case n.Tag == "!ENV", n.Tag == "!!null":
+		return ""
+	}
+	return n.Value
+}
+
+func slashed(file string) string { return strings.ReplaceAll(strings.TrimSpace(file), `\`, "/") }
+
+func (c *config) readNav(n *yaml.Node, label string, depth int) error {
+	c.visited++
+	if c.visited > maxEntries || depth > maxDepth {
+		return fmt.Errorf("its nav has more than %d entries or %d levels", maxEntries, maxDepth)
+	}
+	n = cmp.Or(n.Alias, n)
+	if n.Kind == yaml.ScalarNode || n.Tag == "!ENV" {
+		c.nav = append(c.nav, entry{label, slashed(valueOf(n))})
+		return nil
+	}
+	first := len(c.nav)
+	for rest := n.Content; len(rest) > 0; rest = rest[1:] {
+		key := ""
+		if n.Kind == yaml.MappingNode {
+			key, rest = valueOf(rest[0]), rest[1:]
+		}
+		if err := c.readNav(rest[0], key, depth+1); err != nil {
+			return err
+		}
+	}
+	c.labelSection(first, label)
+	return nil
+}
+
+// labelSection gives the label of a section to the index page that begins it, which stands for its folder.
+func (c *config) labelSection(first int, label string) {
+	switch {
+	case label == "":
+	case first < len(c.nav) && c.nav[first].label == "" && isIndex(c.nav[first].target):
+		c.nav[first].label = label
+	default:
+		c.nav = append(c.nav, entry{label: label})
+	}
+}
+
+func isIndex(file string) bool {
+	return path.Base(file) == "index.md" || path.Base(file) == "README.md"
+}
