@@ -3,7 +3,8 @@
 
 const clipboardHTML = (function () {
   const formed = "a[href], h1, h2, h3, h4, h5, h6, li, table, b, strong, i, em, s, strike, del, sup, sub, code, pre, blockquote, details, " +
-    "[style*=mso-list], img, svg, video, audio, iframe, object, embed, canvas";
+    "[style*=mso-list], img, svg, video, audio, iframe, object, embed, canvas, hr, mark, " +
+    ".callout, .notice-block, .admonition, .markdown-alert, .alert, [data-callout], [data-callout-type], [data-panel-type]";
   const figures = "math, .math, .mwe-math-element, script[type^='math/tex'], [data-math], [data-latex], [data-tex], " +
     "mjx-container, .MathJax, .katex, .katex-html, .mermaid, [data-mermaid], img[alt^='Diagram: ']";
   const meaningful = /line-through|vertical-align:\s*(super|sub)/i;

@@ -14,6 +14,7 @@
 function acceptPaste(form, editor, mark, uploads) {
   const mostPictures = 100;
   const barAfter = 300, retryAfter = 2000; // ms
+  const listItem = /^( *)(?:[-*+]|(\d+)[.)]) +(?:\[([ xX])\] )?/m;
   /** @type {Map<AbortController, Promise<void>>} */
   const running = new Map();
   /** @type {string[]} */
@@ -85,6 +86,30 @@ function acceptPaste(form, editor, mark, uploads) {
     return lines.map(escape).join("\n\n");
   }
 
+  const isInCell = () => editor.isVisual() && Boolean(document.activeElement?.closest("td, th"));
+
+  /** asLines spells out the levels, numbers and boxes of lists, since a cell holds only lines of text. @param {string} markdown */
+  function asLines(markdown) {
+    const note = tr("A cell holds no lists or tasks, so they were pasted as lines of text.");
+    if (!losses.includes(note)) tell(note);
+    return markdown.split("\n").map((line) => line.replace(listItem, (_, indent, number, box) => {
+      const bullet = box ? (box === " " ? "☐" : "☑") : "•";
+      const label = number ? `${number}\\.${box ? " " + bullet : ""}` : bullet;
+      return `\n${"&emsp;".repeat(indent.length / 2)}${label} `;
+    }).replace(/^ +/, "")).join("\n");
+  }
+
+  // The visual editor would take Markdown by itself, without asking take.
+  form.addEventListener("paste", (event) => {
+    const data = event.clipboardData;
+    if (!data || !isInCell() || editor.isLocked()) return;
+    const markdown = data.getData(data.types.includes("text/html") ? "text/markdown" : "text/plain").trim();
+    if (!markdown.includes("\n") || markdown.includes("\t") || !listItem.test(markdown)) return; // tabs part the cells of a spreadsheet
+    event.preventDefault();
+    event.stopPropagation();
+    editor.replace(editor.selection(), asLines(markdown.replaceAll("\r", "")));
+  }, true);
+
   /** withSpaces gives a part of a line the spaces that it was copied with. @param {string} markdown @param {string} plain */
   function withSpaces(markdown, plain) {
     if (markdown.includes("\n") || plain.includes("\n")) return markdown;
@@ -93,14 +118,14 @@ function acceptPaste(form, editor, mark, uploads) {
 
   /** @param {string} html @param {Document} pasted @param {string} plain @param {AbortController} stop */
   async function paste(html, pasted, plain, stop) {
-    const place = mark(editor.selection()), timer = setTimeout(showProgress, barAfter);
+    const place = mark(editor.selection()), timer = setTimeout(showProgress, barAfter), wasInCell = isInCell();
     /** @type {Promise<null>} */
     const stopped = new Promise((done) => stop.signal.addEventListener("abort", () => done(null)));
     say(form, tr("Converting what you pasted …"));
     try {
       const converted = await Promise.race([convert(html, pasted, stop.signal), stopped]);
       const markdown = converted === null ? asWords(plain) : withSpaces(converted, plain);
-      if (markdown) place.put(markdown);
+      if (markdown) place.put(wasInCell && listItem.test(markdown) ? asLines(markdown) : markdown);
     } catch (error) {
       showError(form, error);
     } finally {
@@ -178,6 +203,7 @@ function nameOfLoss(what) {
     "icons of pages": tr("icons of pages"),
     "targets of links": tr("targets of links"),
     "anchors of links": tr("anchors of links"),
+    "colors of cells": tr("colors of cells"),
     "table layouts": tr("table layouts"),
     "the hiding of words, so that pages show them": tr("the hiding of words, so that pages show them"),
   };
