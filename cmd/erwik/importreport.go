@@ -81,10 +81,10 @@ func (a *app) printImport(r importReport, took time.Duration) error {
 	return err
 }
 
-// describeUpload is the report of an import in the browser.
+// describeUpload is the report of an import in the browser, whose page has the counts.
 func describeUpload(summary importer.Summary, result *importer.Result) string {
 	r := importReport{summary: summary, result: result}
-	return r.describeSource() + r.describeOutcomes(true)
+	return describeChanges(summary) + r.describeOutcomes(false)
 }
 
 // describeSource says what an import takes, renames, skips and drops.
@@ -105,6 +105,12 @@ func (r importReport) describeSource() string {
 	default:
 		fmt.Fprintf(&b, "%s, %s%s\n", words.Count(s.Pages, "page"), words.Count(s.Files, "other file"), failing)
 	}
+	return b.String() + describeChanges(s)
+}
+
+// describeChanges says what an import renames, skips and drops.
+func describeChanges(s importer.Summary) string {
+	var b strings.Builder
 	files := func(g importer.Group) string {
 		return words.Count(g.Files, "file") + " " + examples(g.Examples, g.Files)
 	}

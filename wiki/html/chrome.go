@@ -87,7 +87,7 @@ func (h *Handler) questionChrome(r *http.Request, name page.Name, active string)
 func (h *Handler) Revision(c *storage.Commit) web.Revision {
 	r := web.Revision{
 		Hash: c.Hash.String(), Short: c.Hash.String()[:10], Page: server.ShownPath(c.Path),
-		Author: h.byline(c), Unverified: h.Principal.Accounts && scoped.UserOf(c) == "" && c.Author.Name != anonymous, Node: c.Committer.Name, Summary: coedit.Summary(c),
+		Author: h.byline(c), Unverified: h.Principal.Accounts && !scoped.IsVerified(c) && c.Author.Name != anonymous, Node: c.Committer.Name, Summary: coedit.Summary(c),
 		Time: web.At(c.Author.When()), Deleted: c.Kind == storage.KindDelete, First: len(c.Parents) == 0,
 	}
 	if scoped.UserOf(c) != "" && h.author(c) != c.Author.Name {

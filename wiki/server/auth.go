@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
@@ -83,7 +84,18 @@ func (g *Guard) Identify(r *http.Request) route.Principal {
 	if g.authority == nil {
 		return c.Principal()
 	}
-	return g.authority.Identify(r, c)
+	p := g.authority.Identify(r, c)
+	if user, ok := r.Context().Value(onBehalf{}).(route.Identity); ok && c.Operator {
+		p.Identity = user
+	}
+	return p
+}
+
+type onBehalf struct{}
+
+// OnBehalfOf returns a request that the node itself makes for a user, with the operator key. The history names that user.
+func OnBehalfOf(r *http.Request, user route.Identity) *http.Request {
+	return r.WithContext(context.WithValue(r.Context(), onBehalf{}, user))
 }
 
 // IdentifyCall is Identify for a call to a service. An unknown token may be the service's own, so none is

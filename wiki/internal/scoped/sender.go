@@ -34,6 +34,12 @@ func SenderOf(c *storage.Commit) route.Identity {
 	return route.Identity{Name: local[:at], User: local[at+1:]}
 }
 
+// IsVerified reports whether a login confirms the author of a commit: the author saved it, or sent it.
+func IsVerified(c *storage.Commit) bool {
+	sender := SenderOf(c).Name
+	return UserOf(c) != "" || sender != "" && sender == c.Author.Name
+}
+
 // Byline returns the author of a commit, with its sender if that is somebody else.
 func Byline(author string, c *storage.Commit) string { return api.Byline(author, SenderOf(c).Name) }
 

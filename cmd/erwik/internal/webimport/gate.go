@@ -10,24 +10,26 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/server"
 )
 
 // gate is a port on the loopback interface at which one child reaches the wiki. So the child needs no key that outlasts
 // it, and does not depend on the node's addresses and certificates.
 type gate struct {
 	url, key string
+	sender   route.Identity // the admin who started the import
 	cfg      *Config
 	server   *http.Server
 	serving  sync.WaitGroup
 	calls    sync.RWMutex // held for reading during a call
 }
 
-func openGate(cfg *Config) (*gate, error) {
+func openGate(cfg *Config, sender route.Identity) (*gate, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	g := &gate{url: "http://" + listener.Addr().String(), key: rand.Text(), cfg: cfg}
+	g := &gate{url: "http://" + listener.Addr().String(), key: rand.Text(), sender: sender, cfg: cfg}
 	g.server = &http.Server{Handler: g, ReadHeaderTimeout: 5 * time.Second}
 	g.serving.Go(func() { _ = g.server.Serve(listener) }) // if it fails, so does the child
 	return g, nil
@@ -48,7 +50,7 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer g.calls.RUnlock()
 	r.Header.Set("Authorization", "Bearer "+g.cfg.OperatorKey)
-	g.cfg.Wiki.ServeHTTP(w, r)
+	g.cfg.Wiki.ServeHTTP(w, server.OnBehalfOf(r, g.sender))
 }
 
 // isImportCall leaves out the import of a history, which is only for the operator.

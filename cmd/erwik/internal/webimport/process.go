@@ -19,7 +19,7 @@ const lookEvery = 20 * time.Millisecond
 
 // runChild runs the importer once, and notes its progress.
 func (s *Service) runChild(ctx context.Context, o order) (*report, error) {
-	g, err := openGate(&s.cfg)
+	g, err := openGate(&s.cfg, s.current().sender)
 	if err != nil {
 		return nil, err
 	}

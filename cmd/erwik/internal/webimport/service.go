@@ -59,7 +59,8 @@ type status struct {
 	Failure  error
 	Wrote    bool // the import has begun
 
-	finished chan struct{} // closed when it has ended
+	sender   route.Identity // who started it
+	finished chan struct{}  // closed when it has ended
 }
 
 // Service is safe for concurrent use.
@@ -173,6 +174,7 @@ func (s *Service) approve(ctx context.Context, id string, by route.Principal) er
 		return err
 	}
 	now.Phase, now.Wrote, now.Progress, now.Report = importing, true, progress{}, nil
+	now.sender = by.Identity
 	close(s.approved)
 	return nil
 }

@@ -129,6 +129,9 @@ func TestPreviewThenImport(t *testing.T) {
 	if preview.Report.Pages != 1 || s.wiki.Pages.IsLive("In/船") {
 		t.Errorf("the preview is %+v, or has written", preview.Report)
 	}
+	if listed := preview.Report.Listed; len(listed) != 1 || listed[0].Name != "In/船" {
+		t.Errorf("the preview lists %v", listed)
+	}
 	s.send("other.md", "text").Want(t, 409, "busy")
 	s.web.Do("POST", address, "start=old").Want(t, 409, "conflict")
 	s.stop(preview.ID)
