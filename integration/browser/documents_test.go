@@ -110,11 +110,16 @@ func TestBrowserImportsUpload(t *testing.T) {
 	b.script(`const chosen = new DataTransfer(); chosen.items.add(new File(["# Tides\n\n![](gone.png)"], "tides.md"));
 		document.querySelector("[name=file]").files = chosen.files`)
 	b.submit("Nothing is written yet", "into", "Harbour")
-	b.awaitText("links to missing pictures")
+	b.awaitText("Links to missing pictures")
+	b.awaitText("Harbour/tides")
 	b.inspectWithAxe("import-preview")
 	b.enterOn("[name=start]", "Imported from")
 	b.inspectWithAxe("import-report")
 	b.visit(n, "/Harbour/tides", "Tides")
+	b.visit(n, "/Harbour/tides?history", "ann")
+	if evaluate[bool](b, `document.body.innerText.includes("unverified")`) {
+		t.Error("the history doubts the admin who imported the page")
+	}
 	b.visit(n, "/-/admin/audit", "imported the upload")
 }
 

@@ -17,16 +17,23 @@ import (
 const minChroma = 16
 
 var (
-	backgroundStyle = regexp.MustCompile(`(?i)\bbackground(?:-color)?\s*:\s*(rgba?\([^)]*|#?\w+)`)
+	backgroundStyle = regexp.MustCompile(`(?i)\bbackground(?:-color)?\s*:\s*(rgba?\([^)]{0,30}|#?\w{1,30})`)
 	backgroundClass = regexp.MustCompile(`\b(?:highlight|block-color)-(#?[a-z0-9]+)`)
 	noColor         = regexp.MustCompile(`^$|gr[ae]y|white|black|silver|gainsboro|transparent|none|inherit|initial|unset|default|^(url|var)$`)
 )
 
 // countColors counts the colored cells outside of headers.
 func (d *Document) countColors() {
-	for n := range d.content.Descendants() {
-		if n.DataAtom == atom.Td && isColor(cmp.Or(d.backgroundOf(n), d.backgroundOf(n.Parent))) {
-			d.drop(lostColors, 1)
+	for row := range d.content.Descendants() {
+		if row.DataAtom != atom.Tr {
+			continue
+		}
+		rowHasColor := isColor(d.backgroundOf(row))
+		for cell := range row.ChildNodes() {
+			own := d.backgroundOf(cell)
+			if cell.DataAtom == atom.Td && (isColor(own) || own == "" && rowHasColor) {
+				d.drop(lostColors, 1)
+			}
 		}
 	}
 }

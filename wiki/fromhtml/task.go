@@ -21,8 +21,13 @@ func joinTask(item *html.Node) {
 	}
 	box.Parent.RemoveChild(box)
 	start := firstParagraph(item)
-	for first := firstElement(start); first != nil && isParagraph(first) && first.FirstChild == nil; first = firstElement(start) {
-		start.RemoveChild(first) // it held the box
+	for _, n := range slices.Collect(start.ChildNodes()) {
+		if !isEmpty(n) {
+			break
+		}
+		if isParagraph(n) { // it held the box
+			unwrap(n)
+		}
 	}
 	start.InsertBefore(box, start.FirstChild)
 }

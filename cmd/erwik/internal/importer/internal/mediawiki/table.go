@@ -138,7 +138,7 @@ func styled(attributes, blocks string) string {
 	return blocks
 }
 
-var backgroundColor = regexp.MustCompile(`(?i)\b(?:bgcolor\s*=\s*["']?|background(?:-color)?\s*:)\s*(#?\w+(?:\([\d\s,.]*\))?)`)
+var backgroundColor = regexp.MustCompile(`(?i)\b(?:bgcolor\s*=\s*["']?|background(?:-color)?\s*:)\s*(#?\w{1,30}(?:\([\d\s,.]{0,30}\))?)`)
 
 // background returns CSS for the color that attributes give a cell, so that its loss is counted.
 func background(attributes string) string {

@@ -60,13 +60,15 @@ func TestTemplates(t *testing.T) {
 }
 
 func TestLimitsOfTemplates(t *testing.T) {
-	pairs := []string{"Wide", "a {{W0|b}}", "Deep", "a {{D0}}"}
+	pairs := []string{"Wide", "a {{W0|b}}", "Deep", "a {{D0}}", "Forked", "a {{F0}}"}
 	for i := range maxCallDepth + 1 {
 		pairs = append(pairs, fmt.Sprint("Template:W", i), fmt.Sprintf("{{W%d|{{{1}}}{{{1}}}{{{1}}}}}", i+1))
+		pairs = append(pairs, fmt.Sprint("Template:F", i), fmt.Sprintf("{{#ifeq:{{F%d}}{{F%[1]d}}|%9999[1]d}}", i+1))
 		pairs = append(pairs, fmt.Sprint("Template:D", i), fmt.Sprintf("{{D%d}}", i+1))
 	}
 	pages := wikiOf(t, pairs...).Histories(t)
 	want(t, pages["Wide"][0].Text, `a \[W0: b]`)
+	want(t, pages["Forked"][0].Text, `a \[F0]`)
 	want(t, pages["Deep"][0].Text, fmt.Sprintf(`a \[D%d]`, maxCallDepth))
 }
 

@@ -84,6 +84,7 @@ func FuzzWikitext(f *testing.F) {
 	for _, example := range examples {
 		f.Add(example[0])
 	}
+	f.Add("{{#switch:{{#if:{{{1|}}}|a}}|a|b={{Note|c}}|{{#ifeq:1|01|{{#invoke:M|f}}}}}}\n<bash x='>\n#\n</bash><b c=\">")
 	f.Fuzz(func(t *testing.T, text string) {
 		site := newSite(oldwikitest.New(t, "").Wiki)
 		revision, err := site.wiki.Keep(oldwiki.Revision{}, text)
