@@ -8,7 +8,7 @@ import (
 )
 
 // In a table, a bar ends a cell, and \| stands for a bar. TeX has its own meanings for both, and writers of links and code
-// forget the backslash. wiki/web/visual/markdown/table.js has the same rules, and testdata/cells.json tests both.
+// forget the backslash. wiki/web/visual/markdown/row.js has the same rules, and testdata/cells.json tests both.
 
 // withoutBarEscapes cuts a formula in a cell into the parts around each backslash before a bar, as GitHub does for code.
 func (s *renderState) withoutBarEscapes(formula text.Segment, source []byte) (parts []text.Segment) {

@@ -7,6 +7,7 @@ import { marksAt, setMark } from "./format.js";
 import { isInSource } from "./source.js";
 
 /** @import { EditorState } from "@codemirror/state" */
+/** @import { Mark } from "../markdown/inline.js" */
 /** @import { Token } from "../markdown/tokens.js" */
 /** @import { Action } from "./excerpt.js" */
 

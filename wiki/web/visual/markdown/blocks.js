@@ -1,7 +1,7 @@
 // Reads a part of a page as the flat list of blocks that the writer sees.
 import { blockParser, firstBlockParser } from "./block-syntax.js";
 import { isItem, marginOf, matchMargin, openedBetween } from "./container.js";
-import { withPlainHeaders } from "./table.js";
+import { withPlainHeaders } from "./row.js";
 
 /** @import { SyntaxNode } from "@lezer/common" */
 /** @import { MarkdownParser } from "@lezer/markdown" */
