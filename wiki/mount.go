@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/internal/download"
 	"github.com/erwik/erwik/wiki/internal/guest"
+	"github.com/erwik/erwik/wiki/internal/help"
 	"github.com/erwik/erwik/wiki/internal/mount"
 	"github.com/erwik/erwik/wiki/internal/picker"
 	"github.com/erwik/erwik/wiki/internal/screens"
@@ -32,7 +33,7 @@ func (h *Handler) mount(cfg *server.Config) error {
 	}
 	h.site, h.loginPage = site, cfg.LoginPage
 	h.host = &mount.Host{Server: h.Server, Layout: h.layout}
-	aroundPages := slices.Concat(guest.Routes(site, h.guests), download.Routes(site), picker.Routes(h.Server))
+	aroundPages := slices.Concat(guest.Routes(site, h.guests), download.Routes(site), picker.Routes(h.Server), help.Routes(h.Markdown, site.Web))
 	h.rows = slices.Concat(h.apiRoutes(), cfg.Routes, h.defaultRoutes(cfg), aroundPages, h.siteRoutes())
 	if err := route.Check(h.rows); err != nil {
 		return err

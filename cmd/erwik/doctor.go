@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/manual"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -48,7 +49,7 @@ func (a *app) noDiagnosis(err error) error {
 	if errors.As(err, &p) {
 		return err
 	}
-	return fmt.Errorf("%w\n  Start it:  erwik serve --data DIR", err)
+	return fmt.Errorf("%w\n  Start it:  erwik serve --data DIR\n  If it does not start:  erwik help TROUBLESHOOTING.md", err)
 }
 
 // printReport writes the report as text.
@@ -68,6 +69,9 @@ func printReport(w io.Writer, r *api.Report) error {
 		}
 		if f.Do != "" {
 			fmt.Fprintf(&b, "      do: %s\n", f.Do)
+		}
+		if f.Do != "" && f.Help != "" {
+			fmt.Fprintf(&b, "      see: %s\n", manual.Command(f.Help))
 		}
 	}
 	for _, f := range r.Findings {

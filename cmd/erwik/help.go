@@ -31,7 +31,7 @@ Services:
   service, topic, kv, robin     Run programs; give them messages, data and DNS
   credit, id, trust, policy     Share hosts with others, and charge for calls
   run, redeploy, ps, logs, stop, rollback, volume   Short for: service run, …
-More:
+More (to list the guides: erwik help manual):
   help, version, completion     Try: erwik help page put
 Commands ask the node at --node or ERWIK_NODE, with --data DIR, ERWIK_EDIT_TOKEN
 or else your login. See: erwik help credentials, erwik help variables
@@ -55,7 +55,7 @@ func addHelp(root *cobra.Command) {
 		&cobra.Command{Use: "variables", Long: variablesHelp},
 	)
 	root.InitDefaultCompletionCmd()
-	refuseUnknownHelp(root)
+	addGuides(root)
 	addExamples(root)
 	root.SetUsageFunc(func(c *cobra.Command) error {
 		_, err := io.WriteString(c.OutOrStderr(), usage(c))
@@ -71,18 +71,20 @@ func addHelp(root *cobra.Command) {
 	})
 }
 
-// refuseUnknownHelp makes "erwik help" fail for unknown commands.
-func refuseUnknownHelp(root *cobra.Command) {
+// addGuides lets "erwik help" print a guide where no command has the name, and fail where neither has.
+func addGuides(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	help, _, err := root.Find([]string{"help"})
 	if err != nil || help == root {
 		return
 	}
+	help.Use = "help [command | guide]"
+	help.Long = "Print the help of a command, or a guide of the manual.\n\"erwik help manual\" lists the guides."
 	help.Run = nil
-	help.RunE = func(_ *cobra.Command, args []string) error {
+	help.RunE = func(c *cobra.Command, args []string) error {
 		topic, rest, err := root.Find(args)
 		if err != nil || len(rest) > 0 {
-			return usageError{fmt.Errorf("help %q: unknown command; see erwik help", strings.Join(args, " "))}
+			return printGuide(c.OutOrStdout(), root, strings.Join(args, " "))
 		}
 		topic.InitDefaultHelpFlag()
 		return topic.Help()
@@ -99,6 +101,7 @@ func usage(c *cobra.Command) string {
 		synopsis += "  " + c.CommandPath() + " [command]\n"
 	}
 	sections := []string{synopsis, "Examples:\n" + c.Example + "\n"}
+	sections = append(sections, guideSection(c)...)
 	sections = append(sections, commandSections(c)...)
 	sections = append(sections, flagSections(c.LocalFlags())...)
 	sections = append(sections, credentialSection(c)...)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 var updateReference = flag.Bool("update", false, "rewrite docs/CLI.md")
@@ -26,7 +27,9 @@ func TestCLIReference(t *testing.T) {
 	t.Setenv("HOME", "~")
 	t.Setenv("XDG_DATA_HOME", "")
 	a := &app{getenv: func(name string) string { return map[string]string{"HOME": "~", "USER": "$USER"}[name] }}
-	want := referenceHead + subcommandReferences(a.root())
+	var r reference
+	commands := r.subcommands(a.root())
+	want := referenceHead + r.sharedParts() + commands
 	if *updateReference {
 		if err := os.WriteFile(referenceFile, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
@@ -41,8 +44,60 @@ func TestCLIReference(t *testing.T) {
 	}
 }
 
-// commandReference returns the Markdown for a command and its subcommands.
-func commandReference(c *cobra.Command) string {
+// sharedFlags are those that many commands have with one meaning, by their names and descriptions.
+var sharedFlags = map[string][]string{
+	"json":    {"print JSON"},
+	"node":    {"URL of the node (ERWIK_NODE)"},
+	"data":    {"data directory of the node, with its operator key (ERWIK_DATA)", "act as the operator of the node with this data directory"},
+	"author":  {"your name in the history (ERWIK_AUTHOR)"},
+	"message": {"summary of the change"},
+	"base":    {"commits that the edit is based on; for pages, the first digits are enough"},
+}
+
+// reference collects what commands share while it describes them, so that the page states it once.
+type reference struct {
+	flags  pflag.FlagSet
+	orders []string // of credentials
+}
+
+func (r *reference) sharedParts() string {
+	text := "\n## Shared flags\n\nEach command below names those of these flags that it takes.\n\n```\n" + r.flags.FlagUsages() + "```\n"
+	text += "\n## Orders of credentials\n\nEach command below names one of these rows. It sends the first credential of that row that it finds.\n"
+	text += "A command whose row lacks \"the key in the data directory\" has no default for `--data`.\n\n| order | credentials |\n|---|---|\n"
+	for i, order := range r.orders {
+		text += fmt.Sprintf("| %d | %s |\n", i+1, order)
+	}
+	return text
+}
+
+// split returns the flags that only a command has, and a line that names all that it shares.
+func (r *reference) split(c *cobra.Command) (own *pflag.FlagSet, line string) {
+	own = unsortedFlags()
+	var names []string
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if !slices.Contains(sharedFlags[f.Name], f.Usage) {
+			own.AddFlag(f)
+			return
+		}
+		names = append(names, "--"+f.Name)
+		if r.flags.Lookup(f.Name) == nil && f.Usage == sharedFlags[f.Name][0] {
+			r.flags.AddFlag(f)
+		}
+	})
+	if len(names) > 0 {
+		line = "Shared flags: " + strings.Join(names, ", ") + ". "
+	}
+	if order, sends := c.Annotations[orderAnnotation]; sends {
+		if !slices.Contains(r.orders, order) {
+			r.orders = append(r.orders, order)
+		}
+		line += fmt.Sprintf("Credentials: order %d.", slices.Index(r.orders, order)+1)
+	}
+	return own, strings.TrimSpace(line)
+}
+
+// command returns the Markdown for a command and its subcommands.
+func (r *reference) command(c *cobra.Command) string {
 	heading, help := "##", c.UseLine()
 	if c.Parent().HasParent() {
 		heading = "###"
@@ -50,23 +105,21 @@ func commandReference(c *cobra.Command) string {
 	if short := c.Root().Name() + " " + c.Name(); c.Parent().Name() == "service" && slices.Contains(shortNames, c.Name()) {
 		return fmt.Sprintf("\n%s %s\n\nThe same as [`%s`](#erwik-%s).\n", heading, c.CommandPath(), short, c.Name())
 	}
-	parts := slices.Concat([]string{c.Long, c.Example}, flagSections(c.LocalFlags()))
-	if order, sends := c.Annotations[orderAnnotation]; sends {
-		parts = append(parts, "Credentials: "+order)
-	}
+	own, shared := r.split(c)
+	parts := slices.Concat([]string{c.Long, c.Example}, flagSections(own), []string{shared})
 	for _, part := range parts {
 		if part != "" {
 			help += "\n\n" + strings.TrimRight(strings.TrimPrefix(part, "Flags:\n"), "\n")
 		}
 	}
 	text := fmt.Sprintf("\n%s %s\n\n%s.\n\n```\n%s\n```\n", heading, c.CommandPath(), c.Short, help)
-	return text + subcommandReferences(c)
+	return text + r.subcommands(c)
 }
 
-func subcommandReferences(c *cobra.Command) (text string) {
+func (r *reference) subcommands(c *cobra.Command) (text string) {
 	for _, sub := range c.Commands() {
 		if sub.IsAvailableCommand() && sub.Name() != "completion" { // cobra writes that one's help
-			text += commandReference(sub)
+			text += r.command(sub)
 		}
 	}
 	return text

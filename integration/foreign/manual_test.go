@@ -41,7 +41,7 @@ func TestManual(t *testing.T) {
 		follow(name+".md", "docs/"+name+".md")
 	}
 	// These use the node that the index of the manual starts.
-	for _, name := range strings.Fields("WRITING TOGETHER TEAM IMPORT GIT CARRY ACCESS LOGINS SSO SECURITY ERASE OPERATING") {
+	for _, name := range strings.Fields("WRITING TOGETHER TEAM MCP IMPORT GIT CARRY ACCESS LOGINS SSO SECURITY ERASE OPERATING") {
 		follow(name+".md", "docs/README.md", "docs/"+name+".md")
 	}
 }

@@ -27,7 +27,7 @@ var layers = [][]string{
 	{"internal/state"},
 	contracts,
 	{"storage"},
-	{"internal/lib"},
+	{"internal/lib", "docs"},
 }
 
 // placeOf returns the layer of a package and its folder there, or -1.

@@ -17,6 +17,7 @@ type Finding struct {
 	About string `json:"about"` // such as disk, saves, address, node e3
 	Text  string `json:"text"`
 	Do    string `json:"do,omitempty"`
+	Help  string `json:"help,omitempty"` // where the node serves the section of its manual about this
 }
 
 // NeighborReport is the result for another node.

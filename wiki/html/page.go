@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/internal/property"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
@@ -429,7 +430,8 @@ func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 	case "no_file":
 		show.Next = h.Lang.T("The list of files is at /-/files/.")
 	}
-	if err := screens.Respond(w, r, p.Status, h.Web, screens.Error(show)); err != nil {
+	screen := screens.ErrorWithHelp{ErrorData: show, Help: problem.HelpFor(p.Code, p.Status)}
+	if err := screens.Respond(w, r, p.Status, h.Web, screen); err != nil {
 		h.Log.Error("write the page of an error", "err", err)
 	}
 }

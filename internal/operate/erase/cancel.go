@@ -71,7 +71,7 @@ func (s *Service) checkCancellable(e *ledger.Erasure, id string) error {
 		return notHeld(id)
 	}
 	if node := s.whoHasBegun(e); node != "" {
-		return route.Refuse(http.StatusConflict, "too_late", "get the pages back from a backup; see docs/ERASE.md",
+		return route.Refuse(http.StatusConflict, "too_late", "get the pages back from a backup; see /-/help/erase#after-a-mistake",
 			"%s has confirmed or carried out the erasure %s", node, id)
 	}
 	if !e.First().Held && s.stateHere(e) != api.ErasureHeld {

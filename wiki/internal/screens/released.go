@@ -7,6 +7,7 @@ import "github.com/erwik/erwik/wiki/web"
 type (
 	ConflictData = web.Conflict
 	DiffData     = web.Diff
+	ErrorData    = web.Error
 	FileData     = web.File
 	FilesData    = web.Files
 	ListData     = web.List

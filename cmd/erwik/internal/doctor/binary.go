@@ -14,5 +14,5 @@ func libraryFindings(present bool) []api.Finding {
 	}
 	return []api.Finding{advise(api.LevelNote, "binary",
 		"this binary has no visual editor, and shows diagrams and formulas as source, because it was built without npm, as by go install",
-		"to get them, install npm, run  make build  in a clone of erwik, and use its bin/erwik; see docs/INSTALL.md")}
+		"to get them, install npm, run  make build  in a clone of erwik, and use its bin/erwik")}
 }

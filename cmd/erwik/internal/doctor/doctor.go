@@ -71,7 +71,9 @@ type Diagnosis struct {
 
 // Add takes the findings of a part.
 func (d *Diagnosis) Add(part string, findings ...api.Finding) {
-	d.Report.Findings = append(d.Report.Findings, findings...)
+	for _, f := range findings {
+		d.Report.Findings = append(d.Report.Findings, withHelp(part, f))
+	}
 	d.count(part, findings)
 }
 
@@ -94,7 +96,7 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	d := &Diagnosis{Problems: map[string]int{}}
 	d.Report = api.Report{Node: n.Store.Node().String(), Name: n.Store.Name(), Version: n.Version, OK: true, Neighbors: []api.NeighborReport{}}
 	d.Add("mesh", n.joinFinding(&h))
-	d.Add("store", n.diskFinding())
+	d.Add("store", explained("/-/help/operating#a-full-disk", n.diskFinding()))
 	d.Add("store", n.storeFindings()...)
 	d.Add("mesh", n.addressFindings(ctx, &h)...)
 	for _, a := range h.Alarms {
@@ -123,10 +125,16 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 				report.Do += " ; " + warning
 			}
 		}
+		if p.Outdated {
+			report.Help = helpUpgrade
+		}
+		report.Finding = withHelp("neighbors", report.Finding)
 		d.Report.Neighbors = append(d.Report.Neighbors, report)
 	}
 	for _, node := range h.Carried {
-		d.Report.Neighbors = append(d.Report.Neighbors, carriedReport(node, time.Now()))
+		report := carriedReport(node, time.Now())
+		report.Finding = withHelp("carrying", report.Finding)
+		d.Report.Neighbors = append(d.Report.Neighbors, report)
 	}
 	d.count("neighbors", api.Map(d.Report.Neighbors, func(r api.NeighborReport) api.Finding { return r.Finding }))
 	return d

@@ -21,7 +21,7 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 		if strings.HasPrefix(where, "ssh://") {
 			do = "SSH needs an agent with the key (SSH_AUTH_SOCK) and the host in ~/.ssh/known_hosts; or use an https:// address with a token"
 		}
-		all = append(all, advise(api.LevelAct, "git", "the mirror "+where+" gets no changes: "+err.Error(), do))
+		all = append(all, explained("/-/help/git#mirrors", advise(api.LevelAct, "git", "the mirror "+where+" gets no changes: "+err.Error(), do)))
 	}
 	all = append(all, rebuiltFindings(n.DataDir)...)
 	if err := n.Quorum.Suspended(); err != nil {
@@ -48,9 +48,9 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 		return append(all, api.Finding{Level: api.LevelOK, About: "git",
 			Text: "a site that only a stick reaches decides the history; clones get main as of the last delivery, and pushes are refused"})
 	case n.Quorum.Unavailable() != nil && (s.Decisions > 0 || merging):
-		return append(all, n.leaderlessFinding(peers))
+		return append(all, explained(helpQuorum, n.leaderlessFinding(peers)))
 	case n.isBlocked():
-		return append(all, n.blockedFinding())
+		return append(all, explained(helpQuorum, n.blockedFinding()))
 	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
 		return append(all, advise(api.LevelAct, "git", "clones have got no new edits for "+words.Duration(n.Main.Stalled())+", although "+s.Leader+" leads",
 			"run  erwik doctor  on "+strings.Join(s.Voters, ", ")+", and look for full disks and incomplete files"))

@@ -33,7 +33,7 @@ func copyFindings(c *api.Copy) []api.Finding {
 		text = "this node is copying the wiki: " + c.String()
 	}
 	return []api.Finding{advise(api.LevelNote, "copy", text+"; its exports and backups are incomplete",
-		"wait. If nothing moves, make sure that a node with the whole wiki can be reached; see docs/MESH.md")}
+		"wait. If nothing moves, make sure that a node with the whole wiki can be reached")}
 }
 
 // UnmetFindings reports [cluster.Health.Unmet] for a wiki without access rules.
@@ -125,7 +125,7 @@ func alarmFinding(a cluster.Alarm) api.Finding {
 	case mesh.AlarmBanned:
 		f.Level, f.Do = api.LevelNote, "see  erwik network bans"
 	default:
-		f.Do = "see docs/OPERATING.md"
+		f.Do = "read the node's log"
 	}
 	return f
 }

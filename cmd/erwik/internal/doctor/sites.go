@@ -37,7 +37,7 @@ func siteFindings(sites api.Sites, older []string) (all []api.Finding) {
 	if len(older) > 0 && hasSlowLine(sites) {
 		all = append(all, advise(api.LevelNote, "line",
 			"these nodes run an older release, which floods a slow line with connection attempts: "+words.List(older),
-			"upgrade them, those at the far site first; see docs/UPGRADING.md"))
+			"upgrade them, those at the far site first; see  erwik help UPGRADING.md"))
 	}
 	return all
 }
@@ -88,7 +88,7 @@ func statementFindings(sites api.Sites) (all []api.Finding) {
 	if len(unstated) > 0 && len(sites.Sites) > 1 {
 		all = append(all, advise(api.LevelNote, "sites",
 			"edits can stall for minutes when a line slows down, because these nodes state no site: "+words.List(unstated),
-			"start each with  --mesh-site NAME , with one name for each side of the line. Older releases need an upgrade first; see docs/MESH.md"))
+			"start each with  --mesh-site NAME , with one name for each side of the line. Older releases need an upgrade first"))
 	}
 	return all
 }
@@ -106,7 +106,7 @@ func voterFindings(sites api.Sites, leader string) []api.Finding {
 	return []api.Finding{advise(api.LevelNote, "git",
 		fmt.Sprintf("%s leads at the site %q, although more nodes run at %q", leader, voting.Name, largest.Name),
 		"the votes move by themselves across a quick line; if it has just become fast, restart one end of its link. "+
-			"To move them across a slow one, see docs/GIT.md")}
+			"To move them across a slow one, see  erwik help GIT.md#voters-at-stated-sites")}
 }
 
 // olderNodes names the reachable nodes with release 0.3.0 or an earlier one, none of which has the clock capability.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
@@ -198,4 +199,12 @@ func TestSnapshotIsClaimed(t *testing.T) {
 		t.Error(err)
 	}
 	wantAllClaimed(t, operator.node)
+}
+
+func TestEveryPartWithFindingsHasHelp(t *testing.T) {
+	for _, p := range new(Node).parts() {
+		if p.findings != nil && !doctor.HasHelp(p.name) {
+			t.Errorf("doctor knows no section of the manual for the part %s", p.name)
+		}
+	}
 }

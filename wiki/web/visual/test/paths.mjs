@@ -47,7 +47,7 @@ test("minutes are written without one Markdown character", async (t) => {
   await tab.save();
   assert.equal((await get(url, prefix + "Minutes")).text.replace(/!\[\[.*\.png\]\]/, "PICTURE"), `## Minutes
 
-We **all agreed** on [[Home]]
+We **all agreed** on [[Home|Welcome]]
 
 - [x] Order paper
   - [ ] Ask for prices
@@ -113,7 +113,7 @@ test("a formula opens on a click, a page is completed, and a refusal is shown", 
   await tab.press("+1", enter, " [[Hom");
   await tab.page.waitForSelector("[role=option]");
   await tab.press(enter);
-  assert.equal(await tab.text(), sample.replace("n^2$", () => "n^2+1$ [[Home]]"));
+  assert.equal(await tab.text(), sample.replace("n^2$", () => "n^2+1$ [[Home|Welcome]]"));
   await tab.clickWord("Freeze");
   await tab.press("@Tab");
   assert.match(await tab.page.$eval(".v-notice", (notice) => notice.textContent), /first item/);

@@ -56,7 +56,7 @@ export class Toolbar {
     const back = this.button({ ariaLabel: tr("Undo"), title: `${tr("Undo")} (${mod} Z)` }, () => undo(surface.view), icon(icons, "undo"));
     const forth = this.button({ ariaLabel: tr("Redo"), title: `${tr("Redo")} (${mod} Y)`, className: "btn v-redo" }, () => redo(surface.view), icon(icons, "undo"));
     const find = this.button({ ariaLabel: tr("Find and replace"), title: `${tr("Find and replace")} (${mod} F)` }, () => surface.find.open(), icon(icons, "search"));
-    const help = element("a", { className: "end", href: "/Help/Editing", target: "_blank", rel: "noopener", tabIndex: -1 }, tr("Help"));
+    const help = element("a", { className: "end", href: "/-/help/editor", target: "_blank", rel: "noopener", tabIndex: -1 }, tr("Help"));
     this.dom = element("div", { className: "tools", role: "toolbar", ariaLabel: tr("Formatting") },
       this.style, separator(), ...formats, separator(), ...lists, ...this.forTables, ...files, insert, separator(), back, forth, find, help);
     this.dom.addEventListener("keydown", (event) => this.moveFocus(event));

@@ -1,0 +1,35 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func TestHelpPrintsGuides(t *testing.T) {
+	help := func(topic string, want int) string {
+		t.Helper()
+		var out strings.Builder
+		if status := run(t.Context(), []string{"help", topic}, func(string) string { return "" }, nil, &out, &out); status != want {
+			t.Errorf("help %s: status %d, want %d: %s", topic, status, want, &out)
+		}
+		return out.String()
+	}
+	topics := regexp.MustCompile(`(?m)^  (\S+)`).FindAllStringSubmatch(help("manual", 0), -1)
+	if len(topics) < 30 {
+		t.Errorf("the manual lists %d guides", len(topics))
+	}
+	for _, topic := range topics {
+		if got := help(topic[1], 0); !strings.HasPrefix(got, "# ") {
+			t.Errorf("help %s prints no guide: %.80s", topic[1], got)
+		}
+	}
+	if got := help("backup", 0); !strings.Contains(got, "Usage:") || !strings.Contains(got, "erwik help BACKUP.md") {
+		t.Errorf("a command has lost its help, or hides its guide: %s", got)
+	}
+	if got := help("MESH.md#containers", 0); !strings.HasPrefix(got, "## Containers\n") || strings.Contains(got, "\n## ") {
+		t.Errorf("the section is: %s", got)
+	}
+	help("mesh#nothing", 2)
+	help("nothing", 2)
+}

@@ -1,0 +1,16 @@
+// Package docs puts the manual into the binary, so that a node can show it where there is no network. The files stay in
+// the binary's read-only part, and cost no memory until somebody reads them. Their names and words are no promise.
+package docs
+
+import (
+	"embed"
+	"io/fs"
+)
+
+// The other pictures are those of the README.
+//
+//go:embed *.md comments.png conflict.png editor.png nodes.png services.png
+var files embed.FS
+
+// Files returns the guides in Markdown, and their pictures.
+func Files() fs.FS { return files }

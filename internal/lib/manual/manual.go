@@ -1,0 +1,117 @@
+// Package manual finds the guides of the manual and their sections, for the web interface and for the command line. A
+// guide has one name in both: its topic, which is the name of its file in lower case and without the ending.
+package manual
+
+import (
+	"fmt"
+	"io/fs"
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+const (
+	// Path is where a node serves the index. A guide is below it, as in /-/help/mesh#containers.
+	Path = "/-/help"
+	// Index is the topic of the guide that lists all others.
+	Index = "readme"
+)
+
+// Topic returns the topic that a name means: mesh for mesh, MESH.md or docs/MESH.md.
+func Topic(name string) string {
+	return strings.TrimSuffix(strings.TrimPrefix(strings.ToLower(name), "docs/"), ".md")
+}
+
+func fileOf(topic string) string { return strings.ToUpper(topic) + ".md" }
+
+// Command returns the command that prints what an address below [Path] shows.
+func Command(address string) string {
+	topic, section, hasSection := strings.Cut(strings.TrimPrefix(address, Path+"/"), "#")
+	command := "erwik help " + fileOf(topic) // the bare topic may be the name of a command
+	if hasSection {
+		command += "#" + section
+	}
+	return command
+}
+
+// sourceLink matches a link to a file of the repository that the binary lacks.
+var sourceLink = regexp.MustCompile(`\[([^\[\]]+)\]\(\.\./([^()#]+)[^()]*\)`)
+
+// Read returns a guide in Markdown, and whether there is one. Links that leave the manual say where their file is.
+func Read(files fs.FS, topic string) (guide string, found bool) {
+	text, err := fs.ReadFile(files, fileOf(topic))
+	if err != nil {
+		return "", false
+	}
+	return sourceLink.ReplaceAllStringFunc(string(text), func(link string) string {
+		parts := sourceLink.FindStringSubmatch(link)
+		words, file := parts[1], parts[2]
+		if strings.Trim(words, "`") == file {
+			return fmt.Sprintf("`%s` in erwik's source", file)
+		}
+		return fmt.Sprintf("%s (`%s` in erwik's source)", words, file)
+	}), true
+}
+
+// Section returns the part of a guide from the heading with an anchor to the next one of its level, or "".
+func Section(guide, anchor string) string {
+	var section strings.Builder
+	level, inCode := 0, false
+	for line := range strings.Lines(guide) {
+		if strings.HasPrefix(line, "```") {
+			inCode = !inCode
+		}
+		marks, heading, _ := strings.Cut(line, " ")
+		if !inCode && marks != "" && strings.Trim(marks, "#") == "" {
+			if len(marks) <= level {
+				break
+			}
+			if level == 0 && anchorOf(heading) == anchor {
+				level = len(marks)
+			}
+		}
+		if level > 0 {
+			section.WriteString(line)
+		}
+	}
+	return section.String()
+}
+
+// anchorOf is enough for the headings of the manual. A test compares it with the renderer for each link.
+func anchorOf(heading string) string {
+	return strings.Map(func(r rune) rune {
+		switch {
+		case r == ' ':
+			return '-'
+		case r == '-', r == '_', unicode.IsLetter(r), unicode.IsDigit(r):
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, strings.TrimSpace(heading))
+}
+
+// Part is a group of guides in the index.
+type Part struct {
+	Title  string
+	Guides []Guide
+}
+
+// Guide is a row of the index.
+type Guide struct{ Topic, Title, About string }
+
+var indexRow = regexp.MustCompile(`^\| \[(.+?)\]\((\w+\.md)\) \| (.*) \|`)
+
+// Contents returns the tables of the index.
+func Contents(files fs.FS) (parts []Part) {
+	index, _ := Read(files, Index)
+	for line := range strings.Lines(index) {
+		if title, isHeading := strings.CutPrefix(line, "## "); isHeading {
+			parts = append(parts, Part{Title: strings.TrimSpace(title)})
+		}
+		if row := indexRow.FindStringSubmatch(line); row != nil && len(parts) > 0 {
+			part := &parts[len(parts)-1]
+			part.Guides = append(part.Guides, Guide{Topic: Topic(row[2]), Title: row[1], About: row[3]})
+		}
+	}
+	return parts
+}

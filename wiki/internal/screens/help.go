@@ -1,0 +1,27 @@
+package screens
+
+import (
+	"html/template"
+
+	"github.com/erwik/erwik/internal/lib/manual"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Guide is a page of the manual, without the wiki around it. Of its Chrome, only the title and the contents count.
+type Guide struct {
+	*web.Chrome
+	Heading, Body template.HTML
+	Topic         string
+	Parts         []manual.Part
+	NotFound      bool // the index stands in for an unknown topic
+}
+
+func (Guide) templateName() string { return "guide" }
+
+// ErrorWithHelp is an [Error] that links to the manual.
+type ErrorWithHelp struct {
+	*ErrorData
+	Help string // the address of a section
+}
+
+func (ErrorWithHelp) templateName() string { return "error-with-help" }
