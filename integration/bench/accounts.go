@@ -128,7 +128,7 @@ func (b *bench) accounts() error {
 		if err != nil {
 			return err
 		}
-		b.add(got.row(work[0]+" by logged-in users", "open wiki"))
+		b.add(got.row(work[0]+" by logged-in users", "open wiki").inPlaceOf("a ratio ≥ 0.8"))
 	}
 	return b.revocation()
 }

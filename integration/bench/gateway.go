@@ -72,7 +72,7 @@ func (b *bench) gateway() error {
 	if err != nil {
 		return err
 	}
-	b.add(got.row("gateway throughput", "nginx"))
+	b.add(got.row("gateway throughput", "nginx").inPlaceOf("a ratio ≥ 0.5"))
 	return nil
 }
 

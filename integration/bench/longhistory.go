@@ -44,7 +44,7 @@ func (b *bench) longHistory() error {
 		clones = append(clones, time.Since(begin))
 	}
 	l := longBench{b, cache, median(clones)}
-	release, err := b.released()
+	release, err := b.atCommit(baselineCommit)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (l longBench) addTime(work string, j joining, t target) {
 	l.add(row{work, time.Since(j.begin).Seconds(), "s", "git clone --bare", l.cloned.Seconds(), t})
 }
 
-// withoutGit takes the CPU time that the last release needs for the same.
+// withoutGit takes the CPU time that the baseline needs for the same.
 func (l longBench) withoutGit(j joining, release time.Duration) error {
 	peak := j.joined.watchMemory()
 	err := j.awaitCopy()
@@ -117,7 +117,7 @@ func (l longBench) withoutGit(j joining, release time.Duration) error {
 	j.joined.rest()
 	l.add(row{work: "CPU of the sender", figure: (j.source.processor() - j.sourceCPU).Seconds(), unit: "s"})
 	l.add(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
-	l.add(row{"the same, until it is idle, where nobody uses git", j.joined.processor().Seconds(), "s", lastRelease, release.Seconds(), atMost(0.45)})
+	l.add(row{"the same, until it is idle, where nobody uses git", j.joined.processor().Seconds(), "s", baseline, release.Seconds(), atMost(0.45)})
 	l.bar("its peak anonymous memory during the copy", float64(most)/(1<<20), 300, "MiB", false)
 	return nil
 }

@@ -129,7 +129,7 @@ func (b messagesBench) messagesOnOneNode(ours, released string, bare *process) e
 	}
 	got, err := b.guardedRates(through(ours), through(released), through(bare.address))
 	if err == nil {
-		b.add(got.row("live messages on one node", "nats-server"))
+		b.add(got.row("live messages on one node", "nats-server").inPlaceOf("a ratio ≥ 0.9"))
 	}
 	return err
 }

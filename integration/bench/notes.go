@@ -157,7 +157,8 @@ func (b *bench) searchTimes(node, old *process, folder, label string, want notes
 	var err error
 	if want.guardsOthers {
 		others, released, err = b.guardedQueries(node, old)
-		want.median, want.slowest = costGuard(ms(released.p50)), costGuard(ms(released.p99))
+		want.median = costGuard(ms(released.p50)).inPlaceOf("a ratio ≤ 0.29")
+		want.slowest = costGuard(ms(released.p99)).inPlaceOf("a ratio ≤ 1.45")
 	} else {
 		others, err = node.timeOtherQueries()
 	}

@@ -11,21 +11,30 @@ import (
 
 // lastRelease is the one with which guards compare, and rows that have no peer and no limit.
 const (
-	lastRelease       = "0.4.0"
-	lastReleaseCommit = "924e44bb"
+	lastRelease       = "0.5.0"
+	lastReleaseCommit = "85bb5bed"
 )
 
-// released returns a bench whose nodes run the last release, in the same folder. The first call on a machine
+// baseline is the release against which some targets were set. They keep it, so that they neither rise nor fall with
+// each release.
+const (
+	baseline       = "0.4.0"
+	baselineCommit = "924e44bb"
+)
+
+func (b *bench) released() (*bench, error) { return b.atCommit(lastReleaseCommit) }
+
+// atCommit returns a bench whose nodes run a release, in the same folder. The first call on a machine
 // builds it from the history of this repository, where the compatibility tests keep it too.
-func (b *bench) released() (*bench, error) {
+func (b *bench) atCommit(commit string) (*bench, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return nil, err
 	}
-	binary := filepath.Join(cache, "erwik-tests", "releases", lastReleaseCommit+"-"+runtime.Version())
+	binary := filepath.Join(cache, "erwik-tests", "releases", commit+"-"+runtime.Version())
 	if _, err := os.Stat(binary); err != nil {
-		if err := buildRelease(binary); err != nil {
-			return nil, fmt.Errorf("build %s: %w", lastRelease, err)
+		if err := buildRelease(binary, commit); err != nil {
+			return nil, fmt.Errorf("build %s: %w", commit, err)
 		}
 	}
 	return &bench{erwik: binary, dir: b.dir, rounds: b.rounds, length: b.length, corpus: b.corpus, generatorCore: -1}, nil
@@ -49,7 +58,7 @@ func (b *bench) releasedNodeWith(name, folder string) (*process, error) {
 	return release.nodeWith(name, folder)
 }
 
-func buildRelease(binary string) error {
+func buildRelease(binary, commit string) error {
 	if err := os.MkdirAll(filepath.Dir(binary), 0o755); err != nil {
 		return err
 	}
@@ -60,9 +69,9 @@ func buildRelease(binary string) error {
 	defer os.RemoveAll(tree)
 	archive, built := filepath.Join(tree, "source.tar"), filepath.Join(tree, "built")
 	for _, command := range [][]string{
-		{"git", "archive", "-o", archive, lastReleaseCommit},
+		{"git", "archive", "-o", archive, commit},
 		{"tar", "-C", tree, "-xf", archive},
-		{"go", "build", "-C", tree, "-buildvcs=false", "-ldflags", "-X main.version=" + lastReleaseCommit, "-o", built, "./cmd/erwik"},
+		{"go", "build", "-C", tree, "-buildvcs=false", "-ldflags", "-X main.version=" + commit, "-o", built, "./cmd/erwik"},
 	} {
 		if err := run(command[0], command[1:]...); err != nil {
 			return err

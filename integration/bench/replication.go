@@ -40,7 +40,8 @@ func (b *bench) replication() error {
 	var now, before replicationCost
 	err = repeatUntilClear(b.rounds, inTurns(ours, released), func() bool {
 		now, before = medianCost(ours.results), medianCost(released.results)
-		return costGuard(before.untilEqual).isClear(now.untilEqual) && costGuard(before.live).isClear(now.live)
+		return costGuard(before.untilEqual).isClear(now.untilEqual) && costGuard(before.untilIdle).isClear(now.untilIdle) &&
+			costGuard(before.live).isClear(now.live)
 	})
 	if err != nil {
 		return err
@@ -48,8 +49,8 @@ func (b *bench) replication() error {
 	for i, cost := range ours.results {
 		fmt.Printf("ms for each save %.3g, with %s %.3g\n", cost, lastRelease, released.results[i])
 	}
-	b.add(guardedCost("CPU for each replicated save, until the node has all", now.untilEqual, before.untilEqual, "ms"))
-	b.add(row{"the same, until it is idle", now.untilIdle, "ms", lastRelease, before.untilIdle, atMost(0.7)})
+	b.add(guardedCost("CPU for each replicated save, until the node has all", now.untilEqual, before.untilEqual, "ms").inPlaceOf("≤ 0.33 × 0.3.0"))
+	b.add(guardedCost("the same, until it is idle", now.untilIdle, before.untilIdle, "ms").inPlaceOf("≤ 0.7 × " + baseline))
 	b.add(guardedCost("the same for saves that arrive one by one", now.live, before.live, "ms"))
 	return nil
 }

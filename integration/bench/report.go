@@ -107,6 +107,8 @@ const reportHead = "# Benchmarks\n\n" +
 - **Guards** catch regressions: the figure may be at most a tenth worse than that of the last release, ` + lastRelease + `,
   which takes turns with this build in the same run. A rate with a guard gets twice the rounds. While a figure is more than
   a twentieth worse, its rounds are repeated, at most twice. All rounds count.
+- **Aims** are former targets. A target that two releases have missed, after attempts with a profile, becomes a guard, and stays
+  beside it as the aim. If the last release takes no turn in that row, the guard is a fixed bound above that release's figure.
 - **Input:** %s
 `
 

@@ -22,6 +22,8 @@ func TestRowsShowTheirTargetOrGuard(t *testing.T) {
 		{row{"no peer", 0.5, "", "", 0, rateGuard(0.4)}, "0.5 |  |  | guard: ≥ 0.9 × OLD (0.4), is 1.25", 0},
 		{guardedCost("a tenth dearer", 11, 10, "ms"), "11 ms | OLD: 10 ms | 1.1 | guard: ≤ 1.1", 0},
 		{guardedCost("dearer", 11.1, 10, "ms"), "11.1 ms | OLD: 10 ms | 1.11 | guard: ≤ 1.1, **failed**", 1},
+		{guardedCost("aimed", 10, 10, "ms").inPlaceOf("≤ 5 ms"), "10 ms | OLD: 10 ms | 1 | guard: ≤ 1.1; aim: ≤ 5 ms", 0},
+		{row{"fixed", 6, "s", "", 0, atMost(5).inPlaceOf("≤ 3 s")}, "6 s |  |  | guard: ≤ 5 s, **failed**; aim: ≤ 3 s", 1},
 		{guardedCost("no figure", 0, 10, "ms"), "0 ms | OLD: 10 ms | 0 | guard: ≤ 1.1, **failed**", 1},
 	} {
 		var b bench

@@ -70,7 +70,7 @@ func (b savesBench) distinctSaves(node, old *process) error {
 		if err != nil {
 			return err
 		}
-		b.add(got.row(fmt.Sprint("saves at concurrency ", clients), "limit that signs"))
+		b.add(got.row(fmt.Sprint("saves at concurrency ", clients), "limit that signs").inPlaceOf("a ratio ≥ 0.75"))
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ const (
 	startViews     = 30
 	startViewEvery = 100 * time.Millisecond
 
-	startMethod = "The last release imports a hundred copies of the notes, 22,600 pages, and restarts. Then this build takes over " +
+	startMethod = "Release " + baseline + " imports a hundred copies of the notes, 22,600 pages, and restarts. Then this build takes over " +
 		"a copy of its data directory, and both restart in turns. CPU is the median, because some starts compact the store. " +
 		"It counts from the start of the process until it is idle. From the moment it " +
 		"listens, a reader asks for 30 different pages, ten a second."
@@ -37,7 +37,7 @@ func (b *bench) start() error {
 	if err != nil {
 		return err
 	}
-	release, err := b.released()
+	release, err := b.atCommit(baselineCommit)
 	if err != nil {
 		return err
 	}
@@ -58,15 +58,15 @@ func (b *bench) start() error {
 		return err
 	}
 	now := &side[started]{name: "erwik", measure: func() (started, error) { return b.startAndView("upgraded", paths) }}
-	before := &side[started]{name: lastRelease, measure: func() (started, error) { return release.startAndView("start", paths) }}
+	before := &side[started]{name: baseline, measure: func() (started, error) { return release.startAndView("start", paths) }}
 	if err := repeat(2*b.rounds, inTurns(now, before)); err != nil {
 		return err
 	}
 	for i, s := range now.results {
-		fmt.Printf("CPU of a restart %s, with %s %s\n", s.cpu, lastRelease, before.results[i].cpu)
+		fmt.Printf("CPU of a restart %s, with %s %s\n", s.cpu, baseline, before.results[i].cpu)
 	}
 	restart, old := summarizeStarts(now.results), summarizeStarts(before.results)
-	b.add(row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", lastRelease, old.cpu.Seconds(), atMost(0.5)})
+	b.add(row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", baseline, old.cpu.Seconds(), atMost(0.5)})
 	b.bar("slowest view during those restarts", ms(restart.slowestView), 1000, "ms", false)
 	b.bar("slowest view during the first start of a version, which parses all pages", ms(upgrade.slowestView), 1000, "ms", false)
 	return nil

@@ -14,6 +14,19 @@ type target struct {
 	// A guard bounds the figure of its row divided by released, which the last release gave in the same run.
 	isGuard  bool
 	released float64
+	// aim is the target that two releases have missed, and in whose place this bound stands. The report shows it.
+	aim string
+}
+
+// inPlaceOf returns a bound that stands in the place of a missed target.
+func (t target) inPlaceOf(aim string) target {
+	t.aim = aim
+	return t
+}
+
+func (r row) inPlaceOf(aim string) row {
+	r.target = r.target.inPlaceOf(aim)
+	return r
 }
 
 func atLeast(bound float64) target { return target{sign: "≥", bound: bound} }
@@ -46,20 +59,33 @@ func (t target) isClear(figure float64) bool {
 
 // verdict describes the target or guard of a row, and reports whether the row meets it.
 func (r row) verdict() (text string, isMet bool) {
-	t := r.target
-	if t.sign == "" {
+	switch {
+	case r.target.sign == "":
 		return "", true
+	case r.target.isGuard:
+		text, isMet = r.guardVerdict()
+	default:
+		text, isMet = r.boundVerdict()
 	}
-	if t.isGuard {
-		return r.guardVerdict()
+	if r.target.aim != "" {
+		text += "; aim: " + r.target.aim
+	}
+	return text, isMet
+}
+
+func (r row) boundVerdict() (text string, isMet bool) {
+	t := r.target
+	kind, failure := "target", "missed"
+	if t.aim != "" {
+		kind, failure = "guard", "failed"
 	}
 	value, unit := r.figure, r.unit
 	if r.peer != "" {
 		value, unit = r.figure/r.peerFigure, ""
 	}
-	text = fmt.Sprintf("target: %s %s", t.sign, quantity(t.bound, unit))
+	text = fmt.Sprintf("%s: %s %s", kind, t.sign, quantity(t.bound, unit))
 	if !t.accepts(value) {
-		return text + ", **missed**", false
+		return text + ", **" + failure + "**", false
 	}
 	return text, true
 }

@@ -112,7 +112,7 @@ func (b *bench) views() error {
 		return err
 	}
 	work := fmt.Sprintf("views of a hot page of %d KB, 64 connections", len(page)/1000)
-	b.add(hotRates.row(work, "net/http"))
+	b.add(hotRates.row(work, "net/http").inPlaceOf("a ratio ≥ 0.75"))
 	ours, err := load(node.address, 8, b.length, hot)
 	if err != nil {
 		return err

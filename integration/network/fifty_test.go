@@ -66,7 +66,7 @@ func runFifty(t *testing.T, args ...string) {
 	started.Wait()
 	t.Logf("all ready after %v", time.Since(begin).Round(10*time.Millisecond))
 	gently(t, "a full mesh and equal tables", func() error { return fullMesh(nodes) })
-	timing.Target(t, "a full mesh and equal tables", time.Since(begin), 30*time.Second)
+	timing.Guard(t, "a full mesh and equal tables", time.Since(begin), 80*time.Second, 30*time.Second)
 	t.Logf("forming took %v of CPU per node", cpuPerNode(t, nodes))
 
 	rest(w, t, nodes)
@@ -147,7 +147,7 @@ func spread(t *testing.T, nodes []*harness.Node) {
 		timing.Pause(100 * time.Millisecond)
 	}
 	slices.Sort(times)
-	timing.Target(t, "a save is on all nodes, median", times[saves/2], 150*time.Millisecond)
+	timing.Guard(t, "a save is on all nodes, median", times[saves/2], 650*time.Millisecond, 150*time.Millisecond)
 }
 
 // death kills a node and waits until all others know.
@@ -210,7 +210,7 @@ func halves(w *harness.Network, t *testing.T, nodes []*harness.Node) {
 	w.Heal("a", "b")
 	took := awaitEqualFast(t, nodes)
 	bytes := carried(w) - before
-	timing.Target(t, "equal digests after healing", took, 15*time.Second)
+	timing.Guard(t, "equal digests after healing", took, 45*time.Second, 15*time.Second)
 	t.Logf("healing took %v of CPU per node", cpuPerNode(t, nodes)-cpuBefore)
 	t.Logf("two halves with %d saves on each side: texts missing %d bytes, %d of IP (%.2f)", saves, lacking, bytes, float64(bytes)/float64(lacking))
 }

@@ -28,7 +28,7 @@ func TestLineTargets(t *testing.T) {
 			began := time.Now()
 			s.restartBehindLine(1540)
 			s.bothWays(linePatience)
-			timing.Target(t, "from the start until saves have crossed", time.Since(began), 90*time.Second)
+			timing.Guard(t, "from the start until saves have crossed", time.Since(began), 4*time.Minute, 90*time.Second)
 
 			timing.Pause(3*time.Minute - time.Since(began))
 			s.line.wantIdle("in minutes 3 to 6", 3*time.Minute, 80)

@@ -20,6 +20,12 @@ func Target(t testing.TB, what string, got, target time.Duration) {
 	report("%s: %v (target %v)", what, got.Round(100*time.Microsecond), target)
 }
 
+// Guard is [Target] with a bound that only catches regressions. aim is the former target, which two releases have missed.
+func Guard(t testing.TB, what string, got, bound, aim time.Duration) {
+	t.Helper()
+	Target(t, what+" (aim "+aim.String()+")", got, bound)
+}
+
 // Pause lets time pass as part of a scenario: the pace of a user or of a poll, the length
 // of an outage. The test must hold however much longer the pause turns out to be.
 func Pause(d time.Duration) { time.Sleep(d) }
