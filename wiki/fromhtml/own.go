@@ -15,12 +15,13 @@ import (
 
 // This file reads back what was copied from a page of the wiki itself.
 
-// removePageControls removes what a page's scripts add to its text: links to headings, and buttons that copy code.
+// removePageControls removes what a page's scripts add to its text: links to headings, and buttons that copy or sort.
 func removePageControls(root *html.Node) {
 	for _, n := range slices.Collect(root.Descendants()) {
 		isAnchor := n.DataAtom == atom.A && hasClass(n, "anchor") && textOf(n) == "#"
-		isButton := n.DataAtom == atom.Button && hasClass(n, "copy") && hasClass(n.Parent, "code")
-		if isAnchor || isButton {
+		copies := hasClass(n, "copy") && hasClass(n.Parent, "code")
+		sorts := hasClass(n, "sort") && n.FirstChild == nil
+		if isAnchor || n.DataAtom == atom.Button && (copies || sorts) {
 			n.Parent.RemoveChild(n)
 		}
 	}
