@@ -19,6 +19,7 @@ func TestRenameByTitle(t *testing.T) {
 		"only the title":        {"A-B", "# A/B\n", "A/B", "A|B", "A-B", "# A|B\n", "A-B"},
 		"front matter":          {"a", "---\ntitle: Old\n---\nx\n", "Old", "New", "New", "---\ntitle: New\n---\nx\n", "New"},
 		"no heading":            {"Old", "x\n", "Old", "New", "New", "x\n", "New"},
+		"several headings":      {"Old", "# Old\n# Two\n", "Old", "New", "New", "# New\n# Two\n", "New"},
 		"index page":            {"T/index", "# Old\n", "Old", "New", "T/index", "# New\n", "T/index"},
 	} {
 		t.Run(about, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package rename
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -57,15 +58,33 @@ func (p *plan) planTitle(ctx context.Context, from *page.Page) (page.Step, error
 
 // retitle returns the text of a page with the title that it has under its new name.
 func (p *plan) retitle(ctx context.Context, text []byte, old, renamed page.Name) ([]byte, error) {
-	if p.Title != "" && string(old) == p.from {
-		return titling.Set(ctx, p.wiki.Markdown, text, renamed, p.Title)
+	title := ""
+	if string(old) == p.from {
+		title = p.Title
 	}
-	if !p.Retitle || old.Title() == renamed.Title() {
+	if p.Retitle && old.Title() != renamed.Title() {
+		outline, err := p.wiki.Markdown.Outline(ctx, text)
+		if err != nil {
+			return nil, err
+		}
+		switch outline.Title {
+		case old.Title():
+			title = cmp.Or(title, renamed.Title())
+		case "":
+			text = renameFirstHeading(text, old.Title(), renamed.Title())
+		}
+	}
+	if title == "" {
 		return text, nil
 	}
-	outline, err := p.wiki.Markdown.Outline(ctx, text)
-	if err != nil || outline.Title != old.Title() {
-		return text, err
+	return titling.Set(ctx, p.wiki.Markdown, text, renamed, title)
+}
+
+// renameFirstHeading is for a heading that repeats the name, but is no title because others of level 1 follow.
+func renameFirstHeading(text []byte, old, renamed string) []byte {
+	first, _, _ := bytes.Cut(text, []byte("\n"))
+	if string(bytes.TrimSpace(first)) != "# "+old {
+		return text
 	}
-	return titling.Set(ctx, p.wiki.Markdown, text, renamed, renamed.Title())
+	return append([]byte("# "+renamed), text[len(first):]...)
 }

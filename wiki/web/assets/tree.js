@@ -71,9 +71,13 @@ function tellInMenu(words) {
     if (!altKey && link.querySelector(".i") && key === (link.nextElementSibling ? "ArrowLeft" : "ArrowRight")) toggle(link);
   });
 
-  const current = tree.querySelector("[aria-current]");
-  const below = (current?.getBoundingClientRect().bottom ?? 0) - tree.getBoundingClientRect().bottom;
-  if (below > 0) tree.scrollTop = below + tree.clientHeight / 2;
+  // Until the reader uses the tree, it keeps the open page in sight: favourites arrive later, and a phone hides it at first.
+  const resized = new ResizeObserver(() => {
+    const below = (tree.querySelector("[aria-current]")?.getBoundingClientRect().bottom ?? 0) - tree.getBoundingClientRect().bottom;
+    if (below > 0) tree.scrollTop += below + tree.clientHeight / 2;
+  });
+  resized.observe(tree);
+  for (const type of ["pointerdown", "focusin"]) tree.addEventListener(type, () => resized.disconnect());
   // Only a reader who scrolls needs more, so a plain view costs no request.
   for (const type of ["wheel", "touchmove"]) {
     tree.addEventListener(type, () => {

@@ -3,6 +3,8 @@ package node
 import (
 	"archive/zip"
 	"io/fs"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -51,4 +53,33 @@ func TestZipAndPickerHideClosedPages(t *testing.T) {
 		ann.want(200, "GET", picker, "", `data-value="Team/Vault`)
 		bob.wantWithout(picker, "Vault")
 	}
+}
+
+// interrupted is a response during whose first write something happens.
+type interrupted struct {
+	*httptest.ResponseRecorder
+	happen func()
+}
+
+func (w interrupted) Write(b []byte) (int, error) {
+	if w.Body.Len() == 0 {
+		w.happen()
+	}
+	return w.ResponseRecorder.Write(b)
+}
+
+func TestZipEndsWithTheRightToRead(t *testing.T) {
+	t.Parallel()
+	operator := startAsOperator(t, Config{})
+	operator.create("Team", "[[a.txt]] [[b.txt]]")
+	operator.want(201, "PUT", "/-/files/Team/a.txt", strings.Repeat("more than a buffer", 10_000))
+	operator.want(201, "PUT", "/-/files/Team/b.txt", "closed bytes")
+	w := interrupted{httptest.NewRecorder(), func() { operator.restrict("Team", "admins", "admins") }}
+	defer func() {
+		if ended := recover(); ended != http.ErrAbortHandler || strings.Contains(w.Body.String(), "closed bytes") {
+			t.Errorf("the download has ended with %v, after %d bytes", ended, w.Body.Len())
+		}
+	}()
+	address := "http://" + operator.node.Addr().String() + "/-/export/Team"
+	operator.node.wiki.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), "GET", address, nil))
 }
