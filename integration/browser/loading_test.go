@@ -185,7 +185,7 @@ func TestBrowserEditorRequests(t *testing.T) {
 	b.signUp(n, "ann")
 	b.editor(n, "Plain")
 	got := evaluate[string](b, requestedFiles+`.filter((file) => /\.(js|css)$/.test(file)).sort().join(" ")`)
-	if want := "editor.css editor.js style.css visual.js wiki.js"; got != want {
+	if want := "editor.css editor.js visual.js wiki.js"; got != want {
 		t.Errorf("the page loads %s, want %s", got, want)
 	}
 }

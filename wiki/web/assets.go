@@ -32,7 +32,7 @@ type asset func() (*assetBody, error)
 type assetBody struct{ plain, packed []byte } // packed by gzip
 
 // partsOf returns the files that are served as one under a name, since each request costs a round trip.
-// A first view fetches all but editor.js and forms.js, also for offline use, and that view must fit a slow line.
+// A first view fetches all but those of the editor and forms.js, also for offline use, and that view must fit a slow line.
 func partsOf(file string) []string {
 	switch file {
 	case "writing.js":
@@ -44,6 +44,8 @@ func partsOf(file string) []string {
 		}
 	case "style.css":
 		return []string{file, "comments.css", "access.css"}
+	case "editor.css":
+		return append(partsOf("style.css"), file)
 	case "forms.js":
 		return []string{"progress.js", "picker.js", file}
 	case "editor.js":
