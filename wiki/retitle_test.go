@@ -15,12 +15,12 @@ func (w *world) wantSource(name, want string) {
 
 func TestRenameByTitle(t *testing.T) {
 	for about, c := range map[string]struct{ name, text, old, title, newName, newText, link string }{
-		"title and name differ": {"T/plan", "# Q3/Q4 plan\n", "Q3/Q4 plan", "Q1/Q2", "T/Q1-Q2", "# Q1/Q2\n", "T/Q1-Q2"},
-		"only the title":        {"A-B", "# A/B\n", "A/B", "A|B", "A-B", "# A|B\n", "A-B"},
-		"front matter":          {"a", "---\ntitle: Old\n---\nx\n", "Old", "New", "New", "---\ntitle: New\n---\nx\n", "New"},
+		"title and name differ": {"T/plan", "# Q3/Q4 plan\n", "Q3/Q4 plan", "Q1/Q2", "T/Q1-Q2", "# Q1/Q2\n", "T/Q1-Q2|Q3/Q4 plan"},
+		"only the title":        {"A-B", "# A/B\n", "A/B", "A|B", "A-B", "# A|B\n", "A-B|A/B"},
+		"front matter":          {"a", "---\ntitle: Old\n---\nx\n", "Old", "New", "New", "---\ntitle: New\n---\nx\n", "New|Old"},
 		"no heading":            {"Old", "x\n", "Old", "New", "New", "x\n", "New"},
 		"several headings":      {"Old", "# Old\n# Two\n", "Old", "New", "New", "# New\n# Two\n", "New"},
-		"index page":            {"T/index", "# Old\n", "Old", "New", "T/index", "# New\n", "T/index"},
+		"index page":            {"T/index", "# Old\n", "Old", "New", "T/index", "# New\n", "T/index|Old"},
 	} {
 		t.Run(about, func(t *testing.T) {
 			w := newWorld(t, nil)

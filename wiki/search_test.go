@@ -115,7 +115,7 @@ func TestSearchWithAndWithoutHyphens(t *testing.T) {
 	w := newWorld(t, nil)
 	for name, text := range map[string]string{
 		"A": "The Wi-Fi, your 401(k), form SF\u2011182 and an up-to-date co-op. Die E-Mail-Adresse.",
-		"B": "Ask for the wifi by emails. See 401k, sf182 and uptodate. Room 12.",
+		"B": "Ask, e.g., for the wifi by emails. See 401k, sf182 and uptodate. Room 12.",
 		"C": "Say wi fi to the cooperation. Rooms 1-2.",
 	} {
 		w.write("In/"+name, text)
@@ -133,6 +133,7 @@ func TestSearchWithAndWithoutHyphens(t *testing.T) {
 		}
 	}
 	wantBody(t, w.get(api+"search?q=wifi"), "The <mark>Wi</mark>-<mark>Fi</mark>, your")
+	wantBody(t, w.get(api+"search?q=e-mail+room"), "Ask, e.g., for the wifi by <mark>emails</mark>")
 }
 
 func TestExcerptsShowNoMarkup(t *testing.T) {

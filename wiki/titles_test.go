@@ -67,3 +67,19 @@ func TestMoveLeavesNoLinkToDependOnATitle(t *testing.T) {
 		t.Errorf("the link is %q", got)
 	}
 }
+
+func TestLinksByTitleKeepTheirWordsThroughARename(t *testing.T) {
+	w := newWorld(t, nil)
+	w.write("T/p1", "# Travel")
+	w.write("Start", "Read [[travel]], or [[Travel|this]].\n\n| [[Travel]] |\n|-|")
+	wantStatus(t, w.form("/T/p1", "action", "move", "title", "Trips", "in", "T"), 303)
+	if got := w.text("Start"); got != "Read [[T/Trips|travel]], or [[T/Trips|this]].\n\n| [[T/Trips\\|Travel]] |\n|-|" {
+		t.Errorf("the links are %q", got)
+	}
+}
+
+func TestMenuShowsTheCapitalsOfATitle(t *testing.T) {
+	w := newWorld(t, nil)
+	w.write("faq", "# FAQ")
+	w.awaitBody("/", `href="/faq">FAQ<`)
+}

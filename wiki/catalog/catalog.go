@@ -133,7 +133,7 @@ func (c *Catalog) Stamps() *stamp.Table {
 func (c *Catalog) Heading(name page.Name) string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if e := c.byName[string(name)]; e != nil && !c.hides(e) && e.hasOwnTitle() {
+	if e := c.byName[string(name)]; e != nil && !c.hides(e) && e.title != name.Title() {
 		return e.title
 	}
 	return ""

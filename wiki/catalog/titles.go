@@ -9,7 +9,8 @@ import (
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
-// hasOwnTitle reports whether the title of a page says more than its name.
+// hasOwnTitle reports whether the title of a page differs from its name in more than capitals, which links and
+// the order of menus ignore.
 func (e *entry) hasOwnTitle() bool {
 	return e.title != "" && !strings.EqualFold(e.title, lastPart(e.name))
 }

@@ -158,7 +158,7 @@ func (s *scorer) addField(found scores, f scoredField, variants ...variant) {
 			}
 			s.frequency[p.doc] += weight * p.count / (1 - lengthBias + perWord*p.length)
 		}
-		if counts && v.only == nil {
+		if counts && len(v.terms) == 1 { // the words of a phrase are marked only together
 			s.mark(v.terms...)
 		}
 	}

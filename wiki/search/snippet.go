@@ -29,8 +29,8 @@ type marker struct {
 	inLonger bool             // words that contain a word of the query count
 }
 
-// run is a hyphenated word, or a phrase with characters that stand alone. Its terms are marked only together, since
-// each is in many words.
+// run is a phrase, a hyphenated word, or characters that stand alone. Its terms are marked only together, since
+// each also occurs in many other places.
 type run struct {
 	terms []string
 	bit   uint64
@@ -53,7 +53,7 @@ func newMarker(q query, marks map[string]int, phrases ...run) marker {
 	}
 	next := len(q.parts) // pieces take the free bits, and then share them
 	for i, p := range q.parts {
-		if p.not || p.filter != "" {
+		if p.not || p.filler || p.filter != "" {
 			continue
 		}
 		m.addRun(p.terms, i)
@@ -70,7 +70,7 @@ func (m *marker) addInitial(word string) {
 }
 
 func (m *marker) addRun(terms []string, number int) {
-	if slices.ContainsFunc(terms, isSpaceless) {
+	if len(terms) > 1 || slices.ContainsFunc(terms, isSpaceless) {
 		m.addPhrase(run{terms, 1 << number})
 	}
 }
@@ -137,7 +137,7 @@ func (m *marker) partOf(word string) uint64 {
 	number, found := m.marks[word]
 	if !found && m.inLonger && !isSpaceless(word) {
 		number = slices.IndexFunc(m.parts, func(p part) bool {
-			return p.isWord() && !p.filler && strings.Contains(word, p.terms[0])
+			return p.isWord() && !p.filler && len(p.terms) == 1 && strings.Contains(word, p.terms[0])
 		})
 		found = number >= 0
 	}

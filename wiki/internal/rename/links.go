@@ -1,6 +1,7 @@
 package rename
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"iter"
@@ -125,7 +126,8 @@ func (r *Relinker) rewrite(
 		if was == "" || was == want && still && sameBase || l.Start < last { // several links can use one definition
 			continue
 		}
-		if still && l.GoesByTitle(r.preview.Before(from.Name)) {
+		wentByTitle := l.GoesByTitle(r.preview.Before(from.Name))
+		if still && wentByTitle {
 			continue
 		}
 		if !may(l, want) {
@@ -143,6 +145,9 @@ func (r *Relinker) rewrite(
 			kept = append(kept, l)
 			continue
 		}
+		if l.Wiki && wentByTitle {
+			written += asLabel(from.Text, l)
+		}
 		text = append(append(text, from.Text[last:l.Start]...), written...)
 		last = l.End
 	}
@@ -151,6 +156,19 @@ func (r *Relinker) rewrite(
 		return rewritten{text: from.Text, kept: outline.Links}, nil
 	}
 	return rewritten{text: text, changed: true, kept: kept}, nil
+}
+
+// asLabel returns the target of a wikilink as its label, so that its sentence keeps its words. It returns "" for a link
+// that has a label.
+func asLabel(text []byte, l markdown.Reference) string {
+	if !bytes.HasPrefix(text[l.End:], []byte("]]")) {
+		return ""
+	}
+	bar, line := "|", text[bytes.LastIndexByte(text[:l.Start], '\n')+1:l.Start]
+	if bytes.HasPrefix(bytes.TrimLeft(line, "> \t"), []byte("|")) { // in a table
+		bar = `\|`
+	}
+	return bar + string(text[l.Start:l.End])
 }
 
 // wikiTarget returns how a wikilink is written after a move, if it led to the page was and

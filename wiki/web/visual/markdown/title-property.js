@@ -1,6 +1,7 @@
 // Reads and writes the property "title", by the rules of wiki/markdown/titleproperty.go.
+import { difference } from "./write.js";
 
-/** @import { Range } from "../interface.js" */
+/** @import { Change, Range } from "../interface.js" */
 
 /** @typedef {Range & {words: string, write: (words: string) => string}} TitleProperty The range is that of its value. */
 
@@ -15,7 +16,7 @@ const noWords = /^(~|null|\[.*\]|\{.*\}|\n\s*(-|[\w-]+:)\s.*)$/is;
 const plainWords = /^(?!(true|false|yes|no|on|off|null|y|n)$)\p{L}[^:#]*$/iu;
 
 /** @param {string} words */
-export const oneLine = (words) => words.trim().replace(/\s+/g, " ");
+const oneLine = (words) => words.trim().replace(/\s+/g, " ");
 
 /**
  * @param {string} value
@@ -55,4 +56,24 @@ export function titleProperty(text, end) {
     words: old,
     write: (words) => space + (!wantsQuotes && plainWords.test(words) ? words : JSON.stringify(words)),
   };
+}
+
+/**
+ * Returns the changes that give the property other words. Quotes come and go as changes of their own, and replace the
+ * characters around the value. So what another writer types at either end meanwhile stays between them.
+ * @param {string} text
+ * @param {TitleProperty} property
+ * @param {string} words
+ * @returns {Change[]}
+ */
+export function changesOfTitle(text, { from, to, write }, words) {
+  const [old, value] = [text.slice(from, to), write(oneLine(words))];
+  const [had, has] = [old, value].map((written) => Number(/^".*"$/.test(written)));
+  if (had === has || to === text.length) return [difference(old, value, from)];
+  const quote = has ? '"' : "";
+  return [
+    { from: from - 1, to: from + had, insert: text[from - 1] + quote },
+    difference(old.slice(had, old.length - had), value.slice(has, value.length - has), from + had),
+    { from: to - had, to: to + 1, insert: quote + text[to] },
+  ];
 }

@@ -1,5 +1,5 @@
 // The title field above the text. The view has only the body, so this also translates between its places and the page's.
-import { oneLine, titleProperty } from "../markdown/title-property.js";
+import { changesOfTitle, titleProperty } from "../markdown/title-property.js";
 import { cutTitle, retitle, titleOf, titlePlace } from "../markdown/title.js";
 import { difference } from "../markdown/write.js";
 import { element } from "./dom.js";
@@ -23,7 +23,7 @@ export function fitTitle(field) {
 export class Title {
   /**
    * @param {VisualOptions} options
-   * @param {(change: Change) => void} changeBody is for a title in the properties, which are a part of the body.
+   * @param {(changes: Change[]) => void} changeBody is for a title in the properties, which are a part of the body.
    */
   constructor({ titleField, page, onChange }, changeBody) {
     this.changeBody = changeBody;
@@ -111,7 +111,7 @@ export class Title {
     const words = this.field.value.replaceAll("\n", " ");
     const { property } = this;
     if (property && !this.original && !this.heading) {
-      this.changeBody(difference(this.properties.slice(property.from, property.to), property.write(oneLine(words)), property.from));
+      this.changeBody(changesOfTitle(this.properties, property, words));
       return;
     }
     const needsNone = words.trim() === "" || words === this.name && this.original === "";
