@@ -56,6 +56,7 @@ var helpBySubject = map[string]string{
 	"saves":        "/-/help/backup#lost-saves",
 	"alarm twin":   "/-/help/backup#restoring",
 	"copy":         "/-/help/mesh#the-first-copy",
+	"disk":         helpDamage,
 	"embeds":       "/-/help/writing#embeds-under-access-rules",
 	"formulas":     "/-/help/writing#formulas",
 	"join":         helpJoin,
