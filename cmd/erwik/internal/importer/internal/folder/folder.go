@@ -68,6 +68,7 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 	}
 	if export.IsEmpty() {
 		f.mkdocs = mkdocs.Read(inv, files, f.pageOf)
+		inv.DetectDocusaurus(files)
 	}
 	f.AssignNames()
 	if f.site.IsExport() { // its Word documents are attachments of its pages
@@ -130,6 +131,9 @@ func (f *Source) convert(ctx context.Context, p inventory.Item) (api.ImportItem,
 	item, err := f.Inventory.ReadPage(ctx, p)
 	if err == nil {
 		item.Text, err = f.mkdocs.Convert(ctx, p, item.Text)
+	}
+	if err == nil {
+		err = f.Inventory.CountShownHTML(ctx, p.File, item.Text)
 	}
 	return item, err
 }

@@ -3,6 +3,7 @@ package folder
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
@@ -75,5 +76,36 @@ func TestMkDocs(t *testing.T) {
 		if dropped := inv.Report.Dropped(); len(dropped) != 2 || dropped[0].Count != 1 || dropped[1].Count != 1 {
 			t.Errorf("%s drops %v, want the label Start and the section Boats", part, dropped)
 		}
+	}
+}
+
+func TestHTMLOfSites(t *testing.T) {
+	const kept = "<name> <video src=a></video> `<audio src=a>` <b>b</b>"
+	const text = "<head><meta a=b></head><label for=a>A</label> " + kept
+	const counted = "[{<head> tags, which the site did not show 1 1 [docs/a.md]} {<label> tags, which the site did not show 1 1 [docs/a.md]} " +
+		"{effects of <video> tags, which the wiki shows as text 1 1 [docs/a.md]}]"
+	for settings, want := range map[string]struct{ text, dropped string }{
+		"mkdocs.yml": {"A " + kept, counted}, "docusaurus.config.ts": {"A " + kept, counted}, "vault.yml": {text, "[]"},
+	} {
+		f, inv := read(t, map[string]string{settings: "site_name: A", "docs/a.md": text})
+		got, err := f.ReadPage(t.Context(), inv.Pages[0])
+		if dropped := fmt.Sprint(inv.Report.Dropped()); err != nil || got.Text != want.text || dropped != want.dropped {
+			t.Errorf("with %s: got %q, dropped %s, %v", settings, got.Text, dropped, err)
+		}
+	}
+}
+
+func TestPicturesAndMenuOfDocusaurus(t *testing.T) {
+	f, inv := read(t, map[string]string{
+		"sidebars.js": "x", "static/img/a.png": "a",
+		"docs/a.md": "import useBaseUrl from '@docusaurus/useBaseUrl';\n\n" +
+			"<img src={require('@site/static/img/a.png').default} /> <Zoom src={useBaseUrl('img/a.png')} />",
+	})
+	got, err := f.ReadPage(t.Context(), inv.Pages[0])
+	if err != nil || got.Text != `<img src="/static/img/a.png" /> ![](</img/a.png>)` || len(inv.Report.Missing) > 0 {
+		t.Errorf("got %q, without %v: %v", got.Text, inv.Report.Missing, err)
+	}
+	if warnings := fmt.Sprint(inv.Warnings()); !strings.Contains(warnings, "does not read sidebars.js") {
+		t.Errorf("the warnings are %s", warnings)
 	}
 }

@@ -65,10 +65,16 @@ func (inv *Inventory) ReadMarkdown(ctx context.Context, p Item, find Finder) (st
 	if err != nil {
 		return "", err
 	}
-	if mdx.IsFile(p.File) || mdx.UsesComponents(text) {
+	isMDX := mdx.IsFile(p.File) || mdx.UsesComponents(text)
+	if isMDX {
 		prose := mdx.Prose(string(markdown.WithoutProperties([]byte(text))))
 		text = inv.fromMDX(p, text)
 		if err := inv.MeasureRewrite(ctx, p.File, prose, text); err != nil {
+			return "", err
+		}
+	}
+	if isMDX || inv.isOfSite(p.File, text) {
+		if text, err = inv.cleanHTML(ctx, p.File, text); err != nil {
 			return "", err
 		}
 	}

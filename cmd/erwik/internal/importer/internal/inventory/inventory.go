@@ -41,6 +41,8 @@ type Inventory struct {
 	Report  *report.Report
 	// StartPage is the name in the wiki of the page with which the source begins, if it has one.
 	StartPage string
+	// IsSite says that the source has the settings of a site generator, which passes HTML on to the browser.
+	IsSite bool
 
 	secrets   secret.Digests
 	checkFile func(file string, content io.Reader) error

@@ -19,7 +19,7 @@ type Finder func(path string) (file string)
 // paths, and into the import's folder. Until the list of files is final, it also counts the pictures that the source
 // lacks. find may be nil.
 func (inv *Inventory) MapLinks(ctx context.Context, p Item, text string, find Finder) (string, error) {
-	namesStay := len(inv.moved) == 0 && inv.Prefix == ""
+	namesStay := len(inv.moved) == 0 && inv.Prefix == "" && !strings.Contains(text, "@site/")
 	if !mdtext.HasLinks(text) || namesStay && (inv.optional.closed || !mayLinkToOptional.MatchString(text)) {
 		return text, nil
 	}

@@ -25,6 +25,8 @@ var (
 	// componentImport matches how a .md file of Docusaurus shows that it is MDX.
 	componentImport    = regexp.MustCompile(`^import (\{ *)?([A-Z]\w*)[^\n]* from ['"]`)
 	docusaurusProperty = regexp.MustCompile(`(?m)^(sidebar_\w+: |hide_title: |id: [a-z]+(-\w+)*\s*$)`)
+	sidebarProperty    = regexp.MustCompile(`(?m)^sidebar_(label|position): `)
+	docusaurusImport   = regexp.MustCompile(`^import .* from ['"]@docusaurus/`)
 	statement          = regexp.MustCompile(`^(import\s+(['"{*]|\w+(,|\s+from\s))|export\s+(const|let|var|function|default|async|\{))`)
 	partialImport      = regexp.MustCompile(`import\s+(\w+)[^'"]*\sfrom\s+['"]([^'"]+\.mdx?)['"]`)
 	tagStart           = regexp.MustCompile(`^<(/?)([A-Z][\w.]*|iframe)(\s|/?>)`)
@@ -34,8 +36,17 @@ var (
 // IsFile reports whether a file is MDX, by its name.
 func IsFile(file string) bool { return strings.EqualFold(path.Ext(file), ".mdx") }
 
+// HasSidebarProperty reports whether a text says where it stands in the menu of Docusaurus.
+func HasSidebarProperty(text string) bool {
+	if !strings.Contains(text, "\nsidebar_") {
+		return false
+	}
+	body := markdown.WithoutProperties([]byte(text))
+	return sidebarProperty.MatchString(text[:len(text)-len(body)])
+}
+
 // UsesComponents reports whether a Markdown text is MDX: it imports a component and uses it, or it has the
-// properties of Docusaurus, and an import or a frame.
+// properties of Docusaurus, and an import or a frame, or it imports a part of Docusaurus.
 func UsesComponents(text string) bool {
 	if !strings.Contains(text, "import ") && !strings.Contains(text, "<iframe") {
 		return false
@@ -49,7 +60,7 @@ func UsesComponents(text string) bool {
 			continue
 		}
 		found := componentImport.FindStringSubmatch(line)
-		if ofDocusaurus && (found != nil || strings.HasPrefix(line, "<iframe")) {
+		if docusaurusImport.MatchString(line) || ofDocusaurus && (found != nil || strings.HasPrefix(line, "<iframe")) {
 			return true
 		}
 		if found == nil || imports == maxImports {
@@ -274,7 +285,7 @@ func (m *mdxPage) writeTag(tag string, alone bool) {
 	if !empty {
 		m.indents = append(m.indents, -1)
 	}
-	values := properties(tag)
+	values := properties(PlainAttributes(tag))
 	text := textOf(values)
 	title := mdtext.Escape(cmp.Or(values["title"], values["label"], values["summary"], values["alt"], values["value"]))
 	address := cmp.Or(values["src"], values["href"], values["url"], values["to"])

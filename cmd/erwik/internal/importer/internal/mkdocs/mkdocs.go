@@ -47,6 +47,7 @@ func Read(inv *inventory.Inventory, files []string, nameOf func(file string) str
 	if c.inheritsNav {
 		inv.Report.Warn(file + " has no nav, and the import does not follow INHERIT; to keep the order of the menu, copy nav into that file")
 	}
+	inv.IsSite = true
 	s := Site{inv: inv, config: c, labels: map[string]string{}}
 	dir := docsDir(c, nameOf)
 	s.StartPage = cmp.Or(nameOf(path.Join(dir, "index.md")), nameOf(path.Join(dir, "README.md")))

@@ -112,7 +112,11 @@ func (g *reader) readMenu(ctx context.Context) error {
 		return inv.Place(string(name))
 	})
 	inv.StartPage = g.mkdocs.StartPage
+	inv.DetectDocusaurus(slices.Sorted(maps.Keys(g.files)))
 	for _, tip := range inv.History.Tips {
+		if err := inv.CountShownHTML(ctx, tip.Path, tip.Text); err != nil {
+			return err
+		}
 		if err := g.mkdocs.CountLabel(ctx, inventory.Item{Name: tip.Path, File: tip.Path}, tip.Text); err != nil {
 			return err
 		}
