@@ -29,7 +29,22 @@ func markBlockCells(n *html.Node, inList bool) (hasIndents bool) {
 	if hasIndents && isCell(n) {
 		setAttribute(n, blocksKey, "yes")
 	}
+	if n.DataAtom == atom.Table && needsHTML(n) {
+		markListCells(n)
+	}
 	return hasIndents
+}
+
+// markListCells lets the cells of a table that stays HTML anyway keep their flat lists, too.
+func markListCells(rows *html.Node) {
+	isItem := func(n *html.Node) bool { return n.DataAtom == atom.Li }
+	for child := range rows.ChildNodes() {
+		if !isCell(child) {
+			markListCells(child)
+		} else if find(child, isItem) != nil {
+			setAttribute(child, blocksKey, "yes")
+		}
+	}
 }
 
 var indentedLine = regexp.MustCompile(`(?m)^[ \t\x{A0}]+[^\s\x{A0}]`)

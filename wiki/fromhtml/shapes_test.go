@@ -34,6 +34,8 @@ func TestShapes(t *testing.T) {
 		{"indented code in a cell", row("<pre>b:\n\n  c | d</pre>"), kept("```\nb:\n\n  c | d\n```")},
 		{"nested list in a cell", row("<ol><li>b<ul><li><input type=checkbox>c</ul></ol>"), kept("1. b\n   - [ ] c")},
 		{"flat list in a cell", row("<ul><li>b<li>c</ul>"), "| a | • b<br>• c |\n|---|---|"},
+		{"flat list beside a nested one", row("<ul><li>b</ul><td><ul><li>c<ul><li>d</ul></ul>"), kept("- b\n\n</td>\n<td>\n\n- c\n  - d")},
+		{"flat list beside merged cells", row("<ul><li>b<li>c</ul><td colspan=2>d."), kept("- b\n- c\n\n</td>\n<td colspan=\"2\">\n\nd.")},
 		{"levels of Google Docs", docs("0", "a") + docs("1", "b") + docs("2", "c") + docs("0", "d"), "- a\n  - b\n    - c\n- d"},
 	} {
 		d, err := fromhtml.Paste([]byte(tt.html))
