@@ -80,3 +80,40 @@ func TestLargeZipIsRefused(t *testing.T) {
 	wantStatus(t, refusal, 413)
 	wantBody(t, refusal, "erwik export")
 }
+
+// slowReader calls meanwhile before it takes the first bytes of a response.
+type slowReader struct {
+	*httptest.ResponseRecorder
+	meanwhile func()
+}
+
+func (r slowReader) Write(p []byte) (int, error) {
+	if r.Body.Len() == 0 {
+		r.meanwhile()
+	}
+	return r.ResponseRecorder.Write(p)
+}
+
+func TestFourZipsAtOnce(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("Plan", "text")
+	statuses := make([]int, 5)
+	var download func(client int)
+	download = func(client int) {
+		if client == len(statuses) {
+			wantStatus(t, w.get("/-/export/Plan?format=md"), 200)
+			return
+		}
+		r := httptest.NewRequest("GET", "/-/export/Plan", nil)
+		r.RemoteAddr = fmt.Sprintf("192.0.2.%d:1", 10+client)
+		answer := slowReader{httptest.NewRecorder(), func() { download(client + 1) }}
+		w.handler.ServeHTTP(answer, r)
+		statuses[client] = answer.Code
+	}
+	for range 2 { // the second round needs all four slots back
+		download(0)
+		if want := []int{200, 200, 200, 200, 503}; !slices.Equal(statuses, want) {
+			t.Fatalf("got %v, want %v", statuses, want)
+		}
+	}
+}
