@@ -3,6 +3,7 @@
 package browser
 
 import (
+	"strconv"
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
@@ -21,4 +22,21 @@ func TestBrowserSaysWhoWillReadACopy(t *testing.T) {
 		b.awaitText("New folder")
 		b.enterOn("[data-value]", want)
 	}
+}
+
+func TestBrowserKeepsTheMoveFormInView(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "elm").Start().AwaitReady()
+	n.MustPut("Prices", "A chair costs 40.\n")
+	for i := range 12 {
+		n.MustPut("Offer "+strconv.Itoa(i), "See [[Prices]].\n")
+	}
+	b := newBrowser(t)
+	for _, form := range []string{"rename", "move"} {
+		b.visit(n, "/Prices?"+form, "The links on these pages change")
+		b.await(`document.querySelector("button[value=move]").getBoundingClientRect().bottom < innerHeight`)
+	}
+	n.Kill()
+	b.enterOn("[data-picker]", "Not loaded: no answer from this node")
+	b.await(`location.search === "?move"`)
 }

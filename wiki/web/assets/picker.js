@@ -93,11 +93,18 @@
 
   for (const opener of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("a[data-picker]"))) {
     opener.ariaHasPopup = "dialog";
+    /** @type {HTMLElement | undefined} */
+    let failure;
     opener.addEventListener("click", async (event) => {
       event.preventDefault();
-      const { places } = await fetchPlaces(opener.href);
-      if (!places) location.assign(opener.href); // which says what is wrong
-      else if (!document.querySelector("dialog.picker[open]")) showDialog(opener, places);
+      const { response, places } = await fetchPlaces(opener.href);
+      failure?.remove();
+      if (!places) {
+        failure = element("p", { className: "callout bad", role: "alert" }, tr("Not loaded: %s", whyFailed(response)));
+        opener.parentElement?.after(failure);
+        return;
+      }
+      if (!document.querySelector("dialog.picker[open]")) showDialog(opener, places);
     });
   }
 })();
