@@ -99,7 +99,7 @@ func TestScreensLinkToTheManual(t *testing.T) {
 	}
 	wantBody(t, w.get("/Page?edit"), `href="/-/help/writing#markdown"`)
 	wantBody(t, w.get("/.hidden"), `href="/-/help/writing#names-and-links"`)
-	wantStatus(t, w.get("/-/help/MESH.md"), 200)
+	wantBody(t, w.get("/-/help/MESH.md"), `src="/-/help/nodes.png" width="`)
 	for _, missing := range []string{"Page", "docs.go", "none.png"} {
 		wantStatus(t, w.get("/-/help/"+missing), 404)
 	}

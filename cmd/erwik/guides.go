@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -38,7 +39,7 @@ func printGuide(w io.Writer, root *cobra.Command, name string) error {
 func guideList(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("Print a guide with: erwik help TOPIC\n")
-	b.WriteString("Follow a link in it by its target: erwik help MESH.md#containers\n")
+	b.WriteString("Print one section of a guide with: erwik help MESH.md#containers\n")
 	b.WriteString("In a browser, open " + manual.Path + " at any node.\n")
 	for _, part := range manual.Contents(docs.Files()) {
 		fmt.Fprintf(&b, "\n%s:\n", part.Title)
@@ -53,13 +54,20 @@ func guideList(root *cobra.Command) string {
 	return b.String()
 }
 
-// guideSection names the guide that the help of a command hides, because both have one name.
+// guidesOfCommands has the topics that differ from the names of their commands. It is never written.
+var guidesOfCommands = map[string]string{
+	"doctor": "troubleshooting", "repair": "troubleshooting", "restore": "backup", "folder": "folders", "mail": "notifications",
+	"webhook": "notifications", "user": "access", "group": "access", "token": "mesh", "network": "mesh", "service": "services",
+}
+
+// guideSection names the guide about a command. If both have one name, the help of the command hides that guide.
 func guideSection(c *cobra.Command) []string {
 	if c.Parent() != c.Root() {
 		return nil
 	}
-	if _, found := manual.Read(docs.Files(), c.Name()); !found {
+	topic := cmp.Or(guidesOfCommands[c.Name()], c.Name())
+	if _, found := manual.Read(docs.Files(), topic); !found {
 		return nil
 	}
-	return []string{"Guide:\n  " + manual.Command(c.Name()) + "\n"}
+	return []string{"Guide:\n  " + manual.Command(topic) + "\n"}
 }

@@ -30,6 +30,11 @@ func TestHelpPrintsGuides(t *testing.T) {
 	if got := help("MESH.md#containers", 0); !strings.HasPrefix(got, "## Containers\n") || strings.Contains(got, "\n## ") {
 		t.Errorf("the section is: %s", got)
 	}
+	for command := range guidesOfCommands {
+		if !strings.Contains(help(command, 0), "Guide:") {
+			t.Errorf("the help of %s names no guide", command)
+		}
+	}
 	help("mesh#nothing", 2)
 	help("nothing", 2)
 }

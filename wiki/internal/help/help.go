@@ -5,10 +5,13 @@ package help
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"html/template"
+	"image/png"
 	"io/fs"
 	"net/http"
 	"path"
+	"regexp"
 
 	"github.com/erwik/erwik/docs"
 	"github.com/erwik/erwik/internal/lib/manual"
@@ -77,8 +80,7 @@ func (h handler) render(ctx context.Context, guide string) (screens.Guide, error
 	if err != nil {
 		return screens.Guide{}, err
 	}
-	// The renderer lets only files of the wiki be pictures. In text, it escapes the quote.
-	body := bytes.ReplaceAll(doc.HTML, []byte(`src="/`+page.FilesFolder), []byte(`src="`+manual.Path+"/"))
+	body := pictureSource.ReplaceAllFunc(doc.HTML, pictureAttributes)
 	// What is wider than a phone scrolls, and must then be reachable by keyboard.
 	for _, tag := range []string{"<pre", "<table"} {
 		body = bytes.ReplaceAll(body, []byte(tag), []byte(tag+` tabindex="0"`))
@@ -95,6 +97,25 @@ func (h handler) render(ctx context.Context, guide string) (screens.Guide, error
 		}
 	}
 	return show, nil
+}
+
+// pictureSource matches the address of a picture. The renderer shows only files of the wiki, and escapes quotes in text.
+var pictureSource = regexp.MustCompile(`src="/` + page.FilesFolder + `([^"]+)"`)
+
+// pictureAttributes gives a picture its address in the manual, and its size. Without that, a picture that loads late
+// would push away the section that a link has opened.
+func pictureAttributes(source []byte) []byte {
+	name := string(pictureSource.FindSubmatch(source)[1])
+	file, err := docs.Files().Open(name)
+	if err != nil {
+		return source
+	}
+	defer file.Close()
+	size, err := png.DecodeConfig(file)
+	if err != nil {
+		return source
+	}
+	return fmt.Appendf(nil, `src="%s/%s" width="%d" height="%d"`, manual.Path, name, size.Width, size.Height)
 }
 
 // links leads from one guide to another, and to the pictures. A test follows all of them.

@@ -2,7 +2,7 @@ package problem
 
 import "net/http"
 
-// HelpFor returns the address of the section of the manual that explains an error.
+// HelpFor returns the address of the section of the manual that explains an error, or "".
 func HelpFor(code string, status int) string {
 	switch code {
 	case "bad_name", "no_page", "page_exists":
@@ -35,12 +35,14 @@ func HelpFor(code string, status int) string {
 		return "/-/help/mesh#the-first-copy"
 	case "behind":
 		return "/-/help/access#in-a-mesh"
-	case "wrong_host", "cross_origin":
+	case "wrong_host": // the manual is refused under that host name, too
+		return ""
+	case "cross_origin":
 		return "/-/help/mesh#behind-a-proxy"
 	case "disk_full":
 		return "/-/help/operating#a-full-disk"
 	case "store_failed", "damaged":
-		return "/-/help/backup#damage-on-disk"
+		return "/-/help/troubleshooting#mend-a-damaged-node"
 	}
 	switch {
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:

@@ -65,7 +65,7 @@ func damageFindings(d storage.Damage) (all []api.Finding) {
 	}
 	if d.Repaired {
 		all = append(all, advise(api.LevelNote, "disk", "the database was damaged and repaired at the last start; the damaged copy is in "+d.Kept,
-			"check the disk. Delete the copy once no saves are missing"))
+			"check the disk. Keep the copy if saves were lost for good; otherwise delete it once all saves are back"))
 	}
 	return all
 }
@@ -83,7 +83,7 @@ func rebuiltFindings(data string) (all []api.Finding) {
 	for _, entry := range entries {
 		if kept := filepath.Join(filepath.Dir(aside), entry.Name()); strings.HasPrefix(kept, aside+".") {
 			all = append(all, advise(api.LevelNote, "disk", "git/ was ahead of the database and has been replaced; it may be the last copy of lost pages",
-				"once no saves are missing, delete "+kept))
+				"keep it if saves were lost for good. Once all saves are back, delete "+kept))
 		}
 	}
 	return all

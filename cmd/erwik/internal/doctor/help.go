@@ -9,17 +9,16 @@ import (
 // The sections of the manual that several findings name.
 const (
 	helpUpgrade = "/-/help/upgrading"
-	helpDamage  = "/-/help/backup#damage-on-disk"
+	helpDamage  = "/-/help/troubleshooting#mend-a-damaged-node"
 	helpJoin    = "/-/help/troubleshooting#a-node-cannot-join"
 	helpLine    = "/-/help/mesh#a-site-behind-a-slow-line"
 	helpQuorum  = "/-/help/troubleshooting#git-stands-still"
-	helpAlarms  = "/-/help/operating#messages-that-need-attention"
 )
 
 // helpByPart has the section of the manual for the findings of each part of a node. It is never written.
 var helpByPart = map[string]string{
 	"access":        "/-/help/access",
-	"background":    helpAlarms,
+	"background":    "/-/help/operating#messages-that-need-attention",
 	"backups":       "/-/help/backup#scheduled-backups",
 	"binary":        "/-/help/install#with-go-install",
 	"blobs":         "/-/help/messaging#damage-and-failures",
@@ -32,7 +31,7 @@ var helpByPart = map[string]string{
 	"folders":       "/-/help/folders",
 	"git":           "/-/help/git",
 	"import":        "/-/help/import",
-	"mesh":          helpAlarms,
+	"mesh":          "/-/help/operating#alerts",
 	"messages":      "/-/help/messaging#damage-and-failures",
 	"neighbors":     "/-/help/troubleshooting#a-node-is-gone",
 	"notifications": "/-/help/notifications",
@@ -50,23 +49,24 @@ var helpByPart = map[string]string{
 
 // helpBySubject has the findings, by [api.Finding.About], for which another section fits better. It is never written.
 var helpBySubject = map[string]string{
-	"address":      "/-/help/mesh#behind-nat-or-a-firewall",
-	"capabilities": helpUpgrade,
-	"clock":        "/-/help/troubleshooting#a-clock-is-wrong",
-	"saves":        "/-/help/backup#lost-saves",
-	"alarm twin":   "/-/help/backup#restoring",
-	"copy":         "/-/help/mesh#the-first-copy",
-	"disk":         helpDamage,
-	"embeds":       "/-/help/writing#embeds-under-access-rules",
-	"formulas":     "/-/help/writing#formulas",
-	"join":         helpJoin,
-	"joins":        helpJoin,
-	"line":         helpLine,
-	"logins":       "/-/help/logins",
-	"ready":        "/-/help/operating#health",
-	"sites":        helpLine,
-	"upgrade":      helpUpgrade,
-	"volumes":      "/-/help/runtime#backing-a-volume-up",
+	"address":          "/-/help/mesh#across-the-internet",
+	"capabilities":     helpUpgrade,
+	"clock":            "/-/help/troubleshooting#a-clock-is-wrong",
+	"saves":            "/-/help/backup#lost-saves",
+	"alarm twin":       "/-/help/backup#restoring",
+	"copy":             "/-/help/mesh#the-first-copy",
+	"disk":             helpDamage,
+	"alarm lost_saves": helpDamage,
+	"embeds":           "/-/help/writing#embeds-under-access-rules",
+	"formulas":         "/-/help/writing#formulas",
+	"join":             helpJoin,
+	"joins":            helpJoin,
+	"line":             helpLine,
+	"logins":           "/-/help/logins",
+	"ready":            "/-/help/operating#health",
+	"sites":            helpLine,
+	"upgrade":          helpUpgrade,
+	"volumes":          "/-/help/runtime#backing-a-volume-up",
 }
 
 // HasHelp reports whether the manual has a section for the findings of a part.

@@ -50,7 +50,7 @@ func (n *Node) joinFinding(h *cluster.Health) api.Finding {
 	switch {
 	case h.JoinError == nil && h.Ready:
 		if ready, reason := n.Ready(); !ready && n.Store.Losses().Now().Access {
-			return advise(api.LevelNote, "ready", "the node is not ready: "+reason, "follow the advice of the finding about saves")
+			return explained(helpDamage, advise(api.LevelNote, "ready", "the node is not ready: "+reason, "follow the advice of the finding about saves"))
 		} else if !ready {
 			return advise(api.LevelNote, "ready", "the node is not ready: "+reason, "wait a moment")
 		}
