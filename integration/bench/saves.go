@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
 const savesMethod = "Pages of 1,500 bytes. Each save goes to a page of its own, so the catalog, search and `main` can skip none. " +
-	"They catch up between the rounds, and the CPU row counts that. The limit that signs is a Go server that decodes the JSON, " +
+	"They catch up between the rounds, and the CPU row counts that. Within a round, the build that goes first is frozen " +
+	"until the other has had its turn. The limit that signs is a Go server that decodes the JSON, " +
 	"signs a commit and writes its keys in one synced Pebble batch. The bare one only writes a batch, and there each client " +
 	"rewrites eight pages."
 
@@ -24,6 +26,35 @@ func putDistinct(prefix string) requests {
 	return func(client, i int, buf []byte) []byte {
 		n := saves.Add(1)
 		return put(buf, fmt.Sprintf("%s%d/page-%d", prefix, n/100, n), client, i, text)
+	}
+}
+
+// backToBack lets two nodes take their turns without a rest between them. That rest would be ten times as long as a
+// turn, and the speed of a shared machine drifts in such a time. So the first node is frozen, and both rest afterwards.
+type backToBack struct{ frozen *process }
+
+func (b *backToBack) turn(p *process, measure func() (result, error)) func() (result, error) {
+	return func() (result, error) {
+		r, err := measure()
+		if err != nil {
+			return r, err
+		}
+		first := b.frozen
+		if first == nil {
+			b.frozen = p
+			return r, p.cmd.Process.Signal(syscall.SIGSTOP)
+		}
+		b.thaw()
+		first.rest()
+		p.rest()
+		return r, nil
+	}
+}
+
+func (b *backToBack) thaw() {
+	if b.frozen != nil {
+		_ = b.frozen.cmd.Process.Signal(syscall.SIGCONT) // if it has ended, its next turn fails
+		b.frozen = nil
 	}
 }
 
@@ -65,8 +96,12 @@ func (b savesBench) distinctSaves(node, old *process) error {
 	}
 	defer limit.stop()
 	ours, released, theirs := putDistinct("D"), putDistinct("D"), putDistinct("D")
+	var pair backToBack
+	defer pair.thaw()
 	for _, clients := range []int{1, 32, 128} {
-		got, err := b.guardedRates(b.resting(node, clients, ours), b.resting(old, clients, released), b.loading(limit, clients, theirs))
+		now := pair.turn(node, b.loading(node, clients, ours))
+		before := pair.turn(old, b.loading(old, clients, released))
+		got, err := b.guardedRates(now, before, b.loading(limit, clients, theirs))
 		if err != nil {
 			return err
 		}
