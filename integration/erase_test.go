@@ -67,6 +67,7 @@ func TestErasedEverywhere(t *testing.T) {
 	e1.MustPut("Saved", text("Saved", leakedText))
 	e1.Stop() // a start moves the log into a table
 	e1.Start().AwaitReady()
+	e2.AwaitFinding(`ok +backup: .* old`) // while a file is on its way, the backup would be incomplete
 	e1.PutFile("key.txt", []byte("key "+leakedText))
 	e1.Expect("POST", "/-/api/v1/comments/Saved", `{"text": "is it `+leakedText+`?"}`, "200")
 	source := harness.SourceDir(t, "Imported.md", text("Imported", leakedText))
@@ -88,7 +89,6 @@ func TestErasedEverywhere(t *testing.T) {
 		return nil
 	})
 	oldBackup, _, _ := e1.BackUp()
-	e2.AwaitFinding(`ok +backup: .* old`)
 
 	harness.WantText(t, eraseLeak(e1), "5 revisions", "main is rewritten", "change a password")
 	clone := awaitNoLeak(t, after, e1, e2) // e2 builds main only now
