@@ -51,4 +51,5 @@ func TestInstallWithGo(t *testing.T) {
 		"go", "install", module+"/cmd/erwik@"+commit)
 	_, built, _ := strings.Cut(atTop(t, bin+"/erwik", "version"), "+g")
 	harness.NoError(t, harness.Holds(atTop(t, "git", "rev-parse", built+"^{commit}"), commit))
+	harness.NoError(t, harness.Holds(atTop(t, bin+"/erwik", "help", "mesh"), "## Across the Internet"))
 }
