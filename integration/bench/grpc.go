@@ -62,12 +62,7 @@ func (b grpcBench) measure() error {
 		return admin.err
 	}
 	time.Sleep(2 * time.Second) // until both lead to the server
-	ours, nginx, err := b.alternate(b.calling(node.address), b.calling(grpcNginx))
-	if err != nil {
-		return err
-	}
-	b.add(row{"gRPC calls", ours.rate, "/s", "nginx", nginx.rate, atLeast(0.5)})
-	return nil
+	return b.compareRates("gRPC calls", "nginx", 0.5, b.calling(node.address), b.calling(grpcNginx))
 }
 
 func (b grpcBench) calling(address string) func() (result, error) {

@@ -135,13 +135,9 @@ func (b messagesBench) messagesOnOneNode(ours, released string, bare *process) e
 }
 
 func (b messagesBench) messagesAcrossNodes(from, to string, bare *process) error {
-	ours, limit, err := b.alternate(
+	return b.compareRates("live messages across nodes", "nats-server", 0.5,
 		func() (result, error) { return b.publishing(from, to) },
 		func() (result, error) { return b.publishing(bare.address, bare.address) })
-	if err == nil {
-		b.add(row{"live messages across nodes", ours.rate, "/s", "nats-server", limit.rate, atLeast(0.5)})
-	}
-	return err
 }
 
 // publishing keeps a few windows of messages in flight, and fails if one is lost.
@@ -190,11 +186,11 @@ func (b messagesBench) keptMessages(node, stream *process) error {
 	post := func(_, i int, buf []byte) []byte {
 		return fmt.Appendf(buf, "POST /-/api/v1/topics/kept HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%*d", messageSize, messageSize, i)
 	}
-	ours, limit, err := b.alternate(b.loading(node, messageWriters, post), func() (result, error) { return b.streaming(stream.address) })
-	if err = cmp.Or(admin.err, err); err == nil {
-		b.add(row{"kept messages, 64 writers", ours.rate, "/s", "JetStream with `SyncAlways`", limit.rate, atLeast(1)})
+	if admin.err != nil {
+		return admin.err
 	}
-	return err
+	streaming := func() (result, error) { return b.streaming(stream.address) }
+	return b.compareRates("kept messages, 64 writers", "JetStream with `SyncAlways`", 1, b.loading(node, messageWriters, post), streaming)
 }
 
 func (b messagesBench) streaming(address string) (result, error) {

@@ -179,24 +179,16 @@ func (b *bench) size() error {
 	for _, clients := range []int{1, 32, 128} {
 		small.rest()
 		large.rest()
-		r, l, err := b.alternate(
+		err := b.compareRates(fmt.Sprint("saves with 100,000 pages at concurrency ", clients), "1,000 pages", 0.8,
 			func() (result, error) { return load(large.address, clients, b.length, save(100000)) },
 			func() (result, error) { return load(small.address, clients, b.length, save(1000)) })
 		if err != nil {
 			return err
 		}
-		b.add(row{fmt.Sprint("saves with 100,000 pages at concurrency ", clients), r.rate, "/s", "1,000 pages", l.rate, atLeast(0.8)})
 	}
 	small.rest()
 	large.rest()
-	r, l, err := b.alternate(
-		func() (result, error) { return load(large.address, 64, b.length, view) },
-		func() (result, error) { return load(small.address, 64, b.length, view) })
-	if err != nil {
-		return err
-	}
-	b.add(row{"views with 100,000 pages", r.rate, "/s", "1,000 pages", l.rate, atLeast(0.8)})
-	return nil
+	return b.compareRates("views with 100,000 pages", "1,000 pages", 0.8, b.loading(large, 64, view), b.loading(small, 64, view))
 }
 
 // filled starts a node and imports made-up pages.

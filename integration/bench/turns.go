@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// maxSeries is how many series of rounds a guard gets at most.
+// maxSeries is how many series of rounds a guard or target gets at most.
 const maxSeries = 3
 
 // side is one of the things that a row compares.
@@ -42,7 +42,7 @@ func repeat(rounds int, round func() error) error {
 	return nil
 }
 
-// repeatUntilClear runs a series of rounds, and further ones while a guard is in doubt. So the time that it takes to
+// repeatUntilClear runs a series of rounds, and further ones while a verdict is in doubt. So the time that it takes to
 // tell noise from a regression is spent only where it matters.
 func repeatUntilClear(rounds int, round func() error, isClear func() bool) error {
 	for range maxSeries {
@@ -64,6 +64,23 @@ func (b *bench) alternate(ours, limit func() (result, error)) (r, l result, err 
 		return r, l, err
 	}
 	return medianResult(now.results), medianResult(peer.results), nil
+}
+
+// compareRates adds a row whose ratio should reach a target. It is alternate with further rounds for a ratio in doubt.
+func (b *bench) compareRates(work, peerName string, least float64, ours, limit func() (result, error)) error {
+	now := &side[result]{name: "erwik", measure: ours}
+	peer := &side[result]{name: peerName, measure: limit}
+	r := row{work: work, unit: "/s", peer: peerName, target: atLeast(least)}
+	err := repeatUntilClear(2*b.rounds, inTurns(now, peer), func() bool {
+		r.figure = medianResult(now.results).rate
+		r.peerFigure = medianResult(peer.results).rate
+		return r.figure/r.peerFigure >= least*(1+guardMargin)
+	})
+	if err != nil {
+		return err
+	}
+	b.add(r)
+	return nil
 }
 
 // rates are the medians of a row with a peer and a guard.

@@ -41,6 +41,28 @@ func TestGuardInDoubtGetsMoreRounds(t *testing.T) {
 	}
 }
 
+func TestTargetInDoubtGetsMoreRounds(t *testing.T) {
+	for name, c := range map[string]struct {
+		ours           []float64
+		series, missed int
+	}{
+		"clear":            {[]float64{60}, 1, 0},
+		"one bad round":    {[]float64{20, 60}, 2, 0},
+		"one lucky round":  {[]float64{60, 45}, maxSeries, 1},
+		"all rounds count": {[]float64{40, 40, 40, 40, 100}, maxSeries, 1},
+	} {
+		var log strings.Builder
+		b := bench{rounds: 1}
+		err := b.compareRates("work", "peer", 0.5, scripted(&log, "o", c.ours...), scripted(&log, "p", 100))
+		if err != nil || b.missed != c.missed {
+			t.Errorf("%s: %d missed and %v, want %d", name, b.missed, err, c.missed)
+		}
+		if want := strings.Repeat("oppo", c.series); log.String() != want {
+			t.Errorf("%s: the turns are %s, want %s", name, &log, want)
+		}
+	}
+}
+
 func TestFailedRoundNamesItsSide(t *testing.T) {
 	var log strings.Builder
 	b := bench{rounds: 1}

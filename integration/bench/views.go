@@ -164,14 +164,14 @@ func (b *bench) viewsDuringSaves(node, bare *process) error {
 		return fmt.Sprintf("%s-new-%d", rewrite(save), created)
 	}
 	for _, work := range []struct {
-		name   string
-		page   func(save int) string
-		target target
+		name  string
+		page  func(save int) string
+		least float64
 	}{
-		{"views across 2,000 pages, with ten saves a second", rewrite, atLeast(0.45)},
-		{"the same, and one of the ten saves creates a page", create, atLeast(0.35)},
+		{"views across 2,000 pages, with ten saves a second", rewrite, 0.45},
+		{"the same, and one of the ten saves creates a page", create, 0.35},
 	} {
-		ours, limit, err := b.alternate(func() (result, error) {
+		err := b.compareRates(work.name, "net/http", work.least, func() (result, error) {
 			ctx, stop := context.WithCancel(context.Background())
 			saved := make(chan error)
 			go func() { saved <- node.keepSaving(ctx, w, work.page) }()
@@ -182,7 +182,6 @@ func (b *bench) viewsDuringSaves(node, bare *process) error {
 		if err != nil {
 			return err
 		}
-		b.add(row{work.name, ours.rate, "/s", "net/http", limit.rate, work.target})
 	}
 	return nil
 }
