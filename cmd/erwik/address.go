@@ -55,7 +55,7 @@ func (a *app) findNode(c *cobra.Command) {
 
 // useNodeOf makes the command ask the node of a data directory, if that has noted its address.
 func (a *app) useNodeOf(data string) {
-	if host, port, ok := node.NotedAddress(data); ok {
+	if host, port, ok := node.NearestAddress(data); ok {
 		a.node = "http://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
 	}
 }
