@@ -52,7 +52,7 @@ type export struct {
 	earlier manifest.Manifest
 	entries map[string]manifest.Entry // by path: the earlier ones, until they are replaced or removed
 	current map[identity]string       // the paths of what the wiki has, also if it could not be written
-	edited  map[string]bool           // paths that were changed in the folder, and are written again
+	edited  map[string]bool           // written paths at which a file, if there was one, was not as an export had left it
 }
 
 // identity tells the pages and files of a wiki apart.
@@ -97,7 +97,7 @@ func (e *export) reportReplaced() {
 		}
 	}
 	if len(edited) > 0 {
-		e.Warnings = append(e.Warnings, fmt.Sprintf("replaced what was changed in the folder: %s. The changed files are in %s", words.List(edited), ReplacedFolder))
+		e.Warnings = append(e.Warnings, fmt.Sprintf("replaced what was added or changed in the folder: %s. The earlier files are in %s", words.List(edited), ReplacedFolder))
 	}
 }
 

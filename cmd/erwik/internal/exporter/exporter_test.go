@@ -156,3 +156,20 @@ func TestChangedFileIsMovedAside(t *testing.T) {
 	}
 	check()
 }
+
+func TestFirstExportKeepsOtherPeoplesFiles(t *testing.T) {
+	dir := t.TempDir()
+	for name, content := range map[string]string{"own.txt": "mine", "equal.txt": "content"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r, err := newFakeNode("own.txt", "equal.txt", "new.txt").prune(t, dir)
+	kept, _ := filepath.Glob(filepath.Join(dir, ReplacedFolder, "*"))
+	if err != nil || r.Files != 3 || len(kept) != 1 || len(r.Warnings) != 1 || len(r.Replaced) != 0 {
+		t.Fatalf("got %+v, %v, and %v is kept", r, err, kept)
+	}
+	if content, err := os.ReadFile(kept[0]); string(content) != "mine" {
+		t.Errorf("kept %q, %v", content, err)
+	}
+}

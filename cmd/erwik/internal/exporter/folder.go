@@ -19,7 +19,7 @@ import (
 
 const (
 	// ReplacedFolder has the files that an export has replaced, although the node lacked their versions, or
-	// somebody had changed them.
+	// somebody had added or changed them.
 	ReplacedFolder = ".erwik.replaced"
 	// partPrefix begins the name of a file that is being written.
 	partPrefix = ".erwik.part."

@@ -127,7 +127,7 @@ func (e *export) write(ctx context.Context, entry manifest.Entry, content io.Rea
 	if err != nil {
 		return err
 	}
-	if earlier, listed := e.folder.earlierAt(entry.Path); listed && known && e.folder.isChanged(earlier) {
+	if earlier, listed := e.folder.earlierAt(entry.Path); !listed || known && e.folder.isChanged(earlier) {
 		e.edited[entry.Path] = true
 	}
 	entry.SHA256, err = e.folder.write(entry.Path, content, !known || e.edited[entry.Path])
