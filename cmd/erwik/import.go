@@ -3,6 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -76,6 +78,9 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 		return 0, o, err
 	}
 	if kind == importer.Git && f.noHistory {
+		if _, err := os.Lstat(filepath.Join(path, ".git")); err != nil {
+			return 0, o, usageError{fmt.Errorf("--no-history: %s has only a history, and no current files. Run git clone on it, and import the clone", path)}
+		}
 		kind = importer.Folder
 	}
 	if !kind.Format().TakesFiles && f.files != "" {
