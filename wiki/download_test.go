@@ -81,6 +81,17 @@ func TestLargeZipIsRefused(t *testing.T) {
 	wantBody(t, refusal, "erwik export")
 }
 
+func TestZipWithTooMuchTextIsRefused(t *testing.T) {
+	w := newWorld(t, nil)
+	text := strings.Repeat("x", 1<<19-1) + "\n"
+	for i := range 33 {
+		w.put(fmt.Sprint("Log/", i), text)
+	}
+	refusal := w.get("/-/export/Log")
+	wantStatus(t, refusal, 413)
+	wantBody(t, refusal, "16 MiB of text")
+}
+
 // slowReader calls meanwhile before it takes the first bytes of a response.
 type slowReader struct {
 	*httptest.ResponseRecorder
