@@ -131,3 +131,13 @@ func TestCopyingNodeDoesNotCallAPageMissing(t *testing.T) {
 		progress.Store(&wire.Copy{Held: 1, Missing: 99})
 	}
 }
+
+// A node whose join was refused waits for ever, so it must not claim to copy.
+func TestWaitingNodePointsToDoctor(t *testing.T) {
+	var progress atomic.Pointer[wire.Copy]
+	w := newWorld(t, func(c *server.Config) { c.Copying = progress.Load })
+	progress.Store(&wire.Copy{})
+	wantBody(t, w.get("/Plan"), "erwik doctor tells why")
+	progress.Store(&wire.Copy{Held: 1, Missing: 9})
+	wantBody(t, w.get("/Plan"), "This node is still copying the wiki.")
+}

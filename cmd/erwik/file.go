@@ -149,7 +149,7 @@ func (a *app) fileMove() *cobra.Command {
 		},
 	}))
 	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
-	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins)")
+	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins, and owners of personal folders)")
 	return c
 }
 

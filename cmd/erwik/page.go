@@ -177,7 +177,7 @@ func (a *app) pageMove() *cobra.Command {
 	c.Flags().BoolVar(&attachments, "attachments", false, "take its attachments along into a closed folder")
 	c.Flags().BoolVar(&withFiles, "with-files", false, "take the files along that lie directly below the page, as the browser does")
 	c.Flags().BoolVar(&withRule, "with-rule", false, "take the access rule along that the page has of its own")
-	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins)")
+	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins, and owners of personal folders)")
 	return c
 }
 

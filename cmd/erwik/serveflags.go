@@ -110,7 +110,7 @@ func (s *settings) registryFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&s.ServiceNets, "service-net", nil, "network in which instances of services may be, such as 10.0.0.0/24, besides the machine that registers them; repeatable")
 	f.StringArrayVar(&s.RegistryPeers, "registry-peer", nil, "HOST:PORT of a program outside the mesh, with which this node exchanges lists of services; repeatable")
 	f.DurationVar(&s.GossipInterval, "gossip-interval", 5*time.Second, "time between two exchanges with the programs of --registry-peer")
-	f.IntVar(&s.GossipFanOut, "gossip-fanout", 2, "number of the programs of --registry-peer that take part in each exchange")
+	f.IntVar(&s.GossipFanOut, "gossip-fanout", 2, "programs that get the list of services in each round: first those of --registry-peer, then those learned by gossip")
 	f.StringVar(&s.NATS, "nats", "", "accept NATS clients on this address, such as 127.0.0.1:4222")
 	f.StringVar(&s.NATSUpstream, "nats-upstream", "", "URL of a NATS cluster's leaf node port, to which this node attaches")
 }

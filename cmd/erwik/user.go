@@ -200,8 +200,10 @@ func (a *app) userInvite() *cobra.Command {
 		Use: "invite [NAME]", Short: "Print a one-time link with which a person chooses a password", Args: cobra.MaximumNArgs(1),
 		Long: `Print a one-time link with which a person chooses a password.
 
-Without a name, the link creates the wiki's first admin. With --role, the user is added.
-Otherwise the link resets the password of an existing user. It ends that user's earlier link.`,
+Without NAME, whoever opens the link becomes the wiki's first admin.
+With NAME and --role, the command adds that user, who sets a first password through the link.
+With NAME alone, the link resets the password of an existing user.
+A new link for a user makes that user's earlier link invalid.`,
 	}, func(c adminCall) error {
 		request.Name = cmp.Or(c.args...)
 		link, raw, err := apiclient.Send[api.Invitation](c.ctx, c.client, http.MethodPost, "invitations", request)

@@ -12,6 +12,9 @@ import (
 
 // stillCopying begins a notice about a page during a copy.
 func (h *Handler) stillCopying(consequence string) string {
+	if c := h.Copying(); c != nil && c.Missing == 0 { // such as after a refused join, which no waiting mends
+		return h.Lang.T("This node is waiting for the wiki. If that lasts, the command erwik doctor tells why.") + " " + consequence
+	}
 	return h.Lang.T("This node is still copying the wiki.") + " " + consequence
 }
 

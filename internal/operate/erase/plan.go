@@ -131,7 +131,7 @@ func (s *Service) effects(selected *selection.Selection, rewrite api.MainRewrite
 		all = append(all, i18n.Phrase("this node lacks acknowledged saves, and that folder may have their last copy; copy it elsewhere first"))
 	}
 	if cost > s.cfg.Ledger.Allowance() {
-		all = append(all, i18n.Format("this exceeds %d revisions in a day, so each node only hides them until its operator runs: erwik erase confirm",
+		all = append(all, i18n.Format("this exceeds %d revisions in a day, so each node only hides them until its operator runs: erwik erase confirm ID",
 			ledger.DailyLimit), i18n.Phrase("until a node has confirmed it, the operator can take it back with: erwik erase cancel"))
 	}
 	return all

@@ -207,7 +207,7 @@ type openWork struct {
 func (w openWork) finding(ids string) api.Finding {
 	switch {
 	case w.state == api.ErasureHeld:
-		return finding(api.LevelAct, "see who has erased with  erwik erase ls . If that is right, run on that node  erwik erase confirm --data DIR . "+
+		return finding(api.LevelAct, "see who has erased with  erwik erase ls . If that is right, run on that node  erwik erase confirm ID --data DIR . "+
 			"If it is a mistake, run  erwik erase cancel ID --data DIR . If the node that signed it is stolen, ban that, also on that node",
 			"%s only hides %s, because it destroys at most %d revisions a day", w.node, ids, ledger.DailyLimit)
 	case w.carried:

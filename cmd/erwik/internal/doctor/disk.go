@@ -74,9 +74,15 @@ func damageFindings(d storage.Damage) (all []api.Finding) {
 func rebuiltFindings(data string) (all []api.Finding) {
 	for _, name := range []string{"git", "quorum", "search"} {
 		kept := datadir.Aside(filepath.Join(data, name))
-		if _, err := os.Stat(kept); err == nil {
-			all = append(all, advise(api.LevelNote, "disk", name+"/ was damaged and has been replaced", "check the disk, then delete "+kept))
+		if _, err := os.Stat(kept); err != nil {
+			continue
 		}
+		text, advice := name+"/ was damaged and has been replaced", "check the disk, then delete "+kept
+		if name == "search" { // a sound index is set aside, too, when the database has lost saves
+			text = "search/ was damaged, or ahead of the database, and has been replaced"
+			advice = "check the disk. Once no saves are missing, delete " + kept
+		}
+		all = append(all, advise(api.LevelNote, "disk", text, advice))
 	}
 	aside := datadir.Aside(filepath.Join(data, "git"))
 	entries, _ := os.ReadDir(filepath.Dir(aside)) // most nodes have no such folder
