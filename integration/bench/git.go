@@ -11,6 +11,9 @@ import (
 	"time"
 )
 
+// commitsOfClone are pushed and fetched one by one. That takes milliseconds, so a single time is mostly noise.
+const commitsOfClone = 7
+
 // git compares a node as a git remote with git's own server, on the same history.
 func (b *bench) git() error {
 	_, repository, err := b.historySource()
@@ -63,20 +66,16 @@ func (b *bench) git() error {
 			if err := run("git", "clone", "-q", clone, other); err != nil {
 				return err
 			}
-			if err := os.WriteFile(filepath.Join(clone, fmt.Sprint("New-", round, ".md")), []byte("new\n"), 0o600); err != nil {
-				return err
-			}
-			if err := run("git", "-C", clone, "add", "-A"); err != nil {
-				return err
-			}
-			if err := run("git", "-C", clone, "-c", "user.name=a", "-c", "user.email=a@b", "commit", "-q", "-m", "new"); err != nil {
-				return err
-			}
-			if err := took(&pushes[i], "-C", clone, "push", "-q", "origin", "HEAD:main"); err != nil {
-				return err
-			}
-			if err := took(&fetches[i], "-C", other, "fetch", "-q", remote, "main"); err != nil {
-				return err
+			for commit := range commitsOfClone {
+				if err := commitPage(clone, fmt.Sprint("New-", round, "-", commit, ".md")); err != nil {
+					return err
+				}
+				if err := took(&pushes[i], "-C", clone, "push", "-q", "origin", "HEAD:main"); err != nil {
+					return err
+				}
+				if err := took(&fetches[i], "-C", other, "fetch", "-q", remote, "main:fetched"); err != nil {
+					return err
+				}
 			}
 			os.RemoveAll(clone)
 			os.RemoveAll(other)
@@ -87,11 +86,22 @@ func (b *bench) git() error {
 		times [2][]time.Duration
 		bar   float64
 	}{{"git clone", clones, 1.5}, {"git fetch of a commit", fetches, 1}, {"git push of a commit", pushes, 1}} {
+		fmt.Println(f.what, "took", f.times[0], "and with git http-backend", f.times[1])
 		ours, theirs := median(f.times[0]), median(f.times[1])
 		b.add(row{f.what, ms(ours), "ms", "git http-backend", ms(theirs), atMost(f.bar)})
 	}
 	b.add(row{"git clone, traffic", bytes[0] / 1e6, "MB", "git http-backend", bytes[1] / 1e6, atMost(1.2)})
 	return nil
+}
+
+func commitPage(clone, file string) error {
+	if err := os.WriteFile(filepath.Join(clone, file), []byte("new\n"), 0o600); err != nil {
+		return err
+	}
+	if err := run("git", "-C", clone, "add", file); err != nil {
+		return err
+	}
+	return run("git", "-C", clone, "-c", "user.name=a", "-c", "user.email=a@b", "commit", "-q", "-m", "new")
 }
 
 // awaitPush pushes a history, once the node can decide about it.

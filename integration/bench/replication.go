@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -18,11 +19,14 @@ const (
 	replicationMethod = "A mesh of twelve nodes. Six are frozen until their links have ended, the others save 960 short pages, " +
 		"and the six catch up. The figures are their CPU time for each save and node. Until a node has all, it bounds " +
 		"how fast a mesh heals; until it is idle, it includes the catalog, search and `main`. In the last row all are " +
-		"connected, and one node saves 20 pages a second. Each round has a new mesh, and the figures are medians."
+		"connected, and one node saves 20 pages a second. Each round has a new mesh of each build, side by side, and the figures are medians."
 
-	meshHalf    = 6
-	savesOfEach = 160
-	liveSaves   = 100
+	meshHalf      = 6
+	savesOfEach   = 160
+	liveSaves     = 100
+	liveSaveEvery = 50 * time.Millisecond
+	// Within settleTime, an idle node returns its memory. That belongs to the catching up, and not to the next row.
+	settleTime = 3 * time.Second
 	// linkTimeout is a little more than the time after which a silent link ends.
 	linkTimeout = 14 * time.Second
 )
@@ -35,10 +39,15 @@ func (b *bench) replication() error {
 	if err != nil {
 		return err
 	}
-	ours := &side[replicationCost]{name: "erwik", measure: b.replicate}
-	released := &side[replicationCost]{name: lastRelease, measure: release.replicate}
+	ours := &replicatingMesh{build: b, name: "new"}
+	released := &replicatingMesh{build: release, name: "old"}
+	meshes := []*replicatingMesh{ours, released}
+	round := func() error {
+		slices.Reverse(meshes)
+		return replicate(meshes)
+	}
 	var now, before replicationCost
-	err = repeatUntilClear(b.rounds, inTurns(ours, released), func() bool {
+	err = repeatUntilClear(b.rounds, round, func() bool {
 		now, before = medianCost(ours.results), medianCost(released.results)
 		return costGuard(before.untilEqual).isClear(now.untilEqual) && costGuard(before.untilIdle).isClear(now.untilIdle) &&
 			costGuard(before.live).isClear(now.live)
@@ -118,62 +127,116 @@ func (g group) await(source *process) (time.Duration, error) {
 	return time.Duration(used.Load()) / time.Duration(len(g)), err
 }
 
-// replicate runs one round, in a mesh of its own.
-func (b *bench) replicate() (cost replicationCost, err error) {
-	var all group
+// replicatingMesh is the mesh of one build. Each round has new nodes.
+type replicatingMesh struct {
+	build             *bench
+	name              string
+	savers, receivers group
+	cost              replicationCost   // of this round
+	results           []replicationCost // of all rounds
+}
+
+// replicate runs one round. The meshes exist side by side, because the speed of a shared machine drifts by more than
+// the margin of a guard in the time that it takes to make one.
+func replicate(meshes []*replicatingMesh) error {
+	for _, m := range meshes {
+		defer m.stop()
+		if err := m.start(); err != nil {
+			return fmt.Errorf("%s: %w", m.name, err)
+		}
+	}
+	var savers, receivers group
+	for _, m := range meshes {
+		savers = append(savers, m.savers...)
+		receivers = append(receivers, m.receivers...)
+	}
+	slices.Concat(savers, receivers).rest()
+	if err := receivers.signal(syscall.SIGSTOP); err != nil {
+		return err
+	}
+	time.Sleep(linkTimeout)
+	err := savers.each(func(i int, p *process) error { return p.send(savesOfEach, putShort("Away", i%meshHalf)) })
+	if err != nil {
+		return err
+	}
+	savers.rest()
+	for _, m := range meshes {
+		if err := m.catchUp(); err != nil {
+			return fmt.Errorf("%s: %w", m.name, err)
+		}
+	}
+	faults := make([]error, len(meshes))
+	var all sync.WaitGroup
+	for i, m := range meshes {
+		all.Go(func() { faults[i] = m.saveOneByOne() })
+		time.Sleep(liveSaveEvery / 2) // so that their saves alternate
+	}
+	all.Wait()
+	for _, m := range meshes {
+		m.results = append(m.results, m.cost)
+	}
+	return errors.Join(faults...)
+}
+
+func (m *replicatingMesh) start() error {
 	var join []string
 	for i := range 2 * meshHalf {
-		name := fmt.Sprint("node-", i)
-		if err := os.RemoveAll(filepath.Join(b.dir, name)); err != nil { // of the round before
-			return cost, err
+		name := fmt.Sprint(m.name, "-", i)
+		if err := os.RemoveAll(filepath.Join(m.build.dir, name)); err != nil { // of the round before
+			return err
 		}
-		p, err := b.node(name, join...)
+		p, err := m.build.node(name, join...)
 		if err != nil {
-			return cost, err
+			return err
 		}
-		defer p.stop()
-		all = append(all, p)
-		join = []string{"--join", all[0].address}
+		if i < meshHalf {
+			m.savers = append(m.savers, p)
+		} else {
+			m.receivers = append(m.receivers, p)
+		}
+		join = []string{"--join", m.savers[0].address}
 	}
-	all.rest()
-	savers, receivers := all[:meshHalf], all[meshHalf:]
-	before, err := saveWhileFrozen(savers, receivers)
-	if err != nil {
-		return cost, err
-	}
-	equal, err := receivers.await(savers[0])
-	if err != nil {
-		return cost, err
-	}
-	cost.untilEqual = ms(equal-before) / (meshHalf * savesOfEach)
-	receivers.rest()
-	cost.untilIdle = ms(receivers.processor()-before) / (meshHalf * savesOfEach)
+	return nil
+}
 
-	before = receivers.processor()
-	short, tick := putShort("Live", 0), time.Tick(50*time.Millisecond)
-	err = savers[0].send(liveSaves, func(client, i int, buf []byte) []byte {
+func (m *replicatingMesh) stop() {
+	_ = m.receivers.signal(syscall.SIGCONT) // those that have ended need no stop
+	for _, p := range slices.Concat(m.receivers, m.savers) {
+		p.stop()
+	}
+	m.savers, m.receivers = nil, nil
+}
+
+// catchUp lets the frozen receivers go on.
+func (m *replicatingMesh) catchUp() error {
+	if _, err := m.savers.await(m.savers[0]); err != nil {
+		return err
+	}
+	before := m.receivers.processor()
+	if err := m.receivers.signal(syscall.SIGCONT); err != nil {
+		return err
+	}
+	equal, err := m.receivers.await(m.savers[0])
+	if err != nil {
+		return err
+	}
+	m.cost.untilEqual = ms(equal-before) / (meshHalf * savesOfEach)
+	m.receivers.rest()
+	time.Sleep(settleTime)
+	m.cost.untilIdle = ms(m.receivers.processor()-before) / (meshHalf * savesOfEach)
+	return nil
+}
+
+func (m *replicatingMesh) saveOneByOne() error {
+	before := m.receivers.processor()
+	short, tick := putShort("Live", 0), time.Tick(liveSaveEvery)
+	err := m.savers[0].send(liveSaves, func(client, i int, buf []byte) []byte {
 		<-tick
 		return short(client, i, buf)
 	})
-	receivers.rest()
-	cost.live = ms(receivers.processor()-before) / liveSaves
-	return cost, err
-}
-
-// saveWhileFrozen returns the CPU time of the receivers at the moment when they go on.
-func saveWhileFrozen(savers, receivers group) (used time.Duration, err error) {
-	defer receivers.signal(syscall.SIGCONT)
-	if err := receivers.signal(syscall.SIGSTOP); err != nil {
-		return 0, err
-	}
-	time.Sleep(linkTimeout)
-	err = savers.each(func(i int, p *process) error { return p.send(savesOfEach, putShort("Away", i)) })
-	if err != nil {
-		return 0, err
-	}
-	savers.rest()
-	_, err = savers.await(savers[0])
-	return receivers.processor(), err
+	m.receivers.rest()
+	m.cost.live = ms(m.receivers.processor()-before) / liveSaves
+	return err
 }
 
 // putShort saves distinct pages of 40 random words.

@@ -57,6 +57,10 @@ func (b *bench) start() error {
 	if err != nil {
 		return err
 	}
+	// And this one finishes the new search index.
+	if _, err := b.startAndView("upgraded", paths); err != nil {
+		return err
+	}
 	now := &side[started]{name: "erwik", measure: func() (started, error) { return b.startAndView("upgraded", paths) }}
 	before := &side[started]{name: baseline, measure: func() (started, error) { return release.startAndView("start", paths) }}
 	if err := repeat(2*b.rounds, inTurns(now, before)); err != nil {
