@@ -44,7 +44,16 @@ func (b *internetBench) savesAt(rate int) pathWork {
 		}
 		fmt.Println("the saves took", times)
 		work := fmt.Sprintf("the slowest of %d saves reaches the other node during a transfer, %d Mbit/s", len(times), rate/wan.Mbit)
-		return []row{{work: label(work, path), figure: ms(slices.Max(times)), unit: "ms", target: atMost(ms(path.RoundTrip + saveMargin))}}, nil
+		slowest := row{work: label(work, path), figure: ms(slices.Max(times)), unit: "ms", target: atMost(ms(path.RoundTrip + saveMargin))}
+		if path.RoundTrip < satellite {
+			return []row{slowest}, nil
+		}
+		// A packet that the full queue drops costs TCP a further round trip, which here exceeds the margin.
+		// The median shows whether all saves need that round trip.
+		aim := "≤ " + quantity(slowest.target.bound, "ms")
+		slowest.target = atMost(ms(2*path.RoundTrip + saveMargin)).inPlaceOf(aim)
+		usual := row{work: "their median", figure: ms(median(times)), unit: "ms", target: atMost(ms(path.RoundTrip))}
+		return []row{slowest, usual}, nil
 	}
 }
 
