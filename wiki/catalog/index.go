@@ -17,12 +17,15 @@ type index struct {
 	byEnd   map[string][]*entry // by the last part of the name, and by the last two, in lower case
 	byAlias map[string][]*entry // by the alias in lower case
 	byTitle map[string][]*entry // by foldTitle, unless the title is the name
+	// indexPages counts the names and aliases of pages that stand for a folder, by that folder's last part in lower case.
+	indexPages map[string]int
 }
 
 func newIndex() index {
 	return index{
 		byName: make(map[string]*entry), byFold: make(map[string][]*entry),
 		byEnd: make(map[string][]*entry), byAlias: make(map[string][]*entry), byTitle: make(map[string][]*entry),
+		indexPages: make(map[string]int),
 	}
 }
 
@@ -37,7 +40,9 @@ func (x index) add(e *entry) {
 	}
 	for _, alias := range e.aliases {
 		insert(x.byAlias, strings.ToLower(alias), e, compare)
+		x.countIndexPage(strings.ToLower(alias), 1)
 	}
+	x.countIndexPage(e.folded, 1)
 	x.addTitle(e)
 }
 
@@ -48,8 +53,22 @@ func (x index) remove(e *entry) {
 	drop(x.byEnd, lastTwoParts(e.folded), e, compare)
 	for _, alias := range e.aliases {
 		drop(x.byAlias, strings.ToLower(alias), e, compare)
+		x.countIndexPage(strings.ToLower(alias), -1)
 	}
+	x.countIndexPage(e.folded, -1)
 	x.removeTitle(e)
+}
+
+// countIndexPage adds n to indexPages if a name in lower case stands for a folder.
+func (x index) countIndexPage(folded string, n int) {
+	folder, name, _ := strings.Cut(lastTwoParts(folded), "/")
+	if !slices.Contains(foldedIndexNames, name) {
+		return
+	}
+	x.indexPages[folder] += n
+	if x.indexPages[folder] == 0 {
+		delete(x.indexPages, folder)
+	}
 }
 
 // maxSameEnd is how many pages with the same end of the name a link is compared

@@ -60,3 +60,22 @@ func TestRememberedDestinationsFollowNames(t *testing.T) {
 		}
 	}
 }
+
+func TestLinkToFolderFindsItsIndexPage(t *testing.T) {
+	x := newIndex()
+	aliased := newEntry("Start")
+	aliased.aliases = []string{"Old/Index"}
+	twin := newEntry("a/Boats/index")
+	for _, e := range []*entry{newEntry("docs/Boats/README"), newEntry("Top/_index"), newEntry("index"), aliased, twin} {
+		x.add(e)
+	}
+	x.remove(twin)
+	from := &links{finder: x, catalog: new(Catalog), from: "Home"}
+	for target, want := range map[string]string{
+		"boats": "docs/Boats/README", "Docs/Boats": "docs/Boats/README", "top": "Top/_index", "old": "Start", "docs": "docs",
+	} {
+		if got, _ := from.Resolve(target, true); got != want {
+			t.Errorf("%s leads to %s, want %s", target, got, want)
+		}
+	}
+}

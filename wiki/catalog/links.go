@@ -97,6 +97,9 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 	}
 	for _, name := range names {
 		folder := strings.ToLower(name) // once, instead of in each lookup
+		if x, isIndex := l.finder.(index); isIndex && x.indexPages[lastPart(folder)] == 0 {
+			continue // as for nearly all links to missing pages, which each start looks up
+		}
 		for _, index := range foldedIndexNames {
 			if name, ok := l.find(l.lookup(folder+"/"+index, false)); ok {
 				return name, true

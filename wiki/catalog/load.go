@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"context"
-	"runtime/debug"
 
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/page"
@@ -31,7 +30,6 @@ func (c *Catalog) Load(ctx context.Context) error {
 	for len(left) > 0 && ctx.Err() == nil {
 		left = c.lookUpSlice(left, sliceLinks)
 	}
-	debug.FreeOSMemory() // the snapshot or the texts of all pages were in memory
 	return nil
 }
 

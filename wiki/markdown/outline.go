@@ -147,23 +147,37 @@ func (r Reference) Meant(links Links) Reference {
 	if r.Label == "" {
 		return r
 	}
-	swapped := wikiReference(r.Label, r.labelStart)
-	swapped.node, r.Label = r.node, ""
-	if _, exists := r.find(links); !exists && !strings.HasPrefix(r.Target, "#") {
-		if name, exists := swapped.find(links); exists && !isFile(name) {
+	if _, exists := r.find(links); !exists {
+		if swapped, page := r.swapped(links); page != "" {
 			return swapped
 		}
 	}
+	r.Label = ""
 	return r
+}
+
+// swapped returns a link that has the label as its target, and the existing page to which that leads, or "".
+func (r Reference) swapped(links Links) (swapped Reference, page string) {
+	if r.Label == "" || strings.HasPrefix(r.Target, "#") {
+		return r, ""
+	}
+	swapped = wikiReference(r.Label, r.labelStart)
+	swapped.node = r.node
+	if name, exists := swapped.find(links); exists && !isFile(name) {
+		return swapped, name
+	}
+	return r, ""
 }
 
 // Find returns the page or file that a link means, and whether it exists. The name is
 // empty if the link can't lead to one.
 func (r Reference) Find(links Links) (name string, exists bool) {
-	r = r.Meant(links)
 	name, exists = r.find(links)
 	if exists {
 		return name, true
+	}
+	if _, page := r.swapped(links); page != "" {
+		return page, true
 	}
 	if page, _ := r.titled(links); page != "" {
 		return page, true
