@@ -179,7 +179,7 @@ func (b runtimeBench) guestRates(node *process, sources map[string]string) error
 		return err
 	}
 	rates := map[string][]float64{}
-	for _, name := range slices.Repeat([]string{"js", "flask", "c", "workerd", "workerd alone", "go"}, b.rounds) {
+	for _, name := range slices.Repeat([]string{"js", "flask", "c", "workerd", "workerd alone", "go"}, 3*b.rounds) {
 		address := node.callURL(name)
 		if name == "workerd alone" {
 			address = "http://" + worker + "/"

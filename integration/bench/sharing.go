@@ -36,7 +36,7 @@ func (b *bench) credits() error {
 		return err
 	}
 	rates := map[string][]float64{}
-	for range 5 * b.rounds { // short turns, because the difference is smaller than the drift of a machine
+	for range 20 * b.rounds { // short turns, because the difference is smaller than the drift of a machine
 		for _, service := range []string{"paid", "free"} {
 			r, err := load(node.address, 32, b.length/4, func(_, _ int, buf []byte) []byte {
 				return fmt.Appendf(buf, "GET /-/call/%s/ HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\n\r\n", service, token)

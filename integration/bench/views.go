@@ -121,7 +121,7 @@ func (b *bench) views() error {
 	if err := b.firstViews(node, old); err != nil {
 		return err
 	}
-	return b.viewsDuringSaves(node, bare)
+	return b.viewsDuringSaves(node, old, bare)
 }
 
 // firstViews views each page once, here and in the last release. Short turns give both the same noise.
@@ -153,7 +153,7 @@ func (p *process) viewEach(first, end int) error {
 	return nil
 }
 
-func (b *bench) viewsDuringSaves(node, bare *process) error {
+func (b *bench) viewsDuringSaves(node, old, bare *process) error {
 	w, anyPage, created := newWriter(), getAny(viewedPages), 0
 	rewrite := func(int) string { return pageName(w.rng.IntN(viewedPages)) }
 	create := func(save int) string {
@@ -163,27 +163,23 @@ func (b *bench) viewsDuringSaves(node, bare *process) error {
 		created++
 		return fmt.Sprintf("%s-new-%d", rewrite(save), created)
 	}
-	for _, work := range []struct {
-		name  string
-		page  func(save int) string
-		least float64
-	}{
-		{"views across 2,000 pages, with ten saves a second", rewrite, 0.45},
-		{"the same, and one of the ten saves creates a page", create, 0.35},
-	} {
-		err := b.compareRates(work.name, "net/http", work.least, func() (result, error) {
+	viewing := func(p *process, page func(save int) string) func() (result, error) {
+		return func() (result, error) {
 			ctx, stop := context.WithCancel(context.Background())
 			saved := make(chan error)
-			go func() { saved <- node.keepSaving(ctx, w, work.page) }()
-			r, err := load(node.address, viewers, b.length, anyPage)
+			go func() { saved <- p.keepSaving(ctx, w, page) }()
+			r, err := load(p.address, viewers, b.length, anyPage)
 			stop()
 			return r, errors.Join(err, <-saved)
-		}, b.loading(bare, viewers, anyPage))
-		if err != nil {
-			return err
 		}
 	}
-	return nil
+	limit := b.loading(bare, viewers, anyPage)
+	got, err := b.guardedRates(viewing(node, rewrite), viewing(old, rewrite), limit)
+	if err != nil {
+		return err
+	}
+	b.add(got.row("views across 2,000 pages, with ten saves a second", "net/http").inPlaceOf("a ratio ≥ 0.45"))
+	return b.compareRates("the same, and one of the ten saves creates a page", "net/http", 0.35, viewing(node, create), limit)
 }
 
 // keepSaving saves ten pages a second, with new links. page names the page of each save.
