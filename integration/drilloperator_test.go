@@ -55,7 +55,7 @@ func recipes() []recipe {
 	return []recipe{
 		{`If another node has that wiki, restart with: +--join HOST:PORT --token TOKEN`, (*drill).lacksWiki, (*drill).bringWiki},
 		{`If it has lost its data, run +erwik token .* here, and start it with`, (*drill).strangerAnswers, (*drill).inviteStranger},
-		{`Run +erwik token --data DIR +there, and start this node with that --token`, (*drill).needsToken, (*drill).renewToken},
+		{`run +erwik token --data DIR +there, and start this node with that --token`, (*drill).needsToken, (*drill).renewToken},
 		{`erwik token --data DIR +there, and start this node with its --join and --token`, (*drill).needsToken, (*drill).joinAgain},
 		{`to write the files again: +erwik folder restore`, once("folder restore"), (*drill).runFirstCommand},
 		{`erwik network forget`, (*drill).isGone, (*drill).runFirstCommand},

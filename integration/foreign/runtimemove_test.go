@@ -174,6 +174,7 @@ func TestRuntimeDatabaseAsSidecar(t *testing.T) {
 			}
 			e2.Kill()
 			w.wantAllAt(e2.Start())
+			e2.Stop() // after a kill, the database would still write while its folder is removed
 		})
 	}
 }
