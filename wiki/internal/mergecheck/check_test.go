@@ -2,6 +2,7 @@ package mergecheck_test
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -249,6 +250,27 @@ func TestHardTexts(t *testing.T) {
 		if err != nil || len(warnings) > 10 || len(warnings) == 0 && tt.format[0] == '[' {
 			t.Errorf("%q: %d warnings, %v", tt.format, len(warnings), err)
 		}
+	}
+}
+
+// TestProposalOfManyClashesIsLinear: each clash spans half of the page, and only the first becomes a conflict.
+func TestProposalOfManyClashesIsLinear(t *testing.T) {
+	allocated := func(footnotes int) uint64 {
+		var notes strings.Builder
+		for i := range footnotes {
+			fmt.Fprintf(&notes, "[^%d]: one%s\n", i, strings.Repeat("-", 100))
+		}
+		a, b := notes.String(), strings.ReplaceAll(notes.String(), "one", "other")
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		if _, err := mergecheck.Propose(t.Context(), mergecheck.Merge{A: a, B: b, Result: a + b}); err != nil {
+			t.Fatal(err)
+		}
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	if few, many := allocated(250), allocated(1000); many > 8*few {
+		t.Errorf("250 footnotes take %d bytes, and 1,000 take %d", few, many)
 	}
 }
 

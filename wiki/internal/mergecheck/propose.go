@@ -17,23 +17,29 @@ func Propose(ctx context.Context, m Merge) (merge.Result, error) {
 	if !m.Blocks.Choices.Clean() {
 		return m.Blocks.Choices, nil
 	}
-	if len(m.findings()) == 0 {
+	findings := m.findings()
+	if len(findings) == 0 {
 		return withChoices(m.Result, nil), nil
 	}
-	m, err := renameLabels(ctx, m)
+	renamed, err := renameLabels(ctx, m)
 	if err != nil {
 		return merge.Result{}, err
 	}
-	return withChoices(m.Result, m.findings()), nil
+	if renamed.A != m.A {
+		findings = renamed.findings()
+	}
+	return withChoices(renamed.Result, findings), nil
 }
 
 // renameLabels gives new labels to those footnotes and links of side A that side B defines, too.
 func renameLabels(ctx context.Context, m Merge) (Merge, error) {
 	renamed, inBase := m, byName(m.Base)
-	clashes := m.clashes()
+	clashes, taken := m.clashes(), usesOf(m.A+m.B)
 	for _, c := range clashes[:min(len(clashes), maxWarnings)] {
 		if c.name.kind != "property" && inBase[c.name] == nil {
-			renamed.A = rename(renamed.A, c.name, freeLabel(c.name, renamed.A+m.B))
+			label := freeLabel(c.name, taken)
+			taken[name{c.name.kind, label}]++
+			renamed.A = rename(renamed.A, c.name, label)
 		}
 	}
 	if renamed.A == m.A {
@@ -46,9 +52,8 @@ func renameLabels(ctx context.Context, m Merge) (Merge, error) {
 	return renamed, nil
 }
 
-// freeLabel returns a label like that of n, which a text does not have.
-func freeLabel(n name, text string) string {
-	taken := usesOf(text)
+// freeLabel returns a label like that of n, which has no use yet.
+func freeLabel(n name, taken map[name]int) string {
 	prefix := n.label + "-"
 	if _, err := strconv.ParseInt(n.label, 10, 64); err == nil {
 		prefix = ""
@@ -104,7 +109,11 @@ func withChoices(text string, findings []finding) merge.Result {
 	var result merge.Result
 	done := 0
 	for _, f := range findings {
-		lines := wholeLines(text, f.a.cover(f.b))
+		place := f.a.cover(f.b)
+		if place.from < done { // before the choice is made, which may copy most of the page
+			continue
+		}
+		lines := wholeLines(text, place)
 		choice := f.choice(text, lines)
 		if !choice.Conflict || lines.from < done {
 			continue
