@@ -94,6 +94,22 @@ func TestAllNodesLearnRoundTripsAndRates(t *testing.T) {
 	}
 }
 
+func TestLargeMeshStatesRatesLessOften(t *testing.T) {
+	for nodes, want := range map[int]uint64{3: 20, 19: 5} {
+		w := apart(t, nodes, 2*time.Millisecond, 6e6)
+		a, b := w.nodes[0], w.nodes[1]
+		ref := replicated.Ref{Owner: a.id, Kind: replicated.KindRates}
+		before := a.core.table.entries.Get(ref).Version
+		for i := range 20 {
+			a.core.table.byID[b.id].link.gauge.in = bandwidth.Rate{Bytes: 1000 << i}
+			w.stateRates(ratesEvery)
+		}
+		if got := a.core.table.entries.Get(ref).Version - before; got != want {
+			t.Errorf("one of %d nodes has signed %d versions in 40 s, want %d", nodes, got, want)
+		}
+	}
+}
+
 func TestNoticeDoesNotWaitOnALongLink(t *testing.T) {
 	w := apart(t, 2, 600*time.Millisecond, 6e6)
 	a, b := w.nodes[0], w.nodes[1]

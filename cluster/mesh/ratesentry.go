@@ -15,6 +15,9 @@ import (
 const (
 	// ratesEvery is the least time between two versions. With a line in the mesh, it is signCosts for mere figures.
 	ratesEvery = 2 * time.Second
+	// figurePause is the least time between two versions for each figure that is sent. A version has a figure for each
+	// link, and crosses each link, so a node of a large mesh sends no more than one with nine links.
+	figurePause = ratesEvery / (9 * 9)
 	// tripNoise is the change of a round trip that is never worth a version.
 	tripNoise = 10 * time.Millisecond
 )
@@ -118,7 +121,8 @@ func (c *Core) StateRates(now Time) {
 			due = due || m.differsFrom(old)
 		}
 	}
-	if due {
+	links := time.Duration(len(value) / measurementSize)
+	if due && now.Sub(c.own.ratesAt) >= links*links*figurePause {
 		defer c.begin(now)()
 		c.own.ratesAt = now
 		c.put(replicated.KindRates, "", value)
