@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/jsonline"
@@ -15,7 +16,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// Stream names the protocol for nodes without a link. One sends a [request] as a line of JSON. The other responds
+// Stream names the protocol for nodes that no link reports on. One sends a [request] as a line of JSON. The other responds
 // with true as soon as it has that commit, or with false after a while.
 const Stream = "erwik-receipt"
 
@@ -23,6 +24,8 @@ const (
 	patience   = 2 * time.Second
 	pollEvery  = 10 * time.Millisecond
 	maxRequest = 1 << 10 // bytes
+	// askAfter is for how long a neighbor may be silent before it is asked.
+	askAfter = 250 * time.Millisecond
 )
 
 type request struct {
@@ -82,12 +85,31 @@ func (c Collector) confirms(ctx context.Context, node storage.NodeID, wanted req
 	case node == c.Store.Node() || wanted.Sequence == 0 || holds():
 		return true
 	case c.Mesh.IsNeighbor(node):
-		return await(ctx, holds)
+		return c.awaitOrAsk(ctx, node, wanted, holds)
 	}
-	return c.Mesh.IsNear(node) && c.ask(ctx, node, wanted) // on a slow line, the question would delay the change
+	return c.ask(ctx, node, wanted)
+}
+
+// awaitOrAsk waits for the word of a neighbor, and also asks it. If a relay has brought it the change, it tells only
+// the relay, and this node would learn of that with the next heartbeat.
+func (c Collector) awaitOrAsk(ctx context.Context, node storage.NodeID, wanted request, holds func() bool) bool {
+	var asking sync.WaitGroup
+	defer asking.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var confirmed atomic.Bool
+	asking.Go(func() {
+		if task.Sleep(ctx, askAfter) {
+			confirmed.Store(c.ask(ctx, node, wanted))
+		}
+	})
+	return await(ctx, func() bool { return confirmed.Load() || holds() })
 }
 
 func (c Collector) ask(ctx context.Context, node storage.NodeID, wanted request) bool {
+	if !c.Mesh.IsNear(node) { // on a slow line, the question would delay the change
+		return false
+	}
 	conn, err := c.Mesh.OpenStream(ctx, node, Stream)
 	if err != nil {
 		return false

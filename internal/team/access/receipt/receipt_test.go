@@ -16,6 +16,7 @@ import (
 type member struct {
 	name                  string
 	neighbor, near, older bool
+	silent                bool // it tells only the relay that has brought the change
 	gets                  time.Time
 }
 
@@ -47,7 +48,7 @@ func (m members) IsNeighbor(id storage.NodeID) bool { return m[id[0]].neighbor }
 func (m members) IsNear(id storage.NodeID) bool { return m[id[0]].near }
 
 func (m members) Holds(id storage.NodeID, log storage.LogID, sequence uint64) bool {
-	return m.IsNeighbor(id) && m[id[0]].Position(log).Sequence >= sequence
+	return m.IsNeighbor(id) && !m[id[0]].silent && m[id[0]].Position(log).Sequence >= sequence
 }
 
 func (m members) OpenStream(_ context.Context, id storage.NodeID, _ string) (net.Conn, error) {
@@ -57,6 +58,21 @@ func (m members) OpenStream(_ context.Context, id storage.NodeID, _ string) (net
 	ours, theirs := net.Pipe()
 	go Collector{Store: m[id[0]]}.Serve(storage.NodeID{}, theirs)
 	return ours, nil
+}
+
+func TestNeighborBehindARelayIsAsked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		mesh := members{
+			{name: "self"},
+			{name: "silent", neighbor: true, near: true, silent: true},
+			{name: "older", neighbor: true, near: true, older: true, gets: began.Add(2 * askAfter)},
+		}
+		got := Collector{Store: mesh[0], Mesh: mesh}.Missing(t.Context())
+		if took := time.Since(began); len(got) > 0 || took >= patience {
+			t.Errorf("after %v, these are missing: %q", took, got)
+		}
+	})
 }
 
 func TestMissing(t *testing.T) {
@@ -69,10 +85,11 @@ func TestMissing(t *testing.T) {
 			{name: "late neighbor", neighbor: true, gets: late},
 			{name: "late relayed", near: true, gets: late},
 			{name: "older relayed", near: true, older: true},
+			{name: "silent and far", neighbor: true, silent: true},
 			{name: "unreached"},
 		}
 		got := Collector{Store: mesh[0], Mesh: mesh}.Missing(t.Context())
-		if want := []string{"late neighbor", "late relayed", "older relayed", "unreached"}; !slices.Equal(got, want) {
+		if want := []string{"late neighbor", "late relayed", "older relayed", "silent and far", "unreached"}; !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})
