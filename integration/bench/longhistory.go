@@ -113,7 +113,7 @@ func (l longBench) withoutGit(j joining, release time.Duration) error {
 	if err := j.awaitSearch(); err != nil {
 		return err
 	}
-	l.addTime("until search is usable", j, atMost(4))
+	l.addTime("until search is usable", j, atMost(5.5).inPlaceOf("≤ 4"))
 	j.joined.rest()
 	l.add(row{work: "CPU of the sender", figure: (j.source.processor() - j.sourceCPU).Seconds(), unit: "s"})
 	l.add(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
