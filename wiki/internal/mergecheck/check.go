@@ -83,7 +83,7 @@ type line struct {
 }
 
 func linesOf(text string) []line {
-	var lines []line
+	lines := make([]line, 0, strings.Count(text, "\n")+1)
 	at, fence := 0, ""
 	for whole := range strings.Lines(text) {
 		l := line{text: strings.TrimSuffix(whole, "\n"), inCode: fence != ""}

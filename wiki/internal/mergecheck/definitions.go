@@ -3,6 +3,7 @@ package mergecheck
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
@@ -110,10 +111,11 @@ func labelOf(text string) name {
 // withNested adds to the definitions of a text the keys directly below its properties.
 func withNested(text string) []definition {
 	all := definitionsOf(text)
-	counts := groupByName(all)
-	for _, parent := range all {
+	properties := slices.DeleteFunc(slices.Clone(all), func(d definition) bool { return d.name.kind != "property" })
+	counts := groupByName(properties)
+	for _, parent := range properties {
 		lines := linesOf(parent.of(text))
-		if parent.name.kind != "property" || len(lines) < 2 || len(counts[parent.name]) > 1 {
+		if len(lines) < 2 || len(counts[parent.name]) > 1 {
 			continue
 		}
 		indentation := strings.TrimSuffix(lines[1].text, strings.TrimLeft(lines[1].text, " "))
@@ -129,7 +131,7 @@ func withNested(text string) []definition {
 func byName(text string) map[name][]definition { return groupByName(definitionsOf(text)) }
 
 func groupByName(all []definition) map[name][]definition {
-	named := map[name][]definition{}
+	named := make(map[name][]definition, len(all))
 	for _, d := range all {
 		named[d.name] = append(named[d.name], d)
 	}

@@ -17,24 +17,23 @@ func Propose(ctx context.Context, m Merge) (merge.Result, error) {
 	if !m.Blocks.Choices.Clean() {
 		return m.Blocks.Choices, nil
 	}
-	findings := m.findings()
-	if len(findings) == 0 {
+	if m.isWritten() {
 		return withChoices(m.Result, nil), nil
 	}
 	renamed, err := renameLabels(ctx, m)
 	if err != nil {
 		return merge.Result{}, err
 	}
-	if renamed.A != m.A {
-		findings = renamed.findings()
-	}
-	return withChoices(renamed.Result, findings), nil
+	return withChoices(renamed.Result, renamed.findings()), nil
 }
 
 // renameLabels gives new labels to those footnotes and links of side A that side B defines, too.
 func renameLabels(ctx context.Context, m Merge) (Merge, error) {
-	renamed, inBase := m, byName(m.Base)
-	clashes, taken := m.clashes(), usesOf(m.A+m.B)
+	clashes := m.clashes()
+	if len(clashes) == 0 {
+		return m, nil
+	}
+	renamed, inBase, taken := m, byName(m.Base), usesOf(m.A+m.B)
 	for _, c := range clashes[:min(len(clashes), maxWarnings)] {
 		if c.name.kind != "property" && inBase[c.name] == nil {
 			label := freeLabel(c.name, taken)

@@ -26,8 +26,9 @@ var itemStart = regexp.MustCompile(`^([\s>]*([-*+]\s|\d+[.)]\s|[|` + "`" + `\[#]
 var lineStamp = regexp.MustCompile(`^[^\pL\d]*\d+[-/.:]\d+[-/.:\d T]*`)
 
 func sentencesOf(text string) []sentence {
-	var all []sentence
-	for _, l := range linesOf(text) {
+	lines := linesOf(text)
+	all := make([]sentence, 0, len(lines))
+	for _, l := range lines {
 		isItem := l.inCode || itemStart.MatchString(l.text)
 		stamp := lineStamp.FindString(l.text)
 		for at := 0; at < len(l.text); {
