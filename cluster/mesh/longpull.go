@@ -23,7 +23,7 @@ func (c *Core) leaveThinSource(from *node) {
 		}
 		switch here, elsewhere := c.timesLeft(p); {
 		case here > 2*(elsewhere+switchTime):
-			c.out.Cancel = append(c.out.Cancel, p.id)
+			p.cancel(&c.out)
 			c.closePull(p)
 		case here > newLinkTime:
 			c.seekSource(from)

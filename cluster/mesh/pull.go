@@ -59,6 +59,20 @@ func (c *Core) want(l *log) {
 // bytesOf estimates the size of some commits on the wire.
 func (p *pulls) bytesOf(commits uint64) int64 { return int64(min(commits, math.MaxInt32)) * p.size }
 
+// estimateSize learns from a long pull how long its commits are. Commits that a cancelled pull has brought must not
+// count: they would seem to take no bytes, and the rest would not seem worth a faster source.
+func (p *pulls) estimateSize(long *pull) {
+	stored := long.stored()
+	if stored <= long.counted || long.bytes < speedSize {
+		return
+	}
+	if slices.ContainsFunc(long.logs, func(l *log) bool { return long.bytes < l.cancelledBytes }) {
+		return
+	}
+	p.size = max(1, long.bytes/int64(stored))
+	long.counted = stored
+}
+
 // expected returns how long a pull from a node should take.
 func (c *Core) expected(n *node, commits uint64) time.Duration {
 	return c.source(n).Time(c.pulls.bytesOf(commits))
@@ -155,13 +169,10 @@ func (c *Core) lacks(l *log) bool {
 
 func (c *Core) pullProgress(id uint64, bytes int) {
 	if p := c.pulls.find(id); p != nil && bytes > 0 {
+		c.pulls.estimateSize(p)
 		p.progress, p.bytes = c.now, p.bytes+int64(bytes)
 		if c.now.Sub(p.began) > pullTime { // short pulls can bring the same useless bytes again and again
 			c.delivering(p.from)
-		}
-		if stored := p.stored(); stored > p.counted && p.bytes-int64(bytes) >= speedSize { // a long pull shows how long its commits are
-			c.pulls.size = max(1, (p.bytes-int64(bytes))/int64(stored))
-			p.counted = stored
 		}
 		if p.from.link != nil {
 			p.from.link.heard = c.now
@@ -176,6 +187,7 @@ func (c *Core) pullDone(id uint64, bytes int, took time.Duration) {
 	}
 	commits := p.stored()
 	for i, l := range p.logs {
+		l.cancelledBytes = 0
 		if l.held == p.ranges[i].After {
 			l.tried.Add(p.from.place) // it gave nothing of what it has
 		} else {
@@ -207,6 +219,14 @@ func (c *Core) pullFailed(id uint64) {
 	}
 }
 
+// cancel tells the shell to stop the pull. The caller closes it.
+func (p *pull) cancel(out *Outputs) {
+	out.Cancel = append(out.Cancel, p.id)
+	for _, l := range p.logs {
+		l.cancelledBytes = max(l.cancelledBytes, p.bytes)
+	}
+}
+
 func (c *Core) closePull(p *pull) {
 	c.pulls.open = slices.DeleteFunc(c.pulls.open, func(o *pull) bool { return o == p })
 	for _, l := range p.logs {
@@ -224,7 +244,7 @@ func (c *Core) closePull(p *pull) {
 func (c *Core) pullsBroken(n *node) {
 	for _, p := range slices.Clone(c.pulls.open) {
 		if p.from == n {
-			c.out.Cancel = append(c.out.Cancel, p.id)
+			p.cancel(&c.out)
 			c.closePull(p)
 		}
 	}
@@ -237,7 +257,7 @@ func (c *Core) tickPulls() {
 		idle := c.now.Sub(p.progress)
 		other := func(l *log) bool { return c.best(l, p.from) != nil }
 		if c.overtaken(p) || idle > pullTimeSlow || idle > max(pullTime, 8*p.from.link.cost) && !p.from.link.slow() && slices.ContainsFunc(p.logs, other) {
-			c.out.Cancel = append(c.out.Cancel, p.id)
+			p.cancel(&c.out)
 			c.pullFailed(p.id)
 		}
 	}

@@ -159,6 +159,34 @@ func TestLongPullLeavesAThinSource(t *testing.T) {
 	}
 }
 
+// TestLongPullReturnsToAFastSource: what the fast source has sent is stored while an untried one proves to be thin.
+func TestLongPullReturnsToAFastSource(t *testing.T) {
+	for _, size := range []int{250, 10_000} {
+		const commits, sent = 50_000, 8000
+		w := restingTrio(t)
+		core := w.nodes[0].core
+		fast, thin := core.table.byID[w.nodes[1].id], core.table.byID[w.nodes[2].id]
+		l := core.log(storage.LogID{Node: fast.id, Nonce: 7})
+		fast.holdsUpTo(l, commits)
+		core.want(l)
+		core.NoteRate(w.now, thin.id, bandwidth.Rate{})
+		thin.holdsUpTo(l, commits)
+		core.PullProgress(w.now, l.pull, sent*size)
+		core.NoteRate(w.now, fast.id, bandwidth.Rate{Bytes: 2e6})
+		if core.pulls.source(l) != thin {
+			t.Fatal("the other holder is not tried")
+		}
+
+		core.PullProgress(w.now, l.pull, speedSize)
+		l.held = sent
+		core.PullProgress(w.now, l.pull, speedSize)
+		core.NoteRate(w.now, thin.id, bandwidth.Rate{Bytes: 64_000})
+		if core.pulls.source(l) != fast {
+			t.Errorf("the pull stays at the thin source: commits of %d bytes seem to have %d", size, core.pulls.size)
+		}
+	}
+}
+
 func FuzzMeasurement(f *testing.F) {
 	to := events.ShortID{1}
 	f.Add(measurement{to, time.Second, bandwidth.Rate{Bytes: 5, AtLeast: true}, bandwidth.Rate{Bytes: 7}}.append(nil))

@@ -36,7 +36,10 @@ type log struct {
 	retryAt Time
 	storing Time // until then, a commit that came inside a notice is being stored
 	digAt   Time
-	stalled time.Duration // for how long a neighbor has had more, without progress
+	// cancelledBytes is the most that a cancelled pull has brought since the last complete one. The shell stores
+	// those commits while the next pull runs.
+	cancelledBytes int64
+	stalled        time.Duration // for how long a neighbor has had more, without progress
 }
 
 // origin is one node's part of the vector.
