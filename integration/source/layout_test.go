@@ -99,6 +99,7 @@ var importers = map[string][]string{
 	"github.com/JohannesKaufmann":        {"wiki"}, // HTML to Markdown
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
 	"github.com/blevesearch":             {"wiki", "internal/canary"},
+	"github.com/cespare/xxhash":          {"wiki/internal/viewcache"},
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"internal/lib/filesys", "internal/lib/i18n", "internal/operate/erase/pattern", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},

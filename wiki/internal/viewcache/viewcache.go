@@ -10,12 +10,14 @@ package viewcache
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/binary"
 	"encoding/hex"
 	"fmt"
 	"net/http"
 	"sync"
 	"sync/atomic"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/klauspost/compress/gzip"
 
 	"github.com/erwik/erwik/internal/lib/lru"
@@ -88,19 +90,23 @@ func (c *Cache[Key, Inputs, State]) Clear() { c.views.Clear() }
 
 // Put fills the gaps of a frame, and keeps the result if there is room.
 func (c *Cache[Key, Inputs, State]) Put(key Key, frame *Frame[Inputs], navigation Navigation[State]) *View[Inputs, State] {
-	buffer := c.buffer()
-	defer c.buffers.Put(buffer)
-	buffer.Write(frame.sum[:])
-	buffer.WriteString(navigation.SearchForm)
-	buffer.WriteString(navigation.Menu)
-	sum := sha256.Sum256(buffer.Bytes())
-	v := &View[Inputs, State]{Frame: frame, Navigation: navigation, etag: []string{`"` + hex.EncodeToString(sum[:12]) + `"`}}
+	etag := etagOf(frame.sum, navigation.SearchForm, navigation.Menu)
+	v := &View[Inputs, State]{Frame: frame, Navigation: navigation, etag: []string{etag}}
 	size := len(navigation.Menu) + len(frame.text)
 	for _, part := range frame.parts {
 		size += len(part)
 	}
 	c.views.Put(key, v, size+size/4) // with room for gzipped
 	return v
+}
+
+// etagOf returns the entity tag of a view. Each new page has all menus hashed again, so they get a quick hash.
+// A collision of that would only leave an old menu in a browser.
+func etagOf(frame [sha256.Size]byte, searchForm, menu string) string {
+	sums := binary.BigEndian.AppendUint64(frame[:], xxhash.Sum64String(searchForm))
+	sums = binary.BigEndian.AppendUint64(sums, xxhash.Sum64String(menu))
+	sum := sha256.Sum256(sums)
+	return `"` + hex.EncodeToString(sum[:12]) + `"`
 }
 
 // Send responds with a view: compressed if the client takes that, and without a body if it has the view.
