@@ -90,7 +90,14 @@ func (c *Core) List(kind replicated.Kind) (all []*replicated.Entry) {
 	return slices.DeleteFunc(all, func(e *replicated.Entry) bool { return e.Value == nil })
 }
 
-func (c *Core) lists(n *node) bool { return n == c.self() || c.routes().Cost[n.place] < routing.Far }
+// lists reports whether a path leads to a node. The shell asks after each record that arrives, and all nodes sign
+// one when a node comes or goes. So outdated paths are only computed again for a node that is further away.
+func (c *Core) lists(n *node) bool {
+	if n == c.self() || c.table.paths == nil && c.table.isWithinTwoLinks(n) {
+		return true
+	}
+	return c.routes().Cost[n.place] < routing.Far
+}
 
 // ListHash changes whenever [Core.List] would return other values, for any kind but that of records.
 func (c *Core) ListHash() uint64 {

@@ -385,6 +385,16 @@ func (t *table) linkCost(from, to int) time.Duration {
 	return max(forth, back).Cost()
 }
 
+// isWithinTwoLinks reports whether another node is a neighbor, or has a link to one.
+func (t *table) isWithinTwoLinks(n *node) bool {
+	if t.linkCost(0, n.place) < routing.Far {
+		return true
+	}
+	return slices.ContainsFunc(t.nodes[1:], func(via *node) bool {
+		return t.linkCost(0, via.place) < routing.Far && t.linkCost(via.place, n.place) < routing.Far
+	})
+}
+
 // routingCost counts a link as slow if either end finds it so.
 func (l *link) routingCost() time.Duration {
 	if l.slowThere {
