@@ -67,6 +67,10 @@ func (g *gauge) roundTrip() time.Duration {
 	return min(g.least, cmp.Or(g.leastBefore, g.least))
 }
 
+// isLongAndWide reports whether the link is worth more frames to save a round trip. A short link may have been found
+// wide, too: it seemed long, and was tested, while a node was busy.
+func (g *gauge) isLongAndWide() bool { return g.out.IsWide() && g.roundTrip() >= minTestedTrip }
+
 // acknowledged notes how long a frame took.
 func (g *gauge) acknowledged(now Time, took time.Duration) {
 	transferring := g.in.IsKnown() && now.Sub(g.inAt) < periodTime // its queue is no part of the round trip

@@ -133,7 +133,7 @@ func (c *Core) pump(l *link) {
 	switch {
 	case l.flight.number == 0:
 		b.fill()
-	case l.gauge.out.IsWide() && len(l.flight.notices) < maxEarlyNotices:
+	case l.gauge.isLongAndWide() && len(l.flight.notices) < maxEarlyNotices:
 		b.addNotices()
 		l.flight.notices = append(l.flight.notices, b.notices...)
 	}

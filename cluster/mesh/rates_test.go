@@ -95,7 +95,7 @@ func TestAllNodesLearnRoundTripsAndRates(t *testing.T) {
 }
 
 func TestLargeMeshStatesRatesLessOften(t *testing.T) {
-	for nodes, want := range map[int]uint64{3: 20, 19: 5} {
+	for nodes, want := range map[int]struct{ least, most uint64 }{3: {20, 20}, 19: {3, 5}} {
 		w := apart(t, nodes, 2*time.Millisecond, 6e6)
 		a, b := w.nodes[0], w.nodes[1]
 		ref := replicated.Ref{Owner: a.id, Kind: replicated.KindRates}
@@ -104,8 +104,8 @@ func TestLargeMeshStatesRatesLessOften(t *testing.T) {
 			a.core.table.byID[b.id].link.gauge.in = bandwidth.Rate{Bytes: 1000 << i}
 			w.stateRates(ratesEvery)
 		}
-		if got := a.core.table.entries.Get(ref).Version - before; got != want {
-			t.Errorf("one of %d nodes has signed %d versions in 40 s, want %d", nodes, got, want)
+		if got := a.core.table.entries.Get(ref).Version - before; got < want.least || got > want.most {
+			t.Errorf("one of %d nodes has signed %d versions in 40 s, want %+v", nodes, got, want)
 		}
 	}
 }
@@ -233,6 +233,22 @@ func TestEmptyFramesFollowANotice(t *testing.T) {
 		if got := int(wire.frames - before); got != want {
 			t.Errorf("at %d B/s: %d frames, want %d", rate, got, want)
 		}
+	}
+}
+
+func TestNoEmptyFramesOnALinkThatOnlySeemedLong(t *testing.T) {
+	w := apart(t, 2, 600*time.Millisecond, 6e6)
+	wire := w.pair(w.nodes[0], w.nodes[1])
+	wire.latency = time.Millisecond
+	w.nodes[0].save(zeroID)
+	w.run(2 * time.Second)
+
+	wire.latency = 300 * time.Millisecond // the neighbor is busy again
+	before := wire.frames
+	w.nodes[0].save(zeroID)
+	w.run(290 * time.Millisecond)
+	if got := wire.frames - before; got != 1 {
+		t.Errorf("%d frames, want 1", got)
 	}
 }
 

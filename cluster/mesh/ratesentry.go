@@ -122,7 +122,9 @@ func (c *Core) StateRates(now Time) {
 		}
 	}
 	links := time.Duration(len(value) / measurementSize)
-	if due && now.Sub(c.own.ratesAt) >= links*links*figurePause {
+	pause := links * links * figurePause
+	pause += pause * time.Duration(c.cfg.Self[0]) / 256 // up to twice as long, so that not all nodes send at once
+	if due && now.Sub(c.own.ratesAt) >= pause {
 		defer c.begin(now)()
 		c.own.ratesAt = now
 		c.put(replicated.KindRates, "", value)

@@ -14,7 +14,7 @@ type tailProbe struct {
 }
 
 func (l *link) noticeSent(now Time) {
-	if l.gauge.out.IsWide() {
+	if l.gauge.isLongAndWide() {
 		l.tail = tailProbe{frames: tailFrames, at: now.Add(TickEvery / 2)}
 	}
 }
