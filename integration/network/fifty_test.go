@@ -175,7 +175,7 @@ func death(w *harness.Network, t *testing.T, nodes []*harness.Node) {
 		}
 		return nil
 	})
-	timing.Target(t, "all know that a killed node is dead", took, 5*time.Second)
+	timing.Guard(t, "all know that a killed node is dead", took, 8*time.Second, 5*time.Second)
 	victim.Start().AwaitReady()
 	gently(t, "a full mesh again", func() error { return fullMesh(nodes) })
 	t.Logf("back in a full mesh %v after it was killed", time.Since(begin).Round(10*time.Millisecond))
