@@ -138,6 +138,8 @@ func TestWaitingNodePointsToDoctor(t *testing.T) {
 	w := newWorld(t, func(c *server.Config) { c.Copying = progress.Load })
 	progress.Store(&wire.Copy{})
 	wantBody(t, w.get("/Plan"), "erwik doctor tells why")
+	wantBody(t, w.get("/-/nodes"), `class="well warn"`, "erwik doctor tells why", "#a-node-cannot-join")
 	progress.Store(&wire.Copy{Held: 1, Missing: 9})
 	wantBody(t, w.get("/Plan"), "This node is still copying the wiki.")
+	wantBody(t, w.get("/-/nodes"), `class="well warn"`, "This node is still copying the wiki.")
 }

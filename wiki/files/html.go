@@ -51,7 +51,7 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) fileForm(r *http.Request) web.FileForm {
-	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Principal.Accounts && !h.Guard.MayEdit(r), Most: h.size(storage.MaxFile)}
+	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Principal.Accounts && h.Guard.HasEditToken() && !h.Guard.MayEdit(r), Most: h.size(storage.MaxFile)}
 }
 
 // size is [web.Size] in the reader's language.

@@ -79,9 +79,9 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		}
 	}
 	show.Author = keptAuthor(r)
-	show.NeedToken = !h.Principal.Accounts && !h.Guard.MayEdit(r)
+	show.NeedToken = !h.Principal.Accounts && h.Guard.HasEditToken() && !h.Guard.MayEdit(r)
 	show.Notices = append(show.Notices, h.copyNotices(reading)...)
-	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
+	show.Notices = append(show.Notices, h.whyReadOnly(r, name)...)
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
 }

@@ -54,7 +54,11 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 	if topology, ok := h.Topology.(siteTopology); ok {
 		show.Sites = topology.Sites(r.Context())
 	}
-	h.describeNodes(show, h.meshNodes())
+	state, nodes := h.headerState()
+	h.describeNodes(show, nodes)
+	if state.copying && show.Class == "" { // not all is well yet
+		show.State, show.Detail = state.words(h.Lang), strings.TrimSpace(h.stillCopying(""))
+	}
 	if backlog := h.Backlog(); backlog != nil && backlog.Files > 0 {
 		show.Backlog = backlog
 		if h.Principal.Reads != nil { // the size could be that of a hidden file

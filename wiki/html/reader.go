@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -110,9 +111,21 @@ func (h *Handler) siblingFolder(name page.Name) string {
 	return strings.TrimPrefix(folder+"/", "/")
 }
 
-// whyReadOnly explains in the editor why the page cannot be saved. It is empty in a wiki without accounts.
-func (h *Handler) whyReadOnly(name page.Name) []web.Notice {
+// whyRefused explains why a visitor of an open wiki cannot edit, such as at a node that has not joined yet.
+func (h *Handler) whyRefused(p route.Principal) []web.Notice {
+	if p.Refusal == nil || p.Can(route.EditSome) {
+		return nil
+	}
+	detail, _ := h.wordsOf(p.Refusal)
+	help := web.Link{URL: problem.HelpFor(p.Refusal.Code, p.Refusal.Status), Text: h.Lang.T("Help")}
+	return []web.Notice{{Class: "warn", Text: h.asSentence(detail), Links: []web.Link{help}}}
+}
+
+// whyReadOnly explains in the editor why the page cannot be saved. It is empty if the edit token is all that is missing.
+func (h *Handler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {
 	switch p := &h.Principal; {
+	case !p.Accounts && !h.Guard.HasEditToken():
+		return h.whyRefused(h.Guard.Identify(r)) // without accounts, all requests share h.Principal
 	case !p.Accounts || p.CanWrite(string(name)):
 		return nil
 	case p.User != "":

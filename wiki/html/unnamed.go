@@ -47,9 +47,9 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	show.Notices = append(show.Notices, aboutFolder...)
-	show.Notices = append(show.Notices, h.whyReadOnly(name)...)
+	show.Notices = append(show.Notices, h.whyReadOnly(r, name)...)
 	show.Author = keptAuthor(r)
-	show.NeedToken = !h.Principal.Accounts && !h.Guard.MayEdit(r)
+	show.NeedToken = !h.Principal.Accounts && h.Guard.HasEditToken() && !h.Guard.MayEdit(r)
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
 }

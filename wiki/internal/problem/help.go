@@ -31,7 +31,9 @@ func HelpFor(code string, status int) string {
 		return "/-/help/sharing#guest-links"
 	case "personal_off":
 		return "/-/help/sharing#personal-folders"
-	case "joining", "copying", "not_copied":
+	case "joining":
+		return "/-/help/troubleshooting#a-node-cannot-join"
+	case "copying", "not_copied":
 		return "/-/help/mesh#the-first-copy"
 	case "behind":
 		return "/-/help/access#in-a-mesh"

@@ -48,6 +48,14 @@ func TestWaitingNodeStoresNothingOfVisitors(t *testing.T) {
 	visitor.create("Second", "so it takes edits")
 }
 
+func TestEditorOfWaitingNodeSaysWhyItCannotSave(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		visitor := caller{t, start(t, absentPeer(Config{})), nil}
+		visitor.want(200, "GET", "/New?edit", "", "takes no edits before it has joined", "#a-node-cannot-join")
+		visitor.lacks("/New?edit", `name="token"`)
+	})
+}
+
 func TestWaitingNodeTakesTheEditToken(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		start(t, absentPeer(Config{EditToken: "shared"})).bearer(t, "shared").create("New", "x")
