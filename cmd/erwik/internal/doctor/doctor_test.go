@@ -49,6 +49,19 @@ func TestStallsNeedAction(t *testing.T) {
 	}
 }
 
+func TestReachableNodeIsNotExplainedAsGone(t *testing.T) {
+	for section, peer := range map[string]mesh.Health{
+		"#speed-between-cities":     {State: mesh.StateAlive, Link: "up", Via: "e2"},
+		"#behind-nat-or-a-firewall": {State: mesh.StateAlive, Link: "down", Via: "e2"},
+		"#a-node-is-gone":           {State: mesh.StateUnreachable, GoneFor: 60},
+	} {
+		got := withHelp("neighbors", neighborFinding(&cluster.PeerHealth{Health: peer}, atThisSite).Finding)
+		if !strings.HasSuffix(got.Help, section) {
+			t.Errorf("got %+v, want %s", got, section)
+		}
+	}
+}
+
 // TestOnlyNode: doctor calls a node the only one if it needs no other, but not while it
 // joins.
 func TestOnlyNode(t *testing.T) {

@@ -12,6 +12,9 @@ const (
 	helpDamage  = "/-/help/troubleshooting#mend-a-damaged-node"
 	helpJoin    = "/-/help/troubleshooting#a-node-cannot-join"
 	helpLine    = "/-/help/mesh#a-site-behind-a-slow-line"
+	helpLinks   = "/-/help/mesh#speed-between-cities"
+	helpClock   = "/-/help/troubleshooting#a-clock-is-wrong"
+	helpNAT     = "/-/help/mesh#behind-nat-or-a-firewall"
 	helpQuorum  = "/-/help/troubleshooting#git-stands-still"
 )
 
@@ -24,7 +27,7 @@ var helpByPart = map[string]string{
 	"blobs":         "/-/help/messaging#damage-and-failures",
 	"carrying":      "/-/help/carry#when-something-goes-wrong-at-a-place",
 	"certificate":   "/-/help/install#https",
-	"clock":         "/-/help/troubleshooting#a-clock-is-wrong",
+	"clock":         helpClock,
 	"credits":       "/-/help/credits#credits",
 	"erasures":      "/-/help/erase#what-each-node-does",
 	"files":         helpDamage,
@@ -51,7 +54,7 @@ var helpByPart = map[string]string{
 var helpBySubject = map[string]string{
 	"address":          "/-/help/mesh#across-the-internet",
 	"capabilities":     helpUpgrade,
-	"clock":            "/-/help/troubleshooting#a-clock-is-wrong",
+	"clock":            helpClock,
 	"saves":            "/-/help/backup#lost-saves",
 	"alarm twin":       "/-/help/backup#restoring",
 	"copy":             "/-/help/mesh#the-first-copy",

@@ -96,7 +96,7 @@ func (n *Node) addressFindings(ctx context.Context, h *cluster.Health) (all []ap
 			continue
 		}
 		conn.Close()
-		all = append(all, api.Finding{Level: api.LevelOK, About: "address", Text: "other nodes dial " + a + ", which answers"})
+		all = append(all, api.Finding{Level: api.LevelOK, About: "address", Text: "other nodes dial " + a + ", which answers (the check cannot tell which node that is)"})
 	}
 	return all
 }
@@ -148,7 +148,7 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 	case p.State == mesh.StateAlive && (p.Link == "up" || p.Link == "slow"):
 		r.Level = api.LevelNote
 		r.Text = fmt.Sprintf("reachable, link %s, but faster via %s; %s", p.Link, p.Via, balance(&r))
-		r.Do = "see  erwik network links"
+		r.Do, r.Help = "see  erwik network links", helpLinks
 	case p.State == mesh.StateAlive && at == atOtherSite: // it needs no link of its own
 		r.LastError, r.ErrorAge = "", 0
 		r.Text = "reachable at another site, via " + p.Via
@@ -156,6 +156,7 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 		r.Level = api.LevelNote
 		r.Text = "reachable only via " + p.Via // what it holds is known to its neighbors only
 		r.Do = "saves use the other route. For a direct link: " + dialAdvice(failure)
+		r.Help = helpNAT
 	default:
 		r.Text = fmt.Sprintf("%s for %s; its later saves are unknown", p.State, words.Duration(api.Seconds(p.GoneFor)))
 		r.Level, r.Do = api.LevelAct, dialAdvice(failure)+movedAdvice+fmt.Sprintf(". If it will not come back, run  erwik network forget %s --data DIR", p.Name)
@@ -170,17 +171,20 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 	lags := api.Seconds(max(p.LacksFor, p.LeadsFor)) > lagTolerance
 	if r.Reachable && r.Level == api.LevelOK && lags && at == atThisSite {
 		r.Level, r.Do = api.LevelNote, "if this does not change, check the network between them:  erwik network links"
+		r.Help = helpLinks
 	}
 	noteStall(&r, p)
 	if p.ClockAhead > clockTolerance {
 		r.Text += fmt.Sprintf("; its clock is at least %s ahead of this one", words.Duration(p.ClockAhead))
 		r.Level = api.LevelAct
 		r.Do = strings.TrimPrefix(r.Do+". Set both clocks with NTP, because times in histories are wrong", ". ")
+		r.Help = helpClock
 	}
 	if p.Forked {
 		r.Level = api.LevelAct
 		r.Text += "; its log has forked"
 		r.Do = strings.TrimPrefix(r.Do+". Its disk was cloned or its key was stolen. Stop it, then run  erwik network ban "+p.Name+" --data DIR", ". ")
+		r.Help = "/-/help/troubleshooting#a-key-has-leaked"
 	}
 	return r
 }

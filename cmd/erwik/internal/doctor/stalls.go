@@ -54,20 +54,25 @@ func noteStall(r *api.NeighborReport, p *cluster.PeerHealth) {
 	switch {
 	case p.Outdated:
 		r.Level, r.Text, r.Do = api.LevelAct, "version mismatch: it speaks mesh protocol 1, and exchanges nothing with this node", upgradeAdvice
+		r.Help = helpUpgrade
 	case !p.LostAdmission.At.IsZero():
 		r.Text += "; a restore has lost its admission, so its saves do not replicate. Repeating it fails: " + p.LostAdmission.What
 		r.Level, r.Do = api.LevelAct, "start that node. If this lasts, run  erwik token --data DIR  here, and start it with this node's --join and --token"
+		r.Help = helpJoin
 	case p.Leads > 0 && errors.Is(p.PullTrouble.Err, storage.ErrDiskFull):
 		r.Text += "; its commits do not fit on the disk of this node"
 		r.Level, r.Do = api.LevelAct, "free some space here"
+		r.Help = "/-/help/operating#a-full-disk"
 	case api.Seconds(p.StalledIn) >= lagTolerance:
 		r.Text += "; replication is stalled: its commits have not arrived for " + words.Duration(api.Seconds(p.StalledIn))
 		r.Level, r.Do = api.LevelAct, "one of the two nodes must be able to open new connections to the other; see also  erwik network pending"
+		r.Help = helpNAT
 		if t := p.PullTrouble; !t.At.IsZero() {
 			r.LastError, r.ErrorAge = t.What, time.Since(t.At).Seconds()
 		}
 	case api.Seconds(p.StalledOut) >= lagTolerance:
 		r.Text += "; replication is stalled: it has stored none of them for " + words.Duration(api.Seconds(p.StalledOut))
 		r.Level, r.Do = api.LevelAct, "run  erwik doctor  there. Its disk may be full, or it may need an upgrade to pull from a node behind NAT"
+		r.Help = helpNAT
 	}
 }
