@@ -20,7 +20,12 @@ func joinAddress(dir string) (address, warning string) {
 	case host == "":
 		host = localAddress()
 	case isLocal(host):
-		warning = fmt.Sprintf("Other machines cannot reach %s. If the new node runs on another machine, first start this one with --listen :%s.\n", host, port)
+		ownHost, ownPort, _ := node.NearestAddress(dir)
+		flags := "--listen :" + ownPort
+		if ownHost != host || ownPort != port {
+			flags += " and an --advertise address that they can reach"
+		}
+		warning = fmt.Sprintf("Other machines cannot reach %s. If the new node runs on another machine, first start this one with %s.\n", host, flags)
 	}
 	return net.JoinHostPort(host, port), warning
 }

@@ -79,7 +79,7 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	}
 	if kind == importer.Git && f.noHistory {
 		if _, err := os.Lstat(filepath.Join(path, ".git")); err != nil {
-			return 0, o, usageError{fmt.Errorf("--no-history: %s has only a history, and no current files. Run git clone on it, and import the clone", path)}
+			return 0, o, usageError{fmt.Errorf("--no-history: %s has only a history, and no current files. Run git clone --branch BRANCH on it, and import the clone", path)}
 		}
 		kind = importer.Folder
 	}

@@ -118,6 +118,22 @@ func TestRenameToTheSameFile(t *testing.T) {
 	check()
 }
 
+func TestLinkOutOfTheFolderIsNamed(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.Symlink("../other.md", filepath.Join(dir, "Plan.md")); err != nil {
+		t.Fatal(err)
+	}
+	f, err := openFolder(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	_, err = f.write("Plan.md", strings.NewReader("text"), false)
+	if err == nil || !strings.Contains(err.Error(), "is a symbolic link") {
+		t.Errorf("got %v", err)
+	}
+}
+
 // TestTwinsOnDiskThatIgnoresCase: the names decide, because such a disk may give each spelling its own inode number.
 func TestTwinsOnDiskThatIgnoresCase(t *testing.T) {
 	f, err := openFolder(t.TempDir())

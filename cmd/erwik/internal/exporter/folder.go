@@ -106,6 +106,9 @@ func (f *folder) begin(file, temporary string) (*os.File, error) {
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 	case err != nil:
+		if target, linkErr := f.Readlink(file); linkErr == nil {
+			err = fmt.Errorf("%s is a symbolic link to %q: %w", file, target, err)
+		}
 		return nil, err
 	default:
 		mode = 0o600 // until it has the attributes of the old file
