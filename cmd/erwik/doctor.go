@@ -49,7 +49,7 @@ func (a *app) noDiagnosis(err error) error {
 	if errors.As(err, &p) {
 		return err
 	}
-	return fmt.Errorf("%w\n  Start it with its usual flags:  erwik serve --data DIR\n  If it does not start:  erwik help TROUBLESHOOTING.md", err)
+	return fmt.Errorf("%w\n  Start it:  erwik serve --data DIR  with its usual flags\n  If it does not start:  erwik help TROUBLESHOOTING.md", err)
 }
 
 // printReport writes the report as text.
