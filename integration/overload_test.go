@@ -104,6 +104,7 @@ func TestOverload(t *testing.T) {
 // to retry, and the node stays within its memory.
 func TestMemoryOfLargeConflicts(t *testing.T) {
 	const most = 512 << 20
+	const queueTime = 4 * timing.Patience // the last saver waits for the merges of all others
 	savers := testsize.Pick(t, 20, 160)
 	a := harness.NewNode(t, "e1", "--log-level", "warn").Start().AwaitReady()
 	lines := make([]string, 16_000)
@@ -127,7 +128,7 @@ func TestMemoryOfLargeConflicts(t *testing.T) {
 	for i := 2; i < savers; i++ {
 		wg.Go(func() {
 			body, _ := json.Marshal(map[string]any{"text": edited(i), "author": "Ann", "base": []string{base.Commit}})
-			status, said, err := a.Do("PUT", "/-/api/v1/pages/Large", harness.JSONBody, bytes.NewReader(body))
+			status, said, err := a.DoWithin(queueTime, "PUT", "/-/api/v1/pages/Large", harness.JSONBody, bytes.NewReader(body))
 			mu.Lock()
 			defer mu.Unlock()
 			switch {

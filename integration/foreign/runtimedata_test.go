@@ -58,7 +58,8 @@ func (s shopper) want(n *harness.Node, method, path, want string, header ...stri
 func (s shopper) awaitNotes(n *harness.Node, edition string, notes []string) {
 	s.t.Helper()
 	var got string
-	timing.Eventually(s.t, "the "+edition+" edition", func() (err error) {
+	const buildTime = 4 * timing.Patience // npm takes minutes beside the builds of other tests
+	timing.Within(s.t, buildTime, "the "+edition+" edition", func() (err error) {
 		if got, err = s.do(n, "GET", "/notes"); err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
@@ -15,7 +16,12 @@ import (
 
 // Do sends a request and returns status and body.
 func (n *Node) Do(method, path string, header map[string]string, body io.Reader) (int, []byte, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), timing.Patience)
+	return n.DoWithin(timing.Patience, method, path, header, body)
+}
+
+// DoWithin is Do with a limit of its own.
+func (n *Node) DoWithin(limit time.Duration, method, path string, header map[string]string, body io.Reader) (int, []byte, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, method, "http://"+n.Address+path, body)
 	if err != nil {
