@@ -41,6 +41,10 @@ func guideList(root *cobra.Command) string {
 	b.WriteString("Print a guide with: erwik help TOPIC\n")
 	b.WriteString("Print one section of a guide with: erwik help MESH.md#containers\n")
 	b.WriteString("In a browser, open " + manual.Path + " at any node.\n")
+	b.WriteString("\n")
+	for _, task := range manual.Tasks(docs.Files()) {
+		fmt.Fprintf(&b, "To %s:\n    %s\n", task.Aim, manual.Command(task.Address))
+	}
 	for _, part := range manual.Contents(docs.Files()) {
 		fmt.Fprintf(&b, "\n%s:\n", part.Title)
 		for _, guide := range part.Guides {

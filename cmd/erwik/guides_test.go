@@ -24,6 +24,13 @@ func TestHelpPrintsGuides(t *testing.T) {
 			t.Errorf("help %s prints no guide: %.80s", topic[1], got)
 		}
 	}
+	tasks := regexp.MustCompile(`(?m)^To .*:\n +erwik help (\S+)$`).FindAllStringSubmatch(help("manual", 0), -1)
+	if len(tasks) < 4 {
+		t.Errorf("the manual lists %d tasks", len(tasks))
+	}
+	for _, task := range tasks {
+		help(task[1], 0)
+	}
 	if got := help("backup", 0); !strings.Contains(got, "Usage:") || !strings.Contains(got, "erwik help BACKUP.md") {
 		t.Errorf("a command has lost its help, or hides its guide: %s", got)
 	}

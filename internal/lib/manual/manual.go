@@ -115,3 +115,20 @@ func Contents(files fs.FS) (parts []Part) {
 	}
 	return parts
 }
+
+// Task is a row of the table with which the index begins.
+type Task struct {
+	Aim     string // completes "I want to"
+	Address string // of a guide or a section, as [Command] takes it
+}
+
+var taskRow = regexp.MustCompile(`(?m)^\| ([^\[|]+) \| \[.+?\]\((\w+\.md)(#[^()]+)?\) \|$`)
+
+// Tasks returns what readers most often look for.
+func Tasks(files fs.FS) (tasks []Task) {
+	index, _ := Read(files, Index)
+	for _, row := range taskRow.FindAllStringSubmatch(index, -1) {
+		tasks = append(tasks, Task{Aim: row[1], Address: Path + "/" + Topic(row[2]) + row[3]})
+	}
+	return tasks
+}

@@ -8,7 +8,7 @@ import (
 
 func TestGuidesAndSections(t *testing.T) {
 	files := fstest.MapFS{
-		"README.md": {Data: []byte("# Manual\n## Use\n| page | topics |\n| [A mesh](MESH.md) | joining |\n")},
+		"README.md": {Data: []byte("# Manual\n| I want to | read |\n| try it | [The lab](MESH.md#the-lab) |\n## Use\n| page | topics |\n| [A mesh](MESH.md) | joining |\n")},
 		"MESH.md":   {Data: []byte("# Mesh\n## The `lab`\n```sh\n# no heading\n```\n### More\nSee [the unit](../deploy/a.service#x).\n## Next\n")},
 	}
 	guide, _ := Read(files, Topic("docs/Mesh.md"))
@@ -24,6 +24,9 @@ func TestGuidesAndSections(t *testing.T) {
 	}
 	if got := Contents(files); !reflect.DeepEqual(got, []Part{{"Use", []Guide{{"mesh", "A mesh", "joining"}}}}) {
 		t.Errorf("the contents are %v", got)
+	}
+	if got := Tasks(files); !reflect.DeepEqual(got, []Task{{"try it", Path + "/mesh#the-lab"}}) {
+		t.Errorf("the tasks are %v", got)
 	}
 	if got := Command(Path + "/mesh#the-lab"); got != "erwik help MESH.md#the-lab" {
 		t.Errorf("the command is %q", got)
