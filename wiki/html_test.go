@@ -512,3 +512,18 @@ func TestMeshPage(t *testing.T) {
 	wantBody(t, newWorld(t, nil).get("/-/nodes"), "runs on one machine", "No page was saved yet.")
 	wantBody(t, w.get("/-/recent"), `data-live="change"`)
 }
+
+// abandoned is a mesh whose other node is dead.
+type abandoned struct{ triangle }
+
+func (abandoned) Network(what string) (any, error) {
+	if what == "links" {
+		return []fields{}, nil
+	}
+	return []fields{{"id": "1", "name": "e1", "state": "self"}, {"id": "2", "name": "e2", "state": "dead"}}, nil
+}
+
+func TestMeshPageLinksADeadNodeToTheManual(t *testing.T) {
+	w := newWorld(t, func(c *server.Config) { c.Mesh = abandoned{} })
+	wantBody(t, w.get("/-/nodes"), "This node is on its own", `href="/-/help/troubleshooting#a-node-is-gone"`)
+}

@@ -141,5 +141,15 @@ func TestWaitingNodePointsToDoctor(t *testing.T) {
 	wantBody(t, w.get("/-/nodes"), `class="well warn"`, "erwik doctor tells why", "#a-node-cannot-join")
 	progress.Store(&wire.Copy{Held: 1, Missing: 9})
 	wantBody(t, w.get("/Plan"), "This node is still copying the wiki.")
-	wantBody(t, w.get("/-/nodes"), `class="well warn"`, "This node is still copying the wiki.")
+	wantBody(t, w.get("/-/nodes"), `class="well warn"`, "This node is still copying the wiki.", "#the-first-copy")
+}
+
+func TestWaitingNodeNamesItsRefusedJoin(t *testing.T) {
+	w := newWorld(t, func(c *server.Config) {
+		c.Copying = func() *wire.Copy { return &wire.Copy{} }
+		c.Ready = func() (bool, string) { return false, "join e1:8000: refused: <b>spent</b>" }
+	})
+	for _, path := range []string{"/Plan", "/Plan?edit", "/-/nodes"} {
+		wantBody(t, w.get(path), "(join e1:8000: refused: &lt;b&gt;spent&lt;/b&gt;)")
+	}
 }

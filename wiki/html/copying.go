@@ -12,10 +12,25 @@ import (
 
 // stillCopying begins a notice about a page during a copy.
 func (h *Handler) stillCopying(consequence string) string {
-	if c := h.Copying(); c != nil && c.Missing == 0 { // such as after a refused join, which no waiting mends
-		return h.Lang.T("This node is waiting for the wiki. If that lasts, the command erwik doctor tells why.") + " " + consequence
+	if h.awaitsWiki() {
+		return h.whyWaiting() + " " + consequence
 	}
 	return h.Lang.T("This node is still copying the wiki.") + " " + consequence
+}
+
+// awaitsWiki reports whether a copy has yet to begin. After a refused join, it never will.
+func (h *Handler) awaitsWiki() bool {
+	c := h.Copying()
+	return c != nil && c.Missing == 0
+}
+
+// whyWaiting gives the reason that /-/readyz tells everybody, too.
+func (h *Handler) whyWaiting() string {
+	ready, reason := h.Ready()
+	if ready {
+		return h.Lang.T("This node is waiting for the wiki. If that lasts, the command erwik doctor tells why.")
+	}
+	return h.Lang.T("This node is waiting for the wiki (%s). If that lasts, the command erwik doctor tells what to do.", h.Lang.Explain(reason))
 }
 
 // copyNotices says where a page comes from, if not from a node that has everything.

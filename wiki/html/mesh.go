@@ -58,6 +58,10 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 	h.describeNodes(show, nodes)
 	if state.copying && show.Class == "" { // not all is well yet
 		show.State, show.Detail = state.words(h.Lang), strings.TrimSpace(h.stillCopying(""))
+		show.Help = "/-/help/mesh#the-first-copy"
+		if h.awaitsWiki() {
+			show.Help = "/-/help/troubleshooting#a-node-cannot-join"
+		}
 	}
 	if backlog := h.Backlog(); backlog != nil && backlog.Files > 0 {
 		show.Backlog = backlog
@@ -163,6 +167,9 @@ func (h *Handler) describeNodes(show *web.Mesh, nodes []meshNode) {
 	}
 	if len(others) > 0 {
 		show.OtherRules = h.people(others)
+	}
+	if len(away) > 0 {
+		show.Help = "/-/help/troubleshooting#a-node-is-gone"
 	}
 	pages := h.Lang.T("%d pages", h.Catalog.Count(""))
 	switch all := len(nodes) - len(carried); {

@@ -11,6 +11,7 @@ type Mesh struct {
 	*Chrome
 	State          // a sentence, and its class
 	Detail  string // what it means for the reader
+	Help    string // the section of the manual about a warning, or empty
 	Self    string
 	DataDir string // of this node, for a command
 	Digest  string

@@ -61,10 +61,11 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
     else say(form, tr("Not saved: the answer came from %s. Perhaps you have to log in: open that address in another tab, then save again.", response.url));
   }
 
-  /** @param {string} why @param {boolean} isKept @param {number} seconds */
-  function waitToRetry(why, isKept, seconds) {
+  /** @param {boolean} hasAnswered @param {boolean} isKept @param {number} seconds */
+  function waitToRetry(hasAnswered, isKept, seconds) {
+    const why = hasAnswered ? tr("This node can't save now.") : tr("Not saved yet: no answer from this node.");
     const where = isKept ? tr("Your text is safe in this browser.") : tr("This browser cannot keep your text: copy it before you leave.");
-    document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: tr("This node does not answer") } }));
+    if (!hasAnswered) document.dispatchEvent(new CustomEvent("wiki:nodes", { detail: { class: "warn", text: tr("This node does not answer") } }));
     offerElsewhere();
     say(form, "");
     return new Promise((again) => {
@@ -100,7 +101,7 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
         showRefusal(answer);
         return false;
       }
-      await waitToRetry(answer ? tr("This node can't save now.") : tr("Not saved yet: no answer from this node."), isKept, pause);
+      await waitToRetry(Boolean(answer), isKept, pause);
     }
   }
 

@@ -17,7 +17,8 @@ type Doubts struct {
 
 // The refusals of a node in doubt.
 var (
-	ErrJoining = route.Refuse(http.StatusServiceUnavailable, "joining", "try again in a moment, or use another node",
+	ErrJoining = route.Refuse(http.StatusServiceUnavailable, "joining",
+		"try again in a moment, or use another node; if this lasts, erwik doctor tells why",
 		"this node takes no edits before it has joined its mesh")
 	ErrStuck = route.Refuse(http.StatusServiceUnavailable, "behind", "use another node, or free space on the disk of this one",
 		"this node cannot write to its disk, and may lack changes of accounts and access rules")
