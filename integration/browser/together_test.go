@@ -263,6 +263,7 @@ func TestBrowserTogetherReloadsWhileCutOff(t *testing.T) {
 		elm.Kill()
 		bob.keys(" two")
 		bob.awaitText("The connection to the others is lost")
+		bob.await(troubleBar + `.querySelector("a")?.hash === "#when-a-node-or-a-line-fails"`)
 		bob.await(`!dispatchEvent(new Event("beforeunload", {cancelable: true}))`)
 		bob.script(`Event.prototype.preventDefault = () => {}; window.old = true; setTimeout(() => location.reload())`) // without the question
 		bob.await(`!window.old`)

@@ -1,5 +1,5 @@
 // What the editor shows and does during a session: who writes, what is wrong, Save and Done.
-/* global button, drafts, editedPage, fieldOf, localeOfPage, pagePath, partOf, say, showBar, showError, whyFailed */
+/* global button, drafts, editedPage, element, fieldOf, localeOfPage, pagePath, partOf, say, showBar, showError, whyFailed */
 import { avatarOf } from "../visual/view/avatar.js";
 import { Session } from "./session.js";
 import { keepLineSteady } from "./steady.js";
@@ -8,11 +8,12 @@ import { ask } from "./stream.js";
 /** @import { Client } from "./client.js" */
 /** @import { Failure } from "./session.js" */
 /** @import { Problem } from "./stream.js" */
-/** @typedef {{words: string, action?: [label: string, act: () => unknown], people?: {id: string, name: string}[]}} Notice */
+/** @typedef {{words: string, action?: [label: string, act: () => unknown], help?: string, people?: {id: string, name: string}[]}} Notice */
 
 /** After so many milliseconds without an answer, the bar says so, and later offers to go on without the host. */
 const warnAfter = 4500, takeOverAfter = 30000;
 const mostAvatars = 8;
+const helpOnFailures = "/-/help/together#when-a-node-or-a-line-fails";
 const unknownBase = "f".repeat(40);
 
 /** @param {Problem} problem */
@@ -98,12 +99,13 @@ export class Screen {
   }
 
   /** @param {string} bar @param {Notice} notice */
-  show(bar, { words, action, people }) {
+  show(bar, { words, action, help, people }) {
     const shown = JSON.stringify([words, action?.[0], people]);
     if (this.shown[bar] === shown) return;
     this.shown[bar] = shown;
     showBar(this.form, bar, words, ...action ? [button(...action)] : []);
     const row = partOf(this.form, bar);
+    if (help) row.append(element("a", { href: help, target: "_blank", rel: "noopener" }, tr("Help")));
     row.classList.toggle("company", Boolean(people));
     if (!people) return;
     row.prepend(...people.slice(0, mostAvatars).map(avatarOf));
@@ -149,7 +151,7 @@ export class Screen {
       const why = this.isSaveRefused ? tr("Not saved: %s", tr("Choose first what to keep.")) : tr("The others have changed the same words. Choose above the text what to keep.");
       return { words: why + " " + tr("Until then, the others do not see what you type.") };
     }
-    if (now - session.heardAt > warnAfter) return { words: tr("The connection is lost.") + " " + lost };
+    if (now - session.heardAt > warnAfter) return { words: tr("The connection is lost.") + " " + lost, help: helpOnFailures };
     if (session.isMerging && session.failure) return { words: whyNotSaved(session.failure) + " " + lost, action: alone };
     if (session.isMerging && session.isTyping && now - session.waitsSince > warnAfter) {
       return { words: tr("The others have written here too. Stop typing for a moment, and both are merged.") };
@@ -157,7 +159,7 @@ export class Screen {
     if (Math.max(away, waited) > warnAfter || problem === "failed") {
       const why = problem === "away" || problem === "failed" ? explain(problem) : tr("Your last changes are not confirmed yet.");
       const mayTakeOver = host !== undefined && Math.max(away, waited) > takeOverAfter;
-      return { words: why + " " + lost, action: mayTakeOver ? [tr("Reconnect"), () => this.run(() => this.takeOver())] : undefined };
+      return { words: why + " " + lost, action: mayTakeOver ? [tr("Reconnect"), () => this.run(() => this.takeOver())] : undefined, help: helpOnFailures };
     }
     if (problem === "conflict" || problem === "by_hand") {
       const words = session.wasRescued ? tr("What you wrote while you were cut off is saved, as another version of the page.") : explain(problem);
