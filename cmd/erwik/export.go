@@ -88,7 +88,7 @@ func (a *app) judgeExport(r exporter.Result, prune bool) error {
 		{r.Stale.Gone, "deleted or renamed in the wiki; to remove such files, add --prune"},
 		{r.Stale.Changed, "deleted or renamed in the wiki, but changed in the folder"},
 		{r.Stale.Unknown, doubt},
-		{r.Stale.Unlisted, "not in this export, and not listed by an earlier one"},
+		{r.Stale.Unlisted, "not in this export, and not listed by any earlier one, so perhaps your own"},
 	} {
 		if len(stale.files) > 0 {
 			fmt.Fprintf(a.stderr, "erwik: kept %s: %s\n", someFiles(stale.files, "stale file"), stale.why)

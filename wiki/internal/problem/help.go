@@ -47,7 +47,9 @@ func HelpFor(code string, status int) string {
 		return "/-/help/troubleshooting#mend-a-damaged-node"
 	}
 	switch {
-	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+	case status == http.StatusUnauthorized:
+		return "/-/help/logins#ways-in"
+	case status == http.StatusForbidden:
 		return "/-/help/access#roles-and-rules"
 	case status == http.StatusRequestEntityTooLarge:
 		return "/-/help/limits#content"

@@ -59,7 +59,7 @@ func dialAdvice(err error) string {
 		return "another key answers at its address. If it has lost its data, run  erwik token --data DIR  here, and start it with " +
 			"this node's --join and that --token. If it has moved, correct its --advertise"
 	case errors.Is(err, cause.ErrHandshake):
-		return "another node or a proxy answers at its address. Correct its --advertise"
+		return "another node or a proxy answers at its address. If a proxy or port forwarder leads to it, start it; otherwise correct its --advertise"
 	}
 	return "read its log, and run  erwik doctor  there"
 }

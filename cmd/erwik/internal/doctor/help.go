@@ -10,6 +10,7 @@ import (
 const (
 	helpUpgrade = "/-/help/upgrading"
 	helpDamage  = "/-/help/troubleshooting#mend-a-damaged-node"
+	helpLost    = "/-/help/backup#lost-saves"
 	helpJoin    = "/-/help/troubleshooting#a-node-cannot-join"
 	helpLine    = "/-/help/mesh#a-site-behind-a-slow-line"
 	helpLinks   = "/-/help/mesh#speed-between-cities"
@@ -47,7 +48,7 @@ var helpByPart = map[string]string{
 	"together":      "/-/help/together#when-a-node-or-a-line-fails",
 	"twins":         "/-/help/backup#restoring",
 	"upstream":      "/-/help/messaging#jetstream",
-	"vouchers":      "/-/help/backup#lost-saves",
+	"vouchers":      helpLost,
 }
 
 // helpBySubject has the findings, by [api.Finding.About], for which another section fits better. It is never written.
@@ -55,7 +56,7 @@ var helpBySubject = map[string]string{
 	"address":          "/-/help/mesh#across-the-internet",
 	"capabilities":     helpUpgrade,
 	"clock":            helpClock,
-	"saves":            "/-/help/backup#lost-saves",
+	"saves":            helpLost,
 	"alarm twin":       "/-/help/backup#restoring",
 	"copy":             "/-/help/mesh#the-first-copy",
 	"disk":             helpDamage,
