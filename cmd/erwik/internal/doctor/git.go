@@ -50,7 +50,7 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 	case n.Quorum.Unavailable() != nil && (s.Decisions > 0 || merging):
 		return append(all, explained(helpQuorum, n.leaderlessFinding(peers)))
 	case n.isBlocked():
-		return append(all, explained(helpQuorum, n.blockedFinding()))
+		return append(all, explained(helpLost, n.blockedFinding()))
 	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
 		return append(all, advise(api.LevelAct, "git", "clones have got no new edits for "+words.Duration(n.Main.Stalled())+", although "+s.Leader+" leads",
 			"run  erwik doctor  on "+strings.Join(s.Voters, ", ")+", and look for full disks and incomplete files"))

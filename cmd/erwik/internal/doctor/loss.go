@@ -84,9 +84,8 @@ func (n *Node) incompleteFinding(count int) api.Finding {
 
 // blockedFinding reports a main that waits for commits which no node has sent.
 func (n *Node) blockedFinding() api.Finding {
-	finding := advise(api.LevelAct, "git", "clones get no new edits, because the history names saves that this node lacks",
+	return advise(api.LevelAct, "git", "clones get no new edits, because the history names saves that this node lacks",
 		"start a node that has them, or repair this one from a backup. If they are lost for good, "+recoverAdvice(n.Store.DiskFull()))
-	return explained(helpLost, finding)
 }
 
 // isBlocked reports whether main waits for commits that will not come by themselves.
