@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -170,11 +169,9 @@ func (b *builder) changeOf(d *format.Decision) (*gitrepo.Change, error) {
 	for _, l := range d.Logs {
 		t.logs[l.Log] = l
 	}
-	for _, path := range slices.Sorted(maps.Keys(edits.byPath)) { // as the store has them
-		if err := t.path(path, edits.byPath[path], edits.recompute[path]); err != nil {
-			c.Drop()
-			return nil, fmt.Errorf("%s: %w", path, err)
-		}
+	if err := t.changePaths(edits); err != nil {
+		c.Drop()
+		return nil, err
 	}
 	for _, l := range d.Logs {
 		key, _ := l.Log.AppendBinary([]byte{'L'})
@@ -242,21 +239,24 @@ func (b *builder) read(logs []format.LogHead) (*edits, error) {
 			}
 		}
 		for id, sequence := range now {
-			err = errors.Join(err, b.cfg.Store.Between(storage.Span{Log: id, After: before[id], UpTo: sequence}, func(_ uint64, r storage.Revision) error {
-				e.all = append(e.all, r)
+			added, err := b.readSpan(storage.Span{Log: id, After: before[id], UpTo: sequence})
+			if err != nil {
+				return nil, err
+			}
+			e.all = append(e.all, added...)
+			for _, r := range added {
 				e.byPath[r.Path] = append(e.byPath[r.Path], r)
-				return nil
-			}))
+			}
 		}
 		for id, sequence := range before { // what a ban has revoked
-			err = errors.Join(err, b.cfg.Store.Between(storage.Span{Log: id, After: now[id], UpTo: sequence}, func(_ uint64, r storage.Revision) error {
+			revoked, err := b.readSpan(storage.Span{Log: id, After: now[id], UpTo: sequence})
+			if err != nil {
+				return nil, err
+			}
+			for _, r := range revoked {
 				e.recompute[r.Path] = true
 				e.byPath[r.Path] = append(e.byPath[r.Path], r)
-				return nil
-			}))
-		}
-		if err != nil {
-			return nil, err
+			}
 		}
 	}
 	return e, nil

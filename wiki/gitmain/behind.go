@@ -48,7 +48,8 @@ func (m *Main) awaitCatchUp(ctx context.Context) (caughtUp bool, err error) {
 	defer m.fetches.Add(-1)
 	defer m.cfg.Quorum.Request(storage.Hash{})() // a wish for decisions
 	seen, moved := m.progress(), time.Now()
-	for m.isFarBehind() {
+	// The estimate reads a hundred commits of each log, so it is not repeated while the same decision is being applied.
+	for m.builder.isApplying() && m.progress() == seen || m.isFarBehind() {
 		if now := m.progress(); now != seen {
 			seen, moved = now, time.Now()
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -45,31 +46,67 @@ func headsIn(db *table.Table, path string) ([]storage.Head, error) {
 	return format.ParseHeads(value)
 }
 
-// path changes the file of a page or an uploaded file. With again, all of its commits are read.
-func (t *treeChange) path(path string, added []storage.Revision, again bool) error {
+// pathState is a page or an uploaded file after a decision.
+type pathState struct {
+	path  string
+	heads []storage.Head
+	text  storage.Hash // the blob of its only head, if that is a text and staged already; otherwise zero
+}
+
+// changePaths changes the files of all pages and uploaded files that have edits.
+func (t *treeChange) changePaths(e *edits) error {
+	paths := slices.Sorted(maps.Keys(e.byPath)) // as the store has them
+	states, err := readInParallel(len(paths), t.b.workersFor(len(paths)), func(from, to int) (states []pathState, err error) {
+		for _, path := range paths[from:to] {
+			s, err := t.readPath(path, e.byPath[path], e.recompute[path])
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", path, err)
+			}
+			states = append(states, s)
+		}
+		return states, nil
+	})
+	if err != nil {
+		return err
+	}
+	for _, s := range states {
+		if e.recompute[s.path] {
+			t.c.Batch.Set(revokedKey(s.path), nil)
+		}
+		if len(s.heads) == 0 {
+			t.c.Batch.Delete(headsKey(s.path))
+		} else {
+			t.c.Batch.Set(headsKey(s.path), format.AppendHeads(nil, s.heads))
+		}
+		if err := t.show(s); err != nil {
+			return fmt.Errorf("%s: %w", s.path, err)
+		}
+	}
+	return nil
+}
+
+// readPath returns the state of a path after some commits. With again, all of its commits are read. Several goroutines
+// may call it at once, so it leaves merges, which need much memory, to show.
+func (t *treeChange) readPath(path string, added []storage.Revision, again bool) (pathState, error) {
+	s, store := pathState{path: path}, t.b.cfg.Store
 	old, err := t.b.headsOf(path)
 	if err == nil && again {
-		t.c.Batch.Set(revokedKey(path), nil)
 		old = nil
 		added, err = t.counted(path)
 	}
 	if err != nil {
-		return err
+		return s, err
 	}
-	heads, err := headsAfter(t.b.cfg.Store, old, added)
-	if err != nil {
-		return err
+	s.heads, err = headsAfter(store, old, added)
+	if err != nil || !isOneText(s.heads) {
+		return s, err
 	}
-	if len(heads) == 0 {
-		t.c.Batch.Delete(headsKey(path))
-	} else {
-		t.c.Batch.Set(headsKey(path), format.AppendHeads(nil, heads))
-	}
-	if isOneText(old) && isOneText(heads) {
+	if isOneText(old) {
 		// The old text is the base of the delta. The store has it whole, and the repository as a chain of deltas.
-		_, _ = stageText(t.b.cfg.Store, t.c, old[0].Hash) // after an error, that chain serves
+		_, _ = stageText(store, t.c, old[0].Hash) // after an error, that chain serves
 	}
-	return t.show(path, heads)
+	s.text, _ = stageText(store, t.c, s.heads[0].Hash) // show reports the error, if it needs this text
+	return s, nil
 }
 
 // isOneText reports whether readers see the text of a single commit at some heads.
@@ -87,14 +124,14 @@ func stageText(store *storage.Store, c *gitrepo.Change, commit storage.Hash) (st
 	return c.PutLater(text, read), nil
 }
 
-// show puts what readers see at some heads into the tree. Erased heads do not count, since even a name may be secret.
-func (t *treeChange) show(path string, heads []storage.Head) error {
-	file, ok := gitPath(path)
+// show puts what readers see at a path into the tree. Erased heads do not count, since even a name may be secret.
+func (t *treeChange) show(s pathState) error {
+	file, ok := gitPath(s.path)
 	if !ok {
 		return nil
 	}
-	heads = slices.DeleteFunc(slices.Clone(heads), func(h storage.Head) bool { return t.b.eraser.view.commits[h.Hash] })
-	blob, others, err := t.b.blob(t.c, path, heads)
+	s.heads = slices.DeleteFunc(slices.Clone(s.heads), func(h storage.Head) bool { return t.b.eraser.view.commits[h.Hash] })
+	blob, others, err := t.b.blob(t.c, s)
 	if err != nil {
 		return err
 	}
@@ -115,12 +152,16 @@ func (t *treeChange) show(path string, heads []storage.Head) error {
 
 // blob stages the content that readers see, and returns its hash, or zero if there is none. others are
 // the versions that conflict with it.
-func (b *builder) blob(c *gitrepo.Change, path string, heads []storage.Head) (blob storage.Hash, others []*storage.Commit, err error) {
+func (b *builder) blob(c *gitrepo.Change, s pathState) (blob storage.Hash, others []*storage.Commit, err error) {
+	heads := s.heads
 	if len(heads) == 0 {
 		return blob, nil, nil
 	}
-	if name, ok := page.FileOfPath(path); ok {
+	if name, ok := page.FileOfPath(s.path); ok {
 		return b.fileBlob(c, name, heads)
+	}
+	if !s.text.IsZero() {
+		return s.text, nil, nil
 	}
 	if isOneText(heads) {
 		blob, err = stageText(b.cfg.Store, c, heads[0].Hash)
@@ -206,7 +247,7 @@ func (t *treeChange) restoreFiles(tree storage.Hash, emptied []string) (storage.
 		}
 		heads, err := t.b.headsOf(path)
 		if err == nil {
-			err = t.show(path, heads)
+			err = t.show(pathState{path: path, heads: heads})
 		}
 		if err != nil {
 			return tree, err

@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"strings"
+	"sync"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -29,6 +30,7 @@ type Change struct {
 	first   int      // the first new commit
 	numbers map[storage.Hash]uint32
 	stored  map[storage.Hash]stored
+	putting sync.Mutex // orders concurrent calls of PutLater
 }
 
 // Begin starts a change. Objects that are not in the repository are taken from staged, which may
@@ -79,13 +81,17 @@ func (c *Change) Put(kind Kind, data []byte) storage.Hash {
 const maxKept = 32 << 20
 
 // PutLater stages a blob. Once a change holds 32 MiB of these, it drops the data, and calls read when it needs it.
+// Several goroutines may call it at once, while no other method runs.
 func (c *Change) PutLater(data []byte, read func() ([]byte, error)) storage.Hash {
-	if c.kept+len(data) <= maxKept {
-		c.kept += len(data)
-		return c.Put(Blob, data)
-	}
 	h := format.HashObject(Blob.String(), data)
-	c.later[h] = read
+	c.putting.Lock()
+	defer c.putting.Unlock()
+	if c.kept+len(data) > maxKept {
+		c.later[h] = read
+		return h
+	}
+	c.kept += len(data)
+	c.own[h] = Object{Kind: Blob, Data: data}
 	return h
 }
 
