@@ -27,8 +27,8 @@ const (
 	quietEvery = 2 * time.Second
 	// quietTimeout is how long a follower waits for one.
 	quietTimeout = quietEvery + electionTime
-	// paceEvery is how often a voter looks which of the two paces holds. A follower must notice a quiet leader
-	// within electionTime, and a new leader must be back at Raft's own pace within half of leaseTime.
+	// paceEvery is how soon after a change a voter looks which of the two paces holds. A follower must notice a quiet
+	// leader within electionTime, and a new leader must be back at Raft's own pace within half of leaseTime.
 	paceEvery = leaseTime / 4
 )
 
@@ -87,35 +87,53 @@ func (t *quietTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, 
 // pace keeps a leader quiet while all members of Raft support that, and a follower patient while its leader does.
 // It returns when the voter stops.
 func (q *Quorum) pace(v *voter) {
-	next := time.NewTimer(paceEvery)
-	defer next.Stop()
+	observed := make(chan raft.Observation, 1) // Raft reports each change of its state, its leader and its followers
+	v.raft.RegisterObserver(raft.NewObserver(observed, false, nil))
 	for {
+		var listed <-chan struct{}
+		if q.cfg.Changes != nil {
+			listed = q.cfg.Changes.ListChanged()
+		}
+		holds := q.setPace(v)
 		select {
 		case <-v.layer.closed:
 			return
-		case <-next.C:
+		case <-time.After(paceEvery): // in a large mesh, the lists may change all the time
 		}
-		state, members, supports := v.raft.State(), v.members(), q.quietNodes()
-		alone := state == raft.Leader && len(members) == 1
-		older := slices.ContainsFunc(members, func(m member) bool { return !supports[m.id] })
-		v.net.quiet.Store(state == raft.Leader && !alone && !older)
-		if alone { // it has no heartbeats, and should let the machine sleep
-			next.Reset(quietEvery)
-		} else {
-			next.Reset(paceEvery)
+		if listed == nil {
+			continue
 		}
-
-		// Raft's own timer would take up to three timeouts to notice a silent leader. A shorter timeout makes it look
-		// at once. So it does as soon as the mesh has lost the leader, and with it its capabilities.
-		_, leader := v.raft.LeaderWithID()
-		timeout := electionTime
-		if state == raft.Follower && supports[string(leader)] && time.Since(v.raft.LastContact()) < quietTimeout {
-			timeout = quietTimeout
-		}
-		if err := v.setTimeout(timeout); err != nil {
-			q.log.Error("set how long to wait for the leader", "err", err)
+		select {
+		case <-v.layer.closed:
+			return
+		case <-observed:
+		case <-listed:
+		case <-time.After(holds - paceEvery):
 		}
 	}
+}
+
+// setPace chooses one of the two paces. It returns how long that choice holds, unless Raft or the mesh reports a change.
+func (q *Quorum) setPace(v *voter) (holds time.Duration) {
+	state, members, supports := v.raft.State(), v.members(), q.quietNodes()
+	older := slices.ContainsFunc(members, func(m member) bool { return !supports[m.id] })
+	v.net.quiet.Store(state == raft.Leader && len(members) > 1 && !older)
+
+	// Raft's own timer would take up to three timeouts to notice a silent leader. A shorter timeout makes it look
+	// at once. So it does as soon as the mesh has lost the leader, and with it its capabilities.
+	_, leader := v.raft.LeaderWithID()
+	silence := time.Since(v.raft.LastContact())
+	timeout := electionTime
+	switch {
+	case state == raft.Leader:
+		holds = time.Hour
+	case state == raft.Follower && supports[string(leader)] && silence < quietTimeout:
+		timeout, holds = quietTimeout, quietTimeout-silence
+	}
+	if err := v.setTimeout(timeout); err != nil {
+		q.log.Error("set how long to wait for the leader", "err", err)
+	}
+	return holds
 }
 
 // quietNodes returns the reachable nodes that announce QuietCapability, by their names in Raft.

@@ -191,22 +191,22 @@ func (f *Folder) scan(all bool) {
 // scanFiles queues the files that changed or vanished, or all of them.
 func (f *Folder) scanFiles(all bool) {
 	var due []string
-	seen := map[string]bool{}
-	known := f.baselines.byFile()
+	placed := map[string]bool{}
+	known := f.baselines.byFile() // the walk takes the unchanged ones out
 	f.polling = false
 	f.walk(".", func(file string, d fs.DirEntry) {
 		info, err := d.Info()
 		if n, ok := known[file]; ok && !all && err == nil && info.Size() == n.Size && info.ModTime().UnixNano() == n.Time {
-			seen[n.git] = true
+			delete(known, file)
 			return
 		}
 		if git, ok := f.place(file); ok {
-			seen[git] = true
+			placed[git] = true
 			due = append(due, git)
 		}
 	})
 	for _, n := range known {
-		if !seen[n.git] {
+		if !placed[n.git] {
 			f.depart(n.git)
 			due = append(due, n.git)
 		}
