@@ -15,8 +15,8 @@ import (
 const sharedFiles = 10_000
 
 const folderMethod = "Three nodes each keep a folder equal to the wiki, and so do three of the release " + lastRelease +
-	". The idle minute includes one scan of all files. The first node also leads the quorum for git, and sends its " +
-	"heartbeats."
+	". The three idle minutes include three scans of all files, and the collection of their garbage. The first node also " +
+	"leads the quorum for git, and sends its heartbeats."
 
 // folderMesh is three nodes with a folder each.
 type folderMesh struct {
@@ -45,7 +45,8 @@ func (b *bench) folder() error {
 		ours.firstSync.Seconds(), "s", lastRelease, theirs.firstSync.Seconds(), atMost(2)})
 	b.add(row{"saved file until it is in the folder of another node",
 		ms(ours.travel), "ms", lastRelease, ms(theirs.travel), atMost(2)})
-	loads, err := idleLoads(time.Minute, ours.nodes[0], theirs.nodes[0], ours.nodes[2], theirs.nodes[2])
+	// An idle node collects garbage only every few minutes, so a shorter time may catch that in one build alone.
+	loads, err := idleLoads(3*time.Minute, ours.nodes[0], theirs.nodes[0], ours.nodes[2], theirs.nodes[2])
 	if err != nil {
 		return err
 	}
