@@ -3,7 +3,6 @@
 package mesh
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"flag"
@@ -12,7 +11,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 	"time"
 )
@@ -26,62 +24,10 @@ var mutantSeeds = flag.Int("mutant-seeds", 250, "number of simulation seeds that
 // scenes are the tests beside the seeds that may find a mistake.
 const scenes = "^Test(Uniform|Triangle|Bridge|RemovedNodeReturns|ForgedNotice|SiteBehindLine|LargeBurst)$"
 
-// mistake is one wrong change of the core or of its simulator.
-type mistake struct {
-	name  string
-	files map[string][]byte // changed files by name
-}
-
 // found is how a planted mistake was noticed.
 type found struct {
 	by          string
 	built, took time.Duration
-}
-
-// readMistakes reads testdata/mistakes. Each file holds a description, then pairs
-// of sections: "-- old FILE --" with a text that FILE has exactly once, and
-// "-- new FILE --" with the text that replaces it.
-func readMistakes(t *testing.T) (all []mistake) {
-	names, err := filepath.Glob("testdata/mistakes/*" + *mutant + "*.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, name := range names {
-		if *mutant == "" && i%*mutantShare != 0 {
-			continue
-		}
-		m := mistake{strings.TrimSuffix(filepath.Base(name), ".txt"), make(map[string][]byte)}
-		sections := strings.Split("\n"+string(readFile(t, name)), "\n-- ")[1:]
-		if len(sections) == 0 || len(sections)%2 != 0 {
-			t.Fatalf("%s has %d sections, want pairs", name, len(sections))
-		}
-		for i := 0; i < len(sections); i += 2 {
-			file, old, _ := strings.Cut(sections[i]+"\n", " --\n")
-			other, text, _ := strings.Cut(sections[i+1]+"\n", " --\n")
-			file, isOld := strings.CutPrefix(file, "old ")
-			if !isOld || other != "new "+file {
-				t.Fatalf("%s: sections %q and %q are no pair", name, file, other)
-			}
-			if m.files[file] == nil {
-				m.files[file] = readFile(t, file)
-			}
-			old, text = strings.TrimRight(old, "\n"), strings.TrimRight(text, "\n") // a part of a line will do
-			if n := bytes.Count(m.files[file], []byte(old)); n != 1 {
-				t.Fatalf("%s: %s has the old text %d times, want once:\n%s", name, file, n, old)
-			}
-			m.files[file] = bytes.Replace(m.files[file], []byte(old), []byte(text), 1)
-		}
-		all = append(all, m)
-	}
-	return all
-}
-
-func readFile(t *testing.T, name string) []byte {
-	text, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return text
 }
 
 // TestPlantedBugs tests the tests: it builds each mistake into the core, and the
@@ -89,7 +35,7 @@ func readFile(t *testing.T, name string) []byte {
 //
 //suite:mutants
 func TestPlantedBugs(t *testing.T) {
-	mistakes := readMistakes(t)
+	mistakes := readMistakes(t, *mutant, *mutantShare)
 	if *mutant == "" && len(mistakes) < 25 / *mutantShare || len(mistakes) == 0 {
 		t.Fatalf("read mistakes: only %d found", len(mistakes))
 	}

@@ -20,28 +20,7 @@ import (
 //
 //suite:chaos
 func TestCheckerFindsPlantedFaults(t *testing.T) {
-	planted := map[string]struct{ file, right, wrong string }{
-		"call": {"internal/commons/credit/ledger.go", "call.Price, 1}", "50 * call.Price, 1}"},
-		"message": { // one subject is acknowledged, but not kept
-			"internal/compute/broker/retain/store.go", "sequence, err := s.store(h, messages)",
-			`if rule.Pattern == "log" { messages = nil }; sequence, err := s.store(h, messages)`,
-		},
-		"rule": { // the folders of that activity stay open
-			"internal/route/scope.go", "return inside\n", `return inside || len(folder) > 4 && folder[:4] == "rule"` + "\n",
-		},
-		"folder": { // attachments stay behind
-			"wiki/catalog/move.go", "p.names[prefix+name] = ", `if prefix != "" { return nil }; p.names[prefix+name] = `,
-		},
-		"peek": { // rules stay behind
-			"wiki/catalog/move.go", "p.readers.Save(ctx)", "error(nil)",
-		},
-		"write": { // a new instance loses the data
-			"internal/compute/runtime/home.go", "p.Volume, p.Lock = ", `os.Remove(volumes.Path(service) + "/entries"); p.Volume, p.Lock = `,
-		},
-		"job": { // what fails is dropped
-			"internal/compute/broker/backlog.go", "f.bury(ctx, m, err)", "nil",
-		},
-	}
+	planted := plantedFaults()
 	replace := make(map[string]string)
 	for _, fault := range planted {
 		file := "../../" + fault.file
