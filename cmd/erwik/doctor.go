@@ -19,7 +19,8 @@ import (
 func (a *app) doctorCommand() *cobra.Command {
 	return a.clientOf(credential.Doctor, &cobra.Command{
 		Use: "doctor", Short: "Find problems of the node and its mesh; exit status 1 if you must act", Args: cobra.NoArgs,
-		Long: `Find problems of the node and its mesh, and show how to solve them.
+		Long: `Find problems of the node and its mesh, and show how to solve them. The node must be
+running: doctor asks it, and does not check the files of a stopped node.
 
 Each finding begins with ok, note or ACT. ACT means that you must do something; then
 the exit status is 1. A node on another machine needs an admin's token, or its edit token.`,
@@ -28,7 +29,7 @@ the exit status is 1. A node on another machine needs an admin's token, or its e
 			defer cancel()
 			r, raw, err := apiclient.Get[api.Report](ctx, a.api(), "doctor", nil)
 			if err != nil {
-				return a.noDiagnosis(err)
+				return noDiagnosis(c, err)
 			}
 			if a.json {
 				err = a.printJSON(raw)
@@ -44,12 +45,18 @@ the exit status is 1. A node on another machine needs an admin's token, or its e
 }
 
 // noDiagnosis adds advice to an error if the node did not answer.
-func (a *app) noDiagnosis(err error) error {
+func noDiagnosis(c *cobra.Command, err error) error {
 	var p *api.Problem
 	if errors.As(err, &p) {
 		return err
 	}
-	return fmt.Errorf("%w\n  Start it:  erwik serve --data DIR  with its usual flags\n  If it does not start:  erwik help TROUBLESHOOTING.md", err)
+	data := "DIR"
+	if c.Flags().Changed("data") { // the default may be another directory, where serve would begin an empty wiki
+		data = words.Quote(dataOf(c))
+	}
+	return fmt.Errorf("%w\n  Nothing was checked, because only a running node can check its data\n"+
+		"  Start it:  erwik serve --data %s  with its usual flags\n"+
+		"  If it does not start:  erwik help TROUBLESHOOTING.md#mend-a-damaged-node", err, data)
 }
 
 // printReport writes the report as text.

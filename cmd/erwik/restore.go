@@ -139,7 +139,7 @@ func afterRestore(b storage.Backup, data string, asNew bool) string {
 	case b.Members > 1:
 		return "Start the node:  " + serve + " --name " + name + "\n" + oldFlags +
 			"The old node must never run again. Later saves come back from the other nodes" + exception + ".\n" +
-			"When the node has found them, look for problems:  erwik doctor\n"
+			"When the node has found them, look for problems:  erwik doctor --data " + words.Quote(data) + "\n"
 	}
 	return "Start the node:  " + serve + " --name " + name + "\n" + oldFlags + "The old node must never run again.\n" +
 		"If it has joined a mesh since the backup, or has a new address, add:  --join HOST:PORT --token TOKEN\n"

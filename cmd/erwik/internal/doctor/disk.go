@@ -43,7 +43,7 @@ func (n *Node) storeFindings() []api.Finding {
 	all = append(all, removedFindings(n.DataDir)...)
 	all = append(all, n.lossFindings()...)
 	all = append(all, n.gapFindings()...)
-	all = append(all, damageFindings(n.Store.Damage())...)
+	all = append(all, damageFindings(n.Store.Damage(), n.Store.Losses().Now())...)
 	if last, _ := n.Store.Scrubbed(); !last.Ended.IsZero() {
 		all = append(all, api.Finding{Level: api.LevelOK, About: "scrub", Text: fmt.Sprintf("last check of the database and attachments %s ago: %s, %s, %d damaged",
 			words.Duration(time.Since(last.Ended)), words.Count(last.Commits, "commit"), words.Size(last.Bytes), last.Found)})
@@ -58,14 +58,18 @@ func (n *Node) storeFindings() []api.Finding {
 }
 
 // damageFindings reports damage of the database.
-func damageFindings(d storage.Damage) (all []api.Finding) {
+func damageFindings(d storage.Damage, loss storage.Loss) (all []api.Finding) {
 	if d.What != "" {
 		all = append(all, advise(api.LevelAct, "disk", "a database file is damaged: "+d.What,
 			"check the disk; the node restarts and repairs the file"))
 	}
 	if d.Repaired {
-		all = append(all, advise(api.LevelNote, "disk", "the database was damaged and repaired at the last start; the damaged copy is in "+d.Kept,
-			"check the disk. Keep the copy if saves were lost for good; otherwise delete it once all saves are back"))
+		do := "check the disk. This node waits for no lost saves. Keep the copy if saves were lost for good; " +
+			"otherwise delete it once all other nodes are in sync"
+		if loss.Commits > 0 {
+			do = "check the disk, and keep the copy: saves are still missing"
+		}
+		all = append(all, advise(api.LevelNote, "disk", "the database was damaged and repaired at the last start; the damaged copy is in "+d.Kept, do))
 	}
 	return all
 }

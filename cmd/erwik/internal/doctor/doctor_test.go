@@ -11,7 +11,17 @@ import (
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/cause"
+	"github.com/erwik/erwik/storage"
 )
+
+func TestRepairedNodeSaysWhetherSavesAreMissing(t *testing.T) {
+	for want, loss := range map[string]storage.Loss{"waits for no lost saves": {}, "saves are still missing": {Commits: 1}} {
+		got := damageFindings(storage.Damage{Repaired: true}, loss)
+		if len(got) != 1 || !strings.Contains(got[0].Do, want) {
+			t.Errorf("with %+v, got %+v, want advice with %q", loss, got, want)
+		}
+	}
+}
 
 func TestStallsNeedAction(t *testing.T) {
 	for _, c := range []struct {

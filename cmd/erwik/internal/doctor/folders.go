@@ -34,7 +34,8 @@ func folderFinding(about string, s folder.Status, data string) api.Finding {
 	held, files := "not synced: "+s.HeldWhy, words.Count(s.Files, "file")
 	switch {
 	case s.Postponed:
-		return advise(api.LevelNote, about, "it is not synced before this node has joined, and has the commits of its neighbors, and those that it has lost", "see the other findings")
+		return advise(api.LevelNote, about, "it is not synced before this node has joined its mesh and has caught up",
+			"wait while the node copies the wiki, or gets lost saves back. If this lasts, follow the other findings")
 	case s.Held == api.HoldOtherWiki:
 		return advise(api.LevelAct, about, held, otherWikiAdvice(s, data))
 	case s.Held == api.HoldRules:

@@ -111,7 +111,8 @@ func alarmFinding(a cluster.Alarm) api.Finding {
 	f := api.Finding{Level: api.LevelAct, About: "alarm " + string(a.Kind), Text: fmt.Sprintf("%s ago, about %s: %s", words.Duration(time.Since(a.At)), a.Node, a.Text)}
 	switch a.Kind {
 	case mesh.AlarmLostSaves:
-		f.Level, f.Do = api.LevelNote, "neighbors send them back. If you did not restore a backup, check the disk"
+		f.Level, f.Do = api.LevelNote, "neighbors send them back, and have finished when this report calls them in sync. "+
+			"If you did not restore a backup, check the disk"
 	case mesh.AlarmFork:
 		f.Do = "its disk was cloned or its key was stolen. Stop it, then run  erwik network ban " + a.Node + " --data DIR"
 	case mesh.AlarmTwin:
