@@ -30,7 +30,7 @@ func (m *changingMesh) List(kind replicated.Kind) []*replicated.Entry {
 func TestLeaderSetsItsPaceOnlyAfterChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mesh := &changingMesh{joinedMesh: joinedMesh{&pair{}}}
-		q, err := Open(Config{Store: openStoreIn(t, t.TempDir()), Mesh: mesh, Changes: mesh, Dir: t.TempDir()})
+		q, err := Open(Config{Store: openStoreIn(t, t.TempDir()), Mesh: mesh, Dir: t.TempDir()})
 		check(t, err)
 		defer q.Close()
 		check(t, q.Recover(1))

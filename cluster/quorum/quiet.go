@@ -84,6 +84,11 @@ func (t *quietTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, 
 	return nil
 }
 
+// listWatcher is a Mesh that tells when List has other results, as *cluster.Node does. Any other Mesh is polled.
+type listWatcher interface {
+	ListChanged() <-chan struct{}
+}
+
 // pace keeps a leader quiet while all members of Raft support that, and a follower patient while its leader does.
 // It returns when the voter stops.
 func (q *Quorum) pace(v *voter) {
@@ -91,8 +96,8 @@ func (q *Quorum) pace(v *voter) {
 	v.raft.RegisterObserver(raft.NewObserver(observed, false, nil))
 	for {
 		var listed <-chan struct{}
-		if q.cfg.Changes != nil {
-			listed = q.cfg.Changes.ListChanged()
+		if mesh, ok := q.cfg.Mesh.(listWatcher); ok {
+			listed = mesh.ListChanged()
 		}
 		holds := q.setPace(v)
 		select {

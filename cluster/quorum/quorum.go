@@ -52,10 +52,6 @@ type Config struct {
 	Links interface {
 		Between(a, b storage.NodeID) (roundTrip time.Duration, wide bool)
 	}
-	// Changes tells when Mesh.List has other results; *cluster.Node implements it. Nil means that a voter polls.
-	Changes interface {
-		ListChanged() <-chan struct{}
-	}
 	Dir    string // of Raft's log and votes
 	Logger *slog.Logger
 }

@@ -18,8 +18,7 @@ import (
 func (n *Node) openGit() (err error) {
 	s := &n.cfg
 	n.quorum, err = quorum.Open(quorum.Config{
-		Store: n.store, Mesh: n.member, Paths: n.member, Links: n.member.Topology(), Changes: n.member,
-		Dir: filepath.Join(s.Data, "quorum"), Logger: n.log,
+		Store: n.store, Mesh: n.member, Paths: n.member, Links: n.member.Topology(), Dir: filepath.Join(s.Data, "quorum"), Logger: n.log,
 	})
 	if err != nil {
 		return err
