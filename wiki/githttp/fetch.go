@@ -20,6 +20,7 @@ type fetcher struct {
 	banded  bool   // the whole response has side bands
 	warning string // git prints it before the pack
 	done    bool   // the client has listed all that it has
+	inPack  bool   // a pack with side bands has begun
 }
 
 // line writes a line of the response, outside of the pack.
@@ -77,6 +78,7 @@ func (f *fetcher) pack(cut gitrepo.Cut, bands bool, title string) error {
 	if !bands {
 		return pack.Write(f.out, f.offsets)
 	}
+	f.inPack = true
 	if f.warning != "" {
 		f.out.line("%c%s\n", bandProgress, f.warning)
 	}

@@ -172,9 +172,18 @@ func (h *Handler) fetch(r *http.Request, p pktWriter, answer func(*fetcher) erro
 	if h.Warning != nil {
 		warning = h.Warning()
 	}
-	return h.surviveRebuild(r.Context(), p, func(repo *gitrepo.Repo, out pktWriter) error {
-		return answer(&fetcher{repo: repo, out: out, warning: warning})
+	inPack := false
+	err = h.surviveRebuild(r.Context(), p, func(repo *gitrepo.Repo, out pktWriter) error {
+		f := &fetcher{repo: repo, out: out, warning: warning}
+		err := answer(f)
+		inPack = inPack || f.inPack
+		return err
 	})
+	if err != nil && inPack { // there, git would take a line with ERR for an unknown band, and hide the cause
+		fmt.Fprintln(band{p, bandError}, err)
+		return nil
+	}
+	return err
 }
 
 // Receive answers POST /wiki.git/git-receive-pack.
@@ -185,14 +194,7 @@ func (h *Handler) Receive(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	respond(w, receivePack+"-result", func(p pktWriter) error {
-		if err := h.build(r.Context()); err != nil {
-			return err
-		}
-		repo, err := h.Repo()
-		if err != nil {
-			return err
-		}
-		return h.receive(r.Context(), repo, pktReader{bufio.NewReaderSize(body, 64<<10)}, p, http.NewResponseController(w))
+		return h.receive(r.Context(), pktReader{bufio.NewReaderSize(body, 64<<10)}, p, http.NewResponseController(w))
 	})
 }
 

@@ -61,6 +61,7 @@ func (w pktWriter) delimiter() { w.WriteString("0001") }
 const (
 	bandData     = 1
 	bandProgress = 2
+	bandError    = 3
 )
 
 // band writes one channel of a response.

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/gitrepo"
 )
 
 // Reasons that git knows and explains.
@@ -28,6 +27,8 @@ type update struct {
 	reason   string // why it is refused
 }
 
+func (u *update) refuse(why error) { u.reason = strings.ReplaceAll(why.Error(), "\n", " ") }
+
 // judge refuses what a push can never do.
 func (u *update) judge(tip storage.Hash) {
 	switch {
@@ -41,7 +42,7 @@ func (u *update) judge(tip storage.Hash) {
 }
 
 // receive answers a push.
-func (h *Handler) receive(ctx context.Context, repo *gitrepo.Repo, in pktReader, out pktWriter, flush *http.ResponseController) error {
+func (h *Handler) receive(ctx context.Context, in pktReader, out pktWriter, flush *http.ResponseController) error {
 	var updates []*update
 	var abilities []string
 	for {
@@ -80,7 +81,15 @@ func (h *Handler) receive(ctx context.Context, repo *gitrepo.Repo, in pktReader,
 			flush.Flush()
 		}
 	}
-	h.apply(ctx, repo, updates, slices.Contains(abilities, "atomic"), in, report)
+	if err := h.apply(ctx, updates, slices.Contains(abilities, "atomic"), in, report); err != nil {
+		for _, u := range updates { // git would not show a line with ERR here
+			u.refuse(err)
+		}
+	}
+	io.Copy(io.Discard, io.LimitReader(in, maxRest)) // an error means that the client has gone
+	if slices.ContainsFunc(updates, func(u *update) bool { return u.reason == ErrFetchFirst.Error() }) {
+		report("Somebody else was quicker. Run 'git pull', then push again.")
+	}
 	if slices.Contains(abilities, "report-status") {
 		answer(updates, bands, out)
 	}
@@ -97,8 +106,15 @@ const (
 	maxRest = 1 << 30
 )
 
-// apply moves main, if the push asks for it.
-func (h *Handler) apply(ctx context.Context, repo *gitrepo.Repo, updates []*update, atomic bool, in pktReader, report func(string)) {
+// apply moves main, if the push asks for it. It returns an error only if there is no repository now.
+func (h *Handler) apply(ctx context.Context, updates []*update, atomic bool, in pktReader, report func(string)) error {
+	if err := h.build(ctx); err != nil {
+		return err
+	}
+	repo, err := h.Repo()
+	if err != nil {
+		return err
+	}
 	tip, _ := repo.Tip()
 	refused := false
 	for _, u := range updates {
@@ -116,14 +132,11 @@ func (h *Handler) apply(ctx context.Context, repo *gitrepo.Repo, updates []*upda
 				err = ErrFetchFirst // the branch has moved since the push began
 			}
 			if err != nil {
-				u.reason = strings.ReplaceAll(err.Error(), "\n", " ")
+				u.refuse(err)
 			}
 		}
 	}
-	io.Copy(io.Discard, io.LimitReader(in, maxRest)) // an error means that the client has gone
-	if slices.ContainsFunc(updates, func(u *update) bool { return u.reason == ErrFetchFirst.Error() }) {
-		report("Somebody else was quicker. Run 'git pull', then push again.")
-	}
+	return nil
 }
 
 // answer reports what became of each reference.
