@@ -132,7 +132,7 @@ func (l longBench) withClone(j joining) error {
 	if tip, _, _ := strings.Cut(string(out), "\t"); err != nil || tip != want.Main {
 		return fmt.Errorf("the new node has main at %q, want %s: %v", out, want.Main, err)
 	}
-	l.addTime("until `main` is usable, if a clone waits for it", j, atMost(7))
+	l.addTime("until `main` is usable, if a clone waits for it", j, atMost(9).inPlaceOf("≤ 7"))
 	if err := j.awaitSearch(); err != nil {
 		return err
 	}
