@@ -2,9 +2,11 @@ package search
 
 import (
 	"path/filepath"
+	"sync"
 
 	"github.com/blevesearch/bleve/v2/index/scorch"
 	index "github.com/blevesearch/bleve_index_api"
+	zap "github.com/blevesearch/zapx/v17"
 )
 
 // analysisWorkers is how many pages of a batch are analyzed at once.
@@ -17,8 +19,14 @@ type engine struct {
 	workers *index.AnalysisQueue
 }
 
+// growSegmentsOnDemand lets the buffer of a new segment begin empty. By default, zapx reserves the last batch's bytes
+// per page for each page of the next batch, and for 100 more: gigabytes, if an import follows one long page. The
+// library has this setting only for the whole process.
+var growSegmentsOnDemand = sync.OnceFunc(func() { zap.NewSegmentBufferAvgBytesPerDocFactor = 0 })
+
 // openEngine opens the index in dir, or begins one there. Without a dir, it is in memory.
 func openEngine(dir string) (*engine, error) {
+	growSegmentsOnDemand()
 	workers := index.NewAnalysisQueue(analysisWorkers)
 	inner, err := scorch.NewScorch(scorch.Name, engineConfig(dir), workers)
 	if err == nil {
