@@ -1,30 +1,11 @@
 package integration
 
 import (
-	"encoding/hex"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
 )
-
-// loseLargePage damages the page that fills most of a node's database, and waits until the node knows.
-func loseLargePage(n *harness.Node, name string) {
-	n.Stop()
-	n.Start().AwaitReady().Stop() // a start moves the write-ahead log into a table
-	tables, err := filepath.Glob(filepath.Join(n.Dir, "pebble", "*.sst"))
-	harness.NoError(n.T, err)
-	for _, table := range tables {
-		if content := harness.ContentOf(n.T, table); len(content) > 100_000 {
-			content[len(content)/2] ^= 1
-			harness.NoError(n.T, os.WriteFile(table, content, 0o600))
-		}
-	}
-	n.Start().Exchange("", "GET", "/"+name+".md", "")
-	n.AwaitFinding("note +saves: shown here, but kept from git and other nodes")
-}
 
 // TestAcceptedGapBlocksNothing: what follows a lost commit reaches a member and a new node, and that commit may still turn up.
 func TestAcceptedGapBlocksNothing(t *testing.T) {
@@ -36,8 +17,7 @@ func TestAcceptedGapBlocksNothing(t *testing.T) {
 	}
 	harness.AwaitEqual(t, all...)
 	member.Stop()
-	damaged.MustPut("Zoo", hex.EncodeToString(harness.RandomBytes(40_000))) // it ends the block before the next page
-	damaged.MustPut("Zulu", hex.EncodeToString(harness.RandomBytes(200_000)))
+	damaged.PutPageToLose()
 	damaged.MustPut("Home", "second\n", "current")
 	damaged.MustPut("Draft", "plan\n")
 	damaged.MustPut("Key", "it is "+leakedText+"\n")
@@ -47,7 +27,7 @@ func TestAcceptedGapBlocksNothing(t *testing.T) {
 	damaged.Command("page", "rm", "Gone", "--node", "http://"+damaged.Address)
 	damaged.PutFile("map.bin", []byte("a map"))
 	whole, _, _ := damaged.BackUp()
-	loseLargePage(damaged, "Zulu")
+	damaged.LosePage()
 	member.Start()
 
 	damaged.MustPut("Home", "third\n", "current")

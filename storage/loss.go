@@ -51,7 +51,8 @@ type Losses struct {
 	short    map[LogID]bool
 	versions map[[sha256.Size]byte]bool // of the records about access. Logs repeat them, and a lost copy opens nothing
 	hasRule  bool
-	newest   LogPlace // of the commits since the start
+	hasGrown bool           // there are commits since the start
+	traced   map[LogID]bool // the logs of those commits, and the logs that decide access
 }
 
 // Losses returns the store's knowledge of lost commits.
@@ -59,8 +60,9 @@ func (s *Store) Losses() *Losses { return s.losses }
 
 // openLosses runs before anybody else uses the store.
 func openLosses(s *Store) (*Losses, error) {
-	l := &Losses{s: s, short: map[LogID]bool{}, versions: map[[sha256.Size]byte]bool{}}
+	l := &Losses{s: s, short: map[LogID]bool{}, traced: map[LogID]bool{}, versions: map[[sha256.Size]byte]bool{}}
 	l.held = reach.Open(s.fs, filepath.Join(s.cfg.Dir, vectorName))
+	traces := l.ownTraces()
 	stored, err := s.get(append([]byte{keyState}, lossState...))
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, err
@@ -73,7 +75,8 @@ func openLosses(s *Store) (*Losses, error) {
 	if l.mark, newest, err = datadir.OpenHighWater(s.fs, s.cfg.Dir); err != nil {
 		return nil, err
 	}
-	isGuess := l.expect(newest.Log, newest.Sequence)
+	isGuess := l.addTraces(traces) // first, because traces tell the kinds of the commits that the mark only counts
+	isGuess = l.expect(newest.Log, newest.Sequence) || isGuess
 	if s.repaired != nil {
 		isGuess = isGuess || len(l.held.Ends) == 0
 		for log, sequence := range s.repaired.held {
@@ -85,6 +88,9 @@ func openLosses(s *Store) (*Losses, error) {
 	}
 	l.findLostBans()
 	if err := l.compare(stored); err != nil {
+		return nil, errors.Join(err, l.close())
+	}
+	if err := l.removeTraces(traces); err != nil {
 		return nil, errors.Join(err, l.close())
 	}
 	return l, nil
@@ -138,6 +144,10 @@ func (l *Losses) note(c *Commit, content []byte) {
 			l.hasRule, end.Rule = true, end.Access
 		}
 	}
+	if c.Kind == KindBan { // noteBans follows only later, and a trace may be written in between
+		end.Access = c.Sequence
+	}
+	l.traced[c.Log] = true
 	l.raise(c.Log, end)
 }
 
@@ -150,7 +160,7 @@ func (l *Losses) noteBatch(commits []Committed) {
 	var own *Commit
 	for _, c := range commits {
 		l.note(c.Commit, c.Content)
-		l.newest = LogPlace{c.Log, c.Sequence}
+		l.hasGrown = true
 		if c.Own {
 			own = c.Commit
 		}

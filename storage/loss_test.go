@@ -12,9 +12,13 @@ import (
 )
 
 func recordDraft(t *testing.T, recordType string) Draft {
-	content, err := (&format.Envelope{Key: recordType, Clock: 1, Value: []byte("{}")}).Encode()
+	return keyedRecordDraft(t, recordType, recordType)
+}
+
+func keyedRecordDraft(t *testing.T, recordType, key string) Draft {
+	content, err := (&format.Envelope{Key: key, Clock: 1, Value: []byte("{}")}).Encode()
 	noError(t, err)
-	return Draft{Kind: KindRecord, Path: format.RecordPath(recordType, recordType), Content: content, Author: Ident{Name: "ann"}}
+	return Draft{Kind: KindRecord, Path: format.RecordPath(recordType, key), Content: content, Author: Ident{Name: "ann"}}
 }
 
 // rolledBack opens a store again with the database of a backup, or with none, and without some files.
@@ -225,25 +229,4 @@ func TestLostBanHolds(t *testing.T) {
 	if a = rolledBack(t, a, early); !a.IsMember(b.Node()) {
 		t.Error("a ban that was taken back keeps its node out")
 	}
-}
-
-func TestTraceProvesALossOnce(t *testing.T) {
-	s := newStore(t, "e1")
-	const dir = "/data/search"
-	noError(t, s.fs.MkdirAll(dir, 0o700))
-	early := backup(t, s)
-	mustSave(t, s, recordDraft(t, "access-rule"))
-	s.Losses().LeaveTrace(dir)
-	s = reopen(t, s)
-	noError(t, s.Losses().ReadTrace(dir))
-	wantLoss(t, s, Loss{})
-
-	s = rolledBack(t, s, early, vectorName, "mark")
-	noError(t, s.Losses().ReadTrace(dir))
-	s = reopen(t, s)
-	wantLoss(t, s, Loss{Commits: 1, Access: true, Rules: true})
-	noError(t, s.Losses().Accept())
-	s = reopen(t, s)
-	noError(t, s.Losses().ReadTrace(dir))
-	wantLoss(t, s, Loss{})
 }

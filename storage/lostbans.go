@@ -13,9 +13,10 @@ import (
 // and its node is no member while the log does not reach that place. That writes no commit, because the ban may have
 // been taken back elsewhere.
 
-// findLostBans runs once, when the store opens.
+// findLostBans runs when the store opens, and when a trace has shown a loss.
 func (l *Losses) findLostBans() {
 	s := l.s
+	unlock := l.lock()
 	s.mu.lostBans = maps.Clone(l.held.Bans)
 	for node, at := range s.mu.lostBans {
 		if !hasLostBan(s, node) {
@@ -24,6 +25,7 @@ func (l *Losses) findLostBans() {
 		}
 		l.raise(at.Log, reach.End{Last: at.Sequence, Access: at.Sequence}) // it may have revoked accounts and rules
 	}
+	unlock()
 	l.noteBans()
 }
 
@@ -50,6 +52,7 @@ func (l *Losses) noteBans() {
 	for _, b := range s.mu.bans {
 		if c := b.commit; s.mu.void[c.Hash] == "" && c.Sequence <= s.pub.vector[c.Log].Sequence {
 			places[b.Node] = reach.Place{Log: c.Log, Sequence: c.Sequence}
+			l.traced[c.Log] = true
 		}
 	}
 	for node, at := range places {

@@ -131,6 +131,7 @@ func (b *builder) applyLogs(d *format.Decision) error {
 		c.Drop()
 		return errErasedChanged
 	}
+	b.cfg.Store.Losses().LeaveTrace(b.cfg.Dir) // without one, checkNotAhead takes each lost commit for an access rule
 	return c.Commit()
 }
 

@@ -5,6 +5,7 @@
 //
 //	1, log(40), End.Last(8), End.Access(8), End.Rule(8), zeros, CRC-32C of the bytes before it
 //	2, log(40) and sequence(8) of a ban, banned node(32), zeros, CRC-32C
+//	3, number(8) and SHA-256(32) of the entries that follow, zeros, CRC-32C; only at the beginning of a [Trace]
 package reach
 
 import (
@@ -20,10 +21,11 @@ import (
 )
 
 const (
-	kindEnd   = 1
-	kindBan   = 2
-	entrySize = 128
-	maxBytes  = entrySize << 20
+	kindEnd    = 1
+	kindBan    = 2
+	kindHeader = 3
+	entrySize  = 128
+	maxBytes   = entrySize << 20
 )
 
 // End holds sequences of one log. Each is 0 if there is no such commit.
@@ -98,16 +100,6 @@ func each(b []byte, kind byte, fn func(offset int64, log format.LogID, rest []by
 }
 
 func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
-
-// WriteOne overwrites the only entry of a file, without a sync.
-func WriteOne(fs vfs.FS, path string, log format.LogID, e End) error {
-	file, err := fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	_, err = file.WriteAt(Append(nil, log, e), 0)
-	return errors.Join(err, file.Close())
-}
 
 // key identifies an entry by one of its fields.
 type key struct {

@@ -78,9 +78,6 @@ func (n *Node) openStore() (err error) {
 		return ExplainData(s.Data, err)
 	}
 	n.onClose(func() error { return excuseFullDisk(n.log, n.store.Close()) })
-	if err := readTraces(n); err != nil {
-		return err
-	}
 	if err := s.checkJoin(n.store); err != nil {
 		return err
 	}

@@ -1,9 +1,7 @@
 package node
 
 import (
-	"errors"
 	"os"
-	"path/filepath"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
@@ -19,10 +17,4 @@ func dropOutdatedIndex(store *storage.Store, dir string) error {
 		return os.RemoveAll(dir)
 	}
 	return datadir.SetAside(dir)
-}
-
-// readTraces tells the store of the commits that it had when the search index and the votes were written.
-func readTraces(n *Node) error {
-	losses := n.store.Losses()
-	return errors.Join(losses.ReadTrace(n.searchDir()), losses.ReadTrace(filepath.Join(n.cfg.Data, "quorum")))
 }
