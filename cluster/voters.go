@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"time"
 
@@ -16,11 +15,8 @@ func (n *Node) ServeQuorum(serve func(from storage.NodeID, conn net.Conn)) {
 	_ = n.HandleStream(StreamQuorum, serve) // the name is valid
 }
 
-// DialQuorum connects to another node for the quorum, unless it lies behind a slow line: votes would fill that.
+// DialQuorum connects to another node for the quorum. The caller decides whether the path can carry votes.
 func (n *Node) DialQuorum(ctx context.Context, node storage.NodeID) (net.Conn, error) {
-	if n.pathTo(node).Distant {
-		return nil, fmt.Errorf("node %s lies behind a slow line", node.Short())
-	}
 	return n.OpenStream(ctx, node, protoQuorum)
 }
 

@@ -45,10 +45,10 @@ func TestSlowLinkRecovers(t *testing.T) {
 }
 
 // TestPauseAfterLinkTest: a test that a busy machine has delayed is repeated soon, but one that has occupied a
-// thin link is not. Later pauses double.
+// thin link is not. Later pauses double, unless the test has passed.
 func TestPauseAfterLinkTest(t *testing.T) {
 	for took, want := range map[time.Duration][]time.Duration{
-		time.Millisecond: {10 * time.Second, 20 * time.Second, 40 * time.Second},
+		time.Millisecond: {10 * time.Second, 10 * time.Second, 10 * time.Second},
 		time.Second:      {20 * time.Second, 40 * time.Second, 80 * time.Second},
 		6 * time.Second:  {2 * time.Minute, 4 * time.Minute, 8 * time.Minute},
 		17 * time.Second: {4 * time.Minute, 8 * time.Minute, 16 * time.Minute},

@@ -28,10 +28,12 @@ const (
 	// minTestPause and maxTestPause bound the time until a test that has failed is repeated.
 	minTestPause = 10 * time.Second
 	maxTestPause = time.Hour
-	// An idle line stays quiet. So a test begins only within newLinkTests of the link's start or a doubt, within
-	// commitTests of a commit, or when it is overdue by maxTestPause.
+	// An idle line stays quiet. So a test begins only within newLinkTests of the link's start, within commitTests
+	// of a commit, when it is overdue by maxTestPause, or if the link has been wide.
 	newLinkTests = time.Minute
 	commitTests  = 5 * time.Second
+	// thinnestLine is the bytes a second of the slowest line that a mesh is made for.
+	thinnestLine = 250
 
 	// congestedTime is the delay of a frame, beyond the round trip, that refutes a wide link.
 	congestedTime = 2 * time.Second
@@ -48,6 +50,7 @@ type gauge struct {
 	out       bandwidth.Rate // as the last rate test found it
 	test      rateTest
 	testUntil Time // until when one may begin
+	doubtedAt Time // when this link, or the last one to its neighbor, ceased to count as wide; 0: none has
 
 	in   bandwidth.Rate // as transfers to this node found it
 	inAt Time
@@ -89,7 +92,7 @@ func (g *gauge) doubt(now Time) {
 	}
 	if g.out.IsWide() {
 		g.out = bandwidth.Rate{}
-		g.allowTests(now, newLinkTests)
+		g.doubtedAt = now
 	}
 }
 
@@ -100,9 +103,15 @@ func (g *gauge) allowTests(now Time, span time.Duration) {
 // testDue reports whether a rate test runs, or should.
 func (g *gauge) testDue(now Time) bool {
 	trip := g.roundTrip()
+	if g.out.IsWide() || now < g.test.at || trip < minTestedTrip {
+		return false
+	}
+	if g.doubtedAt != 0 { // a long round trip may date from the congestion, too
+		return true
+	}
 	running := g.test.padding > 0 || g.test.missed
 	allowed := running || now < g.testUntil || now.Sub(max(g.test.at, g.testUntil)) > maxTestPause
-	return allowed && !g.out.IsWide() && now >= g.test.at && trip >= minTestedTrip && trip <= maxTestedTrip
+	return allowed && trip <= maxTestedTrip
 }
 
 // tested notes by how much its padding has delayed a frame of the rate test.
@@ -121,9 +130,24 @@ func (g *gauge) tested(now Time, padding int, delay time.Duration) {
 	default:
 		g.out = bandwidth.Of(int64(padding), delay)
 		g.out.AtLeast = true // other traffic, in either direction, may have caused the delay
-		pause := min(max(2*t.pause, testShare*delay, minTestPause), maxTestPause)
+		pause := g.pauseAfter(now, padding, delay)
 		*t = rateTest{at: now.Add(pause), pause: pause}
 	}
+}
+
+// pauseAfter returns the time until the next rate test, after one has failed because its padding was late by delay.
+//
+// Pauses double, so that a thin line is soon left alone. But a link that has been wide is probably just congested,
+// and git may stand still until it is found wide again. Its pause grows only to a twentieth of the time since the
+// doubt: three minutes after an hour of congestion. And a frame that met a stall counts only for as long as its
+// padding can have occupied the line.
+func (g *gauge) pauseAfter(now Time, padding int, delay time.Duration) time.Duration {
+	pause := max(2*g.test.pause, testShare*delay)
+	if g.doubtedAt != 0 {
+		occupied := min(delay, time.Duration(padding)*time.Second/thinnestLine)
+		pause = min(pause, max(now.Sub(g.doubtedAt)/testShare, testShare*occupied))
+	}
+	return min(max(pause, minTestPause), maxTestPause)
 }
 
 // testPadding returns the padding with which the next frame tests the rate of a link, or 0. The link's own tests go

@@ -123,6 +123,7 @@ func (c *Core) linkUp(peer storage.NodeID, info LinkInfo) {
 	}
 	c.judgeHandshake(l)
 	l.gauge.allowTests(c.now, newLinkTests)
+	l.gauge.doubtedAt = n.doubtedAt
 	l.queue.init()
 	l.measure()
 	c.dialEnded(n)
@@ -146,6 +147,8 @@ func (c *Core) linkDown(l *link) {
 		return
 	}
 	n.link = nil
+	l.gauge.doubt(c.now)
+	n.doubtedAt = l.gauge.doubtedAt
 	if l.slow() {
 		c.postponeDistant()
 	}

@@ -68,6 +68,26 @@ func TestWideLinkSlowsDownAndRecovers(t *testing.T) {
 	}
 }
 
+// TestIdleLinkIsWideSoonAfterCongestion: no commit prompts a test, and the failed tests have not piled up a long pause.
+func TestIdleLinkIsWideSoonAfterCongestion(t *testing.T) {
+	for _, congestion := range []time.Duration{2 * time.Minute, time.Hour} {
+		w := apart(t, 2, 150*time.Millisecond, 6e6)
+		a, b := w.nodes[0], w.nodes[1]
+		wire := w.pair(a, b)
+		wire.latency, wire.rate = 1500*time.Millisecond, 4000
+		w.stateRates(congestion)
+		if _, wide := a.core.Between(a.id, b.id); wide {
+			t.Errorf("the link counts as wide after %v of congestion", congestion)
+		}
+		wire.latency, wire.rate = 75*time.Millisecond, 6e6
+		wait := max(congestion/testShare, beatSlow) + 15*time.Second
+		w.stateRates(wait)
+		if roundTrip, wide := a.core.Between(a.id, b.id); !wide || roundTrip > 200*time.Millisecond {
+			t.Errorf("%v after a congestion of %v: round trip %v, wide: %v; want the former figures", wait, congestion, roundTrip, wide)
+		}
+	}
+}
+
 func TestAllNodesLearnRoundTripsAndRates(t *testing.T) {
 	w := apart(t, 3, 150*time.Millisecond, 6e6)
 	a, b, c := w.nodes[0], w.nodes[1], w.nodes[2]

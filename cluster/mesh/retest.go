@@ -13,11 +13,11 @@ const (
 	testFrames, shortTestFrames = 20, 3
 )
 
-// retest schedules the tests that show whether a slow link has become fast. Their pauses double.
+// retest schedules the tests that show whether a slow link has become fast. Their pauses double until one passes.
 type retest struct {
 	at     Time // of the next test, at the earliest
 	pause  time.Duration
-	count  int
+	count  int // of the tests since the last one that passed
 	passed int // frames of the running test
 }
 
@@ -48,7 +48,10 @@ func (r *retest) answered(now Time, took time.Duration) (over bool) {
 		return false
 	}
 	r.passed = 0
-	if r.count == 1 {
+	if took < slowCost { // the next congestion must not inherit the pauses of this one
+		r.count = 0
+	}
+	if r.count <= 1 {
 		r.pause = min(testShare*max(took, slowCost), maxFirstPause)
 		r.at = now.Add(r.pause)
 	}

@@ -32,6 +32,7 @@ type node struct {
 	recordFrom *node
 	link       *link
 	met        bool // there was a link
+	doubtedAt  Time // from the gauge of the last link
 	dial       dial
 	soughtAt   Time // when a long pull last dialled it
 	distance   distance

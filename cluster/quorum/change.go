@@ -32,6 +32,8 @@ func (q *Quorum) checkVotes(node storage.NodeID) error {
 		return fmt.Errorf("node %s is no longer a member", node.Short())
 	case path.Next.IsZero():
 		return fmt.Errorf("no path leads to node %s", node.Short())
+	case q.hasWidePath(node):
+		return nil
 	case path.Distant:
 		return fmt.Errorf("node %s lies behind a slow line", node.Short())
 	case q.cfg.Mesh.Detour(node):
@@ -105,7 +107,7 @@ func (q *Quorum) watchVoters(voting, reachable []storage.NodeID) {
 		case id == q.self:
 		case !slices.Contains(reachable, id):
 			away[id] = cmp.Or(q.away[id], now)
-		case !q.CanVoteWith(id) || q.cfg.Mesh.LinkCost(q.self, id) >= slowLink:
+		case !q.CanVoteWith(id) || q.cfg.Mesh.LinkCost(q.self, id) >= slowLink && !q.hasWidePath(id):
 			slow[id] = cmp.Or(q.slow[id], now)
 		}
 	}

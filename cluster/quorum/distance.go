@@ -10,6 +10,10 @@ import (
 
 // Near voters decide quickly. But distant ones are better than a single one, with which git stops.
 
+// WideVotesCapability says that a node votes across a wide link even while its cost is that of a slow line. Earlier
+// releases close such connections, so a leader that counted on them would lose its majority. It is never activated.
+const WideVotesCapability = "wide-votes"
+
 const (
 	// nearTrip is the longest round trip that quickLink allows.
 	nearTrip = 2 * quickLink
@@ -39,8 +43,40 @@ func (q *Quorum) chooseVoters(voting, present, reachable []storage.NodeID) []sto
 // canVoteAcross reports whether both of two nodes have measured a link that is good for votes, although it may be
 // long. One between stated sites never is.
 func (q *Quorum) canVoteAcross(a, b storage.NodeID) bool {
-	roundTrip, wide := q.between(a, b)
-	return wide && roundTrip <= farTrip && q.mayVoteAt(a, q.pathTo(b).Site) && q.cfg.Mesh.LinkCost(a, b) < routing.Slow
+	roundTrip, wide := q.wideLink(a, b)
+	return wide && roundTrip <= farTrip && q.mayVoteAt(a, q.pathTo(b).Site)
+}
+
+// hasWidePath reports whether the measured round trips and rates between this node and node are good for votes,
+// whatever the costs say.
+//
+// A link costs as much as a slow line from two late answers on, until 20 frames in a row are quick. On a radio link or
+// a busy machine that may take hours, in which the same link carries votes well. Meanwhile the mesh takes node for a
+// site of its own, and keeps only one link to it. So the path to a distant node may have one relay.
+func (q *Quorum) hasWidePath(node storage.NodeID) bool {
+	path := q.pathTo(node)
+	if path.Linked || !path.Distant {
+		roundTrip, wide := q.wideLink(q.self, node)
+		return wide && roundTrip <= farTrip
+	}
+	toRelay, wideToRelay := q.wideLink(q.self, path.Next)
+	beyond, wideBeyond := q.wideLink(path.Next, node)
+	return wideToRelay && wideBeyond && toRelay+beyond <= farTrip
+}
+
+// wideLink returns the round trip between a and b, and whether they have a link on which both would send votes
+// because they have found it wide.
+func (q *Quorum) wideLink(a, b storage.NodeID) (roundTrip time.Duration, wide bool) {
+	roundTrip, wide = q.between(a, b)
+	if !wide {
+		return roundTrip, false
+	}
+	cost := q.cfg.Mesh.LinkCost(a, b)
+	if cost < routing.Slow && !q.pathTo(a).Distant && !q.pathTo(b).Distant {
+		return roundTrip, true
+	}
+	able := q.nodesWith(WideVotesCapability)
+	return roundTrip, cost < routing.Far && able[a.String()] && able[b.String()]
 }
 
 func (q *Quorum) between(a, b storage.NodeID) (roundTrip time.Duration, wide bool) {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -71,6 +73,58 @@ func TestDistantVoters(t *testing.T) {
 		slices.SortFunc(got, storage.NodeID.Compare)
 		if !slices.Equal(got, nodes(c.want)) {
 			t.Errorf("%s: %d chosen, want %s", name, len(got), c.want)
+		}
+	}
+}
+
+// congested is the mesh of a, b and c after a congestion: all its links cost as much as slow lines.
+type congested struct {
+	cities
+	relayed bool   // the link between a and c is closed, and b lies between them
+	lacking string // the nodes without WideVotesCapability
+}
+
+func (c congested) LinkCost(a, b storage.NodeID) time.Duration {
+	if c.relayed && among("ac", a) && among("ac", b) {
+		return routing.Far
+	}
+	return 5 * time.Second
+}
+
+func (c congested) PathTo(node storage.NodeID) mesh.Path {
+	if c.relayed && among("c", node) {
+		return mesh.Path{Next: storage.NodeID{'b'}, Distant: true}
+	}
+	return mesh.Path{Next: node, Linked: true, Distant: true}
+}
+
+func (c congested) List(replicated.Kind) (all []*replicated.Entry) {
+	for _, node := range []storage.NodeID{{'a'}, {'b'}, {'c'}} {
+		if !among(c.lacking, node) {
+			all = append(all, &replicated.Entry{Owner: node, Value: []byte("quiet " + WideVotesCapability)})
+		}
+	}
+	return all
+}
+
+func TestVotesGoByRoundTripAndRate(t *testing.T) {
+	far := cities{roundTrip: 150 * time.Millisecond}
+	for name, c := range map[string]struct {
+		mesh            congested
+		stays, isChosen bool // the node c, as a voter under the leader a
+	}{
+		"a wide link":          {congested{cities: far}, true, true},
+		"a thin line":          {congested{cities: cities{roundTrip: far.roundTrip, thin: "c"}}, false, false},
+		"a satellite":          {congested{cities: cities{roundTrip: 600 * time.Millisecond}}, false, false},
+		"an earlier release":   {congested{cities: far, lacking: "c"}, false, false},
+		"a relay":              {congested{cities: far, relayed: true}, true, false},
+		"a thin line after it": {congested{cities: cities{roundTrip: far.roundTrip, thin: "c"}, relayed: true}, false, false},
+		"a long way round":     {congested{cities: cities{roundTrip: 200 * time.Millisecond}, relayed: true}, false, false},
+	} {
+		q := &Quorum{self: storage.NodeID{'a'}, cfg: Config{Mesh: c.mesh, Paths: c.mesh, Links: c.mesh}}
+		stays, isChosen := q.hasWidePath(storage.NodeID{'c'}), q.canVoteAcross(q.self, storage.NodeID{'c'})
+		if stays != c.stays || isChosen != c.isChosen {
+			t.Errorf("%s: stays: %v, is chosen: %v; want %v and %v", name, stays, isChosen, c.stays, c.isChosen)
 		}
 	}
 }

@@ -104,7 +104,7 @@ func (q *Quorum) dial(ctx context.Context, id string, purpose byte) (net.Conn, e
 	q.connsMu.Lock()
 	last := q.silent[node]
 	q.connsMu.Unlock()
-	if time.Now().Before(last.until) && q.cfg.Mesh.LinkCost(q.self, node) > quickLink && !q.canVoteAcross(q.self, node) {
+	if time.Now().Before(last.until) && q.cfg.Mesh.LinkCost(q.self, node) > quickLink && !q.hasWidePath(node) {
 		return nil, fmt.Errorf("node %s did not answer a moment ago", node.Short())
 	}
 	plain, err := q.cfg.Mesh.DialQuorum(ctx, node)

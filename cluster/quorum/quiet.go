@@ -120,7 +120,7 @@ func (q *Quorum) pace(v *voter) {
 
 // setPace chooses one of the two paces. It returns how long that choice holds, unless Raft or the mesh reports a change.
 func (q *Quorum) setPace(v *voter) (holds time.Duration) {
-	state, members, supports := v.raft.State(), v.members(), q.quietNodes()
+	state, members, supports := v.raft.State(), v.members(), q.nodesWith(QuietCapability)
 	older := slices.ContainsFunc(members, func(m member) bool { return !supports[m.id] })
 	v.net.quiet.Store(state == raft.Leader && len(members) > 1 && !older)
 
@@ -141,11 +141,11 @@ func (q *Quorum) setPace(v *voter) (holds time.Duration) {
 	return holds
 }
 
-// quietNodes returns the reachable nodes that announce QuietCapability, by their names in Raft.
-func (q *Quorum) quietNodes() map[string]bool {
+// nodesWith returns the reachable nodes that announce a capability, by their names in Raft.
+func (q *Quorum) nodesWith(capability string) map[string]bool {
 	nodes := map[string]bool{}
 	for _, e := range q.cfg.Mesh.List(replicated.KindCapabilities) {
-		nodes[e.Owner.String()] = slices.Contains(strings.Fields(string(e.Value)), QuietCapability)
+		nodes[e.Owner.String()] = slices.Contains(strings.Fields(string(e.Value)), capability)
 	}
 	return nodes
 }

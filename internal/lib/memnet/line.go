@@ -30,6 +30,23 @@ func (l *Line) Set(roundTrip time.Duration, rate int) {
 	l.roundTrip, l.rate = roundTrip, rate
 }
 
+// Stall holds back all that is written within span, as a radio link or a busy router does.
+func (l *Line) Stall(span time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for direction, free := range l.free {
+		l.free[direction] = time.Now().Add(max(span, time.Until(free)))
+	}
+}
+
+// Carry leads a connection of a [Network] across the line, in both directions.
+func (l *Line) Carry(dialed net.Conn) {
+	c := dialed.(*conn)
+	for direction, s := range []*stream{c.out, c.in} {
+		s.update(func() { s.cross = func(bytes int) time.Time { return l.cross(direction, bytes) } })
+	}
+}
+
 // Queue returns how long a packet would wait now, in the busier direction.
 func (l *Line) Queue() time.Duration {
 	l.mu.Lock()
@@ -47,10 +64,10 @@ func (l *Line) Carried() int {
 // Pipe returns the ends of a new connection across the line.
 func (l *Line) Pipe() (near, far net.Conn) {
 	up, down := newStream(), newStream()
-	up.cross = func(bytes int) time.Time { return l.cross(0, bytes) }
-	down.cross = func(bytes int) time.Time { return l.cross(1, bytes) }
 	address := &net.TCPAddr{}
-	return &conn{local: address, remote: address, in: down, out: up}, &conn{local: address, remote: address, in: up, out: down}
+	near = &conn{local: address, remote: address, in: down, out: up}
+	l.Carry(near)
+	return near, &conn{local: address, remote: address, in: up, out: down}
 }
 
 // cross queues a packet, and returns when it arrives.

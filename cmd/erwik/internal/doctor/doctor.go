@@ -110,7 +110,7 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	}
 	d.Add("mesh", slices.Concat(meshFindings(&h), copyFindings(n.Member.Copying()), siteFindings(sites, n.olderNodes()), stallFindings(&h))...)
 	d.Add("folders", n.folderFindings()...)
-	d.Add("git", n.gitFindings(h.Peers)...)
+	d.Add("git", n.gitFindings(h.Peers, sites)...)
 	d.Add("git", voterFindings(sites, n.Git.Leader)...)
 	d.Add("mesh", n.capabilityFindings()...)
 	if !n.Brief {

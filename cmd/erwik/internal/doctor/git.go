@@ -15,7 +15,7 @@ import (
 )
 
 // gitFindings reports problems of the branch main.
-func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
+func (n *Node) gitFindings(peers []cluster.PeerHealth, sites api.Sites) (all []api.Finding) {
 	for where, err := range n.Main.MirrorErrors() {
 		do := "check its address, name and password in --mirror. After an erasure, its branch main must accept a forced push"
 		if strings.HasPrefix(where, "ssh://") {
@@ -47,8 +47,8 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth) (all []api.Finding) {
 	case s.Carried:
 		return append(all, api.Finding{Level: api.LevelOK, About: "git",
 			Text: "a site that only a stick reaches decides the history; clones get main as of the last delivery, and pushes are refused"})
-	case n.Quorum.Unavailable() != nil && (s.Decisions > 0 || merging):
-		return append(all, explained(helpQuorum, n.leaderlessFinding(peers)))
+	case n.Quorum.Unavailable() != nil && (s.Decisions > 0 || len(s.Voters) > 0 || merging):
+		return append(all, explained(helpQuorum, n.leaderlessFinding(peers, sites)))
 	case n.isBlocked():
 		return append(all, explained(helpLost, n.blockedFinding()))
 	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
@@ -80,40 +80,63 @@ const electionTolerance = 30 * time.Second
 const lineElectionTolerance = 3 * time.Minute
 
 // leaderlessFinding says why the quorum has no leader.
-func (n *Node) leaderlessFinding(peers []cluster.PeerHealth) api.Finding {
+func (n *Node) leaderlessFinding(peers []cluster.PeerHealth, sites api.Sites) api.Finding {
 	voters, reachable := n.Quorum.Status().Voters, n.Member.Reachable()
+	e := election{waited: n.Quorum.Leaderless(), voters: len(voters), sites: sites}
 	if len(voters) == 0 { // any member could be one
 		voters = slices.DeleteFunc(n.Store.Members(), n.Member.IsCarried)
 	}
-	var away, distant []string
+	var away []string
 	for _, id := range voters {
 		if !slices.Contains(reachable, id) {
 			away = append(away, n.NameOf(id))
 		} else if !n.Quorum.CanVoteWith(id) {
-			distant = append(distant, n.NameOf(id))
+			e.distant = append(e.distant, n.NameOf(id))
 		}
 	}
-	mayLeadThere := 2*len(distant) > len(voters) || len(distant) > 0 && len(n.Quorum.Status().Voters) == 0
-	switch waited := n.Quorum.Leaderless(); {
-	case len(away) > 0 && n.Quorum.IsLost():
+	if len(away) > 0 && n.Quorum.IsLost() {
 		return advise(api.LevelAct, "git", "clones get no new edits, because nodes that agree on the history can't be reached: "+strings.Join(away, ", "),
 			lostVotersAdvice(peers, n.Store.DiskFull()))
-
-	case waited > electionTolerance && mayLeadThere && waited < lineElectionTolerance:
-		return advise(api.LevelNote, "git", "a leader for the history is being elected, or its word has yet to cross a slow line",
-			"wait a few minutes")
-
-	case waited > electionTolerance && len(distant) > 0:
-		return advise(api.LevelAct, "git", "clones get no new edits: the history has had no leader for "+words.Duration(waited)+
-			", and these voters cannot vote across a slow line: "+strings.Join(distant, ", "),
-			"on one node of the site that is to decide, "+recoverAdvice(n.Store.DiskFull()))
-
-	case waited > electionTolerance:
-		return advise(api.LevelAct, "git", "clones get no new edits: the nodes that agree on the history run, but have had no leader for "+words.Duration(waited),
-			"run  erwik doctor  on each of them. If it finds no cause, "+recoverAdvice(n.Store.DiskFull()))
-
 	}
-	return advise(api.LevelNote, "git", "a leader for the history is being elected", "wait a moment")
+	return e.finding(n.Store.DiskFull())
+}
+
+// election is what a node knows while the voters run, but have no leader.
+type election struct {
+	waited  time.Duration // without a leader
+	voters  int           // 0: not known
+	distant []string      // the voters that cannot vote with this node
+	sites   api.Sites
+}
+
+// mayBeWonElsewhere reports whether one other site has a majority of the voters. It may then have a leader whose word
+// has yet to cross the line. Voters that slow lines also divide from one another can have none.
+func (e election) mayBeWonElsewhere() bool {
+	return slices.ContainsFunc(e.distant, func(voter string) bool {
+		site := e.sites.Of(voter)
+		there := slices.DeleteFunc(slices.Clone(e.distant), func(other string) bool { return !slices.Contains(site.Nodes, other) })
+		return e.voters == 0 || 2*len(there) > e.voters
+	})
+}
+
+func (e election) finding(diskFull bool) api.Finding {
+	waited := words.Duration(e.waited)
+	switch {
+	case e.waited <= electionTolerance:
+		return advise(api.LevelNote, "git", "the history has had no leader for "+waited+"; one is being elected", "wait a moment")
+
+	case e.waited < lineElectionTolerance && e.mayBeWonElsewhere():
+		return advise(api.LevelNote, "git", "this node has known no leader of the history for "+waited+
+			"; one is being elected, or its word has yet to cross a slow line", "wait a few minutes")
+
+	case len(e.distant) > 0:
+		return advise(api.LevelAct, "git", "clones get no new edits: the history has had no leader for "+waited+
+			", and these voters cannot vote across a slow line: "+strings.Join(e.distant, ", "),
+			"if the line is only congested, they elect a leader by themselves afterwards. "+
+				"If it stays slow: on one node of the site that is to decide, "+recoverAdvice(diskFull))
+	}
+	return advise(api.LevelAct, "git", "clones get no new edits: the nodes that agree on the history run, but have had no leader for "+waited,
+		"run  erwik doctor  on each of them. If it finds no cause, "+recoverAdvice(diskFull))
 }
 
 // lostVotersAdvice is the remedy for voters that cannot be reached. A node that is refused, as after a ban, must not

@@ -17,6 +17,7 @@ func supported() []string {
 		capability.Mounts, capability.Erase, capability.Together, cluster.PipelineCapability, capability.EraseChoices,
 		capability.Volumes,
 		capability.H2C,
+		quorum.WideVotesCapability,
 	}
 }
 
