@@ -12,7 +12,7 @@ import (
 )
 
 // release is the number of this release, or of the coming one. deploy/version reads it here.
-const release = "0.6.0"
+const release = "0.7.0"
 
 func (a *app) versionCommand() *cobra.Command {
 	c := &cobra.Command{

@@ -11,8 +11,8 @@ import (
 
 // lastRelease is the one with which guards compare, and rows that have no peer and no limit.
 const (
-	lastRelease       = "0.5.0"
-	lastReleaseCommit = "85bb5bed"
+	lastRelease       = "0.6.0"
+	lastReleaseCommit = "f3909b2e"
 )
 
 // baseline is the release against which some targets were set. They keep it, so that they neither rise nor fall with

@@ -105,7 +105,7 @@ const reportHead = "# Benchmarks\n\n" +
   The ratio is erwik's figure divided by the peer's.
 - **Targets** are fixed bounds. Where there is a ratio, the target applies to it. A rate with a target gets twice the rounds.
   While its ratio is not a tenth above the target, the rounds are repeated, at most twice. All rounds count.
-- **Guards** catch regressions: the figure may be at most a tenth worse than that of the last release, ` + lastRelease + `,
+- **Guards** catch regressions: the figure may be at most a tenth worse than that of the last release, here ` + lastRelease + `,
   which takes turns with this build in the same run. A rate with a guard gets twice the rounds. While a figure is more than
   a twentieth worse, its rounds are repeated, at most twice. All rounds count.
 - **Aims** are former targets. A target that two releases have missed, after attempts with a profile, becomes a guard, and stays

@@ -98,7 +98,7 @@ web: echo "[$NODE_ENV|$AT|$(cat $DATA_DIR/step)]" >index.html; exec python3 -m h
 //suite:long
 func TestCompatVolumes(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkVolumeLayout, lastRelease)
+	withReleases(t, checkVolumeLayout, fifthRelease)
 }
 
 // checkVolumeLayout: mounts stay links, which the old release can go back to, until somebody confirms the change.

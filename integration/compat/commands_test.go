@@ -23,13 +23,7 @@ import (
 var mustDiffer = map[string]struct {
 	reason     string
 	complaints []string
-}{
-	"TestDoctor": {"doctor no longer guesses how many commits a dead node has missed", []string{`no "it missed at most"`}},
-
-	"TestImportHistory":       {"an import no longer publishes hidden folders", []string{"skipped, hidden", "GET history/%252E"}},
-	"TestScripts/dryrun":      {"an import skips robots.txt, which was a failure", []string{"no match for `^1 page, 1 other file, 4 cannot be imported$`"}},
-	"TestFarmJoinsAndCharges": {"an unpaid wiki gives an invalid request its own error", []string{"status 404, want 402", "the farm: <nil>"}},
-}
+}{}
 
 // coreScripts are those that CI has the time for.
 var coreScripts = []string{"access", "backup", "doctor", "mesh", "page", "token"}

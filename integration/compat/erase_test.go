@@ -45,7 +45,7 @@ func checkEraseShutsOut(t *testing.T, old release) {
 //suite:long
 func TestCompatEraseChoices(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkChoicesShutOut, lastRelease)
+	withReleases(t, checkChoicesShutOut, fifthRelease)
 }
 
 // checkChoicesShutOut: the old release obeys a plain erasure, and holds back one that it would widen.

@@ -34,7 +34,13 @@ func (f *features) eraseText(n *harness.Node, round string) {
 	page := "Leaks/" + round
 	secret := "tulip-" + round + "-key"
 	commit := f.save(n, "pages/"+page, fmt.Sprintf(`{"text": "It is %s."}`, secret))
-	n.Send(f.Admin, "POST", "erasures", fmt.Sprintf(`{"kind": "text", "text": %q, "reason": "leaked", "yes": true}`, secret))
+	choices := ""
+	if f.Options.Spared {
+		f.save(n, "pages/Longer/"+round, fmt.Sprintf(`{"text": "A %sboard."}`, secret))
+		f.save(n, "pages/Spared/"+round, fmt.Sprintf(`{"text": "Still %s."}`, secret))
+		choices = `, "whole_words": true, "except": ["Spared/"]`
+	}
+	n.Send(f.Admin, "POST", "erasures", fmt.Sprintf(`{"kind": "text", "text": %q, "reason": "leaked", "yes": true%s}`, secret, choices))
 	f.Erased = append(f.Erased, "/"+page+"?rev="+commit)
 }
 
@@ -55,6 +61,10 @@ func (f *features) checkErasures(n *harness.Node) error {
 	}
 	for round := range f.Rounds {
 		responses[fmt.Sprintf("/Leaks/round-%d.md", round+1)] = "200 It is [erased]."
+		if f.Options.Spared {
+			responses[fmt.Sprintf("/Longer/round-%d.md", round+1)] = fmt.Sprintf("200 A tulip-round-%d-keyboard.", round+1)
+			responses[fmt.Sprintf("/Spared/round-%d.md", round+1)] = fmt.Sprintf("200 Still tulip-round-%d-key.", round+1)
+		}
 	}
 	for path, want := range responses {
 		if got := n.Exchange(f.Ann, "GET", path, ""); !strings.HasPrefix(got, want) {

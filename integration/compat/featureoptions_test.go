@@ -26,6 +26,9 @@ type featureOptions struct {
 	Mount    bool // the app has a mount, a release step and an expanded variable
 	Erasures bool // a text, a revision, a page and a file are erased
 	Together bool // people have written together
+
+	Spared        bool // each erasure of a text spares a longer word, and a folder
+	NewerServices bool // one service speaks h2c, and the mount of another is a real folder
 }
 
 // notebook keeps what is posted in its volume, and responds with all of it.
@@ -62,6 +65,9 @@ func (f *features) beginOptions(n *harness.Node) {
 	}
 	if f.Options.App {
 		f.deployApp(n)
+	}
+	if f.Options.NewerServices {
+		deployNewerServices(n)
 	}
 	if f.Options.Erasures {
 		f.eraseEachKind(n)

@@ -138,7 +138,7 @@ func (f *features) want(nodes ...*harness.Node) {
 			{"accounts", f.checkAccounts}, {"logins", f.checkLogins}, {"comments", f.checkComments}, {"keys", f.checkKeys},
 			{"kept messages", f.checkMessages}, {"the service", f.callService},
 			{"the order", f.checkOrder}, {"the login rules", f.checkLoginRules}, {"the app", f.checkApp},
-			{"the erasures", f.checkErasures}, {"the shared saves", f.checkTogether},
+			{"the erasures", f.checkErasures}, {"the shared saves", f.checkTogether}, {"the newer services", f.checkNewerServices},
 		} {
 			timing.Eventually(n.T, n.Name+" has "+feature.name, func() error { return feature.check(n) })
 		}

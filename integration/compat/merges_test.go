@@ -14,10 +14,11 @@ import (
 
 func TestCompatMerges(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkMerges, lastRelease)
+	withReleases(t, checkMerges, releasesSince(t, fifthRelease)...)
 }
 
-// checkMerges: only one node merges by blocks. Both have the same pages and the same main, also where the rules err.
+// checkMerges: both nodes have the same pages and the same main, also where the rules err, and although 0.5.0 does not
+// merge by blocks.
 func checkMerges(t *testing.T, old release) {
 	a := harness.NewNode(t, "a").Start().AwaitReady()
 	b := harness.NewNode(t, "b", "--join", a.Address)

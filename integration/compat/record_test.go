@@ -44,13 +44,6 @@ func keepStored(t *testing.T, dir, name string) {
 	}
 }
 
-// joinToken returns a token that stays valid in stored data.
-func joinToken(n *harness.Node) string {
-	var issued struct{ Token string }
-	harness.NoError(n.T, json.Unmarshal([]byte(n.AsOperator("token", "--ttl", "876000h", "--json")), &issued))
-	return issued.Token
-}
-
 // recordMesh makes a stored mesh with a release.
 func recordMesh(t *testing.T, r release) (dir string) {
 	w, dir := storedNetwork(t), t.TempDir()

@@ -20,13 +20,14 @@ const (
 	secondRelease = "b2de6ee"  // 0.2.0, the first one that upgrades node by node
 	thirdRelease  = "f1db717"  // 0.3.0
 	fourthRelease = "924e44bb" // 0.4.0
-	lastRelease   = "85bb5bed" // 0.5.0
+	fifthRelease  = "85bb5bed" // 0.5.0
+	lastRelease   = "f3909b2e" // 0.6.0
 )
 
 // releasesSince returns a release and all later ones at the full size, and otherwise only the last. A test that is only
 // about older releases belongs to the suite long instead.
 func releasesSince(t *testing.T, oldest string) []string {
-	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, lastRelease}
+	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease, lastRelease}
 	return testsize.Pick(t, []string{lastRelease}, all[slices.Index(all, oldest):])
 }
 

@@ -56,6 +56,13 @@ func storedNode(w *harness.Network, dir, host string) *harness.Node {
 	return n
 }
 
+// joinToken returns a token that stays valid in stored data.
+func joinToken(n *harness.Node) string {
+	var issued struct{ Token string }
+	harness.NoError(n.T, json.Unmarshal([]byte(n.AsOperator("token", "--ttl", "876000h", "--json")), &issued))
+	return issued.Token
+}
+
 func unpackStored(t *testing.T, name string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()

@@ -31,6 +31,10 @@ var featureSamples = []featureSample{
 	{"85bb5bed", "together", 7, 8, featureOptions{
 		Order: true, BackupMessages: true, LoginRules: true, App: true, Mount: true, Erasures: true, Together: true,
 	}},
+	{"f3909b2e", "choices", 8, 9, featureOptions{
+		Order: true, BackupMessages: true, LoginRules: true, App: true, Mount: true, Erasures: true, Together: true,
+		Spared: true, NewerServices: true,
+	}},
 }
 
 func (s featureSample) name() string { return s.commit + "-" + s.label }

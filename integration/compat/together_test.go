@@ -39,18 +39,26 @@ func checkTogetherShutsOut(t *testing.T, old release) {
 // TestCompatMixedSession: whichever release hosts a session, its writers at both have one text.
 func TestCompatMixedSession(t *testing.T) {
 	t.Parallel()
+	withReleases(t, checkMixedSession, releasesSince(t, fifthRelease)...)
+}
+
+func checkMixedSession(t *testing.T, r release) {
 	old := harness.NewNode(t, "old")
-	old.Binary = buildRelease(t, lastRelease).binary
+	old.Binary = r.binary
 	old.Start().AwaitReady()
 	current := harness.NewNode(t, "current", "--join", old.Address).Start().AwaitReady()
 	old.AwaitOperator("together", "enable")
 	current.AwaitOutput("switched on", "together")
-	correctAtOnce(t, current, old, "Fee: 45!")
-	correctAtOnce(t, old, current, "Fee: 455!") // the rules are those of the host
+	correctAtOnce(t, current, old, false, "Fee: 45!")
+	if r.commit == fifthRelease { // the rules are those of the host, and this one must ignore that a change is late
+		correctAtOnce(t, old, current, true, "Fee: 455!")
+		return
+	}
+	correctAtOnce(t, old, current, false, "Fee: 45!")
 }
 
 // correctAtOnce has a writer at each node make the same correction, before they hear of the other's.
-func correctAtOnce(t *testing.T, host, follower *harness.Node, want string) {
+func correctAtOnce(t *testing.T, host, follower *harness.Node, late bool, want string) {
 	ctx, cancel := context.WithTimeout(t.Context(), timing.Patience)
 	defer cancel()
 	page := "At-" + host.Name
@@ -65,8 +73,8 @@ func correctAtOnce(t *testing.T, host, follower *harness.Node, want string) {
 	defer bob.Close()
 	harness.NoError(t, bob.Type(ctx, -1, "!"))
 	change := map[string]any{"ticket": bob.State().Ticket, "seq": 2, "changes": [][3]any{{6, 7, "5"}}}
-	if follower.Binary == "" {
-		change["late"] = true // the old host must ignore it
+	if late {
+		change["late"] = true
 	}
 	harness.NoError(t, ann.Replace(ctx, 6, 1, "5"))
 	_, err = coedittest.Post[struct{}](ctx, browserAt(follower, "", "Bob"), "changes", change)

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// baselineFile lists what release 85bb5bed exports. It never grows.
-	baselineFile = "testdata/exports-85bb5bed.txt"
+	// baselineFile lists what release f3909b2e exports. It never grows.
+	baselineFile = "testdata/exports-f3909b2e.txt"
 	// additionsFile lists what has been exported since, with the reasons.
 	additionsFile = "testdata/exports-added.txt"
 )
