@@ -114,11 +114,6 @@ func (p shownPage) Error() string {
 	return evaluate[string](p.b, `location.href + "\n" + document.body.innerText`)
 }
 
-func (b *browser) click(selector string) {
-	b.t.Helper()
-	b.do(chromedp.Click(chromedp.CSS(selector), chromedp.NodeVisible))
-}
-
 const (
 	saveButton = `button[value=save]`
 	pageSaved  = `document.querySelector("[data-toast]")`
