@@ -253,7 +253,7 @@ func checkVariables(t *testing.T, s source, d *ast.GenDecl) {
 			}
 			isError := strings.HasPrefix(name.Name, "err") || strings.HasPrefix(name.Name, "Err")
 			hasValue := i < len(v.Values)
-			linker := slices.Contains([]string{"cmd/erwik.version", "internal/lib/i18n/catalog.dir"}, s.pkg()+"."+name.Name)
+			linker := s.pkg() == "cmd/erwik" && name.Name == "version"
 			if name.Name != "_" && !embedded && !isError && !hasValue && !linker {
 				t.Errorf("%s: package variable %s has no value: something must write it", s.path, name.Name)
 			}

@@ -13,18 +13,25 @@ import (
 )
 
 // standIns replace what `make test` would install, build and run. A lane notes its name and size, and fails if
-// FAILING names it.
+// FAILING names it. If SLOW names it, it lasts until minute 40.
 var standIns = map[string]string{
-	".ci/lane":  `echo "$1:$ERWIK_TEST_SIZE" >>ran; [ "$1" != "$FAILING" ] || { echo "the output of $1"; exit 1; }`,
-	".ci/needs": `[ "$1 $2" != "missing $LACKING" ] || echo a program`,
-	"make":      "", // for the calls within the scripts
+	".ci/lane": `echo "$1:$ERWIK_TEST_SIZE" >>ran
+		[ "$1" != second-try ] || printf 'retried-%s\n' "$@" >>ran
+		[ "$1" != "$SLOW" ] || touch late
+		[ "$1" != "$FAILING" ] || { echo "the output of $1"; exit 1; }`,
+	".ci/needs": `[ "$1 $2" != "missing $LACKING" ] || echo a program; [ "$*" != "require $LACKING" ]`,
+	"date":      `if [ -e late ]; then echo 2400; else echo 0; fi`,
+	"git":       `echo "$COMMITS"`,
+	"make":      `[ -n "$MAKELEVEL" ] || exec "$REAL_MAKE" "$@"`, // the calls within the scripts do nothing
 }
 
-// runMake runs a command line with the Makefile and its scripts in a new folder. It returns the lanes that have run.
-func runMake(t *testing.T, arguments string) (ran []string, output string, err error) {
+// runWithStandIns runs a command line with the Makefile and its scripts in a new folder. It returns the lanes that have run.
+func runWithStandIns(t *testing.T, commandLine string) (ran []string, output string, err error) {
 	t.Helper()
 	dir := t.TempDir()
+	realMake, err := exec.LookPath("make")
 	err = errors.Join(
+		err,
 		os.CopyFS(filepath.Join(dir, ".ci"), os.DirFS("../../.ci")),
 		os.WriteFile(filepath.Join(dir, "Makefile"), []byte(readTop(t, "Makefile")), 0o644),
 	)
@@ -34,9 +41,9 @@ func runMake(t *testing.T, arguments string) (ran []string, output string, err e
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("make", strings.Fields(arguments)...)
+	cmd := exec.Command("sh", "-c", commandLine)
 	cmd.Dir = dir
-	cmd.Env = []string{"PATH=" + dir + ":" + os.Getenv("PATH"), "VERSION=test", "GO=true"}
+	cmd.Env = []string{"PATH=" + dir + ":" + os.Getenv("PATH"), "VERSION=test", "GO=true", "REAL_MAKE=" + realMake}
 	printed, err := cmd.CombinedOutput()
 	noted, _ := os.ReadFile(filepath.Join(dir, "ran")) // it is missing if nothing has run
 	return strings.Fields(string(noted)), string(printed), err
@@ -62,10 +69,15 @@ func TestMakeRunsItsLanes(t *testing.T) {
 		"test FAILING=dependencies":       {never: "units:small", says: "the output of dependencies", fails: true},
 		"test FAILING=second-try":         {says: "FAILED: second-try.", fails: true},
 		"test LANES=all FAILING=race":     {says: "FAILED: race.", fails: true},
+		"test FAILING=loopback":           {never: "retried-loopback", says: "FAILED: loopback.", fails: true},
+		"test LANES=all FAILING=network":  {never: "retried-network", says: "FAILED: network.", fails: true},
+		"test LANES=all FAILING=compat":   {never: "retried-compat", says: "FAILED: compat.", fails: true},
+		"test FAILING=main-paths":         {inOrder: "retried-main-paths"},
+		"test LANES=all FAILING=foreign":  {inOrder: "retried-foreign"},
 		"test LANES=unit":                 {says: "There is no lane unit.", fails: true},
 		"test ERWIK_TEST_SIZE=everything": {says: "It must be small or full.", fails: true},
 	} {
-		ran, output, err := runMake(t, arguments)
+		ran, output, err := runWithStandIns(t, "make "+arguments)
 		want := strings.Fields(c.inOrder)
 		got := slices.DeleteFunc(slices.Clone(ran), func(lane string) bool { return !slices.Contains(want, lane) })
 		if !slices.Equal(got, want) || slices.Contains(ran, c.never) {
@@ -73,6 +85,39 @@ func TestMakeRunsItsLanes(t *testing.T) {
 		}
 		if (err != nil) != c.fails || !strings.Contains(output, c.says) {
 			t.Errorf("make %s: got %v, want a failure: %v, and %q in:\n%s", arguments, err, c.fails, c.says, output)
+		}
+	}
+}
+
+// TestCIEndsInTime: each lane of CI either runs, or stands in the last lines with its command.
+func TestCIEndsInTime(t *testing.T) {
+	lanes := append(wordsAfter(t, ".ci/test", `all='`), "main-paths", "triangle")
+	for settings, c := range map[string]struct{ leftOut, failed string }{
+		"COMMITS=0":                 {},
+		"COMMITS=2 FAILING=browser": {},
+		"COMMITS=0 SLOW=lint":       {leftOut: "network foreign browser compat race"},
+		"COMMITS=10 SLOW=race":      {},
+		"COMMITS=11 SLOW=race":      {leftOut: "network"},
+		"COMMITS=14 SLOW=race":      {leftOut: "network foreign browser compat"},
+		"COMMITS=3 SLOW=compat":     {leftOut: "race network foreign browser"},
+		"COMMITS=0 FAILING=network": {failed: "network"},
+		"COMMITS=0 LACKING=foreign": {leftOut: "foreign", failed: "install-foreign"},
+		"COMMITS=0 FAILING=units":   {leftOut: "loopback samples main-paths triangle network foreign browser compat race", failed: "units"},
+	} {
+		ran, output, err := runWithStandIns(t, settings+" .ci/run")
+		leftOut := strings.Fields(c.leftOut)
+		for _, lane := range lanes {
+			if got, want := slices.Contains(ran, lane+":small"), !slices.Contains(leftOut, lane); got != want {
+				t.Errorf("%s: %s has run: %v, want %v", settings, lane, got, want)
+			}
+		}
+		wantEnd := ""
+		for _, lane := range leftOut {
+			wantEnd += "Not run: " + lane + ". For this lane: make test LANES=" + lane + "\n"
+		}
+		beforeVerdict, _, failed := strings.Cut(output, "FAILED: "+c.failed+".")
+		if !strings.HasSuffix(beforeVerdict, wantEnd) || failed != (c.failed != "") || failed != (err != nil) {
+			t.Errorf("%s: got %v, want a failure of %q, and the last lines\n%sin:\n%s", settings, err, c.failed, wantEnd, output)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package source
 import (
 	"go/ast"
 	"go/build"
+	"go/token"
 	"os"
 	"os/exec"
 	"path"
@@ -30,7 +31,8 @@ func TestEveryTestIsRun(t *testing.T) {
 	}
 }
 
-// TestSuitesChooseTheSize: these comments work only in the lanes that look for them.
+// TestSuitesChooseTheSize: these comments work only in the lanes that look for them. At the small size, the race
+// detector may also leave out packages without concurrency.
 func TestSuitesChooseTheSize(t *testing.T) {
 	for _, lane := range []string{"main-paths", "triangle"} {
 		selected := selectionOf(t, lane, "small")
@@ -40,11 +42,18 @@ func TestSuitesChooseTheSize(t *testing.T) {
 			}
 		}
 	}
+	concurrent := concurrentPackages(t)
 	for _, lane := range wordsAfter(t, ".ci/test", `all='`) {
 		small, full := selectionOf(t, lane, "small"), selectionOf(t, lane, "full")
 		skipped := "long"
 		if lane == "race" {
 			skipped = "heavy"
+			all := len(full.packages)
+			// The script searches the text, so a word in a comment may keep a package in.
+			full.packages = slices.DeleteFunc(full.packages, func(p string) bool { return !concurrent[p] && !slices.Contains(small.packages, p) })
+			if len(full.packages) == all {
+				t.Errorf("at the small size, the lane race runs all %d packages, want only those with concurrency", all)
+			}
 		}
 		for _, test := range testFuncs(t) {
 			want := full.has(t, test) && !slices.Contains(test.suites, skipped)
@@ -53,6 +62,32 @@ func TestSuitesChooseTheSize(t *testing.T) {
 			}
 		}
 	}
+}
+
+// concurrentPackages returns the packages that have a goroutine, a channel or a lock in their code or their tests.
+func concurrentPackages(t *testing.T) map[string]bool {
+	found := map[string]bool{}
+	for _, s := range sources(t) {
+		for node := range ast.Preorder(s.file) {
+			found[s.pkg()] = found[s.pkg()] || isConcurrent(node)
+		}
+	}
+	return found
+}
+
+func isConcurrent(node ast.Node) bool {
+	switch node := node.(type) {
+	case *ast.GoStmt, *ast.ChanType, *ast.SendStmt:
+		return true
+	case *ast.UnaryExpr:
+		return node.Op == token.ARROW
+	case *ast.ImportSpec:
+		return node.Path.Value == `"sync"` || node.Path.Value == `"sync/atomic"`
+	case *ast.CallExpr:
+		method, isMethod := node.Fun.(*ast.SelectorExpr)
+		return isMethod && (method.Sel.Name == "Go" || method.Sel.Name == "AfterFunc")
+	}
+	return false
 }
 
 // TestSuitesExist: a mistyped comment would leave its test in another size, unnoticed.
