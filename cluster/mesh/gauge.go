@@ -28,8 +28,8 @@ const (
 	// minTestPause and maxTestPause bound the time until a test that has failed is repeated.
 	minTestPause = 10 * time.Second
 	maxTestPause = time.Hour
-	// An idle line stays quiet. So a test begins only within newLinkTests of the link's start, within commitTests
-	// of a commit, when it is overdue by maxTestPause, or if the link has been wide.
+	// An idle line stays quiet. So a test begins only within newLinkTests of the link's start or a doubt, within
+	// commitTests of a commit, or when it is overdue by maxTestPause. See retry for a link that has been wide.
 	newLinkTests = time.Minute
 	commitTests  = 5 * time.Second
 	// thinnestLine is the bytes a second of the slowest line that a mesh is made for.
@@ -59,6 +59,7 @@ type gauge struct {
 // rateTest is the state of the next or running test.
 type rateTest struct {
 	at      Time // when it may begin
+	idleAt  Time // the same without a commit, on a link that has been wide
 	pause   time.Duration
 	padding int  // of the next frame; 0 stands for firstPadding
 	passed  int  // frames with lastPadding
@@ -93,6 +94,7 @@ func (g *gauge) doubt(now Time) {
 	if g.out.IsWide() {
 		g.out = bandwidth.Rate{}
 		g.doubtedAt = now
+		g.allowTests(now, newLinkTests)
 	}
 }
 
@@ -106,7 +108,7 @@ func (g *gauge) testDue(now Time) bool {
 	if g.out.IsWide() || now < g.test.at || trip < minTestedTrip {
 		return false
 	}
-	if g.doubtedAt != 0 { // a long round trip may date from the congestion, too
+	if g.doubtedAt != 0 && now >= g.test.idleAt { // a long round trip may date from the congestion, too
 		return true
 	}
 	running := g.test.padding > 0 || g.test.missed
@@ -118,6 +120,8 @@ func (g *gauge) testDue(now Time) bool {
 func (g *gauge) tested(now Time, padding int, delay time.Duration) {
 	t := &g.test
 	switch {
+	case g.roundTrip() > maxTestedTrip: // the congestion lasts, and longer frames would only add to it
+		*t = g.retry(now, padding, g.roundTrip())
 	case delay <= quickPadding && padding < lastPadding:
 		t.padding, t.missed = 2*padding, false
 	case delay <= quickPadding && t.passed+1 < lastFrames:
@@ -130,24 +134,26 @@ func (g *gauge) tested(now Time, padding int, delay time.Duration) {
 	default:
 		g.out = bandwidth.Of(int64(padding), delay)
 		g.out.AtLeast = true // other traffic, in either direction, may have caused the delay
-		pause := g.pauseAfter(now, padding, delay)
-		*t = rateTest{at: now.Add(pause), pause: pause}
+		*t = g.retry(now, padding, delay)
 	}
 }
 
-// pauseAfter returns the time until the next rate test, after one has failed because its padding was late by delay.
+// retry plans the next rate test, after one has failed because its padding was late by delay.
 //
-// Pauses double, so that a thin line is soon left alone. But a link that has been wide is probably just congested,
-// and git may stand still until it is found wide again. Its pause grows only to a twentieth of the time since the
-// doubt: three minutes after an hour of congestion. And a frame that met a stall counts only for as long as its
-// padding can have occupied the line.
-func (g *gauge) pauseAfter(now Time, padding int, delay time.Duration) time.Duration {
+// Pauses double, so that a thin line is soon left alone. But a link that has been wide may just be congested, and git
+// may stand still until it is found wide again. So its pause grows only to a twentieth of the time since the doubt,
+// and it is tested even while idle, at some 40 bytes a second. That favours congestion, which already delays the
+// first 250 bytes: the next test follows after 20 s. A line that has fallen to 64 kbit/s takes 2,000 bytes or more to
+// fail, and then stays idle for minutes.
+func (g *gauge) retry(now Time, padding int, delay time.Duration) rateTest {
+	onThinnestLine := time.Duration(padding) * time.Second / thinnestLine
 	pause := max(2*g.test.pause, testShare*delay)
 	if g.doubtedAt != 0 {
-		occupied := min(delay, time.Duration(padding)*time.Second/thinnestLine)
+		occupied := min(delay, onThinnestLine) // the rest was a stall
 		pause = min(pause, max(now.Sub(g.doubtedAt)/testShare, testShare*occupied))
 	}
-	return min(max(pause, minTestPause), maxTestPause)
+	pause = min(max(pause, minTestPause), maxTestPause)
+	return rateTest{at: now.Add(pause), idleAt: now.Add(testShare * onThinnestLine), pause: pause}
 }
 
 // testPadding returns the padding with which the next frame tests the rate of a link, or 0. The link's own tests go

@@ -88,6 +88,22 @@ func TestIdleLinkIsWideSoonAfterCongestion(t *testing.T) {
 	}
 }
 
+func TestIdleLineStaysQuietAfterAFall(t *testing.T) {
+	for _, rate := range []int64{250, 1200, 8000, 24_000} {
+		w := apart(t, 2, 150*time.Millisecond, 6e6)
+		wire := w.pair(w.nodes[0], w.nodes[1])
+		wire.latency, wire.rate = 1500*time.Millisecond, rate // its queue fills
+		w.stateRates(20 * time.Second)
+		wire.latency = 75 * time.Millisecond
+		w.stateRates(2 * time.Minute)
+		before := wire.bytes[0]
+		w.stateRates(20 * time.Minute)
+		if idle := (wire.bytes[0] - before) / 1200; idle > 100 {
+			t.Errorf("a line of %d B/s carries %d B/s, want at most 100", rate, idle)
+		}
+	}
+}
+
 func TestAllNodesLearnRoundTripsAndRates(t *testing.T) {
 	w := apart(t, 3, 150*time.Millisecond, 6e6)
 	a, b, c := w.nodes[0], w.nodes[1], w.nodes[2]
