@@ -17,7 +17,7 @@ func copyNow(n *harness.Node) (dir string) {
 	return dir
 }
 
-// TestFileCopyThatLacksAPageOpens: whichever folder was copied after the save, users read, and no rule is said to be lost.
+// TestFileCopyThatLacksAPageOpens: whichever entry was copied after the save, users read, and no rule is said to be lost.
 func TestFileCopyThatLacksAPageOpens(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
@@ -36,11 +36,11 @@ func TestFileCopyThatLacksAPageOpens(t *testing.T) {
 		return err
 	})
 	n.Stop()
-	for _, folder := range []string{"git", "quorum", "search"} {
-		t.Run(folder, func(t *testing.T) {
+	for _, entry := range []string{"git", "mark", "quorum", "search"} {
+		t.Run(entry, func(t *testing.T) {
 			restored := harness.NewNode(t, "e1")
 			restored.Dir = filepath.Join(t.TempDir(), "copy")
-			harness.NoError(t, harness.MixCopies(restored.Dir, early, n.Dir, folder))
+			harness.NoError(t, harness.MixCopies(restored.Dir, early, n.Dir, entry))
 			restored.Start().AwaitFinding("ACT +saves: ")
 			harness.WantText(t, restored.Exchange(token, "GET", "/HR/Pay.md", ""), "200 salaries")
 			restored.MustOperate("repair", "--accept-loss")

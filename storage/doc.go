@@ -82,7 +82,8 @@
 //	damaged     what repairs have moved aside, in numbered folders; chunks in a folder "chunks"
 //
 // "mark" has two slots of 128 bytes, written in turn: version (1), turn(8),
-// log(40), sequence(8), hash(20), zeros, CRC-32C of the bytes before it.
+// log(40), sequence(8), hash(20), digest of the access records and bans(32), zeros,
+// CRC-32C of the bytes before it.
 //
 // "pebble/manifest-mark" holds the length of Pebble's manifest when it was last
 // synced. It has two slots of 32 bytes, written in turn: version (1), turn(8), number

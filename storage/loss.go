@@ -3,6 +3,7 @@ package storage
 import (
 	"bytes"
 	"crypto/sha256"
+	"crypto/subtle"
 	"encoding/binary"
 	"errors"
 	"maps"
@@ -48,11 +49,12 @@ type Losses struct {
 	held *reach.File
 	mark *datadir.HighWaterFile // older releases know only this
 	// short has the logs that end before their entry. The zero log stands for rules of which only "format" knows.
-	short    map[LogID]bool
-	versions map[[sha256.Size]byte]bool // of the records about access. Logs repeat them, and a lost copy opens nothing
-	hasRule  bool
-	hasGrown bool           // there are commits since the start
-	traced   map[LogID]bool // the logs of those commits, and the logs that decide access
+	short        map[LogID]bool
+	versions     map[[sha256.Size]byte]bool // of bans, and of the records about access. Logs repeat those, and a lost copy opens nothing
+	accessDigest [sha256.Size]byte          // the XOR of versions, so their order does not matter
+	hasRule      bool
+	hasGrown     bool           // there are commits since the start
+	traced       map[LogID]bool // the logs of those commits, and the logs that decide access
 }
 
 // Losses returns the store's knowledge of lost commits.
@@ -62,7 +64,9 @@ func (s *Store) Losses() *Losses { return s.losses }
 func openLosses(s *Store) (*Losses, error) {
 	l := &Losses{s: s, short: map[LogID]bool{}, traced: map[LogID]bool{}, versions: map[[sha256.Size]byte]bool{}}
 	l.held = reach.Open(s.fs, filepath.Join(s.cfg.Dir, vectorName))
-	traces := l.ownTraces()
+	// A file copy has the file "vector", however old. Without it the directory was damaged, perhaps long after the mark
+	// and the traces were written. A rule may have arrived in between, so they cannot prove that none is lost.
+	mayBeCopy := len(l.held.Ends) > 0
 	stored, err := s.get(append([]byte{keyState}, lossState...))
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, err
@@ -75,7 +79,9 @@ func openLosses(s *Store) (*Losses, error) {
 	if l.mark, newest, err = datadir.OpenHighWater(s.fs, s.cfg.Dir); err != nil {
 		return nil, err
 	}
-	isGuess := l.addTraces(traces) // first, because traces tell the kinds of the commits that the mark only counts
+	traces := l.ownTraces(mayBeCopy)
+	isGuess := mayBeCopy && l.addHarmlessMark(newest)
+	isGuess = l.addTraces(traces) || isGuess
 	isGuess = l.expect(newest.Log, newest.Sequence) || isGuess
 	if s.repaired != nil {
 		isGuess = isGuess || len(l.held.Ends) == 0
@@ -108,6 +114,9 @@ func (l *Losses) noteDatabase() error {
 			l.raise(log, reach.End{Last: at.Sequence})
 		}
 	}
+	for _, b := range s.mu.bans {
+		l.noteVersion(b.commit.Hash[:])
+	}
 	return errors.Join(l.noteRecords(accessRecords), l.noteRecords(erasureRecords))
 }
 
@@ -136,19 +145,30 @@ func (l *Losses) noteRecords(prefix string) error {
 func (l *Losses) note(c *Commit, content []byte) {
 	end := reach.End{Last: c.Sequence}
 	if decidesAccess(c.Path) {
-		version := sha256.Sum256(content)
-		if !l.versions[version] {
-			l.versions[version], end.Access = true, c.Sequence
+		if l.noteVersion(content) {
+			end.Access = c.Sequence
 		}
 		if strings.HasPrefix(c.Path, ruleRecords) {
 			l.hasRule, end.Rule = true, end.Access
 		}
 	}
 	if c.Kind == KindBan { // noteBans follows only later, and a trace may be written in between
+		l.noteVersion(c.Hash[:])
 		end.Access = c.Sequence
 	}
 	l.traced[c.Log] = true
 	l.raise(c.Log, end)
+}
+
+// noteVersion adds the content of a record about access, or the hash of a ban, and reports whether it is new.
+func (l *Losses) noteVersion(content []byte) bool {
+	version := sha256.Sum256(content)
+	if l.versions[version] {
+		return false
+	}
+	l.versions[version] = true
+	subtle.XORBytes(l.accessDigest[:], l.accessDigest[:], version[:])
+	return true
 }
 
 func decidesAccess(path string) bool {
@@ -167,7 +187,7 @@ func (l *Losses) noteBatch(commits []Committed) {
 	}
 	err := l.held.Write()
 	if own != nil {
-		err = errors.Join(err, l.mark.Write(datadir.HighWater{Log: own.Log, Sequence: own.Sequence, Hash: own.Hash}))
+		err = errors.Join(err, l.mark.WriteWithDigest(datadir.HighWater{Log: own.Log, Sequence: own.Sequence, Hash: own.Hash}, l.accessDigest))
 	}
 	if err != nil {
 		l.s.log.Error("high-water mark not written", "err", err)

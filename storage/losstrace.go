@@ -16,6 +16,7 @@ import (
 // A trace has the end of every log that decides access or has grown since the start, and every ban. So it shows not
 // only that commits are missing, but also whether a rule, account, ban or erasure is among them. That takes all of
 // those logs: if another node's rule arrives and then a page is saved here, the log of the page looks harmless.
+// The mark may be the newest file of a copy, too. It is written at each save, so it has only a digest of all that.
 
 // traceFolders are the folders of the data directory whose traces Open reads.
 var traceFolders = []string{"git", "quorum", "search"}
@@ -81,17 +82,24 @@ type folderTrace struct {
 	dir string
 }
 
-// ownTraces returns those traces of traceFolders that are ahead of the database. It runs before anything is added to
-// the file "vector".
-//
-// A copy has that file, however old. If it is gone, the directory was damaged, perhaps long after the last trace, and
-// a rule may have arrived in between. Then no trace counts as whole.
-func (l *Losses) ownTraces() (traces []folderTrace) {
+// addHarmlessMark adds the commits that mark counts as ordinary ones, if the database has exactly the accounts, rules,
+// bans and erasures that the store had at the last of them. It reports whether those commits were news.
+func (l *Losses) addHarmlessMark(mark datadir.HighWater) (isNews bool) {
+	isHarmless := len(l.versions) > 0 && l.mark.Digest() == l.accessDigest
+	if !isHarmless || mark.Sequence <= l.held.Ends[mark.Log].Last {
+		return false
+	}
+	l.raise(mark.Log, reach.End{Last: mark.Sequence})
+	return true
+}
+
+// ownTraces returns those traces of traceFolders that are ahead of the database. Unless trusted is set, none is whole.
+func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 	for _, name := range traceFolders {
 		traces = append(traces, l.tracesAhead(filepath.Join(l.s.cfg.Dir, name))...)
 	}
 	for i := range traces {
-		traces[i].Whole = traces[i].Whole && len(l.held.Ends) > 0
+		traces[i].Whole = traces[i].Whole && trusted
 	}
 	return traces
 }

@@ -71,7 +71,7 @@ func TestTraceCoversOtherLogs(t *testing.T) {
 			settle(t, a, b)
 			mustSave(t, a, page("Minutes.md", "ordinary"))
 			a.Losses().LeaveTrace(traceDir)
-			a = openCopy(a)
+			a = openCopy(a, "mark")
 			wantLoss(t, a, want)
 			a = reopen(t, a)
 			wantLoss(t, a, want)
@@ -111,14 +111,18 @@ func TestOnlyAWholeTraceProvesALossHarmless(t *testing.T) {
 			return []string{"mark"}
 		},
 		"it lacks an entry": func(t *testing.T, s *Store) []string {
-			rewrite(t, s, func(trace []byte) []byte { return trace[:len(trace)-128] })
+			rewrite(t, s, func(trace []byte) []byte {
+				trace[8]++ // the number in the header
+				return trace
+			})
+			return []string{"mark"}
+		},
+		"a mark of 0.6.0 is newer": func(t *testing.T, s *Store) []string {
+			c := mustSave(t, s, page("Later.md", "ordinary"))[0]
+			noError(t, s.losses.mark.Write(datadir.HighWater{Log: c.Log, Sequence: c.Sequence, Hash: c.Hash}))
 			return nil
 		},
-		"the mark is newer": func(t *testing.T, s *Store) []string {
-			mustSave(t, s, page("Later.md", "ordinary"))
-			return nil
-		},
-		"the vector is gone": func(*testing.T, *Store) []string { return []string{vectorName, "mark"} },
+		"the vector is gone": func(*testing.T, *Store) []string { return []string{vectorName} },
 	} {
 		t.Run(name, func(t *testing.T) {
 			a, _, _ := closedMesh(t)
@@ -128,6 +132,27 @@ func TestOnlyAWholeTraceProvesALossHarmless(t *testing.T) {
 			if got := openCopy(a, harm(t, a)...).Losses().Now(); !got.Access || !got.Rules {
 				t.Errorf("got %+v, want that rules may be lost", got)
 			}
+		})
+	}
+}
+
+// TestMarkCoversOtherLogs: only the mark knows of a lost page, before which a second node has saved something.
+func TestMarkCoversOtherLogs(t *testing.T) {
+	for lost, isHarmless := range map[string]bool{"comment": true, "access-user": false, "access-rule": false, "erasure": false, "ban": false} {
+		t.Run(lost, func(t *testing.T) {
+			a, b, c := closedMesh(t)
+			mustBan(t, a, c.Node())
+			noError(t, a.Unban(t.Context(), c.Node()))
+			settle(t, a, b)
+			openCopy := beginFileCopy(t, a)
+			if lost == "ban" {
+				mustBan(t, b, c.Node())
+			} else {
+				mustSave(t, b, recordDraft(t, lost))
+			}
+			settle(t, a, b)
+			mustSave(t, a, page("Minutes.md", "ordinary"))
+			wantLoss(t, reopen(t, openCopy(a)), Loss{Commits: 1, Access: !isHarmless, Rules: !isHarmless})
 		})
 	}
 }

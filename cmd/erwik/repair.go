@@ -106,7 +106,7 @@ func acceptLoss(call adminCall, force bool) error {
 		return call.print(raw, "no saves are missing\n")
 	}
 	if len(loss.Closed) > 0 {
-		call.printWarnings([]string{"access rules were lost, so these folders are now closed to visitors, on all nodes and at all sites: " + strings.Join(loss.Closed, ", ")})
+		call.printWarnings([]string{"access rules may be lost, so these folders are now closed to visitors, on all nodes and at all sites: " + strings.Join(loss.Closed, ", ")})
 	}
 	if len(loss.Banned) > 0 {
 		call.printWarnings([]string{"bans were lost, so these nodes are banned again: " + strings.Join(loss.Banned, ", ")})

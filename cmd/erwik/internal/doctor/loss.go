@@ -39,7 +39,7 @@ func (n *Node) lossFindings() []api.Finding {
 		do = "check the disk, and take a stick to another site and back: the other nodes send back what they have. Take the rest from a backup:  "
 	}
 	do += repairCommand(n.Backup) + "  If no backup has them"
-	if loss.Rules && !n.isAlone() {
+	if loss.Rules {
 		do += ", give up, which closes the wiki to visitors on all nodes"
 	}
 	do += ":  erwik repair --accept-loss --data DIR"
