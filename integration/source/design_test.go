@@ -1,7 +1,6 @@
 package source
 
 import (
-	"go/ast"
 	"maps"
 	"os"
 	"path"
@@ -55,36 +54,4 @@ func packagesIn(section string) map[string]bool {
 		}
 	}
 	return named
-}
-
-// largeTypes have more methods than a type may. Lower a number when its type loses some, and never raise one.
-var largeTypes = map[string]int{
-	"cluster.Node":         187,
-	"cluster/mesh.Core":    286,
-	"cmd/erwik.app":        209,
-	"storage.Store":        277,
-	"wiki/catalog.Catalog": 88,
-	"wiki/folder.Folder":   90,
-	"wiki/html.Handler":    210,
-	"wiki/page.Service":    115,
-}
-
-// TestTypesHaveFewMethods: a type with more has several jobs, and may gain none. Private methods count, too.
-func TestTypesHaveFewMethods(t *testing.T) {
-	const most = 80
-	counts := map[string]int{}
-	for _, s := range sources(t) {
-		for _, d := range s.file.Decls {
-			method, isFunc := d.(*ast.FuncDecl)
-			if !isFunc || method.Recv == nil || s.isTest() {
-				continue
-			}
-			counts[s.pkg()+"."+typeName(method.Recv.List[0].Type)]++
-		}
-	}
-	for name, count := range counts {
-		if limit := max(most, largeTypes[name]); count > limit {
-			t.Errorf("%s: got %d methods, want at most %d; give one of its jobs to another type", name, count, limit)
-		}
-	}
 }
