@@ -90,7 +90,7 @@ wiki; the longest matching folder wins. Admins may always read and write. With t
 token, users may set rules within their personal folder.`,
 	}, func(c adminCall) error {
 		if request.Folder = c.args[0]; len(request.Read) == 0 || len(request.Write) == 0 {
-			return usageError{errors.New("give both --read and --write")}
+			return wrongUsage(errors.New("give both --read and --write"))
 		}
 		rule, raw, err := apiclient.Send[api.Rule](c.ctx, c.client, http.MethodPut, "access/rules", request)
 		if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "confirm" && a.agrees(p.Detail) {

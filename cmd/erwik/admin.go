@@ -25,6 +25,10 @@ type adminCall struct {
 	args   []string
 }
 
+func (a *app) newCall(c *cobra.Command, args []string) adminCall {
+	return adminCall{app: a, ctx: c.Context(), client: a.api(), args: args}
+}
+
 // change sends a request whose response has no body, and reports what was done.
 func (c adminCall) change(request apiclient.Request, done string) error {
 	request.Path = apiclient.Prefix + request.Path

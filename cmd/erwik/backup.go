@@ -37,10 +37,10 @@ the operator key, so run it on the machine of the node, with --data. It also wor
 the node is stopped. "erwik restore" makes a node from the file.`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if info, err := os.Stat(args[0]); err == nil && !info.Mode().IsRegular() {
-				return usageError{fmt.Errorf("backup: %s is not a file; for standard output, use -", args[0])}
+				return wrongUsage(fmt.Errorf("backup: %s is not a file; for standard output, use -", args[0]))
 			}
 			if args[0] == "-" && terminal(a.stdout) {
-				return usageError{errors.New("backup: standard output is a terminal; name a file, or add a pipe")}
+				return wrongUsage(errors.New("backup: standard output is a terminal; name a file, or add a pipe"))
 			}
 			ctx, stop := untilSignal(c.Context())
 			defer stop()

@@ -34,7 +34,7 @@ works while the node is stopped. A node that has no network joins with the stick
 code of --invite: erwik serve --join-carried FOLDER.`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if request.Max = words.ParseSize(limit); request.Max == 0 && c.Flags().Changed("max") {
-				return usageError{fmt.Errorf("--max %q: want a size such as 4GiB", limit)}
+				return wrongUsage(fmt.Errorf("--max %q: want a size such as 4GiB", limit))
 			}
 			ctx, stop := untilSignal(c.Context())
 			defer stop()
@@ -64,7 +64,7 @@ func (a *app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) 
 		if _, err := storage.ReadNodeID(data); err != nil {
 			return err
 		}
-		err := node.Offline(node.Config{Data: data, Version: programVersion()}, func(s *carry.Service) error { return use(s.Visit) })
+		err := node.Offline(node.Config{Data: data, Version: a.version}, func(s *carry.Service) error { return use(s.Visit) })
 		if !errors.Is(err, storage.ErrLocked) {
 			return err
 		}
@@ -88,7 +88,7 @@ func (a *app) visitStick(ctx context.Context, dir string, request api.CarryReque
 		return api.CarryReport{}, err
 	}
 	defer folder.Close()
-	bar := stageBar{app: a}
+	bar := a.newStageBar()
 	report, err := visit(ctx, folder, request, func(p api.CarryProgress) { bar.set(p.Stage, p.Done, p.Total) })
 	bar.finish()
 	if err != nil && report.Came != (api.CarryAmount{}) {

@@ -18,46 +18,46 @@ const codeTries = 5
 
 // joinCarried does the work of --join-carried, before the node starts. After the join, the flag is harmless: it needs
 // neither the stick nor the code.
-func (a *app) joinCarried(ctx context.Context, s *settings) (err error) {
+func (a *app) joinCarried(ctx context.Context, cfg node.Config, codeFile string) (err error) {
 	var invitation *carry.Invitation
-	if _, isNew := storage.ReadNodeID(s.Data); isNew != nil { // a wrong code must not leave an empty node behind
-		if invitation, err = a.openInvitation(ctx, s); err != nil {
+	if _, isNew := storage.ReadNodeID(cfg.Data); isNew != nil { // a wrong code must not leave an empty node behind
+		if invitation, err = a.openInvitation(ctx, cfg.JoinCarried, codeFile); err != nil {
 			return err
 		}
 	}
-	s.Version = programVersion()
-	return node.Offline(s.Config, func(service *carry.Service) error {
+	cfg.Version = a.version
+	return node.Offline(cfg, func(service *carry.Service) error {
 		standing, err := service.Standing()
 		switch {
 		case err != nil:
 			return err
 		case standing == carry.Member:
-			if s.tokenFile != "" {
-				invitation, _ = a.openInvitation(ctx, s) // mostly the file has the code of its first join
+			if codeFile != "" {
+				invitation, _ = a.openInvitation(ctx, cfg.JoinCarried, codeFile) // mostly the file has the code of its first join
 			}
 			if invitation != nil && service.IsOfOtherMesh(invitation) {
 				break
 			}
-			if hasCarriedFiles(s.JoinCarried) {
+			if hasCarriedFiles(cfg.JoinCarried) {
 				a.printWarnings([]string{"this node is in a mesh already, so the stick was not read; for that, run erwik carry. " +
 					"To join another mesh, name a valid code of its invitation with --token-file"})
 			}
 			return nil
 		case standing == carry.Alone && invitation == nil:
-			if invitation, err = a.openInvitation(ctx, s); err != nil {
+			if invitation, err = a.openInvitation(ctx, cfg.JoinCarried, codeFile); err != nil {
 				return err
 			}
-		case standing == carry.Waiting && !hasCarriedFiles(s.JoinCarried):
+		case standing == carry.Waiting && !hasCarriedFiles(cfg.JoinCarried):
 			return nil
-		case standing == carry.Waiting && s.tokenFile != "":
-			invitation, _ = a.openInvitation(ctx, s) // mostly the file has the old code; the visit says what is due
+		case standing == carry.Waiting && codeFile != "":
+			invitation, _ = a.openInvitation(ctx, cfg.JoinCarried, codeFile) // mostly the file has the old code; the visit says what is due
 		}
 		if invitation != nil {
 			if err := service.Join(ctx, invitation); err != nil {
 				return err
 			}
 		}
-		a.firstVisit(ctx, s.JoinCarried, service)
+		a.firstVisit(ctx, cfg.JoinCarried, service)
 		return nil
 	})
 }
@@ -85,8 +85,8 @@ func hasCarriedFiles(dir string) bool {
 	return len(names) > 0
 }
 
-func (a *app) openInvitation(ctx context.Context, s *settings) (*carry.Invitation, error) {
-	folder, err := medium.Open(s.JoinCarried)
+func (a *app) openInvitation(ctx context.Context, dir, codeFile string) (*carry.Invitation, error) {
+	folder, err := medium.Open(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -98,10 +98,10 @@ func (a *app) openInvitation(ctx context.Context, s *settings) (*carry.Invitatio
 		}
 		return carry.OpenInvitation(ctx, folder, code)
 	}
-	if s.tokenFile == "" {
+	if codeFile == "" {
 		return a.askForCode(open)
 	}
-	text, err := readTextFile(s.tokenFile)
+	text, err := readTextFile(codeFile)
 	if err != nil {
 		return nil, fmt.Errorf("read the code: %w", err)
 	}
@@ -111,7 +111,7 @@ func (a *app) openInvitation(ctx context.Context, s *settings) (*carry.Invitatio
 // askForCode shows what is typed, because the code is long, and serves only once.
 func (a *app) askForCode(open func(text string) (*carry.Invitation, error)) (*carry.Invitation, error) {
 	if a.keyboard() == nil {
-		return nil, usageError{errors.New("there is no terminal to ask for the code; put it into a file, and add --token-file FILE")}
+		return nil, wrongUsage(errors.New("there is no terminal to ask for the code; put it into a file, and add --token-file FILE"))
 	}
 	lines := bufio.NewScanner(a.stdin)
 	for try := 1; ; try++ {

@@ -85,8 +85,8 @@ func author(getenv func(string) string) string {
 
 // readText reads the text of a page. By default it refuses an empty text, because a
 // broken pipe must not clear a page.
-func readText(a *app, args []string, allowEmpty bool) ([]byte, error) {
-	text, err := readInput(a, args)
+func (a *app) readText(args []string, allowEmpty bool) ([]byte, error) {
+	text, err := a.readInput(args)
 	if err != nil {
 		return nil, fmt.Errorf("read text: %w", err)
 	}
@@ -99,7 +99,7 @@ func readText(a *app, args []string, allowEmpty bool) ([]byte, error) {
 	return text, nil
 }
 
-func readInput(a *app, args []string) ([]byte, error) {
+func (a *app) readInput(args []string) ([]byte, error) {
 	if len(args) == 0 || args[0] == "-" {
 		if f, ok := a.stdin.(*os.File); ok && terminal(f) && len(args) == 0 {
 			fmt.Fprintln(a.stderr, "reading from the terminal; press Ctrl-D to finish")

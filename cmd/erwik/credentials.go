@@ -128,7 +128,7 @@ func (a *app) adviseRefused(p *api.Problem, sent credential.Credential) string {
 
 // calling completes a command whose work is a function of an [adminCall].
 func (a *app) calling(kind credential.Kind, c *cobra.Command, run func(adminCall) error) *cobra.Command {
-	c.RunE = func(c *cobra.Command, args []string) error { return run(adminCall{a, c.Context(), a.api(), args}) }
+	c.RunE = func(c *cobra.Command, args []string) error { return run(a.newCall(c, args)) }
 	return a.clientOf(kind, c)
 }
 

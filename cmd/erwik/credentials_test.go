@@ -186,7 +186,7 @@ func TestEachClientCommandIsPinned(t *testing.T) {
 	pinned := map[*cobra.Command]bool{}
 	for _, call := range slices.Concat(clientCalls...) {
 		pinned[calledBy(root, "erwik "+call)] = true
-		if first, _, _ := strings.Cut(call, " "); slices.Contains(shortNames, first) {
+		if first, _, _ := strings.Cut(call, " "); slices.Contains(shortNames(), first) {
 			pinned[calledBy(root, "erwik service "+call)] = true // the same function makes both
 		}
 	}

@@ -90,12 +90,12 @@ func (a *app) creditTransfer(verb, about, path string) *cobra.Command {
 		if negativeNumber.MatchString(err.Error()) {
 			err = errors.New("the amount must be above 0")
 		}
-		return usageError{err}
+		return wrongUsage(err)
 	})
 	return a.forAdmin(c, func(c adminCall) (err error) {
 		request.Account = c.args[0]
 		if request.Amount, err = strconv.ParseInt(c.args[1], 10, 64); err != nil {
-			return usageError{fmt.Errorf("amount %q: want a whole number from 1 to %d", c.args[1], int64(api.MaxCredits))}
+			return wrongUsage(fmt.Errorf("amount %q: want a whole number from 1 to %d", c.args[1], int64(api.MaxCredits)))
 		}
 		return printPosted(c, path, request, describeBalance)
 	})
@@ -112,7 +112,7 @@ func (a *app) creditStatement() *cobra.Command {
 			})
 		}
 		if c.json {
-			return usageError{errors.New("choose --csv or --json")}
+			return wrongUsage(errors.New("choose --csv or --json"))
 		}
 		response, err := c.client.Open(c.ctx, apiclient.Request{Path: apiclient.Prefix + "credit/statement.csv", Query: query})
 		if err != nil {

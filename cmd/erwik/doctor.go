@@ -37,7 +37,7 @@ the exit status is 1. A node on another machine needs an admin's token, or its e
 				err = printReport(a.stdout, &r)
 			}
 			if err == nil && !r.OK {
-				return silentError{errors.New("you must act")}
+				return silently(errors.New("you must act"))
 			}
 			return err
 		},

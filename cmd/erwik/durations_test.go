@@ -37,7 +37,7 @@ func TestEveryDurationTakesDays(t *testing.T) {
 			check(child)
 		}
 	}
-	check((&app{getenv: func(string) string { return "" }}).root())
+	check((&app{getenv: func(string) string { return "" }}).assemble())
 	if count < 20 {
 		t.Errorf("only %d flags take a duration", count)
 	}

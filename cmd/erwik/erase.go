@@ -57,7 +57,7 @@ back to the one before. For a file, PAGE is /-/files/PATH.`,
 		Long: `Take a password or personal data out of the history of all nodes. This cannot be undone.
 
 Without --yes, each command shows what would go, what it does to the git branch main, and what it cannot reach.`,
-	}, text, revision, page, file, list, a.eraseConfirm(), eraseCancel(a))
+	}, text, revision, page, file, list, a.eraseConfirm(), a.eraseCancel())
 }
 
 // noSecretArguments does not repeat them, as cobra would.
@@ -65,7 +65,7 @@ func noSecretArguments(_ *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	return usageError{errors.New("the text is read from the terminal or standard input; remove this command from your shell's history")}
+	return wrongUsage(errors.New("the text is read from the terminal or standard input; remove this command from your shell's history"))
 }
 
 func (a *app) eraser(kind string, command *cobra.Command) *cobra.Command {
@@ -80,7 +80,7 @@ func (a *app) eraser(kind string, command *cobra.Command) *cobra.Command {
 	return a.forAdmin(command, func(c adminCall) (err error) {
 		if kind != api.EraseText {
 			request.Path, request.Revisions = strings.TrimPrefix(c.args[0], "/"), c.args[1:]
-		} else if request.Text, err = readSecretText(a); err != nil {
+		} else if request.Text, err = a.readSecretText(); err != nil {
 			return err
 		}
 		if kind == api.EraseText && !request.Yes && !a.json && a.keyboard() != nil {
@@ -99,7 +99,7 @@ func (a *app) eraser(kind string, command *cobra.Command) *cobra.Command {
 }
 
 // readSecretText reads a terminal without echo. It reads all lines there, or those of a pasted key would go to the shell.
-func readSecretText(a *app) (string, error) {
+func (a *app) readSecretText() (string, error) {
 	keyboard := a.keyboard()
 	if keyboard == nil {
 		return decodeText("standard input", a.stdin)
@@ -160,7 +160,7 @@ The limit keeps a stolen node from destroying the wiki. So this needs the operat
 	return command
 }
 
-func eraseCancel(a *app) *cobra.Command {
+func (a *app) eraseCancel() *cobra.Command {
 	var request api.EraseCancellation
 	command := a.forAdmin(&cobra.Command{
 		Use: "cancel ID", Short: "Take back an erasure that is only hidden so far", Args: cobra.ExactArgs(1),

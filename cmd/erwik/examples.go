@@ -16,9 +16,9 @@ var exampleLines string
 const parentExamples = 3
 
 // addExamples gives each line to the command that it calls.
-func addExamples(root *cobra.Command) {
+func addExamples(root *cobra.Command, shortNames []string) {
 	own, inherited := map[*cobra.Command][]string{}, map[*cobra.Command][]string{}
-	for _, line := range allExamples() {
+	for _, line := range allExamples(shortNames) {
 		c := calledBy(root, line)
 		if len(own[c]) == 0 {
 			c.VisitParents(func(parent *cobra.Command) { inherited[parent] = append(inherited[parent], line) })
@@ -35,7 +35,7 @@ func addExamples(root *cobra.Command) {
 
 // allExamples returns the lines of examples.sh. Those of a short name, such as "erwik run", are there once more for
 // its long one.
-func allExamples() (lines []string) {
+func allExamples(shortNames []string) (lines []string) {
 	for line := range strings.Lines(exampleLines) {
 		line = strings.TrimSpace(line)
 		if line == "" || strings.HasPrefix(line, "#") {

@@ -26,7 +26,7 @@ import (
 
 const exampleScripts = "testdata/examples/*.txtar"
 
-func newRoot() *cobra.Command { return (&app{getenv: func(string) string { return "" }}).root() }
+func newRoot() *cobra.Command { return (&app{getenv: func(string) string { return "" }}).assemble() }
 
 // eachCommand visits a command and all below it.
 func eachCommand(c *cobra.Command, visit func(*cobra.Command)) {

@@ -31,7 +31,7 @@ A second export to the folder names the files whose pages were deleted or rename
 				a.printWarnings([]string{fmt.Sprintf("using %s, so the export may hold pages that visitors cannot read. "+
 					"To export as a visitor, first run: erwik logout %s", a.credential, a.credential.From)})
 			}
-			start, bar := time.Now(), &stageBar{app: a}
+			start, bar := time.Now(), a.newStageBar()
 			result, err := exporter.Run(c.Context(), *a.api(), args[0], exporter.Options{Prune: prune, Progress: bar.set})
 			bar.finish()
 			a.warn(result.Warnings)

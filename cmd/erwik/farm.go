@@ -25,7 +25,7 @@ func (a *app) onFarm(c *cobra.Command, run func(dir farm.Dir, host string) error
 		var host string
 		if len(args) > 0 {
 			if host, err = farm.ParseHost(args[0]); err != nil {
-				return usageError{err}
+				return wrongUsage(err)
 			}
 		}
 		return run(farm.Dir(cmp.Or(*dir, a.getenv("ERWIK_DATA"), defaultData(a.getenv)+"-farm")), host)
@@ -44,13 +44,13 @@ func (a *app) farmAdd() *cobra.Command {
 	f.StringVar(&s.Token, "token", "", "join token of that node")
 	return a.onFarm(c, func(dir farm.Dir, host string) error {
 		if s.Host, s.Quota = host, words.ParseSize(*quota); s.Quota == 0 {
-			return usageError{fmt.Errorf("--quota %q: want a size such as 500MiB", *quota)}
+			return wrongUsage(fmt.Errorf("--quota %q: want a size such as 500MiB", *quota))
 		}
 		if (s.Join == "") != (s.Token == "") {
-			return usageError{errors.New("--join and --token need each other")}
+			return wrongUsage(errors.New("--join and --token need each other"))
 		}
 		if err := wikiSettings(farm.Job{Settings: s}).Check(); err != nil {
-			return usageError{errors.New(strings.Replace(err.Error(), "--listen", "--mesh-listen", 1))}
+			return wrongUsage(errors.New(strings.Replace(err.Error(), "--listen", "--mesh-listen", 1)))
 		}
 		if err := dir.Add(s); err != nil {
 			return err

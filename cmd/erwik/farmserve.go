@@ -55,12 +55,12 @@ func (a *app) farmServe() *cobra.Command {
 
 func (s *farmSettings) complete(ctx context.Context, token string) (err error) {
 	if s.Idle <= 0 || s.Awake <= 0 || s.Billing.Every <= 0 {
-		return usageError{errors.New("--idle, --awake and --bill-every must be above 0")}
+		return wrongUsage(errors.New("--idle, --awake and --bill-every must be above 0"))
 	}
 	for _, text := range s.proxies {
 		proxy, err := netip.ParseAddr(text)
 		if err != nil {
-			return usageError{fmt.Errorf("--proxy %q: want an IP address", text)}
+			return wrongUsage(fmt.Errorf("--proxy %q: want an IP address", text))
 		}
 		s.Proxies = append(s.Proxies, proxy.Unmap())
 	}
@@ -117,7 +117,7 @@ func wikiSettings(job farm.Job) *settings {
 }
 
 // farmWiki is the main function of a farm's child process.
-func farmWiki() int {
+func farmWiki(version string) int {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // the shutdown must outlive the farm's pipes
 	var job farm.Job
 	err := json.NewDecoder(os.Stdin).Decode(&job)
@@ -127,7 +127,7 @@ func farmWiki() int {
 			io.Copy(io.Discard, os.Stdin)
 			stop()
 		}()
-		err = (&app{getenv: os.Getenv, stdout: os.Stdout, stderr: os.Stderr}).serve(ctx, wikiSettings(job))
+		err = (&app{version: version, getenv: os.Getenv, stdout: os.Stdout, stderr: os.Stderr}).serve(ctx, wikiSettings(job))
 	}
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "erwik: %s: %v\n", job.Host, err)

@@ -26,11 +26,7 @@ import (
 )
 
 func (a *app) fileCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use: "file", Short: "Upload and download attachments",
-		Args: onlyCommands,
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
+	c := parent(&cobra.Command{Use: "file", Short: "Upload and download attachments"})
 	c.AddCommand(a.filePut(), a.fileGet(), a.fileMove(), a.fileRemove(), a.fileList())
 	return c
 }
@@ -49,7 +45,7 @@ func (a *app) sendFile(ctx context.Context, method, name string, body io.Reader,
 func (a *app) filePut() *cobra.Command {
 	var e editFlags
 	var allowEmpty, removeGPS bool
-	c := e.add(a, a.client(&cobra.Command{
+	c := a.addEditFlags(&e, a.client(&cobra.Command{
 		Use: "put PATH [FILE]", Short: "Upload a file from disk or standard input", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
 			input := bufio.NewReader(a.stdin)
@@ -129,7 +125,7 @@ func isFileName(name string) bool {
 func (a *app) fileMove() *cobra.Command {
 	var e editFlags
 	var yes, closeOld bool
-	c := e.add(a, a.client(&cobra.Command{
+	c := a.addEditFlags(&e, a.client(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a file, and change the links to it", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			const folder = "-/files/"
@@ -219,7 +215,7 @@ func writeWhole(name string, mode os.FileMode, from io.Reader) (n int64, err err
 
 func (a *app) fileRemove() *cobra.Command {
 	var e editFlags
-	return e.add(a, a.client(&cobra.Command{
+	return a.addEditFlags(&e, a.client(&cobra.Command{
 		Use: "rm PATH", Short: "Delete a file; its history stays", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			s, raw, err := a.sendFile(c.Context(), http.MethodDelete, args[0], nil, 0, &e)

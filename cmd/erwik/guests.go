@@ -48,7 +48,7 @@ Guests get the current text, and those of its files that lie directly below the 
 renames, and is suspended while the page has fewer readers than now.`,
 	}, func(c adminCall) error {
 		if ttl <= 0 {
-			return usageError{errors.New("--ttl must be above 0: every guest link expires")}
+			return wrongUsage(errors.New("--ttl must be above 0: every guest link expires"))
 		}
 		request := api.GuestLinkRequest{Page: c.args[0], TTL: ttl.String()}
 		link, raw, err := apiclient.Send[api.GuestLink](c.ctx, c.client, http.MethodPost, "access/links", request)

@@ -24,13 +24,13 @@ func printGuide(w io.Writer, root *cobra.Command, name string) error {
 	file, anchor, _ := strings.Cut(name, "#")
 	text, found := manual.Read(docs.Files(), manual.Topic(file))
 	if !found {
-		return usageError{fmt.Errorf("help %q: unknown command; see erwik help, or erwik help manual for the guides", name)}
+		return wrongUsage(fmt.Errorf("help %q: unknown command; see erwik help, or erwik help manual for the guides", name))
 	}
 	if anchor != "" {
 		text = manual.Section(text, strings.ToLower(anchor))
 	}
 	if text == "" {
-		return usageError{fmt.Errorf("help %q: the guide has no such section; see %s", name, manual.Command(manual.Topic(file)))}
+		return wrongUsage(fmt.Errorf("help %q: the guide has no such section; see %s", name, manual.Command(manual.Topic(file))))
 	}
 	_, err := io.WriteString(w, text)
 	return err

@@ -37,7 +37,7 @@ func TestHelpPrintsGuides(t *testing.T) {
 	if got := help("MESH.md#containers", 0); !strings.HasPrefix(got, "## Containers\n") || strings.Contains(got, "\n## ") {
 		t.Errorf("the section is: %s", got)
 	}
-	for command := range guidesOfCommands {
+	for command := range strings.FieldsSeq("doctor repair restore folder mail webhook user group token network service") {
 		if !strings.Contains(help(command, 0), "Guide:") {
 			t.Errorf("the help of %s names no guide", command)
 		}

@@ -49,14 +49,14 @@ Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag,
 such as ERWIK_BACKUP_DIR for --backup-dir.`
 
 // addHelp completes the help of all commands. It comes after the last one has been added.
-func addHelp(root *cobra.Command) {
+func addHelp(root *cobra.Command, shortNames []string) {
 	root.AddCommand(
 		&cobra.Command{Use: "credentials", Long: credentialRule},
 		&cobra.Command{Use: "variables", Long: variablesHelp},
 	)
 	root.InitDefaultCompletionCmd()
 	addGuides(root)
-	addExamples(root)
+	addExamples(root, shortNames)
 	root.SetUsageFunc(func(c *cobra.Command) error {
 		_, err := io.WriteString(c.OutOrStderr(), usage(c))
 		return err

@@ -41,14 +41,14 @@ func TestOverview(t *testing.T) {
 // TestOverviewExampleIsRun: its command is one of those that TestExamples runs.
 func TestOverviewExampleIsRun(t *testing.T) {
 	for _, match := range regexp.MustCompile(`(?m)(?:To start one|Try): (.*)$`).FindAllStringSubmatch(overview, -1) {
-		if !slices.Contains(allExamples(), match[1]) {
+		if !slices.Contains(allExamples(shortNames()), match[1]) {
 			t.Errorf("examples.sh lacks: %s", match[1])
 		}
 	}
 }
 
 func TestFlagsOfServeHaveGroups(t *testing.T) {
-	subcommand(newRoot(), "serve").Flags().VisitAll(func(f *pflag.Flag) {
+	calledBy(newRoot(), "erwik serve").Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Annotations[groupAnnotation] == nil {
 			t.Errorf("--%s is in no group", f.Name)
 		}
@@ -60,7 +60,7 @@ func TestShortNames(t *testing.T) {
 	for _, c := range (&app{getenv: func(string) string { return "" }}).deploymentCommands() {
 		names = append(names, c.Name())
 	}
-	if !slices.Equal(names, shortNames) {
-		t.Errorf("the commands for deployments are %v, and their short names %v", names, shortNames)
+	if !slices.Equal(names, shortNames()) {
+		t.Errorf("the commands for deployments are %v, and their short names %v", names, shortNames())
 	}
 }

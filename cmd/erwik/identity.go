@@ -52,7 +52,7 @@ func (a *app) idToken() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("--key %s: %w", *file, err)
 		}
-		return printPosted(adminCall{a, c.Context(), a.api(), nil}, "identity/token",
+		return printPosted(a.newCall(c, nil), "identity/token",
 			identity.Prove(key, node.Host, time.Now(), *spend), func(t api.KeyToken) string { return t.Token + "\n" })
 	}
 	return c

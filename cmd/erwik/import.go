@@ -20,7 +20,8 @@ import (
 
 // importFlags are the flags of erwik import.
 type importFlags struct {
-	editFlags
+	summary, author              string
+	base                         []string
 	branch, into                 string
 	zipEncoding, files           string
 	dryRun, noHistory, overwrite bool
@@ -52,7 +53,7 @@ in the wiki, and deleted pages stay deleted. An unrelated page of the same name 
 a conflict that keeps both texts. --dry-run predicts all this.`,
 		RunE: func(c *cobra.Command, args []string) error { return a.runImport(c, args[0], &f) },
 	})
-	f.addAuthor(a, c)
+	a.addAuthorFlags(c, &f.author, &f.summary)
 	c.Flags().StringSliceVar(&f.base, "base", nil, `commits from which the files are derived; "current" is the same as --overwrite`)
 	c.Flags().StringVar(&f.branch, "branch", "", "branch of a git repository or bundle (default: HEAD, main or master)")
 	c.Flags().StringVar(&f.into, "into", "", "put all pages and files below this `PREFIX`")
@@ -71,7 +72,7 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	o.AuthorWins = c.Flags().Changed("author")
 	if f.into != "" {
 		if o.Into, err = page.ParseName(strings.Trim(f.into, "/")); err != nil {
-			return 0, o, usageError{fmt.Errorf("--into: %w", err)}
+			return 0, o, wrongUsage(fmt.Errorf("--into: %w", err))
 		}
 	}
 	if kind, err = importer.Detect(path); err != nil {
@@ -79,19 +80,19 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	}
 	if kind == importer.Git && f.noHistory {
 		if _, err := os.Lstat(filepath.Join(path, ".git")); err != nil {
-			return 0, o, usageError{fmt.Errorf("--no-history: %s has only a history, and no current files. Run git clone --branch BRANCH on it, and import the clone", path)}
+			return 0, o, wrongUsage(fmt.Errorf("--no-history: %s has only a history, and no current files. Run git clone --branch BRANCH on it, and import the clone", path))
 		}
 		kind = importer.Folder
 	}
 	if !kind.Format().TakesFiles && f.files != "" {
-		return 0, o, usageError{fmt.Errorf("--files: %s is no dump of MediaWiki", path)}
+		return 0, o, wrongUsage(fmt.Errorf("--files: %s is no dump of MediaWiki", path))
 	}
 	if !kind.Format().TakesBranch && f.branch != "" {
-		return 0, o, usageError{fmt.Errorf("--branch: %s has no git history", path)}
+		return 0, o, wrongUsage(fmt.Errorf("--branch: %s has no git history", path))
 	}
 	for _, flag := range []string{"author", "message", "base"} {
 		if kind == importer.Git && c.Flags().Changed(flag) {
-			return 0, o, usageError{fmt.Errorf("--%s: not possible with a git history; to import only the files, add --no-history", flag)}
+			return 0, o, wrongUsage(fmt.Errorf("--%s: not possible with a git history; to import only the files, add --no-history", flag))
 		}
 	}
 	return kind, o, nil
@@ -126,7 +127,7 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	if err != nil {
 		return err
 	}
-	start, node, bar := time.Now(), &importer.Remote{Operator: a.api(), Editor: a.apiWith(editor)}, &stageBar{app: a}
+	start, node, bar := time.Now(), &importer.Remote{Operator: a.api(), Editor: a.apiWith(editor)}, a.newStageBar()
 	defer bar.finish()
 	options.Progress = bar.set
 	if options.Secrets, err = node.Secrets(c.Context()); err != nil && !f.dryRun {
@@ -173,7 +174,7 @@ func (a *app) runImport(c *cobra.Command, path string, f *importFlags) error {
 		fmt.Fprintf(a.stderr, "erwik: %s\n", warning)
 	}
 	if err == nil && r.result.Failed > 0 && (!f.dryRun || !kind.Format().HasHistory) {
-		return silentError{fmt.Errorf("%d failed", r.result.Failed)}
+		return silently(fmt.Errorf("%d failed", r.result.Failed))
 	}
 	return err
 }

@@ -28,7 +28,7 @@ func (a *app) kvQuota() *cobra.Command {
 	return a.forAdmin(c, func(c adminCall) error {
 		size := words.ParseSize(c.args[1])
 		if size <= 0 {
-			return usageError{fmt.Errorf("%q: want a size such as 64MiB", c.args[1])}
+			return wrongUsage(fmt.Errorf("%q: want a size such as 64MiB", c.args[1]))
 		}
 		bucket, raw, err := apiclient.Do[api.Bucket](c.ctx, c.client, apiclient.Request{
 			Method: http.MethodPut, Path: apiclient.Prefix + "quotas/" + url.PathEscape(c.args[0]),
@@ -48,10 +48,10 @@ func keyFirst(count cobra.PositionalArgs) cobra.PositionalArgs {
 			return nil
 		}
 		if err := subject.CheckBucket(args[0]); err != nil {
-			return usageError{err}
+			return wrongUsage(err)
 		}
 		if args[1] == "" {
-			return usageError{errors.New("the key is empty")}
+			return wrongUsage(errors.New("the key is empty"))
 		}
 		return nil
 	})
@@ -143,7 +143,7 @@ func (a *app) kvList() *cobra.Command {
 			})
 		}
 		if err := subject.CheckBucket(c.args[0]); err != nil {
-			return usageError{err}
+			return wrongUsage(err)
 		}
 		return printList(c, "kv/"+c.args[0], "KEY\tKIND\tSIZE\tEXPIRES IN", func(k api.Key) []string {
 			if k.Expires.IsZero() {

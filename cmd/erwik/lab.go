@@ -38,10 +38,10 @@ erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 			}
 			ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
 			defer stop()
-			o.Out, o.Node = a.stdout, node.Config{Version: programVersion(), Logger: log, Fatal: exitOnDiskFailure(log)}
+			o.Out, o.Node = a.stdout, node.Config{Version: a.version, Logger: log, Fatal: exitOnDiskFailure(log)}
 			o.Node.Runtime, o.Node.Capacity = []string{"wasm", "js"}, runtime.DefaultCapacity
 			if err = lab.Run(ctx, &o); errors.As(err, new(lab.OptionError)) {
-				return usageError{err}
+				return wrongUsage(err)
 			}
 			return err
 		},

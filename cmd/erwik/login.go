@@ -33,7 +33,7 @@ and only to this scheme, host and port. They still need --node or ERWIK_NODE.`,
 func (a *app) login(ctx context.Context, node string) error {
 	origin, err := credential.ParseOrigin(node)
 	if err != nil {
-		return usageError{err}
+		return wrongUsage(err)
 	}
 	if strings.HasPrefix(string(origin), "http:") && !credential.IsHere(node) {
 		a.printWarnings([]string{"without https, others on the network can read your token"})
@@ -111,7 +111,7 @@ them. The token itself stays valid until you revoke it on your profile page.`,
 			}
 			origin, err := credential.ParseOrigin(args[0])
 			if err != nil {
-				return usageError{err}
+				return wrongUsage(err)
 			}
 			return a.logout(logins, origin)
 		},

@@ -61,7 +61,7 @@ With --yes alone, it changes none, and lets users set up a second factor.`,
 			GroupLifetime: ifGiven(f, "group-lifetime", groupLifetime),
 		}
 		if request == (api.LoginSettingsRequest{}) && !confirmed {
-			return usageError{errors.New("name what to change, such as --second-factor all")}
+			return wrongUsage(errors.New("name what to change, such as --second-factor all"))
 		}
 		return c.askingToConfirm(confirmed, func(confirmed bool) error {
 			request.Confirm = confirmed

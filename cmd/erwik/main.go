@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 
@@ -27,7 +28,7 @@ func main() {
 		os.Exit(guest.Main())
 	}
 	if len(os.Args) == 2 && os.Args[1] == farm.Argument {
-		os.Exit(farmWiki())
+		os.Exit(farmWiki(programVersion()))
 	}
 	if len(os.Args) == 2 && os.Args[1] == webimport.Argument {
 		os.Exit(webimport.Main(describeUpload))
@@ -48,8 +49,13 @@ type usageError struct{ error }
 // silentError ends the program with status 1 and no message.
 type silentError struct{ error }
 
+func wrongUsage(err error) error { return usageError{err} }
+
+func silently(err error) error { return silentError{err} }
+
 // app holds the environment and the common flags of all commands.
 type app struct {
+	version        string
 	getenv         func(string) string
 	stdin          io.Reader
 	stdout, stderr io.Writer
@@ -61,11 +67,31 @@ type app struct {
 
 // run executes one command line and returns the exit status.
 func run(ctx context.Context, args []string, getenv func(string) string, stdin io.Reader, stdout, stderr io.Writer) int {
-	stdout, stderr = filtered(stdout), filtered(stderr)
-	a := &app{getenv: getenv, stdin: stdin, stdout: stdout, stderr: stderr}
-	root := a.root()
+	a := &app{version: programVersion(), getenv: getenv, stdin: stdin, stdout: filtered(stdout), stderr: filtered(stderr)}
+	return a.execute(ctx, a.assemble(), args)
+}
+
+func (a *app) assemble() *cobra.Command {
+	root := a.root(slices.Concat(
+		a.pageCommands(),
+		a.importCommands(),
+		a.eraseCommands(),
+		a.settingsCommands(),
+		a.peopleCommands(),
+		a.operateCommands(),
+		a.meshCommands(),
+		a.serveCommands(),
+		a.serviceCommands(),
+		a.creditCommands(),
+	)...)
+	root.AddCommand(a.versionCommand())
+	addHelp(root, shortNames())
+	return root
+}
+
+func (a *app) execute(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetArgs(args)
-	root.SetIn(stdin)
+	root.SetIn(a.stdin)
 	command, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return exitOK
@@ -75,12 +101,12 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdin i
 		return exitFailed
 	}
 	if text := err.Error(); strings.HasPrefix(text, "accepts ") || strings.HasPrefix(text, "requires ") {
-		err = usageError{fmt.Errorf("wrong number of arguments; want: %s", command.UseLine())}
+		err = wrongUsage(fmt.Errorf("wrong number of arguments; want: %s", command.UseLine()))
 	}
-	fmt.Fprintf(stderr, "erwik: %v\n", err)
+	fmt.Fprintf(a.stderr, "erwik: %v\n", err)
 	var usage usageError
 	if errors.As(err, &usage) || errors.Is(err, apiclient.ErrURL) || isUsage(err) {
-		fmt.Fprintf(stderr, "  see: %s --help\n", command.CommandPath())
+		fmt.Fprintf(a.stderr, "  see: %s --help\n", command.CommandPath())
 		return exitUsage
 	}
 	return exitFailed
@@ -97,7 +123,7 @@ func isUsage(err error) bool {
 	return false
 }
 
-func (a *app) root() *cobra.Command {
+func (a *app) root(commands ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "erwik",
 		Short:         "A wiki that runs as a mesh: every node serves and accepts every page",
@@ -108,15 +134,8 @@ func (a *app) root() *cobra.Command {
 	}
 	root.SetOut(a.stdout)
 	root.SetErr(a.stderr)
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
-	root.AddCommand(a.serveCommand(), a.labCommand(), a.tokenCommand(), a.statusCommand(), a.doctorCommand(), a.pageCommand(), a.fileCommand(), a.conflictsCommand(), a.searchCommand(), a.taskCommand(),
-		a.importCommand(), a.exportCommand(), a.backupCommand(), a.restoreCommand(), a.folderCommand(), a.networkCommand(), a.serviceCommand(), a.robinCommand(), a.versionCommand())
-	root.AddCommand(a.carryCommand(), a.creditCommand(), a.idCommand(), a.trustCommand(), a.policyCommand(), a.farmCommand())
-	root.AddCommand(a.deploymentCommands()...)
-	root.AddCommand(a.userCommand(), a.groupCommand(), a.accessCommand(), a.loginsCommand(), a.loginCommand(), a.logoutCommand())
-	root.AddCommand(a.webhookCommand(), a.mailCommand(), a.settingsCommand(), a.togetherCommand(), a.mcpCommand())
-	root.AddCommand(a.topicCommand(), a.kvCommand(), a.eraseCommand(), repairCommand(a))
-	addHelp(root)
+	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return wrongUsage(err) })
+	root.AddCommand(commands...)
 	takeDaysEverywhere(root)
 	return root
 }
@@ -135,7 +154,47 @@ func onlyCommands(c *cobra.Command, args []string) error {
 	case len(args) == 0:
 		return nil
 	case c.HasParent():
-		return usageError{fmt.Errorf("unknown command %q of %s", args[0], c.Name())}
+		return wrongUsage(fmt.Errorf("unknown command %q of %s", args[0], c.Name()))
 	}
-	return usageError{fmt.Errorf("unknown command %q", args[0])}
+	return wrongUsage(fmt.Errorf("unknown command %q", args[0]))
+}
+
+func (a *app) pageCommands() []*cobra.Command {
+	return []*cobra.Command{a.pageCommand(), a.fileCommand(), a.searchCommand(), a.taskCommand(), a.conflictsCommand()}
+}
+
+func (a *app) eraseCommands() []*cobra.Command {
+	return []*cobra.Command{a.eraseCommand()}
+}
+
+func (a *app) settingsCommands() []*cobra.Command {
+	return []*cobra.Command{a.settingsCommand(), a.mailCommand(), a.webhookCommand(), a.togetherCommand(), a.mcpCommand()}
+}
+
+func (a *app) peopleCommands() []*cobra.Command {
+	return []*cobra.Command{a.userCommand(), a.groupCommand(), a.accessCommand(), a.loginsCommand(), a.loginCommand(), a.logoutCommand()}
+}
+
+func (a *app) operateCommands() []*cobra.Command {
+	return []*cobra.Command{a.statusCommand(), a.doctorCommand(), a.backupCommand(), a.restoreCommand(), a.repairCommand()}
+}
+
+func (a *app) meshCommands() []*cobra.Command {
+	return []*cobra.Command{a.tokenCommand(), a.networkCommand(), a.carryCommand()}
+}
+
+func (a *app) serveCommands() []*cobra.Command {
+	return []*cobra.Command{a.serveCommand(), a.labCommand(), a.farmCommand()}
+}
+
+func (a *app) serviceCommands() []*cobra.Command {
+	return append(a.deploymentCommands(), a.serviceCommand(), a.topicCommand(), a.kvCommand(), a.robinCommand())
+}
+
+func (a *app) creditCommands() []*cobra.Command {
+	return []*cobra.Command{a.creditCommand(), a.idCommand(), a.trustCommand(), a.policyCommand()}
+}
+
+func (a *app) importCommands() []*cobra.Command {
+	return []*cobra.Command{a.importCommand(), a.exportCommand(), a.folderCommand()}
 }

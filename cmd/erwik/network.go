@@ -21,11 +21,7 @@ import (
 )
 
 func (a *app) networkCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use: "network", Short: "Show nodes, links, routes and events of the mesh",
-		Args: onlyCommands,
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
+	c := parent(&cobra.Command{Use: "network", Short: "Show nodes, links, routes and events of the mesh"})
 	c.AddCommand(
 		networkList(a, "nodes", "List all nodes of the mesh", printNodes),
 		networkList(a, "links", "List all links and their costs", printLinks),
@@ -309,7 +305,7 @@ func (a *app) statusCommand() *cobra.Command {
 				err = w.Flush()
 			}
 			if err == nil && !s.Ready {
-				return silentError{errors.New("not ready")}
+				return silently(errors.New("not ready"))
 			}
 			return err
 		},

@@ -19,11 +19,7 @@ import (
 )
 
 func (a *app) pageCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use: "page", Short: "Read and edit pages",
-		Args: onlyCommands,
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
+	c := parent(&cobra.Command{Use: "page", Short: "Read and edit pages"})
 	c.AddCommand(a.pageGet(), a.pagePut(), a.pageRemove(), a.pageMove(), a.pageLog(), a.pageDiff(), a.pageBlame(), a.pageRevert(), a.pageRestore(), a.pageList(), a.pageUndo())
 	return c
 }
@@ -63,15 +59,15 @@ type editFlags struct {
 	base            []string
 }
 
-func (e *editFlags) add(a *app, c *cobra.Command) *cobra.Command {
-	e.addAuthor(a, c)
+func (a *app) addEditFlags(e *editFlags, c *cobra.Command) *cobra.Command {
+	a.addAuthorFlags(c, &e.author, &e.summary)
 	c.Flags().StringSliceVar(&e.base, "base", []string{"current"}, "commits that the edit is based on; for pages, the first digits are enough")
 	return c
 }
 
-func (e *editFlags) addAuthor(a *app, c *cobra.Command) {
-	c.Flags().StringVarP(&e.summary, "message", "m", "", "summary of the change")
-	c.Flags().StringVar(&e.author, "author", author(a.getenv), "your name in the history (ERWIK_AUTHOR)")
+func (a *app) addAuthorFlags(c *cobra.Command, name, summary *string) {
+	c.Flags().StringVarP(summary, "message", "m", "", "summary of the change")
+	c.Flags().StringVar(name, "author", author(a.getenv), "your name in the history (ERWIK_AUTHOR)")
 }
 
 // errNotUTF8 is returned before JSON would replace the invalid bytes.
@@ -107,10 +103,10 @@ func (a *app) warnOfMerge(name string, warnings []string) {
 func (a *app) pagePut() *cobra.Command {
 	var e editFlags
 	var allowEmpty, yes bool
-	c := e.add(a, a.client(&cobra.Command{
+	c := a.addEditFlags(&e, a.client(&cobra.Command{
 		Use: "put PATH [FILE]", Short: "Save a page from a file or standard input", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
-			text, err := readText(a, args[1:], allowEmpty)
+			text, err := a.readText(args[1:], allowEmpty)
 			if err != nil {
 				return err
 			}
@@ -135,7 +131,7 @@ func (a *app) pagePut() *cobra.Command {
 
 func (a *app) pageRemove() *cobra.Command {
 	var e editFlags
-	return e.add(a, a.client(&cobra.Command{
+	return a.addEditFlags(&e, a.client(&cobra.Command{
 		Use: "rm PATH", Short: "Delete a page; its history stays", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			base, err := a.fullHashes(c, args[0], e.base)
@@ -152,7 +148,7 @@ func (a *app) pageRemove() *cobra.Command {
 func (a *app) pageMove() *cobra.Command {
 	var e editFlags
 	var yes, attachments, closeOld, withFiles, withRule bool
-	c := e.add(a, a.client(&cobra.Command{
+	c := a.addEditFlags(&e, a.client(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: yes}
@@ -196,14 +192,14 @@ func (a *app) pageRevert() *cobra.Command {
 	var e editFlags
 	var rev string
 	var yes bool
-	c := e.add(a, a.client(&cobra.Command{
+	c := a.addEditFlags(&e, a.client(&cobra.Command{
 		Use: "revert PATH [COMMIT]", Short: "Restore an old revision of a page", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 2 {
 				rev = args[1]
 			}
 			if rev == "" {
-				return usageError{errors.New("name a revision; list them with: erwik page log PATH")}
+				return wrongUsage(errors.New("name a revision; list them with: erwik page log PATH"))
 			}
 			full, err := a.fullHash(c, args[0], rev)
 			if err != nil {
@@ -233,7 +229,7 @@ func (a *app) pageRestore() *cobra.Command {
 			return a.printSaved("restored", saved, raw, err)
 		},
 	})
-	e.addAuthor(a, c)
+	a.addAuthorFlags(c, &e.author, &e.summary)
 	return c
 }
 

@@ -23,6 +23,8 @@ type stageBar struct {
 	bar   *progressbar.ProgressBar
 }
 
+func (a *app) newStageBar() *stageBar { return &stageBar{app: a} }
+
 func (s *stageBar) set(stage string, done, total int) {
 	if s.bar == nil || stage != s.stage || s.bar.IsFinished() {
 		s.finish()

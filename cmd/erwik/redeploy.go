@@ -40,7 +40,7 @@ repeatable flags replace their list, and an empty value clears it.`,
 		current := list.Items[at]
 		spec, err := changeSettings(*current.Spec, c.Flags(), *unset)
 		if err != nil {
-			return usageError{err}
+			return wrongUsage(err)
 		}
 		body, err := json.Marshal(spec)
 		if err != nil {

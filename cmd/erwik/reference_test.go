@@ -28,7 +28,7 @@ func TestCLIReference(t *testing.T) {
 	t.Setenv("XDG_DATA_HOME", "")
 	a := &app{getenv: func(name string) string { return map[string]string{"HOME": "~", "USER": "$USER"}[name] }}
 	var r reference
-	commands := r.subcommands(a.root())
+	commands := r.subcommands(a.assemble())
 	want := referenceHead + r.sharedParts() + commands
 	if *updateReference {
 		if err := os.WriteFile(referenceFile, []byte(want), 0o644); err != nil {
@@ -102,7 +102,7 @@ func (r *reference) command(c *cobra.Command) string {
 	if c.Parent().HasParent() {
 		heading = "###"
 	}
-	if short := c.Root().Name() + " " + c.Name(); c.Parent().Name() == "service" && slices.Contains(shortNames, c.Name()) {
+	if short := c.Root().Name() + " " + c.Name(); c.Parent().Name() == "service" && slices.Contains(shortNames(), c.Name()) {
 		return fmt.Sprintf("\n%s %s\n\nThe same as [`%s`](#erwik-%s).\n", heading, c.CommandPath(), short, c.Name())
 	}
 	own, shared := r.split(c)

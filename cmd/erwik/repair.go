@@ -16,7 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-func repairCommand(a *app) *cobra.Command {
+func (a *app) repairCommand() *cobra.Command {
 	accept, force := false, false
 	c := a.calling(credential.Operator, &cobra.Command{
 		Use: "repair [BACKUP]", Short: "Take what a running node has lost from a backup", Args: cobra.MaximumNArgs(1),
@@ -33,9 +33,9 @@ a stick could bring saves back.`,
 	}, func(call adminCall) (err error) {
 		switch {
 		case accept == (len(call.args) == 1):
-			return usageError{errors.New("repair: name a backup, or give --accept-loss")}
+			return wrongUsage(errors.New("repair: name a backup, or give --accept-loss"))
 		case force && !accept:
-			return usageError{errors.New("repair: --force needs --accept-loss")}
+			return wrongUsage(errors.New("repair: --force needs --accept-loss"))
 		case accept:
 			err = acceptLoss(call, force)
 		default:

@@ -34,7 +34,7 @@ a TSIG key as NAME:SECRET or ALGORITHM:NAME:SECRET for rfc2136, else the token o
 provider. For rfc2136, name the server, as in --server ns1.example.org:53.
 Run this on one machine only.`,
 		RunE: func(c *cobra.Command, args []string) error {
-			z, err := o.open(a, args[0])
+			z, err := o.open(a.getenv, args[0])
 			if err != nil {
 				return err
 			}
@@ -57,11 +57,11 @@ Run this on one machine only.`,
 }
 
 // open returns the zone, or nil for a dry run.
-func (o *robinOptions) open(a *app, name string) (zone.Zone, error) {
+func (o *robinOptions) open(getenv func(string) string, name string) (zone.Zone, error) {
 	if o.Service == "" {
-		return nil, usageError{errors.New("--service is missing")}
+		return nil, wrongUsage(errors.New("--service is missing"))
 	}
-	key := a.getenv("ERWIK_ZONE_KEY")
+	key := getenv("ERWIK_ZONE_KEY")
 	if o.keyFile != "" {
 		text, err := readTextFile(o.keyFile)
 		if err != nil {
@@ -77,15 +77,15 @@ func (o *robinOptions) open(a *app, name string) (zone.Zone, error) {
 	case o.provider == "dynadot":
 		return &zone.Dynadot{Zone: name, Key: key, API: cmp.Or(o.server, "https://api.dynadot.com")}, nil
 	case o.provider != "rfc2136":
-		return nil, usageError{fmt.Errorf("--provider %q: want rfc2136, digitalocean or dynadot", o.provider)}
+		return nil, wrongUsage(fmt.Errorf("--provider %q: want rfc2136, digitalocean or dynadot", o.provider))
 	case o.server == "":
-		return nil, usageError{errors.New("--server is missing: HOST:PORT of the name server that accepts updates")}
+		return nil, wrongUsage(errors.New("--server is missing: HOST:PORT of the name server that accepts updates"))
 	}
 	u := &zone.Update{Zone: name, Server: o.server, Algorithm: "hmac-sha256"}
 	switch parts := strings.Split(key, ":"); len(parts) {
 	case 1:
 		if key != "" {
-			return nil, usageError{errors.New("the key has no name: want NAME:SECRET")}
+			return nil, wrongUsage(errors.New("the key has no name: want NAME:SECRET"))
 		}
 	case 2:
 		u.Key, u.Secret = parts[0], parts[1]

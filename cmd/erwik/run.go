@@ -25,7 +25,9 @@ import (
 )
 
 // shortNames are those of deploymentCommands, which stand both below erwik service and below erwik.
-var shortNames = []string{"run", "redeploy", "ps", "logs", "stop", "rollback", "volume"}
+func shortNames() []string {
+	return []string{"run", "redeploy", "ps", "logs", "stop", "rollback", "volume"}
+}
 
 // deploymentCommands returns the commands about services that the mesh runs itself.
 func (a *app) deploymentCommands() []*cobra.Command {
@@ -52,7 +54,7 @@ erwik redeploy keeps the others. If it fails to build or start, the old version 
 	return a.forAdmin(c, func(call adminCall) error {
 		spec, err := options.resolve(c.Flags(), call.args[0])
 		if err != nil {
-			return usageError{err}
+			return wrongUsage(err)
 		}
 		query := url.Values{}
 		if options.derivedName {
@@ -79,7 +81,7 @@ func (c adminCall) deploy(path string, query url.Values, body []byte, confirmed 
 		if confirmed {
 			query.Set("confirm", "true")
 		}
-		return c.followDeployment(c.ctx, c.client, path, query, body)
+		return c.followDeployment(path, query, body)
 	})
 }
 
@@ -119,8 +121,8 @@ func (w withoutNodeData) ReadDir(name string) ([]fs.DirEntry, error) {
 }
 
 // followDeployment posts a change, and prints its progress.
-func (a *app) followDeployment(ctx context.Context, client *apiclient.Client, path string, query url.Values, body []byte) error {
-	response, err := client.Open(ctx, apiclient.Request{
+func (c adminCall) followDeployment(path string, query url.Values, body []byte) error {
+	response, err := c.client.Open(c.ctx, apiclient.Request{
 		Method: http.MethodPost, Path: apiclient.Prefix + path, Query: query, Body: bytes.NewReader(body), ContentType: "application/json",
 	})
 	if err != nil {
@@ -135,16 +137,16 @@ func (a *app) followDeployment(ctx context.Context, client *apiclient.Client, pa
 		case e.Error != "":
 			return &api.Problem{Detail: e.Error, Code: e.Code, Next: e.Next}
 		case e.Version == "" && e.Node == "":
-			fmt.Fprintln(a.stderr, e.Progress)
-		case a.json:
-			return a.printJSON(e)
+			fmt.Fprintln(c.stderr, e.Progress)
+		case c.json:
+			return c.printJSON(e)
 		case e.Node != "":
-			_, err := fmt.Fprintf(a.stdout, "%s now has its volume on %s\n", e.Service, e.Node)
+			_, err := fmt.Fprintf(c.stdout, "%s now has its volume on %s\n", e.Service, e.Node)
 			return err
 		default:
-			_, err := fmt.Fprintf(a.stdout, "%s %s is ready at %s/-/call/%[1]s/\n", e.Service, e.Version, strings.TrimSuffix(a.node, "/"))
+			_, err := fmt.Fprintf(c.stdout, "%s %s is ready at %s/-/call/%[1]s/\n", e.Service, e.Version, strings.TrimSuffix(c.node, "/"))
 			if len(e.Hosts) > 0 {
-				fmt.Fprintf(a.stderr, "every node also serves it as %s\n", strings.Join(e.Hosts, ", "))
+				fmt.Fprintf(c.stderr, "every node also serves it as %s\n", strings.Join(e.Hosts, ", "))
 			}
 			return err
 		}
@@ -156,7 +158,7 @@ func deploymentPath(service string) string { return "deployments/" + url.PathEsc
 func (a *app) rollbackCommand() *cobra.Command {
 	c := &cobra.Command{Use: "rollback NAME", Short: "Go back to the previous version of a service", Args: cobra.ExactArgs(1)}
 	return a.forAdmin(c, func(call adminCall) error {
-		return a.followDeployment(call.ctx, call.client, deploymentPath(call.args[0])+"/rollback", nil, nil)
+		return call.followDeployment(deploymentPath(call.args[0])+"/rollback", nil, nil)
 	})
 }
 

@@ -29,7 +29,7 @@ func TestPasswordFileIsTrimmed(t *testing.T) {
 func TestZoneKeyInUTF16(t *testing.T) {
 	o := robinOptions{provider: "dynadot", keyFile: writeSecret(t, "\xff\xfek\x001\x00\r\x00\n\x00")}
 	o.Service = "web"
-	z, err := o.open(&app{getenv: func(string) string { return "" }}, "example.org")
+	z, err := o.open(func(string) string { return "" }, "example.org")
 	if err != nil || z.(*zone.Dynadot).Key != "k1" {
 		t.Errorf("%+v, %v", z, err)
 	}

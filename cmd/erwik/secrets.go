@@ -21,7 +21,7 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 	if s.Secret = getenv("ERWIK_SECRET"); s.Secret == "" {
 		v, isText := file["secret"].(string)
 		if _, found := file["secret"]; found && !isText {
-			return usageError{errors.New("secret: put it in quotes")}
+			return wrongUsage(errors.New("secret: put it in quotes"))
 		}
 		s.Secret = v
 	}
@@ -31,19 +31,19 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 			return err
 		}
 		if s.Secret = text; strings.TrimSpace(s.Secret) == "" {
-			return usageError{fmt.Errorf("secret file %s is empty", s.secretFile)}
+			return wrongUsage(fmt.Errorf("secret file %s is empty", s.secretFile))
 		}
 	}
 	if s.Secret = strings.TrimSpace(s.Secret); s.Secret != "" {
 		token, err := cluster.ParseToken(s.Secret)
 		if err != nil {
-			return usageError{err}
+			return wrongUsage(err)
 		}
 		s.Secret, s.weakSecret = token.Secret, len(s.Secret) < advisedSecret
 	}
 	if s.tokenFile != "" && s.JoinCarried == "" {
 		if s.Token != "" {
-			return usageError{errors.New("--token-file and --token: use only one of them")}
+			return wrongUsage(errors.New("--token-file and --token: use only one of them"))
 		}
 		text, err := readTextFile(s.tokenFile)
 		if err != nil {
@@ -51,7 +51,7 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 		}
 		s.Token = strings.TrimSpace(text)
 		if err := s.CheckToken(); err != nil {
-			return usageError{err}
+			return wrongUsage(err)
 		}
 	}
 	for secret, file := range map[*string]string{&s.Accounts.OIDC.ClientSecret: s.oidcSecretFile, &s.Mail.Password: s.smtpPasswordFile} {
@@ -69,7 +69,7 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 			return err
 		}
 		if s.EditToken = strings.TrimSpace(text); len(s.EditToken) < minEditToken {
-			return usageError{fmt.Errorf("edit token in %s: %d bytes, want at least %d. Create one: %s", s.editTokenFile, len(s.EditToken), minEditToken, newEditToken)}
+			return wrongUsage(fmt.Errorf("edit token in %s: %d bytes, want at least %d. Create one: %s", s.editTokenFile, len(s.EditToken), minEditToken, newEditToken))
 		}
 	}
 	return nil

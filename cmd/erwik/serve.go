@@ -69,7 +69,7 @@ func (a *app) serve(ctx context.Context, s *settings) error {
 	logLacks(ctx, log)
 	defer a.preserveOwner(s.Data, existingNode)()
 	if s.JoinCarried != "" {
-		if err := a.joinCarried(ctx, s); err != nil {
+		if err := a.joinCarried(ctx, s.Config, s.tokenFile); err != nil {
 			return fmt.Errorf("--join-carried: %w", err)
 		}
 	}
@@ -123,11 +123,11 @@ const spaceEvery = time.Second
 func (a *app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, signals chan os.Signal, starts int, readyOnce *sync.Once) (again bool, err error) {
 	damaged := make(chan string, 1)
 	begun := time.Now()
-	s.Version, s.Logger, s.Fatal = programVersion(), log, exitOnDiskFailure(log)
+	s.Version, s.Logger, s.Fatal = a.version, log, exitOnDiskFailure(log)
 	s.Damaged = func(what string) { damaged <- what }
 	n, err := node.Start(s.Config)
 	if errors.Is(err, node.ErrJoinNeedsToken) {
-		return false, usageError{err}
+		return false, wrongUsage(err)
 	}
 	if err != nil {
 		return false, err
@@ -270,7 +270,7 @@ func (a *app) announce(n *node.Node, stop <-chan struct{}, once *sync.Once) {
 func (a *app) logger(s *settings) (*slog.Logger, error) {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(s.logLevel)); err != nil {
-		return nil, usageError{fmt.Errorf("--log-level %q: use debug, info, warn or error", s.logLevel)}
+		return nil, wrongUsage(fmt.Errorf("--log-level %q: use debug, info, warn or error", s.logLevel))
 	}
 	opts := &slog.HandlerOptions{Level: level}
 	switch s.logFormat {
@@ -279,7 +279,7 @@ func (a *app) logger(s *settings) (*slog.Logger, error) {
 	case "json":
 		return slog.New(tuning.LimitLog(slog.NewJSONHandler(a.stderr, opts))), nil
 	}
-	return nil, usageError{fmt.Errorf("--log-format %q: use text or json", s.logFormat)}
+	return nil, wrongUsage(fmt.Errorf("--log-format %q: use text or json", s.logFormat))
 }
 
 func exitOnDiskFailure(log *slog.Logger) func(error) {

@@ -27,10 +27,7 @@ import (
 )
 
 func (a *app) serviceCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use: "service", Short: "Deploy or register programs, and see where they run", Args: onlyCommands,
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
+	c := parent(&cobra.Command{Use: "service", Short: "Deploy or register programs, and see where they run"})
 	addCommandGroup(c, "Commands for services that the mesh runs", append(a.deploymentCommands(), a.serviceExport())...)
 	addCommandGroup(c, "Commands for programs that you run yourself", a.serviceRegister(), a.serviceRemove())
 	addCommandGroup(c, "Commands for both", a.serviceList(), a.serviceDescribe(), a.serviceWatch())
@@ -73,13 +70,13 @@ The node checks the instance, and remembers it over a restart.`,
 			case strings.HasPrefix(check, "http:"):
 				i.Check.HTTP = strings.TrimPrefix(check, "http:")
 			case check != "":
-				return usageError{fmt.Errorf("--check %q: want http:/PATH or tcp", check)}
+				return wrongUsage(fmt.Errorf("--check %q: want http:/PATH or tcp", check))
 			}
 			if _, _, err := net.SplitHostPort(i.Address); err != nil {
-				return usageError{fmt.Errorf("--address %q: want HOST:PORT, or only :PORT", i.Address)}
+				return wrongUsage(fmt.Errorf("--address %q: want HOST:PORT, or only :PORT", i.Address))
 			}
 			if !api.ValidProtocol(i.Protocol) {
-				return usageError{fmt.Errorf("--protocol %q: want http or h2c", i.Protocol)}
+				return wrongUsage(fmt.Errorf("--protocol %q: want http or h2c", i.Protocol))
 			}
 			var before []string
 			if i.ID == "" {

@@ -20,7 +20,7 @@ func (a *app) serviceExport() *cobra.Command {
 	image := c.Flags().String("image", "", "image that the cluster pulls (default: that of an image: source)")
 	return a.forAdmin(c, func(call adminCall) error {
 		if !*chosen || a.json {
-			return usageError{errors.New("export: the only format is --kubernetes")}
+			return wrongUsage(errors.New("export: the only format is --kubernetes"))
 		}
 		list, _, err := apiclient.Get[api.List[api.Deployment]](call.ctx, call.client, "deployments", nil)
 		if err != nil {

@@ -43,7 +43,7 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 		}
 		for key := range file {
 			if f := c.Flags().Lookup(key); (f == nil || key == "config") && key != "secret" {
-				return usageError{fmt.Errorf("%s: unknown key %q; use the names of the flags", s.config, key)}
+				return wrongUsage(fmt.Errorf("%s: unknown key %q; use the names of the flags", s.config, key))
 			}
 		}
 	}
@@ -77,11 +77,11 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 	}
 	for _, name := range []string{"backup-every", "backup-keep", "backup-messages", "backup-volumes"} {
 		if f := c.Flags().Lookup(name); s.Backups.Dir == "" && (f.Changed || f.Value.String() != f.DefValue) {
-			return usageError{fmt.Errorf("--%s needs --backup-dir", name)}
+			return wrongUsage(fmt.Errorf("--%s needs --backup-dir", name))
 		}
 	}
 	if err := s.Check(); err != nil {
-		return usageError{err}
+		return wrongUsage(err)
 	}
 	s.SecretFiles = s.secretFiles()
 	return s.secrets(getenv, file)
@@ -97,7 +97,7 @@ func repeatable(f *pflag.Flag) bool {
 func setFromFile(f *pflag.Flag, origin string, v any) error {
 	list, isList := v.([]any)
 	if isList && !repeatable(f) {
-		return usageError{fmt.Errorf("%s: want one value, not a list", origin)}
+		return wrongUsage(fmt.Errorf("%s: want one value, not a list", origin))
 	}
 	if !isList {
 		list = []any{v}
@@ -108,7 +108,7 @@ func setFromFile(f *pflag.Flag, origin string, v any) error {
 		case string, bool, int64, float64:
 			texts[i] = fmt.Sprint(item)
 		default:
-			return usageError{fmt.Errorf("%s: want text or a number", origin)}
+			return wrongUsage(fmt.Errorf("%s: want text or a number", origin))
 		}
 	}
 	return setFlag(f, origin, texts)
@@ -117,7 +117,7 @@ func setFromFile(f *pflag.Flag, origin string, v any) error {
 func setFlag(f *pflag.Flag, origin string, values []string) error {
 	for _, v := range values {
 		if err := f.Value.Set(v); err != nil {
-			return usageError{fmt.Errorf("%s: %w", origin, err)}
+			return wrongUsage(fmt.Errorf("%s: %w", origin, err))
 		}
 	}
 	return nil

@@ -12,10 +12,7 @@ import (
 )
 
 func (a *app) taskCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use: "task", Short: "List the open tasks in pages", Args: onlyCommands,
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
+	c := parent(&cobra.Command{Use: "task", Short: "List the open tasks in pages"})
 	c.AddCommand(a.taskList())
 	return c
 }

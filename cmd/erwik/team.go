@@ -23,7 +23,7 @@ func (a *app) mcpCommand() *cobra.Command {
 		Use: "mcp", Short: "Offer the wiki to an AI agent, by the Model Context Protocol on standard input", Args: cobra.NoArgs,
 		Long: "Offer the wiki to an AI agent, by the Model Context Protocol on standard input.\n\nIt acts with the name and rights of the credential that it sends.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			return agent.ServeStream(c.Context(), a.api(), programVersion(), a.stdin, a.stdout)
+			return agent.ServeStream(c.Context(), a.api(), a.version, a.stdin, a.stdout)
 		},
 	})
 }
@@ -35,7 +35,7 @@ func (a *app) pageUndo() *cobra.Command {
 		Use: "undo --by NAME --since TIME", Short: "Take back one author's edits, and keep everybody else's", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {
 			if request.Since, err = parseSince(since); request.By == "" || err != nil {
-				return usageError{cmp.Or(err, errors.New("--by is missing"))}
+				return wrongUsage(cmp.Or(err, errors.New("--by is missing")))
 			}
 			list, raw, err := apiclient.Send[api.List[api.Undone]](c.Context(), a.api(), http.MethodPost, "undo", request)
 			if err != nil {

@@ -25,10 +25,10 @@ The token is written into the data directory of the node, so run this on its mac
 the node by --data or --node.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if ttl <= 0 {
-				return usageError{fmt.Errorf("--ttl %s: want more than 0", ttl)}
+				return wrongUsage(fmt.Errorf("--ttl %s: want more than 0", ttl))
 			}
 			if uses < 1 {
-				return usageError{fmt.Errorf("--uses %d: want 1 or more", uses)}
+				return wrongUsage(fmt.Errorf("--uses %d: want 1 or more", uses))
 			}
 			data, id, err := a.ownerOfToken(c, dataOf(c))
 			if err != nil {

@@ -32,7 +32,7 @@ func (a *app) payload(argument string) io.Reader {
 func subjectFirst(count int) cobra.PositionalArgs {
 	return cobra.MatchAll(cobra.ExactArgs(count), func(_ *cobra.Command, args []string) error {
 		if err := subject.CheckPattern(args[0]); err != nil {
-			return usageError{fmt.Errorf("subject: %w", err)}
+			return wrongUsage(fmt.Errorf("subject: %w", err))
 		}
 		return nil
 	})
@@ -143,7 +143,7 @@ func (a *app) topicKeep() *cobra.Command {
 			return c.change(apiclient.Request{Method: http.MethodDelete, Path: path}, c.args[0]+" is no longer kept")
 		}
 		if retention.MaxBytes == 0 {
-			return usageError{errors.New("--max-bytes: want a size such as 64MiB")}
+			return wrongUsage(errors.New("--max-bytes: want a size such as 64MiB"))
 		}
 		t, raw, err := apiclient.Send[api.Topic](c.ctx, c.client, http.MethodPut, path, retention)
 		if err != nil {

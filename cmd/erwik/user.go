@@ -53,7 +53,7 @@ func (a *app) userAdd() *cobra.Command {
 		Use: "add NAME --role ROLE", Short: "Add a user", Args: cobra.ExactArgs(1),
 	}, func(c adminCall) (err error) {
 		if request.Name = c.args[0]; request.Role == "" {
-			return usageError{errors.New("--role is missing: reader, editor or admin")}
+			return wrongUsage(errors.New("--role is missing: reader, editor or admin"))
 		}
 		if file != "" {
 			if request.Password, err = a.readPassword(file); err != nil {
@@ -64,7 +64,7 @@ func (a *app) userAdd() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		a.warnOfPassword(user)
+		c.warnOfPassword(user)
 		if user.Login == "none" {
 			defer fmt.Fprintf(a.stderr, "For a link to choose a password: erwik user invite %s\n", user.Name)
 		}
@@ -118,7 +118,7 @@ func (a *app) userSet() *cobra.Command {
 	var request api.UserRequest
 	c := a.forAdmin(&cobra.Command{Use: "set NAME", Short: "Change the role, names, language, address or identity of a user", Args: cobra.ExactArgs(1)}, func(c adminCall) error {
 		if request == (api.UserRequest{}) {
-			return usageError{errors.New("name what to change, such as --role editor")}
+			return wrongUsage(errors.New("name what to change, such as --role editor"))
 		}
 		return c.patchUser(request, "changed")
 	})
@@ -136,9 +136,9 @@ func (c adminCall) patchUser(request api.UserRequest, done string) error {
 	return c.print(raw, "%s %s\n", done, user.Name)
 }
 
-func (a *app) warnOfPassword(user api.User) {
+func (c adminCall) warnOfPassword(user api.User) {
 	if user.Warning != "" {
-		fmt.Fprintln(a.stderr, "warning:", user.Warning)
+		fmt.Fprintln(c.stderr, "warning:", user.Warning)
 	}
 }
 

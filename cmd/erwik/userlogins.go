@@ -65,7 +65,7 @@ func (a *app) userLogins() *cobra.Command {
 		path := userPath(c.args[0]) + "/logins"
 		switch {
 		case f.Changed("end") && (*endAll || *end == ""):
-			return usageError{errors.New("give either --end with an ID, or --end-all")}
+			return wrongUsage(errors.New("give either --end with an ID, or --end-all"))
 		case *endAll:
 			return c.restrict(http.MethodDelete, path, confirmed, "ended all logins of "+c.args[0])
 		case *end != "":
@@ -83,9 +83,9 @@ func (a *app) userLogins() *cobra.Command {
 	})
 }
 
-func (a *app) warnOfUnreached(nodes []string) {
+func (c adminCall) warnOfUnreached(nodes []string) {
 	if len(nodes) > 0 {
-		fmt.Fprintf(a.stderr, "warning: no response from %s; logins made there are missing\n", strings.Join(nodes, ", "))
+		fmt.Fprintf(c.stderr, "warning: no response from %s; logins made there are missing\n", strings.Join(nodes, ", "))
 	}
 }
 
@@ -100,7 +100,7 @@ func (a *app) userInvitations() *cobra.Command {
 		case *revoke != "":
 			return c.restrict(http.MethodDelete, userPath(*revoke)+"/invitation", confirmed, "revoked the link for "+*revoke)
 		case f.Changed("revoke"):
-			return usageError{errors.New("--revoke needs the name of a user")}
+			return wrongUsage(errors.New("--revoke needs the name of a user"))
 		}
 		return printList(c, "invitations", "NAME\tROLE\tBY\tEXPIRES", func(i api.OpenInvitation) []string {
 			return []string{i.Name, string(i.Role), i.By, localTime(i.Expires)}

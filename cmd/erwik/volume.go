@@ -29,7 +29,7 @@ another host, and rebind the service.`,
 		a.forAdmin(&cobra.Command{
 			Use: "rebind NAME HOST", Short: "Run a service with the copy of its volume that another host has", Args: cobra.ExactArgs(2),
 		}, adminCall.rebindVolume),
-		moveVolumeCommand(a),
+		a.moveVolumeCommand(),
 		a.removeVolumeCommand(),
 	)
 	return c
@@ -67,7 +67,7 @@ func (c adminCall) rebindVolume() error {
 	return c.print(raw, "%s now has its volume on %s\n", v.Service, v.Node)
 }
 
-func moveVolumeCommand(a *app) *cobra.Command {
+func (a *app) moveVolumeCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "move NAME HOST", Short: "Move a service with its volume to another host", Args: cobra.ExactArgs(2),
 		Long: `Stop the program, copy its volume to HOST, check the copy, and start the program there with
