@@ -7,20 +7,20 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/cmd/erwik/internal/addressfile"
 )
 
 // joinAddress returns the --join address of the node with the data directory dir, or a
 // placeholder, and a warning if other machines cannot use it.
 func joinAddress(dir string) (address, warning string) {
-	host, port, ok := node.NotedAddress(dir)
+	host, port, ok := addressfile.Advertised(dir)
 	switch {
 	case !ok:
 		return "HOST:PORT", ""
 	case host == "":
 		host = localAddress()
 	case isLocal(host):
-		ownHost, ownPort, _ := node.NearestAddress(dir)
+		ownHost, ownPort, _ := addressfile.Nearest(dir)
 		flags := "--listen :" + ownPort
 		if ownHost != host || ownPort != port {
 			flags += " and an --advertise address that they can reach"
@@ -60,7 +60,7 @@ func (a *app) findNode(c *cobra.Command) {
 
 // useNodeOf makes the command ask the node of a data directory, if that has noted its address.
 func (a *app) useNodeOf(data string) {
-	if host, port, ok := node.NearestAddress(data); ok {
+	if host, port, ok := addressfile.Nearest(data); ok {
 		a.node = "http://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/addressfile"
 )
 
 func TestCommandsAvoidTheAdvertisedAddress(t *testing.T) {
@@ -17,20 +19,20 @@ func TestCommandsAvoidTheAdvertisedAddress(t *testing.T) {
 			t.Errorf("%s gets %s and %t, want %s", who, got, ok, address)
 		}
 	}
-	want("a new node", NotedAddress, advertised)
-	want("a command", NearestAddress, n.Addr().String())
+	want("a new node", addressfile.Advertised, advertised)
+	want("a command", addressfile.Nearest, n.Addr().String())
 
-	file := filepath.Join(n.cfg.Data, listenName)
+	file := filepath.Join(n.cfg.Data, addressfile.ListenName)
 	if err := os.WriteFile(file, []byte("[::]:8000\ncontainer net:[1]\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	want("a command outside the node's container", NearestAddress, advertised)
+	want("a command outside the node's container", addressfile.Nearest, advertised)
 
-	if err := noteListener(Config{Data: n.cfg.Data}, n.Addr()); err != nil {
+	if err := addressfile.Write(n.cfg.Data, "", n.Addr()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(file); err == nil {
 		t.Error("the file outlives --advertise")
 	}
-	want("a command without the file", NearestAddress, advertised)
+	want("a command without the file", addressfile.Nearest, advertised)
 }

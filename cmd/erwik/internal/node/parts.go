@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/addressfile"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/commons/credit"
@@ -64,7 +65,7 @@ func (n *Node) parts() []part {
 			entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "pebble.sort", "incoming", "chunks", "mark", "vector", "pool", "repair", "damaged"},
 			forget:  n.store.Purge,
 		},
-		{name: "mesh", entries: []string{addressName, listenName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens"},
+		{name: "mesh", entries: []string{addressfile.AddressName, addressfile.ListenName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens"},
 		{name: "vouchers", findings: n.voucherFindings},
 		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
 		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget},
