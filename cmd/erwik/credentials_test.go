@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/cli/helpcmd"
+	"github.com/erwik/erwik/cmd/erwik/internal/cli/servicecmd"
 	"github.com/erwik/erwik/cmd/erwik/internal/credential"
 )
 
@@ -185,13 +187,13 @@ func TestEachClientCommandIsPinned(t *testing.T) {
 	root := newRoot()
 	pinned := map[*cobra.Command]bool{}
 	for _, call := range slices.Concat(clientCalls...) {
-		pinned[calledBy(root, "erwik "+call)] = true
-		if first, _, _ := strings.Cut(call, " "); slices.Contains(shortNames(), first) {
-			pinned[calledBy(root, "erwik service "+call)] = true // the same function makes both
+		pinned[helpcmd.CalledBy(root, "erwik "+call)] = true
+		if first, _, _ := strings.Cut(call, " "); slices.Contains(servicecmd.ShortNames(), first) {
+			pinned[helpcmd.CalledBy(root, "erwik service "+call)] = true // the same function makes both
 		}
 	}
 	for _, call := range localCalls {
-		pinned[calledBy(root, "erwik "+call.text)] = true
+		pinned[helpcmd.CalledBy(root, "erwik "+call.text)] = true
 	}
 	eachCommand(root, func(c *cobra.Command) {
 		if c.Flags().Lookup("node") != nil && (!pinned[c] || c.Flags().Lookup("data") == nil) {

@@ -8,15 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-)
 
-func TestWithHours(t *testing.T) {
-	for text, want := range map[string]string{"30d": "720h", "1.5d": "36h", "1d12h": "24h12h", "90m": "90m", "d": "d", "today": "today"} {
-		if got := withHours(text); got != want {
-			t.Errorf("%s is %s, want %s", text, got, want)
-		}
-	}
-}
+	"github.com/erwik/erwik/cmd/erwik/internal/cli"
+)
 
 func TestEveryDurationTakesDays(t *testing.T) {
 	aboutDuration := regexp.MustCompile("^(`duration`|validity|time |how long)|for a time|a duration")
@@ -37,7 +31,7 @@ func TestEveryDurationTakesDays(t *testing.T) {
 			check(child)
 		}
 	}
-	check((&app{getenv: func(string) string { return "" }}).assemble())
+	check(assemble(&cli.Env{Getenv: func(string) string { return "" }}))
 	if count < 20 {
 		t.Errorf("only %d flags take a duration", count)
 	}

@@ -21,12 +21,13 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 const exampleScripts = "testdata/examples/*.txtar"
 
-func newRoot() *cobra.Command { return (&app{getenv: func(string) string { return "" }}).assemble() }
+func newRoot() *cobra.Command { return assemble(&cli.Env{Getenv: func(string) string { return "" }}) }
 
 // eachCommand visits a command and all below it.
 func eachCommand(c *cobra.Command, visit func(*cobra.Command)) {
@@ -220,17 +221,21 @@ func startWebServer(ts *testscript.TestScript, neg bool, args []string) {
 func serveAsGuest() {
 	hello := func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "hello\n") }
 	fmt.Fprintln(os.Stderr, http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), http.HandlerFunc(hello)))
-	os.Exit(exitFailed)
+	os.Exit(cli.ExitFailed)
 }
 
 // mailSink is an SMTP session that accepts and drops all mail.
 type mailSink struct{}
 
 func (mailSink) Mail(string, *smtp.MailOptions) error { return nil }
+
 func (mailSink) Rcpt(string, *smtp.RcptOptions) error { return nil }
-func (mailSink) Data(io.Reader) error                 { return nil }
-func (mailSink) Reset()                               {}
-func (mailSink) Logout() error                        { return nil }
+
+func (mailSink) Data(io.Reader) error { return nil }
+
+func (mailSink) Reset() {}
+
+func (mailSink) Logout() error { return nil }
 
 func startMailServer(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {

@@ -8,6 +8,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/spf13/pflag"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/cli/helpcmd"
+	"github.com/erwik/erwik/cmd/erwik/internal/cli/servicecmd"
 )
 
 // TestOverview: the help of erwik fits a terminal of 80 by 24, and lists exactly the commands that there are.
@@ -40,27 +43,17 @@ func TestOverview(t *testing.T) {
 
 // TestOverviewExampleIsRun: its command is one of those that TestExamples runs.
 func TestOverviewExampleIsRun(t *testing.T) {
-	for _, match := range regexp.MustCompile(`(?m)(?:To start one|Try): (.*)$`).FindAllStringSubmatch(overview, -1) {
-		if !slices.Contains(allExamples(shortNames()), match[1]) {
+	for _, match := range regexp.MustCompile(`(?m)(?:To start one|Try): (.*)$`).FindAllStringSubmatch(helpcmd.Overview, -1) {
+		if !slices.Contains(helpcmd.Examples(servicecmd.ShortNames()), match[1]) {
 			t.Errorf("examples.sh lacks: %s", match[1])
 		}
 	}
 }
 
 func TestFlagsOfServeHaveGroups(t *testing.T) {
-	calledBy(newRoot(), "erwik serve").Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Annotations[groupAnnotation] == nil {
+	helpcmd.CalledBy(newRoot(), "erwik serve").Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Annotations[helpcmd.GroupAnnotation] == nil {
 			t.Errorf("--%s is in no group", f.Name)
 		}
 	})
-}
-
-func TestShortNames(t *testing.T) {
-	var names []string
-	for _, c := range (&app{getenv: func(string) string { return "" }}).deploymentCommands() {
-		names = append(names, c.Name())
-	}
-	if !slices.Equal(names, shortNames()) {
-		t.Errorf("the commands for deployments are %v, and their short names %v", names, shortNames())
-	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -19,7 +18,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -157,7 +156,7 @@ func stopNode(ts *testscript.TestScript, neg bool, args []string) {
 func TestOperatorKeyStaysOnThisMachine(t *testing.T) {
 	home := t.TempDir()
 	getenv := func(name string) string { return map[string]string{"HOME": home}[name] }
-	dir := defaultData(getenv)
+	dir := cli.DefaultData(getenv)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -167,43 +166,8 @@ func TestOperatorKeyStaysOnThisMachine(t *testing.T) {
 	for node, want := range map[string]string{"http://wiki.invalid:8000": "on another machine", "http://127.0.0.1:1": "connection refused"} {
 		var out, errs strings.Builder
 		args := []string{"network", "forget", "e9", "--node", node}
-		if status := run(t.Context(), args, getenv, strings.NewReader(""), &out, &errs); status != exitFailed || !strings.Contains(errs.String(), want) {
+		if status := run(t.Context(), args, getenv, strings.NewReader(""), &out, &errs); status != cli.ExitFailed || !strings.Contains(errs.String(), want) {
 			t.Errorf("%s: status %d, %s", node, status, errs.String())
-		}
-	}
-}
-
-// TestSummary: on a terminal, serve prints the URL, the data directory and who can edit.
-func TestSummary(t *testing.T) {
-	open, closed := summary(&settings{Config: node.Config{Data: "my wiki"}}, "127.0.0.1:8000", true), summary(&settings{Config: node.Config{Data: "wiki", EditToken: "secret"}}, "127.0.0.1:8000", false)
-	for _, want := range []string{"http://127.0.0.1:8000\n", "everybody", "erwik token --data 'my wiki'\n"} {
-		if !strings.Contains(open, want) {
-			t.Errorf("no %q in:\n%s", want, open)
-		}
-	}
-	if !strings.Contains(closed, "people with the edit token") || strings.Contains(closed, "secret") {
-		t.Errorf("with an edit token:\n%s", closed)
-	}
-}
-
-// TestServesOthers: an open wiki behind a proxy gets the warning, too.
-func TestServesOthers(t *testing.T) {
-	loopback := &net.TCPAddr{IP: net.IPv6loopback}
-	if servesOthers(&settings{}, loopback) {
-		t.Error("a node on loopback serves others")
-	}
-	if !servesOthers(&settings{}, &net.TCPAddr{IP: net.IPv6unspecified}) {
-		t.Error("a node on all addresses serves no others")
-	}
-	var withProvider node.Config
-	withProvider.Accounts.OIDC.Issuer = "https://id.example"
-	for flag, cfg := range map[string]node.Config{
-		"--proxy":       {Proxies: []string{"::1"}},
-		"--url":         {URLs: []string{"https://wiki.example"}},
-		"--oidc-issuer": withProvider,
-	} {
-		if !servesOthers(&settings{Config: cfg}, loopback) {
-			t.Errorf("a node with %s serves no others", flag)
 		}
 	}
 }
@@ -216,7 +180,7 @@ func TestUntrustedCertificate(t *testing.T) {
 	defer node.Close()
 	var out, errs strings.Builder
 	status := run(t.Context(), []string{"status", "--node", node.URL}, func(string) string { return "" }, strings.NewReader(""), &out, &errs)
-	if status != exitFailed || !strings.Contains(errs.String(), "not trusted") || strings.Contains(errs.String(), "running?") {
+	if status != cli.ExitFailed || !strings.Contains(errs.String(), "not trusted") || strings.Contains(errs.String(), "running?") {
 		t.Errorf("status %d: %s", status, errs.String())
 	}
 }
@@ -247,8 +211,8 @@ func TestWrongUse(t *testing.T) {
 	} {
 		var out, errs strings.Builder
 		status := run(t.Context(), args, func(string) string { return "" }, strings.NewReader(""), &out, &errs)
-		if status != exitUsage || !strings.Contains(errs.String(), want) {
-			t.Errorf("%q: status %d, want %d and %q: %s", args, status, exitUsage, want, errs.String())
+		if status != cli.ExitUsage || !strings.Contains(errs.String(), want) {
+			t.Errorf("%q: status %d, want %d and %q: %s", args, status, cli.ExitUsage, want, errs.String())
 		}
 	}
 	if _, err := os.Stat(data); err == nil {

@@ -8,25 +8,26 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/events"
 )
 
 // release is the number of this release, or of the coming one. deploy/version reads it here.
 const release = "0.7.0"
 
-func (a *app) versionCommand() *cobra.Command {
+func versionCommand(env *cli.Env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "version", Short: "Print the version", Args: cobra.NoArgs,
 		Long: "Print the version: the number of the release and, after a +, the commit, if the build knew it.",
 		RunE: func(*cobra.Command, []string) error {
-			if a.json {
-				return a.printJSON(map[string]string{"version": programVersion()})
+			if env.JSON {
+				return env.PrintJSON(map[string]string{"version": programVersion()})
 			}
-			_, err := fmt.Fprintln(a.stdout, "erwik", programVersion())
+			_, err := fmt.Fprintln(env.Stdout, "erwik", programVersion())
 			return err
 		},
 	}
-	c.Flags().BoolVar(&a.json, "json", false, "print JSON")
+	c.Flags().BoolVar(&env.JSON, "json", false, "print JSON")
 	return c
 }
 

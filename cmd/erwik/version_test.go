@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/events"
 )
@@ -77,7 +78,7 @@ func TestServeSaysOnceWhatItLacks(t *testing.T) {
 	untilListening := writerFunc(func([]byte) { stop() })
 	args := []string{"serve", "--listen", "127.0.0.1:0", "--data", t.TempDir()}
 	untuned := func(name string) string { return map[string]string{"GOGC": "100", "GOMEMLIMIT": "off"}[name] }
-	if status := run(ctx, args, untuned, nil, untilListening, &log); status != exitOK {
+	if status := run(ctx, args, untuned, nil, untilListening, &log); status != cli.ExitOK {
 		t.Fatalf("status %d: %s", status, &log)
 	}
 	if got, want := strings.Count(log.String(), "has no visual editor"), len(doctor.BinaryFindings()); got != want {

@@ -185,7 +185,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/team/together/session", "changes that a session keeps for tabs that were cut off", "MaxRecent maxTabs"},
 	{"internal/team/together/session", "a change that has waited", "maxCompared"},
 	{"cmd/erwik/internal/farm", "wikis of a farm", "maxWikis"},
-	{"cmd/erwik", "connections of a farm", "farmConnections"},
+	{"cmd/erwik/internal/cli/servecmd", "connections of a farm", "farmConnections"},
 }
 
 // TestLimitsTable: the limits in docs/LIMITS.md are those of the code, and none that clients meet is missing.

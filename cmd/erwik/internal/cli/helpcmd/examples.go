@@ -1,0 +1,77 @@
+package helpcmd
+
+import (
+	_ "embed"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// exampleLines has all examples of the help, one shell command a line. TestExamples runs each.
+//
+//go:embed examples.sh
+var exampleLines string
+
+// parentExamples is how many examples a command takes from its subcommands, if it has none of its own.
+const parentExamples = 3
+
+// addExamples gives each line to the command that it calls.
+func addExamples(root *cobra.Command, shortNames []string) {
+	own, inherited := map[*cobra.Command][]string{}, map[*cobra.Command][]string{}
+	for _, line := range Examples(shortNames) {
+		c := CalledBy(root, line)
+		if len(own[c]) == 0 {
+			c.VisitParents(func(parent *cobra.Command) { inherited[parent] = append(inherited[parent], line) })
+		}
+		own[c] = append(own[c], line)
+	}
+	for c, lines := range inherited {
+		c.Example = indented(lines[:min(len(lines), parentExamples)])
+	}
+	for c, lines := range own {
+		c.Example = indented(lines)
+	}
+}
+
+// Examples returns the lines of examples.sh. Those of a short name, such as "erwik run", are there once more for
+// its long one.
+func Examples(shortNames []string) (lines []string) {
+	for line := range strings.Lines(exampleLines) {
+		line = strings.TrimSpace(line)
+		if line == "" || strings.HasPrefix(line, "#") {
+			continue
+		}
+		lines = append(lines, line)
+		for _, name := range shortNames {
+			if strings.Contains(line+" ", "erwik service "+name+" ") {
+				lines = append(lines, strings.Replace(line, "erwik service ", "erwik ", 1))
+			}
+		}
+	}
+	return lines
+}
+
+// CalledBy returns the first command of erwik that a line of the shell calls.
+func CalledBy(root *cobra.Command, line string) *cobra.Command {
+	_, arguments, _ := strings.Cut(line, "erwik ")
+	c := root
+	for word := range strings.FieldsSeq(arguments) {
+		sub := subcommand(c, word)
+		if sub == nil {
+			break
+		}
+		c = sub
+	}
+	return c
+}
+
+func subcommand(c *cobra.Command, name string) *cobra.Command {
+	for _, sub := range c.Commands() {
+		if sub.Name() == name {
+			return sub
+		}
+	}
+	return nil
+}
+
+func indented(lines []string) string { return "  " + strings.Join(lines, "\n  ") }

@@ -1,0 +1,78 @@
+package helpcmd
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/cli"
+	"github.com/erwik/erwik/docs"
+	"github.com/erwik/erwik/internal/lib/manual"
+)
+
+// manualTopic is the argument of "erwik help" that lists the guides.
+const manualTopic = "manual"
+
+// printGuide prints a guide, or a section such as mesh#containers. Each link between two guides is such a name.
+func printGuide(w io.Writer, root *cobra.Command, name string) error {
+	if name == manualTopic {
+		_, err := io.WriteString(w, guideList(root))
+		return err
+	}
+	file, anchor, _ := strings.Cut(name, "#")
+	text, found := manual.Read(docs.Files(), manual.Topic(file))
+	if !found {
+		return cli.Usage(fmt.Errorf("help %q: unknown command; see erwik help, or erwik help manual for the guides", name))
+	}
+	if anchor != "" {
+		text = manual.Section(text, strings.ToLower(anchor))
+	}
+	if text == "" {
+		return cli.Usage(fmt.Errorf("help %q: the guide has no such section; see %s", name, manual.Command(manual.Topic(file))))
+	}
+	_, err := io.WriteString(w, text)
+	return err
+}
+
+func guideList(root *cobra.Command) string {
+	var b strings.Builder
+	b.WriteString("Print a guide with: erwik help TOPIC\n")
+	b.WriteString("Print one section of a guide with: erwik help MESH.md#containers\n")
+	b.WriteString("In a browser, open " + manual.Path + " at any node.\n")
+	b.WriteString("\n")
+	for _, task := range manual.Tasks(docs.Files()) {
+		fmt.Fprintf(&b, "To %s:\n    %s\n", task.Aim, manual.Command(task.Address))
+	}
+	for _, part := range manual.Contents(docs.Files()) {
+		fmt.Fprintf(&b, "\n%s:\n", part.Title)
+		for _, guide := range part.Guides {
+			topic := guide.Topic
+			if command, _, err := root.Find([]string{topic}); err == nil && command != root {
+				topic += ".md"
+			}
+			fmt.Fprintf(&b, "  %-16s %s\n", topic, strings.ReplaceAll(guide.About, "`", ""))
+		}
+	}
+	return b.String()
+}
+
+// guidesOfCommands has the topics that differ from the names of their commands. It is never written.
+var guidesOfCommands = map[string]string{
+	"doctor": "troubleshooting", "repair": "troubleshooting", "restore": "backup", "folder": "folders", "mail": "notifications",
+	"webhook": "notifications", "user": "access", "group": "access", "token": "mesh", "network": "mesh", "service": "services",
+}
+
+// guideSection names the guide about a command. If both have one name, the help of the command hides that guide.
+func guideSection(c *cobra.Command) []string {
+	if c.Parent() != c.Root() {
+		return nil
+	}
+	topic := cmp.Or(guidesOfCommands[c.Name()], c.Name())
+	if _, found := manual.Read(docs.Files(), topic); !found {
+		return nil
+	}
+	return []string{"Guide:\n  " + manual.Command(topic) + "\n"}
+}

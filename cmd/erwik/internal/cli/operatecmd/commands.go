@@ -1,0 +1,14 @@
+package operatecmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/cli"
+)
+
+type app struct{ *cli.Env }
+
+func Commands(env *cli.Env) []*cobra.Command {
+	a := app{env}
+	return []*cobra.Command{a.statusCommand(), a.doctorCommand(), a.backupCommand(), a.restoreCommand(), a.repairCommand()}
+}

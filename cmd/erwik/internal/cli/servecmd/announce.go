@@ -1,0 +1,115 @@
+package servecmd
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/cli"
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+// copyLineEvery is how often a terminal gets the progress of a copy.
+const copyLineEvery = 2 * time.Second
+
+// showCopies keeps one line of the terminal up to date while the node copies, until ctx ends.
+func (a app) showCopies(ctx context.Context, copying func() *api.Copy) {
+	const clearLine = "\r\x1b[K"
+	shown := false
+	for task.Sleep(ctx, copyLineEvery) {
+		c := copying()
+		if c != nil {
+			fmt.Fprint(cli.Verbatim(a.Stdout), clearLine, strings.Map(cli.Visible, cli.CopyLine(c)), "\r") // a log line overwrites it
+		} else if shown {
+			fmt.Fprintln(cli.Verbatim(a.Stdout), clearLine+"the copy is complete")
+		}
+		shown = c != nil
+	}
+}
+
+// logLacks says once what this binary was built without.
+func logLacks(ctx context.Context, log *slog.Logger) {
+	if !log.Enabled(ctx, slog.LevelInfo) { // the wikis of a farm start often, and need not look
+		return
+	}
+	for _, lack := range doctor.BinaryFindings() {
+		log.Info(lack.Text, "do", lack.Do)
+	}
+}
+
+// servesOthers reports whether people at other machines are meant to reach a node, directly or through a proxy.
+func servesOthers(s *settings, listener net.Addr) bool {
+	if tcp, ok := listener.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
+		return true
+	}
+	return len(s.Proxies) > 0 || len(s.URLs) > 0 || s.Accounts.OIDC.Issuer != ""
+}
+
+// summary returns what people need to know about a node that has just started.
+func summary(s *settings, address string, open bool) string {
+	editors := "everybody who reaches it; to require a token, add --edit-token-file FILE"
+	if s.EditToken != "" {
+		editors = "people with the edit token"
+	} else if !open {
+		editors = "as the rules say: erwik access ls"
+	}
+	return fmt.Sprintf("Your wiki:   http://%s\nData:        %s\nCan edit:    %s\nAdd a node:  erwik token --data %s\n",
+		address, s.Data, editors, words.Quote(s.Data))
+}
+
+// offerSetup prints the link that creates the first admin, if the wiki needs one. It works only until the node stops.
+// Scripts read stdout, so without a terminal it goes to the log. That of a farm is shared by all its wikis.
+func (a app) offerSetup(n *node.Node, s *settings, log *slog.Logger, onTerminal bool) {
+	if s.logHost != "" {
+		return
+	}
+	link, err := n.SetupLink("http://"+browserAddress(n.Addr()), !onTerminal)
+	switch {
+	case err != nil:
+		log.Warn("make the link for the first admin", "err", err)
+	case link == "":
+	case onTerminal:
+		fmt.Fprintf(a.Stdout, "\nTo become the admin, close the wiki and invite people, open this link within a day:\n%s\n", link)
+	default:
+		log.Info("to become the admin, close the wiki and invite people, open this link within a day", "link", link)
+	}
+}
+
+// announce prints the "ready" line.
+func (a app) announce(n *node.Node, stop <-chan struct{}, once *sync.Once) {
+	poll := time.NewTicker(20 * time.Millisecond)
+	defer poll.Stop()
+	for {
+		if ready, _ := n.Ready(); ready {
+			once.Do(func() {
+				fmt.Fprintf(a.Stdout, "ready node=%s name=%s digest=%s\n", n.Store().Node(), n.Store().Name(), n.Store().Stats().Digest)
+			})
+			return
+		}
+		select {
+		case <-poll.C:
+		case <-stop:
+			return
+		}
+	}
+}
+
+// browserAddress returns the address in a form that a browser accepts.
+func browserAddress(addr net.Addr) string {
+	host, port, err := net.SplitHostPort(addr.String())
+	if err != nil {
+		return addr.String()
+	}
+	if ip := net.ParseIP(host); ip == nil || ip.IsUnspecified() {
+		host = "127.0.0.1"
+	}
+	return net.JoinHostPort(host, port)
+}

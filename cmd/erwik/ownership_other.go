@@ -1,8 +1,0 @@
-//go:build !unix
-
-package main
-
-// prepareHandOver does nothing on this system, where new files inherit the permissions of their directory.
-func prepareHandOver(dir, reference string) (handOver func() error) {
-	return func() error { return nil }
-}
