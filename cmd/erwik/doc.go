@@ -1,7 +1,7 @@
 // Command erwik serves a wiki that runs as a mesh, and calls the nodes of such a wiki.
 //
-// The package reads the settings, and connects packages storage, cluster and wiki. It
-// opens them in this order, and closes them in reverse.
+// This package only assembles the program. The commands are in the packages below
+// internal/cli, by subject, and internal/node connects the parts of a node.
 //
 // # Guarantees
 //

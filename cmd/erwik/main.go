@@ -48,6 +48,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdin i
 	return env.Execute(ctx, assemble(env), args)
 }
 
+// assemble returns the command "erwik" with the commands of all subjects, and their help.
 func assemble(env *cli.Env) *cobra.Command {
 	root := env.Root(slices.Concat(
 		pagecmd.Commands(env),

@@ -33,8 +33,8 @@ func Write(dir, advertised string, listener net.Addr) error {
 	return errors.Join(err, datadir.WriteFile(nil, dir, ListenName, []byte(lines)))
 }
 
-// localNetwork is equal for processes that have the same loopback interface. A container may share a data directory
-// with another container, or with its host, although 127.0.0.1 leads elsewhere for them.
+// localNetwork returns a text that is equal for processes with the same loopback interface. A container may share a
+// data directory with another container, or with its host, although 127.0.0.1 leads elsewhere for them.
 func localNetwork() string {
 	host, _ := os.Hostname()                         // without one, the namespace decides
 	namespace, _ := os.Readlink("/proc/self/ns/net") // only Linux has these
@@ -51,8 +51,9 @@ func Advertised(dir string) (host, port string, ok bool) {
 	return splitAddress(string(text))
 }
 
-// Nearest is [Advertised] for a command. It avoids an advertised address if it can, because the command
-// would send the operator key there unencrypted, and many routers do not lead that address back inside.
+// Nearest returns the address at which a command should ask the node with the data directory dir: the listening address
+// if both share a loopback interface, and otherwise [Advertised]. The command would send the operator key unencrypted
+// to an advertised address, and many routers do not lead that address back inside.
 func Nearest(dir string) (host, port string, ok bool) {
 	text, err := os.ReadFile(filepath.Join(dir, ListenName))
 	address, network, _ := strings.Cut(string(text), "\n")

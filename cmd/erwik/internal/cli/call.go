@@ -17,7 +17,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// Call is a running command that needs an admin's token or the operator key.
+// Call is a running command that talks to a node. Client sends the credential that was chosen for the command, and Args
+// are the command's arguments without its flags.
 type Call struct {
 	*Env
 	Ctx    context.Context
@@ -25,11 +26,14 @@ type Call struct {
 	Args   []string
 }
 
+// NewCall returns the [Call] of the running command c with the arguments args. The credential must have been chosen
+// already, as it is when the RunE of a command from [Env.AsClient] starts.
 func (env *Env) NewCall(c *cobra.Command, args []string) Call {
 	return Call{Env: env, Ctx: c.Context(), Client: env.API(), Args: args}
 }
 
-// Change sends a request whose response has no body, and reports what was done.
+// Change sends request, whose path is relative to /-/api/v1/, and ignores the body of the response. On success it
+// prints the line done, such as "removed ann", or {} with --json.
 func (c Call) Change(request apiclient.Request, done string) error {
 	request.Path = apiclient.Prefix + request.Path
 	response, err := c.Client.Open(c.Ctx, request)
@@ -39,12 +43,13 @@ func (c Call) Change(request apiclient.Request, done string) error {
 	return errors.Join(response.Body.Close(), c.Print(json.RawMessage("{}"), "%s\n", done))
 }
 
-// PrintList prints all items of a list as a table, whose cells end in tabs, or as a JSON array.
+// PrintList fetches the whole list at the API path, and prints it as [PrintItems] does: as a table with the columns of
+// heading and one row for each item, or as JSON.
 func PrintList[Item any](c Call, path, heading string, row func(Item) []string) error {
 	return PrintQuery(c, path, url.Values{}, heading, row)
 }
 
-// PrintQuery is printList with query parameters.
+// PrintQuery fetches and prints the list at the API path like [PrintList], and sends query to narrow the list.
 func PrintQuery[Item any](c Call, path string, query url.Values, heading string, row func(Item) []string) error {
 	items, err := FetchList[Item](c, path, query)
 	if err != nil {
@@ -53,6 +58,8 @@ func PrintQuery[Item any](c Call, path string, query url.Values, heading string,
 	return PrintItems(c, items, heading, row)
 }
 
+// FetchList returns all items of the list at the API path, following the node's pagination. The slice is never nil, so
+// that an empty list prints as [] in JSON.
 func FetchList[Item any](c Call, path string, query url.Values) ([]Item, error) {
 	items := []Item{}
 	err := apiclient.Each(c.Ctx, c.Client, path, query, func(item Item, _ json.RawMessage) error {
@@ -62,7 +69,8 @@ func FetchList[Item any](c Call, path string, query url.Values) ([]Item, error) 
 	return items, err
 }
 
-// PrintItems is printList for items that are at hand.
+// PrintItems prints items as a table, or as a JSON array with --json. heading has the column titles, separated by tabs.
+// row returns the cells of one item; an empty cell is shown as a dash, so that no column seems to be missing.
 func PrintItems[Item any](c Call, items []Item, heading string, row func(Item) []string) error {
 	if c.JSON {
 		return c.PrintJSON(items)
@@ -75,7 +83,8 @@ func PrintItems[Item any](c Call, items []Item, heading string, row func(Item) [
 	return w.Flush()
 }
 
-// PrintResponse gets a path, and prints it as JSON or by describe.
+// PrintResponse sends a GET request with query to the API path. It prints the text that describe makes of the response
+// or, with --json, the node's own JSON.
 func PrintResponse[Response any](c Call, path string, query url.Values, describe func(Response) string) error {
 	response, raw, err := apiclient.Get[Response](c.Ctx, c.Client, path, query)
 	if err != nil {
@@ -84,7 +93,8 @@ func PrintResponse[Response any](c Call, path string, query url.Values, describe
 	return c.Print(raw, "%s", describe(response))
 }
 
-// PrintPosted is printResponse for a POST request.
+// PrintPosted posts request as JSON to the API path. It prints the text that describe makes of the response or, with
+// --json, the node's own JSON.
 func PrintPosted[Request, Response any](c Call, path string, request Request, describe func(Response) string) error {
 	response, raw, err := apiclient.Send[Response](c.Ctx, c.Client, http.MethodPost, path, request)
 	if err != nil {
@@ -93,7 +103,10 @@ func PrintPosted[Request, Response any](c Call, path string, request Request, de
 	return c.Print(raw, "%s", describe(response))
 }
 
-// SendConfirmed sends a request again if the node wants a confirmation, and the person at the terminal gives it.
+// SendConfirmed runs a request for which the node may want consent, such as one that shuts out older releases. It first
+// calls send with confirmed, the value of --yes. If the node asks for a confirmation, the person at the terminal sees
+// the node's warning, and after a yes, send is called again with true. Without a terminal, or after a no, the node's
+// refusal is returned with the advice to add --yes.
 func (c Call) SendConfirmed(confirmed bool, send func(confirmed bool) error) error {
 	err := send(confirmed)
 	p, refused := errors.AsType[*api.Problem](err)

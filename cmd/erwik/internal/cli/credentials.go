@@ -14,9 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
-// This file connects commands with [credential.Choose]. A new command uses client, or forAdmin if only admins may run it.
-
-// CredentialRule is the paragraph for the help and the manual.
+// CredentialRule explains to users which credential a command sends. "erwik help credentials" and docs/CLI.md print it.
 const CredentialRule = `A command sends the first credential that it finds: the operator key, if you
 type --data DIR; else the token in ERWIK_EDIT_TOKEN; else the token that
 "erwik login" has stored for that scheme, host and port. The operator key is
@@ -27,19 +25,24 @@ Import, and commands that manage a node or a wiki, look for the key even without
 key goes only to a node on this machine. Such a command may send the key although
 ERWIK_EDIT_TOKEN is set. The help of each command ends with its exact order.`
 
-// OrderAnnotation is the key of a command's annotation that says where it looks for a credential.
+// OrderAnnotation is a key in the Annotations of each command that sends a credential. The value lists the places where
+// the command looks for one, in order, and is printed at the end of the command's help.
 const OrderAnnotation = "credentials"
 
-// AsClient completes a command that reads or edits the wiki.
+// AsClient makes c a command that reads or edits the wiki through a node, and returns c. Such a command acts as a user
+// or a visitor, and sends the operator key only if --data is typed.
 func (env *Env) AsClient(c *cobra.Command) *cobra.Command { return env.AsClientOf(credential.Wiki, c) }
 
-// AsClientOf adds the flags of all commands that call a node, and chooses the credential before the command runs.
+// AsClientOf adds --node, --data and --json to c, and returns c. Before c runs, a credential is chosen in the order
+// that kind prescribes, so the RunE of c can call [Env.API] at once.
 func (env *Env) AsClientOf(kind credential.Kind, c *cobra.Command) *cobra.Command {
 	c.PreRunE = func(c *cobra.Command, _ []string) error { return env.Authenticate(kind, c) }
 	return env.AddNodeFlags(kind, c)
 }
 
-// AddNodeFlags is clientOf for a command that may need no node, and so calls authenticate itself.
+// AddNodeFlags adds --node, --data and --json to c like [Env.AsClientOf], but chooses no credential. It is for commands
+// such as backup, which work in the data directory if the node is stopped, and call [Env.Authenticate] only if they
+// have to ask the node.
 func (env *Env) AddNodeFlags(kind credential.Kind, c *cobra.Command) *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&env.Node, "node", env.NodeByDefault(), "URL of the node (ERWIK_NODE)")
@@ -53,28 +56,35 @@ func (env *Env) AddNodeFlags(kind credential.Kind, c *cobra.Command) *cobra.Comm
 	return c
 }
 
+// NodeByDefault returns the URL that commands ask if --node is not given: ERWIK_NODE, or else port 8000 of this
+// machine.
 func (env *Env) NodeByDefault() string {
 	return cmp.Or(env.Getenv("ERWIK_NODE"), "http://127.0.0.1:8000")
 }
 
+// DataByDefault returns the data directory that commands use if --data is not given: ERWIK_DATA, or else [DefaultData].
 func (env *Env) DataByDefault() string {
 	return cmp.Or(env.Getenv("ERWIK_DATA"), DefaultData(env.Getenv))
 }
 
-// DataOf returns the data directory of a command with [app.nodeFlags].
+// DataOf returns the value of --data for the command c. It panics if c lacks that flag, which [Env.AddNodeFlags] adds.
 func DataOf(c *cobra.Command) string { return c.Flags().Lookup("data").Value.String() }
 
-// NodeIsNamed reports whether the user has given the URL of the node.
+// NodeIsNamed reports whether the user has chosen the node for the command c, by --node or ERWIK_NODE. Otherwise the
+// command is free to use the node of its data directory.
 func (env *Env) NodeIsNamed(c *cobra.Command) bool {
 	return c.Flags().Changed("node") || env.Getenv("ERWIK_NODE") != ""
 }
 
-// Authenticate chooses the credential that [app.api] sends.
+// Authenticate chooses the credential for the running command c, in the order that kind prescribes, and keeps it for
+// later calls of [Env.API]. It does not contact the node.
 func (env *Env) Authenticate(kind credential.Kind, c *cobra.Command) (err error) {
 	env.Credential, err = env.ChooseCredential(kind, c)
 	return err
 }
 
+// ChooseCredential returns the credential that the running command c would send if it were of the given kind, and
+// changes nothing. An import uses this, because it may act both as the operator and as an editor.
 func (env *Env) ChooseCredential(kind credential.Kind, c *cobra.Command) (credential.Credential, error) {
 	return credential.Choose(kind, credential.Call{
 		Getenv: env.Getenv, Node: env.Node, NodeNamed: env.NodeIsNamed(c), Data: DataOf(c), DataTyped: c.Flags().Changed("data"),
@@ -82,9 +92,11 @@ func (env *Env) ChooseCredential(kind credential.Kind, c *cobra.Command) (creden
 	})
 }
 
-// API returns the client for the node.
+// API returns a client for the node at env.Node, which sends the credential that was chosen for the running command.
 func (env *Env) API() *apiclient.Client { return env.APIWith(env.Credential) }
 
+// APIWith returns a client for the node at env.Node that sends the credential sent. The client prints the node's
+// warnings, and replaces the advice in its errors, which is about HTTP requests, by advice about commands and flags.
 func (env *Env) APIWith(sent credential.Credential) *apiclient.Client {
 	client := &apiclient.Client{URL: env.Node, Key: sent.Secret, Outdated: env.warnOfLag, Warn: env.PrintWarnings}
 	client.Advise = func(p *api.Problem, method, path string) string {
@@ -99,12 +111,15 @@ func (env *Env) APIWith(sent credential.Credential) *apiclient.Client {
 	return client
 }
 
-// refusesCaller reports whether a node might have done for another caller what it has refused.
+// refusesCaller reports whether the node's problem p is about who has asked, and not about the request: a missing or
+// wrong credential, too few rights, or a suspended or removed account.
 func refusesCaller(p *api.Problem) bool {
 	return p.Status == http.StatusUnauthorized || p.Code == "forbidden" || p.Code == "suspended" || p.Code == "removed"
 }
 
-// adviseRefused says which credential was tried, and what to do.
+// adviseRefused returns the advice for a request that the node has refused with the problem p because of the credential
+// sent. A command picks its credential from several places, so the first line names the one that was tried. The rest
+// says how to get one that works.
 func (env *Env) adviseRefused(p *api.Problem, sent credential.Credential) string {
 	tried, advice := sent.String(), p.Next
 	switch {
@@ -130,23 +145,27 @@ func (env *Env) adviseRefused(p *api.Problem, sent credential.Credential) string
 	return fmt.Sprintf("tried: %s\n  %s", tried, advice)
 }
 
-// Calling completes a command whose work is a function of an [adminCall].
+// Calling makes run the work of the command c, and returns c. run gets a [Call] whose client sends the first credential
+// that is found in the order that kind prescribes.
 func (env *Env) Calling(kind credential.Kind, c *cobra.Command, run func(Call) error) *cobra.Command {
 	c.RunE = func(c *cobra.Command, args []string) error { return run(env.NewCall(c, args)) }
 	return env.AsClientOf(kind, c)
 }
 
-// ForAdmin completes a command that needs an admin's token or the operator key.
+// ForAdmin makes run the work of c, a command that needs an admin's token or the operator key, and returns c. If no
+// credential is found, the command fails before run is called.
 func (env *Env) ForAdmin(c *cobra.Command, run func(Call) error) *cobra.Command {
 	return env.Calling(credential.Admin, c, run)
 }
 
-// ForAnybody is forAdmin for commands that also work without a credential.
+// ForAnybody makes run the work of the command c, and returns c. The command looks for a credential as those of
+// [Env.ForAdmin] do, but runs as a visitor if it finds none.
 func (env *Env) ForAnybody(c *cobra.Command, run func(Call) error) *cobra.Command {
 	return env.Calling(credential.Public, c, run)
 }
 
-// ForEditor completes a command about messages or buckets.
+// ForEditor makes run the work of c, a command about messages or buckets, and returns c. Such a command sends a token
+// like the commands for pages, but also takes the operator key from ERWIK_OPERATOR_KEY.
 func (env *Env) ForEditor(c *cobra.Command, run func(Call) error) *cobra.Command {
 	return env.Calling(credential.Programs, c, run)
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// withHours turns the days that begin a duration into hours, which Go and the nodes of all releases read. It returns
-// any other text as it is.
+// withHours rewrites the days at the start of duration as hours: "1d12h" becomes "24h12h". Neither [time.ParseDuration]
+// nor older nodes know the unit d. Any other text is returned as it is.
 func withHours(duration string) string {
 	number, rest, found := strings.Cut(duration, "d")
 	days, err := strconv.ParseFloat(number, 64)
@@ -19,12 +19,13 @@ func withHours(duration string) string {
 	return strconv.FormatFloat(24*days, 'f', -1, 64) + "h" + rest
 }
 
-// daysValue is a flag that takes days too.
+// daysValue wraps the value of a flag for a duration, so that the flag also accepts days, as in --ttl 30d.
 type daysValue struct{ pflag.Value }
 
 func (v daysValue) Set(text string) error { return v.Value.Set(withHours(text)) }
 
-// TakeDays is for the flags that keep a duration as a string.
+// TakeDays lets the flags with the given names accept days, such as 30d. A command calls it for flags that keep a
+// duration as a string; [Env.Root] does the same for all flags of the type duration.
 func TakeDays(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {
 		f := flags.Lookup(name)
@@ -35,7 +36,7 @@ func TakeDays(flags *pflag.FlagSet, names ...string) {
 	}
 }
 
-// takeDaysEverywhere does that for all flags of the type duration.
+// takeDaysEverywhere lets each flag of the type duration accept days, in the command c and all its subcommands.
 func takeDaysEverywhere(c *cobra.Command) {
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Value.Type() == "duration" {

@@ -13,7 +13,8 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-// Parent returns a command that only has subcommands.
+// Parent adds children as subcommands to c, which has no work of its own, and returns c. Run alone, c prints its help.
+// A mistyped subcommand is a usage error, where cobra would print the help and succeed.
 func Parent(c *cobra.Command, children ...*cobra.Command) *cobra.Command {
 	c.Args, c.RunE = OnlyCommands, func(c *cobra.Command, _ []string) error { return c.Help() }
 	c.AddCommand(children...)
@@ -35,16 +36,23 @@ const (
 	ExitUsage  = 2
 )
 
-// usageError is a mistake in the command line.
+// usageError marks a mistake in the command line, which ends the program with status 2; see [Usage].
 type usageError struct{ error }
 
-// silentError ends the program with status 1 and no message.
+// silentError marks a failure that the command has reported already, so that no further message is printed; see
+// [Silent].
 type silentError struct{ error }
 
+// Usage marks err as a mistake in the command line. The program then prints err and a pointer to the command's help,
+// and ends with [ExitUsage].
 func Usage(err error) error { return usageError{err} }
 
+// Silent marks err as a failure that the command has reported already, as doctor does with its findings. The program
+// then ends with [ExitFailed], and does not print err.
 func Silent(err error) error { return silentError{err} }
 
+// Execute runs the command below root that args name, prints its error, if any, to standard error, and returns the exit
+// status. args do not include the name of the program.
 func (env *Env) Execute(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetArgs(args)
 	root.SetIn(env.Stdin)
@@ -68,7 +76,8 @@ func (env *Env) Execute(ctx context.Context, root *cobra.Command, args []string)
 	return ExitFailed
 }
 
-// isUsage recognises errors of cobra by their texts, because they have no type.
+// isUsage reports whether err is cobra's complaint about an unknown command or a wrong flag. Those errors have no type,
+// so only the beginning of their text tells them from the failure of a command.
 func isUsage(err error) bool {
 	text := err.Error()
 	for _, begin := range []string{"unknown command", "unknown flag", "unknown shorthand", "invalid argument", "flag needs", "required flag"} {
@@ -79,6 +88,8 @@ func isUsage(err error) bool {
 	return false
 }
 
+// Root returns the command "erwik" with commands as its subcommands, ready for [Env.Execute]. The commands must have
+// all their flags, because Root teaches those for durations to accept days.
 func (env *Env) Root(commands ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "erwik",
@@ -96,7 +107,8 @@ func (env *Env) Root(commands ...*cobra.Command) *cobra.Command {
 	return root
 }
 
-// prepare applies the common flags.
+// prepare applies the common flags just before the command c runs. With --json, standard output is no longer filtered
+// for the terminal, and --data without --node selects the node of that directory.
 func (env *Env) prepare(c *cobra.Command) {
 	if env.JSON {
 		env.Stdout = Verbatim(env.Stdout)
@@ -104,7 +116,8 @@ func (env *Env) prepare(c *cobra.Command) {
 	env.findNode(c)
 }
 
-// OnlyCommands refuses arguments that are no subcommand.
+// OnlyCommands is the argument check for a command c that takes only subcommands. Cobra leaves a word in args if no
+// subcommand has that name, so any argument is a usage error.
 func OnlyCommands(c *cobra.Command, args []string) error {
 	switch {
 	case len(args) == 0:

@@ -10,8 +10,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// hint returns the solution for a problem: a command, if there is one. Otherwise it returns
-// the hint of the node, which describes HTTP requests. method and path are those of the request.
+// hint returns what a user of the command line should do about the problem p, which the node has returned for a request
+// with method and path. The node's own advice describes HTTP requests, so hint names a command or flag where it knows
+// one, such as "add --yes", and otherwise returns the node's advice.
 func (env *Env) hint(p *api.Problem, method, path string) string {
 	isFile := strings.HasPrefix(path, FilePath(""))
 	switch p.Code {
@@ -54,7 +55,8 @@ func (env *Env) hint(p *api.Problem, method, path string) string {
 	return p.Next
 }
 
-// OrCreate adds the command that creates the missing page or file.
+// OrCreate returns err. If err says that the page or file name does not exist, its advice now also says how to create
+// it with command, such as "erwik page put".
 func OrCreate(err error, command, name string) error {
 	var p *api.Problem
 	if errors.As(err, &p) && (p.Code == "no_page" || p.Code == "no_file") { // hint has set p.Next to "see: COMMAND"

@@ -13,7 +13,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// Confirm asks on a terminal. Elsewhere the answer is no.
+// Confirm prints warning, asks whether to go ahead, and reports whether the user has said yes. If standard input is no
+// terminal, it prints nothing and returns false, so that a script never waits for an answer.
 func (env *Env) Confirm(warning string) bool {
 	if env.Keyboard() == nil {
 		return false
@@ -23,7 +24,8 @@ func (env *Env) Confirm(warning string) bool {
 	return strings.HasPrefix(strings.ToLower(answer), "y")
 }
 
-// Keyboard returns standard input if it is a terminal, or nil.
+// Keyboard returns standard input if it is a terminal, where a person can answer questions. For a pipe or a file it
+// returns nil.
 func (env *Env) Keyboard() *os.File {
 	if f, ok := env.Stdin.(*os.File); ok && IsTerminal(f) {
 		return f
@@ -34,8 +36,8 @@ func (env *Env) Keyboard() *os.File {
 // maxTextFile bounds a file with settings or a secret, in bytes.
 const maxTextFile = 1 << 20
 
-// ReadTextFile reads a file as UTF-8. It follows a byte order mark, because Windows PowerShell writes
-// UTF-16. Without one, the bytes stay as they are: a secret may be binary.
+// ReadTextFile returns the content of the file name, which holds settings or a secret, as [DecodeText] reads it:
+// converted to UTF-8 if it has a byte order mark.
 func ReadTextFile(name string) (string, error) {
 	file, err := os.Open(name)
 	if err != nil {
@@ -45,6 +47,9 @@ func ReadTextFile(name string) (string, error) {
 	return DecodeText(name, file)
 }
 
+// DecodeText reads file to its end. If the content begins with a byte order mark, it is converted to UTF-8, because
+// Windows PowerShell writes UTF-16. Otherwise the bytes stay as they are, since a secret may be binary. More than
+// maxTextFile bytes are an error, which calls the source name.
 func DecodeText(name string, file io.Reader) (string, error) {
 	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), maxTextFile+1))
 	if len(text) > maxTextFile {

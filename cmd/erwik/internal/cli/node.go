@@ -14,8 +14,8 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-// findNode makes a command with --data, but without --node, ask the node of that data
-// directory.
+// findNode points the command c at the node of its data directory, if --data is typed and neither --node nor ERWIK_NODE
+// is given. So --data alone is enough for a node that listens on another port than 8000.
 func (env *Env) findNode(c *cobra.Command) {
 	data := c.Flags().Lookup("data")
 	if data == nil || !data.Changed || c.Flags().Lookup("node") == nil || env.NodeIsNamed(c) {
@@ -24,14 +24,16 @@ func (env *Env) findNode(c *cobra.Command) {
 	env.UseNodeOf(data.Value.String())
 }
 
-// UseNodeOf makes the command ask the node of a data directory, if that has noted its address.
+// UseNodeOf sets env.Node to the address that the node has written into its data directory data. If the node has never
+// run, there is no such address, and env.Node stays.
 func (env *Env) UseNodeOf(data string) {
 	if host, port, ok := addressfile.Nearest(data); ok {
 		env.Node = "http://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
 	}
 }
 
-// warnOfLag says once that a node is catching up, if that concerns what was read at a path of the API.
+// warnOfLag is called when the node has answered the API path while it is still catching up. If path reads pages or
+// files, the user is warned that the result may be incomplete, once for all requests of the command.
 func (env *Env) warnOfLag(path string) {
 	resource, _, _ := strings.Cut(strings.TrimPrefix(path, apiclient.Prefix), "/")
 	switch resource {
@@ -42,7 +44,7 @@ func (env *Env) warnOfLag(path string) {
 	}
 }
 
-// PagePath escapes a page name for a URL.
+// PagePath escapes the page name for the path of a URL, and keeps its slashes: "Notes/a b" becomes "Notes/a%20b".
 func PagePath(name string) string {
 	segments := strings.Split(name, "/")
 	for i, s := range segments {
@@ -51,8 +53,8 @@ func PagePath(name string) string {
 	return strings.Join(segments, "/")
 }
 
+// FilePath returns the escaped URL path at which a node serves the attachment name, such as /-/files/Notes/a%20b.png.
 func FilePath(name string) string { return "/-/files/" + PagePath(name) }
 
-// AnswerTime bounds the wait of status and doctor, so that scripts notice a hanging
-// node.
+// AnswerTime is how long status, doctor and login wait for a response, so that a script notices a node that hangs.
 const AnswerTime = 20 * time.Second

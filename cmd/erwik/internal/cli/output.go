@@ -14,13 +14,15 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
+// PrintWarnings writes each of warnings to standard error, on a line that begins with "warning:".
 func (env *Env) PrintWarnings(warnings []string) {
 	for _, warning := range warnings {
 		fmt.Fprintln(env.Stderr, "warning:", warning)
 	}
 }
 
-// Print prints an answer as JSON if --json is set, otherwise as text.
+// Print writes the result of a command to standard output: the text of format and args or, with --json, the node's
+// response raw. Passing raw on keeps the fields that a newer node has added.
 func (env *Env) Print(raw json.RawMessage, format string, args ...any) error {
 	if env.JSON {
 		return env.PrintJSON(raw)
@@ -29,6 +31,7 @@ func (env *Env) Print(raw json.RawMessage, format string, args ...any) error {
 	return err
 }
 
+// PrintJSON writes v to standard output as indented JSON, whether or not --json is set.
 func (env *Env) PrintJSON(v any) error {
 	text, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
@@ -38,10 +41,10 @@ func (env *Env) PrintJSON(v any) error {
 	return err
 }
 
-// Abbreviate returns the first digits of a commit hash.
+// Abbreviate returns the first ten digits of hash, which is how commands show commits and digests.
 func Abbreviate(hash string) string { return hash[:min(len(hash), 10)] }
 
-// ShortHash is short for a commit that may be absent.
+// ShortHash returns the first ten hexadecimal digits of commit, or "" if commit is nil.
 func ShortHash(commit *storage.Hash) string {
 	if commit == nil {
 		return ""
@@ -49,8 +52,11 @@ func ShortHash(commit *storage.Hash) string {
 	return Abbreviate(commit.String())
 }
 
+// LocalTime formats t for tables and messages: in the time zone of this machine, to the minute.
 func LocalTime(t time.Time) string { return t.Local().Format("2006-01-02 15:04") }
 
+// CopyLine describes in one line the progress c of a node that is copying the wiki from its neighbors. Both "erwik
+// status" and "erwik serve" print that line.
 func CopyLine(c *api.Copy) string {
 	if c.Missing == 0 {
 		return "waiting for the wiki: no neighbor has told yet what is missing here"
@@ -58,7 +64,9 @@ func CopyLine(c *api.Copy) string {
 	return "copying the wiki: " + c.String()
 }
 
-// WriteAtomically writes a file atomically.
+// WriteAtomically copies from into the file name with the permissions mode, and returns the number of bytes. It writes
+// a temporary file and renames it at the end, so after an error an earlier file of that name is unchanged. If mode
+// admits only the owner, access is restricted before the first byte is written, also on Windows.
 func WriteAtomically(name string, mode os.FileMode, from io.Reader) (n int64, err error) {
 	file, err := os.CreateTemp(filepath.Dir(name), ".erwik-*")
 	if err != nil {
@@ -82,6 +90,7 @@ func WriteAtomically(name string, mode os.FileMode, from io.Reader) (n int64, er
 	return n, err
 }
 
+// PrintNotes writes each of sentences to standard error, on a line that begins with "erwik:", as errors do.
 func (env *Env) PrintNotes(sentences []string) {
 	for _, sentence := range sentences {
 		fmt.Fprintf(env.Stderr, "erwik: %s\n", sentence)

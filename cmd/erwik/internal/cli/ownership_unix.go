@@ -38,8 +38,9 @@ func prepareHandOver(dir, reference string) (handOver func() error) {
 	}
 }
 
-// eachOfRoot visits root's files and directories in dir. Another user controls dir, so it skips
-// symbolic and hard links, and judges a file only after opening it.
+// eachOfRoot calls visit with each file and directory in dir that belongs to the user root. Another user controls dir,
+// and could plant a link to a system file there. So symbolic and hard links are skipped, and the owner of a file is
+// checked only after the file is open.
 func eachOfRoot(dir string, visit func(*os.File) error) error {
 	top, err := os.OpenRoot(dir)
 	if err != nil {

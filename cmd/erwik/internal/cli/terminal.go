@@ -11,14 +11,14 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// IsTerminal reports whether w is a terminal.
+// IsTerminal reports whether w writes to a terminal, directly or through the filter that [Filtered] has added.
 func IsTerminal(w io.Writer) bool {
 	f, ok := Verbatim(w).(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// controlFilter marks control characters in place of letting a terminal obey them. Commands quote what other people
-// have written, which could otherwise clear the screen, or fake a line. It is safe for concurrent use.
+// controlFilter is a writer that replaces control characters before a terminal can obey them. Commands quote what other
+// people have written, which could otherwise clear the screen, or fake a line. It is safe for concurrent use.
 type controlFilter struct {
 	terminal io.Writer
 
@@ -37,8 +37,9 @@ func (f *controlFilter) Write(p []byte) (int, error) {
 	return f.filtered.Write(p)
 }
 
-// Visible replaces one character by one, so that tables stay aligned. The pictures that Unicode has of control
-// characters will not do: their bytes are controls again, to a terminal that does not read UTF-8.
+// Visible returns what a terminal is given for r: a blank for a carriage return, U+FFFD for other control characters
+// except newline and tab, and otherwise r. One character replaces one, so that tables stay aligned. Unicode's pictures
+// of control characters will not do: a terminal that does not read UTF-8 takes their bytes for controls again.
 func Visible(r rune) rune {
 	switch {
 	case r == '\n', r == '\t', !unicode.IsControl(r):
@@ -49,7 +50,8 @@ func Visible(r rune) rune {
 	return unicode.ReplacementChar
 }
 
-// Filtered puts a [controlFilter] before a terminal. Pipes and files get all bytes as they are.
+// Filtered returns a writer that replaces control characters, if w is a terminal, so that the text of a page cannot
+// steer the screen. For a pipe or a file it returns w, because those must get every byte unchanged.
 func Filtered(w io.Writer) io.Writer {
 	if IsTerminal(w) {
 		return newControlFilter(w)
@@ -57,7 +59,8 @@ func Filtered(w io.Writer) io.Writer {
 	return w
 }
 
-// Verbatim undoes filtered, for raw data that the user has asked for, and for erwik's own escape sequences.
+// Verbatim returns the terminal behind w if w comes from [Filtered], and otherwise w. Use it where control characters
+// must pass: for raw data that the user has asked for, and for erwik's own escape sequences.
 func Verbatim(w io.Writer) io.Writer {
 	if f, ok := w.(*controlFilter); ok {
 		return f.terminal

@@ -50,9 +50,12 @@ func describeRate(r api.Rate) string {
 		r.Price, r.Used, r.Offered, r.Formula)
 }
 
-// negativeNumber matches the error of cobra, which takes -5 for a flag.
+// negativeNumber matches cobra's error for an amount such as -5, which it takes for an unknown flag. The user is told
+// instead that the amount must be above 0.
 var negativeNumber = regexp.MustCompile(`^unknown shorthand flag: '\d'`)
 
+// creditTransfer returns the command "credit VERB ACCOUNT N", which posts the amount N to the API path, and prints the
+// balance in the response. about is the command's line in the help.
 func (a app) creditTransfer(verb, about, path string) *cobra.Command {
 	var request api.TransferRequest
 	c := &cobra.Command{Use: verb + " ACCOUNT N", Short: about, Args: cobra.ExactArgs(2)}

@@ -59,6 +59,8 @@ func (a app) idToken() *cobra.Command {
 	return c
 }
 
+// readKey returns the Ed25519 private key in the PEM file. If the file is missing, the error matches [os.ErrNotExist],
+// so that the caller can create one.
 func readKey(file string) (ed25519.PrivateKey, error) {
 	text, err := cli.ReadTextFile(file)
 	if err != nil {
@@ -73,6 +75,7 @@ func readKey(file string) (ed25519.PrivateKey, error) {
 	return nil, errors.New("want an unencrypted PKCS #8 key, as from: openssl genpkey -algorithm ed25519")
 }
 
+// createKey generates an Ed25519 key, writes it as PEM to file, which only its owner can read, and returns it.
 func createKey(file string) (ed25519.PrivateKey, error) {
 	_, key, err := ed25519.GenerateKey(nil)
 	if err != nil {

@@ -11,7 +11,8 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-// eraseDialog asks somebody at a terminal which matches of a text are meant.
+// eraseDialog asks a person at a terminal which matches of a text are to be erased. Each answer may narrow request, and
+// plan is the node's latest preview of that request.
 type eraseDialog struct {
 	call    cli.Call
 	answers *bufio.Reader
@@ -19,7 +20,8 @@ type eraseDialog struct {
 	plan    api.ErasePlan
 }
 
-// run erases only what its last preview has shown.
+// run asks about doubtful matches, prints the resulting plan, and erases if the person agrees; otherwise it returns
+// errDeclined. The final request names the plan that was printed, so the node erases only what the person has seen.
 func (d *eraseDialog) run() error {
 	for _, step := range []func() error{d.send, d.askAboutWords, d.askAboutFiles} {
 		if err := step(); err != nil {
@@ -40,11 +42,15 @@ func (d *eraseDialog) run() error {
 	return nil
 }
 
+// send posts d.request to the node, and keeps the response in d.plan. Until d.request.Yes is set, this is a preview,
+// and erases nothing.
 func (d *eraseDialog) send() (err error) {
 	d.plan, _, err = apiclient.Send[api.ErasePlan](d.call.Ctx, d.call.Client, http.MethodPost, "erasures", d.request)
 	return err
 }
 
+// askAboutWords shows the longer words that contain the text, such as "Annual" for "Ann", and asks whether they are
+// meant too. After a no, it fetches a new plan with whole words only.
 func (d *eraseDialog) askAboutWords() error {
 	if d.request.WholeWords || len(d.plan.LongerWords) == 0 {
 		return nil
@@ -57,6 +63,8 @@ func (d *eraseDialog) askAboutWords() error {
 	return d.send()
 }
 
+// askAboutFiles shows the binary files whose bytes contain the text, perhaps by chance, and asks whether to destroy
+// them. After a no, it fetches a new plan without them.
 func (d *eraseDialog) askAboutFiles() error {
 	if d.request.SkipBinary || len(d.plan.BinaryFiles) == 0 {
 		return nil
@@ -74,7 +82,8 @@ func (d *eraseDialog) askAboutFiles() error {
 	return d.send()
 }
 
-// ask has no default, because either answer can do harm.
+// ask repeats question until the person types yes or no. There is no default, because either answer can do harm: one
+// destroys data, and the other leaves a secret. At the end of the input it returns errDeclined.
 func (d *eraseDialog) ask(question string) (agreed bool, err error) {
 	for {
 		fmt.Fprintf(d.call.Stderr, "%s [y/n] ", question)

@@ -61,7 +61,8 @@ Without --yes, each command shows what would go, what it does to the git branch 
 	}, text, revision, page, file, list, a.eraseConfirm(), a.eraseCancel())
 }
 
-// noSecretArguments does not repeat them, as cobra would.
+// noSecretArguments refuses all arguments of "erase text". An argument is probably the secret that is to be erased, so
+// the error does not quote it, as [cobra.NoArgs] would.
 func noSecretArguments(_ *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
@@ -69,6 +70,8 @@ func noSecretArguments(_ *cobra.Command, args []string) error {
 	return cli.Usage(errors.New("the text is read from the terminal or standard input; remove this command from your shell's history"))
 }
 
+// eraser gives command the flags and the work for an erasure of the given kind, such as [api.ErasePage], and returns
+// it. If the command only prints the plan, it fails, so that no script takes a preview for an erasure.
 func (a app) eraser(kind string, command *cobra.Command) *cobra.Command {
 	request := api.EraseRequest{Kind: kind}
 	command.Flags().BoolVar(&request.Yes, "yes", false, "erase, and accept that the first erasure shuts out older releases")
@@ -99,7 +102,8 @@ func (a app) eraser(kind string, command *cobra.Command) *cobra.Command {
 	})
 }
 
-// readSecretText reads a terminal without echo. It reads all lines there, or those of a pasted key would go to the shell.
+// readSecretText reads the text to erase from standard input. A terminal shows nothing of it, and is read until Ctrl-D.
+// Stopping at the first line end would leave the other lines of a pasted key to the shell.
 func (a app) readSecretText() (string, error) {
 	keyboard := a.Keyboard()
 	if keyboard == nil {
@@ -115,6 +119,8 @@ func (a app) readSecretText() (string, error) {
 	return text, errors.Join(err, term.Restore(int(keyboard.Fd()), state))
 }
 
+// readKeys returns what is typed on keys, a terminal in raw mode, until Ctrl-D. Backspace removes a character. Ctrl-C
+// and the end of the input are errors, because erasing half a text would match too much.
 func readKeys(keys io.RuneReader) (string, error) {
 	const ctrlC, ctrlD, rubout = 3, 4, 0x7f
 	var typed []rune

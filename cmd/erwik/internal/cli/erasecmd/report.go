@@ -53,7 +53,8 @@ func describeOutcome(item api.ErasedItem) string {
 	}[item.Current]
 }
 
-// describeItem ends a line with the dates, and adds one for each surrounding.
+// describeItem returns the details of item, a page or file in the plan of an erasure: the times of its first and last
+// affected revision, and then one line for each context in which the text was found.
 func describeItem(item api.ErasedItem) string {
 	text := strings.Join(slices.Compact([]string{cli.LocalTime(item.First), cli.LocalTime(item.Last)}), " to ")
 	if item.Binary {
@@ -81,7 +82,8 @@ func describeMatches(all []api.ErasedMatch) string {
 	return b.String()
 }
 
-// describeChoices names the flags that would change a preview.
+// describeChoices returns the lines below the preview plan that name the flags with which request could spare some
+// matches, such as --whole-words. It returns "" once the erasure has begun, and for erasures that are not of a text.
 func describeChoices(plan api.ErasePlan, request api.EraseRequest) string {
 	if plan.Erased || request.Kind != api.EraseText {
 		return ""
@@ -145,11 +147,14 @@ func printErasures(c cli.Call, all []api.Erasure) error {
 	return nil
 }
 
+// needsReview reports whether a person should still look for the content of the erasure e, in edits that arrived after
+// it, or in unsaved text that people were writing together.
 func needsReview(e api.Erasure) bool {
 	return len(e.Review) > 0 || slices.ContainsFunc(e.Nodes, func(n api.ErasureNode) bool { return len(n.Unsaved) > 0 })
 }
 
-// courseOf says what has happened to an erasure that its preview could not show.
+// courseOf returns lines about what has happened to the erasure e since its preview: a cancellation that came too late,
+// and copies of the content that arrived afterwards. A revoked erasure has no such lines.
 func courseOf(e api.Erasure) (lines []string) {
 	if e.Revoked {
 		return nil
@@ -166,7 +171,8 @@ func courseOf(e api.Erasure) (lines []string) {
 	return lines
 }
 
-// remainsOf says where the content of an erasure may still be.
+// remainsOf returns one line for each place that may still have the content of the erasure e: nodes that have not
+// finished, git mirrors, unsaved drafts, older backups and late edits.
 func remainsOf(e api.Erasure) (lines []string) {
 	for _, n := range e.Nodes {
 		switch {

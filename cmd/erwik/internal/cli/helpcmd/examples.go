@@ -15,7 +15,8 @@ var exampleLines string
 // parentExamples is how many examples a command takes from its subcommands, if it has none of its own.
 const parentExamples = 3
 
-// addExamples gives each line to the command that it calls.
+// addExamples puts each line of examples.sh into the help of the command below root that the line calls. A command
+// without examples of its own, such as "erwik page", borrows the first example of a few subcommands.
 func addExamples(root *cobra.Command, shortNames []string) {
 	own, inherited := map[*cobra.Command][]string{}, map[*cobra.Command][]string{}
 	for _, line := range Examples(shortNames) {
@@ -33,8 +34,8 @@ func addExamples(root *cobra.Command, shortNames []string) {
 	}
 }
 
-// Examples returns the lines of examples.sh. Those of a short name, such as "erwik run", are there once more for
-// its long one.
+// Examples returns the shell commands in examples.sh. shortNames are the subcommands of "erwik service" that also exist
+// directly below erwik. Their examples are returned twice: as "erwik service run …", and as "erwik run …".
 func Examples(shortNames []string) (lines []string) {
 	for line := range strings.Lines(exampleLines) {
 		line = strings.TrimSpace(line)
@@ -51,7 +52,8 @@ func Examples(shortNames []string) (lines []string) {
 	return lines
 }
 
-// CalledBy returns the first command of erwik that a line of the shell calls.
+// CalledBy returns the command below root that the shell command line calls first. For "echo hi | erwik page put Home"
+// that is "page put". It returns root if line names no command.
 func CalledBy(root *cobra.Command, line string) *cobra.Command {
 	_, arguments, _ := strings.Cut(line, "erwik ")
 	c := root

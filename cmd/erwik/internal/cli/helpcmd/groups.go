@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// commandSections lists the subcommands of each group, and then those without one.
+// commandSections returns the parts of the help of c that list its subcommands: one for each group from
+// [AddCommandGroup], and then one for the subcommands that are in no group.
 func commandSections(c *cobra.Command) (sections []string) {
 	for _, group := range append(slices.Clone(c.Groups()), &cobra.Group{Title: "Available Commands"}) {
 		var lines strings.Builder
@@ -25,7 +26,7 @@ func commandSections(c *cobra.Command) (sections []string) {
 	return sections
 }
 
-// AddCommandGroup adds subcommands that the help lists under a title.
+// AddCommandGroup adds children as subcommands to parent, whose help lists them together under title.
 func AddCommandGroup(parent *cobra.Command, title string, children ...*cobra.Command) {
 	parent.AddGroup(&cobra.Group{ID: title, Title: title})
 	for _, child := range children {
@@ -34,10 +35,11 @@ func AddCommandGroup(parent *cobra.Command, title string, children ...*cobra.Com
 	parent.AddCommand(children...)
 }
 
-// GroupAnnotation is the key of a flag's annotation that has the title of its group.
+// GroupAnnotation is a key in the Annotations of a flag. Its value is the title under which the help lists the flag.
 const GroupAnnotation = "group"
 
-// AddFlagGroup adds the flags that define makes. The help lists them under a title, in their order.
+// AddFlagGroup calls define, and adds the flags that it declares to all. The help lists them under title, in the order
+// of their declaration, so that the important ones can come first.
 func AddFlagGroup(all *pflag.FlagSet, title string, define func(*pflag.FlagSet)) {
 	group := UnsortedFlags()
 	define(group)
@@ -46,13 +48,15 @@ func AddFlagGroup(all *pflag.FlagSet, title string, define func(*pflag.FlagSet))
 	all.AddFlagSet(group)
 }
 
+// UnsortedFlags returns an empty set of flags that prints them in the order in which they were added, not by name.
 func UnsortedFlags() *pflag.FlagSet {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false
 	return flags
 }
 
-// FlagSections lists the flags of each group.
+// FlagSections returns the help for the flags in all, as one titled section for each group from [AddFlagGroup]. Flags
+// that are in no group stand under "Flags".
 func FlagSections(all *pflag.FlagSet) (sections []string) {
 	var titles []string
 	groups := map[string]*pflag.FlagSet{}

@@ -16,7 +16,9 @@ import (
 // manualTopic is the argument of "erwik help" that lists the guides.
 const manualTopic = "manual"
 
-// printGuide prints a guide, or a section such as mesh#containers. Each link between two guides is such a name.
+// printGuide writes the guide name of the built-in manual to w. name may be a topic such as "mesh", a section such as
+// "MESH.md#containers", which is how guides link to each other, or "manual" for the list of guides. An unknown name is
+// a usage error.
 func printGuide(w io.Writer, root *cobra.Command, name string) error {
 	if name == manualTopic {
 		_, err := io.WriteString(w, guideList(root))
@@ -37,6 +39,8 @@ func printGuide(w io.Writer, root *cobra.Command, name string) error {
 	return err
 }
 
+// guideList returns the text of "erwik help manual". A guide that has the name of a command below root is listed with
+// ".md", because without that ending, help would describe the command.
 func guideList(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("Print a guide with: erwik help TOPIC\n")
@@ -59,13 +63,14 @@ func guideList(root *cobra.Command) string {
 	return b.String()
 }
 
-// guidesOfCommands has the topics that differ from the names of their commands. It is never written.
+// guidesOfCommands maps a top-level command to the topic of its guide, where the two names differ. It is never written.
 var guidesOfCommands = map[string]string{
 	"doctor": "troubleshooting", "repair": "troubleshooting", "restore": "backup", "folder": "folders", "mail": "notifications",
 	"webhook": "notifications", "user": "access", "group": "access", "token": "mesh", "network": "mesh", "service": "services",
 }
 
-// guideSection names the guide about a command. If both have one name, the help of the command hides that guide.
+// guideSection returns the part of the help of c that says how to print the guide about c, or nil if c is a subcommand
+// or has no guide. Users would not find that guide otherwise: "erwik help backup" describes the command of that name.
 func guideSection(c *cobra.Command) []string {
 	if c.Parent() != c.Root() {
 		return nil

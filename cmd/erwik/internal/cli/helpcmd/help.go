@@ -37,6 +37,7 @@ Commands ask the node at --node or ERWIK_NODE, with --data DIR, ERWIK_EDIT_TOKEN
 or else your login. See: erwik help credentials, erwik help variables
 `
 
+// Variables describes the environment variables that commands read. "erwik help variables" and docs/CLI.md print it.
 const Variables = `Commands read these variables:
 
   ERWIK_NODE          URL of the node (--node); default http://127.0.0.1:8000
@@ -48,7 +49,8 @@ const Variables = `Commands read these variables:
 Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag,
 such as ERWIK_BACKUP_DIR for --backup-dir.`
 
-// Add completes the help of all commands. It comes after the last one has been added.
+// Add gives root the commands help and completion, and gives all commands their examples and the layout of their help.
+// Call it after the last command has been added. shortNames are as for [Examples].
 func Add(root *cobra.Command, shortNames []string) {
 	root.AddCommand(
 		&cobra.Command{Use: "credentials", Long: cli.CredentialRule},
@@ -71,7 +73,8 @@ func Add(root *cobra.Command, shortNames []string) {
 	})
 }
 
-// addGuides lets "erwik help" print a guide where no command has the name, and fail where neither has.
+// addGuides extends the command help of root. If its argument is no command, help prints the guide of that name, and
+// fails if there is no such guide either.
 func addGuides(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	help, _, err := root.Find([]string{"help"})
@@ -91,7 +94,8 @@ func addGuides(root *cobra.Command) {
 	}
 }
 
-// usage returns what follows the description in a command's help.
+// usage returns the help of the command c below its description: synopsis, examples, guide, subcommands, flags, and the
+// order of credentials.
 func usage(c *cobra.Command) string {
 	synopsis := "Usage:\n"
 	if c.Runnable() {
@@ -111,7 +115,7 @@ func usage(c *cobra.Command) string {
 	return strings.Join(sections, "\n")
 }
 
-// credentialSection says where a command looks for a credential, if it sends one.
+// credentialSection returns the part of the help of c that says where c looks for a credential, or nil if c sends none.
 func credentialSection(c *cobra.Command) []string {
 	order, sends := c.Annotations[cli.OrderAnnotation]
 	if !sends {

@@ -66,6 +66,8 @@ func (a app) printExport(r exporter.Result, dir string, took time.Duration) erro
 	return nil
 }
 
+// warnOfMovedAside names the files in the export folder dir that held versions which this node does not know. The
+// export has replaced them, so the warning says where their earlier content was kept.
 func (a app) warnOfMovedAside(files []string, dir string) {
 	if len(files) > 0 {
 		fmt.Fprintf(a.Stderr, "erwik: replaced %s, but %s. The earlier files are in %s\n",
@@ -75,7 +77,9 @@ func (a app) warnOfMovedAside(files []string, dir string) {
 
 const lacksVersions = "this node lacks the exported versions, so it is behind or has another wiki"
 
-// judgeExport says in what the folder differs from the wiki, and fails if the export did not do what was asked.
+// judgeExport prints how the folder differs from the wiki after the export with the result r: by hidden pages, stale
+// files and failures. It returns an error if something could not be exported, or if prune was asked for and the export
+// could not tell whether some files are stale.
 func (a app) judgeExport(r exporter.Result, prune bool) error {
 	if r.Partial {
 		fmt.Fprintln(a.Stderr, "erwik: the export lacks what access rules hide from you. For all of it, add --data DIR, or set ERWIK_EDIT_TOKEN to an admin's token")
@@ -106,10 +110,12 @@ func (a app) judgeExport(r exporter.Result, prune bool) error {
 	return nil
 }
 
+// someFiles returns the number of files with the noun kind, and their first names: 2 stale files ("a.md", "b.md").
 func someFiles(files []string, kind string) string {
 	return words.Count(len(files), kind) + " " + quoteFirst(files[:min(len(files), maxOutcomeNames)], len(files))
 }
 
+// exportOutput is what "erwik export --json" prints.
 type exportOutput struct {
 	Failed   int            `json:"failed"`
 	Files    int            `json:"files"`

@@ -52,6 +52,8 @@ the rules first; "erwik doctor" prints the commands.`,
 	return c
 }
 
+// folderCall returns the command "folder VERB", which tells the node what to do about files that have vanished from a
+// synced folder. about is its line in the help, and done labels the number of files in its output.
 func (a app) folderCall(verb, about, done string) *cobra.Command {
 	return a.AsClientOf(credential.Operator, &cobra.Command{
 		Use: verb, Short: about, Args: cobra.NoArgs,

@@ -66,7 +66,8 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 	return c
 }
 
-// options checks the flags against the kind of the source.
+// options detects the kind of the source at path, and turns the flags of the command c into the importer's options. A
+// flag that the kind cannot honour, such as --branch for a zip archive, is a usage error instead of being ignored.
 func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind, o importer.Options, err error) {
 	o = importer.Options{Overwrite: f.overwrite || slices.Contains(f.base, "current"), Base: f.base, Branch: f.branch, Author: f.author, Summary: f.summary}
 	o.ZipEncoding, o.Files, o.NoHistory = f.zipEncoding, f.files, f.noHistory
@@ -99,7 +100,9 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	return kind, o, nil
 }
 
-// checkKey returns the error of the search for the operator key, if the import needs that key.
+// checkKey decides whether an import of format can go on although the search for the operator key has failed with err.
+// Only writing a history needs that key. So checkKey returns nil for a dry run and for an import of current files, and
+// otherwise err, with the advice to add --no-history where the format allows it.
 func (f *importFlags) checkKey(format importer.Format, err error) error {
 	switch {
 	case err == nil, f.dryRun, !format.HasHistory:
@@ -112,6 +115,11 @@ func (f *importFlags) checkKey(format importer.Format, err error) error {
 	return fmt.Errorf("%w\n  To import only the current files, add --no-history; this needs no operator key", err)
 }
 
+// runImport imports the source at path, as the flags f of the command c say.
+//
+// It always predicts the outcome first. That is the whole result of a dry run, and it lets a real import warn of closed
+// pages before anything is written. A dry run also works if the node does not answer, and then only describes the
+// source. Files that cannot be imported do not stop the others, but make the import end with status 1.
 func (a app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	kind, options, err := f.options(c, path)
 	if err != nil {

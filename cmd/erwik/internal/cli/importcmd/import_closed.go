@@ -11,8 +11,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// warnOfClosed names what the source hides from some readers, before anything is written. On a terminal, it asks
-// whether to go on.
+// warnOfClosed warns before anything is written if the source in the report r hides pages from some readers, because an
+// import brings no access rules along. On a terminal it asks whether to go on, and returns an error after a no. Scripts
+// and dry runs only get the warning.
 func (a app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) error {
 	warning := closedWarning(c, r)
 	if warning == "" {
@@ -28,7 +29,8 @@ func (a app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) erro
 	return nil
 }
 
-// closedWarning returns "" for a source that hides nothing.
+// closedWarning returns the warning that the source in the report r has pages for a limited audience, with the commands
+// that close them in this wiki. Those repeat the --data of c. It returns "" for a source that hides nothing.
 func closedWarning(c *cobra.Command, r importReport) string {
 	if r.summary.ClosedExport {
 		return "the source is an export of a wiki with closed pages. An import brings no access rules along, " +

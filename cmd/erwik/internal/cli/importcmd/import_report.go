@@ -13,7 +13,8 @@ import (
 	"github.com/erwik/erwik/wiki/gitsource"
 )
 
-// importReport is what an import prints.
+// importReport holds the facts that an import prints: the format of the source, a summary of what was found there, and
+// the predicted or real result in the wiki.
 type importReport struct {
 	format  importer.Format
 	summary importer.Summary
@@ -41,7 +42,8 @@ func (r importReport) details(files int) importDetails {
 	}
 }
 
-// printPrediction prints the result of a dry run.
+// printPrediction prints the report r of a dry run, as text or JSON: what the source holds, and what an import would do
+// to existing pages.
 func (a app) printPrediction(r importReport) error {
 	if !a.JSON {
 		_, err := fmt.Fprintf(a.Stdout, "%s%snothing was written (--dry-run)\n", r.describeSource(), r.describeOutcomes(true))
@@ -58,7 +60,8 @@ func (a app) printPrediction(r importReport) error {
 	}{r.summary.Git, r.details(r.summary.Files), pages})
 }
 
-// printImport prints the result of an import.
+// printImport prints the report r of a finished import, as text or JSON: how many pages and files were written,
+// unchanged or failed, the time that it took, and what happened to existing pages.
 func (a app) printImport(r importReport, took time.Duration) error {
 	if a.JSON {
 		return a.PrintJSON(struct {
@@ -82,7 +85,9 @@ func (a app) printImport(r importReport, took time.Duration) error {
 	return err
 }
 
-// DescribeUpload is the report of an import in the browser, whose page has the counts.
+// DescribeUpload returns the text report for an import that an admin has started in the browser. It says what was
+// renamed, skipped or dropped according to summary, and what result did to existing pages. It omits the totals, which
+// the web page shows itself.
 func DescribeUpload(summary importer.Summary, result *importer.Result) string {
 	r := importReport{summary: summary, result: result}
 	return describeChanges(summary) + r.describeOutcomes(false)
@@ -109,7 +114,8 @@ func (r importReport) describeSource() string {
 	return b.String() + describeChanges(s)
 }
 
-// describeChanges says what an import renames, skips and drops.
+// describeChanges returns lines about how the imported content differs from the source with the summary s: renamed and
+// skipped files, missing pictures, dropped markup and lost words. It is empty if nothing differs.
 func describeChanges(s importer.Summary) string {
 	var b strings.Builder
 	files := func(g importer.Group) string {
@@ -139,7 +145,8 @@ const (
 	maxWordsListed  = 12
 )
 
-// describeLosses lists the words that converted pages lack.
+// describeLosses returns the part of the report that lists, for each file in losses, the words of the source that the
+// conversion to Markdown has lost. Long lists are cut short.
 func describeLosses(losses []importer.Loss) string {
 	if len(losses) == 0 {
 		return ""
@@ -166,7 +173,9 @@ func describeLosses(losses []importer.Loss) string {
 // maxOutcomeNames is how many pages a line of the report names; --json lists all.
 const maxOutcomeNames = 10
 
-// describeOutcomes names the pages and files that meet something in the wiki. With all, it counts the others, too.
+// describeOutcomes returns lines that name the imported pages and files which the wiki had already, grouped by what
+// happens to them: updated, merged, overwritten, kept deleted or in conflict. If all is set, a first line counts the
+// new and the unchanged ones.
 func (r importReport) describeOutcomes(all bool) string {
 	var b strings.Builder
 	outcomes := r.result.Outcomes
@@ -193,7 +202,8 @@ func (r importReport) describeOutcomes(all bool) string {
 	return b.String()
 }
 
-// quoteFirst formats the first names of a total.
+// quoteFirst quotes names, which are the first of total names, in brackets. An ellipsis stands for the rest: ("a.md",
+// "b.md", …).
 func quoteFirst(names []string, total int) string {
 	var quoted []string
 	for _, name := range names {
@@ -205,7 +215,8 @@ func quoteFirst(names []string, total int) string {
 	return "(" + strings.Join(quoted, ", ") + ")"
 }
 
-// describeHistory formats the summary of a git repository.
+// describeHistory returns the lines that summarize the git repository r before an import: its branch, commits and
+// pages, and what is skipped. files is the number of attachments in the newest commit.
 func describeHistory(r *gitsource.Report, files int) string {
 	var b strings.Builder
 	day := func(t time.Time) string { return t.Format("2006-01-02") }

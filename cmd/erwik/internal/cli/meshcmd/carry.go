@@ -58,7 +58,9 @@ code of --invite: erwik serve --join-carried FOLDER.`,
 	return c
 }
 
-// withCarrier calls use with the visit of the node, which may be stopped.
+// withCarrier calls use with a function that exchanges changes between a stick and the node of the command c. If the
+// node is stopped, its data directory data is opened in this process. If the directory is locked by a running node, or
+// the user has named only a URL, the exchange goes through the node's API.
 func (a app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) error) error {
 	isNamed := a.NodeIsNamed(c)
 	if !isNamed || c.Flags().Changed("data") {
@@ -83,6 +85,8 @@ func (a app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) e
 	return err
 }
 
+// visitStick runs the exchange visit on the stick that is mounted at dir, with a progress bar. If it fails halfway, the
+// error says what was taken in before, and that repeating the command is safe.
 func (a app) visitStick(ctx context.Context, dir string, request api.CarryRequest, visit medium.Visit) (api.CarryReport, error) {
 	folder, err := medium.Open(dir)
 	if err != nil {
@@ -98,7 +102,8 @@ func (a app) visitStick(ctx context.Context, dir string, request api.CarryReques
 	return report, err
 }
 
-// printCarried returns the refusals as an error.
+// printCarried prints the report r of an exchange with a stick: as text to w, or as JSON to standard output. If the
+// node has refused something on the stick, it returns the reasons as an error, so that the command fails.
 func (a app) printCarried(w io.Writer, r api.CarryReport) (err error) {
 	a.PrintWarnings(r.Warnings)
 	if a.JSON {
@@ -162,7 +167,8 @@ func carriedAmount(a api.CarryAmount) string {
 	return strings.Join(parts, " and ")
 }
 
-// carriedSize is [words.Size], but most deliveries are far below its smallest unit.
+// carriedSize formats a number of bytes like [words.Size], but in KiB below 1 MiB, because a stick mostly carries far
+// less than that.
 func carriedSize(bytes int64) string {
 	if bytes < 1<<20 {
 		return fmt.Sprintf("%d KiB", (bytes+1023)>>10)

@@ -15,7 +15,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// operatorCall is a command that calls network/VERB with the operator key.
+// operatorCall returns the command "network VERB NODE", with the help texts about and long. The command posts
+// request(NODE) with the operator key, and prints what text makes of the response.
 func operatorCall[Request, Response any](a app, verb, about, long string, request func(node string) Request, text func(node string, r Response) string) *cobra.Command {
 	return a.AsClientOf(credential.Operator, &cobra.Command{
 		Use: verb + " NODE", Short: about, Args: cobra.ExactArgs(1), Long: long,

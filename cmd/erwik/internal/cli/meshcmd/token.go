@@ -65,8 +65,9 @@ can join one another without tokens.`,
 	return c
 }
 
-// ownerOfToken returns the data directory and the id of the node that a token is for. Without
-// --data, the node of --node names its directory.
+// ownerOfToken returns the data directory and the ID of the node that is to accept a new join token. Normally that is
+// the directory data. If the command c names only a URL, the node there is asked for its directory, and the ID in that
+// directory must match: a path within a container can mean another directory here.
 func (a app) ownerOfToken(c *cobra.Command, data string) (dir string, id storage.NodeID, err error) {
 	var s api.Status
 	isNamed := c.Flags().Changed("node") || a.Getenv("ERWIK_NODE") != "" && a.Getenv("ERWIK_DATA") == ""
@@ -88,8 +89,9 @@ func (a app) ownerOfToken(c *cobra.Command, data string) (dir string, id storage
 	return data, id, nil
 }
 
-// joinAddress returns the --join address of the node with the data directory dir, or a
-// placeholder, and a warning if other machines cannot use it.
+// joinAddress returns the HOST:PORT that a new node should pass to --join, to reach the node with the data directory
+// dir. A part that is unknown is a placeholder. If the address works only on this machine, warning says which flags the
+// node needs.
 func joinAddress(dir string) (address, warning string) {
 	host, port, ok := addressfile.Advertised(dir)
 	switch {
@@ -126,12 +128,13 @@ func localAddress() string {
 	return "THIS-MACHINE"
 }
 
-// isLocal reports whether a host is this machine.
+// isLocal reports whether host is "localhost" or a loopback address, which other machines cannot reach.
 func isLocal(host string) bool {
 	ip := net.ParseIP(host)
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
+// tokenOutput is what "erwik token --json" prints.
 type tokenOutput struct {
 	Expires string         `json:"expires"`
 	Node    storage.NodeID `json:"node"`

@@ -60,8 +60,12 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 	return c
 }
 
-// openBackup begins a backup. It asks the node, or reads the data directory if the node is
-// stopped.
+// openBackup returns the stream of a new backup, which the caller must close. The stream comes from the running node,
+// or from its data directory data if the node is stopped.
+//
+// What the user has named for the command c decides which is tried. With a URL, only that node is asked. With only a
+// directory, the directory is opened, and the node is asked if it holds the lock. With neither, the default node is
+// asked, and the default directory is opened if nothing listens there.
 func (a app) openBackup(ctx context.Context, c *cobra.Command, data string, options server.BackupOptions) (io.ReadCloser, error) {
 	named := c.Flags().Changed("data") || a.Getenv("ERWIK_DATA") != ""
 	asked := a.NodeIsNamed(c)
@@ -87,15 +91,16 @@ func (a app) openBackup(ctx context.Context, c *cobra.Command, data string, opti
 	return response.Body, nil
 }
 
-// stopped is the backup of a node that does not run.
+// stopped is the stream of a backup that is read directly from the data directory of a stopped node. A goroutine writes
+// the backup of store into the pipe, and closes done when it ends.
 type stopped struct {
 	*io.PipeReader
 	store *storage.Store
 	done  chan struct{}
 }
 
-// openStopped begins the backup of a stopped node. It returns storage.ErrLocked if the node
-// runs.
+// openStopped opens the data directory data, and returns the stream of its backup. The directory stays locked until the
+// stream is closed. If a node is running there, the error matches [storage.ErrLocked].
 func openStopped(ctx context.Context, data string, options server.BackupOptions) (io.ReadCloser, error) {
 	if _, err := storage.ReadNodeID(data); err != nil {
 		return nil, fmt.Errorf("backup: %w", err)
@@ -120,7 +125,9 @@ func (s *stopped) Close() error {
 	return errors.Join(err, s.store.Close())
 }
 
-// writeBackup checks a backup while it writes it. A file appears only when it is whole.
+// writeBackup copies the backup stream from to file, or to standard output for "-", and prints what it holds. The
+// stream is verified on the way, and the file appears only if it is whole. messages is the flag --messages: an older
+// node ignores that request, which is then reported as an error.
 func (a app) writeBackup(from io.Reader, file string, messages bool) error {
 	begin := time.Now()
 	bar := a.ByteProgress(-1, "copying")
@@ -158,13 +165,15 @@ func (a app) writeBackup(from io.Reader, file string, messages bool) error {
 	return err
 }
 
+// backupOutput is what "erwik backup --json" prints.
 type backupOutput struct {
 	Backup  storage.Backup `json:"backup"`
 	Bytes   int64          `json:"bytes"`
 	Seconds float64        `json:"seconds"`
 }
 
-// gatherBlobs has the node fetch the objects and deployed services that only other nodes hold, for its backup.
+// gatherBlobs asks the node behind client to fetch the objects and deployed services that only other nodes hold, so
+// that the following backup has them. If that fails, it only warns: a backup without them is better than none.
 func (a app) gatherBlobs(ctx context.Context, client *apiclient.Client) {
 	request := apiclient.Request{Method: http.MethodPost, Path: apiclient.Prefix + "blobs/gather"}
 	got, _, err := apiclient.Do[api.GatheredBlobs](ctx, client, request)

@@ -45,7 +45,8 @@ the exit status is 1. A node on another machine needs an admin's token, or its e
 	})
 }
 
-// noDiagnosis adds advice to an error if the node did not answer.
+// noDiagnosis returns the error of doctor, whose request has failed with err. If the node did not answer at all, it
+// adds that nothing was checked, and how to start the node with the --data of the command c.
 func noDiagnosis(c *cobra.Command, err error) error {
 	var p *api.Problem
 	if errors.As(err, &p) {
@@ -60,7 +61,8 @@ func noDiagnosis(c *cobra.Command, err error) error {
 		"  If it does not start:  erwik help TROUBLESHOOTING.md#mend-a-damaged-node", err, data)
 }
 
-// printReport writes the report as text.
+// printReport writes the doctor's report r to w: a line for each finding and each neighbor, with advice where there is
+// some, and a last line that counts the problems on which the operator must act.
 func printReport(w io.Writer, r *api.Report) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "node %s  %s\n", r.Name, r.Version)

@@ -10,7 +10,7 @@ import (
 
 // This file says what a backup holds and lacks, for backup and restore.
 
-// contents names the pages and files of a backup.
+// contents returns the numbers of pages and files in the backup b, as in "12 pages and 3 files".
 func contents(b storage.Backup) string {
 	text := words.Count(b.Pages, "page")
 	if b.Files > 0 {
@@ -19,7 +19,8 @@ func contents(b storage.Backup) string {
 	return text
 }
 
-// furtherContents returns a line about all else that a backup holds, or "".
+// furtherContents returns a line that counts what the backup b holds besides pages and files, such as users and
+// volumes. It returns "" if there is nothing else, or if b is from a release that kept no inventory.
 func furtherContents(b storage.Backup) string {
 	if b.Inventory == nil || len(b.Inventory.Holds) == 0 {
 		return ""
@@ -31,7 +32,8 @@ func furtherContents(b storage.Backup) string {
 	return "with " + strings.Join(items, ", ") + "\n"
 }
 
-// nodeOf names the node of a backup, by its ID if the backup does not know its name.
+// nodeOf returns the name of the node that the backup b was made of. If b has only the placeholder "node-ID", it
+// returns the short ID.
 func nodeOf(b storage.Backup) string {
 	if b.Name == "node-"+b.Node.Short() {
 		return b.Node.Short()
@@ -39,7 +41,8 @@ func nodeOf(b storage.Backup) string {
 	return b.Name
 }
 
-// lacks returns a sentence for each thing that a backup lacks.
+// lacks returns a sentence for each kind of data that is missing from the backup b, with the reason. Incomplete files
+// are counted last, without the items that an earlier sentence has named.
 func lacks(b storage.Backup) (sentences []string) {
 	files := b.Incomplete
 	if b.Inventory != nil {

@@ -52,6 +52,9 @@ a stick could bring saves back.`,
 	return c
 }
 
+// repairFrom uploads the backup in the file name, or on standard input for "-", to the running node, which takes from
+// it what it has lost. It returns an error while commits or attachments are still missing, so that a script can go on
+// with another backup.
 func repairFrom(call cli.Call, name string) error {
 	from := call.Stdin
 	if name != "-" {
@@ -88,6 +91,9 @@ func repairFrom(call cli.Call, name string) error {
 	return nil
 }
 
+// acceptLoss tells the node to stop waiting for its lost commits, and prints the consequences, such as folders that
+// were closed as a precaution. With force, the node does so even if a scheduled backup or a stick might still have the
+// commits.
 func acceptLoss(call cli.Call, force bool) error {
 	path := "repair/accept-loss"
 	if force {

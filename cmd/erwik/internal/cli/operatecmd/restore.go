@@ -83,7 +83,8 @@ links and tokens on all nodes, when this one starts. Passwords stay.`,
 	return c
 }
 
-// restoreWarnings says what the restored node lacks, and what it has that it should not.
+// restoreWarnings returns what an operator must know after restoring the backup b with options: which data the node
+// lacks, and which outdated data is back, such as removed users and old access rules.
 func restoreWarnings(b storage.Backup, options node.RestoreOptions) []string {
 	warnings := append([]string{}, lacks(b)...)
 	if b.Inventory == nil {
@@ -108,7 +109,9 @@ func restoreWarnings(b storage.Backup, options node.RestoreOptions) []string {
 	return append(warnings, back, "old logins and tokens work again in the same way. To end all of them, restore with --end-logins")
 }
 
-// outdatedRules warns of a backup that may be older than the rules of its wiki, or than its mesh. It may return "".
+// outdatedRules returns a warning if a node that is restored from the backup b could serve with outdated access rules:
+// because b has no rules at all, or knows no other node from which to learn newer ones. The second case does not count
+// for an independent copy (asNew). Otherwise it returns "".
 func outdatedRules(b storage.Backup, asNew bool) string {
 	const join = "start it with  --join HOST:PORT --token TOKEN  of a running node, even if it never had these flags"
 	switch {
@@ -122,7 +125,8 @@ func outdatedRules(b storage.Backup, asNew bool) string {
 	return ""
 }
 
-// afterRestore returns what to do next.
+// afterRestore returns the instructions for starting the node that was restored from the backup b into the directory
+// data. They differ for a copy with a new key (asNew), a member of a mesh, and a single node.
 func afterRestore(b storage.Backup, data string, asNew bool) string {
 	serve, name := "erwik serve --data "+words.Quote(data), words.Quote(b.Name)
 	if nodeOf(b) != b.Name {
@@ -146,6 +150,7 @@ func afterRestore(b storage.Backup, data string, asNew bool) string {
 		"If it has joined a mesh since the backup, or has a new address, add:  --join HOST:PORT --token TOKEN\n"
 }
 
+// restoreOutput is what "erwik restore --json" prints.
 type restoreOutput struct {
 	Backup   storage.Backup `json:"backup"`
 	Data     string         `json:"data"`

@@ -14,7 +14,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// folderState describes the state of a folder for erwik status.
+// folderState returns the words with which "erwik status" describes the synced folder s. If several states apply, it
+// names the one that holds up the sync most.
 func folderState(s api.Folder) string {
 	switch {
 	case s.Postponed:

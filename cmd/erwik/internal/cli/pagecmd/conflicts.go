@@ -53,6 +53,8 @@ func (a app) listConflicts(ctx context.Context) error {
 	return w.Flush()
 }
 
+// warnOfMerges prints a warning for each automatic merge in the wiki that a person should still check. A node of an
+// older release has no such list, which is no error.
 func (a app) warnOfMerges(ctx context.Context) error {
 	err := apiclient.Each(ctx, a.API(), "merges", url.Values{}, func(m api.MergeToCheck, _ json.RawMessage) error {
 		a.warnOfMerge(m.Path, m.Warnings)
@@ -114,7 +116,9 @@ func (a app) listProposals(ctx context.Context) error {
 	return nil
 }
 
-// acceptProposals sends one page at a time, so that it can say what was saved before an error.
+// acceptProposals resolves each conflict for which the node proposes a text, by saving that text under the author name
+// by. It sends one page at a time, so that it can say what was saved before an error. It fails if a proposal was not
+// accepted, as when its page has changed meanwhile.
 func (a app) acceptProposals(ctx context.Context, by string) error {
 	var all []api.AcceptedProposal
 	left := 0

@@ -19,7 +19,8 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// warnOfRedirects prints the pages whose links a new page or file has taken.
+// warnOfRedirects warns that saving the new page or file name has changed where existing links lead. r lists the pages
+// with such links, which led to another page or file of a similar name before.
 func (a app) warnOfRedirects(name string, r api.Redirects) {
 	if len(r.Pages) > 0 {
 		fmt.Fprintf(a.Stderr, "warning: %s takes the place of another page or file in: %s\n", name, strings.Join(r.Pages, ", "))
@@ -29,8 +30,8 @@ func (a app) warnOfRedirects(name string, r api.Redirects) {
 	}
 }
 
-// readText reads the text of a page. By default it refuses an empty text, because a
-// broken pipe must not clear a page.
+// readText returns the text of a page as UTF-8, from the file args[0] or from standard input. Unless allowEmpty is set,
+// it refuses a blank text: a failed command earlier in a pipe must not clear the page.
 func (a app) readText(args []string, allowEmpty bool) ([]byte, error) {
 	text, err := a.readInput(args)
 	if err != nil {
@@ -45,6 +46,7 @@ func (a app) readText(args []string, allowEmpty bool) ([]byte, error) {
 	return text, nil
 }
 
+// readInput returns the content of the file args[0], or of standard input if args is empty or "-".
 func (a app) readInput(args []string) ([]byte, error) {
 	if len(args) == 0 || args[0] == "-" {
 		if f, ok := a.Stdin.(*os.File); ok && cli.IsTerminal(f) && len(args) == 0 {
@@ -59,22 +61,26 @@ func (e *editFlags) query() url.Values {
 	return url.Values{"base": e.base, "summary": {e.summary}, "author": {e.author}}
 }
 
-// editFlags are the flags of all commands that save.
+// editFlags holds --message, --author and --base, the flags of the commands that save a page or file.
 type editFlags struct {
 	summary, author string
 	base            []string
 }
 
+// addEditFlags adds --message, --author and --base to the command c, with e holding their values, and returns c. By
+// default an edit is based on whatever is current, so it replaces the page without a merge.
 func (a app) addEditFlags(e *editFlags, c *cobra.Command) *cobra.Command {
 	a.AddAuthorFlags(c, &e.author, &e.summary)
 	c.Flags().StringSliceVar(&e.base, "base", []string{"current"}, "commits that the edit is based on; for pages, the first digits are enough")
 	return c
 }
 
-// errNotUTF8 is returned before JSON would replace the invalid bytes.
+// errNotUTF8 refuses the text of a page before it is sent, because encoding it as JSON would silently replace the
+// invalid bytes.
 var errNotUTF8 = errors.New("the text is not valid UTF-8")
 
-// printSaved prints the result of an edit, or returns its error.
+// printSaved takes the three results of a request that has edited a page. If err is set, it returns err. Otherwise it
+// prints the warnings in s, and then a line that begins with verb, as in "saved Home 1a2b3c4d5e", or raw with --json.
 func (a app) printSaved(verb string, s api.Saved, raw json.RawMessage, err error) error {
 	if err != nil {
 		return err
@@ -94,14 +100,15 @@ func (a app) printSaved(verb string, s api.Saved, raw json.RawMessage, err error
 	return a.Print(raw, "%s %s %s%s\n", verb, s.Path, cli.ShortHash(&s.Commit), merged)
 }
 
-// warnOfMerge prints why the merge of a page may have changed its meaning.
+// warnOfMerge prints warnings, the reasons why an automatic merge may have changed the meaning of the page name.
 func (a app) warnOfMerge(name string, warnings []string) {
 	for _, warning := range warnings {
 		fmt.Fprintf(a.Stderr, "warning: check the merge of %s: %s\n", name, warning)
 	}
 }
 
-// warnOfMove says what a rename has done besides.
+// warnOfMove prints the side effects of the rename moved: access rules that were copied, the node's warnings, and
+// unchecked merges whose notice has ended with the move.
 func (a app) warnOfMove(moved api.Moved) {
 	if len(moved.Rules) > 0 {
 		fmt.Fprintf(a.Stderr, "access rules were copied to %s\n", words.List(moved.Rules))

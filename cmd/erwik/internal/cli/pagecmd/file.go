@@ -30,7 +30,8 @@ func (a app) fileCommand() *cobra.Command {
 	return c
 }
 
-// sendFile uploads or deletes a file. length -1 means unknown.
+// sendFile uploads body as the attachment name if method is PUT, and deletes that attachment if it is DELETE. length is
+// the size of body, or -1 if that is unknown. e has the author, summary and base of the change.
 func (a app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, e *editFlags) (s api.SavedFile, raw json.RawMessage, err error) {
 	return apiclient.Do[api.SavedFile](ctx, a.API(), apiclient.Request{Method: method, Path: cli.FilePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
 }
@@ -89,8 +90,9 @@ func (a app) filePut() *cobra.Command {
 	return c
 }
 
-// screenPhoto returns what to upload of a file, and whether that has a GPS position. The length stays. This is not left
-// to the node, because an older one would ignore the request.
+// screenPhoto returns the bytes of file to upload, and whether they have a GPS position. With removeGPS it wipes the
+// position without changing the length, and fails for a file from which it cannot remove one. The command does this
+// itself, because an older node would ignore such a request, and publish the position.
 func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition bool, err error) {
 	in := bufio.NewReader(file)
 	head, err := in.Peek(geotag.HeadSize)
@@ -233,6 +235,7 @@ func (a app) fileList() *cobra.Command {
 	})
 }
 
+// downloadOutput is what "erwik file get --json" prints.
 type downloadOutput struct {
 	File string `json:"file"`
 	Path string `json:"path"`

@@ -95,7 +95,9 @@ func (a app) pageRestore() *cobra.Command {
 	return c
 }
 
-// fullHash completes an abbreviated commit hash.
+// fullHash returns the whole hash of the revision of the page name that starts with the digits begin. It searches the
+// history of that name, and then the page's earlier names. It fails unless exactly one revision matches. A whole hash
+// is returned unchecked.
 func (a app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 	if len(begin) == 40 {
 		return begin, nil
@@ -120,7 +122,8 @@ func (a app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 	return found[0], nil
 }
 
-// fullHashes completes all hashes of --base, except "current".
+// fullHashes returns base, the values of --base for the page name, with each abbreviated hash made whole. The word
+// "current" stays, because the node resolves it.
 func (a app) fullHashes(c *cobra.Command, name string, base []string) ([]string, error) {
 	full := []string{}
 	for _, begin := range base {

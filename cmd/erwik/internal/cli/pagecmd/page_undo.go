@@ -43,7 +43,8 @@ func (a app) pageUndo() *cobra.Command {
 	return c
 }
 
-// parseSince reads a time without a zone as local time.
+// parseSince returns the moment that text, the value of --since, means. A duration such as "2h" counts back from now,
+// and a date or time without a zone is local time.
 func parseSince(text string) (time.Time, error) {
 	if ago, err := time.ParseDuration(text); err == nil && ago > 0 {
 		return time.Now().Add(-ago), nil
@@ -77,7 +78,8 @@ func (a app) printUndone(request api.UndoRequest, all []api.Undone, raw json.Raw
 	return undoFailure(all)
 }
 
-// undoFailure says how to go on with the pages that an undo has left alone. It is nil if there are none.
+// undoFailure returns an error if "page undo" has failed for some of the pages in all, and otherwise nil. The error
+// says whether --yes would help, or whether those pages must be edited by hand.
 func undoFailure(all []api.Undone) error {
 	const leftAlone = "the failed pages were left alone; "
 	asks := slices.ContainsFunc(all, func(u api.Undone) bool { return u.NeedsConfirm })

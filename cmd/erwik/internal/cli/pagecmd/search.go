@@ -45,7 +45,8 @@ func (a app) searchCommand() *cobra.Command {
 	return c
 }
 
-// plainSnippet returns a snippet without its marks.
+// plainSnippet turns the HTML snippet of a search result into plain text: it drops the <mark> tags around the matches,
+// and decodes entities.
 func plainSnippet(snippet string) string {
 	return html.UnescapeString(strings.NewReplacer("<mark>", "", "</mark>", "").Replace(snippet))
 }

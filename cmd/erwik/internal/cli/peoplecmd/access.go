@@ -67,7 +67,8 @@ token, users may set rules within their personal folder.`,
 	return c
 }
 
-// reportBelongings says what a new rule has not reached, and how it can.
+// reportBelongings prints what setting rule has done about the attachments and old names of the folder's pages, which
+// may lie outside the folder and so have other readers. It names the flags that would move or close the remaining ones.
 func (a app) reportBelongings(rule api.Rule) {
 	if len(rule.Moved) > 0 {
 		fmt.Fprintln(a.Stderr, "files were moved to", words.List(rule.Moved))
@@ -86,6 +87,8 @@ func (a app) reportBelongings(rule api.Rule) {
 	}
 }
 
+// checkAccess does the work of "access check PAGE [USER]". It prints the rule that applies to the page, and either
+// everybody who may read and write, or yes and no for that one user.
 func checkAccess(c cli.Call) error {
 	rights, _, err := apiclient.Get[api.Rights](c.Ctx, c.Client, "access/check", url.Values{"page": c.Args[:1]})
 	if err != nil {

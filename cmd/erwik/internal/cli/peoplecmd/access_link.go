@@ -65,7 +65,8 @@ renames, and is suspended while the page has fewer readers than now.`,
 	return add
 }
 
-// linkID takes the ID out of a link, so that its secret gets into no path, and so into no log.
+// linkID returns the ID of a guest link, given text, which is that ID or the whole link. The link's secret is cut off,
+// so that it does not get into the path of a request, and from there into a log.
 func linkID(text string) string {
 	if u, err := url.Parse(text); err == nil && u.Query().Has(route.GuestKey) {
 		text = u.Query().Get(route.GuestKey)

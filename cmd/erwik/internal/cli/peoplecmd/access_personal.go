@@ -52,6 +52,8 @@ From then on only admins can clone the wiki with git, because a clone holds ever
 	})
 }
 
+// setPersonal sends request, the new settings of personal folders, and prints the result. If the node wants a
+// confirmation, the person at the terminal is asked.
 func setPersonal(c cli.Call, request api.PersonalRequest) error {
 	settings, raw, err := apiclient.Send[api.Personal](c.Ctx, c.Client, http.MethodPut, personalPath, request)
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "confirm" && c.Confirm(p.Detail) {

@@ -40,7 +40,8 @@ func (a app) groupCommand() *cobra.Command {
 	return cli.Parent(&cobra.Command{Use: "group", Short: "Manage groups of users"}, add, remove, list)
 }
 
-// shownOutside quotes a name from single sign-on, unless it is one plain word.
+// shownOutside returns name, a group or subject from a single sign-on provider, for a table. Such a name may have
+// blanks or unprintable characters, so it is quoted unless it is one plain word.
 func shownOutside(name string) string {
 	if strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) }) {
 		return strconv.Quote(name)

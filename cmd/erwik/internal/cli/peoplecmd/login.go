@@ -31,6 +31,8 @@ and only to this scheme, host and port. They still need --node or ERWIK_NODE.`,
 	}
 }
 
+// login reads a user's token from standard input, and stores it on this machine for the URL node. It first has the node
+// check the token, so that a mistyped one does not replace one that works.
 func (a app) login(ctx context.Context, node string) error {
 	origin, err := credential.ParseOrigin(node)
 	if err != nil {
@@ -60,7 +62,8 @@ func (a app) login(ctx context.Context, node string) error {
 	return err
 }
 
-// readToken reads a user's token; on a terminal, without echo.
+// readToken reads a user's token from standard input, without showing it on a terminal. It refuses text that lacks the
+// form of such a token, for example the wiki's shared edit token.
 func (a app) readToken() (token string, err error) {
 	if keyboard := a.Keyboard(); keyboard != nil {
 		fmt.Fprint(a.Stderr, "Paste your token, which is not shown: ")
@@ -82,7 +85,8 @@ func (a app) readToken() (token string, err error) {
 	return token, nil
 }
 
-// checkToken fails unless the node knows a token as a user's.
+// checkToken asks the node at origin whose token this is, and fails unless it is a user's. A successful response alone
+// is not enough, because an open wiki also answers visitors.
 func checkToken(ctx context.Context, origin credential.Origin, token string) error {
 	ctx, cancel := context.WithTimeout(ctx, cli.AnswerTime)
 	defer cancel()

@@ -33,7 +33,8 @@ func (a app) userPassword() *cobra.Command {
 	return c
 }
 
-// readPassword drops the blanks and line ends around a password in a file. On a terminal it asks twice, without echo.
+// readPassword returns the password in file, or on standard input for "-", without the blanks and line ends that
+// editors add around it. On a terminal it asks twice instead, and shows nothing. An empty password is an error.
 func (a app) readPassword(file string) (password string, err error) {
 	switch {
 	case file != "-":

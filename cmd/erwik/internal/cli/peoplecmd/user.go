@@ -27,7 +27,8 @@ func (a app) userCommand() *cobra.Command {
 
 func userPath(name string) string { return "users/" + url.PathEscape(name) }
 
-// userFlags adds the flags that describe a user.
+// userFlags adds the flags that "user add" and "user set" share to c, and stores their values in request. The address,
+// display name and language stay nil unless their flag is typed, so that an empty value can clear them.
 func userFlags(c *cobra.Command, request *api.UserRequest) {
 	f := c.Flags()
 	f.StringVar((*string)(&request.Role), "role", "", "reader, editor or admin")
@@ -209,7 +210,8 @@ func tokenRow(t api.Token) []string {
 	return []string{t.ID, t.Scope, cli.LocalTime(t.Created), expires, t.Label}
 }
 
-// strandedCredits returns a warning if a user who is about to be removed has credits, and else "".
+// strandedCredits returns a warning if the user name, who is about to be removed, still has credits. It returns "" if
+// there are none, or if the balance cannot be read, as when credits are switched off.
 func strandedCredits(c cli.Call, name string) string {
 	balance, _, err := apiclient.Get[api.Balance](c.Ctx, c.Client, "credit/balance", url.Values{"account": {"user:" + name}})
 	if err != nil || balance.Balance <= 0 { // mostly, credits are off

@@ -14,7 +14,9 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-// restrict sends a request that may be the first restriction of logins.
+// restrict sends a request with method to the API path, which restricts logins, such as a suspension, and then prints
+// done. The first such restriction in a wiki shuts out nodes of older releases. So the node may want consent, which
+// comes from confirmed (--yes) or from the terminal.
 func restrict(c cli.Call, method, path string, confirmed bool, done string) error {
 	return c.SendConfirmed(confirmed, func(confirmed bool) error {
 		request := apiclient.Request{Method: method, Path: path}
@@ -123,7 +125,8 @@ func (a app) loginsAudit() *cobra.Command {
 	})
 }
 
-// shownLogin adds to the way in which a user logs in what restricts it.
+// shownLogin returns the cell LOGIN of "user ls" for the user u: "suspended", or else the way in which u logs in, with
+// "+code" if that needs a second factor.
 func shownLogin(u api.User) string {
 	switch {
 	case u.Suspended:

@@ -17,10 +17,11 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// copyLineEvery is how often a terminal gets the progress of a copy.
+// copyLineEvery is how often a terminal is shown the progress of a node that copies the wiki from its neighbors.
 const copyLineEvery = 2 * time.Second
 
-// showCopies keeps one line of the terminal up to date while the node copies, until ctx ends.
+// showCopies keeps one line of the terminal up to date while the node copies the wiki from its neighbors. copying
+// returns the progress, or nil while no copy runs. showCopies returns when ctx ends.
 func (a app) showCopies(ctx context.Context, copying func() *api.Copy) {
 	const clearLine = "\r\x1b[K"
 	shown := false
@@ -35,7 +36,8 @@ func (a app) showCopies(ctx context.Context, copying func() *api.Copy) {
 	}
 }
 
-// logLacks says once what this binary was built without.
+// logLacks writes to log which optional parts this binary was built without, such as the visual editor, and how to get
+// them.
 func logLacks(ctx context.Context, log *slog.Logger) {
 	if !log.Enabled(ctx, slog.LevelInfo) { // the wikis of a farm start often, and need not look
 		return
@@ -45,7 +47,9 @@ func logLacks(ctx context.Context, log *slog.Logger) {
 	}
 }
 
-// servesOthers reports whether people at other machines are meant to reach a node, directly or through a proxy.
+// servesOthers reports whether people at other machines are meant to reach the node: because listener is no loopback
+// address, or because the settings s name a proxy, a public URL or single sign-on. Only then does an open wiki deserve
+// a warning.
 func servesOthers(s *settings, listener net.Addr) bool {
 	if tcp, ok := listener.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
 		return true
@@ -53,7 +57,8 @@ func servesOthers(s *settings, listener net.Addr) bool {
 	return len(s.Proxies) > 0 || len(s.URLs) > 0 || s.Accounts.OIDC.Issuer != ""
 }
 
-// summary returns what people need to know about a node that has just started.
+// summary returns the lines that a terminal shows when the node with the settings s has started at address: its URL,
+// its data directory, who can edit, and how to add a node. open says that anybody may edit.
 func summary(s *settings, address string, open bool) string {
 	editors := "everybody who reaches it; to require a token, add --edit-token-file FILE"
 	if s.EditToken != "" {
@@ -65,8 +70,9 @@ func summary(s *settings, address string, open bool) string {
 		address, s.Data, editors, words.Quote(s.Data))
 }
 
-// offerSetup prints the link that creates the first admin, if the wiki needs one. It works only until the node stops.
-// Scripts read stdout, so without a terminal it goes to the log. That of a farm is shared by all its wikis.
+// offerSetup prints the link that creates the first admin, if the wiki of n needs one. The link works only until the
+// node stops. Unless onTerminal is set, it goes to log, because scripts parse standard output. A wiki in a farm gets no
+// link, since all wikis there share one log.
 func (a app) offerSetup(n *node.Node, s *settings, log *slog.Logger, onTerminal bool) {
 	if s.logHost != "" {
 		return
@@ -83,7 +89,8 @@ func (a app) offerSetup(n *node.Node, s *settings, log *slog.Logger, onTerminal 
 	}
 }
 
-// announce prints the "ready" line.
+// announce waits until n is ready, and then prints the line "ready node=…", for which scripts wait. once keeps a
+// restart within this process from printing the line again. announce gives up when stop is closed.
 func (a app) announce(n *node.Node, stop <-chan struct{}, once *sync.Once) {
 	poll := time.NewTicker(20 * time.Millisecond)
 	defer poll.Stop()
@@ -102,7 +109,8 @@ func (a app) announce(n *node.Node, stop <-chan struct{}, once *sync.Once) {
 	}
 }
 
-// browserAddress returns the address in a form that a browser accepts.
+// browserAddress returns the listening address addr as a HOST:PORT that a browser on this machine can open: a wildcard
+// such as [::] becomes 127.0.0.1.
 func browserAddress(addr net.Addr) string {
 	host, port, err := net.SplitHostPort(addr.String())
 	if err != nil {

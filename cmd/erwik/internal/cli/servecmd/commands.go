@@ -1,3 +1,6 @@
+// Package servecmd has the commands that run nodes: serve for one node, lab for a mesh within one process, and farm for
+// many wikis behind one port. It reads the settings, and owns what belongs to the process: signals, logging and memory
+// limits. Package node connects the parts of a node.
 package servecmd
 
 import (
@@ -6,8 +9,10 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 )
 
+// app builds the commands of this package, and gives them the streams, common flags and node client of the command line.
 type app struct{ *cli.Env }
 
+// Commands returns the top-level commands of this package, to be added below "erwik". They read and print through env.
 func Commands(env *cli.Env) []*cobra.Command {
 	a := app{env}
 	return []*cobra.Command{a.serveCommand(), a.labCommand(), a.farmCommand()}

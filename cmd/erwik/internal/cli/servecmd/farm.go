@@ -19,7 +19,8 @@ func (a app) farmCommand() *cobra.Command {
 		a.farmServe(), a.farmAdd(), a.farmRemove(), a.farmList())
 }
 
-// onFarm completes a command about the directory of a farm and, if it has an argument, about a host.
+// onFarm adds --data to the command c, makes run its work, and returns c. run gets the directory of the farm, and the
+// checked host name from the first argument, or "" if c has none.
 func (a app) onFarm(c *cobra.Command, run func(dir farm.Dir, host string) error) *cobra.Command {
 	dir := c.Flags().String("data", "", "directory of the farm (ERWIK_DATA; default: that of a node, with -farm appended)")
 	c.RunE = func(_ *cobra.Command, args []string) (err error) {

@@ -54,6 +54,8 @@ func (a app) farmServe() *cobra.Command {
 	})
 }
 
+// complete checks the flags of "farm serve", and derives the rest of the farm's configuration from them. With --ledger
+// it also checks the billing at that node, using the content of --ledger-token-file or else token.
 func (s *farmSettings) complete(ctx context.Context, token string) (err error) {
 	if s.Idle <= 0 || s.Awake <= 0 || s.Billing.Every <= 0 {
 		return cli.Usage(errors.New("--idle, --awake and --bill-every must be above 0"))
@@ -77,8 +79,11 @@ func (s *farmSettings) complete(ctx context.Context, token string) (err error) {
 	return s.Billing.Check(ctx)
 }
 
+// farmConnections is the most client connections that a farm keeps open at once. Further ones wait to be accepted.
 const farmConnections = 4096
 
+// serveFarm runs the farm with the settings s until ctx ends or a signal arrives. It then stops accepting connections,
+// and lets the wikis finish their requests.
 func (a app) serveFarm(ctx context.Context, s *farmSettings) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -106,7 +111,9 @@ func (a app) serveFarm(ctx context.Context, s *farmSettings) error {
 	return err
 }
 
-// wikiSettings are the defaults of serve, for a wiki of a farm.
+// wikiSettings returns the settings for the node that serves one wiki of a farm: the defaults of "erwik serve", with
+// the host name, data directory, quota and mesh that job gives. Variables and configuration files have no effect on
+// them.
 func wikiSettings(job farm.Job) *settings {
 	s := &settings{}
 	s.flags(pflag.NewFlagSet("", pflag.ContinueOnError))
@@ -117,7 +124,9 @@ func wikiSettings(job farm.Job) *settings {
 	return s
 }
 
-// FarmWiki is the main function of a farm's child process.
+// FarmWiki is the main function of the child process in which a farm runs one wiki, and returns its exit status. It
+// reads a [farm.Job] from standard input, and serves until that input ends, so the child stops even if the farm is
+// killed. version is the version of the program.
 func FarmWiki(version string) int {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // the shutdown must outlive the farm's pipes
 	var job farm.Job

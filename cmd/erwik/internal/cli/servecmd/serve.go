@@ -43,6 +43,9 @@ in the file of --config. A flag overrides its variable, and that overrides the f
 	return c
 }
 
+// serve runs the node with the settings s until ctx ends, a signal arrives or the node fails. It first sets up what
+// outlives a restart of the node within this process: the log, the signals, and the tuning of the garbage collector,
+// unless GOMEMLIMIT or GOGC override that.
 func (a app) serve(ctx context.Context, s *settings) error {
 	var limit int64
 	if a.Getenv("GOMEMLIMIT") == "" {
@@ -85,7 +88,9 @@ func (a app) serve(ctx context.Context, s *settings) error {
 	}
 }
 
-// raiseProcsAfterErasures keeps saves quick while main and the search index are made again, until stop is called.
+// raiseProcsAfterErasures raises GOMAXPROCS for a while after each erasure on the node n. An erasure makes the node
+// rebuild the git branch main and the search index, and saves would otherwise wait behind that work. stop ends the
+// watch, and waits for its goroutine.
 func raiseProcsAfterErasures(ctx context.Context, n *node.Node) (stop func()) {
 	erased := make(chan struct{}, 1)
 	unwatch := n.Store().WatchErased(func() {
@@ -102,14 +107,19 @@ func raiseProcsAfterErasures(ctx context.Context, n *node.Node) (stop func()) {
 	}
 }
 
-// repairEvery is the shortest time between two restarts for a repair.
+// repairEvery is the shortest time between two restarts that repair a damaged database, so that a failing disk does not
+// keep the node restarting.
 const repairEvery = time.Minute
 
 // spaceEvery is how often a node that started on a full disk looks for space.
 const spaceEvery = time.Second
 
-// serveOnce runs a node until it is stopped, or until its database must be opened again: for a repair,
-// or because a disk that was full at the start has space.
+// serveOnce starts the node with the settings s, runs it, and closes it.
+//
+// It returns again if the caller must start the node anew, which is the only way to reopen its database: to repair
+// damage, or because a disk that was full at the start has space now. Otherwise the node has ended for good, by a
+// signal, by ctx or with err. starts counts the earlier starts in this process. Only the first start prints the
+// address, and readyOnce keeps the line "ready" from being repeated.
 func (a app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, signals chan os.Signal, starts int, readyOnce *sync.Once) (again bool, err error) {
 	damaged := make(chan string, 1)
 	begun := time.Now()
@@ -200,6 +210,8 @@ func (a app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, signa
 	return false, errors.Join(err, n.Close())
 }
 
+// logger returns the log that --log-level and --log-format in s ask for. It writes to standard error, and limits
+// repeated lines.
 func (a app) logger(s *settings) (*slog.Logger, error) {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(s.logLevel)); err != nil {
@@ -215,6 +227,8 @@ func (a app) logger(s *settings) (*slog.Logger, error) {
 	return nil, cli.Usage(fmt.Errorf("--log-format %q: use text or json", s.logFormat))
 }
 
+// exitOnDiskFailure returns the function that a node calls when its disk has failed. The function logs the error, and
+// ends the process at once, because the node could no longer keep what it acknowledges.
 func exitOnDiskFailure(log *slog.Logger) func(error) {
 	return func(err error) {
 		log.Error("disk failed", "err", err)

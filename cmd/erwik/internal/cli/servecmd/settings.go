@@ -13,7 +13,8 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
 )
 
-// settings are the settings of serve: those of the node, and where they come from.
+// settings holds all that "erwik serve" is told: the configuration of the node, the files from which settings and
+// secrets are read, and the options of the log.
 type settings struct {
 	node.Config
 	config                               string
@@ -24,8 +25,9 @@ type settings struct {
 	logHost                              string // tells the wikis of a farm apart
 }
 
-// fill sets all flags that the command line does not set, from the environment and
-// the file.
+// fill completes s after the command line of c has been parsed. A flag that was not typed takes its value from its
+// ERWIK_ variable in getenv, or else from the configuration file. fill then applies the defaults, checks the result,
+// and reads the secrets. An unknown key in the file is an error, so that no misspelled setting goes unnoticed.
 func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 	if s.config == "" {
 		s.config = getenv("ERWIK_CONFIG")

@@ -12,7 +12,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// secrets reads the shared secret, the join token and the edit token.
+// secrets reads the shared secret, the join token, the edit token, and the passwords for mail and single sign-on into
+// s, from the files that their flags name. Without --secret-file, the shared secret comes from ERWIK_SECRET in getenv,
+// or else from file, the decoded configuration file.
 func (s *settings) secrets(getenv func(string) string, file map[string]any) error {
 	if s.Secret = getenv("ERWIK_SECRET"); s.Secret == "" {
 		v, isText := file["secret"].(string)
@@ -71,13 +73,15 @@ func (s *settings) secrets(getenv func(string) string, file map[string]any) erro
 	return nil
 }
 
-// secretFiles lists the files that may hold secrets. The config file can have passwords in URLs.
+// secretFiles returns the paths of all files in s that may hold secrets, so that the node can keep them out of the
+// wiki. The configuration file is among them, because its URLs can have passwords.
 func (s *settings) secretFiles() []string {
 	all := []string{s.config, s.tokenFile, s.secretFile, s.editTokenFile, s.oidcSecretFile, s.smtpPasswordFile, s.TLSKey}
 	return slices.DeleteFunc(all, func(file string) bool { return file == "" })
 }
 
-// readSecret reads a file that holds a secret. create is a command that prints a new one.
+// readSecret returns the content of file, which holds a secret; what names that secret in errors. If the file is
+// missing, the error shows how to make it with create, a shell command that prints a new secret.
 func readSecret(what, file, create string) (string, error) {
 	text, err := cli.ReadTextFile(file)
 	if errors.Is(err, fs.ErrNotExist) {

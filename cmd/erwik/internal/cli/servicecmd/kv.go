@@ -42,7 +42,9 @@ func (a app) kvQuota() *cobra.Command {
 	})
 }
 
-// keyFirst refuses a bucket and key that would name another path.
+// keyFirst returns an argument check that applies count, and then demands a valid bucket name and a non-empty key as
+// the first two arguments. Both become part of a URL, where a slash in the bucket or an empty key would address another
+// resource.
 func keyFirst(count cobra.PositionalArgs) cobra.PositionalArgs {
 	return cobra.MatchAll(count, func(_ *cobra.Command, args []string) error {
 		if len(args) < 2 {
@@ -79,8 +81,8 @@ func (a app) kvPut() *cobra.Command {
 	})
 }
 
-// payloadSize returns how much of a file is left on standard input, so that the node can refuse it before the
-// upload. It is 0 if that is unknown.
+// payloadSize returns how many bytes will be uploaded if argument is "-" and standard input is a large regular file, so
+// that the node can refuse too many before the upload. In all other cases it returns 0, which means unknown.
 func (a app) payloadSize(argument string) int64 {
 	file, ok := a.Stdin.(*os.File)
 	if argument != "-" || !ok {
@@ -110,6 +112,8 @@ func (a app) kvGet() *cobra.Command {
 	})
 }
 
+// printValue copies the value of a key from the response body from to standard output. With --json it prints an object
+// instead, with the field data for text, or data_base64 for other bytes.
 func (a app) printValue(from io.Reader) error {
 	if !a.JSON {
 		_, err := io.Copy(cli.Verbatim(a.Stdout), from)
@@ -155,7 +159,8 @@ func (a app) kvList() *cobra.Command {
 	})
 }
 
-// storedSize also tells small sizes apart.
+// storedSize formats a number of bytes like [words.Size], but exactly below 1 MiB, because most keys and messages are
+// tiny.
 func storedSize(bytes int64) string {
 	if bytes < 1<<20 {
 		return fmt.Sprint(bytes, " B")

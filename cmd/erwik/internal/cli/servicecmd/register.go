@@ -111,7 +111,8 @@ The node checks the instance, and remembers it over a restart.`,
 	return c
 }
 
-// addressesOf returns the addresses of the instances with an ID, or none if the node does not tell.
+// addressesOf returns the addresses of all registered instances of service that have the given id. It returns nil if
+// the node does not answer, because the result only serves a warning.
 func (a app) addressesOf(ctx context.Context, service, id string) (addresses []string) {
 	list, _, err := apiclient.Get[api.InstanceList](ctx, a.API(), "services/"+url.PathEscape(service), nil)
 	if err != nil {
@@ -125,7 +126,9 @@ func (a app) addressesOf(ctx context.Context, service, id string) (addresses []s
 	return addresses
 }
 
-// warnOfReplaced names the addresses that an ID has lost: programs with one port on two hosts get the same default ID.
+// warnOfReplaced warns if registering the instance id of service has displaced one of the addresses in before. That
+// happens by accident when two hosts with the same port are registered from one machine, since both get the same
+// default ID.
 func (a app) warnOfReplaced(ctx context.Context, service, id string, before []string) {
 	for _, address := range before {
 		if now := a.addressesOf(ctx, service, id); now != nil && !slices.Contains(now, address) {
@@ -137,7 +140,8 @@ func (a app) warnOfReplaced(ctx context.Context, service, id string, before []st
 // firstCheckTime is how long a registration waits for the result of the first health check.
 const firstCheckTime = 3 * time.Second
 
-// awaitCheck returns the state of a new instance after its first health check, or "".
+// awaitCheck waits up to firstCheckTime for the first health check of the new instance id of service. It returns the
+// last state and reason that the node has reported, or "" if the node has not listed the instance.
 func (a app) awaitCheck(ctx context.Context, service, id string) (state, reason string) {
 	ctx, cancel := context.WithTimeout(ctx, firstCheckTime)
 	defer cancel()
@@ -159,7 +163,8 @@ func (a app) awaitCheck(ctx context.Context, service, id string) (state, reason 
 	}
 }
 
-// withFlags returns a description from a file, changed by what the flags set.
+// withFlags returns d, the description of an instance from --file, with each field replaced that the command line has
+// set in flags.
 func withFlags(d, flags services.Instance) services.Instance {
 	set := func(to *string, value string) {
 		if value != "" {
@@ -184,7 +189,8 @@ func withFlags(d, flags services.Instance) services.Instance {
 	return d
 }
 
-// instanceID returns a name for an instance: that of this machine, and its port.
+// instanceID returns the default ID for the instance at address: the name of this machine and the port, such as
+// "elm-8080".
 func instanceID(address string) string {
 	_, port, _ := net.SplitHostPort(address)
 	host := regexp.MustCompile(`[^A-Za-z0-9.-]+`).ReplaceAllString(cli.HostName(), "-")

@@ -13,7 +13,7 @@ import (
 	"github.com/erwik/erwik/services/zone"
 )
 
-// robinOptions say which addresses to write where.
+// robinOptions holds the flags of "erwik robin": which service's addresses to write, and how to reach the DNS provider.
 type robinOptions struct {
 	robin.Options
 	provider, server, keyFile string
@@ -57,7 +57,8 @@ Run this on one machine only.`,
 	return c
 }
 
-// open returns the zone, or nil for a dry run.
+// open returns a client that updates the DNS zone name at the chosen provider, or nil for a dry run. The key comes from
+// --key-file, or else from ERWIK_ZONE_KEY in getenv.
 func (o *robinOptions) open(getenv func(string) string, name string) (zone.Zone, error) {
 	if o.Service == "" {
 		return nil, cli.Usage(errors.New("--service is missing"))

@@ -23,12 +23,14 @@ import (
 	"github.com/erwik/erwik/storage/datadir"
 )
 
-// ShortNames are those of deploymentCommands, which stand both below erwik service and below erwik.
+// ShortNames returns the names of the commands that exist both below "erwik service" and directly below erwik, such as
+// "run".
 func ShortNames() []string {
 	return []string{"run", "redeploy", "ps", "logs", "stop", "rollback", "volume"}
 }
 
-// deploymentCommands returns the commands about services that the mesh runs itself.
+// deploymentCommands returns the commands about services that the mesh runs itself, such as run and ps. Each call makes
+// new ones, because they are added to two parents, and a cobra command can have only one.
 func (a app) deploymentCommands() []*cobra.Command {
 	return []*cobra.Command{
 		a.runCommand(), a.redeployCommand(), a.psCommand(), a.logsCommand(), a.stopCommand(), a.rollbackCommand(), a.volumeCommand(),
@@ -74,7 +76,8 @@ erwik redeploy keeps the others. If it fails to build or start, the old version 
 	})
 }
 
-// deploy posts a change that the node may want to have confirmed.
+// deploy posts body, a change of a service, with query to the API path, and prints the progress until the change is
+// done. If the node wants consent, that comes from confirmed (--yes) or from the terminal.
 func deploy(c cli.Call, path string, query url.Values, body []byte, confirmed bool) error {
 	return c.SendConfirmed(confirmed, func(confirmed bool) error {
 		if confirmed {
@@ -84,12 +87,15 @@ func deploy(c cli.Call, path string, query url.Values, body []byte, confirmed bo
 	})
 }
 
-// isPath reports whether a source names a file or directory on this machine.
+// isPath reports whether source, the argument of "erwik run", means a file or directory on this machine: it exists, or
+// it lacks the colon that URLs, wiki:Page and image:NAME have.
 func isPath(source string) bool {
 	_, err := os.Stat(source)
 	return err == nil || !strings.Contains(source, ":")
 }
 
+// uploadSource packs the file or directory source into an archive, uploads that through client, and returns the ID of
+// the blob, by which a deployment refers to it.
 func uploadSource(ctx context.Context, client *apiclient.Client, source string) (id string, err error) {
 	info, err := os.Stat(source)
 	if err != nil {
@@ -109,7 +115,8 @@ func uploadSource(ctx context.Context, client *apiclient.Client, source string) 
 	return blob.ID, err
 }
 
-// withoutNodeData hides the data directories of nodes, so that "erwik run . --data wiki" uploads no keys.
+// withoutNodeData is a file system in which the data directories of nodes look empty, so that "erwik run . --data wiki"
+// uploads no keys. It knows such a directory by its operator key.
 type withoutNodeData struct{ fs.ReadLinkFS }
 
 func (w withoutNodeData) ReadDir(name string) ([]fs.DirEntry, error) {
@@ -119,7 +126,9 @@ func (w withoutNodeData) ReadDir(name string) ([]fs.DirEntry, error) {
 	return fs.ReadDir(w.ReadLinkFS, name)
 }
 
-// followDeployment posts a change, and prints its progress.
+// followDeployment posts body with query to the API path, and reads the events with which the node answers. Progress
+// goes to standard error, and the final result to standard output. A stream that ends without a result is an error,
+// because the outcome is then unknown.
 func followDeployment(c cli.Call, path string, query url.Values, body []byte) error {
 	response, err := c.Client.Open(c.Ctx, apiclient.Request{
 		Method: http.MethodPost, Path: apiclient.Prefix + path, Query: query, Body: bytes.NewReader(body), ContentType: "application/json",

@@ -40,7 +40,8 @@ func (o *runOptions) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.file, "file", "", "TOML file with settings: the names of the flags, and source, endpoints and sidecars")
 }
 
-// settingFlags adds those that erwik redeploy has too.
+// settingFlags resets the service's settings in o to their defaults, and adds the flags to f that "erwik run" and
+// "erwik redeploy" share.
 func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	o.ServiceSpec = api.DefaultServiceSpec()
 	f.StringVar(&o.Driver, "driver", "", "wasm, js, static, process or container (default: from the source)")
@@ -83,7 +84,8 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out older releases, and a release step after a failed trial")
 }
 
-// resolve returns the checked settings. Flags override the file.
+// resolve returns the checked settings of the service that is deployed from source. Flags that were typed in f override
+// the TOML file of --file. Without a name, the service is named after source.
 func (o *runOptions) resolve(f *pflag.FlagSet, source string) (api.ServiceSpec, error) {
 	o.Env, o.Prefer, o.From = map[string]string{}, map[string]string{}, source
 	if o.file != "" {
@@ -110,7 +112,7 @@ func (o *runOptions) resolve(f *pflag.FlagSet, source string) (api.ServiceSpec, 
 	return o.ServiceSpec, runtime.CheckSpec(o.ServiceSpec)
 }
 
-// spendCap implements [pflag.Value] for a number of credits that may be absent.
+// spendCap is the value of the flag --spend: a number of credits, or nil for "none", which means that there is no cap.
 type spendCap struct{ credits **int64 }
 
 func (spendCap) Type() string { return "credits" }
@@ -134,6 +136,8 @@ func (c spendCap) Set(text string) error {
 
 func shellCommand(text string) []string { return []string{"/bin/sh", "-c", text} }
 
+// addPairs stores each KEY=VALUE of pairs in the map to. origin names the flag or key in the error for a malformed
+// pair.
 func addPairs(to map[string]string, origin string, pairs []string) error {
 	for _, pair := range pairs {
 		key, value, found := strings.Cut(pair, "=")
@@ -145,7 +149,9 @@ func addPairs(to map[string]string, origin string, pairs []string) error {
 	return nil
 }
 
-// serviceName derives a name from the last part of a source.
+// serviceName returns the default name of the service that is deployed from source: the last part of its path, in lower
+// case, without an ending, tag or revision. "https://git.example/Shop_API.git" gives "shop-api", and with
+// "#main:cmd/web" appended it gives "web".
 func serviceName(source string) string {
 	name, fragment, _ := strings.Cut(source, "#")
 	if _, dir, _ := strings.Cut(fragment, ":"); path.Clean(dir) != "." {
@@ -177,6 +183,9 @@ func (o *runOptions) readFile(f *pflag.FlagSet) error {
 	return nil
 }
 
+// setKey applies one key of the TOML file of "erwik run", with its decoded value. Most keys are the names of flags in
+// f, and are skipped if that flag was typed. Flags that steer the command itself, such as --yes, are refused in the
+// file.
 func (o *runOptions) setKey(f *pflag.FlagSet, key string, value any) error {
 	switch key {
 	case "env":
@@ -211,7 +220,8 @@ func (o *runOptions) setKey(f *pflag.FlagSet, key string, value any) error {
 	return cli.SetFromFile(flag, key, value)
 }
 
-// addTable reads a table, or a list of KEY=VALUE.
+// addTable adds the entries of value to the map to. value is what the TOML file has for key: a table, or a list of
+// KEY=VALUE. A fraction without quotes is refused, because the version 1.10 would become 1.1.
 func addTable(to map[string]string, key string, value any) error {
 	table, ok := value.(map[string]any)
 	if !ok {
@@ -232,7 +242,8 @@ func addTable(to map[string]string, key string, value any) error {
 	return nil
 }
 
-// decodeValue converts a TOML value to a type of the API, refusing unknown fields.
+// decodeValue stores value, which a TOML file has for key, in into, a pointer to a type of the API. It goes through
+// JSON, so that the file uses the API's field names. Unknown fields are refused.
 func decodeValue(key string, value, into any) error {
 	text, err := json.Marshal(value)
 	if err == nil {
@@ -246,7 +257,8 @@ func decodeValue(key string, value, into any) error {
 	return nil
 }
 
-// commandLine is written as a list of arguments, or as a text for the shell.
+// commandLine is a program with its arguments. A service's TOML file may give it as a list, or as one string, which is
+// then run by /bin/sh.
 type commandLine []string
 
 func (c *commandLine) UnmarshalJSON(text []byte) error {

@@ -21,7 +21,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// payload returns an argument, or standard input for "-".
+// payload returns the data that a command sends: standard input if argument is "-", and otherwise argument itself.
 func (a app) payload(argument string) io.Reader {
 	if argument == "-" {
 		return a.Stdin
@@ -29,7 +29,8 @@ func (a app) payload(argument string) io.Reader {
 	return strings.NewReader(argument)
 }
 
-// subjectFirst accepts a number of arguments, of which the first is a subject.
+// subjectFirst returns an argument check that demands exactly count arguments, of which the first is a valid message
+// subject or pattern.
 func subjectFirst(count int) cobra.PositionalArgs {
 	return cobra.MatchAll(cobra.ExactArgs(count), func(_ *cobra.Command, args []string) error {
 		if err := subject.CheckPattern(args[0]); err != nil {
@@ -109,6 +110,8 @@ func (a app) topicSubscribe() *cobra.Command {
 	})
 }
 
+// printMessages prints the messages in events until count are printed or, if count is 0, until the stream ends. It
+// returns the cursor behind the last printed message, also with an error, so that a replay can continue there.
 func (a app) printMessages(events message.Events, count uint) (cursor string, err error) {
 	for printed := uint(0); count == 0 || printed < count; {
 		e, err := events.Next()

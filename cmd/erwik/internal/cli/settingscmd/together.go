@@ -30,6 +30,8 @@ and no node can go back to an older release.`,
 	return c
 }
 
+// printTogether takes the three results of a request about writing together. It prints whether the feature is on
+// according to now, or raw with --json. If err shows that the node lacks the route, it advises an upgrade.
 func (a app) printTogether(now api.Together, raw []byte, err error) error {
 	switch {
 	case apiclient.IsUnknownRoute(err):

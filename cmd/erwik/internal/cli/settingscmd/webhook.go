@@ -72,6 +72,8 @@ func listWebhooks(c cli.Call) error {
 	})
 }
 
+// describeDelivery returns how long ago the delivery d to a webhook was tried, and its response. It returns "" if none
+// was tried yet.
 func describeDelivery(d api.Delivery) string {
 	if d.Time.IsZero() {
 		return ""
@@ -92,7 +94,8 @@ func testWebhook(c cli.Call) error {
 	return printTest(c, delivery, raw)
 }
 
-// printTest shows the response to a test, and fails unless it was accepted.
+// printTest prints d, the receiver's response to a test mail or a test event, or raw with --json. It returns an error
+// unless the receiver has accepted the test, so that the exit status tells.
 func printTest(c cli.Call, d api.Delivery, raw json.RawMessage) error {
 	if err := c.Print(raw, "%s\n", d); err != nil {
 		return err
