@@ -9,6 +9,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/internal/codeblock"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -74,28 +75,18 @@ func (h *Handler) ChangeRound(w http.ResponseWriter, r *http.Request) error {
 
 // withoutInstance removes the lines about an instance from the lists of a text.
 func (h *Handler) withoutInstance(text, service, address string) (kept string, found bool) {
-	var b strings.Builder
-	end := 0
-	for _, at := range server.ServiceLists(text) {
-		b.WriteString(text[end:at[0]])
-		for line := range strings.Lines(text[at[0]:at[1]]) {
-			if s, a, err := h.Services.ServiceOfLine(line); err == nil && s == service && a == address {
-				found = true
-				continue
-			}
-			b.WriteString(line)
-		}
-		end = at[1]
-	}
-	return b.String() + text[end:], found
+	kept = codeblock.DeleteLines(text, codeblock.ServiceLists(text), func(line string) bool {
+		s, a, err := h.Services.ServiceOfLine(line)
+		return err == nil && s == service && a == address
+	})
+	return kept, kept != text
 }
 
 // withLine adds a line to the first list of a text, or adds a list.
 func withLine(text, line string) string {
-	lists := server.ServiceLists(text)
+	lists := codeblock.ServiceLists(text)
 	if len(lists) == 0 {
 		return strings.TrimRight(text, "\n") + "\n\n```services\n" + line + "\n```\n"
 	}
-	end := lists[0][1]
-	return text[:end] + line + "\n" + text[end:]
+	return codeblock.AppendLine(text, lists[0], line)
 }

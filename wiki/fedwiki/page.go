@@ -13,6 +13,9 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/erwik/erwik/internal/lib/mdblock"
+	"github.com/erwik/erwik/wiki/markdown"
 )
 
 // Page is a page as Federated Wiki sends it.
@@ -88,39 +91,55 @@ func Story(text string) []Item {
 // alias matches [[Page|text]], which Federated Wiki lacks.
 var alias = regexp.MustCompile(`\[\[([^\[\]|]+)\|[^\[\]]*\]\]`)
 
-// split cuts a text at its blank lines and around blocks of code, but not within these.
+// split cuts text at its blank lines and around blocks of code, but not within code or comments. A block whose
+// fence does not begin its line belongs to a list or quotation, and stays with that.
 func split(text string) (parts []string) {
 	var part strings.Builder
-	end := func() {
+	endPart := func() {
 		if whole := strings.Trim(part.String(), "\n"); whole != "" {
 			parts = append(parts, whole)
 		}
 		part.Reset()
 	}
-	fence := ""
-	for line := range strings.Lines(text) {
-		bare := strings.TrimSpace(line)
-		switch {
-		case fence != "" && strings.HasPrefix(bare, fence) && strings.Trim(bare, fence[:1]) == "":
-			fence = ""
-			if line[0] == bare[0] { // an indented block belongs to its list
+	addProse := func(prose string) {
+		for line := range strings.Lines(prose) {
+			if strings.TrimSpace(line) == "" {
+				endPart()
+			} else {
 				part.WriteString(line)
-				end()
-				continue
 			}
-		case fence == "" && (strings.HasPrefix(bare, "```") || strings.HasPrefix(bare, "~~~")):
-			if line[0] == bare[0] {
-				end()
-			}
-			fence = bare[:len(bare)-len(strings.TrimLeft(bare, bare[:1]))]
-		case fence == "" && bare == "":
-			end()
+		}
+	}
+	done := 0
+	for _, span := range unbroken(text) {
+		if span.Start < done { // it lies within a box
 			continue
 		}
-		part.WriteString(line)
+		addProse(text[done:span.Start])
+		standsAlone := text[span.Start] == '`' || text[span.Start] == '~'
+		if standsAlone {
+			endPart()
+		}
+		part.WriteString(span.Of(text))
+		if standsAlone {
+			endPart()
+		}
+		done = span.End
 	}
-	end()
+	addProse(text[done:])
+	endPart()
 	return parts
+}
+
+// unbroken returns the runs of lines in text that lose their meaning if they are cut, ordered by their beginnings.
+func unbroken(text string) []mdblock.Span {
+	blocks := markdown.Blocks(text)
+	spans := slices.Concat(blocks.Hidden, blocks.Boxes)
+	for _, code := range blocks.Code {
+		spans = append(spans, code.Span)
+	}
+	slices.SortFunc(spans, mdblock.Span.Compare)
+	return spans
 }
 
 const pluginStart, pluginEnd = "```json\n", "\n```"

@@ -79,3 +79,16 @@ func TestMoves(t *testing.T) {
 		t.Errorf("%q, want %q", order, want)
 	}
 }
+
+func TestSplitFollowsTheParser(t *testing.T) {
+	for text, want := range map[string][]string{
+		"a\n~~~\nb\n\nc\n~~~\nd":                  {"a", "~~~\nb\n\nc\n~~~", "d"},
+		"1. ~~~\n   a\n\n   ~~~\n\nb\n\nc\n":      {"1. ~~~\n   a\n\n   ~~~", "b", "c"},
+		"<!--\n\n~~~services\na\n~~~\n-->\n\nb\n": {"<!--\n\n~~~services\na\n~~~\n-->", "b"},
+		"~~~ad-note\na\n\nb\n~~~\nc\n":            {"~~~ad-note\na\n\nb\n~~~", "c"},
+	} {
+		if got := split(text); !slices.Equal(got, want) {
+			t.Errorf("%q: got the items %q, want %q", text, got, want)
+		}
+	}
+}

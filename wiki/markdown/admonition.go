@@ -97,6 +97,7 @@ func (admonitionParser) Continue(node ast.Node, reader text.Reader, pc parser.Co
 		reader.AdvanceToEOL()
 	case box.end != nil:
 		if bytes.Equal(bytes.TrimSpace(line), box.end) && !box.innerTakesEnd(pc) {
+			stateOf(pc).blocks.noteBox(box, at.Start)
 			reader.AdvanceToEOL()
 			return parser.Close
 		}

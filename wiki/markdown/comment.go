@@ -52,17 +52,19 @@ func (commentBlockParser) Open(_ ast.Node, reader text.Reader, pc parser.Context
 	} else if !bytes.Contains(reader.Source()[at.Stop:], commentMark) {
 		return nil, parser.NoChildren
 	}
+	stateOf(pc).blocks.noteHidden(at.Start, at.Start)
 	comment := ast.NewTextBlock()
 	comment.SetAttributeString("open", bytes.Count(line, commentMark) == 1)
 	reader.AdvanceToEOL()
 	return comment, parser.NoChildren
 }
 
-func (commentBlockParser) Continue(comment ast.Node, reader text.Reader, _ parser.Context) parser.State {
+func (commentBlockParser) Continue(comment ast.Node, reader text.Reader, pc parser.Context) parser.State {
 	if open, _ := comment.AttributeString("open"); open != true {
 		return parser.Close
 	}
-	line, _ := reader.PeekLine()
+	line, at := reader.PeekLine()
+	stateOf(pc).blocks.noteHidden(at.Start, at.Start)
 	end := bytes.Index(line, commentMark)
 	if end < 0 {
 		reader.AdvanceToEOL()

@@ -38,6 +38,7 @@ func (headingTransformer) Transform(root *ast.Document, reader text.Reader, pc p
 // heading gives a heading its anchor and notes it for the table of contents.
 func (s *renderState) heading(n *ast.Heading, source []byte) {
 	s.budget.spend(2 * costNode)
+	s.blocks.noteHeading(n, source)
 	words := plainText(n, source)
 	id := slug(withShortCodes(n, words))
 	if chosen, ok := n.AttributeString("id"); ok && !bytes.HasPrefix(chosen.([]byte), []byte("^")) {

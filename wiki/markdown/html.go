@@ -70,6 +70,7 @@ func (s *renderState) resolveHTML(f *htmlFragment) []byte {
 		name, isEnd := tagName(f.text[at:])
 		switch {
 		case kind == html.CommentToken && bytes.HasPrefix(raw, []byte("<!--")) && bytes.HasSuffix(raw, []byte("-->")):
+			s.blocks.noteHidden(f.place(at), f.place(at+len(raw)-1))
 		case kind == html.TextToken:
 			out.Write(bytes.ReplaceAll(raw, []byte("<"), []byte("&lt;")))
 		case kind == html.ErrorToken, kind == html.CommentToken, !s.isTag(raw, f.source[f.place(at):]):

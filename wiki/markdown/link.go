@@ -35,6 +35,8 @@ type renderState struct {
 	part, notes string
 	// outline collects the links of the text. It is nil for a page that is shown.
 	outline *Outline
+	// blocks is nil unless [Blocks] runs the parser.
+	blocks *blockRecorder
 	// inLink means that the text is within a link, so it cannot hold another one.
 	inLink bool
 	// texParentheses is the result of usesTeXParentheses, once it is known.

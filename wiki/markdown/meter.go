@@ -47,6 +47,9 @@ func meters() []parser.Option {
 		if p.Value == parser.NewHTMLBlockParser() {
 			blocks[i].Value = blockMarkup{parser.NewHTMLBlockParser()}
 		}
+		if p.Value == parser.NewFencedCodeBlockParser() {
+			blocks[i].Value = recordedFences{parser.NewFencedCodeBlockParser()}
+		}
 		if p.Value == parser.NewParagraphParser() {
 			blocks[i].Value = formulaParagraphs{parser.NewParagraphParser()}
 		}

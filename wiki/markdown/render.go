@@ -104,6 +104,15 @@ const maxNesting = 100
 
 // New returns a renderer.
 func New() *Renderer {
+	r := newParser()
+	r.policy = newPolicy(`[^\s:"'<>&]+|fn:[0-9]+|fnref[0-9]*:[0-9]+`)
+	r.part = newPolicy("")
+	r.embed = newPolicy(`[0-9]+-fn(ref[0-9]*)?:[0-9]+`)
+	return r
+}
+
+// newParser returns a renderer that can only parse, because it lacks the sanitizers, which are costly to make.
+func newParser() *Renderer {
 	options := append(meters(),
 		parser.WithInlineParsers(
 			util.Prioritized(commentParser{}, 110), util.Prioritized(mathParser{}, 120), util.Prioritized(embedParser{}, 140),
@@ -117,11 +126,7 @@ func New() *Renderer {
 			util.Prioritized(directionTransformer{}, 600), util.Prioritized(orphanNotes{}, 700),
 		),
 	)
-	r := &Renderer{
-		policy: newPolicy(`[^\s:"'<>&]+|fn:[0-9]+|fnref[0-9]*:[0-9]+`),
-		part:   newPolicy(""),
-		embed:  newPolicy(`[0-9]+-fn(ref[0-9]*)?:[0-9]+`),
-	}
+	r := &Renderer{}
 	r.markdown = goldmark.New(
 		goldmark.WithParser(parser.NewParser(options...)),
 		goldmark.WithExtensions(

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/codeblock"
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/page"
@@ -49,5 +50,5 @@ func (s *Server) saveSnapshot() {
 
 // hasServiceList reports whether the registry of services needs the text of a page.
 func hasServiceList(text []byte) bool {
-	return bytes.Contains(text, []byte("services")) && len(ServiceLists(string(text))) > 0
+	return bytes.Contains(text, []byte("services")) && len(codeblock.ServiceLists(string(text))) > 0
 }

@@ -8,11 +8,13 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/codeblock"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // Script returns the first js block of a page, and the revision that has it. revision may be abbreviated, or empty
 // for the current one. Empty lines take the place of the text above, so that errors name the lines of the page.
+// A block within a quotation or list is taken only if the page has no other.
 func (s *Server) Script(ctx context.Context, path, revision string) (script, found string, err error) {
 	name, err := page.ParseName(path)
 	if err != nil {
@@ -26,12 +28,12 @@ func (s *Server) Script(ctx context.Context, path, revision string) (script, fou
 		return "", "", err
 	}
 	text := string(source)
-	blocks := codeBlocks(text, "js", "javascript")
+	blocks := codeblock.Find(text, "js", "javascript")
 	if len(blocks) == 0 {
 		return "", "", fmt.Errorf("the page %s has no code block between ```js and ```", name)
 	}
-	begin, end := blocks[0][0], blocks[0][1]
-	return strings.Repeat("\n", strings.Count(text[:begin], "\n")) + text[begin:end], found, nil
+	linesAbove := strings.Count(text[:blocks[0].Body.Start], "\n")
+	return strings.Repeat("\n", linesAbove) + codeblock.Text(blocks[0]), found, nil
 }
 
 func (s *Server) scriptRevision(ctx context.Context, name page.Name, prefix string) (string, error) {

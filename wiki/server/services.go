@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"context"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/wiki/internal/codeblock"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -42,31 +42,16 @@ type Services interface {
 	Call(w http.ResponseWriter, r *http.Request, service, path string)
 }
 
-// fence matches the first and the last line of a block of code (CommonMark 0.31, 4.5).
-var fence = regexp.MustCompile("^ {0,3}(`{3,}|~{3,})[ \\t]*([^`\\s]*)[^`]*$")
-
-// ServiceLists returns where the blocks "services" of a text are, without their fences. A block within another
-// one is an example.
-func ServiceLists(text string) (lists [][2]int) { return codeBlocks(text, "services") }
-
-func codeBlocks(text string, languages ...string) (lists [][2]int) {
-	open, begin, at := "", -1, 0 // begin is -1 in a block of another language
-	for line := range strings.Lines(text) {
-		found := fence.FindStringSubmatch(line)
-		switch {
-		case found == nil:
-		case open == "":
-			if open, begin = found[1], -1; slices.Contains(languages, found[2]) {
-				begin = at + len(line)
-			}
-		case strings.HasPrefix(found[1], open) && found[2] == "":
-			if begin >= 0 {
-				lists = append(lists, [2]int{begin, at})
-			}
-			open = ""
+// ServiceLists returns where the blocks "services" of a text are, without their fences, in the order of the text. A
+// block within another one is an example. Nested blocks are left out, because the marks of their quotation or list
+// would be within the ranges.
+func ServiceLists(text string) (lists [][2]int) {
+	for _, list := range codeblock.ServiceLists(text) {
+		if !list.Nested {
+			lists = append(lists, [2]int{list.Body.Start, list.Body.End})
 		}
-		at += len(line)
 	}
+	slices.SortFunc(lists, func(a, b [2]int) int { return a[0] - b[0] })
 	return lists
 }
 
@@ -87,10 +72,7 @@ func (s *Server) enter(p *page.Page) {
 	if s.Services != nil {
 		lines := ""
 		if p.Live && bytes.Contains(p.Text, []byte("services")) {
-			text := string(p.Text)
-			for _, at := range ServiceLists(text) {
-				lines += text[at[0]:at[1]]
-			}
+			lines = codeblock.Text(codeblock.ServiceLists(string(p.Text))...)
 		}
 		s.setServiceList(string(p.Name), lines)
 	}

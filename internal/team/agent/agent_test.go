@@ -45,7 +45,7 @@ func (f *fakeWiki) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (f *fakeWiki) endpoint(t *testing.T) *routetest.Server {
-	return routetest.New(t, Routes(f, "1"), routetest.Editor("ann"))
+	return routetest.New(t, Routes(f, handbookBlocks, "1"), routetest.Editor("ann"))
 }
 
 func toolCall(tool, arguments string) *http.Request {
@@ -176,7 +176,9 @@ func TestStreamServesUntilItsInputEnds(t *testing.T) {
 	serverIn, clientOut := io.Pipe()
 	clientIn, serverOut := io.Pipe()
 	ended := make(chan error, 1)
-	go func() { ended <- ServeStream(t.Context(), &apiclient.Client{}, "1", serverIn, serverOut) }()
+	go func() {
+		ended <- ServeStream(t.Context(), &apiclient.Client{}, handbookBlocks, "1", serverIn, serverOut)
+	}()
 	client := mcp.NewClient(&mcp.Implementation{Name: "test"}, nil)
 	session, err := client.Connect(t.Context(), &mcp.IOTransport{Reader: clientIn, Writer: clientOut}, nil)
 	if err != nil {

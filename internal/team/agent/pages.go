@@ -45,7 +45,7 @@ func (t tools) read(ctx context.Context, in readInput) (json.RawMessage, error) 
 		return response, err
 	}
 	lines := slices.Collect(strings.Lines(p.Text))
-	headings := headingsOf(lines)
+	headings := headingsOf(p.Text, t.blocks(p.Text).Headings)
 	from, to := cmp.Or(in.FromLine, 1), cmp.Or(in.ToLine, len(lines))
 	switch {
 	case in.Section != "" && hasRange:

@@ -6,10 +6,21 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/internal/route"
 )
 
 const handbook = "---\ntags: a\n---\n# Boats\n\nWe **own** [two](Gull.md) boats.\n\n## Oars\n\n```\n# code\n```\n\n### Spares\n\nOne.\n\nSails\n---\nOne.\n"
+
+// handbookBlocks stands in for the wiki's parser. Package node tests with the real one.
+func handbookBlocks(string) mdblock.Blocks {
+	return mdblock.Blocks{Headings: []mdblock.Heading{
+		{Start: strings.Index(handbook, "# Boats"), Level: 1, Text: "Boats"},
+		{Start: strings.Index(handbook, "## Oars"), Level: 2, Text: "Oars"},
+		{Start: strings.Index(handbook, "### Spares"), Level: 3, Text: "Spares"},
+		{Start: strings.Index(handbook, "Sails"), Level: 2, Text: "Sails"},
+	}}
+}
 
 var head = strings.Repeat("a", 40)
 

@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -11,7 +10,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/mdblock"
 )
 
 // maxHeadings is how many headings a result names.
@@ -22,57 +21,32 @@ type heading struct {
 	Text  string `json:"text"`
 	Level int    `json:"level"`
 	Line  int    `json:"line"` // the first is 1
+
+	nested bool // within a quotation, list or box
 }
 
-var (
-	hashHeading = regexp.MustCompile(`^ {0,3}(#{1,6})[ \t]+(.*?)(?:[ \t]+#+)?\s*$`)
-	underline   = regexp.MustCompile(`^ {0,3}(=+|-+)\s*$`)
-	noParagraph = regexp.MustCompile(`^(\s|[-*+>|#<]|\d+[.)] |$)`)
-	fenceLine   = regexp.MustCompile("^\\s*(`{3,}|~{3,}|\\$\\$\\s*$)([^`]*)$")
-)
-
-// headingsOf finds the headings outside of properties, code and formulas.
-func headingsOf(lines []string) (all []heading) {
-	fence := ""
-	for i := propertyLines(lines); i < len(lines); i++ {
-		if found := fenceLine.FindStringSubmatch(lines[i]); found != nil {
-			if fence == "" {
-				fence = strings.TrimSpace(found[1])
-			} else if strings.HasPrefix(found[1], fence) && strings.TrimSpace(found[2]) == "" {
-				fence = ""
-			}
-			continue
-		}
-		if fence != "" {
-			continue
-		}
-		if found := hashHeading.FindStringSubmatch(lines[i]); found != nil {
-			all = append(all, heading{found[2], len(found[1]), i + 1})
-		} else if i+1 < len(lines) && underline.MatchString(lines[i+1]) && !noParagraph.MatchString(lines[i]) {
-			all = append(all, heading{strings.TrimSpace(lines[i]), 1 + strings.Count(strings.TrimSpace(lines[i+1])[:1], "-"), i + 1})
-			i++
-		}
+// headingsOf numbers the lines of found, the headings that the parser has found in text.
+func headingsOf(text string, found []mdblock.Heading) (all []heading) {
+	line, counted := 1, 0
+	for _, h := range found {
+		line += strings.Count(text[counted:h.Start], "\n")
+		counted = h.Start
+		all = append(all, heading{Text: h.Text, Level: h.Level, Line: line, nested: h.Nested})
 	}
 	return all
 }
 
-// propertyLines returns the number of lines of the front matter.
-func propertyLines(lines []string) int {
-	parts := frontmatter.Cut([]byte(strings.Join(lines, "")))
-	if parts.Notation == frontmatter.None {
-		return 0
-	}
-	const fences = 2
-	return fences + bytes.Count(parts.Data, []byte("\n"))
-}
-
-// sectionOf returns the first and the last line of a section, with its subsections.
+// sectionOf returns the first and the last line of a section, with its subsections. A nested heading may be a quoted
+// example, so it is chosen only if no other one fits name, and it does not end the section around it.
 func sectionOf(headings []heading, lines int, name string) (from, to int, err error) {
 	name = strings.TrimSpace(strings.TrimLeft(name, "#"))
 	var found []heading
-	for _, fold := range []func(string) string{strings.TrimSpace, lettersOf} {
-		if len(found) == 0 {
-			found = slices.DeleteFunc(slices.Clone(headings), func(h heading) bool { return fold(h.Text) != fold(name) })
+	for _, nested := range []bool{false, true} {
+		for _, fold := range []func(string) string{strings.TrimSpace, lettersOf} {
+			differs := func(h heading) bool { return h.nested != nested || fold(h.Text) != fold(name) }
+			if len(found) == 0 {
+				found = slices.DeleteFunc(slices.Clone(headings), differs)
+			}
 		}
 	}
 	switch {
@@ -82,11 +56,19 @@ func sectionOf(headings []heading, lines int, name string) (from, to int, err er
 		return 0, 0, fmt.Errorf("section: several headings fit, so pass from_line and to_line: %s", describe(found))
 	}
 	for _, next := range headings {
-		if next.Line > found[0].Line && next.Level <= found[0].Level {
+		if next.Line > found[0].Line && next.ends(found[0]) {
 			return found[0].Line, next.Line - 1, nil
 		}
 	}
 	return found[0].Line, lines, nil
+}
+
+// ends reports whether h ends the section that the earlier heading start has begun.
+func (h heading) ends(start heading) bool {
+	if h.nested != start.nested {
+		return start.nested
+	}
+	return h.Level <= start.Level
 }
 
 func describe(headings []heading) string {

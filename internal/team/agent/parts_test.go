@@ -1,20 +1,18 @@
 package agent
 
-import (
-	"slices"
-	"strings"
-	"testing"
-)
+import "testing"
 
-func TestHeadingsBeginWhereThePageDoes(t *testing.T) {
-	for text, want := range map[string][]heading{
-		"---\n# a comment\ntitle: A\n---\n# One\n":    {{"One", 1, 5}},
-		"+++\n# a comment\ntitle = 'A'\n+++\n# One\n": {{"One", 1, 5}},
-		"---\n## One\nProse.\n\n---\n":                {{"One", 2, 2}},
-	} {
-		got := headingsOf(slices.Collect(strings.Lines(text)))
-		if !slices.Equal(got, want) {
-			t.Errorf("%q has the headings %v, want %v", text, got, want)
+func TestQuotedHeadingDisplacesNoSection(t *testing.T) {
+	headings := []heading{
+		{Text: "Style", Level: 2, Line: 1},
+		{Text: "Backups", Level: 2, Line: 3, nested: true},
+		{Text: "Example", Level: 1, Line: 5, nested: true},
+		{Text: "Backups", Level: 2, Line: 8},
+	}
+	for name, want := range map[string][2]int{"Style": {1, 7}, "Backups": {8, 10}, "Example": {5, 7}} {
+		from, to, err := sectionOf(headings, 10, name)
+		if got := [2]int{from, to}; got != want || err != nil {
+			t.Errorf("%s: got the lines %v and %v, want %v", name, got, err, want)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -79,11 +80,12 @@ type (
 // tools is an MCP server whose tools call a node.
 type tools struct {
 	*mcp.Server
-	node *apiclient.Client
+	node   *apiclient.Client
+	blocks mdblock.Reader
 }
 
-func newTools(node *apiclient.Client, version string, schemas *mcp.SchemaCache) tools {
-	t := tools{mcp.NewServer(&mcp.Implementation{Name: "erwik", Version: version}, &mcp.ServerOptions{Instructions: instructions, SchemaCache: schemas}), node}
+func newTools(node *apiclient.Client, blocks mdblock.Reader, version string, schemas *mcp.SchemaCache) tools {
+	t := tools{mcp.NewServer(&mcp.Implementation{Name: "erwik", Version: version}, &mcp.ServerOptions{Instructions: instructions, SchemaCache: schemas}), node, blocks}
 	reading(t, "search", "Finds pages by their words, the best first.", func(in searchInput) (string, url.Values) {
 		return "search", in.query("q", in.Query, "limit", "20")
 	})

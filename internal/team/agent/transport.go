@@ -10,6 +10,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -17,8 +18,8 @@ import (
 const maxMessage = 8 << 20
 
 // ServeStream serves one client on a pair of streams, until in ends.
-func ServeStream(ctx context.Context, node *apiclient.Client, version string, in io.Reader, out io.Writer) error {
-	return newTools(node, version, nil).Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(in), Writer: unclosed{out}, MaxLineLength: maxMessage})
+func ServeStream(ctx context.Context, node *apiclient.Client, blocks mdblock.Reader, version string, in io.Reader, out io.Writer) error {
+	return newTools(node, blocks, version, nil).Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(in), Writer: unclosed{out}, MaxLineLength: maxMessage})
 }
 
 type unclosed struct{ io.Writer }
@@ -26,7 +27,7 @@ type unclosed struct{ io.Writer }
 func (unclosed) Close() error { return nil }
 
 // Routes returns the endpoint /-/mcp, whose tools call wiki. It keeps no sessions, so any node takes any request.
-func Routes(wiki http.Handler, version string) []route.Route {
+func Routes(wiki http.Handler, blocks mdblock.Reader, version string) []route.Route {
 	schemas := mcp.NewSchemaCache()
 	// The wiki has checked the host name, and knows those of proxies.
 	options := &mcp.StreamableHTTPOptions{Stateless: true, JSONResponse: true, DisableLocalhostProtection: true, MaxRequestBodyBytes: maxMessage}
@@ -43,7 +44,7 @@ func Routes(wiki http.Handler, version string) []route.Route {
 			return err
 		}
 		c.R.Body = io.NopCloser(bytes.NewReader(body))
-		t := newTools(&apiclient.Client{URL: c.Origin(), HTTP: &http.Client{Transport: direct}}, version, schemas)
+		t := newTools(&apiclient.Client{URL: c.Origin(), HTTP: &http.Client{Transport: direct}}, blocks, version, schemas)
 		mcp.NewStreamableHTTPHandler(func(*http.Request) *mcp.Server { return t.Server }, options).ServeHTTP(c.W, c.R)
 		return nil
 	}

@@ -8,7 +8,6 @@ import (
 	"context"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
@@ -35,34 +34,18 @@ var (
 	headingMarker    = regexp.MustCompile(`^[ >]*#{1,5}[ \t]`)
 )
 
-// lowerHeadings moves the headings that begin with "#" one level down. Such lines also occur in code and properties,
-// so it numbers them in a copy, and lets the parser tell which are headings.
-func lowerHeadings(ctx context.Context, renderer *markdown.Renderer, text string) (string, error) {
-	const endOfNumber = "\uE000" // a private-use character
-	lines := strings.SplitAfter(text, "\n")
-	var numbered []byte
-	for i, line := range lines {
-		if marker := headingMarker.FindString(line); marker != "" {
-			line = marker + strconv.Itoa(i) + endOfNumber + line[len(marker):]
-		}
-		numbered = append(numbered, line...)
-	}
-	outline, err := renderer.Outline(ctx, numbered)
-	if err != nil {
-		return text, err
-	}
-	isHeading := map[string]bool{}
-	for _, heading := range outline.Headings {
-		if number, _, found := strings.Cut(heading.Text, endOfNumber); found {
-			isHeading[number] = true
+// lowerHeadings moves the headings that begin with "#" one level down.
+func lowerHeadings(text string) string {
+	var lowered strings.Builder
+	done := 0
+	for _, heading := range markdown.Blocks(text).Headings {
+		if marker := headingMarker.FindString(text[heading.Start:]); marker != "" {
+			at := heading.Start + strings.IndexByte(marker, '#')
+			lowered.WriteString(text[done:at] + "#")
+			done = at
 		}
 	}
-	for i, line := range lines {
-		if isHeading[strconv.Itoa(i)] {
-			lines[i] = strings.Replace(line, "#", "##", 1)
-		}
-	}
-	return strings.Join(lines, ""), nil
+	return lowered.String() + text[done:]
 }
 
 // Add begins a text with a heading, unless the page has that title without one. A title must be the only
@@ -73,9 +56,7 @@ func Add(ctx context.Context, renderer *markdown.Renderer, text string, name pag
 		return text, err
 	}
 	if slices.ContainsFunc(outline.Headings, func(heading markdown.Heading) bool { return heading.Level == 1 }) {
-		if text, err = lowerHeadings(ctx, renderer, text); err != nil {
-			return text, err
-		}
+		text = lowerHeadings(text)
 	}
 	heading := "# " + title + "\n"
 	alone, err := renderer.Outline(ctx, []byte(heading))

@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/team/setting"
 	"github.com/erwik/erwik/internal/team/watch"
 	"github.com/erwik/erwik/internal/team/work"
+	"github.com/erwik/erwik/wiki/markdown"
 )
 
 // team holds the features by which people work together on pages.
@@ -60,7 +61,7 @@ func (n *Node) teamRoutes() []route.Route {
 	return slices.Concat(
 		t.comments.Routes(), t.watches.Routes(), n.accessWeb.NamingUnconfirmed(t.sender.Routes()),
 		t.editors.Routes(), t.settings.Routes(), work.Overview{Wiki: workWiki{&teamWiki{n}}}.Routes(),
-		t.mentions.Routes(), agent.Routes(n.wiki, n.cfg.Version),
+		t.mentions.Routes(), agent.Routes(n.wiki, markdown.Blocks, n.cfg.Version),
 	)
 }
 

@@ -204,3 +204,12 @@ func TestMCPGuards(t *testing.T) {
 	browser.header.Set("Erwik-Expect-User", "another")
 	browser.want(403, "PUT", "pages/Offline", `{"text": "a"}`)
 }
+
+func TestAgentReadsTheSectionsThatReadersSee(t *testing.T) {
+	operator := startAsOperator(t, Config{})
+	operator.create("Server", "## Install\n\n1. ```sh\n   make\n   ```\n\n## Backups\n\nAt midnight.\n")
+	operator.header.Set("Accept", "application/json, text/event-stream")
+	const read = `{"jsonrpc": "2.0", "id": 1, "method": "tools/call",
+		"params": {"name": "read", "arguments": {"path": "Server", "section": "Backups"}}}`
+	operator.want(200, "POST", "/-/mcp", read, "At midnight.", `from_line\":7`)
+}

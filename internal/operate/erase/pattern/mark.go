@@ -68,6 +68,9 @@ func (p *Pattern) replace(content []byte, markFor func(span) string) []byte {
 }
 
 // diagramsIn returns the blocks of Mermaid, in which all brackets are syntax.
+//
+// It must not ask the Markdown parser, which changes between releases. A node repeats [Pattern.Replace] to rebuild a
+// revision that another node has cleaned, and the result counts only if it has the same hash.
 func diagramsIn(content []byte) (all []span) {
 	at, isInside := 0, false
 	for line := range bytes.Lines(content) {
