@@ -99,7 +99,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	gitToken(r)
-	if h.Copying() != nil {
+	if h.NodeInfo.Copying() != nil {
 		w.Header().Set(through.OutdatedHeader, "1")
 	}
 	if r, ok := h.host.Admit(w, r); ok {

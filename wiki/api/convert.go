@@ -45,7 +45,7 @@ func (h *Handler) Convert(w http.ResponseWriter, r *http.Request) error {
 // ownHosts returns the hosts at which browsers reach the nodes of this wiki, in lower case.
 func (h *Handler) ownHosts(r *http.Request) map[string]bool {
 	hosts := map[string]bool{strings.ToLower(r.Host): true}
-	public := h.PublicURLs()
+	public := h.NodeInfo.PublicURLs()
 	for _, node := range h.Topology.Nodes() {
 		hosts[strings.ToLower(node.Address)] = true
 		for _, origin := range public[node.ID] {

@@ -166,7 +166,7 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	e.Beside = body.KeepBoth && r.URL.Query().Get("verbatim") == "1" && h.mergesInPlace(r.Context(), e)
 	err = h.saveJSON(w, r, e)
 	_, conflict := errors.AsType[*page.ConflictError](err)
-	conflict = conflict || errors.Is(err, page.ErrUnknownBase) && h.Copying() != nil // a neighbor could not merge it
+	conflict = conflict || errors.Is(err, page.ErrUnknownBase) && h.NodeInfo.Copying() != nil // a neighbor could not merge it
 	if !body.KeepBoth {
 		return err
 	}
@@ -229,7 +229,7 @@ func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (pag
 		e.OnTop = e.OnTop || len(e.Base) == 0 && header.Get("If-Match") != ""
 		e.Allow = func(heads []storage.Hash, exists bool) error { return h.checkMatch(r, heads, exists) }
 	}
-	if (e.OnTop || conditional) && h.ReadRemote != nil && (h.Copying() != nil || !h.Pages.Holds(e.Name)) {
+	if (e.OnTop || conditional) && h.ReadRemote != nil && (h.NodeInfo.Copying() != nil || !h.Pages.Holds(e.Name)) {
 		if p, err := through.Read(h.Server, nil, r, e.Name); err == nil && p.From != "" {
 			if err := h.checkMatch(r, p.Heads, p.Live); err != nil {
 				return page.Saved{}, err

@@ -10,12 +10,12 @@ import (
 )
 
 func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
-	ready, reason := h.Ready()
+	ready, reason := h.NodeInfo.Ready()
 	if ready {
 		reason = ""
 	}
 	stats, git := h.Store.Stats(), h.Git()
-	backlog := h.Backlog()
+	backlog := h.NodeInfo.Backlog()
 	partial := h.Principal.Reads != nil
 	if partial {
 		stats.Pages, stats.Files = min(stats.Pages, uint64(h.Catalog.Count(""))), 0
@@ -32,7 +32,7 @@ func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
 		Pages: stats.Pages, Files: stats.Files, FilesMissing: stats.Incomplete, Commits: stats.Commits, Digest: hex.EncodeToString(stats.Digest[:]),
 		Vector: h.Store.Vector(), Staged: stats.Pending, Regressed: stats.Regressed,
 		Voter: git.Voter, Voters: append([]string{}, git.Voters...), Leader: orNull(git.Leader), Term: git.Term, Cut: git.Decisions, Main: orNull(git.Main),
-		Neighbors: h.Topology.Neighbors(), Data: data, Partial: partial, Copying: h.Copying(), Backlog: backlog, MainDeferred: git.Deferred,
+		Neighbors: h.Topology.Neighbors(), Data: data, Partial: partial, Copying: h.NodeInfo.Copying(), Backlog: backlog, MainDeferred: git.Deferred,
 		Folders: api.Map(h.Folders(), func(f folder.Status) api.Folder { return api.Folder(f) }),
 	})
 }
@@ -67,7 +67,7 @@ func (h *Handler) Healthz(w http.ResponseWriter, r *http.Request) error {
 
 func (h *Handler) Readyz(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", "no-store")
-	if ready, reason := h.Ready(); !ready {
+	if ready, reason := h.NodeInfo.Ready(); !ready {
 		w.Header().Set("Retry-After", "1")
 		return server.AnswerText(w, r, http.StatusServiceUnavailable, "not ready: "+reason+"\n")
 	}

@@ -20,13 +20,13 @@ func (h *Handler) stillCopying(consequence string) string {
 
 // awaitsWiki reports whether a copy has yet to begin. After a refused join, it never will.
 func (h *Handler) awaitsWiki() bool {
-	c := h.Copying()
+	c := h.NodeInfo.Copying()
 	return c != nil && c.Missing == 0
 }
 
 // whyWaiting gives the reason that /-/readyz tells everybody, too.
 func (h *Handler) whyWaiting() string {
-	ready, reason := h.Ready()
+	ready, reason := h.NodeInfo.Ready()
 	if ready {
 		return h.Lang.T("This node is waiting for the wiki. If that lasts, the command erwik doctor tells why.")
 	}

@@ -42,7 +42,7 @@ func (h *Handler) deleteFolderPage(w http.ResponseWriter, r *http.Request, name 
 
 // deleteFolder serves the answer.
 func (h *Handler) deleteFolder(w http.ResponseWriter, r *http.Request, e page.Edit, digest string) error {
-	if h.Copying() != nil { // the rest of the folder may be still to come
+	if h.NodeInfo.Copying() != nil { // the rest of the folder may be still to come
 		return problem.ErrNotCopied
 	}
 	folder := h.subtree(e.Name)

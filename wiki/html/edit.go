@@ -384,7 +384,7 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 			return markErr
 		}
 		notice.Text = h.Lang.T("Not saved yet: no node in reach has the version that you edited.") + " " + h.howToChoose(marked)
-		if h.Copying() != nil {
+		if h.NodeInfo.Copying() != nil {
 			notice.Text = h.Lang.T("Not saved yet: this node is still copying the wiki, and could not merge your edit.") + " " + h.howToChoose(marked)
 		}
 		show.Base, show.Yours, show.Text, show.Marker = JoinBase(now.Heads), f.text, marked.Text, marked.Marker

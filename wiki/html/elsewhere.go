@@ -21,7 +21,7 @@ func (h *Handler) elsewhere(r *http.Request, path string) (all []web.Link) {
 	if server.Secure(r) {
 		scheme = "https://"
 	}
-	public := h.PublicURLs()
+	public := h.NodeInfo.PublicURLs()
 	for _, n := range nodes {
 		if n.State != "alive" {
 			continue

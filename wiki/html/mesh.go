@@ -63,7 +63,7 @@ func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
 			show.Help = "/-/help/troubleshooting#a-node-cannot-join"
 		}
 	}
-	if backlog := h.Backlog(); backlog != nil && backlog.Files > 0 {
+	if backlog := h.NodeInfo.Backlog(); backlog != nil && backlog.Files > 0 {
 		show.Backlog = backlog
 		if h.Principal.Reads != nil { // the size could be that of a hidden file
 			show.Backlog = &api.Backlog{Files: backlog.Files}

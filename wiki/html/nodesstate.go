@@ -74,7 +74,7 @@ func (h *Handler) sendNodes() func() {
 func (h *Handler) headerState() (meshState, []meshNode) {
 	nodes := h.meshNodes()
 	state := meshState{all: len(nodes)}
-	if c := h.Copying(); c != nil {
+	if c := h.NodeInfo.Copying(); c != nil {
 		return meshState{copying: true, waiting: c.Missing == 0, percent: int(c.Percent())}, nodes
 	}
 	for _, n := range nodes {

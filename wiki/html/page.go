@@ -31,7 +31,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if raw == "" {
 		raw = string(starter.Home)
 	}
-	if r.URL.RawQuery == "" && h.Copying() == nil && h.serveCached(w, r, page.Name(raw)) { // only valid names are cached
+	if r.URL.RawQuery == "" && h.NodeInfo.Copying() == nil && h.serveCached(w, r, page.Name(raw)) { // only valid names are cached
 		return nil
 	}
 	if bare := strings.TrimRight(raw, "/"); bare != raw && bare != "" {
@@ -412,7 +412,7 @@ func (h *Handler) failPage(w http.ResponseWriter, r *http.Request, err error) {
 		return
 	}
 	detail, next := h.wordsOf(err)
-	detail = h.Copying().Explain(p.Code, detail)
+	detail = h.NodeInfo.Copying().Explain(p.Code, detail)
 	h.LogProblem(r, p, err)
 	server.SetProblemHeaders(w.Header(), p, err)
 	chrome := h.Chrome(r, h.problemTitle(p))

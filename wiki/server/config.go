@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
@@ -166,6 +167,10 @@ type Config struct {
 	Logger *slog.Logger
 	// Clock: nil is time.Now.
 	Clock func() time.Time
+
+	// NodeInfo is how erwik's own node supplies facts about itself. Its type is internal, and may change in any release.
+	// Other programs leave it empty, and set Ready, Copying, Backlog and PublicURLs.
+	NodeInfo nodeinfo.Source
 }
 
 // ChunkFetcher fetches missing chunks of files from other nodes.

@@ -21,7 +21,7 @@ func (s *Server) samples(yield func(metrics.Sample)) {
 	gauge("erwik_regressed", "1 while acknowledged saves are missing from the database.", boolValue(stats.Regressed))
 	gauge("erwik_conflicts_open", "Pages in conflict that were found so far.", float64(s.Conflicts()))
 	gauge("erwik_sse_clients", "Open streams of live events.", float64(s.MeshEvents.Readers()))
-	ready, _ := s.Ready()
+	ready, _ := s.NodeInfo.Ready()
 	gauge("erwik_ready", "1 while the node may be used.", boolValue(ready))
 }
 

@@ -177,7 +177,7 @@ func (s *Server) failJSON(w http.ResponseWriter, r *http.Request, err error) {
 	if lang, asked := i18n.Parse(r.Header.Get("Erwik-Language")); asked { // by a script, which shows the problem
 		p.Detail, p.Next = lang.Translate(e.Detail), lang.Translate(e.Next)
 	}
-	p.Detail = s.Copying().Explain(p.Code, p.Detail)
+	p.Detail = s.NodeInfo.Copying().Explain(p.Code, p.Detail)
 	s.LogProblem(r, p, err)
 	var buffer bytes.Buffer
 	encoder := json.NewEncoder(&buffer)

@@ -38,7 +38,7 @@ func (s *Server) Move(w http.ResponseWriter, r *http.Request, m catalog.Move) (m
 		moved, err = s.Catalog.Move(r.Context(), m)
 		return page.Saved{Unchanged: m.DryRun}, err
 	})
-	if errors.Is(err, page.ErrNoPage) && s.Copying() != nil {
+	if errors.Is(err, page.ErrNoPage) && s.NodeInfo.Copying() != nil {
 		return nil, problem.ErrNotCopied
 	}
 	return moved, err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
@@ -82,6 +83,9 @@ type Server struct {
 	Principal route.Principal
 	// Created is that of [Config].
 	Created func(ctx context.Context, by route.Principal, page string, commit storage.Hash) error
+	// NodeInfo gives handlers the facts about the node; none of its functions is nil. Its type is internal, and may
+	// change in any release.
+	NodeInfo nodeinfo.Source
 
 	*shared
 }
@@ -119,7 +123,7 @@ func New(cfg Config) (*Server, error) {
 		Store: cfg.Store, Mesh: cfg.Mesh, MeshEvents: cmp.Or(cfg.MeshEvents, NewFeed()), PageEvents: NewFeed(), NodeEvents: NewFeed(),
 		Metrics: metrics.New(cmp.Or(cfg.Version, "unknown"), cmp.Or(cfg.Commit, "unknown")),
 		Log:     cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
-		Node:    cfg.Store.Node(), Version: cfg.Version, Ready: cfg.Ready, Doctor: cfg.Doctor, Backup: cfg.Backup, Folders: cfg.Folders, ReadRemote: cfg.ReadRemote,
+		Node:    cfg.Store.Node(), Version: cfg.Version, Doctor: cfg.Doctor, Backup: cfg.Backup, Folders: cfg.Folders, ReadRemote: cfg.ReadRemote,
 		BackupWith: cfg.BackupWith,
 	}
 	s.shared = &shared{
@@ -137,9 +141,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.Guard = newGuard(cfg.EditToken, cfg.OperatorKey, cfg.Guesses, clock, s.Log)
 	s.Guard.authority = cfg.Authority
-	if s.Ready == nil {
-		s.Ready = func() (bool, string) { return true, "" }
-	}
+	s.setNodeInfo(&cfg)
 	s.Created = cfg.Created
 	if s.Team, s.Credits, s.LineBreaks = cfg.Team, cfg.Credits, cfg.LineBreaks; s.LineBreaks == nil {
 		s.LineBreaks = func() bool { return false }
@@ -147,17 +149,7 @@ func New(cfg Config) (*Server, error) {
 	if s.Order = cfg.Order; s.Order == nil {
 		s.Order = func() *api.Order { return nil }
 	}
-	if s.PublicURLs = cfg.PublicURLs; s.PublicURLs == nil {
-		s.PublicURLs = func() map[string][]string { return nil }
-	}
-	s.Copying, s.SaveRemote = cfg.Copying, cfg.SaveRemote
-	s.Backlog = cfg.Backlog
-	if s.Backlog == nil {
-		s.Backlog = func() *api.Backlog { return nil }
-	}
-	if s.Copying == nil {
-		s.Copying = func() *api.Copy { return nil }
-	}
+	s.SaveRemote = cfg.SaveRemote
 	if s.Folders == nil {
 		s.Folders = func() []folder.Status { return nil }
 	}

@@ -52,17 +52,13 @@ func (s *Server) For(p route.Principal) *Server {
 		shared:     whole.shared,
 
 		// These are about the node and the mesh.
-		Mesh:       whole.Mesh,
-		Topology:   whole.Topology,
-		Node:       whole.Node,
-		NodeName:   whole.NodeName,
-		Version:    whole.Version,
-		Ready:      whole.Ready,
-		Copying:    whole.Copying,
-		Backlog:    whole.Backlog,
-		Git:        whole.Git,
-		OnMain:     whole.OnMain,
-		PublicURLs: whole.PublicURLs,
+		Mesh:     whole.Mesh,
+		Topology: whole.Topology,
+		Node:     whole.Node,
+		NodeName: whole.NodeName,
+		Version:  whole.Version,
+		Git:      whole.Git,
+		OnMain:   whole.OnMain,
 
 		// These are settings and tools.
 		Private:    whole.Private,
@@ -78,6 +74,7 @@ func (s *Server) For(p route.Principal) *Server {
 		Log:        whole.Log,
 		ShowError:  whole.ShowError,
 	}
+	whole.shareNodeInfo(view)
 	if p.Reads == nil { // the states of folders name files
 		view.Folders = whole.Folders
 	}

@@ -88,7 +88,7 @@ func (r request) sendZip(zips *limit.Requests) error {
 	}
 	defer leave()
 	check := r.checkOfAccess()
-	lags := !through.AwaitSaves(r.Context(), r.view.Server) || r.view.Copying() != nil
+	lags := !through.AwaitSaves(r.Context(), r.view.Server) || r.view.NodeInfo.Copying() != nil
 	all, err := collect(r.Context(), r.view.Server, r.name)
 	if err != nil {
 		return err

@@ -38,7 +38,7 @@ func (p Reading) NoPage(ctx context.Context, s *server.Server) error {
 
 // Read returns the current page if it can. It corrects [OutdatedHeader] in w, which may be nil.
 func Read(s *server.Server, w http.ResponseWriter, r *http.Request, name page.Name) (Reading, error) {
-	copying := s.Copying() != nil
+	copying := s.NodeInfo.Copying() != nil
 	local, err := s.Pages.Page(r.Context(), name)
 	if err != nil {
 		return Reading{}, err
@@ -47,7 +47,7 @@ func Read(s *server.Server, w http.ResponseWriter, r *http.Request, name page.Na
 	if copying || len(local.Heads) == 0 {
 		reading = ask(s, r, reading)
 	}
-	if reading.Outdated && s.Copying() == nil { // the copy has ended meanwhile
+	if reading.Outdated && s.NodeInfo.Copying() == nil { // the copy has ended meanwhile
 		if local, err = s.Pages.Page(r.Context(), name); err != nil {
 			return Reading{}, err
 		}
@@ -130,7 +130,7 @@ func movedTo(s *server.Server, r *http.Request, gone *page.Page) page.Name {
 // Save saves an edit. If its base has not been copied yet, a neighbor merges and saves it. If none does,
 // the error is [page.ErrUnknownBase], as for any base that is out of reach.
 func Save(ctx context.Context, s *server.Server, e page.Edit) (page.Saved, error) {
-	if s.SaveRemote == nil || s.Copying() == nil || e.OnTop || e.Allow != nil || holdsAll(s, e.Base) {
+	if s.SaveRemote == nil || s.NodeInfo.Copying() == nil || e.OnTop || e.Allow != nil || holdsAll(s, e.Base) {
 		return s.Pages.Save(ctx, e)
 	}
 	if s.Principal.Accounts {

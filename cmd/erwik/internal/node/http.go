@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/operator"
 	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -75,12 +76,18 @@ func (n *Node) openWiki() (err error) {
 	n.wiki, err = wiki.Open(server.Config{
 		Store: n.store, SearchDir: n.searchDir(), DataDir: absolute(s.Data), Logger: n.log,
 		CatalogDir: filepath.Join(s.Data, catalogName),
-		Mesh:       n.member, Topology: n.member.Topology(), ReadRemote: n.member.ReadThrough, MeshEvents: n.feed, Ready: n.Ready,
+		Mesh:       n.member, Topology: n.member.Topology(), ReadRemote: n.member.ReadThrough, MeshEvents: n.feed,
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
 		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: openAuthority(n),
-		Services: n.services, Copying: n.member.Copying, Backlog: n.member.Topology().Backlog, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
-		PublicURLs: n.urls.All, BeforeIndexing: func() { n.store.Losses().LeaveTrace(n.searchDir()) },
+		Services: n.services, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
+		BeforeIndexing: func() { n.store.Losses().LeaveTrace(n.searchDir()) },
+		NodeInfo: nodeinfo.Source{
+			Ready:      n.Ready,
+			Copying:    n.member.Copying,
+			Backlog:    n.member.Topology().Backlog,
+			PublicURLs: n.urls.All,
+		},
 	})
 	if err != nil {
 		return err

@@ -31,7 +31,7 @@ type workWiki struct{ *teamWiki }
 func (w workWiki) AwaitIndex(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, indexWait)
 	defer cancel()
-	return w.wiki.Catalog.Await(ctx) == nil && w.wiki.Copying() == nil
+	return w.wiki.Catalog.Await(ctx) == nil && w.wiki.NodeInfo.Copying() == nil
 }
 
 func (w workWiki) Tasks(by route.Principal, q work.Query) (_ iter.Seq[work.Task], err error) {

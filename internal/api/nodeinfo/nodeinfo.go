@@ -1,0 +1,43 @@
+// Package nodeinfo carries facts about a running node, such as its readiness and its backlog, from the node to the
+// screens and the API of its wiki.
+//
+// The wiki's Config and Server are released types, so each of their fields must be kept for good. Both have one field
+// of the type [Source], which is internal and may change freely. To show a new fact, add a field to Source and its
+// default to [Source.WithDefaults], fill the field where the node opens the wiki, and read it from Server.NodeInfo.
+package nodeinfo
+
+import "github.com/erwik/erwik/internal/api"
+
+// Source has one function for each fact about the node. Requests call the functions concurrently.
+//
+// All readers share one Source, whatever their rights. If a fact can reveal something about a page or file, the code
+// that shows the fact must check the reader's rights. For example, a backlog of one file reveals the file's size.
+type Source struct {
+	// Ready reports whether the node may be used, and otherwise the reason.
+	Ready func() (ready bool, reason string)
+	// Copying returns how far the node has come in copying the wiki from its neighbors, or nil if the node is not
+	// copying. Every request calls Copying, so it must not block.
+	Copying func() *api.Copy
+	// Backlog returns the commits and files that the node has yet to fetch, or nil if there are none.
+	Backlog func() *api.Backlog
+	// PublicURLs returns, by node ID, the addresses that the nodes have announced for browsers.
+	PublicURLs func() map[string][]string
+}
+
+// WithDefaults returns a copy of s in which no function is nil, so that callers need no checks. The defaults describe
+// a single node that is ready and lacks nothing.
+func (s Source) WithDefaults() Source {
+	if s.Ready == nil {
+		s.Ready = func() (bool, string) { return true, "" }
+	}
+	if s.Copying == nil {
+		s.Copying = func() *api.Copy { return nil }
+	}
+	if s.Backlog == nil {
+		s.Backlog = func() *api.Backlog { return nil }
+	}
+	if s.PublicURLs == nil {
+		s.PublicURLs = func() map[string][]string { return nil }
+	}
+	return s
+}
