@@ -32,7 +32,7 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 
 // around returns a page without its text.
 func (h *Handler) around(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
-	show := &web.Page{Chrome: chrome, Base: JoinBase(p.Heads)}
+	show := &web.Page{Chrome: chrome, Base: joinBase(p.Heads)}
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.mayWrite(r, p.Name)
 	show.Chrome.Contents, show.Lang = contentsOf(doc), property.Language(p.Text)
 	setHeading(show, doc)

@@ -49,7 +49,7 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 	} else if name, err := page.ParseName(folder); err == nil {
 		show.Chrome = h.pageChrome(r, name, "folder")
 		show.Chrome.Title = h.shownTitle(name)
-		show.Links = []web.Link{{URL: "/-/recent" + changeFilter{folder: folder}.query(""), Text: h.Lang.T("Recent changes")}}
+		show.Links = []web.Link{{URL: recentURL(folder), Text: h.Lang.T("Recent changes")}}
 		show.Chrome.Missing, show.Chrome.NoIndex = true, false
 		notices, err := h.lastDeletionNotices(name)
 		if err != nil {

@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -71,7 +73,9 @@ func (f changeFilter) query(cursor string) string {
 // changeReader reads changes, the newest first. It leaves out the deletes of old names after
 // a rename.
 type changeReader struct {
-	h        *Handler
+	pages    *page.Service
+	rows     *lru.Cache[manyKey, many]
+	scope    string // identifies what the reader may see
 	filter   changeFilter
 	batch    []storage.Revision // read but not taken
 	from     uint64             // where the next batch begins
@@ -83,14 +87,22 @@ type changeReader struct {
 
 // readChanges returns a reader of the changes before an arrival number; 0 is the newest.
 func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
-	return &changeReader{h: h, filter: filter, from: before, left: maxChanges, erasures: h.Pages.Erasures().Now().Serial}
+	return &changeReader{
+		pages:    h.Pages,
+		rows:     h.rows,
+		scope:    h.Principal.Reads.Key(),
+		filter:   filter,
+		from:     before,
+		left:     maxChanges,
+		erasures: h.Pages.Erasures().Now().Serial,
+	}
 }
 
 // peek returns the next change, or nil after the last one that may be read.
 func (r *changeReader) peek() (*storage.Revision, error) {
 	for {
 		if len(r.batch) < renameWithin && !r.end && r.left > 0 {
-			more, err := r.h.Pages.Recent(r.from, changesBatch)
+			more, err := r.pages.Recent(r.from, changesBatch)
 			if err != nil {
 				return nil, err
 			}

@@ -42,7 +42,7 @@ type surroundings struct {
 }
 
 func (h *Handler) surroundings() surroundings {
-	return surroundings{h.nodes.get(h), h.Conflicts(), h.hasServices(), h.Credits != nil && h.Credits(), h.IsNewAndOpen()}
+	return surroundings{h.cachedState(), h.Conflicts(), h.hasServices(), h.Credits != nil && h.Credits(), h.IsNewAndOpen()}
 }
 
 func (s surroundings) fill(c *web.Chrome, lang i18n.Language) {

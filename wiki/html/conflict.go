@@ -36,7 +36,7 @@ func (h *Handler) conflictPage(w http.ResponseWriter, r *http.Request, p *page.P
 		left -= len(v.Text)
 		version.TooLong = left < 0
 		if !v.Deleted && !version.TooLong {
-			doc, err := h.renderText(r.Context(), p.Name, v.Text, h.Markdown.RenderPart)
+			doc, err := h.renderPart(r.Context(), p.Name, v.Text)
 			if err != nil {
 				return err
 			}
@@ -81,7 +81,7 @@ func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 		return h.Lang.T("Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +
 			"Keep a copy, and ask whoever moved the page, or an admin, for access.")
 	}
-	show.Base = JoinBase(c.Current.Heads)
+	show.Base = joinBase(c.Current.Heads)
 	erased := h.Lang.T("Not saved yet: the version that you edited was erased. Your text may hold what was erased: remove that before you save.")
 	if c.Erased && !c.Current.Live {
 		return erased

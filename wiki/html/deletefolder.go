@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/subtree"
+	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -30,7 +31,7 @@ func (h *Handler) deleteFolderPage(w http.ResponseWriter, r *http.Request, name 
 		Chrome: h.questionChrome(r, name, "delete"), What: h.pagesAndFiles(len(d.Pages), d.Files), Kept: d.Kept, Digest: d.Digest(),
 		Items: api.Map(d.Pages[:min(len(d.Pages), shownDeleted)], h.pageItem), More: max(0, len(d.Pages)-shownDeleted),
 	}
-	if show.Notices, err = guestNotices(h, name, d.Pages...); err != nil {
+	if show.Notices, err = h.guestNotices(name, d.Pages...); err != nil {
 		return err
 	}
 	if status == http.StatusConflict {
@@ -65,7 +66,7 @@ func (h *Handler) deleteFolder(w http.ResponseWriter, r *http.Request, e page.Ed
 		detail, _ := h.wordsOf(err)
 		notices = []web.Notice{{Class: "bad", Text: h.asSentence(detail)}}
 	}
-	h.awaitLists(w, r) // for the menu
+	through.AwaitCatalog(h.Server, w, r) // for the menu
 	return h.leadOn(w, r, e.Name, withQuery(e.Name, "deleted-folder", saved.Commit.Hash.String()), notices)
 }
 
@@ -133,7 +134,8 @@ func (h *Handler) deletedFolderNotices(name page.Name, c *storage.Commit) []web.
 
 // lastDeletionNotices is deletedFolderNotices for the address of a page or folder.
 func (h *Handler) lastDeletionNotices(name page.Name) ([]web.Notice, error) {
-	c, err := h.subtree(name).LastDeletion()
+	folder := subtree.Folder{Name: name, Wiki: h.Catalog.WithLinks(), Store: h.Store}
+	c, err := folder.LastDeletion()
 	return h.deletedFolderNotices(name, c), err
 }
 
@@ -163,6 +165,6 @@ func (h *Handler) restorePage(w http.ResponseWriter, r *http.Request, e page.Edi
 		text := h.Lang.T("The page is restored. Other files of the folder “%s” are still deleted, and may be missing from it.", folder)
 		notices = []web.Notice{{Class: "warn", Text: text, Links: []web.Link{h.undoLink(folder, gone.Latest)}}}
 	}
-	h.awaitLists(w, r) // so that short links find the files
+	through.AwaitCatalog(h.Server, w, r) // so that short links find the files
 	return h.leadOn(w, r, saved.Name, withQuery(saved.Name, "saved", saved.Commit.Hash.String()), notices)
 }

@@ -20,14 +20,14 @@ const maxCopyNumber = 100
 
 // askToDuplicate serves GET /{page}?duplicate. It suggests a title whose name no page has had, since the copy would
 // continue that one's history.
-func askToDuplicate(h *Handler, w http.ResponseWriter, r *http.Request, name page.Name) error {
+func (h *Handler) askToDuplicate(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	through.AwaitSaves(r.Context(), h.Server)
 	first := h.Lang.T("%s (copy)", h.shownTitle(name))
 	form := url.Values{"title": {first}, "parent": {r.URL.Query().Get("parent")}}
-	chosen := newNameIn(h, form, name, true)
+	chosen := h.newNameIn(form, name, true)
 	for number := 2; number <= maxCopyNumber && h.Pages.Holds(page.Name(chosen.to)); number++ {
 		form.Set("title", fmt.Sprint(first, " ", number))
-		chosen = newNameIn(h, form, name, true)
+		chosen = h.newNameIn(form, name, true)
 	}
 	return h.duplicatePage(w, r, chosen, refusedMove{})
 }
@@ -52,15 +52,15 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen n
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
 	chosen.withRule = show.HasRule && !show.LeavesRule
-	show.NameFields = chosen.fields(h)
-	show.Readers, show.Asked = chosen.readers(h), chosen.boxes()
+	show.NameFields = h.nameFields(chosen)
+	show.Readers, show.Asked = h.futureReaders(chosen), chosen.boxes()
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, status, h.Web, show)
 }
 
 // duplicate serves the answer.
 func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit, form url.Values) error {
-	chosen := newNameIn(h, form, e.Name, true)
+	chosen := h.newNameIn(form, e.Name, true)
 	to := chosen.to
 	request := rename.CopyRequest{From: e.Name, Title: chosen.title, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, to)}
 	var redirected []page.Name

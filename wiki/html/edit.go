@@ -26,8 +26,8 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// JoinBase writes heads as the hidden field of a form.
-func JoinBase(heads []storage.Hash) string {
+// joinBase writes heads as the hidden field of a form.
+func joinBase(heads []storage.Hash) string {
 	texts := make([]string, len(heads))
 	for i, h := range heads {
 		texts[i] = h.String()
@@ -61,7 +61,7 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		}
 	}
 	if len(p.Warnings) > 0 {
-		if err := offerBetterMerge(h, r, show, reading); err != nil {
+		if err := h.offerBetterMerge(r, show, reading); err != nil {
 			return err
 		}
 	}
@@ -107,7 +107,7 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 
 // editor is the empty editor of a page.
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
-	show := &web.Edit{Chrome: h.pageChrome(r, p.Name, "edit"), Base: JoinBase(p.Heads), Heading: h.Lang.T("Edit %s", p.Name)}
+	show := &web.Edit{Chrome: h.pageChrome(r, p.Name, "edit"), Base: joinBase(p.Heads), Heading: h.Lang.T("Edit %s", p.Name)}
 	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.Principal.User
 	show.HasSession = p.Live && h.HasSession != nil && h.HasSession(string(p.Name))
 	if !p.Live {
@@ -227,27 +227,13 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 	}
 	switch action {
 	case "save", "":
-		if !f.values.Has("text") {
-			return server.BadRequest("form", `the field "text" is missing`)
-		}
-		if marker := f.marker(); marker > 0 {
-			if line := merge.MarkerLine(f.text, marker); line > 0 {
-				return &server.MarkerError{Line: line}
-			}
-		}
-		e.Text, e.Ask = []byte(f.text), true
-		if h.repeatsStarter(r, e) {
-			http.Redirect(w, r, withQuery(e.Name, "saved", "", "unchanged", "1"), http.StatusSeeOther)
-			return nil
-		}
-		return h.afterSave(w, r, e, h.saveEdit)
+		return h.saveText(w, r, e, f)
 	case "accept":
 		return h.accept(w, r, e)
 	case "task":
 		return h.tick(w, r, e, f)
 	case "delete":
-		e.Delete = true
-		return h.afterSave(w, r, e, h.saveEdit)
+		return h.confirmedDelete(w, r, e)
 	case "duplicate":
 		return h.duplicate(w, r, e, f.values)
 	case "delete-folder":
@@ -257,25 +243,9 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 	case "restore":
 		return h.restorePage(w, r, e)
 	case "revert", "undo":
-		rev, err := storage.ParseHash(f.values.Get("rev"))
-		if err != nil {
-			return server.BadRequest("rev", "%v", err)
-		}
-		if action == "revert" {
-			return h.afterSave(w, r, e, at(rev, h.Pages.Revert))
-		}
-		present, back, err := h.renamedBy(f.name, rev)
-		if err != nil {
-			return err
-		}
-		if back != "" {
-			f.name = present
-			return undoMove(h, w, r, f, catalog.Move{To: back, Title: titleBefore(r.Context(), h, present, rev), Author: e.Author, Summary: e.Summary})
-		}
-		e.Ask = true
-		return h.afterSave(w, r, e, at(rev, h.Pages.Undo))
+		return h.takeBack(w, r, e, f)
 	case "move":
-		return postMove(h, w, r, f, e)
+		return h.postMove(w, r, f, e)
 	}
 	return server.BadRequest("action", "%.40q is none of save, accept, preview, task, delete, restore, move, revert, undo", action)
 }
@@ -316,7 +286,7 @@ func (h *Handler) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *p
 		return err
 	}
 	if !saved.Merged { // otherwise the places in the text have moved
-		w.Header().Set("Erwik-Base", JoinBase(saved.Heads))
+		w.Header().Set("Erwik-Base", joinBase(saved.Heads))
 	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
@@ -387,7 +357,7 @@ func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, 
 		if h.NodeInfo.Copying() != nil {
 			notice.Text = h.Lang.T("Not saved yet: this node is still copying the wiki, and could not merge your edit.") + " " + h.howToChoose(marked)
 		}
-		show.Base, show.Yours, show.Text, show.Marker = JoinBase(now.Heads), f.text, marked.Text, marked.Marker
+		show.Base, show.Yours, show.Text, show.Marker = joinBase(now.Heads), f.text, marked.Text, marked.Marker
 	}
 	show.Notices = []web.Notice{notice}
 	return screens.Respond(w, r, p.Status, h.Web, screens.Edit(show))
@@ -423,7 +393,7 @@ func (h *Handler) afterSave(w http.ResponseWriter, r *http.Request, e page.Edit,
 	}
 	pairs := []string{"saved", saved.Commit.Hash.String()}
 	if saved.Merged {
-		pairs = append(pairs, "merged", JoinBase(e.Base))
+		pairs = append(pairs, "merged", joinBase(e.Base))
 	}
 	if saved.WasErased {
 		pairs = append(pairs, "erased", "1")
@@ -449,9 +419,54 @@ func (h *Handler) previewPage(w http.ResponseWriter, r *http.Request, f *pageFor
 	}
 	show := h.editor(r, p)
 	h.fillIn(r, show, f)
-	if show.Preview, err = h.preview(r, f.name, f.text); err != nil {
+	if show.Preview, err = h.preview(r.Context(), h.ClientOf(r), f.name, f.text); err != nil {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
 }
+
+func (h *Handler) saveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *pageForm) error {
+	if !f.values.Has("text") {
+		return server.BadRequest("form", `the field "text" is missing`)
+	}
+	if marker := f.marker(); marker > 0 {
+		if line := merge.MarkerLine(f.text, marker); line > 0 {
+			return &server.MarkerError{Line: line}
+		}
+	}
+	e.Text, e.Ask = []byte(f.text), true
+	if h.repeatsStarter(r, e) {
+		http.Redirect(w, r, withQuery(e.Name, "saved", "", "unchanged", "1"), http.StatusSeeOther)
+		return nil
+	}
+	return h.afterSave(w, r, e, h.saveEdit)
+}
+
+func (h *Handler) confirmedDelete(w http.ResponseWriter, r *http.Request, e page.Edit) error {
+	e.Delete = true
+	return h.afterSave(w, r, e, h.saveEdit)
+}
+
+func (h *Handler) takeBack(w http.ResponseWriter, r *http.Request, e page.Edit, f *pageForm) error {
+	rev, err := storage.ParseHash(f.values.Get("rev"))
+	if err != nil {
+		return server.BadRequest("rev", "%v", err)
+	}
+	if f.values.Get("action") == "revert" {
+		return h.afterSave(w, r, e, at(rev, h.Pages.Revert))
+	}
+	present, back, err := h.renamedBy(f.name, rev)
+	if err != nil {
+		return err
+	}
+	if back != "" {
+		f.name = present
+		return h.undoMove(w, r, f, catalog.Move{To: back, Title: h.titleBefore(r.Context(), present, rev), Author: e.Author, Summary: e.Summary})
+	}
+	e.Ask = true
+	return h.afterSave(w, r, e, at(rev, h.Pages.Undo))
+}
+
+// JoinBase writes heads as the hidden field of a form.
+func JoinBase(heads []storage.Hash) string { return joinBase(heads) }

@@ -49,6 +49,10 @@ func (h *Handler) RecentFeed(w http.ResponseWriter, r *http.Request) error {
 	english := h.Principal // like the API
 	english.Language = i18n.English
 	h = h.ViewFor(english)
+	return h.feed(w, r)
+}
+
+func (h *Handler) feed(w http.ResponseWriter, r *http.Request) error {
 	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.Store.Node(), h.Store.LastArrival(), h.Principal.User, h.Pages.Erasures().Now().Tag)
 	header := w.Header()
 	header.Set("ETag", etag)

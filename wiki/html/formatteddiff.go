@@ -15,11 +15,11 @@ func (h *Handler) formatDiff(ctx context.Context, d *page.Difference, show *web.
 	if len(show.Hunks) == 0 || max(len(d.Before), len(d.After)) > richdiff.MaxBytes {
 		return source, nil
 	}
-	before, err := h.renderText(ctx, d.Name, d.Before, h.Markdown.RenderPart)
+	before, err := h.renderPart(ctx, d.Name, d.Before)
 	if err != nil {
 		return nil, err
 	}
-	after, err := h.renderText(ctx, d.Name, d.After, h.Markdown.RenderPart)
+	after, err := h.renderPart(ctx, d.Name, d.After)
 	if err != nil {
 		return nil, err
 	}

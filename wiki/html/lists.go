@@ -17,7 +17,11 @@ import (
 )
 
 // HistoryLength is how many revisions a page of the history has.
-const HistoryLength = 50
+const HistoryLength = historyLength
+
+const historyLength = 50
+
+const conflictsLength = 50
 
 // historyPage serves GET /{page}?history: the page under all its names. With &name, it lists all pages that have
 // had this name.
@@ -30,16 +34,16 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	if r.URL.Query().Has("name") {
 		list, address = h.Pages.History, address+"&name"
 	}
-	revisions, err := list(name, before, HistoryLength+1)
+	revisions, err := list(name, before, historyLength+1)
 	if err != nil {
 		return err
 	}
-	revisions, next := server.CutList(HistoryLength, revisions)
+	revisions, next := server.CutList(historyLength, revisions)
 	p, err := h.Pages.Page(r.Context(), name)
 	if err != nil {
 		return err
 	}
-	show := &web.History{Chrome: h.pageChrome(r, name, "history"), Base: JoinBase(p.Heads)}
+	show := &web.History{Chrome: h.pageChrome(r, name, "history"), Base: joinBase(p.Heads)}
 	show.Chrome.Missing, show.Heading = !p.Live, h.Catalog.Heading(name)
 	if len(revisions) > 0 {
 		show.EraseURL = screens.EraseURL(h.Guard.Identify(r), string(name), "")
@@ -52,7 +56,7 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	shown := make([]*web.Revision, len(revisions))
 	for i, c := range revisions {
 		shown[i] = new(h.Revision(c.Commit))
-		shown[i].Current = IsHead(p.Heads, c.Hash)
+		shown[i].Current = slices.Contains(p.Heads, c.Hash)
 		shown[i].URL = server.PageURL(name) + "?rev=" + shown[i].Hash // the name of that time may be another page's
 		shown[i].DiffURL = server.PageURL(name) + "?diff=.." + shown[i].Hash
 	}
@@ -89,6 +93,7 @@ func followsOthers(revisions []storage.Revision, name page.Name) bool {
 	return false
 }
 
+// IsHead reports whether the commit h is among the heads of a page.
 func IsHead(heads []storage.Hash, h storage.Hash) bool {
 	return slices.Contains(heads, h)
 }
@@ -117,7 +122,7 @@ func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	if err != nil {
 		return err
 	}
-	show := &web.Diff{Chrome: h.pageChrome(r, name, "history"), Base: JoinBase(p.Heads)}
+	show := &web.Diff{Chrome: h.pageChrome(r, name, "history"), Base: joinBase(p.Heads)}
 	hunks, left, err := d.Hunks(r.Context(), web.MaxDiffLines)
 	if err != nil {
 		return err
@@ -187,7 +192,7 @@ func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	pages, before, err := h.Pages.NewestDeleted(before, HistoryLength)
+	pages, before, err := h.Pages.NewestDeleted(before, historyLength)
 	if err != nil {
 		return err
 	}
@@ -229,7 +234,7 @@ func dayOf(days *[]web.Day, rev web.Revision, zone *time.Location) *web.Day {
 
 // ConflictsPage serves GET /-/conflicts.
 func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
-	pages, next, err := h.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), HistoryLength)
+	pages, next, err := h.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
 	if err != nil {
 		return err
 	}
@@ -266,7 +271,7 @@ func (h *Handler) spreadWords(s server.NodesEntry) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:
 		return ""
-	case s.Have <= 1 && h.nodes.get(h).carried == 0:
+	case s.Have <= 1 && h.cachedState().carried == 0:
 		return h.Lang.T("The other %d nodes get it when they are back.", others)
 	default:
 		return h.Lang.T("It is on %d of %d nodes so far.", s.Have, s.Of)

@@ -10,10 +10,12 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// LoginForm serves GET /-/login, which asks for the edit token.
 func (h *Handler) LoginForm(w http.ResponseWriter, r *http.Request) error {
 	return h.showLogin(w, r, http.StatusOK, route.LocalPath(r.URL.Query().Get("next")), nil)
 }
 
+// Login serves POST /-/login, and asks again if the edit token is wrong.
 func (h *Handler) Login(w http.ResponseWriter, r *http.Request) error {
 	form, err := h.ReadForm(w, r)
 	if err != nil {

@@ -73,7 +73,7 @@ func (r *changeReader) row() ([]storage.Revision, *many, error) {
 func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 	all := &many{oldest: *c}
 	for {
-		if known, ok := r.h.rows.Get(manyKey{r.filter, all.oldest.Arrival, r.h.Principal.Reads.Key(), r.erasures}); ok {
+		if known, ok := r.rows.Get(manyKey{r.filter, all.oldest.Arrival, r.scope, r.erasures}); ok {
 			all.add(&known)
 			r.jump(all.oldest.Arrival)
 			continue
@@ -84,7 +84,7 @@ func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 		}
 		if older == nil || !inRow(older, &all.oldest) {
 			if all.changes > 0 {
-				r.h.rows.Put(manyKey{r.filter, c.Arrival, r.h.Principal.Reads.Key(), r.erasures}, *all, 1)
+				r.rows.Put(manyKey{r.filter, c.Arrival, r.scope, r.erasures}, *all, 1)
 			}
 			all.cut = older == nil && !r.end
 			return all, nil

@@ -11,7 +11,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
-	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -41,7 +40,8 @@ type menuLevel struct {
 
 // levelKey names the part of a folder from one child on. The empty child is the first one.
 type levelKey struct {
-	folder scopedName
+	folder string
+	scope  string // identifies what the reader may see
 	first  string
 }
 
@@ -60,7 +60,7 @@ func (h *Handler) menu(open string) template.HTML {
 
 // level returns the children of a folder from one on, as many as the menu shows at first.
 func (h *Handler) level(folder, first string) menuLevel {
-	key, state := levelKey{h.scoped(page.Name(folder)), first}, h.menuState()
+	key, state := levelKey{folder, h.Principal.Reads.Key(), first}, h.menuState()
 	if level, found := h.menus.Get(key); found && level.state == state {
 		return level
 	}

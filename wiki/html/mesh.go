@@ -120,10 +120,10 @@ func (h *Handler) describeFolder(f folder.Status, data string) web.DiskFolder {
 // meshNodes returns all nodes, with the state of their links to this one.
 func (h *Handler) meshNodes() []meshNode {
 	nodes := api.Map(h.Topology.Nodes(), func(n api.Node) meshNode { return meshNode{Node: n} })
-	for _, m := range h.Topology.Neighbors() {
-		i := slices.IndexFunc(nodes, func(n meshNode) bool { return n.ID == m.ID })
+	for _, neighbor := range h.Topology.Neighbors() {
+		i := slices.IndexFunc(nodes, func(n meshNode) bool { return n.ID == neighbor.ID })
 		if i >= 0 {
-			nodes[i].RTT, nodes[i].behind = m.RTT, m.Behind
+			nodes[i].RTT, nodes[i].behind = neighbor.RTT, neighbor.Behind
 		}
 	}
 	return nodes

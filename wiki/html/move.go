@@ -56,7 +56,7 @@ type refusedMove struct {
 // movePage shows the question for the new name.
 func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen newName, last refusedMove) error {
 	name, to := chosen.from, chosen.to
-	onlyTitle := chosen.hasTitle && keepsName(h, name)
+	onlyTitle := chosen.hasTitle && h.keepsName(name)
 	p, err := h.Pages.Page(r.Context(), name)
 	if err != nil {
 		return err
@@ -65,8 +65,8 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen newNam
 	if !p.Live && below == 0 || p.Starter && !onlyTitle {
 		return page.ErrNoPage
 	}
-	show := screens.Rename{MoveData: &web.Move{Chrome: h.questionChrome(r, name, "move"), Base: JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}}
-	show.NameFields, show.KeepsName = chosen.fields(h), onlyTitle
+	show := screens.Rename{MoveData: &web.Move{Chrome: h.questionChrome(r, name, "move"), Base: joinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}}
+	show.NameFields, show.KeepsName = h.nameFields(chosen), onlyTitle
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
@@ -82,7 +82,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen newNam
 		show.LeavesRule, show.LeavesBelow = !last.form.Has("rule"), !last.form.Has("below")
 	}
 	chosen.withRule, chosen.withBelow = show.HasRule && !show.LeavesRule, p.Live && below > 0 && !show.LeavesBelow
-	show.Readers, show.Asked = chosen.readers(h), chosen.boxes()
+	show.Readers, show.Asked = h.futureReaders(chosen), chosen.boxes()
 	links, next, err := h.Catalog.Backlinks(r.Context(), string(name), "", shownUpdated)
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen newNam
 }
 
 // askToMove serves GET /{page}?move, which asks for a parent, and ?rename, which asks for a title.
-func askToMove(h *Handler, w http.ResponseWriter, r *http.Request, name page.Name) error {
+func (h *Handler) askToMove(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	query := r.URL.Query()
 	if query.Get("to") == "" {
 		query.Del("to")
@@ -108,13 +108,13 @@ func askToMove(h *Handler, w http.ResponseWriter, r *http.Request, name page.Nam
 		through.AwaitSaves(r.Context(), h.Server)
 		query.Set("title", h.shownTitle(name))
 	}
-	return h.movePage(w, r, newNameIn(h, query, name, false), refusedMove{})
+	return h.movePage(w, r, h.newNameIn(query, name, false), refusedMove{})
 }
 
 // postMove serves the answer to both.
-func postMove(h *Handler, w http.ResponseWriter, r *http.Request, f *pageForm, e page.Edit) error {
+func (h *Handler) postMove(w http.ResponseWriter, r *http.Request, f *pageForm, e page.Edit) error {
 	through.AwaitSaves(r.Context(), h.Server)
-	chosen := newNameIn(h, f.values, f.name, false)
+	chosen := h.newNameIn(f.values, f.name, false)
 	m := catalog.Move{
 		From: f.moved(), To: chosen.to, Base: e.Base, UpdateLinks: !f.values.Has("keep_links"), Author: e.Author, Summary: e.Summary,
 		Confirm: isConfirmed(f.values, chosen.to), Attachments: f.values.Has("attachments"), CloseOld: f.values.Has("close_old"),
@@ -139,7 +139,7 @@ func postMove(h *Handler, w http.ResponseWriter, r *http.Request, f *pageForm, e
 }
 
 // undoMove gives the page of a form its earlier name. If its readers would change, it asks first.
-func undoMove(h *Handler, w http.ResponseWriter, r *http.Request, f *pageForm, back catalog.Move) error {
+func (h *Handler) undoMove(w http.ResponseWriter, r *http.Request, f *pageForm, back catalog.Move) error {
 	back.From, back.UpdateLinks, back.Retitle = f.moved(), true, true
 	err := h.rename(w, r, back)
 	if errors.Is(err, server.ErrReadersChange) {
@@ -150,7 +150,7 @@ func undoMove(h *Handler, w http.ResponseWriter, r *http.Request, f *pageForm, b
 
 // titleBefore returns the title that the commit of a rename has replaced. It returns "" if that commit has kept the
 // title, or if somebody has changed it since.
-func titleBefore(ctx context.Context, h *Handler, present page.Name, rev storage.Hash) string {
+func (h *Handler) titleBefore(ctx context.Context, present page.Name, rev storage.Hash) string {
 	titleAt := func(rev storage.Hash) (*storage.Commit, string) {
 		c, text, err := h.Pages.Revision(present, rev)
 		if err != nil {

@@ -29,7 +29,7 @@ type newName struct {
 }
 
 // newNameIn reads the field to, or else title and parent. Whichever of those two is missing stays as it is.
-func newNameIn(h *Handler, form url.Values, from page.Name, isCopy bool) newName {
+func (h *Handler) newNameIn(form url.Values, from page.Name, isCopy bool) newName {
 	n := newName{from: from, isCopy: isCopy, withRule: form.Has("rule"), withBelow: form.Has("below")}
 	if n.isTyped = form.Has("to"); n.isTyped {
 		n.to = strings.TrimSpace(form.Get("to"))
@@ -41,7 +41,7 @@ func newNameIn(h *Handler, form url.Values, from page.Name, isCopy bool) newName
 	parent := strings.Trim(cmp.Or(form.Get("parent"), from.Folder()), "/")
 	n.to = strings.TrimPrefix(parent+"/"+from.Title(), "/")
 	n.title, n.hasTitle = namingOf(form).title, form.Has("title")
-	if !n.hasTitle || !isCopy && n.title != "" && keepsName(h, from) {
+	if !n.hasTitle || !isCopy && n.title != "" && h.keepsName(from) {
 		return n
 	}
 	name, err := naming{folder: parent, title: n.title}.name()
@@ -57,12 +57,12 @@ func newNameIn(h *Handler, form url.Values, from page.Name, isCopy bool) newName
 }
 
 // keepsName reports whether it is its name that makes a page the start of the wiki or of its folder.
-func keepsName(h *Handler, name page.Name) bool {
+func (h *Handler) keepsName(name page.Name) bool {
 	return name == starter.Home || name.Folder() != "" && h.Catalog.IndexOf(name.Folder()) == name
 }
 
-// fields returns what the form asks for. A whole name that only changes the folder is shown as a parent.
-func (n newName) fields(h *Handler) screens.NameFields {
+// nameFields returns what the form asks for. A whole name that only changes the folder is shown as a parent.
+func (h *Handler) nameFields(n newName) screens.NameFields {
 	to, err := page.ParseName(n.to)
 	if n.isTyped && (err != nil || n.isCopy || to.Title() != n.from.Title()) {
 		return screens.NameFields{}
@@ -91,20 +91,20 @@ func isConfirmed(form url.Values, to string) bool {
 	return form.Get("confirm") == to && (!form.Has("asked") || form.Get("asked") == ticked.boxes())
 }
 
-// readers says who will read the result. It is empty in a wiki without rules.
-func (n newName) readers(h *Handler) string {
+// futureReaders says who will read the result. It is empty in a wiki without rules.
+func (h *Handler) futureReaders(n newName) string {
 	plan, err := h.Readers.Plan()
 	if err != nil || !plan.HasRules() {
 		return ""
 	}
 	to, err := page.ParseName(n.to)
-	if err != nil || n.refusal != nil || n.planRules(h, plan, string(to)) != nil {
+	if err != nil || n.refusal != nil || h.planRules(n, plan, string(to)) != nil {
 		return h.Lang.T("You cannot use this name.")
 	}
 	return h.Lang.T("Who will read “%s”: %s.", to, plan.Who(h.Lang, string(to)))
 }
 
-func (n newName) planRules(h *Handler, plan *scoped.Plan, to string) error {
+func (h *Handler) planRules(n newName, plan *scoped.Plan, to string) error {
 	from := string(n.from)
 	if err := plan.CheckWrite(to); err != nil {
 		return err
@@ -124,12 +124,13 @@ func (n newName) planRules(h *Handler, plan *scoped.Plan, to string) error {
 }
 
 // sendReaders serves GET /{page}?move&readers and ?duplicate&readers, with the fields of those forms.
-func sendReaders(h *Handler, w http.ResponseWriter, query url.Values, name page.Name) error {
+func (h *Handler) sendReaders(w http.ResponseWriter, query url.Values, name page.Name) error {
 	if !h.Pages.IsLive(name) && h.Catalog.Count(string(name)) == 0 {
 		return page.ErrNoPage
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	_, err := io.WriteString(w, newNameIn(h, query, name, query.Has("duplicate")).readers(h))
+	chosen := h.newNameIn(query, name, query.Has("duplicate"))
+	_, err := io.WriteString(w, h.futureReaders(chosen))
 	return err
 }

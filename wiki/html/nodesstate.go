@@ -27,7 +27,8 @@ type nodesState struct {
 	asked chan struct{} // closed when the answer is there; nil if none is awaited
 }
 
-func (n *nodesState) get(h *Handler) meshState {
+func (h *Handler) cachedState() meshState {
+	n := &h.nodes
 	n.mu.Lock()
 	if time.Since(n.at) > nodesFor && n.asked == nil {
 		asked := make(chan struct{})

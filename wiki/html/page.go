@@ -58,15 +58,15 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	case query.Has("delete"):
 		return h.deletePage(w, r, name, http.StatusOK)
 	case query.Has("readers") && (query.Has("duplicate") || query.Has("move")):
-		return sendReaders(h, w, query, name)
+		return h.sendReaders(w, query, name)
 	case query.Has("duplicate"):
-		return askToDuplicate(h, w, r, name)
+		return h.askToDuplicate(w, r, name)
 	case query.Has("delete-folder"):
 		return h.deleteFolderPage(w, r, name, http.StatusOK)
 	case query.Has("deleted-folder"):
 		return h.deletedFolderPage(w, r, name, query.Get("deleted-folder"))
 	case query.Has("move"), query.Has("rename"):
-		return askToMove(h, w, r, name)
+		return h.askToMove(w, r, name)
 	case query.Has("history"):
 		return h.historyPage(w, r, name)
 	case query.Has("diff"):
@@ -74,17 +74,21 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	case query.Has("macros"):
 		return h.macros(w, r, name)
 	}
+	return h.showPage(w, r, name, query.Get("rev"))
+}
+
+func (h *Handler) showPage(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	erasures := h.Pages.Erasures().Now().Serial
 	p, err := through.Read(h.Server, w, r, name)
 	if err != nil {
 		return err
 	}
 	if !p.Live && len(p.Heads) == 0 {
-		if bare, ok := strings.CutSuffix(raw, storage.PageSuffix); ok {
+		if bare, ok := strings.CutSuffix(string(name), storage.PageSuffix); ok {
 			return h.rawText(w, r, bare)
 		}
 	}
-	if rev := query.Get("rev"); rev != "" {
+	if rev != "" {
 		return h.oldPage(w, r, name, rev)
 	}
 	switch {
@@ -173,8 +177,8 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page,
 
 // linkItems lists the pages that link to another one.
 func (h *Handler) linkItems(links []catalog.Backlink) (all []web.ListItem) {
-	for _, l := range links {
-		all = append(all, web.ListItem{Link: web.Link{URL: server.PageURL(l.Name), Text: h.titleInFolder(l.Name)}, Note: l.Context})
+	for _, link := range links {
+		all = append(all, web.ListItem{Link: web.Link{URL: server.PageURL(link.Name), Text: h.titleInFolder(link.Name)}, Note: link.Context})
 	}
 	return all
 }
@@ -241,7 +245,7 @@ func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name
 	if err != nil {
 		return err
 	}
-	doc, err := h.renderText(r.Context(), name, text, h.Markdown.Render)
+	doc, err := h.renderWhole(r.Context(), name, text)
 	if err != nil {
 		return err
 	}
@@ -362,7 +366,7 @@ func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.N
 	if !p.Live || p.Starter {
 		return page.ErrNoPage
 	}
-	show := &web.Delete{Chrome: h.pageChrome(r, name, "delete"), Base: JoinBase(p.Heads)}
+	show := &web.Delete{Chrome: h.pageChrome(r, name, "delete"), Base: joinBase(p.Heads)}
 	show.Chrome.Title, show.Chrome.Asks = h.shownTitle(name), true
 	links, _, err := h.Catalog.Backlinks(r.Context(), string(name), "", shownBacklinks)
 	if err != nil {
@@ -379,7 +383,7 @@ func (h *Handler) deletePage(w http.ResponseWriter, r *http.Request, name page.N
 			Links: []web.Link{{URL: server.PageURL(name) + "?diff=", Text: h.Lang.T("See what changed")}},
 		}}
 	}
-	guests, err := guestNotices(h, name, name)
+	guests, err := h.guestNotices(name, name)
 	if err != nil {
 		return err
 	}

@@ -22,13 +22,13 @@ func (h *Handler) conflictScreen(r *http.Request, show *web.Conflict, p *page.Pa
 	if err != nil || text == "" {
 		return screens.Conflict(show), err
 	}
-	doc, err := h.renderText(r.Context(), p.Name, []byte(text), h.Markdown.RenderPart)
+	doc, err := h.renderPart(r.Context(), p.Name, []byte(text))
 	if err != nil {
 		return nil, err
 	}
 	screen := screens.ConflictWithProposal{ConflictData: show, Proposal: template.HTML(doc.Whole())}
 	if h.mayWrite(r, p.Name) {
-		screen.Base = JoinBase(p.Heads)
+		screen.Base = joinBase(p.Heads)
 	}
 	return screen, nil
 }
@@ -64,7 +64,7 @@ func (h *Handler) conflictsScreen(r *http.Request, show *web.List) (screens.Scre
 	}
 	screen := screens.ListWithProposals{ListData: show}
 	for _, p := range proposals {
-		screen.Proposals = append(screen.Proposals, screens.Proposed{Page: p.Path, Base: JoinBase(p.Heads)})
+		screen.Proposals = append(screen.Proposals, screens.Proposed{Page: p.Path, Base: joinBase(p.Heads)})
 		address := server.PageURL(page.Name(p.Path))
 		if i := slices.IndexFunc(show.Items, func(item web.ListItem) bool { return item.URL == address }); i >= 0 {
 			show.Items[i].Badge = h.Lang.T("Proposal")

@@ -45,14 +45,6 @@ func (h *Handler) showError(w http.ResponseWriter, r *http.Request, err error) {
 	h.ViewOf(r, h.Guard.Identify(r)).failPage(w, r, err)
 }
 
-// scopedName is the key of a cache whose values depend on what the reader may see.
-type scopedName struct {
-	name  page.Name
-	scope string
-}
-
-func (h *Handler) scoped(name page.Name) scopedName { return scopedName{name, h.Principal.Reads.Key()} }
-
 // reader is what the frame of a page shows about the caller.
 type reader struct {
 	name     string

@@ -141,7 +141,7 @@ func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
 }
 
 // guestNotices is for the question whether to delete some pages at or below a name.
-func guestNotices(h *Handler, name page.Name, pages ...page.Name) ([]web.Notice, error) {
+func (h *Handler) guestNotices(name page.Name, pages ...page.Name) ([]web.Notice, error) {
 	warning, err := h.Readers.DeletionWarning(h.Lang, name, pages...)
 	if warning == "" {
 		return nil, err

@@ -138,3 +138,7 @@ func joinEdits(newest *web.Revision, earlier *storage.Commit) {
 		newest.DiffURL += "?diff=" + earlier.Parents[0].String() + ".." + newest.Hash
 	}
 }
+
+func recentURL(folder string) string {
+	return "/-/recent" + changeFilter{folder: folder}.query("")
+}

@@ -18,6 +18,7 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Preview serves the API call that renders an unsaved text.
 func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 	var body api.PreviewRequest
 	if err := h.ReadJSON(w, r, &body); err != nil {
@@ -30,7 +31,7 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 	if len(body.Text) > page.MaxText {
 		return server.ErrBodyTooLarge
 	}
-	html, err := h.preview(r, name, body.Text)
+	html, err := h.preview(r.Context(), h.ClientOf(r), name, body.Text)
 	if err != nil {
 		return err
 	}
@@ -40,8 +41,9 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 
 // textKey is all that the rendered text of a page takes from its request.
 type textKey struct {
-	scopedName
-	lang i18n.Language
+	name  page.Name
+	scope string // identifies what the reader may see
+	lang  i18n.Language
 }
 
 // cachedPage is the text of a page as it was rendered for some heads.
@@ -57,7 +59,7 @@ type cachedPage struct {
 // document returns the rendered text of a page, from the cache if its heads and links are
 // the same as then.
 func (h *Handler) document(ctx context.Context, p *page.Page, erasures uint64) (*cachedPage, error) {
-	if e, ok := h.rendered.Get(textKey{h.scoped(p.Name), h.Lang}); ok && e.erasures == erasures && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
+	if e, ok := h.rendered.Get(textKey{p.Name, h.Principal.Reads.Key(), h.Lang}); ok && e.erasures == erasures && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
 		return e, nil
 	}
 	h.awaitCatalog(ctx)
@@ -79,7 +81,7 @@ func (h *Handler) document(ctx context.Context, p *page.Page, erasures uint64) (
 		}
 		cost += 128 + len(name)
 	}
-	h.rendered.Put(textKey{h.scoped(p.Name), h.Lang}, e, cost)
+	h.rendered.Put(textKey{p.Name, h.Principal.Reads.Key(), h.Lang}, e, cost)
 	return e, nil
 }
 
@@ -107,13 +109,19 @@ func (h *Handler) isCurrent(e *cachedPage) bool {
 	return true
 }
 
-// renderer is one of the methods of markdown.Renderer.
-type renderer func(context.Context, []byte, markdown.Links) (*markdown.Document, error)
+// renderFunc is one of the methods of markdown.Renderer.
+type renderFunc func(context.Context, []byte, markdown.Links) (*markdown.Document, error)
 
-// renderText renders a text of a page that no cache keeps.
-func (h *Handler) renderText(ctx context.Context, name page.Name, text []byte, render renderer) (*markdown.Document, error) {
+// renderWhole renders a text of a page that no cache keeps.
+func (h *Handler) renderWhole(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
 	h.awaitCatalog(ctx)
-	return h.renderLimited(ctx, text, h.Catalog.LinksOf(name), render)
+	return h.renderLimited(ctx, text, h.Catalog.LinksOf(name), h.Markdown.Render)
+}
+
+// renderPart renders a text of a page that no cache keeps.
+func (h *Handler) renderPart(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
+	h.awaitCatalog(ctx)
+	return h.renderLimited(ctx, text, h.Catalog.LinksOf(name), h.Markdown.RenderPart)
 }
 
 // catalogWait is how long a page waits for the names of all pages after a start. Without
@@ -129,7 +137,7 @@ func (h *Handler) awaitCatalog(ctx context.Context) {
 }
 
 // renderLimited renders Markdown once the limiter allows it.
-func (h *Handler) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderer) (*markdown.Document, error) {
+func (h *Handler) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
 	select {
 	case h.renders <- struct{}{}:
 		defer func() { <-h.renders }()
@@ -140,7 +148,7 @@ func (h *Handler) renderLimited(ctx context.Context, text []byte, links markdown
 }
 
 // renderUnlimited renders Markdown; the caller has limited it.
-func (h *Handler) renderUnlimited(ctx context.Context, text []byte, links markdown.Links, render renderer) (*markdown.Document, error) {
+func (h *Handler) renderUnlimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
 	if h.LineBreaks() {
 		ctx = markdown.WithLineBreaks(ctx)
 	}
@@ -153,14 +161,14 @@ func (h *Handler) renderUnlimited(ctx context.Context, text []byte, links markdo
 }
 
 // preview renders a text that its author has not saved yet.
-func (h *Handler) preview(r *http.Request, name page.Name, text string) (template.HTML, error) {
-	h.awaitCatalog(r.Context())
-	leave, err := h.Limits.Previews.Enter(r.Context(), h.ClientOf(r))
+func (h *Handler) preview(ctx context.Context, client string, name page.Name, text string) (template.HTML, error) {
+	h.awaitCatalog(ctx)
+	leave, err := h.Limits.Previews.Enter(ctx, client)
 	if err != nil {
 		return "", fmt.Errorf("preview %q: %w", name, err)
 	}
 	defer leave()
-	doc, err := h.renderUnlimited(r.Context(), []byte(text), h.Catalog.LinksOf(name), h.Markdown.Render)
+	doc, err := h.renderUnlimited(ctx, []byte(text), h.Catalog.LinksOf(name), h.Markdown.Render)
 	if err != nil {
 		return "", err
 	}

@@ -117,6 +117,15 @@ func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n naming) {
 
 // postUnnamed saves a new page under the name that its title gives. readErr is that of reading the form.
 func (h *Handler) postUnnamed(w http.ResponseWriter, r *http.Request, values url.Values, readErr error) error {
+	refusal := readErr
+	if refusal == nil {
+		_, refusal = h.Authorize(w, r, values)
+	}
+	submit := func(f *pageForm) error { return h.act(w, r, f) }
+	return h.submitUnnamed(w, r, values, refusal, submit)
+}
+
+func (h *Handler) submitUnnamed(w http.ResponseWriter, r *http.Request, values url.Values, refusal error, submit func(*pageForm) error) error {
 	values.Del("base") // so the node refuses the text if a page takes the name meanwhile
 	onlyNames := values.Get("action") == "name"
 	if values.Get("action") != "preview" {
@@ -125,11 +134,8 @@ func (h *Handler) postUnnamed(w http.ResponseWriter, r *http.Request, values url
 	n := namingOf(values)
 	name, objection := h.nameFor(n)
 	f := &pageForm{name: name, values: values, naming: &n, text: string(page.PlainText([]byte(values.Get("text"))))}
-	if readErr != nil {
-		return h.failEdit(w, r, f, readErr)
-	}
-	if _, err := h.Authorize(w, r, values); err != nil {
-		return h.failEdit(w, r, f, err)
+	if refusal != nil {
+		return h.failEdit(w, r, f, refusal)
 	}
 	wanted, err := n.name()
 	if err != nil || n.title == "" {
@@ -138,15 +144,14 @@ func (h *Handler) postUnnamed(w http.ResponseWriter, r *http.Request, values url
 	if f.text, err = titling.Add(r.Context(), h.Markdown, f.text, wanted, n.title); err != nil {
 		return h.failEdit(w, r, f, err)
 	}
-	meeting := meetingPage{h, wanted}
-	if onlyNames && (objection == nil || meeting.isJoinable(r)) {
-		return meeting.showEditor(w, r, f)
+	if onlyNames && (objection == nil || h.isJoinable(r, wanted)) {
+		return h.showNamedEditor(w, r, f, wanted)
 	}
 	if onlyNames || objection != nil && !h.hasText(r, wanted, f.text) {
 		return h.refuseTitle(w, r, f, http.StatusConflict, objection)
 	}
 	f.name = wanted
-	err = h.act(w, r, f)
+	err = submit(f)
 	if _, isTaken := errors.AsType[*page.ConflictError](err); isTaken {
 		return h.refuseTitle(w, r, f, http.StatusConflict, h.nameTaken(wanted))
 	}
@@ -156,24 +161,18 @@ func (h *Handler) postUnnamed(w http.ResponseWriter, r *http.Request, values url
 	return nil
 }
 
-// meetingPage is a new page that is about to be written together.
-type meetingPage struct {
-	h    *Handler
-	name page.Name
-}
-
 // isJoinable reports whether others are writing it together, or it is empty, as it is just before they begin.
-func (m meetingPage) isJoinable(r *http.Request) bool {
-	p, err := through.Read(m.h.Server, nil, r, m.name)
-	return err == nil && p.Live && (len(p.Text) == 0 || m.h.HasSession != nil && m.h.HasSession(string(m.name)))
+func (h *Handler) isJoinable(r *http.Request, name page.Name) bool {
+	p, err := through.Read(h.Server, nil, r, name)
+	return err == nil && p.Live && (len(p.Text) == 0 || h.HasSession != nil && h.HasSession(string(name)))
 }
 
-// showEditor saves nothing, and shows a form's text in the editor that the page has once it exists.
-func (m meetingPage) showEditor(w http.ResponseWriter, r *http.Request, f *pageForm) error {
-	show := m.h.editor(r, &page.Page{Name: m.name, View: &page.View{Live: true}})
-	m.h.fillIn(r, show, &pageForm{name: m.name, values: f.values, text: f.text})
+// showNamedEditor saves nothing, and shows a form's text in the editor that the page has once it exists.
+func (h *Handler) showNamedEditor(w http.ResponseWriter, r *http.Request, f *pageForm, name page.Name) error {
+	show := h.editor(r, &page.Page{Name: name, View: &page.View{Live: true}})
+	h.fillIn(r, show, &pageForm{name: name, values: f.values, text: f.text})
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusOK, m.h.Web, screens.Edit(show))
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
 }
 
 // hasText reports whether a page has exactly a text, as after a save whose answer was lost.

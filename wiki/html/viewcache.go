@@ -20,7 +20,8 @@ import (
 
 // viewKey is all that the view of a page takes from its request.
 type viewKey struct {
-	scopedName
+	name     page.Name
+	scope    string // identifies what the reader may see
 	reader   reader
 	mayWrite bool
 	lang     i18n.Language
@@ -51,7 +52,7 @@ type frameInputs struct {
 }
 
 func (h *Handler) viewKey(r *http.Request, name page.Name) viewKey {
-	return viewKey{h.scoped(name), h.reader(r), h.mayWrite(r, name), h.Lang}
+	return viewKey{name, h.Principal.Reads.Key(), h.reader(r), h.mayWrite(r, name), h.Lang}
 }
 
 // serveCached responds with the cached view of a page if that is current, and reports whether it did.

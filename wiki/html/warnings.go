@@ -40,7 +40,7 @@ func (h *Handler) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 }
 
 // offerBetterMerge gives the editor of a merge with warnings a repaired text, or both versions of the doubtful places.
-func offerBetterMerge(h *Handler, r *http.Request, show *web.Edit, reading through.Reading) error {
+func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading through.Reading) error {
 	p := reading.Page
 	notice := h.Lang.T("This text is a merge.") + " " + h.listWarnings(p.Warnings)
 	if reading.From == "" && !r.URL.Query().Has("rev") { // a page of another node has no history here
@@ -50,7 +50,7 @@ func offerBetterMerge(h *Handler, r *http.Request, show *web.Edit, reading throu
 		}
 		if marked.Text != show.Text && marked.Left == 0 {
 			show.Text, show.Marker = marked.Text, marked.Marker
-			notice += " " + howToRepair(h, marked)
+			notice += " " + h.howToRepair(marked)
 		}
 	}
 	show.Notices = []web.Notice{{Class: "warn", Text: notice}}
@@ -94,10 +94,10 @@ func (h *Handler) accept(w http.ResponseWriter, r *http.Request, e page.Edit) er
 // askAboutWarnings says why an edit was not saved although its lines merge.
 func (h *Handler) askAboutWarnings(others string, c *page.ConflictError) string {
 	why := h.Lang.T("Not saved yet: %s changed this page too, and a merge could change the meaning. %s", others, h.listWarnings(slices.Concat(c.Clashes, c.Warnings)))
-	return why + " " + howToRepair(h, c.Marked)
+	return why + " " + h.howToRepair(c.Marked)
 }
 
-func howToRepair(h *Handler, m page.Marked) string {
+func (h *Handler) howToRepair(m page.Marked) string {
 	if m.Marker > 0 {
 		return h.howToChoose(m)
 	}
@@ -106,7 +106,7 @@ func howToRepair(h *Handler, m page.Marked) string {
 
 // addMergesToCheck adds a part of the pages with warnings to the list of conflicts.
 func (h *Handler) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
-	pages, next, err := h.Pages.WithWarnings(r.Context(), cursor, HistoryLength)
+	pages, next, err := h.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
 	if err != nil || len(pages) == 0 && next == "" {
 		return err
 	}

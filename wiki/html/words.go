@@ -93,16 +93,16 @@ func (h *Handler) author(c *storage.Commit) string {
 // writers returns the author of a commit, and those who have written it together with them.
 func (h *Handler) writers(c *storage.Commit) []string {
 	names := []string{h.author(c)}
-	for _, w := range coedit.MarkOf(c).CoAuthors {
+	for _, other := range coedit.MarkOf(c).CoAuthors {
 		switch {
-		case w.User != "":
-			names = append(names, cmp.Or(h.DisplayName(w.User), w.Name))
-		case w.Name == anonymous:
+		case other.User != "":
+			names = append(names, cmp.Or(h.DisplayName(other.User), other.Name))
+		case other.Name == anonymous:
 			names = append(names, h.Lang.T("Anonymous"))
 		case h.Principal.Accounts:
-			names = append(names, h.Lang.T("%s (not logged in)", w.Name))
+			names = append(names, h.Lang.T("%s (not logged in)", other.Name))
 		default:
-			names = append(names, w.Name)
+			names = append(names, other.Name)
 		}
 	}
 	return names
