@@ -20,49 +20,49 @@ import (
 )
 
 // article fills in the text of a page.
-func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document) (*web.Page, error) {
-	body, err := h.showLists(r, doc.HTML)
+func (h *readingHandler) article(r *http.Request, p *page.Page, doc *markdown.Document) (*web.Page, error) {
+	body, err := h.services.showLists(r, doc.HTML)
 	if err != nil {
 		return nil, err
 	}
-	show := h.around(r, h.pageChrome(r, p.Name, ""), p, doc)
+	show := h.articles.around(r, h.layout.pageChrome(r, p.Name, ""), p, doc)
 	show.Body = template.HTML(body)
 	return show, nil
 }
 
 // around returns a page without its text.
-func (h *Handler) around(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
+func (h articleHandler) around(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
 	show := &web.Page{Chrome: chrome, Base: joinBase(p.Heads)}
-	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.mayWrite(r, p.Name)
+	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.layout.mayWrite(r, p.Name)
 	show.Chrome.Contents, show.Lang = contentsOf(doc), property.Language(p.Text)
 	setHeading(show, doc)
 	h.showWarnings(r, show, p)
 	if p.Latest != nil {
-		show.Chrome.Revision = new(h.Revision(p.Latest))
+		show.Chrome.Revision = new(h.layout.Words().Revision(p.Latest))
 		if p.Latest.Import != "" && p.Latest.Author.Name == anonymous {
 			show.Chrome.Revision.Author = h.importedBy(p.Latest)
 		}
 		if c := p.TextCommit(); c != nil {
 			show.Chrome.Commit = c.Hash.String()
 		}
-		show.Spread = h.spreadOf(p.Latest.Hash).state(h.Lang)
+		show.Spread = h.spreadOf(p.Latest.Hash).state(h.lang)
 	}
 	return show
 }
 
 // importedBy is the byline of an imported revision that names no author.
-func (h *Handler) importedBy(c *storage.Commit) string {
+func (h articleHandler) importedBy(c *storage.Commit) string {
 	if sender := scoped.SenderOf(c).Name; sender != "" {
-		return h.Lang.T("Imported by %s", sender)
+		return h.lang.T("Imported by %s", sender)
 	}
-	return h.Lang.T("Imported")
+	return h.lang.T("Imported")
 }
 
 // spread is how many nodes hold a commit.
 type spread struct{ have, of int }
 
-func (h *Handler) spreadOf(commit storage.Hash) spread {
-	s := h.Spread(commit)
+func (h articleHandler) spreadOf(commit storage.Hash) spread {
+	s := h.wiki.Spread(commit)
 	return spread{s.Have, s.Of}
 }
 
@@ -78,9 +78,9 @@ func (s spread) state(lang i18n.Language) *web.State {
 }
 
 // answerArticle sends a page with an entity tag.
-func (h *Handler) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
+func (h articleHandler) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
 	var buffer bytes.Buffer
-	if err := screens.Write(&buffer, h.Web, screens.Page(show)); err != nil {
+	if err := h.layout.Write(&buffer, screens.Page(show)); err != nil {
 		return err
 	}
 	sum := sha256.Sum256(buffer.Bytes())
@@ -98,12 +98,12 @@ func (h *Handler) answerArticle(w http.ResponseWriter, r *http.Request, show *we
 // shownBacklinks is how many pages h.Lang.T("Linked from") names beside a page.
 const shownBacklinks = 8
 
-func (h *Handler) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {
-	links, next, err := h.Catalog.Backlinks(ctx, string(name), "", shownBacklinks)
+func (h articleHandler) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {
+	links, next, err := h.wiki.Catalog.Backlinks(ctx, string(name), "", shownBacklinks)
 	if err != nil || len(links) == 0 {
 		return nil, err
 	}
-	show := &web.Backlinks{Items: h.linkItems(links)}
+	show := &web.Backlinks{Items: h.layout.Titles().linkItems(links)}
 	if next != "" {
 		show.More = "/-/backlinks" + server.PageURL(name)
 	}

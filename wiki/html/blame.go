@@ -15,7 +15,7 @@ import (
 )
 
 // BlamePage serves GET /{page}?blame: who wrote each line last.
-func (h *Handler) BlamePage(w http.ResponseWriter, r *http.Request) error {
+func (h *historyHandler) BlamePage(w http.ResponseWriter, r *http.Request) error {
 	name, err := page.ParseName(cmp.Or(mux.Vars(r)["page"], string(starter.Home)))
 	if err != nil {
 		return err
@@ -24,16 +24,16 @@ func (h *Handler) BlamePage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	lines, more, err := h.Blame(r.Context(), name, after, page.MaxBlame)
+	lines, more, err := h.blame(r.Context(), name, after, page.MaxBlame)
 	if err != nil {
 		return err
 	}
-	show := &web.Blame{Chrome: h.pageChrome(r, name, "history")}
+	show := &web.Blame{Chrome: h.layout.pageChrome(r, name, "history")}
 	for i, l := range lines {
 		if i == 0 || l.By != lines[i-1].By || l.Earlier != lines[i-1].Earlier {
 			part := web.BlamePart{Earlier: l.Earlier}
 			if l.By != nil {
-				part.By = new(h.Revision(l.By))
+				part.By = new(h.words.Revision(l.By))
 			}
 			show.Parts = append(show.Parts, part)
 		}
@@ -43,5 +43,5 @@ func (h *Handler) BlamePage(w http.ResponseWriter, r *http.Request) error {
 	if more {
 		show.NextURL = show.Chrome.URL + "?blame&cursor=" + strconv.Itoa(after+page.MaxBlame)
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Blame(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Blame(show))
 }

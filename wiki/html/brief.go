@@ -19,7 +19,7 @@ const (
 )
 
 // describeEdits describes the edits that have no summary by their first change.
-func (h *Handler) describeEdits(ctx context.Context, name page.Name, edits []*web.Revision) error {
+func (h *historyHandler) describeEdits(ctx context.Context, name page.Name, edits []*web.Revision) error {
 	left := maxBriefBytes
 	for _, rev := range edits {
 		if left < 0 {
@@ -32,7 +32,7 @@ func (h *Handler) describeEdits(ctx context.Context, name page.Name, edits []*we
 		if err != nil {
 			return err
 		}
-		d, err := h.Pages.Diff(ctx, name, storage.Hash{}, hash)
+		d, err := h.pages.Diff(ctx, name, storage.Hash{}, hash)
 		if errors.Is(err, page.ErrNoRevision) || errors.Is(err, storage.ErrErased) { // the one before is revoked, or just erased
 			continue
 		}

@@ -32,26 +32,26 @@ const (
 )
 
 // PagesPage serves GET /-/pages?in=, all pages or those of a folder.
-func (h *Handler) PagesPage(w http.ResponseWriter, r *http.Request) error {
+func (h *listingHandler) PagesPage(w http.ResponseWriter, r *http.Request) error {
 	folder := strings.Trim(r.URL.Query().Get("in"), "/")
 	if r.URL.Query().Get("part") == "menu" {
-		return h.menuPart(w, r, folder)
+		return h.menu.menuPart(w, r, folder)
 	}
 	return h.folderPage(w, r, folder)
 }
 
 // folderPage lists one level of a folder.
-func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder string) error {
-	show := &web.Folder{Chrome: h.Chrome(r, h.Lang.T("All pages")), Folder: folder, Total: h.Catalog.Count(folder)}
+func (h *listingHandler) folderPage(w http.ResponseWriter, r *http.Request, folder string) error {
+	show := &web.Folder{Chrome: h.layout.Chrome(r, h.lang.T("All pages")), Folder: folder, Total: h.wiki.Catalog.Count(folder)}
 	if folder == "" {
 		show.Chrome.Active = "pages"
-		show.Links = []web.Link{{URL: "/-/tags", Text: h.Lang.T("Tags")}, {URL: "/-/wanted", Text: h.Lang.T("Wanted pages")}, {URL: "/-/orphans", Text: h.Lang.T("Pages without links to them")}, {URL: "/-/deleted", Text: h.Lang.T("Deleted pages")}}
+		show.Links = []web.Link{{URL: "/-/tags", Text: h.lang.T("Tags")}, {URL: "/-/wanted", Text: h.lang.T("Wanted pages")}, {URL: "/-/orphans", Text: h.lang.T("Pages without links to them")}, {URL: "/-/deleted", Text: h.lang.T("Deleted pages")}}
 	} else if name, err := page.ParseName(folder); err == nil {
-		show.Chrome = h.pageChrome(r, name, "folder")
-		show.Chrome.Title = h.shownTitle(name)
-		show.Links = []web.Link{{URL: recentURL(folder), Text: h.Lang.T("Recent changes")}}
+		show.Chrome = h.layout.pageChrome(r, name, "folder")
+		show.Chrome.Title = h.titles.shownTitle(name)
+		show.Links = []web.Link{{URL: recentURL(folder), Text: h.lang.T("Recent changes")}}
 		show.Chrome.Missing, show.Chrome.NoIndex = true, false
-		notices, err := h.lastDeletionNotices(name)
+		notices, err := h.notices.lastDeletionNotices(name)
 		if err != nil {
 			return err
 		}
@@ -59,13 +59,13 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 			show.Links = append(show.Links, notice.Links...)
 		}
 	}
-	first, after := h.Order().Of(folder), r.URL.Query().Get("cursor")
-	show.ByHand = len(first) > 0 && show.Chrome.Arranges && h.Principal.Writes.Has(folder)
-	children, next := h.Catalog.Arranged(folder, first, cmp.Or(r.URL.Query().Get("from"), after), folderLength)
+	first, after := h.wiki.Order().Of(folder), r.URL.Query().Get("cursor")
+	show.ByHand = len(first) > 0 && show.Chrome.Arranges && h.wiki.Principal.Writes.Has(folder)
+	children, next := h.wiki.Catalog.Arranged(folder, first, cmp.Or(r.URL.Query().Get("from"), after), folderLength)
 	if after != "" && len(children) > 0 && children[0].Name == after {
 		children = children[1:]
 	}
-	branches := h.branchesOf(children)
+	branches := h.titles.branchesOf(children)
 	hasLetters := len(branches) >= minLetters && lettersAreInRuns(branches)
 	last := ""
 	for i, branch := range branches {
@@ -74,7 +74,7 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 		if branch.Title != "" {
 			item.Text += " (" + c.Name + ")"
 		}
-		if c.Pages > 0 && (c.Page || h.Catalog.IndexOf(c.Path) != "") {
+		if c.Pages > 0 && (c.Page || h.wiki.Catalog.IndexOf(c.Path) != "") {
 			item.URL = folderURL(c.Path)
 		}
 		if first := firstLetter(branch.Text); first != last && hasLetters {
@@ -86,7 +86,7 @@ func (h *Handler) folderPage(w http.ResponseWriter, r *http.Request, folder stri
 	if next != "" {
 		show.NextURL = "/-/pages?" + url.Values{"in": {folder}, "cursor": {children[len(children)-1].Name}}.Encode()
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Folder(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Folder(show))
 }
 
 // lettersAreInRuns reports whether all titles with one first letter stand together.
@@ -111,35 +111,35 @@ func firstLetter(name string) string {
 func letterURL(letter string) string { return "#ui%3A" + url.PathEscape(letter) }
 
 // awaitLists waits a moment for the links and tags of all pages. It returns a notice if some are still missing.
-func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notice {
-	if through.AwaitCatalog(h.Server, w, r) {
+func (h *listingHandler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notice {
+	if through.AwaitCatalog(h.wiki, w, r) {
 		return nil
 	}
-	return []web.Notice{{Class: "warn", Text: h.Lang.T("This list may be incomplete: the node is still reading the pages.")}}
+	return []web.Notice{{Class: "warn", Text: h.lang.T("This list may be incomplete: the node is still reading the pages.")}}
 }
 
 // TagsPage serves GET /-/tags, and GET /-/tags?tag= with the pages of a tag.
-func (h *Handler) TagsPage(w http.ResponseWriter, r *http.Request) error {
+func (h *listingHandler) TagsPage(w http.ResponseWriter, r *http.Request) error {
 	notices := h.awaitLists(w, r)
 	if tag := r.URL.Query().Get("tag"); tag != "" {
-		names, next := catalog.Cut(h.Catalog.Tagged(tag), cursorOf(r), listLength)
-		return h.namesPage(w, r, &web.List{Chrome: h.Chrome(r, "#"+tag), Notices: notices, Empty: h.Lang.T("No page has this tag.")}, names, next)
+		names, next := catalog.Cut(h.wiki.Catalog.Tagged(tag), cursorOf(r), listLength)
+		return h.namesPage(w, r, &web.List{Chrome: h.layout.Chrome(r, "#"+tag), Notices: notices, Empty: h.lang.T("No page has this tag.")}, names, next)
 	}
-	show := &web.Tags{Chrome: h.Chrome(r, h.Lang.T("Tags")), Notices: notices}
-	tags, _ := h.Catalog.Tags("", math.MaxInt)
+	show := &web.Tags{Chrome: h.layout.Chrome(r, h.lang.T("Tags")), Notices: notices}
+	tags, _ := h.wiki.Catalog.Tags("", math.MaxInt)
 	for _, t := range tags {
 		show.Tags = append(show.Tags, web.FolderItem{Link: web.Link{URL: markdown.TagURL(t.Name), Text: "#" + t.Name}, Pages: t.Pages})
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Tags(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Tags(show))
 }
 
 // OrphansPage serves GET /-/orphans.
-func (h *Handler) OrphansPage(w http.ResponseWriter, r *http.Request) error {
+func (h *listingHandler) OrphansPage(w http.ResponseWriter, r *http.Request) error {
 	show := &web.List{
-		Notices: h.awaitLists(w, r), Chrome: h.Chrome(r, h.Lang.T("Pages without links to them")),
-		Intro: h.Lang.T("Readers find these pages only by search or in their folder."), Empty: h.Lang.T("Every page has a link to it."),
+		Notices: h.awaitLists(w, r), Chrome: h.layout.Chrome(r, h.lang.T("Pages without links to them")),
+		Intro: h.lang.T("Readers find these pages only by search or in their folder."), Empty: h.lang.T("Every page has a link to it."),
 	}
-	names, next := h.Catalog.Orphans(cursorOf(r), listLength)
+	names, next := h.wiki.Catalog.Orphans(cursorOf(r), listLength)
 	return h.namesPage(w, r, show, names, next)
 }
 
@@ -147,98 +147,98 @@ func (h *Handler) OrphansPage(w http.ResponseWriter, r *http.Request) error {
 func cursorOf(r *http.Request) page.Name { return page.Name(r.URL.Query().Get("cursor")) }
 
 // namesPage lists pages by name. Next is the cursor for the rest, or empty.
-func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
+func (h *listingHandler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
 	for _, name := range names {
-		show.Items = append(show.Items, h.pageItem(name))
+		show.Items = append(show.Items, h.titles.pageItem(name))
 	}
 	if next != "" {
 		query := r.URL.Query()
 		query.Set("cursor", string(next))
 		show.NextURL = r.URL.Path + "?" + query.Encode()
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
 }
 
 // WantedPage serves GET /-/wanted, the missing pages to which others link.
-func (h *Handler) WantedPage(w http.ResponseWriter, r *http.Request) error {
+func (h *listingHandler) WantedPage(w http.ResponseWriter, r *http.Request) error {
 	skip, err := server.SkipOf(r)
 	if err != nil {
 		return err
 	}
-	show := &web.List{Chrome: h.Chrome(r, h.Lang.T("Wanted pages")), Intro: h.Lang.T("Other pages link to these, but they are not written yet."), Empty: h.Lang.T("No page is missing.")}
+	show := &web.List{Chrome: h.layout.Chrome(r, h.lang.T("Wanted pages")), Intro: h.lang.T("Other pages link to these, but they are not written yet."), Empty: h.lang.T("No page is missing.")}
 	show.Notices = h.awaitLists(w, r)
-	wanted, more := h.Catalog.Wanted(skip, listLength)
+	wanted, more := h.wiki.Catalog.Wanted(skip, listLength)
 	if more {
 		show.NextURL = "/-/wanted?cursor=" + strconv.Itoa(skip+listLength)
 	}
 	for _, m := range wanted {
-		note := h.Lang.T("Linked from %s", m.From[0])
+		note := h.lang.T("Linked from %s", m.From[0])
 		if more := len(m.From) - 1; more > 0 {
-			note = h.Lang.T("Linked from %s and %d other pages", m.From[0], more)
+			note = h.lang.T("Linked from %s and %d other pages", m.From[0], more)
 		}
 		show.Items = append(show.Items, web.ListItem{Link: web.Link{URL: h.wantedURL(m.Name, m.From), Text: string(m.Name)}, Note: note})
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
 }
 
 // BacklinksPage serves GET /-/backlinks/{page}.
-func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
+func (h *listingHandler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
 	name, notices := mux.Vars(r)["path"], h.awaitLists(w, r)
-	links, next, err := h.Catalog.Backlinks(r.Context(), name, r.URL.Query().Get("cursor"), listLength)
+	links, next, err := h.wiki.Catalog.Backlinks(r.Context(), name, r.URL.Query().Get("cursor"), listLength)
 	if err != nil {
 		return err
 	}
-	show := &web.List{Chrome: h.Chrome(r, h.Lang.T("Pages that link to %s", name)), Empty: h.Lang.T("No page links to it."), Items: h.linkItems(links), Notices: notices}
+	show := &web.List{Chrome: h.layout.Chrome(r, h.lang.T("Pages that link to %s", name)), Empty: h.lang.T("No page links to it."), Items: h.titles.linkItems(links), Notices: notices}
 	if next != "" {
 		show.NextURL = r.URL.EscapedPath() + "?cursor=" + url.QueryEscape(next)
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.List(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
 }
 
 // NewPage serves GET /-/new, the editor of a page that has no name yet. With ?name=, it leads to the editor of that
 // name, or asks for a better one.
-func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
+func (h *editingHandler) NewPage(w http.ResponseWriter, r *http.Request) error {
 	wanted := strings.Trim(r.URL.Query().Get("name"), " /")
 	if wanted == "" {
 		return h.editUnnamed(w, r)
 	}
-	show := &web.NewPage{Chrome: h.Chrome(r, h.Lang.T("New page")), Name: wanted}
+	show := &web.NewPage{Chrome: h.layout.Chrome(r, h.lang.T("New page")), Name: wanted}
 	show.Chrome.Asks = true
 	name, err := page.ParseName(wanted)
 	twin := page.Name("")
 	if err == nil {
-		twin = h.twinOf(name)
+		twin = twinOf(h.wiki.Pages, h.wiki.Catalog, name)
 	}
 	switch {
 	case err != nil:
-		detail, _ := h.wordsOf(err)
-		show.Notices = []web.Notice{{Class: "bad", Text: h.asSentence(detail)}}
+		detail, _ := h.words.wordsOf(err)
+		show.Notices = []web.Notice{{Class: "bad", Text: h.words.asSentence(detail)}}
 	case twin != "":
-		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("There is a page “%s” already.", twin), Links: []web.Link{
-			{URL: server.PageURL(twin), Text: h.Lang.T("Open it")}, {URL: h.createURL(name), Text: h.Lang.T("Write “%s” all the same", name)},
+		show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("There is a page “%s” already.", twin), Links: []web.Link{
+			{URL: server.PageURL(twin), Text: h.lang.T("Open it")}, {URL: h.layout.createURL(name), Text: h.lang.T("Write “%s” all the same", name)},
 		}}}
 	default:
-		http.Redirect(w, r, h.createURL(name), http.StatusSeeOther)
+		http.Redirect(w, r, h.layout.createURL(name), http.StatusSeeOther)
 		return nil
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.NewPage(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.NewPage(show))
 }
 
 // createURL is the editor of exactly this name, even if the name redirects to a renamed page.
-func (h *Handler) createURL(name page.Name) string {
-	if h.Pages.Holds(name) && !h.Pages.IsLive(name) {
+func (l frameLayout) createURL(name page.Name) string {
+	if l.wiki.Pages.Holds(name) && !l.wiki.Pages.IsLive(name) {
 		return server.PageURL(name) + "?edit&new"
 	}
 	return server.PageURL(name) + "?edit"
 }
 
 // twinOf returns a page whose name differs from a new one only in capitals, or "".
-func (h *Handler) twinOf(name page.Name) page.Name {
-	if h.Pages.Exists(string(name)) {
+func twinOf(pages *page.Service, names *catalog.Catalog, name page.Name) page.Name {
+	if pages.Exists(string(name)) {
 		return ""
 	}
-	for _, s := range h.Catalog.Suggest(string(name), 3) {
-		if strings.EqualFold(string(s.Name), string(name)) && h.Pages.IsLive(s.Name) {
+	for _, s := range names.Suggest(string(name), 3) {
+		if strings.EqualFold(string(s.Name), string(name)) && pages.IsLive(s.Name) {
 			return s.Name
 		}
 	}
@@ -247,7 +247,7 @@ func (h *Handler) twinOf(name page.Name) page.Name {
 
 // NameForm serves GET /-/name, the question who the reader is.
 func (h *Handler) NameForm(w http.ResponseWriter, r *http.Request) error {
-	show := &web.Name{Chrome: h.Chrome(r, h.Lang.T("Your name")), Next: route.LocalPath(cameFrom(r))}
+	show := &web.Name{Chrome: h.layout().Chrome(r, h.Lang.T("Your name")), Next: route.LocalPath(cameFrom(r))}
 	if cookie, err := r.Cookie(i18n.Cookie); err == nil {
 		show.Language = cookie.Value
 	}

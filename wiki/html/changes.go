@@ -86,15 +86,15 @@ type changeReader struct {
 }
 
 // readChanges returns a reader of the changes before an arrival number; 0 is the newest.
-func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
+func (h *historyHandler) readChanges(filter changeFilter, before uint64) *changeReader {
 	return &changeReader{
-		pages:    h.Pages,
-		rows:     h.rows,
-		scope:    h.Principal.Reads.Key(),
+		pages:    h.pages,
+		rows:     h.cache.rows,
+		scope:    h.principal.Reads.Key(),
 		filter:   filter,
 		from:     before,
 		left:     maxChanges,
-		erasures: h.Pages.Erasures().Now().Serial,
+		erasures: h.pages.Erasures().Now().Serial,
 	}
 }
 

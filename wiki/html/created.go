@@ -7,11 +7,11 @@ import (
 )
 
 // noteCreation reports a page that a user has just made. A failure is only logged, because the page is saved.
-func (h *Handler) noteCreation(ctx context.Context, saved page.Saved) {
-	if !saved.Created || saved.Commit == nil || h.Created == nil || h.Principal.User == "" {
+func (s pageSaver) noteCreation(ctx context.Context, saved page.Saved) {
+	if !saved.Created || saved.Commit == nil || s.wiki.Created == nil || s.wiki.Principal.User == "" {
 		return
 	}
-	if err := h.Created(context.WithoutCancel(ctx), h.Principal, string(saved.Name), saved.Commit.Hash); err != nil {
-		h.Log.Warn("watch a new page", "page", saved.Name, "err", err)
+	if err := s.wiki.Created(context.WithoutCancel(ctx), s.wiki.Principal, string(saved.Name), saved.Commit.Hash); err != nil {
+		s.wiki.Log.Warn("watch a new page", "page", saved.Name, "err", err)
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/internal/thumbnail"
-	"github.com/erwik/erwik/wiki/internal/viewcache"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -30,14 +29,12 @@ type Handler struct {
 
 // caches is the state that the views of all principals share.
 type caches struct {
-	handlers *lru.Cache[route.Principal, *Handler]
-	views    *viewCache
-	rendered *lru.Cache[textKey, *cachedPage]
-	menus    *lru.Cache[levelKey, menuLevel]
-	forms    *lru.Cache[formKey, string] // see findForm
-	rows     *lru.Cache[manyKey, many]
-	renders  chan struct{} // slots for pages that are rendered
-	nodes    nodesState
+	handlers     *lru.Cache[route.Principal, *Handler]
+	layoutCache  *layoutCache
+	textCache    *textCache
+	articleCache *articleCache
+	historyCache *historyCache
+
 	// Thumbnails is for the list of files.
 	Thumbnails *thumbnail.Maker
 }
@@ -51,32 +48,31 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	}
 	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
 	h := &Handler{Server: s, Web: writer, Lang: i18n.English, caches: &caches{
-		handlers: lru.New[route.Principal, *Handler](cachedHandlers, nil),
-		menus:    lru.New[levelKey, menuLevel](menuCacheBytes, nil), rows: lru.New[manyKey, many](keptRows, nil),
-		Thumbnails: thumbnail.NewMaker(),
-		forms:      lru.New[formKey, string](keptForms, nil),
-		renders:    make(chan struct{}, maxRenders),
-		rendered:   lru.New[textKey, *cachedPage](cacheBytes, nil),
-		views:      viewcache.New[viewKey, frameInputs, menuState](viewCacheFactor * cacheBytes),
+		handlers:     lru.New[route.Principal, *Handler](cachedHandlers, nil),
+		layoutCache:  newLayoutCache(),
+		textCache:    newTextCache(cacheBytes, maxRenders),
+		articleCache: newArticleCache(viewCacheFactor * cacheBytes),
+		historyCache: newHistoryCache(),
+		Thumbnails:   thumbnail.NewMaker(),
 	}}
 	s.Pages.Erasures().OnChange(h.dropContents)
 	s.ShowError = h.showError
 	s.Metrics.Add(h.samples)
-	s.Every(nodesFor, h.sendNodes())
+	s.Every(nodesFor, h.layout().Mesh().sendNodes())
 	return h, nil
 }
 
 // dropContents frees what an erasure has made outdated.
 func (c *caches) dropContents() {
-	c.views.Clear()
-	c.rendered.Clear()
-	c.rows.Clear()
+	c.articleCache.Clear()
+	c.textCache.Clear()
+	c.historyCache.Clear()
 	c.Thumbnails.Clear()
 }
 
 // samples gives the size of the cache.
 func (h *Handler) samples(yield func(metrics.Sample)) {
-	entries, size := h.rendered.Cost()
+	entries, size := h.textCache.Size()
 	yield(metrics.Sample{Name: "erwik_rendered_pages", Help: "Pages in the cache of rendered pages.", Value: float64(entries)})
 	yield(metrics.Sample{Name: "erwik_rendered_bytes", Help: "Their size.", Value: float64(size)})
 }

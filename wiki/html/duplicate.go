@@ -20,12 +20,12 @@ const maxCopyNumber = 100
 
 // askToDuplicate serves GET /{page}?duplicate. It suggests a title whose name no page has had, since the copy would
 // continue that one's history.
-func (h *Handler) askToDuplicate(w http.ResponseWriter, r *http.Request, name page.Name) error {
-	through.AwaitSaves(r.Context(), h.Server)
-	first := h.Lang.T("%s (copy)", h.shownTitle(name))
+func (h *organizeHandler) askToDuplicate(w http.ResponseWriter, r *http.Request, name page.Name) error {
+	through.AwaitSaves(r.Context(), h.wiki)
+	first := h.lang.T("%s (copy)", h.titles.shownTitle(name))
 	form := url.Values{"title": {first}, "parent": {r.URL.Query().Get("parent")}}
 	chosen := h.newNameIn(form, name, true)
-	for number := 2; number <= maxCopyNumber && h.Pages.Holds(page.Name(chosen.to)); number++ {
+	for number := 2; number <= maxCopyNumber && h.wiki.Pages.Holds(page.Name(chosen.to)); number++ {
 		form.Set("title", fmt.Sprint(first, " ", number))
 		chosen = h.newNameIn(form, name, true)
 	}
@@ -33,21 +33,21 @@ func (h *Handler) askToDuplicate(w http.ResponseWriter, r *http.Request, name pa
 }
 
 // duplicatePage shows the question for the title and the parent of the copy.
-func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen newName, last refusedMove) error {
+func (h *organizeHandler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen newName, last refusedMove) error {
 	name, to := chosen.from, chosen.to
-	if !h.Pages.IsLive(name) {
+	if !h.wiki.Pages.IsLive(name) {
 		return page.ErrNoPage
 	}
-	readers, err := h.Readers.Plan()
+	readers, err := h.wiki.Readers.Plan()
 	if err != nil {
 		return err
 	}
-	show := screens.Duplicate{Chrome: h.questionChrome(r, name, "duplicate"), To: to, HasRule: readers.HasRule(string(name))}
+	show := screens.Duplicate{Chrome: h.layout.questionChrome(r, name, "duplicate"), To: to, HasRule: readers.HasRule(string(name))}
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {
 		show.Confirm, show.LeavesRule = errors.Is(last.why, server.ErrReadersChange), !last.form.Has("rule")
 		if show.Confirm {
-			notice.Text = h.asSentence(h.aboutReaders(last.why))
+			notice.Text = h.words.asSentence(h.words.aboutReaders(last.why))
 		}
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
@@ -55,22 +55,22 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen n
 	show.NameFields = h.nameFields(chosen)
 	show.Readers, show.Asked = h.futureReaders(chosen), chosen.boxes()
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, status, h.Web, show)
+	return h.layout.Respond(w, r, status, show)
 }
 
 // duplicate serves the answer.
-func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit, form url.Values) error {
+func (h *organizeHandler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit, form url.Values) error {
 	chosen := h.newNameIn(form, e.Name, true)
 	to := chosen.to
 	request := rename.CopyRequest{From: e.Name, Title: chosen.title, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, to)}
 	var redirected []page.Name
-	_, err := h.Save(w, r, func() (_ page.Saved, err error) {
+	_, err := h.wiki.Save(w, r, func() (_ page.Saved, err error) {
 		if chosen.refusal != nil {
 			return page.Saved{}, chosen.refusal
 		}
 		request.To, err = page.ParseName(to)
 		if err == nil {
-			redirected, err = rename.Copy(r.Context(), h.Catalog.WithLinks(), request)
+			redirected, err = rename.Copy(r.Context(), h.wiki.Catalog.WithLinks(), request)
 		}
 		return page.Saved{}, err
 	})
@@ -80,13 +80,13 @@ func (h *Handler) duplicate(w http.ResponseWriter, r *http.Request, e page.Edit,
 	if err != nil {
 		return err
 	}
-	if copied, err := h.Pages.Page(r.Context(), request.To); err == nil {
-		h.noteCreation(r.Context(), page.Saved{Name: copied.Name, Commit: copied.Latest, Created: true})
+	if copied, err := h.wiki.Pages.Page(r.Context(), request.To); err == nil {
+		h.saver.noteCreation(r.Context(), page.Saved{Name: copied.Name, Commit: copied.Latest, Created: true})
 	}
 	redirects := api.Redirects{Incomplete: len(redirected) > shownUpdated}
 	for _, name := range redirected[:min(len(redirected), shownUpdated)] {
 		redirects.Pages = append(redirects.Pages, string(name))
 	}
-	through.AwaitSaves(r.Context(), h.Server) // so that the menu has the copy, and short links find its files
-	return h.leadOn(w, r, request.To, withQuery(request.To, "saved", ""), screens.RedirectNotices(h.Lang, redirects))
+	through.AwaitSaves(r.Context(), h.wiki) // so that the menu has the copy, and short links find its files
+	return h.leadOn(w, r, request.To, withQuery(request.To, "saved", ""), screens.RedirectNotices(h.lang, redirects))
 }

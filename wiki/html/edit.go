@@ -36,14 +36,14 @@ func joinBase(heads []storage.Hash) string {
 }
 
 // editPage serves GET /{page}?edit.
-func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Name) error {
-	reading, err := through.Read(h.Server, w, r, name)
+func (h *editingHandler) editPage(w http.ResponseWriter, r *http.Request, name page.Name) error {
+	reading, err := through.Read(h.wiki, w, r, name)
 	if err != nil {
 		return err
 	}
 	p := reading.Page
 	if !p.Live && reading.From == "" && !r.URL.Query().Has("new") {
-		if to, err := h.Pages.MovedTo(r.Context(), p); err != nil {
+		if to, err := h.wiki.Pages.MovedTo(r.Context(), p); err != nil {
 			return err
 		} else if len(to) == 1 {
 			w.Header()["Cache-Control"] = server.ValueNoCache
@@ -52,10 +52,10 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		}
 	}
 	show := h.editor(r, p)
-	show.Chrome.From = h.movedFrom(r, p)
+	show.Chrome.From = h.layout.movedFrom(r, p)
 	show.Text = string(p.Text)
 	if !p.Live {
-		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Catalog.Redirects(string(name)))...)
+		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.lang, h.wiki.Catalog.Redirects(string(name)))...)
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}
@@ -66,12 +66,12 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		}
 	}
 	if p.Conflict {
-		marked, err := h.Pages.Marked(r.Context(), p)
+		marked, err := h.wiki.Pages.Marked(r.Context(), p)
 		if err != nil {
 			return err
 		}
 		show.Text, show.Marker = marked.Text, marked.Marker
-		show.Notices = []web.Notice{{Class: "warn", Text: h.changedDifferently(p) + " " + h.howToChoose(marked)}}
+		show.Notices = []web.Notice{{Class: "warn", Text: h.words.changedDifferently(p) + " " + h.howToChoose(marked)}}
 	}
 	if rev := r.URL.Query().Get("rev"); rev != "" {
 		if err := h.fillOld(r, show, name, rev); err != nil {
@@ -79,20 +79,20 @@ func (h *Handler) editPage(w http.ResponseWriter, r *http.Request, name page.Nam
 		}
 	}
 	show.Author = keptAuthor(r)
-	show.NeedToken = !h.Principal.Accounts && h.Guard.HasEditToken() && !h.Guard.MayEdit(r)
-	show.Notices = append(show.Notices, h.copyNotices(reading)...)
+	show.NeedToken = !h.wiki.Principal.Accounts && h.wiki.Guard.HasEditToken() && !h.wiki.Guard.MayEdit(r)
+	show.Notices = append(show.Notices, h.notices.copyNotices(reading)...)
 	show.Notices = append(show.Notices, h.whyReadOnly(r, name)...)
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
 // fillOld puts an old version into the editor.
-func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev string) error {
+func (h *editingHandler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev string) error {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
 		return server.BadRequest("rev", "%v", err)
 	}
-	c, text, err := h.Pages.Revision(name, hash)
+	c, text, err := h.wiki.Pages.Revision(name, hash)
 	if err != nil || c.Kind == storage.KindDelete {
 		return err
 	}
@@ -100,28 +100,28 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 		return nil
 	}
 	show.Text, show.Marker = string(text), 0
-	show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("This is an old version, by %s. If you save it, it replaces the current text.", h.author(c)),
-		Links: []web.Link{{URL: show.Chrome.URL + "?edit", Text: h.Lang.T("Edit the current text")}}}}
+	show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("This is an old version, by %s. If you save it, it replaces the current text.", h.words.author(c)),
+		Links: []web.Link{{URL: show.Chrome.URL + "?edit", Text: h.lang.T("Edit the current text")}}}}
 	return nil
 }
 
 // editor is the empty editor of a page.
-func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
-	show := &web.Edit{Chrome: h.pageChrome(r, p.Name, "edit"), Base: joinBase(p.Heads), Heading: h.Lang.T("Edit %s", p.Name)}
-	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.Principal.User
-	show.HasSession = p.Live && h.HasSession != nil && h.HasSession(string(p.Name))
+func (h *editingHandler) editor(r *http.Request, p *page.Page) *web.Edit {
+	show := &web.Edit{Chrome: h.layout.pageChrome(r, p.Name, "edit"), Base: joinBase(p.Heads), Heading: h.lang.T("Edit %s", p.Name)}
+	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.wiki.Principal.User
+	show.HasSession = p.Live && h.wiki.HasSession != nil && h.wiki.HasSession(string(p.Name))
 	if !p.Live {
-		show.Heading, show.Chrome.Missing = h.Lang.T("New page: %s", p.Name), true
+		show.Heading, show.Chrome.Missing = h.lang.T("New page: %s", p.Name), true
 	}
 	h.showReaders(show, p.Name)
 	show.CanManage = p.Live && !p.Starter
-	show.Elsewhere = h.elsewhere(r, show.Chrome.URL+"?edit")
-	show.LineBreaks = h.LineBreaks()
+	show.Elsewhere = h.mesh.elsewhere(r, show.Chrome.URL+"?edit")
+	show.LineBreaks = h.wiki.LineBreaks()
 	return show
 }
 
 // fillIn puts into the editor what the form held.
-func (h *Handler) fillIn(r *http.Request, show *web.Edit, f *pageForm) {
+func (h *editingHandler) fillIn(r *http.Request, show *web.Edit, f *pageForm) {
 	show.Text, show.Base, show.Marker = f.text, f.values.Get("base"), f.marker()
 	if f.naming != nil {
 		h.showUnnamed(r, show, *f.naming)
@@ -197,18 +197,18 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok && !values.Has("text") {
-		return h.askAgain(w, r, f, change)
+		return h.editing().askAgain(w, r, f, change)
 	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok && !values.Has("text") { // an undo
 		if conflict.Deletes {
-			return h.deletePage(w, r, f.name, http.StatusConflict)
+			return h.organize().deletePage(w, r, f.name, http.StatusConflict)
 		}
 		f.text, f.undo = string(conflict.Yours), true
 		values.Set("author", keptAuthor(r))
 	} else if !values.Has("text") {
 		return err
 	}
-	return h.failEdit(w, r, f, err)
+	return h.editing().failEdit(w, r, f, err)
 }
 
 // actOnce runs the action of the form's button.
@@ -219,7 +219,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 	}
 	action := f.values.Get("action")
 	if action == "preview" {
-		return h.previewPage(w, r, f)
+		return h.editing().previewPage(w, r, f)
 	}
 	e := page.Edit{Name: f.name, Author: authorOf(w, r, f.values), Summary: f.values.Get("summary"), Confirm: f.confirmed}
 	if err := server.SetBase(&e, strings.Fields(f.values.Get("base"))); err != nil {
@@ -227,36 +227,36 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *pageForm) e
 	}
 	switch action {
 	case "save", "":
-		return h.saveText(w, r, e, f)
+		return h.saver().saveText(w, r, e, f)
 	case "accept":
-		return h.accept(w, r, e)
+		return h.saver().accept(w, r, e)
 	case "task":
-		return h.tick(w, r, e, f)
+		return h.saver().tick(w, r, e, f)
 	case "delete":
-		return h.confirmedDelete(w, r, e)
+		return h.organize().confirmedDelete(w, r, e)
 	case "duplicate":
-		return h.duplicate(w, r, e, f.values)
+		return h.organize().duplicate(w, r, e, f.values)
 	case "delete-folder":
-		return h.deleteFolder(w, r, e, f.values.Get("digest"))
+		return h.organize().deleteFolder(w, r, e, f.values.Get("digest"))
 	case "restore-folder":
-		return h.restoreFolder(w, r, e, f.values.Get("rev"))
+		return h.organize().restoreFolder(w, r, e, f.values.Get("rev"))
 	case "restore":
-		return h.restorePage(w, r, e)
+		return h.organize().restorePage(w, r, e)
 	case "revert", "undo":
-		return h.takeBack(w, r, e, f)
+		return h.organize().takeBack(w, r, e, f)
 	case "move":
-		return h.postMove(w, r, f, e)
+		return h.organize().postMove(w, r, f, e)
 	}
 	return server.BadRequest("action", "%.40q is none of save, accept, preview, task, delete, restore, move, revert, undo", action)
 }
 
 // tick changes a task item of the text that the reader sees, which may not be the newest.
-func (h *Handler) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *pageForm) error {
+func (s pageSaver) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *pageForm) error {
 	at, err := strconv.Atoi(f.values.Get("task"))
 	if err != nil || len(e.Base) == 0 {
 		return server.BadRequest("task", "it is none of this page; reload the page")
 	}
-	p, err := through.Read(h.Server, nil, r, f.name)
+	p, err := through.Read(s.wiki, nil, r, f.name)
 	if err != nil {
 		return err
 	}
@@ -265,7 +265,7 @@ func (h *Handler) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *p
 		if len(e.Base) > 1 { // no revision holds the text that the reader saw
 			return server.BadRequest("task", "the page has changed; reload it")
 		}
-		if _, text, err = h.Pages.Revision(f.name, e.Base[0]); err != nil {
+		if _, text, err = s.wiki.Pages.Revision(f.name, e.Base[0]); err != nil {
 			return err
 		}
 	}
@@ -281,7 +281,7 @@ func (h *Handler) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *p
 			e.Summary = "opened a task again"
 		}
 	}
-	saved, err := h.Save(w, r, func() (page.Saved, error) { return h.saveEdit(r.Context(), e) })
+	saved, err := s.wiki.Save(w, r, func() (page.Saved, error) { return s.saveEdit(r.Context(), e) })
 	if err != nil {
 		return err
 	}
@@ -293,74 +293,74 @@ func (h *Handler) tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *p
 }
 
 // failEdit shows the editor again, with the text that could not be saved.
-func (h *Handler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, err error) error {
+func (h *editingHandler) failEdit(w http.ResponseWriter, r *http.Request, f *pageForm, err error) error {
 	p := server.ProblemOf(err)
 	if p.Code == route.CodeLogin {
 		p.Status = http.StatusForbidden
 	}
-	h.LogProblem(r, p, err)
+	h.wiki.LogProblem(r, p, err)
 	server.SetProblemHeaders(w.Header(), p, err)
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok {
 		f.name = conflict.Name // the edit may have followed a rename
 	}
 	now := &page.Page{Name: f.name, View: &page.View{}}
 	if f.name != "" {
-		if found, pageErr := through.Read(h.Server, nil, r, f.name); pageErr == nil {
+		if found, pageErr := through.Read(h.wiki, nil, r, f.name); pageErr == nil {
 			now = found.Page
 		}
 	}
 	show := h.editor(r, now)
-	outOfSight := h.Principal.Accounts && !h.Principal.CanRead(string(f.name)) // as after the end of a login
+	outOfSight := h.wiki.Principal.Accounts && !h.wiki.Principal.CanRead(string(f.name)) // as after the end of a login
 	if f.name != "" && f.values.Get("base") != "" && (outOfSight || wasRenamed(err)) {
-		show.Heading = h.Lang.T("Edit %s", f.name)
+		show.Heading = h.lang.T("Edit %s", f.name)
 	}
 	if f.name == "" { // the name is refused, so the form keeps its address
-		show.Heading, show.Chrome.Title, show.Chrome.URL = h.Lang.T("Not saved"), h.Lang.T("Not saved"), r.URL.EscapedPath()
+		show.Heading, show.Chrome.Title, show.Chrome.URL = h.lang.T("Not saved"), h.lang.T("Not saved"), r.URL.EscapedPath()
 	}
 	show.CanManage = false
 	h.fillIn(r, show, f)
 	show.NeedToken = errors.Is(err, server.ErrNoToken)
-	detail, next := h.wordsOf(err)
-	notice := web.Notice{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + h.asSentence(detail) + " " + h.asSentence(next)}
+	detail, next := h.words.wordsOf(err)
+	notice := web.Notice{Class: "bad", Text: h.lang.T("Not saved. Your text is still below.") + " " + h.words.asSentence(detail) + " " + h.words.asSentence(next)}
 	if show.NeedLogin = p.Code == route.CodeLogin && !show.NeedToken; show.NeedLogin {
-		notice.Text = h.Lang.T("Not saved yet: %s. Your text is still below.", detail)
+		notice.Text = h.lang.T("Not saved yet: %s. Your text is still below.", detail)
 	}
 	if show.NeedToken {
-		notice.Text = h.Lang.T("Not saved yet: this wiki asks for its edit token. Your text is still below.")
+		notice.Text = h.lang.T("Not saved yet: this wiki asks for its edit token. Your text is still below.")
 		if f.values.Get("token") != "" {
-			notice.Text = h.Lang.T("Not saved yet: this is not the edit token. Your text is still below.")
+			notice.Text = h.lang.T("Not saved yet: this is not the edit token. Your text is still below.")
 		}
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
-		notice.Text = h.Lang.T("Not saved yet: the page was renamed while you wrote. %s Your text is still below.", h.asSentence(change.In(h.Lang)))
+		notice.Text = h.lang.T("Not saved yet: the page was renamed while you wrote. %s Your text is still below.", h.words.asSentence(change.In(h.lang)))
 		show.Confirm, show.Readers = change.To, ""
 	}
 	if left, ok := errors.AsType[*server.MarkerError](err); ok {
-		notice.Text = h.Lang.T("Not saved yet: you have not chosen everywhere. Choose one, then save.")
+		notice.Text = h.lang.T("Not saved yet: you have not chosen everywhere. Choose one, then save.")
 		if lines := strings.Split(f.text, "\n"); !hasChoice(f.text, f.marker()) && left.Line <= len(lines) {
-			notice.Text = h.Lang.T("Not saved yet: line %d still has a mark, “%.20s”. Delete it, then save.", left.Line, strings.TrimSpace(lines[left.Line-1]))
+			notice.Text = h.lang.T("Not saved yet: line %d still has a mark, “%.20s”. Delete it, then save.", left.Line, strings.TrimSpace(lines[left.Line-1]))
 		}
 	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok {
 		notice.Text = h.showConflict(show, conflict)
 		if f.undo && show.Marker > 0 {
 			show.Undo, show.Yours = true, ""
-			notice.Text = h.Lang.T("This change can’t be undone by itself, because later edits changed the same lines. Choose the text to keep, then save.")
+			notice.Text = h.lang.T("This change can’t be undone by itself, because later edits changed the same lines. Choose the text to keep, then save.")
 		}
 	}
 	if errors.Is(err, page.ErrUnknownBase) {
-		marked, markErr := h.Pages.MarkUnrelated(r.Context(), f.text, now)
+		marked, markErr := h.wiki.Pages.MarkUnrelated(r.Context(), f.text, now)
 		if markErr != nil {
 			return markErr
 		}
-		notice.Text = h.Lang.T("Not saved yet: no node in reach has the version that you edited.") + " " + h.howToChoose(marked)
-		if h.NodeInfo.Copying() != nil {
-			notice.Text = h.Lang.T("Not saved yet: this node is still copying the wiki, and could not merge your edit.") + " " + h.howToChoose(marked)
+		notice.Text = h.lang.T("Not saved yet: no node in reach has the version that you edited.") + " " + h.howToChoose(marked)
+		if h.wiki.NodeInfo.Copying() != nil {
+			notice.Text = h.lang.T("Not saved yet: this node is still copying the wiki, and could not merge your edit.") + " " + h.howToChoose(marked)
 		}
 		show.Base, show.Yours, show.Text, show.Marker = joinBase(now.Heads), f.text, marked.Text, marked.Marker
 	}
 	show.Notices = []web.Notice{notice}
-	return screens.Respond(w, r, p.Status, h.Web, screens.Edit(show))
+	return h.layout.Respond(w, r, p.Status, screens.Edit(show))
 }
 
 // wasRenamed reports whether a save has failed because its page has another name by now.
@@ -377,17 +377,17 @@ func hasChoice(text string, marker int) bool {
 }
 
 // repeatsStarter reports whether an edit leaves a page as it comes with the program. That needs no commit.
-func (h *Handler) repeatsStarter(r *http.Request, e page.Edit) bool {
+func (s pageSaver) repeatsStarter(r *http.Request, e page.Edit) bool {
 	if len(e.Base) > 0 {
 		return false
 	}
-	p, err := h.Pages.Page(r.Context(), e.Name)
+	p, err := s.wiki.Pages.Page(r.Context(), e.Name)
 	return err == nil && p.Starter && slices.Equal(p.Text, e.Text)
 }
 
 // afterSave saves and sends the reader to the page.
-func (h *Handler) afterSave(w http.ResponseWriter, r *http.Request, e page.Edit, save saveFunc) error {
-	saved, err := h.Save(w, r, func() (page.Saved, error) { return save(r.Context(), e) })
+func (s pageSaver) afterSave(w http.ResponseWriter, r *http.Request, e page.Edit, save saveFunc) error {
+	saved, err := s.wiki.Save(w, r, func() (page.Saved, error) { return save(r.Context(), e) })
 	if err != nil {
 		return err
 	}
@@ -409,24 +409,24 @@ func (h *Handler) afterSave(w http.ResponseWriter, r *http.Request, e page.Edit,
 }
 
 // previewPage shows the editor with the text rendered below it.
-func (h *Handler) previewPage(w http.ResponseWriter, r *http.Request, f *pageForm) error {
+func (h *editingHandler) previewPage(w http.ResponseWriter, r *http.Request, f *pageForm) error {
 	if len(f.text) > page.MaxText {
 		return server.ErrBodyTooLarge
 	}
-	p, err := h.Pages.Page(r.Context(), f.name)
+	p, err := h.wiki.Pages.Page(r.Context(), f.name)
 	if err != nil {
 		return err
 	}
 	show := h.editor(r, p)
 	h.fillIn(r, show, f)
-	if show.Preview, err = h.preview(r.Context(), h.ClientOf(r), f.name, f.text); err != nil {
+	if show.Preview, err = h.renderer.preview(r.Context(), h.wiki.ClientOf(r), f.name, f.text); err != nil {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
-func (h *Handler) saveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *pageForm) error {
+func (s pageSaver) saveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *pageForm) error {
 	if !f.values.Has("text") {
 		return server.BadRequest("form", `the field "text" is missing`)
 	}
@@ -436,25 +436,25 @@ func (h *Handler) saveText(w http.ResponseWriter, r *http.Request, e page.Edit, 
 		}
 	}
 	e.Text, e.Ask = []byte(f.text), true
-	if h.repeatsStarter(r, e) {
+	if s.repeatsStarter(r, e) {
 		http.Redirect(w, r, withQuery(e.Name, "saved", "", "unchanged", "1"), http.StatusSeeOther)
 		return nil
 	}
-	return h.afterSave(w, r, e, h.saveEdit)
+	return s.afterSave(w, r, e, s.saveEdit)
 }
 
-func (h *Handler) confirmedDelete(w http.ResponseWriter, r *http.Request, e page.Edit) error {
+func (h *organizeHandler) confirmedDelete(w http.ResponseWriter, r *http.Request, e page.Edit) error {
 	e.Delete = true
-	return h.afterSave(w, r, e, h.saveEdit)
+	return h.saver.afterSave(w, r, e, h.saver.saveEdit)
 }
 
-func (h *Handler) takeBack(w http.ResponseWriter, r *http.Request, e page.Edit, f *pageForm) error {
+func (h *organizeHandler) takeBack(w http.ResponseWriter, r *http.Request, e page.Edit, f *pageForm) error {
 	rev, err := storage.ParseHash(f.values.Get("rev"))
 	if err != nil {
 		return server.BadRequest("rev", "%v", err)
 	}
 	if f.values.Get("action") == "revert" {
-		return h.afterSave(w, r, e, at(rev, h.Pages.Revert))
+		return h.saver.afterSave(w, r, e, at(rev, h.wiki.Pages.Revert))
 	}
 	present, back, err := h.renamedBy(f.name, rev)
 	if err != nil {
@@ -465,7 +465,7 @@ func (h *Handler) takeBack(w http.ResponseWriter, r *http.Request, e page.Edit, 
 		return h.undoMove(w, r, f, catalog.Move{To: back, Title: h.titleBefore(r.Context(), present, rev), Author: e.Author, Summary: e.Summary})
 	}
 	e.Ask = true
-	return h.afterSave(w, r, e, at(rev, h.Pages.Undo))
+	return h.saver.afterSave(w, r, e, at(rev, h.wiki.Pages.Undo))
 }
 
 // JoinBase writes heads as the hidden field of a form.

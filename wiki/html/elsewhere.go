@@ -13,15 +13,15 @@ import (
 
 // elsewhere returns an address of this wiki on each other node that a browser can reach: below the node's
 // public URL, or else at its address in the mesh.
-func (h *Handler) elsewhere(r *http.Request, path string) (all []web.Link) {
-	h.nodes.mu.Lock()
-	nodes := h.nodes.nodes
-	h.nodes.mu.Unlock()
+func (m meshMonitor) elsewhere(r *http.Request, path string) (all []web.Link) {
+	m.cache.nodes.mu.Lock()
+	nodes := m.cache.nodes.nodes
+	m.cache.nodes.mu.Unlock()
 	scheme := "http://"
 	if server.Secure(r) {
 		scheme = "https://"
 	}
-	public := h.NodeInfo.PublicURLs()
+	public := m.wiki.NodeInfo.PublicURLs()
 	for _, n := range nodes {
 		if n.State != "alive" {
 			continue

@@ -48,12 +48,11 @@ type atomEntry struct {
 func (h *Handler) RecentFeed(w http.ResponseWriter, r *http.Request) error {
 	english := h.Principal // like the API
 	english.Language = i18n.English
-	h = h.ViewFor(english)
-	return h.feed(w, r)
+	return h.ViewFor(english).history().feed(w, r)
 }
 
-func (h *Handler) feed(w http.ResponseWriter, r *http.Request) error {
-	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.Store.Node(), h.Store.LastArrival(), h.Principal.User, h.Pages.Erasures().Now().Tag)
+func (h *historyHandler) feed(w http.ResponseWriter, r *http.Request) error {
+	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.store.Node(), h.store.LastArrival(), h.principal.User, h.pages.Erasures().Now().Tag)
 	header := w.Header()
 	header.Set("ETag", etag)
 	header["Cache-Control"] = server.ValueNoCache
@@ -67,8 +66,8 @@ func (h *Handler) feed(w http.ResponseWriter, r *http.Request) error {
 	}
 	address := site + "/-/recent.atom" + filter.query("")
 	feed := &atomFeed{
-		ID:    "urn:erwik:recent:" + h.Node.String() + ":" + url.QueryEscape(filter.query("")), // the same under every host name
-		Title: h.Web.Site() + ": " + filter.title(h.Lang), Updated: atomTime(0),
+		ID:    "urn:erwik:recent:" + h.node.String() + ":" + url.QueryEscape(filter.query("")), // the same under every host name
+		Title: h.layout.Site() + ": " + filter.title(h.lang), Updated: atomTime(0),
 		Links: []atomLink{{"self", "application/atom+xml", address}, {"alternate", "text/html", site + "/-/recent" + filter.query("")}},
 	}
 	changes := h.readChanges(filter, 0)
@@ -110,8 +109,8 @@ func (h *Handler) feed(w http.ResponseWriter, r *http.Request) error {
 }
 
 // entryOf describes a change. Its id is the same on all nodes.
-func (h *Handler) entryOf(r *http.Request, c *storage.Commit, site string) (atomEntry, error) {
-	rev := h.Revision(c)
+func (h *historyHandler) entryOf(r *http.Request, c *storage.Commit, site string) (atomEntry, error) {
+	rev := h.words.Revision(c)
 	if !rev.File {
 		if err := h.describeEdits(r.Context(), page.Name(rev.Page), []*web.Revision{&rev}); err != nil {
 			return atomEntry{}, err

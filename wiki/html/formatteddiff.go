@@ -10,22 +10,22 @@ import (
 )
 
 // formatDiff returns the screen of a difference. It has only the source if formatted text would show no change.
-func (h *Handler) formatDiff(ctx context.Context, d *page.Difference, show *web.Diff) (screens.Screen, error) {
+func (r textRenderer) formatDiff(ctx context.Context, d *page.Difference, show *web.Diff) (screens.Screen, error) {
 	source := screens.Diff(show)
 	if len(show.Hunks) == 0 || max(len(d.Before), len(d.After)) > richdiff.MaxBytes {
 		return source, nil
 	}
-	before, err := h.renderPart(ctx, d.Name, d.Before)
+	before, err := r.renderPart(ctx, d.Name, d.Before)
 	if err != nil {
 		return nil, err
 	}
-	after, err := h.renderPart(ctx, d.Name, d.After)
+	after, err := r.renderPart(ctx, d.Name, d.After)
 	if err != nil {
 		return nil, err
 	}
 	select {
-	case h.renders <- struct{}{}:
-		defer func() { <-h.renders }()
+	case r.cache.renders <- struct{}{}:
+		defer func() { <-r.cache.renders }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}

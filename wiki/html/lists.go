@@ -25,37 +25,37 @@ const conflictsLength = 50
 
 // historyPage serves GET /{page}?history: the page under all its names. With &name, it lists all pages that have
 // had this name.
-func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.Name) error {
+func (h *historyHandler) historyPage(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
 		return err
 	}
-	list, address := h.Pages.Lineage, server.PageURL(name)+"?history"
+	list, address := h.pages.Lineage, server.PageURL(name)+"?history"
 	if r.URL.Query().Has("name") {
-		list, address = h.Pages.History, address+"&name"
+		list, address = h.pages.History, address+"&name"
 	}
 	revisions, err := list(name, before, historyLength+1)
 	if err != nil {
 		return err
 	}
 	revisions, next := server.CutList(historyLength, revisions)
-	p, err := h.Pages.Page(r.Context(), name)
+	p, err := h.pages.Page(r.Context(), name)
 	if err != nil {
 		return err
 	}
-	show := &web.History{Chrome: h.pageChrome(r, name, "history"), Base: joinBase(p.Heads)}
-	show.Chrome.Missing, show.Heading = !p.Live, h.Catalog.Heading(name)
+	show := &web.History{Chrome: h.layout.pageChrome(r, name, "history"), Base: joinBase(p.Heads)}
+	show.Chrome.Missing, show.Heading = !p.Live, h.catalog.Heading(name)
 	if len(revisions) > 0 {
-		show.EraseURL = screens.EraseURL(h.Guard.Identify(r), string(name), "")
+		show.EraseURL = screens.EraseURL(h.guard.Identify(r), string(name), "")
 	}
 	if p.Conflict {
-		show.Several = h.Lang.T("In conflict")
+		show.Several = h.lang.T("In conflict")
 	} else if len(p.Heads) > 1 {
-		show.Several = h.Lang.T("Merged into the current text")
+		show.Several = h.lang.T("Merged into the current text")
 	}
 	shown := make([]*web.Revision, len(revisions))
 	for i, c := range revisions {
-		shown[i] = new(h.Revision(c.Commit))
+		shown[i] = new(h.words.Revision(c.Commit))
 		shown[i].Current = slices.Contains(p.Heads, c.Hash)
 		shown[i].URL = server.PageURL(name) + "?rev=" + shown[i].Hash // the name of that time may be another page's
 		shown[i].DiffURL = server.PageURL(name) + "?diff=.." + shown[i].Hash
@@ -80,7 +80,7 @@ func (h *Handler) historyPage(w http.ResponseWriter, r *http.Request, name page.
 	if len(revisions) == 0 && before == 0 && !p.Live {
 		status = http.StatusNotFound
 	}
-	return screens.Respond(w, r, status, h.Web, screens.History(show))
+	return h.layout.Respond(w, r, status, screens.History(show))
 }
 
 // followsOthers reports whether the oldest revision that a page has under a name was made on another page's.
@@ -100,7 +100,7 @@ func IsHead(heads []storage.Hash, h storage.Hash) bool {
 
 // diffPage serves GET /{page}?diff=A..B. Without A it compares with B's first parent,
 // and without B with the current page. The form of the history sends ?diff&from=A&to=B.
-func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Name) error {
+func (h *historyHandler) diffPage(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	query := r.URL.Query()
 	first, second, _ := strings.Cut(query.Get("diff"), "..")
 	if query.Has("from") || query.Has("to") {
@@ -114,56 +114,56 @@ func (h *Handler) diffPage(w http.ResponseWriter, r *http.Request, name page.Nam
 	if err != nil {
 		return err
 	}
-	d, err := h.Pages.Diff(r.Context(), name, from, to)
+	d, err := h.pages.Diff(r.Context(), name, from, to)
 	if err != nil {
 		return err
 	}
-	p, err := h.Pages.Page(r.Context(), name)
+	p, err := h.pages.Page(r.Context(), name)
 	if err != nil {
 		return err
 	}
-	show := &web.Diff{Chrome: h.pageChrome(r, name, "history"), Base: joinBase(p.Heads)}
+	show := &web.Diff{Chrome: h.layout.pageChrome(r, name, "history"), Base: joinBase(p.Heads)}
 	hunks, left, err := d.Hunks(r.Context(), web.MaxDiffLines)
 	if err != nil {
 		return err
 	}
 	show.Hunks, show.Left = web.DiffHunks(hunks), left
-	show.Chrome.Title, show.Chrome.Missing = h.shownTitle(name), !p.Live
+	show.Chrome.Title, show.Chrome.Missing = h.titles.shownTitle(name), !p.Live
 	if d.To != nil {
-		show.To = new(h.Revision(d.To))
+		show.To = new(h.words.Revision(d.To))
 	}
-	edits, err := h.Pages.Between(d)
+	edits, err := h.pages.Between(d)
 	if err != nil {
 		return err
 	}
-	show.Edits, show.Authors = len(edits), h.people(h.authorsOf(edits))
+	show.Edits, show.Authors = len(edits), h.words.people(h.words.authorsOf(edits))
 	old := []*storage.Commit{d.From, d.To}
 	if len(edits) == 1 {
 		show.Undo, old = edits[0].Hash.String(), old[1:]
 	}
 	for _, c := range old {
 		if c != nil && !c.Erased && c.Kind == storage.KindPage && !(len(p.Heads) == 1 && p.Heads[0] == c.Hash) {
-			show.Revert = append(show.Revert, h.Revision(c))
+			show.Revert = append(show.Revert, h.words.Revision(c))
 		}
 	}
 	if d.From != nil {
-		show.From = new(h.Revision(d.From))
+		show.From = new(h.words.Revision(d.From))
 	}
-	screen, err := h.formatDiff(r.Context(), d, show)
+	screen, err := h.renderer.formatDiff(r.Context(), d, show)
 	if err != nil {
 		return err
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screen)
+	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
 // renamedBy returns the present name of the page that a revision has renamed, and its name before. Both are empty
 // for other revisions.
-func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name, before string, err error) {
-	c, _, err := h.Pages.Revision(name, rev)
+func (h *organizeHandler) renamedBy(name page.Name, rev storage.Hash) (present page.Name, before string, err error) {
+	c, _, err := h.wiki.Pages.Revision(name, rev)
 	if err != nil {
 		return "", "", err
 	}
-	to, err := h.Pages.MovedBy(rev)
+	to, err := h.wiki.Pages.MovedBy(rev)
 	switch {
 	case err != nil:
 		return "", "", err
@@ -174,7 +174,7 @@ func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name
 	default:
 		return "", "", nil
 	}
-	place, err := h.Pages.Resolve(rev)
+	place, err := h.wiki.Pages.Resolve(rev)
 	switch {
 	case err != nil:
 		return "", "", err
@@ -187,29 +187,29 @@ func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name
 }
 
 // DeletedPage serves GET /-/deleted.
-func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
+func (h *historyHandler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
 		return err
 	}
-	pages, before, err := h.Pages.NewestDeleted(before, historyLength)
+	pages, before, err := h.pages.NewestDeleted(before, historyLength)
 	if err != nil {
 		return err
 	}
-	show := &web.Recent{Chrome: h.Chrome(r, h.Lang.T("Deleted pages"))}
+	show := &web.Recent{Chrome: h.layout.Chrome(r, h.lang.T("Deleted pages"))}
 	var notices []web.Notice
 	offered := map[page.Name]bool{}
 	for _, p := range pages {
-		c, _, err := h.Pages.Revision(p.Name, p.Heads[0].Hash)
+		c, _, err := h.pages.Revision(p.Name, p.Heads[0].Hash)
 		if err != nil {
 			return err
 		}
 		if folder := subtree.DeletedBy(c, p.Name); !offered[folder] {
-			offer := h.deletedFolderNotices(p.Name, c)
+			offer := h.notices.deletedFolderNotices(p.Name, c)
 			offered[folder] = len(offer) > 0
 			notices = append(notices, offer...)
 		}
-		rev := h.Revision(c)
+		rev := h.words.Revision(c)
 		rev.Page = withFolder(p.Name, h.lastTitle(r.Context(), p.Name, c))
 		day := dayOf(&show.Days, rev, readerZone(r))
 		day.Items = append(day.Items, rev)
@@ -218,9 +218,9 @@ func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
 		show.NextURL = "/-/deleted?cursor=" + server.CursorOf(before)
 	}
 	if len(notices) > 0 {
-		return screens.Respond(w, r, http.StatusOK, h.Web, screens.DeletedWithFolders{RecentData: show, Notices: notices})
+		return h.layout.Respond(w, r, http.StatusOK, screens.DeletedWithFolders{RecentData: show, Notices: notices})
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Deleted(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Deleted(show))
 }
 
 // dayOf returns the reader's day of a revision, which may be a new one at the end of days.
@@ -233,22 +233,22 @@ func dayOf(days *[]web.Day, rev web.Revision, zone *time.Location) *web.Day {
 }
 
 // ConflictsPage serves GET /-/conflicts.
-func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
-	pages, next, err := h.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
+func (h *conflictHandler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
+	pages, next, err := h.wiki.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
 	if err != nil {
 		return err
 	}
 	show := &web.List{
-		Chrome: h.Chrome(r, h.Lang.T("Conflicts")), Empty: h.Lang.T("No page is in conflict."),
-		Intro: h.Lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays."),
+		Chrome: h.layout.Chrome(r, h.lang.T("Conflicts")), Empty: h.lang.T("No page is in conflict."),
+		Intro: h.lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays."),
 	}
 	show.Chrome.Active = "conflicts"
 	for _, p := range pages {
 		newest, address := p.Newest(), server.PageURL(p.Name)
 		when := web.At(newest.Author.When())
 		show.Items = append(show.Items, web.ListItem{
-			Link: web.Link{URL: address, Text: h.titleInFolder(p.Name)}, Time: &when,
-			Note: h.Lang.T("%d versions, the newest by %s", p.Distinct, h.author(&storage.Commit{Author: newest.Author})),
+			Link: web.Link{URL: address, Text: h.titles.titleInFolder(p.Name)}, Time: &when,
+			Note: h.lang.T("%d versions, the newest by %s", p.Distinct, h.words.author(&storage.Commit{Author: newest.Author})),
 		})
 	}
 	if next != "" {
@@ -263,17 +263,17 @@ func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screen)
+	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
 // spreadWords describes how many nodes hold a revision, unless all do.
-func (h *Handler) spreadWords(s server.NodesEntry) string {
+func (h *readingHandler) spreadWords(s server.NodesEntry) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:
 		return ""
-	case s.Have <= 1 && h.cachedState().carried == 0:
-		return h.Lang.T("The other %d nodes get it when they are back.", others)
+	case s.Have <= 1 && h.mesh.cachedState().carried == 0:
+		return h.lang.T("The other %d nodes get it when they are back.", others)
 	default:
-		return h.Lang.T("It is on %d of %d nodes so far.", s.Have, s.Of)
+		return h.lang.T("It is on %d of %d nodes so far.", s.Have, s.Of)
 	}
 }

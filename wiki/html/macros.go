@@ -10,13 +10,13 @@ import (
 )
 
 // macros serves GET /{page}?macros. It leads to the page's preamble among those that the reader may see, or has no content.
-func (h *Handler) macros(w http.ResponseWriter, r *http.Request, name page.Name) error {
-	rules, err := h.Readers.Plan()
+func (h *readingHandler) macros(w http.ResponseWriter, r *http.Request, name page.Name) error {
+	rules, err := h.wiki.Readers.Plan()
 	if err != nil {
 		return err
 	}
 	w.Header()["Cache-Control"] = server.ValueNoCache
-	file := preamble.Of(name, h.Pages.Exists, rules.Writers())
+	file := preamble.Of(name, h.wiki.Pages.Exists, rules.Writers())
 	if file == "" {
 		w.WriteHeader(http.StatusNoContent)
 		return nil

@@ -28,7 +28,7 @@ type menuState struct {
 	order *api.Order
 }
 
-func (h *Handler) menuState() menuState { return menuState{h.Catalog.Names(), h.Order()} }
+func (m pageMenu) menuState() menuState { return menuState{m.catalog.Names(), m.order()} }
 
 // menuLevel is a part of a folder as the menu lists it.
 type menuLevel struct {
@@ -49,19 +49,19 @@ type levelKey struct {
 const menuCacheBytes = budget.Menus / 2
 
 // menu returns the list of pages, open as far as a page.
-func (h *Handler) menu(open string) template.HTML {
-	html, err := h.Web.Tree(h.tree("", open))
+func (m pageMenu) menuHTML(open string) template.HTML {
+	html, err := m.writer.Tree(m.tree("", open))
 	if err != nil {
-		h.Log.Error("menu", "err", err)
+		m.log.Error("menu", "err", err)
 		return ""
 	}
 	return html
 }
 
 // level returns the children of a folder from one on, as many as the menu shows at first.
-func (h *Handler) level(folder, first string) menuLevel {
-	key, state := levelKey{folder, h.Principal.Reads.Key(), first}, h.menuState()
-	if level, found := h.menus.Get(key); found && level.state == state {
+func (m pageMenu) level(folder, first string) menuLevel {
+	key, state := levelKey{folder, m.principal.Reads.Key(), first}, m.menuState()
+	if level, found := m.cache.menus.Get(key); found && level.state == state {
 		return level
 	}
 	limit := maxRootBranches
@@ -71,30 +71,30 @@ func (h *Handler) level(folder, first string) menuLevel {
 	if first != "" {
 		limit -= topBranches
 	}
-	children, next := h.Catalog.Arranged(folder, state.order.Of(folder), first, limit)
-	level := menuLevel{state, children, h.branchesOf(children), next}
+	children, next := m.catalog.Arranged(folder, state.order.Of(folder), first, limit)
+	level := menuLevel{state, children, m.titles.branchesOf(children), next}
 	cost := 128 + len(folder) + len(first)
 	for i, c := range children {
 		cost += 160 + 2*len(c.Path) + len(level.branches[i].Text)
 	}
-	h.menus.Put(key, level, cost)
+	m.cache.menus.Put(key, level, cost)
 	return level
 }
 
 // tree returns the menu below a folder, open as far as a page.
-func (h *Handler) tree(folder, open string) []web.Branch {
+func (m pageMenu) tree(folder, open string) []web.Branch {
 	rest, isInside := strings.CutPrefix(open, folder+"/")
 	here, _, _ := strings.Cut(rest, "/")
 	if !isInside && folder != "" {
 		here = ""
 	}
 	isHere := func(c catalog.Child) bool { return c.Name == here }
-	level := h.level(folder, "")
+	level := m.level(folder, "")
 	all := make([]web.Branch, 0, len(level.children)+2)
 	if level.next != "" && here != "" && !slices.ContainsFunc(level.children, isHere) {
-		if further := h.level(folder, here); slices.ContainsFunc(further.children, isHere) {
+		if further := m.level(folder, here); slices.ContainsFunc(further.children, isHere) {
 			all = append(all, level.branches[:topBranches]...)
-			all = append(all, h.gap(folder, level.children[topBranches].Name))
+			all = append(all, m.gap(folder, level.children[topBranches].Name))
 			level = further
 		}
 	}
@@ -102,30 +102,30 @@ func (h *Handler) tree(folder, open string) []web.Branch {
 		b := level.branches[i]
 		b.Current = c.Path == open
 		if b.Open = isHere(c) && c.Pages > 0; b.Open {
-			b.Below = h.tree(c.Path, open)
+			b.Below = m.tree(c.Path, open)
 		}
 		all = append(all, b)
 	}
 	if level.next != "" {
-		all = append(all, h.gap(folder, level.next))
+		all = append(all, m.gap(folder, level.next))
 	}
 	return all
 }
 
 // gap stands for the children of a folder from one on. A script replaces it by those; see menuPart.
-func (h *Handler) gap(folder, from string) web.Branch {
+func (m pageMenu) gap(folder, from string) web.Branch {
 	address := "/-/pages?" + url.Values{"in": {folder}, "from": {from}}.Encode()
-	return web.Branch{Link: web.Link{URL: address, Text: h.Lang.T("Show more")}}
+	return web.Branch{Link: web.Link{URL: address, Text: m.lang.T("Show more")}}
 }
 
 // menuPart serves GET /-/pages?in=&from=&part=menu, a list for the menu without a page around it.
-func (h *Handler) menuPart(w http.ResponseWriter, r *http.Request, folder string) error {
-	children, next := h.Catalog.Arranged(folder, h.Order().Of(folder), r.URL.Query().Get("from"), moreBranches)
-	branches := h.branchesOf(children)
+func (m pageMenu) menuPart(w http.ResponseWriter, r *http.Request, folder string) error {
+	children, next := m.catalog.Arranged(folder, m.order().Of(folder), r.URL.Query().Get("from"), moreBranches)
+	branches := m.titles.branchesOf(children)
 	if next != "" {
-		branches = append(branches, h.gap(folder, next))
+		branches = append(branches, m.gap(folder, next))
 	}
-	list, err := h.Web.Tree(branches)
+	list, err := m.writer.Tree(branches)
 	if err != nil {
 		return err
 	}

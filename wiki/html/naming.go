@@ -33,11 +33,11 @@ func (n naming) name() (page.Name, error) {
 }
 
 // withTemplateTitle is [titling.Add] for a filled template, whose own title gives way unless it includes the new one.
-func (h *Handler) withTemplateTitle(ctx context.Context, text string, name page.Name, title string) (string, error) {
-	outline, err := h.Markdown.Outline(ctx, []byte(text))
+func (h *editingHandler) withTemplateTitle(ctx context.Context, text string, name page.Name, title string) (string, error) {
+	outline, err := h.wiki.Markdown.Outline(ctx, []byte(text))
 	if err != nil || strings.Contains(outline.Title, title) {
 		return text, err
 	}
-	titled, err := titling.Set(ctx, h.Markdown, []byte(text), name, title)
+	titled, err := titling.Set(ctx, h.wiki.Markdown, []byte(text), name, title)
 	return string(titled), err
 }

@@ -29,7 +29,7 @@ type newName struct {
 }
 
 // newNameIn reads the field to, or else title and parent. Whichever of those two is missing stays as it is.
-func (h *Handler) newNameIn(form url.Values, from page.Name, isCopy bool) newName {
+func (h *organizeHandler) newNameIn(form url.Values, from page.Name, isCopy bool) newName {
 	n := newName{from: from, isCopy: isCopy, withRule: form.Has("rule"), withBelow: form.Has("below")}
 	if n.isTyped = form.Has("to"); n.isTyped {
 		n.to = strings.TrimSpace(form.Get("to"))
@@ -50,19 +50,19 @@ func (h *Handler) newNameIn(form url.Values, from page.Name, isCopy bool) newNam
 		return n
 	}
 	n.to = string(name)
-	if twin := h.twinOf(name); twin != "" && (isCopy || twin != from) {
+	if twin := twinOf(h.wiki.Pages, h.wiki.Catalog, name); twin != "" && (isCopy || twin != from) {
 		n.to, n.refusal = string(twin), page.ErrPageExists
 	}
 	return n
 }
 
 // keepsName reports whether it is its name that makes a page the start of the wiki or of its folder.
-func (h *Handler) keepsName(name page.Name) bool {
-	return name == starter.Home || name.Folder() != "" && h.Catalog.IndexOf(name.Folder()) == name
+func (h *organizeHandler) keepsName(name page.Name) bool {
+	return name == starter.Home || name.Folder() != "" && h.wiki.Catalog.IndexOf(name.Folder()) == name
 }
 
 // nameFields returns what the form asks for. A whole name that only changes the folder is shown as a parent.
-func (h *Handler) nameFields(n newName) screens.NameFields {
+func (h *organizeHandler) nameFields(n newName) screens.NameFields {
 	to, err := page.ParseName(n.to)
 	if n.isTyped && (err != nil || n.isCopy || to.Title() != n.from.Title()) {
 		return screens.NameFields{}
@@ -75,9 +75,9 @@ func (h *Handler) nameFields(n newName) screens.NameFields {
 	if n.isCopy {
 		picker.Form, picker.Without = server.PageURL(n.from)+"?duplicate", ""
 	}
-	fields.Parent = &screens.Parent{Value: "/", Title: h.Lang.T("Top level"), Picker: picker.Address()}
+	fields.Parent = &screens.Parent{Value: "/", Title: h.lang.T("Top level"), Picker: picker.Address()}
 	if folder := to.Folder(); folder != "" {
-		fields.Parent.Value, fields.Parent.Title = folder, h.titleInFolder(page.Name(folder))
+		fields.Parent.Value, fields.Parent.Title = folder, h.titles.titleInFolder(page.Name(folder))
 	}
 	return fields
 }
@@ -92,19 +92,19 @@ func isConfirmed(form url.Values, to string) bool {
 }
 
 // futureReaders says who will read the result. It is empty in a wiki without rules.
-func (h *Handler) futureReaders(n newName) string {
-	plan, err := h.Readers.Plan()
+func (h *organizeHandler) futureReaders(n newName) string {
+	plan, err := h.wiki.Readers.Plan()
 	if err != nil || !plan.HasRules() {
 		return ""
 	}
 	to, err := page.ParseName(n.to)
 	if err != nil || n.refusal != nil || h.planRules(n, plan, string(to)) != nil {
-		return h.Lang.T("You cannot use this name.")
+		return h.lang.T("You cannot use this name.")
 	}
-	return h.Lang.T("Who will read “%s”: %s.", to, plan.Who(h.Lang, string(to)))
+	return h.lang.T("Who will read “%s”: %s.", to, plan.Who(h.lang, string(to)))
 }
 
-func (h *Handler) planRules(n newName, plan *scoped.Plan, to string) error {
+func (h *organizeHandler) planRules(n newName, plan *scoped.Plan, to string) error {
 	from := string(n.from)
 	if err := plan.CheckWrite(to); err != nil {
 		return err
@@ -112,7 +112,7 @@ func (h *Handler) planRules(n newName, plan *scoped.Plan, to string) error {
 	if n.isCopy {
 		return plan.Copy(from, to, n.withRule)
 	}
-	if n.withBelow || !h.Pages.IsLive(n.from) {
+	if n.withBelow || !h.wiki.Pages.IsLive(n.from) {
 		if err := plan.Follow(from, to); err != nil {
 			return err
 		}
@@ -124,8 +124,8 @@ func (h *Handler) planRules(n newName, plan *scoped.Plan, to string) error {
 }
 
 // sendReaders serves GET /{page}?move&readers and ?duplicate&readers, with the fields of those forms.
-func (h *Handler) sendReaders(w http.ResponseWriter, query url.Values, name page.Name) error {
-	if !h.Pages.IsLive(name) && h.Catalog.Count(string(name)) == 0 {
+func (h *organizeHandler) sendReaders(w http.ResponseWriter, query url.Values, name page.Name) error {
+	if !h.wiki.Pages.IsLive(name) && h.wiki.Catalog.Count(string(name)) == 0 {
 		return page.ErrNoPage
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")

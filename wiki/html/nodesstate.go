@@ -27,14 +27,14 @@ type nodesState struct {
 	asked chan struct{} // closed when the answer is there; nil if none is awaited
 }
 
-func (h *Handler) cachedState() meshState {
-	n := &h.nodes
+func (m meshMonitor) cachedState() meshState {
+	n := &m.cache.nodes
 	n.mu.Lock()
 	if time.Since(n.at) > nodesFor && n.asked == nil {
 		asked := make(chan struct{})
 		n.asked = asked
-		h.Background(func() {
-			state, nodes := h.headerState()
+		m.wiki.Background(func() {
+			state, nodes := m.headerState()
 			n.mu.Lock()
 			defer n.mu.Unlock()
 			n.last, n.nodes, n.at, n.asked = state, nodes, time.Now(), nil
@@ -56,26 +56,26 @@ func (h *Handler) cachedState() meshState {
 
 // sendNodes returns a function that sends the state of the mesh to open browsers, if it has
 // changed or if a browser has come.
-func (h *Handler) sendNodes() func() {
+func (m meshMonitor) sendNodes() func() {
 	var sent meshState
 	joined := uint64(0)
 	return func() {
-		came := h.NodeEvents.Joined()
-		if h.NodeEvents.Readers() == 0 {
+		came := m.wiki.NodeEvents.Joined()
+		if m.wiki.NodeEvents.Readers() == 0 {
 			return
 		}
-		if state, _ := h.headerState(); state != sent || came != joined {
-			h.NodeEvents.Publish(state)
+		if state, _ := m.headerState(); state != sent || came != joined {
+			m.wiki.NodeEvents.Publish(state)
 			sent, joined = state, came
 		}
 	}
 }
 
 // headerState returns the nodes, and counts them for the header.
-func (h *Handler) headerState() (meshState, []meshNode) {
-	nodes := h.meshNodes()
+func (m meshMonitor) headerState() (meshState, []meshNode) {
+	nodes := m.meshNodes()
 	state := meshState{all: len(nodes)}
-	if c := h.NodeInfo.Copying(); c != nil {
+	if c := m.wiki.NodeInfo.Copying(); c != nil {
 		return meshState{copying: true, waiting: c.Missing == 0, percent: int(c.Percent())}, nodes
 	}
 	for _, n := range nodes {
@@ -135,11 +135,11 @@ func stateJSON(state web.State) []byte {
 }
 
 // nodesPart serves GET /-/nodes?part=state, the event "nodes" in the reader's language.
-func (h *Handler) nodesPart(w http.ResponseWriter, r *http.Request) error {
-	state, _ := h.headerState()
+func (h *nodesHandler) nodesPart(w http.ResponseWriter, r *http.Request) error {
+	state, _ := h.mesh.headerState()
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	server.Answer(w, r, http.StatusOK, stateJSON(state.words(h.Lang)))
+	server.Answer(w, r, http.StatusOK, stateJSON(state.words(h.lang)))
 	return nil
 }
 

@@ -7,12 +7,12 @@ import (
 )
 
 // OfflinePage serves GET /-/offline. Browsers keep it, and show it while the node is unreachable.
-func (h *Handler) OfflinePage(w http.ResponseWriter, r *http.Request) error {
-	chrome := h.Chrome(r, h.Lang.T("Offline pages"))
+func (h *editingHandler) OfflinePage(w http.ResponseWriter, r *http.Request) error {
+	chrome := h.layout.Chrome(r, h.lang.T("Offline pages"))
 	chrome.Active = "offline"
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Offline{
+	return h.layout.Respond(w, r, http.StatusOK, screens.Offline{
 		Chrome:     chrome,
-		Elsewhere:  h.elsewhere(r, "/"),
-		LineBreaks: h.LineBreaks(),
+		Elsewhere:  h.mesh.elsewhere(r, "/"),
+		LineBreaks: h.wiki.LineBreaks(),
 	})
 }

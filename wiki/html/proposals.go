@@ -17,48 +17,48 @@ import (
 )
 
 // conflictScreen adds its proposal to a conflict that has one.
-func (h *Handler) conflictScreen(r *http.Request, show *web.Conflict, p *page.Page) (screens.Screen, error) {
-	text, err := proposal.For(r.Context(), h.Store, p)
+func (h *conflictHandler) conflictScreen(r *http.Request, show *web.Conflict, p *page.Page) (screens.Screen, error) {
+	text, err := proposal.For(r.Context(), h.wiki.Store, p)
 	if err != nil || text == "" {
 		return screens.Conflict(show), err
 	}
-	doc, err := h.renderPart(r.Context(), p.Name, []byte(text))
+	doc, err := h.renderer.renderPart(r.Context(), p.Name, []byte(text))
 	if err != nil {
 		return nil, err
 	}
 	screen := screens.ConflictWithProposal{ConflictData: show, Proposal: template.HTML(doc.Whole())}
-	if h.mayWrite(r, p.Name) {
+	if h.layout.mayWrite(r, p.Name) {
 		screen.Base = joinBase(p.Heads)
 	}
 	return screen, nil
 }
 
 // acceptProposal saves the proposal of a page whose heads the reader has seen.
-func (h *Handler) acceptProposal(w http.ResponseWriter, r *http.Request, p *page.Page, author string) error {
-	text, err := proposal.For(r.Context(), h.Store, p)
+func (s pageSaver) acceptProposal(w http.ResponseWriter, r *http.Request, p *page.Page, author string) error {
+	text, err := proposal.For(r.Context(), s.wiki.Store, p)
 	if err != nil {
 		return err
 	}
 	if text == "" {
 		return proposal.ErrChanged
 	}
-	return h.afterSave(w, r, proposal.Edit(h.Pages, p, text, author), h.Pages.Save)
+	return s.afterSave(w, r, proposal.Edit(s.wiki.Pages, p, text, author), s.wiki.Pages.Save)
 }
 
 // conflictsScreen adds the proposals that the reader may accept to the list of conflicts, also those of its next parts.
-func (h *Handler) conflictsScreen(r *http.Request, show *web.List) (screens.Screen, error) {
+func (h *conflictHandler) conflictsScreen(r *http.Request, show *web.List) (screens.Screen, error) {
 	query := r.URL.Query()
 	if count, _ := strconv.Atoi(query.Get("resolved")); count > 0 {
-		show.Notices = append(show.Notices, web.Notice{Text: h.Lang.T("Conflicts resolved: %d.", count)})
+		show.Notices = append(show.Notices, web.Notice{Text: h.lang.T("Conflicts resolved: %d.", count)})
 	}
 	if count, _ := strconv.Atoi(query.Get("left")); count > 0 {
-		text := h.Lang.T("Left as they are, because the pages or your rights have changed: %d.", count)
+		text := h.lang.T("Left as they are, because the pages or your rights have changed: %d.", count)
 		show.Notices = append(show.Notices, web.Notice{Class: "warn", Text: text})
 	}
-	if len(show.Items) == 0 || !h.Principal.Accounts && !h.Guard.MayEdit(r) {
+	if len(show.Items) == 0 || !h.wiki.Principal.Accounts && !h.wiki.Guard.MayEdit(r) {
 		return screens.List(show), nil
 	}
-	proposals, _, err := proposal.List(r.Context(), h.Server, query.Get("cursor"))
+	proposals, _, err := proposal.List(r.Context(), h.wiki, query.Get("cursor"))
 	if err != nil || len(proposals) == 0 {
 		return screens.List(show), err
 	}
@@ -67,15 +67,15 @@ func (h *Handler) conflictsScreen(r *http.Request, show *web.List) (screens.Scre
 		screen.Proposals = append(screen.Proposals, screens.Proposed{Page: p.Path, Base: joinBase(p.Heads)})
 		address := server.PageURL(page.Name(p.Path))
 		if i := slices.IndexFunc(show.Items, func(item web.ListItem) bool { return item.URL == address }); i >= 0 {
-			show.Items[i].Badge = h.Lang.T("Proposal")
+			show.Items[i].Badge = h.lang.T("Proposal")
 		}
 	}
 	return screen, nil
 }
 
 // AcceptProposals serves POST /-/conflicts.
-func (h *Handler) AcceptProposals(w http.ResponseWriter, r *http.Request) error {
-	values, err := h.ReadForm(w, r)
+func (s pageSaver) AcceptProposals(w http.ResponseWriter, r *http.Request) error {
+	values, err := s.wiki.ReadForm(w, r)
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (h *Handler) AcceptProposals(w http.ResponseWriter, r *http.Request) error 
 		}
 		request.Pages = append(request.Pages, api.SeenPage{Path: name, Heads: seen.Base})
 	}
-	results, err := proposal.Accept(w, r, h.Server, request)
+	results, err := proposal.Accept(w, r, s.wiki, request)
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ const cachedHandlers = 512
 func (h *Handler) showError(w http.ResponseWriter, r *http.Request, err error) {
 	r = r.Clone(r.Context())
 	r.Header.Del("Authorization")
-	h.ViewOf(r, h.Guard.Identify(r)).failPage(w, r, err)
+	h.ViewOf(r, h.Guard.Identify(r)).layout().failPage(w, r, err)
 }
 
 // reader is what the frame of a page shows about the caller.
@@ -52,23 +52,23 @@ type reader struct {
 	arranges bool
 }
 
-func (h *Handler) reader(r *http.Request) reader {
-	p := &h.Principal
+func (l frameLayout) reader(r *http.Request) reader {
+	p := &l.wiki.Principal
 	if !p.Accounts {
-		return reader{name: keptAuthor(r), arranges: h.Team}
+		return reader{name: keptAuthor(r), arranges: l.wiki.Team}
 	}
 	token, err := r.Cookie(route.EditCookie)
 	return reader{p.Name, web.Account{
 		Enabled: true, User: p.User, Called: p.DisplayName, Admin: p.Can(route.Admin), ReadOnly: p.User != "" && !p.Can(route.EditSome), Outside: !p.Can(route.ReadSome),
 		EditToken: err == nil && token.Value != "", Personal: p.Personal,
-	}, h.Team && p.Can(route.EditSome)}
+	}, l.wiki.Team && p.Can(route.EditSome)}
 }
 
-func (h *Handler) mayWrite(r *http.Request, name page.Name) bool {
-	if h.Principal.Accounts {
-		return h.Principal.CanWrite(string(name))
+func (l frameLayout) mayWrite(r *http.Request, name page.Name) bool {
+	if l.wiki.Principal.Accounts {
+		return l.wiki.Principal.CanWrite(string(name))
 	}
-	return h.Guard.MayEdit(r)
+	return l.wiki.Guard.MayEdit(r)
 }
 
 // Authorize returns the handler for the sender of a form, which may hold the edit token. It refuses a form
@@ -87,43 +87,43 @@ func loginURL(next string) string { return "/-/login?" + url.Values{"next": {nex
 
 // uploadFolder returns where files go that are dropped on a page: below it, so that its rule covers them. In git and
 // in exports that is a directory, so a page such as README.md beside README keeps its files beside it.
-func (h *Handler) uploadFolder(name page.Name) string {
-	if other, isListed := page.ShownPath(string(name)); isListed && h.Pages.Exists(other) {
+func (h *editingHandler) uploadFolder(name page.Name) string {
+	if other, isListed := page.ShownPath(string(name)); isListed && h.wiki.Pages.Exists(other) {
 		return h.siblingFolder(name)
 	}
 	return string(name) + "/"
 }
 
 // siblingFolder returns where a page goes that is begun from another: beside it, unless other rules hold there.
-func (h *Handler) siblingFolder(name page.Name) string {
+func (h *editingHandler) siblingFolder(name page.Name) string {
 	folder := name.Folder()
-	if h.Audience(folder) != h.Audience(string(name)) || !h.Principal.Writes.Has(folder) {
+	if h.wiki.Audience(folder) != h.wiki.Audience(string(name)) || !h.wiki.Principal.Writes.Has(folder) {
 		folder = string(name)
 	}
 	return strings.TrimPrefix(folder+"/", "/")
 }
 
 // whyRefused explains why a visitor of an open wiki cannot edit, such as at a node that has not joined yet.
-func (h *Handler) whyRefused(p route.Principal) []web.Notice {
+func (h *editingHandler) whyRefused(p route.Principal) []web.Notice {
 	if p.Refusal == nil || p.Can(route.EditSome) {
 		return nil
 	}
-	detail, _ := h.wordsOf(p.Refusal)
-	help := web.Link{URL: problem.HelpFor(p.Refusal.Code, p.Refusal.Status), Text: h.Lang.T("Help")}
-	return []web.Notice{{Class: "warn", Text: h.asSentence(detail), Links: []web.Link{help}}}
+	detail, _ := h.words.wordsOf(p.Refusal)
+	help := web.Link{URL: problem.HelpFor(p.Refusal.Code, p.Refusal.Status), Text: h.lang.T("Help")}
+	return []web.Notice{{Class: "warn", Text: h.words.asSentence(detail), Links: []web.Link{help}}}
 }
 
 // whyReadOnly explains in the editor why the page cannot be saved. It is empty if the edit token is all that is missing.
-func (h *Handler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {
-	switch p := &h.Principal; {
-	case !p.Accounts && !h.Guard.HasEditToken():
-		return h.whyRefused(h.Guard.Identify(r)) // without accounts, all requests share h.Principal
+func (h *editingHandler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {
+	switch p := &h.wiki.Principal; {
+	case !p.Accounts && !h.wiki.Guard.HasEditToken():
+		return h.whyRefused(h.wiki.Guard.Identify(r)) // without accounts, all requests share h.wiki.Principal
 	case !p.Accounts || p.CanWrite(string(name)):
 		return nil
 	case p.User != "":
-		return []web.Notice{{Class: "warn", Text: h.Lang.T("You may not change pages here. Ask an admin.")}}
+		return []web.Notice{{Class: "warn", Text: h.lang.T("You may not change pages here. Ask an admin.")}}
 	}
-	return []web.Notice{{Class: "warn", Text: h.Lang.T("To save here, you need an account."), Links: []web.Link{
-		{URL: loginURL(server.PageURL(name) + "?edit"), Text: h.Lang.T("Log in")},
+	return []web.Notice{{Class: "warn", Text: h.lang.T("To save here, you need an account."), Links: []web.Link{
+		{URL: loginURL(server.PageURL(name) + "?edit"), Text: h.lang.T("Log in")},
 	}}}
 }

@@ -29,73 +29,73 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request, f *pageForm) error
 }
 
 // askAgain shows a form without a text once more, with the question whether its readers may change.
-func (h *Handler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, change *scoped.ChangeError) error {
-	show := &web.Confirm{Chrome: h.pageChrome(r, f.name, "confirm"), Question: h.asSentence(change.In(h.Lang))}
+func (h *editingHandler) askAgain(w http.ResponseWriter, r *http.Request, f *pageForm, change *scoped.ChangeError) error {
+	show := &web.Confirm{Chrome: h.layout.pageChrome(r, f.name, "confirm"), Question: h.words.asSentence(change.In(h.lang))}
 	show.Chrome.Asks = true
 	fields := maps.Clone(f.values)
 	fields.Del("token")
 	fields.Set("confirm", change.To)
 	show.Fields = fields
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusConflict, h.Web, screens.Confirm(show))
+	return h.layout.Respond(w, r, http.StatusConflict, screens.Confirm(show))
 }
 
 // moveNotices names the links that a move has broken, and the nodes that may still serve readers whom it has shut out.
-func (h *Handler) moveNotices(m catalog.Move, moved *catalog.Moved) (all []web.Notice) {
+func (h *organizeHandler) moveNotices(m catalog.Move, moved *catalog.Moved) (all []web.Notice) {
 	if m.UpdateLinks {
-		all = screens.BrokenNotices(h.Lang, moved.Broken)
+		all = screens.BrokenNotices(h.lang, moved.Broken)
 	}
 	if len(moved.Unconfirmed) > 0 {
-		all = append(all, web.Notice{Class: "warn", Text: h.asSentence(h.Lang.Translate(route.UnconfirmedNote(moved.Unconfirmed)))})
+		all = append(all, web.Notice{Class: "warn", Text: h.words.asSentence(h.lang.Translate(route.UnconfirmedNote(moved.Unconfirmed)))})
 	}
 	return all
 }
 
 // leadOn ends a form at an address of a page. If there are notices, it shows them first.
-func (h *Handler) leadOn(w http.ResponseWriter, r *http.Request, name page.Name, address string, notices []web.Notice) error {
+func (h *organizeHandler) leadOn(w http.ResponseWriter, r *http.Request, name page.Name, address string, notices []web.Notice) error {
 	if len(notices) == 0 {
 		http.Redirect(w, r, address, http.StatusSeeOther)
 		return nil
 	}
-	show := screens.Notices{Chrome: h.Chrome(r, name.Title()), Notices: notices, Next: address}
-	return screens.Respond(w, r, http.StatusOK, h.Web, show)
+	show := screens.Notices{Chrome: h.layout.Chrome(r, name.Title()), Notices: notices, Next: address}
+	return h.layout.Respond(w, r, http.StatusOK, show)
 }
 
 // mayFill reports whether the editor of a page may be filled with a text from another name. If not, it asks.
-func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name page.Name) bool {
+func (h *editingHandler) mayFill(r *http.Request, show *web.Edit, from string, name page.Name) bool {
 	query := r.URL.Query()
-	err := h.Readers.Check(from, string(name))
+	err := h.wiki.Readers.Check(from, string(name))
 	if err == nil || query.Get("confirm") == string(name) {
 		return true
 	}
 	query.Set("confirm", string(name))
 	show.Notices = append(show.Notices, web.Notice{
-		Class: "warn", Text: h.Lang.T("That text is not in the editor yet: %s.", h.aboutReaders(err)),
-		Links: []web.Link{{URL: server.PageURL(name) + "?" + query.Encode(), Text: h.Lang.T("Use it all the same")}},
+		Class: "warn", Text: h.lang.T("That text is not in the editor yet: %s.", h.words.aboutReaders(err)),
+		Links: []web.Link{{URL: server.PageURL(name) + "?" + query.Encode(), Text: h.lang.T("Use it all the same")}},
 	})
 	return false
 }
 
 // aboutReaders translates an error that may name who would gain or lose the right to read.
-func (h *Handler) aboutReaders(err error) string {
+func (w wording) aboutReaders(err error) string {
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
-		return change.In(h.Lang)
+		return change.In(w.lang)
 	}
-	return h.explain(err.Error())
+	return w.explain(err.Error())
 }
 
 // showReaders says in the editor who will read the page. It shows nothing in a wiki without rules.
-func (h *Handler) showReaders(show *web.Edit, name page.Name) {
-	plan, err := h.Readers.Plan()
-	if err != nil || !plan.HasRules() || h.Principal.Accounts && !h.Principal.CanRead(string(name)) {
+func (h *editingHandler) showReaders(show *web.Edit, name page.Name) {
+	plan, err := h.wiki.Readers.Plan()
+	if err != nil || !plan.HasRules() || h.wiki.Principal.Accounts && !h.wiki.Principal.CanRead(string(name)) {
 		return
 	}
-	show.Readers = plan.Who(h.Lang, string(name))
+	show.Readers = plan.Who(h.lang, string(name))
 }
 
 // twinNotices warns of a new page whose folder differs from a closed one only by its capitals.
-func (h *Handler) twinNotices(name page.Name) []web.Notice {
-	plan, err := h.Readers.Plan()
+func (h *editingHandler) twinNotices(name page.Name) []web.Notice {
+	plan, err := h.wiki.Readers.Plan()
 	if err != nil {
 		return nil
 	}
@@ -106,24 +106,24 @@ func (h *Handler) twinNotices(name page.Name) []web.Notice {
 	segments, depth := strings.Split(string(name), "/"), strings.Count(twin, "/")+1
 	meant := page.Name(strings.Join(slices.Concat([]string{twin}, segments[depth:]), "/"))
 	return []web.Notice{{
-		Class: "warn", Text: h.Lang.T("This page is not in the closed folder “%s”, because capitals count.", twin),
-		Links: []web.Link{{URL: h.createURL(meant), Text: h.Lang.T("Write “%s” instead", meant)}},
+		Class: "warn", Text: h.lang.T("This page is not in the closed folder “%s”, because capitals count.", twin),
+		Links: []web.Link{{URL: h.layout.createURL(meant), Text: h.lang.T("Write “%s” instead", meant)}},
 	}}
 }
 
 // keptNotices explains the versions of a conflict that have not followed their page to wider readers.
-func (h *Handler) keptNotices(p *page.Page) []web.Notice {
+func (h *conflictHandler) keptNotices(p *page.Page) []web.Notice {
 	for _, v := range p.Versions {
 		if v.Deleted {
 			continue
 		}
-		to := h.Pages.Locate(p.Name, v.Commit.Hash)
-		edit := []web.Link{{URL: server.PageURL(to) + "?edit", Text: h.Lang.T("Edit “%s”", to)}}
-		if change, ok := errors.AsType[*scoped.ChangeError](h.Readers.Check(string(p.Name), string(to))); ok {
-			return []web.Notice{{Class: "warn", Text: h.asSentence(change.KeptIn(h.Lang)), Links: edit}}
+		to := h.wiki.Pages.Locate(p.Name, v.Commit.Hash)
+		edit := []web.Link{{URL: server.PageURL(to) + "?edit", Text: h.lang.T("Edit “%s”", to)}}
+		if change, ok := errors.AsType[*scoped.ChangeError](h.wiki.Readers.Check(string(p.Name), string(to))); ok {
+			return []web.Notice{{Class: "warn", Text: h.words.asSentence(change.KeptIn(h.lang)), Links: edit}}
 		}
-		if to != p.Name && !h.Readers.MayCarry(v.Commit, string(to)) {
-			text := h.Lang.T("The page is now “%s”, which the author of this edit may not change, so the edit stays here. "+
+		if to != p.Name && !h.wiki.Readers.MayCarry(v.Commit, string(to)) {
+			text := h.lang.T("The page is now “%s”, which the author of this edit may not change, so the edit stays here. "+
 				"To take it over, copy it into that page; then resolve the conflict.", to)
 			return []web.Notice{{Class: "warn", Text: text, Links: edit}}
 		}
@@ -132,19 +132,19 @@ func (h *Handler) keptNotices(p *page.Page) []web.Notice {
 }
 
 // wantedURL returns where the links to a missing page lead: into a closed folder, if they all come from there.
-func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
-	place := h.Catalog.PlaceOf(from[0], name)
-	if slices.ContainsFunc(from[1:], func(other page.Name) bool { return h.Catalog.PlaceOf(other, name) == name }) {
+func (h *listingHandler) wantedURL(name page.Name, from []page.Name) string {
+	place := h.wiki.Catalog.PlaceOf(from[0], name)
+	if slices.ContainsFunc(from[1:], func(other page.Name) bool { return h.wiki.Catalog.PlaceOf(other, name) == name }) {
 		place = name
 	}
 	return server.PageURL(place)
 }
 
 // guestNotices is for the question whether to delete some pages at or below a name.
-func (h *Handler) guestNotices(name page.Name, pages ...page.Name) ([]web.Notice, error) {
-	warning, err := h.Readers.DeletionWarning(h.Lang, name, pages...)
+func (h *organizeHandler) guestNotices(name page.Name, pages ...page.Name) ([]web.Notice, error) {
+	warning, err := h.wiki.Readers.DeletionWarning(h.lang, name, pages...)
 	if warning == "" {
 		return nil, err
 	}
-	return []web.Notice{{Class: "warn", Text: h.asSentence(warning)}}, err
+	return []web.Notice{{Class: "warn", Text: h.words.asSentence(warning)}}, err
 }

@@ -18,13 +18,13 @@ const (
 )
 
 // RecentPage serves GET /-/recent?in=&author=.
-func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
+func (h *historyHandler) RecentPage(w http.ResponseWriter, r *http.Request) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
 		return err
 	}
 	filter := filterOf(r)
-	show := &web.Recent{Chrome: h.Chrome(r, filter.title(h.Lang)), Filtered: filter != changeFilter{}}
+	show := &web.Recent{Chrome: h.layout.Chrome(r, filter.title(h.lang)), Filtered: filter != changeFilter{}}
 	show.Chrome.Active, show.Chrome.Feed = "recent", "/-/recent.atom"+filter.query("")
 	changes := h.readChanges(filter, before)
 	for shown := 0; shown < recentLength; {
@@ -50,13 +50,13 @@ func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = "/-/recent" + filter.query(next)
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Recent(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Recent(show))
 }
 
 // showRow adds changes to the people who made them.
-func (h *Handler) showRow(days *[]web.Day, row []storage.Revision, filter changeFilter, zone *time.Location) {
+func (h *historyHandler) showRow(days *[]web.Day, row []storage.Revision, filter changeFilter, zone *time.Location) {
 	for _, c := range row {
-		rev := h.Revision(c.Commit)
+		rev := h.words.Revision(c.Commit)
 		day := dayOf(days, rev, zone)
 		own := "/-/recent" + changeFilter{filter.folder, scoped.Byline(person(c.Author.Name), c.Commit)}.query("")
 		if n := len(day.People); n == 0 || day.People[n-1].URL != own {
@@ -69,33 +69,33 @@ func (h *Handler) showRow(days *[]web.Day, row []storage.Revision, filter change
 }
 
 // whatChanged counts the pages and the files among changes.
-func (h *Handler) whatChanged(changes []web.Revision) string {
+func (h *historyHandler) whatChanged(changes []web.Revision) string {
 	all := len(changes)
 	pages := len(slices.DeleteFunc(changes, func(r web.Revision) bool { return r.File }))
-	return h.Lang.T("changed %s", h.pagesAndFiles(pages, all-pages))
+	return h.lang.T("changed %s", h.words.pagesAndFiles(pages, all-pages))
 }
 
 // pagesAndFiles names both numbers, unless they are 0.
-func (h *Handler) pagesAndFiles(pages, files int) string {
+func (w wording) pagesAndFiles(pages, files int) string {
 	var counts []string
 	if pages > 0 {
-		counts = append(counts, h.Lang.T("%d pages", pages))
+		counts = append(counts, w.lang.T("%d pages", pages))
 	}
 	if files > 0 {
-		counts = append(counts, h.Lang.T("%d files", files))
+		counts = append(counts, w.lang.T("%d files", files))
 	}
-	return h.Lang.List(counts)
+	return w.lang.List(counts)
 }
 
 // showMany adds an import or the like as one line. Row has its newest changes.
-func (h *Handler) showMany(days *[]web.Day, row []storage.Revision, all *many, filter changeFilter, zone *time.Location) {
+func (h *historyHandler) showMany(days *[]web.Day, row []storage.Revision, all *many, filter changeFilter, zone *time.Location) {
 	by := web.Person{
-		Name: all.people(h.Lang), What: all.what(h.Lang), Left: all.changes - len(row),
+		Name: all.people(h.lang), What: all.what(h.lang), Left: all.changes - len(row),
 		LeftURL: "/-/recent" + filter.query(server.CursorOf(row[len(row)-1].Arrival)),
 	}
 	var newest web.Revision
 	for i, c := range row {
-		rev := h.Revision(c.Commit)
+		rev := h.words.Revision(c.Commit)
 		rev.Time = web.At(c.Committer.When()) // an import keeps the old dates
 		if addChange(&by, rev, c.Commit); i == 0 {
 			newest = rev

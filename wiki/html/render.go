@@ -19,9 +19,9 @@ import (
 )
 
 // Preview serves the API call that renders an unsaved text.
-func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
+func (h *editingHandler) Preview(w http.ResponseWriter, r *http.Request) error {
 	var body api.PreviewRequest
-	if err := h.ReadJSON(w, r, &body); err != nil {
+	if err := h.wiki.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
 	name, err := page.ParseName(body.Path)
@@ -31,7 +31,7 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 	if len(body.Text) > page.MaxText {
 		return server.ErrBodyTooLarge
 	}
-	html, err := h.preview(r.Context(), h.ClientOf(r), name, body.Text)
+	html, err := h.renderer.preview(r.Context(), h.wiki.ClientOf(r), name, body.Text)
 	if err != nil {
 		return err
 	}
@@ -58,18 +58,18 @@ type cachedPage struct {
 
 // document returns the rendered text of a page, from the cache if its heads and links are
 // the same as then.
-func (h *Handler) document(ctx context.Context, p *page.Page, erasures uint64) (*cachedPage, error) {
-	if e, ok := h.rendered.Get(textKey{p.Name, h.Principal.Reads.Key(), h.Lang}); ok && e.erasures == erasures && slices.Equal(e.heads, p.Heads) && h.isCurrent(e) {
+func (r textRenderer) document(ctx context.Context, p *page.Page, erasures uint64) (*cachedPage, error) {
+	if e, ok := r.cache.rendered.Get(textKey{p.Name, r.principal.Reads.Key(), r.lang}); ok && e.erasures == erasures && slices.Equal(e.heads, p.Heads) && r.isCurrent(e) {
 		return e, nil
 	}
-	h.awaitCatalog(ctx)
-	stamps := h.Catalog.Stamps()
+	r.awaitCatalog(ctx)
+	stamps := r.catalog.Stamps()
 	now := stamps.Now() // like the settings, before the links are looked at
 	e := &cachedPage{
-		heads: p.Heads, erasures: erasures, lineBreaks: h.LineBreaks(), rules: h.RightsChanged(),
+		heads: p.Heads, erasures: erasures, lineBreaks: r.lineBreaks(), rules: r.rights.RightsChanged(),
 		trace: stamp.Trace{Targets: stamps.Inputs(now), Pages: stamps.Inputs(now)},
 	}
-	doc, err := h.renderLimited(ctx, p.Text, h.Catalog.TracedLinksOf(p.Name, e.trace), h.Markdown.Render)
+	doc, err := r.renderLimited(ctx, p.Text, r.catalog.TracedLinksOf(p.Name, e.trace), r.markdown.Render)
 	if err != nil {
 		return nil, err
 	}
@@ -81,27 +81,27 @@ func (h *Handler) document(ctx context.Context, p *page.Page, erasures uint64) (
 		}
 		cost += 128 + len(name)
 	}
-	h.rendered.Put(textKey{p.Name, h.Principal.Reads.Key(), h.Lang}, e, cost)
+	r.cache.rendered.Put(textKey{p.Name, r.principal.Reads.Key(), r.lang}, e, cost)
 	return e, nil
 }
 
 // isCurrent reports whether the links of a text lead where they did, whether those pages still exist,
 // or still do not, and whether embedded pages are unchanged.
-func (h *Handler) isCurrent(e *cachedPage) bool {
-	if e.lineBreaks != h.LineBreaks() || e.trace.Targets.HasRules() && e.rules != h.RightsChanged() || !e.trace.Targets.Unchanged() {
+func (r textRenderer) isCurrent(e *cachedPage) bool {
+	if e.lineBreaks != r.lineBreaks() || e.trace.Targets.HasRules() && e.rules != r.rights.RightsChanged() || !e.trace.Targets.Unchanged() {
 		return false
 	}
 	if e.trace.Pages.Unchanged() {
 		return true
 	}
-	now := h.Catalog.Stamps().Now()
+	now := r.catalog.Stamps().Now()
 	for name, existed := range e.doc.Pages {
-		if h.Pages.Leads(name) != existed {
+		if r.pages.Leads(name) != existed {
 			return false
 		}
 	}
 	for name, version := range e.doc.Embedded {
-		if h.Pages.Version(page.Name(name)) != version {
+		if r.pages.Version(page.Name(name)) != version {
 			return false
 		}
 	}
@@ -113,62 +113,62 @@ func (h *Handler) isCurrent(e *cachedPage) bool {
 type renderFunc func(context.Context, []byte, markdown.Links) (*markdown.Document, error)
 
 // renderWhole renders a text of a page that no cache keeps.
-func (h *Handler) renderWhole(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
-	h.awaitCatalog(ctx)
-	return h.renderLimited(ctx, text, h.Catalog.LinksOf(name), h.Markdown.Render)
+func (r textRenderer) renderWhole(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
+	r.awaitCatalog(ctx)
+	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.markdown.Render)
 }
 
 // renderPart renders a text of a page that no cache keeps.
-func (h *Handler) renderPart(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
-	h.awaitCatalog(ctx)
-	return h.renderLimited(ctx, text, h.Catalog.LinksOf(name), h.Markdown.RenderPart)
+func (r textRenderer) renderPart(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
+	r.awaitCatalog(ctx)
+	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.markdown.RenderPart)
 }
 
 // catalogWait is how long a page waits for the names of all pages after a start. Without
 // them, short links look as if their pages were missing.
 const catalogWait = 500 * time.Millisecond
 
-func (h *Handler) awaitCatalog(ctx context.Context) {
+func (r textRenderer) awaitCatalog(ctx context.Context) {
 	select {
-	case <-h.Catalog.Loaded():
+	case <-r.catalog.Loaded():
 	case <-time.After(catalogWait):
 	case <-ctx.Done():
 	}
 }
 
 // renderLimited renders Markdown once the limiter allows it.
-func (h *Handler) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
+func (r textRenderer) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
 	select {
-	case h.renders <- struct{}{}:
-		defer func() { <-h.renders }()
+	case r.cache.renders <- struct{}{}:
+		defer func() { <-r.cache.renders }()
 	case <-ctx.Done():
 		return nil, fmt.Errorf("render %q: %w", links.Page(), ctx.Err())
 	}
-	return h.renderUnlimited(ctx, text, links, render)
+	return r.renderUnlimited(ctx, text, links, render)
 }
 
 // renderUnlimited renders Markdown; the caller has limited it.
-func (h *Handler) renderUnlimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
-	if h.LineBreaks() {
+func (r textRenderer) renderUnlimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
+	if r.lineBreaks() {
 		ctx = markdown.WithLineBreaks(ctx)
 	}
 	doc, err := render(ctx, text, links)
 	if err != nil {
 		return nil, fmt.Errorf("render %q: %w", links.Page(), err)
 	}
-	h.translateDocument(doc)
+	r.translateDocument(doc)
 	return doc, nil
 }
 
 // preview renders a text that its author has not saved yet.
-func (h *Handler) preview(ctx context.Context, client string, name page.Name, text string) (template.HTML, error) {
-	h.awaitCatalog(ctx)
-	leave, err := h.Limits.Previews.Enter(ctx, client)
+func (r textRenderer) preview(ctx context.Context, client string, name page.Name, text string) (template.HTML, error) {
+	r.awaitCatalog(ctx)
+	leave, err := r.previews.Enter(ctx, client)
 	if err != nil {
 		return "", fmt.Errorf("preview %q: %w", name, err)
 	}
 	defer leave()
-	doc, err := h.renderUnlimited(ctx, []byte(text), h.Catalog.LinksOf(name), h.Markdown.Render)
+	doc, err := r.renderUnlimited(ctx, []byte(text), r.catalog.LinksOf(name), r.markdown.Render)
 	if err != nil {
 		return "", err
 	}

@@ -21,24 +21,24 @@ import (
 const foundFiles = 5
 
 // SearchPage serves GET /-/search?q=&in=.
-func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
+func (h *listingHandler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 	skip, err := server.SkipOf(r)
 	if err != nil {
 		return err
 	}
 	query := r.URL.Query()
-	show := &web.Search{Chrome: h.Chrome(r, h.Lang.T("Search"))}
+	show := &web.Search{Chrome: h.layout.Chrome(r, h.lang.T("Search"))}
 	show.Chrome.Query, show.Chrome.Asks = strings.TrimSpace(query.Get("q")), true
 	asked := show.Chrome.Query
 	if folder := query.Get("in"); folder != "" && asked != "" {
 		asked += ` in:"` + folder + `"`
 		show.Chrome.Query = asked
 	}
-	lags := through.MarkSearch(h.Server, w)
+	lags := through.MarkSearch(h.wiki, w)
 	if lags {
-		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("The results may be incomplete: the node is still indexing pages.")}}
+		show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("The results may be incomplete: the node is still indexing pages.")}}
 	}
-	results, total, err := h.Find(r.Context(), asked, skip, listLength/4)
+	results, total, err := h.wiki.Find(r.Context(), asked, skip, listLength/4)
 	if err != nil {
 		return err
 	}
@@ -53,18 +53,18 @@ func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 		show.NextURL = "/-/search?" + url.Values{"q": {asked}, "cursor": {strconv.Itoa(skip + listLength/4)}}.Encode()
 	}
 	isTitle := slices.ContainsFunc(results, func(found search.Result) bool { return strings.EqualFold(found.Title, asked) })
-	if name, err := page.ParseName(show.Chrome.Query); err == nil && !isTitle && !isFiltered(asked) && !h.Pages.IsLive(name) {
-		show.Create = &web.Link{URL: h.createURL(name), Text: string(name)}
+	if name, err := page.ParseName(show.Chrome.Query); err == nil && !isTitle && !isFiltered(asked) && !h.wiki.Pages.IsLive(name) {
+		show.Create = &web.Link{URL: h.layout.createURL(name), Text: string(name)}
 	}
 	words := strings.ReplaceAll(query.Get("q"), `"`, " ")
 	if skip > 0 || strings.TrimSpace(words) == "" || isFiltered(words) {
-		return screens.Respond(w, r, http.StatusOK, h.Web, screens.Search(show))
+		return h.layout.Respond(w, r, http.StatusOK, screens.Search(show))
 	}
-	screen, err := withFiles(show, h.Pages, query.Get("in"), words)
+	screen, err := withFiles(show, h.wiki.Pages, query.Get("in"), words)
 	if err != nil {
 		return err
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screen)
+	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
 // withFiles adds what the list of files finds for the same words in a folder, among those that pages lets a reader see.

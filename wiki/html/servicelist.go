@@ -22,8 +22,8 @@ func hasLists(body []byte) bool {
 }
 
 // showLists replaces the lists of services in a rendered page by tables with their states.
-func (h *Handler) showLists(r *http.Request, body []byte) ([]byte, error) {
-	if h.Services == nil || !hasLists(body) {
+func (h *servicesHandler) showLists(r *http.Request, body []byte) ([]byte, error) {
+	if !h.hasServices || !hasLists(body) {
 		return body, nil
 	}
 	var failed error
@@ -42,7 +42,7 @@ func (h *Handler) showLists(r *http.Request, body []byte) ([]byte, error) {
 }
 
 // serviceTable shows all instances of the services that some lines name. It subtracts their number from room.
-func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte, error) {
+func (h *servicesHandler) serviceTable(r *http.Request, room *int, lines string) ([]byte, error) {
 	show := &web.ServiceTable{Chrome: &web.Chrome{}}
 	var names []string
 	checked := time.Time{}
@@ -50,11 +50,11 @@ func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte
 		if strings.TrimSpace(line) == "" {
 			continue
 		}
-		name, err := h.ShownService(line)
+		name, err := h.shownService(line)
 		if err != nil {
 			p := server.ProblemOf(err)
 			_, why, _ := strings.Cut(p.Detail, ": ")
-			show.Wrong = append(show.Wrong, web.Mistake{Line: strings.TrimSpace(line), Why: h.sentence(why) + " " + h.sentence(p.Next)})
+			show.Wrong = append(show.Wrong, web.Mistake{Line: strings.TrimSpace(line), Why: h.words.sentence(why) + " " + h.words.sentence(p.Next)})
 		} else if !slices.Contains(names, name) && *room > 0 {
 			*room--
 			names = append(names, name)
@@ -63,7 +63,7 @@ func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte
 	for _, name := range names {
 		s, all := h.readService(r, name)
 		if len(all) == 0 {
-			show.Wrong = append(show.Wrong, web.Mistake{Line: name, Why: h.Lang.T("No program has registered by this name.")})
+			show.Wrong = append(show.Wrong, web.Mistake{Line: name, Why: h.lang.T("No program has registered by this name.")})
 		}
 		for _, i := range all {
 			if i.Checked != nil && i.Checked.After(checked) {
@@ -79,6 +79,6 @@ func (h *Handler) serviceTable(r *http.Request, room *int, lines string) ([]byte
 	}
 	show.Several = len(names) > 1
 	var b bytes.Buffer
-	err := screens.Write(&b, h.Web, screens.ServiceTable(show))
+	err := h.layout.Write(&b, screens.ServiceTable(show))
 	return b.Bytes(), err
 }

@@ -23,46 +23,46 @@ import (
 )
 
 // instanceRow describes an instance for readers.
-func (h *Handler) instanceRow(i *api.InstanceStatus) web.ServiceRow {
-	r := web.ServiceRow{Node: i.Node, ID: i.ID, Address: i.Address, Version: i.Version, Reason: h.explain(i.Reason)}
+func (h *servicesHandler) instanceRow(i *api.InstanceStatus) web.ServiceRow {
+	r := web.ServiceRow{Node: i.Node, ID: i.ID, Address: i.Address, Version: i.Version, Reason: h.words.explain(i.Reason)}
 	if i.Node == "" { // a page lists it
 		r.Node, r.ID, r.Address = i.Address, "", ""
 	}
-	since := h.span(time.Since(i.Since))
+	since := h.words.span(time.Since(i.Since))
 	switch i.State {
 	case "passing":
-		r.State = web.State{Text: h.Lang.T("Working")}
+		r.State = web.State{Text: h.lang.T("Working")}
 		r.Time = h.answerTime(i.RTT)
 	case "quarantined":
-		r.State = web.State{Class: "warn", Text: h.Lang.T("Busy, gets no new calls")}
+		r.State = web.State{Class: "warn", Text: h.lang.T("Busy, gets no new calls")}
 	case "failing":
-		r.State = web.State{Class: "bad", Text: h.Lang.T("Not answering for %s", since)}
+		r.State = web.State{Class: "bad", Text: h.lang.T("Not answering for %s", since)}
 	case "gone":
-		r.State = web.State{Class: "bad", Text: h.Lang.T("Its node is away for %s", since)}
+		r.State = web.State{Class: "bad", Text: h.lang.T("Its node is away for %s", since)}
 	default:
-		r.State = web.State{Class: "off", Text: h.Lang.T("Not checked yet")}
+		r.State = web.State{Class: "off", Text: h.lang.T("Not checked yet")}
 		if i.Reason != "" {
-			r.State.Text = h.Lang.T("Not called")
+			r.State.Text = h.lang.T("Not called")
 		}
 	}
 	return r
 }
 
-func (h *Handler) answerTime(ms float64) string {
+func (h *servicesHandler) answerTime(ms float64) string {
 	if ms < 1 {
-		return h.Lang.T("under 1 ms")
+		return h.lang.T("under 1 ms")
 	}
-	return h.Lang.Number(int(ms+0.5)) + " ms"
+	return h.lang.Number(int(ms+0.5)) + " ms"
 }
 
 // readService reads a service as its page shows it.
-func (h *Handler) readService(r *http.Request, name string) (web.Service, []api.InstanceStatus) {
-	all := h.Registry.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
-	all = registry.HideDocs(h.Guard.Identify(r), all)
+func (h *servicesHandler) readService(r *http.Request, name string) (web.Service, []api.InstanceStatus) {
+	all := h.registry.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
+	all = registry.HideDocs(h.guard.Identify(r), all)
 	return h.describeService(name, all), all
 }
 
-func (h *Handler) describeService(name string, all []api.InstanceStatus) web.Service {
+func (h *servicesHandler) describeService(name string, all []api.InstanceStatus) web.Service {
 	s := web.Service{Name: name, URL: "/-/services/" + url.PathEscape(name), CallURL: "/-/call/" + url.PathEscape(name) + "/"}
 	for i := range all {
 		x := &all[i]
@@ -93,14 +93,14 @@ type panels interface {
 }
 
 // readDeployed is readService for the pages of services. A deployed one has its description even without an instance.
-func (h *Handler) readDeployed(r *http.Request, name string, details bool) (web.Service, []api.InstanceStatus, error) {
+func (h *servicesHandler) readDeployed(r *http.Request, name string, details bool) (web.Service, []api.InstanceStatus, error) {
 	s, all := h.readService(r, name)
-	deployments, ok := h.Registry.(panels)
+	deployments, ok := h.registry.(panels)
 	if !ok {
 		return s, all, nil
 	}
-	reader := h.Guard.Identify(r)
-	reader.Language = h.Lang
+	reader := h.guard.Identify(r)
+	reader.Language = h.lang
 	panel, err := deployments.Panel(r.Context(), reader, name, details)
 	if panel.Body != "" {
 		working := s.Working
@@ -115,10 +115,10 @@ func (h *Handler) readDeployed(r *http.Request, name string, details bool) (web.
 const maxServices = 500
 
 // ServicesPage serves GET /-/services.
-func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
-	show := &web.ServicesList{Chrome: h.Chrome(r, h.Lang.T("Services")), Host: hostAndPort(r)}
+func (h *servicesHandler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
+	show := &web.ServicesList{Chrome: h.layout.Chrome(r, h.lang.T("Services")), Host: hostAndPort(r)}
 	show.Chrome.Active = "services"
-	list, _ := h.Registry.List()
+	list, _ := h.registry.List()
 	var down []string
 	for _, item := range list[:min(len(list), maxServices)] {
 		s, _, err := h.readDeployed(r, item.Service, false)
@@ -133,11 +133,11 @@ func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
 	show.More = len(list) - len(show.Services)
 	switch {
 	case len(down) > 0:
-		show.State, show.Detail = web.State{Class: "bad", Text: h.Lang.T("Nothing answers for %s", strings.Join(down[:min(len(down), 5)], ", "))}, h.Lang.T("Calls to it fail until one of its instances works again.")
+		show.State, show.Detail = web.State{Class: "bad", Text: h.lang.T("Nothing answers for %s", strings.Join(down[:min(len(down), 5)], ", "))}, h.lang.T("Calls to it fail until one of its instances works again.")
 	case len(list) > 0:
-		show.State, show.Detail = web.State{Text: h.Lang.T("All services work")}, h.Lang.T("Every node leads to each of them.")
+		show.State, show.Detail = web.State{Text: h.lang.T("All services work")}, h.lang.T("Every node leads to each of them.")
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Services(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Services(show))
 }
 
 // hostAndPort returns the port of this node for an example, with a colon.
@@ -149,13 +149,13 @@ func hostAndPort(r *http.Request) string {
 }
 
 // ServicePage serves GET /-/services/{service}, which is made from the descriptions of the instances.
-func (h *Handler) ServicePage(w http.ResponseWriter, r *http.Request) error {
+func (h *servicesHandler) ServicePage(w http.ResponseWriter, r *http.Request) error {
 	name := mux.Vars(r)["service"]
 	s, all, err := h.readDeployed(r, name, true)
 	if err != nil || len(all) == 0 {
 		return cmp.Or(err, server.ErrNoRoute)
 	}
-	show := &web.ServicePage{Chrome: h.Chrome(r, name), Service: s, Host: hostAndPort(r)}
+	show := &web.ServicePage{Chrome: h.layout.Chrome(r, name), Service: s, Host: hostAndPort(r)}
 	show.Chrome.Active = "services"
 	seen := make(map[string]bool)
 	for _, i := range all {
@@ -170,7 +170,7 @@ func (h *Handler) ServicePage(w http.ResponseWriter, r *http.Request) error {
 			}
 		}
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Service(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Service(show))
 }
 
 func indent(text json.RawMessage) string {

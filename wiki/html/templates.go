@@ -18,14 +18,14 @@ const (
 )
 
 // offerTemplates lets a new page start from a page in Templates/: the one in ?template=, or else a choice.
-func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name) error {
+func (h *editingHandler) offerTemplates(r *http.Request, show *web.Edit, name page.Name) error {
 	title := namingOf(r.URL.Query()).title
 	if chosen := r.URL.Query().Get("template"); chosen != "" {
 		from, err := page.ParseName(templateFolder + strings.TrimPrefix(chosen, templateFolder))
 		if err != nil {
 			return err
 		}
-		p, err := h.Pages.Page(r.Context(), from)
+		p, err := h.wiki.Pages.Page(r.Context(), from)
 		if err != nil || !p.Live {
 			return cmp.Or(err, page.ErrNoPage)
 		}
@@ -39,7 +39,7 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 		}
 		return err
 	}
-	all, _, err := h.Pages.Pages(templateFolder, "", shownTemplates)
+	all, _, err := h.wiki.Pages.Pages(templateFolder, "", shownTemplates)
 	for _, t := range all {
 		short := strings.TrimPrefix(string(t.Name), templateFolder)
 		query := []string{"edit", "", "new", "", "template", short}
@@ -56,12 +56,12 @@ func zoneOf(r *http.Request) *time.Location { return zoneAt(r.URL.Query().Get("z
 
 // withLinksFrom returns the text of a template with relative links that lead to the same pages and files from
 // another page. Links that lead nowhere stay, as they may be meant for the new page's folder.
-func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name page.Name) (string, error) {
-	outline, err := h.Markdown.Outline(ctx, text)
+func (h *editingHandler) withLinksFrom(ctx context.Context, text []byte, template, name page.Name) (string, error) {
+	outline, err := h.wiki.Markdown.Outline(ctx, text)
 	if err != nil {
 		return "", err
 	}
-	before, after := h.Catalog.LinksOf(template), h.Catalog.LinksOf(name)
+	before, after := h.wiki.Catalog.LinksOf(template), h.wiki.Catalog.LinksOf(name)
 	var b strings.Builder
 	done := 0
 	for _, link := range outline.Links {

@@ -15,13 +15,13 @@ import (
 // This file says what menus and lists call a page. The catalog has no title of a page that the reader may not read.
 
 // shownTitle returns the title of a page, or else the last part of a name.
-func (h *Handler) shownTitle(name page.Name) string {
-	return cmp.Or(h.Catalog.Heading(name), name.Title())
+func (t pageTitles) shownTitle(name page.Name) string {
+	return cmp.Or(t.catalog.Heading(name), name.Title())
 }
 
 // titleInFolder is shownTitle for a list that mixes folders.
-func (h *Handler) titleInFolder(name page.Name) string {
-	return withFolder(name, h.Catalog.Heading(name))
+func (t pageTitles) titleInFolder(name page.Name) string {
+	return withFolder(name, t.catalog.Heading(name))
 }
 
 func withFolder(name page.Name, title string) string {
@@ -35,15 +35,15 @@ func withFolder(name page.Name, title string) string {
 const titleBytes = 8 << 10
 
 // lastTitle returns the title that a page had before a deletion, or "" if the reader gets none.
-func (h *Handler) lastTitle(ctx context.Context, name page.Name, deletion *storage.Commit) string {
+func (h *historyHandler) lastTitle(ctx context.Context, name page.Name, deletion *storage.Commit) string {
 	if len(deletion.Parents) == 0 {
 		return ""
 	}
-	_, text, err := h.Pages.Revision(name, deletion.Parents[0])
+	_, text, err := h.pages.Revision(name, deletion.Parents[0])
 	if err != nil {
 		return ""
 	}
-	outline, err := h.Markdown.Outline(ctx, text[:min(len(text), titleBytes)])
+	outline, err := h.markdown.Outline(ctx, text[:min(len(text), titleBytes)])
 	if err != nil {
 		return ""
 	}
@@ -51,11 +51,11 @@ func (h *Handler) lastTitle(ctx context.Context, name page.Name, deletion *stora
 }
 
 // branchesOf lists entries of one folder. Those that share a title have their names below it.
-func (h *Handler) branchesOf(children []catalog.Child) []web.Branch {
+func (t pageTitles) branchesOf(children []catalog.Child) []web.Branch {
 	branches := make([]web.Branch, len(children))
 	uses := make(map[string]int, len(children))
 	for i, c := range children {
-		title := h.shownTitle(page.Name(c.Path))
+		title := t.shownTitle(page.Name(c.Path))
 		branches[i] = web.Branch{Link: web.Link{URL: markdown.URL(c.Path), Text: title}, Pages: c.Pages}
 		uses[title]++
 	}
@@ -68,20 +68,20 @@ func (h *Handler) branchesOf(children []catalog.Child) []web.Branch {
 }
 
 // breadcrumbs returns the folders of a page, the outermost first.
-func (h *Handler) breadcrumbs(name page.Name) (all []web.Link) {
+func (t pageTitles) breadcrumbs(name page.Name) (all []web.Link) {
 	for folder := name.Folder(); folder != ""; folder = page.Name(folder).Folder() {
-		all = append(all, web.Link{URL: markdown.URL(folder), Text: h.shownTitle(page.Name(folder))})
+		all = append(all, web.Link{URL: markdown.URL(folder), Text: t.shownTitle(page.Name(folder))})
 	}
 	slices.Reverse(all)
 	return all
 }
 
 // showTitles puts titles in the place of names, in a finished list of changes.
-func (h *Handler) showTitles(days []web.Day) {
+func (h *historyHandler) showTitles(days []web.Day) {
 	retitle := func(changes []web.Revision) {
 		for i, c := range changes {
 			if !c.Deleted { // another page may have its name by now
-				changes[i].Page = h.titleInFolder(page.Name(c.Page))
+				changes[i].Page = h.titles.titleInFolder(page.Name(c.Page))
 			}
 		}
 	}

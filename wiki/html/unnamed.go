@@ -19,11 +19,11 @@ import (
 const newPagePath = "/-/new"
 
 // editUnnamed serves that editor. Its script asks again with ?title=, to show what a title would lead to.
-func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
+func (h *editingHandler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	if beside, err := page.ParseName(query.Get("beside")); err == nil {
 		query.Set("in", h.siblingFolder(beside)) // which has the same readers
-		if h.Catalog.Count(string(beside)) > 0 {
+		if h.wiki.Catalog.Count(string(beside)) > 0 {
 			query.Set("in", string(beside))
 		}
 	}
@@ -35,7 +35,7 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	show := h.editor(r, &page.Page{Name: name, View: &page.View{}})
 	h.showUnnamed(r, show, n)
 	if objection == nil {
-		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Catalog.Redirects(string(name)))...)
+		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.lang, h.wiki.Catalog.Redirects(string(name)))...)
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}
@@ -49,68 +49,68 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	show.Notices = append(show.Notices, aboutFolder...)
 	show.Notices = append(show.Notices, h.whyReadOnly(r, name)...)
 	show.Author = keptAuthor(r)
-	show.NeedToken = !h.Principal.Accounts && h.Guard.HasEditToken() && !h.Guard.MayEdit(r)
+	show.NeedToken = !h.wiki.Principal.Accounts && h.wiki.Guard.HasEditToken() && !h.wiki.Guard.MayEdit(r)
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
 // formerFolderNotices warns if the folder of a new page was renamed or has gone, as it may while a draft waits.
-func (h *Handler) formerFolderNotices(folder page.Name) ([]web.Notice, error) {
-	if folder == "" || h.Pages.IsLive(folder) || h.Catalog.Count(string(folder)) > 0 {
+func (h *editingHandler) formerFolderNotices(folder page.Name) ([]web.Notice, error) {
+	if folder == "" || h.wiki.Pages.IsLive(folder) || h.wiki.Catalog.Count(string(folder)) > 0 {
 		return nil, nil
 	}
-	former, err := h.Store.Paths(string(folder)+"/", "", 1)
-	if err != nil || len(former) == 0 && !h.Pages.Holds(folder) {
+	former, err := h.wiki.Store.Paths(string(folder)+"/", "", 1)
+	if err != nil || len(former) == 0 && !h.wiki.Pages.Holds(folder) {
 		return nil, err
 	}
-	to, err := h.Pages.FolderMovedTo(folder)
+	to, err := h.wiki.Pages.FolderMovedTo(folder)
 	if err != nil {
 		return nil, err
 	}
-	what := h.Lang.T("The folder “%s” no longer exists.", folder)
-	if to = cmp.Or(h.Pages.RenamedTo(folder), to); to != "" {
-		what = h.Lang.T("The folder “%s” was renamed to “%s”.", folder, to)
+	what := h.lang.T("The folder “%s” no longer exists.", folder)
+	if to = cmp.Or(h.wiki.Pages.RenamedTo(folder), to); to != "" {
+		what = h.lang.T("The folder “%s” was renamed to “%s”.", folder, to)
 	}
-	return []web.Notice{{Class: "warn", Text: what + " " + h.Lang.T("This page would be saved in the old place, which may have other readers.")}}, nil
+	return []web.Notice{{Class: "warn", Text: what + " " + h.lang.T("This page would be saved in the old place, which may have other readers.")}}, nil
 }
 
 // nameFor returns the name of a new page. If there is an objection, the name only stands in for one in its folder.
-func (h *Handler) nameFor(n naming) (name page.Name, objection *web.Notice) {
+func (h *editingHandler) nameFor(n naming) (name page.Name, objection *web.Notice) {
 	standIn, err := naming{folder: n.folder, title: "…"}.name()
 	if err != nil {
 		standIn = "…"
 	}
 	if n.title == "" {
-		return standIn, &web.Notice{Class: "warn", Text: h.Lang.T("Give the page a title.")}
+		return standIn, &web.Notice{Class: "warn", Text: h.lang.T("Give the page a title.")}
 	}
 	name, err = n.name()
 	if err != nil {
-		detail, _ := h.wordsOf(err)
-		return standIn, &web.Notice{Class: "warn", Text: h.asSentence(detail) + " " + h.Lang.T("Choose another title.")}
+		detail, _ := h.words.wordsOf(err)
+		return standIn, &web.Notice{Class: "warn", Text: h.words.asSentence(detail) + " " + h.lang.T("Choose another title.")}
 	}
-	if twin := h.twinOf(name); twin != "" || h.Pages.Exists(string(name)) {
+	if twin := twinOf(h.wiki.Pages, h.wiki.Catalog, name); twin != "" || h.wiki.Pages.Exists(string(name)) {
 		return standIn, h.nameTaken(cmp.Or(twin, name))
 	}
 	return name, nil
 }
 
-func (h *Handler) nameTaken(name page.Name) *web.Notice {
+func (h *editingHandler) nameTaken(name page.Name) *web.Notice {
 	return &web.Notice{
-		Class: "warn", Text: h.Lang.T("There is a page “%s” already.", name) + " " + h.Lang.T("Choose another title."),
-		Links: []web.Link{{URL: server.PageURL(name), Text: h.Lang.T("Open it")}},
+		Class: "warn", Text: h.lang.T("There is a page “%s” already.", name) + " " + h.lang.T("Choose another title."),
+		Links: []web.Link{{URL: server.PageURL(name), Text: h.lang.T("Open it")}},
 	}
 }
 
 // showUnnamed turns an editor into one whose title field names the page.
-func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n naming) {
+func (h *editingHandler) showUnnamed(r *http.Request, show *web.Edit, n naming) {
 	show.Naming = map[string]string{"in": n.folder, "title": n.title, "fixed": n.fixed}
-	show.Chrome.Title, show.Chrome.URL = h.Lang.T("New page"), markdown.URL(n.folder)
-	show.Elsewhere = h.elsewhere(r, newPagePath+"?edit")
+	show.Chrome.Title, show.Chrome.URL = h.lang.T("New page"), markdown.URL(n.folder)
+	show.Elsewhere = h.mesh.elsewhere(r, newPagePath+"?edit")
 	if name, err := n.name(); err != nil || string(name) != show.Chrome.Page {
 		show.Uploads = "" // files wait for the name
 		show.Heading = show.Chrome.Title
 		if n.folder != "" {
-			show.Heading = h.Lang.T("New page in %s", h.titleInFolder(page.Name(n.folder)))
+			show.Heading = h.lang.T("New page in %s", h.titles.titleInFolder(page.Name(n.folder)))
 		}
 	}
 }
@@ -122,10 +122,10 @@ func (h *Handler) postUnnamed(w http.ResponseWriter, r *http.Request, values url
 		_, refusal = h.Authorize(w, r, values)
 	}
 	submit := func(f *pageForm) error { return h.act(w, r, f) }
-	return h.submitUnnamed(w, r, values, refusal, submit)
+	return h.editing().submitUnnamed(w, r, values, refusal, submit)
 }
 
-func (h *Handler) submitUnnamed(w http.ResponseWriter, r *http.Request, values url.Values, refusal error, submit func(*pageForm) error) error {
+func (h *editingHandler) submitUnnamed(w http.ResponseWriter, r *http.Request, values url.Values, refusal error, submit func(*pageForm) error) error {
 	values.Del("base") // so the node refuses the text if a page takes the name meanwhile
 	onlyNames := values.Get("action") == "name"
 	if values.Get("action") != "preview" {
@@ -141,7 +141,7 @@ func (h *Handler) submitUnnamed(w http.ResponseWriter, r *http.Request, values u
 	if err != nil || n.title == "" {
 		return h.refuseTitle(w, r, f, http.StatusBadRequest, objection)
 	}
-	if f.text, err = titling.Add(r.Context(), h.Markdown, f.text, wanted, n.title); err != nil {
+	if f.text, err = titling.Add(r.Context(), h.wiki.Markdown, f.text, wanted, n.title); err != nil {
 		return h.failEdit(w, r, f, err)
 	}
 	if onlyNames && (objection == nil || h.isJoinable(r, wanted)) {
@@ -162,33 +162,33 @@ func (h *Handler) submitUnnamed(w http.ResponseWriter, r *http.Request, values u
 }
 
 // isJoinable reports whether others are writing it together, or it is empty, as it is just before they begin.
-func (h *Handler) isJoinable(r *http.Request, name page.Name) bool {
-	p, err := through.Read(h.Server, nil, r, name)
-	return err == nil && p.Live && (len(p.Text) == 0 || h.HasSession != nil && h.HasSession(string(name)))
+func (h *editingHandler) isJoinable(r *http.Request, name page.Name) bool {
+	p, err := through.Read(h.wiki, nil, r, name)
+	return err == nil && p.Live && (len(p.Text) == 0 || h.wiki.HasSession != nil && h.wiki.HasSession(string(name)))
 }
 
 // showNamedEditor saves nothing, and shows a form's text in the editor that the page has once it exists.
-func (h *Handler) showNamedEditor(w http.ResponseWriter, r *http.Request, f *pageForm, name page.Name) error {
+func (h *editingHandler) showNamedEditor(w http.ResponseWriter, r *http.Request, f *pageForm, name page.Name) error {
 	show := h.editor(r, &page.Page{Name: name, View: &page.View{Live: true}})
 	h.fillIn(r, show, &pageForm{name: name, values: f.values, text: f.text})
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.Edit(show))
+	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
 // hasText reports whether a page has exactly a text, as after a save whose answer was lost.
-func (h *Handler) hasText(r *http.Request, name page.Name, text string) bool {
-	p, err := through.Read(h.Server, nil, r, name)
+func (h *editingHandler) hasText(r *http.Request, name page.Name, text string) bool {
+	p, err := through.Read(h.wiki, nil, r, name)
 	return err == nil && p.Live && string(p.Text) == text
 }
 
 // refuseTitle shows the editor again, and asks for another title.
-func (h *Handler) refuseTitle(w http.ResponseWriter, r *http.Request, f *pageForm, status int, why *web.Notice) error {
+func (h *editingHandler) refuseTitle(w http.ResponseWriter, r *http.Request, f *pageForm, status int, why *web.Notice) error {
 	if f.naming.title != "" {
 		f.naming.fixed = ""
 	}
 	show := h.editor(r, &page.Page{Name: f.name, View: &page.View{}})
 	h.fillIn(r, show, f)
-	show.Notices = []web.Notice{{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + why.Text, Links: why.Links}}
+	show.Notices = []web.Notice{{Class: "bad", Text: h.lang.T("Not saved. Your text is still below.") + " " + why.Text, Links: why.Links}}
 	w.Header().Set("Cache-Control", "no-store")
-	return screens.Respond(w, r, status, h.Web, screens.Edit(show))
+	return h.layout.Respond(w, r, status, screens.Edit(show))
 }

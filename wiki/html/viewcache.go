@@ -51,45 +51,45 @@ type frameInputs struct {
 	backlinks *web.Backlinks
 }
 
-func (h *Handler) viewKey(r *http.Request, name page.Name) viewKey {
-	return viewKey{name, h.Principal.Reads.Key(), h.reader(r), h.mayWrite(r, name), h.Lang}
+func (h articleHandler) viewKey(r *http.Request, name page.Name) viewKey {
+	return viewKey{name, h.wiki.Principal.Reads.Key(), h.layout.reader(r), h.layout.mayWrite(r, name), h.lang}
 }
 
 // serveCached responds with the cached view of a page if that is current, and reports whether it did.
-func (h *Handler) serveCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
+func (h articleHandler) serveCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
 	key := h.viewKey(r, name)
-	v, found := h.views.Get(key)
+	v, found := h.cache.views.Get(key)
 	if !found || !h.isFrameCurrent(r.Context(), name, &v.Inputs) {
 		return false
 	}
-	if v.State != h.menuState() {
+	if v.State != h.layout.Menu().menuState() {
 		var err error
 		v, err = h.cacheView(key, v.Frame)
 		if err != nil {
 			return false // the caller meets it again, and reports it
 		}
 	}
-	h.views.Send(w, r, v)
+	h.cache.views.Send(w, r, v)
 	return true
 }
 
-func (h *Handler) isFrameCurrent(ctx context.Context, name page.Name, f *frameInputs) bool {
-	if f.surroundings != h.surroundings() || f.spread != h.spreadOf(f.latest) {
+func (h articleHandler) isFrameCurrent(ctx context.Context, name page.Name, f *frameInputs) bool {
+	if f.surroundings != h.layout.surroundings() || f.spread != h.spreadOf(f.latest) {
 		return false
 	}
-	if f.rules != h.RightsChanged() || f.text.lineBreaks != h.LineBreaks() || f.text.erasures != h.Pages.Erasures().Now().Serial {
+	if f.rules != h.wiki.RightsChanged() || f.text.lineBreaks != h.wiki.LineBreaks() || f.text.erasures != h.wiki.Pages.Erasures().Now().Serial {
 		return false
 	}
-	now := h.Catalog.Stamps().Now()
+	now := h.wiki.Catalog.Stamps().Now()
 	if f.stamps.Unchanged() {
 		return true
 	}
-	heads, err := h.Store.Heads(name.Path())
+	heads, err := h.wiki.Store.Heads(name.Path())
 	isSame := func(a storage.Head, b storage.Hash) bool { return a.Hash == b }
-	if err != nil || !slices.EqualFunc(heads, f.text.heads, isSame) || !h.isCurrent(f.text) {
+	if err != nil || !slices.EqualFunc(heads, f.text.heads, isSame) || !h.renderer.isCurrent(f.text) {
 		return false
 	}
-	if !slices.Equal(f.folders, h.breadcrumbs(name)) || f.closed != h.Readers.IsClosed(string(name)) {
+	if !slices.Equal(f.folders, h.layout.Titles().breadcrumbs(name)) || f.closed != h.wiki.Readers.IsClosed(string(name)) {
 		return false
 	}
 	backlinks, err := h.backlinks(ctx, name)
@@ -105,7 +105,7 @@ func sameBacklinks(a, b *web.Backlinks) bool {
 }
 
 // serveAndCache responds with a page that depends on nothing but its [viewKey] and its [frameInputs].
-func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *cachedPage) error {
+func (h articleHandler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *cachedPage) error {
 	frame, err := h.newFrame(r, p, text)
 	if err != nil {
 		return err
@@ -114,13 +114,13 @@ func (h *Handler) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.
 	if err != nil {
 		return err
 	}
-	h.views.Send(w, r, v)
+	h.cache.views.Send(w, r, v)
 	return nil
 }
 
-func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (*cachedFrame, error) {
+func (h articleHandler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (*cachedFrame, error) {
 	f := frameInputs{
-		text: text, surroundings: h.surroundings(), rules: h.RightsChanged(),
+		text: text, surroundings: h.layout.surroundings(), rules: h.wiki.RightsChanged(),
 		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash),
 	}
 	var err error
@@ -129,15 +129,15 @@ func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (*ca
 		return nil, err
 	}
 	f.stamps = h.inputsOf(p.Name, &f)
-	chrome := h.bareChrome(r, p.Name.Title())
-	h.describePage(chrome, r, p.Name, "")
-	f.surroundings.fill(chrome, h.Lang)
+	chrome := h.layout.bareChrome(r, p.Name.Title())
+	h.layout.describePage(chrome, r, p.Name, "")
+	f.surroundings.fill(chrome, h.lang)
 	chrome.Pages, chrome.Tree, chrome.Backlinks = -1, viewcache.Gap, f.backlinks
 	show := h.around(r, chrome, p, text.doc)
 	show.Body = viewcache.Gap
 	f.closed, f.folders = chrome.Closed, chrome.Folders
 	html := bytes.NewBuffer(make([]byte, 0, usualFrameBytes))
-	err = screens.Write(html, h.Web, screens.Page(show))
+	err = h.layout.Write(html, screens.Page(show))
 	if err != nil {
 		return nil, err
 	}
@@ -152,8 +152,8 @@ func (h *Handler) newFrame(r *http.Request, p *page.Page, text *cachedPage) (*ca
 const usualFrameBytes = 8 << 10
 
 // inputsOf returns the inputs of a new frame. They count as changed, because some were read long before.
-func (h *Handler) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
-	inputs := h.Catalog.Stamps().Inputs(0)
+func (h articleHandler) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
+	inputs := h.wiki.Catalog.Stamps().Inputs(0)
 	inputs.Include(f.text.trace.Targets)
 	inputs.Include(f.text.trace.Pages)
 	inputs.Add(stamp.Heads, string(name))
@@ -171,14 +171,14 @@ func (h *Handler) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 }
 
 // cacheView gives a frame the present navigation, and keeps the result.
-func (h *Handler) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
-	state := h.menuState() // before the names are looked at
-	menu := h.menu(string(key.name))
-	form, err := h.findForm(h.Catalog.Count(""))
+func (h articleHandler) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
+	state := h.layout.Menu().menuState() // before the names are looked at
+	menu := h.layout.Menu().menuHTML(string(key.name))
+	form, err := h.findForm(h.wiki.Catalog.Count(""))
 	if err != nil {
 		return nil, err
 	}
-	return h.views.Put(key, frame, viewcache.Navigation[menuState]{State: state, SearchForm: form, Menu: string(menu)}), nil
+	return h.cache.views.Put(key, frame, viewcache.Navigation[menuState]{State: state, SearchForm: form, Menu: string(menu)}), nil
 }
 
 // keptForms is for how many numbers of pages the search form is kept. Readers with other rights count others.
@@ -190,14 +190,14 @@ type formKey struct {
 }
 
 // findForm returns the search form of a wiki with so many pages.
-func (h *Handler) findForm(pages int) (string, error) {
-	if form, found := h.forms.Get(formKey{pages, h.Lang}); found {
+func (h articleHandler) findForm(pages int) (string, error) {
+	if form, found := h.cache.forms.Get(formKey{pages, h.lang}); found {
 		return form, nil
 	}
 	var form strings.Builder
-	if err := screens.Write(&form, h.Web, screens.SearchForm(&web.Chrome{Pages: pages})); err != nil {
+	if err := h.layout.Write(&form, screens.SearchForm(&web.Chrome{Pages: pages})); err != nil {
 		return "", err
 	}
-	h.forms.Put(formKey{pages, h.Lang}, form.String(), 1)
+	h.cache.forms.Put(formKey{pages, h.lang}, form.String(), 1)
 	return form.String(), nil
 }

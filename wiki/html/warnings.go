@@ -17,34 +17,34 @@ import (
 const warningsURL = "/-/conflicts?warnings"
 
 // listWarnings joins the warnings of a merge to one sentence.
-func (h *Handler) listWarnings(warnings []string) string {
-	return h.asSentence(strings.Join(api.Map(warnings, h.explain), "; "))
+func (w wording) listWarnings(warnings []string) string {
+	return w.asSentence(strings.Join(api.Map(warnings, w.explain), "; "))
 }
 
 // showWarnings adds the notice of a page whose heads merge with warnings.
-func (h *Handler) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
+func (h articleHandler) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 	if len(p.Warnings) == 0 {
 		return
 	}
 	notice := web.Notice{
 		Class: "warn",
-		Text:  h.Lang.T("Edits that were made at the same time are merged here. Please check the result.") + " " + h.listWarnings(p.Warnings),
-		Links: []web.Link{{URL: server.PageURL(p.Name) + "?history", Text: h.Lang.T("See the edits")}},
+		Text:  h.lang.T("Edits that were made at the same time are merged here. Please check the result.") + " " + h.layout.Words().listWarnings(p.Warnings),
+		Links: []web.Link{{URL: server.PageURL(p.Name) + "?history", Text: h.lang.T("See the edits")}},
 	}
-	if h.mayWrite(r, p.Name) {
-		notice.Links = append(notice.Links, web.Link{URL: server.PageURL(p.Name) + "?edit", Text: h.Lang.T("Correct it")})
+	if h.layout.mayWrite(r, p.Name) {
+		notice.Links = append(notice.Links, web.Link{URL: server.PageURL(p.Name) + "?edit", Text: h.lang.T("Correct it")})
 		notice.Accept = show.Base
 	}
-	notice.Links = append(notice.Links, web.Link{URL: warningsURL, Text: h.Lang.T("All merges to check")})
+	notice.Links = append(notice.Links, web.Link{URL: warningsURL, Text: h.lang.T("All merges to check")})
 	show.Notices = append(show.Notices, notice)
 }
 
 // offerBetterMerge gives the editor of a merge with warnings a repaired text, or both versions of the doubtful places.
-func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading through.Reading) error {
+func (h *editingHandler) offerBetterMerge(r *http.Request, show *web.Edit, reading through.Reading) error {
 	p := reading.Page
-	notice := h.Lang.T("This text is a merge.") + " " + h.listWarnings(p.Warnings)
+	notice := h.lang.T("This text is a merge.") + " " + h.words.listWarnings(p.Warnings)
 	if reading.From == "" && !r.URL.Query().Has("rev") { // a page of another node has no history here
-		marked, err := h.Pages.Marked(r.Context(), p)
+		marked, err := h.wiki.Pages.Marked(r.Context(), p)
 		if err != nil {
 			return err
 		}
@@ -61,12 +61,12 @@ func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading thro
 const maxAcceptedShown = 5
 
 // showAcceptedByMove tells the mover of a page which notices of warnings the move has ended.
-func (h *Handler) showAcceptedByMove(r *http.Request, show *web.Page) {
-	notice := web.Notice{Class: "warn", Text: h.Lang.T("The move has accepted merges that nobody had checked. Please check:")}
+func (h *readingHandler) showAcceptedByMove(r *http.Request, show *web.Page) {
+	notice := web.Notice{Class: "warn", Text: h.lang.T("The move has accepted merges that nobody had checked. Please check:")}
 	names := r.URL.Query()["accepted"]
 	for _, raw := range names[:min(len(names), maxAcceptedShown)] {
 		name, err := page.ParseName(raw)
-		if err == nil && h.Pages.IsLive(name) {
+		if err == nil && h.wiki.Pages.IsLive(name) {
 			notice.Links = append(notice.Links, web.Link{URL: server.PageURL(name), Text: string(name)})
 		}
 	}
@@ -76,48 +76,48 @@ func (h *Handler) showAcceptedByMove(r *http.Request, show *web.Page) {
 }
 
 // accept saves the merged or proposed text that the reader has seen, on all its heads.
-func (h *Handler) accept(w http.ResponseWriter, r *http.Request, e page.Edit) error {
-	p, err := h.Pages.Page(r.Context(), e.Name)
+func (s pageSaver) accept(w http.ResponseWriter, r *http.Request, e page.Edit) error {
+	p, err := s.wiki.Pages.Page(r.Context(), e.Name)
 	if err != nil {
 		return err
 	}
 	if p.Conflict && slices.Equal(p.Heads, e.Base) {
-		return h.acceptProposal(w, r, p, e.Author)
+		return s.acceptProposal(w, r, p, e.Author)
 	}
 	if !slices.Equal(p.Heads, e.Base) || len(p.Warnings) == 0 {
 		return server.BadRequest("base", "the page has changed; reload it, and check it again")
 	}
 	e.Text, e.Summary = p.Text, "accepted the merge"
-	return h.afterSave(w, r, e, h.saveEdit)
+	return s.afterSave(w, r, e, s.saveEdit)
 }
 
 // askAboutWarnings says why an edit was not saved although its lines merge.
-func (h *Handler) askAboutWarnings(others string, c *page.ConflictError) string {
-	why := h.Lang.T("Not saved yet: %s changed this page too, and a merge could change the meaning. %s", others, h.listWarnings(slices.Concat(c.Clashes, c.Warnings)))
+func (h *editingHandler) askAboutWarnings(others string, c *page.ConflictError) string {
+	why := h.lang.T("Not saved yet: %s changed this page too, and a merge could change the meaning. %s", others, h.words.listWarnings(slices.Concat(c.Clashes, c.Warnings)))
 	return why + " " + h.howToRepair(c.Marked)
 }
 
-func (h *Handler) howToRepair(m page.Marked) string {
+func (h *editingHandler) howToRepair(m page.Marked) string {
 	if m.Marker > 0 {
 		return h.howToChoose(m)
 	}
-	return h.Lang.T("The text below has both changes, repaired where that was possible. Check it, then save.")
+	return h.lang.T("The text below has both changes, repaired where that was possible. Check it, then save.")
 }
 
 // addMergesToCheck adds a part of the pages with warnings to the list of conflicts.
-func (h *Handler) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
-	pages, next, err := h.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
+func (h *conflictHandler) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
+	pages, next, err := h.wiki.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
 	if err != nil || len(pages) == 0 && next == "" {
 		return err
 	}
 	show.Further = &web.List{
-		Chrome: &web.Chrome{Title: h.Lang.T("Merges to check")},
-		Intro:  h.Lang.T("These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it."),
+		Chrome: &web.Chrome{Title: h.lang.T("Merges to check")},
+		Intro:  h.lang.T("These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it."),
 	}
 	for _, p := range pages {
 		show.Further.Items = append(show.Further.Items, web.ListItem{
-			Link: web.Link{URL: server.PageURL(p.Name), Text: h.titleInFolder(p.Name)},
-			Note: h.listWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
+			Link: web.Link{URL: server.PageURL(p.Name), Text: h.titles.titleInFolder(p.Name)},
+			Note: h.words.listWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
 		})
 	}
 	if next != "" {

@@ -25,21 +25,21 @@ import (
 // This file puts errors, people and measures into the reader's language.
 
 // wordsOf returns the detail of an error and its advice in the reader's language.
-func (h *Handler) wordsOf(err error) (detail, next string) {
+func (w wording) wordsOf(err error) (detail, next string) {
 	e := problem.Of(err)
-	return h.Lang.Translate(e.Detail), h.Lang.Translate(e.Next)
+	return w.lang.Translate(e.Detail), w.lang.Translate(e.Next)
 }
 
 // explain translates words that have no key, such as a field of a released error.
-func (h *Handler) explain(words string) string {
-	return h.Lang.Explain(strings.TrimPrefix(words, "wiki: "))
+func (w wording) explain(words string) string {
+	return w.lang.Explain(strings.TrimPrefix(words, "wiki: "))
 }
 
 // sentence makes a sentence of words that have no key.
-func (h *Handler) sentence(words string) string { return h.asSentence(h.explain(words)) }
+func (w wording) sentence(words string) string { return w.asSentence(w.explain(words)) }
 
 // asSentence gives translated words a capital and a full stop.
-func (h *Handler) asSentence(words string) string {
+func (w wording) asSentence(words string) string {
 	if words == "" {
 		return ""
 	}
@@ -48,24 +48,24 @@ func (h *Handler) asSentence(words string) string {
 	if last, _ := utf8.DecodeLastRuneInString(words); strings.ContainsRune(".!?。！？", last) {
 		return words
 	}
-	return h.Lang.T("%s.", words)
+	return w.lang.T("%s.", words)
 }
 
 // problemTitle returns the heading of the page about a problem.
-func (h *Handler) problemTitle(p *server.Problem) string {
+func (w wording) problemTitle(p *server.Problem) string {
 	switch {
-	case h.Lang == i18n.English:
+	case w.lang == i18n.English:
 		return p.Title
 	case p.Status == http.StatusNotFound:
-		return h.Lang.T("Not Found")
+		return w.lang.T("Not Found")
 	case p.Status == http.StatusUnauthorized, p.Status == http.StatusForbidden:
-		return h.Lang.T("Not allowed")
+		return w.lang.T("Not allowed")
 	case p.Status == http.StatusServiceUnavailable, p.Status == http.StatusTooManyRequests:
-		return h.Lang.T("Not possible at the moment")
+		return w.lang.T("Not possible at the moment")
 	case p.Status >= http.StatusInternalServerError:
-		return h.Lang.T("This node has a problem")
+		return w.lang.T("This node has a problem")
 	}
-	return h.Lang.T("That did not work")
+	return w.lang.T("That did not work")
 }
 
 // anonymous is the author of an edit that was saved without a name.
@@ -80,27 +80,27 @@ func person(name string) string {
 }
 
 // author is how a sentence calls the author of a commit.
-func (h *Handler) author(c *storage.Commit) string {
+func (w wording) author(c *storage.Commit) string {
 	if user := scoped.UserOf(c); user != "" {
-		return cmp.Or(h.DisplayName(user), c.Author.Name)
+		return cmp.Or(w.users.DisplayName(user), c.Author.Name)
 	}
 	if c.Author.Name == anonymous {
-		return h.Lang.T("Anonymous")
+		return w.lang.T("Anonymous")
 	}
 	return c.Author.Name
 }
 
 // writers returns the author of a commit, and those who have written it together with them.
-func (h *Handler) writers(c *storage.Commit) []string {
-	names := []string{h.author(c)}
+func (w wording) writers(c *storage.Commit) []string {
+	names := []string{w.author(c)}
 	for _, other := range coedit.MarkOf(c).CoAuthors {
 		switch {
 		case other.User != "":
-			names = append(names, cmp.Or(h.DisplayName(other.User), other.Name))
+			names = append(names, cmp.Or(w.users.DisplayName(other.User), other.Name))
 		case other.Name == anonymous:
-			names = append(names, h.Lang.T("Anonymous"))
-		case h.Principal.Accounts:
-			names = append(names, h.Lang.T("%s (not logged in)", other.Name))
+			names = append(names, w.lang.T("Anonymous"))
+		case w.principal.Accounts:
+			names = append(names, w.lang.T("%s (not logged in)", other.Name))
 		default:
 			names = append(names, other.Name)
 		}
@@ -109,21 +109,21 @@ func (h *Handler) writers(c *storage.Commit) []string {
 }
 
 // byline is the writers of a commit, or its author with its sender if that is somebody else.
-func (h *Handler) byline(c *storage.Commit) string {
+func (w wording) byline(c *storage.Commit) string {
 	if coedit.IsMarked(c) {
-		return h.Lang.List(h.writers(c))
+		return w.lang.List(w.writers(c))
 	}
 	if sender := scoped.SenderOf(c).Name; sender != "" && sender != c.Author.Name {
-		return h.Lang.T("%s (sent by %s)", h.author(c), sender)
+		return w.lang.T("%s (sent by %s)", w.author(c), sender)
 	}
-	return h.author(c)
+	return w.author(c)
 }
 
 // authorsOf returns who made the commits, each once, in the order of their names.
-func (h *Handler) authorsOf(commits []*storage.Commit) []string {
+func (w wording) authorsOf(commits []*storage.Commit) []string {
 	var names []string
 	for _, c := range commits {
-		if name := h.author(c); !slices.Contains(names, name) {
+		if name := w.author(c); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -135,29 +135,29 @@ func (h *Handler) authorsOf(commits []*storage.Commit) []string {
 const maxPeople = 3
 
 // people lists names for a sentence.
-func (h *Handler) people(names []string) string {
+func (w wording) people(names []string) string {
 	if more := len(names) - maxPeople; more > 0 {
-		names = append(names[:maxPeople:maxPeople], h.Lang.T("%d others", more))
+		names = append(names[:maxPeople:maxPeople], w.lang.T("%d others", more))
 	}
-	return h.Lang.List(names)
+	return w.lang.List(names)
 }
 
 // took is [web.Took] with the language's decimal sign.
-func (h *Handler) took(ms float64) string {
-	return strings.Replace(web.Took(ms), ".", h.Lang.DecimalSign(), 1)
+func (w wording) took(ms float64) string {
+	return strings.Replace(web.Took(ms), ".", w.lang.DecimalSign(), 1)
 }
 
 // span writes a time for readers.
-func (h *Handler) span(d time.Duration) string {
+func (w wording) span(d time.Duration) string {
 	switch {
 	case d < time.Minute:
-		return h.Lang.T("some seconds")
+		return w.lang.T("some seconds")
 	case d < time.Hour:
-		return h.Lang.T("%d min", int(d.Minutes()))
+		return w.lang.T("%d min", int(d.Minutes()))
 	case d < 48*time.Hour:
-		return h.Lang.T("%d h", int(d.Hours()))
+		return w.lang.T("%d h", int(d.Hours()))
 	}
-	return h.Lang.T("%d days", int(d.Hours()/24))
+	return w.lang.T("%d days", int(d.Hours()/24))
 }
 
 // zoneCookie holds the reader's distance from UTC. The script of each page sets it.
@@ -183,8 +183,8 @@ func zoneAt(east string, otherwise *time.Location) *time.Location {
 }
 
 // translateDocument replaces the few words that the renderer adds to a text.
-func (h *Handler) translateDocument(doc *markdown.Document) {
-	if h.Lang == i18n.English {
+func (r textRenderer) translateDocument(doc *markdown.Document) {
+	if r.lang == i18n.English {
 		return
 	}
 	for _, own := range [][3]string{
@@ -194,7 +194,7 @@ func (h *Handler) translateDocument(doc *markdown.Document) {
 		{` title="`, i18n.Mark("Ambiguous link: it could also mean"), " "},
 		{`<p class="notice">`, i18n.Mark("This page is too complex to format, so it is shown as plain text."), "</p>"},
 	} {
-		translated := own[0] + template.HTMLEscapeString(h.Lang.T(own[1])) + own[2]
+		translated := own[0] + template.HTMLEscapeString(r.lang.T(own[1])) + own[2]
 		doc.HTML = bytes.ReplaceAll(doc.HTML, []byte(own[0]+own[1]+own[2]), []byte(translated))
 	}
 }
