@@ -13,6 +13,10 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/html/internal/history"
+	"github.com/erwik/erwik/wiki/html/internal/layout"
+	"github.com/erwik/erwik/wiki/html/internal/reading"
+	"github.com/erwik/erwik/wiki/html/internal/render"
 	"github.com/erwik/erwik/wiki/internal/thumbnail"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
@@ -30,10 +34,10 @@ type Handler struct {
 // caches is the state that the views of all principals share.
 type caches struct {
 	handlers     *lru.Cache[route.Principal, *Handler]
-	layoutCache  *layoutCache
-	textCache    *textCache
-	articleCache *articleCache
-	historyCache *historyCache
+	layoutCache  *layout.Cache
+	textCache    *render.Cache
+	articleCache *reading.Cache
+	historyCache *history.Cache
 
 	// Thumbnails is for the list of files.
 	Thumbnails *thumbnail.Maker
@@ -49,16 +53,16 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
 	h := &Handler{Server: s, Web: writer, Lang: i18n.English, caches: &caches{
 		handlers:     lru.New[route.Principal, *Handler](cachedHandlers, nil),
-		layoutCache:  newLayoutCache(),
-		textCache:    newTextCache(cacheBytes, maxRenders),
-		articleCache: newArticleCache(viewCacheFactor * cacheBytes),
-		historyCache: newHistoryCache(),
+		layoutCache:  layout.NewCache(),
+		textCache:    render.NewCache(cacheBytes, maxRenders),
+		articleCache: reading.NewCache(viewCacheFactor * cacheBytes),
+		historyCache: history.NewCache(),
 		Thumbnails:   thumbnail.NewMaker(),
 	}}
 	s.Pages.Erasures().OnChange(h.dropContents)
 	s.ShowError = h.showError
 	s.Metrics.Add(h.samples)
-	s.Every(nodesFor, h.layout().Mesh().sendNodes())
+	s.Every(layout.MeshInterval, h.layout().Mesh().Publisher())
 	return h, nil
 }
 

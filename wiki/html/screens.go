@@ -19,7 +19,7 @@ func (h *Handler) Revision(c *storage.Commit) web.Revision {
 
 // ConflictsPage serves GET /-/conflicts.
 func (h *Handler) ConflictsPage(w http.ResponseWriter, r *http.Request) error {
-	return h.conflicts().ConflictsPage(w, r)
+	return h.conflicts().List(w, r)
 }
 
 // AcceptProposals serves POST /-/conflicts.
@@ -35,7 +35,7 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 
 // OfflinePage serves GET /-/offline. Browsers keep it, and show it while the node is unreachable.
 func (h *Handler) OfflinePage(w http.ResponseWriter, r *http.Request) error {
-	return h.editing().OfflinePage(w, r)
+	return h.editing().Offline(w, r)
 }
 
 // Preview serves the API call that renders an unsaved text.
@@ -45,60 +45,60 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 
 // BlamePage serves GET /{page}?blame: who wrote each line last.
 func (h *Handler) BlamePage(w http.ResponseWriter, r *http.Request) error {
-	return h.history().BlamePage(w, r)
+	return h.history().Blame(w, r)
 }
 
 // DeletedPage serves GET /-/deleted.
 func (h *Handler) DeletedPage(w http.ResponseWriter, r *http.Request) error {
-	return h.history().DeletedPage(w, r)
+	return h.history().Deleted(w, r)
 }
 
 // RecentPage serves GET /-/recent?in=&author=.
 func (h *Handler) RecentPage(w http.ResponseWriter, r *http.Request) error {
-	return h.history().RecentPage(w, r)
+	return h.history().Recent(w, r)
 }
 
 // BacklinksPage serves GET /-/backlinks/{page}.
 func (h *Handler) BacklinksPage(w http.ResponseWriter, r *http.Request) error {
-	return h.listing().BacklinksPage(w, r)
+	return h.listing().Backlinks(w, r)
 }
 
 // OrphansPage serves GET /-/orphans.
 func (h *Handler) OrphansPage(w http.ResponseWriter, r *http.Request) error {
-	return h.listing().OrphansPage(w, r)
+	return h.listing().Orphans(w, r)
 }
 
 // PagesPage serves GET /-/pages?in=, all pages or those of a folder.
 func (h *Handler) PagesPage(w http.ResponseWriter, r *http.Request) error {
-	return h.listing().PagesPage(w, r)
+	return h.listing().Pages(w, r)
 }
 
 // SearchPage serves GET /-/search?q=&in=.
 func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
-	return h.listing().SearchPage(w, r)
+	return h.listing().Search(w, r)
 }
 
 // TagsPage serves GET /-/tags, and GET /-/tags?tag= with the pages of a tag.
 func (h *Handler) TagsPage(w http.ResponseWriter, r *http.Request) error {
-	return h.listing().TagsPage(w, r)
+	return h.listing().Tags(w, r)
 }
 
 // WantedPage serves GET /-/wanted, the missing pages to which others link.
 func (h *Handler) WantedPage(w http.ResponseWriter, r *http.Request) error {
-	return h.listing().WantedPage(w, r)
+	return h.listing().Wanted(w, r)
 }
 
 // NodesPage serves GET /-/nodes.
 func (h *Handler) NodesPage(w http.ResponseWriter, r *http.Request) error {
-	return h.nodes().NodesPage(w, r)
+	return h.nodes().Page(w, r)
 }
 
 // ServicePage serves GET /-/services/{service}, which is made from the descriptions of the instances.
 func (h *Handler) ServicePage(w http.ResponseWriter, r *http.Request) error {
-	return h.services().ServicePage(w, r)
+	return h.services().Page(w, r)
 }
 
 // ServicesPage serves GET /-/services.
 func (h *Handler) ServicesPage(w http.ResponseWriter, r *http.Request) error {
-	return h.services().ServicesPage(w, r)
+	return h.services().List(w, r)
 }

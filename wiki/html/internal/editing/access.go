@@ -1,0 +1,96 @@
+package editing
+
+import (
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/html/internal/layout"
+	"github.com/erwik/erwik/wiki/internal/problem"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// AskToConfirm shows a form without a text once more, with the question whether its readers may change.
+func (h *Handler) AskToConfirm(w http.ResponseWriter, r *http.Request, f *Form, change *scoped.ChangeError) error {
+	show := &web.Confirm{Chrome: h.layout.PageChrome(r, f.Name, "confirm"), Question: h.words.AsSentence(change.In(h.lang))}
+	show.Chrome.Asks = true
+	fields := maps.Clone(f.Values)
+	fields.Del("token")
+	fields.Set("confirm", change.To)
+	show.Fields = fields
+	w.Header().Set("Cache-Control", "no-store")
+	return h.layout.Respond(w, r, http.StatusConflict, screens.Confirm(show))
+}
+
+// mayFill reports whether the editor of a page may be filled with a text from another name. If not, it asks.
+func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name page.Name) bool {
+	query := r.URL.Query()
+	err := h.wiki.Readers.Check(from, string(name))
+	if err == nil || query.Get("confirm") == string(name) {
+		return true
+	}
+	query.Set("confirm", string(name))
+	show.Notices = append(show.Notices, web.Notice{
+		Class: "warn", Text: h.lang.T("That text is not in the editor yet: %s.", h.words.AboutReaders(err)),
+		Links: []web.Link{{URL: server.PageURL(name) + "?" + query.Encode(), Text: h.lang.T("Use it all the same")}},
+	})
+	return false
+}
+
+// showReaders says in the editor who will read the page. It shows nothing in a wiki without rules.
+func (h *Handler) showReaders(show *web.Edit, name page.Name) {
+	plan, err := h.wiki.Readers.Plan()
+	if err != nil || !plan.HasRules() || h.wiki.Principal.Accounts && !h.wiki.Principal.CanRead(string(name)) {
+		return
+	}
+	show.Readers = plan.Who(h.lang, string(name))
+}
+
+// twinNotices warns of a new page whose folder differs from a closed one only by its capitals.
+func (h *Handler) twinNotices(name page.Name) []web.Notice {
+	plan, err := h.wiki.Readers.Plan()
+	if err != nil {
+		return nil
+	}
+	twin := plan.ClosedTwin(string(name))
+	if twin == "" {
+		return nil
+	}
+	segments, depth := strings.Split(string(name), "/"), strings.Count(twin, "/")+1
+	meant := page.Name(strings.Join(slices.Concat([]string{twin}, segments[depth:]), "/"))
+	return []web.Notice{{
+		Class: "warn", Text: h.lang.T("This page is not in the closed folder “%s”, because capitals count.", twin),
+		Links: []web.Link{{URL: h.layout.CreateURL(meant), Text: h.lang.T("Write “%s” instead", meant)}},
+	}}
+}
+
+// whyReadOnly explains in the editor why the page cannot be saved. It is empty if the edit token is all that is missing.
+func (h *Handler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {
+	switch p := &h.wiki.Principal; {
+	case !p.Accounts && !h.wiki.Guard.HasEditToken():
+		return h.whyRefused(h.wiki.Guard.Identify(r)) // without accounts, all requests share h.wiki.Principal
+	case !p.Accounts || p.CanWrite(string(name)):
+		return nil
+	case p.User != "":
+		return []web.Notice{{Class: "warn", Text: h.lang.T("You may not change pages here. Ask an admin.")}}
+	}
+	return []web.Notice{{Class: "warn", Text: h.lang.T("To save here, you need an account."), Links: []web.Link{
+		{URL: layout.LoginURL(server.PageURL(name) + "?edit"), Text: h.lang.T("Log in")},
+	}}}
+}
+
+// whyRefused explains why a visitor of an open wiki cannot edit, such as at a node that has not joined yet.
+func (h *Handler) whyRefused(p route.Principal) []web.Notice {
+	if p.Refusal == nil || p.Can(route.EditSome) {
+		return nil
+	}
+	detail, _ := h.words.OfError(p.Refusal)
+	help := web.Link{URL: problem.HelpFor(p.Refusal.Code, p.Refusal.Status), Text: h.lang.T("Help")}
+	return []web.Notice{{Class: "warn", Text: h.words.AsSentence(detail), Links: []web.Link{help}}}
+}

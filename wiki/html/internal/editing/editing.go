@@ -1,0 +1,160 @@
+// Package editing serves the editor of the web interface, and saves what people submit from it. [Handler] shows the
+// editor for existing and new pages, with templates and previews. [Saver] performs the saves.
+//
+// A refused save must never lose the author's text: [Handler.ShowFailure] answers with the editor again, filled with
+// the text and the reason. Both types work on one reader's view of the wiki, which enforces the access rules. Checking
+// a form's edit token is left to the caller, package html, because the token can change who the reader is.
+package editing
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/html/internal/layout"
+	"github.com/erwik/erwik/wiki/html/internal/render"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+type Handler struct {
+	wiki     *server.Server // as the reader may see and change it
+	lang     i18n.Language
+	layout   layout.Layout
+	words    layout.Words
+	titles   layout.Titles
+	notices  layout.Notices
+	mesh     layout.Mesh
+	renderer render.Renderer
+}
+
+func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Handler {
+	return &Handler{
+		wiki:     wiki,
+		lang:     frame.Lang(),
+		layout:   frame,
+		words:    frame.Words(),
+		titles:   frame.Titles(),
+		notices:  frame.Notices(),
+		mesh:     frame.Mesh(),
+		renderer: renderer,
+	}
+}
+
+// Edit serves GET /{page}?edit.
+func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) error {
+	reading, err := through.Read(h.wiki, w, r, name)
+	if err != nil {
+		return err
+	}
+	p := reading.Page
+	if !p.Live && reading.From == "" && !r.URL.Query().Has("new") {
+		if to, err := h.wiki.Pages.MovedTo(r.Context(), p); err != nil {
+			return err
+		} else if len(to) == 1 {
+			w.Header()["Cache-Control"] = server.ValueNoCache
+			http.Redirect(w, r, layout.WithQuery(to[0], "edit", "", "from", string(name)), http.StatusTemporaryRedirect)
+			return nil
+		}
+	}
+	show := h.editor(r, p)
+	show.Chrome.From = h.layout.MovedFrom(r, p)
+	show.Text = string(p.Text)
+	if !p.Live {
+		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.lang, h.wiki.Catalog.Redirects(string(name)))...)
+		if err := h.offerTemplates(r, show, name); err != nil {
+			return err
+		}
+	}
+	if len(p.Warnings) > 0 {
+		if err := h.offerBetterMerge(r, show, reading); err != nil {
+			return err
+		}
+	}
+	if p.Conflict {
+		marked, err := h.wiki.Pages.Marked(r.Context(), p)
+		if err != nil {
+			return err
+		}
+		show.Text, show.Marker = marked.Text, marked.Marker
+		show.Notices = []web.Notice{{Class: "warn", Text: h.words.ConflictCause(p) + " " + h.howToChoose(marked)}}
+	}
+	if rev := r.URL.Query().Get("rev"); rev != "" {
+		if err := h.fillOld(r, show, name, rev); err != nil {
+			return err
+		}
+	}
+	show.Author = layout.TypedName(r)
+	show.NeedToken = !h.wiki.Principal.Accounts && h.wiki.Guard.HasEditToken() && !h.wiki.Guard.MayEdit(r)
+	show.Notices = append(show.Notices, h.notices.AboutCopy(reading)...)
+	show.Notices = append(show.Notices, h.whyReadOnly(r, name)...)
+	w.Header().Set("Cache-Control", "no-store")
+	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
+}
+
+// editor is the empty editor of a page.
+func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
+	show := &web.Edit{Chrome: h.layout.PageChrome(r, p.Name, "edit"), Base: layout.JoinBase(p.Heads), Heading: h.lang.T("Edit %s", p.Name)}
+	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.wiki.Principal.User
+	show.HasSession = p.Live && h.wiki.HasSession != nil && h.wiki.HasSession(string(p.Name))
+	if !p.Live {
+		show.Heading, show.Chrome.Missing = h.lang.T("New page: %s", p.Name), true
+	}
+	h.showReaders(show, p.Name)
+	show.CanManage = p.Live && !p.Starter
+	show.Elsewhere = h.mesh.Elsewhere(r, show.Chrome.URL+"?edit")
+	show.LineBreaks = h.wiki.LineBreaks()
+	return show
+}
+
+// fillOld puts an old version into the editor.
+func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev string) error {
+	hash, err := storage.ParseHash(rev)
+	if err != nil {
+		return server.BadRequest("rev", "%v", err)
+	}
+	c, text, err := h.wiki.Pages.Revision(name, hash)
+	if err != nil || c.Kind == storage.KindDelete {
+		return err
+	}
+	if !h.mayFill(r, show, server.ShownPath(c.Path), name) {
+		return nil
+	}
+	show.Text, show.Marker = string(text), 0
+	show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("This is an old version, by %s. If you save it, it replaces the current text.", h.words.Author(c)),
+		Links: []web.Link{{URL: show.Chrome.URL + "?edit", Text: h.lang.T("Edit the current text")}}}}
+	return nil
+}
+
+// uploadFolder returns where files go that are dropped on a page: below it, so that its rule covers them. In git and
+// in exports that is a directory, so a page such as README.md beside README keeps its files beside it.
+func (h *Handler) uploadFolder(name page.Name) string {
+	if other, isListed := page.ShownPath(string(name)); isListed && h.wiki.Pages.Exists(other) {
+		return h.siblingFolder(name)
+	}
+	return string(name) + "/"
+}
+
+// siblingFolder returns where a page goes that is begun from another: beside it, unless other rules hold there.
+func (h *Handler) siblingFolder(name page.Name) string {
+	folder := name.Folder()
+	if h.wiki.Audience(folder) != h.wiki.Audience(string(name)) || !h.wiki.Principal.Writes.Has(folder) {
+		folder = string(name)
+	}
+	return strings.TrimPrefix(folder+"/", "/")
+}
+
+// Offline serves GET /-/offline. Browsers keep it, and show it while the node is unreachable.
+func (h *Handler) Offline(w http.ResponseWriter, r *http.Request) error {
+	chrome := h.layout.Chrome(r, h.lang.T("Offline pages"))
+	chrome.Active = "offline"
+	return h.layout.Respond(w, r, http.StatusOK, screens.Offline{
+		Chrome:     chrome,
+		Elsewhere:  h.mesh.Elsewhere(r, "/"),
+		LineBreaks: h.wiki.LineBreaks(),
+	})
+}

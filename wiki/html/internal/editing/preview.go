@@ -1,0 +1,49 @@
+package editing
+
+import (
+	"net/http"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// Preview serves the API call that renders an unsaved text.
+func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
+	var body api.PreviewRequest
+	if err := h.wiki.ReadJSON(w, r, &body); err != nil {
+		return err
+	}
+	name, err := page.ParseName(body.Path)
+	if err != nil {
+		return err
+	}
+	if len(body.Text) > page.MaxText {
+		return server.ErrBodyTooLarge
+	}
+	html, err := h.renderer.Preview(r.Context(), h.wiki.ClientOf(r), name, body.Text)
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	return server.AnswerJSON(w, r, http.StatusOK, api.Preview{HTML: string(html)})
+}
+
+// PreviewForm shows the editor with the text rendered below it.
+func (h *Handler) PreviewForm(w http.ResponseWriter, r *http.Request, f *Form) error {
+	if len(f.Text) > page.MaxText {
+		return server.ErrBodyTooLarge
+	}
+	p, err := h.wiki.Pages.Page(r.Context(), f.Name)
+	if err != nil {
+		return err
+	}
+	show := h.editor(r, p)
+	h.fillIn(r, show, f)
+	if show.Preview, err = h.renderer.Preview(r.Context(), h.wiki.ClientOf(r), f.Name, f.Text); err != nil {
+		return err
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
+}

@@ -1,0 +1,135 @@
+package history
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/xml"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// feedLength is how many entries a feed has.
+const feedLength = 50
+
+// atomFeed is a feed in the format of RFC 4287.
+type atomFeed struct {
+	XMLName xml.Name    `xml:"http://www.w3.org/2005/Atom feed"`
+	ID      string      `xml:"id"`
+	Title   string      `xml:"title"`
+	Updated string      `xml:"updated"`
+	Links   []atomLink  `xml:"link"`
+	Entries []atomEntry `xml:"entry"`
+}
+
+type atomLink struct {
+	Rel  string `xml:"rel,attr"`
+	Type string `xml:"type,attr"`
+	Href string `xml:"href,attr"`
+}
+
+type atomEntry struct {
+	ID      string   `xml:"id"`
+	Title   string   `xml:"title"`
+	Updated string   `xml:"updated"`
+	Author  string   `xml:"author>name"`
+	Summary string   `xml:"summary"`
+	Link    atomLink `xml:"link"`
+}
+
+func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
+	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.store.Node(), h.store.LastArrival(), h.principal.User, h.pages.Erasures().Now().Tag)
+	header := w.Header()
+	header.Set("ETag", etag)
+	header["Cache-Control"] = server.ValueNoCache
+	if match := r.Header.Get("If-None-Match"); match != "" && server.ETagMatches(match, etag) {
+		w.WriteHeader(http.StatusNotModified)
+		return nil
+	}
+	filter, site := filterOf(r), "http://"+cmp.Or(r.Host, "localhost")
+	if server.Secure(r) {
+		site = "https://" + cmp.Or(r.Host, "localhost")
+	}
+	address := site + "/-/recent.atom" + filter.query("")
+	feed := &atomFeed{
+		ID:    "urn:erwik:recent:" + h.node.String() + ":" + url.QueryEscape(filter.query("")), // the same under every host name
+		Title: h.layout.Site() + ": " + filter.title(h.lang), Updated: atomTime(0),
+		Links: []atomLink{{"self", "application/atom+xml", address}, {"alternate", "text/html", site + "/-/recent" + filter.query("")}},
+	}
+	changes := h.readChanges(filter, 0)
+	for len(feed.Entries) < feedLength {
+		row, all, err := changes.row()
+		if err != nil {
+			return err
+		}
+		if all != nil && all.cut { // its oldest change, and so its id, is not known yet; the next answer reads on
+			header.Del("ETag")
+			break
+		}
+		if len(row) == 0 {
+			break
+		}
+		if all != nil {
+			feed.Entries = append(feed.Entries, entryOfMany(row, all, site, filter))
+			continue
+		}
+		for _, c := range row[:min(len(row), feedLength-len(feed.Entries))] {
+			entry, err := h.entryOf(r, c.Commit, site)
+			if err != nil {
+				return err
+			}
+			feed.Entries = append(feed.Entries, entry)
+		}
+	}
+	if len(feed.Entries) > 0 {
+		feed.Updated = feed.Entries[0].Updated
+	}
+	var body bytes.Buffer
+	body.WriteString(xml.Header)
+	if err := xml.NewEncoder(&body).Encode(feed); err != nil {
+		return fmt.Errorf("write the feed: %w", err)
+	}
+	header.Set("Content-Type", "application/atom+xml; charset=utf-8")
+	server.Answer(w, r, http.StatusOK, body.Bytes())
+	return nil
+}
+
+// entryOf describes a change. Its id is the same on all nodes.
+func (h *Handler) entryOf(r *http.Request, c *storage.Commit, site string) (atomEntry, error) {
+	rev := h.words.Revision(c)
+	if !rev.File {
+		if err := h.describeEdits(r.Context(), page.Name(rev.Page), []*web.Revision{&rev}); err != nil {
+			return atomEntry{}, err
+		}
+	}
+	address := rev.DiffURL
+	if rev.File || rev.From != "" || rev.Deleted {
+		address = rev.PageURL
+	}
+	return atomEntry{
+		ID: entryID(c.Hash), Title: rev.Page, Updated: atomTime(c.Committer.Time), Author: rev.Author, Summary: rev.What(),
+		Link: atomLink{"alternate", "text/html", site + address},
+	}, nil
+}
+
+// entryOfMany describes an import or the like. Its id stays while more pages come.
+func entryOfMany(row []storage.Revision, all *many, site string, filter changeFilter) atomEntry {
+	who := all.people(i18n.English)
+	return atomEntry{
+		ID: entryID(all.oldest.Hash), Title: who + " " + all.what(i18n.English), Updated: atomTime(row[0].Committer.Time), Author: who, Summary: all.message,
+		Link: atomLink{"alternate", "text/html", site + "/-/recent" + filter.query(server.CursorOf(row[0].Arrival+1))},
+	}
+}
+
+func entryID(commit storage.Hash) string { return "urn:erwik:" + commit.String() }
+
+func atomTime(seconds int64) string {
+	return storage.Ident{Time: seconds}.When().Format(time.RFC3339)
+}

@@ -1,0 +1,126 @@
+package layout
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/coedit"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Anonymous is the author of an edit that was saved without a name.
+const Anonymous = "anonymous"
+
+// Revision describes a commit for a list.
+func (w Words) Revision(c *storage.Commit) web.Revision {
+	r := web.Revision{
+		Hash: c.Hash.String(), Short: c.Hash.String()[:10], Page: server.ShownPath(c.Path),
+		Author: w.byline(c), Unverified: w.principal.Accounts && !scoped.IsVerified(c) && c.Author.Name != Anonymous, Node: c.Committer.Name, Summary: coedit.Summary(c),
+		Time: web.At(c.Author.When()), Deleted: c.Kind == storage.KindDelete, First: len(c.Parents) == 0,
+	}
+	if scoped.UserOf(c) != "" && w.Author(c) != c.Author.Name {
+		r.Login = c.Author.Name
+	}
+	if name, ok := page.FileOfPath(c.Path); ok {
+		r.File, r.FileName = true, string(name)
+	}
+	r.PageURL = markdown.URL(r.Page)
+	r.URL = r.PageURL + "?rev=" + r.Hash
+	r.DiffURL = r.PageURL + "?diff=.." + r.Hash
+	if c.Erased {
+		r.Erased, r.Unverified, r.Summary = true, false, w.lang.T("Erased")
+		if by := w.pages.Erasures().By(c.Hash); by != "" {
+			r.Summary = w.lang.T("Erased by %s", by)
+		}
+	} else if c.From != nil {
+		r.From = server.ShownPath(c.From.Path)
+	}
+	return r
+}
+
+// Author is how a sentence calls the author of a commit.
+func (w Words) Author(c *storage.Commit) string {
+	if user := scoped.UserOf(c); user != "" {
+		return cmp.Or(w.users.DisplayName(user), c.Author.Name)
+	}
+	if c.Author.Name == Anonymous {
+		return w.lang.T("Anonymous")
+	}
+	return c.Author.Name
+}
+
+// writers returns the author of a commit, and those who have written it together with them.
+func (w Words) writers(c *storage.Commit) []string {
+	names := []string{w.Author(c)}
+	for _, other := range coedit.MarkOf(c).CoAuthors {
+		switch {
+		case other.User != "":
+			names = append(names, cmp.Or(w.users.DisplayName(other.User), other.Name))
+		case other.Name == Anonymous:
+			names = append(names, w.lang.T("Anonymous"))
+		case w.principal.Accounts:
+			names = append(names, w.lang.T("%s (not logged in)", other.Name))
+		default:
+			names = append(names, other.Name)
+		}
+	}
+	return names
+}
+
+// byline is the writers of a commit, or its author with its sender if that is somebody else.
+func (w Words) byline(c *storage.Commit) string {
+	if coedit.IsMarked(c) {
+		return w.lang.List(w.writers(c))
+	}
+	if sender := scoped.SenderOf(c).Name; sender != "" && sender != c.Author.Name {
+		return w.lang.T("%s (sent by %s)", w.Author(c), sender)
+	}
+	return w.Author(c)
+}
+
+// AuthorsOf returns who made the commits, each once, in the order of their names.
+func (w Words) AuthorsOf(commits []*storage.Commit) []string {
+	var names []string
+	for _, c := range commits {
+		if name := w.Author(c); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// VersionAuthors returns who wrote the versions, as authorsOf does.
+func (w Words) VersionAuthors(versions []page.Version) []string {
+	return w.AuthorsOf(api.Map(versions, func(v page.Version) *storage.Commit { return v.Commit }))
+}
+
+// MaxPeople is how many names a sentence lists.
+const MaxPeople = 3
+
+// People lists names for a sentence.
+func (w Words) People(names []string) string {
+	if more := len(names) - MaxPeople; more > 0 {
+		names = append(names[:MaxPeople:MaxPeople], w.lang.T("%d others", more))
+	}
+	return w.lang.List(names)
+}
+
+// ConflictCause names the authors of conflicting versions.
+func (w Words) ConflictCause(p *page.Page) string {
+	names := w.VersionAuthors(p.Versions)
+	edits := slices.DeleteFunc(slices.Clone(p.Versions), func(v page.Version) bool { return v.Deleted })
+	if deletions := slices.DeleteFunc(slices.Clone(p.Versions), func(v page.Version) bool { return !v.Deleted }); len(deletions) > 0 {
+		return w.lang.T("%s removed this page while %s changed it.", w.People(w.VersionAuthors(deletions)), w.People(w.VersionAuthors(edits)))
+	}
+	if len(names) == 1 {
+		return w.lang.T("%s changed this page differently on several nodes.", names[0])
+	}
+	return w.lang.T("%s changed this page differently.", w.People(names))
+}

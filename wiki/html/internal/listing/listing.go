@@ -1,0 +1,66 @@
+// Package listing serves the screens that help people find pages: the contents of a folder, tags, backlinks, wanted
+// pages, pages without links to them, and the search. All lists come from one reader's view of the wiki, so they
+// neither name nor count pages that the reader may not read. The package saves nothing.
+package listing
+
+import (
+	"net/http"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/wiki/html/internal/layout"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+const (
+	folderLength = 1000 // entries on a page of a folder
+	listLength   = 100  // entries on a page of other lists
+	minLetters   = 60   // entries that get a row of first letters
+)
+
+type Handler struct {
+	wiki    *server.Server // as the reader may see and change it
+	lang    i18n.Language
+	layout  layout.Layout
+	titles  layout.Titles
+	menu    layout.Menu
+	notices layout.Notices
+}
+
+func New(wiki *server.Server, frame layout.Layout) *Handler {
+	return &Handler{
+		wiki:    wiki,
+		lang:    frame.Lang(),
+		layout:  frame,
+		titles:  frame.Titles(),
+		menu:    frame.Menu(),
+		notices: frame.Notices(),
+	}
+}
+
+// awaitLists waits a moment for the links and tags of all pages. It returns a notice if some are still missing.
+func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notice {
+	if through.AwaitCatalog(h.wiki, w, r) {
+		return nil
+	}
+	return []web.Notice{{Class: "warn", Text: h.lang.T("This list may be incomplete: the node is still reading the pages.")}}
+}
+
+// cursorOf returns the page after which a list by name goes on.
+func cursorOf(r *http.Request) page.Name { return page.Name(r.URL.Query().Get("cursor")) }
+
+// namesPage lists pages by name. Next is the cursor for the rest, or empty.
+func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
+	for _, name := range names {
+		show.Items = append(show.Items, h.titles.PageItem(name))
+	}
+	if next != "" {
+		query := r.URL.Query()
+		query.Set("cursor", string(next))
+		show.NextURL = r.URL.Path + "?" + query.Encode()
+	}
+	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
+}

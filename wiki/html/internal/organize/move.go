@@ -1,0 +1,179 @@
+package organize
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/html/internal/editing"
+	"github.com/erwik/erwik/wiki/html/internal/layout"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// shownUpdated is how many pages with changed links a question about a move names.
+const shownUpdated = 20
+
+// MaxAcceptedShown is how many pages showAcceptedByMove names.
+const MaxAcceptedShown = 5
+
+// AskToMove serves GET /{page}?move, which asks for a parent, and ?rename, which asks for a title.
+func (h *Handler) AskToMove(w http.ResponseWriter, r *http.Request, name page.Name) error {
+	query := r.URL.Query()
+	if query.Get("to") == "" {
+		query.Del("to")
+	}
+	if query.Has("rename") {
+		through.AwaitSaves(r.Context(), h.wiki)
+		query.Set("title", h.titles.Of(name))
+	}
+	return h.movePage(w, r, h.newNameIn(query, name, false), refusedMove{})
+}
+
+// refusedMove is the last answer to the question for a new name. It is zero before the first.
+type refusedMove struct {
+	why  error // see whyNotMoved
+	form url.Values
+}
+
+// movePage shows the question for the new name.
+func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen newName, last refusedMove) error {
+	name, to := chosen.from, chosen.to
+	onlyTitle := chosen.hasTitle && h.keepsName(name)
+	p, err := h.wiki.Pages.Page(r.Context(), name)
+	if err != nil {
+		return err
+	}
+	below := h.wiki.Catalog.Count(string(name))
+	if !p.Live && below == 0 || p.Starter && !onlyTitle {
+		return page.ErrNoPage
+	}
+	show := screens.Rename{MoveData: &web.Move{Chrome: h.layout.QuestionChrome(r, name, "move"), Base: layout.JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}}
+	show.NameFields, show.KeepsName = h.nameFields(chosen), onlyTitle
+	status := http.StatusOK
+	if notice := h.whyNotMoved(last.why, to); notice != nil {
+		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
+	}
+	if change, ok := errors.AsType[*scoped.ChangeError](last.why); ok {
+		show.Confirm, show.Attachments, show.CanHide = true, change.Attachments, change.CanHide
+		show.KeepsRule = len(change.Changes) == 0 && len(change.BeyondFolder) > 0
+	}
+	if readers, err := h.wiki.Readers.Plan(); err == nil {
+		show.HasRule = p.Live && readers.HasRule(string(name))
+	}
+	if last.form != nil {
+		show.LeavesRule, show.LeavesBelow = !last.form.Has("rule"), !last.form.Has("below")
+	}
+	chosen.withRule, chosen.withBelow = show.HasRule && !show.LeavesRule, p.Live && below > 0 && !show.LeavesBelow
+	show.Readers, show.Asked = h.futureReaders(chosen), chosen.boxes()
+	links, next, err := h.wiki.Catalog.Backlinks(r.Context(), string(name), "", shownUpdated)
+	if err != nil {
+		return err
+	}
+	show.Updated = h.titles.LinkItems(slices.DeleteFunc(links, func(l catalog.Backlink) bool { // links of starter pages do not change
+		from, err := h.wiki.Pages.Page(r.Context(), l.Name)
+		return err == nil && from.Starter || !h.wiki.Principal.Writes.Has(string(l.Name)) || h.wiki.Readers.Widens(to, string(l.Name))
+	}))
+	if next != "" {
+		show.MoreUpdated = h.lang.T("And more.")
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	return h.layout.Respond(w, r, status, show)
+}
+
+// whyNotMoved describes why a page can't have a new name, or returns nil for other errors.
+func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
+	if errors.Is(err, server.ErrReadersChange) {
+		return &web.Notice{Class: "warn", Text: h.lang.T("Not renamed yet: %s.", h.words.AboutReaders(err))}
+	}
+	if denied, ok := errors.AsType[*route.Error](err); ok && denied.Status == http.StatusForbidden {
+		return &web.Notice{Class: "bad", Text: h.words.AsSentence(h.lang.Translate(denied.Detail))}
+	}
+	if errors.Is(err, page.ErrPageExists) {
+		return &web.Notice{Class: "bad", Text: h.lang.T("There is a page “%s” already. Choose another name.", to), Links: []web.Link{{URL: markdown.URL(to), Text: h.lang.T("Open it")}}}
+	}
+	if name, ok := errors.AsType[*page.NameError](err); ok {
+		return &web.Notice{Class: "bad", Text: h.lang.T("This name is refused: %s.", h.words.Explain(name.Why)) + " " + h.words.Sentence(name.Do)}
+	}
+	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "to" {
+		return &web.Notice{Class: "bad", Text: h.lang.T("This name is refused: %s.", h.words.Explain(field.Why))}
+	}
+	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "close_old" {
+		return &web.Notice{Class: "bad", Text: h.lang.T("Not renamed: %s.", h.words.Explain(field.Why))}
+	}
+	return nil
+}
+
+// Move serves the answer to both.
+func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, e page.Edit) error {
+	through.AwaitSaves(r.Context(), h.wiki)
+	chosen := h.newNameIn(f.Values, f.Name, false)
+	m := catalog.Move{
+		From: f.MoveSource(), To: chosen.to, Base: e.Base, UpdateLinks: !f.Values.Has("keep_links"), Author: e.Author, Summary: e.Summary,
+		Confirm: isConfirmed(f.Values, chosen.to), Attachments: f.Values.Has("attachments"), CloseOld: f.Values.Has("close_old"),
+		WithRule: chosen.withRule, Retitle: true,
+	}
+	staysInPlace := chosen.to == string(f.Name)
+	if h.wiki.Pages.Exists(string(f.Name)) && (!staysInPlace || chosen.title != h.titles.Of(f.Name)) {
+		m.Title = chosen.title
+	}
+	err := chosen.refusal
+	switch {
+	case err != nil:
+	case staysInPlace && m.Title == "" && !chosen.isTyped:
+		return h.leadOn(w, r, f.Name, server.PageURL(f.Name), nil)
+	default:
+		err = h.rename(w, r, m)
+	}
+	if h.whyNotMoved(err, chosen.to) != nil {
+		return h.movePage(w, r, chosen, refusedMove{err, f.Values})
+	}
+	return err
+}
+
+// rename moves a page or folder, and sends the reader to its new name.
+func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move) error {
+	below := strings.HasSuffix(m.From, "/")
+	joins := below && m.From != m.To+"/" && h.wiki.Catalog.Count(strings.Trim(m.To, "/")) > 0
+	m.WithFiles, m.Interactive = true, true
+	moved, err := h.wiki.Move(w, r, m)
+	if err != nil {
+		return err
+	}
+	through.AwaitSaves(r.Context(), h.wiki) // so that the menu has the new title
+	notices := h.moveNotices(m, moved)
+	if !h.wiki.Pages.IsLive(moved.Name) { // a folder without a page of its own
+		return h.leadOn(w, r, moved.Name, server.PageURL(moved.Name), notices)
+	}
+	pairs := []string{"from", strings.TrimSuffix(m.From, "/")}
+	if !joins { // else Undo would move pages that were there before
+		pairs = append(pairs, "saved", moved.Commit.Hash.String())
+	}
+	for _, name := range moved.Accepted[:min(len(moved.Accepted), MaxAcceptedShown)] {
+		pairs = append(pairs, "accepted", string(name))
+	}
+	if below {
+		pairs = append(pairs, "below", "1") // for Undo
+	}
+	return h.leadOn(w, r, moved.Name, layout.WithQuery(moved.Name, pairs...), notices)
+}
+
+// moveNotices names the links that a move has broken, and the nodes that may still serve readers whom it has shut out.
+func (h *Handler) moveNotices(m catalog.Move, moved *catalog.Moved) (all []web.Notice) {
+	if m.UpdateLinks {
+		all = screens.BrokenNotices(h.lang, moved.Broken)
+	}
+	if len(moved.Unconfirmed) > 0 {
+		all = append(all, web.Notice{Class: "warn", Text: h.words.AsSentence(h.lang.Translate(route.UnconfirmedNote(moved.Unconfirmed)))})
+	}
+	return all
+}

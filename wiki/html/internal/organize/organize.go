@@ -1,0 +1,52 @@
+// Package organize serves the screens that rename, move, duplicate, delete and restore pages and folders, and that take
+// back earlier changes.
+//
+// Most actions have two steps: a GET shows a question with the consequences, and a POST acts. If the action would
+// change who can read a text, or if what is to be deleted has changed since the question, the POST asks again. Package
+// html authorizes each form before it calls this package, and passes the page's name, the author and the base as a
+// [page.Edit].
+package organize
+
+import (
+	"net/http"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/wiki/html/internal/editing"
+	"github.com/erwik/erwik/wiki/html/internal/layout"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+type Handler struct {
+	wiki    *server.Server // as the reader may see and change it
+	lang    i18n.Language
+	layout  layout.Layout
+	words   layout.Words
+	titles  layout.Titles
+	notices layout.Notices
+	saver   editing.Saver
+}
+
+func New(wiki *server.Server, frame layout.Layout) *Handler {
+	return &Handler{
+		wiki:    wiki,
+		lang:    frame.Lang(),
+		layout:  frame,
+		words:   frame.Words(),
+		titles:  frame.Titles(),
+		notices: frame.Notices(),
+		saver:   editing.NewSaver(wiki),
+	}
+}
+
+// leadOn ends a form at an address of a page. If there are notices, it shows them first.
+func (h *Handler) leadOn(w http.ResponseWriter, r *http.Request, name page.Name, address string, notices []web.Notice) error {
+	if len(notices) == 0 {
+		http.Redirect(w, r, address, http.StatusSeeOther)
+		return nil
+	}
+	show := screens.Notices{Chrome: h.layout.Chrome(r, name.Title()), Notices: notices, Next: address}
+	return h.layout.Respond(w, r, http.StatusOK, show)
+}

@@ -1,0 +1,230 @@
+package reading
+
+import (
+	"errors"
+	"html/template"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/html/internal/layout"
+	"github.com/erwik/erwik/wiki/html/internal/render"
+	"github.com/erwik/erwik/wiki/internal/proposal"
+	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// maxSideBySide is how much text, in bytes, is shown side by side. Versions beyond
+// it are only linked.
+const maxSideBySide = page.MaxText
+
+// maxDiffering is in how many lines the page of a conflict looks for what differs.
+const maxDiffering = 200
+
+const conflictsLength = 50
+
+// warningsURL lists the pages whose merge has warnings.
+const warningsURL = "/-/conflicts?warnings"
+
+type Conflicts struct {
+	wiki     *server.Server // as the reader may see and change it
+	lang     i18n.Language
+	layout   layout.Layout
+	words    layout.Words
+	titles   layout.Titles
+	notices  layout.Notices
+	renderer render.Renderer
+}
+
+func NewConflicts(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Conflicts {
+	return &Conflicts{
+		wiki:     wiki,
+		lang:     frame.Lang(),
+		layout:   frame,
+		words:    frame.Words(),
+		titles:   frame.Titles(),
+		notices:  frame.Notices(),
+		renderer: renderer,
+	}
+}
+
+// conflictPage shows all versions side by side.
+func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
+	show := &web.Conflict{Chrome: h.layout.PageChrome(r, p.Name, "conflict"), Why: h.words.ConflictCause(p), More: p.Omitted()}
+	if w.Header().Get(through.OutdatedHeader) != "" {
+		show.Why += " " + h.notices.StillCopying(h.lang.T("This page may be outdated."))
+	}
+	show.Chrome.Asks, show.Notices = true, h.keptNotices(p)
+	left := maxSideBySide
+	for _, v := range p.Versions {
+		version := web.Version{Revision: h.words.Revision(v.Commit)}
+		left -= len(v.Text)
+		version.TooLong = left < 0
+		if !v.Deleted && !version.TooLong {
+			doc, err := h.renderer.Part(r.Context(), p.Name, v.Text)
+			if err != nil {
+				return err
+			}
+			version.Body = template.HTML(doc.Whole())
+		}
+		if v.Deleted {
+			to, err := h.wiki.Pages.MovedBy(v.Commit.Hash)
+			if err != nil {
+				return err
+			}
+			if to != "" {
+				version.RenamedTo = &web.Link{URL: server.PageURL(to), Text: string(to)}
+			}
+		}
+		show.Versions = append(show.Versions, version)
+	}
+	if v := p.Versions; len(v) == 2 && !v[0].Deleted && !v[1].Deleted {
+		hunks, _, err := merge.Diff(r.Context(), string(v[0].Text), string(v[1].Text), maxDiffering)
+		if err != nil {
+			return err
+		}
+		authors := map[merge.Op]string{merge.Remove: show.Versions[0].Author, merge.Add: show.Versions[1].Author}
+		for _, hunk := range hunks {
+			for _, line := range hunk.Lines {
+				if author := authors[line.Op]; author != "" && strings.TrimSpace(line.Text) != "" {
+					show.Differ = append(show.Differ, web.OwnLine{Author: author, Line: line})
+				}
+			}
+		}
+	}
+	screen, err := h.conflictScreen(r, show, p)
+	if err != nil {
+		return err
+	}
+	return h.layout.Respond(w, r, http.StatusOK, screen)
+}
+
+// keptNotices explains the versions of a conflict that have not followed their page to wider readers.
+func (h *Conflicts) keptNotices(p *page.Page) []web.Notice {
+	for _, v := range p.Versions {
+		if v.Deleted {
+			continue
+		}
+		to := h.wiki.Pages.Locate(p.Name, v.Commit.Hash)
+		edit := []web.Link{{URL: server.PageURL(to) + "?edit", Text: h.lang.T("Edit “%s”", to)}}
+		if change, ok := errors.AsType[*scoped.ChangeError](h.wiki.Readers.Check(string(p.Name), string(to))); ok {
+			return []web.Notice{{Class: "warn", Text: h.words.AsSentence(change.KeptIn(h.lang)), Links: edit}}
+		}
+		if to != p.Name && !h.wiki.Readers.MayCarry(v.Commit, string(to)) {
+			text := h.lang.T("The page is now “%s”, which the author of this edit may not change, so the edit stays here. "+
+				"To take it over, copy it into that page; then resolve the conflict.", to)
+			return []web.Notice{{Class: "warn", Text: text, Links: edit}}
+		}
+	}
+	return nil
+}
+
+// conflictScreen adds its proposal to a conflict that has one.
+func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.Page) (screens.Screen, error) {
+	text, err := proposal.For(r.Context(), h.wiki.Store, p)
+	if err != nil || text == "" {
+		return screens.Conflict(show), err
+	}
+	doc, err := h.renderer.Part(r.Context(), p.Name, []byte(text))
+	if err != nil {
+		return nil, err
+	}
+	screen := screens.ConflictWithProposal{ConflictData: show, Proposal: template.HTML(doc.Whole())}
+	if h.layout.MayWrite(r, p.Name) {
+		screen.Base = layout.JoinBase(p.Heads)
+	}
+	return screen, nil
+}
+
+// List serves GET /-/conflicts.
+func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
+	pages, next, err := h.wiki.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
+	if err != nil {
+		return err
+	}
+	show := &web.List{
+		Chrome: h.layout.Chrome(r, h.lang.T("Conflicts")), Empty: h.lang.T("No page is in conflict."),
+		Intro: h.lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays."),
+	}
+	show.Chrome.Active = "conflicts"
+	for _, p := range pages {
+		newest, address := p.Newest(), server.PageURL(p.Name)
+		when := web.At(newest.Author.When())
+		show.Items = append(show.Items, web.ListItem{
+			Link: web.Link{URL: address, Text: h.titles.InFolder(p.Name)}, Time: &when,
+			Note: h.lang.T("%d versions, the newest by %s", p.Distinct, h.words.Author(&storage.Commit{Author: newest.Author})),
+		})
+	}
+	if next != "" {
+		show.NextURL = "/-/conflicts?cursor=" + url.QueryEscape(next)
+	}
+	if !r.URL.Query().Has("cursor") {
+		if err := h.addMergesToCheck(r, show, r.URL.Query().Get("warnings")); err != nil {
+			return err
+		}
+	}
+	screen, err := h.conflictsScreen(r, show)
+	if err != nil {
+		return err
+	}
+	return h.layout.Respond(w, r, http.StatusOK, screen)
+}
+
+// addMergesToCheck adds a part of the pages with warnings to the list of conflicts.
+func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
+	pages, next, err := h.wiki.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
+	if err != nil || len(pages) == 0 && next == "" {
+		return err
+	}
+	show.Further = &web.List{
+		Chrome: &web.Chrome{Title: h.lang.T("Merges to check")},
+		Intro:  h.lang.T("These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it."),
+	}
+	for _, p := range pages {
+		show.Further.Items = append(show.Further.Items, web.ListItem{
+			Link: web.Link{URL: server.PageURL(p.Name), Text: h.titles.InFolder(p.Name)},
+			Note: h.words.ListWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
+		})
+	}
+	if next != "" {
+		show.Further.NextURL = warningsURL + "=" + url.QueryEscape(next)
+	}
+	return nil
+}
+
+// conflictsScreen adds the proposals that the reader may accept to the list of conflicts, also those of its next parts.
+func (h *Conflicts) conflictsScreen(r *http.Request, show *web.List) (screens.Screen, error) {
+	query := r.URL.Query()
+	if count, _ := strconv.Atoi(query.Get("resolved")); count > 0 {
+		show.Notices = append(show.Notices, web.Notice{Text: h.lang.T("Conflicts resolved: %d.", count)})
+	}
+	if count, _ := strconv.Atoi(query.Get("left")); count > 0 {
+		text := h.lang.T("Left as they are, because the pages or your rights have changed: %d.", count)
+		show.Notices = append(show.Notices, web.Notice{Class: "warn", Text: text})
+	}
+	if len(show.Items) == 0 || !h.wiki.Principal.Accounts && !h.wiki.Guard.MayEdit(r) {
+		return screens.List(show), nil
+	}
+	proposals, _, err := proposal.List(r.Context(), h.wiki, query.Get("cursor"))
+	if err != nil || len(proposals) == 0 {
+		return screens.List(show), err
+	}
+	screen := screens.ListWithProposals{ListData: show}
+	for _, p := range proposals {
+		screen.Proposals = append(screen.Proposals, screens.Proposed{Page: p.Path, Base: layout.JoinBase(p.Heads)})
+		address := server.PageURL(page.Name(p.Path))
+		if i := slices.IndexFunc(show.Items, func(item web.ListItem) bool { return item.URL == address }); i >= 0 {
+			show.Items[i].Badge = h.lang.T("Proposal")
+		}
+	}
+	return screen, nil
+}

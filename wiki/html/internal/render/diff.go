@@ -1,0 +1,37 @@
+package render
+
+import (
+	"context"
+
+	"github.com/erwik/erwik/wiki/internal/richdiff"
+	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Diff returns the screen of a difference. It has only the source if formatted text would show no change.
+func (r Renderer) Diff(ctx context.Context, d *page.Difference, show *web.Diff) (screens.Screen, error) {
+	source := screens.Diff(show)
+	if len(show.Hunks) == 0 || max(len(d.Before), len(d.After)) > richdiff.MaxBytes {
+		return source, nil
+	}
+	before, err := r.Part(ctx, d.Name, d.Before)
+	if err != nil {
+		return nil, err
+	}
+	after, err := r.Part(ctx, d.Name, d.After)
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case r.cache.renders <- struct{}{}:
+		defer func() { <-r.cache.renders }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	result, err := richdiff.Compare(ctx, richdiff.Text{Source: d.Before, HTML: before.Whole()}, richdiff.Text{Source: d.After, HTML: after.Whole()})
+	if err != nil || len(result.Parts) == 0 {
+		return source, err
+	}
+	return screens.FormattedDiff{DiffData: show, Parts: result.Parts, Incomplete: result.Incomplete}, nil
+}
