@@ -16,7 +16,9 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// AskToConfirm shows a form without a text once more, with the question whether its readers may change.
+// AskToConfirm answers the form f of a button such as Undo, whose action was refused because it would change who can
+// read a text, as change describes. It shows a question with status 409. Agreeing sends the same fields again, plus a
+// confirmation for the name change.To. The edit token is left out, so that it never appears in the HTML.
 func (h *Handler) AskToConfirm(w http.ResponseWriter, r *http.Request, f *Form, change *scoped.ChangeError) error {
 	show := &web.Confirm{Chrome: h.layout.PageChrome(r, f.Name, "confirm"), Question: h.words.AsSentence(change.In(h.lang))}
 	show.Chrome.Asks = true
@@ -28,7 +30,9 @@ func (h *Handler) AskToConfirm(w http.ResponseWriter, r *http.Request, f *Form, 
 	return h.layout.Respond(w, r, http.StatusConflict, screens.Confirm(show))
 }
 
-// mayFill reports whether the editor of a page may be filled with a text from another name. If not, it asks.
+// mayFill reports whether the editor show, for the page name, may be filled with a text from the page from, such as a
+// template or an old version. It may if nobody would gain the right to read the text, or if the query of r confirms
+// name. Otherwise mayFill adds a warning to show, with a link that confirms.
 func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name page.Name) bool {
 	query := r.URL.Query()
 	err := h.wiki.Readers.Check(from, string(name))
@@ -43,7 +47,8 @@ func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name pag
 	return false
 }
 
-// showReaders says in the editor who will read the page. It shows nothing in a wiki without rules.
+// showReaders adds to the editor show who will be able to read the page name. It adds nothing in a wiki without access
+// rules, or if the author may not read name and so should not learn its rule.
 func (h *Handler) showReaders(show *web.Edit, name page.Name) {
 	plan, err := h.wiki.Readers.Plan()
 	if err != nil || !plan.HasRules() || h.wiki.Principal.Accounts && !h.wiki.Principal.CanRead(string(name)) {
@@ -52,7 +57,9 @@ func (h *Handler) showReaders(show *web.Edit, name page.Name) {
 	show.Readers = plan.Who(h.lang, string(name))
 }
 
-// twinNotices warns of a new page whose folder differs from a closed one only by its capitals.
+// twinNotices returns a warning if the new page name misses a folder with restricted readers only by its capitals. For
+// example, "hr/Pay" is not covered by the rule for "HR", and might be public. The warning links to the editor of
+// "HR/Pay".
 func (h *Handler) twinNotices(name page.Name) []web.Notice {
 	plan, err := h.wiki.Readers.Plan()
 	if err != nil {
@@ -70,7 +77,9 @@ func (h *Handler) twinNotices(name page.Name) []web.Notice {
 	}}
 }
 
-// whyReadOnly explains in the editor why the page cannot be saved. It is empty if the edit token is all that is missing.
+// whyReadOnly returns a notice that warns the sender of r, before any typing, that saving the page name will be
+// refused, with a link to the login for a visitor. It returns nil if the sender may save, or lacks only the edit token,
+// for which the editor has a field.
 func (h *Handler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {
 	switch p := &h.wiki.Principal; {
 	case !p.Accounts && !h.wiki.Guard.HasEditToken():
@@ -85,7 +94,9 @@ func (h *Handler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {
 	}}}
 }
 
-// whyRefused explains why a visitor of an open wiki cannot edit, such as at a node that has not joined yet.
+// whyRefused returns a notice that explains why the visitor p cannot edit a wiki that needs neither an account nor a
+// token, for example because the node has not yet joined its mesh. It returns nil if p may edit, or if no reason is
+// known.
 func (h *Handler) whyRefused(p route.Principal) []web.Notice {
 	if p.Refusal == nil || p.Can(route.EditSome) {
 		return nil

@@ -10,8 +10,12 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// showConflict puts the text of an edit and the texts of others into the editor, as
-// one text on top of theirs. It returns what happened, and what to do.
+// showConflict prepares the editor show, which holds the author's text, for another try after the save has met the
+// conflict c. It returns the notice that says what happened and what to do.
+//
+// Normally the text is replaced with a merge of the author's and the others' changes, with markers where they clash,
+// and the base moves to the present heads, so that the next save resolves the conflict. If the page was deleted
+// meanwhile, only the base moves. If the page was moved to where the author cannot read it, nothing changes.
 func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 	if c.OutOfSight { // the base stays, so that saving again publishes nothing
 		return h.lang.T("Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +
@@ -45,7 +49,9 @@ func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 	return h.lang.T("Not saved yet: %s changed the same lines. %s", h.words.People(others), h.howToChoose(c.Marked))
 }
 
-// howToChoose says what to do with a text that holds several versions.
+// howToChoose returns the instruction for an editor that holds m, the combined text of several versions: to choose
+// between the versions if m has conflict markers, and otherwise just to check the text. It also says how many versions
+// were too long to be included.
 func (h *Handler) howToChoose(m page.Marked) string {
 	how := h.lang.T("Choose one, then save. Everything else is merged already.")
 	if m.Marker == 0 {
@@ -57,7 +63,10 @@ func (h *Handler) howToChoose(m page.Marked) string {
 	return how
 }
 
-// offerBetterMerge gives the editor of a merge with warnings a repaired text, or both versions of the doubtful places.
+// offerBetterMerge prepares the editor show for the page in reading, whose text is an automatic merge with warnings. It
+// always shows the warnings. Where possible, it also replaces the text with a repaired merge, or with both versions of
+// each doubtful place. The text stays if the page came from a neighbor, so that its history is not here, or if r asks
+// for an old version.
 func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading through.Reading) error {
 	p := reading.Page
 	notice := h.lang.T("This text is a merge.") + " " + h.words.ListWarnings(p.Warnings)
@@ -75,12 +84,16 @@ func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading thro
 	return nil
 }
 
-// askAboutWarnings says why an edit was not saved although its lines merge.
+// askAboutWarnings returns the notice for an edit that was held back although its lines merge, because the merge could
+// change the meaning. The notice names others, the people who have edited the page too, lists the doubts in c, and says
+// how to go on.
 func (h *Handler) askAboutWarnings(others string, c *page.ConflictError) string {
 	why := h.lang.T("Not saved yet: %s changed this page too, and a merge could change the meaning. %s", others, h.words.ListWarnings(slices.Concat(c.Clashes, c.Warnings)))
 	return why + " " + h.howToRepair(c.Marked)
 }
 
+// howToRepair returns the instruction for an editor that holds m, the replacement for a doubtful merge: to choose a
+// version if m has conflict markers, and otherwise to check the automatically repaired text.
 func (h *Handler) howToRepair(m page.Marked) string {
 	if m.Marker > 0 {
 		return h.howToChoose(m)

@@ -21,8 +21,10 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Handler shows the editor to one reader: for an existing page, for a new page, with a preview, and again after a save
+// has failed.
 type Handler struct {
-	wiki     *server.Server // as the reader may see and change it
+	wiki     *server.Server // the reader's view
 	lang     i18n.Language
 	layout   layout.Layout
 	words    layout.Words
@@ -32,6 +34,8 @@ type Handler struct {
 	renderer render.Renderer
 }
 
+// New returns the handler for the reader whose view of the server is wiki. frame and renderer must be made for the same
+// reader.
 func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Handler {
 	return &Handler{
 		wiki:     wiki,
@@ -45,7 +49,12 @@ func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Ha
 	}
 }
 
-// Edit serves GET /{page}?edit.
+// Edit serves GET /{page}?edit, the editor of the page name. The editor normally holds the current text. For a page in
+// conflict it holds all versions between conflict markers, with ?rev= an old version, and for a missing page nothing or
+// a template.
+//
+// If the page was renamed, Edit redirects to the editor of the new name, unless ?new asks for a new page under the old
+// name. A reader who may not save still gets the editor, with a notice.
 func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	reading, err := through.Read(h.wiki, w, r, name)
 	if err != nil {
@@ -96,7 +105,8 @@ func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) e
 	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
-// editor is the empty editor of a page.
+// editor returns the data of the editor for the page p, without any text or notices, which the caller adds. The heads
+// of p become the form's base, against which the save will be merged. If p does not exist, the heading says "New page".
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	show := &web.Edit{Chrome: h.layout.PageChrome(r, p.Name, "edit"), Base: layout.JoinBase(p.Heads), Heading: h.lang.T("Edit %s", p.Name)}
 	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.wiki.Principal.User
@@ -111,7 +121,9 @@ func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	return show
 }
 
-// fillOld puts an old version into the editor.
+// fillOld puts the version of the page name whose commit hash is rev into the editor show, and warns that saving
+// replaces the current text. The text stays as it is if rev is a deletion. If the version comes from an earlier name
+// with fewer readers, the author must confirm first; see mayFill.
 func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev string) error {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
@@ -130,8 +142,10 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 	return nil
 }
 
-// uploadFolder returns where files go that are dropped on a page: below it, so that its rule covers them. In git and
-// in exports that is a directory, so a page such as README.md beside README keeps its files beside it.
+// uploadFolder returns the folder, with a closing slash, for files that are dropped into the editor of the page name.
+// Normally that is name itself, so that the page's access rule covers the files. But in git and in exports, a directory
+// "README.md" would collide with the file of a page "README". If name collides in that way, the result is its
+// siblingFolder.
 func (h *Handler) uploadFolder(name page.Name) string {
 	if other, isListed := page.ShownPath(string(name)); isListed && h.wiki.Pages.Exists(other) {
 		return h.siblingFolder(name)
@@ -139,7 +153,9 @@ func (h *Handler) uploadFolder(name page.Name) string {
 	return string(name) + "/"
 }
 
-// siblingFolder returns where a page goes that is begun from another: beside it, unless other rules hold there.
+// siblingFolder returns the folder for a new page or file that is started from the page name, with a closing slash, or
+// "" for the top level. That is the folder which contains name. If this folder has other readers than the page, or the
+// author may not write there, the result is name itself, so that the new content keeps the page's readers.
 func (h *Handler) siblingFolder(name page.Name) string {
 	folder := name.Folder()
 	if h.wiki.Audience(folder) != h.wiki.Audience(string(name)) || !h.wiki.Principal.Writes.Has(folder) {
@@ -148,7 +164,8 @@ func (h *Handler) siblingFolder(name page.Name) string {
 	return strings.TrimPrefix(folder+"/", "/")
 }
 
-// Offline serves GET /-/offline. Browsers keep it, and show it while the node is unreachable.
+// Offline serves GET /-/offline. Browsers store this screen in advance, and show it while the node is unreachable. It
+// lists the pages and edits that the browser has kept, and links to the other nodes.
 func (h *Handler) Offline(w http.ResponseWriter, r *http.Request) error {
 	chrome := h.layout.Chrome(r, h.lang.T("Offline pages"))
 	chrome.Active = "offline"

@@ -16,7 +16,13 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// ShowFailure shows the editor again, with the text that could not be saved.
+// ShowFailure answers the form f, whose save has failed with err, by showing the editor again with the author's text,
+// so that no work is lost. The HTTP status follows from err. A notice gives the reason, and the editor is prepared for
+// the next try:
+//   - If a login or the edit token is missing, the editor asks for it.
+//   - If the page was renamed to a place with other readers, the editor asks for a confirmation.
+//   - If conflict markers are left, the notice asks to choose a version, or names the line of a stray marker.
+//   - If the edit conflicts with others, or its base is unknown, the text gets both versions and a new base.
 func (h *Handler) ShowFailure(w http.ResponseWriter, r *http.Request, f *Form, err error) error {
 	p := server.ProblemOf(err)
 	if p.Code == route.CodeLogin {
@@ -87,13 +93,16 @@ func (h *Handler) ShowFailure(w http.ResponseWriter, r *http.Request, f *Form, e
 	return h.layout.Respond(w, r, p.Status, screens.Edit(show))
 }
 
-// wasRenamed reports whether a save has failed because its page has another name by now.
+// wasRenamed reports whether err says that a save has failed because the page was renamed while its author wrote:
+// either to a place with other readers, or to a place that the author may not read.
 func wasRenamed(err error) bool {
 	conflict, isConflict := errors.AsType[*page.ConflictError](err)
 	return errors.Is(err, scoped.ErrChange) || isConflict && conflict.OutOfSight
 }
 
-// hasChoice reports whether a text has all three marks, so that the editor can ask for a version.
+// hasChoice reports whether text still has lines that begin with each of the three conflict markers "<", "=" and ">",
+// repeated marker times. If so, the editor can offer a choice between versions. If not, the author has removed some
+// markers by hand and overlooked another.
 func hasChoice(text string, marker int) bool {
 	return !slices.ContainsFunc([]string{"<", "=", ">"}, func(sign string) bool {
 		return !strings.Contains("\n"+text, "\n"+strings.Repeat(sign, marker))

@@ -20,8 +20,9 @@ import (
 // NewPagePath is the address of the editor of a page that has no name yet.
 const NewPagePath = "/-/new"
 
-// NewPage serves GET /-/new, the editor of a page that has no name yet. With ?name=, it leads to the editor of that
-// name, or asks for a better one.
+// NewPage serves GET /-/new, the editor of a page that will get its name from its title. With ?name=, it redirects to
+// the editor of that name instead. If the name is invalid, or differs from an existing page only in capitals, NewPage
+// explains this and asks for another.
 func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 	wanted := strings.Trim(r.URL.Query().Get("name"), " /")
 	if wanted == "" {
@@ -49,7 +50,9 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.NewPage(show))
 }
 
-// editUnnamed serves that editor. Its script asks again with ?title=, to show what a title would lead to.
+// editUnnamed shows the editor of a new page that has no name yet. The page will lie in the folder ?in=, or near the
+// page ?beside=. The editor's script repeats the request with ?title=, to learn whether a title is free, and which
+// readers, templates and warnings it would lead to.
 func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	if beside, err := page.ParseName(query.Get("beside")); err == nil {
@@ -85,7 +88,9 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
-// formerFolderNotices warns if the folder of a new page was renamed or has gone, as it may while a draft waits.
+// formerFolderNotices returns a warning if folder, in which a new page is about to be written, once existed but has
+// been renamed or deleted. That can happen while a draft waits in the browser, and the old place may now have other
+// readers. A folder that exists, or never did, gets no warning.
 func (h *Handler) formerFolderNotices(folder page.Name) ([]web.Notice, error) {
 	if folder == "" || h.wiki.Pages.IsLive(folder) || h.wiki.Catalog.Count(string(folder)) > 0 {
 		return nil, nil
@@ -105,7 +110,9 @@ func (h *Handler) formerFolderNotices(folder page.Name) ([]web.Notice, error) {
 	return []web.Notice{{Class: "warn", Text: what + " " + h.lang.T("This page would be saved in the old place, which may have other readers.")}}, nil
 }
 
-// nameFor returns the name of a new page. If there is an objection, the name only stands in for one in its folder.
+// nameFor returns the name that the title and folder in n give a new page. If the title is missing, invalid or taken,
+// objection tells the author so, and name is the placeholder "…" in the same folder, with which the editor can still
+// show the folder's readers and breadcrumbs.
 func (h *Handler) nameFor(n Naming) (name page.Name, objection *web.Notice) {
 	standIn, err := Naming{Folder: n.Folder, Title: "…"}.Name()
 	if err != nil {
@@ -125,6 +132,8 @@ func (h *Handler) nameFor(n Naming) (name page.Name, objection *web.Notice) {
 	return name, nil
 }
 
+// nameTaken returns the notice that asks for another title because the page name exists already, with a link to that
+// page.
 func (h *Handler) nameTaken(name page.Name) *web.Notice {
 	return &web.Notice{
 		Class: "warn", Text: h.lang.T("There is a page “%s” already.", name) + " " + h.lang.T("Choose another title."),
@@ -132,7 +141,8 @@ func (h *Handler) nameTaken(name page.Name) *web.Notice {
 	}
 }
 
-// showUnnamed turns an editor into one whose title field names the page.
+// showUnnamed turns show into the editor of a page without a name, which has a field for the title, filled from n.
+// Uploads are turned off until the title gives a usable name, because files are stored below the page's name.
 func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n Naming) {
 	show.Naming = map[string]string{"in": n.Folder, "title": n.Title, "fixed": n.fixed}
 	show.Chrome.Title, show.Chrome.URL = h.lang.T("New page"), markdown.URL(n.Folder)
@@ -146,6 +156,13 @@ func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n Naming) {
 	}
 }
 
+// SubmitUnnamed handles values, the form of a new page that gets its name from its title. refusal is the error of
+// reading or authorizing the form, or nil. SubmitUnnamed derives the name, adds the title to the text where needed, and
+// calls submit to save or preview the page. After any failure it shows the editor again, with the text.
+//
+// An existing page is never overwritten: the author is asked for another title, unless the page has exactly this text,
+// as when a form is sent twice. The action "name" saves nothing. It only checks the name and shows the editor for it,
+// so that people can begin to write the page together.
 func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values url.Values, refusal error, submit func(*Form) error) error {
 	values.Del("base") // so the node refuses the text if a page takes the name meanwhile
 	onlyNames := values.Get("action") == "name"
@@ -182,13 +199,16 @@ func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values u
 	return nil
 }
 
-// isJoinable reports whether others are writing it together, or it is empty, as it is just before they begin.
+// isJoinable reports whether an author who wants to write a new page together with others may join the existing page
+// name instead of choosing another title. That is so if the page has a session of writing together, or is empty, as it
+// is just before a session begins.
 func (h *Handler) isJoinable(r *http.Request, name page.Name) bool {
 	p, err := through.Read(h.wiki, nil, r, name)
 	return err == nil && p.Live && (len(p.Text) == 0 || h.wiki.HasSession != nil && h.wiki.HasSession(string(name)))
 }
 
-// showNamedEditor saves nothing, and shows a form's text in the editor that the page has once it exists.
+// showNamedEditor shows the text of the form f in the editor of the page name, as if the page existed already. It saves
+// nothing. The browser needs this editor to begin writing a new page together with others.
 func (h *Handler) showNamedEditor(w http.ResponseWriter, r *http.Request, f *Form, name page.Name) error {
 	show := h.editor(r, &page.Page{Name: name, View: &page.View{Live: true}})
 	h.fillIn(r, show, &Form{Name: name, Values: f.Values, Text: f.Text})
@@ -196,13 +216,16 @@ func (h *Handler) showNamedEditor(w http.ResponseWriter, r *http.Request, f *For
 	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
-// hasText reports whether a page has exactly a text, as after a save whose answer was lost.
+// hasText reports whether the page name exists and has exactly text. If so, a form that creates the page is probably
+// being sent again because its first answer was lost, and the name should not be refused as taken.
 func (h *Handler) hasText(r *http.Request, name page.Name, text string) bool {
 	p, err := through.Read(h.wiki, nil, r, name)
 	return err == nil && p.Live && string(p.Text) == text
 }
 
-// refuseTitle shows the editor again, and asks for another title.
+// refuseTitle answers the form f of a new page with the HTTP status and the editor again, keeping the text. The notice
+// why says what is wrong with the title. If an upload had fixed the page's name, and the form has a title, the name is
+// released, so that another title can take effect.
 func (h *Handler) refuseTitle(w http.ResponseWriter, r *http.Request, f *Form, status int, why *web.Notice) error {
 	if f.naming.Title != "" {
 		f.naming.fixed = ""

@@ -9,7 +9,8 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// Preview serves the API call that renders an unsaved text.
+// Preview serves the API call by which the editor's script shows a live preview. It reads a page's name and an unsaved
+// text as JSON, and answers with the rendered HTML as JSON. Nothing is saved.
 func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 	var body api.PreviewRequest
 	if err := h.wiki.ReadJSON(w, r, &body); err != nil {
@@ -30,7 +31,8 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerJSON(w, r, http.StatusOK, api.Preview{HTML: string(html)})
 }
 
-// PreviewForm shows the editor with the text rendered below it.
+// PreviewForm answers the editor's button Preview. It shows the editor again, with the input of the form f, and the
+// rendered text below it. Nothing is saved.
 func (h *Handler) PreviewForm(w http.ResponseWriter, r *http.Request, f *Form) error {
 	if len(f.Text) > page.MaxText {
 		return server.ErrBodyTooLarge

@@ -18,18 +18,25 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
+// Saver saves the edits that one reader submits through forms. On success its handlers answer the request, mostly with
+// a redirect to the page. On failure they return the error without an answer, so that the caller can show the form
+// again.
 type Saver struct {
-	wiki *server.Server // as the reader may see and change it
+	wiki *server.Server // the reader's view
 }
 
+// NewSaver returns a Saver that writes through wiki, which must be the view of the form's sender, so that the sender's
+// access rules apply.
 func NewSaver(wiki *server.Server) Saver {
 	return Saver{wiki: wiki}
 }
 
-// SaveFunc is Save, or something that ends in it.
+// SaveFunc applies the edit e to a page, and returns the outcome. Examples are [Saver.Save] and [page.Service.Restore].
 type SaveFunc func(ctx context.Context, e page.Edit) (page.Saved, error)
 
-// Save is the [saveFunc] of edits and deletions.
+// Save saves e, an edit or a deletion of a page. If the node is still copying the wiki and lacks the edit's base, a
+// neighbor saves the edit. A new page is reported to [Saver.NoteCreation]. Save does not wait for the limiter of saves,
+// so pass it to [Saver.SaveAndRedirect].
 func (s Saver) Save(ctx context.Context, e page.Edit) (page.Saved, error) {
 	saved, err := through.Save(ctx, s.wiki, e)
 	if err == nil {
@@ -38,7 +45,9 @@ func (s Saver) Save(ctx context.Context, e page.Edit) (page.Saved, error) {
 	return saved, err
 }
 
-// SaveAndRedirect saves and sends the reader to the page.
+// SaveAndRedirect applies the edit e with save once the limiter of saves allows it, and redirects the browser to the
+// saved page. The query of the redirect carries the commit and the outcome, such as "merged" or "unchanged", from which
+// the page words its confirmation. If the save fails, nothing is sent.
 func (s Saver) SaveAndRedirect(w http.ResponseWriter, r *http.Request, e page.Edit, save SaveFunc) error {
 	saved, err := s.wiki.Save(w, r, func() (page.Saved, error) { return save(r.Context(), e) })
 	if err != nil {
@@ -61,7 +70,8 @@ func (s Saver) SaveAndRedirect(w http.ResponseWriter, r *http.Request, e page.Ed
 	return nil
 }
 
-// NoteCreation reports a page that a user has just made. A failure is only logged, because the page is saved.
+// NoteCreation calls the hook [server.Config.Created] if saved is a page that a logged-in user has just created; the
+// node uses the hook to let the user watch the page. A failure is only logged, because the page is already saved.
 func (s Saver) NoteCreation(ctx context.Context, saved page.Saved) {
 	if !saved.Created || saved.Commit == nil || s.wiki.Created == nil || s.wiki.Principal.User == "" {
 		return
@@ -71,6 +81,9 @@ func (s Saver) NoteCreation(ctx context.Context, saved page.Saved) {
 	}
 }
 
+// SaveText answers the editor's button Save. It saves the text of the form f as the edit e, which already has the
+// page's name, the author and the base, and redirects to the page. A text that still has one of the node's conflict
+// markers is refused with a [server.MarkerError].
 func (s Saver) SaveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form) error {
 	if !f.Values.Has("text") {
 		return server.BadRequest("form", `the field "text" is missing`)
@@ -88,7 +101,8 @@ func (s Saver) SaveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *
 	return s.SaveAndRedirect(w, r, e, s.Save)
 }
 
-// repeatsStarter reports whether an edit leaves a page as it comes with the program. That needs no commit.
+// repeatsStarter reports whether the edit e would save a built-in page, such as the initial Home, with its text
+// unchanged. Such a page has no commit yet, and needs none until somebody really changes it.
 func (s Saver) repeatsStarter(r *http.Request, e page.Edit) bool {
 	if len(e.Base) > 0 {
 		return false
@@ -97,7 +111,12 @@ func (s Saver) repeatsStarter(r *http.Request, e page.Edit) bool {
 	return err == nil && p.Starter && slices.Equal(p.Text, e.Text)
 }
 
-// Tick changes a task item of the text that the reader sees, which may not be the newest.
+// Tick saves a click on a checkbox of a task list. The form f gives the task's position in the text and its new state;
+// e has the page's name, the author and the base.
+//
+// The position refers to the text that the reader saw, which may no longer be the newest. So Tick changes the text of
+// e.Base, and lets the save merge the result with later edits. It answers 204 No Content. Unless there was a merge,
+// which may have moved the positions, the header Erwik-Base gives the base for the next click.
 func (s Saver) Tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form) error {
 	at, err := strconv.Atoi(f.Values.Get("task"))
 	if err != nil || len(e.Base) == 0 {
@@ -139,7 +158,9 @@ func (s Saver) Tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form
 	return nil
 }
 
-// Accept saves the merged or proposed text that the reader has seen, on all its heads.
+// Accept answers the button that accepts a merge of the page e.Name. For a page in conflict it saves the proposed text,
+// and for an automatic merge with warnings it saves the merged text, which ends the warnings. Accept refuses if the
+// page's heads differ from e.Base, because the reader has then checked another text.
 func (s Saver) Accept(w http.ResponseWriter, r *http.Request, e page.Edit) error {
 	p, err := s.wiki.Pages.Page(r.Context(), e.Name)
 	if err != nil {
@@ -155,7 +176,9 @@ func (s Saver) Accept(w http.ResponseWriter, r *http.Request, e page.Edit) error
 	return s.SaveAndRedirect(w, r, e, s.Save)
 }
 
-// acceptProposal saves the proposal of a page whose heads the reader has seen.
+// acceptProposal resolves the conflict of the page p by saving, in the name of author, the merged text that package
+// proposal offers, and redirects to the page. The caller has checked that the reader saw the present heads. If there is
+// no proposal, the error is [proposal.ErrChanged].
 func (s Saver) acceptProposal(w http.ResponseWriter, r *http.Request, p *page.Page, author string) error {
 	text, err := proposal.For(r.Context(), s.wiki.Store, p)
 	if err != nil {
@@ -167,7 +190,9 @@ func (s Saver) acceptProposal(w http.ResponseWriter, r *http.Request, p *page.Pa
 	return s.SaveAndRedirect(w, r, proposal.Edit(s.wiki.Pages, p, text, author), s.wiki.Pages.Save)
 }
 
-// AcceptProposals serves POST /-/conflicts.
+// AcceptProposals serves POST /-/conflicts, which accepts the proposed merges of many pages at once. Each field
+// "proposal" has the form "HEADS:NAME", with the heads that the reader saw, so that a page which has changed since is
+// left alone. The redirect to the list of conflicts says how many were resolved and how many left.
 func (s Saver) AcceptProposals(w http.ResponseWriter, r *http.Request) error {
 	values, err := s.wiki.ReadForm(w, r)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 )
 
 var (
+	// templateField matches a field such as {{title}} or {{date:YYYY}}, and captures its name and its format.
 	templateField = regexp.MustCompile(`(?i)\{\{ *(title|date|time) *(?::([^{}\n]{1,100}))?\}\}`)
 	// fieldToken stands for a field while YAML is parsed.
 	fieldToken = regexp.MustCompile(`erwikField(\d+)x`)
@@ -29,7 +30,11 @@ var (
 	}
 )
 
-// fillTemplate replaces the fields of a template. Its properties stay valid YAML, whatever the title is.
+// fillTemplate returns template with {{title}} replaced by title, and {{date}} and {{time}} by now. Unknown fields
+// stay.
+//
+// A title such as "A: b" would break YAML front matter if it were simply pasted in. So each field is first replaced
+// with a harmless token, which lets the front matter be parsed, and values are quoted where YAML needs it.
 func fillTemplate(template, title string, now time.Time) string {
 	var values []string
 	marked := templateField.ReplaceAllStringFunc(template, func(field string) string {
@@ -52,6 +57,9 @@ func fillTemplate(template, title string, now time.Time) string {
 	return string(parts.Open) + fillProperties(string(parts.Data), fill) + string(parts.Close) + fill(string(parts.Body))
 }
 
+// fieldValue returns the text that replaces field, one match of templateField: title for {{title}}, and now for
+// {{date}} and {{time}}. These two take a format after a colon, as in {{date:D MMM}}; the defaults are YYYY-MM-DD and
+// HH:mm.
 func fieldValue(field, title string, now time.Time) string {
 	found := templateField.FindStringSubmatch(field)
 	format := strings.TrimSpace(found[2])
@@ -64,7 +72,10 @@ func fieldValue(field, title string, now time.Time) string {
 	return title
 }
 
-// fillProperties fills YAML in place if that gives the intended values. Otherwise it writes the YAML anew.
+// fillProperties returns properties, the YAML front matter of a template, with its tokens replaced by the function
+// fill. It prefers a plain replacement in the text, which keeps the author's layout. If the result would parse to other
+// values than intended, as with "title: A: b", it encodes the YAML anew, with the necessary quotes. Invalid YAML gets
+// the plain replacement.
 func fillProperties(properties string, fill func(string) string) string {
 	inPlace := fill(properties)
 	var want, got yaml.Node
@@ -84,6 +95,8 @@ func fillProperties(properties string, fill func(string) string) string {
 	return b.String()
 }
 
+// fillNode applies the replacement fill, in place, to the value and the comments of the YAML node n and of all nodes
+// below n.
 func fillNode(n *yaml.Node, fill func(string) string) {
 	n.Value = fill(n.Value)
 	n.HeadComment, n.LineComment, n.FootComment = fill(n.HeadComment), fill(n.LineComment), fill(n.FootComment)
@@ -92,11 +105,14 @@ func fillNode(n *yaml.Node, fill func(string) string) {
 	}
 }
 
+// sameValues reports whether the YAML trees a and b have the same structure and the same values. Quoting, layout and
+// comments do not count.
 func sameValues(a, b *yaml.Node) bool {
 	return a.Kind == b.Kind && a.Value == b.Value && slices.EqualFunc(a.Content, b.Content, sameValues)
 }
 
-// formatDate writes a time in a format of Moment.js, in English. Weeks are those of ISO 8601.
+// formatDate formats t by format, which uses the tokens of Moment.js as Obsidian's templates do: "Do MMM [at] HH:mm"
+// gives "2nd Jan at 21:05". Names are English, and weeks follow ISO 8601.
 func formatDate(t time.Time, format string) string {
 	year, week := t.ISOWeek()
 	return dateToken.ReplaceAllStringFunc(format, func(token string) string {
@@ -123,6 +139,7 @@ func formatDate(t time.Time, format string) string {
 	})
 }
 
+// ordinal returns day, a day of the month, as an English ordinal number, such as "1st", "12th" or "22nd".
 func ordinal(day int) string {
 	ending := "th"
 	if day/10 != 1 && 1 <= day%10 && day%10 <= 3 {

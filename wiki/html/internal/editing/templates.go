@@ -15,11 +15,14 @@ import (
 )
 
 const (
-	templateFolder = "Templates/"
-	shownTemplates = 30
+	templateFolder = "Templates/" // every page in this folder is a template
+	shownTemplates = 30           // the most templates that the editor offers
 )
 
-// offerTemplates lets a new page start from a page in Templates/: the one in ?template=, or else a choice.
+// offerTemplates lets the new page name start from a template, which is a page in the folder Templates. If r names one
+// in ?template=, its text goes into the editor show, with fields such as {{date}} filled in and relative links
+// adjusted; a template with fewer readers than name needs a confirmation first. Without ?template=, show gets links to
+// the first shownTemplates templates.
 func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name) error {
 	title := NamingOf(r.URL.Query()).Title
 	if chosen := r.URL.Query().Get("template"); chosen != "" {
@@ -53,13 +56,16 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 	return err
 }
 
-// zoneOf returns the time zone that the browser names in ?zone=, or else that of the node.
+// zoneOf returns the time zone for the dates in a template: the offset in minutes that the browser sends in ?zone= of
+// r, or else the node's local zone.
 func zoneOf(r *http.Request) *time.Location {
 	return layout.ParseZone(r.URL.Query().Get("zone"), time.Local)
 }
 
-// withLinksFrom returns the text of a template with relative links that lead to the same pages and files from
-// another page. Links that lead nowhere stay, as they may be meant for the new page's folder.
+// withLinksFrom returns text, the Markdown of the page template, with its relative links rewritten so that they lead to
+// the same pages and files from the new page name. For example, "logo.png" in "Templates/Memo" becomes
+// "/Templates/logo.png". Short wikilinks stay as they are. So do links that lead nowhere, since they may be meant for
+// the new page's folder.
 func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name page.Name) (string, error) {
 	outline, err := h.wiki.Markdown.Outline(ctx, text)
 	if err != nil {
@@ -90,7 +96,9 @@ func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name
 	return b.String(), nil
 }
 
-// withTemplateTitle is [titling.Add] for a filled template, whose own title gives way unless it includes the new one.
+// withTemplateTitle returns text, a filled template for the new page name, with title, which the author has typed, as
+// its title. If the template's own title already contains title, as "Minutes: {{title}}" does once filled, text is
+// returned unchanged.
 func (h *Handler) withTemplateTitle(ctx context.Context, text string, name page.Name, title string) (string, error) {
 	outline, err := h.wiki.Markdown.Outline(ctx, []byte(text))
 	if err != nil || strings.Contains(outline.Title, title) {

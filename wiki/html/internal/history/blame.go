@@ -14,7 +14,9 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Blame serves GET /{page}?blame: who wrote each line last.
+// Blame serves GET /{page}?blame, which shows for each line of a page the commit that changed it last. Consecutive
+// lines of one commit form a group. One screen has up to [page.MaxBlame] lines, and ?cursor= gives the number of lines
+// to skip.
 func (h *Handler) Blame(w http.ResponseWriter, r *http.Request) error {
 	name, err := page.ParseName(cmp.Or(mux.Vars(r)["page"], string(starter.Home)))
 	if err != nil {

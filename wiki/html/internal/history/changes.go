@@ -10,31 +10,33 @@ import (
 )
 
 const (
-	changesBatch = 200    // changes that are read together
-	maxChanges   = 10_000 // changes that one answer reads
-	renameWithin = 10     // changes within which the delete of an old name follows the new page
+	changesBatch = 200    // commits that one call reads from the store
+	maxChanges   = 10_000 // the most commits that one request reads
+	renameWithin = 10     // how far apart in the list the two commits of a rename may be
 )
 
-// changeReader reads changes, the newest first. It leaves out the deletes of old names after
-// a rename.
+// changeReader iterates over the changes that match a filter, newest first, for one request. A rename appears once: the
+// commit that deletes the old name is skipped. The iterator stops after reading maxChanges commits from the store, so
+// that a filter with few matches cannot make a request scan the whole history.
 type changeReader struct {
 	pages    *page.Service
-	rows     *lru.Cache[manyKey, many]
+	runs     *lru.Cache[runKey, runSummary]
 	scope    string // identifies what the reader may see
 	filter   changeFilter
 	batch    []storage.Revision // read but not taken
 	from     uint64             // where the next batch begins
 	taken    uint64             // arrival of the last change that was taken or left out
-	left     int                // how many may still be read
-	erasures uint64             // their state before the first read
+	left     int                // how many more commits may be read from the store
+	erasures uint64             // the serial number of the erasures before the first read
 	end      bool               // the store has no more
 }
 
-// readChanges returns a reader of the changes before an arrival number; 0 is the newest.
+// readChanges returns an iterator over the changes that match filter, that the reader may see, and whose arrival number
+// is below before. If before is 0, it starts at the newest change.
 func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
 	return &changeReader{
 		pages:    h.pages,
-		rows:     h.cache.rows,
+		runs:     h.cache.runs,
 		scope:    h.principal.Reads.Key(),
 		filter:   filter,
 		from:     before,
@@ -43,7 +45,8 @@ func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader 
 	}
 }
 
-// peek returns the next change, or nil after the last one that may be read.
+// peek returns the next matching change without consuming it, and reads more from the store as needed. It returns nil
+// at the end of the history, and also once maxChanges commits have been read; r.end tells the two apart.
 func (r *changeReader) peek() (*storage.Revision, error) {
 	for {
 		if len(r.batch) < renameWithin && !r.end && r.left > 0 {
@@ -66,25 +69,32 @@ func (r *changeReader) peek() (*storage.Revision, error) {
 	}
 }
 
-// isOldName reports whether a change deletes the old name of a page that was renamed.
+// isOldName reports whether c is the half of a rename that deletes the old name. Lists skip it, because the commit
+// under the new name already shows the rename. That commit was saved just before c, so isOldName looks for it only
+// among the next renameWithin buffered changes.
 func (r *changeReader) isOldName(c *storage.Revision) bool {
 	return c.Kind == storage.KindDelete && slices.ContainsFunc(r.batch[:min(len(r.batch), renameWithin)], func(o storage.Revision) bool {
 		return o.From != nil && o.Hash == c.Previous
 	})
 }
 
+// take consumes and returns the first buffered change, and remembers its position for the cursor. The buffer must not
+// be empty, which a change from peek guarantees.
 func (r *changeReader) take() storage.Revision {
 	c := r.batch[0]
 	r.batch, r.taken = r.batch[1:], c.Arrival
 	return c
 }
 
-// jump goes on before an arrival number.
+// jump drops the buffered changes, and continues with the changes whose arrival number is below before. It skips a
+// stretch of history whose summary is already cached.
 func (r *changeReader) jump(before uint64) {
 	r.batch, r.from, r.taken, r.end = nil, before, before, false
 }
 
-// cursor returns with what the list goes on, or "" at its end.
+// cursor returns the value of ?cursor= with which a later request continues after the changes consumed so far, or "" if
+// the history has no more. If the iterator has stopped at its limit of reads, there is a cursor even though no further
+// match is known.
 func (r *changeReader) cursor() (string, error) {
 	c, err := r.peek()
 	if err != nil || c == nil && r.end {

@@ -13,7 +13,8 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Deleted serves GET /-/deleted.
+// Deleted serves GET /-/deleted: the deleted pages under their last titles, the newest deletion first. If some were
+// deleted with a whole folder, one notice for each folder offers to restore it.
 func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
@@ -53,7 +54,9 @@ func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 // titleBytes is how much of a deleted page is searched for its title.
 const titleBytes = 8 << 10
 
-// lastTitle returns the title that a page had before a deletion, or "" if the reader gets none.
+// lastTitle returns the title that the page name had just before the commit deletion. The catalog has no titles of
+// deleted pages, so lastTitle parses the first titleBytes of the old text. It returns "" if the text had no title or
+// cannot be read.
 func (h *Handler) lastTitle(ctx context.Context, name page.Name, deletion *storage.Commit) string {
 	if len(deletion.Parents) == 0 {
 		return ""

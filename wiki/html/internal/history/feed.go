@@ -19,7 +19,7 @@ import (
 // feedLength is how many entries a feed has.
 const feedLength = 50
 
-// atomFeed is a feed in the format of RFC 4287.
+// atomFeed is the root element of an Atom feed (RFC 4287), in the form that encoding/xml writes.
 type atomFeed struct {
 	XMLName xml.Name    `xml:"http://www.w3.org/2005/Atom feed"`
 	ID      string      `xml:"id"`
@@ -29,12 +29,16 @@ type atomFeed struct {
 	Entries []atomEntry `xml:"entry"`
 }
 
+// atomLink is a link element of an Atom feed. Rel is "self" for the feed's own address, or "alternate" for the matching
+// screen.
 type atomLink struct {
 	Rel  string `xml:"rel,attr"`
 	Type string `xml:"type,attr"`
 	Href string `xml:"href,attr"`
 }
 
+// atomEntry is one entry of an Atom feed: a single change, or a long run of changes such as an import. Feed readers
+// recognize an entry that they have seen by its ID.
 type atomEntry struct {
 	ID      string   `xml:"id"`
 	Title   string   `xml:"title"`
@@ -44,6 +48,10 @@ type atomEntry struct {
 	Link    atomLink `xml:"link"`
 }
 
+// Feed serves GET /-/recent.atom, the newest feedLength changes as an Atom feed, with the same filters ?in= and
+// ?author= as [Handler.Recent]. A long run of changes, such as an import, is one entry. The ETag changes with each
+// commit and erasure, so polling an unchanged wiki reads no history. Feeds are English, so h must be made for that
+// language.
 func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
 	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.store.Node(), h.store.LastArrival(), h.principal.User, h.pages.Erasures().Now().Tag)
 	header := w.Header()
@@ -65,7 +73,7 @@ func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
 	}
 	changes := h.readChanges(filter, 0)
 	for len(feed.Entries) < feedLength {
-		row, all, err := changes.row()
+		run, all, err := changes.nextRun()
 		if err != nil {
 			return err
 		}
@@ -73,14 +81,14 @@ func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
 			header.Del("ETag")
 			break
 		}
-		if len(row) == 0 {
+		if len(run) == 0 {
 			break
 		}
 		if all != nil {
-			feed.Entries = append(feed.Entries, entryOfMany(row, all, site, filter))
+			feed.Entries = append(feed.Entries, entryOfRun(run, all, site, filter))
 			continue
 		}
-		for _, c := range row[:min(len(row), feedLength-len(feed.Entries))] {
+		for _, c := range run[:min(len(run), feedLength-len(feed.Entries))] {
 			entry, err := h.entryOf(r, c.Commit, site)
 			if err != nil {
 				return err
@@ -101,7 +109,8 @@ func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// entryOf describes a change. Its id is the same on all nodes.
+// entryOf returns the feed entry for the commit c. site is the scheme and host for its link, such as
+// "https://wiki.example". An edit links to its difference; a file, a rename or a deletion links to the file or page.
 func (h *Handler) entryOf(r *http.Request, c *storage.Commit, site string) (atomEntry, error) {
 	rev := h.words.Revision(c)
 	if !rev.File {
@@ -119,17 +128,22 @@ func (h *Handler) entryOf(r *http.Request, c *storage.Commit, site string) (atom
 	}, nil
 }
 
-// entryOfMany describes an import or the like. Its id stays while more pages come.
-func entryOfMany(row []storage.Revision, all *many, site string, filter changeFilter) atomEntry {
+// entryOfRun returns the single feed entry for a long run of changes, such as an import. run has the newest changes,
+// and all summarizes the whole run. The entry links to the recent changes at the origin site, with filter. Its ID comes
+// from the oldest commit, so that a running import does not appear as a new entry at each poll.
+func entryOfRun(run []storage.Revision, all *runSummary, site string, filter changeFilter) atomEntry {
 	who := all.people(i18n.English)
 	return atomEntry{
-		ID: entryID(all.oldest.Hash), Title: who + " " + all.what(i18n.English), Updated: atomTime(row[0].Committer.Time), Author: who, Summary: all.message,
-		Link: atomLink{"alternate", "text/html", site + "/-/recent" + filter.query(server.CursorOf(row[0].Arrival+1))},
+		ID: entryID(all.oldest.Hash), Title: who + " " + all.what(i18n.English), Updated: atomTime(run[0].Committer.Time), Author: who, Summary: all.message,
+		Link: atomLink{"alternate", "text/html", site + "/-/recent" + filter.query(server.CursorOf(run[0].Arrival+1))},
 	}
 }
 
+// entryID returns the ID of the feed entry for commit. It depends only on the hash, so all nodes give a change the same
+// ID.
 func entryID(commit storage.Hash) string { return "urn:erwik:" + commit.String() }
 
+// atomTime formats seconds, a Unix time, in the format of RFC 3339, which Atom requires.
 func atomTime(seconds int64) string {
 	return storage.Ident{Time: seconds}.When().Format(time.RFC3339)
 }

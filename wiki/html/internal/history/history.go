@@ -25,8 +25,11 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// PageLength is how many entries one screen of a page's history, or of the deleted pages, lists.
 const PageLength = 50
 
+// Handler serves the histories, differences and lists of changes to one reader. Its pages, catalog and store are the
+// reader's views, which hide what the reader may not read.
 type Handler struct {
 	principal *route.Principal // the reader
 	pages     *page.Service
@@ -45,6 +48,8 @@ type Handler struct {
 	cache     *Cache
 }
 
+// New returns the handler for the reader whose view of the server is wiki. frame and renderer must be made for the same
+// reader; cache is shared by all readers.
 func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
 	return &Handler{
 		principal: &wiki.Principal,
@@ -65,8 +70,9 @@ func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cac
 	}
 }
 
-// Versions serves GET /{page}?history: the page under all its names. With &name, it lists all pages that have
-// had this name.
+// Versions serves GET /{page}?history: the versions of the page name, newest first and grouped by day, including the
+// versions under its earlier names. With &name, it lists everything that was ever saved under this name instead, even
+// by different pages. A missing page without any history gets status 404.
 func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
@@ -125,7 +131,9 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 	return h.layout.Respond(w, r, status, screens.History(show))
 }
 
-// followsOthers reports whether the oldest revision that a page has under a name was made on another page's.
+// followsOthers reports whether another page had the name before the page whose history ends with revisions, which are
+// ordered newest first. That is so if the page's oldest commit under name has a parent. The screen then links to the
+// history of the name.
 func followsOthers(revisions []storage.Revision, name page.Name) bool {
 	for _, r := range slices.Backward(revisions) {
 		if r.Path == name.Path() {
@@ -135,7 +143,9 @@ func followsOthers(revisions []storage.Revision, name page.Name) bool {
 	return false
 }
 
-// dayOf returns the reader's day of a revision, which may be a new one at the end of days.
+// dayOf returns the group in days to which rev belongs, by the calendar of the time zone zone. That is the last group
+// if it has the date of rev; otherwise dayOf appends a new group. The caller adds rev to the group, and must not keep
+// the pointer across calls.
 func dayOf(days *[]web.Day, rev web.Revision, zone *time.Location) *web.Day {
 	date := func(t web.Time) string { return t.In(zone).Format(time.DateOnly) }
 	if n := len(*days); n == 0 || date((*days)[n-1].Time) != date(rev.Time) {

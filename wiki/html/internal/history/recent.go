@@ -16,10 +16,12 @@ import (
 
 const (
 	recentLength = 200 // changes on a page of recent changes
-	maxByPerson  = 10  // pages of a run of one author that are shown at once
+	maxByPerson  = 10  // entries of one author's group that are visible without unfolding it
 )
 
-// Recent serves GET /-/recent?in=&author=.
+// Recent serves GET /-/recent: about recentLength of the newest changes, grouped by day and author. ?in= limits them to
+// a folder, and ?author= to an author. A long run of changes, such as an import, is folded into one line, so that it
+// does not push everything else off the screen.
 func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
@@ -30,19 +32,19 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 	show.Chrome.Active, show.Chrome.Feed = "recent", "/-/recent.atom"+filter.query("")
 	changes := h.readChanges(filter, before)
 	for shown := 0; shown < recentLength; {
-		row, all, err := changes.row()
+		run, all, err := changes.nextRun()
 		if err != nil {
 			return err
 		}
-		if len(row) == 0 {
+		if len(run) == 0 {
 			break
 		}
 		if all != nil {
-			h.showMany(&show.Days, row, all, filter, layout.ReaderZone(r))
+			h.showLongRun(&show.Days, run, all, filter, layout.ReaderZone(r))
 		} else {
-			h.showRow(&show.Days, row, filter, layout.ReaderZone(r))
+			h.showRun(&show.Days, run, filter, layout.ReaderZone(r))
 		}
-		shown += len(row)
+		shown += len(run)
 	}
 	h.showTitles(show.Days)
 	next, err := changes.cursor()
@@ -55,12 +57,14 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.Recent(show))
 }
 
-// showRow adds changes to the people who made them.
-func (h *Handler) showRow(days *[]web.Day, row []storage.Revision, filter changeFilter, zone *time.Location) {
-	for _, c := range row {
+// showRun adds the changes in run to days, the list of recent changes, under their dates in the time zone zone.
+// Consecutive changes by one author share a group, whose heading links to that author's changes within the folder of
+// filter.
+func (h *Handler) showRun(days *[]web.Day, run []storage.Revision, filter changeFilter, zone *time.Location) {
+	for _, c := range run {
 		rev := h.words.Revision(c.Commit)
 		day := dayOf(days, rev, zone)
-		own := "/-/recent" + changeFilter{filter.folder, scoped.Byline(person(c.Author.Name), c.Commit)}.query("")
+		own := "/-/recent" + changeFilter{filter.folder, scoped.Byline(filterName(c.Author.Name), c.Commit)}.query("")
 		if n := len(day.People); n == 0 || day.People[n-1].URL != own {
 			day.People = append(day.People, web.Person{Name: rev.Author, URL: own})
 		}
@@ -70,21 +74,25 @@ func (h *Handler) showRow(days *[]web.Day, row []storage.Revision, filter change
 	}
 }
 
-// whatChanged counts the pages and the files among changes.
+// whatChanged returns the heading for one author's group of changes, such as "changed 3 pages and 1 file". It
+// overwrites the elements of changes, so the caller must pass a copy.
 func (h *Handler) whatChanged(changes []web.Revision) string {
 	all := len(changes)
 	pages := len(slices.DeleteFunc(changes, func(r web.Revision) bool { return r.File }))
 	return h.lang.T("changed %s", h.words.PagesAndFiles(pages, all-pages))
 }
 
-// showMany adds an import or the like as one line. Row has its newest changes.
-func (h *Handler) showMany(days *[]web.Day, row []storage.Revision, all *many, filter changeFilter, zone *time.Location) {
+// showLongRun adds a long run of changes, such as an import, to days as one folded group. all summarizes the whole run.
+// run has its newest changes, which the reader can unfold; a link that keeps filter leads to the rest. The group is
+// dated, in the time zone zone, by when the changes were committed, because imported changes keep their authors' old
+// dates.
+func (h *Handler) showLongRun(days *[]web.Day, run []storage.Revision, all *runSummary, filter changeFilter, zone *time.Location) {
 	by := web.Person{
-		Name: all.people(h.lang), What: all.what(h.lang), Left: all.changes - len(row),
-		LeftURL: "/-/recent" + filter.query(server.CursorOf(row[len(row)-1].Arrival)),
+		Name: all.people(h.lang), What: all.what(h.lang), Left: all.changes - len(run),
+		LeftURL: "/-/recent" + filter.query(server.CursorOf(run[len(run)-1].Arrival)),
 	}
 	var newest web.Revision
-	for i, c := range row {
+	for i, c := range run {
 		rev := h.words.Revision(c.Commit)
 		rev.Time = web.At(c.Committer.When()) // an import keeps the old dates
 		if addChange(&by, rev, c.Commit); i == 0 {
@@ -96,7 +104,9 @@ func (h *Handler) showMany(days *[]web.Day, row []storage.Revision, all *many, f
 	day.People = append(day.People, by)
 }
 
-// addChange adds a change to those of a person. Several edits of a page are one item.
+// addChange adds rev, the list entry for the commit c, to the author's group by. Changes must be added newest first. If
+// the group already has an entry for the page, that entry is extended to cover c. Entries beyond the first maxByPerson
+// go into the group's folded part.
 func addChange(by *web.Person, rev web.Revision, c *storage.Commit) {
 	switch newest := newestOf(by, rev.Page); {
 	case newest != nil:
@@ -108,7 +118,8 @@ func addChange(by *web.Person, rev web.Revision, c *storage.Commit) {
 	}
 }
 
-// newestOf returns the edits of a page in a run of one author, or nil.
+// newestOf returns the entry for the page named page in the author's group by, whether it is visible or folded, or nil
+// if the group has none. The caller may modify the entry through the pointer.
 func newestOf(by *web.Person, page string) *web.Revision {
 	for _, list := range [][]web.Revision{by.Items, by.More} {
 		if at := slices.IndexFunc(list, func(r web.Revision) bool { return r.Page == page }); at >= 0 {
@@ -118,7 +129,9 @@ func newestOf(by *web.Person, page string) *web.Revision {
 	return nil
 }
 
-// joinEdits lets an item of a list stand for an earlier edit, too.
+// joinEdits extends the list entry newest to cover earlier, an older commit of the same page: it counts one more edit,
+// and lets the entry's link show the combined difference. If earlier created the page, the link leads to the page
+// itself. The entry of a deletion keeps its link.
 func joinEdits(newest *web.Revision, earlier *storage.Commit) {
 	newest.Edits = max(newest.Edits, 1) + 1
 	if newest.Deleted {
@@ -129,7 +142,8 @@ func joinEdits(newest *web.Revision, earlier *storage.Commit) {
 	}
 }
 
-// showTitles puts titles in the place of names, in a finished list of changes.
+// showTitles replaces the names of pages in days, a list of changes, with their present titles. Call it last, because
+// entries are grouped by name. Deletions keep the name, since another page may have taken it by now.
 func (h *Handler) showTitles(days []web.Day) {
 	retitle := func(changes []web.Revision) {
 		for i, c := range changes {

@@ -13,79 +13,92 @@ import (
 )
 
 const (
-	maxRow   = 50   // changes of a row that are listed
-	rowPause = 10   // seconds without a change that end a row
-	keptRows = 1000 // descriptions that are kept
+	maxRun   = 50   // the most changes of a run that are listed singly
+	runPause = 10   // a pause of more seconds than this ends a run
+	keptRuns = 1000 // the most summaries in the cache
 )
 
-// many describes a row of changes that a program made, such as an import. It is a row if one
-// author made them, or if all were imported, without a pause.
-type many struct {
+// runSummary counts and describes a run of changes, so that lists can show an import of thousands of pages as one line.
+// A run is a sequence of consecutive changes without a pause, which are either all imported or all by one author; see
+// inRun.
+type runSummary struct {
 	changes   int
 	did, noun string // such as "added" and "pages"
-	message   string // that all have, or empty
+	message   string // the commit message that all changes share, or empty
 	authors   []string
 	oldest    storage.Revision
-	cut       bool // there are more, but this answer may not read them
+	cut       bool // the request reached its limit of reads, so the run may be longer
 }
 
+// Cache keeps the summaries of long runs of changes, such as imports, so that the list of recent changes need not read
+// thousands of commits again for each request. All readers share it, and it is safe for concurrent use.
 type Cache struct {
-	rows *lru.Cache[manyKey, many]
+	runs *lru.Cache[runKey, runSummary]
 }
 
+// NewCache returns an empty Cache with room for keptRuns summaries.
 func NewCache() *Cache {
-	return &Cache{rows: lru.New[manyKey, many](keptRows, nil)}
+	return &Cache{runs: lru.New[runKey, runSummary](keptRuns, nil)}
 }
 
-func (c *Cache) Clear() { c.rows.Clear() }
+// Clear drops all summaries. Call it after an erasure, because a summary may quote the message of an erased commit.
+func (c *Cache) Clear() { c.runs.Clear() }
 
-// manyKey is the place of a change in a filtered list. The row before it is kept, so that it is
-// read only once.
-type manyKey struct {
+// runKey is the cache key for the summary of the part of a run that is older than the change with the arrival number
+// at. The filter, the reader's rights and the serial number of the erasures belong to the key, because each affects
+// what the summary counts.
+type runKey struct {
 	filter   changeFilter
 	at       uint64
 	scope    string
 	erasures uint64
 }
 
-// inRow reports whether a change belongs to the same row as the one after it.
-func inRow(c, after *storage.Revision) bool {
+// inRun reports whether the change c belongs to the same run as after, the next newer change. They must have been
+// committed within runPause seconds of each other, and either both be imported, or both be ordinary edits by the same
+// author.
+func inRun(c, after *storage.Revision) bool {
 	if c.Import != "" != (after.Import != "") || c.Import == "" && c.Author.Name != after.Author.Name {
 		return false
 	}
 	pause := after.Committer.Time - c.Committer.Time
-	return -rowPause <= pause && pause <= rowPause
+	return -runPause <= pause && pause <= runPause
 }
 
-// row returns the next changes that belong together, at most maxRow. If there are more, it
-// leaves them out, and describes all. It returns nothing at the end.
-func (r *changeReader) row() ([]storage.Revision, *many, error) {
-	var row []storage.Revision
+// nextRun consumes the next run of changes that belong together (see inRun), and returns its changes, newest first. If
+// the run has more than maxRun changes, it returns only the newest maxRun, and also a summary of the whole run; for a
+// shorter run the summary is nil. At the end of the list, it returns no changes.
+func (r *changeReader) nextRun() ([]storage.Revision, *runSummary, error) {
+	var run []storage.Revision
 	for {
 		c, err := r.peek()
-		if err != nil || c == nil || len(row) > 0 && !inRow(c, &row[len(row)-1]) {
-			return row, nil, err
+		if err != nil || c == nil || len(run) > 0 && !inRun(c, &run[len(run)-1]) {
+			return run, nil, err
 		}
-		if len(row) == maxRow {
+		if len(run) == maxRun {
 			break
 		}
-		row = append(row, r.take())
+		run = append(run, r.take())
 	}
-	all := describe(&row[0])
-	for i := range row[1:] {
-		all.add(describe(&row[i+1]))
+	all := describe(&run[0])
+	for i := range run[1:] {
+		all.add(describe(&run[i+1]))
 	}
-	rest, err := r.rest(&row[maxRow-1])
+	rest, err := r.rest(&run[maxRun-1])
 	all.add(rest)
-	return row, all, err
+	return run, all, err
 }
 
-// rest describes the changes of a row before c, and leaves them out. An earlier answer may have
-// read them already.
-func (r *changeReader) rest(c *storage.Revision) (*many, error) {
-	all := &many{oldest: *c}
+// rest consumes the remainder of the run that the change c belongs to, and returns a summary of these older changes,
+// without c.
+//
+// It skips the stretches that earlier requests have summarized, and caches its own result. If the iterator reaches its
+// limit of reads first, the summary is marked as cut. The next request then gets further, so even a huge import is
+// eventually counted in full.
+func (r *changeReader) rest(c *storage.Revision) (*runSummary, error) {
+	all := &runSummary{oldest: *c}
 	for {
-		if known, ok := r.rows.Get(manyKey{r.filter, all.oldest.Arrival, r.scope, r.erasures}); ok {
+		if known, ok := r.runs.Get(runKey{r.filter, all.oldest.Arrival, r.scope, r.erasures}); ok {
 			all.add(&known)
 			r.jump(all.oldest.Arrival)
 			continue
@@ -94,9 +107,9 @@ func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 		if err != nil {
 			return all, err
 		}
-		if older == nil || !inRow(older, &all.oldest) {
+		if older == nil || !inRun(older, &all.oldest) {
 			if all.changes > 0 {
-				r.rows.Put(manyKey{r.filter, c.Arrival, r.scope, r.erasures}, *all, 1)
+				r.runs.Put(runKey{r.filter, c.Arrival, r.scope, r.erasures}, *all, 1)
 			}
 			all.cut = older == nil && !r.end
 			return all, nil
@@ -106,9 +119,10 @@ func (r *changeReader) rest(c *storage.Revision) (*many, error) {
 	}
 }
 
-// describe describes a single change.
-func describe(c *storage.Revision) *many {
-	m := &many{changes: 1, did: "edited", noun: "pages", message: coedit.Summary(c.Commit), authors: []string{scoped.Byline(person(c.Author.Name), c.Commit)}, oldest: *c}
+// describe returns the summary of the single change c: its author, its message, whether it concerns a page or a file,
+// and whether it imports, renames, deletes, adds or edits. Summaries of longer runs are built by adding these up.
+func describe(c *storage.Revision) *runSummary {
+	m := &runSummary{changes: 1, did: "edited", noun: "pages", message: coedit.Summary(c.Commit), authors: []string{scoped.Byline(filterName(c.Author.Name), c.Commit)}, oldest: *c}
 	if _, file := page.FileOfPath(c.Path); file {
 		m.noun = "files"
 	}
@@ -125,8 +139,10 @@ func describe(c *storage.Revision) *many {
 	return m
 }
 
-// add adds older changes.
-func (m *many) add(older *many) {
+// add extends the summary m by older, the summary of the changes just before it. Where the two differ, m becomes more
+// general: "added" and "deleted" give "changed", and different messages give none. It keeps one author more than a
+// sentence lists, which is enough to know that there are others.
+func (m *runSummary) add(older *runSummary) {
 	m.cut = m.cut || older.cut
 	switch {
 	case older.changes == 0:
@@ -153,10 +169,11 @@ func (m *many) add(older *many) {
 	m.changes, m.oldest = m.changes+older.changes, older.oldest
 }
 
-// people names who made the changes.
-func (m *many) people(lang i18n.Language) string {
+// people lists the authors of the run in the language lang. If there are more than [layout.MaxPeople], the list is
+// shortened to a form such as "Ann, Bob and others".
+func (m *runSummary) people(lang i18n.Language) string {
 	names := slices.Clone(m.authors)
-	if at := slices.Index(names, person(layout.Anonymous)); at >= 0 {
+	if at := slices.Index(names, filterName(layout.Anonymous)); at >= 0 {
 		names[at] = lang.T("Anonymous")
 	}
 	if len(names) > layout.MaxPeople {
@@ -165,8 +182,9 @@ func (m *many) people(lang i18n.Language) string {
 	return lang.List(names)
 }
 
-// what describes the changes.
-func (m *many) what(lang i18n.Language) string {
+// what says in the language lang what the authors of the run did, such as "added 120 pages", followed by the commit
+// message if all changes share one. If the run was not read to its end, the count says "more than".
+func (m *runSummary) what(lang i18n.Language) string {
 	var count string
 	switch {
 	case m.did == "edited", m.did == "imported": // a page can be among these several times

@@ -13,12 +13,14 @@ import (
 )
 
 const (
-	maxBriefBytes = 4 << 20 // texts that one page of the history compares
+	maxBriefBytes = 4 << 20 // bytes of text after which describeEdits stops comparing
 	maxBriefLines = 40      // lines of a difference in which the first change is looked for
 	maxBriefWords = 28      // characters of either side of a change
 )
 
-// describeEdits describes the edits that have no summary by their first change.
+// describeEdits gives each entry of edits, which are versions of the page name, an excerpt of its first change, such as
+// "10–14 → 10–13", if the entry would otherwise just say "Edited". To bound the work of one request, it stops after
+// comparing maxBriefBytes of text. An edit whose previous version is erased or unavailable is skipped.
 func (h *Handler) describeEdits(ctx context.Context, name page.Name, edits []*web.Revision) error {
 	left := maxBriefBytes
 	for _, rev := range edits {
@@ -49,8 +51,9 @@ func (h *Handler) describeEdits(ctx context.Context, name page.Name, edits []*we
 	return nil
 }
 
-// brief returns the first change of a difference, such as "10–14 → 10–13" or "+ Closed on
-// Monday".
+// brief returns an excerpt of the first change in hunks, the difference between two texts: "+ Closed on Monday" for an
+// addition, "− Closed on Monday" for a removal, and "10–14 → 10–13" for a replacement. Blank lines are ignored; if
+// nothing else has changed, the result is "".
 func brief(hunks []merge.Hunk) string {
 	for _, hunk := range hunks {
 		for i, line := range hunk.Lines {
@@ -74,7 +77,9 @@ func brief(hunks []merge.Hunk) string {
 	return ""
 }
 
-// briefWords returns the first words in which two lines differ.
+// briefWords returns an excerpt of the first change within one line, whose two versions old and new are divided into
+// changed and unchanged spans. If the first changed words of both begin at the same offset, the result is a
+// replacement, "a → b". Otherwise it is the earlier of the addition, "+ b", and the removal, "− a".
 func briefWords(old, new []merge.Span) string {
 	before, removed := firstChanged(old)
 	after, added := firstChanged(new)
@@ -87,7 +92,8 @@ func briefWords(old, new []merge.Span) string {
 	return clip(removed) + " → " + clip(added)
 }
 
-// firstChanged returns the first changed words of a line, and how much is before them.
+// firstChanged returns the text of the first span in spans that is changed and not blank, and the number of bytes
+// before it in the line. If there is no such span, words is "".
 func firstChanged(spans []merge.Span) (before int, words string) {
 	for _, s := range spans {
 		if s.Changed && strings.TrimSpace(s.Text) != "" {
@@ -98,7 +104,8 @@ func firstChanged(spans []merge.Span) (before int, words string) {
 	return before, ""
 }
 
-// clip shortens the words of a line, and leaves out the marks at its start.
+// clip makes words, a piece of a Markdown line, fit for an excerpt. It drops the leading marks of headings, quotes and
+// lists, unless there is nothing else, and cuts the rest to maxBriefWords characters, ending in "…" if it was longer.
 func clip(words string) string {
 	if bare := strings.TrimLeft(words, "#>*-+ \t"); bare != "" {
 		words = bare

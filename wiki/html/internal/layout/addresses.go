@@ -12,7 +12,8 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// WithQuery adds parameters to a page's address.
+// WithQuery returns the address of the page name with a query. pairs alternates between keys and values:
+// WithQuery("Plan", "from", "Draft") is "/Plan?from=Draft".
 func WithQuery(name page.Name, pairs ...string) string {
 	values := url.Values{}
 	for i := 0; i+1 < len(pairs); i += 2 {
@@ -21,9 +22,11 @@ func WithQuery(name page.Name, pairs ...string) string {
 	return server.PageURL(name) + "?" + values.Encode()
 }
 
+// LoginURL returns the address of the login form, which sends the reader to the local address next after the login.
 func LoginURL(next string) string { return "/-/login?" + url.Values{"next": {next}}.Encode() }
 
-// FolderURL returns the address that lists a folder, even if a page has its name.
+// FolderURL returns the address of the list of pages in folder, or at the top level if folder is empty. The folder's
+// plain address would not do, because it shows a page if one has the folder's name.
 func FolderURL(folder string) string {
 	if folder == "" {
 		return "/-/pages"
@@ -31,7 +34,8 @@ func FolderURL(folder string) string {
 	return "/-/pages?in=" + strings.TrimPrefix(markdown.URL(folder), "/")
 }
 
-// CreateURL is the editor of exactly this name, even if the name redirects to a renamed page.
+// CreateURL returns the address of the editor that creates a page with exactly this name. If an earlier page of the
+// name was renamed or deleted, the address has "&new", which keeps the editor from following a rename.
 func (l Layout) CreateURL(name page.Name) string {
 	if l.wiki.Pages.Holds(name) && !l.wiki.Pages.IsLive(name) {
 		return server.PageURL(name) + "?edit&new"
@@ -39,7 +43,8 @@ func (l Layout) CreateURL(name page.Name) string {
 	return server.PageURL(name) + "?edit"
 }
 
-// MovedFrom returns the old name of a page by which a reader asked for it, or "".
+// MovedFrom returns the former name of p from which the reader was redirected, as ?from= of r gives it. Anybody can
+// write such a link, so MovedFrom returns "" unless a page of that name really was moved to p.
 func (l Layout) MovedFrom(r *http.Request, p *page.Page) string {
 	old, err := page.ParseName(r.URL.Query().Get("from"))
 	if err != nil {
@@ -55,7 +60,8 @@ func (l Layout) MovedFrom(r *http.Request, p *page.Page) string {
 	return string(old)
 }
 
-// JoinBase writes heads as the hidden field of a form.
+// JoinBase returns the hashes of heads, separated by spaces, for the hidden field "base" of a form. When the form comes
+// back, the field tells which versions of the page its author has seen.
 func JoinBase(heads []storage.Hash) string {
 	texts := make([]string, len(heads))
 	for i, h := range heads {

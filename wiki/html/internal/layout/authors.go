@@ -17,7 +17,9 @@ import (
 // Anonymous is the author of an edit that was saved without a name.
 const Anonymous = "anonymous"
 
-// Revision describes a commit for a list.
+// Revision describes the commit c of a page or file for a list of changes: who made it and when, its summary, and the
+// addresses of the version and of its difference. In a wiki with accounts, an author's name that no login confirms is
+// marked as unverified. An erased commit says that it was erased, and by whom if known, in place of its summary.
 func (w Words) Revision(c *storage.Commit) web.Revision {
 	r := web.Revision{
 		Hash: c.Hash.String(), Short: c.Hash.String()[:10], Page: server.ShownPath(c.Path),
@@ -44,7 +46,8 @@ func (w Words) Revision(c *storage.Commit) web.Revision {
 	return r
 }
 
-// Author is how a sentence calls the author of a commit.
+// Author returns the name by which a sentence calls the author of c: the present display name of the author's account
+// if there is one, a translated "Anonymous" for an edit without a name, and otherwise the name in the commit.
 func (w Words) Author(c *storage.Commit) string {
 	if user := scoped.UserOf(c); user != "" {
 		return cmp.Or(w.users.DisplayName(user), c.Author.Name)
@@ -55,7 +58,9 @@ func (w Words) Author(c *storage.Commit) string {
 	return c.Author.Name
 }
 
-// writers returns the author of a commit, and those who have written it together with them.
+// writers returns the name of the author of c, followed by the co-authors if c comes from a session of writing
+// together. In a wiki with accounts, a co-author who has only typed a name is marked "(not logged in)", since anybody
+// can type any name.
 func (w Words) writers(c *storage.Commit) []string {
 	names := []string{w.Author(c)}
 	for _, other := range coedit.MarkOf(c).CoAuthors {
@@ -73,7 +78,8 @@ func (w Words) writers(c *storage.Commit) []string {
 	return names
 }
 
-// byline is the writers of a commit, or its author with its sender if that is somebody else.
+// byline returns whom a list credits with the commit c. That is all writers if they wrote together, "Ann (sent by Bob)"
+// if the user Bob has imported or pushed Ann's commit, and otherwise just the author.
 func (w Words) byline(c *storage.Commit) string {
 	if coedit.IsMarked(c) {
 		return w.lang.List(w.writers(c))
@@ -84,7 +90,7 @@ func (w Words) byline(c *storage.Commit) string {
 	return w.Author(c)
 }
 
-// AuthorsOf returns who made the commits, each once, in the order of their names.
+// AuthorsOf returns the names of the authors of commits, sorted and without repeats.
 func (w Words) AuthorsOf(commits []*storage.Commit) []string {
 	var names []string
 	for _, c := range commits {
@@ -96,15 +102,17 @@ func (w Words) AuthorsOf(commits []*storage.Commit) []string {
 	return names
 }
 
-// VersionAuthors returns who wrote the versions, as authorsOf does.
+// VersionAuthors returns the names of the people who wrote versions, the competing versions of a page, sorted and
+// without repeats.
 func (w Words) VersionAuthors(versions []page.Version) []string {
 	return w.AuthorsOf(api.Map(versions, func(v page.Version) *storage.Commit { return v.Commit }))
 }
 
-// MaxPeople is how many names a sentence lists.
+// MaxPeople is the most names of people or nodes that a sentence lists before it says "others".
 const MaxPeople = 3
 
-// People lists names for a sentence.
+// People joins names for use in a sentence. It lists at most [MaxPeople] names and counts the rest, as in
+// "Ann, Bob, Cy and 2 others".
 func (w Words) People(names []string) string {
 	if more := len(names) - MaxPeople; more > 0 {
 		names = append(names[:MaxPeople:MaxPeople], w.lang.T("%d others", more))
@@ -112,7 +120,9 @@ func (w Words) People(names []string) string {
 	return w.lang.List(names)
 }
 
-// ConflictCause names the authors of conflicting versions.
+// ConflictCause returns a sentence that says whose edits have put the page p into conflict. It tells three cases apart:
+// somebody removed the page while others changed it, one person changed it on several nodes, or several people changed
+// it differently.
 func (w Words) ConflictCause(p *page.Page) string {
 	names := w.VersionAuthors(p.Versions)
 	edits := slices.DeleteFunc(slices.Clone(p.Versions), func(v page.Version) bool { return v.Deleted })

@@ -11,24 +11,29 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Chrome returns the frame of a page below /-/.
+// Chrome returns the frame of a screen that belongs to no wiki page, such as the search. title becomes the title of the
+// browser's tab. All folders of the menu are closed.
 func (l Layout) Chrome(r *http.Request, title string) *web.Chrome { return l.frame(r, title, "") }
 
-// PageChrome returns the frame of a wiki page.
+// PageChrome returns the frame of a screen about the wiki page name, with the menu unfolded down to the page. active
+// names the screen, such as "edit" or "history", and is empty for the page's normal view.
 func (l Layout) PageChrome(r *http.Request, name page.Name, active string) *web.Chrome {
 	c := l.frame(r, name.Title(), string(name))
 	l.DescribePage(c, r, name, active)
 	return c
 }
 
-// QuestionChrome returns the frame of a form about a page or folder.
+// QuestionChrome returns the frame of a form that asks what to do with the page or folder name, such as whether to
+// delete it. Unlike [Layout.PageChrome], it shows the page's title instead of its name, and notes that the form has the
+// screen's main button. active names the screen, such as "delete".
 func (l Layout) QuestionChrome(r *http.Request, name page.Name, active string) *web.Chrome {
 	c := l.PageChrome(r, name, active)
 	c.Title, c.Asks, c.Missing = l.Titles().Of(name), true, !l.wiki.Pages.IsLive(name)
 	return c
 }
 
-// frame returns the frame of a page. The menu is open as far as a wiki page.
+// frame returns a complete frame with title, the menu, the number of pages and the [SiteState]. The menu is unfolded
+// down to the page named open, or closed if open is empty.
 func (l Layout) frame(r *http.Request, title, open string) *web.Chrome {
 	c := l.BareChrome(r, title)
 	c.Pages, c.Tree = l.wiki.Catalog.Count(""), l.Menu().HTML(open)
@@ -36,13 +41,16 @@ func (l Layout) frame(r *http.Request, title, open string) *web.Chrome {
 	return c
 }
 
-// BareChrome returns a frame without its navigation and [surroundings].
+// BareChrome returns a frame that has only title, the node's name and the details of the reader who sent r. It lacks
+// the menu, the number of pages and the [SiteState], so that the cache of responses can add and track these separately.
 func (l Layout) BareChrome(r *http.Request, title string) *web.Chrome {
 	reader := l.Reader(r)
 	return &web.Chrome{Title: title, Me: reader.name, Account: reader.Account, Team: l.wiki.Team, Node: l.wiki.NodeName, NoIndex: true, Arranges: reader.arranges}
 }
 
-// DescribePage fills in what a frame shows of its wiki page.
+// DescribePage adds to the frame c what it shows about the page name: the address, the breadcrumbs, whether the reader
+// may edit the page, and whether a rule limits its readers. active names the screen. It is empty for the page's normal
+// view, which is the only screen that search engines may index.
 func (l Layout) DescribePage(c *web.Chrome, r *http.Request, name page.Name, active string) {
 	c.Page, c.URL, c.Active, c.NoIndex = string(name), server.PageURL(name), active, active != ""
 	c.Locked = l.wiki.Principal.User != "" && !l.MayWrite(r, name)
@@ -53,26 +61,33 @@ func (l Layout) DescribePage(c *web.Chrome, r *http.Request, name page.Name, act
 	c.Folders = l.Titles().Breadcrumbs(name)
 }
 
-// SiteState is what the frame of every page shows of the wiki and the mesh. Cached views compare it, so
-// whatever else the frame comes to show belongs here, in [reader] or in [menuState].
+// SiteState is what the frame of every screen shows about the wiki and the mesh as a whole, such as the number of
+// conflicts.
+//
+// The cache of responses compares SiteState, [Reader] and [MenuState] with == to detect an outdated frame. So anything
+// new that all frames show must be part of one of the three, or readers will see old values.
 type SiteState struct {
 	nodes     MeshState
-	conflicts int
-	services  bool
-	credits   bool
-	open      bool
+	conflicts int  // pages and files in conflict that the reader may see
+	services  bool // the sidebar links to the services
+	credits   bool // the sidebar links to the credits
+	open      bool // the wiki is new, and everybody can edit it
 }
 
+// SiteState returns the present state of the wiki and the mesh, as the reader's frames show it. Every page view calls
+// SiteState, so the state of the mesh comes from [Mesh.CachedState].
 func (l Layout) SiteState() SiteState {
 	return SiteState{l.Mesh().CachedState(), l.wiki.Conflicts(), l.hasServices(), l.wiki.Credits != nil && l.wiki.Credits(), l.wiki.IsNewAndOpen()}
 }
 
+// Fill copies s into the frame c, and puts the state of the mesh into words of the language lang.
 func (s SiteState) Fill(c *web.Chrome, lang i18n.Language) {
 	c.Nodes, c.Conflicts, c.Services, c.Credits = s.nodes.Words(lang), s.conflicts, s.services, s.credits
 	c.OpenWiki = s.open
 }
 
-// hasServices reports whether a program has registered, so that the menu needs the list.
+// hasServices reports whether at least one service is registered and the reader may see services. Only then does the
+// sidebar link to their list.
 func (l Layout) hasServices() bool {
 	if l.wiki.Services == nil {
 		return false
@@ -80,13 +95,16 @@ func (l Layout) hasServices() bool {
 	return l.wiki.Services.Count() > 0
 }
 
-// Reader is what the frame of a page shows about the caller.
+// Reader is what a frame shows about the sender of a request: the name, the account, and whether the sender may
+// rearrange the menu. It is comparable, because it is part of the key of a cached response.
 type Reader struct {
-	name     string
-	Account  web.Account
-	arranges bool
+	name     string      // the login, or the typed name in a wiki without accounts
+	Account  web.Account // zero in a wiki without accounts
+	arranges bool        // the reader may change the order of the menu
 }
 
+// Reader describes the sender of r for the frame. In a wiki without accounts, the name is whatever the sender last
+// typed into a form; see [TypedName].
 func (l Layout) Reader(r *http.Request) Reader {
 	p := &l.wiki.Principal
 	if !p.Accounts {
@@ -99,6 +117,9 @@ func (l Layout) Reader(r *http.Request) Reader {
 	}, l.wiki.Team && p.Can(route.EditSome)}
 }
 
+// MayWrite reports whether the sender of r may change the page name: by the access rules in a wiki with accounts, and
+// otherwise by the edit token, if one is required. Screens use the result to decide which controls to offer. A save
+// checks the right again.
 func (l Layout) MayWrite(r *http.Request, name page.Name) bool {
 	if l.wiki.Principal.Accounts {
 		return l.wiki.Principal.CanWrite(string(name))

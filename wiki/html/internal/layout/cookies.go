@@ -10,11 +10,13 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// authorCookie keeps the name that a reader has given, for forms that do not ask.
+// authorCookie names the cookie that keeps the author's name which a reader has typed, for forms that do not ask for
+// one.
 const authorCookie = "erwik_author"
 
-// AuthorOf returns the author of a form, and keeps the name in a cookie. Forms without the
-// field use the name in the cookie.
+// AuthorOf returns the author's name that the submitted form gives. It stores a new, valid name in a cookie through w,
+// so that the reader need not type it again. A form without the field "author", such as a single button, gets the name
+// from the cookie of r.
 func AuthorOf(w http.ResponseWriter, r *http.Request, form url.Values) string {
 	if !form.Has("author") {
 		return TypedName(r)
@@ -29,7 +31,8 @@ func AuthorOf(w http.ResponseWriter, r *http.Request, form url.Values) string {
 	return name
 }
 
-// TypedName returns the name that the browser has kept, or "".
+// TypedName returns the author's name that the sender of r last typed into a form, as [AuthorOf] has stored it in a
+// cookie. It returns "" if the cookie is missing or invalid. Nobody has verified the name.
 func TypedName(r *http.Request) string {
 	cookie, err := r.Cookie(authorCookie)
 	if err != nil {
@@ -45,10 +48,11 @@ func TypedName(r *http.Request) string {
 	return name
 }
 
-// zoneCookie holds the reader's distance from UTC. The script of each page sets it.
+// zoneCookie names the cookie with the browser's offset from UTC in minutes. The script of each page sets the cookie.
 const zoneCookie = "erwik_zone"
 
-// ReaderZone returns the time zone of the browser, or UTC.
+// ReaderZone returns the time zone that the browser reports in a cookie of r, or UTC if there is no valid one. Lists of
+// changes need the zone to begin each day at the reader's midnight.
 func ReaderZone(r *http.Request) *time.Location {
 	cookie, err := r.Cookie(zoneCookie)
 	if err != nil {
@@ -57,7 +61,8 @@ func ReaderZone(r *http.Request) *time.Location {
 	return ParseZone(cookie.Value, time.UTC)
 }
 
-// ParseZone returns the zone that lies some minutes east of UTC, or another for any other text.
+// ParseZone returns the fixed time zone whose offset from UTC is east, in minutes: "60" is UTC+1. If east is no whole
+// number, or more than 14 hours either way, ParseZone returns otherwise.
 func ParseZone(east string, otherwise *time.Location) *time.Location {
 	const farthest = 14 * 60
 	minutes, err := strconv.Atoi(east)

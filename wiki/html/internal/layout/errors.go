@@ -14,7 +14,9 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// ShowError answers with err as a page for people.
+// ShowError answers r with a page that explains err in the reader's language, says what to do next, and links to the
+// help. The HTTP status follows from err. If a browser's GET has failed for lack of a login in a wiki with accounts,
+// ShowError redirects to the login form instead, which leads back afterwards.
 func (l Layout) ShowError(w http.ResponseWriter, r *http.Request, err error) {
 	p := server.ProblemOf(err)
 	if l.wiki.Principal.Accounts && p.Code == route.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") {
@@ -46,7 +48,8 @@ func (l Layout) ShowError(w http.ResponseWriter, r *http.Request, err error) {
 	}
 }
 
-// problemTitle returns the heading of the page about a problem.
+// problemTitle returns the heading of the error page for p. The exact titles exist only in English, so other languages
+// get one of a few general headings, chosen by the HTTP status.
 func (w Words) problemTitle(p *server.Problem) string {
 	switch {
 	case w.lang == i18n.English:

@@ -17,34 +17,47 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Layout builds frames and writes screens for one reader in one language. It also hands out the smaller helpers
+// [Words], [Titles], [Menu], [Notices] and [Mesh]. A Layout is immutable, and cheap enough to make for each request.
 type Layout struct {
-	wiki   *server.Server // as the reader may see it
+	wiki   *server.Server // the reader's view
 	writer *web.Writer    // has the templates in lang
 	lang   i18n.Language
 	cache  *Cache
 }
 
+// New returns the layout for the reader whose view of the server is wiki. writer must have its templates in the
+// language lang. All layouts of one wiki should get the same cache.
 func New(wiki *server.Server, writer *web.Writer, lang i18n.Language, cache *Cache) Layout {
 	return Layout{wiki: wiki, writer: writer, lang: lang, cache: cache}
 }
 
+// Cache holds what the layouts of all readers share: the folder listings of the menu, which are keyed by the reader's
+// rights, and the last known state of the mesh. It is safe for concurrent use.
 type Cache struct {
 	menus *lru.Cache[levelKey, menuLevel]
-	nodes nodesState
+	nodes meshCache
 }
 
+// NewCache returns an empty Cache whose menus take at most menuCacheBytes.
 func NewCache() *Cache {
 	return &Cache{menus: lru.New[levelKey, menuLevel](menuCacheBytes, nil)}
 }
 
+// Lang returns the language in which the reader gets all screens.
 func (l Layout) Lang() i18n.Language { return l.lang }
 
+// Site returns the name of the wiki as the operator has configured it, such as "erwik".
 func (l Layout) Site() string { return l.writer.Site() }
 
+// Respond answers r with the HTTP status and with screen, in the reader's language. If the template fails, Respond
+// sends nothing, so the caller can still send an error page.
 func (l Layout) Respond(w http.ResponseWriter, r *http.Request, status int, screen screens.Screen) error {
 	return screens.Respond(w, r, status, l.writer, screen)
 }
 
+// Write writes the HTML of screen to out, in the reader's language. It is for callers that cache, hash or embed the
+// HTML instead of sending it at once.
 func (l Layout) Write(out io.Writer, screen screens.Screen) error {
 	return screens.Write(out, l.writer, screen)
 }

@@ -18,15 +18,18 @@ import (
 )
 
 const (
-	maxRootBranches = 60  // entries of the menu that a page brings along
-	maxBranches     = 30  // the same for an open folder
-	topBranches     = 5   // those above the gap, where the open page is further down
-	moreBranches    = 200 // entries that a script loads at once
+	maxRootBranches = 60  // the most top-level entries that the menu shows at first
+	maxBranches     = 30  // the most entries that an unfolded folder shows at first
+	topBranches     = 5   // entries above "Show more" if the current page is far down in its folder
+	moreBranches    = 200 // entries that one click on "Show more" loads
 )
 
 // menuCacheBytes bounds the levels of the menu that are kept. [web.Writer] keeps as much of their HTML.
 const menuCacheBytes = budget.Menus / 2
 
+// Menu builds the tree of pages in the sidebar, from the pages that one reader may see. To keep responses small in a
+// large wiki, it unfolds only the folders on the way to the current page, and cuts long folders short. The browser
+// loads the rest on demand; see [Menu.ServePart].
 type Menu struct {
 	principal *route.Principal // the reader
 	catalog   *catalog.Catalog
@@ -38,6 +41,7 @@ type Menu struct {
 	cache     *Cache
 }
 
+// Menu returns the builder of the reader's tree of pages.
 func (l Layout) Menu() Menu {
 	return Menu{
 		principal: &l.wiki.Principal,
@@ -51,15 +55,19 @@ func (l Layout) Menu() Menu {
 	}
 }
 
-// MenuState is all that the menu depends on, besides the reader and the open page.
+// MenuState identifies a version of the tree of pages. While the MenuState stays equal, a reader with the same rights
+// gets the same menu for the same page, so a cached menu is still valid.
 type MenuState struct {
 	names uint64 // state of the catalog
 	order *api.Order
 }
 
+// State returns the present version of the tree of pages. Call it before building a menu for a cache, so that a change
+// during the build makes the entry outdated.
 func (m Menu) State() MenuState { return MenuState{m.catalog.Names(), m.order()} }
 
-// menuLevel is a part of a folder as the menu lists it.
+// menuLevel is a cached run of consecutive entries of one folder, with the version of the tree from which they were
+// read.
 type menuLevel struct {
 	state    MenuState
 	children []catalog.Child
@@ -67,14 +75,16 @@ type menuLevel struct {
 	next     string       // the child after the last one, or empty
 }
 
-// levelKey names the part of a folder from one child on. The empty child is the first one.
+// levelKey is the cache key of a menuLevel: the entries of folder, from the entry first on, for readers with the same
+// rights. An empty first means the start of the folder.
 type levelKey struct {
 	folder string
 	scope  string // identifies what the reader may see
 	first  string
 }
 
-// menu returns the list of pages, open as far as a page.
+// HTML returns the menu, unfolded down to the page named open. If the template fails, HTML logs the error and returns
+// an empty menu, because the rest of the screen is still useful.
 func (m Menu) HTML(open string) template.HTML {
 	html, err := m.writer.Tree(m.tree("", open))
 	if err != nil {
@@ -84,7 +94,8 @@ func (m Menu) HTML(open string) template.HTML {
 	return html
 }
 
-// level returns the children of a folder from one on, as many as the menu shows at first.
+// level returns as many entries of folder as the menu shows at once, beginning with the entry named first, or at the
+// start if first is empty. The result is cached until the tree changes, so callers must not modify its slices.
 func (m Menu) level(folder, first string) menuLevel {
 	key, state := levelKey{folder, m.principal.Reads.Key(), first}, m.State()
 	if level, found := m.cache.menus.Get(key); found && level.state == state {
@@ -107,7 +118,11 @@ func (m Menu) level(folder, first string) menuLevel {
 	return level
 }
 
-// tree returns the menu below a folder, open as far as a page.
+// tree returns the menu's entries for folder, and recursively unfolds the subfolder that leads to the page named open.
+//
+// A long folder is cut short, and ends in a link "Show more". If the cut would hide the way to open, tree lists the
+// first topBranches entries, then "Show more", and then continues at the entry that leads to open. So the reader sees
+// the current page in the menu even among thousands of siblings.
 func (m Menu) tree(folder, open string) []web.Branch {
 	rest, isInside := strings.CutPrefix(open, folder+"/")
 	here, _, _ := strings.Cut(rest, "/")
@@ -138,13 +153,16 @@ func (m Menu) tree(folder, open string) []web.Branch {
 	return all
 }
 
-// gap stands for the children of a folder from one on. A script replaces it by those; see menuPart.
+// gap returns the link "Show more", which stands for the omitted entries of folder, beginning with the entry named
+// from. The page's script replaces the link with the response of [Menu.ServePart]. Without scripts, the link opens the
+// folder's list.
 func (m Menu) gap(folder, from string) web.Branch {
 	address := "/-/pages?" + url.Values{"in": {folder}, "from": {from}}.Encode()
 	return web.Branch{Link: web.Link{URL: address, Text: m.lang.T("Show more")}}
 }
 
-// ServePart serves GET /-/pages?in=&from=&part=menu, a list for the menu without a page around it.
+// ServePart serves GET /-/pages?in=&from=&part=menu, by which the browser loads more of the menu. The response is an
+// HTML fragment with up to moreBranches entries of folder, beginning at ?from=.
 func (m Menu) ServePart(w http.ResponseWriter, r *http.Request, folder string) error {
 	children, next := m.catalog.Arranged(folder, m.order().Of(folder), r.URL.Query().Get("from"), moreBranches)
 	branches := m.titles.Branches(children)

@@ -14,22 +14,27 @@ import (
 )
 
 const (
-	MeshInterval = time.Second            // how long the state of the mesh counts
-	nodesWait    = 100 * time.Millisecond // how long a page waits for a newer one
+	// MeshInterval is how long a cached state of the mesh is used, and how often open browser tabs may get a new one.
+	MeshInterval = time.Second
+	// nodesWait is the longest that one request for the cached state waits for a refresh.
+	nodesWait = 100 * time.Millisecond
 )
 
+// Mesh observes the nodes of the mesh for the header of every screen, which says for example "3 of 3 nodes in sync". It
+// also knows at which other nodes a browser could go on working.
 type Mesh struct {
-	wiki  *server.Server // as the reader may see and change it
+	wiki  *server.Server // the reader's view
 	cache *Cache
 }
 
+// Mesh returns the observer of the mesh's nodes. The observers of all readers share one cached state.
 func (l Layout) Mesh() Mesh {
 	return Mesh{wiki: l.wiki, cache: l.cache}
 }
 
-// nodesState is the state of the mesh for the header. Asking for it could take long, so
-// a page never waits for more than nodesWait.
-type nodesState struct {
+// meshCache holds the last state of the mesh that was read, and when. At most one goroutine at a time reads a newer
+// state, and asked is not nil while it does.
+type meshCache struct {
 	mu    sync.Mutex // guards all below
 	last  MeshState
 	nodes []MeshNode
@@ -37,19 +42,22 @@ type nodesState struct {
 	asked chan struct{} // closed when the answer is there; nil if none is awaited
 }
 
+// MeshNode is a node of the mesh, together with how far it lags behind the local node.
 type MeshNode struct {
 	api.Node
-	Behind uint64 // commits that it still lacks, if it is a neighbor
+	Behind uint64 // commits that the node still lacks; known only for neighbors
 }
 
-// Reached reports whether this node can reach n, or is it.
+// Reached reports whether n is the local node, or a node that the local node can reach over the network at present.
 func (n MeshNode) Reached() bool { return n.State == "self" || n.State == "alive" }
 
-// IsCarried reports whether only sticks reach n.
+// IsCarried reports whether n exchanges edits only through a medium that people carry, such as a USB stick, and not
+// over the network.
 func (n MeshNode) IsCarried() bool { return n.Carried != nil }
 
-// meshNodes returns all nodes, with the state of their links to this one.
-func (m Mesh) meshNodes() []MeshNode {
+// nodes returns all nodes of the mesh, including the local one. For direct neighbors, it adds the round-trip time and
+// the number of commits that they lack.
+func (m Mesh) nodes() []MeshNode {
 	nodes := api.Map(m.wiki.Topology.Nodes(), func(n api.Node) MeshNode { return MeshNode{Node: n} })
 	for _, neighbor := range m.wiki.Topology.Neighbors() {
 		i := slices.IndexFunc(nodes, func(n MeshNode) bool { return n.ID == neighbor.ID })
@@ -60,9 +68,11 @@ func (m Mesh) meshNodes() []MeshNode {
 	return nodes
 }
 
-// ReadState returns the nodes, and counts them for the header.
+// ReadState asks the mesh for its nodes, and returns their summary for the header and the nodes themselves. While the
+// local node is copying the wiki, the summary has only the progress of the copy. The call can be slow, so page views
+// use [Mesh.CachedState].
 func (m Mesh) ReadState() (MeshState, []MeshNode) {
-	nodes := m.meshNodes()
+	nodes := m.nodes()
 	state := MeshState{all: len(nodes)}
 	if c := m.wiki.NodeInfo.Copying(); c != nil {
 		return MeshState{Copying: true, waiting: c.Missing == 0, percent: int(c.Percent())}, nodes
@@ -82,6 +92,9 @@ func (m Mesh) ReadState() (MeshState, []MeshNode) {
 	return state, nodes
 }
 
+// CachedState returns the summary of the mesh without letting a busy mesh hold up a page view. If the cached summary is
+// older than [MeshInterval], CachedState starts one refresh in the background. While a refresh runs, each caller waits
+// for at most nodesWait, and then settles for the old summary, which is zero before the first refresh has ended.
 func (m Mesh) CachedState() MeshState {
 	n := &m.cache.nodes
 	n.mu.Lock()
@@ -109,8 +122,9 @@ func (m Mesh) CachedState() MeshState {
 	return n.last
 }
 
-// Publisher returns a function that sends the state of the mesh to open browsers, if it has
-// changed or if a browser has come.
+// Publisher returns a function that keeps the headers of open browser tabs current. Call the function regularly, from
+// one goroutine. It publishes the state of the mesh as an event if the state has changed, or a browser has subscribed,
+// since the last event. While no browser listens, it does not even read the state.
 func (m Mesh) Publisher() func() {
 	var sent MeshState
 	joined := uint64(0)
@@ -126,15 +140,21 @@ func (m Mesh) Publisher() func() {
 	}
 }
 
-// MeshState is the state of the mesh for the header of every page, and an event for open browsers.
+// MeshState summarizes the mesh for the header of every screen: how many nodes exist, are reachable and are in sync, or
+// else how far the local node has come in copying the wiki. It is comparable, and is also the [server.Event] that
+// updates open browser tabs.
 type MeshState struct {
-	all, reached, synced int
-	Carried              int // not among all
-	Copying, waiting     bool
-	percent              int // of the copy
+	all     int  // nodes on the network, including the local node
+	reached int  // nodes that are reachable
+	synced  int  // reachable nodes that are not known to lack commits
+	Carried int  // nodes that only a carried stick reaches; all does not count them
+	Copying bool // the local node is copying the wiki; the counts are then 0
+	waiting bool // the copy has yet to begin
+	percent int  // how much of the copy is done
 }
 
-// Words describes it in a few words.
+// Words returns the header's text for s in the language lang, such as "2 of 3 nodes in reach", with the CSS class that
+// gives the text its color.
 func (s MeshState) Words(lang i18n.Language) web.State {
 	switch {
 	case s.waiting:
@@ -157,15 +177,20 @@ func (s MeshState) Words(lang i18n.Language) web.State {
 	return web.State{Text: lang.T("%d of %d nodes in sync", s.synced, s.all)}
 }
 
+// Name returns "nodes", the name under which browsers receive the state as a [server.Event].
 func (MeshState) Name() string { return "nodes" }
 
-// JSON has the words in English. A page in another language asks for its own; see nodesPart.
+// JSON returns the body of the event for browsers; see [StateJSON]. All subscribers get the same body, so its text is
+// English. A tab in another language then fetches its own text from /-/nodes?part=state.
 func (s MeshState) JSON() []byte { return StateJSON(s.Words(i18n.English)) }
 
+// Erlang returns the event as an Erlang term, such as {nodes, "1 node"}, for streams of events in that format.
 func (s MeshState) Erlang() []byte {
 	return fmt.Appendf(nil, "{nodes, %q}", s.Words(i18n.English).Text)
 }
 
+// StateJSON encodes state as the JSON object with the fields "class" and "text", from which the page's script updates
+// the header.
 func StateJSON(state web.State) []byte {
 	text, _ := json.Marshal(map[string]string{"class": state.Class, "text": state.Text}) // cannot fail for texts
 	return text

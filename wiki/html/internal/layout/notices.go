@@ -13,6 +13,8 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Notices words the notices that screens of several packages show: that the node is still copying the wiki, and that a
+// page was deleted together with its folder.
 type Notices struct {
 	principal *route.Principal // the reader
 	catalog   *catalog.Catalog
@@ -21,6 +23,8 @@ type Notices struct {
 	lang      i18n.Language
 }
 
+// Notices returns the helper that words, for this reader, the notices about an unfinished copy and about deleted
+// folders.
 func (l Layout) Notices() Notices {
 	return Notices{
 		principal: &l.wiki.Principal,
@@ -31,7 +35,8 @@ func (l Layout) Notices() Notices {
 	}
 }
 
-// StillCopying begins a notice about a page during a copy.
+// StillCopying returns a sentence that says that the node is still copying the wiki, or is waiting to begin, followed
+// by consequence. consequence is a translated sentence such as "This page may be outdated."
 func (n Notices) StillCopying(consequence string) string {
 	if n.AwaitsWiki() {
 		return n.whyWaiting() + " " + consequence
@@ -39,13 +44,15 @@ func (n Notices) StillCopying(consequence string) string {
 	return n.lang.T("This node is still copying the wiki.") + " " + consequence
 }
 
-// AwaitsWiki reports whether a copy has yet to begin. After a refused join, it never will.
+// AwaitsWiki reports whether the node needs a copy of the wiki, but has not yet learned from any neighbor what to
+// fetch. If the mesh has refused the node, this state lasts until the operator acts.
 func (n Notices) AwaitsWiki() bool {
 	c := n.nodeInfo.Copying()
 	return c != nil && c.Missing == 0
 }
 
-// whyWaiting gives the reason that /-/readyz tells everybody, too.
+// whyWaiting returns the sentences that say that the node is waiting for the wiki, and that recommend erwik doctor. If
+// the node is not ready, they include the reason. Any reader may see the reason, because /-/readyz publishes it too.
 func (n Notices) whyWaiting() string {
 	ready, reason := n.nodeInfo.Ready()
 	if ready {
@@ -54,7 +61,9 @@ func (n Notices) whyWaiting() string {
 	return n.lang.T("This node is waiting for the wiki (%s). If that lasts, the command erwik doctor tells what to do.", n.lang.Explain(reason))
 }
 
-// AboutCopy says where a page comes from, if not from a node that has everything.
+// AboutCopy returns a warning if the page p was read while the node lacks part of the wiki. The warning names the
+// neighbor that has supplied the page, or says that the page may be outdated or not here yet. For a page that was read
+// normally, the result is nil.
 func (n Notices) AboutCopy(p through.Reading) []web.Notice {
 	switch {
 	case p.From != "":
@@ -67,12 +76,15 @@ func (n Notices) AboutCopy(p through.Reading) []web.Notice {
 	return nil
 }
 
-// RestoreLink leads to the offer to undo the deletion of a folder, given one of its commits.
+// RestoreLink returns the link "Restore the folder", which leads to the screen that offers to undo the deletion of
+// folder. Such a deletion has one commit for each page and file; c may be any of them.
 func (n Notices) RestoreLink(folder page.Name, c *storage.Commit) web.Link {
 	return web.Link{URL: WithQuery(folder, "deleted-folder", c.Hash.String(), "whole", "1"), Text: n.lang.T("Restore the folder")}
 }
 
-// AboutDeletedFolder says so if a commit has deleted a name together with its folder.
+// AboutDeletedFolder returns a notice with a link to restore a folder, if the commit c has deleted name as part of
+// deleting that whole folder. It returns nil for any other commit, for a nil c, and for a reader who may not write
+// name.
 func (n Notices) AboutDeletedFolder(name page.Name, c *storage.Commit) []web.Notice {
 	folder := subtree.DeletedBy(c, name)
 	if folder == "" || n.principal.Accounts && !n.principal.Writes.Has(string(name)) {
@@ -81,7 +93,9 @@ func (n Notices) AboutDeletedFolder(name page.Name, c *storage.Commit) []web.Not
 	return []web.Notice{{Text: n.lang.T("The folder “%s” was deleted.", folder), Links: []web.Link{n.RestoreLink(folder, c)}}}
 }
 
-// AboutLastDeletion is deletedFolderNotices for the address of a page or folder.
+// AboutLastDeletion looks for the newest deletion of the folder name, or of a folder above name, and returns a notice
+// that offers to restore that folder. It returns no notice if there was no such deletion, or if the reader may not
+// write name.
 func (n Notices) AboutLastDeletion(name page.Name) ([]web.Notice, error) {
 	folder := subtree.Folder{Name: name, Wiki: n.catalog.WithLinks(), Store: n.store}
 	c, err := folder.LastDeletion()

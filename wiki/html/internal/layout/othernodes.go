@@ -11,8 +11,10 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Elsewhere returns an address of this wiki on each other node that a browser can reach: below the node's
-// public URL, or else at its address in the mesh.
+// Elsewhere returns links to path on the other live nodes, so that the sender of r can go on working if this node
+// fails. For each node it takes the first usable origin, trying the node's public URLs before its address in the mesh;
+// a node without one is left out. The nodes come from the cache that [Mesh.CachedState] fills, so build the screen's
+// frame first.
 func (m Mesh) Elsewhere(r *http.Request, path string) (all []web.Link) {
 	m.cache.nodes.mu.Lock()
 	nodes := m.cache.nodes.nodes
@@ -36,8 +38,9 @@ func (m Mesh) Elsewhere(r *http.Request, path string) (all []web.Link) {
 	return all
 }
 
-// leadsAway reports whether the browser of a request can reach another node at an origin. Nodes behind one
-// load balancer share a URL, and local addresses are of use only on the same machine.
+// leadsAway reports whether origin, such as "https://b.example", can take the browser that sent r to another node. It
+// cannot if origin has the same host as r, as behind a shared load balancer, or an unspecified address such as 0.0.0.0.
+// A loopback address counts only if r came to a loopback address too, because the browser is then on the same machine.
 func leadsAway(r *http.Request, origin string) bool {
 	u, err := url.Parse(origin)
 	if err != nil || strings.EqualFold(u.Host, r.Host) {
@@ -50,7 +53,7 @@ func leadsAway(r *http.Request, origin string) bool {
 	return !isLoopback(host) || isLoopback(limit.HostName(r.Host))
 }
 
-// isLoopback reports whether a host is an address of the machine for itself.
+// isLoopback reports whether host, which has no port, is "localhost" or a loopback IP address such as 127.0.0.1.
 func isLoopback(host string) bool {
 	return host == "localhost" || net.ParseIP(host).IsLoopback()
 }

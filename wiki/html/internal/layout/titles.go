@@ -11,24 +11,31 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Titles decides what menus and lists call a page: its title if it has one, and otherwise its name. Titles come from
+// the reader's catalog, so the title of a page that the reader may not read is never shown.
 type Titles struct {
 	catalog *catalog.Catalog
 }
 
+// Titles returns the helper that labels pages in the reader's menus and lists.
 func (l Layout) Titles() Titles {
 	return Titles{catalog: l.wiki.Catalog}
 }
 
-// Of returns the title of a page, or else the last part of a name.
+// Of returns the title of the page name. For a folder, or a page without a title, it returns the last part of the name,
+// such as "Plan" for "Team/Plan".
 func (t Titles) Of(name page.Name) string {
 	return cmp.Or(t.catalog.Heading(name), name.Title())
 }
 
-// InFolder is shownTitle for a list that mixes folders.
+// InFolder returns the title of the page name after its folder, such as "Team / Our plan", for lists that mix pages of
+// several folders. A page without a title gets its full name.
 func (t Titles) InFolder(name page.Name) string {
 	return WithFolder(name, t.catalog.Heading(name))
 }
 
+// WithFolder returns title after the folder of the page name: "Team/Plan" and "Our plan" give "Team / Our plan". A page
+// at the top level gets title alone. If title is empty, the result is the full name.
 func WithFolder(name page.Name, title string) string {
 	if title == "" || name.Folder() == "" {
 		return cmp.Or(title, string(name))
@@ -36,7 +43,9 @@ func WithFolder(name page.Name, title string) string {
 	return name.Folder() + " / " + title
 }
 
-// Branches lists entries of one folder. Those that share a title have their names below it.
+// Branches returns a closed menu entry for each of children, which are the entries of one folder, in the same order.
+// Where several children have the same title, their entries also show the names, so that the reader can tell them
+// apart.
 func (t Titles) Branches(children []catalog.Child) []web.Branch {
 	branches := make([]web.Branch, len(children))
 	uses := make(map[string]int, len(children))
@@ -53,7 +62,8 @@ func (t Titles) Branches(children []catalog.Child) []web.Branch {
 	return branches
 }
 
-// Breadcrumbs returns the folders of a page, the outermost first.
+// Breadcrumbs returns links to the folders that contain the page name, the outermost first: "A/B/C" gives links to "A"
+// and "A/B".
 func (t Titles) Breadcrumbs(name page.Name) (all []web.Link) {
 	for folder := name.Folder(); folder != ""; folder = page.Name(folder).Folder() {
 		all = append(all, web.Link{URL: markdown.URL(folder), Text: t.Of(page.Name(folder))})
@@ -62,11 +72,13 @@ func (t Titles) Breadcrumbs(name page.Name) (all []web.Link) {
 	return all
 }
 
+// PageItem returns a list entry that links to the page name by its title, with the page's folder as a note.
 func (t Titles) PageItem(name page.Name) web.ListItem {
 	return web.ListItem{Link: web.Link{URL: server.PageURL(name), Text: t.Of(name)}, Note: name.Folder()}
 }
 
-// LinkItems lists the pages that link to another one.
+// LinkItems turns links, the backlinks of some page, into list entries. Each entry leads to the linking page, and
+// quotes the words around the link.
 func (t Titles) LinkItems(links []catalog.Backlink) (all []web.ListItem) {
 	for _, link := range links {
 		all = append(all, web.ListItem{Link: web.Link{URL: server.PageURL(link.Name), Text: t.InFolder(link.Name)}, Note: link.Context})

@@ -16,6 +16,8 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Words puts errors, authors, counts and durations into the reader's language, so that all screens say the same thing
+// in the same way.
 type Words struct {
 	principal *route.Principal // the reader
 	pages     *page.Service
@@ -23,10 +25,12 @@ type Words struct {
 	lang      i18n.Language
 }
 
+// userDirectory looks up the display name of an account by its user ID. The name is "" if the user has only a login.
 type userDirectory interface {
 	DisplayName(userID string) string
 }
 
+// Words returns the helper that puts errors, authors and measures into the reader's language.
 func (l Layout) Words() Words {
 	return Words{
 		principal: &l.wiki.Principal,
@@ -36,21 +40,24 @@ func (l Layout) Words() Words {
 	}
 }
 
-// OfError returns the detail of an error and its advice in the reader's language.
+// OfError returns two translated phrases about err: detail says what went wrong, and next what the reader can do.
+// [Words.AsSentence] turns either into a sentence.
 func (w Words) OfError(err error) (detail, next string) {
 	e := problem.Of(err)
 	return w.lang.Translate(e.Detail), w.lang.Translate(e.Next)
 }
 
-// Explain translates words that have no key, such as a field of a released error.
+// Explain translates words, an English text that has arrived without its message key, such as the reason in a
+// [page.NameError]. It drops a leading "wiki: ". A text that matches no known message stays in English.
 func (w Words) Explain(words string) string {
 	return w.lang.Explain(strings.TrimPrefix(words, "wiki: "))
 }
 
-// Sentence makes a sentence of words that have no key.
+// Sentence translates the English phrase words as [Words.Explain] does, and gives the result a capital and a full stop.
 func (w Words) Sentence(words string) string { return w.AsSentence(w.Explain(words)) }
 
-// AsSentence gives translated words a capital and a full stop.
+// AsSentence turns words, a phrase that is already translated, into a sentence: it capitalizes the first letter, and
+// adds the language's full stop unless the phrase ends in a full stop, "!" or "?". An empty phrase stays empty.
 func (w Words) AsSentence(words string) string {
 	if words == "" {
 		return ""
@@ -63,7 +70,8 @@ func (w Words) AsSentence(words string) string {
 	return w.lang.T("%s.", words)
 }
 
-// AboutReaders translates an error that may name who would gain or lose the right to read.
+// AboutReaders translates err, the refusal of a move or copy. If the refusal is a [scoped.ChangeError], the result
+// names the people who would gain or lose the right to read the text.
 func (w Words) AboutReaders(err error) string {
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
 		return change.In(w.lang)
@@ -71,12 +79,13 @@ func (w Words) AboutReaders(err error) string {
 	return w.Explain(err.Error())
 }
 
-// ListWarnings joins the warnings of a merge to one sentence.
+// ListWarnings translates warnings, the English reasons to doubt an automatic merge, and joins them with semicolons
+// into one sentence.
 func (w Words) ListWarnings(warnings []string) string {
 	return w.AsSentence(strings.Join(api.Map(warnings, w.Explain), "; "))
 }
 
-// PagesAndFiles names both numbers, unless they are 0.
+// PagesAndFiles returns a phrase such as "3 pages and 2 files" for the two counts. A count of 0 is left out.
 func (w Words) PagesAndFiles(pages, files int) string {
 	var counts []string
 	if pages > 0 {
@@ -88,10 +97,11 @@ func (w Words) PagesAndFiles(pages, files int) string {
 	return w.lang.List(counts)
 }
 
-// ShownBacklinks is how many pages h.Lang.T("Linked from") names beside a page.
+// ShownBacklinks is the most pages that the box "Linked from" lists beside a page.
 const ShownBacklinks = 8
 
-// LinkCount says how many pages link to a page that is missing, or will be.
+// LinkCount returns a sentence that says that n pages link to a page, or "" if n is 0. Callers stop counting at
+// [ShownBacklinks], so from that number on the sentence says "Many pages".
 func (w Words) LinkCount(n int) string {
 	switch {
 	case n == 0:
@@ -102,12 +112,13 @@ func (w Words) LinkCount(n int) string {
 	return w.lang.T("%d pages link to it.", n)
 }
 
-// Took is [web.Took] with the language's decimal sign.
+// Took formats a duration of ms milliseconds, such as "1.5 ms" or "2.0 s", with the decimal sign of the reader's
+// language.
 func (w Words) Took(ms float64) string {
 	return strings.Replace(web.Took(ms), ".", w.lang.DecimalSign(), 1)
 }
 
-// Span writes a time for readers.
+// Span formats d roughly, rounded down to one unit: "some seconds", "5 min", "30 h" or, from 48 hours on, "2 days".
 func (w Words) Span(d time.Duration) string {
 	switch {
 	case d < time.Minute:

@@ -17,7 +17,8 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Pages serves GET /-/pages?in=, all pages or those of a folder.
+// Pages serves GET /-/pages, the contents of the folder in ?in=, or of the top level. With ?part=menu, it sends only
+// the HTML fragment by which the browser extends the menu.
 func (h *Handler) Pages(w http.ResponseWriter, r *http.Request) error {
 	folder := strings.Trim(r.URL.Query().Get("in"), "/")
 	if r.URL.Query().Get("part") == "menu" {
@@ -26,7 +27,9 @@ func (h *Handler) Pages(w http.ResponseWriter, r *http.Request) error {
 	return h.Folder(w, r, folder)
 }
 
-// Folder lists one level of a folder.
+// Folder shows the pages and subfolders directly in folder, which is empty for the top level, in the order of the menu.
+// One screen has up to folderLength entries; it begins at the entry in ?from=, or after the entry in ?cursor=. A long
+// list gets an index of first letters, if its order allows one.
 func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) error {
 	show := &web.Folder{Chrome: h.layout.Chrome(r, h.lang.T("All pages")), Folder: folder, Total: h.wiki.Catalog.Count(folder)}
 	if folder == "" {
@@ -75,7 +78,8 @@ func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) 
 	return h.layout.Respond(w, r, http.StatusOK, screens.Folder(show))
 }
 
-// lettersAreInRuns reports whether all titles with one first letter stand together.
+// lettersAreInRuns reports whether all entries of branches that begin with the same letter stand together. That may not
+// hold in a folder that was arranged by hand, such as "Apple, Pear, Apricot", where an index of letters would mislead.
 func lettersAreInRuns(branches []web.Branch) bool {
 	runs := slices.Compact(api.Map(branches, func(b web.Branch) string { return firstLetter(b.Text) }))
 	count := len(runs)
@@ -83,7 +87,8 @@ func lettersAreInRuns(branches []web.Branch) bool {
 	return len(slices.Compact(runs)) == count
 }
 
-// firstLetter returns the heading above a name. Numbers share one, since 10 comes after 2.
+// firstLetter returns the heading under which an index lists name: its first letter as a capital without accents. All
+// digits share the heading "0–9", because numbers are sorted by value, so that 10 comes after 2.
 func firstLetter(name string) string {
 	first, _ := utf8.DecodeRuneInString(accents.Strip(name))
 	if '0' <= first && first <= '9' {
@@ -92,6 +97,6 @@ func firstLetter(name string) string {
 	return strings.ToUpper(string(first))
 }
 
-// letterURL leads to the first entry with a letter. The colon is escaped, or the template would take
-// what stands before it for an unsafe scheme.
+// letterURL returns the fragment address of the heading letter in a folder's list. The colon of the heading's id, such
+// as "ui:A", is escaped, or html/template would take the part before it for an unsafe URL scheme.
 func letterURL(letter string) string { return "#ui%3A" + url.PathEscape(letter) }

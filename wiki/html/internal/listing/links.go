@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Orphans serves GET /-/orphans.
+// Orphans serves GET /-/orphans, the list of pages to which no other page links.
 func (h *Handler) Orphans(w http.ResponseWriter, r *http.Request) error {
 	show := &web.List{
 		Notices: h.awaitLists(w, r), Chrome: h.layout.Chrome(r, h.lang.T("Pages without links to them")),
@@ -24,7 +24,8 @@ func (h *Handler) Orphans(w http.ResponseWriter, r *http.Request) error {
 	return h.namesPage(w, r, show, names, next)
 }
 
-// Wanted serves GET /-/wanted, the missing pages to which others link.
+// Wanted serves GET /-/wanted, the list of pages that are linked to but do not exist. Each entry names one linking
+// page, and counts the others.
 func (h *Handler) Wanted(w http.ResponseWriter, r *http.Request) error {
 	skip, err := server.SkipOf(r)
 	if err != nil {
@@ -46,7 +47,10 @@ func (h *Handler) Wanted(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
 }
 
-// wantedURL returns where the links to a missing page lead: into a closed folder, if they all come from there.
+// wantedURL returns the address at which to create the missing page name, to which the pages in from link; from must
+// not be empty. Normally that is the address of name. But if name would have readers who cannot read the linking page,
+// for each page in from, the address lies beside the first linking page. So a link in a closed folder does not lead its
+// author to write a public page.
 func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
 	place := h.wiki.Catalog.PlaceOf(from[0], name)
 	if slices.ContainsFunc(from[1:], func(other page.Name) bool { return h.wiki.Catalog.PlaceOf(other, name) == name }) {
@@ -55,7 +59,8 @@ func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
 	return server.PageURL(place)
 }
 
-// Backlinks serves GET /-/backlinks/{page}.
+// Backlinks serves GET /-/backlinks/{path}, the list of pages that link to a page or file, each with the words around
+// its link.
 func (h *Handler) Backlinks(w http.ResponseWriter, r *http.Request) error {
 	name, notices := mux.Vars(r)["path"], h.awaitLists(w, r)
 	links, next, err := h.wiki.Catalog.Backlinks(r.Context(), name, r.URL.Query().Get("cursor"), listLength)

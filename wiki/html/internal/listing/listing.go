@@ -18,11 +18,12 @@ import (
 const (
 	folderLength = 1000 // entries on a page of a folder
 	listLength   = 100  // entries on a page of other lists
-	minLetters   = 60   // entries that get a row of first letters
+	minLetters   = 60   // the fewest entries for which a folder gets an index of letters
 )
 
+// Handler serves the lists of pages and the search to one reader.
 type Handler struct {
-	wiki    *server.Server // as the reader may see and change it
+	wiki    *server.Server // the reader's view
 	lang    i18n.Language
 	layout  layout.Layout
 	titles  layout.Titles
@@ -30,6 +31,7 @@ type Handler struct {
 	notices layout.Notices
 }
 
+// New returns the handler for the reader whose view of the server is wiki. frame must be made for the same reader.
 func New(wiki *server.Server, frame layout.Layout) *Handler {
 	return &Handler{
 		wiki:    wiki,
@@ -41,7 +43,9 @@ func New(wiki *server.Server, frame layout.Layout) *Handler {
 	}
 }
 
-// awaitLists waits a moment for the links and tags of all pages. It returns a notice if some are still missing.
+// awaitLists waits a moment until the catalog has read the links and tags of all pages, which takes a while after a
+// start or a large import. If the catalog is still behind, awaitLists marks the response w as outdated, and returns a
+// notice that the list may be incomplete.
 func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notice {
 	if through.AwaitCatalog(h.wiki, w, r) {
 		return nil
@@ -49,10 +53,12 @@ func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notic
 	return []web.Notice{{Class: "warn", Text: h.lang.T("This list may be incomplete: the node is still reading the pages.")}}
 }
 
-// cursorOf returns the page after which a list by name goes on.
+// cursorOf returns ?cursor= of r for a list that is sorted by name: the last page of the previous part, or "" for the
+// first part.
 func cursorOf(r *http.Request) page.Name { return page.Name(r.URL.Query().Get("cursor")) }
 
-// namesPage lists pages by name. Next is the cursor for the rest, or empty.
+// namesPage adds the pages names to the list show, and sends the list. If next is not empty, the screen links to the
+// following part, at the address of r with next as its cursor.
 func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
 	for _, name := range names {
 		show.Items = append(show.Items, h.titles.PageItem(name))

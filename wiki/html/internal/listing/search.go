@@ -20,7 +20,9 @@ import (
 // foundFiles is how many files the first page of results lists.
 const foundFiles = 5
 
-// Search serves GET /-/search?q=&in=.
+// Search serves GET /-/search, the pages that match the query in ?q=, within the folder in ?in= if there is one. For a
+// query of plain words, the first screen of results also lists matching files. If the query could be the name of a new
+// page, the screen offers to create the page.
 func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	skip, err := server.SkipOf(r)
 	if err != nil {
@@ -67,7 +69,8 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
-// withFiles adds what the list of files finds for the same words in a folder, among those that pages lets a reader see.
+// withFiles returns the search results show together with up to foundFiles files in folder that match words, and a link
+// to the rest if there are more. pages must be the reader's view, so that hidden files are not found.
 func withFiles(show *web.Search, pages *page.Service, folder, words string) (screens.SearchWithFiles, error) {
 	screen := screens.SearchWithFiles{SearchData: show}
 	prefix := strings.TrimPrefix(strings.Trim(folder, "/")+"/", "/")
@@ -83,7 +86,8 @@ func withFiles(show *web.Search, pages *page.Service, folder, words string) (scr
 	return screen, err
 }
 
-// isFiltered reports whether a query has more than words.
+// isFiltered reports whether query uses search syntax beyond plain words: a filter such as in:Team, a quoted phrase, an
+// excluded -word or a #tag. Such a query is not meant as the name of a page or file.
 func isFiltered(query string) bool {
 	return strings.ContainsAny(query, `:"`) || strings.Contains(" "+query, " -") || strings.Contains(" "+query, " #")
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Tags serves GET /-/tags, and GET /-/tags?tag= with the pages of a tag.
+// Tags serves GET /-/tags, the list of all tags with the number of pages that have each. With ?tag=, it lists the pages
+// that have this tag instead.
 func (h *Handler) Tags(w http.ResponseWriter, r *http.Request) error {
 	notices := h.awaitLists(w, r)
 	if tag := r.URL.Query().Get("tag"); tag != "" {

@@ -12,7 +12,9 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// AskToDelete asks whether to delete a page, again if it has changed since the question.
+// AskToDelete asks whether to delete the page name. The question says how many pages link to the page, that the pages
+// below it stay, and which guest links would end. status is 200 for GET /{page}?delete. It is 409 if a deletion was
+// refused because somebody had changed the page meanwhile; the question then names that author.
 func (h *Handler) AskToDelete(w http.ResponseWriter, r *http.Request, name page.Name, status int) error {
 	p, err := through.Read(h.wiki, w, r, name)
 	if err != nil {
@@ -47,12 +49,16 @@ func (h *Handler) AskToDelete(w http.ResponseWriter, r *http.Request, name page.
 	return h.layout.Respond(w, r, status, screens.Delete(show))
 }
 
+// Delete handles the confirmed question: it deletes the page e.Name, and redirects to the page's address, which then
+// offers Undo. If the page has changed since e.Base, the error is a [page.ConflictError], and the caller should ask
+// again.
 func (h *Handler) Delete(w http.ResponseWriter, r *http.Request, e page.Edit) error {
 	e.Delete = true
 	return h.saver.SaveAndRedirect(w, r, e, h.saver.Save)
 }
 
-// guestNotices is for the question whether to delete some pages at or below a name.
+// guestNotices returns a warning that names the guest links which would stop working if pages were deleted, or nil if
+// there are none. All of pages lie at or below name.
 func (h *Handler) guestNotices(name page.Name, pages ...page.Name) ([]web.Notice, error) {
 	warning, err := h.wiki.Readers.DeletionWarning(h.lang, name, pages...)
 	if warning == "" {
@@ -61,7 +67,9 @@ func (h *Handler) guestNotices(name page.Name, pages ...page.Name) ([]web.Notice
 	return []web.Notice{{Class: "warn", Text: h.words.AsSentence(warning)}}, err
 }
 
-// Restore serves the button of a deleted page. One that went with its folder gets its files back, too.
+// Restore handles the button that brings back the deleted page e.Name, and leads to the page. If the page was deleted
+// together with its folder, its own files are restored too. If other files of the folder remain deleted, a notice says
+// so, and offers to restore the whole folder.
 func (h *Handler) Restore(w http.ResponseWriter, r *http.Request, e page.Edit) error {
 	gone, err := h.wiki.Pages.Page(r.Context(), e.Name)
 	if err != nil {
@@ -88,5 +96,5 @@ func (h *Handler) Restore(w http.ResponseWriter, r *http.Request, e page.Edit) e
 		notices = []web.Notice{{Class: "warn", Text: text, Links: []web.Link{h.notices.RestoreLink(folder, gone.Latest)}}}
 	}
 	through.AwaitCatalog(h.wiki, w, r) // so that short links find the files
-	return h.leadOn(w, r, saved.Name, layout.WithQuery(saved.Name, "saved", saved.Commit.Hash.String()), notices)
+	return h.finish(w, r, saved.Name, layout.WithQuery(saved.Name, "saved", saved.Commit.Hash.String()), notices)
 }

@@ -15,14 +15,18 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// shownDeleted is how many pages the question about a folder names.
+// shownDeleted is the most pages that the question whether to delete a folder lists by name.
 const shownDeleted = 10
 
+// subtree returns the folder name as package subtree needs it to delete or restore everything inside. The folder is
+// bound to the reader's view of the wiki, so the reader's rights apply.
 func (h *Handler) subtree(name page.Name) subtree.Folder {
 	return subtree.Folder{Name: name, Wiki: h.wiki.Catalog.WithLinks(), Store: h.wiki.Store}
 }
 
-// AskToDeleteFolder serves GET /{folder}?delete-folder. It asks again if the folder has changed since the question.
+// AskToDeleteFolder asks whether to delete the folder name, and shows what would be deleted. The form carries a digest
+// of those contents, so that [Handler.DeleteFolder] deletes only what the reader was asked about. status is 200 for GET
+// /{folder}?delete-folder, or 409 if the question is repeated because the folder has changed.
 func (h *Handler) AskToDeleteFolder(w http.ResponseWriter, r *http.Request, name page.Name, status int) error {
 	d, err := h.subtree(name).Plan(r.Context())
 	if err != nil {
@@ -42,7 +46,10 @@ func (h *Handler) AskToDeleteFolder(w http.ResponseWriter, r *http.Request, name
 	return h.layout.Respond(w, r, status, show)
 }
 
-// DeleteFolder serves the answer.
+// DeleteFolder deletes the pages and files of the folder e.Name, and leads to the screen that offers Undo. digest
+// identifies the contents that the question showed; if the folder has changed since, DeleteFolder asks again instead.
+// It refuses while the node is copying the wiki, since parts of the folder may not have arrived. If the deletion fails
+// halfway, the reader sees the error, and can still undo the part that was done.
 func (h *Handler) DeleteFolder(w http.ResponseWriter, r *http.Request, e page.Edit, digest string) error {
 	if h.wiki.NodeInfo.Copying() != nil { // the rest of the folder may be still to come
 		return problem.ErrNotCopied
@@ -68,11 +75,12 @@ func (h *Handler) DeleteFolder(w http.ResponseWriter, r *http.Request, e page.Ed
 		notices = []web.Notice{{Class: "bad", Text: h.words.AsSentence(detail)}}
 	}
 	through.AwaitCatalog(h.wiki, w, r) // for the menu
-	return h.leadOn(w, r, e.Name, layout.WithQuery(e.Name, "deleted-folder", saved.Commit.Hash.String()), notices)
+	return h.finish(w, r, e.Name, layout.WithQuery(e.Name, "deleted-folder", saved.Commit.Hash.String()), notices)
 }
 
-// OfferRestore serves GET /{folder}?deleted-folder=COMMIT, which offers to undo a deletion.
-// The commit is its first one, or with &whole any of them.
+// OfferRestore serves GET /{folder}?deleted-folder=COMMIT, which says how many pages and files of the folder name were
+// deleted, and offers to restore them. rev is the hash of the deletion's first commit, or with &whole of any of its
+// commits. If nothing is left to restore, OfferRestore redirects to the folder.
 func (h *Handler) OfferRestore(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	first, err := storage.ParseHash(rev)
 	if err != nil {
@@ -89,7 +97,7 @@ func (h *Handler) OfferRestore(w http.ResponseWriter, r *http.Request, name page
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	if len(deletions) == 0 {
-		return h.leadOn(w, r, name, server.PageURL(name), nil)
+		return h.finish(w, r, name, server.PageURL(name), nil)
 	}
 	files := 0
 	for _, c := range deletions {
@@ -101,7 +109,9 @@ func (h *Handler) OfferRestore(w http.ResponseWriter, r *http.Request, name page
 	return h.layout.Respond(w, r, http.StatusOK, show)
 }
 
-// RestoreFolder serves its button.
+// RestoreFolder handles the button that undoes the deletion of the folder e.Name. rev is the hash of the deletion's
+// first commit. RestoreFolder restores the pages and files in the name of e.Author, waits until lists and menus have
+// them, and redirects to the folder.
 func (h *Handler) RestoreFolder(w http.ResponseWriter, r *http.Request, e page.Edit, rev string) error {
 	first, err := storage.ParseHash(rev)
 	if err != nil {
@@ -116,5 +126,5 @@ func (h *Handler) RestoreFolder(w http.ResponseWriter, r *http.Request, e page.E
 	if err := h.wiki.Catalog.Await(r.Context()); err != nil { // or pages would still seem to be missing
 		return err
 	}
-	return h.leadOn(w, r, e.Name, server.PageURL(e.Name), nil)
+	return h.finish(w, r, e.Name, server.PageURL(e.Name), nil)
 }

@@ -17,21 +17,28 @@ import (
 	"github.com/erwik/erwik/wiki/starter"
 )
 
-// newName is the state of a form that renames, moves or duplicates a page.
-type newName struct {
-	from                page.Name
-	to                  string
-	title               string // that the form has, or empty
-	refusal             error  // why that title gives no name
-	isTyped             bool   // the form has given the whole name
-	hasTitle            bool
-	isCopy              bool
-	withRule, withBelow bool
+// destination describes where a form wants to rename, move or duplicate the page from. to is the full new name, which
+// may still be invalid.
+type destination struct {
+	from      page.Name
+	to        string
+	title     string // the title in the form, or empty
+	refusal   error  // why the title gives no usable name, or nil
+	isTyped   bool   // the form has given the whole name
+	hasTitle  bool   // the form has a field for the title
+	isCopy    bool   // the page is duplicated, not moved
+	withRule  bool   // the page's own access rule comes along
+	withBelow bool   // the pages below the page come along
 }
 
-// newNameIn reads the field to, or else title and parent. Whichever of those two is missing stays as it is.
-func (h *Handler) newNameIn(form url.Values, from page.Name, isCopy bool) newName {
-	n := newName{from: from, isCopy: isCopy, withRule: form.Has("rule"), withBelow: form.Has("below")}
+// destinationIn reads from form where the page from should go; isCopy says that the page is duplicated and not moved.
+//
+// The field "to" gives the whole name; with a closing slash, as in "Archive/", it gives only the folder. Without "to",
+// the name is made of the fields "parent" and "title", and a missing field leaves its part of the name unchanged. If
+// the title gives an invalid name, or one that differs from another page's only in capitals, the result's refusal says
+// so.
+func (h *Handler) destinationIn(form url.Values, from page.Name, isCopy bool) destination {
+	n := destination{from: from, isCopy: isCopy, withRule: form.Has("rule"), withBelow: form.Has("below")}
 	if n.isTyped = form.Has("to"); n.isTyped {
 		n.to = strings.TrimSpace(form.Get("to"))
 		if strings.HasSuffix(n.to, "/") {
@@ -57,13 +64,16 @@ func (h *Handler) newNameIn(form url.Values, from page.Name, isCopy bool) newNam
 	return n
 }
 
-// keepsName reports whether it is its name that makes a page the start of the wiki or of its folder.
+// keepsName reports whether the page name must keep its name when it gets a new title. That holds for Home and for the
+// index page of a folder, such as "Team/README", which would lose their role under another name.
 func (h *Handler) keepsName(name page.Name) bool {
 	return name == starter.Home || name.Folder() != "" && h.wiki.Catalog.IndexOf(name.Folder()) == name
 }
 
-// nameFields returns what the form asks for. A whole name that only changes the folder is shown as a parent.
-func (h *Handler) nameFields(n newName) screens.NameFields {
+// nameFields returns the inputs that the form for the destination n shows: a field for the title, a picker for the
+// parent folder, or both. An empty result means one text field for the whole name. It is used if the reader has typed a
+// whole name, unless the name only moves the page to another folder.
+func (h *Handler) nameFields(n destination) screens.NameFields {
 	to, err := page.ParseName(n.to)
 	if n.isTyped && (err != nil || n.isCopy || to.Title() != n.from.Title()) {
 		return screens.NameFields{}
@@ -83,17 +93,22 @@ func (h *Handler) nameFields(n newName) screens.NameFields {
 	return fields
 }
 
-// boxes describes those that decide about readers.
-func (n newName) boxes() string { return fmt.Sprint(n.withRule, n.withBelow) }
+// boxes encodes the two checkboxes of n that affect who can read the result: whether the page's access rule, and
+// whether the pages below it, come along. The question keeps this text in a hidden field, so that isConfirmed can
+// notice a change.
+func (n destination) boxes() string { return fmt.Sprint(n.withRule, n.withBelow) }
 
-// isConfirmed reports whether a form agrees to the question that was asked about this name, with these boxes.
+// isConfirmed reports whether form confirms a change of readers for the new name to. A confirmation counts only for the
+// name and the checkboxes that the question was about. If the reader has changed either since, other people might gain
+// access, and the question must be asked again.
 func isConfirmed(form url.Values, to string) bool {
-	ticked := newName{withRule: form.Has("rule"), withBelow: form.Has("below")}
+	ticked := destination{withRule: form.Has("rule"), withBelow: form.Has("below")}
 	return form.Get("confirm") == to && (!form.Has("asked") || form.Get("asked") == ticked.boxes())
 }
 
-// futureReaders says who will read the result. It is empty in a wiki without rules.
-func (h *Handler) futureReaders(n newName) string {
+// futureReaders returns a sentence that says who will be able to read the page at the destination n, or that the name
+// cannot be used. It returns "" in a wiki without access rules. Nothing is changed.
+func (h *Handler) futureReaders(n destination) string {
 	plan, err := h.wiki.Readers.Plan()
 	if err != nil || !plan.HasRules() {
 		return ""
@@ -105,7 +120,10 @@ func (h *Handler) futureReaders(n newName) string {
 	return h.lang.T("Who will read “%s”: %s.", to, plan.Who(h.lang, string(to)))
 }
 
-func (h *Handler) planRules(n newName, plan *scoped.Plan, to string) error {
+// planRules records in plan how the access rules would change if the page n.from were moved or copied to the name to. A
+// moved folder takes its rules along, and a single page takes its own rule only if n.withRule is set. planRules saves
+// nothing. It fails if the reader may not write to, or if plan refuses the change.
+func (h *Handler) planRules(n destination, plan *scoped.Plan, to string) error {
 	from := string(n.from)
 	if err := plan.CheckWrite(to); err != nil {
 		return err
@@ -124,14 +142,16 @@ func (h *Handler) planRules(n newName, plan *scoped.Plan, to string) error {
 	return nil
 }
 
-// SendReaders serves GET /{page}?move&readers and ?duplicate&readers, with the fields of those forms.
+// SendReaders serves GET /{page}?move&readers and ?duplicate&readers, which the form's script calls when its input
+// changes. query has the form's present fields. The response is a plain sentence that says who would be able to read
+// the page name at its destination.
 func (h *Handler) SendReaders(w http.ResponseWriter, query url.Values, name page.Name) error {
 	if !h.wiki.Pages.IsLive(name) && h.wiki.Catalog.Count(string(name)) == 0 {
 		return page.ErrNoPage
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	chosen := h.newNameIn(query, name, query.Has("duplicate"))
+	chosen := h.destinationIn(query, name, query.Has("duplicate"))
 	_, err := io.WriteString(w, h.futureReaders(chosen))
 	return err
 }

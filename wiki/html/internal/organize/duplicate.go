@@ -16,25 +16,28 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// maxCopyNumber is how many names are tried for a copy.
+// maxCopyNumber is the highest number that is tried in the suggested title of a copy, as in "Plan (copy) 2".
 const maxCopyNumber = 100
 
-// AskToDuplicate serves GET /{page}?duplicate. It suggests a title whose name no page has had, since the copy would
-// continue that one's history.
+// AskToDuplicate serves GET /{page}?duplicate, the form for copying the page name. It suggests the first title of the
+// series "Plan (copy)", "Plan (copy) 2" and so on whose name no page has ever had. Under the name of a deleted page,
+// the copy would continue that page's history.
 func (h *Handler) AskToDuplicate(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	through.AwaitSaves(r.Context(), h.wiki)
 	first := h.lang.T("%s (copy)", h.titles.Of(name))
 	form := url.Values{"title": {first}, "parent": {r.URL.Query().Get("parent")}}
-	chosen := h.newNameIn(form, name, true)
+	chosen := h.destinationIn(form, name, true)
 	for number := 2; number <= maxCopyNumber && h.wiki.Pages.Holds(page.Name(chosen.to)); number++ {
 		form.Set("title", fmt.Sprint(first, " ", number))
-		chosen = h.newNameIn(form, name, true)
+		chosen = h.destinationIn(form, name, true)
 	}
 	return h.duplicatePage(w, r, chosen, refusedMove{})
 }
 
-// duplicatePage shows the question for the title and the parent of the copy.
-func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen newName, last refusedMove) error {
+// duplicatePage shows the form that asks for the title and the parent folder of a copy, filled in with the destination
+// chosen. If last holds a refused attempt, the form explains the refusal with status 409, and asks for a confirmation
+// if the copy would have other readers than the original.
+func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen destination, last refusedMove) error {
 	name, to := chosen.from, chosen.to
 	if !h.wiki.Pages.IsLive(name) {
 		return page.ErrNoPage
@@ -59,9 +62,11 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen n
 	return h.layout.Respond(w, r, status, show)
 }
 
-// Duplicate serves the answer.
+// Duplicate handles the submitted form that copies the page e.Name in the name of e.Author, and leads to the copy. If
+// the copy's name changes where links in other pages lead, a notice names those pages first. If the reader can resolve
+// a refusal, for example by choosing another title, Duplicate shows the form again.
 func (h *Handler) Duplicate(w http.ResponseWriter, r *http.Request, e page.Edit, form url.Values) error {
-	chosen := h.newNameIn(form, e.Name, true)
+	chosen := h.destinationIn(form, e.Name, true)
 	to := chosen.to
 	request := rename.CopyRequest{From: e.Name, Title: chosen.title, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, to)}
 	var redirected []page.Name
@@ -89,5 +94,5 @@ func (h *Handler) Duplicate(w http.ResponseWriter, r *http.Request, e page.Edit,
 		redirects.Pages = append(redirects.Pages, string(name))
 	}
 	through.AwaitSaves(r.Context(), h.wiki) // so that the menu has the copy, and short links find its files
-	return h.leadOn(w, r, request.To, layout.WithQuery(request.To, "saved", ""), screens.RedirectNotices(h.lang, redirects))
+	return h.finish(w, r, request.To, layout.WithQuery(request.To, "saved", ""), screens.RedirectNotices(h.lang, redirects))
 }

@@ -20,13 +20,15 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// shownUpdated is how many pages with changed links a question about a move names.
+// shownUpdated is the most pages that a screen lists as having links which a move or copy affects.
 const shownUpdated = 20
 
-// MaxAcceptedShown is how many pages showAcceptedByMove names.
+// MaxAcceptedShown is how many pages the notice after a move names, among the pages whose unchecked merges the move has
+// accepted by saving them.
 const MaxAcceptedShown = 5
 
-// AskToMove serves GET /{page}?move, which asks for a parent, and ?rename, which asks for a title.
+// AskToMove serves GET /{page}?move, which asks for a new parent folder of the page name, and GET /{page}?rename, which
+// asks for a new title and starts with the present one.
 func (h *Handler) AskToMove(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	query := r.URL.Query()
 	if query.Get("to") == "" {
@@ -36,17 +38,21 @@ func (h *Handler) AskToMove(w http.ResponseWriter, r *http.Request, name page.Na
 		through.AwaitSaves(r.Context(), h.wiki)
 		query.Set("title", h.titles.Of(name))
 	}
-	return h.movePage(w, r, h.newNameIn(query, name, false), refusedMove{})
+	return h.movePage(w, r, h.destinationIn(query, name, false), refusedMove{})
 }
 
-// refusedMove is the last answer to the question for a new name. It is zero before the first.
+// refusedMove is a submitted form for a move or copy that was refused, with the reason, so that the question can be
+// shown again with the same checkboxes and an explanation. The zero value means that the question is asked for the
+// first time.
 type refusedMove struct {
 	why  error // see whyNotMoved
 	form url.Values
 }
 
-// movePage shows the question for the new name.
-func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen newName, last refusedMove) error {
+// movePage shows the form that renames or moves a page or folder, filled in with the destination chosen. The form says
+// who will be able to read the page, and in which pages links will be updated. If last holds a refused attempt, the
+// form explains the refusal with status 409, and asks for a confirmation if the readers would change.
+func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destination, last refusedMove) error {
 	name, to := chosen.from, chosen.to
 	onlyTitle := chosen.hasTitle && h.keepsName(name)
 	p, err := h.wiki.Pages.Page(r.Context(), name)
@@ -90,7 +96,9 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen newNam
 	return h.layout.Respond(w, r, status, show)
 }
 
-// whyNotMoved describes why a page can't have a new name, or returns nil for other errors.
+// whyNotMoved returns a notice that explains err, the refusal to move or copy a page to the name to, if the reader can
+// resolve the refusal in the form: the name is taken, invalid or forbidden, or the page's readers would change. For any
+// other error, and for a nil err, it returns nil.
 func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	if errors.Is(err, server.ErrReadersChange) {
 		return &web.Notice{Class: "warn", Text: h.lang.T("Not renamed yet: %s.", h.words.AboutReaders(err))}
@@ -113,10 +121,12 @@ func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	return nil
 }
 
-// Move serves the answer to both.
+// Move handles the submitted form f that renames or moves a page or folder; e has the author, the summary and the base.
+// On success, or if the form changes nothing, it leads to the page. If the reader can resolve a refusal, for example by
+// choosing another name, Move shows the form again.
 func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, e page.Edit) error {
 	through.AwaitSaves(r.Context(), h.wiki)
-	chosen := h.newNameIn(f.Values, f.Name, false)
+	chosen := h.destinationIn(f.Values, f.Name, false)
 	m := catalog.Move{
 		From: f.MoveSource(), To: chosen.to, Base: e.Base, UpdateLinks: !f.Values.Has("keep_links"), Author: e.Author, Summary: e.Summary,
 		Confirm: isConfirmed(f.Values, chosen.to), Attachments: f.Values.Has("attachments"), CloseOld: f.Values.Has("close_old"),
@@ -130,7 +140,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, 
 	switch {
 	case err != nil:
 	case staysInPlace && m.Title == "" && !chosen.isTyped:
-		return h.leadOn(w, r, f.Name, server.PageURL(f.Name), nil)
+		return h.finish(w, r, f.Name, server.PageURL(f.Name), nil)
 	default:
 		err = h.rename(w, r, m)
 	}
@@ -140,7 +150,9 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, 
 	return err
 }
 
-// rename moves a page or folder, and sends the reader to its new name.
+// rename performs the move m, including the page's files, and leads the reader to the new name. The query of that
+// address lets the page say where it came from, and offer Undo. There is no Undo if a folder was merged into an
+// existing folder, because moving it back would also take the pages that were there before.
 func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move) error {
 	below := strings.HasSuffix(m.From, "/")
 	joins := below && m.From != m.To+"/" && h.wiki.Catalog.Count(strings.Trim(m.To, "/")) > 0
@@ -152,7 +164,7 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move)
 	through.AwaitSaves(r.Context(), h.wiki) // so that the menu has the new title
 	notices := h.moveNotices(m, moved)
 	if !h.wiki.Pages.IsLive(moved.Name) { // a folder without a page of its own
-		return h.leadOn(w, r, moved.Name, server.PageURL(moved.Name), notices)
+		return h.finish(w, r, moved.Name, server.PageURL(moved.Name), notices)
 	}
 	pairs := []string{"from", strings.TrimSuffix(m.From, "/")}
 	if !joins { // else Undo would move pages that were there before
@@ -164,10 +176,12 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move)
 	if below {
 		pairs = append(pairs, "below", "1") // for Undo
 	}
-	return h.leadOn(w, r, moved.Name, layout.WithQuery(moved.Name, pairs...), notices)
+	return h.finish(w, r, moved.Name, layout.WithQuery(moved.Name, pairs...), notices)
 }
 
-// moveNotices names the links that a move has broken, and the nodes that may still serve readers whom it has shut out.
+// moveNotices returns the warnings about moved, the result of the move m. They name the links that are broken although
+// m asked to update links, and the nodes that have not confirmed the new access rules and so may still serve the page
+// to its former readers.
 func (h *Handler) moveNotices(m catalog.Move, moved *catalog.Moved) (all []web.Notice) {
 	if m.UpdateLinks {
 		all = screens.BrokenNotices(h.lang, moved.Broken)

@@ -19,8 +19,10 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Handler serves one reader's questions and forms about moving, copying, deleting and restoring. It writes through the
+// reader's view of the wiki, which refuses whatever the access rules forbid.
 type Handler struct {
-	wiki    *server.Server // as the reader may see and change it
+	wiki    *server.Server // the reader's view
 	lang    i18n.Language
 	layout  layout.Layout
 	words   layout.Words
@@ -29,6 +31,7 @@ type Handler struct {
 	saver   editing.Saver
 }
 
+// New returns the handler for the reader whose view of the server is wiki. frame must be made for the same reader.
 func New(wiki *server.Server, frame layout.Layout) *Handler {
 	return &Handler{
 		wiki:    wiki,
@@ -41,8 +44,9 @@ func New(wiki *server.Server, frame layout.Layout) *Handler {
 	}
 }
 
-// leadOn ends a form at an address of a page. If there are notices, it shows them first.
-func (h *Handler) leadOn(w http.ResponseWriter, r *http.Request, name page.Name, address string, notices []web.Notice) error {
+// finish ends an action on the page name by redirecting the browser to address. If there are notices, such as links
+// that the action has broken, a redirect would lose them; so finish then shows the notices, with a link to address.
+func (h *Handler) finish(w http.ResponseWriter, r *http.Request, name page.Name, address string, notices []web.Notice) error {
 	if len(notices) == 0 {
 		http.Redirect(w, r, address, http.StatusSeeOther)
 		return nil

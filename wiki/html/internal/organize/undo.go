@@ -15,6 +15,10 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
+// TakeBack handles the buttons of the history for the commit in the field "rev" of the form f; e has the page's name,
+// the author and the base. The action "revert" restores the whole text of that commit. The action "undo" takes back
+// only that commit's change, and keeps later edits. If the commit was a rename, undoing it moves the page back, and
+// sets f.Name to the name that the page has before this move.
 func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, f *editing.Form) error {
 	rev, err := storage.ParseHash(f.Values.Get("rev"))
 	if err != nil {
@@ -35,13 +39,15 @@ func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, 
 	return h.saver.SaveAndRedirect(w, r, e, at(rev, h.wiki.Pages.Undo))
 }
 
-// at returns a change of a page that names one of its revisions.
+// at adapts change, an operation such as [page.Service.Undo] that needs a commit, to an [editing.SaveFunc] by fixing
+// the commit to rev.
 func at(rev storage.Hash, change func(context.Context, page.Edit, storage.Hash) (page.Saved, error)) editing.SaveFunc {
 	return func(ctx context.Context, e page.Edit) (page.Saved, error) { return change(ctx, e, rev) }
 }
 
-// renamedBy returns the present name of the page that a revision has renamed, and its name before. Both are empty
-// for other revisions.
+// renamedBy finds out whether the commit rev, in the history of the page name, is part of a rename. If so, it returns
+// the page's present name, which later renames may have changed again, and the name before rev. For any other commit
+// both are empty. If the page has been deleted since, the error wraps [page.ErrNoPage].
 func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name, before string, err error) {
 	c, _, err := h.wiki.Pages.Revision(name, rev)
 	if err != nil {
@@ -70,18 +76,20 @@ func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name
 	return place.Names[0], before, nil
 }
 
-// undoMove gives the page of a form its earlier name. If its readers would change, it asks first.
+// undoMove moves the page of the form f back to its earlier name, back.To, and updates the links to it. If that would
+// change who can read the page, undoMove shows the form for moving instead, which asks for a confirmation.
 func (h *Handler) undoMove(w http.ResponseWriter, r *http.Request, f *editing.Form, back catalog.Move) error {
 	back.From, back.UpdateLinks, back.Retitle = f.MoveSource(), true, true
 	err := h.rename(w, r, back)
 	if errors.Is(err, server.ErrReadersChange) {
-		return h.movePage(w, r, newName{from: f.Name, to: back.To, isTyped: true}, refusedMove{err, f.Values})
+		return h.movePage(w, r, destination{from: f.Name, to: back.To, isTyped: true}, refusedMove{err, f.Values})
 	}
 	return err
 }
 
-// titleBefore returns the title that the commit of a rename has replaced. It returns "" if that commit has kept the
-// title, or if somebody has changed it since.
+// titleBefore returns the title that a page had before the rename in the commit rev, so that undoing the rename can
+// restore the title too. present is the page's name now. The result is "", which leaves the title alone, if the rename
+// kept the title, if somebody has changed the title since, or if a version cannot be read.
 func (h *Handler) titleBefore(ctx context.Context, present page.Name, rev storage.Hash) string {
 	titleAt := func(rev storage.Hash) (*storage.Commit, string) {
 		c, text, err := h.wiki.Pages.Revision(present, rev)

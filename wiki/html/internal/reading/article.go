@@ -21,14 +21,18 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Articles builds the normal view of a page for one reader, and caches the whole response, so that most views run no
+// template. It is a small value apart from [Handler], because every page view makes one.
 type Articles struct {
-	wiki     *server.Server // as the reader may see and change it
+	wiki     *server.Server // the reader's view
 	lang     i18n.Language
 	layout   layout.Layout
 	renderer render.Renderer
 	cache    *Cache
 }
 
+// NewArticles returns the builder of page views for the reader whose view of the server is wiki. frame and renderer
+// must be made for the same reader; cache is shared by all readers.
 func NewArticles(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) Articles {
 	return Articles{
 		wiki:     wiki,
@@ -39,8 +43,10 @@ func NewArticles(wiki *server.Server, frame layout.Layout, renderer render.Rende
 	}
 }
 
-// around returns a page without its text.
-func (h Articles) around(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
+// withoutBody returns the data of the screen for the page p, except for the body, which the caller inserts. It takes
+// the heading and the table of contents from doc, the page's rendered text, and adds the last edit, how many nodes hold
+// that edit, and any warnings about a merge. chrome becomes the screen's frame, and is modified.
+func (h Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
 	show := &web.Page{Chrome: chrome, Base: layout.JoinBase(p.Heads)}
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.layout.MayWrite(r, p.Name)
 	show.Chrome.Contents, show.Lang = contentsOf(doc), property.Language(p.Text)
@@ -59,7 +65,9 @@ func (h Articles) around(r *http.Request, chrome *web.Chrome, p *page.Page, doc 
 	return show
 }
 
-// setHeading takes the heading of a text, or the name of the page.
+// setHeading gives the screen show its main heading. If the rendered text doc has a title, the title becomes the
+// heading and the title of the browser's tab. Otherwise the heading repeats the frame's title, which is the last part
+// of the page's name.
 func setHeading(show *web.Page, doc *markdown.Document) {
 	if doc.Title != "" {
 		show.Chrome.Title, show.Heading = doc.Title, template.HTML(doc.HeadingHTML)
@@ -71,7 +79,8 @@ func setHeading(show *web.Page, doc *markdown.Document) {
 // minContents is how many headings a page needs for a table of contents.
 const minContents = 3
 
-// contentsOf returns the table of contents of a document, or nothing for a short one.
+// contentsOf returns the table of contents of doc: its headings down to level 3, without the title. It returns nil if
+// there are fewer than minContents, since a short page needs no table.
 func contentsOf(doc *markdown.Document) (all []web.Heading) {
 	for _, heading := range doc.Headings {
 		if heading.ID != doc.TitleID && heading.Level <= 3 {
@@ -84,7 +93,8 @@ func contentsOf(doc *markdown.Document) (all []web.Heading) {
 	return all
 }
 
-// importedBy is the byline of an imported revision that names no author.
+// importedBy returns what to show as the author of c, an imported commit whose source named no author:
+// "Imported by Ann" if the user Ann ran the import, and otherwise "Imported".
 func (h Articles) importedBy(c *storage.Commit) string {
 	if sender := scoped.SenderOf(c).Name; sender != "" {
 		return h.lang.T("Imported by %s", sender)
@@ -92,7 +102,8 @@ func (h Articles) importedBy(c *storage.Commit) string {
 	return h.lang.T("Imported")
 }
 
-// showWarnings adds the notice of a page whose heads merge with warnings.
+// showWarnings adds a notice to show if the text of p is an automatic merge that may have changed the meaning. The
+// notice lists the warnings. If the sender of r may edit the page, it also offers to correct or accept the merge.
 func (h Articles) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 	if len(p.Warnings) == 0 {
 		return
@@ -110,15 +121,18 @@ func (h Articles) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 	show.Notices = append(show.Notices, notice)
 }
 
-// spread is how many nodes hold a commit.
+// spread says how far a commit has been replicated: have is the number of nodes that hold it, and of the number of all
+// nodes. It is comparable, so the cache of responses can notice a change.
 type spread struct{ have, of int }
 
+// spreadOf returns how many of the mesh's nodes are known to hold commit. It does not block.
 func (h Articles) spreadOf(commit storage.Hash) spread {
 	s := h.wiki.Spread(commit)
 	return spread{s.Have, s.Of}
 }
 
-// state puts it into words. It is nil on a single node.
+// state returns the label for s in the language lang, such as "on 2 of 3 nodes". It returns nil in a wiki with a single
+// node, where the label would say nothing.
 func (s spread) state(lang i18n.Language) *web.State {
 	switch {
 	case s.of <= 1:
@@ -129,7 +143,8 @@ func (s spread) state(lang i18n.Language) *web.State {
 	return &web.State{Class: "partial", Text: lang.T("on %d of %d nodes", s.have, s.of)}
 }
 
-// answerArticle sends a page with an entity tag.
+// answerArticle sends the screen show without caching it on the node. The ETag is a hash of the HTML, so a browser that
+// already has the same HTML gets 304 Not Modified.
 func (h Articles) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
 	var buffer bytes.Buffer
 	if err := h.layout.Write(&buffer, screens.Page(show)); err != nil {
@@ -147,6 +162,8 @@ func (h Articles) answerArticle(w http.ResponseWriter, r *http.Request, show *we
 	return nil
 }
 
+// backlinks returns the box "Linked from" for the page name: the first [layout.ShownBacklinks] pages that link to it,
+// and the address of the full list if there are more. It returns nil if no page that the reader may read links to name.
 func (h Articles) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {
 	links, next, err := h.wiki.Catalog.Backlinks(ctx, string(name), "", layout.ShownBacklinks)
 	if err != nil || len(links) == 0 {

@@ -21,11 +21,17 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Cache holds the whole responses of recently viewed pages, for all readers. It is safe for concurrent use.
+//
+// A response is kept in two layers, because one new page changes the menu of every other page. The frame is the
+// template's output, with gaps for the text, the menu and the search form. The view fills the gaps, and is cheap to
+// make again when only the menu has changed.
 type Cache struct {
 	views *viewCache
 	forms *lru.Cache[formKey, string] // the HTML of search forms
 }
 
+// NewCache returns an empty Cache that keeps about maxBytes of responses.
 func NewCache(maxBytes int) *Cache {
 	return &Cache{
 		views: viewcache.New[viewKey, frameInputs, layout.MenuState](maxBytes),
@@ -33,9 +39,11 @@ func NewCache(maxBytes int) *Cache {
 	}
 }
 
+// Clear drops all cached responses. Call it after an erasure, so that erased content does not stay in memory.
 func (c *Cache) Clear() { c.views.Clear() }
 
-// viewKey is all that the view of a page takes from its request.
+// viewKey is the cache key of a response. It must hold everything about a request that affects the HTML: the page, and
+// the reader's rights, identity and language. Otherwise one reader could get another reader's response.
 type viewKey struct {
 	name     page.Name
 	scope    string // identifies what the reader may see
@@ -44,22 +52,23 @@ type viewKey struct {
 	lang     i18n.Language
 }
 
+// These are the generic types of package viewcache, with the key and the inputs that this package uses.
 type (
 	viewCache   = viewcache.Cache[viewKey, frameInputs, layout.MenuState]
 	cachedView  = viewcache.View[frameInputs, layout.MenuState]
 	cachedFrame = viewcache.Frame[frameInputs]
 )
 
-// frameInputs is what the frame of a view was made of. It is served only if these have not been touched, or after
-// they were compared with the present ones.
+// frameInputs records the data from which a cached frame was built. Edits do not remove frames from the cache; instead,
+// isFrameCurrent checks these inputs before each use.
 type frameInputs struct {
 	text *render.Text
 
 	// These are compared at each view.
-	surroundings layout.SiteState
-	rules        <-chan struct{}
-	latest       storage.Hash
-	spread       spread
+	site   layout.SiteState
+	rules  <-chan struct{}
+	latest storage.Hash
+	spread spread
 
 	// These are compared, with the heads and the text, after a stamp says that one was touched.
 	stamps    *stamp.Inputs
@@ -68,11 +77,15 @@ type frameInputs struct {
 	backlinks *web.Backlinks
 }
 
+// viewKey returns the key under which the response to r, a request for the page name, is cached for this reader.
 func (h Articles) viewKey(r *http.Request, name page.Name) viewKey {
 	return viewKey{name, h.wiki.Principal.Reads.Key(), h.layout.Reader(r), h.layout.MayWrite(r, name), h.lang}
 }
 
-// ServeCached responds with the cached view of a page if that is current, and reports whether it did.
+// ServeCached answers r with the cached response for the page name, and reports whether it did. If only the tree of
+// pages has changed since, it puts a new menu into the cached frame. If there is no valid entry, it writes nothing, and
+// the caller goes on to [Handler.Page]. r must have no query. name need not be validated, since only valid names are
+// cached.
 func (h Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
 	key := h.viewKey(r, name)
 	v, found := h.cache.views.Get(key)
@@ -90,8 +103,15 @@ func (h Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page.
 	return true
 }
 
+// isFrameCurrent reports whether the cached frame of the page name, which was built from the inputs f, may still be
+// served.
+//
+// Cheap inputs, such as the state of the mesh and of the rights, are compared at each call. The page's heads, links,
+// breadcrumbs and backlinks cost reads, so they are compared only if the change counters in f.stamps say that one may
+// have changed. If all turn out equal, f.stamps records the check, and the next call is cheap again. A failed read
+// counts as a change.
 func (h Articles) isFrameCurrent(ctx context.Context, name page.Name, f *frameInputs) bool {
-	if f.surroundings != h.layout.SiteState() || f.spread != h.spreadOf(f.latest) {
+	if f.site != h.layout.SiteState() || f.spread != h.spreadOf(f.latest) {
 		return false
 	}
 	if f.rules != h.wiki.RightsChanged() || f.text.LineBreaks != h.wiki.LineBreaks() || f.text.Erasures != h.wiki.Pages.Erasures().Now().Serial {
@@ -117,11 +137,14 @@ func (h Articles) isFrameCurrent(ctx context.Context, name page.Name, f *frameIn
 	return true
 }
 
+// sameBacklinks reports whether a and b would show the same box "Linked from". Either may be nil, which means no box.
 func sameBacklinks(a, b *web.Backlinks) bool {
 	return a == b || a != nil && b != nil && a.More == b.More && slices.Equal(a.Items, b.Items)
 }
 
-// serveAndCache responds with a page that depends on nothing but its [viewKey] and its [frameInputs].
+// serveAndCache builds the response for the page p with its rendered text, caches the response, and sends it. The
+// caller must be sure that the response depends on nothing beyond its viewKey and its frameInputs; a notice that comes
+// from the query, for example, would be shown again to later requests.
 func (h Articles) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *render.Text) error {
 	frame, err := h.newFrame(r, p, text)
 	if err != nil {
@@ -135,9 +158,12 @@ func (h Articles) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.
 	return nil
 }
 
+// newFrame runs the page's template for p, and returns the output as a frame for the cache, together with the inputs
+// that were used. The frame has gaps for the menu and the search form, which change more often than the page, and for
+// text, whose HTML many readers share.
 func (h Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*cachedFrame, error) {
 	f := frameInputs{
-		text: text, surroundings: h.layout.SiteState(), rules: h.wiki.RightsChanged(),
+		text: text, site: h.layout.SiteState(), rules: h.wiki.RightsChanged(),
 		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash),
 	}
 	var err error
@@ -148,9 +174,9 @@ func (h Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*c
 	f.stamps = h.inputsOf(p.Name, &f)
 	chrome := h.layout.BareChrome(r, p.Name.Title())
 	h.layout.DescribePage(chrome, r, p.Name, "")
-	f.surroundings.Fill(chrome, h.lang)
+	f.site.Fill(chrome, h.lang)
 	chrome.Pages, chrome.Tree, chrome.Backlinks = -1, viewcache.Gap, f.backlinks
-	show := h.around(r, chrome, p, text.Doc)
+	show := h.withoutBody(r, chrome, p, text.Doc)
 	show.Body = viewcache.Gap
 	f.closed, f.folders = chrome.Closed, chrome.Folders
 	html := bytes.NewBuffer(make([]byte, 0, usualFrameBytes))
@@ -165,10 +191,14 @@ func (h Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*c
 	return frame, nil
 }
 
-// usualFrameBytes spares the buffer of a frame from growing in many steps.
+// usualFrameBytes is the initial size of the buffer for a frame's HTML, which spares the buffer from growing in many
+// steps.
 const usualFrameBytes = 8 << 10
 
-// inputsOf returns the inputs of a new frame. They count as changed, because some were read long before.
+// inputsOf returns the change counters to watch for a new frame of the page name, built from f. They cover the page
+// itself, the pages that it links to or embeds, its folders, and the pages in its box "Linked from". The result starts
+// out as changed, because some of the data was read before the counters were; so the first reuse of the frame compares
+// everything.
 func (h Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	inputs := h.wiki.Catalog.Stamps().Inputs(0)
 	inputs.Include(f.text.Trace.Targets)
@@ -180,34 +210,39 @@ func (h Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	}
 	if f.backlinks != nil {
 		for _, from := range f.backlinks.Items {
-			linking, _ := url.PathUnescape(from.URL[1:]) // linkItems has escaped it
+			linking, _ := url.PathUnescape(from.URL[1:]) // LinkItems has escaped it
 			inputs.Add(stamp.Heads, linking)             // for the words around its link
 		}
 	}
 	return inputs
 }
 
-// cacheView gives a frame the present navigation, and keeps the result.
+// cacheView fills the gaps of frame with the present menu and search form, caches the resulting response under key, and
+// returns it.
 func (h Articles) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
 	state := h.layout.Menu().State() // before the names are looked at
 	menu := h.layout.Menu().HTML(string(key.name))
-	form, err := h.findForm(h.wiki.Catalog.Count(""))
+	form, err := h.searchForm(h.wiki.Catalog.Count(""))
 	if err != nil {
 		return nil, err
 	}
 	return h.cache.views.Put(key, frame, viewcache.Navigation[layout.MenuState]{State: state, SearchForm: form, Menu: string(menu)}), nil
 }
 
-// keptForms is for how many numbers of pages the search form is kept. Readers with other rights count others.
+// keptForms is how many search forms are cached. There are several, because the form mentions the number of pages,
+// which differs between readers with different rights.
 const keptForms = 256
 
+// formKey is the cache key of a search form, whose HTML depends only on the number of pages that it mentions and on the
+// language.
 type formKey struct {
 	pages int
 	lang  i18n.Language
 }
 
-// findForm returns the search form of a wiki with so many pages.
-func (h Articles) findForm(pages int) (string, error) {
+// searchForm returns the HTML of the frame's search form, which mentions pages, the number of pages that the reader can
+// search. The HTML is cached, so that refreshing many responses after a new page runs the template only once.
+func (h Articles) searchForm(pages int) (string, error) {
 	if form, found := h.cache.forms.Get(formKey{pages, h.lang}); found {
 		return form, nil
 	}

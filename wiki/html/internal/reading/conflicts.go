@@ -27,16 +27,19 @@ import (
 // it are only linked.
 const maxSideBySide = page.MaxText
 
-// maxDiffering is in how many lines the page of a conflict looks for what differs.
+// maxDiffering is the most lines of the difference between two conflicting versions that their screen examines.
 const maxDiffering = 200
 
+// conflictsLength is how many pages in conflict, and how many merges to check, one screen lists.
 const conflictsLength = 50
 
 // warningsURL lists the pages whose merge has warnings.
 const warningsURL = "/-/conflicts?warnings"
 
+// Conflicts shows one reader the pages whose concurrent edits could not be merged, singly and as a list. Some conflicts
+// have a proposal: a text from a finer merge than the automatic one, which takes effect only if somebody accepts it.
 type Conflicts struct {
-	wiki     *server.Server // as the reader may see and change it
+	wiki     *server.Server // the reader's view
 	lang     i18n.Language
 	layout   layout.Layout
 	words    layout.Words
@@ -45,6 +48,8 @@ type Conflicts struct {
 	renderer render.Renderer
 }
 
+// NewConflicts returns the screens about conflicts for the reader whose view of the server is wiki. frame and renderer
+// must be made for the same reader.
 func NewConflicts(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Conflicts {
 	return &Conflicts{
 		wiki:     wiki,
@@ -57,7 +62,9 @@ func NewConflicts(wiki *server.Server, frame layout.Layout, renderer render.Rend
 	}
 }
 
-// conflictPage shows all versions side by side.
+// conflictPage shows the competing versions of the page p side by side, each with its author. Once the texts exceed
+// maxSideBySide bytes in all, further versions are only linked. If there are exactly two texts, the screen also lists
+// the lines in which they differ.
 func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
 	show := &web.Conflict{Chrome: h.layout.PageChrome(r, p.Name, "conflict"), Why: h.words.ConflictCause(p), More: p.Omitted()}
 	if w.Header().Get(through.OutdatedHeader) != "" {
@@ -108,7 +115,9 @@ func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page
 	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
-// keptNotices explains the versions of a conflict that have not followed their page to wider readers.
+// keptNotices explains a conflict that has arisen because the page p was renamed while somebody edited it under the old
+// name. Normally such an edit follows the page. It stays behind if more people could read it under the new name, or if
+// its author may not write there. The result is a notice about the first such version, or nil.
 func (h *Conflicts) keptNotices(p *page.Page) []web.Notice {
 	for _, v := range p.Versions {
 		if v.Deleted {
@@ -128,7 +137,8 @@ func (h *Conflicts) keptNotices(p *page.Page) []web.Notice {
 	return nil
 }
 
-// conflictScreen adds its proposal to a conflict that has one.
+// conflictScreen returns the screen for show, the conflict of the page p. If package proposal can offer a merged text,
+// the screen includes the text, and a button to accept it if the sender of r may edit the page.
 func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.Page) (screens.Screen, error) {
 	text, err := proposal.For(r.Context(), h.wiki.Store, p)
 	if err != nil || text == "" {
@@ -145,7 +155,8 @@ func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.
 	return screen, nil
 }
 
-// List serves GET /-/conflicts.
+// List serves GET /-/conflicts, the list of pages in conflict, in parts that ?cursor= selects. The first part also
+// lists the pages whose automatic merge has warnings.
 func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 	pages, next, err := h.wiki.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
 	if err != nil {
@@ -179,7 +190,9 @@ func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
-// addMergesToCheck adds a part of the pages with warnings to the list of conflicts.
+// addMergesToCheck adds the section "Merges to check" to the list show. The section has up to conflictsLength pages
+// that were merged automatically but with warnings, beginning after cursor. If there are no such pages, show stays as
+// it is.
 func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
 	pages, next, err := h.wiki.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
 	if err != nil || len(pages) == 0 && next == "" {
@@ -201,7 +214,10 @@ func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor str
 	return nil
 }
 
-// conflictsScreen adds the proposals that the reader may accept to the list of conflicts, also those of its next parts.
+// conflictsScreen returns the screen for show, a list of conflicts. It marks the pages that have a proposed merge which
+// the reader may accept, and adds a form that accepts these proposals at once, including proposals in later parts of
+// the list. After that form was sent, the query of r has the numbers of resolved and remaining conflicts, which become
+// notices.
 func (h *Conflicts) conflictsScreen(r *http.Request, show *web.List) (screens.Screen, error) {
 	query := r.URL.Query()
 	if count, _ := strconv.Atoi(query.Get("resolved")); count > 0 {

@@ -9,7 +9,10 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// copiedPage shows a page that a neighbor has sent, or that may be outdated. No cache keeps the result.
+// copiedPage shows the page p while the node lacks part of the wiki, so that p either comes from a neighbor or may be
+// outdated. A notice says which, and the response is not cached. For a neighbor's page, the links that need a local
+// history are left out of the message about a save. erasures is the serial number of the wiki's erasures from before p
+// was read.
 func (h *Handler) copiedPage(w http.ResponseWriter, r *http.Request, p through.Reading, erasures uint64) error {
 	switch {
 	case !p.Live:
@@ -35,7 +38,9 @@ func (h *Handler) copiedPage(w http.ResponseWriter, r *http.Request, p through.R
 	return h.articles.answerArticle(w, r, show)
 }
 
-// absentPage answers for a page that is gone at the neighbor, or may not have arrived yet.
+// absentPage answers for the page p, which was not found while the node lacks part of the wiki. It follows a rename
+// that a neighbor reports, and shows a local folder of the name. Otherwise it answers 404, and says either that the
+// neighbor knows the page as deleted or renamed, or that the page may still arrive.
 func (h *Handler) absentPage(w http.ResponseWriter, r *http.Request, p through.Reading) error {
 	w.Header().Set("Cache-Control", "no-store")
 	if p.MovedTo != "" && !r.URL.Query().Has("from") { // one step only: moves can form a circle

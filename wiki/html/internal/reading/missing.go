@@ -11,7 +11,12 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// missingPage offers to create a page, or lists the folder of that name.
+// missingPage answers a request for the page p, which does not exist at present. The first case that applies decides:
+//   - The page was renamed to one new name: redirect there.
+//   - The name is a folder, and the reader has not just deleted the page: show the folder's index page or list.
+//   - The name was a folder that has moved: redirect there.
+//   - Nothing was ever here, and a reader who may write has followed a link in the wiki: open the editor.
+//   - Otherwise answer 404, with what happened to the page, the pages that link to it, and similar names.
 func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
 	to, err := h.wiki.Pages.MovedTo(r.Context(), p)
 	if err != nil {
@@ -81,8 +86,8 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	return h.layout.Respond(w, r, http.StatusNotFound, screens.Missing(show))
 }
 
-// followsLink reports whether the reader comes from another page of this wiki. People
-// who follow a link to a missing page want to write it; a typed address may be wrong.
+// followsLink reports whether the Referer of r is another page of this wiki. People who follow a link to a missing page
+// probably want to write it, whereas a typed address may just be wrong.
 func followsLink(r *http.Request) bool {
 	from, err := url.Parse(r.Referer())
 	return err == nil && r.Host != "" && from.Host == r.Host && from.Path != r.URL.Path

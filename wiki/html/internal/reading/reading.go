@@ -27,8 +27,10 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// Handler answers one reader's requests to read a page, whatever state the page is in. It needs the lists because a
+// name may be a folder, and the services because a page may embed a table of them.
 type Handler struct {
-	wiki      *server.Server // as the reader may see and change it
+	wiki      *server.Server // the reader's view
 	lang      i18n.Language
 	layout    layout.Layout
 	words     layout.Words
@@ -42,6 +44,8 @@ type Handler struct {
 	services  *status.Services
 }
 
+// New returns the handler for the reader whose view of the server is wiki. frame and renderer must be made for the same
+// reader; cache is shared by all readers.
 func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
 	return &Handler{
 		wiki:      wiki,
@@ -59,6 +63,9 @@ func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cac
 	}
 }
 
+// Page serves GET /{page} for the page name. If rev is not empty, it shows the version with that commit hash. Otherwise
+// the state of the page decides: Page shows the text, the versions of a conflict, or the screen for a missing page. A
+// name such as "Plan.md" that no page has ever had gets the Markdown source of "Plan".
 func (h *Handler) Page(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	erasures := h.wiki.Pages.Erasures().Now().Serial
 	p, err := through.Read(h.wiki, w, r, name)
@@ -84,7 +91,9 @@ func (h *Handler) Page(w http.ResponseWriter, r *http.Request, name page.Name, r
 	return h.livePage(w, r, p.Page, erasures)
 }
 
-// RawText serves GET /{page}.md.
+// RawText serves GET /{page}.md: the Markdown source of the page as plain text, or with ?rev= the source of an old
+// version. raw is the page's name without ".md", not yet validated. The current text has an ETag, so that programs can
+// ask cheaply whether it has changed.
 func (h *Handler) RawText(w http.ResponseWriter, r *http.Request, raw string) error {
 	name, err := page.ParseName(raw)
 	if err != nil {
@@ -118,7 +127,12 @@ func (h *Handler) RawText(w http.ResponseWriter, r *http.Request, raw string) er
 	return nil
 }
 
-// livePage sends a page, which was read after a state of the erasures.
+// livePage shows the page p, which exists and is not in conflict. erasures is the serial number of the wiki's erasures
+// from before p was read.
+//
+// The response to a plain request is cached. It is built anew each time if the request has a query, which may ask for a
+// notice such as "Saved", if the page has a table of services, whose states change, if the page is a built-in one
+// without a commit, or if the reader has no access to the wiki.
 func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page, erasures uint64) error {
 	text, err := h.renderer.Page(r.Context(), p, erasures)
 	if err != nil {
@@ -147,18 +161,20 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page,
 	return h.articles.answerArticle(w, r, show)
 }
 
-// article fills in the text of a page.
+// article returns the data of an uncached screen that shows the page p, whose rendered text is doc. The data has a
+// complete frame, and the text's lists of services are replaced with tables of their present states.
 func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document) (*web.Page, error) {
 	body, err := h.services.ExpandLists(r, doc.HTML)
 	if err != nil {
 		return nil, err
 	}
-	show := h.articles.around(r, h.layout.PageChrome(r, p.Name, ""), p, doc)
+	show := h.articles.withoutBody(r, h.layout.PageChrome(r, p.Name, ""), p, doc)
 	show.Body = template.HTML(body)
 	return show, nil
 }
 
-// oldPage shows an old revision.
+// oldPage shows the page name as it was at the commit whose hash is rev. A notice warns that the version is old, and
+// links to the current version and to a comparison. Readers who may erase get a link for erasing the version, too.
 func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
@@ -188,7 +204,9 @@ func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name
 	return h.articles.answerArticle(w, r, show)
 }
 
-// Macros serves GET /{page}?macros. It leads to the page's preamble among those that the reader may see, or has no content.
+// Macros serves GET /{page}?macros, by which the browser finds the TeX macros for the formulas of the page name. It
+// redirects to the preamble file that applies to the page, among the files that the reader may see, or answers 204 No
+// Content if there is none.
 func (h *Handler) Macros(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	rules, err := h.wiki.Readers.Plan()
 	if err != nil {

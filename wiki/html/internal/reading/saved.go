@@ -11,7 +11,10 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// savedNotice describes the result of the save that led to this page.
+// savedNotice returns the message that confirms a save on the page p, or nil if r does not follow a save. The redirect
+// after a save puts the outcome into the query of r. A merged save gets a link to the changes, and a plain save an Undo
+// button as long as it is the page's newest commit. In a mesh, the message also says if some nodes still lack the
+// commit.
 func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 	query := r.URL.Query()
 	unchanged := h.lang.T("Saved. The page already read like this.")
@@ -44,7 +47,8 @@ func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 	return n
 }
 
-// savedAndMerged says whose edit the newest one was merged with.
+// savedAndMerged returns the sentence "Saved and merged with Ann's edit" for the page p. The name comes from the first
+// parent of the page's newest commit that has a named author. If no parent has one, the sentence says "another edit".
 func (h *Handler) savedAndMerged(p *page.Page) string {
 	for _, parent := range p.Latest.Parents {
 		if c, _, err := h.wiki.Pages.Revision(p.Name, parent); err == nil && c.Author.Name != layout.Anonymous {
@@ -54,7 +58,9 @@ func (h *Handler) savedAndMerged(p *page.Page) string {
 	return h.lang.T("Saved and merged with another edit.")
 }
 
-// spreadWords describes how many nodes hold a revision, unless all do.
+// spreadWords returns a sentence about how far a saved commit has been replicated, given the counts in s, or "" if all
+// nodes have the commit. If only this node has it, and no node depends on a carried stick, the sentence says that the
+// others get it when they are back.
 func (h *Handler) spreadWords(s server.NodesEntry) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:
@@ -66,7 +72,9 @@ func (h *Handler) spreadWords(s server.NodesEntry) string {
 	}
 }
 
-// showAcceptedByMove tells the mover of a page which notices of warnings the move has ended.
+// showAcceptedByMove adds a notice to show that asks the reader to check the pages in ?accepted= of r. Those pages had
+// automatic merges with warnings, and the move that led here has saved them, which removed the warnings although nobody
+// had checked the text. Names of missing pages are ignored.
 func (h *Handler) showAcceptedByMove(r *http.Request, show *web.Page) {
 	notice := web.Notice{Class: "warn", Text: h.lang.T("The move has accepted merges that nobody had checked. Please check:")}
 	names := r.URL.Query()["accepted"]

@@ -12,11 +12,15 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
+// Cache holds what the renderers of all readers share: the recently rendered texts of pages, and the slots that limit
+// concurrent rendering. It is safe for concurrent use.
 type Cache struct {
 	rendered *lru.Cache[textKey, *Text]
 	renders  chan struct{} // a semaphore: holds one element for each text that is being rendered
 }
 
+// NewCache returns an empty Cache that keeps about maxBytes of rendered texts, and lets maxRenders texts be rendered at
+// once.
 func NewCache(maxBytes, maxRenders int) *Cache {
 	return &Cache{
 		rendered: lru.New[textKey, *Text](maxBytes, nil),
@@ -24,29 +28,36 @@ func NewCache(maxBytes, maxRenders int) *Cache {
 	}
 }
 
+// Clear drops all rendered texts. Call it after an erasure, so that erased content does not stay in memory.
 func (c *Cache) Clear() { c.rendered.Clear() }
 
+// Size returns how many rendered texts the cache holds, and their estimated size in bytes, for the node's metrics.
 func (c *Cache) Size() (texts, bytes int) { return c.rendered.Cost() }
 
-// textKey is all that the rendered text of a page takes from its request.
+// textKey is the cache key of a page's rendered text. Readers share a text only if they have the same rights to read
+// and the same language, because links, embeds and labels depend on both.
 type textKey struct {
 	name  page.Name
 	scope string // identifies what the reader may see
 	lang  i18n.Language
 }
 
-// Text is the text of a page as it was rendered for some heads.
+// Text is the rendered text of a page, together with the inputs that decide whether it is still valid. Requests share a
+// Text, and must not modify its document.
 type Text struct {
-	Heads      []storage.Hash
-	Doc        *markdown.Document
-	Trace      stamp.Trace
-	LineBreaks bool
-	Erasures   uint64          // their state before the page was read
-	rules      <-chan struct{} // closed when rights change, on which embeds and links to missing pages depend
+	Heads      []storage.Hash     // the commits from which the page's text came
+	Doc        *markdown.Document // the rendered text
+	Trace      stamp.Trace        // the names that were looked up for links and embeds
+	LineBreaks bool               // the setting for single line breaks at the time
+	Erasures   uint64             // the serial number of the erasures before the page was read
+	rules      <-chan struct{}    // closed when rights change, on which embeds and links to missing pages depend
 }
 
-// Page returns the rendered text of a page, from the cache if its heads and links are
-// the same as then.
+// Page returns the rendered text of the page p. It uses the cached text if that was made from the same heads, nothing
+// was erased since, and [Renderer.IsCurrent] holds. Otherwise it renders the text and caches it.
+//
+// erasures is the serial number of the wiki's erasures, which the caller must take before it reads p. If an erasure
+// happens in between, the entry then has the old number, and later requests do not get the erased text.
 func (r Renderer) Page(ctx context.Context, p *page.Page, erasures uint64) (*Text, error) {
 	if e, ok := r.cache.rendered.Get(textKey{p.Name, r.principal.Reads.Key(), r.lang}); ok && e.Erasures == erasures && slices.Equal(e.Heads, p.Heads) && r.IsCurrent(e) {
 		return e, nil
@@ -74,8 +85,13 @@ func (r Renderer) Page(ctx context.Context, p *page.Page, erasures uint64) (*Tex
 	return e, nil
 }
 
-// IsCurrent reports whether the links of a text lead where they did, whether those pages still exist,
-// or still do not, and whether embedded pages are unchanged.
+// IsCurrent reports whether the cached text e is still right as far as other pages and settings go: its links resolve
+// as before, the linked pages still exist or are still missing, and the embedded pages, the relevant rights and the
+// setting for line breaks are unchanged. The caller compares the page's own heads and the erasures.
+//
+// Usually the change counters of package stamp prove this without a read of the store. If they say that a linked or
+// embedded page may have changed, IsCurrent compares all those pages, and records a success so that the next call is
+// cheap again.
 func (r Renderer) IsCurrent(e *Text) bool {
 	if e.LineBreaks != r.lineBreaks() || e.Trace.Targets.HasRules() && e.rules != r.rights.RightsChanged() || !e.Trace.Targets.Unchanged() {
 		return false

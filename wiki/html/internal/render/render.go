@@ -22,6 +22,8 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
+// Renderer renders Markdown for one reader in one language. Links and embeds reveal only pages that the reader may
+// read. A Renderer is immutable, and cheap enough to make for each request.
 type Renderer struct {
 	principal  *route.Principal // the reader
 	pages      *page.Service
@@ -34,10 +36,14 @@ type Renderer struct {
 	cache      *Cache
 }
 
+// rightsWatcher tells when access rights change. RightsChanged returns the same channel until the next change, so
+// comparing two results shows whether a change lay between the calls.
 type rightsWatcher interface {
 	RightsChanged() <-chan struct{}
 }
 
+// New returns a renderer for the reader whose view of the server is wiki, and whose language is lang. All renderers of
+// one wiki must get the same cache, since it also limits how many work at once.
 func New(wiki *server.Server, lang i18n.Language, cache *Cache) Renderer {
 	return Renderer{
 		principal:  &wiki.Principal,
@@ -52,22 +58,26 @@ func New(wiki *server.Server, lang i18n.Language, cache *Cache) Renderer {
 	}
 }
 
-// renderFunc is one of the methods of markdown.Renderer.
+// renderFunc converts Markdown to HTML. It is either [markdown.Renderer.Render] or [markdown.Renderer.RenderPart].
 type renderFunc func(context.Context, []byte, markdown.Links) (*markdown.Document, error)
 
-// Whole renders a text of a page that no cache keeps.
+// Whole renders text as the main content of a screen, and resolves its links as if text stood on the page name. The
+// result is not cached, which suits texts that are seldom read, such as old versions.
 func (r Renderer) Whole(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
 	r.awaitCatalog(ctx)
 	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.markdown.Render)
 }
 
-// Part renders a text of a page that no cache keeps.
+// Part renders text as one of several texts on a screen, such as one version in a conflict. Its elements get no HTML
+// ids, since ids could repeat. Links are resolved as if text stood on the page name. The result is not cached.
 func (r Renderer) Part(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
 	r.awaitCatalog(ctx)
 	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.markdown.RenderPart)
 }
 
-// Preview renders a text that its author has not saved yet.
+// Preview renders text, an unsaved draft of the page name. Previews have their own limiter, in which the call counts
+// against the share of client, so that people who type cannot use up the rendering slots of people who read. Preview
+// fails if the limiter refuses the call.
 func (r Renderer) Preview(ctx context.Context, client string, name page.Name, text string) (template.HTML, error) {
 	r.awaitCatalog(ctx)
 	leave, err := r.previews.Enter(ctx, client)
@@ -86,6 +96,8 @@ func (r Renderer) Preview(ctx context.Context, client string, name page.Name, te
 // them, short links look as if their pages were missing.
 const catalogWait = 500 * time.Millisecond
 
+// awaitCatalog waits until the catalog knows the names of all pages, but no longer than catalogWait or until ctx ends.
+// It blocks only just after the node's start, when a short link such as [[Plan]] would otherwise be shown as missing.
 func (r Renderer) awaitCatalog(ctx context.Context) {
 	select {
 	case <-r.catalog.Loaded():
@@ -94,7 +106,8 @@ func (r Renderer) awaitCatalog(ctx context.Context) {
 	}
 }
 
-// renderLimited renders Markdown once the limiter allows it.
+// renderLimited waits for one of the rendering slots that all readers share, and then converts text with render, using
+// links to resolve its links. It fails if ctx ends first. The slots keep expensive pages from taking all processors.
 func (r Renderer) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
 	select {
 	case r.cache.renders <- struct{}{}:
@@ -105,7 +118,9 @@ func (r Renderer) renderLimited(ctx context.Context, text []byte, links markdown
 	return r.renderUnlimited(ctx, text, links, render)
 }
 
-// renderUnlimited renders Markdown; the caller has limited it.
+// renderUnlimited converts text with render, using links to resolve its links. It applies the wiki's setting for line
+// breaks, and translates the labels that the conversion adds. The caller must already hold a slot for rendering or for
+// previews.
 func (r Renderer) renderUnlimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
 	if r.lineBreaks() {
 		ctx = markdown.WithLineBreaks(ctx)
@@ -118,7 +133,9 @@ func (r Renderer) renderUnlimited(ctx context.Context, text []byte, links markdo
 	return doc, nil
 }
 
-// translateDocument replaces the few words that the renderer adds to a text.
+// translateDocument replaces, in the HTML of doc, the few English labels that package markdown adds, such as
+// "Properties", with the reader's language. Each label is matched together with its markup, so the same word in the
+// author's prose stays.
 func (r Renderer) translateDocument(doc *markdown.Document) {
 	if r.lang == i18n.English {
 		return

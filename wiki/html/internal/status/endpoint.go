@@ -9,10 +9,15 @@ import (
 	"unicode"
 )
 
+// plainMethod matches an HTTP method that consists only of capital letters.
 var plainMethod = regexp.MustCompile(`^[A-Z]+$`)
 
-// tryURL returns where h.Lang.T("Try it") sends a request, or "" if a browser might send it elsewhere than below callURL.
-// Any editor can describe an endpoint, and the request carries the reader's login.
+// tryURL returns the address to which the button "Try it" sends its request, for an endpoint with method and path.
+// callURL is the service's prefix at the gateway, such as "/-/call/lunch/".
+//
+// Any editor can describe an endpoint, and the request carries the login of whoever presses the button. So tryURL
+// returns "" if a browser might send the request anywhere but below callURL, as with the path "/../../api/v1/users/ed"
+// or an escaped form of it.
 func tryURL(callURL, method, path string) string {
 	if !plainMethod.MatchString(method) || strings.ContainsFunc(path, unicode.IsControl) {
 		return ""
@@ -34,6 +39,8 @@ func tryURL(callURL, method, path string) string {
 	return callURL + target
 }
 
+// indent formats text, a JSON value from an endpoint's description, for display. A JSON string loses its quotes, and
+// other values are indented. The result is "" if text is empty, null or invalid.
 func indent(text json.RawMessage) string {
 	if len(text) == 0 || string(text) == "null" {
 		return ""

@@ -31,9 +31,11 @@ const meshEvents = 8
 // maxNodeServices is how many services the page names for each node.
 const maxNodeServices = 20
 
-// slowCost is from which cost on a link is drawn as slow.
+// slowCost is the routing cost from which a link between two nodes is drawn as slow.
 const slowCost = 500 // milliseconds
 
+// Nodes serves the screen about the mesh to one reader. A new fact about the local node reaches the screen through
+// nodeInfo, and needs no further field here.
 type Nodes struct {
 	principal *route.Principal // the reader
 	pages     *page.Service
@@ -53,6 +55,8 @@ type Nodes struct {
 	mesh      layout.Mesh
 }
 
+// NewNodes returns the screen about the mesh for the reader whose view of the server is wiki. frame must be made for
+// the same reader.
 func NewNodes(wiki *server.Server, frame layout.Layout) *Nodes {
 	return &Nodes{
 		principal: &wiki.Principal,
@@ -74,15 +78,18 @@ func NewNodes(wiki *server.Server, frame layout.Layout) *Nodes {
 	}
 }
 
-// siteTopology is a [server.Topology] that knows of slow lines.
+// siteTopology is an optional extension of [server.Topology] that groups the nodes into sites, which slow lines
+// connect. It is a separate interface because the released Topology cannot get another method.
 type siteTopology interface {
 	Sites(ctx context.Context) api.Sites
 }
 
-// Page serves GET /-/nodes.
+// Page serves GET /-/nodes: a verdict on the mesh's health, the nodes and their links, the files still to fetch, the
+// synchronized folders, the state of git, and how the last saves have travelled. With ?part=state, it sends only the
+// header's summary, as JSON.
 func (h *Nodes) Page(w http.ResponseWriter, r *http.Request) error {
 	if r.URL.Query().Get("part") == "state" {
-		return h.nodesPart(w, r)
+		return h.sendState(w, r)
 	}
 	show := &web.Mesh{Chrome: h.layout.Chrome(r, h.lang.T("Nodes")), Self: h.nodeName, DataDir: h.dataDir(r)}
 	digest := h.store.Stats().Digest
@@ -118,8 +125,9 @@ func (h *Nodes) Page(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.Nodes(show))
 }
 
-// nodesPart serves GET /-/nodes?part=state, the event "nodes" in the reader's language.
-func (h *Nodes) nodesPart(w http.ResponseWriter, r *http.Request) error {
+// sendState serves GET /-/nodes?part=state: the header's summary of the mesh as JSON, in the reader's language. The
+// event "nodes" has the summary only in English, so tabs in other languages ask here when they get the event.
+func (h *Nodes) sendState(w http.ResponseWriter, r *http.Request) error {
 	state, _ := h.mesh.ReadState()
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
@@ -127,7 +135,9 @@ func (h *Nodes) nodesPart(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// describeGit returns why clones of the wiki get no new edits, or "".
+// describeGit returns a warning if, by the status s, git clones of the wiki do not get the newest edits: git has a
+// problem on this node, its history arrives only by stick, or most voting nodes are unreachable. If git works normally,
+// the result is "".
 func (h *Nodes) describeGit(s server.GitStatus) string {
 	switch {
 	case s.Problem != "":
@@ -140,8 +150,9 @@ func (h *Nodes) describeGit(s server.GitStatus) string {
 	return ""
 }
 
-// describeFolder returns a folder for the list of those that this node keeps equal to the wiki.
-// Its commands name the data directory.
+// describeFolder returns the table row for f, a folder on disk that the node keeps in sync with the wiki. The row
+// states the folder's most serious problem, if any. data is the node's data directory, for the erwik doctor command
+// that some problems recommend.
 func (h *Nodes) describeFolder(f folder.Status, data string) web.DiskFolder {
 	show := web.DiskFolder{Name: f.Name, Below: f.Prefix, Files: h.lang.T("%d files", f.Files)}
 	if !f.Changed.IsZero() {
@@ -162,7 +173,10 @@ func (h *Nodes) describeFolder(f folder.Status, data string) web.DiskFolder {
 	return show
 }
 
-// describeNodes fills the first sentence and the table of nodes.
+// describeNodes adds a table row to show for each of nodes, and sets the verdict at the top of the screen, such as
+// "All is well". In the verdict, unreachable nodes take precedence over nodes that are catching up. Nodes that are
+// behind a slow line, or reached by stick, are expected to lag, and do not count as a problem. Nodes whose merge rules
+// differ from the local node's are named, too. show.Sites must be filled already.
 func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 	var away, late, others, carried []string
 	own := slices.IndexFunc(nodes, func(n layout.MeshNode) bool { return n.State == "self" })
@@ -227,7 +241,8 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 	}
 }
 
-// describeCarried says when a member was last carried, and what it lacks.
+// describeCarried returns the state of a node that gets its edits on a carried stick: the date of the last exchange in
+// c, followed by the number of edits and the size of the files that the node still lacks, if any.
 func (h *Nodes) describeCarried(c *api.Carried) string {
 	parts := []string{h.lang.T("Last carried on %s", h.lang.Date(c.LastCarried()))}
 	if c.Lacks > 0 {
@@ -239,7 +254,8 @@ func (h *Nodes) describeCarried(c *api.Carried) string {
 	return strings.Join(parts, " · ")
 }
 
-// nodeServices adds the services that run on each node.
+// nodeServices adds to each row of show.Nodes the names of the services that have an instance on the node, at most
+// maxNodeServices. It does nothing if the reader has no registry of services.
 func (h *Nodes) nodeServices(show *web.Mesh) {
 	if h.registry == nil {
 		return
@@ -254,6 +270,8 @@ func (h *Nodes) nodeServices(show *web.Mesh) {
 	}
 }
 
+// meshLinks adds a row to show for each link between two nodes, with the link's routing cost, rate and round-trip time.
+// A link that costs slowCost or more is marked as slow.
 func (h *Nodes) meshLinks(show *web.Mesh) {
 	for _, l := range h.topology.Links() {
 		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.words.Took(l.Cost), Millis: l.Cost}
@@ -268,6 +286,9 @@ func (h *Nodes) meshLinks(show *web.Mesh) {
 	}
 }
 
+// meshSaves adds to show the newest meshEvents commits that the reader may see, each with its way through the mesh:
+// which node got it from which, how long after the save, and how many redundant announcements were discarded. A delay
+// is shown as unknown if the time of the save is missing, or if differing clocks make the delay negative.
 func (h *Nodes) meshSaves(r *http.Request, show *web.Mesh) error {
 	revisions, err := h.pages.Recent(0, meshEvents)
 	if err != nil {

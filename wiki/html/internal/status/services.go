@@ -25,6 +25,8 @@ import (
 // maxServices is how many services the list shows.
 const maxServices = 500
 
+// Services shows one reader the registered services and the health of their instances: as a list, on a screen for each
+// service, and as tables within wiki pages.
 type Services struct {
 	guard        *server.Guard
 	registry     registry.Registry // nil without services, or if the reader may not see them
@@ -35,6 +37,8 @@ type Services struct {
 	words        layout.Words
 }
 
+// NewServices returns the screens about services for the reader whose view of the server is wiki. frame must be made
+// for the same reader. If wiki has no registry, only [Services.ExpandLists] may be called.
 func NewServices(wiki *server.Server, frame layout.Layout) *Services {
 	return &Services{
 		guard:        wiki.Guard,
@@ -47,9 +51,10 @@ func NewServices(wiki *server.Server, frame layout.Layout) *Services {
 	}
 }
 
-// List serves GET /-/services.
+// List serves GET /-/services: up to maxServices services with their instances, below a verdict that names the failing
+// services which have no working instance.
 func (h *Services) List(w http.ResponseWriter, r *http.Request) error {
-	show := &web.ServicesList{Chrome: h.layout.Chrome(r, h.lang.T("Services")), Host: hostAndPort(r)}
+	show := &web.ServicesList{Chrome: h.layout.Chrome(r, h.lang.T("Services")), Host: portOf(r)}
 	show.Chrome.Active = "services"
 	list, _ := h.registry.List()
 	var down []string
@@ -73,14 +78,16 @@ func (h *Services) List(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.Services(show))
 }
 
-// Page serves GET /-/services/{service}, which is made from the descriptions of the instances.
+// Page serves GET /-/services/{service}: the instances of one service, and the endpoints that they describe, each with
+// a way to try it. If several instances describe the same method and path, the first description counts. An unknown
+// service gives [server.ErrNoRoute].
 func (h *Services) Page(w http.ResponseWriter, r *http.Request) error {
 	name := mux.Vars(r)["service"]
 	s, all, err := h.readDeployed(r, name, true)
 	if err != nil || len(all) == 0 {
 		return cmp.Or(err, server.ErrNoRoute)
 	}
-	show := &web.ServicePage{Chrome: h.layout.Chrome(r, name), Service: s, Host: hostAndPort(r)}
+	show := &web.ServicePage{Chrome: h.layout.Chrome(r, name), Service: s, Host: portOf(r)}
 	show.Chrome.Active = "services"
 	seen := make(map[string]bool)
 	for _, i := range all {
@@ -98,19 +105,25 @@ func (h *Services) Page(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.Service(show))
 }
 
-// readService reads a service as its page shows it.
+// readService asks the registry for the instances of the service name, and returns their summary for a template as well
+// as the instances themselves. The names of documentation pages that the sender of r may not read are removed from
+// both.
 func (h *Services) readService(r *http.Request, name string) (web.Service, []api.InstanceStatus) {
 	all := h.registry.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
 	all = registry.HideDocs(h.guard.Identify(r), all)
 	return h.describeService(name, all), all
 }
 
-// panels is a registry that describes deployed services itself.
+// panels is an optional extension of the registry for services that are deployed on erwik's own runtime. Panel returns
+// ready-made HTML about the deployment of service, as reader may see it, or an empty body for any other service.
 type panels interface {
 	Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error)
 }
 
-// readDeployed is readService for the pages of services. A deployed one has its description even without an instance.
+// readDeployed returns the summary and the instances of the service name, as readService does. If the service is
+// deployed on erwik's own runtime, the summary gets the deployment's HTML panel, and the deployment's description takes
+// the place of the instances, so that the service has a screen even while nothing runs. details asks for the long form
+// of the panel.
 func (h *Services) readDeployed(r *http.Request, name string, details bool) (web.Service, []api.InstanceStatus, error) {
 	s, all := h.readService(r, name)
 	deployments, ok := h.registry.(panels)
@@ -129,6 +142,9 @@ func (h *Services) readDeployed(r *http.Request, name string, details bool) (web
 	return s, all, err
 }
 
+// describeService summarizes all, the instances of the service name, for a template: a row for each instance, and the
+// number that work. Documentation, source and owner each come from the first instance that gives one. Since programs
+// supply these values, only page names and HTTP or HTTPS addresses become links.
 func (h *Services) describeService(name string, all []api.InstanceStatus) web.Service {
 	s := web.Service{Name: name, URL: "/-/services/" + url.PathEscape(name), CallURL: "/-/call/" + url.PathEscape(name) + "/"}
 	for i := range all {
@@ -154,7 +170,9 @@ func (h *Services) describeService(name string, all []api.InstanceStatus) web.Se
 	return s
 }
 
-// instanceRow describes an instance for readers.
+// instanceRow returns the table row for the service instance i, with its health in the reader's words, such as
+// "Not answering for 5 min". An instance that a wiki page lists belongs to no node, so its address stands in the node's
+// column.
 func (h *Services) instanceRow(i *api.InstanceStatus) web.ServiceRow {
 	r := web.ServiceRow{Node: i.Node, ID: i.ID, Address: i.Address, Version: i.Version, Reason: h.words.Explain(i.Reason)}
 	if i.Node == "" { // a page lists it
@@ -180,6 +198,8 @@ func (h *Services) instanceRow(i *api.InstanceStatus) web.ServiceRow {
 	return r
 }
 
+// answerTime formats ms, the response time of an instance in milliseconds, as a rounded number such as "12 ms", or as
+// "under 1 ms".
 func (h *Services) answerTime(ms float64) string {
 	if ms < 1 {
 		return h.lang.T("under 1 ms")
@@ -187,8 +207,9 @@ func (h *Services) answerTime(ms float64) string {
 	return h.lang.Number(int(ms+0.5)) + " ms"
 }
 
-// hostAndPort returns the port of this node for an example, with a colon.
-func hostAndPort(r *http.Request) string {
+// portOf returns the port to which r was sent, with its colon, such as ":8000", for the example commands on a screen.
+// It returns "" if the Host header has no port, or is an IPv6 address.
+func portOf(r *http.Request) string {
 	if _, port, ok := strings.Cut(r.Host, ":"); ok && !strings.Contains(port, ":") {
 		return ":" + port
 	}

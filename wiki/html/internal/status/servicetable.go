@@ -14,14 +14,19 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// listBlock matches what the renderer makes of a block "services".
+// listBlock matches the HTML of a code block of the language "services", and captures the block's escaped text.
 var listBlock = regexp.MustCompile(`(?s)<pre data-language="services"><code class="language-services">(.*?)</code></pre>`)
 
+// HasServiceLists reports whether body, the HTML of a page, has a code block of the language "services". Such a page
+// shows live states, so its response must not be cached.
 func HasServiceLists(body []byte) bool {
 	return bytes.Contains(body, []byte(`<pre data-language="services">`))
 }
 
-// ExpandLists replaces the lists of services in a rendered page by tables with their states.
+// ExpandLists returns body, the HTML of a page, with each code block of the language "services" replaced by a table of
+// the listed services' instances and their present health. To bound the work, a page shows at most
+// [server.MaxShownServices] services, and later blocks stay code. If the reader may not see services, all blocks stay.
+// body itself is not modified.
 func (h *Services) ExpandLists(r *http.Request, body []byte) ([]byte, error) {
 	if !h.hasServices || !HasServiceLists(body) {
 		return body, nil
@@ -41,7 +46,9 @@ func (h *Services) ExpandLists(r *http.Request, body []byte) ([]byte, error) {
 	return shown, failed
 }
 
-// serviceTable shows all instances of the services that some lines name. It subtracts their number from room.
+// serviceTable returns the HTML table for one code block "services", whose text is lines. The table has all instances
+// of each service that a line names, and explains invalid lines and unknown services. room points to the number of
+// services that the page may still show; serviceTable reduces it, and skips services once it is 0.
 func (h *Services) serviceTable(r *http.Request, room *int, lines string) ([]byte, error) {
 	show := &web.ServiceTable{Chrome: &web.Chrome{}}
 	var names []string
