@@ -18,8 +18,11 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if raw == "" {
 		raw = string(starter.Home)
 	}
-	if r.URL.RawQuery == "" && h.NodeInfo.Copying() == nil && h.articles().ServeCached(w, r, page.Name(raw)) { // only valid names are cached
-		return nil
+	if r.URL.RawQuery == "" && h.NodeInfo.Copying() == nil {
+		articles := h.articles()
+		if articles.ServeCached(w, r, page.Name(raw)) { // only valid names are cached
+			return nil
+		}
 	}
 	if bare := strings.TrimRight(raw, "/"); bare != raw && bare != "" {
 		if name, err := page.ParseName(bare); err == nil {

@@ -46,7 +46,7 @@ func NewArticles(wiki *server.Server, frame layout.Layout, renderer render.Rende
 // withoutBody returns the data of the screen for the page p, except for the body, which the caller inserts. It takes
 // the heading and the table of contents from doc, the page's rendered text, and adds the last edit, how many nodes hold
 // that edit, and any warnings about a merge. chrome becomes the screen's frame, and is modified.
-func (h Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
+func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
 	show := &web.Page{Chrome: chrome, Base: layout.JoinBase(p.Heads)}
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.layout.MayWrite(r, p.Name)
 	show.Chrome.Contents, show.Lang = contentsOf(doc), property.Language(p.Text)
@@ -95,7 +95,7 @@ func contentsOf(doc *markdown.Document) (all []web.Heading) {
 
 // importedBy returns what to show as the author of c, an imported commit whose source named no author:
 // "Imported by Ann" if the user Ann ran the import, and otherwise "Imported".
-func (h Articles) importedBy(c *storage.Commit) string {
+func (h *Articles) importedBy(c *storage.Commit) string {
 	if sender := scoped.SenderOf(c).Name; sender != "" {
 		return h.lang.T("Imported by %s", sender)
 	}
@@ -104,7 +104,7 @@ func (h Articles) importedBy(c *storage.Commit) string {
 
 // showWarnings adds a notice to show if the text of p is an automatic merge that may have changed the meaning. The
 // notice lists the warnings. If the sender of r may edit the page, it also offers to correct or accept the merge.
-func (h Articles) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
+func (h *Articles) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 	if len(p.Warnings) == 0 {
 		return
 	}
@@ -126,7 +126,7 @@ func (h Articles) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 type spread struct{ have, of int }
 
 // spreadOf returns how many of the mesh's nodes are known to hold commit. It does not block.
-func (h Articles) spreadOf(commit storage.Hash) spread {
+func (h *Articles) spreadOf(commit storage.Hash) spread {
 	s := h.wiki.Spread(commit)
 	return spread{s.Have, s.Of}
 }
@@ -145,7 +145,7 @@ func (s spread) state(lang i18n.Language) *web.State {
 
 // answerArticle sends the screen show without caching it on the node. The ETag is a hash of the HTML, so a browser that
 // already has the same HTML gets 304 Not Modified.
-func (h Articles) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
+func (h *Articles) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
 	var buffer bytes.Buffer
 	if err := h.layout.Write(&buffer, screens.Page(show)); err != nil {
 		return err
@@ -164,7 +164,7 @@ func (h Articles) answerArticle(w http.ResponseWriter, r *http.Request, show *we
 
 // backlinks returns the box "Linked from" for the page name: the first [layout.ShownBacklinks] pages that link to it,
 // and the address of the full list if there are more. It returns nil if no page that the reader may read links to name.
-func (h Articles) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {
+func (h *Articles) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {
 	links, next, err := h.wiki.Catalog.Backlinks(ctx, string(name), "", layout.ShownBacklinks)
 	if err != nil || len(links) == 0 {
 		return nil, err

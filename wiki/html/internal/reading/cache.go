@@ -78,7 +78,7 @@ type frameInputs struct {
 }
 
 // viewKey returns the key under which the response to r, a request for the page name, is cached for this reader.
-func (h Articles) viewKey(r *http.Request, name page.Name) viewKey {
+func (h *Articles) viewKey(r *http.Request, name page.Name) viewKey {
 	return viewKey{name, h.wiki.Principal.Reads.Key(), h.layout.Reader(r), h.layout.MayWrite(r, name), h.lang}
 }
 
@@ -86,7 +86,7 @@ func (h Articles) viewKey(r *http.Request, name page.Name) viewKey {
 // pages has changed since, it puts a new menu into the cached frame. If there is no valid entry, it writes nothing, and
 // the caller goes on to [Handler.Page]. r must have no query. name need not be validated, since only valid names are
 // cached.
-func (h Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
+func (h *Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
 	key := h.viewKey(r, name)
 	v, found := h.cache.views.Get(key)
 	if !found || !h.isFrameCurrent(r.Context(), name, &v.Inputs) {
@@ -110,7 +110,7 @@ func (h Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page.
 // breadcrumbs and backlinks cost reads, so they are compared only if the change counters in f.stamps say that one may
 // have changed. If all turn out equal, f.stamps records the check, and the next call is cheap again. A failed read
 // counts as a change.
-func (h Articles) isFrameCurrent(ctx context.Context, name page.Name, f *frameInputs) bool {
+func (h *Articles) isFrameCurrent(ctx context.Context, name page.Name, f *frameInputs) bool {
 	if f.site != h.layout.SiteState() || f.spread != h.spreadOf(f.latest) {
 		return false
 	}
@@ -145,7 +145,7 @@ func sameBacklinks(a, b *web.Backlinks) bool {
 // serveAndCache builds the response for the page p with its rendered text, caches the response, and sends it. The
 // caller must be sure that the response depends on nothing beyond its viewKey and its frameInputs; a notice that comes
 // from the query, for example, would be shown again to later requests.
-func (h Articles) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *render.Text) error {
+func (h *Articles) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *render.Text) error {
 	frame, err := h.newFrame(r, p, text)
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func (h Articles) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.
 // newFrame runs the page's template for p, and returns the output as a frame for the cache, together with the inputs
 // that were used. The frame has gaps for the menu and the search form, which change more often than the page, and for
 // text, whose HTML many readers share.
-func (h Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*cachedFrame, error) {
+func (h *Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*cachedFrame, error) {
 	f := frameInputs{
 		text: text, site: h.layout.SiteState(), rules: h.wiki.RightsChanged(),
 		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash),
@@ -199,7 +199,7 @@ const usualFrameBytes = 8 << 10
 // itself, the pages that it links to or embeds, its folders, and the pages in its box "Linked from". The result starts
 // out as changed, because some of the data was read before the counters were; so the first reuse of the frame compares
 // everything.
-func (h Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
+func (h *Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	inputs := h.wiki.Catalog.Stamps().Inputs(0)
 	inputs.Include(f.text.Trace.Targets)
 	inputs.Include(f.text.Trace.Pages)
@@ -219,7 +219,7 @@ func (h Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 
 // cacheView fills the gaps of frame with the present menu and search form, caches the resulting response under key, and
 // returns it.
-func (h Articles) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
+func (h *Articles) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
 	state := h.layout.Menu().State() // before the names are looked at
 	menu := h.layout.Menu().HTML(string(key.name))
 	form, err := h.searchForm(h.wiki.Catalog.Count(""))
@@ -242,7 +242,7 @@ type formKey struct {
 
 // searchForm returns the HTML of the frame's search form, which mentions pages, the number of pages that the reader can
 // search. The HTML is cached, so that refreshing many responses after a new page runs the template only once.
-func (h Articles) searchForm(pages int) (string, error) {
+func (h *Articles) searchForm(pages int) (string, error) {
 	if form, found := h.cache.forms.Get(formKey{pages, h.lang}); found {
 		return form, nil
 	}
