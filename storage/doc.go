@@ -78,7 +78,7 @@
 //	mark        high-water mark
 //	vector      how far each log has reached, see package reach
 //	pool        second copy of the members, see state.go
-//	repair      phase of a repair, see repair.go
+//	repair      phase of a repair, see recovery_repair.go
 //	damaged     what repairs have moved aside, in numbered folders; chunks in a folder "chunks"
 //
 // "mark" has two slots of 128 bytes, written in turn: version (1), turn(8),

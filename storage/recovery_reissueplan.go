@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// reissuePlan decides which commits are copied, in what order, and on which parents; see reissued.go.
+// reissuePlan decides which commits are copied, in what order, and on which parents; see recovery_reissueindex.go.
 type reissuePlan struct {
 	s       *Store
 	wanted  map[Hash]location

@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// This file saves the copies of detached commits; see reissued.go.
+// This file saves the copies of detached commits; see recovery_reissueindex.go.
 
 // The size of one batch of copies. It may have one more, to keep a rename together.
 const (

@@ -16,7 +16,7 @@ import (
 // second, and only up to the tips that it names. So a wiki that was restored under a new key can pass on its history,
 // although the keys that wrote it are lost or leaked.
 //
-// This file has the effects of vouchers. vouch.go writes them.
+// This file has the effects of vouchers. membership_vouching.go writes them.
 
 // vouchers holds the vouchers of a store. It is guarded by Store.mu.
 type vouchers struct {
