@@ -30,15 +30,15 @@ func (t *tx) writeTotals() error {
 			entry = encodeBranch(value[:0], l, b)
 		}
 		if err := t.batch.Set(vectorKey(key[:0], b.of, b.first), entry, nil); err != nil {
-			return s.poison(err)
+			return s.mu.poison(err)
 		}
 	}
 	if err := t.batch.Set([]byte{keyMeta, 'c'}, t.counters.encode(), nil); err != nil {
-		return s.poison(err)
+		return s.mu.poison(err)
 	}
 	if t.recheck {
 		if err := t.batch.Set([]byte{keyMeta, metaRecheck}, nil, nil); err != nil {
-			return s.poison(err)
+			return s.mu.poison(err)
 		}
 	}
 	return nil
@@ -50,12 +50,12 @@ func (t *tx) applyWith(write func() error) error {
 	if gate := s.gate.Load(); gate != nil {
 		(*gate).BeforeVisible(t.committed)
 	}
-	s.noteStubs(t.stubs)
-	if err := s.heads.change(t.heads, write); err != nil {
-		return s.poison(err)
+	s.erased.noteStubs(t.stubs)
+	if err := s.db.heads.change(t.heads, write); err != nil {
+		return s.mu.poison(err)
 	}
-	s.mu.counters, s.mu.lognum = t.counters, t.lognum
-	maps.Copy(s.mu.logs, t.logs)
+	s.mu.counters, s.logs.lastNumber = t.counters, t.lognum
+	maps.Copy(s.logs.ends, t.logs)
 	t.applyBranches()
 	t.applyDetached()
 	for _, a := range t.admissions {
@@ -69,7 +69,7 @@ func (t *tx) applyWith(write func() error) error {
 	s.chunkUse.markUsed(t.usedChunks)
 	if t.recheck {
 		if err := t.applyFollowUp(); err != nil {
-			return s.poison(err)
+			return s.mu.poison(err)
 		}
 	}
 	s.pub.enqueue(t.committed, t.counters)
@@ -94,10 +94,10 @@ func (t *tx) applyFollowUp() error {
 }
 
 // poison ends all writing after a failed write, because its outcome is unknown.
-func (s *Store) poison(err error) error {
-	s.mu.failed = fmt.Errorf("%w: %w", ErrPoisoned, err)
-	s.log.Error("write failed; saves stopped until a restart", "err", err)
-	return s.mu.failed
+func (w *writeLock) poison(err error) error {
+	w.failed = fmt.Errorf("%w: %w", ErrPoisoned, err)
+	w.log.Error("write failed; saves stopped until a restart", "err", err)
+	return w.failed
 }
 
 // finish waits for the sync, and publishes this batch and all before it.
@@ -109,7 +109,7 @@ func (t *tx) finish() error {
 	if err != nil {
 		t.s.mu.Lock()
 		defer t.s.mu.Unlock()
-		return t.s.poison(err)
+		return t.s.mu.poison(err)
 	}
 	t.s.publish(t.counters.arrival)
 	if slices.ContainsFunc(t.committed, func(c Committed) bool { return c.Kind.ChangesMembers() }) {

@@ -120,10 +120,10 @@ func (s *Store) Backup(ctx context.Context, w io.Writer) error { return s.Backup
 
 // BackupWith is Backup with the data of other packages. Without a supplement, it adds the blobs that are pinned.
 func (s *Store) BackupWith(ctx context.Context, w io.Writer, supplement SupplementFunc) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	if err := s.backup(ctx, w, supplement); err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
@@ -176,19 +176,19 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	}
 	about.Incomplete += extra.unexpected()
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
-	_, extension, _ := s.readFormat()
+	_, extension, _ := s.dir.readFormat()
 	switch {
 	case extension == datadir.ChoicesText:
-		about.Format, about.Guarded = choicesBackup, s.isGuarded()
+		about.Format, about.Guarded = choicesBackup, s.dir.isGuarded()
 	case extension == datadir.SessionsText:
-		about.Format, about.Guarded = sessionsBackup, s.isGuarded()
+		about.Format, about.Guarded = sessionsBackup, s.dir.isGuarded()
 	case extension == datadir.ErasedText:
-		about.Format, about.Guarded = erasedBackup, s.isGuarded()
+		about.Format, about.Guarded = erasedBackup, s.dir.isGuarded()
 	case extension == datadir.MountsText:
-		about.Format, about.Guarded = mountsBackup, s.isGuarded()
+		about.Format, about.Guarded = mountsBackup, s.dir.isGuarded()
 	case extension != "" || len(extra.Volumes) > 0:
-		about.Format, about.Guarded = extendedBackup, s.isGuarded()
-	case s.isGuarded():
+		about.Format, about.Guarded = extendedBackup, s.dir.isGuarded()
+	case s.dir.isGuarded():
 		about.Format = guardedBackup
 	case len(extra.Messages) > 0:
 		about.Format = messagesBackup
@@ -255,7 +255,7 @@ func (s *Store) backupFile(out *archive.Writer, name string) error {
 func (s *Store) backupDatabase(ctx context.Context, out *archive.Writer, snapshot *pebble.Snapshot) (map[ChunkID]uint64, error) {
 	it, err := snapshot.NewIter(nil)
 	if err != nil {
-		return nil, s.databaseError(err)
+		return nil, s.db.wrapError(err)
 	}
 	chunks := make(map[ChunkID]uint64)
 	part, number := make([]byte, 0, backupStep+MaxContent), 0
@@ -282,7 +282,7 @@ func (s *Store) backupDatabase(ctx context.Context, out *archive.Writer, snapsho
 	if err == nil && len(part) > 0 {
 		err = flush()
 	}
-	return chunks, errors.Join(err, s.databaseError(it.Close()))
+	return chunks, errors.Join(err, s.db.wrapError(it.Close()))
 }
 
 // isFileContent reports whether a key is that of a content, but not of a page's.

@@ -142,14 +142,15 @@ func TestInterruptedRestore(t *testing.T) {
 	mustSave(t, s, page("A.md", "one"))
 	file := backup(t, s)
 	fs := vfs.NewMem()
-	r := &restorer{s: &Store{cfg: Config{Dir: "/data", FS: windowsfs.Wrap(fs), Clock: s.cfg.Clock}, fs: fs, log: s.log}, ctx: t.Context()}
+	cfg := Config{Dir: "/data", FS: fs, Clock: s.cfg.Clock, Logger: s.log}
+	r := &restorer{cfg: cfg, dir: newDirectory(cfg), ctx: t.Context()}
 	if err := r.begin(); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := readBackup(bytes.NewReader(file), r.take); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(r.s.db.Close(), r.s.lock.Close()); err != nil { // the process ends here
+	if err := errors.Join(r.db.Close(), r.lock.Close()); err != nil { // the process ends here
 		t.Fatal(err)
 	}
 	if _, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs)}); !errors.Is(err, datadir.ErrUnfinished) {

@@ -30,11 +30,11 @@ const (
 	volumePart  = "volumes/"
 )
 
-func (s *Store) pinnedBlobs() string { return filepath.Join(s.cfg.Dir, blobsName, "pinned") }
+func (d *directory) pinnedBlobs() string { return filepath.Join(d.path, blobsName, "pinned") }
 
 // plainSupplement is that of a caller that knows no pins.
 func (s *Store) plainSupplement() (Supplement, error) {
-	names, err := s.fs.List(s.pinnedBlobs())
+	names, err := s.fs.List(s.dir.pinnedBlobs())
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return Supplement{}, err
 	}
@@ -46,7 +46,7 @@ func (s *Store) plainSupplement() (Supplement, error) {
 
 func (s *Store) backupSupplement(ctx context.Context, out *archive.Writer, extra Supplement) error {
 	for _, id := range slices.Sorted(slices.Values(extra.Blobs)) {
-		pinned, cached := filepath.Join(s.pinnedBlobs(), id), filepath.Join(s.cfg.Dir, blobsName, "cached", id)
+		pinned, cached := filepath.Join(s.dir.pinnedBlobs(), id), filepath.Join(s.cfg.Dir, blobsName, "cached", id)
 		if err := s.backupRun(ctx, out, blobPart+id, pinned, cached, pinned); err != nil { // its pin may change meanwhile
 			return err
 		}
@@ -91,7 +91,7 @@ func (r *restorer) takeBlob(entry string, part []byte) error {
 	if _, err := format.ParseChunkID(name); err != nil {
 		return fmt.Errorf("%w: entry %s", archive.ErrDamaged, entry)
 	}
-	return r.appendTo(r.s.pinnedBlobs(), name, part)
+	return r.appendTo(r.dir.pinnedBlobs(), name, part)
 }
 
 // takeMessages relies on package archive, whose names lead nowhere outside.
@@ -100,21 +100,21 @@ func (r *restorer) takeMessages(entry string, part []byte) error {
 		return fmt.Errorf("%w: entry %s", archive.ErrDamaged, entry)
 	}
 	dir, name := path.Split(path.Dir(entry))
-	return r.appendTo(filepath.Join(r.s.cfg.Dir, filepath.FromSlash(dir)), name, part)
+	return r.appendTo(filepath.Join(r.dir.path, filepath.FromSlash(dir)), name, part)
 }
 
 func (r *restorer) takeVolume(entry string, part []byte) error {
 	if strings.Count(entry, "/") != 2 {
 		return fmt.Errorf("%w: entry %s", archive.ErrDamaged, entry)
 	}
-	return r.appendTo(filepath.Join(r.s.cfg.Dir, volumesName, ".restored"), path.Base(path.Dir(entry)), part)
+	return r.appendTo(filepath.Join(r.dir.path, volumesName, ".restored"), path.Base(path.Dir(entry)), part)
 }
 
 func (r *restorer) appendTo(dir, name string, part []byte) error {
-	if err := datadir.MakeDir(r.s.fs, dir); err != nil {
+	if err := datadir.MakeDir(r.dir.fs, dir); err != nil {
 		return err
 	}
-	file, err := r.s.fs.OpenReadWrite(filepath.Join(dir, name), vfs.WriteCategoryUnspecified)
+	file, err := r.dir.fs.OpenReadWrite(filepath.Join(dir, name), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
@@ -122,5 +122,5 @@ func (r *restorer) appendTo(dir, name string, part []byte) error {
 	if err == nil {
 		_, err = file.WriteAt(part, info.Size())
 	}
-	return errors.Join(err, file.Sync(), file.Close(), datadir.SyncDir(r.s.fs, dir))
+	return errors.Join(err, file.Sync(), file.Close(), datadir.SyncDir(r.dir.fs, dir))
 }

@@ -24,18 +24,18 @@ type Merged struct {
 // MergeBackup gives a store the commits and chunks of a backup that it lacks. They enter like those of a neighbor, so
 // they are verified, bans and erasures hold, and later saves stay. After an error, the store keeps what it has taken.
 func MergeBackup(ctx context.Context, s *Store, from io.Reader) (Merged, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return Merged{}, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	if !s.merging.TryLock() {
 		return Merged{}, errors.New("another backup is being read")
 	}
 	defer s.merging.Unlock()
-	if err := s.checkSpace(0); err != nil {
+	if err := s.dir.checkSpace(0); err != nil {
 		return Merged{}, err
 	}
-	sorted, err := s.openSibling(sortName)
+	sorted, err := openUnshared(s.cfg, s.dir, sortName)
 	if err != nil {
 		return Merged{}, err
 	}
@@ -43,16 +43,17 @@ func MergeBackup(ctx context.Context, s *Store, from io.Reader) (Merged, error) 
 	if _, err = readBackup(from, m.take); err == nil {
 		err = m.receiveAll()
 	}
-	return m.Merged, errors.Join(err, sorted.db.Close(), s.fs.RemoveAll(filepath.Join(s.cfg.Dir, sortName)))
+	return m.Merged, errors.Join(err, sorted.Close(), s.fs.RemoveAll(filepath.Join(s.cfg.Dir, sortName)))
 }
 
 // backupMerge reads one backup. That lists commits by path, so a second database sorts them by arrival, as in a repair.
 type backupMerge struct {
 	Merged
-	ctx       context.Context
-	s, sorted *Store
-	wanted    map[uint64]bool // the arrivals in sorted whose contents are still to come
-	waiting   bool            // sorted has commits that the store has not seen
+	ctx     context.Context
+	s       *Store
+	sorted  *database
+	wanted  map[uint64]bool // the arrivals in sorted whose contents are still to come
+	waiting bool            // sorted has commits that the store has not seen
 }
 
 func (m *backupMerge) take(name string, content []byte) error {
@@ -82,7 +83,7 @@ func (m *backupMerge) take(name string, content []byte) error {
 
 // sort keeps those commits of a part that the store lacks.
 func (m *backupMerge) sort(part []byte) error {
-	batch := m.sorted.db.NewBatch()
+	batch := m.sorted.NewBatch()
 	defer batch.Close()
 	err := eachPair(part, func(key, value []byte) error {
 		if key[0] != keyPage || len(key) < 11 || !m.wants(key, value) {
@@ -92,7 +93,7 @@ func (m *backupMerge) sort(part []byte) error {
 		return collectCommit(batch, recovery.Entry{Key: key, Value: value})
 	})
 	if err == nil {
-		err = m.s.checkSpace(2 * batch.Len())
+		err = m.s.dir.checkSpace(2 * batch.Len())
 	}
 	if err != nil {
 		return err

@@ -66,21 +66,21 @@ func encodeBranch(dst []byte, l logState, b branch) []byte {
 }
 
 // loadBranch reads the entry of a branch in the vector.
-func (s *Store) loadBranch(log LogID, first Hash, value []byte) error {
+func (lt *logTable) loadBranch(log LogID, first Hash, value []byte) error {
 	if len(value) != branchSize || value[branchSize-1] > 1 {
 		return fmt.Errorf("%w: branch entry of %d bytes", ErrCorrupt, len(value))
 	}
 	l, err := parseLogState(value[:32])
 	id := BranchID(log, first)
-	s.mu.logs[id] = l
-	s.mu.lognum = max(s.mu.lognum, l.number)
-	if len(s.mu.logBranches[log]) == 0 {
-		s.mu.logBranches[log] = []LogID{log}
-		s.mu.branches[log] = branch{of: log, closed: true}
+	lt.ends[id] = l
+	lt.lastNumber = max(lt.lastNumber, l.number)
+	if len(lt.logBranches[log]) == 0 {
+		lt.logBranches[log] = []LogID{log}
+		lt.branches[log] = branch{of: log, closed: true}
 	}
-	s.mu.logBranches[log] = append(s.mu.logBranches[log], id)
-	s.mu.branches[id] = branch{of: log, start: binary.BigEndian.Uint64(value[32:]), first: first, closed: value[branchSize-1] == 1}
-	s.mu.forked[log] = true
+	lt.logBranches[log] = append(lt.logBranches[log], id)
+	lt.branches[id] = branch{of: log, start: binary.BigEndian.Uint64(value[32:]), first: first, closed: value[branchSize-1] == 1}
+	lt.forked[log] = true
 	return err
 }
 
@@ -89,7 +89,7 @@ func (t *tx) branch(id LogID) branch {
 	if b, found := t.branches[id]; found {
 		return b
 	}
-	if b, found := t.s.mu.branches[id]; found {
+	if b, found := t.s.logs.branches[id]; found {
 		return b
 	}
 	return branch{of: id}
@@ -100,7 +100,7 @@ func (t *tx) branchesOf(log LogID) []LogID {
 	if f, found := t.logBranches[log]; found {
 		return f
 	}
-	return t.s.mu.logBranches[log]
+	return t.s.logs.logBranches[log]
 }
 
 func (t *tx) setBranch(id LogID, b branch) {
@@ -108,7 +108,7 @@ func (t *tx) setBranch(id LogID, b branch) {
 		t.branches, t.logBranches = make(map[LogID]branch), make(map[LogID][]LogID)
 	}
 	if _, known := t.branches[id]; !known {
-		if _, known = t.s.mu.branches[id]; !known {
+		if _, known = t.s.logs.branches[id]; !known {
 			f := t.branchesOf(b.of)
 			t.logBranches[b.of] = append(f[:len(f):len(f)], id)
 		}
@@ -126,7 +126,7 @@ func (t *tx) readLogIndex(number uint32, sequence uint64) (logIndex, error) {
 	if at, found := t.logIndexes[logIndexKey{number, sequence}]; found {
 		return at, nil
 	}
-	return t.s.readLogIndex(number, sequence)
+	return t.s.db.readLogIndex(number, sequence)
 }
 
 // placement is where a received commit belongs.
@@ -278,20 +278,20 @@ func (t *tx) splitBranch(after LogPlace) (*Fork, error) {
 // applyBranches updates the branches in memory.
 func (t *tx) applyBranches() {
 	mu := &t.s.mu
-	maps.Copy(mu.branches, t.branches)
-	maps.Copy(mu.logBranches, t.logBranches)
-	if mu.branches[mu.own].closed {
+	maps.Copy(t.s.logs.branches, t.branches)
+	maps.Copy(t.s.logs.logBranches, t.logBranches)
+	if t.s.logs.branches[mu.own].closed {
 		mu.own = LogID{} // the key is used twice; the next save begins a new log
 	}
 }
 
 // Place returns the log or branch in which a visible commit stands here.
 func (s *Store) Place(c *Commit) (LogPlace, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return LogPlace{}, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.findLogPlace(c)
+	return s.logs.findLogPlace(c)
 }

@@ -60,10 +60,10 @@ func (s *Store) ReceiveBulk(ctx context.Context, deltas []Delta) (n int, err err
 	if !s.cfg.Bulk || len(deltas) < minRun {
 		return 0, nil
 	}
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.bulk.Lock()
 	defer s.bulk.Unlock()
 	all := make([]pulled, s.countRegular(deltas))
@@ -83,7 +83,7 @@ func (s *Store) receiveRuns(ctx context.Context, all []pulled) (n int, err error
 	most, mostBytes := maxRun, maxRunBytes
 	for len(all)-n >= minRun {
 		run, size := firstRun(all[n:], most, mostBytes)
-		if s.checkSpace(size) != nil {
+		if s.dir.checkSpace(size) != nil {
 			break
 		}
 		err := s.receiveRun(ctx, run, most <= lockedRun && mostBytes <= lockedRunBytes)
@@ -140,16 +140,16 @@ func (s *Store) countRegular(deltas []Delta) int {
 // stored as it comes.
 func (t *tx) continuesLog(c *Commit) bool {
 	mu := &t.s.mu
-	if mu.detached.count > 0 || len(mu.detached.missing) > 0 { // a repair has left gaps
+	if t.s.logs.detached.count > 0 || len(t.s.logs.detached.missing) > 0 { // a repair has left gaps
 		return false
 	}
-	if mu.forked[c.Log] || t.branchesOf(c.Log) != nil || len(mu.pending.logs[c.Log]) > 0 {
+	if t.s.logs.forked[c.Log] || t.branchesOf(c.Log) != nil || len(mu.pending.logs[c.Log]) > 0 {
 		return false
 	}
 	if c.Kind.ChangesMembers() && (c.Kind != KindAdmit || len(mu.bans)+len(mu.vouchers.bySigner) > 0) {
 		return false
 	}
-	if t.s.mustStrip(c) || listsReissues(c) {
+	if t.s.erased.mustStrip(c) || listsReissues(c) {
 		return false
 	}
 	l, _ := t.logState(c.Log)
@@ -159,7 +159,7 @@ func (t *tx) continuesLog(c *Commit) bool {
 // receiveRun stores all commits of a run, or none. With locked, it cannot be overtaken.
 func (s *Store) receiveRun(ctx context.Context, run []pulled, locked bool) error {
 	tables := &runTables{s: s, run: run}
-	defer s.removeIncoming()
+	defer s.dir.removeIncoming()
 	var err error
 	if locked {
 		s.mu.Lock()

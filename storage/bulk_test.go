@@ -262,8 +262,8 @@ func (g *readingGate) BeforeSave(context.Context, []Draft) error { return nil }
 func (g *readingGate) BeforeVisible(commits []Committed) {
 	for _, c := range commits {
 		g.seen++
-		_, byHash := g.s.readLocation(c.Hash)
-		_, byPath := g.s.get(pageKey(nil, c.Path, partEntry, c.Arrival))
+		_, byHash := g.s.db.readLocation(c.Hash)
+		_, byPath := g.s.db.get(pageKey(nil, c.Path, partEntry, c.Arrival))
 		if !errors.Is(byHash, ErrNotFound) || !errors.Is(byPath, ErrNotFound) {
 			g.early++
 		}

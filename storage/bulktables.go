@@ -123,17 +123,17 @@ func (t *runTables) create() (*sstable.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sstable.NewWriter(objstorageprovider.NewFileWritable(f), t.s.tableOptions), nil
+	return sstable.NewWriter(objstorageprovider.NewFileWritable(f), t.s.db.tableOptions), nil
 }
 
 // removeIncoming deletes the tables that the database has not taken. It runs after each run, and at the start.
-func (s *Store) removeIncoming() {
-	dir := filepath.Join(s.cfg.Dir, incomingName)
-	if _, err := s.fs.Stat(dir); err != nil {
+func (d *directory) removeIncoming() {
+	dir := filepath.Join(d.path, incomingName)
+	if _, err := d.fs.Stat(dir); err != nil {
 		return
 	}
-	if err := s.fs.RemoveAll(dir); err != nil {
-		s.log.Warn("temporary tables not removed", "err", err)
+	if err := d.fs.RemoveAll(dir); err != nil {
+		d.log.Warn("temporary tables not removed", "err", err)
 	}
 }
 

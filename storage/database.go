@@ -13,6 +13,7 @@ import (
 	cockroach "github.com/cockroachdb/errors"
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/lib/errno"
@@ -27,19 +28,51 @@ const (
 	chunksName   = "chunks"
 )
 
-// openPebble opens the database with settings that suit the size of the disk.
-func (s *Store) openPebble(name string) error {
-	dir := filepath.Join(s.cfg.Dir, name)
+type database struct {
+	*pebble.DB
+
+	dir    *directory
+	write  *writeLock
+	log    *slog.Logger
+	fatal  func(error) // see [Config].Fatal
+	calls  callCounter
+	damage damageLog
+
+	// open replaces these fields, together with DB.
+	heads        *headsCache
+	paced        *engine.PacedFS
+	tableOptions sstable.WriterOptions // for tables that the database ingests
+	fileNames    string                // of Pebble's own files, for errors
+}
+
+func newDatabase(cfg Config, dir *directory, write *writeLock) *database {
+	db := &database{dir: dir, write: write, log: cfg.Logger, fatal: cfg.Fatal}
+	db.damage = damageLog{dir: dir, log: cfg.Logger, onDamage: cfg.Damaged}
+	db.calls.init()
+	return db
+}
+
+func openUnshared(cfg Config, dir *directory, name string) (*database, error) {
+	db := newDatabase(cfg, dir, &writeLock{log: cfg.Logger})
+	if err := db.open(name); err != nil {
+		return nil, err
+	}
+	return db, nil
+}
+
+// open opens the database with settings that suit the size of the disk.
+func (db *database) open(name string) error {
+	dir := filepath.Join(db.dir.path, name)
 	memTable := uint64(memTableSize)
-	if s.space.IsSmall() {
+	if db.dir.space.IsSmall() {
 		memTable = 1 << 20
 	}
-	paced := engine.Pace(recovery.NewFS(s.fs, dir, func(err error) { s.log.Warn("length of manifest not recorded", "err", err) }))
+	paced := engine.Pace(recovery.NewFS(db.dir.fs, dir, func(err error) { db.log.Warn("length of manifest not recorded", "err", err) }))
 	opts := &pebble.Options{
 		FS:                    paced,
-		ReadOnly:              s.readOnly,
+		ReadOnly:              db.dir.readOnly,
 		FormatMajorVersion:    engine.Format,
-		Logger:                pebbleLog{s},
+		Logger:                pebbleLog{db.log, db.fatal},
 		CacheSize:             blockCacheSize + 2*int64(memTable), // Pebble counts up to two memtables in it
 		MemTableSize:          memTable,
 		L0CompactionThreshold: 10, // fewer, larger merges cost less on a large wiki
@@ -48,11 +81,11 @@ func (s *Store) openPebble(name string) error {
 	}
 	opts.EventListener = &pebble.EventListener{
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
-			s.damage.report(s, fmt.Sprintf("file %s, keys %s: %v (%s)", info.Path, info.Bounds.String(), info.Details, cockroach.FlattenDetails(info.Details)))
+			db.damage.report(fmt.Sprintf("file %s, keys %s: %v (%s)", info.Path, info.Bounds.String(), info.Details, cockroach.FlattenDetails(info.Details)))
 		},
 		BackgroundError: func(err error) {
 			paced.Failed(err)
-			s.backgroundError(err)
+			db.backgroundError(err)
 		},
 	}
 	for i := range opts.Levels {
@@ -66,31 +99,31 @@ func (s *Store) openPebble(name string) error {
 	opts.Experimental.DisableIngestAsFlushable = func() bool { return true }
 	files := describe(dir, opts.FS)
 	if d, err := pebble.Peek(dir, opts.FS); err == nil {
-		if err := recovery.CheckDatabase(s.fs, dir, d); err != nil {
+		if err := recovery.CheckDatabase(db.dir.fs, dir, d); err != nil {
 			return err
 		}
 	}
-	db, err := pebble.Open(dir, opts)
+	opened, err := pebble.Open(dir, opts)
 	if err != nil {
-		if err = s.databaseError(err); isContentError(err) {
+		if err = db.wrapError(err); isContentError(err) {
 			err = fmt.Errorf("%w: %w", ErrCorrupt, err)
 		}
 		return fmt.Errorf("%w (%s)", err, files)
 	}
-	s.db, s.files, s.heads = db, files, newHeadsCache()
-	s.paced = paced
+	db.DB, db.fileNames, db.heads = opened, files, newHeadsCache()
+	db.paced = paced
 	opts.EnsureDefaults()
-	s.tableOptions = opts.MakeWriterOptions(0, db.TableFormat())
+	db.tableOptions = opts.MakeWriterOptions(0, opened.TableFormat())
 	return nil
 }
 
 // backgroundError reports a failed flush or compaction. Pebble repeats it without end, and its Open waits
 // for that. So a disk that is full although it reports free space, as under a user's quota, ends a start.
-func (s *Store) backgroundError(err error) {
-	if errno.IsDiskFull(err) && s.cfg.Fatal != nil && !s.damage.isOpen() {
-		s.cfg.Fatal(fmt.Errorf("open data directory %s: %w", s.cfg.Dir, datadir.WrapFull(err)))
+func (db *database) backgroundError(err error) {
+	if errno.IsDiskFull(err) && db.fatal != nil && !db.damage.isOpen() {
+		db.fatal(fmt.Errorf("open data directory %s: %w", db.dir.path, datadir.WrapFull(err)))
 	}
-	s.log.Error("database error in the background", "err", err.Error()) // without its stack trace
+	db.log.Error("database error in the background", "err", err.Error()) // without its stack trace
 }
 
 // describe names the manifest and the options file, for errors that name no file.
@@ -104,31 +137,31 @@ func describe(dir string, fs vfs.FS) string {
 
 // checkArrivals returns an error if the commit of an arrival is missing. Pebble opens
 // without an error if a damaged manifest has lost a table.
-func (s *Store) checkArrivals() error {
+func (db *database) checkArrivals(last uint64) error {
 	next := uint64(1)
-	err := s.scan([]byte{keyArrival}, func(key, _ []byte) error {
+	err := db.scan([]byte{keyArrival}, func(key, _ []byte) error {
 		if len(key) != 8 || binary.BigEndian.Uint64(key) != next {
 			return errGap
 		}
 		next++
 		return nil
 	})
-	if last := s.mu.counters.arrival; err == nil && next != last+1 || errors.Is(err, errGap) {
-		return fmt.Errorf("%w: of %d commits, number %d is missing: the database has lost a table (%s)", ErrCorrupt, last, next, s.files)
+	if err == nil && next != last+1 || errors.Is(err, errGap) {
+		return fmt.Errorf("%w: of %d commits, number %d is missing: the database has lost a table (%s)", ErrCorrupt, last, next, db.fileNames)
 	}
 	return err
 }
 
 var errGap = errors.New("storage: a gap")
 
-// databaseError adds the damaged file and offset to an error of the database.
-func (s *Store) databaseError(err error) error {
+// wrapError adds the damaged file and offset to an error of the database.
+func (db *database) wrapError(err error) error {
 	if err == nil {
 		return nil
 	}
 	if pebble.IsCorruptionError(err) {
 		err = fmt.Errorf("%w: database: %w (%s)", ErrCorrupt, err, cockroach.FlattenDetails(err))
-		s.damage.report(s, err.Error())
+		db.damage.report(err.Error())
 		return err
 	}
 	if errors.Is(err, pebble.ErrClosed) {
@@ -141,23 +174,26 @@ func (s *Store) databaseError(err error) error {
 }
 
 // pebbleLog passes Pebble's messages to the log. Fatalf must not return.
-type pebbleLog struct{ s *Store }
+type pebbleLog struct {
+	log   *slog.Logger
+	fatal func(error)
+}
 
 func (l pebbleLog) Infof(format string, args ...any) {
-	if l.s.log.Enabled(context.Background(), slog.LevelDebug) {
-		l.s.log.Debug("database", "message", fmt.Sprintf(format, args...))
+	if l.log.Enabled(context.Background(), slog.LevelDebug) {
+		l.log.Debug("database", "message", fmt.Sprintf(format, args...))
 	}
 }
 
 func (l pebbleLog) Errorf(format string, args ...any) {
-	l.s.log.Error("database", "message", fmt.Sprintf(format, args...))
+	l.log.Error("database", "message", fmt.Sprintf(format, args...))
 }
 
 func (l pebbleLog) Fatalf(format string, args ...any) {
 	err := fmt.Errorf("%w: %s", ErrPoisoned, fmt.Sprintf(format, args...))
-	l.s.log.Error("database failed", "err", err)
-	if l.s.cfg.Fatal != nil {
-		l.s.cfg.Fatal(err)
+	l.log.Error("database failed", "err", err)
+	if l.fatal != nil {
+		l.fatal(err)
 	}
 	panic(err)
 }
@@ -175,18 +211,18 @@ const callsClosed = 1 << 62
 func (g *callCounter) init() { g.idle = make(chan struct{}, 1) }
 
 // beginCall counts a call. It returns false once Close has begun, and never waits.
-func (s *Store) beginCall() bool {
-	if s.calls.calls.Add(1) > callsClosed {
-		s.endCall()
+func (db *database) beginCall() bool {
+	if db.calls.calls.Add(1) > callsClosed {
+		db.endCall()
 		return false
 	}
 	return true
 }
 
-func (s *Store) endCall() {
-	if s.calls.calls.Add(-1) == callsClosed {
+func (db *database) endCall() {
+	if db.calls.calls.Add(-1) == callsClosed {
 		select {
-		case s.calls.idle <- struct{}{}:
+		case db.calls.idle <- struct{}{}:
 		default:
 		}
 	}

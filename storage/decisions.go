@@ -16,10 +16,10 @@ import (
 // CountedVector returns how far each log counts here: up to its durable end, or to the last
 // commit that a ban leaves valid.
 func (s *Store) CountedVector() (map[LogID]Position, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.pub.mu.Lock()
 	all := make(map[LogID]Position, len(s.pub.vector))
 	for id, at := range s.pub.vector {
@@ -39,7 +39,7 @@ func (s *Store) CountedVector() (map[LogID]Position, error) {
 			delete(all, id)
 			continue
 		}
-		last, err := s.readLogIndex(s.mu.logs[id].number, at.Sequence)
+		last, err := s.db.readLogIndex(s.logs.ends[id].number, at.Sequence)
 		if err != nil {
 			return nil, fmt.Errorf("read end of log %s: %w", id, err)
 		}
@@ -51,17 +51,17 @@ func (s *Store) CountedVector() (map[LogID]Position, error) {
 
 // TipAt returns the hash of a durable commit, by its place.
 func (s *Store) TipAt(at LogPlace) (Hash, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return Hash{}, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.mu.Lock()
-	l, found := s.mu.logs[at.Log]
+	l, found := s.logs.ends[at.Log]
 	s.mu.Unlock()
 	if !found || s.Position(at.Log).Sequence < at.Sequence {
 		return Hash{}, fmt.Errorf("log %s at %d: %w", at.Log, at.Sequence, ErrNotFound)
 	}
-	index, err := s.readLogIndex(l.number, at.Sequence)
+	index, err := s.db.readLogIndex(l.number, at.Sequence)
 	return index.hash, err
 }
 
@@ -77,34 +77,34 @@ func (s *Store) Resolve(at format.LogHead) (map[LogID]uint64, error) {
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, err
 	}
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.leadingTo(at.Tip)
+	return s.logs.leadingTo(at.Tip)
 }
 
 // leadingTo returns the branches that lead to a commit. The caller holds mu.
-func (s *Store) leadingTo(tip Hash) (map[LogID]uint64, error) {
-	p, err := s.readLocation(tip)
+func (lt *logTable) leadingTo(tip Hash) (map[LogID]uint64, error) {
+	p, err := lt.db.readLocation(tip)
 	if err != nil {
 		return nil, err
 	}
-	c, err := s.readEntry(p)
+	c, err := lt.db.readEntry(p)
 	if err != nil {
 		return nil, err
 	}
 	c.Hash = tip
-	at, err := s.findLogPlace(c)
+	at, err := lt.findLogPlace(c)
 	ends := make(map[LogID]uint64)
 	for err == nil {
 		ends[at.Log] = max(ends[at.Log], at.Sequence)
-		if s.mu.branches[at.Log].of.IsZero() || at.Log == c.Log {
+		if lt.branches[at.Log].of.IsZero() || at.Log == c.Log {
 			return ends, nil
 		}
-		at, err = s.forkPoint(at.Log)
+		at, err = lt.forkPoint(at.Log)
 	}
 	return nil, err
 }
@@ -112,22 +112,22 @@ func (s *Store) leadingTo(tip Hash) (map[LogID]uint64, error) {
 // Between calls fn with the changes of pages and files in a span, and their sequences. It reads no
 // content, and leaves out invalid commits.
 func (s *Store) Between(span Span, fn func(sequence uint64, r Revision) error) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.mu.Lock()
-	l, found := s.mu.logs[span.Log]
+	l, found := s.logs.ends[span.Log]
 	s.mu.Unlock()
 	if !found {
 		return fmt.Errorf("log %s: %w", span.Log, ErrNotFound)
 	}
 	for sequence := span.After + 1; sequence <= span.UpTo; sequence++ {
-		at, err := s.readLogIndex(l.number, sequence)
+		at, err := s.db.readLogIndex(l.number, sequence)
 		if err != nil {
 			return fmt.Errorf("log %s at %d: %w", span.Log, sequence, err)
 		}
-		value, err := s.get(arrivalKey(make([]byte, 0, 16), at.arrival))
+		value, err := s.db.get(arrivalKey(make([]byte, 0, 16), at.arrival))
 		if err != nil {
 			return fmt.Errorf("read arrival %d: %w", at.arrival, err)
 		}
@@ -138,14 +138,14 @@ func (s *Store) Between(span Span, fn func(sequence uint64, r Revision) error) e
 		if a.invalid || !format.ListedPath(a.path) {
 			continue
 		}
-		c, err := s.readEntry(location{arrival: at.arrival, path: a.path})
+		c, err := s.db.readEntry(location{arrival: at.arrival, path: a.path})
 		if err != nil {
 			return err
 		}
 		if c.Hash = a.hash; !c.Kind.HasHeads() {
 			continue
 		}
-		if err := fn(sequence, Revision{s.shown(c), at.arrival, a.revoked}); err != nil {
+		if err := fn(sequence, Revision{s.erased.shown(c), at.arrival, a.revoked}); err != nil {
 			return err
 		}
 	}
@@ -157,22 +157,22 @@ func (s *Store) Between(span Span, fn func(sequence uint64, r Revision) error) e
 // the span: no later save needs it, and nobody can upload or erase a lost one.
 func (s *Store) Complete(span Span) (uint64, error) {
 	end := min(span.UpTo, s.Position(span.Log).Sequence)
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.mu.Lock()
-	l, incomplete := s.mu.logs[span.Log], s.mu.incomplete
+	l, incomplete := s.logs.ends[span.Log], s.mu.incomplete
 	s.mu.Unlock()
 	for sequence := span.After + 1; incomplete > 0 && sequence <= end; sequence++ {
-		at, err := s.readLogIndex(l.number, sequence)
+		at, err := s.db.readLogIndex(l.number, sequence)
 		if err != nil {
 			return 0, fmt.Errorf("log %s at %d: %w", span.Log, sequence, err)
 		}
-		missing, err := s.hasPrefix(missingChunkKey(nil, at.arrival, 0)[:9])
+		missing, err := s.db.hasPrefix(missingChunkKey(nil, at.arrival, 0)[:9])
 		if err == nil && missing && sequence < span.UpTo {
 			var where location
-			where, err = s.readLocation(at.hash)
+			where, err = s.db.readLocation(at.hash)
 			missing = format.ListedPath(where.path)
 		}
 		if err != nil || missing {
@@ -225,16 +225,16 @@ func (s *Store) CompareQuorums(a, b format.QuorumID) int {
 // Folders returns the names of the folders directly below a path that ends in a slash. They are
 // sorted by their bytes.
 func (s *Store) Folders(path string) (names []string, err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	from := pathKey(nil, keyPage, path)
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: keyAfter(from)})
 	if err != nil {
-		return nil, s.databaseError(err)
+		return nil, s.db.wrapError(err)
 	}
-	defer func() { err = errors.Join(err, s.databaseError(it.Close())) }()
+	defer func() { err = errors.Join(err, s.db.wrapError(it.Close())) }()
 	for ok := it.First(); ok; {
 		name, _, inside := strings.Cut(string(it.Key()[len(from):]), "/")
 		if !inside {

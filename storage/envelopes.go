@@ -20,12 +20,12 @@ func (s *Store) Envelopes(prefix string, fn func(path string, content []byte) er
 
 // RecordCommits is [Store.Envelopes] with the commits, the revoked ones included.
 func (s *Store) RecordCommits(prefix string, fn func(r Revision, content []byte) error) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	durable := s.pub.arrival.Load()
-	return s.scan(pathKey(nil, keyPage, prefix), func(key, _ []byte) error {
+	return s.db.scan(pathKey(nil, keyPage, prefix), func(key, _ []byte) error {
 		if len(key) < 10 {
 			return fmt.Errorf("%w: key of a record is cut", ErrCorrupt)
 		}
@@ -33,7 +33,7 @@ func (s *Store) RecordCommits(prefix string, fn func(r Revision, content []byte)
 		if key[len(key)-9] != partEntry || arrival > durable {
 			return nil
 		}
-		value, err := s.get(arrivalKey(nil, arrival))
+		value, err := s.db.get(arrivalKey(nil, arrival))
 		if err != nil {
 			return fmt.Errorf("read arrival %d: %w", arrival, err)
 		}
@@ -41,8 +41,8 @@ func (s *Store) RecordCommits(prefix string, fn func(r Revision, content []byte)
 		if err != nil {
 			return err
 		}
-		r, err := s.checkedRecord(a.hash)
-		if err != nil || r.Kind != KindRecord || s.isErased(r.Commit) {
+		r, err := s.db.checkedRecord(a.hash)
+		if err != nil || r.Kind != KindRecord || s.erased.covers(r.Commit) {
 			return err
 		}
 		if checkContent(r.Commit, r.Content, nil) != nil {

@@ -42,10 +42,10 @@ type stubbing struct {
 //
 // The bytes stay in the files of the database until [Store.Purge].
 func (s *Store) Erase(ctx context.Context, commits []Hash) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.erased.writing.Lock()
 	defer s.erased.writing.Unlock()
 	e := &stubbing{s: s, batch: s.db.NewBatch(), files: map[uint64]bool{}, chunks: map[ChunkID]bool{}}
@@ -68,14 +68,14 @@ func (s *Store) Erase(ctx context.Context, commits []Hash) error {
 
 // readErasable returns a complete commit, and whether it is here and can become a stub.
 func (s *Store) readErasable(h Hash) (r Record, p location, erasable bool, err error) {
-	p, err = s.readLocation(h)
+	p, err = s.db.readLocation(h)
 	if errors.Is(err, ErrNotFound) {
 		return r, p, false, nil
 	}
 	if err != nil {
 		return r, p, false, err
 	}
-	r, err = s.checkedRecord(h)
+	r, err = s.db.checkedRecord(h)
 	if err != nil || r.Erased || !r.Erasable() {
 		return r, p, false, err
 	}
@@ -87,10 +87,10 @@ func (s *Store) WithoutErased(r Record) (Record, error) {
 	if r.Erased || !s.Erased().Has(r.Hash) {
 		return r, nil
 	}
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return r, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	stored, _, erasable, err := s.readErasable(r.Hash)
 	switch {
 	case err != nil || stored.Commit == nil:
@@ -138,7 +138,7 @@ func chunksOf(content []byte) []ChunkID {
 
 func (e *stubbing) commit(ctx context.Context) error {
 	s := e.s
-	if err := s.checkUrgent(2 * e.batch.Len()); err != nil {
+	if err := s.dir.checkUrgent(2 * e.batch.Len()); err != nil {
 		return err
 	}
 	if err := s.MarkErased(); err != nil {
@@ -155,7 +155,7 @@ func (e *stubbing) commit(ctx context.Context) error {
 	}
 	unused := slices.Collect(maps.Keys(e.chunks))
 	defer s.chunks.Show(unused)
-	if err := s.awaitSync(e.batch); err != nil {
+	if err := s.db.awaitSync(e.batch); err != nil {
 		return err
 	}
 	return s.removeChunks(unused)
@@ -191,7 +191,7 @@ func (e *stubbing) apply(scanned uint64) error {
 		return s.mu.failed
 	}
 	for arrival := scanned + 1; arrival <= s.mu.counters.arrival && len(e.chunks) > 0; arrival++ {
-		r, err := s.readArrival(arrival)
+		r, err := s.db.readArrival(arrival)
 		if err != nil {
 			return err
 		}
@@ -206,9 +206,9 @@ func (e *stubbing) apply(scanned uint64) error {
 	if err != nil {
 		return err
 	}
-	s.noteStubs(e.stubs) // first, so that no reader takes a missing content for an empty one
+	s.erased.noteStubs(e.stubs) // first, so that no reader takes a missing content for an empty one
 	if err := s.db.ApplyNoSyncWait(e.batch, pebble.Sync); err != nil {
-		return s.poison(err)
+		return s.mu.poison(err)
 	}
 	s.mu.incomplete -= incomplete
 	for id := range e.chunks {
@@ -222,7 +222,7 @@ func (e *stubbing) dropMissingChunks() (int, error) {
 	incomplete := map[uint64]bool{}
 	for arrival := range e.files {
 		prefix := missingChunkKey(nil, arrival, 0)[:9]
-		err := e.s.scan(prefix, func(key, value []byte) error {
+		err := e.s.db.scan(prefix, func(key, value []byte) error {
 			m, err := parseMissingChunk(slices.Concat(prefix, key), value)
 			if err != nil {
 				return err
@@ -238,19 +238,19 @@ func (e *stubbing) dropMissingChunks() (int, error) {
 }
 
 // awaitSync waits for a batch that was applied. The caller does not hold Store.mu.
-func (s *Store) awaitSync(batch *pebble.Batch) error {
+func (db *database) awaitSync(batch *pebble.Batch) error {
 	err := batch.SyncWait()
 	if err == nil {
 		return nil
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.poison(err)
+	db.write.Lock()
+	defer db.write.Unlock()
+	return db.write.poison(err)
 }
 
 // mustStrip reports whether a commit that arrives whole is to be stored as a stub.
-func (s *Store) mustStrip(c *Commit) bool {
-	return !c.Erased && s.Erased().hidden[c.Hash].Final && c.Erasable()
+func (e *erasedState) mustStrip(c *Commit) bool {
+	return !c.Erased && e.set.Load().hidden[c.Hash].Final && c.Erasable()
 }
 
 // indexStub notes a commit that is a stub from its arrival on.

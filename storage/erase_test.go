@@ -224,7 +224,7 @@ func TestFirstCopyWithStubs(t *testing.T) {
 	if s.Stats().Digest != before || len(stubs(s)) < 200 || !slices.Equal(stubs(s), stubs(h.source)) {
 		t.Errorf("the copy has %+v and %d stubs", s.Stats(), len(stubs(s)))
 	}
-	if _, extension, _ := s.readFormat(); extension != datadir.ErasedText {
+	if _, extension, _ := s.dir.readFormat(); extension != datadir.ErasedText {
 		t.Errorf("format %q", extension)
 	}
 }
@@ -278,7 +278,7 @@ func TestRepairKeepsStubs(t *testing.T) {
 	fs := vfs.NewMem()
 	s := openTest(t, fs, "a")
 	leaked := leak(t, s)
-	noError(t, errors.Join(s.db.Flush(), s.Erase(t.Context(), leaked), s.writeRepair(repair{phase: repairWanted}), s.Close()))
+	noError(t, errors.Join(s.db.Flush(), s.Erase(t.Context(), leaked), s.dir.writeRepair(repair{phase: repairWanted}), s.Close()))
 	s = openTest(t, fs, "a")
 	wantErased(t, s, leaked...)
 	if due, err := s.Unpurged(); len(due) != 2 || filesWithCanary(t, fs, "/data/damaged") == nil {

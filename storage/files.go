@@ -30,7 +30,7 @@ func (s *Store) openChunks() error {
 	}
 	s.chunkUse.mu.unused = make(map[ChunkID]int)
 	var unused []ChunkID
-	err := s.scan([]byte{keyUnusedChunk}, func(key, _ []byte) error {
+	err := s.db.scan([]byte{keyUnusedChunk}, func(key, _ []byte) error {
 		if len(key) != len(ChunkID{}) {
 			return fmt.Errorf("%w: key of a chunk has %d bytes", ErrCorrupt, len(key))
 		}
@@ -59,7 +59,7 @@ func (s *Store) removeChunks(ids []ChunkID) error {
 		s.chunkUse.addLeftovers(ids)
 		return err
 	}
-	if s.readOnly { // the next start removes their keys
+	if s.dir.readOnly { // the next start removes their keys
 		return nil
 	}
 	batch := s.db.NewBatch()
@@ -69,7 +69,7 @@ func (s *Store) removeChunks(ids []ChunkID) error {
 			return err
 		}
 	}
-	return s.commitUnsynced(batch)
+	return s.db.commitUnsynced(batch)
 }
 
 // addLeftovers notes chunks that nobody needs, but that could not be removed. A commit may still come to name them.
@@ -103,11 +103,11 @@ func removeLeftovers(s *Store) error {
 }
 
 // commitUnsynced writes a batch that can be computed again after a crash.
-func (s *Store) commitUnsynced(batch *pebble.Batch) error {
+func (db *database) commitUnsynced(batch *pebble.Batch) error {
 	if batch.Empty() {
 		return nil
 	}
-	return s.databaseError(batch.Commit(pebble.NoSync))
+	return db.wrapError(batch.Commit(pebble.NoSync))
 }
 
 // finishMove makes moved chunks durable and available. The caller holds moveMu.
@@ -134,19 +134,19 @@ type Chunk = chunk.File
 // OpenChunk opens a file chunk and checks its bytes. It returns ErrNotFound if the
 // chunk is missing or damaged.
 func (s *Store) OpenChunk(id ChunkID) (*Chunk, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	return s.chunks.Read(id)
 }
 
 // ReadChunkAt reads bytes of a chunk for a neighbor, and returns the chunk's size too.
 func (s *Store) ReadChunkAt(id ChunkID, at int64, b []byte) (n int, size int64, err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return 0, 0, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	return s.chunks.ReadRange(id, at, b)
 }
 
@@ -160,11 +160,11 @@ func (s *Store) PartSize(id ChunkID) int64 { return s.chunks.PartSize(id) }
 // AddPart appends fetched bytes to a chunk. The chunk must have exactly at bytes so
 // far.
 func (s *Store) AddPart(ctx context.Context, id ChunkID, at int64, data []byte) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
-	if err := s.checkSpace(len(data)); err != nil {
+	defer s.db.endCall()
+	if err := s.dir.checkSpace(len(data)); err != nil {
 		return err
 	}
 	return s.chunks.AddPart(ctx, id, at, data)
@@ -172,20 +172,20 @@ func (s *Store) AddPart(ctx context.Context, id ChunkID, at int64, data []byte) 
 
 // DropPart removes the fetched bytes of a chunk.
 func (s *Store) DropPart(id ChunkID) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	return s.chunks.DropPart(id)
 }
 
 // FinishPart makes a completely fetched chunk available. It returns ErrInvalid and
 // removes the bytes if they do not match the name.
 func (s *Store) FinishPart(id ChunkID) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	if err := s.chunks.CheckPart(id); err != nil {
 		return err
 	}
@@ -204,17 +204,17 @@ func (s *Store) FinishPart(id ChunkID) error {
 // PutMissingChunk stores a whole chunk if a commit lacks it, also while it is being fetched. It returns ErrInvalid if the
 // bytes do not match the name.
 func (s *Store) PutMissingChunk(ctx context.Context, id ChunkID, data []byte) (stored bool, err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return false, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	if missing, err := s.isMissingChunk(id); err != nil || !missing {
 		return false, err
 	}
 	if len(data) > MaxChunk || sha256.Sum256(data) != id {
 		return false, fmt.Errorf("%w: wrong bytes for chunk %s", ErrInvalid, id)
 	}
-	if err := s.checkSpace(len(data)); err != nil {
+	if err := s.dir.checkSpace(len(data)); err != nil {
 		return false, err
 	}
 	path, err := s.chunks.Create(ctx, data)

@@ -57,13 +57,13 @@ func parseMissingChunk(key, value []byte) (m MissingChunk, err error) {
 // the newest commits come first, and those of one commit in the order of the file.
 // The zero value starts at the newest commit.
 func (s *Store) MissingChunks(after MissingChunk, limit int) ([]MissingChunk, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keyMissingChunk}, UpperBound: []byte{keyMissingChunk + 1}})
 	if err != nil {
-		return nil, s.databaseError(err)
+		return nil, s.db.wrapError(err)
 	}
 	var all []MissingChunk
 	valid := false
@@ -82,7 +82,7 @@ func (s *Store) MissingChunks(after MissingChunk, limit int) ([]MissingChunk, er
 			valid = firstOfLast(it, missingChunkKey(nil, m.Arrival, 0))
 		}
 	}
-	if err = errors.Join(err, s.databaseError(it.Close())); err != nil {
+	if err = errors.Join(err, s.db.wrapError(it.Close())); err != nil {
 		return nil, fmt.Errorf("list missing chunks: %w", err)
 	}
 	return all, nil
@@ -100,12 +100,12 @@ func firstOfLast(it *pebble.Iterator, before []byte) bool {
 // MissingBytes returns the number of missing bytes of a file, by the arrival of its
 // commit.
 func (s *Store) MissingBytes(arrival uint64) (bytes int64, err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	prefix := missingChunkKey(nil, arrival, 0)[:9]
-	err = s.scan(prefix, func(key, value []byte) error {
+	err = s.db.scan(prefix, func(key, value []byte) error {
 		m, err := parseMissingChunk(append(prefix[:9:9], key...), value)
 		bytes += int64(m.Size)
 		return err
@@ -115,17 +115,17 @@ func (s *Store) MissingBytes(arrival uint64) (bytes int64, err error) {
 
 // isMissingChunk reports whether a commit needs a chunk that is missing.
 func (s *Store) isMissingChunk(id ChunkID) (bool, error) {
-	return s.hasPrefix(missingByChunkKey(nil, id, 0, 0)[:1+len(id)])
+	return s.db.hasPrefix(missingByChunkKey(nil, id, 0, 0)[:1+len(id)])
 }
 
 // isIncomplete reports whether chunks of a commit are missing.
 func (s *Store) isIncomplete(arrival uint64) (bool, error) {
-	return s.hasPrefix(missingChunkKey(nil, arrival, 0)[:9])
+	return s.db.hasPrefix(missingChunkKey(nil, arrival, 0)[:9])
 }
 
 // hasPrefix reports whether the database has a key that begins with prefix.
-func (s *Store) hasPrefix(prefix []byte) (found bool, err error) {
-	err = s.scan(prefix, func(_, _ []byte) error {
+func (db *database) hasPrefix(prefix []byte) (found bool, err error) {
+	err = db.scan(prefix, func(_, _ []byte) error {
 		found = true
 		return errStop
 	})
@@ -144,7 +144,7 @@ func (s *Store) countIncomplete() error {
 	batch := s.db.NewBatch()
 	defer batch.Close()
 	last := uint64(0)
-	err := s.scan([]byte{keyMissingChunk}, func(key, value []byte) error {
+	err := s.db.scan([]byte{keyMissingChunk}, func(key, value []byte) error {
 		m, err := parseMissingChunk(append([]byte{keyMissingChunk}, key...), value)
 		if err != nil {
 			return err
@@ -158,10 +158,10 @@ func (s *Store) countIncomplete() error {
 		}
 		return nil
 	})
-	if err != nil || s.readOnly {
+	if err != nil || s.dir.readOnly {
 		return err
 	}
-	return s.commitUnsynced(batch)
+	return s.db.commitUnsynced(batch)
 }
 
 func deleteMissing(batch *pebble.Batch, m MissingChunk) error {
@@ -178,7 +178,7 @@ func (s *Store) chunkArrived(id ChunkID) error {
 	defer batch.Close()
 	files := make(map[uint64]bool)
 	prefix := missingByChunkKey(nil, id, 0, 0)[:1+len(id)]
-	err := s.scan(prefix, func(key, _ []byte) error {
+	err := s.db.scan(prefix, func(key, _ []byte) error {
 		if len(key) != 10 {
 			return fmt.Errorf("%w: key of a missing chunk has %d bytes", ErrCorrupt, len(prefix)+len(key))
 		}
@@ -193,7 +193,7 @@ func (s *Store) chunkArrived(id ChunkID) error {
 		s.chunkUse.markUsed([]ChunkID{id})
 		err = batch.Delete(unusedChunkKey(nil, id), nil)
 	}
-	if err = errors.Join(err, s.commitUnsynced(batch)); err != nil {
+	if err = errors.Join(err, s.db.commitUnsynced(batch)); err != nil {
 		return err
 	}
 	for arrival := range files {
@@ -211,23 +211,23 @@ func (s *Store) chunkArrived(id ChunkID) error {
 // RecheckChunks looks for the chunks of a file again, and returns how many are missing. Call it
 // if a chunk is missing but not listed.
 func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.endCall()
-	if s.readOnly {
+	defer s.db.endCall()
+	if s.dir.readOnly {
 		return 0, ErrDiskFull
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p, err := s.readLocation(h)
+	p, err := s.db.readLocation(h)
 	if err != nil {
 		return 0, fmt.Errorf("check chunks of commit %s: %w", h, err)
 	}
 	if s.Erased().IsStub(h) {
 		return 0, nil
 	}
-	content, err := s.readContent(p)
+	content, err := s.db.readContent(p)
 	if err != nil {
 		return 0, fmt.Errorf("check chunks of commit %s: %w", h, err)
 	}
@@ -250,7 +250,7 @@ func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
 		}
 		s.mu.incomplete++
 	}
-	return missing, s.commitUnsynced(batch)
+	return missing, s.db.commitUnsynced(batch)
 }
 
 // lostContentKey marks a file that was whole, and then lacked chunks. As a state, it outlasts a repair.
@@ -260,11 +260,11 @@ func lostContentKey(h Hash) []byte {
 
 // WasWhole reports whether this node has had all chunks of a file that is incomplete now.
 func (l *Losses) WasWhole(file Hash) bool {
-	if !l.s.beginCall() {
+	if !l.s.db.beginCall() {
 		return false
 	}
-	defer l.s.endCall()
-	_, err := l.s.get(lostContentKey(file))
+	defer l.s.db.endCall()
+	_, err := l.s.db.get(lostContentKey(file))
 	return err == nil
 }
 

@@ -98,14 +98,14 @@ func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	if _, twice := u.created[id]; twice || u.hold(id) {
 		return nil
 	}
-	if err := s.checkSpace(len(data)); err != nil {
+	if err := s.dir.checkSpace(len(data)); err != nil {
 		return err
 	}
 	path, err := s.chunks.Create(ctx, data)
@@ -132,10 +132,10 @@ func (u *Upload) hold(id ChunkID) bool {
 // so that after a crash those without a commit are removed.
 func (u *Upload) moveChunks() error {
 	s := u.s
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.chunkUse.moveMu.Lock()
 	defer s.chunkUse.moveMu.Unlock()
 	var moving []ChunkID
@@ -156,7 +156,7 @@ func (u *Upload) moveChunks() error {
 	if err := batch.Commit(pebble.Sync); err != nil {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		return s.poison(errors.Join(errors.New("write keys of uploaded chunks"), err))
+		return s.mu.poison(errors.Join(errors.New("write keys of uploaded chunks"), err))
 	}
 	s.chunkUse.add(moving)
 	u.held = append(u.held, moving...)
@@ -173,10 +173,10 @@ func (u *Upload) moveChunks() error {
 // Release removes the chunks that neither a commit nor another upload needs.
 func (u *Upload) Release() error {
 	s := u.s
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed // the next start removes them
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	var err error
 	for _, path := range u.created {
 		err = errors.Join(err, s.fs.Remove(path))

@@ -32,50 +32,58 @@ func (s *Store) OwnLog() LogID {
 // MarkRestricted raises the format of the data directory and of its backups to 2, for ever. Nothing else
 // changes, but releases that would ignore access rules refuse both.
 func (s *Store) MarkRestricted() error {
-	s.marking.Lock()
-	defer s.marking.Unlock()
-	if datadir.IsRestricted(s.fs, s.cfg.Dir) {
+	return s.dir.markRestricted()
+}
+
+func (d *directory) markRestricted() error {
+	d.marking.Lock()
+	defer d.marking.Unlock()
+	if datadir.IsRestricted(d.fs, d.path) {
 		return nil
 	}
-	return s.writeFormat(datadir.RestrictedText)
+	return d.writeFormat(datadir.RestrictedText)
 }
 
 // MarkGuarded raises the format of the data directory to 3, and that of its backups to 4, for ever. Nothing else
 // changes, but releases that would ignore second factors and suspensions refuse both.
 func (s *Store) MarkGuarded() error {
-	s.marking.Lock()
-	defer s.marking.Unlock()
-	if s.isGuarded() {
+	return s.dir.markGuarded()
+}
+
+func (d *directory) markGuarded() error {
+	d.marking.Lock()
+	defer d.marking.Unlock()
+	if d.isGuarded() {
 		return nil
 	}
-	return s.writeFormat(datadir.GuardedText)
+	return d.writeFormat(datadir.GuardedText)
 }
 
 // MarkExtended raises the format of the data directory to 4, and that of its backups to 5, for ever. Nothing else
 // changes, but releases that would run services without their volumes and other newer settings refuse both.
-func (s *Store) MarkExtended() error { return s.extendFormat(datadir.ExtendedText) }
+func (s *Store) MarkExtended() error { return s.dir.extendFormat(datadir.ExtendedText) }
 
 // MarkMounts raises the format of the data directory to 5, and that of its backups to 6, for ever. Nothing else
 // changes, but releases that would run services without their mounts refuse both.
-func (s *Store) MarkMounts() error { return s.extendFormat(datadir.MountsText) }
+func (s *Store) MarkMounts() error { return s.dir.extendFormat(datadir.MountsText) }
 
 // MarkErased raises the format of the data directory to 6, and that of its backups to 7, for ever. Releases that
 // would show erased content, or cannot read stubs, refuse both. The store calls it before it writes a stub.
-func (s *Store) MarkErased() error { return s.extendFormat(datadir.ErasedText) }
+func (s *Store) MarkErased() error { return s.dir.extendFormat(datadir.ErasedText) }
 
 // MarkSessions raises the format of the data directory to 7, and that of its backups to 8, for ever. Nothing else
 // changes, but releases that would merge the commits of people who write together differently refuse both.
-func (s *Store) MarkSessions() error { return s.extendFormat(datadir.SessionsText) }
+func (s *Store) MarkSessions() error { return s.dir.extendFormat(datadir.SessionsText) }
 
 // MarkChoices raises the format of the data directory to 8, and that of its backups to 9, for ever. Nothing else
 // changes, but releases that would widen an erasure, or carry out a cancelled one, refuse both.
-func MarkChoices(s *Store) error { return s.extendFormat(datadir.ChoicesText) }
+func MarkChoices(s *Store) error { return s.dir.extendFormat(datadir.ChoicesText) }
 
 // extendFormat never lowers the format.
-func (s *Store) extendFormat(to string) error {
-	s.marking.Lock()
-	defer s.marking.Unlock()
-	base, extension, err := s.readFormat()
+func (d *directory) extendFormat(to string) error {
+	d.marking.Lock()
+	defer d.marking.Unlock()
+	base, extension, err := d.readFormat()
 	if errors.Is(err, os.ErrNotExist) { // a repair has set it aside
 		base, err = datadir.FormatText, nil
 	}
@@ -83,23 +91,23 @@ func (s *Store) extendFormat(to string) error {
 	if err != nil || slices.Index(order, extension) >= slices.Index(order, to) {
 		return err
 	}
-	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(to+base))
+	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(to+base))
 }
 
 // readFormat returns the text of format 1, 2 or 3, and that of a later format if one precedes it.
-func (s *Store) readFormat() (base, extension string, err error) {
-	text, err := datadir.ReadFile(s.fs, filepath.Join(s.cfg.Dir, datadir.FormatName))
+func (d *directory) readFormat() (base, extension string, err error) {
+	text, err := datadir.ReadFile(d.fs, filepath.Join(d.path, datadir.FormatName))
 	extension, base = datadir.SplitFormat(string(text))
 	return base, extension, err
 }
 
 // writeFormat replaces the base that readFormat returns. The caller holds marking.
-func (s *Store) writeFormat(base string) error {
-	_, extension, _ := s.readFormat()
-	return datadir.WriteFile(s.fs, s.cfg.Dir, datadir.FormatName, []byte(extension+base))
+func (d *directory) writeFormat(base string) error {
+	_, extension, _ := d.readFormat()
+	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(extension+base))
 }
 
-func (s *Store) isGuarded() bool {
-	base, _, err := s.readFormat()
+func (d *directory) isGuarded() bool {
+	base, _, err := d.readFormat()
 	return err == nil && base == datadir.GuardedText
 }

@@ -79,9 +79,9 @@ type erasedState struct {
 	watchers []*func()
 }
 
-func (s *Store) loadStubs() error {
+func (e *erasedState) loadStubs(db *database) error {
 	set := &ErasedSet{stubs: map[Hash]bool{}, sums: map[[sha256.Size]byte]int{}}
-	err := s.scan([]byte{keyStub}, func(key, sum []byte) error {
+	err := db.scan([]byte{keyStub}, func(key, sum []byte) error {
 		if len(key) != len(Hash{}) || len(sum) != sha256.Size {
 			return fmt.Errorf("%w: index of a stub with %d and %d bytes", ErrCorrupt, len(key), len(sum))
 		}
@@ -89,16 +89,16 @@ func (s *Store) loadStubs() error {
 		set.sums[[sha256.Size]byte(sum)]++
 		return nil
 	})
-	s.erased.set.Store(set)
+	e.set.Store(set)
 	return err
 }
 
 // noteStubs takes complete commits that have become stubs, or are whole again. The caller holds Store.mu.
-func (s *Store) noteStubs(changed []*Commit) {
+func (e *erasedState) noteStubs(changed []*Commit) {
 	if len(changed) == 0 {
 		return
 	}
-	old := s.Erased()
+	old := e.set.Load()
 	set := &ErasedSet{hidden: old.hidden, stubs: maps.Clone(old.stubs), sums: maps.Clone(old.sums)}
 	for _, c := range changed {
 		if c.Erased {
@@ -109,7 +109,7 @@ func (s *Store) noteStubs(changed []*Commit) {
 			set.sums[c.SHA256]--
 		}
 	}
-	s.erased.set.Store(set)
+	e.set.Store(set)
 }
 
 // Erased returns the commits that are erased now. It takes no lock.
@@ -170,12 +170,14 @@ func (s *Store) WasErased(kind Kind, path string, content []byte) (bool, error) 
 	return !slices.ContainsFunc(heads, shows), nil
 }
 
-// isErased needs the hash of c.
-func (s *Store) isErased(c *Commit) bool { return c.Erased || s.Erased().Has(c.Hash) && c.Erasable() }
+// covers needs the hash of c.
+func (e *erasedState) covers(c *Commit) bool {
+	return c.Erased || e.set.Load().Has(c.Hash) && c.Erasable()
+}
 
 // shown returns a commit as readers get it. It needs the hash of c.
-func (s *Store) shown(c *Commit) *Commit {
-	if s.isErased(c) {
+func (e *erasedState) shown(c *Commit) *Commit {
+	if e.covers(c) {
 		return c.Masked()
 	}
 	return c
@@ -187,7 +189,7 @@ func (s *Store) checkErased(h Hash, p location) error {
 	if !set.Has(h) {
 		return nil
 	}
-	c, err := s.readEntry(p)
+	c, err := s.db.readEntry(p)
 	if err != nil || !c.Erasable() || c.Kind == KindDelete {
 		return err
 	}

@@ -25,23 +25,23 @@ func (s *Store) Revisions(path string) ([]Revision, error) {
 }
 
 func (s *Store) revisions(path string, before uint64, limit int, revoked bool) ([]Revision, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	if before == 0 {
 		before = ^uint64(0)
 	}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: pageKey(nil, path, partEntry, 0), UpperBound: pageKey(nil, path, partEntry, before)})
 	if err != nil {
-		return nil, s.databaseError(err)
+		return nil, s.db.wrapError(err)
 	}
 	var all []Revision
 	for ok := it.Last(); ok && len(all) < limit && err == nil; ok = it.Prev() {
 		key := it.Key()
 		all, err = s.appendShown(all, binary.BigEndian.Uint64(key[len(key)-8:]), it.Value(), revoked)
 	}
-	if err = errors.Join(err, s.databaseError(it.Close())); err != nil {
+	if err = errors.Join(err, s.db.wrapError(it.Close())); err != nil {
 		return nil, fmt.Errorf("read history of %.100q: %w", path, err)
 	}
 	return all, nil
@@ -50,7 +50,7 @@ func (s *Store) revisions(path string, before uint64, limit int, revoked bool) (
 // appendShown appends the commit of a log entry, unless it is invalid. It leaves out a revoked one
 // unless these are wanted.
 func (s *Store) appendShown(all []Revision, arrival uint64, entry []byte, revoked bool) ([]Revision, error) {
-	value, err := s.get(arrivalKey(make([]byte, 0, 16), arrival))
+	value, err := s.db.get(arrivalKey(make([]byte, 0, 16), arrival))
 	if err != nil {
 		return all, fmt.Errorf("read arrival %d: %w", arrival, err)
 	}
@@ -63,24 +63,24 @@ func (s *Store) appendShown(all []Revision, arrival uint64, entry []byte, revoke
 		return all, err
 	}
 	c.Hash = a.hash
-	return append(all, Revision{Commit: s.shown(c), Arrival: arrival, Revoked: a.revoked}), nil
+	return append(all, Revision{Commit: s.erased.shown(c), Arrival: arrival, Revoked: a.revoked}), nil
 }
 
 // Recent returns commits of pages and files that arrived before the given number, at
 // most limit. The newest arrival comes first. 0 starts at the newest. To continue, pass
 // the Arrival of the last one. It leaves out erased commits, whose names may be secret too.
 func (s *Store) Recent(before uint64, limit int) ([]Revision, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	upper := []byte{keyArrival + 1}
 	if before != 0 {
 		upper = arrivalKey(nil, before)
 	}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: arrivalKey(nil, 0), UpperBound: upper})
 	if err != nil {
-		return nil, s.databaseError(err)
+		return nil, s.db.wrapError(err)
 	}
 	var all []Revision
 	for ok := it.Last(); ok && len(all) < limit && err == nil; ok = it.Prev() {
@@ -90,12 +90,12 @@ func (s *Store) Recent(before uint64, limit int) ([]Revision, error) {
 		}
 		p := location{arrival: binary.BigEndian.Uint64(it.Key()[1:]), path: a.path}
 		var c *Commit
-		if c, err = s.readEntry(p); err == nil {
+		if c, err = s.db.readEntry(p); err == nil {
 			c.Hash = a.hash
 			all = append(all, Revision{Commit: c, Arrival: p.arrival})
 		}
 	}
-	if err = errors.Join(err, s.databaseError(it.Close())); err != nil {
+	if err = errors.Join(err, s.db.wrapError(it.Close())); err != nil {
 		return nil, fmt.Errorf("read recent changes: %w", err)
 	}
 	return all, nil
@@ -118,10 +118,10 @@ func (s *Store) Files(prefix, after string, limit int) ([]PathHeads, error) {
 }
 
 func (s *Store) listPaths(prefix byte, below, after string, limit int) ([]PathHeads, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	lower := pathKey(nil, prefix, below)
 	upper := keyAfter(lower)
 	if after >= below && after != "" {
@@ -129,7 +129,7 @@ func (s *Store) listPaths(prefix byte, below, after string, limit int) ([]PathHe
 	}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 	if err != nil {
-		return nil, s.databaseError(err)
+		return nil, s.db.wrapError(err)
 	}
 	var all []PathHeads
 	for ok := it.First(); ok && len(all) < limit && err == nil; ok = it.Next() {
@@ -137,11 +137,11 @@ func (s *Store) listPaths(prefix byte, below, after string, limit int) ([]PathHe
 		if prefix == keyHeads {
 			entry.Heads, err = format.ParseHeads(it.Value())
 		} else {
-			entry.Heads, err = s.readHeads(entry.Path)
+			entry.Heads, err = s.db.readHeads(entry.Path)
 		}
 		all = append(all, entry)
 	}
-	if err = errors.Join(err, s.databaseError(it.Close())); err != nil {
+	if err = errors.Join(err, s.db.wrapError(it.Close())); err != nil {
 		return nil, fmt.Errorf("list paths: %w", err)
 	}
 	return all, nil
@@ -165,10 +165,10 @@ func (p PathHeads) NewestArrival() (newest uint64) {
 // It ends when fn returns false, or after maxNewestScan commits. It returns the number
 // with which to continue, or 0 at the end. All results come from one snapshot.
 func (s *Store) NewestPaths(prefix string, before uint64, fn func(PathHeads) (more bool)) (next uint64, err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	upper := []byte{keyArrival + 1}
 	if before != 0 {
 		upper = arrivalKey(nil, before)
@@ -177,7 +177,7 @@ func (s *Store) NewestPaths(prefix string, before uint64, fn func(PathHeads) (mo
 	defer now.Close()
 	it, err := now.NewIter(&pebble.IterOptions{LowerBound: arrivalKey(nil, 0), UpperBound: upper})
 	if err != nil {
-		return 0, s.databaseError(err)
+		return 0, s.db.wrapError(err)
 	}
 	done := make(map[string]bool) // paths that need no further look
 	looked := 0
@@ -206,7 +206,7 @@ func (s *Store) NewestPaths(prefix string, before uint64, fn func(PathHeads) (mo
 		done[a.path] = newest == next || before != 0 && newest >= before
 	}
 	more := it.Valid()
-	if err = errors.Join(s.databaseError(err), s.databaseError(it.Close())); err != nil {
+	if err = errors.Join(s.db.wrapError(err), s.db.wrapError(it.Close())); err != nil {
 		return 0, fmt.Errorf("list newest paths: %w", err)
 	}
 	if !more {
@@ -239,17 +239,17 @@ type Arrival struct {
 // They come after an arrival number, in the order in which they became visible. Next is
 // the number with which to continue.
 func (s *Store) Arrivals(after uint64, limit int) (all []Arrival, next uint64, err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, 0, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	last := s.LastArrival()
 	if after >= last {
 		return nil, after, nil
 	}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: arrivalKey(nil, after+1), UpperBound: arrivalKey(nil, last+1)})
 	if err != nil {
-		return nil, 0, s.databaseError(err)
+		return nil, 0, s.db.wrapError(err)
 	}
 	for ok := it.First(); ok && len(all) < limit; ok = it.Next() {
 		var a arrivalEntry
@@ -265,7 +265,7 @@ func (s *Store) Arrivals(after uint64, limit int) (all []Arrival, next uint64, e
 	if !it.Valid() {
 		after = last
 	}
-	if err = errors.Join(s.databaseError(err), s.databaseError(it.Close())); err != nil {
+	if err = errors.Join(s.db.wrapError(err), s.db.wrapError(it.Close())); err != nil {
 		return nil, 0, fmt.Errorf("read arrivals: %w", err)
 	}
 	return all, after, nil

@@ -35,7 +35,7 @@ func (m *members) init(self NodeID) {
 }
 
 func (m *members) load(store *Store) error {
-	return store.scan([]byte{keyAdmission}, func(key, value []byte) error {
+	return store.db.scan([]byte{keyAdmission}, func(key, value []byte) error {
 		if len(key) != 64 {
 			return fmt.Errorf("%w: admission key of %d bytes", ErrCorrupt, len(key))
 		}

@@ -49,7 +49,7 @@ func (t *tx) indexBan(c *Commit, content []byte) error {
 // valid.
 func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
 	s.mu.Lock()
-	text := format.Ban{Node: node, Name: name, Ends: s.logEnds(node)}
+	text := format.Ban{Node: node, Name: name, Ends: s.logs.logEnds(node)}
 	s.mu.Unlock()
 	return saveBan(ctx, s, text)
 }
@@ -112,12 +112,12 @@ func (s *Store) mayUnban(by, author NodeID) bool {
 }
 
 // logEnds returns the ends of all logs and branches of a node.
-func (s *Store) logEnds(node NodeID) (ends []format.LogEnd) {
-	for id, l := range s.mu.logs {
+func (lt *logTable) logEnds(node NodeID) (ends []format.LogEnd) {
+	for id, l := range lt.ends {
 		if id.Node != node || l.sequence == 0 {
 			continue
 		}
-		b := s.mu.branches[id]
+		b := lt.branches[id]
 		log := id
 		if !b.of.IsZero() {
 			log = b.of
@@ -183,15 +183,15 @@ func (s *Store) IsBanned(node NodeID) bool {
 // loadBans reads the bans, and computes what they and the vouchers leave valid.
 func (s *Store) loadBans() error {
 	s.mu.bans, s.mu.unbans, s.mu.revocations, s.mu.void = nil, nil, nil, nil
-	err := s.scan([]byte{keyBan}, func(key, _ []byte) error {
+	err := s.db.scan([]byte{keyBan}, func(key, _ []byte) error {
 		if len(key) != len(Hash{}) {
 			return fmt.Errorf("%w: ban key of %d bytes", ErrCorrupt, len(key))
 		}
-		p, err := s.readLocation(Hash(key))
+		p, err := s.db.readLocation(Hash(key))
 		if err != nil {
 			return fmt.Errorf("read ban %x: %w", key, err)
 		}
-		r, err := s.readRecord(p)
+		r, err := s.db.readRecord(p)
 		if err != nil {
 			return fmt.Errorf("read ban %x: %w", key, err)
 		}
@@ -207,7 +207,7 @@ func (s *Store) loadBans() error {
 	if len(s.mu.bans) == 0 && len(s.mu.vouchers.bySigner) == 0 && !s.reissues.exist() {
 		return nil
 	}
-	_, err = s.get([]byte{keyMeta, metaRecheck})
+	_, err = s.db.get([]byte{keyMeta, metaRecheck})
 	if err == ErrNotFound {
 		s.mu.revocations, err = s.computeRevocations()
 		return err
@@ -215,8 +215,8 @@ func (s *Store) loadBans() error {
 	if err != nil {
 		return err
 	}
-	if s.readOnly {
-		return s.needsSpace("a ban that a crash has interrupted")
+	if s.dir.readOnly {
+		return s.dir.needsSpace("a ban that a crash has interrupted")
 	}
 	return s.recheckAllCommits() // a crash interrupted this after the ban was stored
 }

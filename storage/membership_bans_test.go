@@ -453,7 +453,7 @@ func TestCrashBetweenBanAndWhatFollows(t *testing.T) {
 		tx := a.begin()
 		tx.changedCommits = map[uint64]bool{}
 		paths := map[string]bool{}
-		for id, l := range a.mu.logs {
+		for id, l := range a.logs.ends {
 			if err := tx.recheckLog(id, l, paths); err != nil {
 				t.Fatal(err)
 			}

@@ -176,26 +176,26 @@ func (s *Store) validMembers(found map[NodeID]revocation) (map[NodeID]bool, erro
 // admissionIsValid reports whether a sponsor has a valid admission of node.
 func (s *Store) admissionIsValid(sponsor, node NodeID, v revocation) (found bool, err error) {
 	prefix := append(pathKey(nil, keyPage, format.AdmissionPath(node)), 0, partEntry)
-	err = s.scan(prefix, func(_, value []byte) error {
+	err = s.db.scan(prefix, func(_, value []byte) error {
 		c, err := format.ParseEntry(value)
 		if err != nil || c.Log.Node != sponsor {
 			return err
 		}
-		for _, id := range s.branchesOf(c.Log) {
-			b, l := s.mu.branches[id], s.mu.logs[id]
+		for _, id := range s.logs.branchesOf(c.Log) {
+			b, l := s.logs.branches[id], s.logs.ends[id]
 			if c.Sequence <= b.start || c.Sequence-b.start > l.sequence || !v.keeps(LogPlace{id, c.Sequence - b.start}) {
 				continue
 			}
-			at, err := s.readLogIndex(l.number, c.Sequence-b.start)
+			at, err := s.db.readLogIndex(l.number, c.Sequence-b.start)
 			if err != nil {
 				return err
 			}
 			// The entry has no hash, so compare it with the one at its place.
-			p, err := s.readLocation(at.hash)
+			p, err := s.db.readLocation(at.hash)
 			if err != nil {
 				return err
 			}
-			held, err := s.readEntry(p)
+			held, err := s.db.readEntry(p)
 			if err != nil {
 				return err
 			}
@@ -208,8 +208,8 @@ func (s *Store) admissionIsValid(sponsor, node NodeID, v revocation) (found bool
 	return found, err
 }
 
-func (s *Store) branchesOf(log LogID) []LogID {
-	if f := s.mu.logBranches[log]; f != nil {
+func (lt *logTable) branchesOf(log LogID) []LogID {
+	if f := lt.logBranches[log]; f != nil {
 		return f
 	}
 	return []LogID{log}
@@ -217,13 +217,13 @@ func (s *Store) branchesOf(log LogID) []LogID {
 
 // findLogPlace returns the branch of a commit and its sequence there. The caller holds
 // mu.
-func (s *Store) findLogPlace(c *Commit) (LogPlace, error) {
-	for _, id := range s.mu.logBranches[c.Log] {
-		b, l := s.mu.branches[id], s.mu.logs[id]
+func (lt *logTable) findLogPlace(c *Commit) (LogPlace, error) {
+	for _, id := range lt.logBranches[c.Log] {
+		b, l := lt.branches[id], lt.ends[id]
 		if c.Sequence <= b.start || c.Sequence-b.start > l.sequence {
 			continue
 		}
-		at, err := s.readLogIndex(l.number, c.Sequence-b.start)
+		at, err := lt.db.readLogIndex(l.number, c.Sequence-b.start)
 		if err != nil {
 			return LogPlace{}, err
 		}
@@ -239,7 +239,7 @@ func (s *Store) banReach(b ban) (map[LogID]uint64, error) {
 	ends := make(map[LogID]uint64)
 	for _, end := range b.Ends {
 		log := LogID{Node: b.Node, Nonce: end.Nonce}
-		if err := s.extendEnds(ends, format.LogHead{Log: log, Sequence: end.Sequence, Tip: end.Tip}); err != nil {
+		if err := s.logs.extendEnds(ends, format.LogHead{Log: log, Sequence: end.Sequence, Tip: end.Tip}); err != nil {
 			return nil, err
 		}
 	}
@@ -247,48 +247,48 @@ func (s *Store) banReach(b ban) (map[LogID]uint64, error) {
 }
 
 // extendEnds raises the ends of a log, or of its branches, so that they include the commits which lead to a head.
-func (s *Store) extendEnds(ends map[LogID]uint64, head format.LogHead) error {
+func (lt *logTable) extendEnds(ends map[LogID]uint64, head format.LogHead) error {
 	log := head.Log
 	ends[log] = max(ends[log], head.Sequence)
-	if s.mu.logBranches[log] == nil {
+	if lt.logBranches[log] == nil {
 		return nil
 	}
-	p, err := s.readLocation(head.Tip)
+	p, err := lt.db.readLocation(head.Tip)
 	if errors.Is(err, ErrNotFound) {
 		return nil // it takes effect when the commit arrives
 	}
 	if err != nil {
 		return err
 	}
-	tip, err := s.readEntry(p)
+	tip, err := lt.db.readEntry(p)
 	if err != nil {
 		return err
 	}
 	tip.Hash = head.Tip
-	at, err := s.findLogPlace(tip)
-	for err == nil && at.Log.Node == log.Node && s.mu.branches[at.Log].of == log {
+	at, err := lt.findLogPlace(tip)
+	for err == nil && at.Log.Node == log.Node && lt.branches[at.Log].of == log {
 		ends[at.Log] = max(ends[at.Log], at.Sequence)
 		if at.Log == log {
 			break
 		}
-		at, err = s.forkPoint(at.Log)
+		at, err = lt.forkPoint(at.Log)
 	}
 	return err
 }
 
 // forkPoint returns the end of the branch that precedes another one.
-func (s *Store) forkPoint(id LogID) (LogPlace, error) {
-	b := s.mu.branches[id]
-	p, err := s.readLocation(b.first)
+func (lt *logTable) forkPoint(id LogID) (LogPlace, error) {
+	b := lt.branches[id]
+	p, err := lt.db.readLocation(b.first)
 	if err != nil {
 		return LogPlace{}, err
 	}
-	first, err := s.readEntry(p)
+	first, err := lt.db.readEntry(p)
 	if err != nil {
 		return LogPlace{}, err
 	}
-	for _, other := range s.mu.logBranches[b.of] {
-		l, o := s.mu.logs[other], s.mu.branches[other]
+	for _, other := range lt.logBranches[b.of] {
+		l, o := lt.ends[other], lt.branches[other]
 		if other != id && o.start+l.sequence == b.start && (l.tip == first.Previous || b.start == 0) {
 			return LogPlace{other, l.sequence}, nil
 		}
@@ -306,9 +306,9 @@ func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	}
 	old := s.mu.revocations
 	changed := make(map[NodeID]bool)
-	logs := maps.Clone(s.mu.logs)
-	for id := range s.mu.detached.logs {
-		logs[id] = s.mu.logs[id]
+	logs := maps.Clone(s.logs.ends)
+	for id := range s.logs.detached.logs {
+		logs[id] = s.logs.ends[id]
 	}
 	for id := range logs {
 		node := id.Node
@@ -331,7 +331,7 @@ func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	for id, l := range logs {
 		if changed[id.Node] {
 			err = t.recheckLog(id, l, paths)
-		} else if s.mu.detached.logs[id] > 0 && s.reissues.exist() {
+		} else if s.logs.detached.logs[id] > 0 && s.reissues.exist() {
 			err = t.hideReissued(id, paths)
 		}
 		if err != nil {
@@ -354,14 +354,14 @@ func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 	if l.number == 0 { // all its commits are detached
 		return t.recheckDetached(id, paths)
 	}
-	err := t.s.scan(logKey(nil, l.number, 0)[:5], func(key, value []byte) error {
+	err := t.s.db.scan(logKey(nil, l.number, 0)[:5], func(key, value []byte) error {
 		at, err := parseLogIndex(value)
 		if err != nil {
 			return err
 		}
 		return t.recheckCommit(at, t.s.revoked(LogPlace{id, binary.BigEndian.Uint64(key)}), paths)
 	})
-	if err != nil || t.s.mu.detached.logs[id] == 0 {
+	if err != nil || t.s.logs.detached.logs[id] == 0 {
 		return err
 	}
 	return t.recheckDetached(id, paths)
@@ -369,7 +369,7 @@ func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 
 // recheckCommit stores whether one commit is revoked.
 func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) error {
-	stored, err := t.s.get(arrivalKey(make([]byte, 0, 16), at.arrival))
+	stored, err := t.s.db.get(arrivalKey(make([]byte, 0, 16), at.arrival))
 	if err != nil {
 		return fmt.Errorf("read arrival %d: %w", at.arrival, err)
 	}
@@ -408,9 +408,9 @@ func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) err
 func (t *tx) recomputeHeads(path string) (err error) {
 	it, err := t.s.db.NewIter(&pebble.IterOptions{LowerBound: pageKey(nil, path, partEntry, 0), UpperBound: pageKey(nil, path, partEntry, ^uint64(0))})
 	if err != nil {
-		return t.s.databaseError(err)
+		return t.s.db.wrapError(err)
 	}
-	defer func() { err = errors.Join(err, t.s.databaseError(it.Close())) }()
+	defer func() { err = errors.Join(err, t.s.db.wrapError(it.Close())) }()
 	old, err := t.headsOf(path)
 	if err != nil {
 		return err
@@ -423,7 +423,7 @@ func (t *tx) recomputeHeads(path string) (err error) {
 	var all []revision
 	for ok := it.First(); ok; ok = it.Next() {
 		arrival := binary.BigEndian.Uint64(it.Key()[len(it.Key())-8:])
-		value, err := t.s.get(arrivalKey(make([]byte, 0, 16), arrival))
+		value, err := t.s.db.get(arrivalKey(make([]byte, 0, 16), arrival))
 		if err != nil {
 			return fmt.Errorf("read arrival %d: %w", arrival, err)
 		}
@@ -453,7 +453,7 @@ func (t *tx) recomputeHeads(path string) (err error) {
 	covered := make(map[Hash]bool)
 	for _, c := range all {
 		if !c.revoked && !covered[c.Hash] {
-			content, err := t.s.readContent(location{arrival: c.arrival, path: path})
+			content, err := t.s.db.readContent(location{arrival: c.arrival, path: path})
 			if err != nil {
 				return err
 			}

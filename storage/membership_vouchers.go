@@ -85,7 +85,7 @@ func (t *tx) indexVoucher(c *Commit, content []byte) {
 func (s *Store) loadVouchers() error {
 	s.mu.vouchers.init()
 	prefix := pathKey(nil, keyPage, voucher.Folder())
-	return s.scan(prefix, func(key, _ []byte) error {
+	return s.db.scan(prefix, func(key, _ []byte) error {
 		if len(key) < 10 { // it ends with: 0, part, arrival (8 bytes)
 			return fmt.Errorf("%w: key of a voucher is cut", ErrCorrupt)
 		}
@@ -93,7 +93,7 @@ func (s *Store) loadVouchers() error {
 			return nil
 		}
 		where := location{arrival: binary.BigEndian.Uint64(key[len(key)-8:]), path: voucher.Folder() + string(key[:len(key)-10])}
-		r, err := s.readRecord(where)
+		r, err := s.db.readRecord(where)
 		if err != nil {
 			return fmt.Errorf("read voucher %s: %w", where.path, err)
 		}
@@ -164,7 +164,7 @@ func (s *Store) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64,
 	valid, limits = make(map[LogID]uint64), make(map[LogID]uint64)
 	held := make(map[LogID]uint64)
 	for _, tip := range tips {
-		contradicted, err := s.contradicts(tip)
+		contradicted, err := s.logs.contradicts(tip)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -175,7 +175,7 @@ func (s *Store) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64,
 		if tip.Revoked {
 			ends = held
 		}
-		err = s.extendEnds(ends, format.LogHead{Log: tip.Log, Sequence: tip.Sequence, Tip: tip.Hash})
+		err = s.logs.extendEnds(ends, format.LogHead{Log: tip.Log, Sequence: tip.Sequence, Tip: tip.Hash})
 		if err != nil {
 			return nil, nil, err
 		}
@@ -190,12 +190,12 @@ func (s *Store) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64,
 
 // contradicts reports whether a log without a fork has another commit in the place of a tip. Somebody has then
 // written it anew with the old key.
-func (s *Store) contradicts(tip voucher.Tip) (bool, error) {
-	l := s.mu.logs[tip.Log]
-	if s.mu.logBranches[tip.Log] != nil || l.sequence < tip.Sequence {
+func (lt *logTable) contradicts(tip voucher.Tip) (bool, error) {
+	l := lt.ends[tip.Log]
+	if lt.logBranches[tip.Log] != nil || l.sequence < tip.Sequence {
 		return false, nil
 	}
-	at, err := s.readLogIndex(l.number, tip.Sequence)
+	at, err := lt.db.readLogIndex(l.number, tip.Sequence)
 	return err == nil && at.hash != tip.Hash, err
 }
 
@@ -250,10 +250,10 @@ type Vouched struct {
 
 // Vouched returns the state of the vouchers.
 func (s *Store) Vouched() (Vouched, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return Vouched{}, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	nodes, incomplete := make(map[NodeID]bool), make(map[NodeID]bool)
@@ -262,7 +262,7 @@ func (s *Store) Vouched() (Vouched, error) {
 			continue
 		}
 		nodes[log.Node] = true
-		whole, err := s.holdsTips(log, tips)
+		whole, err := s.logs.holdsTips(log, tips)
 		if err != nil {
 			return Vouched{}, fmt.Errorf("find vouched commits: %w", err)
 		}
@@ -278,12 +278,12 @@ func (s *Store) Vouched() (Vouched, error) {
 }
 
 // holdsTips reports whether all commits up to some tips of a log are here.
-func (s *Store) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
-	if s.mu.detached.logs[log] > 0 {
+func (lt *logTable) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
+	if lt.detached.logs[log] > 0 {
 		return false, nil
 	}
 	for _, tip := range tips {
-		_, err := s.readLocation(tip.Hash)
+		_, err := lt.db.readLocation(tip.Hash)
 		if errors.Is(err, ErrNotFound) {
 			return false, nil
 		}

@@ -58,11 +58,11 @@ func (s *Store) unvouchedTips() ([]voucher.Tip, error) {
 		return nil, nil
 	}
 	var tips []voucher.Tip
-	for _, id := range slices.SortedFunc(maps.Keys(s.mu.logs), LogID.Compare) {
+	for _, id := range slices.SortedFunc(maps.Keys(s.logs.ends), LogID.Compare) {
 		if !strangers[id.Node] {
 			continue
 		}
-		own, err := s.tipsOfLog(id)
+		own, err := s.logs.tipsOfLog(id)
 		if err != nil {
 			return nil, err
 		}
@@ -85,10 +85,10 @@ func (s *Store) unvouchedTips() ([]voucher.Tip, error) {
 // strangers returns the owners of logs whom no admission has made known to this mesh. The caller holds mu.
 func (s *Store) strangers() map[NodeID]bool {
 	owners := make(map[NodeID]bool)
-	for id := range s.mu.logs {
+	for id := range s.logs.ends {
 		owners[id.Node] = true
 	}
-	for id := range s.mu.detached.logs {
+	for id := range s.logs.detached.logs {
 		owners[id.Node] = true
 	}
 	maps.DeleteFunc(owners, func(node NodeID, _ bool) bool { return s.mu.members.accepted[node] })
@@ -96,19 +96,19 @@ func (s *Store) strangers() map[NodeID]bool {
 }
 
 // tipsOfLog returns the last valid commit of a log or branch, and its last commit if that is revoked.
-func (s *Store) tipsOfLog(id LogID) ([]voucher.Tip, error) {
-	l := s.mu.logs[id]
-	valid, err := s.markedEnd(l)
+func (lt *logTable) tipsOfLog(id LogID) ([]voucher.Tip, error) {
+	l := lt.ends[id]
+	valid, err := lt.markedEnd(l)
 	if err != nil {
 		return nil, err
 	}
-	b, forked := s.mu.branches[id]
+	b, forked := lt.branches[id]
 	if !forked {
 		b = branch{of: id}
 	}
 	var tips []voucher.Tip
 	if valid > 0 {
-		at, err := s.readLogIndex(l.number, valid)
+		at, err := lt.db.readLogIndex(l.number, valid)
 		if err != nil {
 			return nil, err
 		}
@@ -122,14 +122,14 @@ func (s *Store) tipsOfLog(id LogID) ([]voucher.Tip, error) {
 
 // markedEnd returns the last sequence of a log or branch whose commit is not marked as revoked. All before it are not
 // marked either.
-func (s *Store) markedEnd(l logState) (uint64, error) {
+func (lt *logTable) markedEnd(l logState) (uint64, error) {
 	valid, revoked := uint64(0), l.sequence+1
 	for probe := l.sequence; valid+1 < revoked; probe = valid + (revoked-valid)/2 { // mostly the last one is valid
-		at, err := s.readLogIndex(l.number, probe)
+		at, err := lt.db.readLogIndex(l.number, probe)
 		if err != nil {
 			return 0, err
 		}
-		where, err := s.readLocation(at.hash)
+		where, err := lt.db.readLocation(at.hash)
 		if err != nil {
 			return 0, err
 		}
@@ -145,12 +145,12 @@ func (s *Store) markedEnd(l logState) (uint64, error) {
 // detachedTips is tipsOfLog for the commits behind the gaps of a repair. Without a tip, they would be revoked.
 func (s *Store) detachedTips(owners map[NodeID]bool) ([]voucher.Tip, error) {
 	var tips []voucher.Tip
-	err := s.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
+	err := s.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
 		tip := voucher.Tip{Log: format.LogIDFromBytes(key), Sequence: binary.BigEndian.Uint64(key[LogIDSize:]), Hash: Hash(key[LogIDSize+8:])}
 		if !owners[tip.Log.Node] {
 			return nil
 		}
-		where, err := s.readLocation(tip.Hash)
+		where, err := s.db.readLocation(tip.Hash)
 		if err != nil {
 			return err
 		}
@@ -170,11 +170,11 @@ func (s *Store) catchUpWithVouchers() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	outdated, err := s.marksAreOutdated()
-	if err != nil || !outdated || s.readOnly {
+	if err != nil || !outdated || s.dir.readOnly {
 		return err
 	}
 	err = s.recheckAllCommits()
-	s.pub.init(s) // nothing watches yet
+	s.pub.init(s.mu.counters, s.logs) // nothing watches yet
 	return err
 }
 
@@ -183,11 +183,11 @@ func (s *Store) marksAreOutdated() (bool, error) {
 	for log := range s.mu.vouchers.byLog {
 		vouched[log.Node] = true
 	}
-	for id, l := range s.mu.logs {
+	for id, l := range s.logs.ends {
 		if !vouched[id.Node] {
 			continue
 		}
-		marked, err := s.markedEnd(l)
+		marked, err := s.logs.markedEnd(l)
 		if err != nil {
 			return false, err
 		}

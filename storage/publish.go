@@ -46,12 +46,12 @@ type Position struct {
 	Closed   bool // the log has a fork here; later commits are in branches
 }
 
-func (p *publisher) init(s *Store) {
-	p.counters = s.mu.counters
+func (p *publisher) init(c counters, logs *logTable) {
+	p.counters = c
 	p.arrival.Store(p.counters.arrival)
-	p.vector = make(map[LogID]Position, len(s.mu.logs))
-	for id, l := range s.mu.logs {
-		p.vector[id] = Position{l.sequence, l.tip, s.mu.branches[id].closed}
+	p.vector = make(map[LogID]Position, len(logs.ends))
+	for id, l := range logs.ends {
+		p.vector[id] = Position{l.sequence, l.tip, logs.branches[id].closed}
 	}
 }
 

@@ -28,11 +28,11 @@ var errOldReader = errors.New("storage: a running backup or copy still reads the
 
 // Unpurged returns the commits that [Store.Erase] has made stubs, until [Store.MarkPurged] gets them.
 func (s *Store) Unpurged() (due []Hash, err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
-	err = s.scan([]byte{keyPurgeDue}, func(key, _ []byte) error {
+	defer s.db.endCall()
+	err = s.db.scan([]byte{keyPurgeDue}, func(key, _ []byte) error {
 		if len(key) != len(Hash{}) {
 			return fmt.Errorf("%w: mark of a purge with %d bytes", ErrCorrupt, len(key))
 		}
@@ -44,10 +44,10 @@ func (s *Store) Unpurged() (due []Hash, err error) {
 
 // MarkPurged notes that neither the store nor any other part of the node has a copy of these contents.
 func (s *Store) MarkPurged(commits []Hash) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	batch := s.db.NewBatch()
 	defer batch.Close()
 	for _, h := range commits {
@@ -55,17 +55,17 @@ func (s *Store) MarkPurged(commits []Hash) error {
 			return err
 		}
 	}
-	return s.commitUnsynced(batch)
+	return s.db.commitUnsynced(batch)
 }
 
 // Purge removes the former contents of [Store.Unpurged] from the store's files, and all former values of [State].
 // It also deletes what repairs have set aside. Saves go on meanwhile. It fails while a backup runs, and can be repeated.
 func (s *Store) Purge(ctx context.Context) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
-	for _, step := range []func(context.Context) error{s.purgeCopies, s.purgeTables, s.awaitOldTables, s.purgeLogs} {
+	defer s.db.endCall()
+	for _, step := range []func(context.Context) error{s.purgeCopies, s.purgeTables, s.db.awaitOldTables, s.db.purgeLogs} {
 		if err := step(ctx); err != nil {
 			return fmt.Errorf("purge: %w", err)
 		}
@@ -78,7 +78,7 @@ func (s *Store) purgeCopies(context.Context) error {
 	if err := s.fs.RemoveAll(filepath.Join(s.cfg.Dir, damagedName)); err != nil {
 		return err
 	}
-	if err := s.checkUrgent(startSlack); err != nil { // Pebble would repeat a failing compaction without end
+	if err := s.dir.checkUrgent(startSlack); err != nil { // Pebble would repeat a failing compaction without end
 		return err
 	}
 	s.chunkUse.moveMu.Lock()
@@ -97,7 +97,7 @@ func (s *Store) purgeTables(ctx context.Context) error {
 	}
 	for _, r := range ranges {
 		if err := s.db.Compact(ctx, r.Start, r.End, false); err != nil {
-			return s.databaseError(err)
+			return s.db.wrapError(err)
 		}
 	}
 	return nil
@@ -123,7 +123,7 @@ func (s *Store) repeatDeletions() ([]pebble.KeyRange, error) {
 		if !s.Erased().IsStub(h) { // it was refilled, or lost in a repair
 			continue
 		}
-		p, err := s.readLocation(h)
+		p, err := s.db.readLocation(h)
 		if err != nil {
 			return nil, err
 		}
@@ -138,54 +138,54 @@ func (s *Store) repeatDeletions() ([]pebble.KeyRange, error) {
 			})
 		}
 	}
-	return ranges, s.commitUnsynced(batch)
+	return ranges, s.db.commitUnsynced(batch)
 }
 
 // awaitOldTables returns when each table on the disk has turned out to be current, or was deleted. Open iterators
 // keep the inputs of a compaction.
-func (s *Store) awaitOldTables(ctx context.Context) error {
-	old, err := s.databaseFiles(recovery.IsTable)
+func (db *database) awaitOldTables(ctx context.Context) error {
+	old, err := db.listFiles(recovery.IsTable)
 	if err != nil {
 		return err
 	}
 	return awaitReaders(ctx, func() (bool, error) {
-		levels, err := s.db.SSTables()
+		levels, err := db.SSTables()
 		if err != nil {
-			return false, s.databaseError(err)
+			return false, db.wrapError(err)
 		}
 		for _, table := range slices.Concat(levels...) {
 			delete(old, table.BackingSSTNum.String()+".sst")
 		}
-		old, err = s.databaseFiles(func(name string) bool { return old[name] })
+		old, err = db.listFiles(func(name string) bool { return old[name] })
 		return len(old) == 0, err
 	})
 }
 
 // purgeLogs makes Pebble begin new write-ahead logs until it has replaced all that it keeps.
-func (s *Store) purgeLogs(ctx context.Context) error {
-	defer s.paced.StopRecycling()()
-	old, err := s.databaseFiles(recovery.IsLog)
+func (db *database) purgeLogs(ctx context.Context) error {
+	defer db.paced.StopRecycling()()
+	old, err := db.listFiles(recovery.IsLog)
 	for err == nil && len(old) > 0 {
-		if err := s.flush(ctx); err != nil {
+		if err := db.awaitFlush(ctx); err != nil {
 			return err
 		}
 		task.Sleep(ctx, purgePoll) // Pebble deletes in the background
-		old, err = s.databaseFiles(func(name string) bool { return old[name] })
+		old, err = db.listFiles(func(name string) bool { return old[name] })
 	}
 	return err
 }
 
-func (s *Store) flush(ctx context.Context) error {
-	flushed, err := s.db.AsyncFlush()
+func (db *database) awaitFlush(ctx context.Context) error {
+	flushed, err := db.AsyncFlush()
 	if err != nil {
-		return s.databaseError(err)
+		return db.wrapError(err)
 	}
 	task.Wait(ctx, 0, flushed)
 	return ctx.Err()
 }
 
-func (s *Store) databaseFiles(want func(name string) bool) (map[string]bool, error) {
-	names, err := s.fs.List(filepath.Join(s.cfg.Dir, databaseName))
+func (db *database) listFiles(want func(name string) bool) (map[string]bool, error) {
+	names, err := db.dir.fs.List(filepath.Join(db.dir.path, databaseName))
 	wanted := map[string]bool{}
 	for _, name := range names {
 		if want(name) {

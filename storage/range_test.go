@@ -46,7 +46,7 @@ func TestRangeGivesArrivals(t *testing.T) {
 	}
 	var arrived []*Commit
 	for at := uint64(1); at <= s.Stats().Arrival; at++ {
-		value, err := s.get(arrivalKey(nil, at))
+		value, err := s.db.get(arrivalKey(nil, at))
 		if err != nil {
 			t.Fatal(err)
 		}

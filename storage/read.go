@@ -25,10 +25,12 @@ type PathHeads struct {
 }
 
 // readHeads returns the heads of a path.
-func (s *Store) readHeads(path string) ([]Head, error) { return s.heads.get(path, s.readStoredHeads) }
+func (db *database) readHeads(path string) ([]Head, error) {
+	return db.heads.get(path, db.readStoredHeads)
+}
 
-func (s *Store) readStoredHeads(path string) ([]Head, error) {
-	value, err := s.get(pathKey(make([]byte, 0, 128), keyHeads, path))
+func (db *database) readStoredHeads(path string) ([]Head, error) {
+	value, err := db.get(pathKey(make([]byte, 0, 128), keyHeads, path))
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, fmt.Errorf("read heads of %.100q: %w", path, err)
 	}
@@ -39,8 +41,8 @@ func (s *Store) readStoredHeads(path string) ([]Head, error) {
 	return heads, nil
 }
 
-func (s *Store) readLocation(h Hash) (location, error) {
-	value, err := s.get(hashKey(make([]byte, 0, 32), h))
+func (db *database) readLocation(h Hash) (location, error) {
+	value, err := db.get(hashKey(make([]byte, 0, 32), h))
 	if err != nil {
 		return location{}, err
 	}
@@ -48,8 +50,8 @@ func (s *Store) readLocation(h Hash) (location, error) {
 }
 
 // readEntry reads a commit without its content.
-func (s *Store) readEntry(p location) (*Commit, error) {
-	value, err := s.get(pageKey(make([]byte, 0, 256), p.path, partEntry, p.arrival))
+func (db *database) readEntry(p location) (*Commit, error) {
+	value, err := db.get(pageKey(make([]byte, 0, 256), p.path, partEntry, p.arrival))
 	if errors.Is(err, ErrNotFound) {
 		return nil, fmt.Errorf("%w: log entry %d of %.100q is missing", ErrCorrupt, p.arrival, p.path)
 	}
@@ -61,16 +63,16 @@ func (s *Store) readEntry(p location) (*Commit, error) {
 
 // readContent returns the content of a commit. The result is nil for an empty content, but
 // also if the content is missing. Only the hash of the commit shows the difference.
-func (s *Store) readContent(p location) ([]byte, error) {
-	value, err := s.get(pageKey(make([]byte, 0, 256), p.path, partContent, p.arrival))
+func (db *database) readContent(p location) ([]byte, error) {
+	value, err := db.get(pageKey(make([]byte, 0, 256), p.path, partContent, p.arrival))
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}
 	return value, err
 }
 
-func (s *Store) readLogIndex(number uint32, sequence uint64) (logIndex, error) {
-	value, err := s.get(logKey(make([]byte, 0, 16), number, sequence))
+func (db *database) readLogIndex(number uint32, sequence uint64) (logIndex, error) {
+	value, err := db.get(logKey(make([]byte, 0, 16), number, sequence))
 	if err != nil {
 		return logIndex{}, err
 	}
@@ -79,11 +81,11 @@ func (s *Store) readLogIndex(number uint32, sequence uint64) (logIndex, error) {
 
 // Heads returns the heads of a path, sorted by hash.
 func (s *Store) Heads(path string) ([]Head, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
-	return s.readHeads(path)
+	defer s.db.endCall()
+	return s.db.readHeads(path)
 }
 
 // Commit returns a visible commit. Its Tree and SHA256 are not set; see Record.
@@ -94,36 +96,36 @@ func (s *Store) Commit(h Hash) (*Commit, error) {
 
 // Revision returns a visible commit with its arrival, or ErrNotFound. An erased one is masked.
 func (s *Store) Revision(h Hash) (Revision, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return Revision{}, ErrClosed
 	}
-	defer s.endCall()
-	p, err := s.readLocation(h)
+	defer s.db.endCall()
+	p, err := s.db.readLocation(h)
 	if err == nil && p.invalid {
 		err = ErrNotFound
 	}
 	if err != nil {
 		return Revision{}, fmt.Errorf("read commit %s: %w", h, err)
 	}
-	c, err := s.readEntry(p)
+	c, err := s.db.readEntry(p)
 	if err != nil {
 		return Revision{}, fmt.Errorf("read commit %s: %w", h, err)
 	}
 	c.Hash = h
-	return Revision{s.shown(c), p.arrival, p.revoked}, nil
+	return Revision{s.erased.shown(c), p.arrival, p.revoked}, nil
 }
 
 // Content returns the content of a commit; it is empty for a delete. For an erased one it returns [ErrErased].
 func (s *Store) Content(h Hash) ([]byte, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
-	p, err := s.readLocation(h)
+	defer s.db.endCall()
+	p, err := s.db.readLocation(h)
 	if err != nil {
 		return nil, fmt.Errorf("read content of commit %s: %w", h, err)
 	}
-	content, err := s.readContent(p)
+	content, err := s.db.readContent(p)
 	if err == nil {
 		err = s.checkErased(h, p)
 	}
@@ -141,24 +143,24 @@ func (s *Store) Content(h Hash) ([]byte, error) {
 // Record returns any stored commit with its content, even an invalid or hidden one. It checks the
 // bytes against the hash.
 func (s *Store) Record(h Hash) (Record, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return Record{}, ErrClosed
 	}
-	defer s.endCall()
-	return s.checkedRecord(h)
+	defer s.db.endCall()
+	return s.db.checkedRecord(h)
 }
 
-func (s *Store) checkedRecord(h Hash) (Record, error) {
-	p, err := s.readLocation(h)
+func (db *database) checkedRecord(h Hash) (Record, error) {
+	p, err := db.readLocation(h)
 	if err != nil {
 		return Record{}, fmt.Errorf("read commit %s: %w", h, err)
 	}
-	r, err := s.readRecord(p)
+	r, err := db.readRecord(p)
 	if errors.Is(err, ErrInvalid) {
 		err = fmt.Errorf("%w: %w", ErrCorrupt, err)
 	}
 	if errors.Is(err, ErrCorrupt) {
-		s.damage.report(s, fmt.Sprintf("commit %s of %.100q: %v", h, p.path, err))
+		db.damage.report(fmt.Sprintf("commit %s of %.100q: %v", h, p.path, err))
 	}
 	if err != nil {
 		return Record{}, fmt.Errorf("read commit %s: %w", h, err)
@@ -166,52 +168,52 @@ func (s *Store) checkedRecord(h Hash) (Record, error) {
 	r.Complete(r.Content, [32]byte{})
 	var buf format.Buffers
 	if r.Hash = r.ComputeHash(&buf); r.Hash != h {
-		s.damage.report(s, fmt.Sprintf("commit %s of %.100q has the hash %s", h, p.path, r.Hash))
+		db.damage.report(fmt.Sprintf("commit %s of %.100q has the hash %s", h, p.path, r.Hash))
 		return Record{}, fmt.Errorf("%w: commit %s has the hash %s", ErrCorrupt, h, r.Hash)
 	}
 	return r, nil
 }
 
-func (s *Store) readRecord(p location) (Record, error) {
-	c, err := s.readEntry(p)
+func (db *database) readRecord(p location) (Record, error) {
+	c, err := db.readEntry(p)
 	if err != nil || c.Erased {
 		return Record{Commit: c}, err
 	}
-	content, err := s.readContent(p)
+	content, err := db.readContent(p)
 	if err == nil && content == nil && c.Kind != KindDelete { // it may just have become a stub
-		c, err = s.readEntry(p)
+		c, err = db.readEntry(p)
 	}
 	return Record{Commit: c, Content: content}, err
 }
 
 // Imported returns the commit that an import has made from a source at a path.
 func (s *Store) Imported(source, path string) (Hash, bool, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return Hash{}, false, ErrClosed
 	}
-	defer s.endCall()
-	value, err := s.get(importKey(nil, source+"\x00"+path))
+	defer s.db.endCall()
+	value, err := s.db.get(importKey(nil, source+"\x00"+path))
 	if errors.Is(err, ErrNotFound) {
 		return Hash{}, false, nil
 	}
 	if err != nil || len(value) != len(Hash{}) {
 		return Hash{}, false, err
 	}
-	p, err := s.readLocation(Hash(value))
+	p, err := s.db.readLocation(Hash(value))
 	return Hash(value), err == nil && !p.revoked, err
 }
 
 // Locate returns the log of a commit, and its sequence there as UpTo.
 func (s *Store) Locate(h Hash) (Span, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return Span{}, ErrClosed
 	}
-	defer s.endCall()
-	p, err := s.readLocation(h)
+	defer s.db.endCall()
+	p, err := s.db.readLocation(h)
 	if err != nil {
 		return Span{}, fmt.Errorf("locate commit %s: %w", h, err)
 	}
-	c, err := s.readEntry(p)
+	c, err := s.db.readEntry(p)
 	if err != nil {
 		return Span{}, fmt.Errorf("locate commit %s: %w", h, err)
 	}
@@ -233,14 +235,14 @@ type Span struct {
 // Range calls fn with the durable commits of the given spans, in the order of their
 // arrival. It ends when fn returns false. Unknown logs have no commits.
 func (s *Store) Range(spans []Span, fn func(Record) (more bool)) (err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	var failed error
 	err = s.eachArrival(spans, func(arrival uint64) bool {
 		var r Record
-		r, failed = s.readArrival(arrival)
+		r, failed = s.db.readArrival(arrival)
 		return failed == nil && fn(r)
 	})
 	return errors.Join(failed, err)
@@ -251,12 +253,12 @@ func (s *Store) eachArrival(spans []Span, fn func(arrival uint64) (more bool)) (
 	var queue cursorHeap
 	defer func() {
 		for _, c := range queue {
-			err = errors.Join(err, s.databaseError(c.entries.Close()))
+			err = errors.Join(err, s.db.wrapError(c.entries.Close()))
 		}
 	}()
 	for _, span := range spans {
 		s.mu.Lock()
-		l, found := s.mu.logs[span.Log]
+		l, found := s.logs.ends[span.Log]
 		s.mu.Unlock()
 		reach := s.Position(span.Log).Sequence
 		if span.UpTo == 0 || span.UpTo > reach {
@@ -267,12 +269,12 @@ func (s *Store) eachArrival(spans []Span, fn func(arrival uint64) (more bool)) (
 		}
 		entries, err := s.db.NewIter(&pebble.IterOptions{LowerBound: logKey(nil, l.number, span.After+1), UpperBound: logKey(nil, l.number, span.UpTo+1)})
 		if err != nil {
-			return s.databaseError(err)
+			return s.db.wrapError(err)
 		}
 		entries.First()
 		c := &cursor{entries: entries, next: span.After + 1, last: span.UpTo}
 		queue = append(queue, c)
-		if err := c.move(s); err != nil {
+		if err := c.move(s.db); err != nil {
 			return err
 		}
 	}
@@ -283,11 +285,11 @@ func (s *Store) eachArrival(spans []Span, fn func(arrival uint64) (more bool)) (
 			return nil
 		}
 		if c.next <= c.last {
-			if err := c.move(s); err != nil {
+			if err := c.move(s.db); err != nil {
 				return err
 			}
 			heap.Fix(&queue, 0)
-		} else if err := s.databaseError(heap.Pop(&queue).(*cursor).entries.Close()); err != nil {
+		} else if err := s.db.wrapError(heap.Pop(&queue).(*cursor).entries.Close()); err != nil {
 			return err
 		}
 	}
@@ -295,8 +297,8 @@ func (s *Store) eachArrival(spans []Span, fn func(arrival uint64) (more bool)) (
 }
 
 // readArrival reads the commit with an arrival number, and its content.
-func (s *Store) readArrival(arrival uint64) (Record, error) {
-	value, err := s.get(arrivalKey(make([]byte, 0, 16), arrival))
+func (db *database) readArrival(arrival uint64) (Record, error) {
+	value, err := db.get(arrivalKey(make([]byte, 0, 16), arrival))
 	if err != nil {
 		return Record{}, fmt.Errorf("read arrival %d: %w", arrival, err)
 	}
@@ -304,7 +306,7 @@ func (s *Store) readArrival(arrival uint64) (Record, error) {
 	if err != nil {
 		return Record{}, err
 	}
-	r, err := s.readRecord(location{arrival: arrival, path: a.path})
+	r, err := db.readRecord(location{arrival: arrival, path: a.path})
 	if err == nil {
 		r.Hash = a.hash
 	}
@@ -319,9 +321,9 @@ type cursor struct {
 }
 
 // move moves to the next entry.
-func (c *cursor) move(s *Store) (err error) {
+func (c *cursor) move(db *database) (err error) {
 	if !c.entries.Valid() || binary.BigEndian.Uint64(c.entries.Key()[5:]) != c.next {
-		return errors.Join(s.databaseError(c.entries.Error()), fmt.Errorf("%w: log entry %d is missing", ErrCorrupt, c.next))
+		return errors.Join(db.wrapError(c.entries.Error()), fmt.Errorf("%w: log entry %d is missing", ErrCorrupt, c.next))
 	}
 	c.next++
 	c.at, err = parseLogIndex(c.entries.Value())

@@ -53,10 +53,10 @@ func (s *Store) Receive(ctx context.Context, records []Record) (Received, error)
 	if err := s.checkReceived(2 * size); err != nil {
 		return result, err
 	}
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return result, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	fresh := s.verify(s.dropHeld(records, &result), &result)
 	if len(fresh) == 0 {
 		return result, nil
@@ -91,7 +91,7 @@ func (s *Store) dropHeld(records []Record, result *Received) []Record {
 		if s.Position(r.Log).Sequence < r.Sequence {
 			return false
 		}
-		p, err := s.readLocation(r.Hash)
+		p, err := s.db.readLocation(r.Hash)
 		return err == nil && !p.invalid
 	}
 	if !slices.ContainsFunc(records, held) {
@@ -231,7 +231,7 @@ func (t *tx) receive(r Record, result *Received) error {
 		result.refuse(reason, fmt.Errorf("%w: log %s: commit %s has sequence %d, but its predecessor %s is missing", ErrInvalid, r.Log, r.Hash, r.Sequence, r.Previous))
 		return nil
 	}
-	if t.s.mu.forked[r.Log] {
+	if t.s.logs.forked[r.Log] {
 		if t.s.mu.forkedBytes[r.Log] += recordSize(r); t.s.mu.forkedBytes[r.Log] > maxForkedAmount {
 			result.refuse(RefusedFork, fmt.Errorf("%w: too many bytes of log %s, which has a fork", ErrInvalid, r.Log))
 			return nil
@@ -301,8 +301,8 @@ func (r *Received) noteDiverged(log LogID) {
 
 // noteFork records the first fork of a log, and logs an error.
 func (t *tx) noteFork(r Record) {
-	if !t.s.mu.forked[r.Log] {
-		t.s.mu.forked[r.Log] = true
+	if !t.s.logs.forked[r.Log] {
+		t.s.logs.forked[r.Log] = true
 		t.s.log.Error("a log has a fork", "node", r.Log.Node.String(), "log", r.Log.String(), "sequence", r.Sequence, "commit", r.Hash.String())
 	}
 }

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"log/slog"
 	"sync"
 
 	"github.com/erwik/erwik/storage/datadir"
@@ -8,7 +9,11 @@ import (
 
 // damageLog collects damage that is found while the store is open.
 type damageLog struct {
-	callbacks sync.WaitGroup
+	dir      *directory
+	log      *slog.Logger
+	onDamage func(what string) // see [Config].Damaged
+
+	callbacks sync.WaitGroup // the running call of onDamage
 	mu        struct {
 		sync.Mutex
 		open  bool // until then, damage makes Open repair the database at once
@@ -21,13 +26,13 @@ type damageLog struct {
 const maxDamageText = 1000
 
 // opened marks the store as open, and announces damage that was found before.
-func (d *damageLog) opened(s *Store) {
+func (d *damageLog) opened() {
 	d.mu.Lock()
 	d.mu.open = true
 	first := d.mu.first
 	d.mu.Unlock()
 	if first != "" {
-		d.announce(s, first)
+		d.announce(first)
 	}
 }
 
@@ -45,7 +50,7 @@ func (d *damageLog) reset() {
 }
 
 // report records a damage. It announces the first one, and requests a repair.
-func (d *damageLog) report(s *Store, what string) {
+func (d *damageLog) report(what string) {
 	if len(what) > maxDamageText {
 		what = what[:maxDamageText]
 	}
@@ -57,17 +62,17 @@ func (d *damageLog) report(s *Store, what string) {
 	}
 	d.mu.Unlock()
 	if first && open {
-		d.announce(s, what)
+		d.announce(what)
 	}
 }
 
-func (d *damageLog) announce(s *Store, what string) {
-	s.log.Error("the database is damaged", "what", what)
-	if err := s.writeRepair(repair{phase: repairWanted, reason: what}); err != nil {
-		s.log.Error("repair not requested", "err", err)
+func (d *damageLog) announce(what string) {
+	d.log.Error("the database is damaged", "what", what)
+	if err := d.dir.writeRepair(repair{phase: repairWanted, reason: what}); err != nil {
+		d.log.Error("repair not requested", "err", err)
 	}
-	if s.cfg.Damaged != nil {
-		d.callbacks.Go(func() { s.cfg.Damaged(what) })
+	if d.onDamage != nil {
+		d.callbacks.Go(func() { d.onDamage(what) })
 	}
 }
 
@@ -83,11 +88,11 @@ type Damage struct {
 // Damage returns the damage that was found.
 func (s *Store) Damage() Damage {
 	s.mu.Lock()
-	behind := s.mu.detached.count
+	behind := s.logs.detached.count
 	s.mu.Unlock()
-	s.damage.mu.Lock()
-	defer s.damage.mu.Unlock()
-	d := Damage{What: s.damage.mu.first, Times: s.damage.mu.count, Detached: behind}
+	s.db.damage.mu.Lock()
+	defer s.db.damage.mu.Unlock()
+	d := Damage{What: s.db.damage.mu.first, Times: s.db.damage.mu.count, Detached: behind}
 	if s.repaired != nil {
 		d.Repaired, d.Kept = true, s.repaired.kept
 	}
@@ -98,14 +103,10 @@ func (s *Store) Damage() Damage {
 type Disk = datadir.Usage
 
 // Disk returns the space of the file system, or zeros if it does not report it.
-func (s *Store) Disk() Disk { return s.space.Usage() }
+func (s *Store) Disk() Disk { return s.dir.space.Usage() }
 
 // DiskFull reports whether saves are refused because the disk is nearly full.
-func (s *Store) DiskFull() bool { return s.checkSpace(0) != nil }
+func (s *Store) DiskFull() bool { return s.dir.checkSpace(0) != nil }
 
 // Failed returns the error that ended all writing, or nil.
-func (s *Store) Failed() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.mu.failed
-}
+func (s *Store) Failed() error { return s.mu.failure() }

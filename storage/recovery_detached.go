@@ -20,32 +20,31 @@ type detachedCommits struct {
 	missing map[Hash]bool // missing parents of visible commits
 }
 
-func (s *Store) loadDetached() error {
-	s.mu.detached = detachedCommits{logs: make(map[LogID]int), missing: make(map[Hash]bool)}
-	err := s.scan([]byte{keyDetached}, func(key, _ []byte) error {
+func (lt *logTable) loadDetached() error {
+	lt.detached = detachedCommits{logs: make(map[LogID]int), missing: make(map[Hash]bool)}
+	err := lt.db.scan([]byte{keyDetached}, func(key, _ []byte) error {
 		if len(key) != LogIDSize+8+len(Hash{}) {
 			return fmt.Errorf("%w: key of a detached commit has %d bytes", ErrCorrupt, len(key))
 		}
-		s.mu.detached.logs[format.LogIDFromBytes(key)]++
-		s.mu.detached.count++
+		lt.detached.logs[format.LogIDFromBytes(key)]++
+		lt.detached.count++
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	s.reissues.hasDetached.Store(s.mu.detached.count > 0)
-	return s.scan([]byte{keyMissingParent}, func(key, _ []byte) error {
+	return lt.db.scan([]byte{keyMissingParent}, func(key, _ []byte) error {
 		if len(key) != len(Hash{}) {
 			return fmt.Errorf("%w: key of a missing parent has %d bytes", ErrCorrupt, len(key))
 		}
-		s.mu.detached.missing[Hash(key)] = true
+		lt.detached.missing[Hash(key)] = true
 		return nil
 	})
 }
 
 // isDetached needs the hash of c.
-func isDetached(s *Store, c *Commit) (bool, error) {
-	_, err := s.get(detachedKey(nil, c.Log, c.Sequence, c.Hash))
+func (db *database) isDetached(c *Commit) (bool, error) {
+	_, err := db.get(detachedKey(nil, c.Log, c.Sequence, c.Hash))
 	if errors.Is(err, ErrNotFound) {
 		return false, nil
 	}
@@ -53,20 +52,20 @@ func isDetached(s *Store, c *Commit) (bool, error) {
 }
 
 // readDetached returns nil unless a commit is here, and detached.
-func readDetached(s *Store, h Hash) (*Commit, error) {
-	p, err := s.readLocation(h)
+func (db *database) readDetached(h Hash) (*Commit, error) {
+	p, err := db.readLocation(h)
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	c, err := s.readEntry(p)
+	c, err := db.readEntry(p)
 	if err != nil {
 		return nil, err
 	}
 	c.Hash = h
-	if found, err := isDetached(s, c); !found {
+	if found, err := db.isDetached(c); !found {
 		return nil, err
 	}
 	return c, nil
@@ -75,8 +74,8 @@ func readDetached(s *Store, h Hash) (*Commit, error) {
 // checkAttached returns ErrNotFound for a commit that is detached after this batch.
 func (t *tx) checkAttached(h Hash) error {
 	isDetached, isChanged := t.isDetached[h]
-	if !isChanged && t.s.mu.detached.count > 0 {
-		c, err := readDetached(t.s, h)
+	if !isChanged && t.s.logs.detached.count > 0 {
+		c, err := t.s.db.readDetached(h)
 		if err != nil {
 			return err
 		}
@@ -97,10 +96,10 @@ func (t *tx) setDetached(h Hash, to bool) {
 
 // detachedArrival returns the arrival of r if it is a detached commit.
 func (t *tx) detachedArrival(r Record) (arrival uint64, found bool, err error) {
-	if t.s.mu.detached.logs[r.Log]-t.reattached[r.Log] <= 0 {
+	if t.s.logs.detached.logs[r.Log]-t.reattached[r.Log] <= 0 {
 		return 0, false, nil
 	}
-	value, err := t.s.get(detachedKey(nil, r.Log, r.Sequence, r.Hash))
+	value, err := t.s.db.get(detachedKey(nil, r.Log, r.Sequence, r.Hash))
 	if errors.Is(err, ErrNotFound) {
 		return 0, false, nil
 	}
@@ -138,14 +137,14 @@ func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 	t.reattached[r.Log]++
 	t.setDetached(r.Hash, false)
 	t.rejoined = append(t.rejoined, r.Commit)
-	p, err := t.s.readLocation(r.Hash)
+	p, err := t.s.db.readLocation(r.Hash)
 	if err != nil {
 		return err
 	}
 	if p.revoked != t.s.revoked(at) { // it belongs to another branch now, or was hidden behind its copy
 		t.recheck, t.recheckAll = true, true
 	}
-	hidden := p.invalid || p.revoked || r.Kind == KindRecord && t.s.isErased(r.Commit)
+	hidden := p.invalid || p.revoked || r.Kind == KindRecord && t.s.erased.covers(r.Commit)
 	t.committed = append(t.committed, Committed{Commit: r.Commit, Content: r.Content, At: at, Arrival: arrival, Heads: heads, Hidden: hidden, MembersChanged: r.Kind.ChangesMembers()})
 	t.noteRecheck(r.Commit)
 	return errors.Join(
@@ -187,7 +186,7 @@ func (s *Store) reattachAll() error {
 func (s *Store) reattachBatch() (*tx, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.mu.detached.count == 0 {
+	if s.logs.detached.count == 0 {
 		return nil, nil
 	}
 	if s.mu.failed != nil {
@@ -207,7 +206,7 @@ func (s *Store) reattachBatch() (*tx, error) {
 
 // reattachReady reattaches commits that are next in their logs, and returns their number.
 func (t *tx) reattachReady() (total int, err error) {
-	for log, count := range t.s.mu.detached.logs {
+	for log, count := range t.s.logs.detached.logs {
 		if t.branchesOf(log) != nil {
 			continue // after a fork, commits are matched when they arrive again
 		}
@@ -237,16 +236,16 @@ func (t *tx) nextDetached(log LogID, l logState) (r Record, arrival uint64, err 
 	}
 	key := detachedKey(nil, log, l.sequence+1, Hash{})
 	key = key[:len(key)-len(Hash{})]
-	err = t.s.scan(key, func(rest, value []byte) error {
+	err = t.s.db.scan(key, func(rest, value []byte) error {
 		if len(rest) != len(Hash{}) || len(value) != 8 || arrival != 0 {
 			return nil
 		}
 		h := Hash(rest)
-		p, err := t.s.readLocation(h)
+		p, err := t.s.db.readLocation(h)
 		if err != nil {
 			return err
 		}
-		if r, err = t.s.readRecord(p); err != nil {
+		if r, err = t.s.db.readRecord(p); err != nil {
 			return err
 		}
 		if r.Hash = h; r.Previous == l.tip {
@@ -298,7 +297,7 @@ func (t *tx) addDetached(r Record, invalid bool) error {
 
 // isMissingParent reports whether h is a missing parent of a visible commit.
 func (t *tx) isMissingParent(h Hash) bool {
-	return t.missingParents[h] || t.s.mu.detached.missing[h] && !t.arrivedParents[h]
+	return t.missingParents[h] || t.s.logs.detached.missing[h] && !t.arrivedParents[h]
 }
 
 // parentArrived records that a missing parent has arrived.
@@ -320,7 +319,7 @@ func (t *tx) parentArrived(c *Commit) error {
 
 // applyDetached updates the summary in memory.
 func (t *tx) applyDetached() {
-	i := &t.s.mu.detached
+	i := &t.s.logs.detached
 	for log, n := range t.detached {
 		i.logs[log] += n
 		i.count += n
@@ -341,7 +340,7 @@ func (t *tx) applyDetached() {
 // eachDetached visits the detached commits of a log. isCopied is set for a revision that has been reissued.
 func eachDetached(s *Store, id LogID, visit func(where LogPlace, at logIndex, isCopied bool) error) error {
 	prefix := detachedKey(nil, id, 0, Hash{})[:1+LogIDSize]
-	return s.scan(prefix, func(key, value []byte) error {
+	return s.db.scan(prefix, func(key, value []byte) error {
 		if len(key) != 8+len(Hash{}) || len(value) != 8 {
 			return fmt.Errorf("%w: detached commit of %d and %d bytes", ErrCorrupt, len(key), len(value))
 		}
@@ -349,7 +348,7 @@ func eachDetached(s *Store, id LogID, visit func(where LogPlace, at logIndex, is
 		if !isReissued(s, at.hash) {
 			return visit(where, at, false)
 		}
-		p, err := s.readLocation(at.hash)
+		p, err := s.db.readLocation(at.hash)
 		if err != nil {
 			return err
 		}

@@ -67,7 +67,7 @@ func openLosses(s *Store) (*Losses, error) {
 	// A file copy has the file "vector", however old. Without it the directory was damaged, perhaps long after the mark
 	// and the traces were written. A rule may have arrived in between, so they cannot prove that none is lost.
 	mayBeCopy := len(l.held.Ends) > 0
-	stored, err := s.get(append([]byte{keyState}, lossState...))
+	stored, err := s.db.get(append([]byte{keyState}, lossState...))
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, err
 	}
@@ -110,7 +110,7 @@ func (l *Losses) raise(log LogID, to reach.End) { l.held.Set(log, l.held.Ends[lo
 func (l *Losses) noteDatabase() error {
 	s := l.s
 	for log, at := range s.pub.vector {
-		if s.mu.branches[log].first.IsZero() {
+		if s.logs.branches[log].first.IsZero() {
 			l.raise(log, reach.End{Last: at.Sequence})
 		}
 	}
@@ -123,7 +123,7 @@ func (l *Losses) noteDatabase() error {
 // noteRecords reads the records below a prefix. The entries of each path precede its contents.
 func (l *Losses) noteRecords(prefix string) error {
 	entries := map[uint64]*Commit{}
-	return l.s.scan(pathKey(nil, keyPage, prefix), func(key, value []byte) error {
+	return l.s.db.scan(pathKey(nil, keyPage, prefix), func(key, value []byte) error {
 		if len(key) < 10 {
 			return nil
 		}
@@ -241,14 +241,14 @@ func (l *Losses) compare(stored []byte) error {
 	for _, node := range slices.SortedFunc(maps.Keys(l.s.mu.lostBans), NodeID.Compare) {
 		entries = reach.AppendBan(entries, node, l.s.mu.lostBans[node])
 	}
-	if !l.s.readOnly {
+	if !l.s.dir.readOnly {
 		l.noteBatch(nil)
 	}
 	unlock()
 	if loss.Commits > 0 {
 		l.s.log.Error("acknowledged saves are missing from the database; see: erwik doctor", "commits", loss.Commits, "access", loss.Access)
 	}
-	if l.s.readOnly || bytes.Equal(entries, stored) {
+	if l.s.dir.readOnly || bytes.Equal(entries, stored) {
 		return nil
 	}
 	return l.s.PutState(State{lossState, entries})
@@ -297,10 +297,10 @@ func (l *Losses) WouldShrink(at LogPlace) bool {
 // Accept ends the wait for what is missing. It may still arrive.
 func (l *Losses) Accept() error {
 	s := l.s
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	if err := s.PutState(State{Name: lossState}); err != nil {
 		return err
 	}

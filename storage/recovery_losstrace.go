@@ -142,7 +142,7 @@ func (l *Losses) addTraces(traces []folderTrace) (isNews bool) {
 
 // removeTraces removes traces whose loss the database has recorded.
 func (l *Losses) removeTraces(traces []folderTrace) (err error) {
-	if l.s.readOnly {
+	if l.s.dir.readOnly {
 		return nil
 	}
 	for _, trace := range traces {

@@ -32,10 +32,10 @@ func (l *Losses) findLostBans() {
 // hasLostBan reports whether a node is kept out by a ban that the database lacks. The caller holds mu.
 func hasLostBan(s *Store, node NodeID) bool {
 	at, found := s.mu.lostBans[node]
-	if !found || s.mu.forked[at.Log] || s.mu.revocations[at.Log.Node].banned {
+	if !found || s.logs.forked[at.Log] || s.mu.revocations[at.Log.Node].banned {
 		return false
 	}
-	return s.mu.logs[at.Log].sequence < at.Sequence
+	return s.logs.ends[at.Log].sequence < at.Sequence
 }
 
 // noteBans records the bans that are valid and durable, or lost.
@@ -58,7 +58,7 @@ func (l *Losses) noteBans() {
 	for node, at := range places {
 		l.held.SetBan(node, at)
 	}
-	if !s.readOnly {
+	if !s.dir.readOnly {
 		l.noteBatch(nil)
 	}
 }
@@ -80,7 +80,7 @@ func (l *Losses) RepeatBan(ctx context.Context, node NodeID, name string) error 
 // formerEnds is logEnds with the lost commits, which a ban would otherwise revoke on the nodes that still have them.
 func (l *Losses) formerEnds(node NodeID) []format.LogEnd {
 	defer l.lock()()
-	ends := l.s.logEnds(node)
+	ends := l.s.logs.logEnds(node)
 	for log := range l.short {
 		if log.Node == node {
 			ends = append(ends, format.LogEnd{Nonce: log.Nonce, Sequence: l.held.Ends[log].Last})

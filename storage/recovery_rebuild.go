@@ -86,15 +86,15 @@ func (f *repairResult) toAdmit(vouched map[LogID][]voucher.Tip) []NodeID {
 
 // repairDatabase builds a new database from the readable entries of the old one.
 func (s *Store) repairDatabase(reason string) error {
-	if s.readOnly {
-		return s.needsSpace("the repair of the damaged database")
+	if s.dir.readOnly {
+		return s.dir.needsSpace("the repair of the damaged database")
 	}
 	s.log.Error("the database is damaged; repairing it", "why", reason)
-	folder, err := s.nextDamagedFolder()
+	folder, err := s.dir.nextDamagedFolder()
 	if err != nil {
 		return err
 	}
-	if err := s.writeRepair(repair{phase: repairWanted, folder: folder, reason: reason}); err != nil {
+	if err := s.dir.writeRepair(repair{phase: repairWanted, folder: folder, reason: reason}); err != nil {
 		return err
 	}
 	for _, name := range []string{sortName, builtName} {
@@ -106,7 +106,7 @@ func (s *Store) repairDatabase(reason string) error {
 	if err != nil {
 		return fmt.Errorf("repair database: %w", err)
 	}
-	if err := s.writeRepair(repair{phase: repairBuilt, folder: folder, reason: reason}); err != nil {
+	if err := s.dir.writeRepair(repair{phase: repairBuilt, folder: folder, reason: reason}); err != nil {
 		return err
 	}
 	for _, what := range found.damaged[:min(len(found.damaged), 20)] {
@@ -116,7 +116,7 @@ func (s *Store) repairDatabase(reason string) error {
 	s.log.Error("the database was repaired", "kept", found.kept,
 		"damages", len(found.damaged), "commits", found.recovered, "detached", found.detached, "invalid", found.refused)
 	s.repaired = found
-	s.damage.reset()
+	s.db.damage.reset()
 	return s.swap(folder, reason, found)
 }
 
@@ -126,28 +126,26 @@ func (s *Store) rebuildDatabase() (*repairResult, error) {
 		self: s.self, held: make(map[LogID]uint64), latest: make(map[string]recovery.Entry),
 		nodes: make(map[NodeID]bool), sponsors: make(map[NodeID][]NodeID), members: make(map[NodeID]bool), strangers: make(map[NodeID]bool),
 	}
-	sorted, err := s.openSibling(sortName)
+	sorted, err := openUnshared(s.cfg, s.dir, sortName)
 	if err != nil {
 		return nil, err
 	}
 	if err := sorted.sortEntries(filepath.Join(s.cfg.Dir, databaseName), found); err != nil {
-		return nil, errors.Join(err, sorted.db.Close())
+		return nil, errors.Join(err, sorted.Close())
 	}
 	built, err := s.openSibling(builtName)
 	if err == nil {
 		err = built.copyCommits(sorted, found)
 		err = errors.Join(err, built.db.Close())
 	}
-	return found, errors.Join(err, sorted.db.Close())
+	return found, errors.Join(err, sorted.Close())
 }
 
 // openSibling opens another database in the same directory.
 func (s *Store) openSibling(name string) (*Store, error) {
-	o := &Store{cfg: s.cfg, fs: s.fs, log: s.log, key: s.key, self: s.self}
-	o.calls.init()
-	o.space = s.space
-	o.chunks = s.chunks
-	if err := o.openPebble(name); err != nil {
+	o := &Store{cfg: s.cfg, fs: s.fs, log: s.log, key: s.key, self: s.self, dir: s.dir}
+	o.assemble(s.chunks)
+	if err := o.db.open(name); err != nil {
 		return nil, err
 	}
 	if err := o.loadState(); err != nil {
@@ -158,23 +156,23 @@ func (s *Store) openSibling(name string) (*Store, error) {
 
 // sortEntries collects the readable entries of the old database. s is another database,
 // which sorts the commits by arrival.
-func (s *Store) sortEntries(dir string, found *repairResult) error {
-	names, err := s.fs.List(dir)
+func (db *database) sortEntries(dir string, found *repairResult) error {
+	names, err := db.dir.fs.List(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("list %s: %w", dir, err)
 	}
 	slices.Sort(names)
-	batch := s.db.NewBatch()
+	batch := db.NewBatch()
 	defer func() { batch.Close() }()
 	flush := func(most int) error {
 		if batch.Len() <= most {
 			return nil
 		}
 		if err := batch.Commit(pebble.NoSync); err != nil {
-			return s.databaseError(err)
+			return db.wrapError(err)
 		}
 		err := batch.Close()
-		batch = s.db.NewBatch()
+		batch = db.NewBatch()
 		return err
 	}
 	take := func(e recovery.Entry) error {
@@ -188,7 +186,7 @@ func (s *Store) sortEntries(dir string, found *repairResult) error {
 		case !recovery.IsTable(name):
 			continue
 		}
-		damaged, err := read(s.fs, path, take)
+		damaged, err := read(db.dir.fs, path, take)
 		found.damaged = append(found.damaged, damaged...)
 		if err != nil {
 			return err
@@ -249,7 +247,7 @@ func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
 }
 
 // copyCommits adds the sorted commits to a new database, in the order of their arrival.
-func (s *Store) copyCommits(sorted *Store, found *repairResult) error {
+func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 	t := s.beginRebuild()
 	size := 0
 	flush := func() error {
@@ -304,25 +302,25 @@ func (s *Store) copyCommits(sorted *Store, found *repairResult) error {
 	if err = errors.Join(err, flush(), t.batch.Close()); err != nil {
 		return err
 	}
-	for log, l := range s.mu.logs { // report what neighbors have to send
-		if held := found.held[log]; held > l.sequence && s.mu.logBranches[log] == nil {
+	for log, l := range s.logs.ends { // report what neighbors have to send
+		if held := found.held[log]; held > l.sequence && s.logs.logBranches[log] == nil {
 			found.damaged = append(found.damaged, fmt.Sprintf("log %s: of %d entries, those after %d are missing", log, held, l.sequence))
 		}
 	}
 	for log, held := range found.held {
-		if _, some := s.mu.logs[log]; !some && held > 0 {
+		if _, some := s.logs.ends[log]; !some && held > 0 {
 			found.damaged = append(found.damaged, fmt.Sprintf("log %s: of %d entries, all are missing", log, held))
 		}
 	}
-	return s.databaseError(s.db.Flush())
+	return s.db.wrapError(s.db.Flush())
 }
 
 // sortedRecord reads a commit of the old database. ok is false if it is incomplete or
 // has a wrong signature.
-func (s *Store) sortedRecord(arrival uint64, path string) (r Record, invalid, ok bool, err error) {
-	entry, err := s.get(binary.BigEndian.AppendUint64([]byte{sortStub}, arrival))
+func (db *database) sortedRecord(arrival uint64, path string) (r Record, invalid, ok bool, err error) {
+	entry, err := db.get(binary.BigEndian.AppendUint64([]byte{sortStub}, arrival))
 	if errors.Is(err, ErrNotFound) {
-		entry, err = s.get(pageKey(nil, path, partEntry, arrival))
+		entry, err = db.get(pageKey(nil, path, partEntry, arrival))
 	}
 	if err != nil {
 		return r, false, false, err
@@ -331,7 +329,7 @@ func (s *Store) sortedRecord(arrival uint64, path string) (r Record, invalid, ok
 	if err != nil || c.Path != path {
 		return r, false, false, nil
 	}
-	content, err := s.readContent(location{arrival: arrival, path: path})
+	content, err := db.readContent(location{arrival: arrival, path: path})
 	if err != nil {
 		return r, false, false, err
 	}
@@ -341,7 +339,7 @@ func (s *Store) sortedRecord(arrival uint64, path string) (r Record, invalid, ok
 	if r = (Record{Commit: c, Content: content}); r.Rebuild(&format.Buffers{}) != nil {
 		return r, false, false, nil
 	}
-	if value, err := s.get(binary.BigEndian.AppendUint64([]byte{sortIndex}, arrival)); err == nil {
+	if value, err := db.get(binary.BigEndian.AppendUint64([]byte{sortIndex}, arrival)); err == nil {
 		if a, err := parseArrival(value); err == nil && a.hash == c.Hash {
 			invalid = a.invalid
 		}

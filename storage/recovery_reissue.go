@@ -25,10 +25,10 @@ var ErrNeedsRepair = errors.New("storage: the database must be repaired first")
 // ReissueDetached saves a copy of each detached commit that has none, so that other nodes get what this one shows. It
 // returns the number of copies. After an error, another call goes on.
 func ReissueDetached(ctx context.Context, s *Store) (int, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	defer mergeReturned(ctx, s)
 	s.reissues.writing.Lock()
 	defer s.reissues.writing.Unlock()
@@ -37,7 +37,7 @@ func ReissueDetached(ctx context.Context, s *Store) (int, error) {
 		return 0, fmt.Errorf("list the commits behind a gap: %w", err)
 	}
 	if p.blocksLog {
-		s.damage.report(s, "later saves build on commits behind a gap")
+		s.db.damage.report("later saves build on commits behind a gap")
 		return 0, ErrNeedsRepair
 	}
 	dropPendingOfGaps(s)
@@ -49,7 +49,7 @@ func ReissueDetached(ctx context.Context, s *Store) (int, error) {
 func dropPendingOfGaps(s *Store) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for log := range s.mu.detached.logs {
+	for log := range s.logs.detached.logs {
 		for len(s.mu.pending.logs[log]) > 0 {
 			s.mu.pending.pop(log)
 		}
@@ -63,10 +63,10 @@ func rebase(ctx context.Context, s *Store, drafts []Draft) ([]Draft, error) {
 	if !s.reissues.hasDetached.Load() || !slices.ContainsFunc(drafts, hasHistory) {
 		return drafts, nil
 	}
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.reissues.writing.Lock()
 	defer s.reissues.writing.Unlock()
 	p := newReissuePlan(s)
@@ -107,7 +107,7 @@ func (p *reissuePlan) moveDraft(d *Draft) (err error) {
 	if d.IfHeads, err = p.standIns(d.IfHeads); err != nil {
 		return err
 	}
-	now, err := p.s.readHeads(d.Path)
+	now, err := p.s.db.readHeads(d.Path)
 	d.IfHeads = slices.DeleteFunc(d.IfHeads, func(h Hash) bool { // a copy may have bridged the gap between two heads
 		return !slices.ContainsFunc(now, func(head Head) bool { return head.Hash == h })
 	})
@@ -126,7 +126,7 @@ func (p *reissuePlan) save(ctx context.Context, governed []Draft) error {
 		}
 	}
 	for len(queue) > 0 {
-		if err := errors.Join(ctx.Err(), p.s.checkSpace(0)); err != nil {
+		if err := errors.Join(ctx.Err(), p.s.dir.checkSpace(0)); err != nil {
 			return err
 		}
 		t, count, err := p.applyBatch(queue)
@@ -162,7 +162,7 @@ func (p *reissuePlan) applyBatch(queue []Hash) (*tx, int, error) {
 func (p *reissuePlan) fill(t *tx, queue []Hash) (int, error) {
 	var done []reissue
 	for i, h := range queue {
-		r, err := p.s.checkedRecord(h)
+		r, err := p.s.db.checkedRecord(h)
 		if err != nil {
 			return 0, err
 		}
@@ -200,7 +200,7 @@ func (p *reissuePlan) addCopy(t *tx, r Record) (Hash, error) {
 	if err != nil || d == nil {
 		return Hash{}, err
 	}
-	detached, err := isDetached(p.s, r.Commit)
+	detached, err := p.s.db.isDetached(r.Commit)
 	if err != nil {
 		return Hash{}, err
 	}
@@ -224,14 +224,14 @@ func (t *tx) addNew(d *Draft) (Hash, error) {
 func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 	s := p.s
 	// A pack serves only its decision. An erased deletion is needed, because what follows it is another page.
-	if r.Kind == KindPush || s.isErased(r.Commit) && r.Kind != KindDelete || s.mu.void[r.Hash] != "" {
+	if r.Kind == KindPush || s.erased.covers(r.Commit) && r.Kind != KindDelete || s.mu.void[r.Hash] != "" {
 		return nil, nil
 	}
 	parents, err := p.parentsOf(r.Commit)
 	if err != nil || r.Kind == KindDelete && len(parents) == 0 {
 		return nil, err
 	}
-	c := s.shown(r.Commit)
+	c := s.erased.shown(r.Commit)
 	d := &Draft{
 		Kind: c.Kind, Path: c.Path, Content: r.Content, Parents: parents, From: p.sourceOf(c.From),
 		Author: c.Author, Message: c.Message, Import: c.Import, CommitterEmail: c.Committer.Email,
@@ -239,7 +239,7 @@ func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 	if c.Kind == KindAdmit && c.Log.Node != s.self {
 		return ownAdmission(s, r, d)
 	}
-	named, err := erasuresNamedBy(s, r)
+	named, err := s.db.erasuresNamedBy(r)
 	for _, h := range named {
 		d.Content = bytes.ReplaceAll(d.Content, []byte(h.String()), []byte(p.copyOf(h).String()))
 	}

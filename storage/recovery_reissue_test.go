@@ -19,7 +19,7 @@ import (
 func without(t *testing.T, s *Store, lost ...*Commit) *Store {
 	t.Helper()
 	for _, c := range lost {
-		p, err := s.readLocation(c.Hash)
+		p, err := s.db.readLocation(c.Hash)
 		noError(t, err)
 		noError(t, s.db.Set(pageKey(nil, p.path, partEntry, p.arrival), []byte("damaged"), pebble.Sync))
 	}
@@ -180,7 +180,7 @@ func TestReissueOfALogThatAnEarlierReleaseHasBlocked(t *testing.T) {
 	a, b := newStore(t, "a"), newStore(t, "b")
 	join(t, b, a)
 	a = without(t, a, mustSave(t, a, page("Lost.md", "lost"), page("A.md", "one"))[0])
-	a.mu.detached.count = 0 // that release saves as if there were no gap
+	a.logs.detached.count = 0 // that release saves as if there were no gap
 	a.reissues.hasDetached.Store(false)
 	mustSave(t, a, onHeads(t, a, "A.md", "two"), page("B.md", "new"))
 	a = reopen(t, a)

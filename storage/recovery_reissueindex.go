@@ -108,11 +108,11 @@ func loadReissues(s *Store) error {
 	folder := format.RecordFolder(reissueType)
 	t := s.begin()
 	defer t.batch.Close()
-	err := s.scan(pathKey(nil, keyPage, folder), func(key, _ []byte) error {
+	err := s.db.scan(pathKey(nil, keyPage, folder), func(key, _ []byte) error {
 		if len(key) < 10 || key[len(key)-9] != partEntry {
 			return nil
 		}
-		r, err := s.readRecord(location{arrival: binary.BigEndian.Uint64(key[len(key)-8:]), path: folder + string(key[:len(key)-10])})
+		r, err := s.db.readRecord(location{arrival: binary.BigEndian.Uint64(key[len(key)-8:]), path: folder + string(key[:len(key)-10])})
 		if err != nil {
 			return err
 		}
@@ -132,10 +132,10 @@ func isReissued(s *Store, h Hash) bool {
 // Reissued returns the copy that stands for a commit since a node has lost the commits before it. Without a valid
 // copy, it returns h, which need not be here.
 func Reissued(s *Store, h Hash) Hash {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return h
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	return lastCopy(s, h, s.pub.arrival.Load())
 }
 
@@ -148,7 +148,7 @@ func lastCopy(s *Store, h Hash, upTo uint64) Hash {
 			break
 		}
 		h = r.Copy
-		if p, err := s.readLocation(h); err == nil && !p.revoked && !p.invalid && p.arrival <= upTo {
+		if p, err := s.db.readLocation(h); err == nil && !p.revoked && !p.invalid && p.arrival <= upTo {
 			last = h
 		}
 	}
@@ -161,7 +161,7 @@ func isReplaced(s *Store, c *Commit, upTo uint64) (bool, error) {
 	if lastCopy(s, c.Hash, upTo) == c.Hash {
 		return false, nil
 	}
-	return isDetached(s, c)
+	return s.db.isDetached(c)
 }
 
 // Duplicates returns, for those of some commits that have any, the copies and originals with the same content. An

@@ -29,10 +29,10 @@ func newReissuePlan(s *Store) *reissuePlan {
 
 // AwaitingReissue counts the commits that this node shows, but cannot pass on before [ReissueDetached].
 func AwaitingReissue(s *Store) (int, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	p := newReissuePlan(s)
 	err := p.addDetached()
 	return len(p.wanted), err
@@ -46,7 +46,7 @@ func (p *reissuePlan) add(h Hash) error {
 	if isDone {
 		return nil
 	}
-	where, err := p.s.readLocation(h)
+	where, err := p.s.db.readLocation(h)
 	if err == nil && !where.invalid && !where.revoked {
 		p.wanted[h] = where
 	}
@@ -54,7 +54,7 @@ func (p *reissuePlan) add(h Hash) error {
 }
 
 func (p *reissuePlan) addDetached() error {
-	return p.s.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
+	return p.s.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
 		return p.add(Hash(key[LogIDSize+8:]))
 	})
 }
@@ -70,7 +70,7 @@ func (p *reissuePlan) addAll() error {
 	}
 	// A later record, such as a cancellation, has to name the copy of its erasure too.
 	return p.s.RecordCommits(erasureRecords, func(r Revision, content []byte) error {
-		named, err := erasuresNamedBy(p.s, Record{Commit: r.Commit, Content: content})
+		named, err := p.s.db.erasuresNamedBy(Record{Commit: r.Commit, Content: content})
 		if err != nil || len(named) == 0 {
 			return err
 		}
@@ -81,7 +81,7 @@ func (p *reissuePlan) addAll() error {
 // addParents adds the path of a draft that has a detached parent.
 func (p *reissuePlan) addParents(d Draft) error {
 	for _, h := range d.Parents {
-		c, err := readDetached(p.s, h)
+		c, err := p.s.db.readDetached(h)
 		if err != nil {
 			return err
 		}
@@ -97,7 +97,7 @@ func (p *reissuePlan) addPath(path string) (err error) {
 	if _, isAdded := p.heads[path]; isAdded || !format.ListedPath(path) {
 		return nil
 	}
-	if p.heads[path], err = p.s.readHeads(path); err != nil {
+	if p.heads[path], err = p.s.db.readHeads(path); err != nil {
 		return err
 	}
 	all, err := p.s.Revisions(path)
@@ -107,7 +107,7 @@ func (p *reissuePlan) addPath(path string) (err error) {
 	detached := map[Hash]bool{}
 	slices.SortFunc(all, newestGenerationFirst)
 	for _, r := range all { // children first: the gap may be closing, and parents rejoin their logs before them
-		if detached[r.Hash], err = isDetached(p.s, r.Commit); err != nil {
+		if detached[r.Hash], err = p.s.db.isDetached(r.Commit); err != nil {
 			return err
 		}
 	}
@@ -131,7 +131,7 @@ func (p *reissuePlan) addRename(c *Commit) error {
 	if c.Kind != KindDelete {
 		return nil
 	}
-	previous, err := readDetached(p.s, c.Previous)
+	previous, err := p.s.db.readDetached(c.Previous)
 	if err != nil || previous == nil || previous.From == nil || previous.From.Path != c.Path {
 		return err
 	}
@@ -139,7 +139,7 @@ func (p *reissuePlan) addRename(c *Commit) error {
 }
 
 // erasuresNamedBy returns the detached records of erasures whose hashes are strings in the JSON of another such record.
-func erasuresNamedBy(s *Store, r Record) (named []Hash, err error) {
+func (db *database) erasuresNamedBy(r Record) (named []Hash, err error) {
 	if !strings.HasPrefix(r.Path, erasureRecords) {
 		return nil, nil
 	}
@@ -148,7 +148,7 @@ func erasuresNamedBy(s *Store, r Record) (named []Hash, err error) {
 		if err != nil {
 			continue
 		}
-		c, err := readDetached(s, h)
+		c, err := db.readDetached(h)
 		if err != nil {
 			return nil, err
 		}
@@ -185,11 +185,11 @@ func (p *reissuePlan) enqueue(queue, commits []Hash) ([]Hash, error) {
 			continue
 		}
 		delete(p.wanted, h)
-		r, err := p.s.readRecord(where)
+		r, err := p.s.db.readRecord(where)
 		if err != nil {
 			return nil, err
 		}
-		named, err := erasuresNamedBy(p.s, r)
+		named, err := p.s.db.erasuresNamedBy(r)
 		if err != nil {
 			return nil, err
 		}
@@ -218,7 +218,7 @@ func (p *reissuePlan) sourceOf(from *Source) *Source {
 func (p *reissuePlan) standIns(commits []Hash) (all []Hash, err error) {
 	for _, h := range commits {
 		h = p.copyOf(h)
-		c, err := readDetached(p.s, h)
+		c, err := p.s.db.readDetached(h)
 		instead := []Hash{h}
 		if c != nil {
 			instead, err = p.parentsOf(c)
@@ -241,7 +241,7 @@ func (p *reissuePlan) parentsOf(c *Commit) ([]Hash, error) {
 	var held []Hash
 	for _, h := range c.Parents {
 		instead := []Hash{h}
-		_, err := p.s.readLocation(h)
+		_, err := p.s.db.readLocation(h)
 		if errors.Is(err, ErrNotFound) {
 			instead, err = p.headsBeforeGap(c)
 		}
@@ -258,7 +258,7 @@ func (p *reissuePlan) parentsOf(c *Commit) ([]Hash, error) {
 // headsBeforeGap returns the commits that seem to be heads only because a parent of c is lost. An edit that has come later
 // from another node stays concurrent. So does an erased one, whose erasure would take a new child for a late edit.
 func (p *reissuePlan) headsBeforeGap(c *Commit) (older []Hash, err error) {
-	where, err := p.s.readLocation(c.Hash)
+	where, err := p.s.db.readLocation(c.Hash)
 	if err != nil {
 		return nil, err
 	}

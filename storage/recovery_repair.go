@@ -53,8 +53,8 @@ func parseRepair(b []byte) (r repair, whole bool) {
 	return repair{lines[1], lines[2], reason}, true
 }
 
-func (s *Store) writeRepair(r repair) error {
-	return datadir.WriteFile(s.fs, s.cfg.Dir, repairName, r.encode())
+func (d *directory) writeRepair(r repair) error {
+	return datadir.WriteFile(d.fs, d.path, repairName, r.encode())
 }
 
 // finishRepair continues a repair that was requested or interrupted.
@@ -68,7 +68,7 @@ func (s *Store) finishRepair() error {
 	}
 	r, whole := parseRepair(b)
 	if !whole && s.onlyNewDatabase() {
-		if r.folder, err = s.nextDamagedFolder(); err != nil {
+		if r.folder, err = s.dir.nextDamagedFolder(); err != nil {
 			return err
 		}
 		r.phase = repairBuilt
@@ -88,9 +88,9 @@ func (s *Store) onlyNewDatabase() bool {
 }
 
 // nextDamagedFolder returns the name of the next folder in damaged.
-func (s *Store) nextDamagedFolder() (string, error) {
-	dir := filepath.Join(s.cfg.Dir, damagedName)
-	names, err := s.fs.List(dir)
+func (d *directory) nextDamagedFolder() (string, error) {
+	dir := filepath.Join(d.path, damagedName)
+	names, err := d.fs.List(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return "", fmt.Errorf("list %s: %w", dir, err)
 	}
@@ -160,21 +160,21 @@ func isContentError(err error) bool { return !errors.Is(err, ErrClosed) && engin
 
 // repairFormat moves a damaged file "format" away if the directory has a valid key. Open
 // then writes the file again.
-func (s *Store) repairFormat() error {
-	if _, err := datadir.LoadKey(s.fs, s.cfg.Dir, false, nil); err != nil {
+func (d *directory) repairFormat() error {
+	if _, err := datadir.LoadKey(d.fs, d.path, false, nil); err != nil {
 		return err
 	}
-	folder, err := s.nextDamagedFolder()
+	folder, err := d.nextDamagedFolder()
 	if err != nil {
 		return err
 	}
-	damaged := filepath.Join(s.cfg.Dir, damagedName, folder)
-	if err := datadir.MakeDir(s.fs, damaged); err != nil {
+	damaged := filepath.Join(d.path, damagedName, folder)
+	if err := datadir.MakeDir(d.fs, damaged); err != nil {
 		return err
 	}
-	s.log.Error("format file damaged", "kept", damaged)
-	if err := s.fs.Rename(filepath.Join(s.cfg.Dir, datadir.FormatName), filepath.Join(damaged, datadir.FormatName)); err != nil {
+	d.log.Error("format file damaged", "kept", damaged)
+	if err := d.fs.Rename(filepath.Join(d.path, datadir.FormatName), filepath.Join(damaged, datadir.FormatName)); err != nil {
 		return fmt.Errorf("move damaged format file: %w", err)
 	}
-	return errors.Join(datadir.SyncDir(s.fs, damaged), datadir.SyncDir(s.fs, s.cfg.Dir))
+	return errors.Join(datadir.SyncDir(d.fs, damaged), datadir.SyncDir(d.fs, d.path))
 }

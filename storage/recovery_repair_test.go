@@ -98,7 +98,7 @@ func TestMissingContent(t *testing.T) {
 	disk := vfs.NewMem()
 	s := openTest(t, disk, "e1")
 	made := mustSave(t, s, page("A.md", "text"), page("Empty.md", ""))
-	place, err := s.readLocation(made[0].Hash)
+	place, err := s.db.readLocation(made[0].Hash)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +131,7 @@ func TestRepairAfterBackup(t *testing.T) {
 	mustSave(t, s, page("P.md", "two", first.Hash))
 	noError(t, s.db.Flush())
 	noError(t, snapshot.Close())
-	noError(t, s.writeRepair(repair{phase: repairWanted}))
+	noError(t, s.dir.writeRepair(repair{phase: repairWanted}))
 	noError(t, s.Close())
 	if got := openTest(t, fs, "a").Stats(); got != s.Stats() {
 		t.Errorf("the repair has left %+v of %+v", got, s.Stats())

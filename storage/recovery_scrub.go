@@ -109,7 +109,7 @@ type scrubber struct {
 // startScrub continues the last round. If the position is unreadable, it begins a new one.
 func (s *Store) startScrub() {
 	p := scrubPosition{start: s.cfg.Clock()}
-	value, err := s.get([]byte{keyMeta, scrubName})
+	value, err := s.db.get([]byte{keyMeta, scrubName})
 	if err == nil {
 		var kept scrubPosition
 		if kept, err = parseScrubPosition(value); err == nil {
@@ -206,7 +206,7 @@ func (s *Store) saveScrubPosition(p scrubPosition) {
 	batch := s.db.NewBatch()
 	defer batch.Close()
 	err := batch.Set([]byte{keyMeta, scrubName}, p.encode(), nil)
-	if err = errors.Join(err, s.commitUnsynced(batch)); err != nil {
+	if err = errors.Join(err, s.db.commitUnsynced(batch)); err != nil {
 		s.log.Warn("scrub position not written", "err", err)
 	}
 }
@@ -237,7 +237,7 @@ func (s *Store) scrubStep(p *scrubPosition) (ended bool) {
 func (s *Store) scrubFiles(p *scrubPosition) {
 	if !s.DiskFull() {
 		if err := s.db.Flush(); err != nil {
-			s.log.Warn("flush before scrub", "err", s.databaseError(err))
+			s.log.Warn("flush before scrub", "err", s.db.wrapError(err))
 		}
 	}
 	dir := filepath.Join(s.cfg.Dir, databaseName)
@@ -249,7 +249,7 @@ func (s *Store) scrubFiles(p *scrubPosition) {
 	p.now.Bytes += uint64(length)
 	if isDamage(err) && !errors.Is(err, os.ErrNotExist) {
 		p.now.Found++
-		s.damage.report(s, err.Error())
+		s.db.damage.report(err.Error())
 	}
 }
 
@@ -277,7 +277,7 @@ func (s *Store) scrubIndex(p *scrubPosition) {
 		}
 		err = it.Close()
 	}
-	if err = s.databaseError(err); err != nil {
+	if err = s.db.wrapError(err); err != nil {
 		p.now.Found++
 		s.log.Error("index damaged", "err", err)
 	}
@@ -290,7 +290,7 @@ func (s *Store) scrubIndex(p *scrubPosition) {
 // chunk.
 func (s *Store) scrubCommit(p *scrubPosition) (chunk bool) {
 	next := func() { p.arrival, p.chunk = p.arrival+1, 0 }
-	value, err := s.get(arrivalKey(nil, p.arrival))
+	value, err := s.db.get(arrivalKey(nil, p.arrival))
 	var a arrivalEntry
 	if err == nil {
 		a, err = parseArrival(value)
@@ -301,7 +301,7 @@ func (s *Store) scrubCommit(p *scrubPosition) (chunk bool) {
 	}
 	if isDamage(err) || errors.Is(err, ErrNotFound) {
 		p.now.Found++
-		s.damage.report(s, fmt.Sprintf("commit of arrival %d: %v", p.arrival, err))
+		s.db.damage.report(fmt.Sprintf("commit of arrival %d: %v", p.arrival, err))
 	} else if err != nil {
 		s.log.Error("commit unreadable", "arrival", p.arrival, "err", err)
 	}

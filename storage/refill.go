@@ -11,17 +11,17 @@ import (
 // content is not the one that was signed, it returns ErrInvalid and changes nothing. The chunks of a file count as
 // missing afterwards, so neighbors send them.
 func (s *Store) Refill(contents map[Hash][]byte) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	s.erased.writing.Lock()
 	defer s.erased.writing.Unlock()
 	records, size, err := s.completeStubs(contents)
 	if err != nil || len(records) == 0 {
 		return err
 	}
-	if err := s.checkUrgent(2 * size); err != nil {
+	if err := s.dir.checkUrgent(2 * size); err != nil {
 		return err
 	}
 	batch := s.db.NewBatch()
@@ -30,7 +30,7 @@ func (s *Store) Refill(contents map[Hash][]byte) error {
 		return err
 	}
 	defer s.erased.announce()
-	return s.awaitSync(batch)
+	return s.db.awaitSync(batch)
 }
 
 // completeStubs returns the verified records, and about how many bytes they have.
@@ -40,7 +40,7 @@ func (s *Store) completeStubs(contents map[Hash][]byte) (records []Record, size 
 		if _, hidden := set.hidden[h]; hidden || !set.IsStub(h) {
 			continue
 		}
-		r, err := s.checkedRecord(h)
+		r, err := s.db.checkedRecord(h)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -64,7 +64,7 @@ func (s *Store) applyRefill(batch *pebble.Batch, records []Record) error {
 	}
 	var whole []*Commit
 	for _, r := range records {
-		p, err := s.readLocation(r.Hash)
+		p, err := s.db.readLocation(r.Hash)
 		if err != nil {
 			return err
 		}
@@ -78,10 +78,10 @@ func (s *Store) applyRefill(batch *pebble.Batch, records []Record) error {
 		whole = append(whole, r.Commit)
 	}
 	if err := s.db.ApplyNoSyncWait(t.batch, pebble.Sync); err != nil {
-		return s.poison(err)
+		return s.mu.poison(err)
 	}
 	s.mu.incomplete += t.incomplete
 	s.chunkUse.markUsed(t.usedChunks)
-	s.noteStubs(whole)
+	s.erased.noteStubs(whole)
 	return nil
 }

@@ -33,25 +33,25 @@ const (
 )
 
 // checkSpace returns ErrDiskFull unless n more bytes leave the reserve untouched.
-func (s *Store) checkSpace(n int) error {
-	if s.readOnly {
+func (d *directory) checkSpace(n int) error {
+	if d.readOnly {
 		return ErrDiskFull
 	}
-	return s.space.Check(s.cfg.Clock(), n)
+	return d.space.Check(d.clock(), n)
 }
 
 // checkUrgent returns ErrDiskFull unless n more bytes leave half of the reserve. A quota stretches as far.
-func (s *Store) checkUrgent(n int) error {
-	err := s.checkSpace(n)
-	if err == nil || s.readOnly {
+func (d *directory) checkUrgent(n int) error {
+	err := d.checkSpace(n)
+	if err == nil || d.readOnly {
 		return err
 	}
-	disk, usageErr := s.fs.GetDiskUsage(s.cfg.Dir)
-	half := s.Disk().Reserve / 2
+	disk, usageErr := d.fs.GetDiskUsage(d.path)
+	half := d.space.Usage().Reserve / 2
 	if usageErr != nil || disk.AvailBytes < half+uint64(n) {
 		return err
 	}
-	if s.cfg.Quota > 0 && uint64(datadir.Size(s.cfg.Dir))+uint64(n) > s.cfg.Quota+half {
+	if d.quota > 0 && uint64(datadir.Size(d.path))+uint64(n) > d.quota+half {
 		return err
 	}
 	return nil
@@ -68,9 +68,9 @@ func (s *Store) checkDrafts(drafts []Draft, n int) error {
 				return err
 			}
 		}
-		return s.checkSpace(n)
+		return s.dir.checkSpace(n)
 	}
-	return s.checkUrgent(n)
+	return s.dir.checkUrgent(n)
 }
 
 func (s *Store) isUrgent(d *Draft) bool {
@@ -82,7 +82,7 @@ func (s *Store) isUrgent(d *Draft) bool {
 
 // checkReceived returns ErrDiskFull if received commits of n bytes may not be stored.
 func (s *Store) checkReceived(n int) error {
-	err := s.checkUrgent(n)
+	err := s.dir.checkUrgent(n)
 	if err != nil {
 		r := &s.reserve
 		r.mu.Lock()
@@ -102,7 +102,7 @@ func (s *Store) RefusesCommits() bool {
 	if age >= 0 && age < refusalEvery {
 		return r.full
 	}
-	r.checked, r.full = now, s.Failed() != nil || s.checkUrgent(r.refused) != nil
+	r.checked, r.full = now, s.Failed() != nil || s.dir.checkUrgent(r.refused) != nil
 	if !r.full {
 		r.refused = 0
 	}
@@ -112,27 +112,27 @@ func (s *Store) RefusesCommits() bool {
 // ReadOnly reports whether Open found the disk too full to write. Then every write returns ErrDiskFull.
 // reopen is whether there is enough space by now, which only another Open can use.
 func (s *Store) ReadOnly() (readOnly, reopen bool) {
-	return s.readOnly, s.readOnly && s.shortage() == 0
+	return s.dir.readOnly, s.dir.readOnly && s.dir.shortage() == 0
 }
 
 // shortage returns how many more bytes must be free for a start that writes. Such a start turns the
 // write-ahead logs into tables, and cannot fail halfway: see [Store.backgroundError].
-func (s *Store) shortage() uint64 {
-	disk, err := s.fs.GetDiskUsage(s.cfg.Dir)
+func (d *directory) shortage() uint64 {
+	disk, err := d.fs.GetDiskUsage(d.path)
 	if err != nil || disk.TotalBytes == 0 {
 		return 0
 	}
-	reserve := s.Disk().Reserve
-	need := min(reserve, max(reserve/2, s.logBytes()+startSlack)) // some logs are only kept for reuse
+	reserve := d.space.Usage().Reserve
+	need := min(reserve, max(reserve/2, d.logBytes()+startSlack)) // some logs are only kept for reuse
 	return need - min(need, disk.AvailBytes)
 }
 
 // logBytes returns the size of the write-ahead logs.
-func (s *Store) logBytes() (bytes uint64) {
-	dir := filepath.Join(s.cfg.Dir, databaseName)
-	names, _ := s.fs.List(dir) // Open reports a missing or unreadable database
+func (d *directory) logBytes() (bytes uint64) {
+	dir := filepath.Join(d.path, databaseName)
+	names, _ := d.fs.List(dir) // Open reports a missing or unreadable database
 	for _, name := range names {
-		info, err := s.fs.Stat(filepath.Join(dir, name))
+		info, err := d.fs.Stat(filepath.Join(dir, name))
 		if err == nil && strings.HasSuffix(name, ".log") {
 			bytes += uint64(info.Size())
 		}
@@ -141,6 +141,6 @@ func (s *Store) logBytes() (bytes uint64) {
 }
 
 // needsSpace returns the error of a start that cannot go on without writing.
-func (s *Store) needsSpace(forWhat string) error {
-	return fmt.Errorf("%w: %s needs at least %s more", ErrDiskFull, forWhat, words.Size(s.shortage()))
+func (d *directory) needsSpace(forWhat string) error {
+	return fmt.Errorf("%w: %s needs at least %s more", ErrDiskFull, forWhat, words.Size(d.shortage()))
 }

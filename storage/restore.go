@@ -53,7 +53,7 @@ func RestoreWith(ctx context.Context, cfg Config, from io.Reader, options Restor
 		cfg.Clock = time.Now
 	}
 	options.Keep = append(slices.Clip(options.Keep), lossState)
-	r := &restorer{s: &Store{cfg: cfg, fs: cfg.FS, log: cfg.Logger}, ctx: ctx, RestoreOptions: options}
+	r := &restorer{cfg: cfg, dir: newDirectory(cfg), ctx: ctx, RestoreOptions: options}
 	if err := r.begin(); err != nil {
 		return Backup{}, fmt.Errorf("restore to %s: %w", cfg.Dir, err)
 	}
@@ -67,54 +67,59 @@ func RestoreWith(ctx context.Context, cfg Config, from io.Reader, options Restor
 	if err != nil {
 		return about.Backup, fmt.Errorf("restore to %s: %w", cfg.Dir, errors.Join(err, r.undo()))
 	}
-	copy(about.Node[:], r.s.key.Public().(ed25519.PublicKey))
-	return about.Backup, r.s.lock.Close()
+	copy(about.Node[:], r.key.Public().(ed25519.PublicKey))
+	return about.Backup, r.lock.Close()
 }
 
 // restorer fills a data directory. Until it has finished, the file "format" says so, and no
 // node starts there.
 type restorer struct {
-	s   *Store
+	cfg Config
 	ctx context.Context
 	RestoreOptions
 	made   bool              // the directory did not exist
 	keys   map[string][]byte // small files, which are written last
 	synced map[byte]ChunkID  // one chunk of each folder
+
+	dir    *directory
+	lock   io.Closer
+	db     *database // nil unless it is open
+	chunks *chunk.Dir
+	key    ed25519.PrivateKey
 }
 
 // begin takes an empty directory.
 func (r *restorer) begin() error {
-	s, dir := r.s, r.s.cfg.Dir
-	_, err := s.fs.Stat(dir)
+	dir := r.dir.path
+	_, err := r.dir.fs.Stat(dir)
 	r.made = errors.Is(err, os.ErrNotExist)
-	if err := checkEmpty(s.fs, dir); err != nil {
+	if err := checkEmpty(r.dir.fs, dir); err != nil {
 		return err
 	}
-	if err := datadir.MakePrivateDir(s.fs, dir); err != nil {
+	if err := datadir.MakePrivateDir(r.dir.fs, dir); err != nil {
 		return err
 	}
-	if s.lock, err = s.fs.Lock(filepath.Join(dir, lockName)); err != nil {
+	if r.lock, err = r.dir.fs.Lock(filepath.Join(dir, lockName)); err != nil {
 		return fmt.Errorf("%w: %w", ErrLocked, err)
 	}
-	if err := checkEmpty(s.fs, dir); err != nil { // another restore has just ended
-		return errors.Join(err, s.lock.Close())
+	if err := checkEmpty(r.dir.fs, dir); err != nil { // another restore has just ended
+		return errors.Join(err, r.lock.Close())
 	}
 	r.keys, r.synced = make(map[string][]byte), make(map[byte]ChunkID)
-	s.calls.init()
-	s.space = datadir.NewSpace(s.fs, dir)
-	s.chunks = chunk.NewDir(s.fs, filepath.Join(dir, chunksName), filepath.Join(dir, damagedName, chunksName), s.log)
+	r.dir.space = datadir.NewSpace(r.dir.fs, dir)
+	r.chunks = r.dir.newChunkDir()
 	err = r.checkSpace(0)
 	if err == nil {
-		err = datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(datadir.UnfinishedText))
+		err = datadir.WriteFile(r.dir.fs, dir, datadir.FormatName, []byte(datadir.UnfinishedText))
 	}
 	if err == nil {
 		err = r.removeData()
 	}
 	if err == nil {
-		err = s.chunks.Open()
+		err = r.chunks.Open()
 	}
 	if err == nil {
-		err = s.openPebble(databaseName)
+		r.db, err = openUnshared(r.cfg, r.dir, databaseName)
 	}
 	if err != nil {
 		return errors.Join(err, r.undo())
@@ -148,11 +153,11 @@ func checkEmpty(fs vfs.FS, dir string) error {
 
 // checkSpace keeps the reserve, because Pebble cannot bear a full disk, and the node needs it to take saves.
 func (r *restorer) checkSpace(n int) error {
-	err := r.s.space.Check(r.s.cfg.Clock(), n)
+	err := r.dir.space.Check(r.dir.clock(), n)
 	if err == nil {
 		return nil
 	}
-	disk := r.s.space.Usage()
+	disk := r.dir.space.Usage()
 	return fmt.Errorf("%w: %s are left, and a node needs %s besides its data", err, words.Size(disk.Free), words.Size(disk.Reserve))
 }
 
@@ -184,7 +189,7 @@ func (r *restorer) take(name string, content []byte) error {
 }
 
 func (r *restorer) takeDatabase(part []byte) error {
-	batch := r.s.db.NewBatchWithSize(len(part) + len(part)/8)
+	batch := r.db.NewBatchWithSize(len(part) + len(part)/8)
 	defer batch.Close()
 	err := eachPair(part, func(key, value []byte) error {
 		if r.AsNew && r.ofNode(key) {
@@ -195,7 +200,7 @@ func (r *restorer) takeDatabase(part []byte) error {
 	if err != nil {
 		return err
 	}
-	return r.s.commitUnsynced(batch)
+	return r.db.commitUnsynced(batch)
 }
 
 // ofNode reports whether a key belongs to the node, and not to the wiki: its neighbors, services
@@ -205,14 +210,14 @@ func (r *restorer) ofNode(key []byte) bool {
 }
 
 func (r *restorer) setValues() error {
-	batch := r.s.db.NewBatch()
+	batch := r.db.NewBatch()
 	defer batch.Close()
 	for _, v := range r.Set {
 		if err := batch.Set(append([]byte{keyState}, v.Name...), v.Value, nil); err != nil {
 			return err
 		}
 	}
-	return r.s.commitUnsynced(batch)
+	return r.db.commitUnsynced(batch)
 }
 
 func (r *restorer) takeChunk(name string, content []byte) error {
@@ -220,48 +225,48 @@ func (r *restorer) takeChunk(name string, content []byte) error {
 	if err != nil || len(content) > MaxChunk {
 		return fmt.Errorf("%w: chunk %s", archive.ErrDamaged, name)
 	}
-	path, err := r.s.chunks.Create(r.ctx, content)
+	path, err := r.chunks.Create(r.ctx, content)
 	if err == nil {
-		err = r.s.chunks.Move(path, id)
+		err = r.chunks.Move(path, id)
 	}
-	r.s.chunks.Show([]ChunkID{id})
+	r.chunks.Show([]ChunkID{id})
 	r.synced[id[0]] = id
 	return err
 }
 
 // finish makes everything durable. Writing the file "format" ends the restore.
 func (r *restorer) finish(about description) error {
-	s, dir := r.s, r.s.cfg.Dir
-	err := errors.Join(s.databaseError(s.db.Flush()), s.db.Close())
-	s.db = nil
+	dir := r.dir.path
+	err := errors.Join(r.db.wrapError(r.db.Flush()), r.db.Close())
+	r.db = nil
 	for _, id := range r.synced {
-		err = errors.Join(err, s.chunks.Sync([]ChunkID{id}))
+		err = errors.Join(err, r.chunks.Sync([]ChunkID{id}))
 	}
 	for name, content := range r.keys {
 		if err == nil && !r.AsNew {
-			err = datadir.WriteSecret(s.fs, dir, name, content)
+			err = datadir.WriteSecret(r.dir.fs, dir, name, content)
 		}
 	}
 	if err != nil {
 		return err
 	}
-	if s.key, err = datadir.LoadKey(s.fs, dir, r.AsNew, s.cfg.Random); err != nil {
+	if r.key, err = datadir.LoadKey(r.dir.fs, dir, r.AsNew, r.cfg.Random); err != nil {
 		return err
 	}
-	return datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(about.formatText()))
+	return datadir.WriteFile(r.dir.fs, dir, datadir.FormatName, []byte(about.formatText()))
 }
 
 // undo removes what the restore has made.
 func (r *restorer) undo() error {
-	s, dir := r.s, r.s.cfg.Dir
+	dir := r.dir.path
 	var err error
-	if s.db != nil {
-		err = s.db.Close()
+	if r.db != nil {
+		err = r.db.Close()
 	}
-	err = errors.Join(err, r.removeData(), s.fs.RemoveAll(filepath.Join(dir, datadir.FormatName)), s.fs.RemoveAll(filepath.Join(dir, unfinishedFormat)))
-	err = errors.Join(err, s.lock.Close(), s.fs.Remove(filepath.Join(dir, lockName)))
+	err = errors.Join(err, r.removeData(), r.dir.fs.RemoveAll(filepath.Join(dir, datadir.FormatName)), r.dir.fs.RemoveAll(filepath.Join(dir, unfinishedFormat)))
+	err = errors.Join(err, r.lock.Close(), r.dir.fs.Remove(filepath.Join(dir, lockName)))
 	if r.made {
-		err = errors.Join(err, s.fs.Remove(dir))
+		err = errors.Join(err, r.dir.fs.Remove(dir))
 	}
 	return err
 }
@@ -269,7 +274,7 @@ func (r *restorer) undo() error {
 // removeData removes everything that a restore makes but the files "format" and "lock".
 func (r *restorer) removeData() (err error) {
 	for _, name := range []string{databaseName, chunksName, blobsName, topicsName, volumesName, datadir.KeyName, datadir.OperatorKeyName} {
-		err = errors.Join(err, r.s.fs.RemoveAll(filepath.Join(r.s.cfg.Dir, name)))
+		err = errors.Join(err, r.dir.fs.RemoveAll(filepath.Join(r.dir.path, name)))
 	}
 	return err
 }

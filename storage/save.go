@@ -67,10 +67,10 @@ func (s *Store) Save(ctx context.Context, drafts ...Draft) ([]*Commit, error) {
 	if err := s.checkDrafts(drafts, 2*size); err != nil {
 		return nil, err
 	}
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	for _, c := range commits {
 		s.noteActivity(c.Kind)
 	}
@@ -147,7 +147,7 @@ func (s *Store) startLog() error {
 			return fmt.Errorf("draw log id: %w", err)
 		}
 		id := LogID{Node: s.self, Nonce: binary.BigEndian.Uint64(nonce[:])}
-		if _, taken := s.mu.logs[id]; !taken {
+		if _, taken := s.logs.ends[id]; !taken {
 			s.mu.own = id
 			return nil
 		}

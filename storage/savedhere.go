@@ -15,10 +15,10 @@ func returnedKey(log LogID) []byte {
 // SavedHere reports whether this node has saved a commit, and has held it ever since. Only then does its arrival tell
 // what the node knew at that save. It is false for what other nodes have sent back after a restore or a repair.
 func (s *Store) SavedHere(c *Commit) (bool, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return false, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	return s.savedHere(c)
 }
 
@@ -26,7 +26,7 @@ func (s *Store) savedHere(c *Commit) (bool, error) {
 	if c.Log.Node != s.self {
 		return false, nil
 	}
-	value, err := s.get(returnedKey(c.Log))
+	value, err := s.db.get(returnedKey(c.Log))
 	if errors.Is(err, ErrNotFound) {
 		return true, nil
 	}

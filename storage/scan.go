@@ -16,20 +16,20 @@ import (
 //
 // It reads all log entries, so it is for rare work.
 func (s *Store) Scan(ctx context.Context, want func(*Commit) bool, fn func(r Revision, content []byte) error) (err error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	entries, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keyPage}, UpperBound: []byte{keyPage + 1}})
 	if err != nil {
-		return s.databaseError(err)
+		return s.db.wrapError(err)
 	}
-	defer func() { err = errors.Join(err, s.databaseError(entries.Close())) }()
+	defer func() { err = errors.Join(err, s.db.wrapError(entries.Close())) }()
 	contents, err := entries.Clone(pebble.CloneOptions{})
 	if err != nil {
-		return s.databaseError(err)
+		return s.db.wrapError(err)
 	}
-	defer func() { err = errors.Join(err, s.databaseError(contents.Close())) }()
+	defer func() { err = errors.Join(err, s.db.wrapError(contents.Close())) }()
 	for ok := entries.First(); ok && ctx.Err() == nil; {
 		key := entries.Key() // it ends with: 0, part, arrival (8 bytes)
 		if len(key) < 11 {
@@ -53,7 +53,7 @@ func (s *Store) Scan(ctx context.Context, want func(*Commit) bool, fn func(r Rev
 
 // visit completes a log entry for Scan.
 func (s *Store) visit(c *Commit, arrival uint64, contents *pebble.Iterator, fn func(Revision, []byte) error) error {
-	value, err := s.get(arrivalKey(nil, arrival))
+	value, err := s.db.get(arrivalKey(nil, arrival))
 	if err != nil {
 		return fmt.Errorf("read arrival %d: %w", arrival, err)
 	}
@@ -64,7 +64,7 @@ func (s *Store) visit(c *Commit, arrival uint64, contents *pebble.Iterator, fn f
 	c.Hash = a.hash
 	content := seek(contents, pageKey(nil, c.Path, partContent, arrival))
 	if err := contents.Error(); err != nil {
-		return s.databaseError(err)
+		return s.db.wrapError(err)
 	}
 	if isInvalid(Record{Commit: c, Content: content}, a.invalid) {
 		return nil

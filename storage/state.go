@@ -23,20 +23,20 @@ type State struct {
 }
 
 // PutState writes values in one synced batch, all or none.
-func (s *Store) PutState(values ...State) error { return s.putState(pebble.Sync, values) }
+func (s *Store) PutState(values ...State) error { return s.db.putState(pebble.Sync, values) }
 
 // PutStateUnsynced is PutState for values that may be lost in a power cut. It does not wait for the disk.
-func (s *Store) PutStateUnsynced(values ...State) error { return s.putState(pebble.NoSync, values) }
+func (s *Store) PutStateUnsynced(values ...State) error { return s.db.putState(pebble.NoSync, values) }
 
-func (s *Store) putState(sync *pebble.WriteOptions, values []State) error {
-	if s.readOnly {
+func (db *database) putState(sync *pebble.WriteOptions, values []State) error {
+	if db.dir.readOnly {
 		return ErrDiskFull
 	}
-	if !s.beginCall() {
+	if !db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
-	batch := s.db.NewBatch()
+	defer db.endCall()
+	batch := db.NewBatch()
 	defer batch.Close()
 	for _, v := range values {
 		key := append([]byte{keyState}, v.Name...)
@@ -51,21 +51,21 @@ func (s *Store) putState(sync *pebble.WriteOptions, values []State) error {
 		}
 	}
 	if err := batch.Commit(sync); err != nil {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return s.poison(errors.Join(errors.New("write state"), err))
+		db.write.Lock()
+		defer db.write.Unlock()
+		return db.write.poison(errors.Join(errors.New("write state"), err))
 	}
 	return nil
 }
 
 // ReadState returns the values whose names begin with prefix, in order.
 func (s *Store) ReadState(prefix string) ([]State, error) {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	var all []State
-	err := s.scan(append([]byte{keyState}, prefix...), func(key, value []byte) error {
+	err := s.db.scan(append([]byte{keyState}, prefix...), func(key, value []byte) error {
 		all = append(all, State{prefix + string(key), append([]byte{}, value...)})
 		return nil
 	})
@@ -150,7 +150,7 @@ func (s *Store) writeMembersCopy() error {
 	defer s.copying.Unlock()
 	values := s.strangersValue()
 	size := 0
-	err := s.scan([]byte{keyState}, func(key, value []byte) error {
+	err := s.db.scan([]byte{keyState}, func(key, value []byte) error {
 		if string(key) == strangersName { // from a repair by an older release
 			return nil
 		}
@@ -182,10 +182,10 @@ func (s *Store) strangersValue() []State {
 
 // saveMembersCopy writes the file, unless the disk is nearly full.
 func (s *Store) saveMembersCopy() {
-	if s.readOnly {
+	if s.dir.readOnly {
 		return
 	}
-	err := s.checkSpace(maxMembersCopy / 64)
+	err := s.dir.checkSpace(maxMembersCopy / 64)
 	if err == nil {
 		err = s.writeMembersCopy()
 	}

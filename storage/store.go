@@ -13,13 +13,10 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/storage/chunk"
 	"github.com/erwik/erwik/storage/datadir"
-	"github.com/erwik/erwik/storage/format"
-	"github.com/erwik/erwik/storage/internal/engine"
 	"github.com/erwik/erwik/storage/internal/reach"
 )
 
@@ -53,61 +50,49 @@ type Config struct {
 type Store struct {
 	cfg     Config
 	fs      vfs.FS
-	db      *pebble.DB
 	log     *slog.Logger
 	key     ed25519.PrivateKey
 	self    NodeID
 	losses  *Losses
 	lock    io.Closer
 	gate    atomic.Pointer[Gate]
-	marking sync.Mutex // see MarkRestricted
 	copying sync.Mutex // see writeMembersCopy
 	merging sync.Mutex // see MergeBackup
-	paced   *engine.PacedFS
 	erased  erasedState
 
 	reissues reissues
 
+	// The parts; the package comment has a map.
+	dir  *directory
+	db   *database
+	logs *logTable
+
 	// mu is the lock of the write path. It is held while commits get their sequence and
 	// signature and are applied to Pebble, never during a sync. Lock order: mu, pub.mu.
 	mu struct {
-		sync.Mutex
+		writeLock
 		counters    counters
-		logs        map[LogID]logState // applied, but perhaps not durable yet
-		own         LogID              // the log of this process; zero until the first save
-		lognum      uint32             // highest number of a log in the keys of the database
+		own         LogID // the log of this process; zero until the first save
 		members     members
 		pending     pendingCommits
-		forked      map[LogID]bool    // logs with a fork
-		branches    map[LogID]branch  // all branches of logs with a fork; see branch.go
-		logBranches map[LogID][]LogID // log with a fork → its branches, the trunk (the part before the fork) first
-		forkedBytes map[LogID]int     // log with a fork → bytes received since Open
-		detached    detachedCommits
-		incomplete  int   // files with missing chunks
-		failed      error // the error that ended all writing
-		bans        []ban // all bans, valid or not, in the order in which they take effect
+		forkedBytes map[LogID]int // log with a fork → bytes received since Open
+		incomplete  int           // files with missing chunks
+		bans        []ban         // all bans, valid or not, in the order in which they take effect
 		unbans      []unban
 		lostBans    map[NodeID]reach.Place // at the start; see hasLostBan
 		vouchers    vouchers
 		revocations map[NodeID]revocation // nodes of which not all commits are valid
 		void        map[Hash]string       // invalid bans → reason
 	}
-	heads        *headsCache
-	tableOptions sstable.WriterOptions // for tables that the database ingests
-	bulk         bulkState
-	sweeps       atomic.Int32 // calls of Sweep with a large window
-	saves        saveGroup    // combines concurrent saves into one batch
-	chunks       *chunk.Dir
-	chunkUse     chunkUse
-	pub          publisher
-	space        *datadir.Space
-	reserve      reserveUse
-	readOnly     bool   // the disk was too full at the start
-	files        string // names of Pebble's own files, for errors
-	calls        callCounter
-	damage       damageLog
-	scrub        scrubber      // regular check of all data
-	repaired     *repairResult // result of the repair by Open, if there was one
+	bulk     bulkState
+	sweeps   atomic.Int32 // calls of Sweep with a large window
+	saves    saveGroup    // combines concurrent saves into one batch
+	chunks   *chunk.Dir
+	chunkUse chunkUse
+	pub      publisher
+	reserve  reserveUse
+	scrub    scrubber      // regular check of all data
+	repaired *repairResult // result of the repair by Open, if there was one
 	// unsavedVoucher is why Open could not vouch for restored history.
 	unsavedVoucher error
 }
@@ -129,8 +114,7 @@ func Open(cfg Config) (*Store, error) {
 	if cfg.Host == "" {
 		cfg.Host = "localhost"
 	}
-	s := &Store{cfg: cfg, fs: cfg.FS, log: cfg.Logger}
-	s.calls.init()
+	s := &Store{cfg: cfg, fs: cfg.FS, log: cfg.Logger, dir: newDirectory(cfg)}
 	if err := s.open(); err != nil {
 		if s.lock != nil {
 			err = errors.Join(err, s.lock.Close())
@@ -153,17 +137,17 @@ func (s *Store) open() (err error) {
 		return fmt.Errorf("%w: %w", ErrLocked, err)
 	}
 	fresh, err := datadir.CheckFormat(s.fs, dir)
-	if errors.Is(err, ErrCorrupt) && s.repairFormat() == nil {
+	if errors.Is(err, ErrCorrupt) && s.dir.repairFormat() == nil {
 		fresh, err = true, nil
 	}
 	if err != nil {
 		return err
 	}
-	s.space = datadir.NewSpace(s.fs, dir)
-	s.space.SetQuota(s.cfg.Quota)
-	s.readOnly = s.shortage() > 0
-	if s.readOnly && fresh {
-		return s.needsSpace("a new wiki")
+	s.dir.space = datadir.NewSpace(s.fs, dir)
+	s.dir.space.SetQuota(s.cfg.Quota)
+	s.dir.readOnly = s.dir.shortage() > 0
+	if s.dir.readOnly && fresh {
+		return s.dir.needsSpace("a new wiki")
 	}
 	if s.key, err = datadir.LoadKey(s.fs, dir, fresh, s.cfg.Random); err != nil {
 		return err
@@ -175,13 +159,13 @@ func (s *Store) open() (err error) {
 	if err := (Ident{Name: s.cfg.Name, Email: s.cfg.Name + "@" + s.cfg.Host}).Check(); err != nil {
 		return fmt.Errorf("node name %q: %w", s.cfg.Name, err)
 	}
-	s.chunks = chunk.NewDir(s.fs, filepath.Join(dir, chunksName), filepath.Join(dir, damagedName, chunksName), s.log)
+	s.assemble(s.dir.newChunkDir())
 	// The repair comes first, because create removes "pebble.new".
 	if err := s.finishRepair(); err != nil {
 		return err
 	}
 	if fresh {
-		if err := s.create(); err != nil {
+		if err := s.db.create(); err != nil {
 			return err
 		}
 	}
@@ -197,20 +181,30 @@ func (s *Store) open() (err error) {
 		}
 	}
 	s.saveMembersCopy()
-	s.damage.opened(s)
+	s.db.damage.opened()
 	s.startScrub()
 	return nil
+}
+
+// assemble makes the parts of s and connects them, without touching the disk. chunks is the folder of file chunks.
+// s.dir and s.self must be set. Each part gets only parts that were made before it.
+func (s *Store) assemble(chunks *chunk.Dir) {
+	write := &s.mu.writeLock
+	write.log = s.log
+	s.db = newDatabase(s.cfg, s.dir, write)
+	s.logs = &logTable{db: s.db}
+	s.chunks = chunks
 }
 
 func (s *Store) openDatabase() error {
 	if _, err := s.fs.Stat(filepath.Join(s.cfg.Dir, databaseName)); err != nil {
 		return fmt.Errorf("stat database: %w", err)
 	}
-	s.removeIncoming()
+	s.dir.removeIncoming()
 	if err := s.fs.RemoveAll(filepath.Join(s.cfg.Dir, sortName)); err != nil { // it may hold erased contents
 		return fmt.Errorf("remove the rest of a backup: %w", err)
 	}
-	if err := s.openPebble(databaseName); err != nil {
+	if err := s.db.open(databaseName); err != nil {
 		return err
 	}
 	if err := s.load(); err != nil {
@@ -232,13 +226,13 @@ func (s *Store) openDatabase() error {
 // readmit restores the membership of nodes whose admissions were lost with a damaged file.
 func (s *Store) readmit() error {
 	var lost []NodeID
-	err := s.scan([]byte{keyMeta, readmitName}, func(key, _ []byte) error {
+	err := s.db.scan([]byte{keyMeta, readmitName}, func(key, _ []byte) error {
 		if len(key) == len(NodeID{}) {
 			lost = append(lost, NodeID(key))
 		}
 		return nil
 	})
-	if err != nil || len(lost) == 0 || s.readOnly {
+	if err != nil || len(lost) == 0 || s.dir.readOnly {
 		return err
 	}
 	batch := s.db.NewBatch()
@@ -257,33 +251,33 @@ func (s *Store) readmit() error {
 			return err
 		}
 	}
-	return s.commitUnsynced(batch)
+	return s.db.commitUnsynced(batch)
 }
 
 // create makes an empty database under another name and then renames it, so a crash
 // leaves a complete database or none. It closes the new database before its first use,
 // because Pebble ignores damage in the first write-ahead log of a database.
-func (s *Store) create() error {
-	dir := s.cfg.Dir
+func (db *database) create() error {
+	dir := db.dir.path
 	target := filepath.Join(dir, databaseName)
-	if _, err := s.fs.Stat(target); err != nil {
-		if err := s.fs.RemoveAll(target + ".new"); err != nil {
+	if _, err := db.dir.fs.Stat(target); err != nil {
+		if err := db.dir.fs.RemoveAll(target + ".new"); err != nil {
 			return fmt.Errorf("remove unfinished database: %w", err)
 		}
-		if err := s.openPebble(databaseName + ".new"); err != nil {
+		if err := db.open(databaseName + ".new"); err != nil {
 			return err
 		}
-		if err := s.db.Close(); err != nil {
+		if err := db.Close(); err != nil {
 			return fmt.Errorf("close new database: %w", err)
 		}
-		if err := s.fs.Rename(target+".new", target); err != nil {
+		if err := db.dir.fs.Rename(target+".new", target); err != nil {
 			return fmt.Errorf("rename new database: %w", err)
 		}
-		if err := datadir.SyncDir(s.fs, dir); err != nil {
+		if err := datadir.SyncDir(db.dir.fs, dir); err != nil {
 			return err
 		}
 	}
-	return datadir.WriteFile(s.fs, dir, datadir.FormatName, []byte(datadir.FormatText))
+	return datadir.WriteFile(db.dir.fs, dir, datadir.FormatName, []byte(datadir.FormatText))
 }
 
 // load reads the state that the store keeps in memory, and looks for lost commits.
@@ -294,52 +288,36 @@ func (s *Store) load() error {
 	if err := s.openChunks(); err != nil {
 		return err
 	}
-	s.pub.init(s)
+	s.pub.init(s.mu.counters, s.logs)
 	var err error
 	s.losses, err = openLosses(s)
 	return err
 }
 
 func (s *Store) loadState() error {
-	s.mu.logs = make(map[LogID]logState)
-	s.mu.forked = make(map[LogID]bool)
-	s.mu.branches = make(map[LogID]branch)
-	s.mu.logBranches = make(map[LogID][]LogID)
 	s.mu.forkedBytes = make(map[LogID]int)
 	s.mu.members.init(s.self)
 	s.mu.pending.init()
-	value, err := s.get([]byte{keyMeta, 'c'})
+	value, err := s.db.get([]byte{keyMeta, 'c'})
 	if err == nil {
 		s.mu.counters, err = parseCounters(value)
 	}
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return err
 	}
-	err = s.scan([]byte{keyVector}, func(key, value []byte) error {
-		if len(key) != LogIDSize+20 {
-			return fmt.Errorf("%w: vector key of %d bytes", ErrCorrupt, len(key))
-		}
-		log, first := format.LogIDFromBytes(key), Hash(key[LogIDSize:]) // first commit of a branch, or zeros
-		if !first.IsZero() {
-			return s.loadBranch(log, first, value)
-		}
-		l, err := parseLogState(value)
-		s.mu.logs[log] = l
-		s.mu.lognum = max(s.mu.lognum, l.number)
-		return err
-	})
-	if err != nil {
+	if err := s.logs.load(); err != nil {
 		return err
 	}
-	if err := s.checkArrivals(); err != nil {
+	if err := s.db.checkArrivals(s.mu.counters.arrival); err != nil {
 		return err
 	}
-	if err := s.loadStubs(); err != nil {
+	if err := s.erased.loadStubs(s.db); err != nil {
 		return err
 	}
-	if err := s.loadDetached(); err != nil {
+	if err := s.logs.loadDetached(); err != nil {
 		return err
 	}
+	s.reissues.hasDetached.Store(s.logs.detached.count > 0)
 	if err := loadReissues(s); err != nil {
 		return err
 	}
@@ -354,15 +332,15 @@ func (s *Store) loadState() error {
 
 // Close waits for running calls and closes the database. Later calls return ErrClosed.
 func (s *Store) Close() error {
-	s.calls.mu.Lock()
-	defer s.calls.mu.Unlock()
-	if s.calls.calls.Load() >= callsClosed {
+	s.db.calls.mu.Lock()
+	defer s.db.calls.mu.Unlock()
+	if s.db.calls.calls.Load() >= callsClosed {
 		return nil
 	}
 	s.scrub.close()
-	s.calls.closeAndWait()
+	s.db.calls.closeAndWait()
 	s.pub.stop()
-	s.damage.callbacks.Wait()
+	s.db.damage.callbacks.Wait()
 	s.saveMembersCopy()
 	return errors.Join(s.db.Close(), s.losses.close(), s.lock.Close())
 }
@@ -378,13 +356,13 @@ func (s *Store) Name() string { return s.cfg.Name }
 func (s *Store) Key() ed25519.PrivateKey { return s.key }
 
 // get returns a copy of the value of key, or ErrNotFound.
-func (s *Store) get(key []byte) ([]byte, error) {
-	value, closer, err := s.db.Get(key)
+func (db *database) get(key []byte) ([]byte, error) {
+	value, closer, err := db.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, ErrNotFound
 	}
 	if err != nil {
-		return nil, s.databaseError(err)
+		return nil, db.wrapError(err)
 	}
 	out := append([]byte(nil), value...)
 	return out, closer.Close()
@@ -392,17 +370,17 @@ func (s *Store) get(key []byte) ([]byte, error) {
 
 // scan calls fn for each key that begins with prefix, in order. The keys come without
 // the prefix.
-func (s *Store) scan(prefix []byte, fn func(key, value []byte) error) error {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
+func (db *database) scan(prefix []byte, fn func(key, value []byte) error) error {
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
 	if err != nil {
-		return s.databaseError(err)
+		return db.wrapError(err)
 	}
 	for ok := it.First(); ok; ok = it.Next() {
 		if err := fn(it.Key()[len(prefix):], it.Value()); err != nil {
 			return errors.Join(err, it.Close())
 		}
 	}
-	return s.databaseError(it.Close())
+	return db.wrapError(it.Close())
 }
 
 // keyAfter returns the first key after all keys that begin with prefix.

@@ -36,10 +36,10 @@ type Encoder func(dst []byte, r Record, content func(Hash) ([]byte, bool)) []byt
 // for a long history, because it reads and encodes many commits ahead, in the order of the disk.
 // Meanwhile it calls emit twice a second with nil. It ends when emit returns false.
 func (s *Store) Sweep(spans []Span, encode Encoder, emit func(encoded []byte) (more bool)) error {
-	if !s.beginCall() {
+	if !s.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.endCall()
+	defer s.db.endCall()
 	w := &window{s: s, encode: encode, emit: emit, size: firstWindow}
 	defer w.release()
 	var failed error
@@ -80,7 +80,7 @@ func (w *window) send() (more bool, err error) {
 	for i, part := range w.parts {
 		encoded := w.buffer[part[0]:part[1]]
 		if len(encoded) == 0 {
-			r, err := w.s.readArrival(w.arrivals[i])
+			r, err := w.s.db.readArrival(w.arrivals[i])
 			if err != nil {
 				return false, err
 			}
@@ -130,14 +130,14 @@ func (w *window) readAhead() (more bool, err error) {
 	w.parts = append(w.parts[:0], make([][2]int, len(w.arrivals))...)
 	entries, err := w.s.db.NewIter(nil)
 	if err != nil {
-		return false, w.s.databaseError(err)
+		return false, w.s.db.wrapError(err)
 	}
-	defer func() { err = errors.Join(err, w.s.databaseError(entries.Close())) }()
+	defer func() { err = errors.Join(err, w.s.db.wrapError(entries.Close())) }()
 	contents, err := entries.Clone(pebble.CloneOptions{})
 	if err != nil {
-		return false, w.s.databaseError(err)
+		return false, w.s.db.wrapError(err)
 	}
-	defer func() { err = errors.Join(err, w.s.databaseError(contents.Close())) }()
+	defer func() { err = errors.Join(err, w.s.db.wrapError(contents.Close())) }()
 	places, err := w.sortedPlaces(entries)
 	if err != nil {
 		return false, err
@@ -175,7 +175,7 @@ func (w *window) read(p place, entries, contents *pebble.Iterator) (Record, erro
 	w.key = pageKey(w.key[:0], p.path, partEntry, arrival)
 	entry := seek(entries, w.key)
 	if entry == nil {
-		return Record{}, cmp.Or(w.s.databaseError(entries.Error()), fmt.Errorf("%w: log entry %d of %.100q is missing", ErrCorrupt, arrival, p.path))
+		return Record{}, cmp.Or(w.s.db.wrapError(entries.Error()), fmt.Errorf("%w: log entry %d of %.100q is missing", ErrCorrupt, arrival, p.path))
 	}
 	c, err := format.ParseEntry(entry)
 	if err != nil {
@@ -184,7 +184,7 @@ func (w *window) read(p place, entries, contents *pebble.Iterator) (Record, erro
 	c.Hash = p.hash
 	w.key = pageKey(w.key[:0], p.path, partContent, arrival)
 	content := seek(contents, w.key)
-	return Record{Commit: c, Content: content}, w.s.databaseError(contents.Error())
+	return Record{Commit: c, Content: content}, w.s.db.wrapError(contents.Error())
 }
 
 // place is a commit of a window.
@@ -201,7 +201,7 @@ func (w *window) sortedPlaces(it *pebble.Iterator) ([]place, error) {
 		key = arrivalKey(key[:0], arrival)
 		a, err := parseArrival(seek(it, key))
 		if err != nil {
-			return nil, fmt.Errorf("read arrival %d: %w", arrival, cmp.Or(w.s.databaseError(it.Error()), err))
+			return nil, fmt.Errorf("read arrival %d: %w", arrival, cmp.Or(w.s.db.wrapError(it.Error()), err))
 		}
 		places[i] = place{a, i}
 	}

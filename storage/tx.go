@@ -80,7 +80,7 @@ func (s *Store) beginMany(records []Record) *tx {
 
 func (s *Store) beginIn(batch *pebble.Batch, commits int) *tx {
 	return &tx{
-		s: s, batch: batch, counters: s.mu.counters, lognum: s.mu.lognum, committed: make([]Committed, 0, commits),
+		s: s, batch: batch, counters: s.mu.counters, lognum: s.logs.lastNumber, committed: make([]Committed, 0, commits),
 		logs: make(map[LogID]logState, 1), heads: make(map[string][]Head, commits), added: make(map[Hash]commitInfo, commits),
 	}
 }
@@ -90,7 +90,7 @@ func (t *tx) logState(id LogID) (logState, bool) {
 	if l, found := t.logs[id]; found {
 		return l, true
 	}
-	l, found := t.s.mu.logs[id]
+	l, found := t.s.logs.ends[id]
 	return l, found
 }
 
@@ -99,7 +99,7 @@ func (t *tx) headsOf(path string) ([]Head, error) {
 		return heads, nil
 	}
 	if path != t.stored.Path {
-		heads, err := t.s.readHeads(path)
+		heads, err := t.s.db.readHeads(path)
 		if err != nil {
 			return nil, err
 		}
@@ -123,11 +123,11 @@ func (t *tx) readInfo(h Hash, path string) (commitInfo, error) {
 			return commitInfo{location{arrival: head.Arrival, path: path}, head.Generation, nil}, nil
 		}
 	}
-	p, err := t.s.readLocation(h)
+	p, err := t.s.db.readLocation(h)
 	if err != nil {
 		return commitInfo{}, err
 	}
-	c, err := t.s.readEntry(p)
+	c, err := t.s.db.readEntry(p)
 	if err != nil {
 		return commitInfo{}, err
 	}
@@ -168,7 +168,7 @@ func (t *tx) addCommit(r Record, parents []commitInfo, at LogPlace, from source)
 		return broken
 	}
 	invalid, revoked := broken != nil, t.s.revoked(at)
-	if !invalid && t.s.mustStrip(c) {
+	if !invalid && t.s.erased.mustStrip(c) {
 		c, content = stubOf(c), nil
 		r = Record{Commit: c}
 	}
@@ -191,7 +191,7 @@ func (t *tx) addCommit(r Record, parents []commitInfo, at LogPlace, from source)
 		return fmt.Errorf("add commit %s: %w", c.Hash, err)
 	}
 	done := Committed{Commit: c, Content: content, At: at, Arrival: arrival, Own: from == fromSave, Hidden: invalid || revoked, MembersChanged: c.Kind.ChangesMembers()}
-	done.Hidden = done.Hidden || c.Kind == KindRecord && t.s.isErased(c)
+	done.Hidden = done.Hidden || c.Kind == KindRecord && t.s.erased.covers(c)
 	var err error
 	switch {
 	case invalid || !c.Kind.HasHeads():
