@@ -65,8 +65,7 @@ func (t *tx) applyWith(write func() error) error {
 	for _, v := range t.vouchers {
 		s.mu.vouchers.add(v)
 	}
-	s.mu.incomplete += t.incomplete
-	s.chunkUse.markUsed(t.usedChunks)
+	s.files.noteApplied(t.incomplete, t.usedChunks)
 	if t.recheck {
 		if err := t.applyFollowUp(); err != nil {
 			return s.mu.poison(err)

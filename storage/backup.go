@@ -134,7 +134,7 @@ func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFu
 	about := description{Backup: Backup{Node: s.self, Time: s.cfg.Clock().UTC().Truncate(time.Second), Members: len(s.Members())}}
 	s.mu.Lock()
 	snapshot, c := s.db.NewSnapshot(), s.mu.counters
-	about.Incomplete = s.mu.incomplete
+	about.Incomplete = s.files.incomplete
 	s.mu.Unlock()
 	defer snapshot.Close()
 	about.Pages, about.Files, about.Commits = c.pages, c.files, c.commits
@@ -261,7 +261,7 @@ func (s *Store) backupDatabase(ctx context.Context, out *archive.Writer, snapsho
 	part, number := make([]byte, 0, backupStep+MaxContent), 0
 	flush := func() error {
 		number++
-		err := errors.Join(out.Add(fmt.Sprintf("%s%d", databasePart, number), part), s.chunks.Throttle(ctx, len(part)), ctx.Err())
+		err := errors.Join(out.Add(fmt.Sprintf("%s%d", databasePart, number), part), s.files.chunks.Throttle(ctx, len(part)), ctx.Err())
 		part = part[:0]
 		return err
 	}
@@ -329,7 +329,7 @@ func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks ma
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		c, err := s.chunks.Read(id)
+		c, err := s.files.chunks.Read(id)
 		if errors.Is(err, ErrNotFound) {
 			unread[chunks[id]] = true
 			continue

@@ -69,7 +69,7 @@ func (s *Store) ReceiveBulk(ctx context.Context, deltas []Delta) (n int, err err
 	all := make([]pulled, s.countRegular(deltas))
 	for i := range all {
 		all[i].Delta = deltas[i]
-		s.noteActivity(deltas[i].Kind)
+		s.files.noteActivity(deltas[i].Kind)
 	}
 	n, err = s.receiveRuns(ctx, all)
 	if n > 0 && err == nil {

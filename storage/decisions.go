@@ -162,14 +162,14 @@ func (s *Store) Complete(span Span) (uint64, error) {
 	}
 	defer s.db.endCall()
 	s.mu.Lock()
-	l, incomplete := s.logs.ends[span.Log], s.mu.incomplete
+	l, incomplete := s.logs.ends[span.Log], s.files.incomplete
 	s.mu.Unlock()
 	for sequence := span.After + 1; incomplete > 0 && sequence <= end; sequence++ {
 		at, err := s.db.readLogIndex(l.number, sequence)
 		if err != nil {
 			return 0, fmt.Errorf("log %s at %d: %w", span.Log, sequence, err)
 		}
-		missing, err := s.db.hasPrefix(missingChunkKey(nil, at.arrival, 0)[:9])
+		missing, err := s.files.isIncomplete(at.arrival)
 		if err == nil && missing && sequence < span.UpTo {
 			var where location
 			where, err = s.db.readLocation(at.hash)

@@ -148,17 +148,17 @@ func (e *stubbing) commit(ctx context.Context) error {
 	if err := e.keepSharedChunks(ctx); err != nil {
 		return err
 	}
-	s.chunkUse.moveMu.Lock()
-	defer s.chunkUse.moveMu.Unlock()
+	s.files.moveMu.Lock()
+	defer s.files.moveMu.Unlock()
 	if err := e.apply(scanned); err != nil {
 		return err
 	}
 	unused := slices.Collect(maps.Keys(e.chunks))
-	defer s.chunks.Show(unused)
+	defer s.files.chunks.Show(unused)
 	if err := s.db.awaitSync(e.batch); err != nil {
 		return err
 	}
-	return s.removeChunks(unused)
+	return s.files.removeChunks(unused)
 }
 
 // keepSharedChunks reads all manifests, because chunks have no reference counts.
@@ -199,7 +199,7 @@ func (e *stubbing) apply(scanned uint64) error {
 			e.keep(r.Content)
 		}
 	}
-	incomplete, err := e.dropMissingChunks()
+	incomplete, err := s.files.dropMissingChunks(e.batch, e.files)
 	for id := range e.chunks { // after a crash, the next start removes them
 		err = errors.Join(err, e.batch.Set(unusedChunkKey(nil, id), nil, nil))
 	}
@@ -210,25 +210,22 @@ func (e *stubbing) apply(scanned uint64) error {
 	if err := s.db.ApplyNoSyncWait(e.batch, pebble.Sync); err != nil {
 		return s.mu.poison(err)
 	}
-	s.mu.incomplete -= incomplete
-	for id := range e.chunks {
-		s.chunks.Hide(id)
-	}
+	s.files.noteErased(incomplete, e.chunks)
 	return nil
 }
 
 // dropMissingChunks ends the fetching of the files, and returns how many of them were incomplete.
-func (e *stubbing) dropMissingChunks() (int, error) {
+func (f *fileStore) dropMissingChunks(batch *pebble.Batch, arrivals map[uint64]bool) (int, error) {
 	incomplete := map[uint64]bool{}
-	for arrival := range e.files {
+	for arrival := range arrivals {
 		prefix := missingChunkKey(nil, arrival, 0)[:9]
-		err := e.s.db.scan(prefix, func(key, value []byte) error {
+		err := f.db.scan(prefix, func(key, value []byte) error {
 			m, err := parseMissingChunk(slices.Concat(prefix, key), value)
 			if err != nil {
 				return err
 			}
 			incomplete[arrival] = true
-			return deleteMissing(e.batch, m)
+			return deleteMissing(batch, m)
 		})
 		if err != nil {
 			return 0, err

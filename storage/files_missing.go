@@ -57,13 +57,17 @@ func parseMissingChunk(key, value []byte) (m MissingChunk, err error) {
 // the newest commits come first, and those of one commit in the order of the file.
 // The zero value starts at the newest commit.
 func (s *Store) MissingChunks(after MissingChunk, limit int) ([]MissingChunk, error) {
-	if !s.db.beginCall() {
+	return s.files.missingChunks(after, limit)
+}
+
+func (f *fileStore) missingChunks(after MissingChunk, limit int) ([]MissingChunk, error) {
+	if !f.db.beginCall() {
 		return nil, ErrClosed
 	}
-	defer s.db.endCall()
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keyMissingChunk}, UpperBound: []byte{keyMissingChunk + 1}})
+	defer f.db.endCall()
+	it, err := f.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keyMissingChunk}, UpperBound: []byte{keyMissingChunk + 1}})
 	if err != nil {
-		return nil, s.db.wrapError(err)
+		return nil, f.db.wrapError(err)
 	}
 	var all []MissingChunk
 	valid := false
@@ -82,7 +86,7 @@ func (s *Store) MissingChunks(after MissingChunk, limit int) ([]MissingChunk, er
 			valid = firstOfLast(it, missingChunkKey(nil, m.Arrival, 0))
 		}
 	}
-	if err = errors.Join(err, s.db.wrapError(it.Close())); err != nil {
+	if err = errors.Join(err, f.db.wrapError(it.Close())); err != nil {
 		return nil, fmt.Errorf("list missing chunks: %w", err)
 	}
 	return all, nil
@@ -100,12 +104,16 @@ func firstOfLast(it *pebble.Iterator, before []byte) bool {
 // MissingBytes returns the number of missing bytes of a file, by the arrival of its
 // commit.
 func (s *Store) MissingBytes(arrival uint64) (bytes int64, err error) {
-	if !s.db.beginCall() {
+	return s.files.missingBytes(arrival)
+}
+
+func (f *fileStore) missingBytes(arrival uint64) (bytes int64, err error) {
+	if !f.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.db.endCall()
+	defer f.db.endCall()
 	prefix := missingChunkKey(nil, arrival, 0)[:9]
-	err = s.db.scan(prefix, func(key, value []byte) error {
+	err = f.db.scan(prefix, func(key, value []byte) error {
 		m, err := parseMissingChunk(append(prefix[:9:9], key...), value)
 		bytes += int64(m.Size)
 		return err
@@ -114,13 +122,13 @@ func (s *Store) MissingBytes(arrival uint64) (bytes int64, err error) {
 }
 
 // isMissingChunk reports whether a commit needs a chunk that is missing.
-func (s *Store) isMissingChunk(id ChunkID) (bool, error) {
-	return s.db.hasPrefix(missingByChunkKey(nil, id, 0, 0)[:1+len(id)])
+func (f *fileStore) isMissingChunk(id ChunkID) (bool, error) {
+	return f.db.hasPrefix(missingByChunkKey(nil, id, 0, 0)[:1+len(id)])
 }
 
 // isIncomplete reports whether chunks of a commit are missing.
-func (s *Store) isIncomplete(arrival uint64) (bool, error) {
-	return s.db.hasPrefix(missingChunkKey(nil, arrival, 0)[:9])
+func (f *fileStore) isIncomplete(arrival uint64) (bool, error) {
+	return f.db.hasPrefix(missingChunkKey(nil, arrival, 0)[:9])
 }
 
 // hasPrefix reports whether the database has a key that begins with prefix.
@@ -140,28 +148,28 @@ var errStop = errors.New("storage: stop")
 
 // countIncomplete counts the files with missing chunks. It also removes keys of
 // chunks that arrived shortly before a crash.
-func (s *Store) countIncomplete() error {
-	batch := s.db.NewBatch()
+func (f *fileStore) countIncomplete() error {
+	batch := f.db.NewBatch()
 	defer batch.Close()
 	last := uint64(0)
-	err := s.db.scan([]byte{keyMissingChunk}, func(key, value []byte) error {
+	err := f.db.scan([]byte{keyMissingChunk}, func(key, value []byte) error {
 		m, err := parseMissingChunk(append([]byte{keyMissingChunk}, key...), value)
 		if err != nil {
 			return err
 		}
-		if s.chunks.Has(m.ID) {
+		if f.chunks.Has(m.ID) {
 			return deleteMissing(batch, m)
 		}
 		if m.Arrival != last {
-			s.mu.incomplete++
+			f.incomplete++
 			last = m.Arrival
 		}
 		return nil
 	})
-	if err != nil || s.dir.readOnly {
+	if err != nil || f.dir.readOnly {
 		return err
 	}
-	return s.db.commitUnsynced(batch)
+	return f.db.commitUnsynced(batch)
 }
 
 func deleteMissing(batch *pebble.Batch, m MissingChunk) error {
@@ -171,14 +179,14 @@ func deleteMissing(batch *pebble.Batch, m MissingChunk) error {
 }
 
 // chunkArrived removes a chunk from the index of missing ones.
-func (s *Store) chunkArrived(id ChunkID) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	batch := s.db.NewBatch()
+func (f *fileStore) chunkArrived(id ChunkID) error {
+	f.write.Lock()
+	defer f.write.Unlock()
+	batch := f.db.NewBatch()
 	defer batch.Close()
 	files := make(map[uint64]bool)
 	prefix := missingByChunkKey(nil, id, 0, 0)[:1+len(id)]
-	err := s.db.scan(prefix, func(key, _ []byte) error {
+	err := f.db.scan(prefix, func(key, _ []byte) error {
 		if len(key) != 10 {
 			return fmt.Errorf("%w: key of a missing chunk has %d bytes", ErrCorrupt, len(prefix)+len(key))
 		}
@@ -189,20 +197,20 @@ func (s *Store) chunkArrived(id ChunkID) error {
 	if err != nil || len(files) == 0 {
 		return err
 	}
-	if s.chunkUse.isUnused(id) { // from now on it belongs to a commit
-		s.chunkUse.markUsed([]ChunkID{id})
+	if f.isUnused(id) { // from now on it belongs to a commit
+		f.markUsed([]ChunkID{id})
 		err = batch.Delete(unusedChunkKey(nil, id), nil)
 	}
-	if err = errors.Join(err, s.db.commitUnsynced(batch)); err != nil {
+	if err = errors.Join(err, f.db.commitUnsynced(batch)); err != nil {
 		return err
 	}
 	for arrival := range files {
-		incomplete, err := s.isIncomplete(arrival)
+		incomplete, err := f.isIncomplete(arrival)
 		if err != nil {
 			return err
 		}
 		if !incomplete {
-			s.mu.incomplete--
+			f.incomplete--
 		}
 	}
 	return nil
@@ -211,23 +219,27 @@ func (s *Store) chunkArrived(id ChunkID) error {
 // RecheckChunks looks for the chunks of a file again, and returns how many are missing. Call it
 // if a chunk is missing but not listed.
 func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
-	if !s.db.beginCall() {
+	return s.files.recheckChunks(h)
+}
+
+func (f *fileStore) recheckChunks(h Hash) (missing int, err error) {
+	if !f.db.beginCall() {
 		return 0, ErrClosed
 	}
-	defer s.db.endCall()
-	if s.dir.readOnly {
+	defer f.db.endCall()
+	if f.dir.readOnly {
 		return 0, ErrDiskFull
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	p, err := s.db.readLocation(h)
+	f.write.Lock()
+	defer f.write.Unlock()
+	p, err := f.db.readLocation(h)
 	if err != nil {
 		return 0, fmt.Errorf("check chunks of commit %s: %w", h, err)
 	}
-	if s.Erased().IsStub(h) {
+	if f.erased.set.Load().IsStub(h) {
 		return 0, nil
 	}
-	content, err := s.db.readContent(p)
+	content, err := f.db.readContent(p)
 	if err != nil {
 		return 0, fmt.Errorf("check chunks of commit %s: %w", h, err)
 	}
@@ -235,22 +247,22 @@ func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	before, err := s.isIncomplete(p.arrival)
+	before, err := f.isIncomplete(p.arrival)
 	if err != nil {
 		return 0, err
 	}
-	batch := s.db.NewBatch()
+	batch := f.db.NewBatch()
 	defer batch.Close()
-	if missing, err = s.writeMissingChunks(batch, m, p.arrival); err != nil {
+	if missing, err = f.writeMissingChunks(batch, m, p.arrival); err != nil {
 		return 0, err
 	}
 	if missing > 0 && !before {
 		if err := batch.Set(lostContentKey(h), []byte{1}, nil); err != nil {
 			return 0, err
 		}
-		s.mu.incomplete++
+		f.incomplete++
 	}
-	return missing, s.db.commitUnsynced(batch)
+	return missing, f.db.commitUnsynced(batch)
 }
 
 // lostContentKey marks a file that was whole, and then lacked chunks. As a state, it outlasts a repair.
@@ -270,11 +282,11 @@ func (l *Losses) WasWhole(file Hash) bool {
 
 // writeMissingChunks adds the missing chunks of a file to the index, and returns how
 // many there are.
-func (s *Store) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival uint64) (missing int, err error) {
+func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival uint64) (missing int, err error) {
 	var key [64]byte
 	var value [len(ChunkID{}) + 4]byte
 	for i, id := range m.Chunks {
-		if s.chunks.Has(id) {
+		if f.chunks.Has(id) {
 			continue
 		}
 		missing++

@@ -8,14 +8,16 @@ import (
 
 // fileReader reads a file whose chunks are all here.
 type fileReader struct {
-	s     *Store
+	files *fileStore
 	left  []ChunkID
 	chunk *Chunk
 	at    int64 // in the open chunk
 }
 
 // OpenFile reads a file from its start. It returns ErrNotFound if a chunk is missing here.
-func (s *Store) OpenFile(m *Manifest) io.ReadCloser { return &fileReader{s: s, left: m.Chunks} }
+func (s *Store) OpenFile(m *Manifest) io.ReadCloser {
+	return &fileReader{files: s.files, left: m.Chunks}
+}
 
 // Read implements io.Reader.
 func (f *fileReader) Read(b []byte) (int, error) {
@@ -27,7 +29,7 @@ func (f *fileReader) Read(b []byte) (int, error) {
 			return 0, io.EOF
 		}
 		var err error
-		if f.chunk, err = f.s.OpenChunk(f.left[0]); err != nil {
+		if f.chunk, err = f.files.openChunk(f.left[0]); err != nil {
 			return 0, fmt.Errorf("read file: %w", err)
 		}
 		f.left, f.at = f.left[1:], 0

@@ -291,7 +291,7 @@ func TestDamagedChunkIsMissing(t *testing.T) {
 	s := openTest(t, fs, "a")
 	c := mustSave(t, s, upload(t, s, "x.bin", "some bytes"))[0]
 	id := checkedManifest(t, s, c.Hash).Chunks[0]
-	f, err := fs.OpenReadWrite(s.chunks.PathOf(id), vfs.WriteCategoryUnspecified)
+	f, err := fs.OpenReadWrite(s.files.chunks.PathOf(id), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ const readStep = 64 << 10
 // Upload is a file whose chunks are on the disk, but in no commit yet. Call Release
 // after the commit was saved, or has failed.
 type Upload struct {
-	s        *Store
+	files    *fileStore
 	manifest Manifest
 	held     []ChunkID          // chunks that must not be removed
 	created  map[ChunkID]string // new chunks → their files
@@ -32,7 +32,11 @@ func (u *Upload) Manifest() *Manifest { return &u.manifest }
 // memory at a time. It returns ErrTooLarge if the file has more than most bytes,
 // and errors of r unchanged. After an error it leaves nothing on the disk.
 func (s *Store) Upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
-	u := &Upload{s: s, created: make(map[ChunkID]string)}
+	return s.files.upload(ctx, r, most)
+}
+
+func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
+	u := &Upload{files: f, created: make(map[ChunkID]string)}
 	err := u.read(ctx, r, min(most, MaxFile))
 	if err == nil {
 		err = u.moveChunks()
@@ -48,7 +52,7 @@ func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 	buffer := make([]byte, 0, readStep) // enough for most files
 	for {
 		sum := sha256.New()
-		data, ended, err := u.s.readChunk(ctx, r, buffer, io.MultiWriter(sum, whole))
+		data, ended, err := u.files.readChunk(ctx, r, buffer, io.MultiWriter(sum, whole))
 		if err != nil {
 			return err
 		}
@@ -72,7 +76,7 @@ func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 
 // readChunk appends to data until it is a whole chunk or r has ended, and writes the same to sums.
 // Unlike io.ReadFull it returns an unexpected end of r as an error.
-func (s *Store) readChunk(ctx context.Context, r io.Reader, data []byte, sums io.Writer) (_ []byte, ended bool, err error) {
+func (f *fileStore) readChunk(ctx context.Context, r io.Reader, data []byte, sums io.Writer) (_ []byte, ended bool, err error) {
 	for len(data) < MaxChunk && err == nil {
 		n := len(data)
 		if n == cap(data) {
@@ -82,7 +86,7 @@ func (s *Store) readChunk(ctx context.Context, r io.Reader, data []byte, sums io
 		more, err = r.Read(data[n:min(cap(data), MaxChunk, n+readStep)])
 		data = data[:n+more]
 		sums.Write(data[n:]) // a hash returns no error
-		if waitErr := s.throttleUpload(ctx, more); waitErr != nil {
+		if waitErr := f.throttleUpload(ctx, more); waitErr != nil {
 			return data, false, waitErr
 		}
 	}
@@ -94,35 +98,35 @@ func (s *Store) readChunk(ctx context.Context, r io.Reader, data []byte, sums io
 
 // addChunk writes a chunk, unless it is here already.
 func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
-	s := u.s
+	f := u.files
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if !s.db.beginCall() {
+	if !f.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.db.endCall()
+	defer f.db.endCall()
 	if _, twice := u.created[id]; twice || u.hold(id) {
 		return nil
 	}
-	if err := s.dir.checkSpace(len(data)); err != nil {
+	if err := f.dir.checkSpace(len(data)); err != nil {
 		return err
 	}
-	path, err := s.chunks.Create(ctx, data)
+	path, err := f.chunks.Create(ctx, data)
 	u.created[id] = path
 	return err
 }
 
 // hold reports whether a chunk is here, and keeps it until Release.
 func (u *Upload) hold(id ChunkID) bool {
-	use := &u.s.chunkUse
-	use.mu.Lock()
-	defer use.mu.Unlock()
-	if !u.s.chunks.Has(id) {
+	f := u.files
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !f.chunks.Has(id) {
 		return false
 	}
-	if _, unused := use.mu.unused[id]; unused {
-		use.mu.unused[id]++
+	if _, unused := f.mu.unused[id]; unused {
+		f.mu.unused[id]++
 		u.held = append(u.held, id)
 	}
 	return true
@@ -131,15 +135,15 @@ func (u *Upload) hold(id ChunkID) bool {
 // moveChunks moves new chunks to their places. It writes them to the database first,
 // so that after a crash those without a commit are removed.
 func (u *Upload) moveChunks() error {
-	s := u.s
-	if !s.db.beginCall() {
+	f := u.files
+	if !f.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.db.endCall()
-	s.chunkUse.moveMu.Lock()
-	defer s.chunkUse.moveMu.Unlock()
+	defer f.db.endCall()
+	f.moveMu.Lock()
+	defer f.moveMu.Unlock()
 	var moving []ChunkID
-	batch := s.db.NewBatch()
+	batch := f.db.NewBatch()
 	defer batch.Close()
 	for id := range u.created {
 		if u.hold(id) {
@@ -154,54 +158,54 @@ func (u *Upload) moveChunks() error {
 		return nil
 	}
 	if err := batch.Commit(pebble.Sync); err != nil {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return s.mu.poison(errors.Join(errors.New("write keys of uploaded chunks"), err))
+		f.write.Lock()
+		defer f.write.Unlock()
+		return f.write.poison(errors.Join(errors.New("write keys of uploaded chunks"), err))
 	}
-	s.chunkUse.add(moving)
+	f.addUnused(moving)
 	u.held = append(u.held, moving...)
-	defer s.chunks.Show(moving)
+	defer f.chunks.Show(moving)
 	for _, id := range moving {
-		if err := s.chunks.Move(u.created[id], id); err != nil {
+		if err := f.chunks.Move(u.created[id], id); err != nil {
 			return err
 		}
 		delete(u.created, id)
 	}
-	return s.finishMove(moving)
+	return f.finishMove(moving)
 }
 
 // Release removes the chunks that neither a commit nor another upload needs.
 func (u *Upload) Release() error {
-	s := u.s
-	if !s.db.beginCall() {
+	f := u.files
+	if !f.db.beginCall() {
 		return ErrClosed // the next start removes them
 	}
-	defer s.db.endCall()
+	defer f.db.endCall()
 	var err error
 	for _, path := range u.created {
-		err = errors.Join(err, s.fs.Remove(path))
+		err = errors.Join(err, f.dir.fs.Remove(path))
 	}
 	u.created = nil
-	s.chunkUse.moveMu.Lock()
-	defer s.chunkUse.moveMu.Unlock()
+	f.moveMu.Lock()
+	defer f.moveMu.Unlock()
 	unused := u.releaseChunks()
-	defer s.chunks.Show(unused)
-	return errors.Join(err, s.removeChunks(unused))
+	defer f.chunks.Show(unused)
+	return errors.Join(err, f.removeChunks(unused))
 }
 
 // releaseChunks returns the chunks that are no longer needed, and hides them.
 func (u *Upload) releaseChunks() (unused []ChunkID) {
-	use := &u.s.chunkUse
-	u.s.mu.Lock() // a concurrent save may need a chunk
-	defer u.s.mu.Unlock()
-	use.mu.Lock()
-	defer use.mu.Unlock()
+	f := u.files
+	f.write.Lock() // a concurrent save may need a chunk
+	defer f.write.Unlock()
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	for _, id := range u.held {
-		if n, found := use.mu.unused[id]; found && n > 1 {
-			use.mu.unused[id] = n - 1
+		if n, found := f.mu.unused[id]; found && n > 1 {
+			f.mu.unused[id] = n - 1
 		} else if found {
-			delete(use.mu.unused, id)
-			u.s.chunks.Hide(id)
+			delete(f.mu.unused, id)
+			f.chunks.Hide(id)
 			unused = append(unused, id)
 		}
 	}
@@ -209,41 +213,41 @@ func (u *Upload) releaseChunks() (unused []ChunkID) {
 	return unused
 }
 
-func (c *chunkUse) add(ids []ChunkID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (f *fileStore) addUnused(ids []ChunkID) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	for _, id := range ids {
-		c.mu.unused[id] = 1
+		f.mu.unused[id] = 1
 	}
 }
 
-func (c *chunkUse) isUnused(id ChunkID) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	_, unused := c.mu.unused[id]
+func (f *fileStore) isUnused(id ChunkID) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	_, unused := f.mu.unused[id]
 	return unused
 }
 
 // markUsed records that commits name these chunks.
-func (c *chunkUse) markUsed(ids []ChunkID) {
+func (f *fileStore) markUsed(ids []ChunkID) {
 	if len(ids) == 0 {
 		return
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	for _, id := range ids {
-		delete(c.mu.unused, id)
+		delete(f.mu.unused, id)
 	}
 }
 
 // checkChunks returns ErrMissingChunk if a chunk of a file is missing.
-func (s *Store) checkChunks(content []byte) error {
+func (f *fileStore) checkChunks(content []byte) error {
 	m, err := format.ParseManifest(content)
 	if err != nil {
 		return err
 	}
 	for _, id := range m.Chunks {
-		if !s.chunks.Has(id) {
+		if !f.chunks.Has(id) {
 			return fmt.Errorf("%w: chunk %s", ErrMissingChunk, id)
 		}
 	}

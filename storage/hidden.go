@@ -70,7 +70,7 @@ func (e *ErasedSet) All() iter.Seq[Hash] {
 	}
 }
 
-// erasedState holds the current set. Lock order: writing, chunkUse.moveMu, Store.mu.
+// erasedState holds the current set. Lock order: writing, fileStore.moveMu, Store.mu.
 type erasedState struct {
 	set     atomic.Pointer[ErasedSet] // replaced under Store.mu
 	writing sync.Mutex                // held while stored commits lose or regain their content

@@ -22,7 +22,7 @@ func TestBackupCountsWhatItCannotRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	manifest, _ := ParseManifest(text)
-	if err := fs.Remove(s.chunks.PathOf(manifest.Chunks[0])); err != nil {
+	if err := fs.Remove(s.files.chunks.PathOf(manifest.Chunks[0])); err != nil {
 		t.Fatal(err)
 	}
 	if _, about := restore(t, backup(t, s), false); about.Incomplete != 1 {

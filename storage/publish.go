@@ -154,7 +154,7 @@ type Stats struct {
 func (s *Store) Stats() Stats {
 	loss := s.losses.Now()
 	s.mu.Lock()
-	pending, incomplete := s.mu.pending.count, s.mu.incomplete
+	pending, incomplete := s.mu.pending.count, s.files.incomplete
 	s.mu.Unlock()
 	s.pub.mu.Lock()
 	defer s.pub.mu.Unlock()

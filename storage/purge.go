@@ -81,9 +81,9 @@ func (s *Store) purgeCopies(context.Context) error {
 	if err := s.dir.checkUrgent(startSlack); err != nil { // Pebble would repeat a failing compaction without end
 		return err
 	}
-	s.chunkUse.moveMu.Lock()
-	defer s.chunkUse.moveMu.Unlock()
-	return errors.Join(removeLeftovers(s), s.chunks.RemoveParts(s.isMissingChunk), s.writeMembersCopy())
+	s.files.moveMu.Lock()
+	defer s.files.moveMu.Unlock()
+	return errors.Join(s.files.removeLeftovers(), s.files.chunks.RemoveParts(s.files.isMissingChunk), s.writeMembersCopy())
 }
 
 func (s *Store) purgeTables(ctx context.Context) error {

@@ -62,7 +62,7 @@ func (s *Store) Receive(ctx context.Context, records []Record) (Received, error)
 		return result, nil
 	}
 	for _, r := range fresh {
-		s.noteActivity(r.Kind)
+		s.files.noteActivity(r.Kind)
 	}
 	t, err := s.applyReceived(fresh, &result)
 	if err != nil || t == nil {

@@ -144,7 +144,7 @@ func (s *Store) rebuildDatabase() (*repairResult, error) {
 // openSibling opens another database in the same directory.
 func (s *Store) openSibling(name string) (*Store, error) {
 	o := &Store{cfg: s.cfg, fs: s.fs, log: s.log, key: s.key, self: s.self, dir: s.dir}
-	o.assemble(s.chunks)
+	o.assemble(s.files.chunks)
 	if err := o.db.open(name); err != nil {
 		return nil, err
 	}

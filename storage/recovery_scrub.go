@@ -341,7 +341,7 @@ func (s *Store) scrubChunk(p *scrubPosition, h Hash, m *Manifest) {
 	if err == nil {
 		return
 	}
-	if lacked, known := s.isMissingChunk(id); known == nil && lacked && errors.Is(err, ErrNotFound) {
+	if lacked, known := s.files.isMissingChunk(id); known == nil && lacked && errors.Is(err, ErrNotFound) {
 		return // it has not arrived yet
 	}
 	if s.Erased().IsStub(h) {

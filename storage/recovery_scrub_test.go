@@ -146,7 +146,7 @@ func TestScrub(t *testing.T) {
 	}
 	flipIn(t, fs, largestTable(t, fs))
 	chunk := checkedManifest(t, a, file.Hash).Chunks[1]
-	flipIn(t, fs, b.chunks.PathOf(chunk))
+	flipIn(t, fs, b.files.chunks.PathOf(chunk))
 	clock.until(t, "the next round", func() bool { now, _ := b.Scrubbed(); return now.Ended.After(last.Ended) })
 	last, _ = b.Scrubbed()
 	if last.Found < 2 || b.Damage().What == "" || b.Stats().Incomplete != 1 {

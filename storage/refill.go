@@ -80,8 +80,7 @@ func (s *Store) applyRefill(batch *pebble.Batch, records []Record) error {
 	if err := s.db.ApplyNoSyncWait(t.batch, pebble.Sync); err != nil {
 		return s.mu.poison(err)
 	}
-	s.mu.incomplete += t.incomplete
-	s.chunkUse.markUsed(t.usedChunks)
+	s.files.noteApplied(t.incomplete, t.usedChunks)
 	s.erased.noteStubs(whole)
 	return nil
 }

@@ -72,7 +72,7 @@ func (s *Store) Save(ctx context.Context, drafts ...Draft) ([]*Commit, error) {
 	}
 	defer s.db.endCall()
 	for _, c := range commits {
-		s.noteActivity(c.Kind)
+		s.files.noteActivity(c.Kind)
 	}
 	if len(drafts) == 1 {
 		if err := s.saveGrouped(&drafts[0], commits[0]); err != nil {
@@ -187,7 +187,7 @@ func (t *tx) addDraft(d *Draft, c *Commit, before []*Commit) error {
 	l, _ := t.logState(c.Log)
 	c.Sequence, c.Previous = l.sequence+1, l.tip
 	if c.Kind.HasChunks() && !t.copying {
-		if err := t.s.checkChunks(d.Content); err != nil {
+		if err := t.s.files.checkChunks(d.Content); err != nil {
 			return err
 		}
 	}

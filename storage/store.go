@@ -63,9 +63,10 @@ type Store struct {
 	reissues reissues
 
 	// The parts; the package comment has a map.
-	dir  *directory
-	db   *database
-	logs *logTable
+	dir   *directory
+	db    *database
+	logs  *logTable
+	files *fileStore
 
 	// mu is the lock of the write path. It is held while commits get their sequence and
 	// signature and are applied to Pebble, never during a sync. Lock order: mu, pub.mu.
@@ -76,7 +77,6 @@ type Store struct {
 		members     members
 		pending     pendingCommits
 		forkedBytes map[LogID]int // log with a fork → bytes received since Open
-		incomplete  int           // files with missing chunks
 		bans        []ban         // all bans, valid or not, in the order in which they take effect
 		unbans      []unban
 		lostBans    map[NodeID]reach.Place // at the start; see hasLostBan
@@ -87,8 +87,6 @@ type Store struct {
 	bulk     bulkState
 	sweeps   atomic.Int32 // calls of Sweep with a large window
 	saves    saveGroup    // combines concurrent saves into one batch
-	chunks   *chunk.Dir
-	chunkUse chunkUse
 	pub      publisher
 	reserve  reserveUse
 	scrub    scrubber      // regular check of all data
@@ -193,7 +191,7 @@ func (s *Store) assemble(chunks *chunk.Dir) {
 	write.log = s.log
 	s.db = newDatabase(s.cfg, s.dir, write)
 	s.logs = &logTable{db: s.db}
-	s.chunks = chunks
+	s.files = &fileStore{dir: s.dir, db: s.db, write: write, erased: &s.erased, chunks: chunks}
 }
 
 func (s *Store) openDatabase() error {
@@ -285,7 +283,7 @@ func (s *Store) load() error {
 	if err := s.loadState(); err != nil {
 		return err
 	}
-	if err := s.openChunks(); err != nil {
+	if err := s.files.open(); err != nil {
 		return err
 	}
 	s.pub.init(s.mu.counters, s.logs)

@@ -389,7 +389,7 @@ func (t *tx) indexFile(content []byte, arrival uint64) error {
 	if err != nil {
 		return err
 	}
-	missing, err := t.s.writeMissingChunks(t.batch, m, arrival)
+	missing, err := t.s.files.writeMissingChunks(t.batch, m, arrival)
 	if err != nil {
 		return err
 	}
@@ -397,7 +397,7 @@ func (t *tx) indexFile(content []byte, arrival uint64) error {
 		t.incomplete++
 	}
 	for _, id := range m.Chunks {
-		if t.s.chunkUse.isUnused(id) {
+		if t.s.files.isUnused(id) {
 			t.usedChunks = append(t.usedChunks, id)
 			if err := t.batch.Delete(unusedChunkKey(make([]byte, 0, 40), id), nil); err != nil {
 				return err
