@@ -58,13 +58,7 @@ func (t *tx) applyWith(write func() error) error {
 	maps.Copy(s.logs.ends, t.logs)
 	t.applyBranches()
 	t.applyDetached()
-	for _, a := range t.admissions {
-		s.mu.members.addAdmission(a)
-	}
-	s.mu.bans, s.mu.unbans = append(s.mu.bans, t.bans...), append(s.mu.unbans, t.unbans...)
-	for _, v := range t.vouchers {
-		s.mu.vouchers.add(v)
-	}
+	s.members.noteApplied(t.admissions, t.bans, t.unbans, t.vouchers)
 	s.files.noteApplied(t.incomplete, t.usedChunks)
 	if t.recheck {
 		if err := t.applyFollowUp(); err != nil {

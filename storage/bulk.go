@@ -139,14 +139,14 @@ func (s *Store) countRegular(deltas []Delta) int {
 // continuesLog reports whether c is the next entry of a log without forks, changes no revocation, and is
 // stored as it comes.
 func (t *tx) continuesLog(c *Commit) bool {
-	mu := &t.s.mu
-	if t.s.logs.detached.count > 0 || len(t.s.logs.detached.missing) > 0 { // a repair has left gaps
+	logs, members := t.s.logs, t.s.members
+	if logs.detached.count > 0 || len(logs.detached.missing) > 0 { // a repair has left gaps
 		return false
 	}
-	if t.s.logs.forked[c.Log] || t.branchesOf(c.Log) != nil || len(mu.pending.logs[c.Log]) > 0 {
+	if logs.forked[c.Log] || t.branchesOf(c.Log) != nil || len(t.s.mu.pending.logs[c.Log]) > 0 {
 		return false
 	}
-	if c.Kind.ChangesMembers() && (c.Kind != KindAdmit || len(mu.bans)+len(mu.vouchers.bySigner) > 0) {
+	if c.Kind.ChangesMembers() && (c.Kind != KindAdmit || len(members.bans)+len(members.vouchers.bySigner) > 0) {
 		return false
 	}
 	if t.s.erased.mustStrip(c) || listsReissues(c) {

@@ -31,7 +31,7 @@ func (s *Store) CountedVector() (map[LogID]Position, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for id, at := range all {
-		v, revoked := s.mu.revocations[id.Node]
+		v, revoked := s.members.revocations[id.Node]
 		if !revoked || v.keeps(LogPlace{id, at.Sequence}) {
 			continue
 		}

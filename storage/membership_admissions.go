@@ -18,7 +18,7 @@ type admission struct {
 
 // members are the nodes whose commits this store accepts: this node, and each node
 // that one of them admitted. Nodes are only added.
-type members struct {
+type admissionGraph struct {
 	admissions map[NodeID][]NodeID // sponsor → nodes that it admitted
 	accepted   map[NodeID]bool
 	sponsors   map[NodeID][]NodeID // node → nodes through which it joined, by its own admissions
@@ -28,31 +28,31 @@ func admissionKey(dst []byte, sponsor, node NodeID) []byte {
 	return append(append(append(dst, keyAdmission), sponsor[:]...), node[:]...)
 }
 
-func (m *members) init(self NodeID) {
-	m.admissions = make(map[NodeID][]NodeID)
-	m.accepted = map[NodeID]bool{self: true}
-	m.sponsors = make(map[NodeID][]NodeID)
+func (g *admissionGraph) init(self NodeID) {
+	g.admissions = make(map[NodeID][]NodeID)
+	g.accepted = map[NodeID]bool{self: true}
+	g.sponsors = make(map[NodeID][]NodeID)
 }
 
-func (m *members) load(store *Store) error {
-	return store.db.scan([]byte{keyAdmission}, func(key, value []byte) error {
+func (g *admissionGraph) load(db *database) error {
+	return db.scan([]byte{keyAdmission}, func(key, value []byte) error {
 		if len(key) != 64 {
 			return fmt.Errorf("%w: admission key of %d bytes", ErrCorrupt, len(key))
 		}
-		m.addAdmission(admission{NodeID(key[:32]), NodeID(key[32:]), len(value) > len(Hash{})})
+		g.addAdmission(admission{NodeID(key[:32]), NodeID(key[32:]), len(value) > len(Hash{})})
 		return nil
 	})
 }
 
-func (m *members) hasAdmission(sponsor, node NodeID) bool {
-	return slices.Contains(m.admissions[sponsor], node)
+func (g *admissionGraph) hasAdmission(sponsor, node NodeID) bool {
+	return slices.Contains(g.admissions[sponsor], node)
 }
 
 // sponsorChain returns the nodes through which node joined, and those through which
 // they joined in turn.
-func (m *members) sponsorChain(node NodeID) (chain []NodeID) {
+func (g *admissionGraph) sponsorChain(node NodeID) (chain []NodeID) {
 	for open := []NodeID{node}; len(open) > 0; open = open[1:] {
-		for _, next := range m.sponsors[open[0]] {
+		for _, next := range g.sponsors[open[0]] {
 			if next != node && !slices.Contains(chain, next) {
 				chain, open = append(chain, next), append(open, next)
 			}
@@ -61,26 +61,26 @@ func (m *members) sponsorChain(node NodeID) (chain []NodeID) {
 	return chain
 }
 
-func (m *members) addAdmission(a admission) {
-	if a.reverse && !slices.Contains(m.sponsors[a.sponsor], a.node) {
-		m.sponsors[a.sponsor] = append(m.sponsors[a.sponsor], a.node)
+func (g *admissionGraph) addAdmission(a admission) {
+	if a.reverse && !slices.Contains(g.sponsors[a.sponsor], a.node) {
+		g.sponsors[a.sponsor] = append(g.sponsors[a.sponsor], a.node)
 	}
-	if m.hasAdmission(a.sponsor, a.node) {
+	if g.hasAdmission(a.sponsor, a.node) {
 		return
 	}
-	m.admissions[a.sponsor] = append(m.admissions[a.sponsor], a.node)
-	if m.accepted[a.sponsor] {
-		m.accept(a.node)
+	g.admissions[a.sponsor] = append(g.admissions[a.sponsor], a.node)
+	if g.accepted[a.sponsor] {
+		g.accept(a.node)
 	}
 }
 
 // accept adds a node and all nodes that it admitted.
-func (m *members) accept(node NodeID) {
+func (g *admissionGraph) accept(node NodeID) {
 	for open := []NodeID{node}; len(open) > 0; {
 		node, open = open[0], open[1:]
-		if !m.accepted[node] {
-			m.accepted[node] = true
-			open = append(open, m.admissions[node]...)
+		if !g.accepted[node] {
+			g.accepted[node] = true
+			open = append(open, g.admissions[node]...)
 		}
 	}
 }
@@ -92,7 +92,7 @@ func (t *tx) indexAdmission(c *Commit, content []byte) error {
 		return err
 	}
 	a := admission{c.Log.Node, parsed.Node, parsed.Sponsor}
-	a.reverse = a.reverse || slices.Contains(t.s.mu.members.sponsors[a.sponsor], a.node) ||
+	a.reverse = a.reverse || slices.Contains(t.s.members.graph.sponsors[a.sponsor], a.node) ||
 		slices.Contains(t.admissions, admission{a.sponsor, a.node, true}) // a later admission does not take it back
 	t.admissions = append(t.admissions, a)
 	if t.isAccepted(a.sponsor) { // else it is vouched for, and admits nobody
@@ -119,8 +119,8 @@ func (s *Store) AdmitSponsor(ctx context.Context, node NodeID, name string) erro
 
 func (s *Store) admit(ctx context.Context, a format.Admission) error {
 	s.mu.Lock()
-	known := a.Node == s.self || s.mu.members.hasAdmission(s.self, a.Node)
-	banned := s.mu.revocations[a.Node].banned
+	known := a.Node == s.self || s.members.graph.hasAdmission(s.self, a.Node)
+	banned := s.members.revocations[a.Node].banned
 	s.mu.Unlock()
 	if banned {
 		return fmt.Errorf("admit node %s: %w", a.Node, ErrBanned)
@@ -143,8 +143,12 @@ func (s *Store) admit(ctx context.Context, a format.Admission) error {
 func (s *Store) IsMember(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, removed := s.mu.revocations[node]
-	return s.mu.members.accepted[node] && !removed && !hasLostBan(s, node)
+	return s.members.isMember(node)
+}
+
+func (m *membership) isMember(node NodeID) bool {
+	_, removed := m.revocations[node]
+	return m.graph.accepted[node] && !removed && !m.hasLostBan(node)
 }
 
 // Accepts reports whether all commits of node are accepted. It is true for banned nodes
@@ -152,21 +156,25 @@ func (s *Store) IsMember(node NodeID) bool {
 func (s *Store) Accepts(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.mu.members.accepted[node]
+	return s.members.graph.accepted[node]
 }
 
 // FormerMembers returns the nodes that are no longer members, in the order of their ids.
 func (s *Store) FormerMembers() []NodeID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.members.former()
+}
+
+func (m *membership) former() []NodeID {
 	former := make(map[NodeID]bool)
-	for node, v := range s.mu.revocations {
-		if v.banned || s.mu.members.accepted[node] { // the others are only vouched for
+	for node, v := range m.revocations {
+		if v.banned || m.graph.accepted[node] { // the others are only vouched for
 			former[node] = true
 		}
 	}
-	for node := range s.mu.lostBans {
-		if hasLostBan(s, node) {
+	for node := range m.lostBans {
+		if m.hasLostBan(node) {
 			former[node] = true
 		}
 	}
@@ -178,16 +186,20 @@ func (s *Store) FormerMembers() []NodeID {
 func (s *Store) AdmittedThrough(node NodeID) (only []NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	others := map[NodeID]bool{s.self: true, node: true}
-	for open := []NodeID{s.self}; len(open) > 0; open = open[1:] {
-		for _, id := range s.mu.members.admissions[open[0]] {
+	return s.members.admittedThrough(node)
+}
+
+func (m *membership) admittedThrough(node NodeID) (only []NodeID) {
+	others := map[NodeID]bool{m.self: true, node: true}
+	for open := []NodeID{m.self}; len(open) > 0; open = open[1:] {
+		for _, id := range m.graph.admissions[open[0]] {
 			if !others[id] {
 				others[id], open = true, append(open, id)
 			}
 		}
 	}
-	for id := range s.mu.members.accepted {
-		if _, removed := s.mu.revocations[id]; !removed && !others[id] {
+	for id := range m.graph.accepted {
+		if _, removed := m.revocations[id]; !removed && !others[id] {
 			only = append(only, id)
 		}
 	}
@@ -200,8 +212,12 @@ func (s *Store) AdmittedThrough(node NodeID) (only []NodeID) {
 func (s *Store) Sponsor(node NodeID) (sponsor NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for id, admitted := range s.mu.members.admissions {
-		if slices.Contains(admitted, node) && !slices.Contains(s.mu.members.sponsors[id], node) && (sponsor.IsZero() || id.Compare(sponsor) < 0) {
+	return s.members.sponsorOf(node)
+}
+
+func (m *membership) sponsorOf(node NodeID) (sponsor NodeID) {
+	for id, admitted := range m.graph.admissions {
+		if slices.Contains(admitted, node) && !slices.Contains(m.graph.sponsors[id], node) && (sponsor.IsZero() || id.Compare(sponsor) < 0) {
 			sponsor = id
 		}
 	}
@@ -212,16 +228,20 @@ func (s *Store) Sponsor(node NodeID) (sponsor NodeID) {
 func (s *Store) Distance(node NodeID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.mu.members.sponsorChain(node))
+	return len(s.members.graph.sponsorChain(node))
 }
 
 // Members returns all members in the order of their ids, this node included.
 func (s *Store) Members() []NodeID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.members.current()
+}
+
+func (m *membership) current() []NodeID {
 	var all []NodeID
-	for id := range s.mu.members.accepted {
-		if _, removed := s.mu.revocations[id]; !removed && !hasLostBan(s, id) {
+	for id := range m.graph.accepted {
+		if _, removed := m.revocations[id]; !removed && !m.hasLostBan(id) {
 			all = append(all, id)
 		}
 	}

@@ -51,13 +51,13 @@ func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
 	s.mu.Lock()
 	text := format.Ban{Node: node, Name: name, Ends: s.logs.logEnds(node)}
 	s.mu.Unlock()
-	return saveBan(ctx, s, text)
+	return s.saveBan(ctx, text)
 }
 
-func saveBan(ctx context.Context, s *Store, text format.Ban) error {
+func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
 	node := text.Node
 	s.mu.Lock()
-	obstacle, banned := s.banObstacle(s.self, node), s.mu.revocations[node].banned
+	obstacle, banned := s.members.banObstacle(s.self, node), s.members.revocations[node].banned
 	s.mu.Unlock()
 	if obstacle != "" {
 		return fmt.Errorf("ban node %s: %w: %s", node, ErrInvalid, obstacle)
@@ -79,23 +79,13 @@ func saveBan(ctx context.Context, s *Store, text format.Ban) error {
 // is closer to the founder. It returns ErrInvalid for other nodes, or if there is no ban.
 func (s *Store) Unban(ctx context.Context, node NodeID) error {
 	s.mu.Lock()
-	text, obstacle := format.Unban{Node: node}, "it is not banned"
-	for _, b := range s.mu.bans {
-		if b.Node != node || s.mu.void[b.commit.Hash] != "" {
-			continue
-		}
-		if !s.mayUnban(s.self, b.commit.Log.Node) {
-			obstacle = "node " + b.commit.Log.Node.String() + " banned it; run this there, or on a node that is closer to the founder of the mesh"
-			text.Bans = nil
-			break
-		}
-		text.Bans = append(text.Bans, b.commit.Hash)
-	}
+	bans, obstacle := s.members.bansToTakeBack(node)
 	s.mu.Unlock()
-	if len(text.Bans) == 0 {
+	if len(bans) == 0 {
 		return fmt.Errorf("unban node %s: %w: %s", node, ErrInvalid, obstacle)
 	}
-	slices.SortFunc(text.Bans, Hash.Compare)
+	slices.SortFunc(bans, Hash.Compare)
+	text := format.Unban{Node: node, Bans: bans}
 	_, err := s.Save(ctx, Draft{
 		Kind: KindUnban, Path: format.BanPath(node), Content: text.Encode(),
 		Author: Ident{Name: s.cfg.Name}, Message: "unban " + node.String() + "\n",
@@ -106,9 +96,25 @@ func (s *Store) Unban(ctx context.Context, node NodeID) error {
 	return nil
 }
 
+func (m *membership) bansToTakeBack(node NodeID) (bans []Hash, obstacle string) {
+	for _, b := range m.bans {
+		if b.Node != node || m.void[b.commit.Hash] != "" {
+			continue
+		}
+		if !m.mayUnban(m.self, b.commit.Log.Node) {
+			return nil, "node " + b.commit.Log.Node.String() + " banned it; run this there, or on a node that is closer to the founder of the mesh"
+		}
+		bans = append(bans, b.commit.Hash)
+	}
+	if len(bans) == 0 {
+		return nil, "it is not banned"
+	}
+	return bans, ""
+}
+
 // mayUnban reports whether a node may take back the bans of an author.
-func (s *Store) mayUnban(by, author NodeID) bool {
-	return by == author || len(s.mu.members.sponsorChain(by)) < len(s.mu.members.sponsorChain(author))
+func (m *membership) mayUnban(by, author NodeID) bool {
+	return by == author || len(m.graph.sponsorChain(by)) < len(m.graph.sponsorChain(author))
 }
 
 // logEnds returns the ends of all logs and branches of a node.
@@ -129,11 +135,11 @@ func (lt *logTable) logEnds(node NodeID) (ends []format.LogEnd) {
 }
 
 // banObstacle returns why a ban of node by another can never be valid, or "".
-func (s *Store) banObstacle(by, node NodeID) string {
+func (m *membership) banObstacle(by, node NodeID) string {
 	switch {
 	case by == node:
 		return "a node can't ban itself"
-	case slices.Contains(s.mu.members.sponsorChain(by), node):
+	case slices.Contains(m.graph.sponsorChain(by), node):
 		return "node " + by.String() + " joined through node " + node.String() + " and can't ban it; ban it on a node that did not"
 	}
 	return ""
@@ -152,9 +158,13 @@ type Ban struct {
 func (s *Store) Bans() []Ban {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all := make([]Ban, len(s.mu.bans))
-	for i, b := range s.mu.bans {
-		all[i] = Ban{b.Node, b.Name, b.commit.Log.Node, b.commit.Committer.When(), s.mu.void[b.commit.Hash]}
+	return s.members.allBans()
+}
+
+func (m *membership) allBans() []Ban {
+	all := make([]Ban, len(m.bans))
+	for i, b := range m.bans {
+		all[i] = Ban{b.Node, b.Name, b.commit.Log.Node, b.commit.Committer.When(), m.void[b.commit.Hash]}
 	}
 	return all
 }
@@ -163,8 +173,12 @@ func (s *Store) Bans() []Ban {
 func (s *Store) Banned() []NodeID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.members.banned()
+}
+
+func (m *membership) banned() []NodeID {
 	var all []NodeID
-	for id, v := range s.mu.revocations {
+	for id, v := range m.revocations {
 		if v.banned {
 			all = append(all, id)
 		}
@@ -177,39 +191,39 @@ func (s *Store) Banned() []NodeID {
 func (s *Store) IsBanned(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.mu.revocations[node].banned || hasLostBan(s, node)
+	return s.members.revocations[node].banned || s.members.hasLostBan(node)
 }
 
 // loadBans reads the bans, and computes what they and the vouchers leave valid.
-func (s *Store) loadBans() error {
-	s.mu.bans, s.mu.unbans, s.mu.revocations, s.mu.void = nil, nil, nil, nil
-	err := s.db.scan([]byte{keyBan}, func(key, _ []byte) error {
+func (m *membership) loadBans() error {
+	m.bans, m.unbans, m.revocations, m.void = nil, nil, nil, nil
+	return m.db.scan([]byte{keyBan}, func(key, _ []byte) error {
 		if len(key) != len(Hash{}) {
 			return fmt.Errorf("%w: ban key of %d bytes", ErrCorrupt, len(key))
 		}
-		p, err := s.db.readLocation(Hash(key))
+		p, err := m.db.readLocation(Hash(key))
 		if err != nil {
 			return fmt.Errorf("read ban %x: %w", key, err)
 		}
-		r, err := s.db.readRecord(p)
+		r, err := m.db.readRecord(p)
 		if err != nil {
 			return fmt.Errorf("read ban %x: %w", key, err)
 		}
 		r.Hash = Hash(key)
-		if err := parseBan(r.Commit, r.Content, &s.mu.bans, &s.mu.unbans); err != nil {
+		if err := parseBan(r.Commit, r.Content, &m.bans, &m.unbans); err != nil {
 			return fmt.Errorf("%w: ban %x", ErrCorrupt, key)
 		}
 		return nil
 	})
-	if err != nil {
-		return err
-	}
-	if len(s.mu.bans) == 0 && len(s.mu.vouchers.bySigner) == 0 && !s.reissues.exist() {
+}
+
+func (s *Store) loadRevocations() error {
+	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.reissues.exist() {
 		return nil
 	}
-	_, err = s.db.get([]byte{keyMeta, metaRecheck})
+	_, err := s.db.get([]byte{keyMeta, metaRecheck})
 	if err == ErrNotFound {
-		s.mu.revocations, err = s.computeRevocations()
+		_, err = s.members.recompute()
 		return err
 	}
 	if err != nil {

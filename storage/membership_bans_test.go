@@ -449,7 +449,7 @@ func TestCrashBetweenBanAndWhatFollows(t *testing.T) {
 	undo := func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		a.mu.revocations = map[NodeID]revocation{}
+		a.members.revocations = map[NodeID]revocation{}
 		tx := a.begin()
 		tx.changedCommits = map[uint64]bool{}
 		paths := map[string]bool{}

@@ -48,35 +48,54 @@ func (v revocation) equal(o revocation) bool {
 }
 
 // revoked reports whether a commit at a place is revoked.
-func (s *Store) revoked(at LogPlace) bool {
-	v, revoked := s.mu.revocations[at.Log.Node]
+func (m *membership) revoked(at LogPlace) bool {
+	v, revoked := m.revocations[at.Log.Node]
 	return revoked && !v.keeps(at)
 }
 
-// computeRevocations computes the effects of all bans and vouchers, and the reasons of invalid bans.
-func (s *Store) computeRevocations() (map[NodeID]revocation, error) {
-	rank := make(map[NodeID]int)
-	for _, b := range s.mu.bans {
-		rank[b.commit.Log.Node] = len(s.mu.members.sponsorChain(b.commit.Log.Node))
+func (m *membership) recompute() (old map[NodeID]revocation, err error) {
+	now, err := m.computeRevocations()
+	if err != nil {
+		return nil, err
 	}
-	slices.SortFunc(s.mu.bans, func(a, b ban) int {
+	old = m.revocations
+	m.revocations = now
+	return old, nil
+}
+
+func (m *membership) needsRecheck(node NodeID, old map[NodeID]revocation, all bool) bool {
+	was, revokedBefore := old[node]
+	is, revoked := m.revocations[node]
+	if !revoked && !revokedBefore && !m.graph.accepted[node] {
+		return false
+	}
+	return all || revoked != revokedBefore || !was.equal(is)
+}
+
+// computeRevocations computes the effects of all bans and vouchers, and the reasons of invalid bans.
+func (m *membership) computeRevocations() (map[NodeID]revocation, error) {
+	rank := make(map[NodeID]int)
+	for _, b := range m.bans {
+		rank[b.commit.Log.Node] = len(m.graph.sponsorChain(b.commit.Log.Node))
+	}
+	slices.SortFunc(m.bans, func(a, b ban) int {
 		x, y := a.commit.Log.Node, b.commit.Log.Node
 		return cmp.Or(cmp.Compare(rank[x], rank[y]), x.Compare(y), a.commit.Hash.Compare(b.commit.Hash))
 	})
 	void := make(map[Hash]string)
 	for {
 		found := make(map[NodeID]revocation)
-		for _, b := range s.mu.bans {
+		for _, b := range m.bans {
 			by, hash := b.commit.Log.Node, b.commit.Hash
 			if why := void[hash]; why == voidNotMember {
 				continue
 			}
 			delete(void, hash)
-			if b.Node == s.self {
+			if b.Node == m.self {
 				void[hash] = "a node ignores bans of itself"
 				continue
 			}
-			if why := s.banObstacle(by, b.Node); why != "" {
+			if why := m.banObstacle(by, b.Node); why != "" {
 				void[hash] = why
 				continue
 			}
@@ -84,11 +103,11 @@ func (s *Store) computeRevocations() (map[NodeID]revocation, error) {
 				void[hash] = "the banning node is banned itself"
 				continue
 			}
-			if u := s.takenBack(b, found, void); u != nil {
+			if u := m.takenBack(b, found, void); u != nil {
 				void[hash] = "node " + u.commit.Log.Node.String() + " took it back"
 				continue
 			}
-			ends, err := s.banReach(b)
+			ends, err := m.banReach(b)
 			if err != nil {
 				return nil, err
 			}
@@ -97,17 +116,17 @@ func (s *Store) computeRevocations() (map[NodeID]revocation, error) {
 			}
 			found[b.Node] = revocation{ends, true}
 		}
-		members, err := s.validMembers(found)
+		members, err := m.validMembers(found)
 		if err != nil {
 			return nil, err
 		}
 		again := false
-		for _, b := range s.mu.bans {
+		for _, b := range m.bans {
 			if !members[b.commit.Log.Node] && void[b.commit.Hash] == "" {
 				void[b.commit.Hash], again = voidNotMember, true
 			}
 		}
-		for _, u := range s.mu.unbans {
+		for _, u := range m.unbans {
 			if !members[u.commit.Log.Node] && void[u.commit.Hash] == "" {
 				void[u.commit.Hash], again = voidNotMember, true
 			}
@@ -115,22 +134,22 @@ func (s *Store) computeRevocations() (map[NodeID]revocation, error) {
 		if again {
 			continue // this ends, because each round has fewer authors
 		}
-		for node := range s.mu.members.accepted {
+		for node := range m.graph.accepted {
 			if !members[node] {
 				found[node] = revocation{banned: found[node].banned}
 			}
 		}
-		s.mu.void = void
-		return found, s.applyVouchers(found, members)
+		m.void = void
+		return found, m.applyVouchers(found, members)
 	}
 }
 
 // takenBack returns the unban of a ban, or nil.
-func (s *Store) takenBack(b ban, found map[NodeID]revocation, void map[Hash]string) *unban {
-	for i := range s.mu.unbans {
-		u := &s.mu.unbans[i]
+func (m *membership) takenBack(b ban, found map[NodeID]revocation, void map[Hash]string) *unban {
+	for i := range m.unbans {
+		u := &m.unbans[i]
 		by := u.commit.Log.Node
-		if slices.Contains(u.Bans, b.commit.Hash) && void[u.commit.Hash] == "" && !found[by].banned && s.mayUnban(by, b.commit.Log.Node) {
+		if slices.Contains(u.Bans, b.commit.Hash) && void[u.commit.Hash] == "" && !found[by].banned && m.mayUnban(by, b.commit.Log.Node) {
 			return u
 		}
 	}
@@ -150,17 +169,17 @@ func lowerEnds(a, b map[LogID]uint64) map[LogID]uint64 {
 }
 
 // validMembers returns the nodes with a valid admission.
-func (s *Store) validMembers(found map[NodeID]revocation) (map[NodeID]bool, error) {
-	members := map[NodeID]bool{s.self: true}
-	for open := []NodeID{s.self}; len(open) > 0; {
+func (m *membership) validMembers(found map[NodeID]revocation) (map[NodeID]bool, error) {
+	members := map[NodeID]bool{m.self: true}
+	for open := []NodeID{m.self}; len(open) > 0; {
 		sponsor := open[0]
 		open = open[1:]
-		for _, node := range s.mu.members.admissions[sponsor] {
+		for _, node := range m.graph.admissions[sponsor] {
 			if members[node] {
 				continue
 			}
 			if v, revoked := found[sponsor]; revoked {
-				if valid, err := s.admissionIsValid(sponsor, node, v); err != nil {
+				if valid, err := m.admissionIsValid(sponsor, node, v); err != nil {
 					return nil, err
 				} else if !valid {
 					continue
@@ -174,28 +193,28 @@ func (s *Store) validMembers(found map[NodeID]revocation) (map[NodeID]bool, erro
 }
 
 // admissionIsValid reports whether a sponsor has a valid admission of node.
-func (s *Store) admissionIsValid(sponsor, node NodeID, v revocation) (found bool, err error) {
+func (m *membership) admissionIsValid(sponsor, node NodeID, v revocation) (found bool, err error) {
 	prefix := append(pathKey(nil, keyPage, format.AdmissionPath(node)), 0, partEntry)
-	err = s.db.scan(prefix, func(_, value []byte) error {
+	err = m.db.scan(prefix, func(_, value []byte) error {
 		c, err := format.ParseEntry(value)
 		if err != nil || c.Log.Node != sponsor {
 			return err
 		}
-		for _, id := range s.logs.branchesOf(c.Log) {
-			b, l := s.logs.branches[id], s.logs.ends[id]
+		for _, id := range m.logs.branchesOf(c.Log) {
+			b, l := m.logs.branches[id], m.logs.ends[id]
 			if c.Sequence <= b.start || c.Sequence-b.start > l.sequence || !v.keeps(LogPlace{id, c.Sequence - b.start}) {
 				continue
 			}
-			at, err := s.db.readLogIndex(l.number, c.Sequence-b.start)
+			at, err := m.db.readLogIndex(l.number, c.Sequence-b.start)
 			if err != nil {
 				return err
 			}
 			// The entry has no hash, so compare it with the one at its place.
-			p, err := s.db.readLocation(at.hash)
+			p, err := m.db.readLocation(at.hash)
 			if err != nil {
 				return err
 			}
-			held, err := s.db.readEntry(p)
+			held, err := m.db.readEntry(p)
 			if err != nil {
 				return err
 			}
@@ -235,11 +254,11 @@ func (lt *logTable) findLogPlace(c *Commit) (LogPlace, error) {
 }
 
 // banReach returns the last sequence that a ban leaves valid in each log.
-func (s *Store) banReach(b ban) (map[LogID]uint64, error) {
+func (m *membership) banReach(b ban) (map[LogID]uint64, error) {
 	ends := make(map[LogID]uint64)
 	for _, end := range b.Ends {
 		log := LogID{Node: b.Node, Nonce: end.Nonce}
-		if err := s.logs.extendEnds(ends, format.LogHead{Log: log, Sequence: end.Sequence, Tip: end.Tip}); err != nil {
+		if err := m.logs.extendEnds(ends, format.LogHead{Log: log, Sequence: end.Sequence, Tip: end.Tip}); err != nil {
 			return nil, err
 		}
 	}
@@ -300,36 +319,21 @@ func (lt *logTable) forkPoint(id LogID) (LogPlace, error) {
 // batch. With all, it checks every commit. It always recomputes the heads of the paths
 // in also.
 func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
-	now, err := s.computeRevocations()
+	old, err := s.members.recompute()
 	if err != nil {
 		return nil, err
 	}
-	old := s.mu.revocations
-	changed := make(map[NodeID]bool)
 	logs := maps.Clone(s.logs.ends)
 	for id := range s.logs.detached.logs {
 		logs[id] = s.logs.ends[id]
 	}
-	for id := range logs {
-		node := id.Node
-		was, is := old[node], now[node]
-		_, revokedBefore := old[node]
-		_, revoked := now[node]
-		if !revoked && !revokedBefore && !s.mu.members.accepted[node] {
-			continue // restored commits keep their marks until they are vouched for
-		}
-		if all || revoked != revokedBefore || !was.equal(is) {
-			changed[node] = true
-		}
-	}
-	s.mu.revocations = now
 	t := s.begin()
 	t.recheckAll = all
 	paths := make(map[string]bool)
 	maps.Copy(paths, also)
 	t.changedCommits = make(map[uint64]bool)
 	for id, l := range logs {
-		if changed[id.Node] {
+		if s.members.needsRecheck(id.Node, old, all) {
 			err = t.recheckLog(id, l, paths)
 		} else if s.logs.detached.logs[id] > 0 && s.reissues.exist() {
 			err = t.hideReissued(id, paths)
@@ -359,7 +363,7 @@ func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 		if err != nil {
 			return err
 		}
-		return t.recheckCommit(at, t.s.revoked(LogPlace{id, binary.BigEndian.Uint64(key)}), paths)
+		return t.recheckCommit(at, t.s.members.revoked(LogPlace{id, binary.BigEndian.Uint64(key)}), paths)
 	})
 	if err != nil || t.s.logs.detached.logs[id] == 0 {
 		return err

@@ -82,10 +82,10 @@ func (t *tx) indexVoucher(c *Commit, content []byte) {
 }
 
 // loadVouchers reads the vouchers. They have no index, because an older release may have stored them.
-func (s *Store) loadVouchers() error {
-	s.mu.vouchers.init()
+func (m *membership) loadVouchers() error {
+	m.vouchers.init()
 	prefix := pathKey(nil, keyPage, voucher.Folder())
-	return s.db.scan(prefix, func(key, _ []byte) error {
+	return m.db.scan(prefix, func(key, _ []byte) error {
 		if len(key) < 10 { // it ends with: 0, part, arrival (8 bytes)
 			return fmt.Errorf("%w: key of a voucher is cut", ErrCorrupt)
 		}
@@ -93,13 +93,13 @@ func (s *Store) loadVouchers() error {
 			return nil
 		}
 		where := location{arrival: binary.BigEndian.Uint64(key[len(key)-8:]), path: voucher.Folder() + string(key[:len(key)-10])}
-		r, err := s.db.readRecord(where)
+		r, err := m.db.readRecord(where)
 		if err != nil {
 			return fmt.Errorf("read voucher %s: %w", where.path, err)
 		}
 		signed, ok := parseVoucher(r.Commit, r.Content)
 		if ok && checkContent(r.Commit, r.Content, nil) == nil {
-			s.mu.vouchers.add(signed)
+			m.vouchers.add(signed)
 		}
 		return nil
 	})
@@ -109,37 +109,37 @@ func (s *Store) loadVouchers() error {
 // or it takes the place of a tip.
 func (t *tx) changesVouchedEnds(c *Commit) bool {
 	forked := t.branchesOf(c.Log) != nil
-	return slices.ContainsFunc(t.s.mu.vouchers.byLog[c.Log], func(tip voucher.Tip) bool {
+	return slices.ContainsFunc(t.s.members.vouchers.byLog[c.Log], func(tip voucher.Tip) bool {
 		return tip.Sequence == c.Sequence && (forked || tip.Hash != c.Hash)
 	})
 }
 
 // applyVouchers adds to found how far the logs of vouched nodes count. members are the nodes with a valid admission.
 // Vouchers say nothing about those: only bans can revoke their commits.
-func (s *Store) applyVouchers(found map[NodeID]revocation, members map[NodeID]bool) error {
-	s.mu.vouchers.index(s.mu.members.accepted)
+func (m *membership) applyVouchers(found map[NodeID]revocation, members map[NodeID]bool) error {
+	m.vouchers.index(m.graph.accepted)
 	valid := make(map[LogID]uint64) // the highest that a signer names
 	limits := make(map[LogID]uint64)
-	for signer, tips := range s.mu.vouchers.bySigner {
+	for signer, tips := range m.vouchers.bySigner {
 		if !members[signer] || found[signer].banned {
 			continue
 		}
-		tips = s.tipsInForce(tips, members)
-		ownValid, ownLimits, err := s.vouchedEnds(tips)
+		tips = m.tipsInForce(tips, members)
+		ownValid, ownLimits, err := m.vouchedEnds(tips)
 		if err != nil {
 			return err
 		}
 		for id, sequence := range ownValid {
 			valid[id] = max(valid[id], sequence)
 		}
-		if !s.hasNewerUnban(tips) {
+		if !m.hasNewerUnban(tips) {
 			lowerLimits(limits, ownLimits)
 		}
 	}
 	for id, limit := range limits {
 		valid[id] = min(valid[id], limit)
 	}
-	for node, upTo := range s.groupByVouchedNode(valid, members) {
+	for node, upTo := range m.groupByVouchedNode(valid, members) {
 		if found[node].banned {
 			upTo = lowerEnds(upTo, found[node].upTo)
 		}
@@ -150,21 +150,21 @@ func (s *Store) applyVouchers(found map[NodeID]revocation, members map[NodeID]bo
 
 // tipsInForce returns those tips of one signer that have an effect. Once the signer has joined its old mesh again,
 // that mesh knows better whom a ban has excluded.
-func (s *Store) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []voucher.Tip {
+func (m *membership) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []voucher.Tip {
 	rejoined := slices.ContainsFunc(tips, func(tip voucher.Tip) bool { return members[tip.Log.Node] })
 	if !rejoined {
 		return tips
 	}
-	return slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return s.mu.members.accepted[tip.Log.Node] })
+	return slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return m.graph.accepted[tip.Log.Node] })
 }
 
 // vouchedEnds returns how far the tips of one signer make each log or branch valid. limits has those of which the
 // signer held more, which a ban had revoked. No other voucher makes these valid again.
-func (s *Store) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64, err error) {
+func (m *membership) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64, err error) {
 	valid, limits = make(map[LogID]uint64), make(map[LogID]uint64)
 	held := make(map[LogID]uint64)
 	for _, tip := range tips {
-		contradicted, err := s.logs.contradicts(tip)
+		contradicted, err := m.logs.contradicts(tip)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -175,7 +175,7 @@ func (s *Store) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64,
 		if tip.Revoked {
 			ends = held
 		}
-		err = s.logs.extendEnds(ends, format.LogHead{Log: tip.Log, Sequence: tip.Sequence, Tip: tip.Hash})
+		err = m.logs.extendEnds(ends, format.LogHead{Log: tip.Log, Sequence: tip.Sequence, Tip: tip.Hash})
 		if err != nil {
 			return nil, nil, err
 		}
@@ -200,11 +200,11 @@ func (lt *logTable) contradicts(tip voucher.Tip) (bool, error) {
 }
 
 // hasNewerUnban reports whether a ban that the signer of some tips obeyed may have been taken back since.
-func (s *Store) hasNewerUnban(tips []voucher.Tip) bool {
-	for _, u := range s.mu.unbans {
+func (m *membership) hasNewerUnban(tips []voucher.Tip) bool {
+	for _, u := range m.unbans {
 		isTarget := func(tip voucher.Tip) bool { return tip.Log.Node == u.Node }
 		holdsUnban := func(tip voucher.Tip) bool { return tip.Log == u.commit.Log && tip.Sequence >= u.commit.Sequence }
-		isValid := s.mu.void[u.commit.Hash] == "" || s.mu.vouchers.vouchesAsValid(u.commit)
+		isValid := m.void[u.commit.Hash] == "" || m.vouchers.vouchesAsValid(u.commit)
 		if isValid && slices.ContainsFunc(tips, isTarget) && !slices.ContainsFunc(tips, holdsUnban) {
 			return true
 		}
@@ -222,9 +222,9 @@ func lowerLimits(limits, others map[LogID]uint64) {
 }
 
 // groupByVouchedNode returns the ends of each vouched node that is no member. A node without a voucher in force has none.
-func (s *Store) groupByVouchedNode(ends map[LogID]uint64, members map[NodeID]bool) map[NodeID]map[LogID]uint64 {
+func (m *membership) groupByVouchedNode(ends map[LogID]uint64, members map[NodeID]bool) map[NodeID]map[LogID]uint64 {
 	byNode := make(map[NodeID]map[LogID]uint64)
-	for log := range s.mu.vouchers.byLog {
+	for log := range m.vouchers.byLog {
 		if !members[log.Node] {
 			byNode[log.Node] = make(map[LogID]uint64)
 		}
@@ -256,13 +256,17 @@ func (s *Store) Vouched() (Vouched, error) {
 	defer s.db.endCall()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.members.vouched()
+}
+
+func (m *membership) vouched() (Vouched, error) {
 	nodes, incomplete := make(map[NodeID]bool), make(map[NodeID]bool)
-	for log, tips := range s.mu.vouchers.byLog {
-		if s.mu.members.accepted[log.Node] {
+	for log, tips := range m.vouchers.byLog {
+		if m.graph.accepted[log.Node] {
 			continue
 		}
 		nodes[log.Node] = true
-		whole, err := s.logs.holdsTips(log, tips)
+		whole, err := m.logs.holdsTips(log, tips)
 		if err != nil {
 			return Vouched{}, fmt.Errorf("find vouched commits: %w", err)
 		}
@@ -270,11 +274,11 @@ func (s *Store) Vouched() (Vouched, error) {
 			incomplete[log.Node] = true
 		}
 	}
-	banned, err := s.bannedSigners()
+	banned, err := m.bannedSigners()
 	if err != nil {
 		return Vouched{}, fmt.Errorf("read the vouchers of banned nodes: %w", err)
 	}
-	return Vouched{Nodes: sortedNodes(nodes), Incomplete: sortedNodes(incomplete), BannedSigners: banned, Unsaved: s.unsavedVoucher}, nil
+	return Vouched{Nodes: sortedNodes(nodes), Incomplete: sortedNodes(incomplete), BannedSigners: banned, Unsaved: m.unsavedVoucher}, nil
 }
 
 // holdsTips reports whether all commits up to some tips of a log are here.
@@ -294,13 +298,13 @@ func (lt *logTable) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
 	return true, nil
 }
 
-func (s *Store) bannedSigners() ([]NodeID, error) {
+func (m *membership) bannedSigners() ([]NodeID, error) {
 	signers := make(map[NodeID]bool)
-	for signer, tips := range s.mu.vouchers.bySigner {
-		if !s.mu.revocations[signer].banned {
+	for signer, tips := range m.vouchers.bySigner {
+		if !m.revocations[signer].banned {
 			continue
 		}
-		matters, err := s.wouldChangeEnds(tips)
+		matters, err := m.wouldChangeEnds(tips)
 		if err != nil {
 			return nil, err
 		}
@@ -312,16 +316,16 @@ func (s *Store) bannedSigners() ([]NodeID, error) {
 }
 
 // wouldChangeEnds reports whether more or fewer commits would count if some tips were in force.
-func (s *Store) wouldChangeEnds(tips []voucher.Tip) (bool, error) {
-	tips = slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return s.mu.members.accepted[tip.Log.Node] })
-	valid, limits, err := s.vouchedEnds(tips)
+func (m *membership) wouldChangeEnds(tips []voucher.Tip) (bool, error) {
+	tips = slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return m.graph.accepted[tip.Log.Node] })
+	valid, limits, err := m.vouchedEnds(tips)
 	for id, sequence := range valid {
-		if s.revoked(LogPlace{id, sequence}) {
+		if m.revoked(LogPlace{id, sequence}) {
 			return true, err
 		}
 	}
 	for id, limit := range limits {
-		if !s.revoked(LogPlace{id, limit + 1}) {
+		if !m.revoked(LogPlace{id, limit + 1}) {
 			return true, err
 		}
 	}

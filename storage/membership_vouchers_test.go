@@ -359,8 +359,8 @@ func TestRevokedAdmissionOfAnOldKeyHidesNothing(t *testing.T) {
 func withoutVouchers(s *Store) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.mu.vouchers.init()
-	s.mu.revocations = nil
+	s.members.vouchers.init()
+	s.members.revocations = nil
 }
 
 func TestBanThatAnOlderReleaseStoredTakesEffect(t *testing.T) {

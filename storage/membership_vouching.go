@@ -18,7 +18,9 @@ import (
 // It runs in Open, so the voucher comes before all edits of its log. A neighbor could not store it behind an edit
 // whose parent it has yet to vouch for.
 func (s *Store) vouch() error {
-	tips, err := s.unvouchedTips()
+	s.mu.Lock()
+	tips, err := s.members.unvouchedTips(s.isReissued)
+	s.mu.Unlock()
 	if err != nil {
 		return fmt.Errorf("find the logs to vouch for: %w", err)
 	}
@@ -26,7 +28,7 @@ func (s *Store) vouch() error {
 		err = s.saveVouchers(tips)
 	}
 	if errors.Is(err, ErrDiskFull) {
-		s.unsavedVoucher = err // the next start tries again
+		s.members.unsavedVoucher = err // the next start tries again
 		return nil
 	}
 	if err != nil {
@@ -50,31 +52,29 @@ func (s *Store) saveVouchers(tips []voucher.Tip) error {
 
 // unvouchedTips returns the tips of all logs of strangers, if a voucher is missing for any of them. They say what this
 // store shows: a commit that a ban had revoked still has that mark, although the ban has no effect here.
-func (s *Store) unvouchedTips() ([]voucher.Tip, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	strangers := s.strangers()
+func (m *membership) unvouchedTips(isReissued func(Hash) bool) ([]voucher.Tip, error) {
+	strangers := m.strangers()
 	if len(strangers) == 0 {
 		return nil, nil
 	}
 	var tips []voucher.Tip
-	for _, id := range slices.SortedFunc(maps.Keys(s.logs.ends), LogID.Compare) {
+	for _, id := range slices.SortedFunc(maps.Keys(m.logs.ends), LogID.Compare) {
 		if !strangers[id.Node] {
 			continue
 		}
-		own, err := s.logs.tipsOfLog(id)
+		own, err := m.logs.tipsOfLog(id)
 		if err != nil {
 			return nil, err
 		}
 		tips = append(tips, own...)
 	}
-	detached, err := s.detachedTips(strangers)
+	detached, err := m.detachedTips(strangers, isReissued)
 	if err != nil {
 		return nil, err
 	}
 	tips = append(tips, detached...)
 	isUnvouched := func(tip voucher.Tip) bool {
-		return !s.mu.vouchers.covers(&Commit{Log: tip.Log, Sequence: tip.Sequence})
+		return !m.vouchers.covers(&Commit{Log: tip.Log, Sequence: tip.Sequence})
 	}
 	if !slices.ContainsFunc(tips, isUnvouched) {
 		return nil, nil
@@ -83,15 +83,15 @@ func (s *Store) unvouchedTips() ([]voucher.Tip, error) {
 }
 
 // strangers returns the owners of logs whom no admission has made known to this mesh. The caller holds mu.
-func (s *Store) strangers() map[NodeID]bool {
+func (m *membership) strangers() map[NodeID]bool {
 	owners := make(map[NodeID]bool)
-	for id := range s.logs.ends {
+	for id := range m.logs.ends {
 		owners[id.Node] = true
 	}
-	for id := range s.logs.detached.logs {
+	for id := range m.logs.detached.logs {
 		owners[id.Node] = true
 	}
-	maps.DeleteFunc(owners, func(node NodeID, _ bool) bool { return s.mu.members.accepted[node] })
+	maps.DeleteFunc(owners, func(node NodeID, _ bool) bool { return m.graph.accepted[node] })
 	return owners
 }
 
@@ -143,18 +143,18 @@ func (lt *logTable) markedEnd(l logState) (uint64, error) {
 }
 
 // detachedTips is tipsOfLog for the commits behind the gaps of a repair. Without a tip, they would be revoked.
-func (s *Store) detachedTips(owners map[NodeID]bool) ([]voucher.Tip, error) {
+func (m *membership) detachedTips(owners map[NodeID]bool, isReissued func(Hash) bool) ([]voucher.Tip, error) {
 	var tips []voucher.Tip
-	err := s.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
+	err := m.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
 		tip := voucher.Tip{Log: format.LogIDFromBytes(key), Sequence: binary.BigEndian.Uint64(key[LogIDSize:]), Hash: Hash(key[LogIDSize+8:])}
 		if !owners[tip.Log.Node] {
 			return nil
 		}
-		where, err := s.db.readLocation(tip.Hash)
+		where, err := m.db.readLocation(tip.Hash)
 		if err != nil {
 			return err
 		}
-		tip.Revoked = where.revoked && !isReissued(s, tip.Hash)
+		tip.Revoked = where.revoked && !isReissued(tip.Hash)
 		last := len(tips) - 1
 		if last >= 0 && tips[last].Log == tip.Log && tips[last].Revoked == tip.Revoked {
 			tips = tips[:last] // the keys ascend
@@ -169,7 +169,7 @@ func (s *Store) detachedTips(owners map[NodeID]bool) ([]voucher.Tip, error) {
 func (s *Store) catchUpWithVouchers() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	outdated, err := s.marksAreOutdated()
+	outdated, err := s.members.marksAreOutdated()
 	if err != nil || !outdated || s.dir.readOnly {
 		return err
 	}
@@ -178,21 +178,21 @@ func (s *Store) catchUpWithVouchers() error {
 	return err
 }
 
-func (s *Store) marksAreOutdated() (bool, error) {
+func (m *membership) marksAreOutdated() (bool, error) {
 	vouched := make(map[NodeID]bool)
-	for log := range s.mu.vouchers.byLog {
+	for log := range m.vouchers.byLog {
 		vouched[log.Node] = true
 	}
-	for id, l := range s.logs.ends {
+	for id, l := range m.logs.ends {
 		if !vouched[id.Node] {
 			continue
 		}
-		marked, err := s.logs.markedEnd(l)
+		marked, err := m.logs.markedEnd(l)
 		if err != nil {
 			return false, err
 		}
 		want := l.sequence
-		if v, revoked := s.mu.revocations[id.Node]; revoked {
+		if v, revoked := m.revocations[id.Node]; revoked {
 			want = min(want, v.upTo[id])
 		}
 		if marked != want {

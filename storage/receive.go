@@ -153,7 +153,7 @@ func (s *Store) refuseStrangers(records []Record, faults []error) {
 	defer s.mu.Unlock()
 	var named map[string]bool
 	for i, r := range records {
-		if s.mu.members.accepted[r.Log.Node] || s.mu.vouchers.covers(r.Commit) {
+		if s.members.graph.accepted[r.Log.Node] || s.members.vouchers.covers(r.Commit) {
 			continue
 		}
 		if named == nil {
@@ -198,12 +198,12 @@ func (s *Store) applyReceived(records []Record, result *Received) (*tx, error) {
 
 // isAccepted reports whether commits of a node are accepted after this batch.
 func (t *tx) isAccepted(node NodeID) bool {
-	return t.s.mu.members.accepted[node] || slices.Contains(t.accepted, node)
+	return t.s.members.graph.accepted[node] || slices.Contains(t.accepted, node)
 }
 
 // takes reports whether a commit may enter the store.
 func (t *tx) takes(c *Commit) bool {
-	return t.isAccepted(c.Log.Node) || t.s.mu.vouchers.covers(c)
+	return t.isAccepted(c.Log.Node) || t.s.members.vouchers.covers(c)
 }
 
 func (t *tx) receive(r Record, result *Received) error {

@@ -141,7 +141,7 @@ func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 	if err != nil {
 		return err
 	}
-	if p.revoked != t.s.revoked(at) { // it belongs to another branch now, or was hidden behind its copy
+	if p.revoked != t.s.members.revoked(at) { // it belongs to another branch now, or was hidden behind its copy
 		t.recheck, t.recheckAll = true, true
 	}
 	hidden := p.invalid || p.revoked || r.Kind == KindRecord && t.s.erased.covers(r.Commit)
@@ -303,7 +303,7 @@ func (t *tx) isMissingParent(h Hash) bool {
 // parentArrived records that a missing parent has arrived.
 func (t *tx) parentArrived(c *Commit) error {
 	h := c.Hash
-	if len(t.s.mu.revocations) > 0 || t.s.reissues.exist() { // a revoked commit may lie between it and its children
+	if len(t.s.members.revocations) > 0 || t.s.reissues.exist() { // a revoked commit may lie between it and its children
 		if t.affectedPaths == nil {
 			t.affectedPaths = make(map[string]bool)
 		}
@@ -345,7 +345,7 @@ func eachDetached(s *Store, id LogID, visit func(where LogPlace, at logIndex, is
 			return fmt.Errorf("%w: detached commit of %d and %d bytes", ErrCorrupt, len(key), len(value))
 		}
 		where, at := LogPlace{id, binary.BigEndian.Uint64(key)}, logIndex{Hash(key[8:]), binary.BigEndian.Uint64(value)}
-		if !isReissued(s, at.hash) {
+		if !s.isReissued(at.hash) {
 			return visit(where, at, false)
 		}
 		p, err := s.db.readLocation(at.hash)
@@ -359,7 +359,7 @@ func eachDetached(s *Store, id LogID, visit func(where LogPlace, at logIndex, is
 // recheckDetached is recheckLog for detached commits.
 func (t *tx) recheckDetached(id LogID, paths map[string]bool) error {
 	return eachDetached(t.s, id, func(where LogPlace, at logIndex, isCopied bool) error {
-		return t.recheckCommit(at, isCopied || t.s.revoked(where), paths)
+		return t.recheckCommit(at, isCopied || t.s.members.revoked(where), paths)
 	})
 }
 

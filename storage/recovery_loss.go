@@ -114,7 +114,7 @@ func (l *Losses) noteDatabase() error {
 			l.raise(log, reach.End{Last: at.Sequence})
 		}
 	}
-	for _, b := range s.mu.bans {
+	for _, b := range s.members.bans {
 		l.noteVersion(b.commit.Hash[:])
 	}
 	return errors.Join(l.noteRecords(accessRecords), l.noteRecords(erasureRecords))
@@ -238,8 +238,8 @@ func (l *Losses) compare(stored []byte) error {
 	for _, log := range slices.SortedFunc(maps.Keys(l.short), LogID.Compare) {
 		entries = reach.Append(entries, log, l.held.Ends[log])
 	}
-	for _, node := range slices.SortedFunc(maps.Keys(l.s.mu.lostBans), NodeID.Compare) {
-		entries = reach.AppendBan(entries, node, l.s.mu.lostBans[node])
+	for _, node := range slices.SortedFunc(maps.Keys(l.s.members.lostBans), NodeID.Compare) {
+		entries = reach.AppendBan(entries, node, l.s.members.lostBans[node])
 	}
 	if !l.s.dir.readOnly {
 		l.noteBatch(nil)
@@ -258,7 +258,7 @@ func (l *Losses) compare(stored []byte) error {
 func (l *Losses) sum() (loss Loss) {
 	for log := range l.short {
 		held, at := l.held.Ends[log], l.s.pub.vector[log]
-		if v := l.s.mu.revocations[log.Node]; v.banned { // nobody has to send revoked commits back
+		if v := l.s.members.revocations[log.Node]; v.banned { // nobody has to send revoked commits back
 			held = held.UpTo(v.upTo[log])
 		}
 		// After a fork, the sequences of the branches cannot be compared.

@@ -17,12 +17,8 @@ import (
 func (l *Losses) findLostBans() {
 	s := l.s
 	unlock := l.lock()
-	s.mu.lostBans = maps.Clone(l.held.Bans)
-	for node, at := range s.mu.lostBans {
-		if !hasLostBan(s, node) {
-			delete(s.mu.lostBans, node)
-			continue
-		}
+	s.members.setLostBans(l.held.Bans)
+	for _, at := range s.members.lostBans {
 		l.raise(at.Log, reach.End{Last: at.Sequence, Access: at.Sequence}) // it may have revoked accounts and rules
 	}
 	unlock()
@@ -30,12 +26,21 @@ func (l *Losses) findLostBans() {
 }
 
 // hasLostBan reports whether a node is kept out by a ban that the database lacks. The caller holds mu.
-func hasLostBan(s *Store, node NodeID) bool {
-	at, found := s.mu.lostBans[node]
-	if !found || s.logs.forked[at.Log] || s.mu.revocations[at.Log.Node].banned {
+func (m *membership) hasLostBan(node NodeID) bool {
+	at, found := m.lostBans[node]
+	if !found || m.logs.forked[at.Log] || m.revocations[at.Log.Node].banned {
 		return false
 	}
-	return s.logs.ends[at.Log].sequence < at.Sequence
+	return m.logs.ends[at.Log].sequence < at.Sequence
+}
+
+func (m *membership) setLostBans(known map[NodeID]reach.Place) {
+	m.lostBans = maps.Clone(known)
+	for node := range known {
+		if !m.hasLostBan(node) {
+			delete(m.lostBans, node)
+		}
+	}
 }
 
 // noteBans records the bans that are valid and durable, or lost.
@@ -45,12 +50,12 @@ func (l *Losses) noteBans() {
 	places := map[NodeID]reach.Place{}
 	for node, at := range l.held.Bans {
 		places[node] = reach.Place{}
-		if hasLostBan(s, node) {
+		if s.members.hasLostBan(node) {
 			places[node] = at
 		}
 	}
-	for _, b := range s.mu.bans {
-		if c := b.commit; s.mu.void[c.Hash] == "" && c.Sequence <= s.pub.vector[c.Log].Sequence {
+	for _, b := range s.members.bans {
+		if c := b.commit; s.members.void[c.Hash] == "" && c.Sequence <= s.pub.vector[c.Log].Sequence {
 			places[b.Node] = reach.Place{Log: c.Log, Sequence: c.Sequence}
 			l.traced[c.Log] = true
 		}
@@ -68,13 +73,13 @@ func (l *Losses) Bans() []NodeID {
 	s := l.s
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all := slices.SortedFunc(maps.Keys(s.mu.lostBans), NodeID.Compare)
-	return slices.DeleteFunc(all, func(node NodeID) bool { return !hasLostBan(s, node) || s.mu.revocations[node].banned })
+	all := slices.SortedFunc(maps.Keys(s.members.lostBans), NodeID.Compare)
+	return slices.DeleteFunc(all, func(node NodeID) bool { return !s.members.hasLostBan(node) || s.members.revocations[node].banned })
 }
 
 // RepeatBan replaces a lost ban. Call it before Accept. It returns ErrInvalid if this node may not ban the other.
 func (l *Losses) RepeatBan(ctx context.Context, node NodeID, name string) error {
-	return saveBan(ctx, l.s, format.Ban{Node: node, Name: name, Ends: l.formerEnds(node)})
+	return l.s.saveBan(ctx, format.Ban{Node: node, Name: name, Ends: l.formerEnds(node)})
 }
 
 // formerEnds is logEnds with the lost commits, which a ban would otherwise revoke on the nodes that still have them.
@@ -92,7 +97,7 @@ func (l *Losses) formerEnds(node NodeID) []format.LogEnd {
 
 func (l *Losses) dropLostBans() {
 	l.s.mu.Lock()
-	l.s.mu.lostBans = nil
+	l.s.members.setLostBans(nil)
 	l.s.mu.Unlock()
 	l.noteBans()
 }

@@ -291,7 +291,7 @@ func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 		return err
 	}
 	err = s.restoreMembersCopy(t.batch, found)
-	for _, node := range found.toAdmit(s.mu.vouchers.byLog) {
+	for _, node := range found.toAdmit(s.members.vouchers.byLog) {
 		err = errors.Join(err, t.batch.Set(append([]byte{keyMeta, readmitName}, node[:]...), nil, nil))
 	}
 	for key, e := range found.latest {

@@ -224,7 +224,7 @@ func (t *tx) addNew(d *Draft) (Hash, error) {
 func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 	s := p.s
 	// A pack serves only its decision. An erased deletion is needed, because what follows it is another page.
-	if r.Kind == KindPush || s.erased.covers(r.Commit) && r.Kind != KindDelete || s.mu.void[r.Hash] != "" {
+	if r.Kind == KindPush || s.erased.covers(r.Commit) && r.Kind != KindDelete || s.members.void[r.Hash] != "" {
 		return nil, nil
 	}
 	parents, err := p.parentsOf(r.Commit)
@@ -237,7 +237,7 @@ func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 		Author: c.Author, Message: c.Message, Import: c.Import, CommitterEmail: c.Committer.Email,
 	}
 	if c.Kind == KindAdmit && c.Log.Node != s.self {
-		return ownAdmission(s, r, d)
+		return s.members.ownAdmission(r, d)
 	}
 	named, err := s.db.erasuresNamedBy(r)
 	for _, h := range named {
@@ -247,10 +247,10 @@ func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 }
 
 // ownAdmission turns the copy of another node's admission into one that this node can sign, or returns nil.
-func ownAdmission(s *Store, r Record, d *Draft) (*Draft, error) {
+func (m *membership) ownAdmission(r Record, d *Draft) (*Draft, error) {
 	a, err := format.ParseAdmission(r.Commit, r.Content)
-	_, isRemoved := s.mu.revocations[a.Node]
-	if err != nil || a.Node == s.self || !s.mu.members.accepted[a.Node] || isRemoved {
+	_, isRemoved := m.revocations[a.Node]
+	if err != nil || a.Node == m.self || !m.graph.accepted[a.Node] || isRemoved {
 		return nil, err
 	}
 	a.Sponsor = false

@@ -124,9 +124,9 @@ func loadReissues(s *Store) error {
 }
 
 // isReissued reports whether a valid record lists a commit. The caller holds mu.
-func isReissued(s *Store, h Hash) bool {
+func (s *Store) isReissued(h Hash) bool {
 	r, found := s.reissues.of(h)
-	return found && !s.revoked(r.record)
+	return found && !s.members.revoked(r.record)
 }
 
 // Reissued returns the copy that stands for a commit since a node has lost the commits before it. Without a valid

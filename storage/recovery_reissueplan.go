@@ -41,7 +41,7 @@ func AwaitingReissue(s *Store) (int, error) {
 // add plans a copy of a commit, unless it has one or does not count.
 func (p *reissuePlan) add(h Hash) error {
 	p.s.mu.Lock()
-	isDone := isReissued(p.s, h)
+	isDone := p.s.isReissued(h)
 	p.s.mu.Unlock()
 	if isDone {
 		return nil

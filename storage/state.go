@@ -171,7 +171,7 @@ func (s *Store) strangersValue() []State {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var ids []byte
-	for _, node := range sortedNodes(s.strangers()) {
+	for _, node := range sortedNodes(s.members.strangers()) {
 		ids = append(ids, node[:]...)
 	}
 	if ids == nil {

@@ -17,7 +17,6 @@ import (
 
 	"github.com/erwik/erwik/storage/chunk"
 	"github.com/erwik/erwik/storage/datadir"
-	"github.com/erwik/erwik/storage/internal/reach"
 )
 
 // Config holds the settings of a store. Only Dir is required.
@@ -63,10 +62,11 @@ type Store struct {
 	reissues reissues
 
 	// The parts; the package comment has a map.
-	dir   *directory
-	db    *database
-	logs  *logTable
-	files *fileStore
+	dir     *directory
+	db      *database
+	logs    *logTable
+	files   *fileStore
+	members *membership
 
 	// mu is the lock of the write path. It is held while commits get their sequence and
 	// signature and are applied to Pebble, never during a sync. Lock order: mu, pub.mu.
@@ -74,15 +74,8 @@ type Store struct {
 		writeLock
 		counters    counters
 		own         LogID // the log of this process; zero until the first save
-		members     members
 		pending     pendingCommits
 		forkedBytes map[LogID]int // log with a fork → bytes received since Open
-		bans        []ban         // all bans, valid or not, in the order in which they take effect
-		unbans      []unban
-		lostBans    map[NodeID]reach.Place // at the start; see hasLostBan
-		vouchers    vouchers
-		revocations map[NodeID]revocation // nodes of which not all commits are valid
-		void        map[Hash]string       // invalid bans → reason
 	}
 	bulk     bulkState
 	sweeps   atomic.Int32 // calls of Sweep with a large window
@@ -91,8 +84,6 @@ type Store struct {
 	reserve  reserveUse
 	scrub    scrubber      // regular check of all data
 	repaired *repairResult // result of the repair by Open, if there was one
-	// unsavedVoucher is why Open could not vouch for restored history.
-	unsavedVoucher error
 }
 
 // Open opens the store in cfg.Dir, or makes one. It repairs a damaged database, and
@@ -192,6 +183,7 @@ func (s *Store) assemble(chunks *chunk.Dir) {
 	s.db = newDatabase(s.cfg, s.dir, write)
 	s.logs = &logTable{db: s.db}
 	s.files = &fileStore{dir: s.dir, db: s.db, write: write, erased: &s.erased, chunks: chunks}
+	s.members = &membership{self: s.self, db: s.db, logs: s.logs}
 }
 
 func (s *Store) openDatabase() error {
@@ -294,7 +286,6 @@ func (s *Store) load() error {
 
 func (s *Store) loadState() error {
 	s.mu.forkedBytes = make(map[LogID]int)
-	s.mu.members.init(s.self)
 	s.mu.pending.init()
 	value, err := s.db.get([]byte{keyMeta, 'c'})
 	if err == nil {
@@ -319,13 +310,10 @@ func (s *Store) loadState() error {
 	if err := loadReissues(s); err != nil {
 		return err
 	}
-	if err := s.mu.members.load(s); err != nil {
+	if err := s.members.load(); err != nil {
 		return err
 	}
-	if err := s.loadVouchers(); err != nil {
-		return err
-	}
-	return s.loadBans()
+	return s.loadRevocations()
 }
 
 // Close waits for running calls and closes the database. Later calls return ErrClosed.

@@ -167,7 +167,7 @@ func (t *tx) addCommit(r Record, parents []commitInfo, at LogPlace, from source)
 	if broken != nil && from == fromSave {
 		return broken
 	}
-	invalid, revoked := broken != nil, t.s.revoked(at)
+	invalid, revoked := broken != nil, t.s.members.revoked(at)
 	if !invalid && t.s.erased.mustStrip(c) {
 		c, content = stubOf(c), nil
 		r = Record{Commit: c}
@@ -287,19 +287,19 @@ func (t *tx) writePage(r Record, arrival uint64) error {
 
 // noteRecheck requests new revocations if c can change them.
 func (t *tx) noteRecheck(c *Commit) {
-	mu := &t.s.mu
-	hasRevocations := len(mu.bans)+len(t.bans)+len(mu.vouchers.bySigner) > 0
+	members := t.s.members
+	hasRevocations := len(members.bans)+len(t.bans)+len(members.vouchers.bySigner) > 0
 	if c.Kind.ChangesMembers() && hasRevocations || t.changesVouchedEnds(c) {
 		t.recheck = true
 		return
 	}
-	if _, revoked := mu.revocations[c.Log.Node]; !revoked || t.branchesOf(c.Log) == nil {
+	if _, revoked := members.revocations[c.Log.Node]; !revoked || t.branchesOf(c.Log) == nil {
 		return
 	}
 	if t.branches != nil { // the log has a new fork
 		t.recheck = true
 	}
-	for _, b := range mu.bans {
+	for _, b := range members.bans {
 		t.recheck = t.recheck || b.Node == c.Log.Node && slices.ContainsFunc(b.Ends, func(e format.LogEnd) bool { return e.Tip == c.Hash })
 	}
 }
