@@ -106,7 +106,7 @@ func (t *tx) finish() error {
 	}
 	t.s.publish(t.counters.arrival)
 	if slices.ContainsFunc(t.committed, func(c Committed) bool { return c.Kind.ChangesMembers() }) {
-		t.s.losses.noteBans()
+		t.s.recovery.losses.noteBans()
 	}
 	return t.batch.Close()
 }

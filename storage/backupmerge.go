@@ -28,10 +28,10 @@ func MergeBackup(ctx context.Context, s *Store, from io.Reader) (Merged, error) 
 		return Merged{}, ErrClosed
 	}
 	defer s.db.endCall()
-	if !s.merging.TryLock() {
+	if !s.recovery.merging.TryLock() {
 		return Merged{}, errors.New("another backup is being read")
 	}
-	defer s.merging.Unlock()
+	defer s.recovery.merging.Unlock()
 	if err := s.dir.checkSpace(0); err != nil {
 		return Merged{}, err
 	}

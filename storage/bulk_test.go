@@ -293,8 +293,8 @@ func wantRepairKeepsSave(t *testing.T, s *Store, disk vfs.FS) {
 	writeSmallFile(t, disk, strings.TrimPrefix(about.ManifestFilename, "/data/"), "damaged")
 	s = openTest(t, disk, "e1")
 	defer s.Close()
-	if s.repaired == nil || s.Stats().Digest != want {
-		t.Errorf("repair %+v, stats %+v", s.repaired, s.Stats())
+	if s.recovery.repaired == nil || s.Stats().Digest != want {
+		t.Errorf("repair %+v, stats %+v", s.recovery.repaired, s.Stats())
 	}
 }
 
@@ -318,8 +318,8 @@ func TestRepairAfterBulk(t *testing.T) {
 	}
 	writeSmallFile(t, disk, strings.TrimPrefix(about.ManifestFilename, "/data/"), "damaged")
 	s = openTest(t, disk, "e1")
-	if s.repaired == nil || s.Stats().Digest != h.source.Stats().Digest {
-		t.Errorf("repair %+v, stats %+v", s.repaired, s.Stats())
+	if s.recovery.repaired == nil || s.Stats().Digest != h.source.Stats().Digest {
+		t.Errorf("repair %+v, stats %+v", s.recovery.repaired, s.Stats())
 	}
 }
 

@@ -48,7 +48,7 @@ func (s *Store) RecordCommits(prefix string, fn func(r Revision, content []byte)
 		if checkContent(r.Commit, r.Content, nil) != nil {
 			return nil
 		}
-		if replaced, err := isReplaced(s, r.Commit, durable); err != nil || replaced {
+		if replaced, err := s.recovery.reissues.isReplaced(r.Commit, durable); err != nil || replaced {
 			return err
 		}
 		return fn(Revision{Commit: r.Commit, Arrival: arrival, Revoked: a.revoked}, r.Content)

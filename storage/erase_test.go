@@ -98,7 +98,7 @@ func TestPurgeLeavesNoByte(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := openWith(t, Config{Dir: t.TempDir()})
 			leaked := leak(t, s)
-			noError(t, errors.Join(s.PutState(State{"mail", []byte(canary)}), s.writeMembersCopy()))
+			noError(t, errors.Join(s.PutState(State{"mail", []byte(canary)}), s.recovery.pool.writeFile()))
 			before := s.Stats()
 			noError(t, errors.Join(erase(s, leaked), s.PutState(State{Name: "mail"})))
 			if filesWithCanary(t, s.fs, path.Join(s.cfg.Dir, databaseName)) == nil {
@@ -317,7 +317,7 @@ func TestCrashDuringErasure(t *testing.T) {
 		finish(left)
 		wantErased(t, left, leaked...)
 		wantNoCanary(t, left)
-		if left.Stats() != s.Stats() || left.repaired != nil {
+		if left.Stats() != s.Stats() || left.recovery.repaired != nil {
 			t.Fatalf("crash %d left %+v", i, left.Stats())
 		}
 		noError(t, left.Close())

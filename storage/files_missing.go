@@ -272,11 +272,11 @@ func lostContentKey(h Hash) []byte {
 
 // WasWhole reports whether this node has had all chunks of a file that is incomplete now.
 func (l *Losses) WasWhole(file Hash) bool {
-	if !l.s.db.beginCall() {
+	if !l.db.beginCall() {
 		return false
 	}
-	defer l.s.db.endCall()
-	_, err := l.s.db.get(lostContentKey(file))
+	defer l.db.endCall()
+	_, err := l.db.get(lostContentKey(file))
 	return err == nil
 }
 

@@ -218,7 +218,7 @@ func (m *membership) loadBans() error {
 }
 
 func (s *Store) loadRevocations() error {
-	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.reissues.exist() {
+	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.recovery.reissues.exist() {
 		return nil
 	}
 	_, err := s.db.get([]byte{keyMeta, metaRecheck})

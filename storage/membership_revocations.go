@@ -335,7 +335,7 @@ func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	for id, l := range logs {
 		if s.members.needsRecheck(id.Node, old, all) {
 			err = t.recheckLog(id, l, paths)
-		} else if s.logs.detached.logs[id] > 0 && s.reissues.exist() {
+		} else if s.logs.detached.logs[id] > 0 && s.recovery.reissues.exist() {
 			err = t.hideReissued(id, paths)
 		}
 		if err != nil {

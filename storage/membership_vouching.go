@@ -19,7 +19,7 @@ import (
 // whose parent it has yet to vouch for.
 func (s *Store) vouch() error {
 	s.mu.Lock()
-	tips, err := s.members.unvouchedTips(s.isReissued)
+	tips, err := s.members.unvouchedTips(s.recovery.reissues.isReissued)
 	s.mu.Unlock()
 	if err != nil {
 		return fmt.Errorf("find the logs to vouch for: %w", err)

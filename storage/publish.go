@@ -83,7 +83,7 @@ func (s *Store) publish(arrival uint64) {
 			}
 			p.vector[c.At.Log] = Position{c.At.Sequence, c.Hash, false}
 		}
-		s.losses.noteBatch(batch.commits)
+		s.recovery.losses.noteBatch(batch.commits)
 		p.arrival.Store(batch.counters.arrival)
 		for _, w := range p.watchers {
 			w.fn(batch.commits)
@@ -152,7 +152,7 @@ type Stats struct {
 
 // Stats returns the totals.
 func (s *Store) Stats() Stats {
-	loss := s.losses.Now()
+	loss := s.recovery.losses.Now()
 	s.mu.Lock()
 	pending, incomplete := s.mu.pending.count, s.files.incomplete
 	s.mu.Unlock()

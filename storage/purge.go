@@ -83,7 +83,7 @@ func (s *Store) purgeCopies(context.Context) error {
 	}
 	s.files.moveMu.Lock()
 	defer s.files.moveMu.Unlock()
-	return errors.Join(s.files.removeLeftovers(), s.files.chunks.RemoveParts(s.files.isMissingChunk), s.writeMembersCopy())
+	return errors.Join(s.files.removeLeftovers(), s.files.chunks.RemoveParts(s.files.isMissingChunk), s.recovery.pool.writeFile())
 }
 
 func (s *Store) purgeTables(ctx context.Context) error {

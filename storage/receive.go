@@ -72,7 +72,7 @@ func (s *Store) Receive(ctx context.Context, records []Record) (Received, error)
 		return result, err
 	}
 	err = s.reattachAll()
-	mergeReturned(ctx, s)
+	s.mergeReturned(ctx)
 	return result, err
 }
 

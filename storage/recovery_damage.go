@@ -93,8 +93,8 @@ func (s *Store) Damage() Damage {
 	s.db.damage.mu.Lock()
 	defer s.db.damage.mu.Unlock()
 	d := Damage{What: s.db.damage.mu.first, Times: s.db.damage.mu.count, Detached: behind}
-	if s.repaired != nil {
-		d.Repaired, d.Kept = true, s.repaired.kept
+	if s.recovery.repaired != nil {
+		d.Repaired, d.Kept = true, s.recovery.repaired.kept
 	}
 	return d
 }

@@ -303,7 +303,7 @@ func (t *tx) isMissingParent(h Hash) bool {
 // parentArrived records that a missing parent has arrived.
 func (t *tx) parentArrived(c *Commit) error {
 	h := c.Hash
-	if len(t.s.members.revocations) > 0 || t.s.reissues.exist() { // a revoked commit may lie between it and its children
+	if len(t.s.members.revocations) > 0 || t.s.recovery.reissues.exist() { // a revoked commit may lie between it and its children
 		if t.affectedPaths == nil {
 			t.affectedPaths = make(map[string]bool)
 		}
@@ -332,23 +332,23 @@ func (t *tx) applyDetached() {
 	}
 	maps.DeleteFunc(i.missing, func(h Hash, _ bool) bool { return t.arrivedParents[h] })
 	maps.Copy(i.missing, t.missingParents)
-	t.s.reissues.hasDetached.Store(i.count > 0)
-	t.s.reissues.add(t.reissues)
-	t.s.reissues.noteRejoined(t.rejoined)
+	t.s.recovery.reissues.hasDetached.Store(i.count > 0)
+	t.s.recovery.reissues.add(t.reissues)
+	t.s.recovery.reissues.noteRejoined(t.rejoined)
 }
 
 // eachDetached visits the detached commits of a log. isCopied is set for a revision that has been reissued.
-func eachDetached(s *Store, id LogID, visit func(where LogPlace, at logIndex, isCopied bool) error) error {
+func (x *reissues) eachDetached(id LogID, visit func(where LogPlace, at logIndex, isCopied bool) error) error {
 	prefix := detachedKey(nil, id, 0, Hash{})[:1+LogIDSize]
-	return s.db.scan(prefix, func(key, value []byte) error {
+	return x.db.scan(prefix, func(key, value []byte) error {
 		if len(key) != 8+len(Hash{}) || len(value) != 8 {
 			return fmt.Errorf("%w: detached commit of %d and %d bytes", ErrCorrupt, len(key), len(value))
 		}
 		where, at := LogPlace{id, binary.BigEndian.Uint64(key)}, logIndex{Hash(key[8:]), binary.BigEndian.Uint64(value)}
-		if !s.isReissued(at.hash) {
+		if !x.isReissued(at.hash) {
 			return visit(where, at, false)
 		}
-		p, err := s.db.readLocation(at.hash)
+		p, err := x.db.readLocation(at.hash)
 		if err != nil {
 			return err
 		}
@@ -358,14 +358,14 @@ func eachDetached(s *Store, id LogID, visit func(where LogPlace, at logIndex, is
 
 // recheckDetached is recheckLog for detached commits.
 func (t *tx) recheckDetached(id LogID, paths map[string]bool) error {
-	return eachDetached(t.s, id, func(where LogPlace, at logIndex, isCopied bool) error {
+	return t.s.recovery.reissues.eachDetached(id, func(where LogPlace, at logIndex, isCopied bool) error {
 		return t.recheckCommit(at, isCopied || t.s.members.revoked(where), paths)
 	})
 }
 
 // hideReissued is recheckDetached for a log whose other commits keep their marks.
 func (t *tx) hideReissued(id LogID, paths map[string]bool) error {
-	return eachDetached(t.s, id, func(_ LogPlace, at logIndex, isCopied bool) error {
+	return t.s.recovery.reissues.eachDetached(id, func(_ LogPlace, at logIndex, isCopied bool) error {
 		if !isCopied {
 			return nil
 		}

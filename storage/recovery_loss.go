@@ -2,15 +2,19 @@ package storage
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/binary"
 	"errors"
+	"log/slog"
 	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
@@ -42,7 +46,16 @@ type Loss struct {
 
 // Losses compares a store with what it has held. It is safe for concurrent use, but not inside a watcher.
 type Losses struct {
-	s     *Store
+	dir     *directory
+	db      *database
+	write   *writeLock
+	pub     *publisher // for its lock and its vector
+	logs    *logTable  // only read
+	members *membership
+	pool    *membersCopy
+	log     *slog.Logger
+	saveBan func(context.Context, format.Ban) error
+
 	lasts atomic.Bool // short is not empty
 
 	// publisher.mu guards the rest.
@@ -58,48 +71,50 @@ type Losses struct {
 }
 
 // Losses returns the store's knowledge of lost commits.
-func (s *Store) Losses() *Losses { return s.losses }
+func (s *Store) Losses() *Losses { return s.recovery.losses }
 
-// openLosses runs before anybody else uses the store.
-func openLosses(s *Store) (*Losses, error) {
-	l := &Losses{s: s, short: map[LogID]bool{}, traced: map[LogID]bool{}, versions: map[[sha256.Size]byte]bool{}}
-	l.held = reach.Open(s.fs, filepath.Join(s.cfg.Dir, vectorName))
+// open runs before anybody else uses the store.
+func (l *Losses) open(repaired *repairResult) error {
+	l.short = map[LogID]bool{}
+	l.traced = map[LogID]bool{}
+	l.versions = map[[sha256.Size]byte]bool{}
+	l.held = reach.Open(l.dir.fs, filepath.Join(l.dir.path, vectorName))
 	// A file copy has the file "vector", however old. Without it the directory was damaged, perhaps long after the mark
 	// and the traces were written. A rule may have arrived in between, so they cannot prove that none is lost.
 	mayBeCopy := len(l.held.Ends) > 0
-	stored, err := s.db.get(append([]byte{keyState}, lossState...))
+	stored, err := l.db.get(append([]byte{keyState}, lossState...))
 	if err != nil && !errors.Is(err, ErrNotFound) {
-		return nil, err
+		return err
 	}
 	l.held.Add(stored)
 	if err := l.noteDatabase(); err != nil {
-		return nil, err
+		return err
 	}
 	var newest datadir.HighWater
-	if l.mark, newest, err = datadir.OpenHighWater(s.fs, s.cfg.Dir); err != nil {
-		return nil, err
+	if l.mark, newest, err = datadir.OpenHighWater(l.dir.fs, l.dir.path); err != nil {
+		return err
 	}
 	traces := l.ownTraces(mayBeCopy)
 	isGuess := mayBeCopy && l.addHarmlessMark(newest)
 	isGuess = l.addTraces(traces) || isGuess
 	isGuess = l.expect(newest.Log, newest.Sequence) || isGuess
-	if s.repaired != nil {
+	if repaired != nil {
 		isGuess = isGuess || len(l.held.Ends) == 0
-		for log, sequence := range s.repaired.held {
+		for log, sequence := range repaired.held {
 			isGuess = l.expect(log, sequence) || isGuess
 		}
 	}
-	if isGuess && !l.hasRule && datadir.IsRestricted(s.fs, s.cfg.Dir) {
+	if isGuess && !l.hasRule && datadir.IsRestricted(l.dir.fs, l.dir.path) {
 		l.raise(LogID{}, reach.End{Last: 1, Access: 1, Rule: 1})
 	}
 	l.findLostBans()
 	if err := l.compare(stored); err != nil {
-		return nil, errors.Join(err, l.close())
+		return errors.Join(err, l.close())
 	}
 	if err := l.removeTraces(traces); err != nil {
-		return nil, errors.Join(err, l.close())
+		return errors.Join(err, l.close())
 	}
-	return l, nil
+	return nil
 }
 
 func (l *Losses) close() error { return errors.Join(l.held.Close(), l.mark.Close()) }
@@ -108,13 +123,12 @@ func (l *Losses) raise(log LogID, to reach.End) { l.held.Set(log, l.held.Ends[lo
 
 // noteDatabase adds what the database holds. The file may be new, or an older release may have run since.
 func (l *Losses) noteDatabase() error {
-	s := l.s
-	for log, at := range s.pub.vector {
-		if s.logs.branches[log].first.IsZero() {
+	for log, at := range l.pub.vector {
+		if l.logs.branches[log].first.IsZero() {
 			l.raise(log, reach.End{Last: at.Sequence})
 		}
 	}
-	for _, b := range s.members.bans {
+	for _, b := range l.members.bans {
 		l.noteVersion(b.commit.Hash[:])
 	}
 	return errors.Join(l.noteRecords(accessRecords), l.noteRecords(erasureRecords))
@@ -123,7 +137,7 @@ func (l *Losses) noteDatabase() error {
 // noteRecords reads the records below a prefix. The entries of each path precede its contents.
 func (l *Losses) noteRecords(prefix string) error {
 	entries := map[uint64]*Commit{}
-	return l.s.db.scan(pathKey(nil, keyPage, prefix), func(key, value []byte) error {
+	return l.db.scan(pathKey(nil, keyPage, prefix), func(key, value []byte) error {
 		if len(key) < 10 {
 			return nil
 		}
@@ -134,7 +148,7 @@ func (l *Losses) noteRecords(prefix string) error {
 		}
 		c := entries[arrival]
 		delete(entries, arrival)
-		if c != nil && c.Sequence <= l.s.pub.vector[c.Log].Sequence { // not a detached one, whose gap may be accepted
+		if c != nil && c.Sequence <= l.pub.vector[c.Log].Sequence { // not a detached one, whose gap may be accepted
 			l.note(c, value)
 		}
 		return nil
@@ -190,18 +204,18 @@ func (l *Losses) noteBatch(commits []Committed) {
 		err = errors.Join(err, l.mark.WriteWithDigest(datadir.HighWater{Log: own.Log, Sequence: own.Sequence, Hash: own.Hash}, l.accessDigest))
 	}
 	if err != nil {
-		l.s.log.Error("high-water mark not written", "err", err)
+		l.log.Error("high-water mark not written", "err", err)
 	}
 }
 
 // expect adds a sequence that only another trace knows, and reports whether it is news. In a wiki with rules, commits
 // of an unknown kind may be rules.
 func (l *Losses) expect(log LogID, sequence uint64) bool {
-	if sequence <= l.held.Ends[log].Last || l.s.pub.vector[log].Closed {
+	if sequence <= l.held.Ends[log].Last || l.pub.vector[log].Closed {
 		return false
 	}
 	end := reach.End{Last: sequence}
-	if datadir.IsRestricted(l.s.fs, l.s.cfg.Dir) {
+	if datadir.IsRestricted(l.dir.fs, l.dir.path) {
 		end.Access, end.Rule = sequence, sequence
 	}
 	l.raise(log, end)
@@ -219,11 +233,11 @@ func (l *Losses) Expect(places ...LogPlace) error {
 }
 
 func (l *Losses) lock() (unlock func()) {
-	l.s.mu.Lock()
-	l.s.pub.mu.Lock()
+	l.write.Lock()
+	l.pub.mu.Lock()
 	return func() {
-		l.s.pub.mu.Unlock()
-		l.s.mu.Unlock()
+		l.pub.mu.Unlock()
+		l.write.Unlock()
 	}
 }
 
@@ -238,27 +252,27 @@ func (l *Losses) compare(stored []byte) error {
 	for _, log := range slices.SortedFunc(maps.Keys(l.short), LogID.Compare) {
 		entries = reach.Append(entries, log, l.held.Ends[log])
 	}
-	for _, node := range slices.SortedFunc(maps.Keys(l.s.members.lostBans), NodeID.Compare) {
-		entries = reach.AppendBan(entries, node, l.s.members.lostBans[node])
+	for _, node := range slices.SortedFunc(maps.Keys(l.members.lostBans), NodeID.Compare) {
+		entries = reach.AppendBan(entries, node, l.members.lostBans[node])
 	}
-	if !l.s.dir.readOnly {
+	if !l.dir.readOnly {
 		l.noteBatch(nil)
 	}
 	unlock()
 	if loss.Commits > 0 {
-		l.s.log.Error("acknowledged saves are missing from the database; see: erwik doctor", "commits", loss.Commits, "access", loss.Access)
+		l.log.Error("acknowledged saves are missing from the database; see: erwik doctor", "commits", loss.Commits, "access", loss.Access)
 	}
-	if l.s.dir.readOnly || bytes.Equal(entries, stored) {
+	if l.dir.readOnly || bytes.Equal(entries, stored) {
 		return nil
 	}
-	return l.s.PutState(State{lossState, entries})
+	return l.db.putState(pebble.Sync, []State{{lossState, entries}})
 }
 
 // sum drops the logs that are whole again, and describes the others. The caller holds both locks.
 func (l *Losses) sum() (loss Loss) {
 	for log := range l.short {
-		held, at := l.held.Ends[log], l.s.pub.vector[log]
-		if v := l.s.members.revocations[log.Node]; v.banned { // nobody has to send revoked commits back
+		held, at := l.held.Ends[log], l.pub.vector[log]
+		if v := l.members.revocations[log.Node]; v.banned { // nobody has to send revoked commits back
 			held = held.UpTo(v.upTo[log])
 		}
 		// After a fork, the sequences of the branches cannot be compared.
@@ -282,7 +296,7 @@ func (l *Losses) Now() Loss {
 	defer l.lock()()
 	loss := l.sum()
 	if loss.Commits == 0 {
-		l.s.log.Info("missing saves are back")
+		l.log.Info("missing saves are back")
 	}
 	return loss
 }
@@ -291,24 +305,23 @@ func (l *Losses) Now() Loss {
 func (l *Losses) WouldShrink(at LogPlace) bool {
 	defer l.lock()()
 	l.sum()
-	return l.short[at.Log] && l.s.pub.vector[at.Log].Sequence < at.Sequence
+	return l.short[at.Log] && l.pub.vector[at.Log].Sequence < at.Sequence
 }
 
 // Accept ends the wait for what is missing. It may still arrive.
 func (l *Losses) Accept() error {
-	s := l.s
-	if !s.db.beginCall() {
+	if !l.db.beginCall() {
 		return ErrClosed
 	}
-	defer s.db.endCall()
-	if err := s.PutState(State{Name: lossState}); err != nil {
+	defer l.db.endCall()
+	if err := l.db.putState(pebble.Sync, []State{{Name: lossState}}); err != nil {
 		return err
 	}
-	s.saveMembersCopy() // or a repair would bring that value back
+	l.pool.save() // or a repair would bring that value back
 	l.dropLostBans()
 	defer l.lock()()
 	for log := range l.short {
-		l.held.Set(log, l.held.Ends[log].UpTo(s.pub.vector[log].Sequence))
+		l.held.Set(log, l.held.Ends[log].UpTo(l.pub.vector[log].Sequence))
 	}
 	l.sum()
 	return errors.Join(l.mark.Write(datadir.HighWater{}), l.mark.Write(datadir.HighWater{}), l.held.Sync()) // the mark has two slots

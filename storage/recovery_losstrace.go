@@ -31,20 +31,20 @@ func (l *Losses) LeaveTrace(dir string) {
 	if len(entries) == 0 {
 		return
 	}
-	if err := reach.WriteTrace(l.s.fs, filepath.Join(dir, vectorName), entries); err != nil {
-		l.s.log.Debug("trace not written", "err", err)
+	if err := reach.WriteTrace(l.dir.fs, filepath.Join(dir, vectorName), entries); err != nil {
+		l.log.Debug("trace not written", "err", err)
 	}
 }
 
 // traceEntries returns the entries of a trace, or none before the first commit, while the last run's trace knows more.
 // They name only what the database holds, or an old trace would bring back a loss that has been accepted.
 func (l *Losses) traceEntries() (entries []byte) {
-	l.s.pub.mu.Lock()
-	defer l.s.pub.mu.Unlock()
+	l.pub.mu.Lock()
+	defer l.pub.mu.Unlock()
 	if !l.hasGrown {
 		return nil
 	}
-	vector := l.s.pub.vector
+	vector := l.pub.vector
 	for log := range l.traced {
 		entries = reach.Append(entries, log, l.held.Ends[log].UpTo(vector[log].Sequence))
 	}
@@ -96,7 +96,7 @@ func (l *Losses) addHarmlessMark(mark datadir.HighWater) (isNews bool) {
 // ownTraces returns those traces of traceFolders that are ahead of the database. Unless trusted is set, none is whole.
 func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 	for _, name := range traceFolders {
-		traces = append(traces, l.tracesAhead(filepath.Join(l.s.cfg.Dir, name))...)
+		traces = append(traces, l.tracesAhead(filepath.Join(l.dir.path, name))...)
 	}
 	for i := range traces {
 		traces[i].Whole = traces[i].Whole && trusted
@@ -106,9 +106,9 @@ func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 
 // tracesAhead returns the trace of dir, reduced to the logs that the database does not reach, or none if it reaches all.
 func (l *Losses) tracesAhead(dir string) []folderTrace {
-	trace := reach.ReadTrace(l.s.fs, filepath.Join(dir, vectorName))
+	trace := reach.ReadTrace(l.dir.fs, filepath.Join(dir, vectorName))
 	for log, end := range trace.Ends {
-		if at := l.s.pub.vector[log]; at.Sequence >= end.Last || at.Closed {
+		if at := l.pub.vector[log]; at.Sequence >= end.Last || at.Closed {
 			delete(trace.Ends, log)
 		}
 	}
@@ -142,11 +142,11 @@ func (l *Losses) addTraces(traces []folderTrace) (isNews bool) {
 
 // removeTraces removes traces whose loss the database has recorded.
 func (l *Losses) removeTraces(traces []folderTrace) (err error) {
-	if l.s.dir.readOnly {
+	if l.dir.readOnly {
 		return nil
 	}
 	for _, trace := range traces {
-		err = errors.Join(err, l.s.fs.Remove(filepath.Join(trace.dir, vectorName)), datadir.SyncDir(l.s.fs, trace.dir))
+		err = errors.Join(err, l.dir.fs.Remove(filepath.Join(trace.dir, vectorName)), datadir.SyncDir(l.dir.fs, trace.dir))
 	}
 	return err
 }

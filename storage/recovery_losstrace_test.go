@@ -49,8 +49,8 @@ func beginFileCopy(t *testing.T, s *Store) (open func(s *Store, removed ...strin
 	vector, err := datadir.ReadFile(s.fs, "/data/"+vectorName)
 	noError(t, err)
 	return func(s *Store, removed ...string) *Store {
-		noError(t, s.losses.held.Close()) // Windows replaces no open file
-		s.losses.held = reach.Open(s.fs, "/unused")
+		noError(t, s.recovery.losses.held.Close()) // Windows replaces no open file
+		s.recovery.losses.held = reach.Open(s.fs, "/unused")
 		noError(t, datadir.WriteFile(s.fs, "/data", vectorName, vector))
 		return rolledBack(t, s, database, removed...)
 	}
@@ -119,7 +119,7 @@ func TestOnlyAWholeTraceProvesALossHarmless(t *testing.T) {
 		},
 		"a mark of 0.6.0 is newer": func(t *testing.T, s *Store) []string {
 			c := mustSave(t, s, page("Later.md", "ordinary"))[0]
-			noError(t, s.losses.mark.Write(datadir.HighWater{Log: c.Log, Sequence: c.Sequence, Hash: c.Hash}))
+			noError(t, s.recovery.losses.mark.Write(datadir.HighWater{Log: c.Log, Sequence: c.Sequence, Hash: c.Hash}))
 			return nil
 		},
 		"the vector is gone": func(*testing.T, *Store) []string { return []string{vectorName} },

@@ -15,10 +15,9 @@ import (
 
 // findLostBans runs when the store opens, and when a trace has shown a loss.
 func (l *Losses) findLostBans() {
-	s := l.s
 	unlock := l.lock()
-	s.members.setLostBans(l.held.Bans)
-	for _, at := range s.members.lostBans {
+	l.members.setLostBans(l.held.Bans)
+	for _, at := range l.members.lostBans {
 		l.raise(at.Log, reach.End{Last: at.Sequence, Access: at.Sequence}) // it may have revoked accounts and rules
 	}
 	unlock()
@@ -45,17 +44,16 @@ func (m *membership) setLostBans(known map[NodeID]reach.Place) {
 
 // noteBans records the bans that are valid and durable, or lost.
 func (l *Losses) noteBans() {
-	s := l.s
 	defer l.lock()()
 	places := map[NodeID]reach.Place{}
 	for node, at := range l.held.Bans {
 		places[node] = reach.Place{}
-		if s.members.hasLostBan(node) {
+		if l.members.hasLostBan(node) {
 			places[node] = at
 		}
 	}
-	for _, b := range s.members.bans {
-		if c := b.commit; s.members.void[c.Hash] == "" && c.Sequence <= s.pub.vector[c.Log].Sequence {
+	for _, b := range l.members.bans {
+		if c := b.commit; l.members.void[c.Hash] == "" && c.Sequence <= l.pub.vector[c.Log].Sequence {
 			places[b.Node] = reach.Place{Log: c.Log, Sequence: c.Sequence}
 			l.traced[c.Log] = true
 		}
@@ -63,29 +61,28 @@ func (l *Losses) noteBans() {
 	for node, at := range places {
 		l.held.SetBan(node, at)
 	}
-	if !s.dir.readOnly {
+	if !l.dir.readOnly {
 		l.noteBatch(nil)
 	}
 }
 
 // Bans returns the nodes whose bans are lost, in the order of their ids. They count as banned.
 func (l *Losses) Bans() []NodeID {
-	s := l.s
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	all := slices.SortedFunc(maps.Keys(s.members.lostBans), NodeID.Compare)
-	return slices.DeleteFunc(all, func(node NodeID) bool { return !s.members.hasLostBan(node) || s.members.revocations[node].banned })
+	l.write.Lock()
+	defer l.write.Unlock()
+	all := slices.SortedFunc(maps.Keys(l.members.lostBans), NodeID.Compare)
+	return slices.DeleteFunc(all, func(node NodeID) bool { return !l.members.hasLostBan(node) || l.members.revocations[node].banned })
 }
 
 // RepeatBan replaces a lost ban. Call it before Accept. It returns ErrInvalid if this node may not ban the other.
 func (l *Losses) RepeatBan(ctx context.Context, node NodeID, name string) error {
-	return l.s.saveBan(ctx, format.Ban{Node: node, Name: name, Ends: l.formerEnds(node)})
+	return l.saveBan(ctx, format.Ban{Node: node, Name: name, Ends: l.formerEnds(node)})
 }
 
 // formerEnds is logEnds with the lost commits, which a ban would otherwise revoke on the nodes that still have them.
 func (l *Losses) formerEnds(node NodeID) []format.LogEnd {
 	defer l.lock()()
-	ends := l.s.logs.logEnds(node)
+	ends := l.logs.logEnds(node)
 	for log := range l.short {
 		if log.Node == node {
 			ends = append(ends, format.LogEnd{Nonce: log.Nonce, Sequence: l.held.Ends[log].Last})
@@ -96,8 +93,8 @@ func (l *Losses) formerEnds(node NodeID) []format.LogEnd {
 }
 
 func (l *Losses) dropLostBans() {
-	l.s.mu.Lock()
-	l.s.members.setLostBans(nil)
-	l.s.mu.Unlock()
+	l.write.Lock()
+	l.members.setLostBans(nil)
+	l.write.Unlock()
 	l.noteBans()
 }

@@ -85,39 +85,39 @@ func (f *repairResult) toAdmit(vouched map[LogID][]voucher.Tip) []NodeID {
 }
 
 // repairDatabase builds a new database from the readable entries of the old one.
-func (s *Store) repairDatabase(reason string) error {
-	if s.dir.readOnly {
-		return s.dir.needsSpace("the repair of the damaged database")
+func (rc *recoverer) repairDatabase(reason string) error {
+	if rc.dir.readOnly {
+		return rc.dir.needsSpace("the repair of the damaged database")
 	}
-	s.log.Error("the database is damaged; repairing it", "why", reason)
-	folder, err := s.dir.nextDamagedFolder()
+	rc.log.Error("the database is damaged; repairing it", "why", reason)
+	folder, err := rc.dir.nextDamagedFolder()
 	if err != nil {
 		return err
 	}
-	if err := s.dir.writeRepair(repair{phase: repairWanted, folder: folder, reason: reason}); err != nil {
+	if err := rc.dir.writeRepair(repair{phase: repairWanted, folder: folder, reason: reason}); err != nil {
 		return err
 	}
 	for _, name := range []string{sortName, builtName} {
-		if err := s.fs.RemoveAll(filepath.Join(s.cfg.Dir, name)); err != nil {
+		if err := rc.dir.fs.RemoveAll(filepath.Join(rc.dir.path, name)); err != nil {
 			return fmt.Errorf("remove unfinished repair: %w", err)
 		}
 	}
-	found, err := s.rebuildDatabase()
+	found, err := rc.rebuild()
 	if err != nil {
 		return fmt.Errorf("repair database: %w", err)
 	}
-	if err := s.dir.writeRepair(repair{phase: repairBuilt, folder: folder, reason: reason}); err != nil {
+	if err := rc.dir.writeRepair(repair{phase: repairBuilt, folder: folder, reason: reason}); err != nil {
 		return err
 	}
 	for _, what := range found.damaged[:min(len(found.damaged), 20)] {
-		s.log.Error("damaged", "what", what)
+		rc.log.Error("damaged", "what", what)
 	}
-	found.kept = filepath.Join(s.cfg.Dir, damagedName, folder)
-	s.log.Error("the database was repaired", "kept", found.kept,
+	found.kept = filepath.Join(rc.dir.path, damagedName, folder)
+	rc.log.Error("the database was repaired", "kept", found.kept,
 		"damages", len(found.damaged), "commits", found.recovered, "detached", found.detached, "invalid", found.refused)
-	s.repaired = found
-	s.db.damage.reset()
-	return s.swap(folder, reason, found)
+	rc.repaired = found
+	rc.damage.reset()
+	return rc.swap(folder, reason, found)
 }
 
 // rebuildDatabase fills the new database.
@@ -290,7 +290,7 @@ func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 	if err := flush(); err != nil {
 		return err
 	}
-	err = s.restoreMembersCopy(t.batch, found)
+	err = found.restoreMembersCopy(s.dir, t.batch)
 	for _, node := range found.toAdmit(s.members.vouchers.byLog) {
 		err = errors.Join(err, t.batch.Set(append([]byte{keyMeta, readmitName}, node[:]...), nil, nil))
 	}

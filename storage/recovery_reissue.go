@@ -29,10 +29,10 @@ func ReissueDetached(ctx context.Context, s *Store) (int, error) {
 		return 0, ErrClosed
 	}
 	defer s.db.endCall()
-	defer mergeReturned(ctx, s)
-	s.reissues.writing.Lock()
-	defer s.reissues.writing.Unlock()
-	p := newReissuePlan(s)
+	defer s.mergeReturned(ctx)
+	s.recovery.reissues.writing.Lock()
+	defer s.recovery.reissues.writing.Unlock()
+	p := s.newReissuePlan()
 	if err := p.addAll(); err != nil {
 		return 0, fmt.Errorf("list the commits behind a gap: %w", err)
 	}
@@ -40,13 +40,13 @@ func ReissueDetached(ctx context.Context, s *Store) (int, error) {
 		s.db.damage.report("later saves build on commits behind a gap")
 		return 0, ErrNeedsRepair
 	}
-	dropPendingOfGaps(s)
+	s.dropPendingOfGaps()
 	err := p.save(ctx, []Draft{{Kind: KindPush}}) // like a push, the copies may quote any page
 	return p.copied, err
 }
 
 // dropPendingOfGaps ends the wait of detached commits that a backup has brought once more.
-func dropPendingOfGaps(s *Store) {
+func (s *Store) dropPendingOfGaps() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for log := range s.logs.detached.logs {
@@ -58,18 +58,18 @@ func dropPendingOfGaps(s *Store) {
 
 // rebase returns drafts without detached parents, which would block this node's whole log for the others. It first
 // reissues the histories of their paths.
-func rebase(ctx context.Context, s *Store, drafts []Draft) ([]Draft, error) {
+func (s *Store) rebase(ctx context.Context, drafts []Draft) ([]Draft, error) {
 	hasHistory := func(d Draft) bool { return d.Kind.HasHeads() }
-	if !s.reissues.hasDetached.Load() || !slices.ContainsFunc(drafts, hasHistory) {
+	if !s.recovery.reissues.hasDetached.Load() || !slices.ContainsFunc(drafts, hasHistory) {
 		return drafts, nil
 	}
 	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
 	defer s.db.endCall()
-	s.reissues.writing.Lock()
-	defer s.reissues.writing.Unlock()
-	p := newReissuePlan(s)
+	s.recovery.reissues.writing.Lock()
+	defer s.recovery.reissues.writing.Unlock()
+	p := s.newReissuePlan()
 	for _, d := range drafts {
 		if err := p.addParents(d); err != nil {
 			return nil, err

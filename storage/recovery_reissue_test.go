@@ -181,7 +181,7 @@ func TestReissueOfALogThatAnEarlierReleaseHasBlocked(t *testing.T) {
 	join(t, b, a)
 	a = without(t, a, mustSave(t, a, page("Lost.md", "lost"), page("A.md", "one"))[0])
 	a.logs.detached.count = 0 // that release saves as if there were no gap
-	a.reissues.hasDetached.Store(false)
+	a.recovery.reissues.hasDetached.Store(false)
 	mustSave(t, a, onHeads(t, a, "A.md", "two"), page("B.md", "new"))
 	a = reopen(t, a)
 	settle(t, a, b)

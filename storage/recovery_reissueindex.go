@@ -38,6 +38,9 @@ type reissueValue struct {
 
 // reissues indexes the records. Lock order: writing, Store.mu, mu.
 type reissues struct {
+	db      *database
+	members *membership // only read
+
 	hasDetached atomic.Bool // spares the saves of a whole store all of this
 	writing     sync.Mutex  // held while copies are planned and saved
 
@@ -104,7 +107,7 @@ func (t *tx) indexReissues(c *Commit, content []byte) error {
 	return nil
 }
 
-func loadReissues(s *Store) error {
+func (s *Store) loadReissues() error {
 	folder := format.RecordFolder(reissueType)
 	t := s.begin()
 	defer t.batch.Close()
@@ -118,15 +121,15 @@ func loadReissues(s *Store) error {
 		}
 		return t.indexReissues(r.Commit, r.Content)
 	})
-	s.reissues.byOriginal = map[Hash]reissue{}
-	s.reissues.add(t.reissues)
+	s.recovery.reissues.byOriginal = map[Hash]reissue{}
+	s.recovery.reissues.add(t.reissues)
 	return err
 }
 
 // isReissued reports whether a valid record lists a commit. The caller holds mu.
-func (s *Store) isReissued(h Hash) bool {
-	r, found := s.reissues.of(h)
-	return found && !s.members.revoked(r.record)
+func (x *reissues) isReissued(h Hash) bool {
+	r, found := x.of(h)
+	return found && !x.members.revoked(r.record)
 }
 
 // Reissued returns the copy that stands for a commit since a node has lost the commits before it. Without a valid
@@ -136,19 +139,19 @@ func Reissued(s *Store, h Hash) Hash {
 		return h
 	}
 	defer s.db.endCall()
-	return lastCopy(s, h, s.pub.arrival.Load())
+	return s.recovery.reissues.lastCopy(h, s.pub.arrival.Load())
 }
 
 // lastCopy is [Reissued] for the commits up to an arrival.
-func lastCopy(s *Store, h Hash, upTo uint64) Hash {
+func (x *reissues) lastCopy(h Hash, upTo uint64) Hash {
 	last := h
 	for range maxReissues {
-		r, found := s.reissues.of(h)
+		r, found := x.of(h)
 		if !found {
 			break
 		}
 		h = r.Copy
-		if p, err := s.db.readLocation(h); err == nil && !p.revoked && !p.invalid && p.arrival <= upTo {
+		if p, err := x.db.readLocation(h); err == nil && !p.revoked && !p.invalid && p.arrival <= upTo {
 			last = h
 		}
 	}
@@ -157,29 +160,33 @@ func lastCopy(s *Store, h Hash, upTo uint64) Hash {
 
 // isReplaced reports whether readers get the copy of a record instead. Whatever they tell other nodes then names a commit
 // that those can get.
-func isReplaced(s *Store, c *Commit, upTo uint64) (bool, error) {
-	if lastCopy(s, c.Hash, upTo) == c.Hash {
+func (x *reissues) isReplaced(c *Commit, upTo uint64) (bool, error) {
+	if x.lastCopy(c.Hash, upTo) == c.Hash {
 		return false, nil
 	}
-	return s.db.isDetached(c)
+	return x.db.isDetached(c)
 }
 
 // Duplicates returns, for those of some commits that have any, the copies and originals with the same content. An
 // original need not be here.
 func Duplicates(s *Store, commits []Hash) map[Hash][]Hash {
+	return s.recovery.reissues.duplicates(commits)
+}
+
+func (x *reissues) duplicates(commits []Hash) map[Hash][]Hash {
 	links := map[Hash][]Hash{}
-	s.reissues.mu.Lock()
-	for _, r := range s.reissues.byOriginal {
+	x.mu.Lock()
+	for _, r := range x.byOriginal {
 		if !r.Copy.IsZero() {
 			links[r.Original] = append(links[r.Original], r.Copy)
 			links[r.Copy] = append(links[r.Copy], r.Original)
 		}
 	}
-	s.reissues.mu.Unlock()
+	x.mu.Unlock()
 	found := map[Hash][]Hash{}
 	for _, h := range commits {
 		for open := slices.Clone(links[h]); len(open) > 0 && len(found[h]) < maxReissues; open = open[1:] {
-			if other := open[0]; other != h && !slices.Contains(found[h], other) && !contentsDiffer(s, h, other) {
+			if other := open[0]; other != h && !slices.Contains(found[h], other) && !x.contentsDiffer(h, other) {
 				found[h], open = append(found[h], other), append(open, links[other]...)
 			}
 		}
@@ -188,8 +195,12 @@ func Duplicates(s *Store, commits []Hash) map[Hash][]Hash {
 }
 
 // contentsDiffer is false unless both commits can be read.
-func contentsDiffer(s *Store, a, b Hash) bool {
-	x, errX := s.Record(a)
-	y, errY := s.Record(b)
-	return errX == nil && errY == nil && x.SHA256 != y.SHA256
+func (x *reissues) contentsDiffer(a, b Hash) bool {
+	if !x.db.beginCall() {
+		return false
+	}
+	defer x.db.endCall()
+	first, errA := x.db.checkedRecord(a)
+	second, errB := x.db.checkedRecord(b)
+	return errA == nil && errB == nil && first.SHA256 != second.SHA256
 }

@@ -34,18 +34,18 @@ func (x *reissues) takeReturned() []string {
 }
 
 // mergeReturned only logs a failure, which leaves at most a listed conflict.
-func mergeReturned(ctx context.Context, s *Store) {
-	for _, path := range s.reissues.takeReturned() {
-		if err := mergeOriginals(context.WithoutCancel(ctx), s, path); err != nil {
+func (s *Store) mergeReturned(ctx context.Context) {
+	for _, path := range s.recovery.reissues.takeReturned() {
+		if err := s.mergeOriginals(context.WithoutCancel(ctx), path); err != nil {
 			s.log.Warn("saves that are back were not merged with their copies; see: erwik conflicts", "err", err)
 		}
 	}
 }
 
 // mergeOriginals saves merges until a head descends from each original and its copy.
-func mergeOriginals(ctx context.Context, s *Store, path string) error {
+func (s *Store) mergeOriginals(ctx context.Context, path string) error {
 	for range MaxParents {
-		d, err := nextMerge(s, path)
+		d, err := s.nextMerge(path)
 		if err != nil || d == nil {
 			return err
 		}
@@ -57,7 +57,7 @@ func mergeOriginals(ctx context.Context, s *Store, path string) error {
 }
 
 // nextMerge returns that of the newest original which needs one, or nil.
-func nextMerge(s *Store, path string) (*Draft, error) {
+func (s *Store) nextMerge(path string) (*Draft, error) {
 	all, err := s.Revisions(path)
 	if err != nil {
 		return nil, err
@@ -65,15 +65,15 @@ func nextMerge(s *Store, path string) (*Draft, error) {
 	slices.SortFunc(all, newestGenerationFirst)
 	heads := headsAbove(all)
 	for _, r := range all {
-		copied := lastCopy(s, r.Hash, math.MaxUint64)
+		copied := s.recovery.reissues.lastCopy(r.Hash, math.MaxUint64)
 		ours, theirs := heads[copied], heads[r.Hash]
 		isMerged := slices.ContainsFunc(ours, func(c *Commit) bool { return slices.Contains(theirs, c) })
 		switch {
 		case r.Revoked || len(ours) == 0 || isMerged:
 		case ours[0].Hash == copied:
-			return mergeInto(s, theirs[0], copied)
+			return s.mergeInto(theirs[0], copied)
 		default: // later edits of the original then merge with it as their base
-			return mergeInto(s, ours[0], r.Hash)
+			return s.mergeInto(ours[0], r.Hash)
 		}
 	}
 	return nil, nil
@@ -98,7 +98,7 @@ func headsAbove(all []Revision) map[Hash][]*Commit {
 }
 
 // mergeInto returns a merge that shows what a head does, or nil if that is erased.
-func mergeInto(s *Store, head *Commit, other Hash) (*Draft, error) {
+func (s *Store) mergeInto(head *Commit, other Hash) (*Draft, error) {
 	if head.Erased {
 		return nil, nil
 	}

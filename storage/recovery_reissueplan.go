@@ -23,7 +23,7 @@ type reissuePlan struct {
 	blocksLog bool
 }
 
-func newReissuePlan(s *Store) *reissuePlan {
+func (s *Store) newReissuePlan() *reissuePlan {
 	return &reissuePlan{s: s, wanted: map[Hash]location{}, heads: map[string][]Head{}, copies: map[Hash]Hash{}, parents: map[Hash][]Hash{}}
 }
 
@@ -33,7 +33,7 @@ func AwaitingReissue(s *Store) (int, error) {
 		return 0, ErrClosed
 	}
 	defer s.db.endCall()
-	p := newReissuePlan(s)
+	p := s.newReissuePlan()
 	err := p.addDetached()
 	return len(p.wanted), err
 }
@@ -41,7 +41,7 @@ func AwaitingReissue(s *Store) (int, error) {
 // add plans a copy of a commit, unless it has one or does not count.
 func (p *reissuePlan) add(h Hash) error {
 	p.s.mu.Lock()
-	isDone := p.s.isReissued(h)
+	isDone := p.s.recovery.reissues.isReissued(h)
 	p.s.mu.Unlock()
 	if isDone {
 		return nil
@@ -203,7 +203,7 @@ func (p *reissuePlan) enqueue(queue, commits []Hash) ([]Hash, error) {
 
 // copyOf returns the newest copy of a commit, or else the commit.
 func (p *reissuePlan) copyOf(h Hash) Hash {
-	h = lastCopy(p.s, h, math.MaxUint64)
+	h = p.s.recovery.reissues.lastCopy(h, math.MaxUint64)
 	return cmp.Or(p.copies[h], h)
 }
 

@@ -58,8 +58,8 @@ func (d *directory) writeRepair(r repair) error {
 }
 
 // finishRepair continues a repair that was requested or interrupted.
-func (s *Store) finishRepair() error {
-	b, err := datadir.ReadFile(s.fs, filepath.Join(s.cfg.Dir, repairName))
+func (rc *recoverer) finishRepair() error {
+	b, err := datadir.ReadFile(rc.dir.fs, filepath.Join(rc.dir.path, repairName))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
@@ -67,23 +67,23 @@ func (s *Store) finishRepair() error {
 		return err
 	}
 	r, whole := parseRepair(b)
-	if !whole && s.onlyNewDatabase() {
-		if r.folder, err = s.dir.nextDamagedFolder(); err != nil {
+	if !whole && rc.onlyNewDatabase() {
+		if r.folder, err = rc.dir.nextDamagedFolder(); err != nil {
 			return err
 		}
 		r.phase = repairBuilt
 	}
 	if r.phase == repairBuilt {
-		return s.swap(r.folder, r.reason, nil)
+		return rc.swap(r.folder, r.reason, nil)
 	}
-	return s.repairDatabase(r.reason)
+	return rc.repairDatabase(r.reason)
 }
 
 // onlyNewDatabase reports whether a repair has moved the old database away, but has not
 // put the new one in its place.
-func (s *Store) onlyNewDatabase() bool {
-	_, oldErr := s.fs.Stat(filepath.Join(s.cfg.Dir, databaseName))
-	_, newErr := s.fs.Stat(filepath.Join(s.cfg.Dir, builtName))
+func (rc *recoverer) onlyNewDatabase() bool {
+	_, oldErr := rc.dir.fs.Stat(filepath.Join(rc.dir.path, databaseName))
+	_, newErr := rc.dir.fs.Stat(filepath.Join(rc.dir.path, builtName))
 	return errors.Is(oldErr, os.ErrNotExist) && newErr == nil
 }
 
@@ -104,49 +104,49 @@ func (d *directory) nextDamagedFolder() (string, error) {
 }
 
 // swap moves the old database away and the new one to its place.
-func (s *Store) swap(folder, reason string, found *repairResult) error {
-	dir := s.cfg.Dir
+func (rc *recoverer) swap(folder, reason string, found *repairResult) error {
+	dir := rc.dir.path
 	damaged := filepath.Join(dir, damagedName, folder)
 	target, built := filepath.Join(dir, databaseName), filepath.Join(dir, builtName)
-	if err := datadir.MakeDir(s.fs, damaged); err != nil {
+	if err := datadir.MakeDir(rc.dir.fs, damaged); err != nil {
 		return err
 	}
-	if _, err := s.fs.Stat(built); err == nil { // otherwise an earlier start has moved it already
+	if _, err := rc.dir.fs.Stat(built); err == nil { // otherwise an earlier start has moved it already
 		if found != nil {
 			text := reason + "\n" + strings.Join(found.damaged, "\n") + "\n"
-			if err := datadir.WriteFile(s.fs, damaged, reportName, []byte(text)); err != nil {
+			if err := datadir.WriteFile(rc.dir.fs, damaged, reportName, []byte(text)); err != nil {
 				return err
 			}
 		}
-		if _, err := s.fs.Stat(target); err == nil {
+		if _, err := rc.dir.fs.Stat(target); err == nil {
 			kept := filepath.Join(damaged, databaseName)
 			for n := 2; ; n++ { // never replaces an older one
-				if _, err := s.fs.Stat(kept); err != nil {
+				if _, err := rc.dir.fs.Stat(kept); err != nil {
 					break
 				}
 				kept = filepath.Join(damaged, fmt.Sprintf("%s-%d", databaseName, n))
 			}
-			if err := s.fs.Rename(target, kept); err != nil {
+			if err := rc.dir.fs.Rename(target, kept); err != nil {
 				return fmt.Errorf("move damaged database: %w", err)
 			}
-			if err := errors.Join(datadir.SyncDir(s.fs, damaged), datadir.SyncDir(s.fs, dir)); err != nil {
+			if err := errors.Join(datadir.SyncDir(rc.dir.fs, damaged), datadir.SyncDir(rc.dir.fs, dir)); err != nil {
 				return err
 			}
 		}
-		if err := s.fs.Rename(built, target); err != nil {
+		if err := rc.dir.fs.Rename(built, target); err != nil {
 			return fmt.Errorf("rename repaired database: %w", err)
 		}
-		if err := datadir.SyncDir(s.fs, dir); err != nil {
+		if err := datadir.SyncDir(rc.dir.fs, dir); err != nil {
 			return err
 		}
 	}
-	if err := s.fs.RemoveAll(filepath.Join(dir, sortName)); err != nil {
+	if err := rc.dir.fs.RemoveAll(filepath.Join(dir, sortName)); err != nil {
 		return fmt.Errorf("remove files of a repair: %w", err)
 	}
-	if err := s.fs.Remove(filepath.Join(dir, repairName)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := rc.dir.fs.Remove(filepath.Join(dir, repairName)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("remove repair file: %w", err)
 	}
-	return datadir.SyncDir(s.fs, dir)
+	return datadir.SyncDir(rc.dir.fs, dir)
 }
 
 // isDamage reports whether an error means damaged or missing files. A full disk and

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"sync"
@@ -98,6 +99,16 @@ func (p scrubPosition) due(arrivals uint64) time.Time {
 
 // scrubber runs the scrub of a store. Only its goroutine changes the position.
 type scrubber struct {
+	dir         *directory
+	db          *database
+	write       *writeLock
+	files       *fileStore
+	erased      *erasedState // only read
+	pool        *membersCopy
+	log         *slog.Logger
+	rest        func(context.Context, time.Duration) // see [Config].ScrubRest
+	lastArrival func() uint64                        // of the newest durable commit
+
 	end  context.CancelFunc // nil before the start
 	done sync.WaitGroup
 	mu   struct {
@@ -106,10 +117,10 @@ type scrubber struct {
 	}
 }
 
-// startScrub continues the last round. If the position is unreadable, it begins a new one.
-func (s *Store) startScrub() {
-	p := scrubPosition{start: s.cfg.Clock()}
-	value, err := s.db.get([]byte{keyMeta, scrubName})
+// start continues the last round. If the position is unreadable, it begins a new one.
+func (sc *scrubber) start() {
+	p := scrubPosition{start: sc.dir.clock()}
+	value, err := sc.db.get([]byte{keyMeta, scrubName})
 	if err == nil {
 		var kept scrubPosition
 		if kept, err = parseScrubPosition(value); err == nil {
@@ -117,26 +128,30 @@ func (s *Store) startScrub() {
 		}
 	}
 	if err != nil && !errors.Is(err, ErrNotFound) {
-		s.log.Warn("scrub position unreadable, restarting", "err", err)
+		sc.log.Warn("scrub position unreadable, restarting", "err", err)
 	}
-	s.scrub.mu.position = p
+	sc.mu.position = p
 	ctx, end := context.WithCancel(context.Background())
-	s.scrub.end = end
-	s.scrub.done.Go(func() { s.runScrub(ctx, p) })
+	sc.end = end
+	sc.done.Go(func() { sc.run(ctx, p) })
 }
 
-func (s *scrubber) close() {
-	if s.end != nil {
-		s.end()
-		s.done.Wait()
+func (sc *scrubber) close() {
+	if sc.end != nil {
+		sc.end()
+		sc.done.Wait()
 	}
 }
 
 // Scrubbed returns the results of the last complete round and of the current one.
 func (s *Store) Scrubbed() (last, now Scrub) {
-	s.scrub.mu.Lock()
-	defer s.scrub.mu.Unlock()
-	return s.scrub.mu.position.last, s.scrub.mu.position.now
+	return s.recovery.scrub.rounds()
+}
+
+func (sc *scrubber) rounds() (last, now Scrub) {
+	sc.mu.Lock()
+	defer sc.mu.Unlock()
+	return sc.mu.position.last, sc.mu.position.now
 }
 
 func sleepFor(ctx context.Context, d time.Duration) {
@@ -148,42 +163,42 @@ func sleepFor(ctx context.Context, d time.Duration) {
 	}
 }
 
-// runScrub makes steps until ctx ends.
-func (s *Store) runScrub(ctx context.Context, p scrubPosition) {
-	sleep := s.cfg.ScrubRest
+// run makes steps until ctx ends.
+func (sc *scrubber) run(ctx context.Context, p scrubPosition) {
+	sleep := sc.rest
 	if sleep == nil {
 		sleep = sleepFor
 	}
 	var kept time.Time
 	changed := false
 	for sleep(ctx, scrubFirst); ctx.Err() == nil; {
-		now := s.cfg.Clock()
+		now := sc.dir.clock()
 		if p.start.After(now.Add(scrubRound)) { // the clock was set back
 			p.start = now
 		}
-		if wait := p.due(s.Stats().Arrival).Sub(now); wait > 0 || s.Failed() != nil {
+		if wait := p.due(sc.lastArrival()).Sub(now); wait > 0 || sc.write.failure() != nil {
 			sleep(ctx, min(max(wait, time.Second), scrubMaxSleep))
 			continue
 		}
 		began := time.Now()
-		ended := s.scrubStep(&p)
+		ended := sc.step(&p)
 		changed = true
 		if ended {
-			p.finish(s.cfg.Clock())
-			s.saveMembersCopy()
-			s.log.Info("scrub finished", "commits", p.last.Commits, "bytes", p.last.Bytes, "damaged", p.last.Found)
+			p.finish(sc.dir.clock())
+			sc.pool.save()
+			sc.log.Info("scrub finished", "commits", p.last.Commits, "bytes", p.last.Bytes, "damaged", p.last.Found)
 		}
-		s.scrub.mu.Lock()
-		s.scrub.mu.position = p
-		s.scrub.mu.Unlock()
+		sc.mu.Lock()
+		sc.mu.position = p
+		sc.mu.Unlock()
 		if age := now.Sub(kept); ended || age < 0 || age >= scrubSaveEvery {
-			s.saveScrubPosition(p)
+			sc.savePosition(p)
 			kept, changed = now, false
 		}
 		sleep(ctx, scrubShare*time.Since(began))
 	}
 	if changed {
-		s.saveScrubPosition(p)
+		sc.savePosition(p)
 	}
 }
 
@@ -198,72 +213,72 @@ func (p *scrubPosition) finish(now time.Time) {
 	*p = scrubPosition{start: next, last: p.now}
 }
 
-// saveScrubPosition writes the position without a sync, because its loss does no harm.
-func (s *Store) saveScrubPosition(p scrubPosition) {
-	if s.Failed() != nil || s.DiskFull() {
+// savePosition writes the position without a sync, because its loss does no harm.
+func (sc *scrubber) savePosition(p scrubPosition) {
+	if sc.write.failure() != nil || sc.dir.checkSpace(0) != nil {
 		return
 	}
-	batch := s.db.NewBatch()
+	batch := sc.db.NewBatch()
 	defer batch.Close()
 	err := batch.Set([]byte{keyMeta, scrubName}, p.encode(), nil)
-	if err = errors.Join(err, s.db.commitUnsynced(batch)); err != nil {
-		s.log.Warn("scrub position not written", "err", err)
+	if err = errors.Join(err, sc.db.commitUnsynced(batch)); err != nil {
+		sc.log.Warn("scrub position not written", "err", err)
 	}
 }
 
-// scrubStep makes one step, and reports whether the round has ended.
-func (s *Store) scrubStep(p *scrubPosition) (ended bool) {
+// step makes one step, and reports whether the round has ended.
+func (sc *scrubber) step(p *scrubPosition) (ended bool) {
 	if p.arrival == 0 {
 		if p.key == "" {
-			s.scrubFiles(p)
+			sc.checkManifest(p)
 		}
-		s.scrubIndex(p)
+		sc.checkIndex(p)
 		return false
 	}
-	upTo := s.Stats().Arrival
+	upTo := sc.lastArrival()
 	for keys, bytes := 0, p.now.Bytes; keys < scrubKeys && p.now.Bytes < bytes+scrubBytes; keys++ {
 		if p.arrival > upTo {
 			return true
 		}
-		if s.scrubCommit(p) {
+		if sc.checkCommit(p) {
 			return false
 		}
 	}
 	return false
 }
 
-// scrubFiles checks the manifest. It also writes recent commits to tables, so that the
+// checkManifest checks the manifest. It also writes recent commits to tables, so that the
 // round reads them from the disk.
-func (s *Store) scrubFiles(p *scrubPosition) {
-	if !s.DiskFull() {
-		if err := s.db.Flush(); err != nil {
-			s.log.Warn("flush before scrub", "err", s.db.wrapError(err))
+func (sc *scrubber) checkManifest(p *scrubPosition) {
+	if sc.dir.checkSpace(0) == nil {
+		if err := sc.db.Flush(); err != nil {
+			sc.log.Warn("flush before scrub", "err", sc.db.wrapError(err))
 		}
 	}
-	dir := filepath.Join(s.cfg.Dir, databaseName)
-	about, err := pebble.Peek(dir, s.fs)
+	dir := filepath.Join(sc.dir.path, databaseName)
+	about, err := pebble.Peek(dir, sc.dir.fs)
 	if err != nil || !about.Exists {
 		return // the database has just replaced it
 	}
-	length, err := recovery.CheckManifest(s.fs, dir, about.ManifestFilename)
+	length, err := recovery.CheckManifest(sc.dir.fs, dir, about.ManifestFilename)
 	p.now.Bytes += uint64(length)
 	if isDamage(err) && !errors.Is(err, os.ErrNotExist) {
 		p.now.Found++
-		s.db.damage.report(err.Error())
+		sc.db.damage.report(err.Error())
 	}
 }
 
-// scrubIndex reads all keys but those of pages. Their blocks have checksums.
-func (s *Store) scrubIndex(p *scrubPosition) {
+// checkIndex reads all keys but those of pages. Their blocks have checksums.
+func (sc *scrubber) checkIndex(p *scrubPosition) {
 	lower := []byte{keyMeta}
 	if p.key != "" {
 		lower = []byte(p.key)
 	}
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: []byte{0xff}})
+	it, err := sc.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: []byte{0xff}})
 	if err == nil {
 		keys, size, ok := 0, 0, it.First()
 		for ; ok && keys < scrubKeys && size < scrubBytes; keys++ {
-			if it.Key()[0] == keyPage { // scrubCommit reads these
+			if it.Key()[0] == keyPage { // checkCommit reads these
 				ok = it.SeekGE([]byte{keyPage + 1})
 				continue
 			}
@@ -277,33 +292,33 @@ func (s *Store) scrubIndex(p *scrubPosition) {
 		}
 		err = it.Close()
 	}
-	if err = s.db.wrapError(err); err != nil {
+	if err = sc.db.wrapError(err); err != nil {
 		p.now.Found++
-		s.log.Error("index damaged", "err", err)
+		sc.log.Error("index damaged", "err", err)
 	}
 	if err != nil || p.key == "" || len(p.key) > maxScrubKey {
 		p.key, p.arrival = "", 1
 	}
 }
 
-// scrubCommit reads one commit, or one chunk of its file. It reports whether it read a
+// checkCommit reads one commit, or one chunk of its file. It reports whether it read a
 // chunk.
-func (s *Store) scrubCommit(p *scrubPosition) (chunk bool) {
+func (sc *scrubber) checkCommit(p *scrubPosition) (chunk bool) {
 	next := func() { p.arrival, p.chunk = p.arrival+1, 0 }
-	value, err := s.db.get(arrivalKey(nil, p.arrival))
+	value, err := sc.db.get(arrivalKey(nil, p.arrival))
 	var a arrivalEntry
 	if err == nil {
 		a, err = parseArrival(value)
 	}
 	var r Record
 	if err == nil {
-		r, err = s.Record(a.hash)
+		r, err = sc.db.checkedRecord(a.hash)
 	}
 	if isDamage(err) || errors.Is(err, ErrNotFound) {
 		p.now.Found++
-		s.db.damage.report(fmt.Sprintf("commit of arrival %d: %v", p.arrival, err))
+		sc.db.damage.report(fmt.Sprintf("commit of arrival %d: %v", p.arrival, err))
 	} else if err != nil {
-		s.log.Error("commit unreadable", "arrival", p.arrival, "err", err)
+		sc.log.Error("commit unreadable", "arrival", p.arrival, "err", err)
 	}
 	if err != nil {
 		next()
@@ -322,18 +337,18 @@ func (s *Store) scrubCommit(p *scrubPosition) (chunk bool) {
 		next()
 		return false
 	}
-	s.scrubChunk(p, a.hash, m)
+	sc.checkChunk(p, a.hash, m)
 	if p.chunk++; int(p.chunk) >= len(m.Chunks) {
 		next()
 	}
 	return true
 }
 
-// scrubChunk checks one chunk of a file. A lost or damaged chunk becomes a missing one,
+// checkChunk checks one chunk of a file. A lost or damaged chunk becomes a missing one,
 // so the node fetches it.
-func (s *Store) scrubChunk(p *scrubPosition, h Hash, m *Manifest) {
+func (sc *scrubber) checkChunk(p *scrubPosition, h Hash, m *Manifest) {
 	id := m.Chunks[p.chunk]
-	c, err := s.OpenChunk(id)
+	c, err := sc.files.openChunk(id)
 	if err == nil {
 		p.now.Bytes += uint64(c.Size)
 		err = c.Close()
@@ -341,17 +356,17 @@ func (s *Store) scrubChunk(p *scrubPosition, h Hash, m *Manifest) {
 	if err == nil {
 		return
 	}
-	if lacked, known := s.files.isMissingChunk(id); known == nil && lacked && errors.Is(err, ErrNotFound) {
+	if lacked, known := sc.files.isMissingChunk(id); known == nil && lacked && errors.Is(err, ErrNotFound) {
 		return // it has not arrived yet
 	}
-	if s.Erased().IsStub(h) {
+	if sc.erased.set.Load().IsStub(h) {
 		return // since it was read
 	}
 	p.now.Found++
 	if !errors.Is(err, ErrNotFound) {
-		s.log.Error("file chunk unreadable", "chunk", id.String(), "err", err)
+		sc.log.Error("file chunk unreadable", "chunk", id.String(), "err", err)
 	}
-	if _, err := s.RecheckChunks(h); err != nil {
-		s.log.Error("check chunks of file", "err", err)
+	if _, err := sc.files.recheckChunks(h); err != nil {
+		sc.log.Error("check chunks of file", "err", err)
 	}
 }

@@ -214,9 +214,9 @@ func TestScrubGoesOn(t *testing.T) {
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}
-		was := s.scrub.mu.position
+		was := s.recovery.scrub.mu.position
 		s = clock.open(t, fs, nil)
-		if got := s.scrub.mu.position; string(got.encode()) != string(was.encode()) || got.arrival < 5 {
+		if got := s.recovery.scrub.mu.position; string(got.encode()) != string(was.encode()) || got.arrival < 5 {
 			t.Fatalf("goes on at %+v, was at %+v", got, was)
 		}
 	}

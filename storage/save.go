@@ -47,7 +47,7 @@ func (s *Store) Save(ctx context.Context, drafts ...Draft) ([]*Commit, error) {
 			return nil, err
 		}
 	}
-	drafts, err := rebase(ctx, s, drafts)
+	drafts, err := s.rebase(ctx, drafts)
 	if err != nil {
 		return nil, err
 	}

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"log/slog"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -90,6 +92,16 @@ const (
 	maxMembersCopy    = 64 << 20
 )
 
+type membersCopy struct {
+	dir     *directory
+	db      *database
+	write   *writeLock
+	members *membership // only read
+	log     *slog.Logger
+
+	copying sync.Mutex // held from reading the values until the file is written
+}
+
 func encodeMembersCopy(nodes []NodeID, values []State) []byte {
 	b := []byte(membersCopyHeader)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(nodes)))
@@ -144,13 +156,13 @@ func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
 	return nodes, values, nil
 }
 
-// writeMembersCopy writes the file.
-func (s *Store) writeMembersCopy() error {
-	s.copying.Lock() // or the scrub could overwrite the copy of a purge with older values
-	defer s.copying.Unlock()
-	values := s.strangersValue()
+// writeFile writes the file.
+func (c *membersCopy) writeFile() error {
+	c.copying.Lock() // or the scrub could overwrite the copy of a purge with older values
+	defer c.copying.Unlock()
+	values := c.strangersValue()
 	size := 0
-	err := s.db.scan([]byte{keyState}, func(key, value []byte) error {
+	err := c.db.scan([]byte{keyState}, func(key, value []byte) error {
 		if string(key) == strangersName { // from a repair by an older release
 			return nil
 		}
@@ -163,15 +175,18 @@ func (s *Store) writeMembersCopy() error {
 	if err != nil && !errors.Is(err, errStop) {
 		return err
 	}
-	return datadir.WriteFile(s.fs, s.cfg.Dir, membersCopyName, encodeMembersCopy(s.Members(), values))
+	c.write.Lock()
+	nodes := c.members.current()
+	c.write.Unlock()
+	return datadir.WriteFile(c.dir.fs, c.dir.path, membersCopyName, encodeMembersCopy(nodes, values))
 }
 
 // strangersValue returns the value strangersName, or nothing if it would be empty.
-func (s *Store) strangersValue() []State {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (c *membersCopy) strangersValue() []State {
+	c.write.Lock()
+	defer c.write.Unlock()
 	var ids []byte
-	for _, node := range sortedNodes(s.members.strangers()) {
+	for _, node := range sortedNodes(c.members.strangers()) {
 		ids = append(ids, node[:]...)
 	}
 	if ids == nil {
@@ -180,41 +195,41 @@ func (s *Store) strangersValue() []State {
 	return []State{{strangersName, ids}}
 }
 
-// saveMembersCopy writes the file, unless the disk is nearly full.
-func (s *Store) saveMembersCopy() {
-	if s.dir.readOnly {
+// save writes the file, unless the disk is nearly full.
+func (c *membersCopy) save() {
+	if c.dir.readOnly {
 		return
 	}
-	err := s.dir.checkSpace(maxMembersCopy / 64)
+	err := c.dir.checkSpace(maxMembersCopy / 64)
 	if err == nil {
-		err = s.writeMembersCopy()
+		err = c.writeFile()
 	}
 	if err != nil {
-		s.log.Warn("copy of the members not written", "err", err)
+		c.log.Warn("copy of the members not written", "err", err)
 	}
 }
 
 // restoreMembersCopy adds the members and values of the file that the damaged database lacks.
-func (s *Store) restoreMembersCopy(batch *pebble.Batch, found *repairResult) error {
-	b, err := datadir.ReadUpTo(s.fs, filepath.Join(s.cfg.Dir, membersCopyName), maxMembersCopy)
+func (f *repairResult) restoreMembersCopy(dir *directory, batch *pebble.Batch) error {
+	b, err := datadir.ReadUpTo(dir.fs, filepath.Join(dir.path, membersCopyName), maxMembersCopy)
 	if err != nil {
 		return nil // there may be no such file
 	}
 	nodes, values, err := parseMembersCopy(b)
 	if err != nil {
-		found.damaged = append(found.damaged, err.Error())
+		f.damaged = append(f.damaged, err.Error())
 		return nil
 	}
 	for _, n := range nodes {
-		found.members[n] = true
+		f.members[n] = true
 	}
 	for _, v := range values {
 		if v.Name == strangersName {
-			found.addStrangers(v.Value)
+			f.addStrangers(v.Value)
 			continue
 		}
 		key := append([]byte{keyState}, v.Name...)
-		if _, known := found.latest[string(key)]; !known {
+		if _, known := f.latest[string(key)]; !known {
 			err = errors.Join(err, batch.Set(key, v.Value, nil))
 		}
 	}

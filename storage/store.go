@@ -8,7 +8,6 @@ import (
 	"io"
 	"log/slog"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -47,26 +46,22 @@ type Config struct {
 
 // Store keeps the commits of one node. All methods are safe for concurrent use.
 type Store struct {
-	cfg     Config
-	fs      vfs.FS
-	log     *slog.Logger
-	key     ed25519.PrivateKey
-	self    NodeID
-	losses  *Losses
-	lock    io.Closer
-	gate    atomic.Pointer[Gate]
-	copying sync.Mutex // see writeMembersCopy
-	merging sync.Mutex // see MergeBackup
-	erased  erasedState
-
-	reissues reissues
+	cfg    Config
+	fs     vfs.FS
+	log    *slog.Logger
+	key    ed25519.PrivateKey
+	self   NodeID
+	lock   io.Closer
+	gate   atomic.Pointer[Gate]
+	erased erasedState
 
 	// The parts; the package comment has a map.
-	dir     *directory
-	db      *database
-	logs    *logTable
-	files   *fileStore
-	members *membership
+	dir      *directory
+	db       *database
+	logs     *logTable
+	files    *fileStore
+	members  *membership
+	recovery *recoverer
 
 	// mu is the lock of the write path. It is held while commits get their sequence and
 	// signature and are applied to Pebble, never during a sync. Lock order: mu, pub.mu.
@@ -77,13 +72,11 @@ type Store struct {
 		pending     pendingCommits
 		forkedBytes map[LogID]int // log with a fork → bytes received since Open
 	}
-	bulk     bulkState
-	sweeps   atomic.Int32 // calls of Sweep with a large window
-	saves    saveGroup    // combines concurrent saves into one batch
-	pub      publisher
-	reserve  reserveUse
-	scrub    scrubber      // regular check of all data
-	repaired *repairResult // result of the repair by Open, if there was one
+	bulk    bulkState
+	sweeps  atomic.Int32 // calls of Sweep with a large window
+	saves   saveGroup    // combines concurrent saves into one batch
+	pub     publisher
+	reserve reserveUse
 }
 
 // Open opens the store in cfg.Dir, or makes one. It repairs a damaged database, and
@@ -150,7 +143,7 @@ func (s *Store) open() (err error) {
 	}
 	s.assemble(s.dir.newChunkDir())
 	// The repair comes first, because create removes "pebble.new".
-	if err := s.finishRepair(); err != nil {
+	if err := s.recovery.finishRepair(); err != nil {
 		return err
 	}
 	if fresh {
@@ -162,16 +155,14 @@ func (s *Store) open() (err error) {
 		if !isDamage(err) {
 			return err
 		}
-		if err := s.repairDatabase(err.Error()); err != nil {
+		if err := s.recovery.repairDatabase(err.Error()); err != nil {
 			return err
 		}
 		if err := s.openDatabase(); err != nil {
 			return err
 		}
 	}
-	s.saveMembersCopy()
-	s.db.damage.opened()
-	s.startScrub()
+	s.recovery.start()
 	return nil
 }
 
@@ -184,6 +175,16 @@ func (s *Store) assemble(chunks *chunk.Dir) {
 	s.logs = &logTable{db: s.db}
 	s.files = &fileStore{dir: s.dir, db: s.db, write: write, erased: &s.erased, chunks: chunks}
 	s.members = &membership{self: s.self, db: s.db, logs: s.logs}
+
+	pool := &membersCopy{dir: s.dir, db: s.db, write: write, members: s.members, log: s.log}
+	scrub := &scrubber{
+		dir: s.dir, db: s.db, write: write, files: s.files, erased: &s.erased, pool: pool, log: s.log,
+		rest: s.cfg.ScrubRest, lastArrival: func() uint64 { return s.Stats().Arrival },
+	}
+	s.recovery = &recoverer{
+		dir: s.dir, log: s.log, damage: &s.db.damage, rebuild: s.rebuildDatabase,
+		pool: pool, scrub: scrub, reissues: &reissues{db: s.db, members: s.members},
+	}
 }
 
 func (s *Store) openDatabase() error {
@@ -208,7 +209,7 @@ func (s *Store) openDatabase() error {
 		// Both may have saved commits, which a repair can lose. A new log makes sure that
 		// their sequences are not used again.
 		s.mu.own = LogID{}
-		return errors.Join(err, s.db.Close(), s.losses.close())
+		return errors.Join(err, s.db.Close(), s.recovery.losses.close())
 	}
 	return nil
 }
@@ -279,9 +280,11 @@ func (s *Store) load() error {
 		return err
 	}
 	s.pub.init(s.mu.counters, s.logs)
-	var err error
-	s.losses, err = openLosses(s)
-	return err
+	s.recovery.losses = &Losses{
+		dir: s.dir, db: s.db, write: &s.mu.writeLock, pub: &s.pub, logs: s.logs, members: s.members,
+		pool: s.recovery.pool, log: s.log, saveBan: s.saveBan,
+	}
+	return s.recovery.losses.open(s.recovery.repaired)
 }
 
 func (s *Store) loadState() error {
@@ -306,8 +309,8 @@ func (s *Store) loadState() error {
 	if err := s.logs.loadDetached(); err != nil {
 		return err
 	}
-	s.reissues.hasDetached.Store(s.logs.detached.count > 0)
-	if err := loadReissues(s); err != nil {
+	s.recovery.reissues.hasDetached.Store(s.logs.detached.count > 0)
+	if err := s.loadReissues(); err != nil {
 		return err
 	}
 	if err := s.members.load(); err != nil {
@@ -323,12 +326,12 @@ func (s *Store) Close() error {
 	if s.db.calls.calls.Load() >= callsClosed {
 		return nil
 	}
-	s.scrub.close()
+	s.recovery.scrub.close()
 	s.db.calls.closeAndWait()
 	s.pub.stop()
 	s.db.damage.callbacks.Wait()
-	s.saveMembersCopy()
-	return errors.Join(s.db.Close(), s.losses.close(), s.lock.Close())
+	s.recovery.pool.save()
+	return errors.Join(s.db.Close(), s.recovery.losses.close(), s.lock.Close())
 }
 
 // Node returns the id of this node.
