@@ -86,13 +86,6 @@ func (t *tx) applyFollowUp() error {
 	return nil
 }
 
-// poison ends all writing after a failed write, because its outcome is unknown.
-func (w *writeLock) poison(err error) error {
-	w.failed = fmt.Errorf("%w: %w", ErrPoisoned, err)
-	w.log.Error("write failed; saves stopped until a restart", "err", err)
-	return w.failed
-}
-
 // finish waits for the sync, and publishes this batch and all before it.
 func (t *tx) finish() error {
 	err := t.batch.SyncWait()

@@ -30,8 +30,6 @@ const (
 	volumePart  = "volumes/"
 )
 
-func (d *directory) pinnedBlobs() string { return filepath.Join(d.path, blobsName, "pinned") }
-
 // plainSupplement is that of a caller that knows no pins.
 func (s *Store) plainSupplement() (Supplement, error) {
 	names, err := s.fs.List(s.dir.pinnedBlobs())

@@ -65,25 +65,6 @@ func encodeBranch(dst []byte, l logState, b branch) []byte {
 	return append(dst, 0)
 }
 
-// loadBranch reads the entry of a branch in the vector.
-func (lt *logTable) loadBranch(log LogID, first Hash, value []byte) error {
-	if len(value) != branchSize || value[branchSize-1] > 1 {
-		return fmt.Errorf("%w: branch entry of %d bytes", ErrCorrupt, len(value))
-	}
-	l, err := parseLogState(value[:32])
-	id := BranchID(log, first)
-	lt.ends[id] = l
-	lt.lastNumber = max(lt.lastNumber, l.number)
-	if len(lt.logBranches[log]) == 0 {
-		lt.logBranches[log] = []LogID{log}
-		lt.branches[log] = branch{of: log, closed: true}
-	}
-	lt.logBranches[log] = append(lt.logBranches[log], id)
-	lt.branches[id] = branch{of: log, start: binary.BigEndian.Uint64(value[32:]), first: first, closed: value[branchSize-1] == 1}
-	lt.forked[log] = true
-	return err
-}
-
 // branch returns a branch as this batch has changed it.
 func (t *tx) branch(id LogID) branch {
 	if b, found := t.branches[id]; found {

@@ -126,17 +126,6 @@ func (t *runTables) create() (*sstable.Writer, error) {
 	return sstable.NewWriter(objstorageprovider.NewFileWritable(f), t.s.db.tableOptions), nil
 }
 
-// removeIncoming deletes the tables that the database has not taken. It runs after each run, and at the start.
-func (d *directory) removeIncoming() {
-	dir := filepath.Join(d.path, incomingName)
-	if _, err := d.fs.Stat(dir); err != nil {
-		return
-	}
-	if err := d.fs.RemoveAll(dir); err != nil {
-		d.log.Warn("temporary tables not removed", "err", err)
-	}
-}
-
 // change is what a batch does to a key.
 type change struct {
 	key, value []byte

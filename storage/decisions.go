@@ -86,29 +86,6 @@ func (s *Store) Resolve(at format.LogHead) (map[LogID]uint64, error) {
 	return s.logs.leadingTo(at.Tip)
 }
 
-// leadingTo returns the branches that lead to a commit. The caller holds mu.
-func (lt *logTable) leadingTo(tip Hash) (map[LogID]uint64, error) {
-	p, err := lt.db.readLocation(tip)
-	if err != nil {
-		return nil, err
-	}
-	c, err := lt.db.readEntry(p)
-	if err != nil {
-		return nil, err
-	}
-	c.Hash = tip
-	at, err := lt.findLogPlace(c)
-	ends := make(map[LogID]uint64)
-	for err == nil {
-		ends[at.Log] = max(ends[at.Log], at.Sequence)
-		if lt.branches[at.Log].of.IsZero() || at.Log == c.Log {
-			return ends, nil
-		}
-		at, err = lt.forkPoint(at.Log)
-	}
-	return nil, err
-}
-
 // Between calls fn with the changes of pages and files in a span, and their sequences. It reads no
 // content, and leaves out invalid commits.
 func (s *Store) Between(span Span, fn func(sequence uint64, r Revision) error) error {

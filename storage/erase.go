@@ -214,37 +214,6 @@ func (e *stubbing) apply(scanned uint64) error {
 	return nil
 }
 
-// dropMissingChunks ends the fetching of the files, and returns how many of them were incomplete.
-func (f *fileStore) dropMissingChunks(batch *pebble.Batch, arrivals map[uint64]bool) (int, error) {
-	incomplete := map[uint64]bool{}
-	for arrival := range arrivals {
-		prefix := missingChunkKey(nil, arrival, 0)[:9]
-		err := f.db.scan(prefix, func(key, value []byte) error {
-			m, err := parseMissingChunk(slices.Concat(prefix, key), value)
-			if err != nil {
-				return err
-			}
-			incomplete[arrival] = true
-			return deleteMissing(batch, m)
-		})
-		if err != nil {
-			return 0, err
-		}
-	}
-	return len(incomplete), nil
-}
-
-// awaitSync waits for a batch that was applied. The caller does not hold Store.mu.
-func (db *database) awaitSync(batch *pebble.Batch) error {
-	err := batch.SyncWait()
-	if err == nil {
-		return nil
-	}
-	db.write.Lock()
-	defer db.write.Unlock()
-	return db.write.poison(err)
-}
-
 // mustStrip reports whether a commit that arrives whole is to be stored as a stub.
 func (e *erasedState) mustStrip(c *Commit) bool {
 	return !c.Erased && e.set.Load().hidden[c.Hash].Final && c.Erasable()

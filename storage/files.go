@@ -1,15 +1,11 @@
 package storage
 
 import (
-	"context"
-	"crypto/sha256"
-	"errors"
 	"fmt"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/erwik/erwik/storage/chunk"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // fileStore records which chunks on the disk belong to no commit yet. Lock order:
@@ -108,14 +104,6 @@ func (f *fileStore) removeLeftovers() error {
 	return f.removeChunks(left)
 }
 
-// commitUnsynced writes a batch that can be computed again after a crash.
-func (db *database) commitUnsynced(batch *pebble.Batch) error {
-	if batch.Empty() {
-		return nil
-	}
-	return db.wrapError(batch.Commit(pebble.NoSync))
-}
-
 // finishMove makes moved chunks durable and available. The caller holds moveMu.
 func (f *fileStore) finishMove(ids []ChunkID) error {
 	err := f.chunks.Sync(ids)
@@ -131,18 +119,6 @@ func (f *fileStore) finishMove(ids []ChunkID) error {
 	return nil
 }
 
-// HasChunk reports whether a file chunk is here.
-func (s *Store) HasChunk(id ChunkID) bool { return s.files.chunks.Has(id) }
-
-// Chunk is an open file chunk.
-type Chunk = chunk.File
-
-// OpenChunk opens a file chunk and checks its bytes. It returns ErrNotFound if the
-// chunk is missing or damaged.
-func (s *Store) OpenChunk(id ChunkID) (*Chunk, error) {
-	return s.files.openChunk(id)
-}
-
 func (f *fileStore) openChunk(id ChunkID) (*Chunk, error) {
 	if !f.db.beginCall() {
 		return nil, ErrClosed
@@ -151,123 +127,12 @@ func (f *fileStore) openChunk(id ChunkID) (*Chunk, error) {
 	return f.chunks.Read(id)
 }
 
-// ReadChunkAt reads bytes of a chunk for a neighbor, and returns the chunk's size too.
-func (s *Store) ReadChunkAt(id ChunkID, at int64, b []byte) (n int, size int64, err error) {
-	return s.files.readChunkAt(id, at, b)
-}
-
 func (f *fileStore) readChunkAt(id ChunkID, at int64, b []byte) (n int, size int64, err error) {
 	if !f.db.beginCall() {
 		return 0, 0, ErrClosed
 	}
 	defer f.db.endCall()
 	return f.chunks.ReadRange(id, at, b)
-}
-
-// Busy reports whether pages were saved or received just now. Transfers of files
-// should wait then.
-func (s *Store) Busy() bool { return s.files.chunks.Busy() }
-
-// PartSize returns the number of fetched bytes of a chunk.
-func (s *Store) PartSize(id ChunkID) int64 { return s.files.chunks.PartSize(id) }
-
-// AddPart appends fetched bytes to a chunk. The chunk must have exactly at bytes so
-// far.
-func (s *Store) AddPart(ctx context.Context, id ChunkID, at int64, data []byte) error {
-	return s.files.addPart(ctx, id, at, data)
-}
-
-func (f *fileStore) addPart(ctx context.Context, id ChunkID, at int64, data []byte) error {
-	if !f.db.beginCall() {
-		return ErrClosed
-	}
-	defer f.db.endCall()
-	if err := f.dir.checkSpace(len(data)); err != nil {
-		return err
-	}
-	return f.chunks.AddPart(ctx, id, at, data)
-}
-
-// DropPart removes the fetched bytes of a chunk.
-func (s *Store) DropPart(id ChunkID) error {
-	return s.files.dropPart(id)
-}
-
-func (f *fileStore) dropPart(id ChunkID) error {
-	if !f.db.beginCall() {
-		return ErrClosed
-	}
-	defer f.db.endCall()
-	return f.chunks.DropPart(id)
-}
-
-// FinishPart makes a completely fetched chunk available. It returns ErrInvalid and
-// removes the bytes if they do not match the name.
-func (s *Store) FinishPart(id ChunkID) error {
-	return s.files.finishPart(id)
-}
-
-func (f *fileStore) finishPart(id ChunkID) error {
-	if !f.db.beginCall() {
-		return ErrClosed
-	}
-	defer f.db.endCall()
-	if err := f.chunks.CheckPart(id); err != nil {
-		return err
-	}
-	f.moveMu.Lock()
-	defer f.moveMu.Unlock()
-	if missing, err := f.isMissingChunk(id); err != nil || !missing {
-		return errors.Join(err, f.chunks.DropPart(id))
-	}
-	if err := f.chunks.MovePart(id); err != nil {
-		f.chunks.Show([]ChunkID{id})
-		return err
-	}
-	return f.finishMove([]ChunkID{id})
-}
-
-// PutMissingChunk stores a whole chunk if a commit lacks it, also while it is being fetched. It returns ErrInvalid if the
-// bytes do not match the name.
-func (s *Store) PutMissingChunk(ctx context.Context, id ChunkID, data []byte) (stored bool, err error) {
-	return s.files.putMissingChunk(ctx, id, data)
-}
-
-func (f *fileStore) putMissingChunk(ctx context.Context, id ChunkID, data []byte) (stored bool, err error) {
-	if !f.db.beginCall() {
-		return false, ErrClosed
-	}
-	defer f.db.endCall()
-	if missing, err := f.isMissingChunk(id); err != nil || !missing {
-		return false, err
-	}
-	if len(data) > MaxChunk || sha256.Sum256(data) != id {
-		return false, fmt.Errorf("%w: wrong bytes for chunk %s", ErrInvalid, id)
-	}
-	if err := f.dir.checkSpace(len(data)); err != nil {
-		return false, err
-	}
-	path, err := f.chunks.Create(ctx, data)
-	if err == nil {
-		stored, err = f.moveIfMissing(path, id)
-	}
-	if !stored && path != "" {
-		_ = f.dir.fs.Remove(path) // or the next start does
-	}
-	return stored, err
-}
-
-func (f *fileStore) moveIfMissing(path string, id ChunkID) (moved bool, err error) {
-	f.moveMu.Lock()
-	defer f.moveMu.Unlock()
-	if missing, err := f.isMissingChunk(id); err != nil || !missing {
-		return false, err
-	}
-	if err := f.chunks.Move(path, id); err != nil {
-		f.chunks.Show([]ChunkID{id})
-		return false, err
-	}
-	return true, f.finishMove([]ChunkID{id})
 }
 
 func (f *fileStore) noteApplied(incomplete int, used []ChunkID) {
@@ -280,4 +145,70 @@ func (f *fileStore) noteErased(incomplete int, unneeded map[ChunkID]bool) {
 	for id := range unneeded {
 		f.chunks.Hide(id)
 	}
+}
+
+func (f *fileStore) addUnused(ids []ChunkID) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, id := range ids {
+		f.mu.unused[id] = 1
+	}
+}
+
+func (f *fileStore) isUnused(id ChunkID) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	_, unused := f.mu.unused[id]
+	return unused
+}
+
+// markUsed records that commits name these chunks.
+func (f *fileStore) markUsed(ids []ChunkID) {
+	if len(ids) == 0 {
+		return
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, id := range ids {
+		delete(f.mu.unused, id)
+	}
+}
+
+// checkChunks returns ErrMissingChunk if a chunk of a file is missing.
+func (f *fileStore) checkChunks(content []byte) error {
+	m, err := format.ParseManifest(content)
+	if err != nil {
+		return err
+	}
+	for _, id := range m.Chunks {
+		if !f.chunks.Has(id) {
+			return fmt.Errorf("%w: chunk %s", ErrMissingChunk, id)
+		}
+	}
+	return nil
+}
+
+// indexFile adds the missing chunks of a new file to the index. All other chunks belong
+// to a commit from now on.
+func (t *tx) indexFile(content []byte, arrival uint64) error {
+	m, err := format.ParseManifest(content)
+	if err != nil {
+		return err
+	}
+	missing, err := t.s.files.writeMissingChunks(t.batch, m, arrival)
+	if err != nil {
+		return err
+	}
+	if missing > 0 {
+		t.incomplete++
+	}
+	for _, id := range m.Chunks {
+		if t.s.files.isUnused(id) {
+			t.usedChunks = append(t.usedChunks, id)
+			if err := t.batch.Delete(unusedChunkKey(make([]byte, 0, 40), id), nil); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -53,13 +52,6 @@ func parseMissingChunk(key, value []byte) (m MissingChunk, err error) {
 	return m, nil
 }
 
-// MissingChunks lists missing chunks after the given one, at most limit. Chunks of
-// the newest commits come first, and those of one commit in the order of the file.
-// The zero value starts at the newest commit.
-func (s *Store) MissingChunks(after MissingChunk, limit int) ([]MissingChunk, error) {
-	return s.files.missingChunks(after, limit)
-}
-
 func (f *fileStore) missingChunks(after MissingChunk, limit int) ([]MissingChunk, error) {
 	if !f.db.beginCall() {
 		return nil, ErrClosed
@@ -101,12 +93,6 @@ func firstOfLast(it *pebble.Iterator, before []byte) bool {
 	return it.SeekGE(missingChunkKey(make([]byte, 0, 16), arrival, 0))
 }
 
-// MissingBytes returns the number of missing bytes of a file, by the arrival of its
-// commit.
-func (s *Store) MissingBytes(arrival uint64) (bytes int64, err error) {
-	return s.files.missingBytes(arrival)
-}
-
 func (f *fileStore) missingBytes(arrival uint64) (bytes int64, err error) {
 	if !f.db.beginCall() {
 		return 0, ErrClosed
@@ -130,21 +116,6 @@ func (f *fileStore) isMissingChunk(id ChunkID) (bool, error) {
 func (f *fileStore) isIncomplete(arrival uint64) (bool, error) {
 	return f.db.hasPrefix(missingChunkKey(nil, arrival, 0)[:9])
 }
-
-// hasPrefix reports whether the database has a key that begins with prefix.
-func (db *database) hasPrefix(prefix []byte) (found bool, err error) {
-	err = db.scan(prefix, func(_, _ []byte) error {
-		found = true
-		return errStop
-	})
-	if errors.Is(err, errStop) {
-		err = nil
-	}
-	return found, err
-}
-
-// errStop ends a scan early.
-var errStop = errors.New("storage: stop")
 
 // countIncomplete counts the files with missing chunks. It also removes keys of
 // chunks that arrived shortly before a crash.
@@ -216,12 +187,6 @@ func (f *fileStore) chunkArrived(id ChunkID) error {
 	return nil
 }
 
-// RecheckChunks looks for the chunks of a file again, and returns how many are missing. Call it
-// if a chunk is missing but not listed.
-func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
-	return s.files.recheckChunks(h)
-}
-
 func (f *fileStore) recheckChunks(h Hash) (missing int, err error) {
 	if !f.db.beginCall() {
 		return 0, ErrClosed
@@ -270,16 +235,6 @@ func lostContentKey(h Hash) []byte {
 	return append([]byte{keyState}, "storage/lost-content/"+h.String()...)
 }
 
-// WasWhole reports whether this node has had all chunks of a file that is incomplete now.
-func (l *Losses) WasWhole(file Hash) bool {
-	if !l.db.beginCall() {
-		return false
-	}
-	defer l.db.endCall()
-	_, err := l.db.get(lostContentKey(file))
-	return err == nil
-}
-
 // writeMissingChunks adds the missing chunks of a file to the index, and returns how
 // many there are.
 func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival uint64) (missing int, err error) {
@@ -299,59 +254,22 @@ func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival
 	return missing, err
 }
 
-// pendingCommits are valid commits whose parents or predecessors are not visible yet.
-// They are in memory only. After a restart they are pulled again.
-type pendingCommits struct {
-	logs  map[LogID][]Record // in order of sequence, beginning after the end of the log
-	sizes map[LogID]int      // bytes of each log
-	since map[LogID]time.Time
-	count int
-	bytes int
-}
-
-func (st *pendingCommits) init() {
-	st.logs, st.sizes, st.since = make(map[LogID][]Record), make(map[LogID]int), make(map[LogID]time.Time)
-}
-
-// recordSize estimates the memory that a record takes.
-func recordSize(r Record) int {
-	return len(r.Content) + len(r.Message) + len(r.Path) + len(Hash{})*len(r.Parents) + 1024
-}
-
-// push adds a record to its log or branch.
-func (st *pendingCommits) push(id LogID, r Record) error {
-	size := recordSize(r)
-	if st.count >= maxPending || st.bytes+size > maxPendingBytes || len(st.logs[id]) >= maxPendingOfLog || st.sizes[id]+size > maxPendingBytesOfLog {
-		return errPendingFull
+// dropMissingChunks ends the fetching of the files, and returns how many of them were incomplete.
+func (f *fileStore) dropMissingChunks(batch *pebble.Batch, arrivals map[uint64]bool) (int, error) {
+	incomplete := map[uint64]bool{}
+	for arrival := range arrivals {
+		prefix := missingChunkKey(nil, arrival, 0)[:9]
+		err := f.db.scan(prefix, func(key, value []byte) error {
+			m, err := parseMissingChunk(slices.Concat(prefix, key), value)
+			if err != nil {
+				return err
+			}
+			incomplete[arrival] = true
+			return deleteMissing(batch, m)
+		})
+		if err != nil {
+			return 0, err
+		}
 	}
-	st.logs[id] = append(st.logs[id], r)
-	st.count++
-	st.bytes += size
-	st.sizes[id] += size
-	return nil
-}
-
-func (st *pendingCommits) pop(id LogID) {
-	pending := st.logs[id]
-	st.count--
-	size := recordSize(pending[0])
-	st.bytes -= size
-	st.sizes[id] -= size
-	if len(pending) == 1 {
-		delete(st.logs, id)
-		delete(st.sizes, id)
-		delete(st.since, id)
-	} else {
-		st.logs[id] = pending[1:]
-	}
-}
-
-// ids returns the logs with pending commits, sorted.
-func (st *pendingCommits) ids() []LogID {
-	ids := make([]LogID, 0, len(st.logs))
-	for id := range st.logs {
-		ids = append(ids, id)
-	}
-	slices.SortFunc(ids, LogID.Compare)
-	return ids
+	return len(incomplete), nil
 }

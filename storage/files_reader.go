@@ -14,11 +14,6 @@ type fileReader struct {
 	at    int64 // in the open chunk
 }
 
-// OpenFile reads a file from its start. It returns ErrNotFound if a chunk is missing here.
-func (s *Store) OpenFile(m *Manifest) io.ReadCloser {
-	return &fileReader{files: s.files, left: m.Chunks}
-}
-
 // Read implements io.Reader.
 func (f *fileReader) Read(b []byte) (int, error) {
 	for f.chunk == nil || f.at == f.chunk.Size {

@@ -9,8 +9,6 @@ import (
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/erwik/erwik/storage/format"
 )
 
 // readStep is how much of an upload is read at once, in bytes.
@@ -27,13 +25,6 @@ type Upload struct {
 
 // Manifest returns the manifest of the upload.
 func (u *Upload) Manifest() *Manifest { return &u.manifest }
-
-// Upload reads a file to its end and makes its chunks durable. It keeps one chunk in
-// memory at a time. It returns ErrTooLarge if the file has more than most bytes,
-// and errors of r unchanged. After an error it leaves nothing on the disk.
-func (s *Store) Upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
-	return s.files.upload(ctx, r, most)
-}
 
 func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
 	u := &Upload{files: f, created: make(map[ChunkID]string)}
@@ -211,45 +202,4 @@ func (u *Upload) releaseChunks() (unused []ChunkID) {
 	}
 	u.held = nil
 	return unused
-}
-
-func (f *fileStore) addUnused(ids []ChunkID) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, id := range ids {
-		f.mu.unused[id] = 1
-	}
-}
-
-func (f *fileStore) isUnused(id ChunkID) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	_, unused := f.mu.unused[id]
-	return unused
-}
-
-// markUsed records that commits name these chunks.
-func (f *fileStore) markUsed(ids []ChunkID) {
-	if len(ids) == 0 {
-		return
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, id := range ids {
-		delete(f.mu.unused, id)
-	}
-}
-
-// checkChunks returns ErrMissingChunk if a chunk of a file is missing.
-func (f *fileStore) checkChunks(content []byte) error {
-	m, err := format.ParseManifest(content)
-	if err != nil {
-		return err
-	}
-	for _, id := range m.Chunks {
-		if !f.chunks.Has(id) {
-			return fmt.Errorf("%w: chunk %s", ErrMissingChunk, id)
-		}
-	}
-	return nil
 }

@@ -2,10 +2,6 @@ package storage
 
 import (
 	"context"
-	"errors"
-	"os"
-	"path/filepath"
-	"slices"
 
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -35,28 +31,10 @@ func (s *Store) MarkRestricted() error {
 	return s.dir.markRestricted()
 }
 
-func (d *directory) markRestricted() error {
-	d.marking.Lock()
-	defer d.marking.Unlock()
-	if datadir.IsRestricted(d.fs, d.path) {
-		return nil
-	}
-	return d.writeFormat(datadir.RestrictedText)
-}
-
 // MarkGuarded raises the format of the data directory to 3, and that of its backups to 4, for ever. Nothing else
 // changes, but releases that would ignore second factors and suspensions refuse both.
 func (s *Store) MarkGuarded() error {
 	return s.dir.markGuarded()
-}
-
-func (d *directory) markGuarded() error {
-	d.marking.Lock()
-	defer d.marking.Unlock()
-	if d.isGuarded() {
-		return nil
-	}
-	return d.writeFormat(datadir.GuardedText)
 }
 
 // MarkExtended raises the format of the data directory to 4, and that of its backups to 5, for ever. Nothing else
@@ -78,36 +56,3 @@ func (s *Store) MarkSessions() error { return s.dir.extendFormat(datadir.Session
 // MarkChoices raises the format of the data directory to 8, and that of its backups to 9, for ever. Nothing else
 // changes, but releases that would widen an erasure, or carry out a cancelled one, refuse both.
 func MarkChoices(s *Store) error { return s.dir.extendFormat(datadir.ChoicesText) }
-
-// extendFormat never lowers the format.
-func (d *directory) extendFormat(to string) error {
-	d.marking.Lock()
-	defer d.marking.Unlock()
-	base, extension, err := d.readFormat()
-	if errors.Is(err, os.ErrNotExist) { // a repair has set it aside
-		base, err = datadir.FormatText, nil
-	}
-	order := []string{datadir.ExtendedText, datadir.MountsText, datadir.ErasedText, datadir.SessionsText, datadir.ChoicesText}
-	if err != nil || slices.Index(order, extension) >= slices.Index(order, to) {
-		return err
-	}
-	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(to+base))
-}
-
-// readFormat returns the text of format 1, 2 or 3, and that of a later format if one precedes it.
-func (d *directory) readFormat() (base, extension string, err error) {
-	text, err := datadir.ReadFile(d.fs, filepath.Join(d.path, datadir.FormatName))
-	extension, base = datadir.SplitFormat(string(text))
-	return base, extension, err
-}
-
-// writeFormat replaces the base that readFormat returns. The caller holds marking.
-func (d *directory) writeFormat(base string) error {
-	_, extension, _ := d.readFormat()
-	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(extension+base))
-}
-
-func (d *directory) isGuarded() bool {
-	base, _, err := d.readFormat()
-	return err == nil && base == datadir.GuardedText
-}

@@ -1,7 +1,10 @@
 package storage
 
 import (
+	"encoding/binary"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/erwik/erwik/storage/format"
 )
@@ -35,4 +38,139 @@ func (lt *logTable) load() error {
 		lt.lastNumber = max(lt.lastNumber, l.number)
 		return err
 	})
+}
+
+// loadBranch reads the entry of a branch in the vector.
+func (lt *logTable) loadBranch(log LogID, first Hash, value []byte) error {
+	if len(value) != branchSize || value[branchSize-1] > 1 {
+		return fmt.Errorf("%w: branch entry of %d bytes", ErrCorrupt, len(value))
+	}
+	l, err := parseLogState(value[:32])
+	id := BranchID(log, first)
+	lt.ends[id] = l
+	lt.lastNumber = max(lt.lastNumber, l.number)
+	if len(lt.logBranches[log]) == 0 {
+		lt.logBranches[log] = []LogID{log}
+		lt.branches[log] = branch{of: log, closed: true}
+	}
+	lt.logBranches[log] = append(lt.logBranches[log], id)
+	lt.branches[id] = branch{of: log, start: binary.BigEndian.Uint64(value[32:]), first: first, closed: value[branchSize-1] == 1}
+	lt.forked[log] = true
+	return err
+}
+
+func (lt *logTable) branchesOf(log LogID) []LogID {
+	if f := lt.logBranches[log]; f != nil {
+		return f
+	}
+	return []LogID{log}
+}
+
+// findLogPlace returns the branch of a commit and its sequence there. The caller holds
+// mu.
+func (lt *logTable) findLogPlace(c *Commit) (LogPlace, error) {
+	for _, id := range lt.logBranches[c.Log] {
+		b, l := lt.branches[id], lt.ends[id]
+		if c.Sequence <= b.start || c.Sequence-b.start > l.sequence {
+			continue
+		}
+		at, err := lt.db.readLogIndex(l.number, c.Sequence-b.start)
+		if err != nil {
+			return LogPlace{}, err
+		}
+		if at.hash == c.Hash {
+			return LogPlace{id, c.Sequence - b.start}, nil
+		}
+	}
+	return LogPlace{c.Log, c.Sequence}, nil
+}
+
+// forkPoint returns the end of the branch that precedes another one.
+func (lt *logTable) forkPoint(id LogID) (LogPlace, error) {
+	b := lt.branches[id]
+	p, err := lt.db.readLocation(b.first)
+	if err != nil {
+		return LogPlace{}, err
+	}
+	first, err := lt.db.readEntry(p)
+	if err != nil {
+		return LogPlace{}, err
+	}
+	for _, other := range lt.logBranches[b.of] {
+		l, o := lt.ends[other], lt.branches[other]
+		if other != id && o.start+l.sequence == b.start && (l.tip == first.Previous || b.start == 0) {
+			return LogPlace{other, l.sequence}, nil
+		}
+	}
+	return LogPlace{}, fmt.Errorf("%w: branch %s has no predecessor", ErrCorrupt, id)
+}
+
+// leadingTo returns the branches that lead to a commit. The caller holds mu.
+func (lt *logTable) leadingTo(tip Hash) (map[LogID]uint64, error) {
+	p, err := lt.db.readLocation(tip)
+	if err != nil {
+		return nil, err
+	}
+	c, err := lt.db.readEntry(p)
+	if err != nil {
+		return nil, err
+	}
+	c.Hash = tip
+	at, err := lt.findLogPlace(c)
+	ends := make(map[LogID]uint64)
+	for err == nil {
+		ends[at.Log] = max(ends[at.Log], at.Sequence)
+		if lt.branches[at.Log].of.IsZero() || at.Log == c.Log {
+			return ends, nil
+		}
+		at, err = lt.forkPoint(at.Log)
+	}
+	return nil, err
+}
+
+// extendEnds raises the ends of a log, or of its branches, so that they include the commits which lead to a head.
+func (lt *logTable) extendEnds(ends map[LogID]uint64, head format.LogHead) error {
+	log := head.Log
+	ends[log] = max(ends[log], head.Sequence)
+	if lt.logBranches[log] == nil {
+		return nil
+	}
+	p, err := lt.db.readLocation(head.Tip)
+	if errors.Is(err, ErrNotFound) {
+		return nil // it takes effect when the commit arrives
+	}
+	if err != nil {
+		return err
+	}
+	tip, err := lt.db.readEntry(p)
+	if err != nil {
+		return err
+	}
+	tip.Hash = head.Tip
+	at, err := lt.findLogPlace(tip)
+	for err == nil && at.Log.Node == log.Node && lt.branches[at.Log].of == log {
+		ends[at.Log] = max(ends[at.Log], at.Sequence)
+		if at.Log == log {
+			break
+		}
+		at, err = lt.forkPoint(at.Log)
+	}
+	return err
+}
+
+// logEnds returns the ends of all logs and branches of a node.
+func (lt *logTable) logEnds(node NodeID) (ends []format.LogEnd) {
+	for id, l := range lt.ends {
+		if id.Node != node || l.sequence == 0 {
+			continue
+		}
+		b := lt.branches[id]
+		log := id
+		if !b.of.IsZero() {
+			log = b.of
+		}
+		ends = append(ends, format.LogEnd{Nonce: log.Nonce, Sequence: b.start + l.sequence, Tip: l.tip})
+	}
+	slices.SortFunc(ends, format.LogEnd.Compare)
+	return ends
 }

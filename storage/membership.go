@@ -1,6 +1,11 @@
 package storage
 
-import "github.com/erwik/erwik/storage/internal/reach"
+import (
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/storage/internal/reach"
+)
 
 type membership struct {
 	self NodeID
@@ -41,4 +46,39 @@ func (m *membership) noteApplied(admissions []admission, bans []ban, unbans []un
 	for _, v := range vouched {
 		m.vouchers.add(v)
 	}
+}
+
+func (m *membership) isMember(node NodeID) bool {
+	_, removed := m.revocations[node]
+	return m.graph.accepted[node] && !removed && !m.hasLostBan(node)
+}
+
+func (m *membership) current() []NodeID {
+	var all []NodeID
+	for id := range m.graph.accepted {
+		if _, removed := m.revocations[id]; !removed && !m.hasLostBan(id) {
+			all = append(all, id)
+		}
+	}
+	slices.SortFunc(all, NodeID.Compare)
+	return all
+}
+
+func (m *membership) former() []NodeID {
+	former := make(map[NodeID]bool)
+	for node, v := range m.revocations {
+		if v.banned || m.graph.accepted[node] { // the others are only vouched for
+			former[node] = true
+		}
+	}
+	for node := range m.lostBans {
+		if m.hasLostBan(node) {
+			former[node] = true
+		}
+	}
+	return sortedNodes(former)
+}
+
+func sortedNodes(set map[NodeID]bool) []NodeID {
+	return slices.SortedFunc(maps.Keys(set), NodeID.Compare)
 }

@@ -1,7 +1,6 @@
 package storage
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
@@ -105,90 +104,6 @@ func (t *tx) indexAdmission(c *Commit, content []byte) error {
 	return t.batch.Set(admissionKey(nil, a.sponsor, a.node), value, nil)
 }
 
-// Admit makes a node a member by an entry in this node's log. It does nothing if
-// this node admitted it before. It returns ErrBanned if the node has a valid ban.
-func (s *Store) Admit(ctx context.Context, node NodeID, name string) error {
-	return s.admit(ctx, format.Admission{Node: node, Name: name})
-}
-
-// AdmitSponsor is Admit for the node through which this one joined. This node can't
-// ban it.
-func (s *Store) AdmitSponsor(ctx context.Context, node NodeID, name string) error {
-	return s.admit(ctx, format.Admission{Node: node, Name: name, Sponsor: true})
-}
-
-func (s *Store) admit(ctx context.Context, a format.Admission) error {
-	s.mu.Lock()
-	known := a.Node == s.self || s.members.graph.hasAdmission(s.self, a.Node)
-	banned := s.members.revocations[a.Node].banned
-	s.mu.Unlock()
-	if banned {
-		return fmt.Errorf("admit node %s: %w", a.Node, ErrBanned)
-	}
-	if known {
-		return nil
-	}
-	_, err := s.Save(ctx, Draft{
-		Kind: KindAdmit, Path: format.AdmissionPath(a.Node), Content: a.Encode(),
-		Author: Ident{Name: s.cfg.Name}, Message: "admit " + a.Node.String() + "\n",
-	})
-	if err != nil {
-		return fmt.Errorf("admit node %s: %w", a.Node, err)
-	}
-	return nil
-}
-
-// IsMember reports whether node is a member: it was admitted, and no ban has
-// removed it.
-func (s *Store) IsMember(node NodeID) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.isMember(node)
-}
-
-func (m *membership) isMember(node NodeID) bool {
-	_, removed := m.revocations[node]
-	return m.graph.accepted[node] && !removed && !m.hasLostBan(node)
-}
-
-// Accepts reports whether all commits of node are accepted. It is true for banned nodes
-// too, because other nodes still hold their commits. See also [Store.Vouched].
-func (s *Store) Accepts(node NodeID) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.graph.accepted[node]
-}
-
-// FormerMembers returns the nodes that are no longer members, in the order of their ids.
-func (s *Store) FormerMembers() []NodeID {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.former()
-}
-
-func (m *membership) former() []NodeID {
-	former := make(map[NodeID]bool)
-	for node, v := range m.revocations {
-		if v.banned || m.graph.accepted[node] { // the others are only vouched for
-			former[node] = true
-		}
-	}
-	for node := range m.lostBans {
-		if m.hasLostBan(node) {
-			former[node] = true
-		}
-	}
-	return sortedNodes(former)
-}
-
-// AdmittedThrough returns the members that only a node has let in, directly or through others, in
-// the order of their ids. Members that another member has admitted, too, are not among them.
-func (s *Store) AdmittedThrough(node NodeID) (only []NodeID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.admittedThrough(node)
-}
-
 func (m *membership) admittedThrough(node NodeID) (only []NodeID) {
 	others := map[NodeID]bool{m.self: true, node: true}
 	for open := []NodeID{m.self}; len(open) > 0; open = open[1:] {
@@ -207,14 +122,6 @@ func (m *membership) admittedThrough(node NodeID) (only []NodeID) {
 	return only
 }
 
-// Sponsor returns the member that let a node in, or zero. Of several, it is the one with the
-// lowest id.
-func (s *Store) Sponsor(node NodeID) (sponsor NodeID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.sponsorOf(node)
-}
-
 func (m *membership) sponsorOf(node NodeID) (sponsor NodeID) {
 	for id, admitted := range m.graph.admissions {
 		if slices.Contains(admitted, node) && !slices.Contains(m.graph.sponsors[id], node) && (sponsor.IsZero() || id.Compare(sponsor) < 0) {
@@ -222,29 +129,4 @@ func (m *membership) sponsorOf(node NodeID) (sponsor NodeID) {
 		}
 	}
 	return sponsor
-}
-
-// Distance returns through how many nodes a member has joined. It is 0 for the founder of the mesh.
-func (s *Store) Distance(node NodeID) int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.members.graph.sponsorChain(node))
-}
-
-// Members returns all members in the order of their ids, this node included.
-func (s *Store) Members() []NodeID {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.current()
-}
-
-func (m *membership) current() []NodeID {
-	var all []NodeID
-	for id := range m.graph.accepted {
-		if _, removed := m.revocations[id]; !removed && !m.hasLostBan(id) {
-			all = append(all, id)
-		}
-	}
-	slices.SortFunc(all, NodeID.Compare)
-	return all
 }

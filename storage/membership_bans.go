@@ -1,13 +1,12 @@
 package storage
 
 import (
-	"context"
-	"errors"
 	"fmt"
+	"maps"
 	"slices"
-	"time"
 
 	"github.com/erwik/erwik/storage/format"
+	"github.com/erwik/erwik/storage/internal/reach"
 )
 
 const keyBan = 0x12 // commit hash of a ban or unban → nothing
@@ -44,58 +43,6 @@ func (t *tx) indexBan(c *Commit, content []byte) error {
 	return t.batch.Set(append([]byte{keyBan}, c.Hash[:]...), nil, nil)
 }
 
-// Ban bans a node. Commits of the node that this store holds remain valid; later
-// ones are revoked on every node. It returns ErrInvalid if the ban would never be
-// valid.
-func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
-	s.mu.Lock()
-	text := format.Ban{Node: node, Name: name, Ends: s.logs.logEnds(node)}
-	s.mu.Unlock()
-	return s.saveBan(ctx, text)
-}
-
-func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
-	node := text.Node
-	s.mu.Lock()
-	obstacle, banned := s.members.banObstacle(s.self, node), s.members.revocations[node].banned
-	s.mu.Unlock()
-	if obstacle != "" {
-		return fmt.Errorf("ban node %s: %w: %s", node, ErrInvalid, obstacle)
-	}
-	if banned {
-		return nil // a second ban can only revoke more
-	}
-	_, err := s.Save(ctx, Draft{
-		Kind: KindBan, Path: format.BanPath(node), Content: text.Encode(),
-		Author: Ident{Name: s.cfg.Name}, Message: "ban " + node.String() + "\n",
-	})
-	if err != nil {
-		return fmt.Errorf("ban node %s: %w", node, err)
-	}
-	return nil
-}
-
-// Unban takes back all valid bans of a node. The author of a ban may do so, and each node that
-// is closer to the founder. It returns ErrInvalid for other nodes, or if there is no ban.
-func (s *Store) Unban(ctx context.Context, node NodeID) error {
-	s.mu.Lock()
-	bans, obstacle := s.members.bansToTakeBack(node)
-	s.mu.Unlock()
-	if len(bans) == 0 {
-		return fmt.Errorf("unban node %s: %w: %s", node, ErrInvalid, obstacle)
-	}
-	slices.SortFunc(bans, Hash.Compare)
-	text := format.Unban{Node: node, Bans: bans}
-	_, err := s.Save(ctx, Draft{
-		Kind: KindUnban, Path: format.BanPath(node), Content: text.Encode(),
-		Author: Ident{Name: s.cfg.Name}, Message: "unban " + node.String() + "\n",
-	})
-	if err != nil {
-		return fmt.Errorf("unban node %s: %w", node, err)
-	}
-	return nil
-}
-
 func (m *membership) bansToTakeBack(node NodeID) (bans []Hash, obstacle string) {
 	for _, b := range m.bans {
 		if b.Node != node || m.void[b.commit.Hash] != "" {
@@ -117,23 +64,6 @@ func (m *membership) mayUnban(by, author NodeID) bool {
 	return by == author || len(m.graph.sponsorChain(by)) < len(m.graph.sponsorChain(author))
 }
 
-// logEnds returns the ends of all logs and branches of a node.
-func (lt *logTable) logEnds(node NodeID) (ends []format.LogEnd) {
-	for id, l := range lt.ends {
-		if id.Node != node || l.sequence == 0 {
-			continue
-		}
-		b := lt.branches[id]
-		log := id
-		if !b.of.IsZero() {
-			log = b.of
-		}
-		ends = append(ends, format.LogEnd{Nonce: log.Nonce, Sequence: b.start + l.sequence, Tip: l.tip})
-	}
-	slices.SortFunc(ends, format.LogEnd.Compare)
-	return ends
-}
-
 // banObstacle returns why a ban of node by another can never be valid, or "".
 func (m *membership) banObstacle(by, node NodeID) string {
 	switch {
@@ -145,35 +75,12 @@ func (m *membership) banObstacle(by, node NodeID) string {
 	return ""
 }
 
-// Ban is a ban that this store holds.
-type Ban struct {
-	Node NodeID
-	Name string // name of the node when it was banned
-	By   NodeID
-	At   time.Time // by the clock of the banning node
-	Void string    // why the ban is not valid; "" if it is
-}
-
-// Bans returns all bans, valid or not, in the order in which they take effect.
-func (s *Store) Bans() []Ban {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.allBans()
-}
-
 func (m *membership) allBans() []Ban {
 	all := make([]Ban, len(m.bans))
 	for i, b := range m.bans {
 		all[i] = Ban{b.Node, b.Name, b.commit.Log.Node, b.commit.Committer.When(), m.void[b.commit.Hash]}
 	}
 	return all
-}
-
-// Banned returns the nodes with a valid ban, in the order of their ids.
-func (s *Store) Banned() []NodeID {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.banned()
 }
 
 func (m *membership) banned() []NodeID {
@@ -185,13 +92,6 @@ func (m *membership) banned() []NodeID {
 	}
 	slices.SortFunc(all, NodeID.Compare)
 	return all
-}
-
-// IsBanned reports whether node has a valid ban, or a lost one.
-func (s *Store) IsBanned(node NodeID) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.revocations[node].banned || s.members.hasLostBan(node)
 }
 
 // loadBans reads the bans, and computes what they and the vouchers leave valid.
@@ -217,29 +117,20 @@ func (m *membership) loadBans() error {
 	})
 }
 
-func (s *Store) loadRevocations() error {
-	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.recovery.reissues.exist() {
-		return nil
+// hasLostBan reports whether a node is kept out by a ban that the database lacks. The caller holds mu.
+func (m *membership) hasLostBan(node NodeID) bool {
+	at, found := m.lostBans[node]
+	if !found || m.logs.forked[at.Log] || m.revocations[at.Log.Node].banned {
+		return false
 	}
-	_, err := s.db.get([]byte{keyMeta, metaRecheck})
-	if err == ErrNotFound {
-		_, err = s.members.recompute()
-		return err
-	}
-	if err != nil {
-		return err
-	}
-	if s.dir.readOnly {
-		return s.dir.needsSpace("a ban that a crash has interrupted")
-	}
-	return s.recheckAllCommits() // a crash interrupted this after the ban was stored
+	return m.logs.ends[at.Log].sequence < at.Sequence
 }
 
-// recheckAllCommits stores for every commit whether it is revoked.
-func (s *Store) recheckAllCommits() error {
-	t, err := s.applyRevocations(true, nil)
-	if err != nil {
-		return err
+func (m *membership) setLostBans(known map[NodeID]reach.Place) {
+	m.lostBans = maps.Clone(known)
+	for node := range known {
+		if !m.hasLostBan(node) {
+			delete(m.lostBans, node)
+		}
 	}
-	return errors.Join(t.batch.SyncWait(), t.batch.Close())
 }

@@ -2,13 +2,8 @@ package storage
 
 import (
 	"cmp"
-	"encoding/binary"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
-
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/erwik/erwik/storage/format"
 )
@@ -38,8 +33,6 @@ type revocation struct {
 	upTo   map[LogID]uint64
 	banned bool
 }
-
-const metaRecheck = 'j' // this key below keyMeta exists while the effects of bans are not stored
 
 func (v revocation) keeps(at LogPlace) bool { return at.Sequence <= v.upTo[at.Log] }
 
@@ -227,32 +220,6 @@ func (m *membership) admissionIsValid(sponsor, node NodeID, v revocation) (found
 	return found, err
 }
 
-func (lt *logTable) branchesOf(log LogID) []LogID {
-	if f := lt.logBranches[log]; f != nil {
-		return f
-	}
-	return []LogID{log}
-}
-
-// findLogPlace returns the branch of a commit and its sequence there. The caller holds
-// mu.
-func (lt *logTable) findLogPlace(c *Commit) (LogPlace, error) {
-	for _, id := range lt.logBranches[c.Log] {
-		b, l := lt.branches[id], lt.ends[id]
-		if c.Sequence <= b.start || c.Sequence-b.start > l.sequence {
-			continue
-		}
-		at, err := lt.db.readLogIndex(l.number, c.Sequence-b.start)
-		if err != nil {
-			return LogPlace{}, err
-		}
-		if at.hash == c.Hash {
-			return LogPlace{id, c.Sequence - b.start}, nil
-		}
-	}
-	return LogPlace{c.Log, c.Sequence}, nil
-}
-
 // banReach returns the last sequence that a ban leaves valid in each log.
 func (m *membership) banReach(b ban) (map[LogID]uint64, error) {
 	ends := make(map[LogID]uint64)
@@ -263,215 +230,4 @@ func (m *membership) banReach(b ban) (map[LogID]uint64, error) {
 		}
 	}
 	return ends, nil
-}
-
-// extendEnds raises the ends of a log, or of its branches, so that they include the commits which lead to a head.
-func (lt *logTable) extendEnds(ends map[LogID]uint64, head format.LogHead) error {
-	log := head.Log
-	ends[log] = max(ends[log], head.Sequence)
-	if lt.logBranches[log] == nil {
-		return nil
-	}
-	p, err := lt.db.readLocation(head.Tip)
-	if errors.Is(err, ErrNotFound) {
-		return nil // it takes effect when the commit arrives
-	}
-	if err != nil {
-		return err
-	}
-	tip, err := lt.db.readEntry(p)
-	if err != nil {
-		return err
-	}
-	tip.Hash = head.Tip
-	at, err := lt.findLogPlace(tip)
-	for err == nil && at.Log.Node == log.Node && lt.branches[at.Log].of == log {
-		ends[at.Log] = max(ends[at.Log], at.Sequence)
-		if at.Log == log {
-			break
-		}
-		at, err = lt.forkPoint(at.Log)
-	}
-	return err
-}
-
-// forkPoint returns the end of the branch that precedes another one.
-func (lt *logTable) forkPoint(id LogID) (LogPlace, error) {
-	b := lt.branches[id]
-	p, err := lt.db.readLocation(b.first)
-	if err != nil {
-		return LogPlace{}, err
-	}
-	first, err := lt.db.readEntry(p)
-	if err != nil {
-		return LogPlace{}, err
-	}
-	for _, other := range lt.logBranches[b.of] {
-		l, o := lt.ends[other], lt.branches[other]
-		if other != id && o.start+l.sequence == b.start && (l.tip == first.Previous || b.start == 0) {
-			return LogPlace{other, l.sequence}, nil
-		}
-	}
-	return LogPlace{}, fmt.Errorf("%w: branch %s has no predecessor", ErrCorrupt, id)
-}
-
-// applyRevocations computes the revocations again, and applies their changes in one
-// batch. With all, it checks every commit. It always recomputes the heads of the paths
-// in also.
-func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
-	old, err := s.members.recompute()
-	if err != nil {
-		return nil, err
-	}
-	logs := maps.Clone(s.logs.ends)
-	for id := range s.logs.detached.logs {
-		logs[id] = s.logs.ends[id]
-	}
-	t := s.begin()
-	t.recheckAll = all
-	paths := make(map[string]bool)
-	maps.Copy(paths, also)
-	t.changedCommits = make(map[uint64]bool)
-	for id, l := range logs {
-		if s.members.needsRecheck(id.Node, old, all) {
-			err = t.recheckLog(id, l, paths)
-		} else if s.logs.detached.logs[id] > 0 && s.recovery.reissues.exist() {
-			err = t.hideReissued(id, paths)
-		}
-		if err != nil {
-			return nil, errors.Join(err, t.batch.Close())
-		}
-	}
-	for _, path := range slices.Sorted(maps.Keys(paths)) {
-		if err := t.recomputeHeads(path); err != nil {
-			return nil, errors.Join(err, t.batch.Close())
-		}
-	}
-	if err := t.batch.Delete([]byte{keyMeta, metaRecheck}, nil); err != nil {
-		return nil, errors.Join(err, t.batch.Close())
-	}
-	return t, t.apply()
-}
-
-// recheckLog updates the commits of a log, and collects the paths that they change.
-func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
-	if l.number == 0 { // all its commits are detached
-		return t.recheckDetached(id, paths)
-	}
-	err := t.s.db.scan(logKey(nil, l.number, 0)[:5], func(key, value []byte) error {
-		at, err := parseLogIndex(value)
-		if err != nil {
-			return err
-		}
-		return t.recheckCommit(at, t.s.members.revoked(LogPlace{id, binary.BigEndian.Uint64(key)}), paths)
-	})
-	if err != nil || t.s.logs.detached.logs[id] == 0 {
-		return err
-	}
-	return t.recheckDetached(id, paths)
-}
-
-// recheckCommit stores whether one commit is revoked.
-func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) error {
-	stored, err := t.s.db.get(arrivalKey(make([]byte, 0, 16), at.arrival))
-	if err != nil {
-		return fmt.Errorf("read arrival %d: %w", at.arrival, err)
-	}
-	a, err := parseArrival(stored)
-	if err != nil {
-		return err
-	}
-	if a.revoked == revoked {
-		if t.recheckAll && revoked && !a.invalid {
-			paths[a.path] = true
-		}
-		return nil
-	}
-	a.revoked = revoked
-	t.changedCommits[at.arrival] = revoked
-	var k, v [256]byte
-	err = errors.Join(
-		t.batch.Set(arrivalKey(k[:0], at.arrival), a.encode(v[:0]), nil),
-		t.batch.Set(hashKey(k[:0], at.hash), location{at.arrival, a.invalid, revoked, a.path}.encode(v[:0]), nil))
-	if a.invalid {
-		return err
-	}
-	paths[a.path] = true
-	switch {
-	case !format.ListedPath(a.path):
-	case revoked:
-		t.counters.commits--
-	default:
-		t.counters.commits++
-	}
-	return err
-}
-
-// recomputeHeads computes the heads of a path from all its commits. A head is a valid
-// commit without valid descendants.
-func (t *tx) recomputeHeads(path string) (err error) {
-	it, err := t.s.db.NewIter(&pebble.IterOptions{LowerBound: pageKey(nil, path, partEntry, 0), UpperBound: pageKey(nil, path, partEntry, ^uint64(0))})
-	if err != nil {
-		return t.s.db.wrapError(err)
-	}
-	defer func() { err = errors.Join(err, t.s.db.wrapError(it.Close())) }()
-	old, err := t.headsOf(path)
-	if err != nil {
-		return err
-	}
-	type revision struct {
-		*Commit
-		arrival uint64
-		revoked bool
-	}
-	var all []revision
-	for ok := it.First(); ok; ok = it.Next() {
-		arrival := binary.BigEndian.Uint64(it.Key()[len(it.Key())-8:])
-		value, err := t.s.db.get(arrivalKey(make([]byte, 0, 16), arrival))
-		if err != nil {
-			return fmt.Errorf("read arrival %d: %w", arrival, err)
-		}
-		a, err := parseArrival(value)
-		if err != nil {
-			return err
-		}
-		if revoked, changed := t.changedCommits[arrival]; changed {
-			a.revoked = revoked
-		}
-		if a.invalid {
-			continue
-		}
-		c, err := format.ParseEntry(it.Value())
-		if err != nil {
-			return err
-		}
-		if !c.Kind.HasHeads() {
-			return nil // commits of other kinds never share its path
-		}
-		c.Hash = a.hash
-		all = append(all, revision{c, arrival, a.revoked})
-	}
-	// Children come first. After a repair, a parent may have arrived after its child.
-	slices.SortFunc(all, func(a, b revision) int { return cmp.Compare(b.Generation, a.Generation) })
-	var now []Head
-	covered := make(map[Hash]bool)
-	for _, c := range all {
-		if !c.revoked && !covered[c.Hash] {
-			content, err := t.s.db.readContent(location{arrival: c.arrival, path: path})
-			if err != nil {
-				return err
-			}
-			sum := c.SHA256
-			if !c.Erased {
-				sum = format.ContentSum(c.Kind, path, content)
-			}
-			now = append(now, Head{Hash: c.Hash, Kind: c.Kind, Generation: c.Generation, Arrival: c.arrival, Sum: [8]byte(sum[:8])})
-		}
-		if !c.revoked || covered[c.Hash] {
-			for _, p := range c.Parents {
-				covered[p] = true
-			}
-		}
-	}
-	return t.setHeads(path, old, now)
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -237,28 +236,6 @@ func (m *membership) groupByVouchedNode(ends map[LogID]uint64, members map[NodeI
 	return byNode
 }
 
-// Vouched describes the history that was written by keys which were never admitted to this mesh.
-// All lists are in the order of the ids.
-type Vouched struct {
-	Nodes      []NodeID // vouchers name their logs
-	Incomplete []NodeID // those of Nodes of which vouched commits are missing here
-	// BannedSigners are the banned nodes with whose vouchers other commits would count.
-	BannedSigners []NodeID
-	// Unsaved is why this node could not save its own voucher. Other nodes cannot copy all of its history then.
-	Unsaved error
-}
-
-// Vouched returns the state of the vouchers.
-func (s *Store) Vouched() (Vouched, error) {
-	if !s.db.beginCall() {
-		return Vouched{}, ErrClosed
-	}
-	defer s.db.endCall()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.vouched()
-}
-
 func (m *membership) vouched() (Vouched, error) {
 	nodes, incomplete := make(map[NodeID]bool), make(map[NodeID]bool)
 	for log, tips := range m.vouchers.byLog {
@@ -330,8 +307,4 @@ func (m *membership) wouldChangeEnds(tips []voucher.Tip) (bool, error) {
 		}
 	}
 	return false, err
-}
-
-func sortedNodes(set map[NodeID]bool) []NodeID {
-	return slices.SortedFunc(maps.Keys(set), NodeID.Compare)
 }

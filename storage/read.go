@@ -7,8 +7,6 @@ import (
 	"fmt"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/erwik/erwik/storage/format"
 )
 
 // Revision is a commit with its arrival. Its Tree and SHA256 are not set.
@@ -22,61 +20,6 @@ type Revision struct {
 type PathHeads struct {
 	Path  string
 	Heads []Head
-}
-
-// readHeads returns the heads of a path.
-func (db *database) readHeads(path string) ([]Head, error) {
-	return db.heads.get(path, db.readStoredHeads)
-}
-
-func (db *database) readStoredHeads(path string) ([]Head, error) {
-	value, err := db.get(pathKey(make([]byte, 0, 128), keyHeads, path))
-	if err != nil && !errors.Is(err, ErrNotFound) {
-		return nil, fmt.Errorf("read heads of %.100q: %w", path, err)
-	}
-	heads, err := format.ParseHeads(value)
-	if err != nil {
-		return nil, fmt.Errorf("read heads of %.100q: %w", path, err)
-	}
-	return heads, nil
-}
-
-func (db *database) readLocation(h Hash) (location, error) {
-	value, err := db.get(hashKey(make([]byte, 0, 32), h))
-	if err != nil {
-		return location{}, err
-	}
-	return parseLocation(value)
-}
-
-// readEntry reads a commit without its content.
-func (db *database) readEntry(p location) (*Commit, error) {
-	value, err := db.get(pageKey(make([]byte, 0, 256), p.path, partEntry, p.arrival))
-	if errors.Is(err, ErrNotFound) {
-		return nil, fmt.Errorf("%w: log entry %d of %.100q is missing", ErrCorrupt, p.arrival, p.path)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return format.ParseEntry(value)
-}
-
-// readContent returns the content of a commit. The result is nil for an empty content, but
-// also if the content is missing. Only the hash of the commit shows the difference.
-func (db *database) readContent(p location) ([]byte, error) {
-	value, err := db.get(pageKey(make([]byte, 0, 256), p.path, partContent, p.arrival))
-	if errors.Is(err, ErrNotFound) {
-		return nil, nil
-	}
-	return value, err
-}
-
-func (db *database) readLogIndex(number uint32, sequence uint64) (logIndex, error) {
-	value, err := db.get(logKey(make([]byte, 0, 16), number, sequence))
-	if err != nil {
-		return logIndex{}, err
-	}
-	return parseLogIndex(value)
 }
 
 // Heads returns the heads of a path, sorted by hash.
@@ -148,42 +91,6 @@ func (s *Store) Record(h Hash) (Record, error) {
 	}
 	defer s.db.endCall()
 	return s.db.checkedRecord(h)
-}
-
-func (db *database) checkedRecord(h Hash) (Record, error) {
-	p, err := db.readLocation(h)
-	if err != nil {
-		return Record{}, fmt.Errorf("read commit %s: %w", h, err)
-	}
-	r, err := db.readRecord(p)
-	if errors.Is(err, ErrInvalid) {
-		err = fmt.Errorf("%w: %w", ErrCorrupt, err)
-	}
-	if errors.Is(err, ErrCorrupt) {
-		db.damage.report(fmt.Sprintf("commit %s of %.100q: %v", h, p.path, err))
-	}
-	if err != nil {
-		return Record{}, fmt.Errorf("read commit %s: %w", h, err)
-	}
-	r.Complete(r.Content, [32]byte{})
-	var buf format.Buffers
-	if r.Hash = r.ComputeHash(&buf); r.Hash != h {
-		db.damage.report(fmt.Sprintf("commit %s of %.100q has the hash %s", h, p.path, r.Hash))
-		return Record{}, fmt.Errorf("%w: commit %s has the hash %s", ErrCorrupt, h, r.Hash)
-	}
-	return r, nil
-}
-
-func (db *database) readRecord(p location) (Record, error) {
-	c, err := db.readEntry(p)
-	if err != nil || c.Erased {
-		return Record{Commit: c}, err
-	}
-	content, err := db.readContent(p)
-	if err == nil && content == nil && c.Kind != KindDelete { // it may just have become a stub
-		c, err = db.readEntry(p)
-	}
-	return Record{Commit: c, Content: content}, err
 }
 
 // Imported returns the commit that an import has made from a source at a path.
@@ -294,23 +201,6 @@ func (s *Store) eachArrival(spans []Span, fn func(arrival uint64) (more bool)) (
 		}
 	}
 	return nil
-}
-
-// readArrival reads the commit with an arrival number, and its content.
-func (db *database) readArrival(arrival uint64) (Record, error) {
-	value, err := db.get(arrivalKey(make([]byte, 0, 16), arrival))
-	if err != nil {
-		return Record{}, fmt.Errorf("read arrival %d: %w", arrival, err)
-	}
-	a, err := parseArrival(value)
-	if err != nil {
-		return Record{}, err
-	}
-	r, err := db.readRecord(location{arrival: arrival, path: a.path})
-	if err == nil {
-		r.Hash = a.hash
-	}
-	return r, err
 }
 
 // cursor is a position in one log.

@@ -3,8 +3,6 @@ package storage
 import (
 	"log/slog"
 	"sync"
-
-	"github.com/erwik/erwik/storage/datadir"
 )
 
 // damageLog collects damage that is found while the store is open.
@@ -75,38 +73,3 @@ func (d *damageLog) announce(what string) {
 		d.callbacks.Go(func() { d.onDamage(what) })
 	}
 }
-
-// Damage describes damage of this disk.
-type Damage struct {
-	What     string // the first damage that was found since the last repair, or ""
-	Times    uint64 // how often damage was found since then
-	Repaired bool   // Open has repaired the database
-	Kept     string // folder with the damaged database, if Repaired
-	Detached int    // detached commits
-}
-
-// Damage returns the damage that was found.
-func (s *Store) Damage() Damage {
-	s.mu.Lock()
-	behind := s.logs.detached.count
-	s.mu.Unlock()
-	s.db.damage.mu.Lock()
-	defer s.db.damage.mu.Unlock()
-	d := Damage{What: s.db.damage.mu.first, Times: s.db.damage.mu.count, Detached: behind}
-	if s.recovery.repaired != nil {
-		d.Repaired, d.Kept = true, s.recovery.repaired.kept
-	}
-	return d
-}
-
-// Disk is the space of the file system that holds the store.
-type Disk = datadir.Usage
-
-// Disk returns the space of the file system, or zeros if it does not report it.
-func (s *Store) Disk() Disk { return s.dir.space.Usage() }
-
-// DiskFull reports whether saves are refused because the disk is nearly full.
-func (s *Store) DiskFull() bool { return s.dir.checkSpace(0) != nil }
-
-// Failed returns the error that ended all writing, or nil.
-func (s *Store) Failed() error { return s.mu.failure() }

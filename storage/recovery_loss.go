@@ -70,9 +70,6 @@ type Losses struct {
 	traced       map[LogID]bool // the logs of those commits, and the logs that decide access
 }
 
-// Losses returns the store's knowledge of lost commits.
-func (s *Store) Losses() *Losses { return s.recovery.losses }
-
 // open runs before anybody else uses the store.
 func (l *Losses) open(repaired *repairResult) error {
 	l.short = map[LogID]bool{}
@@ -325,4 +322,14 @@ func (l *Losses) Accept() error {
 	}
 	l.sum()
 	return errors.Join(l.mark.Write(datadir.HighWater{}), l.mark.Write(datadir.HighWater{}), l.held.Sync()) // the mark has two slots
+}
+
+// WasWhole reports whether this node has had all chunks of a file that is incomplete now.
+func (l *Losses) WasWhole(file Hash) bool {
+	if !l.db.beginCall() {
+		return false
+	}
+	defer l.db.endCall()
+	_, err := l.db.get(lostContentKey(file))
+	return err == nil
 }

@@ -24,24 +24,6 @@ func (l *Losses) findLostBans() {
 	l.noteBans()
 }
 
-// hasLostBan reports whether a node is kept out by a ban that the database lacks. The caller holds mu.
-func (m *membership) hasLostBan(node NodeID) bool {
-	at, found := m.lostBans[node]
-	if !found || m.logs.forked[at.Log] || m.revocations[at.Log.Node].banned {
-		return false
-	}
-	return m.logs.ends[at.Log].sequence < at.Sequence
-}
-
-func (m *membership) setLostBans(known map[NodeID]reach.Place) {
-	m.lostBans = maps.Clone(known)
-	for node := range known {
-		if !m.hasLostBan(node) {
-			delete(m.lostBans, node)
-		}
-	}
-}
-
 // noteBans records the bans that are valid and durable, or lost.
 func (l *Losses) noteBans() {
 	defer l.lock()()

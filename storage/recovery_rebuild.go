@@ -1,18 +1,14 @@
 package storage
 
 import (
-	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/internal/voucher"
 	"github.com/erwik/erwik/storage/recovery"
 )
@@ -84,42 +80,6 @@ func (f *repairResult) toAdmit(vouched map[LogID][]voucher.Tip) []NodeID {
 	return sortedNodes(all)
 }
 
-// repairDatabase builds a new database from the readable entries of the old one.
-func (rc *recoverer) repairDatabase(reason string) error {
-	if rc.dir.readOnly {
-		return rc.dir.needsSpace("the repair of the damaged database")
-	}
-	rc.log.Error("the database is damaged; repairing it", "why", reason)
-	folder, err := rc.dir.nextDamagedFolder()
-	if err != nil {
-		return err
-	}
-	if err := rc.dir.writeRepair(repair{phase: repairWanted, folder: folder, reason: reason}); err != nil {
-		return err
-	}
-	for _, name := range []string{sortName, builtName} {
-		if err := rc.dir.fs.RemoveAll(filepath.Join(rc.dir.path, name)); err != nil {
-			return fmt.Errorf("remove unfinished repair: %w", err)
-		}
-	}
-	found, err := rc.rebuild()
-	if err != nil {
-		return fmt.Errorf("repair database: %w", err)
-	}
-	if err := rc.dir.writeRepair(repair{phase: repairBuilt, folder: folder, reason: reason}); err != nil {
-		return err
-	}
-	for _, what := range found.damaged[:min(len(found.damaged), 20)] {
-		rc.log.Error("damaged", "what", what)
-	}
-	found.kept = filepath.Join(rc.dir.path, damagedName, folder)
-	rc.log.Error("the database was repaired", "kept", found.kept,
-		"damages", len(found.damaged), "commits", found.recovered, "detached", found.detached, "invalid", found.refused)
-	rc.repaired = found
-	rc.damage.reset()
-	return rc.swap(folder, reason, found)
-}
-
 // rebuildDatabase fills the new database.
 func (s *Store) rebuildDatabase() (*repairResult, error) {
 	found := &repairResult{
@@ -152,98 +112,6 @@ func (s *Store) openSibling(name string) (*Store, error) {
 		return nil, errors.Join(err, o.db.Close())
 	}
 	return o, nil
-}
-
-// sortEntries collects the readable entries of the old database. s is another database,
-// which sorts the commits by arrival.
-func (db *database) sortEntries(dir string, found *repairResult) error {
-	names, err := db.dir.fs.List(dir)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("list %s: %w", dir, err)
-	}
-	slices.Sort(names)
-	batch := db.NewBatch()
-	defer func() { batch.Close() }()
-	flush := func(most int) error {
-		if batch.Len() <= most {
-			return nil
-		}
-		if err := batch.Commit(pebble.NoSync); err != nil {
-			return db.wrapError(err)
-		}
-		err := batch.Close()
-		batch = db.NewBatch()
-		return err
-	}
-	take := func(e recovery.Entry) error {
-		return errors.Join(found.collect(batch, e), flush(rebuildBatch))
-	}
-	for _, name := range names {
-		path, read := filepath.Join(dir, name), recovery.ReadTable
-		switch {
-		case recovery.IsLog(name):
-			read = recovery.ReadLog
-		case !recovery.IsTable(name):
-			continue
-		}
-		damaged, err := read(db.dir.fs, path, take)
-		found.damaged = append(found.damaged, damaged...)
-		if err != nil {
-			return err
-		}
-	}
-	return flush(0)
-}
-
-// collect takes one entry of the old database. It copies commits to the batch, and notes
-// members, sequences and states in f. It skips entries that can be computed from others.
-func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
-	if len(e.Key) == 0 {
-		return nil
-	}
-	rest := e.Key[1:]
-	switch e.Key[0] {
-	case keyPage:
-		return collectCommit(batch, e)
-	case keyArrival:
-		if !e.Deleted {
-			return batch.Set(append([]byte{sortIndex}, rest...), e.Value, nil)
-		}
-	case keyVector:
-		// Zeros behind the log mean that the entry is not a branch.
-		if len(rest) == LogIDSize+20 && len(e.Value) >= 32 && Hash(rest[LogIDSize:]).IsZero() {
-			log := format.LogIDFromBytes(rest)
-			f.nodes[log.Node] = true
-			f.held[log] = max(f.held[log], binary.BigEndian.Uint64(e.Value[4:]))
-		}
-	case keyAdmission:
-		if len(rest) == 64 {
-			f.addAdmission(NodeID(rest[:32]), NodeID(rest[32:]))
-		}
-	case keyState, keyUnusedChunk, keyPurgeDue:
-		if old, known := f.latest[string(e.Key)]; !known || e.Number >= old.Number {
-			f.latest[string(e.Key)] = recovery.Entry{Value: bytes.Clone(e.Value), Number: e.Number, Deleted: e.Deleted}
-		}
-	}
-	return nil
-}
-
-// collectCommit copies the entry or the content of a commit to the batch, for sortedRecord.
-func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
-	rest := e.Key[1:]
-	if len(rest) < 10 || e.Deleted {
-		return nil
-	}
-	if rest[len(rest)-9] == partEntry { // the key ends with: 0, part, arrival (8 bytes)
-		order := append(append([]byte{sortArrival}, rest[len(rest)-8:]...), rest[:len(rest)-10]...)
-		if err := batch.Set(order, nil, nil); err != nil {
-			return err
-		}
-		if c, err := format.ParseEntry(e.Value); err == nil && c.Erased {
-			return batch.Set(append([]byte{sortStub}, rest[len(rest)-8:]...), e.Value, nil)
-		}
-	}
-	return batch.Set(e.Key, e.Value, nil)
 }
 
 // copyCommits adds the sorted commits to a new database, in the order of their arrival.
@@ -315,38 +183,6 @@ func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 	return s.db.wrapError(s.db.Flush())
 }
 
-// sortedRecord reads a commit of the old database. ok is false if it is incomplete or
-// has a wrong signature.
-func (db *database) sortedRecord(arrival uint64, path string) (r Record, invalid, ok bool, err error) {
-	entry, err := db.get(binary.BigEndian.AppendUint64([]byte{sortStub}, arrival))
-	if errors.Is(err, ErrNotFound) {
-		entry, err = db.get(pageKey(nil, path, partEntry, arrival))
-	}
-	if err != nil {
-		return r, false, false, err
-	}
-	c, err := format.ParseEntry(entry)
-	if err != nil || c.Path != path {
-		return r, false, false, nil
-	}
-	content, err := db.readContent(location{arrival: arrival, path: path})
-	if err != nil {
-		return r, false, false, err
-	}
-	if c.Erased {
-		content = nil
-	}
-	if r = (Record{Commit: c, Content: content}); r.Rebuild(&format.Buffers{}) != nil {
-		return r, false, false, nil
-	}
-	if value, err := db.get(binary.BigEndian.AppendUint64([]byte{sortIndex}, arrival)); err == nil {
-		if a, err := parseArrival(value); err == nil && a.hash == c.Hash {
-			invalid = a.invalid
-		}
-	}
-	return r, invalid, true, nil
-}
-
 func (s *Store) beginRebuild() *tx {
 	t := s.begin()
 	t.logIndexes = make(map[logIndexKey]logIndex)
@@ -393,4 +229,35 @@ func (t *tx) applyRebuilt() error {
 		err = errors.Join(err, t.followUp.batch.SyncWait(), t.followUp.batch.Close())
 	}
 	return err
+}
+
+// readmit restores the membership of nodes whose admissions were lost with a damaged file.
+func (s *Store) readmit() error {
+	var lost []NodeID
+	err := s.db.scan([]byte{keyMeta, readmitName}, func(key, _ []byte) error {
+		if len(key) == len(NodeID{}) {
+			lost = append(lost, NodeID(key))
+		}
+		return nil
+	})
+	if err != nil || len(lost) == 0 || s.dir.readOnly {
+		return err
+	}
+	batch := s.db.NewBatch()
+	defer batch.Close()
+	for _, node := range lost {
+		if !s.Accepts(node) {
+			err := s.Admit(context.Background(), node, node.Short())
+			if errors.Is(err, ErrDiskFull) {
+				return nil // the next start tries again
+			}
+			if err != nil && !errors.Is(err, ErrBanned) { // a banned node needs no admission
+				return err
+			}
+		}
+		if err := batch.Delete(append([]byte{keyMeta, readmitName}, node[:]...), nil); err != nil {
+			return err
+		}
+	}
+	return s.db.commitUnsynced(batch)
 }

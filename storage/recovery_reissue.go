@@ -19,32 +19,6 @@ const (
 	reissueBytes   = 8 << 20
 )
 
-// ErrNeedsRepair means that the next [Open] has to rebuild the database first. [Config].Damaged has been called.
-var ErrNeedsRepair = errors.New("storage: the database must be repaired first")
-
-// ReissueDetached saves a copy of each detached commit that has none, so that other nodes get what this one shows. It
-// returns the number of copies. After an error, another call goes on.
-func ReissueDetached(ctx context.Context, s *Store) (int, error) {
-	if !s.db.beginCall() {
-		return 0, ErrClosed
-	}
-	defer s.db.endCall()
-	defer s.mergeReturned(ctx)
-	s.recovery.reissues.writing.Lock()
-	defer s.recovery.reissues.writing.Unlock()
-	p := s.newReissuePlan()
-	if err := p.addAll(); err != nil {
-		return 0, fmt.Errorf("list the commits behind a gap: %w", err)
-	}
-	if p.blocksLog {
-		s.db.damage.report("later saves build on commits behind a gap")
-		return 0, ErrNeedsRepair
-	}
-	s.dropPendingOfGaps()
-	err := p.save(ctx, []Draft{{Kind: KindPush}}) // like a push, the copies may quote any page
-	return p.copied, err
-}
-
 // dropPendingOfGaps ends the wait of detached commits that a backup has brought once more.
 func (s *Store) dropPendingOfGaps() {
 	s.mu.Lock()

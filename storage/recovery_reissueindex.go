@@ -132,16 +132,6 @@ func (x *reissues) isReissued(h Hash) bool {
 	return found && !x.members.revoked(r.record)
 }
 
-// Reissued returns the copy that stands for a commit since a node has lost the commits before it. Without a valid
-// copy, it returns h, which need not be here.
-func Reissued(s *Store, h Hash) Hash {
-	if !s.db.beginCall() {
-		return h
-	}
-	defer s.db.endCall()
-	return s.recovery.reissues.lastCopy(h, s.pub.arrival.Load())
-}
-
 // lastCopy is [Reissued] for the commits up to an arrival.
 func (x *reissues) lastCopy(h Hash, upTo uint64) Hash {
 	last := h
@@ -165,12 +155,6 @@ func (x *reissues) isReplaced(c *Commit, upTo uint64) (bool, error) {
 		return false, nil
 	}
 	return x.db.isDetached(c)
-}
-
-// Duplicates returns, for those of some commits that have any, the copies and originals with the same content. An
-// original need not be here.
-func Duplicates(s *Store, commits []Hash) map[Hash][]Hash {
-	return s.recovery.reissues.duplicates(commits)
 }
 
 func (x *reissues) duplicates(commits []Hash) map[Hash][]Hash {

@@ -27,17 +27,6 @@ func (s *Store) newReissuePlan() *reissuePlan {
 	return &reissuePlan{s: s, wanted: map[Hash]location{}, heads: map[string][]Head{}, copies: map[Hash]Hash{}, parents: map[Hash][]Hash{}}
 }
 
-// AwaitingReissue counts the commits that this node shows, but cannot pass on before [ReissueDetached].
-func AwaitingReissue(s *Store) (int, error) {
-	if !s.db.beginCall() {
-		return 0, ErrClosed
-	}
-	defer s.db.endCall()
-	p := s.newReissuePlan()
-	err := p.addDetached()
-	return len(p.wanted), err
-}
-
 // add plans a copy of a commit, unless it has one or does not count.
 func (p *reissuePlan) add(h Hash) error {
 	p.s.mu.Lock()

@@ -57,36 +57,6 @@ func (d *directory) writeRepair(r repair) error {
 	return datadir.WriteFile(d.fs, d.path, repairName, r.encode())
 }
 
-// finishRepair continues a repair that was requested or interrupted.
-func (rc *recoverer) finishRepair() error {
-	b, err := datadir.ReadFile(rc.dir.fs, filepath.Join(rc.dir.path, repairName))
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	if err != nil && !isDamage(err) {
-		return err
-	}
-	r, whole := parseRepair(b)
-	if !whole && rc.onlyNewDatabase() {
-		if r.folder, err = rc.dir.nextDamagedFolder(); err != nil {
-			return err
-		}
-		r.phase = repairBuilt
-	}
-	if r.phase == repairBuilt {
-		return rc.swap(r.folder, r.reason, nil)
-	}
-	return rc.repairDatabase(r.reason)
-}
-
-// onlyNewDatabase reports whether a repair has moved the old database away, but has not
-// put the new one in its place.
-func (rc *recoverer) onlyNewDatabase() bool {
-	_, oldErr := rc.dir.fs.Stat(filepath.Join(rc.dir.path, databaseName))
-	_, newErr := rc.dir.fs.Stat(filepath.Join(rc.dir.path, builtName))
-	return errors.Is(oldErr, os.ErrNotExist) && newErr == nil
-}
-
 // nextDamagedFolder returns the name of the next folder in damaged.
 func (d *directory) nextDamagedFolder() (string, error) {
 	dir := filepath.Join(d.path, damagedName)
@@ -101,52 +71,6 @@ func (d *directory) nextDamagedFolder() (string, error) {
 		}
 	}
 	return fmt.Sprintf("%04d", last+1), nil
-}
-
-// swap moves the old database away and the new one to its place.
-func (rc *recoverer) swap(folder, reason string, found *repairResult) error {
-	dir := rc.dir.path
-	damaged := filepath.Join(dir, damagedName, folder)
-	target, built := filepath.Join(dir, databaseName), filepath.Join(dir, builtName)
-	if err := datadir.MakeDir(rc.dir.fs, damaged); err != nil {
-		return err
-	}
-	if _, err := rc.dir.fs.Stat(built); err == nil { // otherwise an earlier start has moved it already
-		if found != nil {
-			text := reason + "\n" + strings.Join(found.damaged, "\n") + "\n"
-			if err := datadir.WriteFile(rc.dir.fs, damaged, reportName, []byte(text)); err != nil {
-				return err
-			}
-		}
-		if _, err := rc.dir.fs.Stat(target); err == nil {
-			kept := filepath.Join(damaged, databaseName)
-			for n := 2; ; n++ { // never replaces an older one
-				if _, err := rc.dir.fs.Stat(kept); err != nil {
-					break
-				}
-				kept = filepath.Join(damaged, fmt.Sprintf("%s-%d", databaseName, n))
-			}
-			if err := rc.dir.fs.Rename(target, kept); err != nil {
-				return fmt.Errorf("move damaged database: %w", err)
-			}
-			if err := errors.Join(datadir.SyncDir(rc.dir.fs, damaged), datadir.SyncDir(rc.dir.fs, dir)); err != nil {
-				return err
-			}
-		}
-		if err := rc.dir.fs.Rename(built, target); err != nil {
-			return fmt.Errorf("rename repaired database: %w", err)
-		}
-		if err := datadir.SyncDir(rc.dir.fs, dir); err != nil {
-			return err
-		}
-	}
-	if err := rc.dir.fs.RemoveAll(filepath.Join(dir, sortName)); err != nil {
-		return fmt.Errorf("remove files of a repair: %w", err)
-	}
-	if err := rc.dir.fs.Remove(filepath.Join(dir, repairName)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("remove repair file: %w", err)
-	}
-	return datadir.SyncDir(rc.dir.fs, dir)
 }
 
 // isDamage reports whether an error means damaged or missing files. A full disk and

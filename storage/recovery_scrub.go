@@ -143,11 +143,6 @@ func (sc *scrubber) close() {
 	}
 }
 
-// Scrubbed returns the results of the last complete round and of the current one.
-func (s *Store) Scrubbed() (last, now Scrub) {
-	return s.recovery.scrub.rounds()
-}
-
 func (sc *scrubber) rounds() (last, now Scrub) {
 	sc.mu.Lock()
 	defer sc.mu.Unlock()

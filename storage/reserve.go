@@ -1,14 +1,11 @@
 package storage
 
 import (
-	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/internal/voucher"
 )
@@ -31,31 +28,6 @@ const (
 	// startSlack is what a start writes besides the content of the write-ahead logs, in bytes.
 	startSlack = 4 << 20
 )
-
-// checkSpace returns ErrDiskFull unless n more bytes leave the reserve untouched.
-func (d *directory) checkSpace(n int) error {
-	if d.readOnly {
-		return ErrDiskFull
-	}
-	return d.space.Check(d.clock(), n)
-}
-
-// checkUrgent returns ErrDiskFull unless n more bytes leave half of the reserve. A quota stretches as far.
-func (d *directory) checkUrgent(n int) error {
-	err := d.checkSpace(n)
-	if err == nil || d.readOnly {
-		return err
-	}
-	disk, usageErr := d.fs.GetDiskUsage(d.path)
-	half := d.space.Usage().Reserve / 2
-	if usageErr != nil || disk.AvailBytes < half+uint64(n) {
-		return err
-	}
-	if d.quota > 0 && uint64(datadir.Size(d.path))+uint64(n) > d.quota+half {
-		return err
-	}
-	return nil
-}
 
 // checkDrafts returns ErrDiskFull, or the error of [Config].MaySave, if drafts of n bytes may not be saved.
 func (s *Store) checkDrafts(drafts []Draft, n int) error {
@@ -115,32 +87,11 @@ func (s *Store) ReadOnly() (readOnly, reopen bool) {
 	return s.dir.readOnly, s.dir.readOnly && s.dir.shortage() == 0
 }
 
-// shortage returns how many more bytes must be free for a start that writes. Such a start turns the
-// write-ahead logs into tables, and cannot fail halfway: see [Store.backgroundError].
-func (d *directory) shortage() uint64 {
-	disk, err := d.fs.GetDiskUsage(d.path)
-	if err != nil || disk.TotalBytes == 0 {
-		return 0
-	}
-	reserve := d.space.Usage().Reserve
-	need := min(reserve, max(reserve/2, d.logBytes()+startSlack)) // some logs are only kept for reuse
-	return need - min(need, disk.AvailBytes)
-}
+// Disk is the space of the file system that holds the store.
+type Disk = datadir.Usage
 
-// logBytes returns the size of the write-ahead logs.
-func (d *directory) logBytes() (bytes uint64) {
-	dir := filepath.Join(d.path, databaseName)
-	names, _ := d.fs.List(dir) // Open reports a missing or unreadable database
-	for _, name := range names {
-		info, err := d.fs.Stat(filepath.Join(dir, name))
-		if err == nil && strings.HasSuffix(name, ".log") {
-			bytes += uint64(info.Size())
-		}
-	}
-	return bytes
-}
+// Disk returns the space of the file system, or zeros if it does not report it.
+func (s *Store) Disk() Disk { return s.dir.space.Usage() }
 
-// needsSpace returns the error of a start that cannot go on without writing.
-func (d *directory) needsSpace(forWhat string) error {
-	return fmt.Errorf("%w: %s needs at least %s more", ErrDiskFull, forWhat, words.Size(d.shortage()))
-}
+// DiskFull reports whether saves are refused because the disk is nearly full.
+func (s *Store) DiskFull() bool { return s.dir.checkSpace(0) != nil }

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/storage/chunk"
@@ -214,63 +213,6 @@ func (s *Store) openDatabase() error {
 	return nil
 }
 
-// readmit restores the membership of nodes whose admissions were lost with a damaged file.
-func (s *Store) readmit() error {
-	var lost []NodeID
-	err := s.db.scan([]byte{keyMeta, readmitName}, func(key, _ []byte) error {
-		if len(key) == len(NodeID{}) {
-			lost = append(lost, NodeID(key))
-		}
-		return nil
-	})
-	if err != nil || len(lost) == 0 || s.dir.readOnly {
-		return err
-	}
-	batch := s.db.NewBatch()
-	defer batch.Close()
-	for _, node := range lost {
-		if !s.Accepts(node) {
-			err := s.Admit(context.Background(), node, node.Short())
-			if errors.Is(err, ErrDiskFull) {
-				return nil // the next start tries again
-			}
-			if err != nil && !errors.Is(err, ErrBanned) { // a banned node needs no admission
-				return err
-			}
-		}
-		if err := batch.Delete(append([]byte{keyMeta, readmitName}, node[:]...), nil); err != nil {
-			return err
-		}
-	}
-	return s.db.commitUnsynced(batch)
-}
-
-// create makes an empty database under another name and then renames it, so a crash
-// leaves a complete database or none. It closes the new database before its first use,
-// because Pebble ignores damage in the first write-ahead log of a database.
-func (db *database) create() error {
-	dir := db.dir.path
-	target := filepath.Join(dir, databaseName)
-	if _, err := db.dir.fs.Stat(target); err != nil {
-		if err := db.dir.fs.RemoveAll(target + ".new"); err != nil {
-			return fmt.Errorf("remove unfinished database: %w", err)
-		}
-		if err := db.open(databaseName + ".new"); err != nil {
-			return err
-		}
-		if err := db.Close(); err != nil {
-			return fmt.Errorf("close new database: %w", err)
-		}
-		if err := db.dir.fs.Rename(target+".new", target); err != nil {
-			return fmt.Errorf("rename new database: %w", err)
-		}
-		if err := datadir.SyncDir(db.dir.fs, dir); err != nil {
-			return err
-		}
-	}
-	return datadir.WriteFile(db.dir.fs, dir, datadir.FormatName, []byte(datadir.FormatText))
-}
-
 // load reads the state that the store keeps in memory, and looks for lost commits.
 func (s *Store) load() error {
 	if err := s.loadState(); err != nil {
@@ -344,45 +286,6 @@ func (s *Store) Name() string { return s.cfg.Name }
 // identity on links.
 func (s *Store) Key() ed25519.PrivateKey { return s.key }
 
-// get returns a copy of the value of key, or ErrNotFound.
-func (db *database) get(key []byte) ([]byte, error) {
-	value, closer, err := db.Get(key)
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, ErrNotFound
-	}
-	if err != nil {
-		return nil, db.wrapError(err)
-	}
-	out := append([]byte(nil), value...)
-	return out, closer.Close()
-}
-
-// scan calls fn for each key that begins with prefix, in order. The keys come without
-// the prefix.
-func (db *database) scan(prefix []byte, fn func(key, value []byte) error) error {
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
-	if err != nil {
-		return db.wrapError(err)
-	}
-	for ok := it.First(); ok; ok = it.Next() {
-		if err := fn(it.Key()[len(prefix):], it.Value()); err != nil {
-			return errors.Join(err, it.Close())
-		}
-	}
-	return db.wrapError(it.Close())
-}
-
-// keyAfter returns the first key after all keys that begin with prefix.
-func keyAfter(prefix []byte) []byte {
-	end := append([]byte(nil), prefix...)
-	for i := len(end) - 1; i >= 0; i-- {
-		if end[i]++; end[i] != 0 {
-			return end[:i+1]
-		}
-	}
-	return nil
-}
-
 // ReadNodeID returns the id of the node that owns a data directory. The directory may
 // be in use.
 func ReadNodeID(dir string) (id NodeID, err error) {
@@ -396,3 +299,6 @@ func ReadNodeID(dir string) (id NodeID, err error) {
 	copy(id[:], key.Public().(ed25519.PublicKey))
 	return id, nil
 }
+
+// Failed returns the error that ended all writing, or nil.
+func (s *Store) Failed() error { return s.mu.failure() }

@@ -381,28 +381,3 @@ func (t *tx) setHeads(path string, old, now []Head) error {
 	}
 	return errors.Join(err, t.batch.Set(pathKey(key[:0], keyHeads, path), format.AppendHeads(value[:0], now), nil))
 }
-
-// indexFile adds the missing chunks of a new file to the index. All other chunks belong
-// to a commit from now on.
-func (t *tx) indexFile(content []byte, arrival uint64) error {
-	m, err := format.ParseManifest(content)
-	if err != nil {
-		return err
-	}
-	missing, err := t.s.files.writeMissingChunks(t.batch, m, arrival)
-	if err != nil {
-		return err
-	}
-	if missing > 0 {
-		t.incomplete++
-	}
-	for _, id := range m.Chunks {
-		if t.s.files.isUnused(id) {
-			t.usedChunks = append(t.usedChunks, id)
-			if err := t.batch.Delete(unusedChunkKey(make([]byte, 0, 40), id), nil); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}

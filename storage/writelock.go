@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"fmt"
 	"log/slog"
 	"sync"
 )
@@ -14,5 +15,12 @@ type writeLock struct {
 func (w *writeLock) failure() error {
 	w.Lock()
 	defer w.Unlock()
+	return w.failed
+}
+
+// poison ends all writing after a failed write, because its outcome is unknown.
+func (w *writeLock) poison(err error) error {
+	w.failed = fmt.Errorf("%w: %w", ErrPoisoned, err)
+	w.log.Error("write failed; saves stopped until a restart", "err", err)
 	return w.failed
 }

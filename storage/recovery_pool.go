@@ -1,0 +1,179 @@
+package storage
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// The file "pool" is a copy of the members and of the values of other packages. A repair
+// uses it to find neighbors again if the database is lost. Open, Close and the scrub
+// write it. Numbers are big endian.
+//
+//	"erwik pool 1" line feed
+//	number of nodes (4) · 32 each
+//	number of values (4) · each: length (4), name · length (4), value
+//	CRC-32C of the bytes before it (4)
+//
+// The value "storage/strangers" lists the owners of logs that are no members (32 each), so that a repair does not
+// admit the keys from before a restore.
+const (
+	strangersName     = "storage/strangers"
+	membersCopyName   = "pool"
+	membersCopyHeader = "erwik pool 1\n"
+	maxMembersCopy    = 64 << 20
+)
+
+type membersCopy struct {
+	dir     *directory
+	db      *database
+	write   *writeLock
+	members *membership // only read
+	log     *slog.Logger
+
+	copying sync.Mutex // held from reading the values until the file is written
+}
+
+func encodeMembersCopy(nodes []NodeID, values []State) []byte {
+	b := []byte(membersCopyHeader)
+	b = binary.BigEndian.AppendUint32(b, uint32(len(nodes)))
+	for _, n := range nodes {
+		b = append(b, n[:]...)
+	}
+	b = binary.BigEndian.AppendUint32(b, uint32(len(values)))
+	for _, v := range values {
+		b = append(binary.BigEndian.AppendUint32(b, uint32(len(v.Name))), v.Name...)
+		b = append(binary.BigEndian.AppendUint32(b, uint32(len(v.Value))), v.Value...)
+	}
+	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
+}
+
+func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
+	broken := fmt.Errorf("%w: file %s", ErrCorrupt, membersCopyName)
+	if len(b) < len(membersCopyHeader)+12 || !strings.HasPrefix(string(b), membersCopyHeader) {
+		return nil, nil, broken
+	}
+	body, sum := b[:len(b)-4], binary.BigEndian.Uint32(b[len(b)-4:])
+	if crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)) != sum {
+		return nil, nil, broken
+	}
+	rest := body[len(membersCopyHeader):]
+	take := func(n int) (b []byte) {
+		if n > len(rest) {
+			err = broken
+			return nil
+		}
+		b, rest = rest[:n], rest[n:]
+		return b
+	}
+	number := func() int {
+		if b := take(4); b != nil {
+			return int(binary.BigEndian.Uint32(b))
+		}
+		return 0
+	}
+	for n := number(); n > 0 && err == nil; n-- {
+		if b := take(len(NodeID{})); b != nil {
+			nodes = append(nodes, NodeID(b))
+		}
+	}
+	for n := number(); n > 0 && err == nil; n-- {
+		name := take(number())
+		value := take(number())
+		values = append(values, State{string(name), slices.Clone(value)})
+	}
+	if err != nil || len(rest) != 0 {
+		return nil, nil, broken
+	}
+	return nodes, values, nil
+}
+
+// writeFile writes the file.
+func (c *membersCopy) writeFile() error {
+	c.copying.Lock() // or the scrub could overwrite the copy of a purge with older values
+	defer c.copying.Unlock()
+	values := c.strangersValue()
+	size := 0
+	err := c.db.scan([]byte{keyState}, func(key, value []byte) error {
+		if string(key) == strangersName { // from a repair by an older release
+			return nil
+		}
+		if size += len(key) + len(value) + 8; size > maxMembersCopy/2 {
+			return errStop
+		}
+		values = append(values, State{string(key), slices.Clone(value)})
+		return nil
+	})
+	if err != nil && !errors.Is(err, errStop) {
+		return err
+	}
+	c.write.Lock()
+	nodes := c.members.current()
+	c.write.Unlock()
+	return datadir.WriteFile(c.dir.fs, c.dir.path, membersCopyName, encodeMembersCopy(nodes, values))
+}
+
+// strangersValue returns the value strangersName, or nothing if it would be empty.
+func (c *membersCopy) strangersValue() []State {
+	c.write.Lock()
+	defer c.write.Unlock()
+	var ids []byte
+	for _, node := range sortedNodes(c.members.strangers()) {
+		ids = append(ids, node[:]...)
+	}
+	if ids == nil {
+		return nil
+	}
+	return []State{{strangersName, ids}}
+}
+
+// save writes the file, unless the disk is nearly full.
+func (c *membersCopy) save() {
+	if c.dir.readOnly {
+		return
+	}
+	err := c.dir.checkSpace(maxMembersCopy / 64)
+	if err == nil {
+		err = c.writeFile()
+	}
+	if err != nil {
+		c.log.Warn("copy of the members not written", "err", err)
+	}
+}
+
+// restoreMembersCopy adds the members and values of the file that the damaged database lacks.
+func (f *repairResult) restoreMembersCopy(dir *directory, batch *pebble.Batch) error {
+	b, err := datadir.ReadUpTo(dir.fs, filepath.Join(dir.path, membersCopyName), maxMembersCopy)
+	if err != nil {
+		return nil // there may be no such file
+	}
+	nodes, values, err := parseMembersCopy(b)
+	if err != nil {
+		f.damaged = append(f.damaged, err.Error())
+		return nil
+	}
+	for _, n := range nodes {
+		f.members[n] = true
+	}
+	for _, v := range values {
+		if v.Name == strangersName {
+			f.addStrangers(v.Value)
+			continue
+		}
+		key := append([]byte{keyState}, v.Name...)
+		if _, known := f.latest[string(key)]; !known {
+			err = errors.Join(err, batch.Set(key, v.Value, nil))
+		}
+	}
+	return err
+}
