@@ -28,6 +28,14 @@ const (
 	chunksName   = "chunks"
 )
 
+// database is one Pebble database, with the functions that read commits from its keys. All parts of the store share it.
+// It applies no rule: it returns invalid, revoked and hidden commits as they are stored.
+//
+// Invariants:
+//  1. DB is replaced only before the store is shared between goroutines. Reads need no lock of the store.
+//  2. A call from outside the package uses DB only between beginCall and endCall, because a closed Pebble panics.
+//  3. Corruption that Pebble reports is recorded in damage, so that it leads to a repair.
+//  4. Only putState and awaitSync take the write lock, and only to record a failed write.
 type database struct {
 	*pebble.DB
 
@@ -45,6 +53,8 @@ type database struct {
 	fileNames    string                // of Pebble's own files, for errors
 }
 
+// newDatabase returns a database in dir that is not open yet. cfg supplies the logger, and the callbacks for failure
+// and damage. A failed write will be recorded in write, where it stops all saves that take this lock.
 func newDatabase(cfg Config, dir *directory, write *writeLock) *database {
 	db := &database{dir: dir, write: write, log: cfg.Logger, fatal: cfg.Fatal}
 	db.damage = damageLog{dir: dir, log: cfg.Logger, onDamage: cfg.Damaged}
@@ -52,6 +62,9 @@ func newDatabase(cfg Config, dir *directory, write *writeLock) *database {
 	return db
 }
 
+// openUnshared opens or creates the database in the folder name of dir, for work that needs no Store: a restore, or the
+// sorting of commits. The database has a write lock and a damage log of its own, so damage in it requests no repair of
+// the store. The caller closes it.
 func openUnshared(cfg Config, dir *directory, name string) (*database, error) {
 	db := newDatabase(cfg, dir, &writeLock{log: cfg.Logger})
 	if err := db.open(name); err != nil {
@@ -60,7 +73,9 @@ func openUnshared(cfg Config, dir *directory, name string) (*database, error) {
 	return db, nil
 }
 
-// open opens the database with settings that suit the size of the disk.
+// open opens the Pebble database in the folder name of the data directory, or creates it, with settings that suit the
+// size of the disk. It returns ErrCorrupt if the content of the files is wrong. After Close it may be called again, as
+// happens after a repair; the cache of heads then starts empty.
 func (db *database) open(name string) error {
 	dir := filepath.Join(db.dir.path, name)
 	memTable := uint64(memTableSize)
@@ -117,8 +132,9 @@ func (db *database) open(name string) error {
 	return nil
 }
 
-// backgroundError reports a failed flush or compaction. Pebble repeats it without end, and its Open waits
-// for that. So a disk that is full although it reports free space, as under a user's quota, ends a start.
+// backgroundError logs err, the error of a flush or compaction. If the disk is full and the store is still opening, it
+// also calls [Config].Fatal: Pebble repeats the work without end, and would never finish opening. That happens if a
+// disk reports free space but refuses writes, as under a user's quota.
 func (db *database) backgroundError(err error) {
 	if errno.IsDiskFull(err) && db.fatal != nil && !db.damage.isOpen() {
 		db.fatal(fmt.Errorf("open data directory %s: %w", db.dir.path, datadir.WrapFull(err)))
@@ -126,7 +142,8 @@ func (db *database) backgroundError(err error) {
 	db.log.Error("database error in the background", "err", err.Error()) // without its stack trace
 }
 
-// describe names the manifest and the options file, for errors that name no file.
+// describe returns a phrase such as "in data/pebble, with MANIFEST-000001 and OPTIONS-000003" for the database in dir.
+// It is added to errors of Pebble that name no file. If fs has no readable database there, the phrase names only dir.
 func describe(dir string, fs vfs.FS) string {
 	d, err := pebble.Peek(dir, fs)
 	if err != nil || !d.Exists {
@@ -135,8 +152,9 @@ func describe(dir string, fs vfs.FS) string {
 	return fmt.Sprintf("in %s, with %s and %s", dir, filepath.Base(d.ManifestFilename), filepath.Base(d.OptionsFilename))
 }
 
-// checkArrivals returns an error if the commit of an arrival is missing. Pebble opens
-// without an error if a damaged manifest has lost a table.
+// checkArrivals returns ErrCorrupt unless the database lists exactly the arrival numbers from 1 to last, where last is
+// the number of commits according to the stored totals. Open needs this check, because Pebble opens without an error if
+// a damaged manifest has lost a table.
 func (db *database) checkArrivals(last uint64) error {
 	next := uint64(1)
 	err := db.scan([]byte{keyArrival}, func(key, _ []byte) error {
@@ -154,7 +172,9 @@ func (db *database) checkArrivals(last uint64) error {
 
 var errGap = errors.New("storage: a gap")
 
-// wrapError adds the damaged file and offset to an error of the database.
+// wrapError translates err, an error of Pebble, into an error of this package; nil stays nil. Corruption becomes
+// ErrCorrupt with the damaged file and offset, and is also recorded so that a repair follows. A closed database gives
+// ErrClosed, and a read-only one ErrDiskFull.
 func (db *database) wrapError(err error) error {
 	if err == nil {
 		return nil
@@ -173,22 +193,27 @@ func (db *database) wrapError(err error) error {
 	return fmt.Errorf("storage: database: %w", err)
 }
 
-// pebbleLog passes Pebble's messages to the log. Fatalf must not return.
+// pebbleLog implements pebble.Logger. It passes Pebble's messages to the store's log, and fatal errors to
+// [Config].Fatal.
 type pebbleLog struct {
 	log   *slog.Logger
 	fatal func(error)
 }
 
+// Infof logs a routine message of Pebble at the debug level. It skips the formatting if that level is off.
 func (l pebbleLog) Infof(format string, args ...any) {
 	if l.log.Enabled(context.Background(), slog.LevelDebug) {
 		l.log.Debug("database", "message", fmt.Sprintf(format, args...))
 	}
 }
 
+// Errorf logs an error after which Pebble can go on.
 func (l pebbleLog) Errorf(format string, args ...any) {
 	l.log.Error("database", "message", fmt.Sprintf(format, args...))
 }
 
+// Fatalf handles an error after which Pebble cannot go on, such as a failed sync. It logs the error, passes it to
+// [Config].Fatal if that is set, and then panics, because Pebble relies on Fatalf never returning.
 func (l pebbleLog) Fatalf(format string, args ...any) {
 	err := fmt.Errorf("%w: %s", ErrPoisoned, fmt.Sprintf(format, args...))
 	l.log.Error("database failed", "err", err)
@@ -198,8 +223,8 @@ func (l pebbleLog) Fatalf(format string, args ...any) {
 	panic(err)
 }
 
-// callCounter lets Close wait for running calls, because a closed Pebble must not be
-// called.
+// callCounter counts the calls that are using the database. It lets [Store.Close] refuse new calls and wait for the
+// running ones, because a closed Pebble must not be called.
 type callCounter struct {
 	calls atomic.Int64  // running calls, plus callsClosed after Close has begun
 	idle  chan struct{} // gets a value when the last call ends
@@ -208,9 +233,11 @@ type callCounter struct {
 
 const callsClosed = 1 << 62
 
+// init makes the channel on which closeAndWait waits. It must run before the first call is counted.
 func (g *callCounter) init() { g.idle = make(chan struct{}, 1) }
 
-// beginCall counts a call. It returns false once Close has begun, and never waits.
+// beginCall keeps the database open until the caller calls endCall. Once [Store.Close] has begun it returns false; the
+// caller must then neither use the database nor call endCall. It never waits, so calls may be nested.
 func (db *database) beginCall() bool {
 	if db.calls.calls.Add(1) > callsClosed {
 		db.endCall()
@@ -219,6 +246,8 @@ func (db *database) beginCall() bool {
 	return true
 }
 
+// endCall ends a use of the database that beginCall has allowed. If [Store.Close] is waiting and this was the last use,
+// endCall wakes it.
 func (db *database) endCall() {
 	if db.calls.calls.Add(-1) == callsClosed {
 		select {
@@ -228,7 +257,8 @@ func (db *database) endCall() {
 	}
 }
 
-// closeAndWait refuses new calls and waits for the running ones.
+// closeAndWait makes every later beginCall fail, and returns when all running calls have ended. Pebble can be closed
+// safely then. It must be called only once.
 func (g *callCounter) closeAndWait() {
 	g.calls.Add(callsClosed)
 	for g.calls.Load() != callsClosed {

@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// get returns a copy of the value of key, or ErrNotFound.
+// get returns the value of key, or ErrNotFound. The value is a copy, so the caller may keep and modify it.
 func (db *database) get(key []byte) ([]byte, error) {
 	value, closer, err := db.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -22,8 +22,8 @@ func (db *database) get(key []byte) ([]byte, error) {
 	return out, closer.Close()
 }
 
-// scan calls fn for each key that begins with prefix, in order. The keys come without
-// the prefix.
+// scan calls fn for each key that begins with prefix, in ascending order. fn gets the key without the prefix; key and
+// value are valid only until fn returns. An error of fn ends the scan, and is returned.
 func (db *database) scan(prefix []byte, fn func(key, value []byte) error) error {
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
 	if err != nil {
@@ -37,7 +37,8 @@ func (db *database) scan(prefix []byte, fn func(key, value []byte) error) error 
 	return db.wrapError(it.Close())
 }
 
-// keyAfter returns the first key after all keys that begin with prefix.
+// keyAfter returns the smallest key that sorts after all keys beginning with prefix, as the upper bound of an iterator:
+// "ab" gives "ac". It returns nil, which means no bound, if prefix has only bytes 0xff.
 func keyAfter(prefix []byte) []byte {
 	end := append([]byte(nil), prefix...)
 	for i := len(end) - 1; i >= 0; i-- {
@@ -48,7 +49,7 @@ func keyAfter(prefix []byte) []byte {
 	return nil
 }
 
-// hasPrefix reports whether the database has a key that begins with prefix.
+// hasPrefix reports whether the database has a key that begins with prefix. It stops at the first such key.
 func (db *database) hasPrefix(prefix []byte) (found bool, err error) {
 	err = db.scan(prefix, func(_, _ []byte) error {
 		found = true
@@ -63,11 +64,14 @@ func (db *database) hasPrefix(prefix []byte) (found bool, err error) {
 // errStop ends a scan early.
 var errStop = errors.New("storage: stop")
 
-// readHeads returns the heads of a path.
+// readHeads returns the heads of path, sorted by hash, from the cache if possible. An unknown path has no heads, which
+// is no error. The caller may modify the result.
 func (db *database) readHeads(path string) ([]Head, error) {
 	return db.heads.get(path, db.readStoredHeads)
 }
 
+// readStoredHeads reads the heads of path from Pebble, for readHeads when the cache lacks them. An unknown path has no
+// heads, which is no error.
 func (db *database) readStoredHeads(path string) ([]Head, error) {
 	value, err := db.get(pathKey(make([]byte, 0, 128), keyHeads, path))
 	if err != nil && !errors.Is(err, ErrNotFound) {
@@ -80,6 +84,8 @@ func (db *database) readStoredHeads(path string) ([]Head, error) {
 	return heads, nil
 }
 
+// readLocation looks up the commit with the hash h. It returns the path and arrival number under which the commit is
+// stored, and whether the commit is invalid or revoked. The error is ErrNotFound if the commit is not stored.
 func (db *database) readLocation(h Hash) (location, error) {
 	value, err := db.get(hashKey(make([]byte, 0, 32), h))
 	if err != nil {
@@ -88,7 +94,8 @@ func (db *database) readLocation(h Hash) (location, error) {
 	return parseLocation(value)
 }
 
-// readEntry reads a commit without its content.
+// readEntry reads the commit that is stored at p, without its content. The Hash of the result is not set. Because p
+// comes from an index, a missing entry is damage, and gives ErrCorrupt.
 func (db *database) readEntry(p location) (*Commit, error) {
 	value, err := db.get(pageKey(make([]byte, 0, 256), p.path, partEntry, p.arrival))
 	if errors.Is(err, ErrNotFound) {
@@ -100,8 +107,8 @@ func (db *database) readEntry(p location) (*Commit, error) {
 	return format.ParseEntry(value)
 }
 
-// readContent returns the content of a commit. The result is nil for an empty content, but
-// also if the content is missing. Only the hash of the commit shows the difference.
+// readContent returns the content of the commit that is stored at p. The result is nil for an empty content, but also
+// for an erased or lost one, because none of them has a key. Use checkedRecord to tell these apart.
 func (db *database) readContent(p location) ([]byte, error) {
 	value, err := db.get(pageKey(make([]byte, 0, 256), p.path, partContent, p.arrival))
 	if errors.Is(err, ErrNotFound) {
@@ -110,6 +117,9 @@ func (db *database) readContent(p location) ([]byte, error) {
 	return value, err
 }
 
+// readRecord reads the commit that is stored at p, with its content unless that has been erased. It neither sets nor
+// checks the hash. If the content is absent, it reads the commit a second time: an erasure may have run between the two
+// reads, and the result must not look like an empty page.
 func (db *database) readRecord(p location) (Record, error) {
 	c, err := db.readEntry(p)
 	if err != nil || c.Erased {
@@ -122,6 +132,9 @@ func (db *database) readRecord(p location) (Record, error) {
 	return Record{Commit: c, Content: content}, err
 }
 
+// checkedRecord reads the commit h with its content, and verifies that the bytes still have the hash h. If they do not,
+// or cannot be parsed, it records the damage for a repair and returns ErrCorrupt. The error is ErrNotFound if the
+// commit is not stored.
 func (db *database) checkedRecord(h Hash) (Record, error) {
 	p, err := db.readLocation(h)
 	if err != nil {
@@ -146,7 +159,8 @@ func (db *database) checkedRecord(h Hash) (Record, error) {
 	return r, nil
 }
 
-// readArrival reads the commit with an arrival number, and its content.
+// readArrival reads the commit with the given arrival number, and its content. It takes the hash from the index without
+// verifying it, which makes it cheaper than checkedRecord.
 func (db *database) readArrival(arrival uint64) (Record, error) {
 	value, err := db.get(arrivalKey(make([]byte, 0, 16), arrival))
 	if err != nil {
@@ -163,6 +177,8 @@ func (db *database) readArrival(arrival uint64) (Record, error) {
 	return r, err
 }
 
+// readLogIndex returns the hash and the arrival number of the commit at sequence in a log or branch, or ErrNotFound.
+// number is the short local number that stands for the log in keys; see logState.
 func (db *database) readLogIndex(number uint32, sequence uint64) (logIndex, error) {
 	value, err := db.get(logKey(make([]byte, 0, 16), number, sequence))
 	if err != nil {

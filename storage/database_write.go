@@ -10,9 +10,11 @@ import (
 	"github.com/erwik/erwik/storage/datadir"
 )
 
-// create makes an empty database under another name and then renames it, so a crash
-// leaves a complete database or none. It closes the new database before its first use,
-// because Pebble ignores damage in the first write-ahead log of a database.
+// create gives a new data directory an empty database, unless it has one, and then writes the file "format". It leaves
+// the database closed.
+//
+// The database is made under another name and then renamed, so a crash leaves a complete database or none. It is closed
+// before its first use, because Pebble ignores damage in the first write-ahead log of a database.
 func (db *database) create() error {
 	dir := db.dir.path
 	target := filepath.Join(dir, databaseName)
@@ -36,7 +38,8 @@ func (db *database) create() error {
 	return datadir.WriteFile(db.dir.fs, dir, datadir.FormatName, []byte(datadir.FormatText))
 }
 
-// commitUnsynced writes a batch that can be computed again after a crash.
+// commitUnsynced applies batch without waiting for the disk, so a crash may lose it. It is for changes that can be
+// computed again, or that the caller flushes later. An empty batch writes nothing. The caller closes batch.
 func (db *database) commitUnsynced(batch *pebble.Batch) error {
 	if batch.Empty() {
 		return nil
@@ -44,7 +47,8 @@ func (db *database) commitUnsynced(batch *pebble.Batch) error {
 	return db.wrapError(batch.Commit(pebble.NoSync))
 }
 
-// awaitSync waits for a batch that was applied. The caller does not hold Store.mu.
+// awaitSync waits until batch, which was applied with ApplyNoSyncWait, is on the disk. If the sync fails, it ends all
+// writing and returns ErrPoisoned. The caller must not hold the write lock.
 func (db *database) awaitSync(batch *pebble.Batch) error {
 	err := batch.SyncWait()
 	if err == nil {
@@ -55,6 +59,9 @@ func (db *database) awaitSync(batch *pebble.Batch) error {
 	return db.write.poison(err)
 }
 
+// putState writes the named values in one batch, and deletes those whose Value is nil. sync says whether to wait for
+// the disk. A read-only store returns ErrDiskFull. A failed write ends all writing, so the caller must not hold the
+// write lock.
 func (db *database) putState(sync *pebble.WriteOptions, values []State) error {
 	if db.dir.readOnly {
 		return ErrDiskFull

@@ -18,6 +18,13 @@ import (
 	"github.com/erwik/erwik/storage/datadir"
 )
 
+// directory is the data directory of a store. It knows where the files are, whether the disk has room for a write, and
+// which format the file "format" names.
+//
+// Invariants:
+//  1. space and readOnly are set before the database opens and are never replaced, so reading them takes no lock.
+//  2. A format is only raised, never lowered, and only under marking. The write lock may be held when marking is taken;
+//     no lock of the store is taken under marking.
 type directory struct {
 	fs    vfs.FS
 	path  string
@@ -30,15 +37,20 @@ type directory struct {
 	marking  sync.Mutex // held while the file "format" is read and replaced
 }
 
+// newDirectory returns the directory cfg.Dir without touching the disk. The defaults of cfg must be filled in. The
+// caller sets the field space once the directory exists.
 func newDirectory(cfg Config) *directory {
 	return &directory{fs: cfg.FS, path: cfg.Dir, log: cfg.Logger, clock: cfg.Clock, quota: cfg.Quota}
 }
 
+// newChunkDir returns the folder "chunks", not yet opened, set up to move chunks with wrong bytes to "damaged/chunks".
 func (d *directory) newChunkDir() *chunk.Dir {
 	return chunk.NewDir(d.fs, filepath.Join(d.path, chunksName), filepath.Join(d.path, damagedName, chunksName), d.log)
 }
 
-// checkSpace returns ErrDiskFull unless n more bytes leave the reserve untouched.
+// checkSpace decides whether an ordinary write of n bytes may begin. It returns ErrDiskFull if the store is read-only,
+// or if the write would exceed the quota or touch the reserve, which is the disk space kept free for urgent commits and
+// for the databases' own work.
 func (d *directory) checkSpace(n int) error {
 	if d.readOnly {
 		return ErrDiskFull
@@ -46,7 +58,9 @@ func (d *directory) checkSpace(n int) error {
 	return d.space.Check(d.clock(), n)
 }
 
-// checkUrgent returns ErrDiskFull unless n more bytes leave half of the reserve. A quota stretches as far.
+// checkUrgent decides whether n bytes may be written for something that must work on a nearly full disk, such as a ban.
+// Unlike an ordinary write, this one may use half of the disk's reserve, and may exceed a quota by the same amount.
+// Beyond that, or in a read-only store, the result is ErrDiskFull.
 func (d *directory) checkUrgent(n int) error {
 	err := d.checkSpace(n)
 	if err == nil || d.readOnly {
@@ -63,8 +77,9 @@ func (d *directory) checkUrgent(n int) error {
 	return nil
 }
 
-// shortage returns how many more bytes must be free for a start that writes. Such a start turns the
-// write-ahead logs into tables, and cannot fail halfway: see [Store.backgroundError].
+// shortage returns how many more bytes must be free before the database may be opened for writing. It returns 0 if
+// there is room, or if the file system does not report its size. The check comes first because Pebble turns its
+// write-ahead logs into tables when it opens, and would retry that without end on a full disk.
 func (d *directory) shortage() uint64 {
 	disk, err := d.fs.GetDiskUsage(d.path)
 	if err != nil || disk.TotalBytes == 0 {
@@ -75,7 +90,8 @@ func (d *directory) shortage() uint64 {
 	return need - min(need, disk.AvailBytes)
 }
 
-// logBytes returns the size of the write-ahead logs.
+// logBytes returns the total size of Pebble's write-ahead logs, as an estimate of what opening the database will write.
+// Files that cannot be examined count as empty.
 func (d *directory) logBytes() (bytes uint64) {
 	dir := filepath.Join(d.path, databaseName)
 	names, _ := d.fs.List(dir) // Open reports a missing or unreadable database
@@ -88,11 +104,14 @@ func (d *directory) logBytes() (bytes uint64) {
 	return bytes
 }
 
-// needsSpace returns the error of a start that cannot go on without writing.
+// needsSpace returns the ErrDiskFull with which Open gives up when it has to write to a full disk. The text names the
+// work, forWhat (such as "a new wiki"), and how much space the operator has to free.
 func (d *directory) needsSpace(forWhat string) error {
 	return fmt.Errorf("%w: %s needs at least %s more", ErrDiskFull, forWhat, words.Size(d.shortage()))
 }
 
+// markRestricted raises the directory's base format to 2, so that releases which would ignore access rules refuse to
+// open it. It does nothing if the format already says that there are such rules.
 func (d *directory) markRestricted() error {
 	d.marking.Lock()
 	defer d.marking.Unlock()
@@ -102,6 +121,8 @@ func (d *directory) markRestricted() error {
 	return d.writeFormat(datadir.RestrictedText)
 }
 
+// markGuarded raises the directory's base format to 3, so that releases which would ignore second factors and
+// suspensions refuse to open it. It does nothing if the base format is 3 already.
 func (d *directory) markGuarded() error {
 	d.marking.Lock()
 	defer d.marking.Unlock()
@@ -111,7 +132,9 @@ func (d *directory) markGuarded() error {
 	return d.writeFormat(datadir.GuardedText)
 }
 
-// extendFormat never lowers the format.
+// extendFormat raises the directory to one of the formats from 4 on, so that older releases refuse to open it. The
+// parameter to is that format's text, such as datadir.ErasedText; it is written in front of the base format in the file
+// "format". If the file names the same or a later format, nothing changes.
 func (d *directory) extendFormat(to string) error {
 	d.marking.Lock()
 	defer d.marking.Unlock()
@@ -126,25 +149,31 @@ func (d *directory) extendFormat(to string) error {
 	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(to+base))
 }
 
-// readFormat returns the text of format 1, 2 or 3, and that of a later format if one precedes it.
+// readFormat reads the file "format" and returns its two parts. base is the text of format 1, 2 or 3. extension is the
+// text of a later format that stands in front of base, or "" if there is none.
 func (d *directory) readFormat() (base, extension string, err error) {
 	text, err := datadir.ReadFile(d.fs, filepath.Join(d.path, datadir.FormatName))
 	extension, base = datadir.SplitFormat(string(text))
 	return base, extension, err
 }
 
-// writeFormat replaces the base that readFormat returns. The caller holds marking.
+// writeFormat replaces the base format (1, 2 or 3) in the file "format" by the text base, and keeps the text of a later
+// format that stands in front of it. The caller holds d.marking.
 func (d *directory) writeFormat(base string) error {
 	_, extension, _ := d.readFormat()
 	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(extension+base))
 }
 
+// isGuarded reports whether the base format is 3, which [Store.MarkGuarded] sets for a wiki with second factors or
+// suspensions. It returns false if the file "format" cannot be read.
 func (d *directory) isGuarded() bool {
 	base, _, err := d.readFormat()
 	return err == nil && base == datadir.GuardedText
 }
 
-// removeIncoming deletes the tables that the database has not taken. It runs after each run, and at the start.
+// removeIncoming deletes the folder in which [Store.ReceiveBulk] prepares tables, with all tables that the database has
+// not taken. It runs after each step of ReceiveBulk, and at the start for what a crash has left. A failure only wastes
+// space, and is logged.
 func (d *directory) removeIncoming() {
 	dir := filepath.Join(d.path, incomingName)
 	if _, err := d.fs.Stat(dir); err != nil {
@@ -155,4 +184,6 @@ func (d *directory) removeIncoming() {
 	}
 }
 
+// pinnedBlobs returns the path of the folder with the blobs that this node has to keep. Another package manages that
+// folder; the store only backs it up and restores it.
 func (d *directory) pinnedBlobs() string { return filepath.Join(d.path, blobsName, "pinned") }

@@ -9,6 +9,15 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
+// logTable holds in memory how far each log reaches, into which branches forks have divided it, and how many of its
+// commits are detached. It includes batches that are applied but not yet synced; the publisher has the durable ends.
+//
+// Invariants:
+//  1. The write lock guards all fields. No method takes it: the caller holds it, or the store is still opening.
+//  2. After loading, only a tx changes the table. All fields but forked change only once its batch is applied.
+//  3. Each log or branch in ends has a number of its own, at most lastNumber, and its commits are stored without a gap
+//     from sequence 1 to its end.
+//  4. branches and logBranches have entries only for logs with a fork.
 type logTable struct {
 	db *database
 
@@ -20,6 +29,8 @@ type logTable struct {
 	detached    detachedCommits
 }
 
+// load reads the ends of all logs and branches from the database when the store opens, and replaces those in memory. It
+// returns ErrCorrupt for a malformed entry.
 func (lt *logTable) load() error {
 	lt.ends = make(map[LogID]logState)
 	lt.forked = make(map[LogID]bool)
@@ -40,7 +51,9 @@ func (lt *logTable) load() error {
 	})
 }
 
-// loadBranch reads the entry of a branch in the vector.
+// loadBranch adds a stored branch of log to the table while the store opens. first is the hash of the branch's first
+// commit, and value is what encodeBranch has written. The first branch of a log also registers the trunk, the part
+// before the fork, as closed to further commits.
 func (lt *logTable) loadBranch(log LogID, first Hash, value []byte) error {
 	if len(value) != branchSize || value[branchSize-1] > 1 {
 		return fmt.Errorf("%w: branch entry of %d bytes", ErrCorrupt, len(value))
@@ -59,6 +72,8 @@ func (lt *logTable) loadBranch(log LogID, first Hash, value []byte) error {
 	return err
 }
 
+// branchesOf returns the ids of the branches into which forks have divided log, the trunk first. For a log without a
+// fork it returns just log, so that callers can treat both cases alike.
 func (lt *logTable) branchesOf(log LogID) []LogID {
 	if f := lt.logBranches[log]; f != nil {
 		return f
@@ -66,8 +81,9 @@ func (lt *logTable) branchesOf(log LogID) []LogID {
 	return []LogID{log}
 }
 
-// findLogPlace returns the branch of a commit and its sequence there. The caller holds
-// mu.
+// findLogPlace returns the branch that holds the commit c, and the sequence of c counted from the start of that branch.
+// For example, if a log forks after sequence 5, a commit signed with sequence 7 is number 2 of its branch. If no branch
+// holds c, as in a log without a fork, the result is the log and sequence that c was signed with. c.Hash must be set.
 func (lt *logTable) findLogPlace(c *Commit) (LogPlace, error) {
 	for _, id := range lt.logBranches[c.Log] {
 		b, l := lt.branches[id], lt.ends[id]
@@ -85,7 +101,8 @@ func (lt *logTable) findLogPlace(c *Commit) (LogPlace, error) {
 	return LogPlace{c.Log, c.Sequence}, nil
 }
 
-// forkPoint returns the end of the branch that precedes another one.
+// forkPoint returns the place at which the branch id has forked off, which is the end of the preceding branch or of the
+// trunk. id must not be a trunk. Every other branch has a predecessor, so a missing one gives ErrCorrupt.
 func (lt *logTable) forkPoint(id LogID) (LogPlace, error) {
 	b := lt.branches[id]
 	p, err := lt.db.readLocation(b.first)
@@ -105,7 +122,9 @@ func (lt *logTable) forkPoint(id LogID) (LogPlace, error) {
 	return LogPlace{}, fmt.Errorf("%w: branch %s has no predecessor", ErrCorrupt, id)
 }
 
-// leadingTo returns the branches that lead to a commit. The caller holds mu.
+// leadingTo returns the stretch of a log from its start to the commit tip: for the trunk and each branch on the way,
+// the last sequence that belongs to the stretch. A log without a fork gives one entry. The error is ErrNotFound if tip
+// is not stored.
 func (lt *logTable) leadingTo(tip Hash) (map[LogID]uint64, error) {
 	p, err := lt.db.readLocation(tip)
 	if err != nil {
@@ -128,7 +147,11 @@ func (lt *logTable) leadingTo(tip Hash) (map[LogID]uint64, error) {
 	return nil, err
 }
 
-// extendEnds raises the ends of a log, or of its branches, so that they include the commits which lead to a head.
+// extendEnds raises the sequences in ends so that they include the commit that head names, and all commits before it in
+// its log. Bans and vouchers name such heads to say which commits count.
+//
+// If the log has a fork, a sequence alone is ambiguous. Then only the trunk and the branches on the way to the commit
+// head.Tip are raised, and only the trunk while that commit has not arrived.
 func (lt *logTable) extendEnds(ends map[LogID]uint64, head format.LogHead) error {
 	log := head.Log
 	ends[log] = max(ends[log], head.Sequence)
@@ -158,7 +181,9 @@ func (lt *logTable) extendEnds(ends map[LogID]uint64, head format.LogHead) error
 	return err
 }
 
-// logEnds returns the ends of all logs and branches of a node.
+// logEnds returns the last commit of each log and branch that node has written, sorted. It names them by the log and
+// sequence that they were signed with, which mean the same on every node. A ban lists these ends to say which commits
+// stay valid.
 func (lt *logTable) logEnds(node NodeID) (ends []format.LogEnd) {
 	for id, l := range lt.ends {
 		if id.Node != node || l.sequence == 0 {

@@ -141,8 +141,9 @@ func (s *Store) repeatDeletions() ([]pebble.KeyRange, error) {
 	return ranges, s.db.commitUnsynced(batch)
 }
 
-// awaitOldTables returns when each table on the disk has turned out to be current, or was deleted. Open iterators
-// keep the inputs of a compaction.
+// awaitOldTables waits until each table file that is on the disk now has either turned out to be part of the current
+// database or been deleted. A purge needs this, because open iterators keep the inputs of a compaction, and with them
+// erased contents. It fails after readerPatience, or when ctx ends.
 func (db *database) awaitOldTables(ctx context.Context) error {
 	old, err := db.listFiles(recovery.IsTable)
 	if err != nil {
@@ -161,7 +162,8 @@ func (db *database) awaitOldTables(ctx context.Context) error {
 	})
 }
 
-// purgeLogs makes Pebble begin new write-ahead logs until it has replaced all that it keeps.
+// purgeLogs makes Pebble begin new write-ahead logs until all present ones are deleted, because those may hold erased
+// contents. Meanwhile Pebble may not reuse old log files. It fails when ctx ends.
 func (db *database) purgeLogs(ctx context.Context) error {
 	defer db.paced.StopRecycling()()
 	old, err := db.listFiles(recovery.IsLog)
@@ -175,6 +177,8 @@ func (db *database) purgeLogs(ctx context.Context) error {
 	return err
 }
 
+// awaitFlush makes Pebble write its memtable to a table, which also begins a new write-ahead log. It waits until that
+// is done, or returns the error of ctx.
 func (db *database) awaitFlush(ctx context.Context) error {
 	flushed, err := db.AsyncFlush()
 	if err != nil {
@@ -184,6 +188,7 @@ func (db *database) awaitFlush(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// listFiles returns the set of those file names in the folder "pebble" for which want returns true.
 func (db *database) listFiles(want func(name string) bool) (map[string]bool, error) {
 	names, err := db.dir.fs.List(filepath.Join(db.dir.path, databaseName))
 	wanted := map[string]bool{}
