@@ -8,8 +8,21 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// fileStore records which chunks on the disk belong to no commit yet. Lock order:
-// moveMu, Store.mu, mu.
+// fileStore is the part of the store that keeps the bytes of files. The commit of a file holds only a manifest, which
+// lists chunks by their SHA-256. The chunks lie outside the database, and may arrive before the commit (an upload) or
+// after it (a fetch from a neighbor). So fileStore tracks "unused" chunks, which no commit names, and "missing" chunks,
+// which a commit names but the disk lacks.
+//
+// Invariants:
+//  1. A new chunk counts as present only once it is durable.
+//  2. An uploaded chunk is durably listed as unused before it moves to its place. The batch of the first commit that
+//     names the chunk deletes that entry. So a start can remove all chunks that are listed as unused.
+//  3. Each missing chunk is listed twice, by commit and by chunk. Both keys change in one batch, under the write lock.
+//     incomplete counts the commits with such keys.
+//  4. In an open store, an unneeded chunk is hidden under the write lock before it is removed. A save checks its chunks
+//     under that lock, so it never names a chunk that is about to go.
+//
+// Lock order: moveMu, the write lock, mu. Erase and Purge also hold moveMu while they remove chunks.
 type fileStore struct {
 	dir    *directory
 	db     *database
@@ -26,7 +39,9 @@ type fileStore struct {
 	}
 }
 
-// open opens the directory of chunks and removes what a crash has left.
+// open prepares the folder of chunks when the store opens, and cleans up after a crash: it removes unfinished uploads,
+// chunks that no commit names, and partly fetched chunks that no commit lacks any more. Then it counts the files with
+// missing chunks.
 func (f *fileStore) open() error {
 	if err := f.chunks.Open(); err != nil {
 		return err
@@ -52,8 +67,9 @@ func (f *fileStore) open() error {
 	return f.countIncomplete()
 }
 
-// removeChunks removes chunks without a commit, first from the disk and then from the
-// database.
+// removeChunks deletes the chunks ids, which no commit names. It removes the files first and their entries in the list
+// of unused chunks second, so that the next start can finish the work after a crash. If the files cannot be removed, it
+// remembers ids for removeLeftovers. The caller holds moveMu, unless the store is opening.
 func (f *fileStore) removeChunks(ids []ChunkID) error {
 	if len(ids) == 0 {
 		return nil
@@ -75,7 +91,8 @@ func (f *fileStore) removeChunks(ids []ChunkID) error {
 	return f.db.commitUnsynced(batch)
 }
 
-// addLeftovers notes chunks that nobody needs, but that could not be removed. A commit may still come to name them.
+// addLeftovers remembers the chunks ids, whose removal has failed, as unused chunks that no upload holds.
+// removeLeftovers will try again, unless a commit or an upload has come to need them by then.
 func (f *fileStore) addLeftovers(ids []ChunkID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -86,7 +103,9 @@ func (f *fileStore) addLeftovers(ids []ChunkID) {
 	}
 }
 
-// removeLeftovers tries those again. The caller holds moveMu.
+// removeLeftovers tries again to delete the chunks whose removal has failed earlier, and that no commit or upload
+// needs. A purge calls it, because such chunks may belong to an erased file. The caller holds moveMu, but not the write
+// lock.
 func (f *fileStore) removeLeftovers() error {
 	var left []ChunkID
 	f.write.Lock() // a concurrent save may need a chunk
@@ -104,7 +123,9 @@ func (f *fileStore) removeLeftovers() error {
 	return f.removeChunks(left)
 }
 
-// finishMove makes moved chunks durable and available. The caller holds moveMu.
+// finishMove completes the arrival of the chunks ids, which have just been renamed to their final paths. It syncs their
+// folders, lets readers see the chunks, and takes them off the list of missing chunks. The caller holds moveMu, but not
+// the write lock.
 func (f *fileStore) finishMove(ids []ChunkID) error {
 	err := f.chunks.Sync(ids)
 	f.chunks.Show(ids)
@@ -119,6 +140,8 @@ func (f *fileStore) finishMove(ids []ChunkID) error {
 	return nil
 }
 
+// openChunk opens the chunk id after checking its bytes against id, which is their SHA-256. It returns ErrNotFound if
+// the chunk is absent or damaged, and moves a damaged one aside. The caller closes the result.
 func (f *fileStore) openChunk(id ChunkID) (*Chunk, error) {
 	if !f.db.beginCall() {
 		return nil, ErrClosed
@@ -127,6 +150,8 @@ func (f *fileStore) openChunk(id ChunkID) (*Chunk, error) {
 	return f.chunks.Read(id)
 }
 
+// readChunkAt reads into b from the offset at of the chunk id, and returns the number of bytes read and the size of the
+// whole chunk. It verifies the chunk only if at is 0, because the neighbor that fetches it verifies it again.
 func (f *fileStore) readChunkAt(id ChunkID, at int64, b []byte) (n int, size int64, err error) {
 	if !f.db.beginCall() {
 		return 0, 0, ErrClosed
@@ -135,11 +160,17 @@ func (f *fileStore) readChunkAt(id ChunkID, at int64, b []byte) (n int, size int
 	return f.chunks.ReadRange(id, at, b)
 }
 
+// noteApplied updates the state in memory after a batch of commits was applied. incomplete is the number of files in
+// the batch that lack chunks. used are the uploaded chunks that the batch is the first to name, and that must stay from
+// now on. The caller holds the write lock.
 func (f *fileStore) noteApplied(incomplete int, used []ChunkID) {
 	f.incomplete += incomplete
 	f.markUsed(used)
 }
 
+// noteErased updates the state in memory after the batch of an erasure was applied. incomplete is the number of erased
+// files that lacked chunks, which are no longer waited for. The chunks in unneeded are hidden, so that no save names
+// them before the caller removes them. The caller holds moveMu and the write lock.
 func (f *fileStore) noteErased(incomplete int, unneeded map[ChunkID]bool) {
 	f.incomplete -= incomplete
 	for id := range unneeded {
@@ -147,6 +178,8 @@ func (f *fileStore) noteErased(incomplete int, unneeded map[ChunkID]bool) {
 	}
 }
 
+// addUnused records that no commit names the newly uploaded chunks ids yet, and that exactly one upload holds each of
+// them. Releasing the last upload that holds such a chunk removes it.
 func (f *fileStore) addUnused(ids []ChunkID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -155,6 +188,8 @@ func (f *fileStore) addUnused(ids []ChunkID) {
 	}
 }
 
+// isUnused reports whether the chunk id is listed as belonging to no commit, as it is between its upload and the save
+// of its file. It returns false for an unknown chunk.
 func (f *fileStore) isUnused(id ChunkID) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -162,7 +197,8 @@ func (f *fileStore) isUnused(id ChunkID) bool {
 	return unused
 }
 
-// markUsed records that commits name these chunks.
+// markUsed takes the chunks ids off the list of unused chunks in memory, because a commit names them now. Releasing
+// their uploads will no longer remove them. The caller holds the write lock, and deletes the matching keys.
 func (f *fileStore) markUsed(ids []ChunkID) {
 	if len(ids) == 0 {
 		return
@@ -174,7 +210,8 @@ func (f *fileStore) markUsed(ids []ChunkID) {
 	}
 }
 
-// checkChunks returns ErrMissingChunk if a chunk of a file is missing.
+// checkChunks returns ErrMissingChunk unless the disk has every chunk that the manifest in content lists. A save calls
+// it under the write lock, so that this node never acknowledges a file whose bytes it lacks.
 func (f *fileStore) checkChunks(content []byte) error {
 	m, err := format.ParseManifest(content)
 	if err != nil {
@@ -188,8 +225,9 @@ func (f *fileStore) checkChunks(content []byte) error {
 	return nil
 }
 
-// indexFile adds the missing chunks of a new file to the index. All other chunks belong
-// to a commit from now on.
+// indexFile adds to the batch what the commit of a file means for its chunks. content is the file's manifest, and
+// arrival the commit's arrival number. Chunks that the disk lacks are listed as missing, so that they are fetched.
+// Uploaded chunks are no longer listed as unused, so that they are kept.
 func (t *tx) indexFile(content []byte, arrival uint64) error {
 	m, err := format.ParseManifest(content)
 	if err != nil {

@@ -7,6 +7,8 @@ import (
 	"fmt"
 )
 
+// addPart appends data to the partly fetched chunk id, which must have exactly at bytes so far. It returns ErrDiskFull
+// if there is no room. The bytes are not synced, because finishPart checks all of them.
 func (f *fileStore) addPart(ctx context.Context, id ChunkID, at int64, data []byte) error {
 	if !f.db.beginCall() {
 		return ErrClosed
@@ -18,6 +20,8 @@ func (f *fileStore) addPart(ctx context.Context, id ChunkID, at int64, data []by
 	return f.chunks.AddPart(ctx, id, at, data)
 }
 
+// dropPart discards the bytes fetched so far for the chunk id, so that the next fetch starts at offset 0. A complete
+// chunk with that id is not affected.
 func (f *fileStore) dropPart(id ChunkID) error {
 	if !f.db.beginCall() {
 		return ErrClosed
@@ -26,6 +30,9 @@ func (f *fileStore) dropPart(id ChunkID) error {
 	return f.chunks.DropPart(id)
 }
 
+// finishPart turns the completely fetched bytes of the chunk id into a durable, readable chunk. If their SHA-256 is not
+// id, it discards them and returns ErrInvalid. If no commit lacks the chunk any more, for example because the file was
+// erased meanwhile, it discards them without an error.
 func (f *fileStore) finishPart(id ChunkID) error {
 	if !f.db.beginCall() {
 		return ErrClosed
@@ -46,6 +53,9 @@ func (f *fileStore) finishPart(id ChunkID) error {
 	return f.finishMove([]ChunkID{id})
 }
 
+// putMissingChunk stores data as the chunk id if a commit lacks that chunk, and reports whether it did. It returns
+// ErrInvalid if the SHA-256 of data is not id. It writes a temporary file of its own, so a running fetch of the same
+// chunk does not interfere.
 func (f *fileStore) putMissingChunk(ctx context.Context, id ChunkID, data []byte) (stored bool, err error) {
 	if !f.db.beginCall() {
 		return false, ErrClosed
@@ -70,6 +80,9 @@ func (f *fileStore) putMissingChunk(ctx context.Context, id ChunkID, data []byte
 	return stored, err
 }
 
+// moveIfMissing makes the synced temporary file at path the chunk id, if a commit still lacks that chunk. It checks
+// this under moveMu, because a fetch or an erasure may have finished while the file was written. If moved is false, the
+// caller removes the file.
 func (f *fileStore) moveIfMissing(path string, id ChunkID) (moved bool, err error) {
 	f.moveMu.Lock()
 	defer f.moveMu.Unlock()

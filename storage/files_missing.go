@@ -19,22 +19,29 @@ const (
 	keyFilePath       = 0x0f // path of a file with heads → nothing
 )
 
+// missingChunkKey appends to dst the key which says that chunk number index of a file is missing. arrival is the
+// arrival number of the file's commit. All such keys of one commit share their first 9 bytes.
 func missingChunkKey(dst []byte, arrival uint64, index int) []byte {
 	dst = binary.BigEndian.AppendUint64(append(dst, keyMissingChunk), arrival)
 	return binary.BigEndian.AppendUint16(dst, uint16(index))
 }
 
+// missingByChunkKey appends to dst the key which says that the chunk id is missing as chunk number index of the commit
+// with the given arrival number. These keys sort by id, so a chunk that arrives finds all files that wait for it.
 func missingByChunkKey(dst []byte, id ChunkID, arrival uint64, index int) []byte {
 	dst = append(append(dst, keyMissingByChunk), id[:]...)
 	dst = binary.BigEndian.AppendUint64(dst, arrival)
 	return binary.BigEndian.AppendUint16(dst, uint16(index))
 }
 
+// unusedChunkKey appends to dst the key which says that no commit names the chunk id. A start removes all chunks that
+// have such a key.
 func unusedChunkKey(dst []byte, id ChunkID) []byte {
 	return append(append(dst, keyUnusedChunk), id[:]...)
 }
 
-// MissingChunk is a chunk that a commit names and that this node does not have.
+// MissingChunk is a chunk that the commit of a file names, and that this node has yet to fetch. A chunk that several
+// files lack is listed once for each use.
 type MissingChunk struct {
 	ID      ChunkID
 	Size    int
@@ -42,6 +49,8 @@ type MissingChunk struct {
 	Index   int    // index of the chunk in the file
 }
 
+// parseMissingChunk decodes an entry of the list of missing chunks. key is a whole key from missingChunkKey, and value
+// holds the chunk's id and size. A wrong length gives ErrCorrupt.
 func parseMissingChunk(key, value []byte) (m MissingChunk, err error) {
 	if len(key) != 11 || len(value) != len(m.ID)+4 {
 		return m, fmt.Errorf("%w: missing chunk of %d and %d bytes", ErrCorrupt, len(key), len(value))
@@ -52,6 +61,9 @@ func parseMissingChunk(key, value []byte) (m MissingChunk, err error) {
 	return m, nil
 }
 
+// missingChunks returns at most limit missing chunks, beginning behind the chunk after; the zero value begins at the
+// start. The newest commit comes first, but the chunks of one commit are in the order of the file. So the iterator goes
+// backward from commit to commit, and forward within each.
 func (f *fileStore) missingChunks(after MissingChunk, limit int) ([]MissingChunk, error) {
 	if !f.db.beginCall() {
 		return nil, ErrClosed
@@ -84,7 +96,8 @@ func (f *fileStore) missingChunks(after MissingChunk, limit int) ([]MissingChunk
 	return all, nil
 }
 
-// firstOfLast moves to the first missing chunk of the last commit before a key.
+// firstOfLast moves it, an iterator over the list of missing chunks, back to the newest commit with a key below before,
+// and there to the commit's first missing chunk. It returns false if there is no such commit.
 func firstOfLast(it *pebble.Iterator, before []byte) bool {
 	if !it.SeekLT(before) {
 		return false
@@ -93,6 +106,8 @@ func firstOfLast(it *pebble.Iterator, before []byte) bool {
 	return it.SeekGE(missingChunkKey(make([]byte, 0, 16), arrival, 0))
 }
 
+// missingBytes adds up the sizes of the chunks that are listed as missing for the commit with the given arrival number.
+// The result is 0 for a complete file, and for an unknown number.
 func (f *fileStore) missingBytes(arrival uint64) (bytes int64, err error) {
 	if !f.db.beginCall() {
 		return 0, ErrClosed
@@ -107,18 +122,21 @@ func (f *fileStore) missingBytes(arrival uint64) (bytes int64, err error) {
 	return bytes, err
 }
 
-// isMissingChunk reports whether a commit needs a chunk that is missing.
+// isMissingChunk reports whether the chunk id is listed as missing for any commit, and so is worth fetching. It asks
+// the database, not the folder of chunks.
 func (f *fileStore) isMissingChunk(id ChunkID) (bool, error) {
 	return f.db.hasPrefix(missingByChunkKey(nil, id, 0, 0)[:1+len(id)])
 }
 
-// isIncomplete reports whether chunks of a commit are missing.
+// isIncomplete reports whether any chunk is listed as missing for the commit with the given arrival number. It returns
+// false for a commit that has no chunks.
 func (f *fileStore) isIncomplete(arrival uint64) (bool, error) {
 	return f.db.hasPrefix(missingChunkKey(nil, arrival, 0)[:9])
 }
 
-// countIncomplete counts the files with missing chunks. It also removes keys of
-// chunks that arrived shortly before a crash.
+// countIncomplete adds the number of commits with missing chunks to f.incomplete when the store opens. It also takes
+// chunks off the list that are on the disk after all: the list is updated without a sync, so a crash can leave it
+// behind the disk.
 func (f *fileStore) countIncomplete() error {
 	batch := f.db.NewBatch()
 	defer batch.Close()
@@ -143,13 +161,17 @@ func (f *fileStore) countIncomplete() error {
 	return f.db.commitUnsynced(batch)
 }
 
+// deleteMissing adds to batch the deletion of both keys that list m as missing: the key by commit, and the key by
+// chunk.
 func deleteMissing(batch *pebble.Batch, m MissingChunk) error {
 	return errors.Join(
 		batch.Delete(missingChunkKey(nil, m.Arrival, m.Index), nil),
 		batch.Delete(missingByChunkKey(nil, m.ID, m.Arrival, m.Index), nil))
 }
 
-// chunkArrived removes a chunk from the index of missing ones.
+// chunkArrived takes the chunk id, which is now on the disk, off the list of missing chunks for all files that waited
+// for it. Files that lack nothing else count as complete. If an upload has brought a chunk that a file waited for, the
+// chunk also stops being unused, so that it outlasts the upload. chunkArrived takes the write lock.
 func (f *fileStore) chunkArrived(id ChunkID) error {
 	f.write.Lock()
 	defer f.write.Unlock()
@@ -187,6 +209,9 @@ func (f *fileStore) chunkArrived(id ChunkID) error {
 	return nil
 }
 
+// recheckChunks compares the manifest of the commit h with the disk, lists the absent chunks as missing so that they
+// are fetched again, and returns their number. If the file was complete until now, it also notes that for
+// [Losses.WasWhole]. An erased file lacks nothing. recheckChunks takes the write lock.
 func (f *fileStore) recheckChunks(h Hash) (missing int, err error) {
 	if !f.db.beginCall() {
 		return 0, ErrClosed
@@ -230,13 +255,15 @@ func (f *fileStore) recheckChunks(h Hash) (missing int, err error) {
 	return missing, f.db.commitUnsynced(batch)
 }
 
-// lostContentKey marks a file that was whole, and then lacked chunks. As a state, it outlasts a repair.
+// lostContentKey returns the key which says that the file of the commit h was complete on this node, and then lost
+// chunks. The key lies among the values of [State], because a repair carries those over to the new database.
 func lostContentKey(h Hash) []byte {
 	return append([]byte{keyState}, "storage/lost-content/"+h.String()...)
 }
 
-// writeMissingChunks adds the missing chunks of a file to the index, and returns how
-// many there are.
+// writeMissingChunks adds keys to batch that list as missing each chunk of the manifest m which the disk lacks, and
+// returns the number of those chunks. arrival is the arrival number of the file's commit. The caller holds the write
+// lock, and updates f.incomplete.
 func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival uint64) (missing int, err error) {
 	var key [64]byte
 	var value [len(ChunkID{}) + 4]byte
@@ -254,7 +281,9 @@ func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival
 	return missing, err
 }
 
-// dropMissingChunks ends the fetching of the files, and returns how many of them were incomplete.
+// dropMissingChunks ends the fetching of files that are being erased. It adds to batch the deletion of all entries for
+// missing chunks of the commits in arrivals, and returns how many of those commits had any. The caller holds the write
+// lock.
 func (f *fileStore) dropMissingChunks(batch *pebble.Batch, arrivals map[uint64]bool) (int, error) {
 	incomplete := map[uint64]bool{}
 	for arrival := range arrivals {

@@ -6,7 +6,8 @@ import (
 	"io"
 )
 
-// fileReader reads a file whose chunks are all here.
+// fileReader reads a file as one stream by opening its chunks one after the other. At most one chunk is open at a time.
+// It is not safe for concurrent use.
 type fileReader struct {
 	files *fileStore
 	left  []ChunkID
@@ -14,7 +15,8 @@ type fileReader struct {
 	at    int64 // in the open chunk
 }
 
-// Read implements io.Reader.
+// Read implements io.Reader. It fills b from the open chunk, and opens and verifies the next chunk when the open one is
+// used up. It returns ErrNotFound on reaching a chunk that is missing or damaged.
 func (f *fileReader) Read(b []byte) (int, error) {
 	for f.chunk == nil || f.at == f.chunk.Size {
 		if err := f.Close(); err != nil {
@@ -36,7 +38,7 @@ func (f *fileReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Close closes the open chunk.
+// Close closes the chunk that is being read, if there is one. It may be called more than once.
 func (f *fileReader) Close() (err error) {
 	if f.chunk != nil {
 		err = f.chunk.Close()

@@ -14,8 +14,8 @@ import (
 // readStep is how much of an upload is read at once, in bytes.
 const readStep = 64 << 10
 
-// Upload is a file whose chunks are on the disk, but in no commit yet. Call Release
-// after the commit was saved, or has failed.
+// Upload is a file whose chunks are on the disk, but perhaps in no commit yet. It keeps those chunks from being
+// removed. Save a commit with its Manifest, and then call Release, whether or not the save has succeeded.
 type Upload struct {
 	files    *fileStore
 	manifest Manifest
@@ -23,9 +23,13 @@ type Upload struct {
 	created  map[ChunkID]string // new chunks → their files
 }
 
-// Manifest returns the manifest of the upload.
+// Manifest returns the size, the checksum and the list of chunks of the uploaded file. Its encoding is the content of
+// the commit that saves the file.
 func (u *Upload) Manifest() *Manifest { return &u.manifest }
 
+// upload splits the bytes of r into durable chunks, which stay on the disk at least until the result is released. It
+// first writes all new chunks to temporary files, and moves them to their places only when r has ended. More than most
+// or MaxFile bytes give ErrTooLarge. After an error it removes what it has written.
 func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
 	u := &Upload{files: f, created: make(map[ChunkID]string)}
 	err := u.read(ctx, r, min(most, MaxFile))
@@ -38,6 +42,8 @@ func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Uploa
 	return u, nil
 }
 
+// read consumes r chunk by chunk, fills in the upload's manifest, and writes each chunk that the store lacks to a
+// temporary file. It returns ErrTooLarge once it has read more than most bytes.
 func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 	whole := sha256.New()
 	buffer := make([]byte, 0, readStep) // enough for most files
@@ -65,8 +71,9 @@ func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 	}
 }
 
-// readChunk appends to data until it is a whole chunk or r has ended, and writes the same to sums.
-// Unlike io.ReadFull it returns an unexpected end of r as an error.
+// readChunk appends bytes from r to data until data has the size of a whole chunk or r has ended, which ended reports.
+// It writes the same bytes to the hashes in sums, and pauses while the node is busy. If r fails with
+// io.ErrUnexpectedEOF, that is returned as an error, so a broken connection does not pass for a shorter file.
 func (f *fileStore) readChunk(ctx context.Context, r io.Reader, data []byte, sums io.Writer) (_ []byte, ended bool, err error) {
 	for len(data) < MaxChunk && err == nil {
 		n := len(data)
@@ -87,7 +94,9 @@ func (f *fileStore) readChunk(ctx context.Context, r io.Reader, data []byte, sum
 	return data, false, err
 }
 
-// addChunk writes a chunk, unless it is here already.
+// addChunk writes data, the bytes of the chunk id, to a temporary file that moveChunks will put in its place. It writes
+// nothing if this upload has written the same chunk before, or if the store has the chunk already. It returns
+// ErrDiskFull if there is no room.
 func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
 	f := u.files
 	if err := ctx.Err(); err != nil {
@@ -108,7 +117,8 @@ func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
 	return err
 }
 
-// hold reports whether a chunk is here, and keeps it until Release.
+// hold reports whether the store has the chunk id already. If so, and no commit names the chunk yet, u is counted among
+// the uploads that need it. Otherwise the release of another upload could remove the chunk before u is saved.
 func (u *Upload) hold(id ChunkID) bool {
 	f := u.files
 	f.mu.Lock()
@@ -123,8 +133,9 @@ func (u *Upload) hold(id ChunkID) bool {
 	return true
 }
 
-// moveChunks moves new chunks to their places. It writes them to the database first,
-// so that after a crash those without a commit are removed.
+// moveChunks turns the upload's temporary files into durable chunks, except those that a concurrent upload has stored
+// meanwhile. Before it moves any, it lists them as unused in a synced batch, so that after a crash the next start
+// removes the chunks whose commit was never saved.
 func (u *Upload) moveChunks() error {
 	f := u.files
 	if !f.db.beginCall() {
@@ -165,7 +176,8 @@ func (u *Upload) moveChunks() error {
 	return f.finishMove(moving)
 }
 
-// Release removes the chunks that neither a commit nor another upload needs.
+// Release ends the upload. It removes the upload's temporary files, and those of its chunks that neither a commit nor
+// another upload needs. So the file stays if it was saved, and leaves nothing behind if it was not.
 func (u *Upload) Release() error {
 	f := u.files
 	if !f.db.beginCall() {
@@ -184,7 +196,9 @@ func (u *Upload) Release() error {
 	return errors.Join(err, f.removeChunks(unused))
 }
 
-// releaseChunks returns the chunks that are no longer needed, and hides them.
+// releaseChunks gives up the upload's claim on its chunks, and returns those that no commit or other upload needs. It
+// hides them under the write lock, so that no concurrent save names them before the caller removes them. The caller
+// holds moveMu.
 func (u *Upload) releaseChunks() (unused []ChunkID) {
 	f := u.files
 	f.write.Lock() // a concurrent save may need a chunk
