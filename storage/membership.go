@@ -7,6 +7,21 @@ import (
 	"github.com/erwik/erwik/storage/internal/reach"
 )
 
+// membership is the part of the store that decides which nodes are members, and which of their commits count. It
+// derives both from four kinds of commits: admissions, bans, unbans and vouchers. It never writes to the database; the
+// Store saves those commits, and marks others as revoked (membership_marks.go).
+//
+// A node is "accepted" if a chain of admissions leads to it from this node; the store then takes all its commits. It is
+// a "member" if, in addition, no ban has removed it or broken that chain. A "stranger" has a log here without being
+// accepted, as the old keys have after a restore under a new key.
+//
+// Invariants:
+//  1. The write lock guards all fields. No method takes it: the caller holds it, or the store is still opening.
+//  2. graph, bans, unbans and vouchers only grow. A banned node stays accepted, because other nodes hold its commits.
+//  3. revocations and void are computed anew from all those commits, so the order of arrival makes no difference. A
+//     batch that can change them is followed by recompute before the write lock is released.
+//  4. This node is always accepted, and never has a revocation.
+//  5. A lost ban keeps its node from being a member, but revokes no commit.
 type membership struct {
 	self NodeID
 	db   *database // only read
@@ -26,6 +41,8 @@ type membership struct {
 	unsavedVoucher error                  // why Open could not vouch for restored history
 }
 
+// load reads all admissions, vouchers, bans and unbans from the database when the store opens. It does not work out
+// which commits they revoke; Store.loadRevocations does that next.
 func (m *membership) load() error {
 	m.graph.init(m.self)
 	if err := m.graph.load(m.db); err != nil {
@@ -37,6 +54,8 @@ func (m *membership) load() error {
 	return m.loadBans()
 }
 
+// noteApplied adds the admissions, bans, unbans and vouchers (vouched) of a batch that has just been applied to the
+// database. Admitted nodes are accepted at once. Which commits count changes only with the next recompute.
 func (m *membership) noteApplied(admissions []admission, bans []ban, unbans []unban, vouched []signedTips) {
 	for _, a := range admissions {
 		m.graph.addAdmission(a)
@@ -48,11 +67,14 @@ func (m *membership) noteApplied(admissions []admission, bans []ban, unbans []un
 	}
 }
 
+// isMember reports whether node may take part in the mesh now: a chain of admissions leads to it, no ban has removed it
+// or broken that chain, and no ban of it is known to be lost.
 func (m *membership) isMember(node NodeID) bool {
 	_, removed := m.revocations[node]
 	return m.graph.accepted[node] && !removed && !m.hasLostBan(node)
 }
 
+// current returns the nodes that are admitted and that no ban keeps out, sorted by id. This node is among them.
 func (m *membership) current() []NodeID {
 	var all []NodeID
 	for id := range m.graph.accepted {
@@ -64,6 +86,8 @@ func (m *membership) current() []NodeID {
 	return all
 }
 
+// former returns the nodes that a ban keeps out, sorted by id: banned nodes, nodes whose admission a ban has revoked,
+// and nodes whose ban is lost. An old key that is only vouched for was never a member, and is left out.
 func (m *membership) former() []NodeID {
 	former := make(map[NodeID]bool)
 	for node, v := range m.revocations {
@@ -79,6 +103,7 @@ func (m *membership) former() []NodeID {
 	return sortedNodes(former)
 }
 
+// sortedNodes returns the keys of set in ascending order, so that a result does not depend on the order of a map.
 func sortedNodes(set map[NodeID]bool) []NodeID {
 	return slices.SortedFunc(maps.Keys(set), NodeID.Compare)
 }

@@ -9,30 +9,35 @@ import (
 
 const keyAdmission = 0x0a // sponsor, node → admission's commit hash, and 1 if the sponsor joined through the node
 
-// admission is the fact that the owner of a log has made a node a member.
+// admission says that the node sponsor has signed a commit which admits node. A join makes two: the inviting node
+// admits the new one, and the new node admits the inviting one, with reverse set.
 type admission struct {
 	sponsor, node NodeID
 	reverse       bool // the sponsor itself joined through the node
 }
 
-// members are the nodes whose commits this store accepts: this node, and each node
-// that one of them admitted. Nodes are only added.
+// admissionGraph records who has admitted whom. From that follow the accepted nodes, whose commits the store takes:
+// this node, and each node that an accepted one has admitted. The graph knows nothing of bans, and only grows.
 type admissionGraph struct {
 	admissions map[NodeID][]NodeID // sponsor → nodes that it admitted
 	accepted   map[NodeID]bool
 	sponsors   map[NodeID][]NodeID // node → nodes through which it joined, by its own admissions
 }
 
+// admissionKey appends to dst the database key which says that sponsor has admitted node.
 func admissionKey(dst []byte, sponsor, node NodeID) []byte {
 	return append(append(append(dst, keyAdmission), sponsor[:]...), node[:]...)
 }
 
+// init empties the graph, so that the only accepted node is self, the id of this node.
 func (g *admissionGraph) init(self NodeID) {
 	g.admissions = make(map[NodeID][]NodeID)
 	g.accepted = map[NodeID]bool{self: true}
 	g.sponsors = make(map[NodeID][]NodeID)
 }
 
+// load adds all admissions that db has indexed to the graph, when the store opens. It returns ErrCorrupt for a
+// malformed key.
 func (g *admissionGraph) load(db *database) error {
 	return db.scan([]byte{keyAdmission}, func(key, value []byte) error {
 		if len(key) != 64 {
@@ -43,12 +48,14 @@ func (g *admissionGraph) load(db *database) error {
 	})
 }
 
+// hasAdmission reports whether sponsor itself has signed an admission of node, even one that a ban has revoked.
 func (g *admissionGraph) hasAdmission(sponsor, node NodeID) bool {
 	return slices.Contains(g.admissions[sponsor], node)
 }
 
-// sponsorChain returns the nodes through which node joined, and those through which
-// they joined in turn.
+// sponsorChain returns the nodes through which node has joined, directly or indirectly, the nearest first. If oak
+// joined through elm and ash through oak, the chain of ash is oak, elm; the chain of the founder elm is empty. A node
+// cannot ban the nodes in its chain, and the bans of a node with a shorter chain take effect first.
 func (g *admissionGraph) sponsorChain(node NodeID) (chain []NodeID) {
 	for open := []NodeID{node}; len(open) > 0; open = open[1:] {
 		for _, next := range g.sponsors[open[0]] {
@@ -60,6 +67,9 @@ func (g *admissionGraph) sponsorChain(node NodeID) (chain []NodeID) {
 	return chain
 }
 
+// addAdmission records the admission a; repeating one does no harm. If the signer of a is accepted, the admitted node
+// becomes accepted too. Otherwise a takes effect when its signer is accepted, so the order of admissions makes no
+// difference.
 func (g *admissionGraph) addAdmission(a admission) {
 	if a.reverse && !slices.Contains(g.sponsors[a.sponsor], a.node) {
 		g.sponsors[a.sponsor] = append(g.sponsors[a.sponsor], a.node)
@@ -73,7 +83,8 @@ func (g *admissionGraph) addAdmission(a admission) {
 	}
 }
 
-// accept adds a node and all nodes that it admitted.
+// accept marks node as one whose commits the store takes, and with it all nodes that node has admitted, directly or
+// through others.
 func (g *admissionGraph) accept(node NodeID) {
 	for open := []NodeID{node}; len(open) > 0; {
 		node, open = open[0], open[1:]
@@ -84,7 +95,9 @@ func (g *admissionGraph) accept(node NodeID) {
 	}
 }
 
-// indexAdmission adds what only an admission writes to the batch.
+// indexAdmission adds the index key of the admission commit c to the batch; content names the admitted node. If the
+// signer of c is accepted, the rest of the same batch may already hold commits of the admitted node. Once a signer has
+// said that it joined through a node, no later admission takes that back.
 func (t *tx) indexAdmission(c *Commit, content []byte) error {
 	parsed, err := format.ParseAdmission(c, content)
 	if err != nil {
@@ -104,6 +117,8 @@ func (t *tx) indexAdmission(c *Commit, content []byte) error {
 	return t.batch.Set(admissionKey(nil, a.sponsor, a.node), value, nil)
 }
 
+// admittedThrough returns the members to which every chain of admissions from this node passes through node, sorted by
+// id. In other words, only node has let them in, directly or through others. node itself is left out.
 func (m *membership) admittedThrough(node NodeID) (only []NodeID) {
 	others := map[NodeID]bool{m.self: true, node: true}
 	for open := []NodeID{m.self}; len(open) > 0; open = open[1:] {
@@ -122,6 +137,8 @@ func (m *membership) admittedThrough(node NodeID) (only []NodeID) {
 	return only
 }
 
+// sponsorOf returns the node that has let node into the mesh, the one with the lowest id if there are several, or zero
+// if there is none. A node that joined through node has admitted it in return, but does not count.
 func (m *membership) sponsorOf(node NodeID) (sponsor NodeID) {
 	for id, admitted := range m.graph.admissions {
 		if slices.Contains(admitted, node) && !slices.Contains(m.graph.sponsors[id], node) && (sponsor.IsZero() || id.Compare(sponsor) < 0) {

@@ -9,18 +9,21 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// Admit makes a node a member by an entry in this node's log. It does nothing if
-// this node admitted it before. It returns ErrBanned if the node has a valid ban.
+// Admit makes node a member of the mesh by saving an admission in this node's log; name is the node's name for people.
+// It does nothing if node is this node, or if this node has admitted it before. It returns ErrBanned if node has a
+// valid ban.
 func (s *Store) Admit(ctx context.Context, node NodeID, name string) error {
 	return s.admit(ctx, format.Admission{Node: node, Name: name})
 }
 
-// AdmitSponsor is Admit for the node through which this one joined. This node can't
-// ban it.
+// AdmitSponsor is like [Store.Admit], for the node through which this node has joined the mesh. The admission records
+// that fact, after which this node can never ban node.
 func (s *Store) AdmitSponsor(ctx context.Context, node NodeID, name string) error {
 	return s.admit(ctx, format.Admission{Node: node, Name: name, Sponsor: true})
 }
 
+// admit saves the admission a in this node's log, unless a.Node is this node or was admitted by it before. It returns
+// ErrBanned if a.Node has a valid ban.
 func (s *Store) admit(ctx context.Context, a format.Admission) error {
 	s.mu.Lock()
 	known := a.Node == s.self || s.members.graph.hasAdmission(s.self, a.Node)
@@ -42,62 +45,65 @@ func (s *Store) admit(ctx context.Context, a format.Admission) error {
 	return nil
 }
 
-// IsMember reports whether node is a member: it was admitted, and no ban has
-// removed it.
+// IsMember reports whether node may take part in the mesh: it was admitted, and no ban has removed it or revoked its
+// admission. A ban that the database has lost still counts; see [Losses.Bans].
 func (s *Store) IsMember(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.isMember(node)
 }
 
-// Accepts reports whether all commits of node are accepted. It is true for banned nodes
-// too, because other nodes still hold their commits. See also [Store.Vouched].
+// Accepts reports whether the store takes all commits that node signs, because a chain of admissions leads to node.
+// That stays true after a ban, because other nodes still hold the commits; they are stored, and revoked. For keys that
+// were never admitted, see [Store.Vouched].
 func (s *Store) Accepts(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.graph.accepted[node]
 }
 
-// Members returns all members in the order of their ids, this node included.
+// Members returns the nodes that are admitted and that no ban keeps out, sorted by id. This node is among them.
 func (s *Store) Members() []NodeID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.current()
 }
 
-// FormerMembers returns the nodes that are no longer members, in the order of their ids.
+// FormerMembers returns the nodes that a ban keeps out, sorted by id: banned nodes, also if the database has lost the
+// ban, and nodes whose admission a ban has revoked.
 func (s *Store) FormerMembers() []NodeID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.former()
 }
 
-// AdmittedThrough returns the members that only a node has let in, directly or through others, in
-// the order of their ids. Members that another member has admitted, too, are not among them.
+// AdmittedThrough returns the members that only node has let in, directly or through others, sorted by id. A member is
+// left out if a chain of admissions leads to it from this node without passing through node.
 func (s *Store) AdmittedThrough(node NodeID) (only []NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.admittedThrough(node)
 }
 
-// Sponsor returns the member that let a node in, or zero. Of several, it is the one with the
-// lowest id.
+// Sponsor returns the node that has let node into the mesh, or zero if there is none, as for the founder. Of several,
+// it returns the one with the lowest id.
 func (s *Store) Sponsor(node NodeID) (sponsor NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.sponsorOf(node)
 }
 
-// Distance returns through how many nodes a member has joined. It is 0 for the founder of the mesh.
+// Distance returns through how many nodes node has joined the mesh: 0 for the founder or an unknown node, 1 for a node
+// that joined through the founder, and so on.
 func (s *Store) Distance(node NodeID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.members.graph.sponsorChain(node))
 }
 
-// Ban bans a node. Commits of the node that this store holds remain valid; later
-// ones are revoked on every node. It returns ErrInvalid if the ban would never be
-// valid.
+// Ban removes node from the mesh by saving a ban; name is the node's name for people. The commits of node that this
+// store holds remain valid, and later ones are revoked wherever the ban takes effect. Ban does nothing if node has a
+// valid ban already. It returns ErrInvalid if node is this node, or a node through which this one has joined.
 func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
 	s.mu.Lock()
 	text := format.Ban{Node: node, Name: name, Ends: s.logs.logEnds(node)}
@@ -105,6 +111,9 @@ func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
 	return s.saveBan(ctx, text)
 }
 
+// saveBan saves a ban with the content text, which names the node and the ends up to which its logs stay valid. It
+// returns ErrInvalid if this node may not ban that node. It does nothing if the node has a valid ban already, because a
+// second ban could only revoke more.
 func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
 	node := text.Node
 	s.mu.Lock()
@@ -126,8 +135,9 @@ func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
 	return nil
 }
 
-// Unban takes back all valid bans of a node. The author of a ban may do so, and each node that
-// is closer to the founder. It returns ErrInvalid for other nodes, or if there is no ban.
+// Unban takes back all valid bans of node, so that the commits which they have revoked count again. This node must have
+// signed each ban, or be closer to the founder than the ban's signer. Otherwise, or if there is no valid ban, Unban
+// saves nothing and returns ErrInvalid.
 func (s *Store) Unban(ctx context.Context, node NodeID) error {
 	s.mu.Lock()
 	bans, obstacle := s.members.bansToTakeBack(node)
@@ -147,7 +157,8 @@ func (s *Store) Unban(ctx context.Context, node NodeID) error {
 	return nil
 }
 
-// Ban is a ban that this store holds.
+// Ban describes a stored ban for people: who has banned which node and when, and why the ban has no effect if it has
+// none.
 type Ban struct {
 	Node NodeID
 	Name string // name of the node when it was banned
@@ -156,29 +167,33 @@ type Ban struct {
 	Void string    // why the ban is not valid; "" if it is
 }
 
-// Bans returns all bans, valid or not, in the order in which they take effect.
+// Bans returns all stored bans, also those without effect. They are in the order in which they take effect, which
+// begins with the bans whose signers are closest to the founder.
 func (s *Store) Bans() []Ban {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.allBans()
 }
 
-// Banned returns the nodes with a valid ban, in the order of their ids.
+// Banned returns the nodes that a valid, stored ban names, sorted by id. [Losses.Bans] lists the nodes whose bans the
+// database has lost.
 func (s *Store) Banned() []NodeID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.banned()
 }
 
-// IsBanned reports whether node has a valid ban, or a lost one.
+// IsBanned reports whether a valid ban names node. A ban that the database has lost counts too, so that damage to the
+// disk does not let node back in.
 func (s *Store) IsBanned(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.members.revocations[node].banned || s.members.hasLostBan(node)
 }
 
-// Vouched describes the history that was written by keys which were never admitted to this mesh.
-// All lists are in the order of the ids.
+// Vouched describes the history written by keys that were never admitted to this mesh. Such history comes from a backup
+// that was restored under a new key, and counts because the restored node has signed a voucher for it. All lists are
+// sorted by id.
 type Vouched struct {
 	Nodes      []NodeID // vouchers name their logs
 	Incomplete []NodeID // those of Nodes of which vouched commits are missing here
@@ -188,7 +203,8 @@ type Vouched struct {
 	Unsaved error
 }
 
-// Vouched returns the state of the vouchers.
+// Vouched reports which never admitted keys have history in this wiki through a voucher, and what keeps that history
+// from being complete. The result is empty for a wiki that was never restored under a new key.
 func (s *Store) Vouched() (Vouched, error) {
 	if !s.db.beginCall() {
 		return Vouched{}, ErrClosed

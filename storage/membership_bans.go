@@ -11,19 +11,22 @@ import (
 
 const keyBan = 0x12 // commit hash of a ban or unban → nothing
 
-// ban is a ban that this node holds, valid or not.
+// ban is the parsed content of a stored ban, with the commit that tells who has signed it. The ban need not have an
+// effect; membership.void lists those that have none.
 type ban struct {
 	format.Ban
 	commit *Commit
 }
 
-// unban is an unban that this node holds, valid or not.
+// unban is the parsed content of a stored commit that takes bans back, with that commit. Its signer need not have the
+// right to do so; membership.takenBack decides that.
 type unban struct {
 	format.Unban
 	commit *Commit
 }
 
-// parseBan adds the ban or unban in c to a list.
+// parseBan decodes content, the content of the commit c. It appends the result to unbans if c is an unban, and
+// otherwise to bans. It appends even if it returns an error, so the caller must then discard the lists.
 func parseBan(c *Commit, content []byte, bans *[]ban, unbans *[]unban) error {
 	if c.Kind == KindUnban {
 		u, err := format.ParseUnban(c, content)
@@ -35,7 +38,8 @@ func parseBan(c *Commit, content []byte, bans *[]ban, unbans *[]unban) error {
 	return err
 }
 
-// indexBan adds what only a ban or an unban writes to the batch.
+// indexBan parses the ban or unban c from its content, and keeps it for the membership, which gets it when the batch is
+// applied. It also adds the key by which the next start finds c.
 func (t *tx) indexBan(c *Commit, content []byte) error {
 	if err := parseBan(c, content, &t.bans, &t.unbans); err != nil {
 		return err
@@ -43,6 +47,9 @@ func (t *tx) indexBan(c *Commit, content []byte) error {
 	return t.batch.Set(append([]byte{keyBan}, c.Hash[:]...), nil, nil)
 }
 
+// bansToTakeBack returns the hashes of all valid bans of node, for an unban that this node is about to sign. If there
+// is no such ban, or if this node may not take back one of them, it returns no hashes, and obstacle gives the reason in
+// words for the operator.
 func (m *membership) bansToTakeBack(node NodeID) (bans []Hash, obstacle string) {
 	for _, b := range m.bans {
 		if b.Node != node || m.void[b.commit.Hash] != "" {
@@ -59,12 +66,15 @@ func (m *membership) bansToTakeBack(node NodeID) (bans []Hash, obstacle string) 
 	return bans, ""
 }
 
-// mayUnban reports whether a node may take back the bans of an author.
+// mayUnban reports whether the node by may take back bans that the node author has signed. It may if it is the author,
+// or if it has joined through fewer nodes than author, and so is closer to the founder of the mesh.
 func (m *membership) mayUnban(by, author NodeID) bool {
 	return by == author || len(m.graph.sponsorChain(by)) < len(m.graph.sponsorChain(author))
 }
 
-// banObstacle returns why a ban of node by another can never be valid, or "".
+// banObstacle returns why the node by can never ban node, in words for the operator, or "" if nothing forbids it. A
+// node can ban neither itself nor a node through which it has joined, directly or indirectly. So a stolen key cannot
+// lock out the nodes that let it in.
 func (m *membership) banObstacle(by, node NodeID) string {
 	switch {
 	case by == node:
@@ -75,6 +85,8 @@ func (m *membership) banObstacle(by, node NodeID) string {
 	return ""
 }
 
+// allBans describes every stored ban for [Store.Bans], in the order in which bans take effect. A ban without effect is
+// included, with the reason.
 func (m *membership) allBans() []Ban {
 	all := make([]Ban, len(m.bans))
 	for i, b := range m.bans {
@@ -83,6 +95,8 @@ func (m *membership) allBans() []Ban {
 	return all
 }
 
+// banned returns the nodes that a valid, stored ban names, sorted by id. It leaves out nodes that have only lost their
+// admission through the ban of another node.
 func (m *membership) banned() []NodeID {
 	var all []NodeID
 	for id, v := range m.revocations {
@@ -94,7 +108,8 @@ func (m *membership) banned() []NodeID {
 	return all
 }
 
-// loadBans reads the bans, and computes what they and the vouchers leave valid.
+// loadBans reads all bans and unbans from the database when the store opens. It also forgets which commits were
+// revoked, so recompute has to follow if there are any bans or vouchers.
 func (m *membership) loadBans() error {
 	m.bans, m.unbans, m.revocations, m.void = nil, nil, nil, nil
 	return m.db.scan([]byte{keyBan}, func(key, _ []byte) error {
@@ -117,7 +132,9 @@ func (m *membership) loadBans() error {
 	})
 }
 
-// hasLostBan reports whether a node is kept out by a ban that the database lacks. The caller holds mu.
+// hasLostBan reports whether node is kept out by a ban that this store once held, and that the database has lost. That
+// ends when the log with the ban reaches the ban's sequence again. It also ends if the ban's signer is banned, or if
+// that log has a fork, after which its sequences cannot be compared.
 func (m *membership) hasLostBan(node NodeID) bool {
 	at, found := m.lostBans[node]
 	if !found || m.logs.forked[at.Log] || m.revocations[at.Log.Node].banned {
@@ -126,6 +143,9 @@ func (m *membership) hasLostBan(node NodeID) bool {
 	return m.logs.ends[at.Log].sequence < at.Sequence
 }
 
+// setLostBans replaces the list of bans that the database has lost. known maps each banned node to the place of its ban
+// in a log, according to files outside the database; setLostBans keeps a copy of the entries for which hasLostBan
+// holds. Passing nil ends the effect of all lost bans.
 func (m *membership) setLostBans(known map[NodeID]reach.Place) {
 	m.lostBans = maps.Clone(known)
 	for node := range known {

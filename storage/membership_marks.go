@@ -15,6 +15,9 @@ import (
 
 const metaRecheck = 'j' // this key below keyMeta exists while the effects of bans are not stored
 
+// loadRevocations works out which commits count when the store opens, after bans and vouchers were loaded. Usually the
+// marks in the database agree with the result, and nothing is written. But a ban and its effects are two batches. If a
+// crash came between them, all commits are checked again; a read-only store fails with ErrDiskFull then.
 func (s *Store) loadRevocations() error {
 	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.recovery.reissues.exist() {
 		return nil
@@ -33,7 +36,8 @@ func (s *Store) loadRevocations() error {
 	return s.recheckAllCommits() // a crash interrupted this after the ban was stored
 }
 
-// recheckAllCommits stores for every commit whether it is revoked.
+// recheckAllCommits corrects the stored "revoked" mark of every commit, and the heads that depend on it, and waits
+// until that is on the disk. Open uses it when the marks cannot be trusted. It tells no watcher.
 func (s *Store) recheckAllCommits() error {
 	t, err := s.applyRevocations(true, nil)
 	if err != nil {
@@ -42,9 +46,12 @@ func (s *Store) recheckAllCommits() error {
 	return errors.Join(t.batch.SyncWait(), t.batch.Close())
 }
 
-// applyRevocations computes the revocations again, and applies their changes in one
-// batch. With all, it checks every commit. It always recomputes the heads of the paths
-// in also.
+// applyRevocations works out anew which commits count, and applies one batch with the changed marks, heads and totals.
+// It also marks detached revisions as revoked that a copy has replaced.
+//
+// It checks only the logs of nodes whose revocation has changed, unless all is set. The heads of the paths in also are
+// computed again in any case. The caller holds the write lock, and has to wait for the sync of the returned batch and
+// close it.
 func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	old, err := s.members.recompute()
 	if err != nil {
@@ -80,7 +87,9 @@ func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	return t, t.apply()
 }
 
-// recheckLog updates the commits of a log, and collects the paths that they change.
+// recheckLog brings the "revoked" marks of all commits of the log or branch id in line with the current bans and
+// vouchers, including its detached commits. l is the log's entry in the logTable. The paths whose heads must then be
+// computed again are added to paths.
 func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 	if l.number == 0 { // all its commits are detached
 		return t.recheckDetached(id, paths)
@@ -98,7 +107,9 @@ func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 	return t.recheckDetached(id, paths)
 }
 
-// recheckCommit stores whether one commit is revoked.
+// recheckCommit sets the stored mark of the commit that at names to revoked, and adjusts the total of commits. If the
+// mark changes, the commit's path is added to paths, whose heads the caller computes again. With t.recheckAll, so is
+// the path of a commit that stays revoked. Invalid commits affect neither the total nor paths.
 func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) error {
 	stored, err := t.s.db.get(arrivalKey(make([]byte, 0, 16), at.arrival))
 	if err != nil {
@@ -134,8 +145,9 @@ func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) err
 	return err
 }
 
-// recomputeHeads computes the heads of a path from all its commits. A head is a valid
-// commit without valid descendants.
+// recomputeHeads computes the heads of path from all its commits, and adds them to the batch. It is needed when commits
+// were revoked or count again. A head is a commit that is neither invalid nor revoked, and has no such descendant. For
+// example, in the history A, B, C, revoking B and C makes A the head, but revoking only B leaves C the only head.
 func (t *tx) recomputeHeads(path string) (err error) {
 	it, err := t.s.db.NewIter(&pebble.IterOptions{LowerBound: pageKey(nil, path, partEntry, 0), UpperBound: pageKey(nil, path, partEntry, ^uint64(0))})
 	if err != nil {

@@ -17,35 +17,37 @@ import (
 //
 // The result is computed anew from all bans, so their order of arrival makes no difference.
 
-// revocation holds the last valid sequence of each log of a banned, excluded or vouched node.
-// All commits of nodes without a revocation are valid.
+// revocation says which commits of one node count: in each log or branch those up to the sequence in upTo, and none in
+// a log without an entry. A node has a revocation if it is banned, if a ban has revoked its admission, or if it is only
+// vouched for. All commits of other nodes count.
 //
-// A revoked commit is stored and forwarded, but is no head, and is not in the digest.
-// It still connects its parents and children.
-//
-// All nodes but the banned one compute the same valid bans, from the stored commits
-// alone. Bans take effect in a fixed order: first those by nodes with fewer sponsors,
-// then by smaller node id, then by smaller hash. A ban is not valid if it bans a
-// sponsor of its author, or a sponsor of that sponsor; if its author is banned before
-// it in that order, or is no longer a member; if it was taken back; or if it bans this
-// node, which continues alone.
+// A revoked commit is stored and forwarded, but is no head, and is not in the digest. It still connects its parents and
+// children.
 type revocation struct {
 	upTo   map[LogID]uint64
 	banned bool
 }
 
+// keeps reports whether the commit at the place at still counts under v, which it does if it is not behind the last
+// valid sequence of its log. at must be in a log of the node that v belongs to.
 func (v revocation) keeps(at LogPlace) bool { return at.Sequence <= v.upTo[at.Log] }
 
+// equal reports whether v and o name the same last valid sequences, and agree on whether the node is banned. If so,
+// replacing one by the other changes no commit.
 func (v revocation) equal(o revocation) bool {
 	return v.banned == o.banned && maps.Equal(v.upTo, o.upTo)
 }
 
-// revoked reports whether a commit at a place is revoked.
+// revoked reports whether a commit at the place at does not count, because it lies behind what bans and vouchers leave
+// valid of its log. The answer comes from memory, so the commit need not be stored yet.
 func (m *membership) revoked(at LogPlace) bool {
 	v, revoked := m.revocations[at.Log.Node]
 	return revoked && !v.keeps(at)
 }
 
+// recompute works out anew which commits count, from all admissions, bans, unbans and vouchers, and makes that the
+// current state. It returns the previous revocations as old, so that the caller can find the commits whose stored marks
+// have to change.
 func (m *membership) recompute() (old map[NodeID]revocation, err error) {
 	now, err := m.computeRevocations()
 	if err != nil {
@@ -56,6 +58,11 @@ func (m *membership) recompute() (old map[NodeID]revocation, err error) {
 	return old, nil
 }
 
+// needsRecheck reports whether the stored "revoked" marks of node's commits have to be checked after recompute has
+// returned old. They have to if node's revocation differs from the one in old, or if all is set.
+//
+// The exception is a node that is not accepted, and has no revocation before or after. Its commits come from a restored
+// backup, and keep their marks until a voucher has been made from those marks.
 func (m *membership) needsRecheck(node NodeID, old map[NodeID]revocation, all bool) bool {
 	was, revokedBefore := old[node]
 	is, revoked := m.revocations[node]
@@ -65,7 +72,19 @@ func (m *membership) needsRecheck(node NodeID, old map[NodeID]revocation, all bo
 	return all || revoked != revokedBefore || !was.equal(is)
 }
 
-// computeRevocations computes the effects of all bans and vouchers, and the reasons of invalid bans.
+// computeRevocations returns, for each node of which not all commits count, how far its logs do. It also sorts m.bans,
+// and sets m.void to the reasons why some bans have no effect.
+//
+// All nodes but the banned one must get the same result from the same commits. So bans take effect in a fixed order:
+// first those whose signer has joined through fewer nodes, then by the signer's id, then by hash. If two nodes ban each
+// other, the first ban in this order wins. A ban has no effect if:
+//   - it bans this node, which continues alone;
+//   - it bans its signer, or a node through which its signer has joined;
+//   - its signer is banned earlier in the order, or is no member;
+//   - a valid unban takes it back.
+//
+// Bans decide who is a member, and only members may ban. So the computation is repeated without the bans and unbans of
+// nodes that have turned out to be no members, until there are no further ones. Vouchers are applied last.
 func (m *membership) computeRevocations() (map[NodeID]revocation, error) {
 	rank := make(map[NodeID]int)
 	for _, b := range m.bans {
@@ -137,7 +156,9 @@ func (m *membership) computeRevocations() (map[NodeID]revocation, error) {
 	}
 }
 
-// takenBack returns the unban of a ban, or nil.
+// takenBack returns an unban that cancels the ban b, or nil. The unban must list the hash of b and must not be in void,
+// the commits known to have no effect. Its signer must have the right to take b back, and must not be banned in found,
+// the result of the bans that precede b.
 func (m *membership) takenBack(b ban, found map[NodeID]revocation, void map[Hash]string) *unban {
 	for i := range m.unbans {
 		u := &m.unbans[i]
@@ -151,6 +172,8 @@ func (m *membership) takenBack(b ban, found map[NodeID]revocation, void map[Hash
 
 const voidNotMember = "the banning node is not a member"
 
+// lowerEnds returns for each log the lower of its last valid sequences in a and b, so that a commit counts only if both
+// let it. A log that either map lacks has no valid commit, and is left out.
 func lowerEnds(a, b map[LogID]uint64) map[LogID]uint64 {
 	both := make(map[LogID]uint64)
 	for id, n := range a {
@@ -161,7 +184,9 @@ func lowerEnds(a, b map[LogID]uint64) map[LogID]uint64 {
 	return both
 }
 
-// validMembers returns the nodes with a valid admission.
+// validMembers returns this node and all nodes to which a chain of admissions leads from it, leaving out the admissions
+// that the bans in found revoke. A banned node is in the result if its own admission is valid. So is a node that it
+// admitted before its ban, but not one that it admitted afterwards.
 func (m *membership) validMembers(found map[NodeID]revocation) (map[NodeID]bool, error) {
 	members := map[NodeID]bool{m.self: true}
 	for open := []NodeID{m.self}; len(open) > 0; {
@@ -185,7 +210,9 @@ func (m *membership) validMembers(found map[NodeID]revocation) (map[NodeID]bool,
 	return members, nil
 }
 
-// admissionIsValid reports whether a sponsor has a valid admission of node.
+// admissionIsValid reports whether the banned node sponsor has admitted node in a commit that still counts under v, the
+// sponsor's revocation. It reads all stored admissions of node, because the index has only one for each pair of nodes,
+// and the sponsor may have signed several.
 func (m *membership) admissionIsValid(sponsor, node NodeID, v revocation) (found bool, err error) {
 	prefix := append(pathKey(nil, keyPage, format.AdmissionPath(node)), 0, partEntry)
 	err = m.db.scan(prefix, func(_, value []byte) error {
@@ -220,7 +247,8 @@ func (m *membership) admissionIsValid(sponsor, node NodeID, v revocation) (found
 	return found, err
 }
 
-// banReach returns the last sequence that a ban leaves valid in each log.
+// banReach returns, for each log and branch of the node that b bans, the last sequence that b leaves valid. A log that
+// b does not list gets no entry, so all its commits are revoked; that covers logs begun after the ban.
 func (m *membership) banReach(b ban) (map[LogID]uint64, error) {
 	ends := make(map[LogID]uint64)
 	for _, end := range b.Ends {

@@ -17,7 +17,8 @@ import (
 //
 // This file has the effects of vouchers. membership_vouching.go writes them.
 
-// vouchers holds the vouchers of a store. It is guarded by Store.mu.
+// vouchers holds what all stored vouchers say. A voucher is a record in which a node declares that the logs of other
+// keys belong to the wiki, each up to a commit called its tip. The write lock guards the fields.
 type vouchers struct {
 	bySigner map[NodeID][]voucher.Tip
 	// byLog has the tips of the signers whose commits are accepted. That includes banned ones, because other nodes
@@ -25,21 +26,24 @@ type vouchers struct {
 	byLog map[LogID][]voucher.Tip
 }
 
-// signedTips is the content of one voucher.
+// signedTips is one parsed voucher: the node that has signed it, and the commits up to which it vouches for logs.
 type signedTips struct {
 	signer NodeID
 	tips   []voucher.Tip
 }
 
+// init forgets all vouchers, before they are loaded from the database.
 func (v *vouchers) init() {
 	*v = vouchers{bySigner: make(map[NodeID][]voucher.Tip)}
 }
 
+// add records the tips of the voucher signed under its signer. They let no commit into the store until index has run.
 func (v *vouchers) add(signed signedTips) {
 	v.bySigner[signed.signer] = append(v.bySigner[signed.signer], signed.tips...)
 }
 
-// index brings byLog up to date.
+// index rebuilds the lookup of tips by log, from the vouchers whose signers are in accepted. Other signers are left
+// out, so a key that is only vouched for cannot vouch for further keys.
 func (v *vouchers) index(accepted map[NodeID]bool) {
 	v.byLog = make(map[LogID][]voucher.Tip)
 	for signer, tips := range v.bySigner {
@@ -52,17 +56,21 @@ func (v *vouchers) index(accepted map[NodeID]bool) {
 	}
 }
 
-// covers reports whether a voucher lets a commit into the store. Whether it counts is decided later, by its hash.
+// covers reports whether a voucher lets the commit c into the store although its signer was never admitted: an accepted
+// node has vouched for the log of c up to the sequence of c, or further. Whether c also counts is decided later, with
+// the hash in the voucher.
 func (v *vouchers) covers(c *Commit) bool {
 	return slices.ContainsFunc(v.byLog[c.Log], func(tip voucher.Tip) bool { return c.Sequence <= tip.Sequence })
 }
 
-// vouchesAsValid reports whether any signer took a commit for valid.
+// vouchesAsValid reports whether an accepted node has vouched for the commit c as one that counts. Unlike covers, it
+// ignores tips which say that a ban had revoked the commits up to them.
 func (v *vouchers) vouchesAsValid(c *Commit) bool {
 	return slices.ContainsFunc(v.byLog[c.Log], func(tip voucher.Tip) bool { return !tip.Revoked && c.Sequence <= tip.Sequence })
 }
 
-// parseVoucher returns false if a commit is no voucher. A malformed one is an ordinary record without effect.
+// parseVoucher returns the signer and the tips of the commit c with the given content, or false if c is no voucher. A
+// malformed voucher also gives false: it is stored as an ordinary record, without effect.
 func parseVoucher(c *Commit, content []byte) (signedTips, bool) {
 	if c.Kind != KindRecord || !strings.HasPrefix(c.Path, voucher.Folder()) {
 		return signedTips{}, false
@@ -71,7 +79,8 @@ func parseVoucher(c *Commit, content []byte) (signedTips, bool) {
 	return signedTips{c.Log.Node, tips}, err == nil
 }
 
-// indexVoucher notes a record if it is a voucher.
+// indexVoucher does nothing unless the record c with the given content is a voucher. If it is, the membership gets the
+// voucher when the batch is applied, and then works out anew which commits count.
 func (t *tx) indexVoucher(c *Commit, content []byte) {
 	signed, ok := parseVoucher(c, content)
 	if ok {
@@ -80,7 +89,8 @@ func (t *tx) indexVoucher(c *Commit, content []byte) {
 	}
 }
 
-// loadVouchers reads the vouchers. They have no index, because an older release may have stored them.
+// loadVouchers reads all well-formed vouchers from the database when the store opens. It scans their folder instead of
+// an index, because an older release may have stored vouchers without knowing what they are.
 func (m *membership) loadVouchers() error {
 	m.vouchers.init()
 	prefix := pathKey(nil, keyPage, voucher.Folder())
@@ -104,8 +114,9 @@ func (m *membership) loadVouchers() error {
 	})
 }
 
-// changesVouchedEnds reports whether the arrival of c can change how far a voucher reaches: c is the tip of a branch,
-// or it takes the place of a tip.
+// changesVouchedEnds reports whether storing the commit c can change which commits a voucher makes count. That needs a
+// voucher whose tip has the log and sequence of c, and one of two cases. Either the log has a fork, and c may show
+// which branch the voucher means. Or c has another hash than the tip, and so contradicts the voucher.
 func (t *tx) changesVouchedEnds(c *Commit) bool {
 	forked := t.branchesOf(c.Log) != nil
 	return slices.ContainsFunc(t.s.members.vouchers.byLog[c.Log], func(tip voucher.Tip) bool {
@@ -113,8 +124,13 @@ func (t *tx) changesVouchedEnds(c *Commit) bool {
 	})
 }
 
-// applyVouchers adds to found how far the logs of vouched nodes count. members are the nodes with a valid admission.
-// Vouchers say nothing about those: only bans can revoke their commits.
+// applyVouchers adds to found, the revocations that follow from bans, how far the logs of vouched nodes count. members
+// are the nodes with a valid admission. Only vouchers that an unbanned member has signed have an effect, and none has
+// an effect on the logs of members.
+//
+// A log counts up to the highest sequence that any signer calls valid, unless a signer has seen a ban cut it shorter.
+// For example, if elm vouches for a log up to 5 and oak up to 8, it counts up to 8. But if elm also says that it held 6
+// and 7 as revoked, the log counts only up to 5. A ban of the vouched node in found can lower the result further.
 func (m *membership) applyVouchers(found map[NodeID]revocation, members map[NodeID]bool) error {
 	m.vouchers.index(m.graph.accepted)
 	valid := make(map[LogID]uint64) // the highest that a signer names
@@ -147,8 +163,9 @@ func (m *membership) applyVouchers(found map[NodeID]revocation, members map[Node
 	return nil
 }
 
-// tipsInForce returns those tips of one signer that have an effect. Once the signer has joined its old mesh again,
-// that mesh knows better whom a ban has excluded.
+// tipsInForce returns those of tips, the tips that one node has vouched for, that still have an effect. Usually these
+// are all. But if the owner of one of the logs is in members, the restored node has joined its old mesh again. That
+// mesh knows better whom a ban has excluded, so the tips of all logs with an accepted owner are dropped.
 func (m *membership) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []voucher.Tip {
 	rejoined := slices.ContainsFunc(tips, func(tip voucher.Tip) bool { return members[tip.Log.Node] })
 	if !rejoined {
@@ -157,8 +174,10 @@ func (m *membership) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []
 	return slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return m.graph.accepted[tip.Log.Node] })
 }
 
-// vouchedEnds returns how far the tips of one signer make each log or branch valid. limits has those of which the
-// signer held more, which a ban had revoked. No other voucher makes these valid again.
+// vouchedEnds translates tips, the tips that one node has vouched for, into sequences by log or branch. valid says how
+// far that node calls each one valid. limits has the same sequence for each log in which the node held further commits
+// that a ban had revoked; no other voucher may make those valid again. A tip is ignored if the stored log has another
+// commit in its place.
 func (m *membership) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64, err error) {
 	valid, limits = make(map[LogID]uint64), make(map[LogID]uint64)
 	held := make(map[LogID]uint64)
@@ -187,8 +206,9 @@ func (m *membership) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]ui
 	return valid, limits, nil
 }
 
-// contradicts reports whether a log without a fork has another commit in the place of a tip. Somebody has then
-// written it anew with the old key.
+// contradicts reports whether the stored log has another commit at the sequence of tip than the voucher names. Somebody
+// has then written the log anew with the old key, and the voucher must not make it count. The result is false while the
+// log does not reach tip, and for a log with a fork, where the hash selects the branch.
 func (lt *logTable) contradicts(tip voucher.Tip) (bool, error) {
 	l := lt.ends[tip.Log]
 	if lt.logBranches[tip.Log] != nil || l.sequence < tip.Sequence {
@@ -198,7 +218,9 @@ func (lt *logTable) contradicts(tip voucher.Tip) (bool, error) {
 	return err == nil && at.hash != tip.Hash, err
 }
 
-// hasNewerUnban reports whether a ban that the signer of some tips obeyed may have been taken back since.
+// hasNewerUnban reports whether the node that has vouched for tips may have obeyed a ban that was taken back since.
+// That is so if a valid unban names the owner of one of the vouched logs, and tips do not include that unban. The
+// caller then lets other vouchers make commits valid that tips call revoked.
 func (m *membership) hasNewerUnban(tips []voucher.Tip) bool {
 	for _, u := range m.unbans {
 		isTarget := func(tip voucher.Tip) bool { return tip.Log.Node == u.Node }
@@ -211,6 +233,8 @@ func (m *membership) hasNewerUnban(tips []voucher.Tip) bool {
 	return false
 }
 
+// lowerLimits merges others into limits. Both map a log to the highest sequence that may count, and the lower value
+// wins. A log that a map lacks has no limit there.
 func lowerLimits(limits, others map[LogID]uint64) {
 	for id, other := range others {
 		limit, found := limits[id]
@@ -220,7 +244,9 @@ func lowerLimits(limits, others map[LogID]uint64) {
 	}
 }
 
-// groupByVouchedNode returns the ends of each vouched node that is no member. A node without a voucher in force has none.
+// groupByVouchedNode groups ends, the last valid sequences of logs, by the node that owns each log. The result has an
+// entry for every node that a voucher names and that is not in members. The entry is empty if ends has nothing for the
+// node, as after the ban of the voucher's signer; none of the node's commits count then.
 func (m *membership) groupByVouchedNode(ends map[LogID]uint64, members map[NodeID]bool) map[NodeID]map[LogID]uint64 {
 	byNode := make(map[NodeID]map[LogID]uint64)
 	for log := range m.vouchers.byLog {
@@ -236,6 +262,8 @@ func (m *membership) groupByVouchedNode(ends map[LogID]uint64, members map[NodeI
 	return byNode
 }
 
+// vouched builds the report of [Store.Vouched]: the never admitted keys whose logs vouchers name, those of them with
+// commits still missing here, and the banned nodes whose vouchers would make a difference.
 func (m *membership) vouched() (Vouched, error) {
 	nodes, incomplete := make(map[NodeID]bool), make(map[NodeID]bool)
 	for log, tips := range m.vouchers.byLog {
@@ -258,7 +286,8 @@ func (m *membership) vouched() (Vouched, error) {
 	return Vouched{Nodes: sortedNodes(nodes), Incomplete: sortedNodes(incomplete), BannedSigners: banned, Unsaved: m.unsavedVoucher}, nil
 }
 
-// holdsTips reports whether all commits up to some tips of a log are here.
+// holdsTips reports whether this node has all of log that vouchers name: every commit in tips is stored, and no commit
+// of the log is detached, which would mean a gap.
 func (lt *logTable) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
 	if lt.detached.logs[log] > 0 {
 		return false, nil
@@ -275,6 +304,8 @@ func (lt *logTable) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
 	return true, nil
 }
 
+// bannedSigners returns the banned nodes whose vouchers would change which commits count if the ban were taken back,
+// sorted by id. It lets an operator see why restored history has vanished after a ban.
 func (m *membership) bannedSigners() ([]NodeID, error) {
 	signers := make(map[NodeID]bool)
 	for signer, tips := range m.vouchers.bySigner {
@@ -292,7 +323,8 @@ func (m *membership) bannedSigners() ([]NodeID, error) {
 	return sortedNodes(signers), nil
 }
 
-// wouldChangeEnds reports whether more or fewer commits would count if some tips were in force.
+// wouldChangeEnds reports whether obeying tips, which a banned node has vouched for, would make a revoked commit count,
+// or revoke one that counts now. Tips in the logs of accepted nodes are ignored.
 func (m *membership) wouldChangeEnds(tips []voucher.Tip) (bool, error) {
 	tips = slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return m.graph.accepted[tip.Log.Node] })
 	valid, limits, err := m.vouchedEnds(tips)

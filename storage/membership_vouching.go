@@ -12,11 +12,12 @@ import (
 	"github.com/erwik/erwik/storage/internal/voucher"
 )
 
-// vouch saves a voucher for the logs that this store holds although no member has admitted their owners or vouched
-// for them. Such logs come from a backup that was restored under a new key, by this release or an earlier one.
+// vouch saves a voucher for the logs that this store holds although no member has admitted their owners or vouched for
+// them. Such logs come from a backup that was restored under a new key; without a voucher, other nodes would refuse
+// them. On a full disk, vouch leaves the work to the next start.
 //
-// It runs in Open, so the voucher comes before all edits of its log. A neighbor could not store it behind an edit
-// whose parent it has yet to vouch for.
+// It runs in Open, so that the voucher precedes all edits in this node's new log. Behind an edit of a restored page it
+// would never reach a neighbor: the edit would wait there for its parent, and the parent for the voucher.
 func (s *Store) vouch() error {
 	s.mu.Lock()
 	tips, err := s.members.unvouchedTips(s.recovery.reissues.isReissued)
@@ -37,6 +38,8 @@ func (s *Store) vouch() error {
 	return s.catchUpWithVouchers()
 }
 
+// saveVouchers signs and saves records in which this node vouches for logs up to tips. A long list takes several
+// records, which are saved all or none.
 func (s *Store) saveVouchers(tips []voucher.Tip) error {
 	records, err := voucher.Encode(tips)
 	if err != nil {
@@ -50,8 +53,11 @@ func (s *Store) saveVouchers(tips []voucher.Tip) error {
 	return err
 }
 
-// unvouchedTips returns the tips of all logs of strangers, if a voucher is missing for any of them. They say what this
-// store shows: a commit that a ban had revoked still has that mark, although the ban has no effect here.
+// unvouchedTips returns the tips that this node has to vouch for: the ends of all stored logs whose owners were never
+// admitted here. It returns nil if existing vouchers cover every one of them.
+//
+// The tips say what this store shows. A commit that a ban in the old mesh had revoked still has that mark, and is
+// vouched for as revoked. isReissued tells which commits have the mark only because a copy has replaced them.
 func (m *membership) unvouchedTips(isReissued func(Hash) bool) ([]voucher.Tip, error) {
 	strangers := m.strangers()
 	if len(strangers) == 0 {
@@ -82,7 +88,8 @@ func (m *membership) unvouchedTips(isReissued func(Hash) bool) ([]voucher.Tip, e
 	return tips, nil
 }
 
-// strangers returns the owners of logs whom no admission has made known to this mesh. The caller holds mu.
+// strangers returns the nodes that have commits in this store although no chain of admissions leads to them from this
+// node. After a restore under a new key, these are the nodes of the old mesh.
 func (m *membership) strangers() map[NodeID]bool {
 	owners := make(map[NodeID]bool)
 	for id := range m.logs.ends {
@@ -95,7 +102,9 @@ func (m *membership) strangers() map[NodeID]bool {
 	return owners
 }
 
-// tipsOfLog returns the last valid commit of a log or branch, and its last commit if that is revoked.
+// tipsOfLog describes the log or branch id for a voucher, in up to two tips: its last commit that counts, and its very
+// last commit if that is revoked. A log of 7 commits that a ban has cut after 5 gives a valid tip at 5, and a revoked
+// tip at 7.
 func (lt *logTable) tipsOfLog(id LogID) ([]voucher.Tip, error) {
 	l := lt.ends[id]
 	valid, err := lt.markedEnd(l)
@@ -120,8 +129,8 @@ func (lt *logTable) tipsOfLog(id LogID) ([]voucher.Tip, error) {
 	return tips, nil
 }
 
-// markedEnd returns the last sequence of a log or branch whose commit is not marked as revoked. All before it are not
-// marked either.
+// markedEnd returns the last sequence of the log or branch l whose commit is not marked as revoked in the database, or
+// 0 if all are. Revoked commits always form the end of a log, so a binary search finds it.
 func (lt *logTable) markedEnd(l logState) (uint64, error) {
 	valid, revoked := uint64(0), l.sequence+1
 	for probe := l.sequence; valid+1 < revoked; probe = valid + (revoked-valid)/2 { // mostly the last one is valid
@@ -142,7 +151,10 @@ func (lt *logTable) markedEnd(l logState) (uint64, error) {
 	return valid, nil
 }
 
-// detachedTips is tipsOfLog for the commits behind the gaps of a repair. Without a tip, they would be revoked.
+// detachedTips returns voucher tips for the detached commits of the nodes in owners: one for the last commit of each
+// run of valid, or of revoked, commits in a log. Detached commits lie behind the end of their log, so without tips of
+// their own the voucher would revoke them. A commit for which isReissued is true counts as valid, because it is marked
+// as revoked only to show its copy instead.
 func (m *membership) detachedTips(owners map[NodeID]bool, isReissued func(Hash) bool) ([]voucher.Tip, error) {
 	var tips []voucher.Tip
 	err := m.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
@@ -165,7 +177,9 @@ func (m *membership) detachedTips(owners map[NodeID]bool, isReissued func(Hash) 
 	return tips, err
 }
 
-// catchUpWithVouchers marks commits anew if a release that ignores vouchers has stored some, or a ban of their signer.
+// catchUpWithVouchers corrects the "revoked" marks of commits while the store opens, if they disagree with the
+// vouchers. They do if a release that ignores vouchers has stored a voucher, or the ban of a voucher's signer. A
+// read-only store is left as it is.
 func (s *Store) catchUpWithVouchers() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -178,6 +192,8 @@ func (s *Store) catchUpWithVouchers() error {
 	return err
 }
 
+// marksAreOutdated reports whether, in any log of a vouched node, the commits that the database marks as revoked differ
+// from those that bans and vouchers revoke now. That happens after a release that ignores vouchers has used the store.
 func (m *membership) marksAreOutdated() (bool, error) {
 	vouched := make(map[NodeID]bool)
 	for log := range m.vouchers.byLog {
