@@ -12,6 +12,20 @@ import (
 	"github.com/erwik/erwik/storage/datadir"
 )
 
+// recoverer is the part of the store that deals with damage. It carries out the repair of the database, and holds the
+// types for the stages around a repair, each of which has its own locks and invariants:
+//   - scrub looks for damage, and damage requests a repair when some is found;
+//   - pool keeps outside the database what a repair needs to find neighbors again;
+//   - losses tells which commits the store has held, and lacks now;
+//   - reissues knows the copies that stand for commits behind a gap in a log.
+//
+// Invariants:
+//  1. A repair runs only inside Open, while the store's database is closed. So it takes no lock, and no field of
+//     recoverer is replaced after Open.
+//  2. A repair only reads the damaged database, and then moves it to "damaged". It never deletes it.
+//  3. The file "repair" says "built" only when the new database is complete and durable, and the old database moves
+//     only after that. So after a crash, the next start can repeat or finish the repair.
+//  4. A recovered commit enters the new database through the write path, after its signature was checked.
 type recoverer struct {
 	dir     *directory
 	log     *slog.Logger
@@ -26,13 +40,17 @@ type recoverer struct {
 	merging  sync.Mutex // held by MergeBackup, which needs "pebble.sort" for itself
 }
 
+// start is the last step of Open, when the database is usable. It refreshes the copy of the members in the file "pool",
+// lets damage request a repair at the next start, and starts the goroutine of the scrub.
 func (rc *recoverer) start() {
 	rc.pool.save()
 	rc.damage.opened()
 	rc.scrub.start()
 }
 
-// finishRepair continues a repair that was requested or interrupted.
+// finishRepair does what the file "repair" asks for, before the database opens; without that file it does nothing. If a
+// new database was already built when the last process ended, it only puts that database in place. Otherwise it runs
+// the whole repair. If the file itself is damaged, the folders on the disk tell which case applies.
 func (rc *recoverer) finishRepair() error {
 	b, err := datadir.ReadFile(rc.dir.fs, filepath.Join(rc.dir.path, repairName))
 	if errors.Is(err, os.ErrNotExist) {
@@ -54,15 +72,17 @@ func (rc *recoverer) finishRepair() error {
 	return rc.repairDatabase(r.reason)
 }
 
-// onlyNewDatabase reports whether a repair has moved the old database away, but has not
-// put the new one in its place.
+// onlyNewDatabase reports whether "pebble.new" exists and "pebble" does not. A repair was then interrupted between
+// moving the old database away and putting the new one in its place, and must not start over.
 func (rc *recoverer) onlyNewDatabase() bool {
 	_, oldErr := rc.dir.fs.Stat(filepath.Join(rc.dir.path, databaseName))
 	_, newErr := rc.dir.fs.Stat(filepath.Join(rc.dir.path, builtName))
 	return errors.Is(oldErr, os.ErrNotExist) && newErr == nil
 }
 
-// repairDatabase builds a new database from the readable entries of the old one.
+// repairDatabase builds a new database from the readable entries of the damaged one, which must be closed, and puts it
+// in the old one's place. reason describes the damage, for the log and the report. Each phase is first noted in the
+// file "repair", so that the next start goes on after a crash. A read-only store returns ErrDiskFull.
 func (rc *recoverer) repairDatabase(reason string) error {
 	if rc.dir.readOnly {
 		return rc.dir.needsSpace("the repair of the damaged database")
@@ -98,7 +118,11 @@ func (rc *recoverer) repairDatabase(reason string) error {
 	return rc.swap(folder, reason, found)
 }
 
-// swap moves the old database away and the new one to its place.
+// swap ends a repair. It moves the old database to "damaged/<folder>", renames "pebble.new" to "pebble", and removes
+// the file "repair" last. It skips steps that are done, so it can be repeated after a crash.
+//
+// reason and the damages in found are written to a report beside the old database. found is nil if an earlier process
+// has built the new database; swap writes no report then.
 func (rc *recoverer) swap(folder, reason string, found *repairResult) error {
 	dir := rc.dir.path
 	damaged := filepath.Join(dir, damagedName, folder)

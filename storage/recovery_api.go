@@ -6,7 +6,8 @@ import (
 	"fmt"
 )
 
-// Damage describes damage of this disk.
+// Damage describes what is known to be wrong with this node's database, and whether [Open] has just repaired it. The
+// zero value means that nothing was found.
 type Damage struct {
 	What     string // the first damage that was found since the last repair, or ""
 	Times    uint64 // how often damage was found since then
@@ -15,7 +16,8 @@ type Damage struct {
 	Detached int    // detached commits
 }
 
-// Damage returns the damage that was found.
+// Damage returns the damage that reads and the scrub have found in the database, whether [Open] has repaired it, and
+// how many commits lie behind gaps in their logs. It checks nothing itself.
 func (s *Store) Damage() Damage {
 	s.mu.Lock()
 	behind := s.logs.detached.count
@@ -29,15 +31,18 @@ func (s *Store) Damage() Damage {
 	return d
 }
 
-// Scrubbed returns the results of the last complete round and of the current one.
+// Scrubbed returns the results of the scrub, the daily check of all stored data: last for the latest complete round,
+// which is zero before one has ended, and now for the round in progress.
 func (s *Store) Scrubbed() (last, now Scrub) {
 	return s.recovery.scrub.rounds()
 }
 
-// Losses returns the store's knowledge of lost commits.
+// Losses returns the part of the store that knows which commits this node has held, and lacks now. It is never nil,
+// even if nothing is lost.
 func (s *Store) Losses() *Losses { return s.recovery.losses }
 
-// AwaitingReissue counts the commits that this node shows, but cannot pass on before [ReissueDetached].
+// AwaitingReissue counts the commits that s shows but cannot send to other nodes, because damage has taken a commit
+// before them. [ReissueDetached] saves copies of these. Invalid, revoked and already reissued commits do not count.
 func AwaitingReissue(s *Store) (int, error) {
 	if !s.db.beginCall() {
 		return 0, ErrClosed
@@ -51,8 +56,11 @@ func AwaitingReissue(s *Store) (int, error) {
 // ErrNeedsRepair means that the next [Open] has to rebuild the database first. [Config].Damaged has been called.
 var ErrNeedsRepair = errors.New("storage: the database must be repaired first")
 
-// ReissueDetached saves a copy of each detached commit that has none, so that other nodes get what this one shows. It
-// returns the number of copies. After an error, another call goes on.
+// ReissueDetached saves a copy of each detached commit of s that has none, and returns the number of copies. A detached
+// commit follows a lost one, so other nodes cannot take it; its copy builds only on commits that they can take. Call it
+// when the lost commits are not expected back. After an error, another call goes on with the rest.
+//
+// It returns ErrNeedsRepair, and requests a repair, if an earlier release has saved commits on top of detached ones.
 func ReissueDetached(ctx context.Context, s *Store) (int, error) {
 	if !s.db.beginCall() {
 		return 0, ErrClosed
@@ -74,8 +82,9 @@ func ReissueDetached(ctx context.Context, s *Store) (int, error) {
 	return p.copied, err
 }
 
-// Reissued returns the copy that stands for a commit since a node has lost the commits before it. Without a valid
-// copy, it returns h, which need not be here.
+// Reissued returns the hash under which s shows the commit h now. If a node has lost commits before h, and has
+// therefore saved h again under a new hash, the result is the newest valid, durable copy. Otherwise it is h, which need
+// not be stored here.
 func Reissued(s *Store, h Hash) Hash {
 	if !s.db.beginCall() {
 		return h
@@ -84,8 +93,9 @@ func Reissued(s *Store, h Hash) Hash {
 	return s.recovery.reissues.lastCopy(h, s.pub.arrival.Load())
 }
 
-// Duplicates returns, for those of some commits that have any, the copies and originals with the same content. An
-// original need not be here.
+// Duplicates maps each of commits to the other hashes under which the same content was saved through reissuing: its
+// copies, its original, and theirs in turn. An erasure has to cover all of them. A commit without duplicates has no
+// entry. A listed original need not be stored in s.
 func Duplicates(s *Store, commits []Hash) map[Hash][]Hash {
 	return s.recovery.reissues.duplicates(commits)
 }

@@ -5,7 +5,12 @@ import (
 	"sync"
 )
 
-// damageLog collects damage that is found while the store is open.
+// damageLog collects the damage that is found in one database, and requests its repair.
+//
+// Invariants:
+//  1. Only the first damage is announced, and only once the store is open.
+//  2. No other lock is taken under mu, and onDamage runs in a goroutine of its own. So report may be called under any
+//     lock of the store, and from Pebble's goroutines.
 type damageLog struct {
 	dir      *directory
 	log      *slog.Logger
@@ -23,7 +28,8 @@ type damageLog struct {
 // maxDamageText is the longest description of a damage, in bytes.
 const maxDamageText = 1000
 
-// opened marks the store as open, and announces damage that was found before.
+// opened notes that Open has succeeded, so that damage requests a repair at the next start from now on. If damage was
+// reported while the store opened and has not been repaired, opened makes that request at once.
 func (d *damageLog) opened() {
 	d.mu.Lock()
 	d.mu.open = true
@@ -34,20 +40,24 @@ func (d *damageLog) opened() {
 	}
 }
 
+// isOpen reports whether Open has finished opening the store that this database belongs to. It stays false for the
+// temporary databases of a repair or a restore.
 func (d *damageLog) isOpen() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.mu.open
 }
 
-// reset forgets the damage of a database that was replaced.
+// reset forgets the recorded damage after a repair has built a new database, so that the old damage does not request
+// another repair.
 func (d *damageLog) reset() {
 	d.mu.Lock()
 	d.mu.first, d.mu.count = "", 0
 	d.mu.Unlock()
 }
 
-// report records a damage. It announces the first one, and requests a repair.
+// report counts one finding of damage, which the text what describes. Only the first description is kept, cut to
+// maxDamageText bytes. If the store is open, the first finding also requests a repair at the next start.
 func (d *damageLog) report(what string) {
 	if len(what) > maxDamageText {
 		what = what[:maxDamageText]
@@ -64,6 +74,9 @@ func (d *damageLog) report(what string) {
 	}
 }
 
+// announce logs the damage that what describes, and writes the file "repair", so that the next Open repairs the
+// database. It then calls [Config].Damaged in a new goroutine, because the finder of the damage may hold locks of the
+// store.
 func (d *damageLog) announce(what string) {
 	d.log.Error("the database is damaged", "what", what)
 	if err := d.dir.writeRepair(repair{phase: repairWanted, reason: what}); err != nil {

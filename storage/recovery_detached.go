@@ -13,13 +13,17 @@ import (
 // entry of its log. The vector ends before it, so neighbors send the missing part.
 // Then the commit rejoins its log. The children of a detached commit are detached too.
 
-// detachedCommits summarizes the detached commits. It is guarded by Store.mu.
+// detachedCommits counts the detached commits, which are stored and shown but are not in their logs, because damage has
+// taken a parent or an earlier entry. With these counts, a store without such commits skips all lookups for them. The
+// write lock guards the fields.
 type detachedCommits struct {
 	logs    map[LogID]int // number of them by log
 	count   int           // number of all
 	missing map[Hash]bool // missing parents of visible commits
 }
 
+// loadDetached counts the detached commits of each log when the store opens, and reads the hashes of the lost parents
+// that they wait for. It returns ErrCorrupt for a malformed key, so later scans of these keys need no check.
 func (lt *logTable) loadDetached() error {
 	lt.detached = detachedCommits{logs: make(map[LogID]int), missing: make(map[Hash]bool)}
 	err := lt.db.scan([]byte{keyDetached}, func(key, _ []byte) error {
@@ -42,7 +46,8 @@ func (lt *logTable) loadDetached() error {
 	})
 }
 
-// isDetached needs the hash of c.
+// isDetached reports whether the commit c is stored outside its log, because damage has taken a commit before it.
+// c.Hash must be set. The result is false for a commit that is not stored.
 func (db *database) isDetached(c *Commit) (bool, error) {
 	_, err := db.get(detachedKey(nil, c.Log, c.Sequence, c.Hash))
 	if errors.Is(err, ErrNotFound) {
@@ -51,7 +56,8 @@ func (db *database) isDetached(c *Commit) (bool, error) {
 	return err == nil, err
 }
 
-// readDetached returns nil unless a commit is here, and detached.
+// readDetached returns the commit h, without its content, if it is stored as a detached commit. It returns nil and no
+// error if h is in its log, or is not stored at all.
 func (db *database) readDetached(h Hash) (*Commit, error) {
 	p, err := db.readLocation(h)
 	if errors.Is(err, ErrNotFound) {
@@ -71,7 +77,9 @@ func (db *database) readDetached(h Hash) (*Commit, error) {
 	return c, nil
 }
 
-// checkAttached returns ErrNotFound for a commit that is detached after this batch.
+// checkAttached returns ErrNotFound if the stored commit h is detached, taking this batch's changes into account.
+// Callers thus treat a detached parent like an absent one: other nodes cannot get that parent, so its child would block
+// the child's whole log for them.
 func (t *tx) checkAttached(h Hash) error {
 	isDetached, isChanged := t.isDetached[h]
 	if !isChanged && t.s.logs.detached.count > 0 {
@@ -87,6 +95,8 @@ func (t *tx) checkAttached(h Hash) error {
 	return nil
 }
 
+// setDetached notes that this batch detaches the commit h (to is true) or returns it to its log (to is false).
+// checkAttached needs the note, because the database shows the change only once the batch is applied.
 func (t *tx) setDetached(h Hash, to bool) {
 	if t.isDetached == nil {
 		t.isDetached = make(map[Hash]bool)
@@ -94,7 +104,8 @@ func (t *tx) setDetached(h Hash, to bool) {
 	t.isDetached[h] = to
 }
 
-// detachedArrival returns the arrival of r if it is a detached commit.
+// detachedArrival looks up whether the received commit r is stored already as a detached commit, and if so returns its
+// arrival number. It reads the database only if the log of r has detached commits.
 func (t *tx) detachedArrival(r Record) (arrival uint64, found bool, err error) {
 	if t.s.logs.detached.logs[r.Log]-t.reattached[r.Log] <= 0 {
 		return 0, false, nil
@@ -112,7 +123,8 @@ func (t *tx) detachedArrival(r Record) (arrival uint64, found bool, err error) {
 	return binary.BigEndian.Uint64(value), true, nil
 }
 
-// extendLog makes r the next entry of a log or branch. It may be a detached commit.
+// extendLog makes the received commit r the next entry of a log or branch, at the place at; parents describes the
+// parents of r. If r is stored already as a detached commit, it rejoins its log instead of being stored twice.
 func (t *tx) extendLog(r Record, parents []commitInfo, at LogPlace) error {
 	arrival, found, err := t.detachedArrival(r)
 	if err != nil {
@@ -124,7 +136,9 @@ func (t *tx) extendLog(r Record, parents []commitInfo, at LogPlace) error {
 	return t.addReceived(r, parents, at)
 }
 
-// reattach makes a detached commit the next entry of its log.
+// reattach returns the detached commit r to its log, at the place at, now that the commits before it are back. r keeps
+// its arrival number, arrival, and its effect on the heads. Watchers are told of r, because it can now be sent to
+// neighbors. If the stored "revoked" mark of r is wrong for its place, all marks are checked after this batch.
 func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 	heads, err := t.headsOf(r.Path)
 	if err != nil {
@@ -152,7 +166,8 @@ func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 		t.batch.Delete(detachedKey(nil, r.Log, r.Sequence, r.Hash), nil))
 }
 
-// advanceLog moves the end of a log to c.
+// advanceLog makes the commit c, with the given arrival number, the end of the log or branch at.Log in this batch, and
+// returns the log's new state. A log that is new here gets its local number. The caller writes the key of the entry.
 func (t *tx) advanceLog(c *Commit, at LogPlace, arrival uint64) logState {
 	l, found := t.logState(at.Log)
 	if !found {
@@ -170,7 +185,9 @@ func (t *tx) advanceLog(c *Commit, at LogPlace, arrival uint64) logState {
 // maxReattached is the number of detached commits that one batch reattaches.
 const maxReattached = 1024
 
-// reattachAll reattaches detached commits until none is next in its log.
+// reattachAll returns to their logs all detached commits whose predecessors and parents are back, in as many synced
+// batches as that takes. Receive calls it after storing commits, which may have closed a gap. The caller must not hold
+// the write lock.
 func (s *Store) reattachAll() error {
 	for {
 		t, err := s.reattachBatch()
@@ -183,6 +200,9 @@ func (s *Store) reattachAll() error {
 	}
 }
 
+// reattachBatch applies one batch that returns up to maxReattached detached commits to their logs, and stores the
+// pending commits that waited for them. It returns nil if no commit is ready. Otherwise the caller calls finish on the
+// result, which waits for the disk without the write lock.
 func (s *Store) reattachBatch() (*tx, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -204,7 +224,9 @@ func (s *Store) reattachBatch() (*tx, error) {
 	return t, t.apply()
 }
 
-// reattachReady reattaches commits that are next in their logs, and returns their number.
+// reattachReady adds to the batch the return of those detached commits that are next in their logs and have all their
+// parents, at most maxReattached, and returns their number. It skips logs with a fork, whose commits find their branch
+// when a neighbor sends them again.
 func (t *tx) reattachReady() (total int, err error) {
 	for log, count := range t.s.logs.detached.logs {
 		if t.branchesOf(log) != nil {
@@ -228,8 +250,9 @@ func (t *tx) reattachReady() (total int, err error) {
 	return total, nil
 }
 
-// nextDetached returns the detached commit that is next in a log. It returns ErrNotFound
-// if there is none, or if a parent is missing.
+// nextDetached returns the detached commit that directly follows l, the present end of log, with its arrival number. It
+// returns ErrNotFound if there is none, if a parent of that commit is still lost or detached, or if pending commits
+// already wait to continue the log.
 func (t *tx) nextDetached(log LogID, l logState) (r Record, arrival uint64, err error) {
 	if len(t.s.mu.pending.logs[log]) > 0 {
 		return r, 0, ErrNotFound
@@ -262,8 +285,10 @@ func (t *tx) nextDetached(log LogID, l logState) (r Record, arrival uint64, err 
 	return r, arrival, err
 }
 
-// addDetached adds a commit of a damaged database whose predecessor or parent is missing.
-// invalid is the old result of its check.
+// addDetached stores the commit r during a repair although r cannot enter its log, as when its predecessor or a parent
+// is lost. Readers will see r. Lost parents are listed, so that they do not become heads when they come back after
+// their child. r cannot be checked against a lost parent, so invalid, the verdict of the damaged database on r, stands
+// in for that check.
 func (t *tx) addDetached(r Record, invalid bool) error {
 	var parents []commitInfo
 	var missing []Hash
@@ -295,12 +320,15 @@ func (t *tx) addDetached(r Record, invalid bool) error {
 	return nil
 }
 
-// isMissingParent reports whether h is a missing parent of a visible commit.
+// isMissingParent reports whether h is a lost commit that a stored commit names as its parent, taking this batch's
+// changes into account. When such a commit arrives it must not become a head, because its child is here already.
 func (t *tx) isMissingParent(h Hash) bool {
 	return t.missingParents[h] || t.s.logs.detached.missing[h] && !t.arrivedParents[h]
 }
 
-// parentArrived records that a missing parent has arrived.
+// parentArrived takes the commit c, which has come back after its children, off the list of lost parents. If the store
+// may have revoked commits, it also has the heads of c.Path computed again after this batch: the children may all be
+// revoked, and c is a head then.
 func (t *tx) parentArrived(c *Commit) error {
 	h := c.Hash
 	if len(t.s.members.revocations) > 0 || t.s.recovery.reissues.exist() { // a revoked commit may lie between it and its children
@@ -317,7 +345,9 @@ func (t *tx) parentArrived(c *Commit) error {
 	return t.batch.Delete(missingParentKey(nil, h), nil)
 }
 
-// applyDetached updates the summary in memory.
+// applyDetached updates the state in memory once the batch is applied: the counts of detached commits, the set of lost
+// parents, and the index of reissued commits. It also queues originals that have rejoined their logs for a merge with
+// their copies.
 func (t *tx) applyDetached() {
 	i := &t.s.logs.detached
 	for log, n := range t.detached {
@@ -337,7 +367,9 @@ func (t *tx) applyDetached() {
 	t.s.recovery.reissues.noteRejoined(t.rejoined)
 }
 
-// eachDetached visits the detached commits of a log. isCopied is set for a revision that has been reissued.
+// eachDetached calls visit for each detached commit of the log id, by ascending sequence, until visit fails. where is
+// the place that the commit was signed for, and at has its hash and arrival number. isCopied is true for a revision of
+// a page or file that has been reissued. The caller holds the write lock.
 func (x *reissues) eachDetached(id LogID, visit func(where LogPlace, at logIndex, isCopied bool) error) error {
 	prefix := detachedKey(nil, id, 0, Hash{})[:1+LogIDSize]
 	return x.db.scan(prefix, func(key, value []byte) error {
@@ -356,14 +388,18 @@ func (x *reissues) eachDetached(id LogID, visit func(where LogPlace, at logIndex
 	})
 }
 
-// recheckDetached is recheckLog for detached commits.
+// recheckDetached corrects the "revoked" marks of the detached commits of the log id. A commit gets the mark if bans
+// and vouchers revoke it, or if it is a revision that has been reissued. The paths whose heads must then be computed
+// again are added to paths.
 func (t *tx) recheckDetached(id LogID, paths map[string]bool) error {
 	return t.s.recovery.reissues.eachDetached(id, func(where LogPlace, at logIndex, isCopied bool) error {
 		return t.recheckCommit(at, isCopied || t.s.members.revoked(where), paths)
 	})
 }
 
-// hideReissued is recheckDetached for a log whose other commits keep their marks.
+// hideReissued marks as revoked those detached revisions of the log id that have been reissued, so that a page does not
+// show both an original and its copy. All other marks stay. The paths whose heads must then be computed again are added
+// to paths.
 func (t *tx) hideReissued(id LogID, paths map[string]bool) error {
 	return t.s.recovery.reissues.eachDetached(id, func(_ LogPlace, at logIndex, isCopied bool) error {
 		if !isCopied {

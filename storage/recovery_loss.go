@@ -37,14 +37,25 @@ const (
 	erasureRecords  = ".erwik/records/erasure/"
 )
 
-// Loss describes the commits that a store has held, and lacks now.
+// Loss describes the commits that a store has held, and lacks now: how many there are, and whether their absence may
+// open something that was closed. The zero value means that nothing is lost.
 type Loss struct {
 	Commits uint64 // those behind the first gap of each log, so also the detached ones
 	Access  bool   // accounts, access rules, bans or erasures may be among them
 	Rules   bool   // access rules may be among them
 }
 
-// Losses compares a store with what it has held. It is safe for concurrent use, but not inside a watcher.
+// Losses notices when the database lacks commits that it once held, as after damage or after a file copy of a running
+// node. It compares the database with three witnesses outside it: the file "vector", with the end of each log; the file
+// "mark", with this node's last save; and the traces of [Losses.LeaveTrace]. It is safe for concurrent use, but not
+// inside a watcher.
+//
+// Invariants:
+//  1. The witnesses are written only after the commits are durable. So a crash never looks like a loss.
+//  2. The remembered end of a log only rises, except in [Losses.Accept].
+//  3. In a wiki with access rules, lost commits of an unknown kind count as lost rules.
+//  4. The publisher's lock guards what Losses remembers. Reading logs or members also needs the write lock, which is
+//     taken first. Neither is held during a write to the database, or during saveBan.
 type Losses struct {
 	dir     *directory
 	db      *database
@@ -70,7 +81,13 @@ type Losses struct {
 	traced       map[LogID]bool // the logs of those commits, and the logs that decide access
 }
 
-// open runs before anybody else uses the store.
+// open finds out whether commits are lost, while the store opens and before anybody else uses it. It gathers how far
+// each log has reached from the files "vector" and "mark", the traces in other folders, and a loss recorded earlier.
+// repaired, which is nil unless Open has just repaired the database, adds the ends in the damaged database. Every log
+// that ends earlier now is recorded as a loss.
+//
+// If "vector" turns out to be outdated, whole logs may be missing that no file names. If the directory's format then
+// says that the wiki has access rules, but the database has none, open records the loss of a rule.
 func (l *Losses) open(repaired *repairResult) error {
 	l.short = map[LogID]bool{}
 	l.traced = map[LogID]bool{}
@@ -114,11 +131,16 @@ func (l *Losses) open(repaired *repairResult) error {
 	return nil
 }
 
+// close closes the files "vector" and "mark", when the store closes or fails to open.
 func (l *Losses) close() error { return errors.Join(l.held.Close(), l.mark.Close()) }
 
+// raise remembers that log has reached at least the sequences in to. It never lowers what is remembered, and does not
+// write the file "vector" yet. The caller holds the publisher's lock, or the store is opening.
 func (l *Losses) raise(log LogID, to reach.End) { l.held.Set(log, l.held.Ends[log].Max(to)) }
 
-// noteDatabase adds what the database holds. The file may be new, or an older release may have run since.
+// noteDatabase adds what the database holds at the start to what l remembers: the ends of the logs, the bans, and the
+// records about access and erasures. The file "vector" may not know them, because it may be new, or an older release
+// may have run since it was written.
 func (l *Losses) noteDatabase() error {
 	for log, at := range l.pub.vector {
 		if l.logs.branches[log].first.IsZero() {
@@ -131,7 +153,9 @@ func (l *Losses) noteDatabase() error {
 	return errors.Join(l.noteRecords(accessRecords), l.noteRecords(erasureRecords))
 }
 
-// noteRecords reads the records below a prefix. The entries of each path precede its contents.
+// noteRecords passes each stored record whose path begins with prefix to note, so that l knows where in the logs the
+// records about access stand. It skips detached records, which would bring back a loss that the operator has accepted.
+// One scan suffices, because the entries of each path sort before its contents.
 func (l *Losses) noteRecords(prefix string) error {
 	entries := map[uint64]*Commit{}
 	return l.db.scan(pathKey(nil, keyPage, prefix), func(key, value []byte) error {
@@ -152,7 +176,9 @@ func (l *Losses) noteRecords(prefix string) error {
 	})
 }
 
-// note adds a durable commit.
+// note remembers that the log of the durable commit c has reached c. If c is a ban, or a record about access whose
+// content is new, it also remembers that losing c would affect access. A record that only repeats a known content does
+// not count, because losing a repetition opens nothing. The caller holds the publisher's lock, or the store is opening.
 func (l *Losses) note(c *Commit, content []byte) {
 	end := reach.End{Last: c.Sequence}
 	if decidesAccess(c.Path) {
@@ -171,7 +197,9 @@ func (l *Losses) note(c *Commit, content []byte) {
 	l.raise(c.Log, end)
 }
 
-// noteVersion adds the content of a record about access, or the hash of a ban, and reports whether it is new.
+// noteVersion adds content, which is the content of a record about access or the hash of a ban, to the set of those
+// that the store holds, and reports whether it is new. It keeps the digest of that set up to date, by which a later
+// start can tell that none of them is lost.
 func (l *Losses) noteVersion(content []byte) bool {
 	version := sha256.Sum256(content)
 	if l.versions[version] {
@@ -182,11 +210,15 @@ func (l *Losses) noteVersion(content []byte) bool {
 	return true
 }
 
+// decidesAccess reports whether losing a record at path could let somebody see or do too much. That holds for records
+// of accounts, access rules and erasures, but not for records of activity, which only feed the audit log.
 func decidesAccess(path string) bool {
 	return strings.HasPrefix(path, accessRecords) && !strings.HasPrefix(path, activityRecords) || strings.HasPrefix(path, erasureRecords)
 }
 
-// noteBatch records durable commits, without a sync.
+// noteBatch remembers commits, which have just become durable, and writes the file "vector", also if commits is empty.
+// If this node has saved any of them, the last such commit goes to the file "mark". Neither file is synced, and a
+// failure is only logged, because the commits themselves are safe. The caller holds the publisher's lock.
 func (l *Losses) noteBatch(commits []Committed) {
 	var own *Commit
 	for _, c := range commits {
@@ -205,8 +237,9 @@ func (l *Losses) noteBatch(commits []Committed) {
 	}
 }
 
-// expect adds a sequence that only another trace knows, and reports whether it is news. In a wiki with rules, commits
-// of an unknown kind may be rules.
+// expect remembers that log has reached sequence, on the word of a source that does not say what kind the commits were.
+// In a wiki with access rules, they are therefore taken for rules. expect reports whether sequence lies beyond what was
+// known. It ignores a log with a fork, whose sequences cannot be compared.
 func (l *Losses) expect(log LogID, sequence uint64) bool {
 	if sequence <= l.held.Ends[log].Last || l.pub.vector[log].Closed {
 		return false
@@ -219,7 +252,8 @@ func (l *Losses) expect(log LogID, sequence uint64) bool {
 	return true
 }
 
-// Expect tells of commits that this node has held, by the word of data that was derived from them.
+// Expect tells the store that it has held the commits at places, as data derived from those commits proves. If the
+// database lacks any of them, they count as lost from now on, also after a restart.
 func (l *Losses) Expect(places ...LogPlace) error {
 	unlock := l.lock()
 	for _, at := range places {
@@ -229,6 +263,8 @@ func (l *Losses) Expect(places ...LogPlace) error {
 	return l.compare(nil)
 }
 
+// lock takes the write lock and then the publisher's lock, so that the logs, the members and what l remembers all stand
+// still. It returns the function that releases both.
 func (l *Losses) lock() (unlock func()) {
 	l.write.Lock()
 	l.pub.mu.Lock()
@@ -238,7 +274,9 @@ func (l *Losses) lock() (unlock func()) {
 	}
 }
 
-// compare finds the short logs, and records them. stored is the present value of lossState.
+// compare finds the logs that end earlier than they once did, and logs an error if there are any. It records them and
+// the lost bans in the database, so that a backup carries the loss along. stored is the value recorded there so far, or
+// nil if the caller has not read it; an equal value is not written again. The caller holds no lock.
 func (l *Losses) compare(stored []byte) error {
 	unlock := l.lock()
 	for log := range l.held.Ends {
@@ -265,7 +303,9 @@ func (l *Losses) compare(stored []byte) error {
 	return l.db.putState(pebble.Sync, []State{{lossState, entries}})
 }
 
-// sum drops the logs that are whole again, and describes the others. The caller holds both locks.
+// sum adds up what the logs in l.short still lack, and removes the logs from l.short that are whole again or have a
+// fork. Lost commits that a ban has revoked do not count, because nobody has to send them back. The caller holds the
+// write lock and the publisher's lock.
 func (l *Losses) sum() (loss Loss) {
 	for log := range l.short {
 		held, at := l.held.Ends[log], l.pub.vector[log]
@@ -285,7 +325,8 @@ func (l *Losses) sum() (loss Loss) {
 	return loss
 }
 
-// Now returns what is missing. While nothing is, it takes no lock.
+// Now returns what is lost at this moment; the result shrinks as neighbors send commits back. While nothing is lost,
+// Now takes no lock, so it is cheap enough for every request.
 func (l *Losses) Now() Loss {
 	if !l.lasts.Load() {
 		return Loss{}
@@ -298,14 +339,17 @@ func (l *Losses) Now() Loss {
 	return loss
 }
 
-// WouldShrink reports whether a node that has a log up to a sequence can bring lost commits back.
+// WouldShrink reports whether a node that holds the log at.Log up to at.Sequence can bring lost commits back: this
+// store has lost commits of that log, and its copy ends before at.Sequence.
 func (l *Losses) WouldShrink(at LogPlace) bool {
 	defer l.lock()()
 	l.sum()
 	return l.short[at.Log] && l.pub.vector[at.Log].Sequence < at.Sequence
 }
 
-// Accept ends the wait for what is missing. It may still arrive.
+// Accept gives up the wait for the lost commits, on the operator's word. From then on, also after a restart, the store
+// reports no loss, and lost bans no longer keep their nodes out; call [Losses.RepeatBan] first to keep a ban. The
+// commits are still taken if they arrive later.
 func (l *Losses) Accept() error {
 	if !l.db.beginCall() {
 		return ErrClosed
@@ -324,7 +368,9 @@ func (l *Losses) Accept() error {
 	return errors.Join(l.mark.Write(datadir.HighWater{}), l.mark.Write(datadir.HighWater{}), l.held.Sync()) // the mark has two slots
 }
 
-// WasWhole reports whether this node has had all chunks of a file that is incomplete now.
+// WasWhole reports whether this node once had all chunks of the file saved by the commit file, and then found some
+// gone. For an incomplete file, this tells damage from a download that has not finished. After an error it returns
+// false.
 func (l *Losses) WasWhole(file Hash) bool {
 	if !l.db.beginCall() {
 		return false

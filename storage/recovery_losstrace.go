@@ -21,8 +21,12 @@ import (
 // traceFolders are the folders of the data directory whose traces Open reads.
 var traceFolders = []string{"git", "quorum", "search"}
 
-// LeaveTrace notes in the folder dir how far the store has come, without a sync. Call it before writing data there
-// that is derived from new commits. A failure can only hide a loss, or make one look worse.
+// LeaveTrace writes a trace, a small file that says how far the logs reach now, into the folder dir. Call it before
+// writing data there that is derived from new commits. If dir is later found beside an older database, as in a file
+// copy of a running node, the trace proves the loss.
+//
+// It does nothing if dir is "". It neither syncs nor returns an error, because a failure can only hide a loss, or make
+// one look worse.
 func (l *Losses) LeaveTrace(dir string) {
 	if dir == "" {
 		return
@@ -36,8 +40,9 @@ func (l *Losses) LeaveTrace(dir string) {
 	}
 }
 
-// traceEntries returns the entries of a trace, or none before the first commit, while the last run's trace knows more.
-// They name only what the database holds, or an old trace would bring back a loss that has been accepted.
+// traceEntries encodes what LeaveTrace writes: the end of each log that decides access or has grown since the start,
+// and the place of each ban. It names only what the database holds, or an old trace would bring back a loss that has
+// been accepted. Before the first new commit it returns nil, so that the last run's trace, which knows more, stays.
 func (l *Losses) traceEntries() (entries []byte) {
 	l.pub.mu.Lock()
 	defer l.pub.mu.Unlock()
@@ -56,8 +61,9 @@ func (l *Losses) traceEntries() (entries []byte) {
 	return entries
 }
 
-// ReadTrace finds the loss that the trace in the folder dir proves. It then removes that trace, so that the loss can
-// be accepted. Open has done both for the folders git, quorum and search of the data directory.
+// ReadTrace compares the database with the trace that [Losses.LeaveTrace] has left in the folder dir. If the trace
+// names commits that the database lacks, ReadTrace records them as lost and removes the trace, so that the loss can be
+// accepted. Open has done this for the folders git, quorum and search of the data directory. An empty dir is ignored.
 func (l *Losses) ReadTrace(dir string) error {
 	if dir == "" {
 		return nil
@@ -76,14 +82,17 @@ func (l *Losses) ReadTrace(dir string) error {
 	return l.removeTraces(traces)
 }
 
-// folderTrace is the trace of a folder.
+// folderTrace is a trace that LeaveTrace has written, together with the folder in which it was found, so that it can be
+// removed once its loss is recorded.
 type folderTrace struct {
 	reach.Trace
 	dir string
 }
 
-// addHarmlessMark adds the commits that mark counts as ordinary ones, if the database has exactly the accounts, rules,
-// bans and erasures that the store had at the last of them. It reports whether those commits were news.
+// addHarmlessMark handles a file "mark" that names a later save of this node than the file "vector" knows. That file
+// also holds a digest of the accounts, rules, bans and erasures at the time of the save. If the database has the same
+// digest, none of those is lost. Then the commits up to mark are remembered as ordinary ones, whose loss does not
+// affect access, and the result is true. Otherwise nothing changes.
 func (l *Losses) addHarmlessMark(mark datadir.HighWater) (isNews bool) {
 	isHarmless := len(l.versions) > 0 && l.mark.Digest() == l.accessDigest
 	if !isHarmless || mark.Sequence <= l.held.Ends[mark.Log].Last {
@@ -93,7 +102,9 @@ func (l *Losses) addHarmlessMark(mark datadir.HighWater) (isNews bool) {
 	return true
 }
 
-// ownTraces returns those traces of traceFolders that are ahead of the database. Unless trusted is set, none is whole.
+// ownTraces returns the traces in the data directory's folders git, quorum and search that name commits which the
+// database lacks. Unless trusted is set, all are treated as partial: they still prove a loss, but not that no access
+// rule is part of it.
 func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 	for _, name := range traceFolders {
 		traces = append(traces, l.tracesAhead(filepath.Join(l.dir.path, name))...)
@@ -104,7 +115,8 @@ func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 	return traces
 }
 
-// tracesAhead returns the trace of dir, reduced to the logs that the database does not reach, or none if it reaches all.
+// tracesAhead reads the trace in the folder dir, and keeps only the logs without a fork that reach further in the trace
+// than in the database. It returns a list with that one trace, or nil if no such log is left.
 func (l *Losses) tracesAhead(dir string) []folderTrace {
 	trace := reach.ReadTrace(l.dir.fs, filepath.Join(dir, vectorName))
 	for log, end := range trace.Ends {
@@ -118,8 +130,9 @@ func (l *Losses) tracesAhead(dir string) []folderTrace {
 	return []folderTrace{{trace, dir}}
 }
 
-// addTraces adds what traces know beyond the file "vector", and reports whether they knew more. The commits that only
-// a partial trace knows are of an unknown kind, so the whole traces go first.
+// addTraces adds the ends of logs and the bans in traces to what l remembers, and reports whether any log reached
+// further than was known. A whole trace tells which of its commits affect access, while the commits that only a partial
+// trace knows may be anything. So the whole traces go first, and leave as few commits as possible to that suspicion.
 func (l *Losses) addTraces(traces []folderTrace) (isNews bool) {
 	whole := slices.DeleteFunc(slices.Clone(traces), func(t folderTrace) bool { return !t.Whole })
 	partial := slices.DeleteFunc(slices.Clone(traces), func(t folderTrace) bool { return t.Whole })
@@ -140,7 +153,8 @@ func (l *Losses) addTraces(traces []folderTrace) (isNews bool) {
 	return isNews
 }
 
-// removeTraces removes traces whose loss the database has recorded.
+// removeTraces durably deletes the files of traces, after their loss was recorded in the database. Otherwise they would
+// report the loss again after it was accepted. A read-only store has recorded nothing, and keeps the files.
 func (l *Losses) removeTraces(traces []folderTrace) (err error) {
 	if l.dir.readOnly {
 		return nil

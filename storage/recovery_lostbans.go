@@ -13,7 +13,9 @@ import (
 // and its node is no member while the log does not reach that place. That writes no commit, because the ban may have
 // been taken back elsewhere.
 
-// findLostBans runs when the store opens, and when a trace has shown a loss.
+// findLostBans finds the bans that the file "vector" or a trace names and that the database lacks, and has the
+// membership keep their nodes out. Each also counts as a loss that affects access. It runs when the store opens, and
+// when a trace has shown a loss. The caller holds no lock.
 func (l *Losses) findLostBans() {
 	unlock := l.lock()
 	l.members.setLostBans(l.held.Bans)
@@ -24,7 +26,9 @@ func (l *Losses) findLostBans() {
 	l.noteBans()
 }
 
-// noteBans records the bans that are valid and durable, or lost.
+// noteBans writes to the file "vector" where each valid, durable ban stands in its log, so that a later start notices
+// if the ban is lost. It keeps the entries of bans that are lost now, and clears the others, such as bans that were
+// taken back. It runs after each batch with an admission, a ban or an unban. The caller holds no lock.
 func (l *Losses) noteBans() {
 	defer l.lock()()
 	places := map[NodeID]reach.Place{}
@@ -48,7 +52,8 @@ func (l *Losses) noteBans() {
 	}
 }
 
-// Bans returns the nodes whose bans are lost, in the order of their ids. They count as banned.
+// Bans returns the nodes whose bans the database has lost, and that have no other valid ban, sorted by id. They count
+// as banned until the ban is back or the loss is accepted.
 func (l *Losses) Bans() []NodeID {
 	l.write.Lock()
 	defer l.write.Unlock()
@@ -56,12 +61,16 @@ func (l *Losses) Bans() []NodeID {
 	return slices.DeleteFunc(all, func(node NodeID) bool { return !l.members.hasLostBan(node) || l.members.revocations[node].banned })
 }
 
-// RepeatBan replaces a lost ban. Call it before Accept. It returns ErrInvalid if this node may not ban the other.
+// RepeatBan saves a new ban of node in place of a lost one; name is the node's name for people. Unlike [Store.Ban], it
+// leaves valid the commits of node that this store has lost. Call it before [Losses.Accept], which forgets those
+// commits. It returns ErrInvalid if this node may not ban node.
 func (l *Losses) RepeatBan(ctx context.Context, node NodeID, name string) error {
 	return l.saveBan(ctx, format.Ban{Node: node, Name: name, Ends: l.formerEnds(node)})
 }
 
-// formerEnds is logEnds with the lost commits, which a ban would otherwise revoke on the nodes that still have them.
+// formerEnds returns the ends of node's logs for a repeated ban: the present ends, and for each log with lost commits
+// the sequence that it once reached. With the present ends alone, the ban would revoke the lost commits on the nodes
+// that still have them.
 func (l *Losses) formerEnds(node NodeID) []format.LogEnd {
 	defer l.lock()()
 	ends := l.logs.logEnds(node)
@@ -74,6 +83,8 @@ func (l *Losses) formerEnds(node NodeID) []format.LogEnd {
 	return ends
 }
 
+// dropLostBans forgets the lost bans when the operator accepts a loss, in memory and in the file "vector". Their nodes
+// are no longer kept out, unless they were banned anew. The caller holds no lock.
 func (l *Losses) dropLostBans() {
 	l.write.Lock()
 	l.members.setLostBans(nil)

@@ -34,6 +34,14 @@ const (
 	maxMembersCopy    = 64 << 20
 )
 
+// membersCopy writes the file "pool", a copy of the members and of the values of [State]. With it, a node whose
+// database is destroyed still knows its neighbors, and can get its commits back from them.
+//
+// Invariants:
+//  1. Only a repair reads the file, and prefers the values that the damaged database still has. So the file may lag.
+//  2. One call at a time reads the values and writes the file, so older values never replace newer ones.
+//
+// Lock order: fileStore.moveMu, copying, the write lock.
 type membersCopy struct {
 	dir     *directory
 	db      *database
@@ -44,6 +52,8 @@ type membersCopy struct {
 	copying sync.Mutex // held from reading the values until the file is written
 }
 
+// encodeMembersCopy returns the content of the file "pool": a header, the ids of the members in nodes, the named
+// values, and a checksum.
 func encodeMembersCopy(nodes []NodeID, values []State) []byte {
 	b := []byte(membersCopyHeader)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(nodes)))
@@ -58,6 +68,8 @@ func encodeMembersCopy(nodes []NodeID, values []State) []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
 }
 
+// parseMembersCopy decodes b, the content of the file "pool", into the ids of the members and the named values. If the
+// header, the checksum or a length is wrong, it returns ErrCorrupt and no partial result.
 func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
 	broken := fmt.Errorf("%w: file %s", ErrCorrupt, membersCopyName)
 	if len(b) < len(membersCopyHeader)+12 || !strings.HasPrefix(string(b), membersCopyHeader) {
@@ -98,7 +110,9 @@ func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
 	return nodes, values, nil
 }
 
-// writeFile writes the file.
+// writeFile replaces the file "pool" with the present members and values of [State]. It stops adding values at half of
+// maxMembersCopy, so that a repair can read the whole file. It does not check the disk's space. The caller must not
+// hold the write lock.
 func (c *membersCopy) writeFile() error {
 	c.copying.Lock() // or the scrub could overwrite the copy of a purge with older values
 	defer c.copying.Unlock()
@@ -123,7 +137,8 @@ func (c *membersCopy) writeFile() error {
 	return datadir.WriteFile(c.dir.fs, c.dir.path, membersCopyName, encodeMembersCopy(nodes, values))
 }
 
-// strangersValue returns the value strangersName, or nothing if it would be empty.
+// strangersValue returns a value for the file "pool" that lists the nodes which have logs here but were never admitted,
+// or nil if there are none. These are the keys from before a restore, which a repair must not mistake for members.
 func (c *membersCopy) strangersValue() []State {
 	c.write.Lock()
 	defer c.write.Unlock()
@@ -137,7 +152,8 @@ func (c *membersCopy) strangersValue() []State {
 	return []State{{strangersName, ids}}
 }
 
-// save writes the file, unless the disk is nearly full.
+// save refreshes the file "pool", unless the store is read-only or the disk is nearly full. It only logs a failure,
+// because the store works without the file. The caller must not hold the write lock.
 func (c *membersCopy) save() {
 	if c.dir.readOnly {
 		return
@@ -151,7 +167,9 @@ func (c *membersCopy) save() {
 	}
 }
 
-// restoreMembersCopy adds the members and values of the file that the damaged database lacks.
+// restoreMembersCopy completes a repair from the file "pool" in dir. It notes in f which nodes the file lists as
+// members and as never admitted, and adds to batch those values of [State] of which the damaged database had no
+// readable entry. A missing or damaged file is no error; a damaged one is mentioned in the report.
 func (f *repairResult) restoreMembersCopy(dir *directory, batch *pebble.Batch) error {
 	b, err := datadir.ReadUpTo(dir.fs, filepath.Join(dir.path, membersCopyName), maxMembersCopy)
 	if err != nil {

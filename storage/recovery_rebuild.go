@@ -31,7 +31,8 @@ const (
 	readmitName = 'r'
 )
 
-// repairResult is the result of a repair.
+// repairResult gathers what a repair learns from the damaged database besides the commits: how far the logs reached,
+// who the members were, and the newest named values. It also has the figures for the report.
 type repairResult struct {
 	kept      string           // folder with the damaged database
 	damaged   []string         // descriptions of unreadable parts
@@ -47,6 +48,8 @@ type repairResult struct {
 	refused   int                       // number of entries that are incomplete or have a wrong signature
 }
 
+// addAdmission notes that, according to the damaged database's index, sponsor has admitted node. If sponsor is this
+// node, node is certain to be among those that toAdmit returns.
 func (f *repairResult) addAdmission(sponsor, node NodeID) {
 	f.nodes[node] = true
 	f.sponsors[node] = append(f.sponsors[node], sponsor)
@@ -55,6 +58,8 @@ func (f *repairResult) addAdmission(sponsor, node NodeID) {
 	}
 }
 
+// addStrangers notes nodes that had logs here without ever being admitted, so that the repair does not make them
+// members. ids holds their ids one after the other, as in the file "pool"; an incomplete last id is ignored.
 func (f *repairResult) addStrangers(ids []byte) {
 	for id := range slices.Chunk(ids, len(NodeID{})) {
 		if len(id) == len(NodeID{}) {
@@ -63,8 +68,10 @@ func (f *repairResult) addStrangers(ids []byte) {
 	}
 }
 
-// toAdmit returns the nodes that may have been members. The damage may have taken the only proof of that, so a node
-// is left out only if it is known as a stranger, or only strangers have admitted it.
+// toAdmit returns the nodes that may have been members before the damage, sorted by id, so that this node can admit
+// them again and get its commits back. The damage may have taken the only proof of a membership. So a node that the old
+// database names is left out only if it is known as a stranger, a key that was never admitted here, or if only
+// strangers have admitted it. The owners of the logs in vouched count as strangers, unless they surely were members.
 func (f *repairResult) toAdmit(vouched map[LogID][]voucher.Tip) []NodeID {
 	for log := range vouched {
 		f.strangers[log.Node] = true
@@ -80,7 +87,10 @@ func (f *repairResult) toAdmit(vouched map[LogID][]voucher.Tip) []NodeID {
 	return sortedNodes(all)
 }
 
-// rebuildDatabase fills the new database.
+// rebuildDatabase builds "pebble.new" from the damaged database, and returns what it has found. It needs two passes,
+// because commits are stored by path but must be added in the order of their arrival. The first pass copies all
+// readable commits to a temporary database that sorts them; the second verifies and adds them. Both new databases are
+// closed on return.
 func (s *Store) rebuildDatabase() (*repairResult, error) {
 	found := &repairResult{
 		self: s.self, held: make(map[LogID]uint64), latest: make(map[string]recovery.Entry),
@@ -101,7 +111,9 @@ func (s *Store) rebuildDatabase() (*repairResult, error) {
 	return found, errors.Join(err, sorted.Close())
 }
 
-// openSibling opens another database in the same directory.
+// openSibling returns a second Store on the database in the folder name, with the key, the directory and the chunks of
+// s. A repair fills it through the usual write path, which computes all indexes. It has no scrub and no Losses, so the
+// caller closes only its database, and never calls Close.
 func (s *Store) openSibling(name string) (*Store, error) {
 	o := &Store{cfg: s.cfg, fs: s.fs, log: s.log, key: s.key, self: s.self, dir: s.dir}
 	o.assemble(s.files.chunks)
@@ -114,7 +126,10 @@ func (s *Store) openSibling(name string) (*Store, error) {
 	return o, nil
 }
 
-// copyCommits adds the sorted commits to a new database, in the order of their arrival.
+// copyCommits fills s, the new store of a repair, with the commits in sorted, in the order of their arrival. It skips
+// commits that are incomplete or wrongly signed. Then it adds the named values from found and from the file "pool", and
+// the list of nodes to admit again, and flushes everything to the disk. It counts the commits in found, and describes
+// there each log that ends earlier than it did.
 func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 	t := s.beginRebuild()
 	size := 0
@@ -183,14 +198,18 @@ func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 	return s.db.wrapError(s.db.Flush())
 }
 
+// beginRebuild begins a batch of recovered commits. Unlike the batch of a save, it keeps its new log entries in memory,
+// because placing a later commit of the same batch may have to read them.
 func (s *Store) beginRebuild() *tx {
 	t := s.begin()
 	t.logIndexes = make(map[logIndexKey]logIndex)
 	return t
 }
 
-// addRecovered adds a commit to its log. It adds it as detached if its predecessor or a parent
-// is missing.
+// addRecovered adds the verified commit r from a damaged database to the batch, unless r was added before. If r cannot
+// enter its log, because its predecessor or a parent is lost or detached or the log has too many forks, r is stored
+// outside the log and detached is true. invalid is the damaged database's verdict on r, which is used if a parent is
+// lost.
 func (t *tx) addRecovered(r Record, invalid bool) (detached bool, err error) {
 	if _, err := t.readInfo(r.Hash, r.Path); err == nil {
 		return false, nil // added already, with another arrival
@@ -218,7 +237,8 @@ func (t *tx) addRecovered(r Record, invalid bool) (detached bool, err error) {
 	return false, t.addCommit(r, parents, at, fromNeighbor)
 }
 
-// applyRebuilt writes the batch without calling watchers.
+// applyRebuilt applies a batch of recovered commits, waits until it is on the disk, and closes it. It drops the batch's
+// notifications, because the store that a repair builds has no watchers.
 func (t *tx) applyRebuilt() error {
 	if err := t.apply(); err != nil {
 		return err
@@ -231,7 +251,9 @@ func (t *tx) applyRebuilt() error {
 	return err
 }
 
-// readmit restores the membership of nodes whose admissions were lost with a damaged file.
+// readmit admits again the nodes that a repair has listed as likely members, if their admissions were lost. Otherwise
+// this node would refuse the very neighbors that can send its commits back. Banned nodes are skipped. It runs in Open,
+// and then deletes the list; on a full disk the list stays for the next start.
 func (s *Store) readmit() error {
 	var lost []NodeID
 	err := s.db.scan([]byte{keyMeta, readmitName}, func(key, _ []byte) error {

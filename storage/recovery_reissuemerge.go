@@ -10,7 +10,8 @@ import (
 // If a gap closes after all, a page has its history twice. A merge ties the two together. Without it, every edit of a
 // copy would conflict with its original.
 
-// noteRejoined takes commits that are no longer detached.
+// noteRejoined takes commits that have just returned to their logs, and queues the revisions among them that were
+// copied while they were detached. Their pages now have that history twice, until Store.mergeReturned merges it.
 func (x *reissues) noteRejoined(commits []*Commit) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -21,7 +22,8 @@ func (x *reissues) noteRejoined(commits []*Commit) {
 	}
 }
 
-// takeReturned returns the paths whose originals have come back since the last call.
+// takeReturned empties the queue of copied originals that have returned to their logs, and returns their paths, sorted
+// and without repeats. The caller merges originals and copies at each path.
 func (x *reissues) takeReturned() []string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -33,7 +35,9 @@ func (x *reissues) takeReturned() []string {
 	return slices.Sorted(maps.Keys(paths))
 }
 
-// mergeReturned only logs a failure, which leaves at most a listed conflict.
+// mergeReturned merges originals with their copies, at all paths where a reissued commit has returned to its log since
+// the last call. It goes on even if ctx is cancelled, because each path is offered only once. A failure is only logged:
+// it leaves at most a listed conflict. The caller must not hold the write lock or reissues.writing.
 func (s *Store) mergeReturned(ctx context.Context) {
 	for _, path := range s.recovery.reissues.takeReturned() {
 		if err := s.mergeOriginals(context.WithoutCancel(ctx), path); err != nil {
@@ -42,7 +46,8 @@ func (s *Store) mergeReturned(ctx context.Context) {
 	}
 }
 
-// mergeOriginals saves merges until a head descends from each original and its copy.
+// mergeOriginals saves merge commits at path until each original that is back in its log has a head in common with its
+// copy. Otherwise the two histories would look like conflicting edits. It stops after MaxParents merges.
 func (s *Store) mergeOriginals(ctx context.Context, path string) error {
 	for range MaxParents {
 		d, err := s.nextMerge(path)
@@ -56,7 +61,13 @@ func (s *Store) mergeOriginals(ctx context.Context, path string) error {
 	return nil
 }
 
-// nextMerge returns that of the newest original which needs one, or nil.
+// nextMerge finds the newest original at path that is visible again but has no head in common with its copy, and
+// returns the draft of a merge that joins the two. It returns nil if there is no such original, or if the text to keep
+// is erased.
+//
+// If nobody has edited the copy, the merge keeps the text of the head on the original's side. Otherwise it keeps the
+// text of the head on the copy's side, and takes only the original itself as its second parent. Later edits of the
+// original then remain to be merged, with the original as their base.
 func (s *Store) nextMerge(path string) (*Draft, error) {
 	all, err := s.Revisions(path)
 	if err != nil {
@@ -79,7 +90,9 @@ func (s *Store) nextMerge(path string) (*Draft, error) {
 	return nil, nil
 }
 
-// headsAbove returns for each commit the heads that it leads to. Children must come first.
+// headsAbove maps each commit in all, the revisions of one path, to the heads that descend from it; a head maps to
+// itself. A revoked commit is no head, but connects its parents with its children. all must list children before their
+// parents.
 func headsAbove(all []Revision) map[Hash][]*Commit {
 	heads := map[Hash][]*Commit{}
 	for _, r := range all {
@@ -97,7 +110,8 @@ func headsAbove(all []Revision) map[Hash][]*Commit {
 	return heads
 }
 
-// mergeInto returns a merge that shows what a head does, or nil if that is erased.
+// mergeInto returns the draft of a merge with the parents head and other that keeps the kind and content of head, so
+// the page reads as it does at head. It returns nil if head is erased, because its content must not be saved again.
 func (s *Store) mergeInto(head *Commit, other Hash) (*Draft, error) {
 	if head.Erased {
 		return nil, nil

@@ -11,7 +11,9 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// reissuePlan decides which commits are copied, in what order, and on which parents; see recovery_reissueindex.go.
+// reissuePlan is one run of reissuing, which saves copies of detached commits so that other nodes can get them. It
+// decides which commits are copied, in what order, and on which parents, and then saves the copies. Like a tx, it lasts
+// for one call, and uses the Store's write path. Whoever saves a plan holds reissues.writing from before filling it.
 type reissuePlan struct {
 	s       *Store
 	wanted  map[Hash]location
@@ -23,11 +25,14 @@ type reissuePlan struct {
 	blocksLog bool
 }
 
+// newReissuePlan returns an empty plan for copying detached commits of s. The plan's add methods choose the commits,
+// and its save writes the copies.
 func (s *Store) newReissuePlan() *reissuePlan {
 	return &reissuePlan{s: s, wanted: map[Hash]location{}, heads: map[string][]Head{}, copies: map[Hash]Hash{}, parents: map[Hash][]Hash{}}
 }
 
-// add plans a copy of a commit, unless it has one or does not count.
+// add plans a copy of the stored commit h, unless h has been reissued already, or is invalid or revoked. It takes the
+// write lock for a moment.
 func (p *reissuePlan) add(h Hash) error {
 	p.s.mu.Lock()
 	isDone := p.s.recovery.reissues.isReissued(h)
@@ -42,12 +47,17 @@ func (p *reissuePlan) add(h Hash) error {
 	return err
 }
 
+// addDetached plans a copy of every detached commit of the store that is neither invalid, revoked nor reissued already.
+// That suffices to count them; to save them, use addAll, which also reads the heads of their paths.
 func (p *reissuePlan) addDetached() error {
 	return p.s.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
 		return p.add(Hash(key[LogIDSize+8:]))
 	})
 }
 
+// addAll plans all that [ReissueDetached] copies: every detached commit that still needs a copy, and every erasure
+// record that names a detached erasure record. For example, the cancellation of an erasure has to be copied too, or it
+// would not cancel the erasure's copy.
 func (p *reissuePlan) addAll() error {
 	if err := p.addDetached(); err != nil {
 		return err
@@ -67,7 +77,8 @@ func (p *reissuePlan) addAll() error {
 	})
 }
 
-// addParents adds the path of a draft that has a detached parent.
+// addParents plans copies of the detached history of d.Path if any parent of the draft d is detached, so that d can be
+// saved on the copies. Otherwise it plans nothing.
 func (p *reissuePlan) addParents(d Draft) error {
 	for _, h := range d.Parents {
 		c, err := p.s.db.readDetached(h)
@@ -81,7 +92,9 @@ func (p *reissuePlan) addParents(d Draft) error {
 	return nil
 }
 
-// addPath adds the detached commits of a page or file, and of the paths that their renames lead to.
+// addPath plans copies of the detached commits of the page or file at path, and of the paths that detached renames
+// connect it with. It remembers the path's present heads, and sets p.blocksLog if a commit that is in its log has a
+// detached parent. It ignores a path that was added before, or that is no page or file.
 func (p *reissuePlan) addPath(path string) (err error) {
 	if _, isAdded := p.heads[path]; isAdded || !format.ListedPath(path) {
 		return nil
@@ -110,9 +123,13 @@ func (p *reissuePlan) addPath(path string) (err error) {
 	return nil
 }
 
+// newestGenerationFirst orders the revisions a and b by descending generation. Sorting with it puts children before
+// their parents, which the order of arrival does not guarantee after a repair.
 func newestGenerationFirst(a, b Revision) int { return cmp.Compare(b.Generation, a.Generation) }
 
-// addRename adds the other path if c is part of a rename, whose two commits must follow each other in a log.
+// addRename adds the other path of a rename to the plan, if the detached commit c is one half of a rename. A rename is
+// a commit at the new path, directly followed in the log by a deletion at the old path, so both must be copied
+// together.
 func (p *reissuePlan) addRename(c *Commit) error {
 	if c.From != nil {
 		return p.addPath(c.From.Path)
@@ -127,7 +144,9 @@ func (p *reissuePlan) addRename(c *Commit) error {
 	return p.addPath(previous.Path)
 }
 
-// erasuresNamedBy returns the detached records of erasures whose hashes are strings in the JSON of another such record.
+// erasuresNamedBy returns the hashes of the detached erasure records that the erasure record r refers to, as a
+// cancellation refers to its erasure. For any other kind of commit it returns nil. This package does not know the
+// fields of those records, so it tries every quoted string in the JSON of r as a hash.
 func (db *database) erasuresNamedBy(r Record) (named []Hash, err error) {
 	if !strings.HasPrefix(r.Path, erasureRecords) {
 		return nil, nil
@@ -148,7 +167,9 @@ func (db *database) erasuresNamedBy(r Record) (named []Hash, err error) {
 	return named, nil
 }
 
-// ordered returns the commits by arrival, but erasures first, pages and files last, and each after those that it names.
+// ordered empties p.wanted, and returns its commits in the order in which they are to be copied. Erasures come first,
+// then other records, then pages and files, so that a neighbor gets restrictions before the content that they govern.
+// Within each group the order is by arrival, but a commit always follows its parents and the erasures that it names.
 func (p *reissuePlan) ordered() (queue []Hash, err error) {
 	rank := func(path string) int {
 		switch {
@@ -166,7 +187,9 @@ func (p *reissuePlan) ordered() (queue []Hash, err error) {
 	return p.enqueue(nil, sorted)
 }
 
-// enqueue moves commits from wanted to a queue.
+// enqueue appends to queue those of commits that are still in p.wanted, removes them from p.wanted, and returns the
+// longer queue. Before each commit it enqueues the commit's parents and the erasures that it names, because its copy
+// needs the hashes of their copies.
 func (p *reissuePlan) enqueue(queue, commits []Hash) ([]Hash, error) {
 	for _, h := range commits {
 		where, isWanted := p.wanted[h]
@@ -190,12 +213,15 @@ func (p *reissuePlan) enqueue(queue, commits []Hash) ([]Hash, error) {
 	return queue, nil
 }
 
-// copyOf returns the newest copy of a commit, or else the commit.
+// copyOf returns the hash of the newest copy of the commit h, whether an earlier run or this plan has made it, and even
+// if it is not durable yet. Without a copy it returns h.
 func (p *reissuePlan) copyOf(h Hash) Hash {
 	h = p.s.recovery.reissues.lastCopy(h, math.MaxUint64)
 	return cmp.Or(p.copies[h], h)
 }
 
+// sourceOf translates from, the path and commit that a renamed page came from, so that it names the copy of that
+// commit. It returns from unchanged if from is nil, or if its path is not part of the plan.
 func (p *reissuePlan) sourceOf(from *Source) *Source {
 	if from == nil || p.heads[from.Path] == nil {
 		return from
@@ -203,7 +229,9 @@ func (p *reissuePlan) sourceOf(from *Source) *Source {
 	return &Source{Path: from.Path, Commit: p.copyOf(from.Commit)}
 }
 
-// standIns replaces each detached commit by its copy, or else by the parents that a copy would have.
+// standIns returns the commits that a new commit can name as parents in place of commits, sorted and without repeats. A
+// commit with a copy is replaced by the copy. A detached commit without one, such as an erased revision, is replaced by
+// the parents that its copy would have. Other commits stay.
 func (p *reissuePlan) standIns(commits []Hash) (all []Hash, err error) {
 	for _, h := range commits {
 		h = p.copyOf(h)
@@ -221,7 +249,9 @@ func (p *reissuePlan) standIns(commits []Hash) (all []Hash, err error) {
 	return slices.Compact(all), nil
 }
 
-// parentsOf returns the parents for a copy of c.
+// parentsOf returns the parents for a copy of the detached commit c, at most MaxParents. A detached parent is replaced
+// by its copy, and a lost parent by the last revisions before the gap. For example, if B of the history A, B, C, D is
+// lost, the copy of C gets the parent A, and the copy of D gets the copy of C. The result is kept for later calls.
 func (p *reissuePlan) parentsOf(c *Commit) ([]Hash, error) {
 	if known, found := p.parents[c.Hash]; found {
 		return known, nil
@@ -244,8 +274,12 @@ func (p *reissuePlan) parentsOf(c *Commit) ([]Hash, error) {
 	return p.parents[c.Hash], err
 }
 
-// headsBeforeGap returns the commits that seem to be heads only because a parent of c is lost. An edit that has come later
-// from another node stays concurrent. So does an erased one, whose erasure would take a new child for a late edit.
+// headsBeforeGap returns the heads of c.Path that are probably ancestors of the commit c, and are heads only because a
+// parent of c is lost. Such a head is at least two generations older than c, and has either arrived before c or comes
+// from the same node. The copy of c builds on these heads, so that the page shows no false conflict.
+//
+// An edit that has come later from another node stays concurrent. So does an erased head, whose erasure would take a
+// new child for a late edit of the erased text.
 func (p *reissuePlan) headsBeforeGap(c *Commit) (older []Hash, err error) {
 	where, err := p.s.db.readLocation(c.Hash)
 	if err != nil {

@@ -29,14 +29,18 @@ const (
 	maxReason    = 400 // characters; quoted, they take at most 4000 bytes of the file
 )
 
-// repair is the content of the file: header, phase, folder, reason; a line each.
+// repair is the content of the file "repair", by which a repair outlasts a crash: the phase that it has reached, the
+// folder below "damaged" for the old database, and a description of the damage.
 type repair struct{ phase, folder, reason string }
 
+// encode returns the four lines of the file "repair": header, phase, folder and reason. The reason is cut to maxReason
+// characters, and quoted so that it takes one line.
 func (r repair) encode() []byte {
 	return fmt.Appendf(nil, "%s\n%s\n%s\n%.*q\n", repairHeader, r.phase, r.folder, maxReason, r.reason)
 }
 
-// parseRepair reads the file. It treats a damaged file as a request for a repair.
+// parseRepair decodes b, the content of the file "repair". If b is malformed, whole is false and r requests a repair
+// from the beginning, because the mere existence of the file shows that damage was found.
 func parseRepair(b []byte) (r repair, whole bool) {
 	damaged := repair{phase: repairWanted, reason: "damaged repair file"}
 	lines := strings.Split(string(b), "\n")
@@ -53,11 +57,13 @@ func parseRepair(b []byte) (r repair, whole bool) {
 	return repair{lines[1], lines[2], reason}, true
 }
 
+// writeRepair durably replaces the file "repair" with r. The next Open starts or continues the repair that r describes.
 func (d *directory) writeRepair(r repair) error {
 	return datadir.WriteFile(d.fs, d.path, repairName, r.encode())
 }
 
-// nextDamagedFolder returns the name of the next folder in damaged.
+// nextDamagedFolder returns an unused name for a folder below "damaged": the highest number there plus one, such as
+// "0003". So a repair never overwrites what an earlier one has kept. It does not create the folder.
 func (d *directory) nextDamagedFolder() (string, error) {
 	dir := filepath.Join(d.path, damagedName)
 	names, err := d.fs.List(dir)
@@ -73,17 +79,18 @@ func (d *directory) nextDamagedFolder() (string, error) {
 	return fmt.Sprintf("%04d", last+1), nil
 }
 
-// isDamage reports whether an error means damaged or missing files. A full disk and
-// missing permissions are no damage.
+// isDamage reports whether err means that files are corrupt, unreadable or missing, so that a repair can help. A full
+// disk and missing permissions are no damage.
 func isDamage(err error) bool {
 	return errors.Is(err, ErrCorrupt) || errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.EIO) || errors.Is(err, recovery.ErrNoManifest)
 }
 
-// isContentError reports whether an error of Pebble's Open is about the content of files.
+// isContentError reports whether err, an error from opening Pebble, is about the content of the database's files rather
+// than about access to them. The caller turns such an error into ErrCorrupt, which leads to a repair.
 func isContentError(err error) bool { return !errors.Is(err, ErrClosed) && engine.IsContentError(err) }
 
-// repairFormat moves a damaged file "format" away if the directory has a valid key. Open
-// then writes the file again.
+// repairFormat moves a damaged file "format" to a new folder below "damaged", so that Open can write the file again. It
+// refuses unless the directory has a valid node key, which shows that it really is a data directory.
 func (d *directory) repairFormat() error {
 	if _, err := datadir.LoadKey(d.fs, d.path, false, nil); err != nil {
 		return err

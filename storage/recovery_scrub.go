@@ -38,7 +38,8 @@ const (
 	scrubName = 's'
 )
 
-// Scrub summarizes one round of the scrub.
+// Scrub summarizes one round of the scrub, the daily check of all stored data: how much it has read, and how much
+// damage it has found.
 type Scrub struct {
 	Ended   time.Time // zero while the round runs
 	Commits uint64
@@ -46,7 +47,8 @@ type Scrub struct {
 	Found   uint64 // number of damages
 }
 
-// scrubPosition is the progress of a round.
+// scrubPosition says where the scrub goes on, and holds the figures of the current round (now) and the previous one
+// (last). It is stored in the database, so that a node which restarts often still completes its rounds.
 type scrubPosition struct {
 	start     time.Time // beginning of the round; it may be in the future
 	arrival   uint64    // next commit; 0 while the scrub reads the index
@@ -61,6 +63,7 @@ const (
 	maxScrubKey       = 64 << 10
 )
 
+// encode returns p as it is stored in the database, with times in whole seconds. The package comment has the layout.
 func (p scrubPosition) encode() []byte {
 	b := []byte{scrubVersion}
 	b = binary.BigEndian.AppendUint64(b, uint64(p.start.Unix()))
@@ -76,6 +79,8 @@ func (p scrubPosition) encode() []byte {
 	return append(b, p.key...)
 }
 
+// parseScrubPosition decodes b, the stored progress of the scrub, as scrubPosition.encode has written it. It returns
+// ErrCorrupt for a wrong length or an unknown version.
 func parseScrubPosition(b []byte) (p scrubPosition, err error) {
 	if len(b) < scrubPositionSize || len(b) > scrubPositionSize+maxScrubKey || b[0] != scrubVersion {
 		return p, fmt.Errorf("%w: scrub position of %d bytes", ErrCorrupt, len(b))
@@ -92,12 +97,20 @@ func parseScrubPosition(b []byte) (p scrubPosition, err error) {
 	return p, nil
 }
 
-// due returns the time of the next step, so that the steps fill a scrubRound.
+// due returns the time of the scrub's next step in a store with arrivals commits. The commits are spread evenly over
+// scrubRound: when half of them are checked, the next step is due about 12 hours after the round's start.
 func (p scrubPosition) due(arrivals uint64) time.Time {
 	return p.start.Add(time.Duration(float64(scrubRound) * float64(min(p.arrival, arrivals)) / float64(arrivals+1)))
 }
 
-// scrubber runs the scrub of a store. Only its goroutine changes the position.
+// scrubber runs the scrub, a goroutine that reads all stored data about once a day to find damage while neighbors still
+// have the data.
+//
+// Invariants:
+//  1. Only the goroutine advances the position. It works on a copy, which it publishes under mu after each step. No
+//     other lock is taken under mu.
+//  2. The goroutine ends before the database closes, so it needs no beginCall.
+//  3. It changes no commit. Damage in the database requests a repair, and a damaged chunk is listed as missing.
 type scrubber struct {
 	dir         *directory
 	db          *database
@@ -117,7 +130,8 @@ type scrubber struct {
 	}
 }
 
-// start continues the last round. If the position is unreadable, it begins a new one.
+// start starts the goroutine of the scrub at the position that the last process has stored. If there is none, or it is
+// unreadable, a new round begins.
 func (sc *scrubber) start() {
 	p := scrubPosition{start: sc.dir.clock()}
 	value, err := sc.db.get([]byte{keyMeta, scrubName})
@@ -136,6 +150,8 @@ func (sc *scrubber) start() {
 	sc.done.Go(func() { sc.run(ctx, p) })
 }
 
+// close stops the goroutine of the scrub, and waits until it has stored its position and ended. It does nothing if the
+// scrub was never started.
 func (sc *scrubber) close() {
 	if sc.end != nil {
 		sc.end()
@@ -143,12 +159,15 @@ func (sc *scrubber) close() {
 	}
 }
 
+// rounds returns the figures of the last complete round of the scrub, and of the current round as of its latest step.
+// Any goroutine may call it.
 func (sc *scrubber) rounds() (last, now Scrub) {
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
 	return sc.mu.position.last, sc.mu.position.now
 }
 
+// sleepFor waits for the duration d, or until ctx ends. The scrub rests with it unless [Config].ScrubRest is set.
 func sleepFor(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -158,7 +177,12 @@ func sleepFor(ctx context.Context, d time.Duration) {
 	}
 }
 
-// run makes steps until ctx ends.
+// run is the goroutine of the scrub. Beginning at the position p, it makes each step when it is due, until ctx ends.
+// After a step it rests scrubShare times as long as the step took, which bounds its share of a core. It makes no steps
+// after a failed write.
+//
+// It stores the position at most once a minute, and also at the end of a round and before it returns. The end of a
+// round also refreshes the file "pool".
 func (sc *scrubber) run(ctx context.Context, p scrubPosition) {
 	sleep := sc.rest
 	if sleep == nil {
@@ -197,7 +221,8 @@ func (sc *scrubber) run(ctx context.Context, p scrubPosition) {
 	}
 }
 
-// finish ends the round and schedules the next one.
+// finish ends the round at the time now, keeps its figures in p.last, and resets p for the next round. The next round
+// starts scrubRound after the start of this one, or at once if this one took longer.
 func (p *scrubPosition) finish(now time.Time) {
 	now = now.Truncate(time.Second) // the stored precision
 	next := p.start.Add(scrubRound)
@@ -208,7 +233,8 @@ func (p *scrubPosition) finish(now time.Time) {
 	*p = scrubPosition{start: next, last: p.now}
 }
 
-// savePosition writes the position without a sync, because its loss does no harm.
+// savePosition stores the position p of the scrub for the next start. Losing it only repeats some checks, so it is not
+// synced, is skipped on a full disk or after a failed write, and a failure is only logged.
 func (sc *scrubber) savePosition(p scrubPosition) {
 	if sc.write.failure() != nil || sc.dir.checkSpace(0) != nil {
 		return
@@ -221,7 +247,9 @@ func (sc *scrubber) savePosition(p scrubPosition) {
 	}
 }
 
-// step makes one step, and reports whether the round has ended.
+// step does the next small piece of the scrub, advances the position p, and reports whether the round has ended. A
+// round checks Pebble's manifest, then the indexes, then each commit with its chunks. One step reads about scrubKeys
+// keys or scrubBytes bytes at most, and ends after a chunk.
 func (sc *scrubber) step(p *scrubPosition) (ended bool) {
 	if p.arrival == 0 {
 		if p.key == "" {
@@ -242,8 +270,9 @@ func (sc *scrubber) step(p *scrubPosition) (ended bool) {
 	return false
 }
 
-// checkManifest checks the manifest. It also writes recent commits to tables, so that the
-// round reads them from the disk.
+// checkManifest begins a round of the scrub by verifying Pebble's manifest, the file that lists its tables. Damage is
+// counted in p, and requests a repair. Unless the disk is full, it first flushes recent commits to tables, so that the
+// round reads them from the disk instead of from memory.
 func (sc *scrubber) checkManifest(p *scrubPosition) {
 	if sc.dir.checkSpace(0) == nil {
 		if err := sc.db.Flush(); err != nil {
@@ -263,7 +292,9 @@ func (sc *scrubber) checkManifest(p *scrubPosition) {
 	}
 }
 
-// checkIndex reads all keys but those of pages. Their blocks have checksums.
+// checkIndex reads the next stretch of the database's keys from p.key on, skipping the commits and their contents.
+// Reading is the whole check, because Pebble verifies the checksum of each block. After the last key, or after an
+// error, which it counts as damage, it moves p on to the first commit.
 func (sc *scrubber) checkIndex(p *scrubPosition) {
 	lower := []byte{keyMeta}
 	if p.key != "" {
@@ -296,8 +327,9 @@ func (sc *scrubber) checkIndex(p *scrubPosition) {
 	}
 }
 
-// checkCommit reads one commit, or one chunk of its file. It reports whether it read a
-// chunk.
+// checkCommit verifies the commit with the arrival number p.arrival against its hash, and for a file also its chunk
+// number p.chunk. It then moves p to the next chunk or commit. A damaged or absent commit is counted, and requests a
+// repair. The result says whether a chunk was checked, which is enough work for one step.
 func (sc *scrubber) checkCommit(p *scrubPosition) (chunk bool) {
 	next := func() { p.arrival, p.chunk = p.arrival+1, 0 }
 	value, err := sc.db.get(arrivalKey(nil, p.arrival))
@@ -339,8 +371,9 @@ func (sc *scrubber) checkCommit(p *scrubPosition) (chunk bool) {
 	return true
 }
 
-// checkChunk checks one chunk of a file. A lost or damaged chunk becomes a missing one,
-// so the node fetches it.
+// checkChunk verifies chunk number p.chunk of the manifest m, which belongs to the commit h. A vanished or damaged
+// chunk is counted in p and listed as missing, so that the node fetches it again. It is no damage if the chunk is still
+// waiting to be fetched, or if the file has just been erased.
 func (sc *scrubber) checkChunk(p *scrubPosition, h Hash, m *Manifest) {
 	id := m.Chunks[p.chunk]
 	c, err := sc.files.openChunk(id)

@@ -15,8 +15,9 @@ import (
 	"github.com/erwik/erwik/storage/recovery"
 )
 
-// sortEntries collects the readable entries of the old database. s is another database,
-// which sorts the commits by arrival.
+// sortEntries is the first pass of a repair. It reads every table and write-ahead log in dir, the folder of the damaged
+// database, whether or not Pebble's manifest lists the file. It copies the commits to db, a temporary database that
+// sorts them by arrival. Other findings, and descriptions of the unreadable parts, go to found.
 func (db *database) sortEntries(dir string, found *repairResult) error {
 	names, err := db.dir.fs.List(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -56,8 +57,9 @@ func (db *database) sortEntries(dir string, found *repairResult) error {
 	return flush(0)
 }
 
-// collect takes one entry of the old database. It copies commits to the batch, and notes
-// members, sequences and states in f. It skips entries that can be computed from others.
+// collect takes the entry e from a file of the damaged database. Commits and their flags are copied to batch, which
+// belongs to the database that sorts them. Ends of logs, admissions, and the newest version of each value that no
+// commit determines are noted in f. All other entries are indexes, which the repair computes again.
 func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 	if len(e.Key) == 0 {
 		return nil
@@ -89,7 +91,10 @@ func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 	return nil
 }
 
-// collectCommit copies the entry or the content of a commit to the batch, for sortedRecord.
+// collectCommit copies e, the log entry or the content of a commit, to batch, which belongs to the database that sorts
+// commits. A log entry also gets a key that sorts by arrival. The entry of an erased commit is kept under a separate
+// key, so that an older, whole version from an obsolete file cannot overwrite it and bring the content back. Deletions
+// are ignored.
 func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
 	rest := e.Key[1:]
 	if len(rest) < 10 || e.Deleted {
@@ -107,8 +112,9 @@ func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
 	return batch.Set(e.Key, e.Value, nil)
 }
 
-// sortedRecord reads a commit of the old database. ok is false if it is incomplete or
-// has a wrong signature.
+// sortedRecord reads the commit with the given arrival number and path from db, the temporary database that
+// collectCommit has filled, and verifies it. An erased version wins over a whole one. ok is false if the commit is
+// incomplete or has a wrong signature. invalid is true if the old database had flagged the commit as breaking a rule.
 func (db *database) sortedRecord(arrival uint64, path string) (r Record, invalid, ok bool, err error) {
 	entry, err := db.get(binary.BigEndian.AppendUint64([]byte{sortStub}, arrival))
 	if errors.Is(err, ErrNotFound) {
