@@ -56,6 +56,67 @@
 // If the disk is damaged, acknowledged saves that no neighbor has may be lost. [Losses]
 // says so until they are back, as by [MergeBackup], or the loss is accepted. [ReissueDetached] passes on what follows them.
 //
+// # States of a commit
+//
+// A commit on this node is pending, applied or detached. The other five states come on top of the last two, and
+// restrict them further. "Shown" means that the commit is in the history of its path, and can be a head. "Sent" means
+// that neighbors get it through [Store.Range] and [Store.Sweep].
+//
+//	state     meaning                 begins                       ends                         shown     sent
+//
+//	pending   verified, but only in   received before a parent,    applied when the parents     no        no
+//	          memory                  or behind a pending commit   are; dropped by a restart
+//	                                                               or a fork
+//
+//	applied   stored, and in its log  saved, or received with all  only by damage               yes       yes
+//	                                  its parents applied
+//
+//	detached  stored, but not in its  a repair finds a parent or   applied when the lost        yes       no
+//	          log                     its predecessor lost or      commits are back
+//	                                  detached
+//
+//	invalid   signed, but content or  when it is received; a save  never                        no        yes
+//	          parents break a rule    is refused instead
+//
+//	revoked   does not count, but     it lies behind what a ban    that ban loses its effect,   no        yes
+//	          links its parents and   or voucher leaves valid      or a voucher makes it valid
+//	          children
+//
+//	hidden    content is stored, but  Store.Hide lists it          Store.Hide omits it, or the  masked    whole
+//	          kept from readers                                    store closes
+//
+//	stub      content is destroyed;   Store.Erase; or it arrives   Store.Refill                 masked    as stub
+//	          hash and signature      as a stub, or under a final
+//	          still verify            erasure
+//
+//	reissued  a record names the      ReissueDetached, or a save   a ban revokes the record;    its copy  its copy
+//	          copy that stands for    on a detached parent         if applied again, it is
+//	          it                                                   shown, sent and merged with
+//	                                                               its copy
+//
+// An applied commit can be read at once, but enters the vector and reaches watchers only after its sync. A masked
+// commit keeps its place in the history, and [Store.Content] returns [ErrErased] for it. A reissued revision carries
+// the flag "revoked" while it is detached. The field Hidden of [Committed] is not the state of that name: it is set
+// for invalid and revoked commits, and for erased records.
+//
+// # Parts
+//
+// [Store] has the exported methods, and the write path: a tx collects one batch under the write lock, applies it, and
+// tells the parts. Each part uses only parts above it in this list, and holds no Store.
+//
+//	writeLock   writelock.go    the write lock, and the error that ends all writing
+//	directory   directory.go    the data directory: free space and format
+//	database    database*.go    Pebble; reads keys and commits, and notes damage
+//	logTable    logs.go         ends, branches and gaps of the logs
+//	publisher   publish.go      the durable ends of the logs, and the watchers
+//	erasedState hidden.go       which commits are hidden, or stubs
+//	fileStore   files*.go       chunks: uploaded, missing and unused ones
+//	membership  membership*.go  admissions, bans and vouchers; which commits count
+//	recoverer   recovery*.go    scrub, repair, lost commits, and copies of detached ones
+//
+// Whatever stores commits is a method of Store or tx, and stands in the files of its subject. Recovery calls back for
+// three things: to fill the new database of a repair, to repeat a lost ban, and to ask how far the scrub has to read.
+//
 // # Goroutines
 //
 // An open store runs the scrub. It reads everything again about once a day, and takes
@@ -77,7 +138,7 @@
 //	chunks/part chunks that are being fetched
 //	mark        high-water mark
 //	vector      how far each log has reached, see package reach
-//	pool        second copy of the members, see state.go
+//	pool        second copy of the members, see recovery_pool.go
 //	repair      phase of a repair, see recovery_repair.go
 //	damaged     what repairs have moved aside, in numbered folders; chunks in a folder "chunks"
 //

@@ -166,7 +166,7 @@ func (s *Store) open() (err error) {
 }
 
 // assemble makes the parts of s and connects them, without touching the disk. chunks is the folder of file chunks.
-// s.dir and s.self must be set. Each part gets only parts that were made before it.
+// s.dir and s.self must be set. Losses follows in load, because it starts afresh after a repair.
 func (s *Store) assemble(chunks *chunk.Dir) {
 	write := &s.mu.writeLock
 	write.log = s.log
