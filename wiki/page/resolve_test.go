@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -301,5 +302,27 @@ func BenchmarkResolve(b *testing.B) {
 			}
 		})
 		must(b, store.Close())
+	}
+}
+
+// A node that has lost commits saves the later ones again. Other nodes get only the copies, and a record that lists them.
+func TestResolveFollowsAReissuedCommit(t *testing.T) {
+	node := newSides(t, 1)[0]
+	original, copied := storage.Hash{1}, save(t, node.pages, "A", "text\n").Hash
+	move(t, node.pages, "A", "B")
+	if got := placeOf(t, node.pages, original); got != "not here" {
+		t.Fatalf("before the record, the original leads to %q, want no page", got)
+	}
+
+	value := fmt.Appendf(nil, `{"commits":[{"original":"%s","copy":"%s"}]}`, original, copied)
+	content, err := (&format.Envelope{Key: original.String(), Clock: 1, Value: value}).Encode()
+	must(t, err)
+	_, err = node.store.Save(t.Context(), storage.Draft{
+		Kind: storage.KindRecord, Path: format.RecordPath("reissue", original.String()), Content: content, Author: storage.Ident{Name: "e1"},
+	})
+	must(t, err)
+
+	if got := placeOf(t, node.pages, original); got != "B" {
+		t.Errorf("the original leads to %q, want B, where its copy has moved", got)
 	}
 }

@@ -47,7 +47,7 @@ func (w guestWiki) Find(ctx context.Context, raw string) (ref pageref.Ref, found
 
 // Resolve does not fall back on the page's old name, as [teamWiki.Locate] does: another page may have that.
 func (w guestWiki) Resolve(commit storage.Hash) (pageref.Place, error) {
-	place, err := w.wiki.Pages.Resolve(storage.Reissued(w.store, commit))
+	place, err := w.wiki.Pages.Resolve(commit)
 	if place.WasDeleted {
 		place.Names, place.Deleted = nil, append(place.Deleted, place.Names...)
 	}

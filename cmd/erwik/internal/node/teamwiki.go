@@ -39,7 +39,7 @@ func (w *teamWiki) Locate(ref pageref.Ref) (pageref.Place, error) {
 		}
 		ref.Commit = heads[0].Hash
 	}
-	place, err := pages.Resolve(storage.Reissued(w.store, ref.Commit))
+	place, err := pages.Resolve(ref.Commit)
 	if err != nil || len(place.Via) == 0 {
 		return pageref.At(ref.Page), err
 	}
