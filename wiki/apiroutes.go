@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/ingest"
 	"github.com/erwik/erwik/wiki/internal/proposal"
 	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/takeback"
@@ -115,6 +116,8 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.api(inAPI.Import), route.Media("application/x-ndjson")).Accepts(route.Media("application/x-ndjson"))},
 		{Method: "POST", Path: route.V1 + "import/items", Permission: route.EditSome, Summary: "Imports the current versions of pages, and merges them with later edits.",
 			Handler: responds(h.api(inAPI.ImportItems), route.Of[api.ImportResponse]()).Accepts(route.Of[api.ImportRequest]())},
+		{Method: "POST", Path: route.V1 + "import/readers", Permission: route.EditSome, Summary: "Tells an import which names have more readers than others.",
+			Handler: route.JSON(h.compareReaders)},
 		{Method: "PUT", Path: route.V1 + "import/files/{path:(?s:.+)}", Permission: route.EditSome, Summary: "Imports the current version of a file.",
 			Handler: responds(h.api(inAPI.ImportFile), route.Of[api.ImportResponse]()).Accepts(route.Media("*/*")),
 			Query: []route.Param{paramBase, paramAuthor, paramSummary, route.String("sha256", "The checksum of the body; required."),
@@ -123,6 +126,13 @@ func (h *Handler) apiRoutes() []route.Route {
 				route.String("time", "When the file was written, as in RFC 3339. It counts only for the operator."),
 				route.String("overwrite", "true replaces edits made in the wiki.")}},
 	}
+}
+
+func (h *Handler) compareReaders(c route.Call, request api.ReadersRequest) (api.ReadersResponse, error) {
+	if len(request.Pairs) > api.MaxImportItems {
+		return api.ReadersResponse{}, server.BadRequest("body", "a list has more than %d entries", api.MaxImportItems)
+	}
+	return ingest.CompareReaders(h.For(c.Principal()).Readers, request.Pairs)
 }
 
 func (h *Handler) undo(c route.Call, request api.UndoRequest) (list api.List[api.Undone], err error) {

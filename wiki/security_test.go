@@ -50,6 +50,7 @@ var changing = map[string]struct{ body, contentType string }{
 	"POST /-/api/v1/preview":             {`{"path":"Page","text":"x"}`, "application/json"}, // it takes time from others
 	"POST /-/api/v1/merge":               {`{"path":"Page","text":"x"}`, "application/json"}, // the same
 	"POST /-/api/v1/convert":             {`{"html":"<b>x</b>"}`, "application/json"},        // the same
+	"POST /-/api/v1/import/readers":      {`{}`, "application/json"},                         // only imports need it
 	"POST /wiki.git/git-receive-pack":    {"0000", "application/x-git-receive-pack-request"},
 	"POST /-/files/":                     {uploadBody, uploadType},
 	"POST /-/files/Page":                 {uploadBody, uploadType},

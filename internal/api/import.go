@@ -1,8 +1,6 @@
 package api
 
-import (
-	"time"
-)
+import "time"
 
 // MaxImportItems is the number of items in one [ImportRequest].
 const MaxImportItems = 256
@@ -86,4 +84,23 @@ type ImportResponse struct {
 type ImportSecrets struct {
 	// Paths has the SHA-256, in hex, of the absolute path of each secret file, without symbolic links.
 	Paths []string `json:"paths"`
+}
+
+// NamePair is two names of pages or files.
+type NamePair struct {
+	From string `json:"from"`
+	To   string `json:"to"`
+}
+
+// ReadersRequest is the body of POST import/readers. It has at most [MaxImportItems] pairs.
+type ReadersRequest struct {
+	Pairs []NamePair `json:"pairs,omitempty"`
+}
+
+// ReadersResponse is the response of POST import/readers.
+type ReadersResponse struct {
+	HasRules bool `json:"has_rules"` // otherwise all names have the same readers
+	// Widens says for each pair whether somebody may read To who may not read From. It is false wherever the caller
+	// may not write To, since no import can store anything there.
+	Widens []bool `json:"widens"`
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -28,7 +27,7 @@ func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) er
 	reader, writer := io.Pipe()
 	sent := make(chan error, 1)
 	go func() {
-		err := writeHistory(&im.inventory.History, writer, wanted)
+		err := im.writeHistory(ctx, writer, wanted)
 		writer.CloseWithError(err)
 		sent <- err
 	}()
@@ -45,16 +44,19 @@ func (im *Import) sendHistory(ctx context.Context, node Node, result *Result) er
 }
 
 // writeHistory writes the revisions of the wanted pages as lines of JSON.
-func writeHistory(h *inventory.History, to io.Writer, wanted map[string]bool) error {
+func (im *Import) writeHistory(ctx context.Context, to io.Writer, wanted map[string]bool) error {
 	w := bufio.NewWriterSize(to, 256<<10)
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
-	err := h.Each(func(r api.ImportRevision) error {
+	err := im.inventory.History.Each(func(r api.ImportRevision) (err error) {
 		if !wanted[r.Path] {
 			return nil
 		}
 		if r.From != nil && !wanted[r.From.Path] {
 			r.From = nil
+		}
+		if r.Text, err = im.placement.Relink(ctx, r.Path, r.Text); err != nil {
+			return err
 		}
 		return encoder.Encode(r)
 	})

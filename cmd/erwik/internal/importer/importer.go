@@ -23,6 +23,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mediawiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/naming"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/placement"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
@@ -44,6 +45,12 @@ type Node interface {
 	Names(ctx context.Context, prefix string) ([]string, error)
 	// LastSource returns the source of the newest revision of a page whose source begins with prefix, or "".
 	LastSource(ctx context.Context, name, prefix string) (string, error)
+	// CompareReaders says for up to [api.MaxImportItems] pairs of names whether the second has further readers.
+	CompareReaders(ctx context.Context, pairs []api.NamePair) (api.ReadersResponse, error)
+	// Text returns the current text of the page name, or "" if there is none.
+	Text(ctx context.Context, name string) (string, error)
+	// Files lists all attachments.
+	Files(ctx context.Context) ([]api.File, error)
 }
 
 // Options configure an import.
@@ -106,7 +113,11 @@ type Import struct {
 	names     *naming.Table
 	format    Format
 	source    source.Source
-	entries   []*entry // set by Predict
+
+	// Predict sets these.
+	entries   []*entry
+	placement *placement.Plan // nil if all files keep the names of the inventory
+	exposures []Exposure
 }
 
 // Open reads a source. The caller closes the import.

@@ -19,7 +19,7 @@ const maxRelated = 16
 // maxCollisionsNamed is how many names warnCollisions lists. It counts the rest.
 const maxCollisionsNamed = 10
 
-// Predict asks the node what the import would do, and changes nothing.
+// Predict asks the node what the import would do, and changes nothing. Call it once.
 func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	if err := im.keepFlatNames(ctx, node); err != nil {
 		return nil, err
@@ -27,12 +27,8 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	if err := im.keepNames(ctx, node); err != nil {
 		return nil, err
 	}
-	im.entries = nil
-	for _, s := range im.inventory.Items() {
-		im.entries = append(im.entries, &entry{Item: s})
-	}
-	for _, tip := range im.inventory.History.Tips {
-		im.entries = append(im.entries, &entry{Item: inventory.Item{Name: tip.Path, File: tip.Path}, tip: tip})
+	if err := im.listEntries(ctx, node); err != nil {
+		return nil, err
 	}
 	if err := im.submit(ctx, node, im.entries, true); err != nil {
 		return nil, err
@@ -56,10 +52,23 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	for _, e := range im.entries {
 		r.add(e)
 	}
+	im.noteExposures(r)
 	if err := im.showStartPage(ctx, node, r, true); err != nil {
 		return nil, err
 	}
 	return r, im.warnCollisions(ctx, node, r)
+}
+
+// listEntries sets the entries: all pages, and the attachments in the places that they get.
+func (im *Import) listEntries(ctx context.Context, node Node) error {
+	entryOf := func(s inventory.Item) *entry { return &entry{Item: s} }
+	pages := api.Map(im.inventory.Pages, entryOf)
+	tips := api.Map(im.inventory.History.Tips, func(tip *api.ImportItem) *entry {
+		return &entry{Item: inventory.Item{Name: tip.Path, File: tip.Path}, tip: tip}
+	})
+	files, err := im.placeFiles(ctx, node, slices.Concat(pages, tips))
+	im.entries = slices.Concat(pages, api.Map(files, entryOf), tips)
+	return err
 }
 
 // spareOtherSource predicts again if the earlier imports from this path were of another source.

@@ -31,15 +31,51 @@ func (n *Remote) Submit(ctx context.Context, request api.ImportRequest) (api.Imp
 		return n.submitLegacy(ctx, request)
 	}
 	response, _, err := apiclient.Send[api.ImportResponse](ctx, n.Operator, http.MethodPost, "import/items", request)
-	switch status := apiclient.Status(err); {
-	case n.Operator != n.Editor && (status == http.StatusUnauthorized || status == http.StatusForbidden):
-		n.Operator = n.Editor
-	case status == http.StatusNotFound:
+	switch {
+	case n.fallsBack(err):
+	case apiclient.Status(err) == http.StatusNotFound:
 		n.legacy = true
 	default:
 		return response, err
 	}
 	return n.Submit(ctx, request)
+}
+
+// fallsBack reports whether err has refused the operator key. All further requests then go through Editor.
+func (n *Remote) fallsBack(err error) bool {
+	status := apiclient.Status(err)
+	if n.Operator == n.Editor || status != http.StatusUnauthorized && status != http.StatusForbidden {
+		return false
+	}
+	n.Operator = n.Editor
+	return true
+}
+
+// CompareReaders implements Node.
+func (n *Remote) CompareReaders(ctx context.Context, pairs []api.NamePair) (api.ReadersResponse, error) {
+	response, _, err := apiclient.Send[api.ReadersResponse](ctx, n.Operator, http.MethodPost, "import/readers", api.ReadersRequest{Pairs: pairs})
+	if n.fallsBack(err) {
+		return n.CompareReaders(ctx, pairs)
+	}
+	return response, err
+}
+
+// Text implements Node.
+func (n *Remote) Text(ctx context.Context, name string) (string, error) {
+	p, _, err := apiclient.Get[api.Page](ctx, n.Operator, "pages/"+url.PathEscape(name), nil)
+	if refusesItem(err) && apiclient.Status(err) != http.StatusTooManyRequests {
+		return "", nil
+	}
+	return p.Text, err
+}
+
+// Files implements Node.
+func (n *Remote) Files(ctx context.Context) (files []api.File, err error) {
+	err = apiclient.Each(ctx, n.Operator, "files", url.Values{}, func(f api.File, _ json.RawMessage) error {
+		files = append(files, f)
+		return nil
+	})
+	return files, err
 }
 
 // refusesItem reports whether the import can go on with the next item.

@@ -17,6 +17,7 @@ import (
 type entry struct {
 	inventory.Item
 	tip      *api.ImportItem // set for a page that is not read from a file
+	read     *api.ImportItem // set for a page that need not be read again
 	result   api.ImportResult
 	telling  bool // see isTelling
 	streamed bool // its history was sent instead
@@ -47,6 +48,7 @@ func (im *Import) Run(ctx context.Context, node Node) (*Result, error) {
 	for _, e := range im.entries {
 		r.add(e)
 	}
+	im.noteExposures(r)
 	if err := im.showStartPage(ctx, node, r, false); err != nil {
 		return nil, err
 	}
@@ -74,6 +76,8 @@ func (im *Import) save(ctx context.Context, node Node, entries []*entry) error {
 // item reads what the node needs to know about an entry.
 func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err error) {
 	switch {
+	case e.read != nil:
+		return *e.read, nil
 	case e.tip != nil:
 		item = *e.tip
 		if resumable, ok := im.source.(source.Resumable); ok {
@@ -118,6 +122,9 @@ func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRu
 		if err != nil {
 			return err
 		}
+		if item.Text, err = im.placement.Relink(ctx, item.Path, item.Text); err != nil {
+			return err
+		}
 		n := len(item.Text) + len(item.Path) + len(item.Author) + len(item.Summary)
 		if len(request.Items) == api.MaxImportItems || size+n > page.MaxText {
 			if err := flush(); err != nil {
@@ -131,10 +138,14 @@ func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRu
 
 func setResults(entries []*entry, response api.ImportResponse) error {
 	if len(response.Items) != len(entries) {
-		return fmt.Errorf("import: the node sent %d results for %d items", len(response.Items), len(entries))
+		return errResults(len(response.Items), len(entries))
 	}
 	for i, e := range entries {
 		e.result = response.Items[i]
 	}
 	return nil
+}
+
+func errResults(got, want int) error {
+	return fmt.Errorf("import: the node sent %d results for %d items", got, want)
 }

@@ -25,6 +25,9 @@ func (im *Import) Summary() Summary {
 		Refused: slices.Clone(inv.Report.Refused), Dropped: inv.Report.Dropped(), Missing: inv.Report.MissingPictures(),
 		Borrowed: inv.Outside(), Skipped: inv.Skipped(), Losses: inv.Report.Losses(),
 	}
+	if im.placement != nil {
+		s.Files, s.BelowPages = len(im.placement.Files()), im.placement.Moved()
+	}
 	im.source.Describe(&s)
 	s.Skipped = slices.DeleteFunc(s.Skipped, func(g report.Group) bool { return g.Files == 0 })
 	return s
@@ -51,6 +54,8 @@ type Result struct {
 	Digest   string
 	Outcomes map[api.ImportOutcome][]string // names of pages and files
 	Warnings []string
+	// Exposures are the files that have more readers than their pages. One of Warnings names the first ones.
+	Exposures []Exposure
 	// StartPage is the page that the wiki's start page shows because of this import.
 	StartPage string
 }

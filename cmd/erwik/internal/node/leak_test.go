@@ -33,12 +33,14 @@ import (
 //   - A copy has no reader whom its folder lacks, and only named ones whom the original lacks.
 //   - What is typed in a session reaches nobody who has lost its page.
 //   - A node that keeps a lost right is named.
+//   - An import puts the files of a page under its rule, or names them.
 //
 // More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100
 //
 //suite:model
 func TestNoWordLeaks(t *testing.T) {
 	t.Parallel()
+	t.Run("imports", checkImportsLeakNoWord)
 	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 11))
 	for seed := *modelFirst; seed < *modelFirst+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

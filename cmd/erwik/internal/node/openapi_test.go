@@ -160,6 +160,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "POST", "proposals/accept", `{"pages": [{"path": "A", "heads": ["`+rev+`"]}]}`)
 	c.do(200, "POST", "convert", `{"html": "<b>a</b>"}`)
 	c.do(201, "PUT", "/-/files/a.txt?author=ann", "a")
+	c.do(200, "POST", "import/readers", `{"pairs": [{"from": "A", "to": "B"}]}`)
 	c.do(200, "POST", "import/items", `{"source": "s", "items": [{"path": "D", "text": "d"}]}`)
 	c.do(200, "PUT", fmt.Sprintf("import/files/b.txt?source=s&sha256=%x", sha256.Sum256([]byte("b"))), "b")
 	c.do(200, "PUT", "services/echo/one", `{"address": "`+address+`", "check": {"interval": "2s"}, "endpoints": [{"method": "GET", "path": "/", "example": [1]}]}`)

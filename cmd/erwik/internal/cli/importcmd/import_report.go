@@ -31,6 +31,7 @@ type importDetails struct {
 	Dropped   []importer.Group               `json:"dropped"`
 	Outcomes  map[api.ImportOutcome][]string `json:"outcomes"`
 	Losses    []importer.Loss                `json:"missing_words"`
+	Exposures []importer.Exposure            `json:"exposed_files,omitempty"`
 	StartPage string                         `json:"start_page,omitempty"`
 }
 
@@ -38,7 +39,7 @@ func (r importReport) details(files int) importDetails {
 	return importDetails{
 		Files: files, Failed: r.result.Failed, Renamed: r.summary.Renamed.Files, Missing: r.summary.Missing.Count,
 		LeftOut: r.summary.Skipped, Dropped: r.summary.Dropped, Outcomes: r.result.Outcomes,
-		Losses: r.summary.Losses, StartPage: r.result.StartPage,
+		Losses: r.summary.Losses, StartPage: r.result.StartPage, Exposures: r.result.Exposures,
 	}
 }
 
@@ -123,6 +124,9 @@ func describeChanges(s importer.Summary) string {
 	}
 	if s.Renamed.Files > 0 {
 		fmt.Fprintf(&b, "renamed: %s\n", files(s.Renamed))
+	}
+	if s.BelowPages.Files > 0 {
+		fmt.Fprintf(&b, "stored below their pages: %s\n", files(s.BelowPages))
 	}
 	if s.Borrowed.Files > 0 {
 		fmt.Fprintf(&b, "taken from beside the source: %s\n", files(s.Borrowed))

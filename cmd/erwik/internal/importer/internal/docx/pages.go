@@ -21,6 +21,11 @@ func IsFile(file string) bool {
 	return strings.EqualFold(path.Ext(file), ".docx") && !strings.HasPrefix(path.Base(file), "~$")
 }
 
+// PageName returns the name of the page that is made of the attachment document: its name without the ending.
+func PageName(document string) (page.Name, error) {
+	return page.ParseName(strings.TrimSpace(strings.TrimSuffix(document, path.Ext(document))))
+}
+
 // Options configure the import of Word documents.
 type Options struct {
 	Memory          int64  // see [pandoc.Program]
@@ -65,7 +70,7 @@ func AddPages(ctx context.Context, inv *inventory.Inventory, documents []invento
 }
 
 func addDocument(ctx context.Context, inv *inventory.Inventory, o Options, program *pandoc.Program, s inventory.Item, taken map[string]bool) error {
-	name, err := page.ParseName(strings.TrimSpace(strings.TrimSuffix(s.Name, path.Ext(s.Name))))
+	name, err := PageName(s.Name)
 	if err != nil {
 		return &pandoc.Refusal{Why: err.Error()}
 	}
@@ -97,6 +102,8 @@ func addDocument(ctx context.Context, inv *inventory.Inventory, o Options, progr
 	taken[string(name)] = true
 	item := &api.ImportItem{Path: string(name), Text: document.Markdown, Author: o.Author, Summary: o.Summary}
 	inv.History.Tips = append(inv.History.Tips, item)
+	inv.MarkConverted(item.Path)
+	inv.Attach(s.File, inventory.Ownership{Page: item.Path, Original: true})
 	return nil
 }
 

@@ -86,6 +86,9 @@ func (e *Source) readMediaWiki(ctx context.Context, path, uploadFolder string) e
 	if err != nil {
 		return fmt.Errorf("read the uploads: %w", err)
 	}
+	for _, p := range e.wiki.Pages { // unlike DokuWiki's media, the uploads have no folders that rules could follow
+		e.Inventory.MarkConverted(p.Name)
+	}
 	return e.convertCurrent(ctx)
 }
 

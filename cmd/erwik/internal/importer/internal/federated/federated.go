@@ -128,6 +128,7 @@ func (s *federatedSite) name(pages []fedwiki.Page) (named []fedwiki.Page) {
 			continue
 		}
 		taken[name], s.byTitle[p.Title], named = true, string(name), append(named, p)
+		s.inv.MarkConverted(string(name))
 		slug := fedwiki.Slug(p.Title)
 		if _, ambiguous := s.bySlug[slug]; ambiguous || strings.Trim(slug, "-") == "" {
 			name = ""

@@ -125,6 +125,7 @@ func (x *Export) Enter(files []string) {
 			x.gone.Add(file)
 		default:
 			x.inv.EnterAs(inventory.Item{Name: x.inv.Prefix + e.Name, File: file}, e.Kind == manifest.Attachment)
+			x.inv.Pin(file)
 		}
 	}
 }

@@ -61,6 +61,10 @@ type Inventory struct {
 	endings   map[string]bool   // the names of attachments from each folder on, in lower case
 	renamed   []Item            // under other names than their paths
 
+	converted map[string]bool      // see MarkConverted
+	owners    map[string]Ownership // by file
+	pinned    map[string]bool      // see Pin
+
 	optional     optionalFiles
 	embedded     map[string][]byte // attachments that lie within pages
 	embeddedSize int
@@ -83,6 +87,7 @@ func New(cfg Config) *Inventory {
 		Path: cfg.Path, Report: report.New(), secrets: cfg.Secrets, checkFile: cfg.CheckFile, renderer: markdown.New(), meter: loss.NewMeter(),
 		targets: map[string]bool{}, byFile: map[string]string{}, linkNames: map[string]string{},
 		moved: map[string]bool{}, endings: map[string]bool{}, optional: newOptionalFiles(), embedded: map[string][]byte{},
+		converted: map[string]bool{}, owners: map[string]Ownership{}, pinned: map[string]bool{},
 		temporary: report.Group{Reason: "temporary file"}, links: report.Group{Reason: "link or special file"},
 		forServer: report.Group{Reason: "file for a web server"},
 	}

@@ -35,6 +35,9 @@ func (n *Export) addDatabases() error {
 	for _, s := range tables {
 		title, id := parseFileName(s.File)
 		other := n.byID[id]
+		if other != nil { // if it stays a file, it has the rows of that page
+			n.inv.Attach(s.File, inventory.Ownership{Page: other.file})
+		}
 		if other != nil && website.IsHTML(other.file) {
 			continue
 		}

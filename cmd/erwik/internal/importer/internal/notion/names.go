@@ -119,6 +119,9 @@ func (n *Export) nameFiles(names map[string]string) {
 		if !known || !n.holds(s.File) {
 			continue
 		}
+		if n.parent(s.File) != nil && !notionID.MatchString(path.Base(s.File)) {
+			n.inv.Pin(s.File) // it lies below the page that has it
+		}
 		base := notionID.ReplaceAllString(decodeName(path.Base(s.File)), "")
 		name := n.folderOf(path.Dir(s.File), names) + base
 		if _, err := page.ParseFileName(name); err != nil || taken[name] {

@@ -129,6 +129,7 @@ func (n *Export) add(file, id, title string) *exportPage {
 	p := &exportPage{file: file, id: id, title: segmentOf(title)}
 	n.pages = append(n.pages, p)
 	n.byFile[file] = p
+	n.inv.MarkConverted(file)
 	if n.byID[id] == nil {
 		n.byID[id] = p
 	}

@@ -100,6 +100,7 @@ type Summary struct {
 	ClosedExport            bool              // and its wiki had closed pages
 	Refused                 []error           // files that the wiki cannot store
 	Renamed                 report.Group
+	BelowPages              report.Group   // files that go below their pages; known after the prediction
 	Borrowed                report.Group   // files from beside the source
 	Missing                 report.Group   // links to pictures that the source lacks
 	Skipped                 []report.Group // whole files

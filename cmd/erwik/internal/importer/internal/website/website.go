@@ -146,6 +146,7 @@ func (w *Site) AddPages() error {
 	names := w.Names(func(string) bool { return false })
 	for _, file := range w.files {
 		w.inv.Pages = append(w.inv.Pages, inventory.Item{Name: names[file], File: file})
+		w.inv.MarkConverted(file)
 	}
 	w.inv.Files = slices.DeleteFunc(w.inv.Files, func(s inventory.Item) bool {
 		out := !markdown && layout[s.File] && !used[s.File]
@@ -154,7 +155,7 @@ func (w *Site) AddPages() error {
 		}
 		return out
 	})
-	return nil
+	return w.noteOwners()
 }
 
 // Names returns the names of the web pages, by file. A page is called like its title. If another one has that
