@@ -47,8 +47,9 @@ var errChanged = errors.New("folder: the file is being written")
 
 // unfitError is a file or page that cannot be on the other side. A user has to change it.
 type unfitError struct {
-	why    string
-	advice string // may be empty
+	why       string
+	advice    string // may be empty
+	isRoutine bool   // only doctor lists it, since each scan would log it again
 }
 
 func (e *unfitError) Error() string { return e.why }

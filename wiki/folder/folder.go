@@ -250,7 +250,8 @@ func (f *Folder) setUnfit(what string, err error) {
 	delete(f.failures, what)
 	delete(f.withheld, what)
 	delete(f.advice, what)
-	if refused, ok := errors.AsType[*unfitError](err); ok && refused.advice != "" {
+	refused, isRefusal := errors.AsType[*unfitError](err)
+	if isRefusal && refused.advice != "" {
 		f.advice[what] = refused.advice
 	}
 	if isSecret(err) {
@@ -261,7 +262,8 @@ func (f *Folder) setUnfit(what string, err error) {
 		delete(f.retries, what)
 		return
 	}
-	if _, known := f.unfit[what]; !known {
+	isRoutine := isRefusal && refused.isRoutine
+	if _, known := f.unfit[what]; !known && !isRoutine {
 		f.cfg.Logger.Warn("a file and its page differ", "file", what, "err", err)
 	}
 	f.unfit[what] = err.Error()

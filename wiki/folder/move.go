@@ -9,10 +9,13 @@ import (
 )
 
 // takeMove renames the page of a file that got another name, so that its history stays one.
-// It returns nil if the file is new.
+// It returns nil if the file is new, and refuses a stray copy of a page.
 func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	old, err := originSearch{f, c}.findOrigin(ctx)
-	if old.baseline == nil || err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := f.checkStray(c, old.baseline); err != nil || old.baseline == nil {
 		return nil, err
 	}
 	if err := f.checkReaders(ctx, c, old); err != nil {

@@ -125,6 +125,9 @@ func Try(ctx context.Context, cfg Config) (*Preview, error) {
 		if err == nil && c.do == takeIn && !c.baseline.known() {
 			err = f.pairing.checkSpelling(git, c.baseline.File)
 		}
+		if err == nil && c.do == takeIn && !c.baseline.known() && !c.shown.live {
+			err = f.checkStray(c, nil)
+		}
 		if refused := (*unfitError)(nil); errors.As(err, &refused) || isSecret(err) {
 			f.setUnfit(git, err)
 			continue

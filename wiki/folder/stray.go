@@ -1,0 +1,37 @@
+package folder
+
+import (
+	"errors"
+	"io/fs"
+
+	"github.com/erwik/erwik/internal/lib/straycopy"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// checkStray refuses the file of c, which is new to the wiki, if it looks like a copy that a program has made of a page's
+// file. The page's rule would not cover it.
+//
+// movedFrom is the synced file that has vanished in its favour, or nil. A copy that is synced already may move, as with
+// its directory. A page must not follow its file to such a name, since programs make their copies by renaming.
+func (f *Folder) checkStray(c *compared, movedFrom *baseline) error {
+	isPage := func(file string) bool { return f.isOrWasPage(c, file) }
+	what := straycopy.Describe(c.baseline.File, isPage)
+	if what == "" || movedFrom != nil && straycopy.Describe(movedFrom.File, isPage) != "" {
+		return nil
+	}
+	return &unfitError{
+		why:       "it looks like " + what,
+		advice:    "take from it what its page lacks, and delete it. To sync it, rename it, or add it in the wiki",
+		isRoutine: true,
+	}
+}
+
+// isOrWasPage reports whether the Markdown file called file lies in the folder of c, or has revisions in the wiki. So
+// deleting or renaming a page does not publish the copies that it leaves behind.
+func (f *Folder) isOrWasPage(c *compared, file string) bool {
+	if _, err := c.root.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
+		return true
+	}
+	git, err := f.names.path(file)
+	return err == nil && f.cfg.Pages.Holds(page.Name(shownName(git)))
+}
