@@ -3,6 +3,7 @@ package wiki_test
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"slices"
@@ -40,7 +41,7 @@ func TestZipHasSubpagesAndTheirFiles(t *testing.T) {
 		w.put(name, "text")
 	}
 	wantStatus(t, w.json("POST", api+"move", fields{"from": "-/files/old.pdf", "to": "new.pdf", "update_links": false}), 201)
-	wantPaths(t, w.get("/-/export/T"), "T.md", "T/A.md", "T/a (2).md", "T/b%3Ac.md", "logo.png", "old.pdf")
+	wantPaths(t, w.get("/-/export/T"), "T.md", "T/A.md", "T/a (2).md", "T/b%3Ac.md", "logo.png", "old.pdf", "T/unused.png")
 	wantPaths(t, w.get("/-/export/Home"), "Home.md")
 	wantStatus(t, w.get("/-/export/None"), 404)
 	text := w.get("/-/export/T/A?format=md")
@@ -128,4 +129,21 @@ func TestFourZipsAtOnce(t *testing.T) {
 			t.Fatalf("got %v, want %v", statuses, want)
 		}
 	}
+}
+
+func TestZipNamesAnUnlinkedFileThatItOmits(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("T", "text")
+	for _, content := range []string{"one", "two"} {
+		upload, err := w.store.Upload(t.Context(), strings.NewReader(content), storage.MaxFile)
+		if err != nil {
+			t.Fatal(err)
+		}
+		version := storage.Draft{Kind: storage.KindFile, Path: "T/forked.txt", Content: upload.Manifest().Encode(), Author: storage.Ident{Name: "ann"}}
+		_, err = w.store.Save(t.Context(), version)
+		if err := errors.Join(err, upload.Release()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantPaths(t, w.get("/-/export/T"), "T.md", "OMITTED.txt")
 }

@@ -28,11 +28,12 @@ func tooLarge() error {
 
 // contents is what goes into a zip.
 type contents struct {
-	wiki  *server.Server // as the reader sees it
-	top   page.Name
-	pages []*page.Page
-	files []*page.File
-	gaps  gaps
+	wiki    *server.Server // as the reader sees it
+	top     page.Name
+	pages   []*page.Page
+	files   []*page.File
+	gaps    gaps
+	omitted omissions
 
 	linked    map[page.FileName]bool
 	textBytes int
@@ -47,7 +48,7 @@ type gaps struct {
 
 func (g gaps) isEmpty() bool { return !g.lags && len(g.conflicts)+len(g.absent) == 0 }
 
-// collect reads a page and those below it, and finds their files.
+// collect reads a page and those below it, and finds the files that they use or that lie below it.
 func collect(ctx context.Context, wiki *server.Server, top page.Name) (*contents, error) {
 	c := &contents{wiki: wiki, top: top, linked: map[page.FileName]bool{}}
 	names, err := c.pageNames()
@@ -72,6 +73,11 @@ func collect(ctx context.Context, wiki *server.Server, top page.Name) (*contents
 			return nil, err
 		}
 	}
+	unlinked, err := c.unlinkedFiles()
+	if err != nil {
+		return nil, err
+	}
+	c.addUnlinked(unlinked)
 	return c, nil
 }
 

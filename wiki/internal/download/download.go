@@ -1,4 +1,4 @@
-// Package download sends a page as a Markdown file, or as a zip with its subpages and the files that they use.
+// Package download sends a page as a Markdown file, or as a zip with its subpages and their files.
 //
 // Everything is read through the reader's view of the wiki. All texts are read, and all revisions of files chosen,
 // before the response begins. So a refusal comes at once, and the router's check for changed rights covers the whole zip.
@@ -50,7 +50,7 @@ func Routes(site *html.Handler) []route.Route {
 	}
 	return []route.Route{{
 		Method: "GET", Path: "/-/export/{path:(?s:.+)}", Permission: route.ReadSome,
-		Summary: "Sends a page or folder as a zip, with its subpages and the files that they use.",
+		Summary: "Sends a page or folder as a zip, with its subpages and their files.",
 		Query: []route.Param{
 			route.String("format", "zip (the default), or md for the text of one page."),
 			route.String("partial", "1 accepts that versions or files are left out, which otherwise gets 409."),
@@ -97,12 +97,16 @@ func (r request) sendZip(zips *limit.Requests) error {
 	if !all.gaps.isEmpty() && r.Query("partial") != "1" {
 		return r.ask(all.gaps)
 	}
+	note := all.omitted.note(r.view.Lang)
+	if note != "" {
+		r.Warn("the zip lacks files that none of its pages uses; " + noteFile + " in it names them")
+	}
 	r.nameFile("application/zip", ".zip")
 	if r.R.Method == http.MethodHead {
 		return nil
 	}
 	r.W.WriteHeader(http.StatusOK)
-	if err := all.writeZip(r.W, check); err != nil {
+	if err := all.writeZip(r.W, note, check); err != nil {
 		r.view.Log.Info("an export has ended early", "err", err)
 		panic(http.ErrAbortHandler) // so that the browser reports a failed download
 	}

@@ -30,8 +30,9 @@ type usedPath struct {
 	isDirectory bool
 }
 
-// writeZip writes what the command export would write into a folder. check is asked before each page and file.
-func (c *contents) writeZip(w io.Writer, check func(name string) error) error {
+// writeZip writes what the command export would write into a folder, and note as noteFile unless it is empty. check is
+// asked before each page and file.
+func (c *contents) writeZip(w io.Writer, note string, check func(name string) error) error {
 	a := &archive{zip: zip.NewWriter(w), wiki: c.wiki, check: check, paths: map[string]usedPath{}}
 	a.manifest.Order = c.order()
 	for _, p := range c.pages {
@@ -41,6 +42,11 @@ func (c *contents) writeZip(w io.Writer, check func(name string) error) error {
 	}
 	for _, f := range c.files {
 		if err := a.addFile(f); err != nil {
+			return err
+		}
+	}
+	if note != "" {
+		if err := a.addText(a.claimPath(noteFile), []byte(note)); err != nil {
 			return err
 		}
 	}
@@ -127,7 +133,12 @@ func (a *archive) addManifest() error {
 	if err != nil {
 		return err
 	}
-	w, err := a.zip.CreateHeader(&zip.FileHeader{Name: exportformat.File, Method: zip.Deflate, Modified: time.Now()})
+	return a.addText(exportformat.File, text)
+}
+
+// addText writes text as a file that describes the zip, and that the manifest does not list.
+func (a *archive) addText(file string, text []byte) error {
+	w, err := a.zip.CreateHeader(&zip.FileHeader{Name: file, Method: zip.Deflate, Modified: time.Now()})
 	if err != nil {
 		return err
 	}

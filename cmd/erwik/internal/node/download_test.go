@@ -38,11 +38,12 @@ func TestZipAndPickerHideClosedPages(t *testing.T) {
 	operator.create("Team/Hours", "nine to five")
 	operator.create("Team/Vault/Pay", "closed words")
 	operator.want(201, "PUT", "/-/files/Team/Vault/pay.txt", "closed bytes")
+	operator.want(201, "PUT", "/-/files/Team/Vault/unlinked.txt", "unlinked bytes")
 	operator.awaitMenu("Team", "Hours Vault")
 	operator.arrange(204, "Team/Vault", "before", "Team/Hours")
 	operator.restrict("Team/Vault", "ann", "admins")
 	inside, outside := ann.unzip("/-/export/Team"), bob.unzip("/-/export/Team")
-	for _, secret := range []string{"Vault", "closed words", "closed bytes", `"closed": true`} {
+	for _, secret := range []string{"Vault", "closed words", "closed bytes", "unlinked bytes", `"closed": true`} {
 		if !strings.Contains(inside, secret) || strings.Contains(outside, secret) {
 			t.Errorf("only ann should get %s. She gets:\n%s\nbob gets:\n%s", secret, inside, outside)
 		}
