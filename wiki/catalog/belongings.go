@@ -6,7 +6,9 @@ import (
 )
 
 // Belongings returns what finds the files and old names that the rules of their pages do not cover.
-func (c *Catalog) Belongings() route.Belongings {
+func (c *Catalog) Belongings() route.Belongings { return c.belongingsFinder() }
+
+func (c *Catalog) belongingsFinder() belongings.Finder {
 	return belongings.Finder{Wiki: c.WithLinks(), Names: c.visibleNames}
 }
 

@@ -19,9 +19,9 @@ const maxFindings = 50
 // displacement says that access rules put one page or file in the place of another.
 type displacement struct{ preferred, usual string }
 
-// Findings lists the pages that may not show what their authors meant. It hides no name, and reads no page.
+// Findings lists the pages that may not show what their authors meant, or whose files lie open. It hides no name, and reads no page.
 func (c *Catalog) Findings() []api.Finding {
-	return append(embedFindings(c), barFindings(c.whole)...)
+	return slices.Concat(embedFindings(c), barFindings(c.whole), c.whole.belongingsFinder().Findings())
 }
 
 // barFindings lists the pages in which release 0.4.0 showed a norm, and later ones show an absolute value.

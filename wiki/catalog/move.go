@@ -27,7 +27,7 @@ type Move struct {
 	Attachments bool
 	// CloseOld gives the old name the rule of the new one, which hides the old revisions. Only admins may.
 	CloseOld bool
-	// WithFiles takes the files along that lie directly below a page. Attachments then go below their pages, too.
+	// WithFiles takes the files along that lie directly below a page, and its original. Attachments then go below their pages, too.
 	WithFiles bool
 	// WithRule gives the new name the rule that the old one has of its own.
 	WithRule bool

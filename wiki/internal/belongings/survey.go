@@ -1,6 +1,6 @@
 // Package belongings finds the files and old names of pages whose readers differ from those of the pages.
 //
-// Rules go by names. So a rule for a page covers neither a picture that lies beside it, nor the revisions that it had
+// Rules go by names. So a rule for a page covers neither a picture or its original beside it, nor the revisions that it had
 // under an earlier name. Whoever changes a rule asks this package what the change misses.
 package belongings
 
@@ -86,7 +86,8 @@ func (s *survey) examine(name string) error {
 	if err := s.examineOldNames(name, name); err != nil || isFile(name) {
 		return err
 	}
-	for _, file := range s.filesOf(name) {
+	linked := s.filesOf(name)
+	for _, file := range linked {
 		note := func(list []route.Belonging, found route.Belonging) []route.Belonging {
 			if !s.isWorthNaming(name, found) {
 				return list
@@ -104,6 +105,29 @@ func (s *survey) examine(name string) error {
 		if err := s.examineOldNames(file, name); err != nil {
 			return err
 		}
+	}
+	return s.examineNamedFiles(name, linked)
+}
+
+// examineNamedFiles notes the open files among the [rename.NamedFilesOf] the page called name, except those in linked.
+// No reader misses a file that the page does not show, so none of them is offered to more readers.
+func (s *survey) examineNamedFiles(name string, linked []string) error {
+	if s.after.Readers(name) == nil {
+		return nil
+	}
+	files, err := rename.NamedFilesOf(s.Wiki, name)
+	if err != nil {
+		return err
+	}
+	for _, file := range files {
+		found := s.compare(name, file.Name)
+		if slices.Contains(linked, file.Name) || route.Contains(name, file.Name) || !s.isWorthNaming(name, found) {
+			continue
+		}
+		opens := len(gainers(s.after, file.Name, name)) > 0
+		found.Name, found.Of = file.Name, name
+		found.Fixable = !opens && !file.IsContested && s.canMove(s.after, file.Name, name, s.folder)
+		s.found.OpenFiles = append(s.found.OpenFiles, found)
 	}
 	return nil
 }

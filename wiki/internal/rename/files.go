@@ -71,8 +71,14 @@ func (p *plan) planOwnFiles() error {
 }
 
 // leftBehind returns the files that do not move, although they lie below the page, or do not follow a change of its readers.
-func (p *plan) leftBehind() []string {
+// It adds those of named that the move parts from their pages.
+func (p *plan) leftBehind(named []NamedFile) []string {
 	left := slices.Clone(p.ownFiles)
+	for _, file := range named {
+		if p.isParted(file) {
+			left = append(left, file.Name)
+		}
+	}
 	differ := func(a, b string) bool { return p.readers.Widens(a, b) || p.readers.Widens(b, a) }
 	for _, pair := range p.pairs() {
 		if !differ(pair.From, pair.To) {

@@ -92,14 +92,23 @@ func (p *plan) noteGuests(change *scoped.ChangeError) error {
 
 // planBelongings plans what the request wants for attachments and old names, and notes in change what remains.
 func (p *plan) planBelongings(change *scoped.ChangeError) error {
+	named, err := p.namedFiles()
+	if err != nil {
+		return err
+	}
 	attachments := p.attachments()
+	p.planOriginals(named, attachments)
 	if p.Attachments {
 		maps.Copy(p.names, attachments)
-	} else {
-		change.Attachments = sortedBare(slices.Collect(maps.Keys(attachments)))
-		clear(attachments)
 	}
-	change.Left = p.leftBehind()
+	for file := range attachments {
+		if p.names[file] == "" {
+			change.Attachments = append(change.Attachments, file)
+			delete(attachments, file)
+		}
+	}
+	change.Attachments = sortedBare(change.Attachments)
+	change.Left = p.leftBehind(named)
 	var closedFiles []string
 	for _, pair := range p.narrowed() {
 		if strings.HasPrefix(pair.From, page.FilesFolder) {
@@ -119,6 +128,8 @@ func (p *plan) planBelongings(change *scoped.ChangeError) error {
 		earlier, err = p.hideEarlier(earlier)
 	} else if change.Narrows() {
 		change.OldNames = append(closedFiles, p.from)
+	} else {
+		change.OldNames = closedFiles // originals that had more readers than their page
 	}
 	for _, pair := range earlier {
 		change.OldNames = append(change.OldNames, pair.From)

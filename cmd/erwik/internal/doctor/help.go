@@ -67,6 +67,7 @@ var helpBySubject = map[string]string{
 	"joins":            helpJoin,
 	"line":             helpLine,
 	"logins":           "/-/help/logins",
+	"open files":       "/-/help/access#closing-or-opening-a-page",
 	"ready":            "/-/help/operating#health",
 	"sites":            helpLine,
 	"upgrade":          helpUpgrade,
