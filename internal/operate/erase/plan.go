@@ -43,6 +43,11 @@ func (s *Service) planOf(ctx context.Context, by route.Principal, selected *sele
 	if err != nil {
 		return nil, err
 	}
+	notes, err := s.documentNotes(ctx, selected)
+	if err != nil {
+		return nil, err
+	}
+	remains = append(remains, notes...)
 	if len(counts) == 0 && len(pushes) == 0 {
 		return nil, nothingToErase(remains)
 	}
@@ -195,7 +200,7 @@ func (s *Service) remains(r selection.Remains) (all []i18n.Message) {
 		all = append(all, i18n.Format("the text stays on the disks, hidden, in summaries of %s", list(r.Summaries)))
 	}
 	if len(r.Below) > 0 {
-		all = append(all, i18n.Format("what lies below the page stays, until you erase it: %s", list(r.Below)))
+		all = append(all, i18n.Format("what lies below the page stays, until you erase it: %s", s.longList(r.Below)))
 	}
 	if len(r.Mentions) > 0 {
 		all = append(all, i18n.Format("the name stays in texts or summaries of %s, until you erase it as a text", list(r.Mentions)))

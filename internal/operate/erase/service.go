@@ -53,6 +53,8 @@ type Wiki interface {
 	AllCommits(path string) ([]storage.Hash, error)
 	// History adds the commits of whatever else has stood there.
 	History(path string) ([]storage.Hash, error)
+	// PageNames returns the present and earlier names of the page that stands at path, or has last left it.
+	PageNames(path string) ([]string, error)
 	GuestLinks(by route.Principal, folder string) ([]api.GuestLink, error)
 	// Accounts returns the users, also removed ones, of whose profile any version is wanted.
 	Accounts(isWanted func(text string) bool) ([]string, error)

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -139,6 +140,15 @@ func (w eraseWiki) History(path string) ([]storage.Hash, error) {
 	}
 	slices.SortFunc(all, storage.Hash.Compare)
 	return slices.Compact(all), err
+}
+
+func (w eraseWiki) PageNames(path string) ([]string, error) {
+	pages, name := w.node.wiki.Pages, pageName(path)
+	present := cmp.Or(string(pages.RenamedTo(page.Name(name))), name)
+	names, err := pages.OldNames(present)
+	names = append(names, name, present)
+	slices.Sort(names)
+	return slices.Compact(names), err
 }
 
 func (w eraseWiki) Widens(from, to string) bool {
