@@ -195,6 +195,6 @@ func (l *leader) pagesOf(tip storage.Hash) (*page.Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	visible, writable := func(string) bool { return true }, func(string) error { return nil } // the push was checked
-	return l.cfg.Pages.Through(scoped.SentBy(l.cfg.Store, sender), visible, writable), nil
+	writable := func(string) error { return nil } // the push was checked
+	return l.cfg.Pages.Through(scoped.SentBy(l.cfg.Store, sender), nil, writable), nil
 }

@@ -82,7 +82,8 @@ type Difference struct {
 }
 
 // Diff compares two revisions. If to is zero, it is the current text. If from is zero,
-// it is the first parent of to, or the latest of the merged heads. It steps over erased parents.
+// it is the first parent of to, or the latest of the merged heads. It steps over erased parents, and takes an
+// empty text for a parent whose page has moved out of the caller's sight.
 func (s *Service) Diff(ctx context.Context, name Name, from, to storage.Hash) (*Difference, error) {
 	d := &Difference{Name: name}
 	var err error
@@ -106,7 +107,7 @@ func (s *Service) Diff(ctx context.Context, name Name, from, to storage.Hash) (*
 	} else {
 		d.heads = []storage.Hash{to}
 	}
-	if from.IsZero() && d.To != nil && len(d.To.Parents) > 0 {
+	if from.IsZero() && d.To != nil && len(d.To.Parents) > 0 && !s.isLeftBehind(d.To.Parents[0]) {
 		if from, err = s.lastReadable(d.To.Parents[0]); err != nil {
 			return nil, err
 		}

@@ -152,7 +152,7 @@ func (s *Service) newConflict(ctx context.Context, e *Edit, base, cur *View, new
 		over = nil
 	}
 	var err error
-	if c.Marked, err = mark(ctx, s.store, over, sources); err != nil {
+	if c.Marked, err = mark(ctx, s.byName.store, over, sources); err != nil {
 		return err
 	}
 	c.Marked.Left += cur.Omitted()

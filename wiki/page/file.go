@@ -48,7 +48,7 @@ func (s *Service) File(name FileName) (*File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read heads of file %q: %w", name, err)
 	}
-	return s.FileAt(name, heads)
+	return s.byName.FileAt(name, heads)
 }
 
 // FileAt reads a file at given heads, which need not be the current ones.
@@ -141,7 +141,7 @@ func (s *Service) FindFiles(prefix, text, after string, limit int) (files []*Fil
 		if !ok || !query.matches(name) {
 			return nil, false, nil
 		}
-		f, err := s.FileAt(name, p.Heads)
+		f, err := s.byName.FileAt(name, p.Heads)
 		return f, err == nil && f.Live, err
 	})
 }
@@ -236,7 +236,7 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 		cur, err := s.fileBase(ctx, &e)
 		if changed := (*FileConflictError)(nil); e.Beside && errors.As(err, &changed) {
 			cur = changed.Current
-			left, err = ancestry.NotAncestors(s.store, cur.Heads, e.Base)
+			left, err = ancestry.NotAncestors(s.byName.store, cur.Heads, e.Base)
 		}
 		if err != nil {
 			return Saved{}, err

@@ -64,7 +64,7 @@ func (s *Service) followPage(e *Edit, cur *View) error {
 // openedTexts returns the commits of a base that hold a text, and whether this node has all of the base.
 func (s *Service) openedTexts(base []storage.Hash) (texts []*storage.Commit, known bool, err error) {
 	for _, h := range base {
-		c, err := s.store.Commit(h)
+		c, err := s.byName.store.Commit(h)
 		if errors.Is(err, storage.ErrNotFound) {
 			return nil, false, nil
 		}

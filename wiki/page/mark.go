@@ -140,7 +140,7 @@ func (s *Service) Marked(ctx context.Context, p *Page) (Marked, error) {
 	if err != nil {
 		return Marked{}, fmt.Errorf("read versions of %q: %w", p.Name, err)
 	}
-	m, err := mark(ctx, s.store, nil, versionSources(versions))
+	m, err := mark(ctx, s.byName.store, nil, versionSources(versions))
 	if err != nil {
 		return Marked{}, fmt.Errorf("merge versions of %q: %w", p.Name, err)
 	}
@@ -156,5 +156,5 @@ func (s *Service) MarkUnrelated(ctx context.Context, yours string, now *Page) (M
 	if now.Live {
 		sources = append(sources, source{"current", now.Text, now.Heads})
 	}
-	return mark(ctx, s.store, nil, sources)
+	return mark(ctx, s.byName.store, nil, sources)
 }

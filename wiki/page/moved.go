@@ -43,7 +43,7 @@ func (s *Service) placeAfter(deletions []storage.Hash) (Place, error) {
 
 // renamesBy returns the move that a deletion belongs to, or those whose conflict it settles.
 func (s *Service) renamesBy(h storage.Hash) ([]*lineage.Rename, error) {
-	gone, err := s.store.Commit(h)
+	gone, err := s.byName.store.Commit(h)
 	if err != nil {
 		return nil, fmt.Errorf("read commit %s: %w", h, err)
 	}

@@ -55,7 +55,7 @@ func (s *Service) Resolve(ref storage.Hash) (Place, error) {
 // the one that it was made on.
 func (s *Service) reference(ref storage.Hash) (*storage.Commit, error) {
 	for {
-		r, err := s.store.Revision(ref)
+		r, err := s.byName.store.Revision(ref)
 		if errors.Is(err, storage.ErrNotFound) {
 			return nil, nil
 		}
@@ -158,6 +158,6 @@ func (s *Service) Locate(name Name, revision storage.Hash) Name {
 
 // Unrelated reports whether two revisions of a page or file were created independently.
 func (s *Service) Unrelated(a, b storage.Hash) (bool, error) {
-	common, err := ancestry.BestCommon(s.store, []storage.Hash{a}, []storage.Hash{b})
+	common, err := ancestry.BestCommon(s.byName.store, []storage.Hash{a}, []storage.Hash{b})
 	return !slices.ContainsFunc(common, func(c *storage.Commit) bool { return c.Kind != storage.KindDelete }), err
 }

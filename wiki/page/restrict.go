@@ -8,18 +8,29 @@ import (
 	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
-// Through returns the service for one caller. store must be a filter of the service's own store, and
-// visible filters the starter pages. checkWrite refuses an edit before anything is read or uploaded.
+// Through returns the service for one caller. store must be a filter of the service's own store. checkWrite refuses an
+// edit before anything is read or uploaded.
+//
+// visible reports whether the caller may read a name; nil means all names. It filters the starter pages, and the old
+// revisions of pages and files by their present names.
 func (s *Service) Through(store Store, visible func(name string) bool, checkWrite func(name string) error) *Service {
-	restricted := *s
-	restricted.store, restricted.checkWrite, restricted.filtered = store, checkWrite, true
-	restricted.starter = func(name Name) ([]byte, bool) {
+	// byName checks only the name under which a commit was saved. That is enough for current heads, and for walks
+	// through ancestors whose texts and summaries the caller does not get.
+	byName := new(*s)
+	byName.store, byName.checkWrite, byName.filtered = store, checkWrite, true
+	byName.byName = byName
+	if visible == nil {
+		return byName
+	}
+	byName.starter = func(name Name) ([]byte, bool) {
 		if !visible(string(name)) {
 			return nil, false
 		}
 		return s.starter(name)
 	}
-	return &restricted
+	restricted := new(*byName)
+	restricted.store = presentNameFilter{store, s.caches, visible}
+	return restricted
 }
 
 // mayCross returns an error if text that was written under one path would get wider readers under a name.
@@ -68,6 +79,13 @@ func (s *Service) carriedSummary(old, to Name) string {
 func (s *Service) reread(v *View) (_ *View, err error) {
 	if !s.filtered || v.Latest == nil {
 		return v, nil
+	}
+	if s.byName != s { // a merged text has lines of every head
+		for _, h := range v.Heads {
+			if _, err := s.store.Commit(h); err != nil {
+				return nil, err
+			}
+		}
 	}
 	v = new(*v)
 	if v.Latest, err = s.store.Commit(v.Latest.Hash); err != nil {

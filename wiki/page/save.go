@@ -157,7 +157,7 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 		if err := s.findBase(ctx, e); err != nil {
 			return nil, err
 		}
-		if newer, err = ancestry.NotAncestors(s.store, set, e.Base); err != nil {
+		if newer, err = ancestry.NotAncestors(s.byName.store, set, e.Base); err != nil {
 			return nil, err
 		}
 	case e.OnTop || !cur.Live || sameSet(set, e.Base):
@@ -314,7 +314,7 @@ func (s *Service) findBase(ctx context.Context, e *Edit) error {
 func (s *Service) missingBase(base []storage.Hash, paths ...string) ([]storage.Hash, error) {
 	var missing []storage.Hash
 	for _, h := range base {
-		c, err := s.store.Commit(h)
+		c, err := s.byName.store.Commit(h)
 		switch {
 		case errors.Is(err, storage.ErrNotFound), err == nil && !slices.Contains(paths, c.Path):
 			missing = append(missing, h)
@@ -329,6 +329,11 @@ func (s *Service) missingBase(base []storage.Hash, paths ...string) ([]storage.H
 // place for it. Side A of the merge is the text of e.
 func (s *Service) mergeEdit(ctx context.Context, e *Edit, cur *View, newer []storage.Hash) (texts mergecheck.Merge, err error) {
 	base := &View{}
+	if slices.ContainsFunc(e.Base, s.isLeftBehind) { // a merge would tell what the base says
+		baseless := *e
+		baseless.Base, baseless.outOfSight = nil, !e.Delete
+		return texts, s.newConflict(ctx, &baseless, base, cur, newer)
+	}
 	if e.onErased {
 		return texts, s.newConflict(ctx, e, base, cur, newer)
 	}
@@ -368,5 +373,5 @@ func (s *Service) mergeNewer(ctx context.Context, e *Edit, newer []storage.Hash)
 		texts.Blocks.Conflicts = 1
 		return texts, nil
 	}
-	return mergeByBlocks(ctx, historyOf(s.store), source{text: e.Text, heads: e.Base}, source{text: theirs.Text, heads: newer})
+	return mergeByBlocks(ctx, historyOf(s.byName.store), source{text: e.Text, heads: e.Base}, source{text: theirs.Text, heads: newer})
 }

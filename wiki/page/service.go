@@ -61,7 +61,8 @@ type Config struct {
 // concurrently. It starts no goroutine.
 type Service struct {
 	store      Store
-	whole      Store // store without the filter of Through; cached views come from it
+	whole      Store    // store without the filter of Through; cached views come from it
+	byName     *Service // see Through; the service itself if it hides no old revisions
 	checkWrite func(name string) error
 	crossing   func(from, to string) error // see mayCross
 	mayCarry   func(edit *storage.Commit, to string) bool
@@ -108,6 +109,7 @@ func NewService(cfg Config) *Service {
 		erasures: erased.Track(cfg.Store), cached: new(atomic.Pointer[caches]),
 		viewing: make(chan struct{}, maxViewMerges), merging: make(chan struct{}, maxEditMerges),
 	}
+	s.byName = s
 	s.erasures.OnChange(func() { s.cached.Store(nil) })
 	if s.clock == nil {
 		s.clock = time.Now
@@ -143,7 +145,7 @@ func (s *Service) Page(ctx context.Context, name Name) (*Page, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read heads of %q: %w", name, err)
 	}
-	return s.PageAt(ctx, name, heads)
+	return s.byName.PageAt(ctx, name, heads)
 }
 
 // PageAt reads a page at given heads, which need not be the current ones.

@@ -25,7 +25,22 @@ func (s *Service) Between(d *Difference) ([]*storage.Commit, error) {
 	if d.From != nil {
 		older = []storage.Hash{d.From.Hash}
 	}
-	return ancestry.Between(s.store, d.heads, older, maxBetween)
+	between, err := ancestry.Between(s.byName.store, d.heads, older, maxBetween)
+	if err != nil || s.byName == s {
+		return between, err
+	}
+	var shown []*storage.Commit
+	for _, c := range between {
+		_, err := s.store.Commit(c.Hash)
+		if errors.Is(err, errLeftBehind) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		shown = append(shown, c)
+	}
+	return shown, nil
 }
 
 // acrossNames is Between for revisions under different names, whose generations cannot be compared.
@@ -60,6 +75,9 @@ func (s *Service) Undo(ctx context.Context, e Edit, rev storage.Hash) (Saved, er
 	c, _, err := s.Revision(e.Name, rev)
 	if err != nil {
 		return Saved{}, err
+	}
+	if slices.ContainsFunc(c.Parents, s.isLeftBehind) {
+		return Saved{}, &EditError{Field: "rev", Why: movedOutOfSight}
 	}
 	before, err := s.viewOf(ctx, sortedSet(slices.Clone(c.Parents)))
 	if err != nil {

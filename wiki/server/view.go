@@ -17,13 +17,20 @@ import (
 
 // For returns the server as a principal may use it: what it may not read is missing from Store, Pages,
 // Catalog, Federated and [Server.Find], and what it may not write is refused. Handlers get nothing else.
+//
+// Store goes by the name under which a commit was saved. Pages also checks the present name of its page, so old
+// revisions that a handler shows must come from there.
 func (s *Server) For(p route.Principal) *Server {
 	whole := s.whole
 	if !p.Accounts {
 		return whole
 	}
 	store := scopedStore{scoped.New(whole.Store, p), whole.Store}
-	pages := whole.Pages.Through(store, p.Reads.Has, p.CheckWrite)
+	var visible func(name string) bool
+	if p.Reads != nil {
+		visible = p.Reads.Has
+	}
+	pages := whole.Pages.Through(store, visible, p.CheckWrite)
 	readers := whole.Readers.For(p)
 	catalog := whole.Catalog.Within(pages, p.Reads, p.Writes)
 	catalog.Readers = readers

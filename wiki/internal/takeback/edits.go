@@ -28,10 +28,10 @@ type edit struct {
 
 // editsOf returns the edits of a request, the newest first. It reads the whole history, because edits do not arrive
 // in the order of their times.
-func editsOf(ctx context.Context, store page.Store, request api.UndoRequest) (edits []*edit, err error) {
+func editsOf(ctx context.Context, store page.Store, pages *page.Service, request api.UndoRequest) (edits []*edit, err error) {
 	earlier := newEarlierUndos(store, request.By)
 	for before := uint64(0); len(edits) <= maxEdits; {
-		batch, err := store.Recent(before, page.MaxList)
+		batch, err := pages.Recent(before, page.MaxList)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}

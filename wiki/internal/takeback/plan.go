@@ -35,6 +35,8 @@ type content struct {
 
 var errErased = errors.New("the version before was erased")
 
+var errUnreadable = errors.New("the version before is missing, or its page was moved to where you cannot read it")
+
 var errBuiltUpon = errors.New("others have changed the same lines since")
 
 // tasksOf sorts edits by their pages, whatever those were called at the time.
@@ -124,6 +126,9 @@ func (u *undo) contentAt(ctx context.Context, name page.Name, heads ...storage.H
 		return content{}, errErased
 	}
 	p, err := u.pages.PageAt(ctx, name, api.Map(heads, func(h storage.Hash) storage.Head { return storage.Head{Hash: h} }))
+	if errors.Is(err, storage.ErrNotFound) {
+		return content{}, errUnreadable
+	}
 	if err != nil {
 		return content{}, err
 	}

@@ -36,7 +36,7 @@ func Run(
 	if request.By == "" || request.Since.IsZero() {
 		return nil, route.BadRequest("body", "both by and since are required")
 	}
-	edits, err := editsOf(ctx, store, request)
+	edits, err := editsOf(ctx, store, pages, request)
 	if err != nil {
 		return nil, err
 	}
