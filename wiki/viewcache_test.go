@@ -45,7 +45,7 @@ func (hidingAuthority) Strip(http.Header)        {}
 
 func (hidingAuthority) DisplayName(string) string { return "" }
 
-func (hidingAuthority) Unclaimed() bool { return false }
+func (hidingAuthority) IsNewAndOpen() bool { return false }
 
 // settle waits until the catalog has all changes.
 func (w *world) settle() {

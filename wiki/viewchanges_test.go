@@ -418,3 +418,5 @@ func (closedFolder) Save(context.Context) error           { return nil }
 
 func (f closedFolder) Writers() route.Writers      { return f }
 func (f closedFolder) Widens(from, to string) bool { return f.holds(from) && !f.holds(to) }
+
+func (closedFolder) CompareWriters(_, _ string) route.ReaderChange { return route.ReaderChange{} }

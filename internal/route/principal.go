@@ -80,8 +80,8 @@ type Authority interface {
 	Audience(name string) string
 	// DisplayName returns what people call a user, or "" if there is only the login. It is cheap.
 	DisplayName(userID string) string
-	// Unclaimed reports whether the wiki is new, and has never had accounts. It is cheap, and ends with time alone.
-	Unclaimed() bool
+	// IsNewAndOpen reports whether the wiki is new, and has no access rule. It is cheap, and ends with time alone.
+	IsNewAndOpen() bool
 	// Changed is closed when any result of the other methods may have changed.
 	Changed() <-chan struct{}
 	// Strip removes the headers by which Identify recognizes users, other than tokens and cookies.

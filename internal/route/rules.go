@@ -22,6 +22,9 @@ type Rulebook interface {
 	HasRules() bool
 	// Compare returns who would gain and lose the right to read a text that moves. Planned copies count.
 	Compare(from, to string) ReaderChange
+	// CompareWriters is Compare for the right to edit. Those who also lose the right to read are left out. It looks at
+	// all users, so ask once for each pair of rules.
+	CompareWriters(from, to string) ReaderChange
 	// MayCarry reports whether an edit that was saved under one name may be saved under another in its author's
 	// stead. user is an ID, or empty for an edit without a login.
 	MayCarry(user, from, to string) bool
@@ -51,7 +54,7 @@ type Writers interface {
 	Widens(from, to string) bool
 }
 
-// ReaderChange is the difference between the readers of two names. Its lists must not be changed.
+// ReaderChange is the difference between the readers, or the writers, of two names. Its lists must not be changed.
 type ReaderChange struct {
 	// From and To are the folders whose rules hold; "/" is the whole wiki.
 	From, To string

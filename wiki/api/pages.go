@@ -214,6 +214,9 @@ func (h *Handler) saveWithWarning(w http.ResponseWriter, r *http.Request, e page
 	if saved.Created && !e.Delete {
 		status = http.StatusCreated
 		w.Header().Set("Location", server.APIPrefix+"v1/pages"+server.PageURL(e.Name))
+		for _, twin := range h.Readers.TwinWarnings(string(saved.Name)) {
+			api.AddWarning(w.Header(), twin)
+		}
 	}
 	response := h.saveAnswerOf(saved)
 	response.Warning = cmp.Or(warning, response.Warning)

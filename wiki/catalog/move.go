@@ -31,7 +31,7 @@ type Move struct {
 	WithFiles bool
 	// WithRule gives the new name the rule that the old one has of its own.
 	WithRule bool
-	// Interactive says that a person can be asked. What is otherwise a warning about readers then needs Confirm.
+	// Interactive says that a person can be asked. What is otherwise a warning about readers or writers then needs Confirm.
 	Interactive bool
 	// Title, if not empty, becomes that of the page From. To may then be the name that the page has.
 	Title string

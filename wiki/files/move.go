@@ -36,9 +36,10 @@ func (h *Handler) moveFile(w http.ResponseWriter, r *http.Request, name page.Fil
 		UpdateLinks: true, Interactive: true, Confirm: form.Get("confirm") == to,
 	})
 	if why := h.whyNotMoved(err); why != "" {
+		change, asks := errors.AsType[*scoped.ChangeError](err)
 		return screens.Respond(w, r, http.StatusConflict, h.Web, screens.MoveFile{
 			Chrome: h.Chrome(r, name.Title()), Notices: []web.Notice{{Class: "warn", Text: why}},
-			Address: fileURL(name), Base: form.Get("base"), To: to, Confirm: errors.Is(err, scoped.ErrChange),
+			Address: fileURL(name), Base: form.Get("base"), To: to, Confirm: asks, KeepsReaders: asks && change.KeepsReaders(),
 		})
 	}
 	if err != nil {

@@ -132,10 +132,10 @@ func (s *Server) DisplayName(userID string) string {
 	return s.Guard.authority.DisplayName(userID)
 }
 
-// IsNewAndOpen reports whether pages should say that everybody can edit: the wiki is new, and has neither accounts
+// IsNewAndOpen reports whether pages should say that everybody can edit: the wiki is new, and has neither access rules
 // nor an edit token.
 func (s *Server) IsNewAndOpen() bool {
-	return !s.Guard.HasEditToken() && s.Guard.authority != nil && s.Guard.authority.Unclaimed()
+	return !s.Guard.HasEditToken() && s.Guard.authority != nil && s.Guard.authority.IsNewAndOpen()
 }
 
 // isOccupied reports whether any page or file has a name or lies below it.

@@ -129,6 +129,6 @@ func (c *Control) Findings() []api.Finding {
 	}
 	return slices.Concat(
 		s.Findings(), conflicts, c.sso.LockOutFindings(s), c.cfg.Journals.Own.Findings(),
-		c.sso.SignUpFindings(s), c.Rules.UnusedFindings(s),
+		c.sso.SignUpFindings(s), c.Rules.UnusedFindings(s), c.Rules.OpenFindings(s),
 	)
 }

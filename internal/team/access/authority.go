@@ -23,7 +23,13 @@ func (c *Control) DisplayName(userID string) string {
 	return s.Byline(userID)
 }
 
-// Unclaimed implements [route.Authority].
+// IsNewAndOpen implements [route.Authority].
+func (c *Control) IsNewAndOpen() bool {
+	s, err := c.Directory.Current()
+	return err == nil && c.Directory.HasNoRule(s) && c.Age.IsNew()
+}
+
+// Unclaimed reports whether the wiki is new, and has never had accounts, so that it may offer to create its first admin.
 func (c *Control) Unclaimed() bool {
 	s, err := c.Directory.Current()
 	if err != nil || s.HasAccounts {

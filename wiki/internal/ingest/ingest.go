@@ -66,6 +66,9 @@ func (b *Batch) attempt(ctx context.Context, items []api.ImportItem) ([]api.Impo
 			drafts = append(drafts, *p.merge)
 		}
 	}
+	if err := b.noteTwins(results); err != nil {
+		return nil, fmt.Errorf("import: %w", err)
+	}
 	if b.Options.DryRun || len(drafts) == 0 {
 		return results, nil
 	}

@@ -105,6 +105,24 @@ func changesOf(readers *scoped.Plan, pairs []Pair) (all []route.ReaderChange) {
 	return all
 }
 
+// writerChangesOf returns how writers change, once for each pair of rules.
+func writerChangesOf(readers *scoped.Plan, pairs []Pair) (all []route.ReaderChange) {
+	seen := map[Pair]bool{}
+	for _, pair := range pairs {
+		rules := readers.Compare(pair.From, pair.To)
+		folders := Pair{rules.From, rules.To}
+		if seen[folders] {
+			continue
+		}
+		seen[folders] = true
+		change := readers.CompareWriters(pair.From, pair.To)
+		if len(change.Gain)+len(change.Lose) > 0 {
+			all = append(all, change)
+		}
+	}
+	return all
+}
+
 // followVacated lets rules follow the folders whose renames explain the pairs.
 func followVacated(readers *scoped.Plan, c Change) error {
 	tried := map[Pair]bool{}

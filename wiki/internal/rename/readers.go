@@ -15,7 +15,7 @@ import (
 )
 
 // planReaders plans the rules and attachments that go along with a move. Unless the move is confirmed, it returns
-// a *[scoped.ChangeError] if readers change.
+// a *[scoped.ChangeError] if readers change, or if writers do and a person can be asked.
 func (p *plan) planReaders() (err error) {
 	p.readers, err = p.wiki.Readers.Plan()
 	if err != nil {
@@ -40,8 +40,11 @@ func (p *plan) planReaders() (err error) {
 		return err
 	}
 	change.Opened, change.BeyondFolder = p.opened(), p.beyondFolder()
+	change.Writers = writerChangesOf(p.readers, p.pairs())
+	change.Twins = p.readers.Twins(slices.Sorted(maps.Values(p.names))...)
 	p.change = change
-	mustAsk := changesReaders || len(change.GuestsReturn) > 0 || p.Interactive && len(change.Webhooks)+len(change.BeyondFolder) > 0
+	hasWarnings := len(change.Webhooks)+len(change.BeyondFolder)+len(change.Writers)+len(change.Twins) > 0
+	mustAsk := changesReaders || len(change.GuestsReturn) > 0 || p.Interactive && hasWarnings
 	if p.Confirm || !mustAsk {
 		return nil
 	}

@@ -218,21 +218,6 @@ func (p *Plan) Save(ctx context.Context) error {
 	return p.book.Save(ctx)
 }
 
-// ClosedTwin returns a closed folder that would hold a name but for its capitals, or "". The mover may read it.
-func (p *Plan) ClosedTwin(name string) (twin string) {
-	if p.book == nil {
-		return ""
-	}
-	for _, closed := range p.book.Folders() {
-		for folder := range route.Folders(name) {
-			if folder != closed && strings.EqualFold(folder, closed) && p.Widens(closed, name) {
-				twin = closed // the deepest one
-			}
-		}
-	}
-	return twin
-}
-
 // ErrChange is what each [ChangeError] is.
 var ErrChange = errors.New("wiki: other access rules hold at the new name, so the move changes who can read")
 
@@ -243,7 +228,7 @@ type ChangeError struct {
 	IsRename bool                 // otherwise the text is an edit, an old revision or a template
 	// Left are the files that would stay behind, and Attachments those of them that the mover can take along.
 	Left, Attachments []string
-	// OldNames keep revisions for people who may not read the new name.
+	// OldNames keep revisions that nodes up to 0.6 show to people who may not read the new name.
 	OldNames []string
 	// Webhooks are the IDs of those that would tell of the closed page.
 	Webhooks []string
@@ -255,6 +240,10 @@ type ChangeError struct {
 	BeyondFolder []string
 	// Opened are the other pages and the files that gain readers.
 	Opened []string
+	// Writers says who gains and loses the right to edit, once for each pair of rules.
+	Writers []route.ReaderChange
+	// Twins are new names that miss a closed folder only by their capitals.
+	Twins []Twin
 	// CanHide is whether the mover may close the old name.
 	CanHide bool
 }
@@ -269,6 +258,11 @@ func (e *ChangeError) Narrows() bool {
 	return false
 }
 
+// KeepsReaders reports whether the same people, guests and webhooks get the text afterwards.
+func (e *ChangeError) KeepsReaders() bool {
+	return len(e.Changes)+len(e.Webhooks)+len(e.GuestsReturn) == 0
+}
+
 // Is makes it an [ErrChange].
 func (e *ChangeError) Is(target error) bool { return target == ErrChange }
 
@@ -279,7 +273,7 @@ func (e *ChangeError) Problem() (status int, code, next string) {
 		next += `; "attachments": true takes the attachments along`
 	}
 	if e.CanHide {
-		next += `; "close_old": true hides the old revisions`
+		next += `; "close_old": true hides the old revisions on older nodes too`
 	}
 	return http.StatusConflict, "readers_change", next
 }

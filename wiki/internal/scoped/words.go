@@ -62,13 +62,13 @@ func (e *ChangeError) summary(lang i18n.Language) string {
 		parts = append(parts, lang.T("%d more folders change", more))
 	}
 	parts = append(parts, e.sideEffects(lang)...)
-	if len(e.Changes) == 0 && len(e.BeyondFolder) > 0 {
+	if e.KeepsReaders() || len(e.Changes) == 0 && len(e.BeyondFolder) > 0 {
 		return strings.Join(parts, "; ")
 	}
 	return lang.T("taking text from “%s” to “%s” changes who can read: %s", shown(e.From), shown(e.To), strings.Join(parts, "; "))
 }
 
-// sideEffects describes what the move does to those whom no rule names, and to other pages.
+// sideEffects describes what the move does to writers, to those whom no rule names, and to other pages.
 func (e *ChangeError) sideEffects(lang i18n.Language) []string {
 	parts := api.Map(e.Webhooks, func(id string) string {
 		return lang.T("the webhook %s obeys no rules, and gets the page names, summaries and comments of “%s”", id, e.To)
@@ -88,21 +88,38 @@ func (e *ChangeError) sideEffects(lang i18n.Language) []string {
 	if len(e.Shared) > 0 {
 		parts = append(parts, lang.T("some readers of other pages lose the files %s", list(lang, e.Shared)))
 	}
+	for _, twin := range e.Twins[:min(len(e.Twins), maxListed)] {
+		parts = append(parts, twin.In(lang))
+	}
+	return append(parts, e.writerChanges(lang)...)
+}
+
+// writerChanges names who gains and loses the right to edit, and by which rules.
+func (e *ChangeError) writerChanges(lang i18n.Language) (parts []string) {
+	for _, change := range e.Writers[:min(len(e.Writers), maxListed)] {
+		if len(change.Gain) > 0 {
+			parts = append(parts, lang.T("the rule for “%s” instead of “%s” gives the right to edit to %s", change.To, change.From, people(lang, change.Gain)))
+		}
+		if len(change.Lose) > 0 {
+			parts = append(parts, lang.T("the rule for “%s” instead of “%s” takes the right to edit from %s", change.To, change.From, people(lang, change.Lose)))
+		}
+	}
+	if more := len(e.Writers) - maxListed; more > 0 {
+		parts = append(parts, lang.T("%d more folders change", more))
+	}
 	return parts
 }
 
 // remains returns sentences about what keeps its readers.
-func (e *ChangeError) remains(lang i18n.Language) []string {
-	oldNames := list(lang, api.Map(e.OldNames, func(name string) string { return lang.T("“%s”", name) }))
-	switch {
-	case len(e.Left) > 0 && len(e.OldNames) > 0:
-		return []string{lang.T("The old revisions stay readable at %s, and so do the attachments %s", oldNames, list(lang, e.Left))}
-	case len(e.OldNames) > 0:
-		return []string{lang.T("The old revisions stay readable at %s", oldNames)}
-	case len(e.Left) > 0:
-		return []string{lang.T("These files stay behind, and keep their readers: %s", list(lang, e.Left))}
+func (e *ChangeError) remains(lang i18n.Language) (sentences []string) {
+	if len(e.OldNames) > 0 {
+		oldNames := list(lang, api.Map(e.OldNames, func(name string) string { return lang.T("“%s”", name) }))
+		sentences = append(sentences, lang.T("The old revisions stay readable at %s on nodes with erwik 0.6 or older", oldNames))
 	}
-	return nil
+	if len(e.Left) > 0 {
+		sentences = append(sentences, lang.T("These files stay behind, and keep their readers: %s", list(lang, e.Left)))
+	}
+	return sentences
 }
 
 // Kept says why an edit has stayed under the name that its page had, and how to go on.

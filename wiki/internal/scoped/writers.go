@@ -10,6 +10,14 @@ func (p *Plan) Writers() route.Writers {
 	return p.book.Writers()
 }
 
+// CompareWriters returns who would gain and lose the right to edit a text that moves; see [route.Rulebook].
+func (p *Plan) CompareWriters(from, to string) route.ReaderChange {
+	if p.book == nil {
+		return route.ReaderChange{}
+	}
+	return p.book.CompareWriters(from, to)
+}
+
 // Changed returns a channel that is closed, and replaced, when anybody's rights may have changed.
 func (r *Readers) Changed() <-chan struct{} {
 	if r == nil {

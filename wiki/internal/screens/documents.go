@@ -46,8 +46,9 @@ type Rename struct {
 	*MoveData
 	NewReaders
 	NameFields
-	KeepsName bool // only the title changes
-	KeepsRule bool // the question is whether the page stays more open than its new folder
+	KeepsName    bool // only the title changes
+	KeepsRule    bool // the question is whether the page stays more open than its new folder
+	KeepsReaders bool // the question is about something else, such as who can edit
 }
 
 func (Rename) templateName() string { return "rename" }
@@ -95,7 +96,8 @@ type MoveFile struct {
 	*web.Chrome
 	Notices           []web.Notice
 	Address, Base, To string
-	Confirm           bool // the move changes who can read
+	Confirm           bool // the move needs a confirmation
+	KeepsReaders      bool // the question is about something else, such as who can edit
 }
 
 func (MoveFile) templateName() string { return "move-file" }

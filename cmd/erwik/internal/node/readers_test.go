@@ -147,7 +147,7 @@ func TestMoveIntoClosedFolder(t *testing.T) {
 	o.hana.create("Other", "![](logo.png)")
 	old := o.hana.create("Notes", "![](scan.png) ![](logo.png)")
 	move := `{"from": "Notes", "to": "HR/Notes"`
-	body := o.hana.want(409, "POST", "move", move+"}", "old revisions stay readable at “Notes”", `attachments logo.png and scan.png"`)
+	body := o.hana.want(409, "POST", "move", move+"}", "old revisions stay readable at “Notes”", `keep their readers: logo.png and scan.png"`)
 	if strings.Contains(body, "close_old") {
 		t.Errorf("an editor is offered a rule: %s", body)
 	}

@@ -10,9 +10,14 @@ import (
 // This file turns the conditions of rules into the people who meet them.
 
 // gainers names who meets to, but not from. Admins read everything, and never count.
-func (s policy) gainers(from, to directory.Condition) (names []string) {
+func (s policy) gainers(from, to directory.Condition) []string {
+	return s.gainersAmong(from, to, func([]string) bool { return true })
+}
+
+// gainersAmong is gainers for the people for whom counts holds. It gets all entries of rules that stand for a person.
+func (s policy) gainersAmong(from, to directory.Condition, counts func(is []string) bool) (names []string) {
 	visitor, newUser := []string{directory.Everyone}, []string{directory.Everyone, directory.Users}
-	gains := func(is []string) bool { return to.MetBy(is) && !from.MetBy(is) }
+	gains := func(is []string) bool { return to.MetBy(is) && !from.MetBy(is) && counts(is) }
 	if gains(visitor) {
 		names = append(names, "visitors")
 	}

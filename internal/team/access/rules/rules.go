@@ -153,6 +153,34 @@ func (svc *Service) ConflictFindings() (all []api.Finding, err error) {
 	return all, err
 }
 
+// What an admin is told about a wiki that has accounts, but no rule.
+const (
+	stillOpen  = "this wiki is open, because it has no access rule: visitors can read every page, and edit unless the node has an edit token"
+	howToClose = "to close it:  erwik access set / --read users --write users"
+)
+
+// isStillOpen reports whether the wiki has accounts, but no rule. People expect accounts alone to keep visitors out.
+func (svc *Service) isStillOpen(s *directory.State) bool {
+	return s.HasAccounts && svc.dir.HasNoRule(s)
+}
+
+// OpenFindings reports a wiki that has accounts, but no rule.
+func (svc *Service) OpenFindings(s *directory.State) []api.Finding {
+	if !svc.isStillOpen(s) {
+		return nil
+	}
+	return []api.Finding{directory.Finding(api.LevelNote, stillOpen, howToClose)}
+}
+
+// OpenWarnings says the same as [Service.OpenFindings], for whoever has just added or invited a user.
+func (svc *Service) OpenWarnings() []string {
+	s, err := svc.dir.Current()
+	if err != nil || !svc.isStillOpen(s) { // a node that cannot read its rules admits no visitor
+		return nil
+	}
+	return []string{stillOpen + "; " + howToClose}
+}
+
 // UnusedFindings reports the rules whose folders may be misspelled.
 func (svc *Service) UnusedFindings(s *directory.State) []api.Finding {
 	unused, err := svc.unusedRules(s)

@@ -1,8 +1,12 @@
 package rules
 
 import (
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // cachedPairs is for how many pairs of rules a comparison of writers is kept. Each looks at all users.
@@ -33,4 +37,23 @@ func (w writers) Widens(from, to string) bool {
 		w.widens.Put(folders, widens, 1)
 	}
 	return widens
+}
+
+func (b *rulebook) CompareWriters(from, to string) route.ReaderChange {
+	s := b.future
+	fromFolder, before := s.RuleOf(from)
+	toFolder, after := s.RuleOf(to)
+	change := route.ReaderChange{From: directory.ShownFolder(fromFolder), To: directory.ShownFolder(toFolder)}
+	if fromFolder == toFolder {
+		return change
+	}
+	wrote, writes := before.Read.And(before.Write), after.Read.And(after.Write)
+	change.Gain = s.gainersAmong(wrote, writes, s.roleMayEdit)
+	change.Lose = s.gainersAmong(writes, wrote.And(after.Read), s.roleMayEdit)
+	return change
+}
+
+// roleMayEdit reports whether the person for whom the entries in is stand is not a user with the role reader.
+func (s policy) roleMayEdit(is []string) bool {
+	return !slices.ContainsFunc(is, func(id string) bool { return s.HasUser(id) && s.User(id).Role == api.RoleReader })
 }

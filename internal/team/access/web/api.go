@@ -37,9 +37,7 @@ func listing[T any](read func(route.Call) ([]T, error)) route.Handler {
 func (h *Handler) userRoutes() []route.Route {
 	return []route.Route{
 		forAdmins("GET", "users", "Lists all users.", listing(func(route.Call) ([]api.User, error) { return h.Accounts.Users() })),
-		forAdmins("POST", "users", "Adds a user.", route.JSON(func(c route.Call, r api.UserRequest) (api.User, error) {
-			return h.Accounts.AddUser(c.Context(), actor(c), r)
-		})),
+		forAdmins("POST", "users", "Adds a user.", route.JSON(h.postUser)),
 		forAdmins("GET", "users/{user}", "Describes a user.", route.Returns(func(c route.Call) (api.User, error) {
 			return h.Accounts.User(c.Var("user"))
 		})),
@@ -80,6 +78,15 @@ func (h *Handler) ruleRoutes() []route.Route {
 	}
 }
 
+func (h *Handler) postUser(c route.Call, request api.UserRequest) (api.User, error) {
+	user, err := h.Accounts.AddUser(c.Context(), actor(c), request)
+	if err != nil {
+		return api.User{}, err
+	}
+	c.Warn(h.Rules.OpenWarnings()...)
+	return user, nil
+}
+
 func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invitation, error) {
 	code, expires, err := h.Invitations.Invite(c.Context(), actor(c), request)
 	if err != nil {
@@ -87,6 +94,7 @@ func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invit
 	}
 	link := h.linkTo(c.Origin(), code)
 	c.Warn(api.Map(h.Outside.Notes(link), i18n.Message.String)...)
+	c.Warn(h.Rules.OpenWarnings()...)
 	return api.Invitation{URL: link, Expires: expires}, nil
 }
 

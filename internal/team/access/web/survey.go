@@ -105,7 +105,7 @@ func (s survey) belongingNotes() (notes []i18n.Message) {
 			peopleOf(found), nameList(namesOf(found))))
 	}
 	if found := s.OldNames; len(found) > 0 {
-		notes = append(notes, i18n.Format("old revisions stay readable for %s, under these earlier names: %s",
+		notes = append(notes, i18n.Format("on nodes with erwik 0.6 or older, old revisions stay readable for %s, under these earlier names: %s",
 			peopleOf(found), nameList(namesOf(found))))
 	}
 	if found := s.ClosedFiles; len(found) > 0 {

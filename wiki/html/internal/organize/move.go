@@ -71,6 +71,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](last.why); ok {
 		show.Confirm, show.Attachments, show.CanHide = true, change.Attachments, change.CanHide
+		show.KeepsReaders = change.KeepsReaders()
 		show.KeepsRule = len(change.Changes) == 0 && len(change.BeyondFolder) > 0
 	}
 	if readers, err := h.wiki.Readers.Plan(); err == nil {
