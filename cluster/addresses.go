@@ -82,7 +82,7 @@ func (e otherNodeError) Error() string {
 
 // hintAddress learns from a member that has answered at the address of another, as after a power cut with DHCP. The
 // handshake has ended before it proved its key, so the hint is tried last, and displaces no other address.
-func hintAddress(n *Node, address string, err error) {
+func (n *Node) hintAddress(address string, err error) {
 	other, isOther := errors.AsType[otherNodeError](err)
 	if !isOther || !n.cfg.Store.IsMember(other.found) {
 		return
@@ -108,7 +108,7 @@ func formerAddress(store *storage.Store) string {
 	return string(kept[0].Value)
 }
 
-func rememberOwn(n *Node) {
+func (n *Node) rememberOwn() {
 	store, own := n.cfg.Store, n.state.ownAddresses()
 	if len(own) == 0 || own[0] == formerAddress(store) || store.DiskFull() {
 		return

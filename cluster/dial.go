@@ -126,7 +126,7 @@ func (n *Node) dialAddress(ctx context.Context, address, proto string, want stor
 	secure := tls.Client(counted, n.clientTLS(proto, want))
 	if err := secure.HandshakeContext(ctx); err != nil {
 		conn.Close()
-		hintAddress(n, address, err)
+		n.hintAddress(address, err)
 		return nil, markAlert(cause.Mark(fmt.Errorf("verify key of %s: %w", address, err), cause.ErrHandshake))
 	}
 	if peer, err := peerKey(secure.ConnectionState()); err == nil {
@@ -134,7 +134,7 @@ func (n *Node) dialAddress(ctx context.Context, address, proto string, want stor
 	}
 	n.sawOwn(conn.LocalAddr())
 	if proto == protoLink {
-		rememberOwn(n)
+		n.rememberOwn()
 	}
 	return secure, nil
 }

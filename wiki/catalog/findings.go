@@ -21,11 +21,11 @@ type displacement struct{ preferred, usual string }
 
 // Findings lists the pages that may not show what their authors meant, or whose files lie open. It hides no name, and reads no page.
 func (c *Catalog) Findings() []api.Finding {
-	return slices.Concat(embedFindings(c), barFindings(c.whole), c.whole.belongingsFinder().Findings())
+	return slices.Concat(c.embedFindings(), c.whole.barFindings(), c.whole.belongingsFinder().Findings())
 }
 
 // barFindings lists the pages in which release 0.4.0 showed a norm, and later ones show an absolute value.
-func barFindings(c *Catalog) []api.Finding {
+func (c *Catalog) barFindings() []api.Finding {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	var names []string
@@ -49,7 +49,7 @@ func barFindings(c *Catalog) []api.Finding {
 }
 
 // embedFindings lists the pages in which access rules change an embed, a picture or the macros.
-func embedFindings(c *Catalog) []api.Finding {
+func (c *Catalog) embedFindings() []api.Finding {
 	var texts []string
 	for d, pages := range c.whole.displacements() {
 		slices.Sort(pages)

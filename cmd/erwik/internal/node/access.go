@@ -97,8 +97,8 @@ func (n *Node) openAccess() error {
 
 func (n *Node) openAccessWeb() error {
 	s := &n.cfg
-	personal := newPersonal(n)
-	survey := surveyOfCopies(n)
+	personal := n.newPersonal()
+	survey := n.surveyOfCopies()
 	survey.IsEmpty = func(folder string) bool { return hasNoPage(n.wiki.Pages, folder) && !personal.IsParent(folder) }
 	receipts := receipt.Collector{Store: n.store, Mesh: accessMesh{n.member}}
 	n.accessWeb = accessweb.New(accessweb.Config{
@@ -112,7 +112,7 @@ func (n *Node) openAccessWeb() error {
 		},
 		Belongings: func(by route.Principal) route.Belongings { return n.wiki.For(by).Catalog.Belongings() },
 		Contents: func(by route.Principal, folder string, isWanted func(string) bool) (route.Contents, error) {
-			return contentsOf(n, by, folder, isWanted)
+			return n.contentsOf(by, folder, isWanted)
 		},
 		Outside:     outside(n.Addr()),
 		Webhooks:    outsiders{n}.Webhooks,
@@ -223,7 +223,7 @@ func (g greeter) HoldsRules(greeting json.RawMessage) bool {
 	}
 }
 
-func surveyOfCopies(n *Node) copies.Survey {
+func (n *Node) surveyOfCopies() copies.Survey {
 	survey := copies.Survey{Self: n.store.Node(), Own: api.Map(n.cfg.Mirrors, copies.Mirror), Mesh: n.member}
 	folders, _ := n.cfg.sharedFolders() // openFolders reports the error
 	for _, f := range folders {

@@ -127,7 +127,7 @@ func (c *carrier) openMesh() (err error) {
 	n := c.node
 	n.member, err = cluster.Open(cluster.Config{
 		Store: n.store, Dir: n.cfg.Data, Name: n.cfg.Name, Version: n.cfg.Version, MergeRules: merge.RulesVersion,
-		PageName: pageName, Capabilities: n.announced, Removals: openRemovals(n),
+		PageName: pageName, Capabilities: n.announced, Removals: n.openRemovals(),
 		Dial: func(context.Context, string) (net.Conn, error) { return nil, errors.New("the node is stopped") },
 	})
 	if err != nil {

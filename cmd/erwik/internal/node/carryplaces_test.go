@@ -112,7 +112,7 @@ func TestForgetTravelsUntilTheNodeReturns(t *testing.T) {
 		tour(stick, town, village)
 		mill, _ := village.addCarried("mill")
 		mill.wantCounted(farm, false)
-		wantSentence(t, []string{describedName(mill.node, farm.node.store.Node())}, "farm (")
+		wantSentence(t, []string{mill.node.describedName(farm.node.store.Node())}, "farm (")
 		village = restored(t, village, village.backup(), RestoreOptions{})
 		village.carry(old)
 		village.wantCounted(farm, false)

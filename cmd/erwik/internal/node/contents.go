@@ -13,7 +13,7 @@ import (
 const maxCounted = 10_000
 
 // contentsOf counts what the rule of a page or folder governs, as far as it is wanted.
-func contentsOf(n *Node, by route.Principal, folder string, isWanted func(name string) bool) (found route.Contents, err error) {
+func (n *Node) contentsOf(by route.Principal, folder string, isWanted func(name string) bool) (found route.Contents, err error) {
 	below, err := n.store.Paths(strings.TrimPrefix(folder+"/", "/"), "", maxCounted)
 	if err != nil {
 		return found, err
@@ -24,7 +24,7 @@ func contentsOf(n *Node, by route.Principal, folder string, isWanted func(name s
 		if name == "" || !by.CanRead(name) || !isWanted(name) {
 			continue
 		}
-		if err := addContents(n, &found, p.Path, folder); err != nil {
+		if err := n.addContents(&found, p.Path, folder); err != nil {
 			return found, err
 		}
 	}
@@ -32,7 +32,7 @@ func contentsOf(n *Node, by route.Principal, folder string, isWanted func(name s
 	return found, err
 }
 
-func addContents(n *Node, found *route.Contents, path, folder string) error {
+func (n *Node) addContents(found *route.Contents, path, folder string) error {
 	name := pageName(path)
 	limit := max(2, maxCounted-found.Revisions)
 	revisions, err := n.store.History(path, 0, limit)

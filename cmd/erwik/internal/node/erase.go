@@ -84,7 +84,7 @@ func (b eraseBackups) Files(isWanted func(time.Time) bool) []string {
 // eraseMirrors implements [erase.Mirrors].
 type eraseMirrors struct{ node *Node }
 
-func (m eraseMirrors) All(ctx context.Context) []string { return surveyOfCopies(m.node).All(ctx) }
+func (m eraseMirrors) All(ctx context.Context) []string { return m.node.surveyOfCopies().All(ctx) }
 
 func (m eraseMirrors) Outdated() []string {
 	if m.node.main == nil {

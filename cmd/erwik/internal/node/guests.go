@@ -22,7 +22,7 @@ type authority struct {
 }
 
 // openAuthority opens the guest links, which the rest of access control does not need.
-func openAuthority(n *Node) authority {
+func (n *Node) openAuthority() authority {
 	n.guests = guests.Open(n.access.Directory, guests.Config{
 		Store: n.store, Rules: n.access.Rules, Wiki: guestWiki{n}, URL: cmp.Or(n.cfg.URLs...), Clock: time.Now,
 	})

@@ -79,7 +79,7 @@ func (n *Node) openWiki() (err error) {
 		Mesh:       n.member, Topology: n.member.Topology(), ReadRemote: n.member.ReadThrough, MeshEvents: n.feed,
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
-		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: openAuthority(n),
+		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.openAuthority(),
 		Services: n.services, SaveRemote: remotesave.Sender{Mesh: n.member}.Save,
 		BeforeIndexing: func() { n.store.Losses().LeaveTrace(n.searchDir()) },
 		NodeInfo: nodeinfo.Source{
@@ -144,7 +144,7 @@ func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
 		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
-		ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: func(id storage.NodeID) string { return describedName(n, id) },
+		ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: func(id storage.NodeID) string { return n.describedName(id) },
 		DialSelf: n.cfg.dialSelf, Ready: n.Ready, Brief: !thorough, Backup: bestBackup(n.backups),
 	}
 	d := examined.Diagnose(ctx)

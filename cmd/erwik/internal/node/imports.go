@@ -16,7 +16,7 @@ import (
 // importName is the folder for an upload that waits for its import. No backup needs it.
 const importName = "import"
 
-func openImports(n *Node) error {
+func (n *Node) openImports() error {
 	dir, err := filepath.Abs(filepath.Join(n.cfg.Data, importName))
 	if err != nil {
 		return err

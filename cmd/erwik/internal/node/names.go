@@ -20,7 +20,7 @@ func (m uniqueNames) NameOf(id storage.NodeID) string {
 }
 
 // describedName also names a member that no list has, such as a forgotten one. Commands know that only by its ID.
-func describedName(n *Node, id storage.NodeID) string {
+func (n *Node) describedName(id storage.NodeID) string {
 	listed := uniqueNames{n.member}.NameOf(id)
 	if listed != id.Short() {
 		return listed

@@ -132,7 +132,7 @@ func (n *Node) parts() []part {
 			backup:   fromStore(n.store, notify.Supplement),
 			forget:   n.team.sender.Forget,
 		},
-		togetherPart(n),
+		n.togetherPart(),
 		certificatePart(n.certificate, n.serviceCertificates),
 		schedulePart(n.backups),
 		{name: "background", findings: func() []api.Finding { return api.Map(n.failures.Lasting(), doctor.FailureFinding) }},

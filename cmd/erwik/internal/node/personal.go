@@ -4,7 +4,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/personal"
 )
 
-func newPersonal(n *Node) *personal.Service {
+func (n *Node) newPersonal() *personal.Service {
 	return personal.New(n.access.Directory, personalWiki{n}, n.access.Age.HasOlderPast)
 }
 

@@ -10,7 +10,7 @@ import (
 // removals gives the mesh its records of forgotten nodes, each under the ID of its node.
 type removals struct{ table *record.Table[api.Removal] }
 
-func openRemovals(n *Node) removals {
+func (n *Node) openRemovals() removals {
 	table := record.Open[api.Removal](n.store, "forgotten-node")
 	n.onClose(table.Close)
 	return removals{table}

@@ -17,7 +17,7 @@ import (
 )
 
 // openTogether reads the journals of the sessions in which people write together.
-func openTogether(n *Node) (err error) {
+func (n *Node) openTogether() (err error) {
 	pages := &teamWiki{Node: n}
 	n.together, err = together.Open(together.Config{
 		Self: n.store.Node(), Dir: filepath.Join(n.cfg.Data, together.FolderName), Secret: n.operatorKey, Logger: n.log,
@@ -36,12 +36,12 @@ func openTogether(n *Node) (err error) {
 	return err
 }
 
-func startTogether(n *Node) error {
+func (n *Node) startTogether() error {
 	n.together.Start()
 	return n.member.HandleStream(together.Stream, n.together.Serve)
 }
 
-func togetherPart(n *Node) part {
+func (n *Node) togetherPart() part {
 	return part{
 		name:     "together",
 		entries:  []string{together.FolderName},
