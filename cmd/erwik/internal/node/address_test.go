@@ -28,11 +28,18 @@ func TestCommandsAvoidTheAdvertisedAddress(t *testing.T) {
 	}
 	want("a command outside the node's container", addressfile.Nearest, advertised)
 
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	want("a command without the file", addressfile.Nearest, advertised)
+
+	if err := n.noteAddress(); err != nil {
+		t.Fatal(err)
+	}
 	if err := addressfile.Write(n.cfg.Data, "", n.Addr()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(file); err == nil {
 		t.Error("the file outlives --advertise")
 	}
-	want("a command without the file", addressfile.Nearest, advertised)
 }
