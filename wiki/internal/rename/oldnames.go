@@ -2,6 +2,7 @@ package rename
 
 import (
 	"errors"
+	"path"
 	"slices"
 	"strings"
 
@@ -68,6 +69,7 @@ func (p *plan) hideOld(attachments map[string]string) error {
 }
 
 // checkVacated returns an error if a rule for the old name would also hold for pages or files that do not move.
+// A page's own files may stay directly below it, as an import puts them: the rule gives them the readers of their page.
 func (p *plan) checkVacated() error {
 	refusal := &page.EditError{Field: "close_old", Why: "the rule would also close what stays below " + p.from}
 	if strings.HasPrefix(p.to, p.from+"/") || p.isFile && p.wiki.Pages.Exists(p.from) {
@@ -79,9 +81,16 @@ func (p *plan) checkVacated() error {
 		return refusal
 	}
 	for name := range below.names {
-		if p.names[name] == "" {
+		if p.names[name] == "" && !p.mayCloseInPlace(name) {
 			return refusal
 		}
 	}
 	return err
+}
+
+// mayCloseInPlace reports whether name is a file directly below the moving page that no other page links to, and that
+// would gain no reader by the rule of the page's new name.
+func (p *plan) mayCloseInPlace(name string) bool {
+	isOwn := !p.isFile && !p.isFolder && path.Dir(name) == page.FilesFolder+p.from
+	return isOwn && !p.isLinkedByOthers(name) && !p.readers.Widens(name, p.to)
 }

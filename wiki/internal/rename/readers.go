@@ -128,6 +128,8 @@ func (p *plan) planBelongings(change *scoped.ChangeError) error {
 		if err := p.hideOld(attachments); err != nil {
 			return err
 		}
+		isClosed := func(file string) bool { return path.Dir(file) == p.from } // checkVacated has accepted it
+		change.Left = slices.DeleteFunc(change.Left, isClosed)
 		earlier, err = p.hideEarlier(earlier)
 	} else if change.Narrows() {
 		change.OldNames = append(closedFiles, p.from)
