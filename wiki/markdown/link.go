@@ -102,6 +102,7 @@ func (s *renderState) resolve(n ast.Node, source []byte) {
 			if s.inLink = outer; outer {
 				replaceByWords(child)
 			} else {
+				s.nameEmptyLink(child, source)
 				s.resolveLink(child)
 			}
 		case *ast.Image:
@@ -121,6 +122,34 @@ func (s *renderState) resolve(n ast.Node, source []byte) {
 		}
 		child = next
 	}
+}
+
+// nameEmptyLink gives the link n the name of its target if it would show nothing: the last part of a path in the wiki, or
+// else the whole address. Links within the page and in headings stay empty, since other programs write anchors so.
+func (s *renderState) nameEmptyLink(n *ast.Link, source []byte) {
+	if s.outline != nil || n.Parent().Kind() == ast.KindHeading || !showsNothing(n, source) {
+		return
+	}
+	name := string(unescape(n.Destination))
+	if path, _, isLocal := local(name); isLocal {
+		name = path[strings.LastIndexByte(strings.TrimSuffix(path, "/"), '/')+1:]
+	} else if !isLinkScheme(schemeOf([]byte(name))) {
+		return
+	}
+	words := ast.NewString([]byte(name))
+	words.SetRaw(true)
+	n.AppendChild(n, words)
+}
+
+// showsNothing reports whether link has at most blanks in it.
+func showsNothing(link *ast.Link, source []byte) bool {
+	for child := link.FirstChild(); child != nil; child = child.NextSibling() {
+		words, isText := child.(*ast.Text)
+		if !isText || len(bytes.TrimSpace(words.Segment.Value(source))) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 func (s *renderState) resolveLink(n *ast.Link) {
