@@ -4,13 +4,8 @@
 package titling
 
 import (
-	"cmp"
 	"context"
-	"regexp"
-	"slices"
-	"strings"
 
-	"github.com/erwik/erwik/internal/lib/frontmatter"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -29,49 +24,7 @@ func Set(ctx context.Context, renderer *markdown.Renderer, text []byte, name pag
 	return titled, err
 }
 
-var (
-	asciiPunctuation = regexp.MustCompile(`[[:punct:]]`)
-	headingMarker    = regexp.MustCompile(`^[ >]*#{1,5}[ \t]`)
-)
-
-// lowerHeadings moves the headings that begin with "#" one level down.
-func lowerHeadings(text string) string {
-	var lowered strings.Builder
-	done := 0
-	for _, heading := range markdown.Blocks(text).Headings {
-		if marker := headingMarker.FindString(text[heading.Start:]); marker != "" {
-			at := heading.Start + strings.IndexByte(marker, '#')
-			lowered.WriteString(text[done:at] + "#")
-			done = at
-		}
-	}
-	return lowered.String() + text[done:]
-}
-
-// Add begins a text with a heading, unless the page has that title without one. A title must be the only
-// heading of level 1, so others make way.
+// Add begins text with a heading, unless the page name has that title without one. Imports follow the same rule.
 func Add(ctx context.Context, renderer *markdown.Renderer, text string, name page.Name, title string) (string, error) {
-	outline, err := renderer.Outline(ctx, []byte(text))
-	if err != nil || cmp.Or(outline.Title, name.Title()) == title {
-		return text, err
-	}
-	if slices.ContainsFunc(outline.Headings, func(heading markdown.Heading) bool { return heading.Level == 1 }) {
-		text = lowerHeadings(text)
-	}
-	heading := "# " + title + "\n"
-	alone, err := renderer.Outline(ctx, []byte(heading))
-	if err != nil {
-		return text, err
-	}
-	if alone.Title != title { // a part was read as markup
-		heading = "# " + asciiPunctuation.ReplaceAllString(title, `\$0`) + "\n"
-	}
-	at := frontmatter.Length([]byte(text))
-	if at > 0 {
-		heading = "\n" + heading
-	}
-	if at < len(text) && text[at] != '\n' {
-		heading += "\n"
-	}
-	return text[:at] + heading + text[at:], nil
+	return renderer.AddTitle(ctx, text, name.Title(), title)
 }
