@@ -57,6 +57,7 @@ func Paste(source []byte) (*Document, error) {
 	d.keepSources(root)
 	gatherWordLists(root)
 	nestDocsLists(root)
+	d.simplifyMacros(root)
 	markBoxes(root, 0)
 	removePageControls(root)
 	restoreMentions(root)
@@ -78,6 +79,7 @@ func Read(source []byte) (*Document, error) {
 	d.keepSources(root)
 	gatherWordLists(root)
 	nestDocsLists(root)
+	d.simplifyMacros(root)
 	if isNotion(root) {
 		d.readNotion(root)
 	}

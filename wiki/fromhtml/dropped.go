@@ -19,6 +19,7 @@ const (
 	lostBreaks   = "line breaks of diagrams"
 	lostImages   = "images that were not found"
 	lostIcons    = "icons of pages"
+	lostIssues   = "summaries and states of Jira's issues, which the export lacks"
 	lostLinks    = "targets of links"
 	lostAnchors  = "anchors of links"
 	lostGeometry = "table layouts"

@@ -108,7 +108,9 @@ func (d *Document) link(n *html.Node, names Names) {
 	address := attribute(n, "href")
 	if n.FirstChild == nil || textOf(n) == "" && find(n, func(n *html.Node) bool { return n.DataAtom == atom.Img }) == nil {
 		if file := attribute(n, "data-linked-resource-default-alias"); file != "" {
-			n.AppendChild(text(file))
+			n.AppendChild(text(mark.Replace(strings.Map(plainCharacter, file))))
+		} else if name, _ := names(address); strings.HasPrefix(name, page.FilesFolder) {
+			n.AppendChild(text(mark.Replace(path.Base(name))))
 		}
 	}
 	if restoreTag(n) {
@@ -195,8 +197,13 @@ const fullPicture = "data-image-src"
 
 // picture gives a picture the address of its file. One that cannot be found is left out.
 func (d *Document) picture(n *html.Node, names Names) {
-	words := cmp.Or(attribute(n, "data-emoji-fallback"), attribute(n, "alt"), attribute(n, "data-linked-resource-default-alias"))
+	words := cmp.Or(emojiOf(n), attribute(n, "alt"), attribute(n, "data-linked-resource-default-alias"))
 	if attribute(n, "aria-roledescription") == "checkbox" { // of Google Docs; its item has the state
+		n.Parent.RemoveChild(n)
+		return
+	}
+	if pageTypeIcon.MatchString(attribute(n, "src")) {
+		d.drop(lostIcons, 1)
 		n.Parent.RemoveChild(n)
 		return
 	}
