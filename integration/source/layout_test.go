@@ -78,7 +78,7 @@ func imports(s source) (paths []string) {
 var importers = map[string][]string{
 	"github.com/cockroachdb/pebble":      {"storage", "integration", "internal/canary"}, // integration: the bench's bare Pebble server
 	"github.com/cockroachdb/errors":      {"storage"},
-	"github.com/go-git/go-git":           {"storage", "wiki"}, // wiki: repositories to import
+	"github.com/go-git/go-git":           {"storage", "wiki", "cmd/erwik/internal/importer/internal/mkdocs"}, // repositories to import; patterns of drafts
 	"github.com/go-git/go-billy":         {"storage", "wiki"},
 	"github.com/pjbgf/sha1cd":            {"storage"},
 	"github.com/oasisprotocol":           {"storage"},

@@ -26,6 +26,7 @@ type importFlags struct {
 	branch, into                 string
 	zipEncoding, files           string
 	dryRun, noHistory, overwrite bool
+	withPrivate                  bool
 }
 
 func (a app) importCommand() *cobra.Command {
@@ -62,6 +63,7 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 	c.Flags().BoolVar(&f.overwrite, "overwrite", false, "replace the wiki's versions, and restore deleted pages; their history stays")
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would be imported, and change nothing")
 	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository, MediaWiki or DokuWiki")
+	c.Flags().BoolVar(&f.withPrivate, "with-private", false, "also take a site's drafts and excluded files, and raw exports of Confluence or BookStack")
 	c.Flags().StringVar(&f.files, "files", "", "`FOLDER` with the uploads of a MediaWiki (default: images beside the dump)")
 	return c
 }
@@ -71,6 +73,7 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind, o importer.Options, err error) {
 	o = importer.Options{Overwrite: f.overwrite || slices.Contains(f.base, "current"), Base: f.base, Branch: f.branch, Author: f.author, Summary: f.summary}
 	o.ZipEncoding, o.Files, o.NoHistory = f.zipEncoding, f.files, f.noHistory
+	o.WithPrivate = f.withPrivate
 	o.AuthorWins = c.Flags().Changed("author")
 	if f.into != "" {
 		if o.Into, err = page.ParseName(strings.Trim(f.into, "/")); err != nil {

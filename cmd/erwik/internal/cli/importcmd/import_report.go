@@ -115,12 +115,15 @@ func (r importReport) describeSource() string {
 	return b.String() + describeChanges(s)
 }
 
+// maxFilesListed bounds a line that names each private file of a source; --json lists all.
+const maxFilesListed = 50
+
 // describeChanges returns lines about how the imported content differs from the source with the summary s: renamed and
 // skipped files, missing pictures, dropped markup and lost words. It is empty if nothing differs.
 func describeChanges(s importer.Summary) string {
 	var b strings.Builder
 	files := func(g importer.Group) string {
-		return words.Count(g.Files, "file") + " " + quoteFirst(g.Examples, g.Files)
+		return words.Count(g.Files, "file") + " " + quoteFirst(g.Examples[:min(len(g.Examples), maxFilesListed)], g.Files)
 	}
 	if s.Renamed.Files > 0 {
 		fmt.Fprintf(&b, "renamed: %s\n", files(s.Renamed))

@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mkdocs"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/notion"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/private"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/website"
 	"github.com/erwik/erwik/internal/api"
@@ -46,6 +47,12 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 	if err != nil {
 		return nil, err
 	}
+	if export.IsEmpty() && !in.WithPrivate {
+		texts := func(visit func(file, text string) error) error { return inv.EachText(files, visit) }
+		if err := private.Exclude(ctx, inv, files, texts); err != nil {
+			return nil, err
+		}
+	}
 	export.NoAuthors = in.AuthorWins
 	unlisted := slices.DeleteFunc(slices.Clone(files), export.Has)
 	f := &Source{Export: export, Plain: source.Plain{Inventory: inv}, site: website.New(inv, in.Names, unlisted)}
@@ -67,7 +74,9 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 		return nil, errors.New("the folder is empty")
 	}
 	if export.IsEmpty() {
-		f.mkdocs = mkdocs.Read(inv, files, f.pageOf)
+		if err := f.readMkDocs(files); err != nil {
+			return nil, err
+		}
 		inv.DetectDocusaurus(files)
 	}
 	f.AssignNames()
@@ -76,6 +85,19 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 	}
 	word := docx.Options{Author: in.Author, Summary: in.Summary, Progress: in.Progress, Memory: in.PandocMemory}
 	return f, docx.AddPages(ctx, inv, documents, word)
+}
+
+// readMkDocs reads the settings of such a site among files, if there is one, and the links of its pages.
+func (f *Source) readMkDocs(files []string) error {
+	f.mkdocs = mkdocs.Read(f.Inventory, files, f.pageOf)
+	if !f.mkdocs.IsSite() {
+		return nil
+	}
+	pages := api.Map(f.Inventory.Pages, func(p inventory.Item) string { return p.File })
+	return f.Inventory.EachText(pages, func(_, text string) error {
+		f.mkdocs.NoteLinks(text)
+		return nil
+	})
 }
 
 // pageOf returns the page of a Markdown file, or "".

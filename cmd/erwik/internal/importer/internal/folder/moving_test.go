@@ -62,7 +62,7 @@ func TestMkDocs(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := map[string]string{
-			top + "/README": "# Club", top + "/z/z": "---\ntitle: \"Zander\"\n---\n\nz", top + "/z/a": "---\ntitle: \"Auk\"\ntags: x\n---\na",
+			top + "/README": "# Club", top + "/z/z": "# Zander\n\nz", top + "/z/a": "---\ntags: x\n---\n\n# Auk\n\na",
 			top + "/b": "Bow\n-   The front\n\n<a href=\"https://example.org/\">Film</a>",
 		}
 		if part == "." {

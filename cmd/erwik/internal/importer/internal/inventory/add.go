@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -51,19 +50,6 @@ func (inv *Inventory) List() (files []string, err error) {
 	return files, err
 }
 
-// Exclusion describes files that must stay out of the wiki.
-type Exclusion struct {
-	Matches func(file string) bool
-	Reason  string // under which they are counted
-	Warning string // for the user, if there are any
-}
-
-// Exclude sets the files that Admit leaves out.
-func (inv *Inventory) Exclude(e Exclusion) {
-	inv.exclusion = e
-	inv.excluded = report.Group{Reason: e.Reason}
-}
-
 // Add enters a file by its path, if it may be imported.
 func (inv *Inventory) Add(file string) {
 	if inv.Admit(file) {
@@ -87,16 +73,11 @@ func (inv *Inventory) Admit(file string) bool {
 
 // MayPublish is the part of Admit that keeps secrets out.
 func (inv *Inventory) MayPublish(file string) bool {
-	err := inv.CheckPlace(file)
-	switch {
-	case err != nil:
+	if err := inv.CheckPlace(file); err != nil {
 		inv.Report.Refuse(file, err)
-	case inv.exclusion.Matches != nil && inv.exclusion.Matches(file):
-		inv.excluded.Add(file)
-	default:
-		return true
+		return false
 	}
-	return false
+	return !inv.LeavesOut(file)
 }
 
 // serverFile matches the files at the top of a site that a node serves by itself. Their names are reserved.

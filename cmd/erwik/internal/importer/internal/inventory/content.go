@@ -10,6 +10,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"unicode/utf8"
@@ -108,6 +109,24 @@ func (inv *Inventory) ReadText(name string) (string, error) {
 	return text, refuseSecret(name, secret.CheckText([]byte(text)))
 }
 
+// EachText calls visit for the Markdown and MDX among files. It passes over hidden folders, and over texts that the wiki
+// cannot store, which Check reports.
+func (inv *Inventory) EachText(files []string, visit func(file, text string) error) error {
+	for _, file := range files {
+		if dir, _ := path.Split(file); IsHidden(dir) || !page.IsPageFile(file) && !mdx.IsFile(file) {
+			continue
+		}
+		text, err := inv.ReadText(file)
+		if err == nil {
+			err = visit(file, text)
+		}
+		if err != nil && !report.IsRefusal(err) {
+			return err
+		}
+	}
+	return nil
+}
+
 // ReadBeside reads a text in the folder above the source, and returns the name that the source has there.
 // The error is [fs.ErrNotExist] if there is none, or if the source is no folder on this machine.
 func (inv *Inventory) ReadBeside(name string) (text, folder string, err error) {
@@ -134,6 +153,24 @@ func (inv *Inventory) TitleOf(ctx context.Context, text string) (string, error) 
 		return "", err
 	}
 	return outline.Title, nil
+}
+
+// HeadingsOf returns the headings of a Markdown text, with their anchors in the wiki.
+func (inv *Inventory) HeadingsOf(ctx context.Context, text string) ([]markdown.Heading, error) {
+	outline, err := inv.renderer.Outline(ctx, []byte(text))
+	if err != nil {
+		return nil, err
+	}
+	return outline.Headings, nil
+}
+
+// AddTitle makes the page p with text show title, by the rule that the wiki's forms follow. An empty title changes nothing.
+func (inv *Inventory) AddTitle(ctx context.Context, p Item, text, title string) (string, error) {
+	title = strings.Join(strings.Fields(title), " ")
+	if title == "" {
+		return text, nil
+	}
+	return inv.renderer.AddTitle(ctx, text, page.Name(p.Name).Title(), title)
 }
 
 // DecodeText reads a text that fits a page. The error is a *report.Refusal if the wiki cannot store it.

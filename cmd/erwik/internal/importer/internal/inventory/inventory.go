@@ -44,11 +44,11 @@ type Inventory struct {
 	// IsSite says that the source has the settings of a site generator, which passes HTML on to the browser.
 	IsSite bool
 
-	secrets   secret.Digests
-	checkFile func(file string, content io.Reader) error
-	exclusion Exclusion
-	renderer  *markdown.Renderer
-	meter     *loss.Meter
+	secrets    secret.Digests
+	checkFile  func(file string, content io.Reader) error
+	exclusions []*exclusion
+	renderer   *markdown.Renderer
+	meter      *loss.Meter
 
 	tree    *filetree.Tree // nil unless the source is a folder, an archive or a single file
 	openRaw Opener
@@ -72,7 +72,6 @@ type Inventory struct {
 	temporary report.Group // copies that editors and systems make
 	links     report.Group // links and special files
 	forServer report.Group
-	excluded  report.Group
 }
 
 // Item is a file and its name in the wiki.
@@ -140,22 +139,17 @@ func (inv *Inventory) Items() []Item { return slices.Concat(inv.Pages, inv.Files
 // Empty reports whether the source has shown no file to import, to refuse or to exclude.
 func (inv *Inventory) Empty() bool {
 	hidesPages := slices.ContainsFunc(inv.optional.hidden, page.IsPageFile)
-	return !hidesPages && len(inv.Pages)+len(inv.Files)+len(inv.Report.Refused)+inv.excluded.Files == 0
+	return !hidesPages && len(inv.Pages)+len(inv.Files)+len(inv.Report.Refused) == 0 && !inv.HasExcluded()
 }
 
 // Skipped counts the files that are left out on purpose. Some groups may be empty.
 func (inv *Inventory) Skipped() []report.Group {
-	return []report.Group{inv.hiddenGroup(), inv.temporary, inv.links, inv.forServer, inv.excluded}
+	groups := []report.Group{inv.hiddenGroup(), inv.temporary, inv.links, inv.forServer}
+	for _, e := range inv.exclusions {
+		groups = append(groups, e.files)
+	}
+	return groups
 }
 
 // Outside counts the files from beside the source that pages use.
 func (inv *Inventory) Outside() report.Group { return inv.optional.taken }
-
-// Warnings returns those of the report, and that of the exclusion if it has matched a file.
-func (inv *Inventory) Warnings() []string {
-	warnings := slices.Clone(inv.Report.Warnings)
-	if inv.excluded.Files > 0 {
-		warnings = append(warnings, inv.exclusion.Warning)
-	}
-	return warnings
-}

@@ -155,8 +155,11 @@ func (inv *Inventory) staticTrees() []*filetree.Tree {
 	return r.static
 }
 
-// take adds an optional file under a visible path. It returns the file, or "" if that is refused.
+// take adds an optional file under a visible path. It returns the file, or "" if that is refused or excluded.
 func (inv *Inventory) take(file, visible string) string {
+	if inv.exclusionOf(file) != nil {
+		return ""
+	}
 	key := norm.NFC.String(file)
 	if name, seen := inv.byFile[key]; seen || inv.optional.closed {
 		if name == "" {

@@ -10,9 +10,14 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/sitehtml"
 )
 
+// IsDocusaurus reports whether the settings of such a site are among files, or beside the source.
+func (inv *Inventory) IsDocusaurus(files []string) bool {
+	return inv.findScript(files, "docusaurus.config") != ""
+}
+
 // DetectDocusaurus looks for the settings of such a site. Its menu is a program, which an import never runs.
 func (inv *Inventory) DetectDocusaurus(files []string) {
-	if inv.findScript(files, "docusaurus.config") != "" {
+	if inv.IsDocusaurus(files) {
 		inv.IsSite = true
 	}
 	if file := inv.findScript(files, "sidebars"); file != "" {

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/erwik/erwik/internal/api"
 )
 
 const (
@@ -17,12 +19,20 @@ const (
 	maxDepth = 50
 )
 
+// extensionPrefix may stand before the name of a built-in extension.
+const extensionPrefix = "markdown.extensions."
+
 // config is what an import takes from mkdocs.yml.
 type config struct {
 	docsDir        string
 	nav            []entry // in the order of the menu
 	inheritsNav    bool
 	hasDefinitions bool // the extension def_list is on
+	hasOwnAnchors  bool // the extension toc has a function for the anchors of headings
+	inherits       bool // further settings are in another file
+
+	drafts, excluded    string // patterns, a line each
+	extensions, plugins []string
 
 	visited int
 }
@@ -44,9 +54,19 @@ func parse(source string) (*config, error) {
 		settings[pairs[0].Value] = pairs[1]
 	}
 	c := &config{docsDir: cmp.Or(slashed(valueOf(settings["docs_dir"])), "docs"), hasDefinitions: strings.Contains(source, "def_list")}
+	c.inherits = settings["INHERIT"] != nil
+	c.hasOwnAnchors = optionOf(optionOf(settings["markdown_extensions"], "toc"), "slugify") != nil
+	c.drafts = strings.Join(namesIn(settings["draft_docs"]), "\n")
+	c.excluded = strings.Join(namesIn(settings["exclude_docs"]), "\n")
+	for _, name := range namesIn(settings["markdown_extensions"]) {
+		c.extensions = append(c.extensions, strings.TrimPrefix(name, extensionPrefix))
+	}
+	for _, name := range namesIn(settings["plugins"]) {
+		c.plugins = append(c.plugins, path.Base(name)) // without its theme, as in material/search
+	}
 	nav := cmp.Or(settings["nav"], settings["pages"]) // its name before MkDocs 1.0
 	if nav == nil {
-		c.inheritsNav = settings["INHERIT"] != nil
+		c.inheritsNav = c.inherits
 		return c, nil
 	}
 	return c, c.readNav(nav, "", 0)
@@ -64,6 +84,47 @@ func valueOf(n *yaml.Node) string {
 		return ""
 	}
 	return n.Value
+}
+
+// option is an entry of a setting such as plugins. Its value may be nil.
+type option struct {
+	name  string
+	value *yaml.Node
+}
+
+// optionsIn returns the entries of the setting n, which may be nil, a text, a map, or a list of texts and maps.
+func optionsIn(n *yaml.Node) (options []option) {
+	if n == nil {
+		return nil
+	}
+	n = cmp.Or(n.Alias, n)
+	items := []*yaml.Node{n}
+	if n.Kind == yaml.SequenceNode && n.Tag != "!ENV" {
+		items = n.Content
+	}
+	for _, item := range items {
+		if name := valueOf(item); name != "" {
+			options = append(options, option{name: name})
+		}
+		for pairs := item.Content; item.Kind == yaml.MappingNode && len(pairs) > 1; pairs = pairs[2:] {
+			options = append(options, option{pairs[0].Value, pairs[1]})
+		}
+	}
+	return options
+}
+
+func namesIn(n *yaml.Node) []string {
+	return api.Map(optionsIn(n), func(o option) string { return o.name })
+}
+
+// optionOf returns the value of the entry name in the setting n, or nil.
+func optionOf(n *yaml.Node, name string) *yaml.Node {
+	for _, o := range optionsIn(n) {
+		if o.name == name || o.name == extensionPrefix+name {
+			return o.value
+		}
+	}
+	return nil
 }
 
 func slashed(file string) string { return strings.ReplaceAll(strings.TrimSpace(file), `\`, "/") }

@@ -1,4 +1,4 @@
-// Package mkdocs takes the order, the labels and the start page of a site from its mkdocs.yml.
+// Package mkdocs takes the order, the labels, the start page and the unpublished files of a site from its mkdocs.yml.
 //
 // Pages keep the names of their files, so the wiki's menu has the site's folders, not its sections.
 package mkdocs
@@ -18,8 +18,11 @@ import (
 
 // What the report counts.
 const (
-	lostEntries = "sections and links in the menu of MkDocs"
-	lostLabels  = "labels in the menu of MkDocs, where the wiki shows the page's own title"
+	lostEntries  = "sections and links in the menu of MkDocs"
+	lostLabels   = "labels in the menu of MkDocs, where the wiki shows the page's own title"
+	lostSnippets = "passages that MkDocs includes with --8<--"
+	lostBlocks   = "forms of blocks such as /// note, which stay text"
+	lostAnchors  = "anchors of MkDocs that links use; --no-history keeps them"
 )
 
 var configNames = []string{"mkdocs.yml", "mkdocs.yaml"}
@@ -30,6 +33,7 @@ type Site struct {
 	config   *config
 	sequence []string          // names in the wiki, in the order of the menu
 	labels   map[string]string // by those names
+	linked   map[string]bool   // the anchors to which any page links
 	// StartPage is the name in the wiki of the site's first page, or "".
 	StartPage string
 }
@@ -48,8 +52,9 @@ func Read(inv *inventory.Inventory, files []string, nameOf func(file string) str
 		inv.Report.Warn(file + " has no nav, and the import does not follow INHERIT; to keep the order of the menu, copy nav into that file")
 	}
 	inv.IsSite = true
-	s := Site{inv: inv, config: c, labels: map[string]string{}}
-	dir := docsDir(c, nameOf)
+	s := Site{inv: inv, config: c, labels: map[string]string{}, linked: map[string]bool{}}
+	s.warnOfExtensions(file)
+	dir := docsDir(c, func(file string) bool { return nameOf(file) != "" })
 	s.StartPage = cmp.Or(nameOf(path.Join(dir, "index.md")), nameOf(path.Join(dir, "README.md")))
 	for _, e := range c.nav {
 		if name := nameOf(path.Join(dir, e.target)); name != "" {
@@ -74,15 +79,22 @@ func find(inv *inventory.Inventory, files []string) (file string, c *config, err
 		return findBeside(inv)
 	}
 	file = slices.MinFunc(files, func(a, b string) int { return cmp.Or(depth(a)-depth(b), strings.Compare(a, b)) })
+	c, err = readConfig(inv, file)
+	return file, c, err
+}
+
+// readConfig returns the settings in file. Their docsDir begins at the top of the source.
+func readConfig(inv *inventory.Inventory, file string) (*config, error) {
 	source, err := inv.ReadText(file)
-	if err == nil {
-		c, err = parse(source)
-	}
 	if err != nil {
-		return file, nil, err
+		return nil, err
+	}
+	c, err := parse(source)
+	if err != nil {
+		return nil, err
 	}
 	c.docsDir = path.Join(path.Dir(file), c.docsDir)
-	return file, c, nil
+	return c, nil
 }
 
 // findBeside is find for a source that is only the folder with the pages.
@@ -105,9 +117,9 @@ func findBeside(inv *inventory.Inventory) (file string, c *config, err error) {
 }
 
 // docsDir returns the folder with the pages. Some sites copy them from the top into docs_dir only for a build.
-func docsDir(c *config, nameOf func(file string) string) string {
+func docsDir(c *config, exists func(file string) bool) string {
 	for _, dir := range []string{c.docsDir, "."} {
-		if slices.ContainsFunc(c.nav, func(e entry) bool { return nameOf(path.Join(dir, e.target)) != "" }) {
+		if slices.ContainsFunc(c.nav, func(e entry) bool { return exists(path.Join(dir, e.target)) }) {
 			return dir
 		}
 	}

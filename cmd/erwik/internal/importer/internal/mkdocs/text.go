@@ -6,36 +6,49 @@ import (
 	"html"
 	"path"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
-	"github.com/erwik/erwik/internal/lib/frontmatter"
 )
 
 // Convert returns the Markdown of a page for the wiki. A page without a title gets its label.
 func (s Site) Convert(ctx context.Context, p inventory.Item, text string) (string, error) {
-	if s.config == nil {
+	if !s.IsSite() {
 		return text, nil
 	}
 	text = mdtext.MapPassages(text, s.convertPassage)
-	label := s.labels[p.Name]
-	if label == "" {
-		return text, nil
-	}
-	title, err := s.inv.TitleOf(ctx, text)
-	if err != nil || cmp.Or(title, path.Base(p.Name)) == label {
+	s.countMarkup(p.File, text)
+	text, _, err := s.withAnchors(ctx, text)
+	if err != nil || s.labels[p.Name] == "" {
 		return text, err
 	}
-	if title == "" {
-		text = withTitle(text, label)
+	title, err := s.inv.TitleOf(ctx, text)
+	if err != nil {
+		return "", err
 	}
-	return text, s.CountLabel(ctx, p, text)
+	if title == "" {
+		return s.inv.AddTitle(ctx, p, text, s.labels[p.Name])
+	}
+	return text, s.countLabel(ctx, p, text)
 }
 
-// CountLabel reports the label of a page if the wiki's menu will show other words.
-func (s Site) CountLabel(ctx context.Context, p inventory.Item, text string) error {
+// CountLosses reports what the page p lacks if its text is not converted, as in an import with a history.
+func (s Site) CountLosses(ctx context.Context, p inventory.Item, text string) error {
+	if !s.IsSite() {
+		return nil
+	}
+	s.countMarkup(p.File, text)
+	_, anchors, err := s.withAnchors(ctx, text)
+	if err != nil {
+		return err
+	}
+	s.count(lostAnchors, p.File, anchors)
+	return s.countLabel(ctx, p, text)
+}
+
+// countLabel reports the label of a page if the wiki's menu will show other words.
+func (s Site) countLabel(ctx context.Context, p inventory.Item, text string) error {
 	label := s.labels[p.Name]
 	if label == "" {
 		return nil
@@ -45,20 +58,6 @@ func (s Site) CountLabel(ctx context.Context, p inventory.Item, text string) err
 		s.inv.Report.Drop(lostLabels, p.File, 1)
 	}
 	return err
-}
-
-var titleKey = regexp.MustCompile(`(?im)^["']?title["']?\s*:`)
-
-// withTitle adds the property "title", unless the front matter cannot take it.
-func withTitle(text, title string) string {
-	line := "title: " + strconv.Quote(title) + "\n" // YAML knows the same escapes
-	switch parts := frontmatter.Cut([]byte(text)); {
-	case parts.Notation == frontmatter.None:
-		return "---\n" + line + "---\n\n" + text
-	case parts.Notation == frontmatter.YAML && !titleKey.Match(parts.Data):
-		return string(parts.Open) + line + string(parts.Data) + string(parts.Close) + string(parts.Body)
-	}
-	return text
 }
 
 var (

@@ -34,7 +34,10 @@ func (n *Export) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem
 	if err != nil {
 		return api.ImportItem{}, err
 	}
-	converted := n.convertMarkdown(p, text)
+	converted, err := n.keepTitle(ctx, p, n.convertMarkdown(p, text))
+	if err != nil {
+		return api.ImportItem{}, err
+	}
 	return api.ImportItem{Path: p.Name, Text: converted}, n.inv.MeasureRewrite(ctx, p.File, unshown.ReplaceAllString(text, " "), converted)
 }
 
@@ -52,25 +55,16 @@ func (n *Export) convertMarkdown(p inventory.Item, text string) string {
 	if database := n.parent(p.File); database != nil {
 		text = n.listProperties(text, database.columns)
 	}
-	return convertCallouts(belowTitle(text))
+	return convertCallouts(n.mendStars(p.File, text))
 }
 
-// belowTitle lowers all headings by one level if some have that of the title, which would then show twice.
-func belowTitle(text string) string {
-	title := mdtext.FirstLine(text)
-	clash := false
-	lowered := mdtext.MapProse(text[len(title):], func(line string) string {
-		marks := len(line) - len(strings.TrimLeft(line, "#"))
-		if marks == 0 || marks > 5 || !strings.HasPrefix(line[marks:], " ") {
-			return line
-		}
-		clash = clash || marks == 1
-		return "#" + line
-	})
-	if !clash || !strings.HasPrefix(title, "# ") {
-		return text
+// keepTitle makes the heading that begins text the title of the page p. Notion's sections may have the same level.
+func (n *Export) keepTitle(ctx context.Context, p inventory.Item, text string) (string, error) {
+	title, err := n.inv.TitleOf(ctx, mdtext.FirstLine(text))
+	if err != nil {
+		return "", err
 	}
-	return title + lowered
+	return n.inv.AddTitle(ctx, p, text, title)
 }
 
 // listProperties makes a list of the lines "Column: value" below the title of a row. They would run together.

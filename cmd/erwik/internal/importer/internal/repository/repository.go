@@ -7,13 +7,16 @@ package repository
 import (
 	"context"
 	"maps"
+	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/dokuwiki"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/filetree"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mkdocs"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/private"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
@@ -28,7 +31,7 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 	if err != nil {
 		return nil, err
 	}
-	g := &reader{Plain: source.Plain{Inventory: inv}, files: map[string]gitsource.File{}}
+	g := &reader{Plain: source.Plain{Inventory: inv}, files: map[string]gitsource.File{}, pages: map[page.Name]bool{}}
 	inv.UseOpener(g.open, repository)
 	g.plan, err = repository.Plan(ctx, in.Progress)
 	if err != nil {
@@ -36,6 +39,9 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 	}
 	g.summary = g.plan.Report()
 	inv.History.Revisions, inv.History.Lost = g.summary.Revisions, g.summary.Lost
+	if err := g.selectFiles(ctx, in.WithPrivate); err != nil {
+		return nil, err
+	}
 	g.addFiles()
 	if err := g.addPages(ctx); err != nil {
 		return nil, err
@@ -46,11 +52,11 @@ func Read(ctx context.Context, inv *inventory.Inventory, in source.Input) (sourc
 // reader enters one branch into an inventory.
 type reader struct {
 	source.Plain
-	summary  gitsource.Report
-	plan     *gitsource.Plan
-	files    map[string]gitsource.File // that are no pages, by path
-	mkdocs   mkdocs.Site
-	excluded func(file string) bool
+	summary gitsource.Report
+	plan    *gitsource.Plan
+	files   map[string]gitsource.File // that are no pages, by path
+	mkdocs  mkdocs.Site
+	pages   map[page.Name]bool // that are imported; an excluded page has no revision in the wiki
 }
 
 func (g *reader) Describe(s *source.Summary) {
@@ -66,13 +72,61 @@ func (g *reader) open(file string) (filetree.File, int64, error) {
 	return filetree.InMemory(content)
 }
 
-func (g *reader) addFiles() {
+// selectFiles sets the exclusions, by the settings in the newest commit, and applies them to all pages that the branch
+// ever had. withPrivate is the option of that name.
+func (g *reader) selectFiles(ctx context.Context, withPrivate bool) error {
 	for _, file := range g.plan.Files() {
 		g.files[file.Path] = file
 	}
-	installed := dokuwiki.Exclusion(slices.Collect(maps.Keys(g.files)))
-	g.excluded = installed.Matches
-	g.Inventory.Exclude(installed)
+	files := slices.Sorted(maps.Keys(g.files))
+	g.Inventory.Exclude(dokuwiki.Exclusion(files))
+	names := map[page.Name]bool{}
+	err := g.plan.Ends(func(r gitsource.Revision) error {
+		names[r.Name] = true
+		files = append(files, fileOf(r.Name))
+		return nil
+	})
+	if err == nil && !withPrivate {
+		err = private.Exclude(ctx, g.Inventory, files, g.eachText)
+	}
+	if err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(names)) {
+		if !g.Inventory.LeavesOut(fileOf(name)) {
+			g.pages[name] = true
+		}
+	}
+	return nil
+}
+
+// fileOf returns the path in the repository from which the page name has got its name.
+func fileOf(name page.Name) string {
+	file := name.Path()
+	if decoded, err := url.PathUnescape(file); err == nil {
+		file = decoded
+	}
+	if strings.HasPrefix(file, page.ImportedFolder+"_") {
+		return strings.TrimPrefix(file, page.ImportedFolder)
+	}
+	return file
+}
+
+// eachText implements [private.Texts]. It reads all revisions, so that a draft which was deleted or renamed does not
+// arrive in the history of its old name.
+func (g *reader) eachText(visit func(file, text string) error) error {
+	if err := g.Inventory.EachText(slices.Collect(maps.Keys(g.files)), visit); err != nil { // MDX
+		return err
+	}
+	return g.plan.Each(func(r gitsource.Revision) error {
+		if r.Delete {
+			return nil
+		}
+		return visit(fileOf(r.Name), string(r.Text))
+	})
+}
+
+func (g *reader) addFiles() {
 	for _, file := range g.plan.Files() {
 		g.Inventory.Add(file.Path)
 	}
@@ -86,12 +140,8 @@ func (g *reader) addPages(ctx context.Context) error {
 		return g.plan.Each(g.converting(ctx, visit))
 	}
 	if g.Inventory.Prefix != "" { // links to all pages must lead into that folder
-		err := g.plan.Ends(func(r gitsource.Revision) error {
-			g.Inventory.NoteTarget(g.Inventory.Place(string(r.Name)))
-			return nil
-		})
-		if err != nil {
-			return err
+		for name := range g.pages {
+			g.Inventory.NoteTarget(g.Inventory.Place(string(name)))
 		}
 	}
 	return g.plan.Ends(g.converting(ctx, g.Inventory.History.TipCollector()))
@@ -111,13 +161,16 @@ func (g *reader) readMenu(ctx context.Context) error {
 		}
 		return inv.Place(string(name))
 	})
+	for _, tip := range inv.History.Tips {
+		g.mkdocs.NoteLinks(tip.Text)
+	}
 	inv.StartPage = g.mkdocs.StartPage
 	inv.DetectDocusaurus(slices.Sorted(maps.Keys(g.files)))
 	for _, tip := range inv.History.Tips {
 		if err := inv.CountShownHTML(ctx, tip.Path, tip.Text); err != nil {
 			return err
 		}
-		if err := g.mkdocs.CountLabel(ctx, inventory.Item{Name: tip.Path, File: tip.Path}, tip.Text); err != nil {
+		if err := g.mkdocs.CountLosses(ctx, inventory.Item{Name: tip.Path, File: tip.Path}, tip.Text); err != nil {
 			return err
 		}
 	}
@@ -130,7 +183,7 @@ func (g *reader) Order() []api.FolderOrder { return g.mkdocs.Order() }
 // converting returns a function that passes revisions to visit, with the names and links that they have in the wiki.
 func (g *reader) converting(ctx context.Context, visit func(api.ImportRevision) error) func(gitsource.Revision) error {
 	return func(r gitsource.Revision) error {
-		if g.excluded(r.Name.Path()) {
+		if !g.pages[r.Name] {
 			return nil
 		}
 		file := inventory.Item{Name: g.Inventory.Place(string(r.Name)), File: r.Name.Path()}

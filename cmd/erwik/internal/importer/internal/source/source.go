@@ -80,6 +80,7 @@ type Options struct {
 	ZipEncoding     string         // of the names in an archive that are not UTF-8; guessed if empty
 	Files           string         // the folder with the uploads of a MediaWiki
 	NoHistory       bool           // of another engine, only the current texts count
+	WithPrivate     bool           // drafts, excluded files and raw dumps are imported too
 	Author, Summary string         // where the source names none
 	AuthorWins      bool           // Author also replaces the authors in the manifest of an export
 	Secrets         secret.Digests // of the node's files that must stay out

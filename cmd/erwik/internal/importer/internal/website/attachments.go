@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"io"
+	"path"
 	"regexp"
 	"slices"
+	"strings"
 
 	"golang.org/x/net/html"
 
@@ -17,6 +19,24 @@ import (
 
 // ofPage matches an attachment of Confluence or its preview. The group is the id of the page that has it.
 var ofPage = regexp.MustCompile(`(?:^|/)attachments/(?:thumbnails/)?(\d+)/[^/]+$`)
+
+// preview matches the small picture that Confluence makes of an attachment.
+var preview = regexp.MustCompile(`(?:^|/)attachments/thumbnails/\d+/[^/]+$`)
+
+// findOriginals notes where each attachment of Confluence would have its preview: attachments/thumbnails/PAGE/NUMBER.
+func (w *Site) findOriginals() {
+	w.originals = map[string]string{}
+	for _, s := range w.inv.Files {
+		if attached.MatchString(s.File) {
+			dir := path.Dir(s.File)
+			number := strings.TrimSuffix(path.Base(s.File), path.Ext(s.File))
+			w.originals[path.Join(path.Dir(dir), "thumbnails", path.Base(dir), number)] = s.File
+		}
+	}
+}
+
+// originalOf returns the attachment of which file is the preview. If the source has none, it returns file.
+func (w *Site) originalOf(file string) string { return cmp.Or(w.originals[file], file) }
 
 // noteOwners tells the inventory to which page each attachment of Confluence belongs, and what it is really called.
 // The export stores it as attachments/PAGE/NUMBER.pdf, and has its name only in the HTML of pages.

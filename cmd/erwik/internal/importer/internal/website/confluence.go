@@ -23,6 +23,8 @@ var (
 	attached = regexp.MustCompile(`(?:^|/)attachments/\d+/\d+\.\w+$`)
 	// homeIcon matches the picture that follows the home page in the index of a space.
 	homeIcon = regexp.MustCompile(`/home_page_\d+\.\w+$`)
+	// pageTypeIcon matches all such pictures, which converted pages do not show.
+	pageTypeIcon = regexp.MustCompile(`^images/icons/contenttypes/`)
 	// spaceTitle matches the title of an export's index: the key and the name of the space.
 	spaceTitle = regexp.MustCompile(`^(\S+) \(.*\)$`)
 )

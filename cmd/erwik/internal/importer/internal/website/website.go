@@ -5,6 +5,7 @@
 package website
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -39,6 +40,7 @@ type Site struct {
 	ancestors map[string][]fromhtml.Ancestor
 	flat      map[string]string            // by file: the name that a nested page has without its ancestors
 	anchors   map[string]map[string]string // by file and id: headings
+	originals map[string]string            // attachments of Confluence, by the files of their previews
 	byID      map[string]string            // files
 	byTitle   map[string]string            // files, by directory and title
 	spaces    map[string]string            // directories, by the key of their Confluence space
@@ -91,7 +93,7 @@ func (w *Site) fileAt(from, address string) (file, anchor string) {
 		return "", ""
 	}
 	if local := fileOfAddress(from, address); local != "" {
-		for _, file := range []string{local, path.Join(local, "index.html")} {
+		for _, file := range []string{w.originalOf(local), path.Join(local, "index.html")} {
 			if _, ok := w.inv.LinkName(file); ok {
 				return file, u.Fragment
 			}
@@ -113,6 +115,7 @@ func (w *Site) AddPages() error {
 	}
 	markdown := len(w.inv.Pages) > 0 // its links may lead to any file
 	used, layout := make(map[string]bool), make(map[string]bool)
+	w.findOriginals()
 	for _, file := range w.files {
 		d, err := w.readHTML(file)
 		if report.IsRefusal(err) {
@@ -125,7 +128,11 @@ func (w *Site) AddPages() error {
 		w.countAround(d)
 		w.titles[file], w.ancestors[file] = d.Title, d.Ancestors
 		for _, address := range d.Links {
-			used[fileOfAddress(file, address)] = true
+			if pageTypeIcon.MatchString(address) {
+				layout[fileOfAddress(file, address)] = true
+			} else {
+				used[w.originalOf(fileOfAddress(file, address))] = true
+			}
 		}
 		for _, address := range d.Layout {
 			layout[fileOfAddress(file, address)] = true
@@ -149,7 +156,8 @@ func (w *Site) AddPages() error {
 		w.inv.MarkConverted(file)
 	}
 	w.inv.Files = slices.DeleteFunc(w.inv.Files, func(s inventory.Item) bool {
-		out := !markdown && layout[s.File] && !used[s.File]
+		isLayout := layout[s.File] || w.exported && preview.MatchString(s.File)
+		out := !markdown && isLayout && !used[s.File]
 		if out {
 			w.layout.Add(s.File)
 		}
@@ -288,8 +296,8 @@ func (w *Site) Convert(ctx context.Context, p inventory.Item, find inventory.Fin
 	if err != nil {
 		return item, report.NewRefusal(p.File, err)
 	}
-	if d.Title != "" && d.Title != page.Name(p.Name).Title() && !strings.HasPrefix(text, "# ") {
-		text = "# " + d.Title + "\n\n" + text
+	if text, err = w.addTitle(ctx, p, d, text); err != nil {
+		return item, err
 	}
 	for reason, n := range d.Dropped {
 		w.inv.Report.Drop(reason, p.File, n)
@@ -302,4 +310,18 @@ func (w *Site) Convert(ctx context.Context, p inventory.Item, find inventory.Fin
 		item.Time = d.Modified.Add(12 * time.Hour) // the same day in most time zones
 	}
 	return item, w.inv.Measure(ctx, p.File, w.visibleText(d), text)
+}
+
+// addTitle gives text, the Markdown of the page p, the title of its document d. In an export, a first heading is only
+// a section. Any other web page may have its title there, while <title> names the site.
+func (w *Site) addTitle(ctx context.Context, p inventory.Item, d *fromhtml.Document, text string) (string, error) {
+	title := d.Title
+	if isExported := d.Byline != "" || fileID.MatchString(p.File); !isExported {
+		heading, err := w.inv.TitleOf(ctx, text)
+		if err != nil {
+			return "", err
+		}
+		title = cmp.Or(heading, title)
+	}
+	return w.inv.AddTitle(ctx, p, text, title)
 }

@@ -1,0 +1,56 @@
+// Package private keeps out of an import what the readers of its source could not see: the drafts and excluded files
+// of a site, and the raw dumps of other wikis. Folders, archives and git repositories follow the same rules.
+package private
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mkdocs"
+	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/wiki/markdown"
+)
+
+// siteWarning also serves the import in the browser, which has no flags.
+const siteWarning = "what the site does not publish is left out. To take it anyway, run erwik import with --with-private, " +
+	"or publish it in the source. Whatever an earlier import has brought stays in the wiki"
+
+// Texts calls visit with the file and the text of each Markdown page. Of several texts for a file, the last one counts.
+type Texts func(visit func(file, text string) error) error
+
+// Exclude makes inv leave out the private ones among files, which are all files of the source. Call it before any is
+// admitted. texts is called only for a site whose pages can say that they are drafts.
+func Exclude(ctx context.Context, inv *inventory.Inventory, files []string, texts Texts) error {
+	if err := excludeDumps(inv, files); err != nil {
+		return err
+	}
+	unpublished := mkdocs.FindUnpublished(inv, files)
+	inv.Exclude(inventory.Exclusion{Matches: unpublished.Has, Reason: "draft or excluded in MkDocs", Warning: siteWarning, Optional: true})
+	if !unpublished.HasBlog && !inv.IsDocusaurus(files) {
+		return nil
+	}
+	drafts, err := findDrafts(ctx, texts)
+	isDraft := func(file string) bool { return drafts[file] }
+	inv.Exclude(inventory.Exclusion{Matches: isDraft, Reason: "marked as a draft", Warning: siteWarning, Optional: true})
+	return err
+}
+
+// findDrafts says for the file of each of texts whether it has the property "draft: true".
+func findDrafts(ctx context.Context, texts Texts) (map[string]bool, error) {
+	renderer := markdown.New()
+	drafts := map[string]bool{}
+	err := texts(func(file, text string) error {
+		source := []byte(text)
+		outline, err := renderer.Outline(ctx, source[:frontmatter.Length(source)])
+		if err != nil {
+			return err
+		}
+		drafts[file] = slices.ContainsFunc(outline.Properties.All, func(p markdown.Property) bool {
+			return p.Name == "draft" && len(p.Values) == 1 && strings.EqualFold(p.Values[0], "true")
+		})
+		return nil
+	})
+	return drafts, err
+}
