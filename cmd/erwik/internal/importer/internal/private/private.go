@@ -4,10 +4,14 @@ package private
 
 import (
 	"context"
+	"maps"
+	"net/url"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
+	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdtext"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mkdocs"
 	"github.com/erwik/erwik/internal/lib/frontmatter"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -32,6 +36,9 @@ func Exclude(ctx context.Context, inv *inventory.Inventory, files []string, text
 		return nil
 	}
 	drafts, err := findDrafts(ctx, texts)
+	if err == nil {
+		err = addFilesOfDrafts(ctx, inv, texts, drafts)
+	}
 	isDraft := func(file string) bool { return drafts[file] }
 	inv.Exclude(inventory.Exclusion{Matches: isDraft, Reason: "marked as a draft", Warning: siteWarning, Optional: true})
 	return err
@@ -53,4 +60,34 @@ func findDrafts(ctx context.Context, texts Texts) (map[string]bool, error) {
 		return nil
 	})
 	return drafts, err
+}
+
+// addFilesOfDrafts adds to drafts the pictures and documents that a draft among texts links to by a relative path. A file
+// stays in the import if a published page has its name anywhere, since MDX can also use a file without a link.
+func addFilesOfDrafts(ctx context.Context, inv *inventory.Inventory, texts Texts, drafts map[string]bool) error {
+	linked := map[string]bool{}
+	err := texts(func(file, text string) error {
+		if !drafts[file] {
+			return nil
+		}
+		links, err := inv.LinksIn(ctx, text)
+		for _, link := range links {
+			if mdtext.IsMedia(link.Target) && !path.IsAbs(link.Target) {
+				linked[path.Join(path.Dir(file), link.Target)] = true
+			}
+		}
+		return err
+	})
+	if err != nil || len(linked) == 0 {
+		return err
+	}
+	err = texts(func(file, text string) error {
+		maps.DeleteFunc(linked, func(target string, _ bool) bool {
+			name := path.Base(target)
+			return !drafts[file] && (strings.Contains(text, name) || strings.Contains(text, url.PathEscape(name)))
+		})
+		return nil
+	})
+	maps.Copy(drafts, linked)
+	return err
 }
