@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/lib/mdblock"
+	"github.com/erwik/erwik/wiki/internal/codeblock"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -112,7 +113,7 @@ func split(text string) (parts []string) {
 	}
 	done := 0
 	for _, span := range unbroken(text) {
-		if span.Start < done { // it lies within a box
+		if span.Start < done { // it begins within the previous one
 			continue
 		}
 		addProse(text[done:span.Start])
@@ -135,10 +136,10 @@ func split(text string) (parts []string) {
 func unbroken(text string) []mdblock.Span {
 	blocks := markdown.Blocks(text)
 	spans := slices.Concat(blocks.Hidden, blocks.Boxes)
-	for _, code := range blocks.Code {
+	for _, code := range append(codeblock.ServiceLists(text), blocks.Code...) { // a list also counts within HTML
 		spans = append(spans, code.Span)
 	}
-	slices.SortFunc(spans, mdblock.Span.Compare)
+	slices.SortStableFunc(spans, mdblock.Span.Compare)
 	return spans
 }
 

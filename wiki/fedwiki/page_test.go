@@ -85,6 +85,7 @@ func TestSplitFollowsTheParser(t *testing.T) {
 		"a\n~~~\nb\n\nc\n~~~\nd":                  {"a", "~~~\nb\n\nc\n~~~", "d"},
 		"1. ~~~\n   a\n\n   ~~~\n\nb\n\nc\n":      {"1. ~~~\n   a\n\n   ~~~", "b", "c"},
 		"<!--\n\n~~~services\na\n~~~\n-->\n\nb\n": {"<!--\n\n~~~services\na\n~~~\n-->", "b"},
+		"<div>a\n~~~services\nb\n~~~\n</div>":     {"<div>a", "~~~services\nb\n~~~", "</div>"},
 		"~~~ad-note\na\n\nb\n~~~\nc\n":            {"~~~ad-note\na\n\nb\n~~~", "c"},
 	} {
 		if got := split(text); !slices.Equal(got, want) {

@@ -1,6 +1,13 @@
 package server
 
-import "sync"
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/erwik/erwik/internal/lib/mdblock"
+	"github.com/erwik/erwik/wiki/internal/codeblock"
+)
 
 // serviceLists holds the blocks "services" of all pages. The registry is visible to all who may read the
 // top of the wiki, so it gets only the lists of pages that these may read.
@@ -9,9 +16,27 @@ type serviceLists struct {
 	byPage map[string]string
 }
 
-func (s *Server) setServiceList(name, lines string) {
+// nestedLists precedes the name of a page in the key for its lists within quotations, boxes and list items. Of two lines
+// about one address, the registry takes the one whose key sorts first. This byte sorts behind all names, so a quoted
+// example on one page cannot change the check or the weight that another page gives an instance.
+const nestedLists = "\xff"
+
+// setServiceLists makes lists, which may be empty, the lists of the page name.
+func (s *Server) setServiceLists(name string, lists []mdblock.Code) {
+	firstNested := slices.IndexFunc(lists, func(list mdblock.Code) bool { return list.Nested })
+	if firstNested < 0 {
+		firstNested = len(lists)
+	}
 	s.lists.mu.Lock()
 	defer s.lists.mu.Unlock()
+	s.setServiceList(name, codeblock.Text(lists[:firstNested]...))
+	if firstNested < len(lists) || s.lists.byPage[nestedLists+name] != "" {
+		s.setServiceList(nestedLists+name, codeblock.Text(lists[firstNested:]...))
+	}
+}
+
+// setServiceList needs s.lists.mu.
+func (s *Server) setServiceList(name, lines string) {
 	if s.lists.byPage[name] = lines; lines == "" {
 		delete(s.lists.byPage, name)
 	}
@@ -19,7 +44,7 @@ func (s *Server) setServiceList(name, lines string) {
 }
 
 func (s *Server) publishServiceList(name, lines string) {
-	if audience := s.Audience(name); audience != "" && audience != s.Audience("") {
+	if audience := s.Audience(strings.TrimPrefix(name, nestedLists)); audience != "" && audience != s.Audience("") {
 		lines = ""
 	}
 	s.Services.SetList(name, lines)

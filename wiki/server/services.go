@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/wiki/internal/codeblock"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -70,11 +71,11 @@ func (s *Server) ShownService(line string) (string, error) {
 // enter notes what a page gives to the registry of services, and to other wikis.
 func (s *Server) enter(p *page.Page) {
 	if s.Services != nil {
-		lines := ""
+		var lists []mdblock.Code
 		if p.Live && bytes.Contains(p.Text, []byte("services")) {
-			lines = codeblock.Text(codeblock.ServiceLists(string(p.Text))...)
+			lists = codeblock.ServiceLists(string(p.Text))
 		}
-		s.setServiceList(string(p.Name), lines)
+		s.setServiceLists(string(p.Name), lists)
 	}
 	s.federateChange(p)
 }

@@ -42,7 +42,7 @@ func sectionOf(headings []heading, lines int, name string) (from, to int, err er
 	name = strings.TrimSpace(strings.TrimLeft(name, "#"))
 	var found []heading
 	for _, nested := range []bool{false, true} {
-		for _, fold := range []func(string) string{strings.TrimSpace, lettersOf} {
+		for _, fold := range []func(string) string{strings.TrimSpace, lettersOf, shownLetters} {
 			differs := func(h heading) bool { return h.nested != nested || fold(h.Text) != fold(name) }
 			if len(found) == 0 {
 				found = slices.DeleteFunc(slices.Clone(headings), differs)
@@ -106,6 +106,14 @@ func replacePassage(text, passage, replacement string) (string, error) {
 
 // unseen matches markup with letters that readers do not see: addresses, targets before labels, tags and list numbers.
 var unseen = regexp.MustCompile(`(?m)\]\([^)\n]*\)|\]\[[^\]\n]*\]|\[\[[^\]|\n]*\||</?[A-Za-z][^<>\n]*>|\[\^[^\]\n]*\]|^\s*\d+[.)] `)
+
+// pictureWords matches the description of a picture, up to its closing bracket.
+var pictureWords = regexp.MustCompile(`!\[[^\[\]\n]*`)
+
+// shownLetters returns the letters and digits that readers see of heading, so without addresses and badges.
+func shownLetters(heading string) string {
+	return lettersOf(html.UnescapeString(unseen.ReplaceAllString(pictureWords.ReplaceAllString(heading, ""), "")))
+}
 
 // hasQuote reports whether a page shows a passage, whatever markup it has there.
 func hasQuote(text, quote string) bool {

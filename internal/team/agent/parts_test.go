@@ -4,7 +4,7 @@ import "testing"
 
 func TestQuotedHeadingDisplacesNoSection(t *testing.T) {
 	headings := []heading{
-		{Text: "Style", Level: 2, Line: 1},
+		{Text: "[Style](style.md) [![Build](a.svg)](b)", Level: 2, Line: 1},
 		{Text: "Backups", Level: 2, Line: 3, nested: true},
 		{Text: "Example", Level: 1, Line: 5, nested: true},
 		{Text: "Backups", Level: 2, Line: 8},

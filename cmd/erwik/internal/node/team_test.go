@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -212,4 +213,18 @@ func TestAgentReadsTheSectionsThatReadersSee(t *testing.T) {
 	const read = `{"jsonrpc": "2.0", "id": 1, "method": "tools/call",
 		"params": {"name": "read", "arguments": {"path": "Server", "section": "Backups"}}}`
 	operator.want(200, "POST", "/-/mcp", read, "At midnight.", `from_line\":7`)
+}
+
+func TestQuotedListDisplacesNoInstance(t *testing.T) {
+	operator := startAsOperator(t, Config{})
+	operator.restrict("Closed", "admins", "admins")
+	operator.create("Closed", "> ~~~services\n> hidden http://127.0.0.1:1\n> ~~~\n")
+	operator.create("Services/files", "~~~services\nfiles http://127.0.0.1:1 weight=2\n~~~\n")
+	operator.create("Howto", "> ~~~services\n> files http://127.0.0.1:1 weight=7\n> fax http://127.0.0.1:1\n> ~~~\n")
+	hasFax := func() bool { return strings.Contains(operator.want(200, "GET", "services", ""), "fax") }
+	timing.Until(t, "the quoted list is registered", hasFax)
+	operator.want(200, "GET", "services/files", "", `"weight":2`)
+	operator.wantWithout("services", "hidden")
+	operator.want(200, "DELETE", "pages/Howto?base=current", "")
+	timing.Until(t, "the quoted list is gone", func() bool { return !hasFax() })
 }
