@@ -152,9 +152,9 @@ func describe(dir string, fs vfs.FS) string {
 	return fmt.Sprintf("in %s, with %s and %s", dir, filepath.Base(d.ManifestFilename), filepath.Base(d.OptionsFilename))
 }
 
-// checkArrivals returns ErrCorrupt unless the database lists exactly the arrival numbers from 1 to last, where last is
-// the number of commits according to the stored totals. Open needs this check, because Pebble opens without an error if
-// a damaged manifest has lost a table.
+// checkArrivals returns ErrCorrupt unless the serial numbers of the stored commits run exactly from 1 to last, the
+// number of commits according to the stored totals. Open needs this check, because Pebble opens without an error if a
+// damaged manifest has lost a table.
 func (db *database) checkArrivals(last uint64) error {
 	next := uint64(1)
 	err := db.scan([]byte{keyArrival}, func(key, _ []byte) error {

@@ -64,8 +64,8 @@ func (db *database) hasPrefix(prefix []byte) (found bool, err error) {
 // errStop ends a scan early.
 var errStop = errors.New("storage: stop")
 
-// readHeads returns the heads of path, sorted by hash, from the cache if possible. An unknown path has no heads, which
-// is no error. The caller may modify the result.
+// readHeads returns the heads of path, its revisions that no other follows, sorted by hash and from the cache if
+// possible. An unknown path has no heads, which is no error. The caller may modify the result.
 func (db *database) readHeads(path string) ([]Head, error) {
 	return db.heads.get(path, db.readStoredHeads)
 }
@@ -84,8 +84,8 @@ func (db *database) readStoredHeads(path string) ([]Head, error) {
 	return heads, nil
 }
 
-// readLocation looks up the commit with the hash h. It returns the path and arrival number under which the commit is
-// stored, and whether the commit is invalid or revoked. The error is ErrNotFound if the commit is not stored.
+// readLocation looks up the commit with the hash h. It returns the path and local serial number under which the commit
+// is stored, and whether it is malformed or hidden, as by a ban. The error is ErrNotFound if it is not stored.
 func (db *database) readLocation(h Hash) (location, error) {
 	value, err := db.get(hashKey(make([]byte, 0, 32), h))
 	if err != nil {
@@ -159,8 +159,8 @@ func (db *database) checkedRecord(h Hash) (Record, error) {
 	return r, nil
 }
 
-// readArrival reads the commit with the given arrival number, and its content. It takes the hash from the index without
-// verifying it, which makes it cheaper than checkedRecord.
+// readArrival reads a commit and its content by arrival, its number in the order in which commits reached this node. It
+// takes the hash from the index without verifying it, which makes it cheaper than checkedRecord.
 func (db *database) readArrival(arrival uint64) (Record, error) {
 	value, err := db.get(arrivalKey(make([]byte, 0, 16), arrival))
 	if err != nil {
@@ -177,8 +177,8 @@ func (db *database) readArrival(arrival uint64) (Record, error) {
 	return r, err
 }
 
-// readLogIndex returns the hash and the arrival number of the commit at sequence in a log or branch, or ErrNotFound.
-// number is the short local number that stands for the log in keys; see logState.
+// readLogIndex returns the hash and the local serial number of the commit at the position sequence of a log, or
+// ErrNotFound. number is the short id that stands for the log in database keys; see logState.
 func (db *database) readLogIndex(number uint32, sequence uint64) (logIndex, error) {
 	value, err := db.get(logKey(make([]byte, 0, 16), number, sequence))
 	if err != nil {

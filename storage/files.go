@@ -225,9 +225,9 @@ func (f *fileStore) checkChunks(content []byte) error {
 	return nil
 }
 
-// indexFile adds to the batch what the commit of a file means for its chunks. content is the file's manifest, and
-// arrival the commit's arrival number. Chunks that the disk lacks are listed as missing, so that they are fetched.
-// Uploaded chunks are no longer listed as unused, so that they are kept.
+// indexFile adds to the batch what the commit of a file means for its chunks. content is the file's list of chunks, and
+// arrival the commit's serial number on this node. Chunks that the disk lacks are listed as missing, so that they are
+// fetched. Uploaded chunks are no longer listed as unused, so that they are kept.
 func (t *tx) indexFile(content []byte, arrival uint64) error {
 	m, err := format.ParseManifest(content)
 	if err != nil {

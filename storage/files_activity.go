@@ -2,11 +2,11 @@ package storage
 
 import "context"
 
-// noteActivity is called for each saved or received commit, with its kind. It marks the node as busy for a moment,
-// which slows the work on chunks and leaves the disk to people's edits.
+// noteActivity is called with the kind of each saved or received commit. It marks the node as busy for a moment, which
+// slows the storing of files, and leaves the disk to people's edits.
 //
-// Files and pushes do not count, or a series of files would slow itself down. Nor do decisions about git's branch main:
-// one follows each file, and nobody's save waits for it.
+// Files and git pushes do not count, or a series of files would slow itself down. Nor do the commits by which nodes
+// agree on git's branch main: one follows each file, and nobody's save waits for it.
 func (f *fileStore) noteActivity(kind Kind) {
 	if kind != KindFile && kind != KindPush && kind != KindDecision {
 		f.chunks.NoteActivity()

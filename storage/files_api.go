@@ -52,7 +52,7 @@ func (s *Store) MissingChunks(after MissingChunk, limit int) ([]MissingChunk, er
 }
 
 // MissingBytes returns how many bytes of a file this node has yet to fetch, counted in whole chunks. arrival is the
-// arrival number of the file's commit. The result is 0 for a complete file.
+// serial number of the file's commit on this node. The result is 0 for a complete file.
 func (s *Store) MissingBytes(arrival uint64) (bytes int64, err error) {
 	return s.files.missingBytes(arrival)
 }

@@ -19,15 +19,15 @@ const (
 	keyFilePath       = 0x0f // path of a file with heads → nothing
 )
 
-// missingChunkKey appends to dst the key which says that chunk number index of a file is missing. arrival is the
-// arrival number of the file's commit. All such keys of one commit share their first 9 bytes.
+// missingChunkKey appends to dst the key which says that chunk number index of a file is missing. arrival is the serial
+// number of the file's commit on this node. All such keys of one commit share their first 9 bytes.
 func missingChunkKey(dst []byte, arrival uint64, index int) []byte {
 	dst = binary.BigEndian.AppendUint64(append(dst, keyMissingChunk), arrival)
 	return binary.BigEndian.AppendUint16(dst, uint16(index))
 }
 
-// missingByChunkKey appends to dst the key which says that the chunk id is missing as chunk number index of the commit
-// with the given arrival number. These keys sort by id, so a chunk that arrives finds all files that wait for it.
+// missingByChunkKey appends to dst the key which says that a file lacks the chunk id at position index. arrival is the
+// local serial number of the file's commit. These keys sort by id, so a fetched chunk finds all files that wait for it.
 func missingByChunkKey(dst []byte, id ChunkID, arrival uint64, index int) []byte {
 	dst = append(append(dst, keyMissingByChunk), id[:]...)
 	dst = binary.BigEndian.AppendUint64(dst, arrival)
@@ -106,8 +106,8 @@ func firstOfLast(it *pebble.Iterator, before []byte) bool {
 	return it.SeekGE(missingChunkKey(make([]byte, 0, 16), arrival, 0))
 }
 
-// missingBytes adds up the sizes of the chunks that are listed as missing for the commit with the given arrival number.
-// The result is 0 for a complete file, and for an unknown number.
+// missingBytes adds up the sizes of a file's chunks that have yet to be fetched. arrival is the local serial number of
+// the file's commit. The result is 0 for a complete file, and for an unknown number.
 func (f *fileStore) missingBytes(arrival uint64) (bytes int64, err error) {
 	if !f.db.beginCall() {
 		return 0, ErrClosed
@@ -128,8 +128,8 @@ func (f *fileStore) isMissingChunk(id ChunkID) (bool, error) {
 	return f.db.hasPrefix(missingByChunkKey(nil, id, 0, 0)[:1+len(id)])
 }
 
-// isIncomplete reports whether any chunk is listed as missing for the commit with the given arrival number. It returns
-// false for a commit that has no chunks.
+// isIncomplete reports whether chunks of a file have yet to be fetched. arrival is the local serial number of the
+// file's commit. It returns false for a commit that has no chunks.
 func (f *fileStore) isIncomplete(arrival uint64) (bool, error) {
 	return f.db.hasPrefix(missingChunkKey(nil, arrival, 0)[:9])
 }
@@ -261,9 +261,9 @@ func lostContentKey(h Hash) []byte {
 	return append([]byte{keyState}, "storage/lost-content/"+h.String()...)
 }
 
-// writeMissingChunks adds keys to batch that list as missing each chunk of the manifest m which the disk lacks, and
-// returns the number of those chunks. arrival is the arrival number of the file's commit. The caller holds the write
-// lock, and updates f.incomplete.
+// writeMissingChunks adds keys to batch that list for fetching each chunk of the file m which the disk lacks, and
+// returns the number of those chunks. arrival is the local serial number of the file's commit. The caller holds the
+// write lock, and updates the count of incomplete files.
 func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival uint64) (missing int, err error) {
 	var key [64]byte
 	var value [len(ChunkID{}) + 4]byte
@@ -281,9 +281,9 @@ func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival
 	return missing, err
 }
 
-// dropMissingChunks ends the fetching of files that are being erased. It adds to batch the deletion of all entries for
-// missing chunks of the commits in arrivals, and returns how many of those commits had any. The caller holds the write
-// lock.
+// dropMissingChunks ends the fetching of files that are being erased; arrivals has the local serial numbers of their
+// commits. It adds to batch the deletion of all entries for their missing chunks, and returns how many of the files had
+// any. The caller holds the write lock.
 func (f *fileStore) dropMissingChunks(batch *pebble.Batch, arrivals map[uint64]bool) (int, error) {
 	incomplete := map[uint64]bool{}
 	for arrival := range arrivals {

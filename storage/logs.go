@@ -29,8 +29,8 @@ type logTable struct {
 	detached    detachedCommits
 }
 
-// load reads the ends of all logs and branches from the database when the store opens, and replaces those in memory. It
-// returns ErrCorrupt for a malformed entry.
+// load reads from the database how far each node's logs of commits reach and where they have forked, when the store
+// opens, and replaces what is in memory. It returns ErrCorrupt for a malformed entry.
 func (lt *logTable) load() error {
 	lt.ends = make(map[LogID]logState)
 	lt.forked = make(map[LogID]bool)
@@ -51,9 +51,9 @@ func (lt *logTable) load() error {
 	})
 }
 
-// loadBranch adds a stored branch of log to the table while the store opens. first is the hash of the branch's first
-// commit, and value is what encodeBranch has written. The first branch of a log also registers the trunk, the part
-// before the fork, as closed to further commits.
+// loadBranch registers a branch of log while the store opens. Branches are the rival continuations of a log whose node
+// has signed two commits for one position. first is the hash of the branch's first commit, and value its stored start
+// and end. The first branch of a log also closes the part before the fork to further commits.
 func (lt *logTable) loadBranch(log LogID, first Hash, value []byte) error {
 	if len(value) != branchSize || value[branchSize-1] > 1 {
 		return fmt.Errorf("%w: branch entry of %d bytes", ErrCorrupt, len(value))
@@ -72,8 +72,9 @@ func (lt *logTable) loadBranch(log LogID, first Hash, value []byte) error {
 	return err
 }
 
-// branchesOf returns the ids of the branches into which forks have divided log, the trunk first. For a log without a
-// fork it returns just log, so that callers can treat both cases alike.
+// branchesOf returns the ids of the parts of log, which forks if its node signs two commits for one position: first the
+// common start, then the rival continuations. For a log without a fork it returns just log, so that callers can treat
+// both cases alike.
 func (lt *logTable) branchesOf(log LogID) []LogID {
 	if f := lt.logBranches[log]; f != nil {
 		return f
@@ -81,9 +82,9 @@ func (lt *logTable) branchesOf(log LogID) []LogID {
 	return []LogID{log}
 }
 
-// findLogPlace returns the branch that holds the commit c, and the sequence of c counted from the start of that branch.
-// For example, if a log forks after sequence 5, a commit signed with sequence 7 is number 2 of its branch. If no branch
-// holds c, as in a log without a fork, the result is the log and sequence that c was signed with. c.Hash must be set.
+// findLogPlace returns where the commit c stands in its log; c.Hash must be set. Usually that is the position that c
+// was signed with. But if a node signs two commits for one position, its log forks into branches, which count from 1
+// again. For example, after a fork behind position 5, a commit signed as 7 is number 2 of its branch.
 func (lt *logTable) findLogPlace(c *Commit) (LogPlace, error) {
 	for _, id := range lt.logBranches[c.Log] {
 		b, l := lt.branches[id], lt.ends[id]
@@ -101,8 +102,9 @@ func (lt *logTable) findLogPlace(c *Commit) (LogPlace, error) {
 	return LogPlace{c.Log, c.Sequence}, nil
 }
 
-// forkPoint returns the place at which the branch id has forked off, which is the end of the preceding branch or of the
-// trunk. id must not be a trunk. Every other branch has a predecessor, so a missing one gives ErrCorrupt.
+// forkPoint returns the position just before the branch id, one of the rival continuations of a log whose node has
+// signed two commits for one position. id must not be the log's common start. Every other part has a predecessor, so a
+// missing one gives ErrCorrupt.
 func (lt *logTable) forkPoint(id LogID) (LogPlace, error) {
 	b := lt.branches[id]
 	p, err := lt.db.readLocation(b.first)
@@ -122,9 +124,9 @@ func (lt *logTable) forkPoint(id LogID) (LogPlace, error) {
 	return LogPlace{}, fmt.Errorf("%w: branch %s has no predecessor", ErrCorrupt, id)
 }
 
-// leadingTo returns the stretch of a log from its start to the commit tip: for the trunk and each branch on the way,
-// the last sequence that belongs to the stretch. A log without a fork gives one entry. The error is ErrNotFound if tip
-// is not stored.
+// leadingTo returns the stretch of a log from its start to the commit tip. Usually that is one entry, the log with the
+// position of tip. If the log has forked into rival continuations, each part on the way has an entry with its last
+// position in the stretch. The error is ErrNotFound if tip is not stored.
 func (lt *logTable) leadingTo(tip Hash) (map[LogID]uint64, error) {
 	p, err := lt.db.readLocation(tip)
 	if err != nil {
@@ -147,11 +149,11 @@ func (lt *logTable) leadingTo(tip Hash) (map[LogID]uint64, error) {
 	return nil, err
 }
 
-// extendEnds raises the sequences in ends so that they include the commit that head names, and all commits before it in
-// its log. Bans and vouchers name such heads to say which commits count.
+// extendEnds raises ends, the positions up to which logs count, to include the commit that head names and all before it
+// in its log. A ban, for example, names such commits to say what stays valid.
 //
-// If the log has a fork, a sequence alone is ambiguous. Then only the trunk and the branches on the way to the commit
-// head.Tip are raised, and only the trunk while that commit has not arrived.
+// If the log has forked into rival continuations, a position alone is ambiguous. Then only the parts on the way to the
+// hash head.Tip are raised, and only the common start while that commit has not arrived.
 func (lt *logTable) extendEnds(ends map[LogID]uint64, head format.LogHead) error {
 	log := head.Log
 	ends[log] = max(ends[log], head.Sequence)
@@ -181,9 +183,9 @@ func (lt *logTable) extendEnds(ends map[LogID]uint64, head format.LogHead) error
 	return err
 }
 
-// logEnds returns the last commit of each log and branch that node has written, sorted. It names them by the log and
-// sequence that they were signed with, which mean the same on every node. A ban lists these ends to say which commits
-// stay valid.
+// logEnds returns the last commit of each log that node has written, and of each part of a forked log, sorted. It names
+// them by the log and position that they were signed with, which mean the same on every node. A ban lists these ends to
+// say which commits stay valid.
 func (lt *logTable) logEnds(node NodeID) (ends []format.LogEnd) {
 	for id, l := range lt.ends {
 		if id.Node != node || l.sequence == 0 {

@@ -41,8 +41,8 @@ type membership struct {
 	unsavedVoucher error                  // why Open could not vouch for restored history
 }
 
-// load reads all admissions, vouchers, bans and unbans from the database when the store opens. It does not work out
-// which commits they revoke; Store.loadRevocations does that next.
+// load reads, when the store opens, the commits that say whose edits count: those that admit, ban or unban a node, and
+// those that vouch for history restored from a backup. Store.loadRevocations works out their effect next.
 func (m *membership) load() error {
 	m.graph.init(m.self)
 	if err := m.graph.load(m.db); err != nil {
@@ -54,8 +54,9 @@ func (m *membership) load() error {
 	return m.loadBans()
 }
 
-// noteApplied adds the admissions, bans, unbans and vouchers (vouched) of a batch that has just been applied to the
-// database. Admitted nodes are accepted at once. Which commits count changes only with the next recompute.
+// noteApplied remembers what a batch that was just written says about nodes: whom it lets into the mesh (admissions),
+// its bans and unbans, and which history from a restored backup it declares genuine (vouched). Commits of admitted
+// nodes are taken at once. Which commits are hidden changes only with the next recompute.
 func (m *membership) noteApplied(admissions []admission, bans []ban, unbans []unban, vouched []signedTips) {
 	for _, a := range admissions {
 		m.graph.addAdmission(a)
@@ -67,8 +68,8 @@ func (m *membership) noteApplied(admissions []admission, bans []ban, unbans []un
 	}
 }
 
-// isMember reports whether node may take part in the mesh now: a chain of admissions leads to it, no ban has removed it
-// or broken that chain, and no ban of it is known to be lost.
+// isMember reports whether node may take part in the mesh now: this node has let it in, directly or through others, and
+// no ban has removed it or broken that chain. A ban of node that disk damage has destroyed still keeps it out.
 func (m *membership) isMember(node NodeID) bool {
 	_, removed := m.revocations[node]
 	return m.graph.accepted[node] && !removed && !m.hasLostBan(node)
@@ -86,8 +87,9 @@ func (m *membership) current() []NodeID {
 	return all
 }
 
-// former returns the nodes that a ban keeps out, sorted by id: banned nodes, nodes whose admission a ban has revoked,
-// and nodes whose ban is lost. An old key that is only vouched for was never a member, and is left out.
+// former returns the nodes that a ban keeps out, sorted by id: banned nodes, even if disk damage has destroyed the ban,
+// and nodes that were let in only by a node that was banned by then. Keys that are known only from a restored backup
+// were never members, and are left out.
 func (m *membership) former() []NodeID {
 	former := make(map[NodeID]bool)
 	for node, v := range m.revocations {

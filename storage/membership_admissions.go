@@ -29,14 +29,15 @@ func admissionKey(dst []byte, sponsor, node NodeID) []byte {
 	return append(append(append(dst, keyAdmission), sponsor[:]...), node[:]...)
 }
 
-// init empties the graph, so that the only accepted node is self, the id of this node.
+// init forgets which nodes have let which others into the mesh, so that only self, this node, is trusted to sign
+// commits.
 func (g *admissionGraph) init(self NodeID) {
 	g.admissions = make(map[NodeID][]NodeID)
 	g.accepted = map[NodeID]bool{self: true}
 	g.sponsors = make(map[NodeID][]NodeID)
 }
 
-// load adds all admissions that db has indexed to the graph, when the store opens. It returns ErrCorrupt for a
+// load reads from db which nodes have let which others into the mesh, when the store opens. It returns ErrCorrupt for a
 // malformed key.
 func (g *admissionGraph) load(db *database) error {
 	return db.scan([]byte{keyAdmission}, func(key, value []byte) error {
@@ -48,7 +49,8 @@ func (g *admissionGraph) load(db *database) error {
 	})
 }
 
-// hasAdmission reports whether sponsor itself has signed an admission of node, even one that a ban has revoked.
+// hasAdmission reports whether the node sponsor has itself signed a commit that lets node into the mesh, even if a ban
+// has cancelled that commit.
 func (g *admissionGraph) hasAdmission(sponsor, node NodeID) bool {
 	return slices.Contains(g.admissions[sponsor], node)
 }
@@ -67,8 +69,8 @@ func (g *admissionGraph) sponsorChain(node NodeID) (chain []NodeID) {
 	return chain
 }
 
-// addAdmission records the admission a; repeating one does no harm. If the signer of a is accepted, the admitted node
-// becomes accepted too. Otherwise a takes effect when its signer is accepted, so the order of admissions makes no
+// addAdmission records that the node a.sponsor has let a.node into the mesh; repeating that does no harm. The store
+// takes commits of a.node as soon as it takes those of a.sponsor, now or later, so the order of calls makes no
 // difference.
 func (g *admissionGraph) addAdmission(a admission) {
 	if a.reverse && !slices.Contains(g.sponsors[a.sponsor], a.node) {
@@ -95,9 +97,9 @@ func (g *admissionGraph) accept(node NodeID) {
 	}
 }
 
-// indexAdmission adds the index key of the admission commit c to the batch; content names the admitted node. If the
-// signer of c is accepted, the rest of the same batch may already hold commits of the admitted node. Once a signer has
-// said that it joined through a node, no later admission takes that back.
+// indexAdmission adds to the batch the index key for c, a commit that lets the node named in content into the mesh. If
+// the signer of c was let in itself, the rest of the same batch may already hold commits of that node. The key also
+// says whether the signer has joined through that node, which no later commit can take back.
 func (t *tx) indexAdmission(c *Commit, content []byte) error {
 	parsed, err := format.ParseAdmission(c, content)
 	if err != nil {

@@ -22,8 +22,8 @@ func (s *Store) AdmitSponsor(ctx context.Context, node NodeID, name string) erro
 	return s.admit(ctx, format.Admission{Node: node, Name: name, Sponsor: true})
 }
 
-// admit saves the admission a in this node's log, unless a.Node is this node or was admitted by it before. It returns
-// ErrBanned if a.Node has a valid ban.
+// admit lets a.Node into the mesh by saving a as a commit, unless a.Node is this node or was let in by it before. It
+// returns ErrBanned if a.Node has a valid ban.
 func (s *Store) admit(ctx context.Context, a format.Admission) error {
 	s.mu.Lock()
 	known := a.Node == s.self || s.members.graph.hasAdmission(s.self, a.Node)
@@ -53,9 +53,9 @@ func (s *Store) IsMember(node NodeID) bool {
 	return s.members.isMember(node)
 }
 
-// Accepts reports whether the store takes all commits that node signs, because a chain of admissions leads to node.
-// That stays true after a ban, because other nodes still hold the commits; they are stored, and revoked. For keys that
-// were never admitted, see [Store.Vouched].
+// Accepts reports whether the store takes all commits that node signs, because this node has let it into the mesh,
+// directly or through others. That stays true after a ban, because other nodes still hold the commits; those signed
+// after the ban are stored, but hidden. For keys known only from a restored backup, see [Store.Vouched].
 func (s *Store) Accepts(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -203,8 +203,9 @@ type Vouched struct {
 	Unsaved error
 }
 
-// Vouched reports which never admitted keys have history in this wiki through a voucher, and what keeps that history
-// from being complete. The result is empty for a wiki that was never restored under a new key.
+// Vouched reports on history that came from a backup restored under a new node key. The old keys are no members, so
+// their commits count only because a member has vouched for them. The result names those keys, and what keeps their
+// history from being complete. It is empty for a wiki that was never restored that way.
 func (s *Store) Vouched() (Vouched, error) {
 	if !s.db.beginCall() {
 		return Vouched{}, ErrClosed

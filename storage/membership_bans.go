@@ -108,8 +108,8 @@ func (m *membership) banned() []NodeID {
 	return all
 }
 
-// loadBans reads all bans and unbans from the database when the store opens. It also forgets which commits were
-// revoked, so recompute has to follow if there are any bans or vouchers.
+// loadBans reads all bans and unbans from the database when the store opens. It also forgets which commits have to be
+// hidden, so recompute has to follow if the wiki has bans, or history restored under a new node key.
 func (m *membership) loadBans() error {
 	m.bans, m.unbans, m.revocations, m.void = nil, nil, nil, nil
 	return m.db.scan([]byte{keyBan}, func(key, _ []byte) error {
@@ -133,8 +133,8 @@ func (m *membership) loadBans() error {
 }
 
 // hasLostBan reports whether node is kept out by a ban that this store once held, and that the database has lost. That
-// ends when the log with the ban reaches the ban's sequence again. It also ends if the ban's signer is banned, or if
-// that log has a fork, after which its sequences cannot be compared.
+// ends when the signer's log is back up to the position of the ban. It also ends if the signer is banned, or if that
+// log has forked into rival versions, whose positions cannot be compared.
 func (m *membership) hasLostBan(node NodeID) bool {
 	at, found := m.lostBans[node]
 	if !found || m.logs.forked[at.Log] || m.revocations[at.Log.Node].banned {

@@ -15,9 +15,9 @@ import (
 
 const metaRecheck = 'j' // this key below keyMeta exists while the effects of bans are not stored
 
-// loadRevocations works out which commits count when the store opens, after bans and vouchers were loaded. Usually the
-// marks in the database agree with the result, and nothing is written. But a ban and its effects are two batches. If a
-// crash came between them, all commits are checked again; a read-only store fails with ErrDiskFull then.
+// loadRevocations works out, when the store opens, which commits have to be hidden, such as those signed after a ban.
+// Usually the database has flagged them already, and nothing is written. But a ban and these flags are two batches. If
+// a crash came between them, all commits are checked again; a read-only store fails with ErrDiskFull then.
 func (s *Store) loadRevocations() error {
 	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.recovery.reissues.exist() {
 		return nil
@@ -36,8 +36,9 @@ func (s *Store) loadRevocations() error {
 	return s.recheckAllCommits() // a crash interrupted this after the ban was stored
 }
 
-// recheckAllCommits corrects the stored "revoked" mark of every commit, and the heads that depend on it, and waits
-// until that is on the disk. Open uses it when the marks cannot be trusted. It tells no watcher.
+// recheckAllCommits decides anew for every commit whether it has to be hidden, as after the ban of its signer, corrects
+// the affected pages, and waits until that is on the disk. Open uses it when the stored decisions may be outdated, as
+// after a crash. It tells no watcher.
 func (s *Store) recheckAllCommits() error {
 	t, err := s.applyRevocations(true, nil)
 	if err != nil {
@@ -46,10 +47,11 @@ func (s *Store) recheckAllCommits() error {
 	return errors.Join(t.batch.SyncWait(), t.batch.Close())
 }
 
-// applyRevocations works out anew which commits count, and applies one batch with the changed marks, heads and totals.
-// It also marks detached revisions as revoked that a copy has replaced.
+// applyRevocations hides the commits that no longer count, as after a ban of their signer, and shows those that count
+// again. It also hides revisions that a copy has replaced after disk damage. One batch stores that, with the new totals
+// and the new heads (latest revisions) of the affected pages.
 //
-// It checks only the logs of nodes whose revocation has changed, unless all is set. The heads of the paths in also are
+// It checks only the logs of nodes whose standing has changed, unless all is set. The heads of the paths in also are
 // computed again in any case. The caller holds the write lock, and has to wait for the sync of the returned batch and
 // close it.
 func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
@@ -87,9 +89,9 @@ func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	return t, t.apply()
 }
 
-// recheckLog brings the "revoked" marks of all commits of the log or branch id in line with the current bans and
-// vouchers, including its detached commits. l is the log's entry in the logTable. The paths whose heads must then be
-// computed again are added to paths.
+// recheckLog decides anew which commits of the log id are hidden, as after a ban or unban of the node that wrote it.
+// That includes commits stranded behind a lost one. l is the log's present state. The pages and files whose latest
+// revisions must then be computed again are added to paths.
 func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 	if l.number == 0 { // all its commits are detached
 		return t.recheckDetached(id, paths)
@@ -107,9 +109,10 @@ func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 	return t.recheckDetached(id, paths)
 }
 
-// recheckCommit sets the stored mark of the commit that at names to revoked, and adjusts the total of commits. If the
-// mark changes, the commit's path is added to paths, whose heads the caller computes again. With t.recheckAll, so is
-// the path of a commit that stays revoked. Invalid commits affect neither the total nor paths.
+// recheckCommit stores whether the commit named by at is revoked, which means hidden, as by a ban of its signer. If
+// that is a change, it adjusts the total of commits, and adds the commit's page to paths, so that the caller finds its
+// latest revisions anew. With t.recheckAll, it also adds the page of a commit that stays revoked. Malformed commits,
+// which are never shown, affect neither the total nor paths.
 func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) error {
 	stored, err := t.s.db.get(arrivalKey(make([]byte, 0, 16), at.arrival))
 	if err != nil {

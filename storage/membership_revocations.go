@@ -28,26 +28,27 @@ type revocation struct {
 	banned bool
 }
 
-// keeps reports whether the commit at the place at still counts under v, which it does if it is not behind the last
-// valid sequence of its log. at must be in a log of the node that v belongs to.
+// keeps reports whether a commit still counts although its node's logs were cut off, as by a ban. It does if at, its
+// position in one of these logs, is not beyond the cut-off that v has for the log.
 func (v revocation) keeps(at LogPlace) bool { return at.Sequence <= v.upTo[at.Log] }
 
-// equal reports whether v and o name the same last valid sequences, and agree on whether the node is banned. If so,
-// replacing one by the other changes no commit.
+// equal reports whether v and o cut off a node's logs at the same positions, and agree on whether the node is banned.
+// If so, both hide the same commits.
 func (v revocation) equal(o revocation) bool {
 	return v.banned == o.banned && maps.Equal(v.upTo, o.upTo)
 }
 
-// revoked reports whether a commit at the place at does not count, because it lies behind what bans and vouchers leave
-// valid of its log. The answer comes from memory, so the commit need not be stored yet.
+// revoked reports whether a commit at the log position at has to be hidden: a ban has cut off the log before it, or the
+// log comes from a restored backup and no member has vouched for it that far. The answer comes from memory, so the
+// commit need not be stored yet.
 func (m *membership) revoked(at LogPlace) bool {
 	v, revoked := m.revocations[at.Log.Node]
 	return revoked && !v.keeps(at)
 }
 
-// recompute works out anew which commits count, from all admissions, bans, unbans and vouchers, and makes that the
-// current state. It returns the previous revocations as old, so that the caller can find the commits whose stored marks
-// have to change.
+// recompute works out anew up to which position each node's commits count, as is needed after a ban or unban, and keeps
+// the result in memory. It returns the previous cut-offs as old, so that the caller can find the stored commits to hide
+// or to show again.
 func (m *membership) recompute() (old map[NodeID]revocation, err error) {
 	now, err := m.computeRevocations()
 	if err != nil {
@@ -58,11 +59,11 @@ func (m *membership) recompute() (old map[NodeID]revocation, err error) {
 	return old, nil
 }
 
-// needsRecheck reports whether the stored "revoked" marks of node's commits have to be checked after recompute has
-// returned old. They have to if node's revocation differs from the one in old, or if all is set.
+// needsRecheck reports whether stored commits of node may have to be hidden or shown again, as after a ban or unban.
+// That is so if its logs are now cut off elsewhere than in old, the previous cut-offs by node, or if all is set.
 //
-// The exception is a node that is not accepted, and has no revocation before or after. Its commits come from a restored
-// backup, and keep their marks until a voucher has been made from those marks.
+// The exception is a node that was never let into this mesh, and has no cut-off before or after. Its commits come from
+// a restored backup, and stay as they are until this node has signed a statement of which of them count.
 func (m *membership) needsRecheck(node NodeID, old map[NodeID]revocation, all bool) bool {
 	was, revokedBefore := old[node]
 	is, revoked := m.revocations[node]
@@ -184,9 +185,9 @@ func lowerEnds(a, b map[LogID]uint64) map[LogID]uint64 {
 	return both
 }
 
-// validMembers returns this node and all nodes to which a chain of admissions leads from it, leaving out the admissions
-// that the bans in found revoke. A banned node is in the result if its own admission is valid. So is a node that it
-// admitted before its ban, but not one that it admitted afterwards.
+// validMembers returns this node and all nodes that it has let into the mesh, directly or through others. found says
+// where bans have cut off the logs of banned nodes. Such a node is in the result if it was validly let in. So is a node
+// that it let in before its ban, but not one that it let in afterwards.
 func (m *membership) validMembers(found map[NodeID]revocation) (map[NodeID]bool, error) {
 	members := map[NodeID]bool{m.self: true}
 	for open := []NodeID{m.self}; len(open) > 0; {
@@ -210,9 +211,9 @@ func (m *membership) validMembers(found map[NodeID]revocation) (map[NodeID]bool,
 	return members, nil
 }
 
-// admissionIsValid reports whether the banned node sponsor has admitted node in a commit that still counts under v, the
-// sponsor's revocation. It reads all stored admissions of node, because the index has only one for each pair of nodes,
-// and the sponsor may have signed several.
+// admissionIsValid reports whether the banned node sponsor let node into the mesh before its ban; v says where the ban
+// cuts off the sponsor's logs. It reads all stored commits that let node in, because the index has only one for each
+// pair of nodes, and the sponsor may have signed several.
 func (m *membership) admissionIsValid(sponsor, node NodeID, v revocation) (found bool, err error) {
 	prefix := append(pathKey(nil, keyPage, format.AdmissionPath(node)), 0, partEntry)
 	err = m.db.scan(prefix, func(_, value []byte) error {
@@ -247,8 +248,9 @@ func (m *membership) admissionIsValid(sponsor, node NodeID, v revocation) (found
 	return found, err
 }
 
-// banReach returns, for each log and branch of the node that b bans, the last sequence that b leaves valid. A log that
-// b does not list gets no entry, so all its commits are revoked; that covers logs begun after the ban.
+// banReach returns, for each log of the node that b bans, the position of the last commit that stays valid; the parts
+// of a forked log have entries of their own. A log that b does not list gets no entry, so all its commits are hidden.
+// That covers logs begun after the ban.
 func (m *membership) banReach(b ban) (map[LogID]uint64, error) {
 	ends := make(map[LogID]uint64)
 	for _, end := range b.Ends {

@@ -32,18 +32,21 @@ type signedTips struct {
 	tips   []voucher.Tip
 }
 
-// init forgets all vouchers, before they are loaded from the database.
+// init forgets all vouchers, the statements by which members declare history from a restored backup genuine, before
+// they are loaded from the database.
 func (v *vouchers) init() {
 	*v = vouchers{bySigner: make(map[NodeID][]voucher.Tip)}
 }
 
-// add records the tips of the voucher signed under its signer. They let no commit into the store until index has run.
+// add remembers signed, a node's statement that logs from a restored backup are genuine up to certain commits. The
+// statement lets no commit into the store until the method index has run.
 func (v *vouchers) add(signed signedTips) {
 	v.bySigner[signed.signer] = append(v.bySigner[signed.signer], signed.tips...)
 }
 
-// index rebuilds the lookup of tips by log, from the vouchers whose signers are in accepted. Other signers are left
-// out, so a key that is only vouched for cannot vouch for further keys.
+// index rebuilds the table that says how far the store takes each log from a restored backup. The keys that wrote those
+// logs are no members, so another node has to vouch for them. Only the word of the nodes in accepted, which were let
+// into the mesh, is used; so an old key cannot vouch for further keys.
 func (v *vouchers) index(accepted map[NodeID]bool) {
 	v.byLog = make(map[LogID][]voucher.Tip)
 	for signer, tips := range v.bySigner {
@@ -56,21 +59,22 @@ func (v *vouchers) index(accepted map[NodeID]bool) {
 	}
 }
 
-// covers reports whether a voucher lets the commit c into the store although its signer was never admitted: an accepted
-// node has vouched for the log of c up to the sequence of c, or further. Whether c also counts is decided later, with
-// the hash in the voucher.
+// covers reports whether the store may take the commit c although its signer was never let into the mesh, as with
+// history from a restored backup. It may if an admitted node has vouched for the log of c at least up to c. Whether c
+// is also shown is decided later, by comparing hashes.
 func (v *vouchers) covers(c *Commit) bool {
 	return slices.ContainsFunc(v.byLog[c.Log], func(tip voucher.Tip) bool { return c.Sequence <= tip.Sequence })
 }
 
-// vouchesAsValid reports whether an accepted node has vouched for the commit c as one that counts. Unlike covers, it
-// ignores tips which say that a ban had revoked the commits up to them.
+// vouchesAsValid reports whether a node of this mesh has declared that c, a commit from a restored backup, counts. It
+// is not enough that the node has listed c among the commits that a ban had hidden.
 func (v *vouchers) vouchesAsValid(c *Commit) bool {
 	return slices.ContainsFunc(v.byLog[c.Log], func(tip voucher.Tip) bool { return !tip.Revoked && c.Sequence <= tip.Sequence })
 }
 
-// parseVoucher returns the signer and the tips of the commit c with the given content, or false if c is no voucher. A
-// malformed voucher also gives false: it is stored as an ordinary record, without effect.
+// parseVoucher decodes content if its commit c is a voucher: a node's statement that logs from a restored backup are
+// genuine, each up to a named commit. It returns the signer and those commits, or false if c is no voucher. A malformed
+// voucher also gives false, and is stored without effect.
 func parseVoucher(c *Commit, content []byte) (signedTips, bool) {
 	if c.Kind != KindRecord || !strings.HasPrefix(c.Path, voucher.Folder()) {
 		return signedTips{}, false
@@ -79,8 +83,8 @@ func parseVoucher(c *Commit, content []byte) (signedTips, bool) {
 	return signedTips{c.Log.Node, tips}, err == nil
 }
 
-// indexVoucher does nothing unless the record c with the given content is a voucher. If it is, the membership gets the
-// voucher when the batch is applied, and then works out anew which commits count.
+// indexVoucher checks whether the commit c with the given content declares history from a restored backup genuine. If
+// so, it keeps that statement, so that the store decides anew which commits to show once the batch is applied.
 func (t *tx) indexVoucher(c *Commit, content []byte) {
 	signed, ok := parseVoucher(c, content)
 	if ok {
@@ -89,8 +93,9 @@ func (t *tx) indexVoucher(c *Commit, content []byte) {
 	}
 }
 
-// loadVouchers reads all well-formed vouchers from the database when the store opens. It scans their folder instead of
-// an index, because an older release may have stored vouchers without knowing what they are.
+// loadVouchers reads all well-formed vouchers, the statements that declare history from a restored backup genuine, when
+// the store opens. It scans their folder instead of an index, because an older release may have stored vouchers without
+// knowing what they are.
 func (m *membership) loadVouchers() error {
 	m.vouchers.init()
 	prefix := pathKey(nil, keyPage, voucher.Folder())
@@ -114,9 +119,10 @@ func (m *membership) loadVouchers() error {
 	})
 }
 
-// changesVouchedEnds reports whether storing the commit c can change which commits a voucher makes count. That needs a
-// voucher whose tip has the log and sequence of c, and one of two cases. Either the log has a fork, and c may show
-// which branch the voucher means. Or c has another hash than the tip, and so contradicts the voucher.
+// changesVouchedEnds reports whether storing the commit c can change how much history from a restored backup is shown.
+// A member vouches for such a log by naming the position and hash of its last commit. If c has that position, it
+// matters in two cases: the log has forked into rival versions, and c may show which one is meant; or c has another
+// hash, and so contradicts the member.
 func (t *tx) changesVouchedEnds(c *Commit) bool {
 	forked := t.branchesOf(c.Log) != nil
 	return slices.ContainsFunc(t.s.members.vouchers.byLog[c.Log], func(tip voucher.Tip) bool {
@@ -124,9 +130,9 @@ func (t *tx) changesVouchedEnds(c *Commit) bool {
 	})
 }
 
-// applyVouchers adds to found, the revocations that follow from bans, how far the logs of vouched nodes count. members
-// are the nodes with a valid admission. Only vouchers that an unbanned member has signed have an effect, and none has
-// an effect on the logs of members.
+// applyVouchers decides how far the logs from a restored backup count, and adds that to found, which has the cut-offs
+// that bans set for each node. Such a log counts only if an unbanned node in members has signed a statement that
+// vouches for it. These statements have no effect on the logs of members.
 //
 // A log counts up to the highest sequence that any signer calls valid, unless a signer has seen a ban cut it shorter.
 // For example, if elm vouches for a log up to 5 and oak up to 8, it counts up to 8. But if elm also says that it held 6
@@ -163,9 +169,10 @@ func (m *membership) applyVouchers(found map[NodeID]revocation, members map[Node
 	return nil
 }
 
-// tipsInForce returns those of tips, the tips that one node has vouched for, that still have an effect. Usually these
-// are all. But if the owner of one of the logs is in members, the restored node has joined its old mesh again. That
-// mesh knows better whom a ban has excluded, so the tips of all logs with an accepted owner are dropped.
+// tipsInForce filters tips, the commits up to which a node has declared the logs of its restored backup genuine.
+// Usually it returns them all. But if the writer of one of the logs is in members, the restored node has joined its old
+// mesh again. That mesh knows better whom a ban has excluded, so the logs of all nodes that were ever let in are
+// dropped.
 func (m *membership) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []voucher.Tip {
 	rejoined := slices.ContainsFunc(tips, func(tip voucher.Tip) bool { return members[tip.Log.Node] })
 	if !rejoined {
@@ -174,10 +181,10 @@ func (m *membership) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []
 	return slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return m.graph.accepted[tip.Log.Node] })
 }
 
-// vouchedEnds translates tips, the tips that one node has vouched for, into sequences by log or branch. valid says how
-// far that node calls each one valid. limits has the same sequence for each log in which the node held further commits
-// that a ban had revoked; no other voucher may make those valid again. A tip is ignored if the stored log has another
-// commit in its place.
+// vouchedEnds turns tips, the commits up to which one node has declared logs from a restored backup genuine, into
+// positions by log. valid says how far that node lets each log count. limits repeats that position for each log whose
+// later commits a ban had hidden there; no other node's word may bring those back. An entry of tips is ignored if the
+// stored log has another commit in its place.
 func (m *membership) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64, err error) {
 	valid, limits = make(map[LogID]uint64), make(map[LogID]uint64)
 	held := make(map[LogID]uint64)
@@ -206,9 +213,10 @@ func (m *membership) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]ui
 	return valid, limits, nil
 }
 
-// contradicts reports whether the stored log has another commit at the sequence of tip than the voucher names. Somebody
-// has then written the log anew with the old key, and the voucher must not make it count. The result is false while the
-// log does not reach tip, and for a log with a fork, where the hash selects the branch.
+// contradicts checks tip, the commit up to which a node has declared a log from a restored backup genuine. It reports
+// whether the stored log has another commit at that position. Somebody has then written the log anew with the old key,
+// and it must not count. The result is false while the log is too short, and if it has forked into rival versions,
+// among which the hash selects.
 func (lt *logTable) contradicts(tip voucher.Tip) (bool, error) {
 	l := lt.ends[tip.Log]
 	if lt.logBranches[tip.Log] != nil || l.sequence < tip.Sequence {
@@ -218,9 +226,9 @@ func (lt *logTable) contradicts(tip voucher.Tip) (bool, error) {
 	return err == nil && at.hash != tip.Hash, err
 }
 
-// hasNewerUnban reports whether the node that has vouched for tips may have obeyed a ban that was taken back since.
-// That is so if a valid unban names the owner of one of the vouched logs, and tips do not include that unban. The
-// caller then lets other vouchers make commits valid that tips call revoked.
+// hasNewerUnban reports whether a restored backup may reflect a ban that was taken back since. tips are the ends of the
+// backup's logs. That is so if a valid unban names the writer of one of these logs, and is not itself in the backup.
+// The caller then lets other backups bring back the commits that the ban had hidden.
 func (m *membership) hasNewerUnban(tips []voucher.Tip) bool {
 	for _, u := range m.unbans {
 		isTarget := func(tip voucher.Tip) bool { return tip.Log.Node == u.Node }
@@ -244,9 +252,9 @@ func lowerLimits(limits, others map[LogID]uint64) {
 	}
 }
 
-// groupByVouchedNode groups ends, the last valid sequences of logs, by the node that owns each log. The result has an
-// entry for every node that a voucher names and that is not in members. The entry is empty if ends has nothing for the
-// node, as after the ban of the voucher's signer; none of the node's commits count then.
+// groupByVouchedNode groups ends, the positions up to which logs from restored backups count, by the node that wrote
+// each log. Every writer of such a log gets an entry, unless it is in members. The entry is empty if ends has nothing
+// for the node, as after a ban of the member that restored the backup; none of the node's commits count then.
 func (m *membership) groupByVouchedNode(ends map[LogID]uint64, members map[NodeID]bool) map[NodeID]map[LogID]uint64 {
 	byNode := make(map[NodeID]map[LogID]uint64)
 	for log := range m.vouchers.byLog {
@@ -262,8 +270,9 @@ func (m *membership) groupByVouchedNode(ends map[LogID]uint64, members map[NodeI
 	return byNode
 }
 
-// vouched builds the report of [Store.Vouched]: the never admitted keys whose logs vouchers name, those of them with
-// commits still missing here, and the banned nodes whose vouchers would make a difference.
+// vouched builds the report on history that was restored from a backup under a new node key: the old keys that wrote
+// it, those of them with commits still missing here, and the nodes whose word for that history would make a difference
+// if they were not banned.
 func (m *membership) vouched() (Vouched, error) {
 	nodes, incomplete := make(map[NodeID]bool), make(map[NodeID]bool)
 	for log, tips := range m.vouchers.byLog {
@@ -286,8 +295,8 @@ func (m *membership) vouched() (Vouched, error) {
 	return Vouched{Nodes: sortedNodes(nodes), Incomplete: sortedNodes(incomplete), BannedSigners: banned, Unsaved: m.unsavedVoucher}, nil
 }
 
-// holdsTips reports whether this node has all of log that vouchers name: every commit in tips is stored, and no commit
-// of the log is detached, which would mean a gap.
+// holdsTips reports whether this node has all of log, which comes from a restored backup. tips are the commits at which
+// the log ended there. All of them must be stored, and the log must have no gap.
 func (lt *logTable) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
 	if lt.detached.logs[log] > 0 {
 		return false, nil
@@ -304,8 +313,9 @@ func (lt *logTable) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
 	return true, nil
 }
 
-// bannedSigners returns the banned nodes whose vouchers would change which commits count if the ban were taken back,
-// sorted by id. It lets an operator see why restored history has vanished after a ban.
+// bannedSigners returns, sorted by id, the banned nodes that have declared history from a restored backup genuine, if
+// their word would change which commits are shown. It lets an operator see why restored history has vanished after a
+// ban.
 func (m *membership) bannedSigners() ([]NodeID, error) {
 	signers := make(map[NodeID]bool)
 	for signer, tips := range m.vouchers.bySigner {
@@ -323,8 +333,9 @@ func (m *membership) bannedSigners() ([]NodeID, error) {
 	return sortedNodes(signers), nil
 }
 
-// wouldChangeEnds reports whether obeying tips, which a banned node has vouched for, would make a revoked commit count,
-// or revoke one that counts now. Tips in the logs of accepted nodes are ignored.
+// wouldChangeEnds reports whether believing a banned node would show or hide any commit. tips are the commits up to
+// which that node has declared logs from a restored backup genuine. Logs of nodes that were let into this mesh are
+// ignored.
 func (m *membership) wouldChangeEnds(tips []voucher.Tip) (bool, error) {
 	tips = slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return m.graph.accepted[tip.Log.Node] })
 	valid, limits, err := m.vouchedEnds(tips)

@@ -12,9 +12,9 @@ import (
 	"github.com/erwik/erwik/storage/internal/voucher"
 )
 
-// vouch saves a voucher for the logs that this store holds although no member has admitted their owners or vouched for
-// them. Such logs come from a backup that was restored under a new key; without a voucher, other nodes would refuse
-// them. On a full disk, vouch leaves the work to the next start.
+// vouch makes history from a backup that was restored under a new key acceptable to other nodes, which refuse commits
+// of unknown keys. It saves a voucher, a signed statement that the old keys' logs belong to the wiki, unless a member
+// has done so before. On a full disk, vouch leaves the work to the next start.
 //
 // It runs in Open, so that the voucher precedes all edits in this node's new log. Behind an edit of a restored page it
 // would never reach a neighbor: the edit would wait there for its parent, and the parent for the voucher.
@@ -38,8 +38,8 @@ func (s *Store) vouch() error {
 	return s.catchUpWithVouchers()
 }
 
-// saveVouchers signs and saves records in which this node vouches for logs up to tips. A long list takes several
-// records, which are saved all or none.
+// saveVouchers signs and saves this node's statement that the logs of a restored backup belong to the wiki, up to the
+// commits in tips. A long list takes several commits, which are saved all or none.
 func (s *Store) saveVouchers(tips []voucher.Tip) error {
 	records, err := voucher.Encode(tips)
 	if err != nil {
@@ -53,11 +53,12 @@ func (s *Store) saveVouchers(tips []voucher.Tip) error {
 	return err
 }
 
-// unvouchedTips returns the tips that this node has to vouch for: the ends of all stored logs whose owners were never
-// admitted here. It returns nil if existing vouchers cover every one of them.
+// unvouchedTips returns the last commits of all stored logs whose writers were never let into this mesh, as after a
+// restore under a new key. This node has to declare those logs genuine, or other nodes refuse them. The result is nil
+// if that has been done for all of them.
 //
-// The tips say what this store shows. A commit that a ban in the old mesh had revoked still has that mark, and is
-// vouched for as revoked. isReissued tells which commits have the mark only because a copy has replaced them.
+// Commits that a ban in the old mesh had hidden are listed as such, so that they stay hidden. isReissued tells which
+// commits are hidden only because a copy has replaced them after disk damage.
 func (m *membership) unvouchedTips(isReissued func(Hash) bool) ([]voucher.Tip, error) {
 	strangers := m.strangers()
 	if len(strangers) == 0 {
@@ -102,9 +103,9 @@ func (m *membership) strangers() map[NodeID]bool {
 	return owners
 }
 
-// tipsOfLog describes the log or branch id for a voucher, in up to two tips: its last commit that counts, and its very
-// last commit if that is revoked. A log of 7 commits that a ban has cut after 5 gives a valid tip at 5, and a revoked
-// tip at 7.
+// tipsOfLog returns the commits that this node names when it declares the log id from a restored backup genuine: the
+// last one that counts, and the very last one if a ban has hidden it. A log of 7 commits that a ban has cut after 5
+// gives commit 5 as valid, and commit 7 as revoked.
 func (lt *logTable) tipsOfLog(id LogID) ([]voucher.Tip, error) {
 	l := lt.ends[id]
 	valid, err := lt.markedEnd(l)
@@ -129,8 +130,8 @@ func (lt *logTable) tipsOfLog(id LogID) ([]voucher.Tip, error) {
 	return tips, nil
 }
 
-// markedEnd returns the last sequence of the log or branch l whose commit is not marked as revoked in the database, or
-// 0 if all are. Revoked commits always form the end of a log, so a binary search finds it.
+// markedEnd returns the position of the last commit in the log l that the database has not flagged as revoked (hidden,
+// as by a ban), or 0 if there is none. Revoked commits always form the end of a log, so a binary search finds it.
 func (lt *logTable) markedEnd(l logState) (uint64, error) {
 	valid, revoked := uint64(0), l.sequence+1
 	for probe := l.sequence; valid+1 < revoked; probe = valid + (revoked-valid)/2 { // mostly the last one is valid
@@ -151,10 +152,10 @@ func (lt *logTable) markedEnd(l logState) (uint64, error) {
 	return valid, nil
 }
 
-// detachedTips returns voucher tips for the detached commits of the nodes in owners: one for the last commit of each
-// run of valid, or of revoked, commits in a log. Detached commits lie behind the end of their log, so without tips of
-// their own the voucher would revoke them. A commit for which isReissued is true counts as valid, because it is marked
-// as revoked only to show its copy instead.
+// detachedTips lists commits of a restored backup that are stranded behind a lost one, so that this node can declare
+// them genuine along with the intact logs; otherwise they would be hidden. For the logs of the nodes in owners, it
+// returns the last commit of each run of valid commits, and of each run that a ban has hidden. A commit for which
+// isReissued is true counts as valid, because it is hidden only to show a copy instead.
 func (m *membership) detachedTips(owners map[NodeID]bool, isReissued func(Hash) bool) ([]voucher.Tip, error) {
 	var tips []voucher.Tip
 	err := m.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
@@ -177,9 +178,9 @@ func (m *membership) detachedTips(owners map[NodeID]bool, isReissued func(Hash) 
 	return tips, err
 }
 
-// catchUpWithVouchers corrects the "revoked" marks of commits while the store opens, if they disagree with the
-// vouchers. They do if a release that ignores vouchers has stored a voucher, or the ban of a voucher's signer. A
-// read-only store is left as it is.
+// catchUpWithVouchers corrects, while the store opens, which commits from a restored backup are hidden. That depends on
+// the statements by which members vouch for them, and an older release may have stored such a statement, or the ban of
+// its signer, without acting on it. A read-only store is left as it is.
 func (s *Store) catchUpWithVouchers() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -192,8 +193,8 @@ func (s *Store) catchUpWithVouchers() error {
 	return err
 }
 
-// marksAreOutdated reports whether, in any log of a vouched node, the commits that the database marks as revoked differ
-// from those that bans and vouchers revoke now. That happens after a release that ignores vouchers has used the store.
+// marksAreOutdated reports whether the database hides other commits from a restored backup than it should. That happens
+// after the store was used by an older release, which ignores how far members have vouched for such history.
 func (m *membership) marksAreOutdated() (bool, error) {
 	vouched := make(map[NodeID]bool)
 	for log := range m.vouchers.byLog {

@@ -40,8 +40,8 @@ type recoverer struct {
 	merging  sync.Mutex // held by MergeBackup, which needs "pebble.sort" for itself
 }
 
-// start is the last step of Open, when the database is usable. It refreshes the copy of the members in the file "pool",
-// lets damage request a repair at the next start, and starts the goroutine of the scrub.
+// start is the last step of Open, when the database is usable. It refreshes the spare list of members in the file
+// "pool", lets damage request a repair at the next start, and starts the daily check of all stored data.
 func (rc *recoverer) start() {
 	rc.pool.save()
 	rc.damage.opened()

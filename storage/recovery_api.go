@@ -42,7 +42,8 @@ func (s *Store) Scrubbed() (last, now Scrub) {
 func (s *Store) Losses() *Losses { return s.recovery.losses }
 
 // AwaitingReissue counts the commits that s shows but cannot send to other nodes, because damage has taken a commit
-// before them. [ReissueDetached] saves copies of these. Invalid, revoked and already reissued commits do not count.
+// before them. [ReissueDetached] saves copies of these that can be sent. Commits that are malformed, hidden by a ban or
+// already copied do not count.
 func AwaitingReissue(s *Store) (int, error) {
 	if !s.db.beginCall() {
 		return 0, ErrClosed
@@ -93,9 +94,9 @@ func Reissued(s *Store, h Hash) Hash {
 	return s.recovery.reissues.lastCopy(h, s.pub.arrival.Load())
 }
 
-// Duplicates maps each of commits to the other hashes under which the same content was saved through reissuing: its
-// copies, its original, and theirs in turn. An erasure has to cover all of them. A commit without duplicates has no
-// entry. A listed original need not be stored in s.
+// Duplicates maps each of commits to the other hashes under which the same content was saved, because an erasure has to
+// cover all of them. Duplicates arise when a node saves commits again after damage has destroyed their ancestors. A
+// commit without duplicates has no entry. A listed original need not be stored in s.
 func Duplicates(s *Store, commits []Hash) map[Hash][]Hash {
 	return s.recovery.reissues.duplicates(commits)
 }

@@ -22,8 +22,9 @@ type detachedCommits struct {
 	missing map[Hash]bool // missing parents of visible commits
 }
 
-// loadDetached counts the detached commits of each log when the store opens, and reads the hashes of the lost parents
-// that they wait for. It returns ErrCorrupt for a malformed key, so later scans of these keys need no check.
+// loadDetached counts, when the store opens, the commits of each log that are stranded because damage has destroyed an
+// earlier one, and reads the hashes of the lost parents that they wait for. It returns ErrCorrupt for a malformed key,
+// so later scans of these keys need no check.
 func (lt *logTable) loadDetached() error {
 	lt.detached = detachedCommits{logs: make(map[LogID]int), missing: make(map[Hash]bool)}
 	err := lt.db.scan([]byte{keyDetached}, func(key, _ []byte) error {
@@ -56,8 +57,8 @@ func (db *database) isDetached(c *Commit) (bool, error) {
 	return err == nil, err
 }
 
-// readDetached returns the commit h, without its content, if it is stored as a detached commit. It returns nil and no
-// error if h is in its log, or is not stored at all.
+// readDetached returns the commit h, without its content, if it is detached: kept outside its log because damage has
+// destroyed a commit before it. It returns nil and no error if h is in its log, or is not stored at all.
 func (db *database) readDetached(h Hash) (*Commit, error) {
 	p, err := db.readLocation(h)
 	if errors.Is(err, ErrNotFound) {
@@ -77,9 +78,9 @@ func (db *database) readDetached(h Hash) (*Commit, error) {
 	return c, nil
 }
 
-// checkAttached returns ErrNotFound if the stored commit h is detached, taking this batch's changes into account.
-// Callers thus treat a detached parent like an absent one: other nodes cannot get that parent, so its child would block
-// the child's whole log for them.
+// checkAttached returns ErrNotFound if the stored commit h is stranded behind a commit lost to damage, taking this
+// batch's changes into account. Callers thus treat such a parent like an absent one: other nodes cannot get it, so its
+// child would block the child's whole log for them.
 func (t *tx) checkAttached(h Hash) error {
 	isDetached, isChanged := t.isDetached[h]
 	if !isChanged && t.s.logs.detached.count > 0 {
@@ -95,8 +96,9 @@ func (t *tx) checkAttached(h Hash) error {
 	return nil
 }
 
-// setDetached notes that this batch detaches the commit h (to is true) or returns it to its log (to is false).
-// checkAttached needs the note, because the database shows the change only once the batch is applied.
+// setDetached notes that the commit h cannot be sent to other nodes, because damage has destroyed a commit before it
+// (to is true), or that this gap has closed (to is false). Later commits of the same batch need the note to check their
+// parents, because the database shows the change only once the batch is applied.
 func (t *tx) setDetached(h Hash, to bool) {
 	if t.isDetached == nil {
 		t.isDetached = make(map[Hash]bool)
@@ -104,8 +106,9 @@ func (t *tx) setDetached(h Hash, to bool) {
 	t.isDetached[h] = to
 }
 
-// detachedArrival looks up whether the received commit r is stored already as a detached commit, and if so returns its
-// arrival number. It reads the database only if the log of r has detached commits.
+// detachedArrival looks up whether the received commit r is stored already, stranded behind a commit that damage had
+// destroyed. If so, it returns the local serial number under which r is stored. It reads the database only if the log
+// of r has stranded commits.
 func (t *tx) detachedArrival(r Record) (arrival uint64, found bool, err error) {
 	if t.s.logs.detached.logs[r.Log]-t.reattached[r.Log] <= 0 {
 		return 0, false, nil
@@ -123,8 +126,9 @@ func (t *tx) detachedArrival(r Record) (arrival uint64, found bool, err error) {
 	return binary.BigEndian.Uint64(value), true, nil
 }
 
-// extendLog makes the received commit r the next entry of a log or branch, at the place at; parents describes the
-// parents of r. If r is stored already as a detached commit, it rejoins its log instead of being stored twice.
+// extendLog appends the received commit r to its signer's log, at the position at; parents describes the parents of r.
+// r may be stored already, but outside the log, because damage had destroyed a commit before it. It then rejoins the
+// log instead of being stored twice.
 func (t *tx) extendLog(r Record, parents []commitInfo, at LogPlace) error {
 	arrival, found, err := t.detachedArrival(r)
 	if err != nil {
@@ -136,9 +140,10 @@ func (t *tx) extendLog(r Record, parents []commitInfo, at LogPlace) error {
 	return t.addReceived(r, parents, at)
 }
 
-// reattach returns the detached commit r to its log, at the place at, now that the commits before it are back. r keeps
-// its arrival number, arrival, and its effect on the heads. Watchers are told of r, because it can now be sent to
-// neighbors. If the stored "revoked" mark of r is wrong for its place, all marks are checked after this batch.
+// reattach puts the stored commit r back into its log, at the position at, now that the commits before it, which damage
+// had destroyed, are back. r keeps its local serial number, arrival, and its place in the page's history. Watchers are
+// told of r, because it can now be sent to neighbors. If r now has to be hidden, or shown again, all commits are
+// checked for that after this batch.
 func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 	heads, err := t.headsOf(r.Path)
 	if err != nil {
@@ -166,8 +171,9 @@ func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 		t.batch.Delete(detachedKey(nil, r.Log, r.Sequence, r.Hash), nil))
 }
 
-// advanceLog makes the commit c, with the given arrival number, the end of the log or branch at.Log in this batch, and
-// returns the log's new state. A log that is new here gets its local number. The caller writes the key of the entry.
+// advanceLog makes the commit c the end of its log in this batch, at the position at, and returns the log's new state.
+// arrival is the serial number of c on this node. A log that is new here gets the short number that stands for it in
+// database keys. The caller writes the key of the entry.
 func (t *tx) advanceLog(c *Commit, at LogPlace, arrival uint64) logState {
 	l, found := t.logState(at.Log)
 	if !found {
@@ -185,9 +191,9 @@ func (t *tx) advanceLog(c *Commit, at LogPlace, arrival uint64) logState {
 // maxReattached is the number of detached commits that one batch reattaches.
 const maxReattached = 1024
 
-// reattachAll returns to their logs all detached commits whose predecessors and parents are back, in as many synced
-// batches as that takes. Receive calls it after storing commits, which may have closed a gap. The caller must not hold
-// the write lock.
+// reattachAll puts commits that were stranded behind lost ones back into their logs, as far as the lost ones have
+// returned, in as many synced batches as that takes. Receive calls it after storing commits, which may have closed such
+// a gap. The caller must not hold the write lock.
 func (s *Store) reattachAll() error {
 	for {
 		t, err := s.reattachBatch()
@@ -200,9 +206,9 @@ func (s *Store) reattachAll() error {
 	}
 }
 
-// reattachBatch applies one batch that returns up to maxReattached detached commits to their logs, and stores the
-// pending commits that waited for them. It returns nil if no commit is ready. Otherwise the caller calls finish on the
-// result, which waits for the disk without the write lock.
+// reattachBatch applies one batch that puts up to maxReattached commits back into their logs, because the lost commits
+// before them have returned. It also stores received commits that waited in memory for them. It returns nil if no
+// commit is ready. Otherwise the caller calls finish on the result, which waits for the disk without the write lock.
 func (s *Store) reattachBatch() (*tx, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -224,9 +230,9 @@ func (s *Store) reattachBatch() (*tx, error) {
 	return t, t.apply()
 }
 
-// reattachReady adds to the batch the return of those detached commits that are next in their logs and have all their
-// parents, at most maxReattached, and returns their number. It skips logs with a fork, whose commits find their branch
-// when a neighbor sends them again.
+// reattachReady puts commits that damage had stranded behind a gap back into their logs, if their predecessors and
+// parents have returned. It adds at most maxReattached to the batch, and returns their number. It skips logs that have
+// forked into rival versions; their commits are placed when a neighbor sends them again.
 func (t *tx) reattachReady() (total int, err error) {
 	for log, count := range t.s.logs.detached.logs {
 		if t.branchesOf(log) != nil {
@@ -250,9 +256,10 @@ func (t *tx) reattachReady() (total int, err error) {
 	return total, nil
 }
 
-// nextDetached returns the detached commit that directly follows l, the present end of log, with its arrival number. It
-// returns ErrNotFound if there is none, if a parent of that commit is still lost or detached, or if pending commits
-// already wait to continue the log.
+// nextDetached helps to mend log after damage has left stored commits stranded behind a gap. It returns the stranded
+// commit that directly follows l, the log's present end, and the local serial number under which it is stored. It
+// returns ErrNotFound if there is none, if a parent of that commit is still lost or stranded, or if commits from a
+// neighbor already wait in memory to continue the log.
 func (t *tx) nextDetached(log LogID, l logState) (r Record, arrival uint64, err error) {
 	if len(t.s.mu.pending.logs[log]) > 0 {
 		return r, 0, ErrNotFound
@@ -286,9 +293,9 @@ func (t *tx) nextDetached(log LogID, l logState) (r Record, arrival uint64, err 
 }
 
 // addDetached stores the commit r during a repair although r cannot enter its log, as when its predecessor or a parent
-// is lost. Readers will see r. Lost parents are listed, so that they do not become heads when they come back after
-// their child. r cannot be checked against a lost parent, so invalid, the verdict of the damaged database on r, stands
-// in for that check.
+// is lost. Readers will see r. Lost parents are listed, so that they do not pass for the page's latest revision when
+// they come back. r cannot be checked against a lost parent, so invalid, which says whether the damaged database had
+// found r malformed, stands in for that check.
 func (t *tx) addDetached(r Record, invalid bool) error {
 	var parents []commitInfo
 	var missing []Hash
@@ -326,9 +333,9 @@ func (t *tx) isMissingParent(h Hash) bool {
 	return t.missingParents[h] || t.s.logs.detached.missing[h] && !t.arrivedParents[h]
 }
 
-// parentArrived takes the commit c, which has come back after its children, off the list of lost parents. If the store
-// may have revoked commits, it also has the heads of c.Path computed again after this batch: the children may all be
-// revoked, and c is a head then.
+// parentArrived takes the commit c, which has come back after its children, off the list of parents lost to damage. If
+// the store may hide commits, as after a ban, it also has the latest revisions of c.Path computed again after this
+// batch: the children may all be hidden, and c is the latest then.
 func (t *tx) parentArrived(c *Commit) error {
 	h := c.Hash
 	if len(t.s.members.revocations) > 0 || t.s.recovery.reissues.exist() { // a revoked commit may lie between it and its children
@@ -345,9 +352,9 @@ func (t *tx) parentArrived(c *Commit) error {
 	return t.batch.Delete(missingParentKey(nil, h), nil)
 }
 
-// applyDetached updates the state in memory once the batch is applied: the counts of detached commits, the set of lost
-// parents, and the index of reissued commits. It also queues originals that have rejoined their logs for a merge with
-// their copies.
+// applyDetached updates, once the batch is applied, what the store keeps in memory about gaps left by damage: the lost
+// parents, how many commits are stranded behind them, and which of those were saved again as copies. Copied commits
+// whose gap has now closed are queued for a merge with their copies.
 func (t *tx) applyDetached() {
 	i := &t.s.logs.detached
 	for log, n := range t.detached {
@@ -367,9 +374,10 @@ func (t *tx) applyDetached() {
 	t.s.recovery.reissues.noteRejoined(t.rejoined)
 }
 
-// eachDetached calls visit for each detached commit of the log id, by ascending sequence, until visit fails. where is
-// the place that the commit was signed for, and at has its hash and arrival number. isCopied is true for a revision of
-// a page or file that has been reissued. The caller holds the write lock.
+// eachDetached calls visit for each commit of the log id that is stranded behind a lost one, in the log's order, until
+// visit fails. where is the commit's position in the log, and at has its hash and local serial number. isCopied is true
+// for a revision of a page or file that has been saved again so that other nodes can get it. The caller holds the write
+// lock.
 func (x *reissues) eachDetached(id LogID, visit func(where LogPlace, at logIndex, isCopied bool) error) error {
 	prefix := detachedKey(nil, id, 0, Hash{})[:1+LogIDSize]
 	return x.db.scan(prefix, func(key, value []byte) error {
@@ -388,18 +396,18 @@ func (x *reissues) eachDetached(id LogID, visit func(where LogPlace, at logIndex
 	})
 }
 
-// recheckDetached corrects the "revoked" marks of the detached commits of the log id. A commit gets the mark if bans
-// and vouchers revoke it, or if it is a revision that has been reissued. The paths whose heads must then be computed
-// again are added to paths.
+// recheckDetached decides anew which to hide of the commits that damage has stranded behind a gap in the log id. A
+// commit is hidden if it does not count, as after a ban of its signer, or if it is a revision that a copy has replaced.
+// The pages and files whose latest revisions must then be computed again are added to paths.
 func (t *tx) recheckDetached(id LogID, paths map[string]bool) error {
 	return t.s.recovery.reissues.eachDetached(id, func(where LogPlace, at logIndex, isCopied bool) error {
 		return t.recheckCommit(at, isCopied || t.s.members.revoked(where), paths)
 	})
 }
 
-// hideReissued marks as revoked those detached revisions of the log id that have been reissued, so that a page does not
-// show both an original and its copy. All other marks stay. The paths whose heads must then be computed again are added
-// to paths.
+// hideReissued hides the revisions in the log id that are stranded behind a lost commit and were therefore saved again,
+// so that a page does not show both an original and its copy. The pages and files whose latest revisions must then be
+// computed again are added to paths.
 func (t *tx) hideReissued(id LogID, paths map[string]bool) error {
 	return t.s.recovery.reissues.eachDetached(id, func(_ LogPlace, at logIndex, isCopied bool) error {
 		if !isCopied {

@@ -82,9 +82,9 @@ type Losses struct {
 }
 
 // open finds out whether commits are lost, while the store opens and before anybody else uses it. It gathers how far
-// each log has reached from the files "vector" and "mark", the traces in other folders, and a loss recorded earlier.
-// repaired, which is nil unless Open has just repaired the database, adds the ends in the damaged database. Every log
-// that ends earlier now is recorded as a loss.
+// each log once reached from notes outside the database (the files "vector" and "mark", and files beside derived data),
+// and from a loss recorded earlier. repaired, which is nil unless Open has just repaired the database, adds the ends in
+// the damaged database. Every log that ends earlier now is recorded as a loss.
 //
 // If "vector" turns out to be outdated, whole logs may be missing that no file names. If the directory's format then
 // says that the wiki has access rules, but the database has none, open records the loss of a rule.
@@ -131,16 +131,18 @@ func (l *Losses) open(repaired *repairResult) error {
 	return nil
 }
 
-// close closes the files "vector" and "mark", when the store closes or fails to open.
+// close closes the two files that record outside the database how far the logs have reached, when the store closes or
+// fails to open.
 func (l *Losses) close() error { return errors.Join(l.held.Close(), l.mark.Close()) }
 
-// raise remembers that log has reached at least the sequences in to. It never lowers what is remembered, and does not
-// write the file "vector" yet. The caller holds the publisher's lock, or the store is opening.
+// raise remembers that log has reached at least the positions in to, so that a shorter log will show a loss of commits.
+// It never lowers what is remembered, and writes nothing to the disk yet. The caller holds the publisher's lock, or the
+// store is opening.
 func (l *Losses) raise(log LogID, to reach.End) { l.held.Set(log, l.held.Ends[log].Max(to)) }
 
-// noteDatabase adds what the database holds at the start to what l remembers: the ends of the logs, the bans, and the
-// records about access and erasures. The file "vector" may not know them, because it may be new, or an older release
-// may have run since it was written.
+// noteDatabase remembers what the database holds at the start, so that its loss can be noticed later: the ends of the
+// logs, the bans, and the records about access and erasures. The file that tracks these may not know them, because it
+// may be new, or an older release may have run since it was written.
 func (l *Losses) noteDatabase() error {
 	for log, at := range l.pub.vector {
 		if l.logs.branches[log].first.IsZero() {
@@ -153,9 +155,10 @@ func (l *Losses) noteDatabase() error {
 	return errors.Join(l.noteRecords(accessRecords), l.noteRecords(erasureRecords))
 }
 
-// noteRecords passes each stored record whose path begins with prefix to note, so that l knows where in the logs the
-// records about access stand. It skips detached records, which would bring back a loss that the operator has accepted.
-// One scan suffices, because the entries of each path sort before its contents.
+// noteRecords remembers where in the logs the records below the path prefix stand, such as accounts and access rules,
+// so that their loss can be told from that of ordinary edits. It skips records behind a gap in their log, which would
+// bring back a loss that the operator has accepted. One scan suffices, because the commits of each path sort before
+// their contents.
 func (l *Losses) noteRecords(prefix string) error {
 	entries := map[uint64]*Commit{}
 	return l.db.scan(pathKey(nil, keyPage, prefix), func(key, value []byte) error {
@@ -216,9 +219,10 @@ func decidesAccess(path string) bool {
 	return strings.HasPrefix(path, accessRecords) && !strings.HasPrefix(path, activityRecords) || strings.HasPrefix(path, erasureRecords)
 }
 
-// noteBatch remembers commits, which have just become durable, and writes the file "vector", also if commits is empty.
-// If this node has saved any of them, the last such commit goes to the file "mark". Neither file is synced, and a
-// failure is only logged, because the commits themselves are safe. The caller holds the publisher's lock.
+// noteBatch records outside the database how far the logs reach with commits, which have just become durable, so that a
+// later start notices if they are lost. It writes the ends of the logs to the file "vector", also if commits is empty,
+// and this node's last save among them to the file "mark". Neither file is synced, and a failure is only logged,
+// because the commits themselves are safe. The caller holds the publisher's lock.
 func (l *Losses) noteBatch(commits []Committed) {
 	var own *Commit
 	for _, c := range commits {
@@ -237,9 +241,10 @@ func (l *Losses) noteBatch(commits []Committed) {
 	}
 }
 
-// expect remembers that log has reached sequence, on the word of a source that does not say what kind the commits were.
-// In a wiki with access rules, they are therefore taken for rules. expect reports whether sequence lies beyond what was
-// known. It ignores a log with a fork, whose sequences cannot be compared.
+// expect remembers that log once reached the position sequence, so that a shorter log counts as a loss, and reports
+// whether that is beyond what was known. The kind of those commits is unknown, so in a wiki with access rules it
+// assumes the worst: that they were rules. It ignores a log that has forked into rival versions, whose positions cannot
+// be compared.
 func (l *Losses) expect(log LogID, sequence uint64) bool {
 	if sequence <= l.held.Ends[log].Last || l.pub.vector[log].Closed {
 		return false
@@ -303,9 +308,9 @@ func (l *Losses) compare(stored []byte) error {
 	return l.db.putState(pebble.Sync, []State{{lossState, entries}})
 }
 
-// sum adds up what the logs in l.short still lack, and removes the logs from l.short that are whole again or have a
-// fork. Lost commits that a ban has revoked do not count, because nobody has to send them back. The caller holds the
-// write lock and the publisher's lock.
+// sum adds up the lost commits of l.short, the logs that end earlier than they once did. It drops logs from that set
+// that are whole again, or have forked and cannot be compared. Commits signed after their node's ban do not count,
+// because nobody has to send them back. The caller holds the write lock and the publisher's lock.
 func (l *Losses) sum() (loss Loss) {
 	for log := range l.short {
 		held, at := l.held.Ends[log], l.pub.vector[log]

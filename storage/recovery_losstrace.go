@@ -40,9 +40,10 @@ func (l *Losses) LeaveTrace(dir string) {
 	}
 }
 
-// traceEntries encodes what LeaveTrace writes: the end of each log that decides access or has grown since the start,
-// and the place of each ban. It names only what the database holds, or an old trace would bring back a loss that has
-// been accepted. Before the first new commit it returns nil, so that the last run's trace, which knows more, stays.
+// traceEntries encodes the note that is left beside derived data, such as the search index, to prove later that the
+// database has lost commits. It has the end of each log that affects access or has grown since the start, and the
+// position of each ban. It names only what the database holds, or it would bring back a loss that the operator has
+// accepted. Before the first new commit it returns nil, so that the last run's note, which knows more, stays.
 func (l *Losses) traceEntries() (entries []byte) {
 	l.pub.mu.Lock()
 	defer l.pub.mu.Unlock()
@@ -61,9 +62,10 @@ func (l *Losses) traceEntries() (entries []byte) {
 	return entries
 }
 
-// ReadTrace compares the database with the trace that [Losses.LeaveTrace] has left in the folder dir. If the trace
-// names commits that the database lacks, ReadTrace records them as lost and removes the trace, so that the loss can be
-// accepted. Open has done this for the folders git, quorum and search of the data directory. An empty dir is ignored.
+// ReadTrace compares the database with the trace in the folder dir, a file in which [Losses.LeaveTrace] has noted how
+// far the logs reached. If it names commits that the database lacks, ReadTrace records them as lost and removes the
+// file, so that the operator can accept the loss. Open has done this for the folders git, quorum and search of the data
+// directory. It does nothing if dir is "".
 func (l *Losses) ReadTrace(dir string) error {
 	if dir == "" {
 		return nil
@@ -89,10 +91,10 @@ type folderTrace struct {
 	dir string
 }
 
-// addHarmlessMark handles a file "mark" that names a later save of this node than the file "vector" knows. That file
-// also holds a digest of the accounts, rules, bans and erasures at the time of the save. If the database has the same
-// digest, none of those is lost. Then the commits up to mark are remembered as ordinary ones, whose loss does not
-// affect access, and the result is true. Otherwise nothing changes.
+// addHarmlessMark keeps a loss of ordinary edits from being taken for a loss of access rules. mark is this node's last
+// save, noted outside the database with a digest of the accounts, rules, bans and erasures of that time. If mark is
+// later than all known saves, and the database has the same digest, the commits up to mark are remembered as not
+// affecting access, and the result is true. Otherwise nothing changes.
 func (l *Losses) addHarmlessMark(mark datadir.HighWater) (isNews bool) {
 	isHarmless := len(l.versions) > 0 && l.mark.Digest() == l.accessDigest
 	if !isHarmless || mark.Sequence <= l.held.Ends[mark.Log].Last {
@@ -102,9 +104,9 @@ func (l *Losses) addHarmlessMark(mark datadir.HighWater) (isNews bool) {
 	return true
 }
 
-// ownTraces returns the traces in the data directory's folders git, quorum and search that name commits which the
-// database lacks. Unless trusted is set, all are treated as partial: they still prove a loss, but not that no access
-// rule is part of it.
+// ownTraces looks for proof of lost commits in the folders git, quorum and search, each of which has a note of how far
+// the logs once reached. It returns the notes that name commits which the database lacks. Unless trusted is set, all
+// are treated as incomplete: they still prove a loss, but not that no access rule is part of it.
 func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 	for _, name := range traceFolders {
 		traces = append(traces, l.tracesAhead(filepath.Join(l.dir.path, name))...)
@@ -115,8 +117,9 @@ func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 	return traces
 }
 
-// tracesAhead reads the trace in the folder dir, and keeps only the logs without a fork that reach further in the trace
-// than in the database. It returns a list with that one trace, or nil if no such log is left.
+// tracesAhead reads the note in the folder dir of how far the logs once reached, and keeps only the logs that are
+// shorter in the database, and so have lost commits. Forked logs cannot be compared, and are dropped. It returns a list
+// with that one note, or nil if no log is left.
 func (l *Losses) tracesAhead(dir string) []folderTrace {
 	trace := reach.ReadTrace(l.dir.fs, filepath.Join(dir, vectorName))
 	for log, end := range trace.Ends {
@@ -130,9 +133,10 @@ func (l *Losses) tracesAhead(dir string) []folderTrace {
 	return []folderTrace{{trace, dir}}
 }
 
-// addTraces adds the ends of logs and the bans in traces to what l remembers, and reports whether any log reached
-// further than was known. A whole trace tells which of its commits affect access, while the commits that only a partial
-// trace knows may be anything. So the whole traces go first, and leave as few commits as possible to that suspicion.
+// addTraces remembers the ends of logs and the bans in traces, which are notes outside the database of what it once
+// held. It reports whether any log reached further than was known. A complete note tells which commits affect access,
+// while those known only from an incomplete one may be anything. So the complete notes go first, and leave as few
+// commits as possible to that suspicion.
 func (l *Losses) addTraces(traces []folderTrace) (isNews bool) {
 	whole := slices.DeleteFunc(slices.Clone(traces), func(t folderTrace) bool { return !t.Whole })
 	partial := slices.DeleteFunc(slices.Clone(traces), func(t folderTrace) bool { return t.Whole })
@@ -153,8 +157,9 @@ func (l *Losses) addTraces(traces []folderTrace) (isNews bool) {
 	return isNews
 }
 
-// removeTraces durably deletes the files of traces, after their loss was recorded in the database. Otherwise they would
-// report the loss again after it was accepted. A read-only store has recorded nothing, and keeps the files.
+// removeTraces durably deletes traces, the files that have proved a loss of commits, once the database has recorded
+// that loss. Otherwise they would report it again after the operator has accepted it. A read-only store has recorded
+// nothing, and keeps the files.
 func (l *Losses) removeTraces(traces []folderTrace) (err error) {
 	if l.dir.readOnly {
 		return nil

@@ -13,9 +13,9 @@ import (
 // and its node is no member while the log does not reach that place. That writes no commit, because the ban may have
 // been taken back elsewhere.
 
-// findLostBans finds the bans that the file "vector" or a trace names and that the database lacks, and has the
-// membership keep their nodes out. Each also counts as a loss that affects access. It runs when the store opens, and
-// when a trace has shown a loss. The caller holds no lock.
+// findLostBans finds the bans that files outside the database name but the database has lost, and keeps their nodes out
+// of the mesh all the same. Each also counts as a loss that affects access. It runs when the store opens, and when such
+// a file shows a loss later. The caller holds no lock.
 func (l *Losses) findLostBans() {
 	unlock := l.lock()
 	l.members.setLostBans(l.held.Bans)

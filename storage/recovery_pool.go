@@ -52,8 +52,8 @@ type membersCopy struct {
 	copying sync.Mutex // held from reading the values until the file is written
 }
 
-// encodeMembersCopy returns the content of the file "pool": a header, the ids of the members in nodes, the named
-// values, and a checksum.
+// encodeMembersCopy returns the content of the file "pool", by which a node finds its neighbors again after losing its
+// database: a header, the ids of the members in nodes, the values that other packages have stored, and a checksum.
 func encodeMembersCopy(nodes []NodeID, values []State) []byte {
 	b := []byte(membersCopyHeader)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(nodes)))
@@ -68,8 +68,8 @@ func encodeMembersCopy(nodes []NodeID, values []State) []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// parseMembersCopy decodes b, the content of the file "pool", into the ids of the members and the named values. If the
-// header, the checksum or a length is wrong, it returns ErrCorrupt and no partial result.
+// parseMembersCopy decodes b, the spare copy that a repair has of the ids of the members and of the values that other
+// packages have stored. If the header, the checksum or a length is wrong, it returns ErrCorrupt and no partial result.
 func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
 	broken := fmt.Errorf("%w: file %s", ErrCorrupt, membersCopyName)
 	if len(b) < len(membersCopyHeader)+12 || !strings.HasPrefix(string(b), membersCopyHeader) {
@@ -110,9 +110,9 @@ func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
 	return nodes, values, nil
 }
 
-// writeFile replaces the file "pool" with the present members and values of [State]. It stops adding values at half of
-// maxMembersCopy, so that a repair can read the whole file. It does not check the disk's space. The caller must not
-// hold the write lock.
+// writeFile replaces the file "pool", a spare copy of the members and of the values that other packages have stored,
+// for use if the database is destroyed. It stops adding values at half of maxMembersCopy bytes, so that a repair can
+// read the whole file. It does not check the disk's space. The caller must not hold the write lock.
 func (c *membersCopy) writeFile() error {
 	c.copying.Lock() // or the scrub could overwrite the copy of a purge with older values
 	defer c.copying.Unlock()
@@ -152,8 +152,9 @@ func (c *membersCopy) strangersValue() []State {
 	return []State{{strangersName, ids}}
 }
 
-// save refreshes the file "pool", unless the store is read-only or the disk is nearly full. It only logs a failure,
-// because the store works without the file. The caller must not hold the write lock.
+// save refreshes the spare list of members by which a repair finds the neighbors again, unless the store is read-only
+// or the disk is nearly full. It only logs a failure, because the store works without the list. The caller must not
+// hold the write lock.
 func (c *membersCopy) save() {
 	if c.dir.readOnly {
 		return
@@ -167,9 +168,9 @@ func (c *membersCopy) save() {
 	}
 }
 
-// restoreMembersCopy completes a repair from the file "pool" in dir. It notes in f which nodes the file lists as
-// members and as never admitted, and adds to batch those values of [State] of which the damaged database had no
-// readable entry. A missing or damaged file is no error; a damaged one is mentioned in the report.
+// restoreMembersCopy completes a repair from the spare copy in the file "pool" in dir. It adds to the repair's findings
+// which nodes were members, and which never were. Values that other packages had stored go to batch, unless the damaged
+// database still had them. A missing or damaged file is no error; a damaged one is mentioned in the report.
 func (f *repairResult) restoreMembersCopy(dir *directory, batch *pebble.Batch) error {
 	b, err := datadir.ReadUpTo(dir.fs, filepath.Join(dir.path, membersCopyName), maxMembersCopy)
 	if err != nil {

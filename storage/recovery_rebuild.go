@@ -48,8 +48,8 @@ type repairResult struct {
 	refused   int                       // number of entries that are incomplete or have a wrong signature
 }
 
-// addAdmission notes that, according to the damaged database's index, sponsor has admitted node. If sponsor is this
-// node, node is certain to be among those that toAdmit returns.
+// addAdmission notes that, according to the damaged database, the node sponsor has let node into the mesh. The repair
+// uses that to restore the members. If sponsor is this node, node is certain to be among them.
 func (f *repairResult) addAdmission(sponsor, node NodeID) {
 	f.nodes[node] = true
 	f.sponsors[node] = append(f.sponsors[node], sponsor)
@@ -71,7 +71,8 @@ func (f *repairResult) addStrangers(ids []byte) {
 // toAdmit returns the nodes that may have been members before the damage, sorted by id, so that this node can admit
 // them again and get its commits back. The damage may have taken the only proof of a membership. So a node that the old
 // database names is left out only if it is known as a stranger, a key that was never admitted here, or if only
-// strangers have admitted it. The owners of the logs in vouched count as strangers, unless they surely were members.
+// strangers have admitted it. vouched has the logs that came from a restored backup; their writers count as strangers,
+// unless they surely were members.
 func (f *repairResult) toAdmit(vouched map[LogID][]voucher.Tip) []NodeID {
 	for log := range vouched {
 		f.strangers[log.Node] = true
@@ -126,10 +127,10 @@ func (s *Store) openSibling(name string) (*Store, error) {
 	return o, nil
 }
 
-// copyCommits fills s, the new store of a repair, with the commits in sorted, in the order of their arrival. It skips
-// commits that are incomplete or wrongly signed. Then it adds the named values from found and from the file "pool", and
-// the list of nodes to admit again, and flushes everything to the disk. It counts the commits in found, and describes
-// there each log that ends earlier than it did.
+// copyCommits fills s, the new store of a repair, with the salvaged commits in the temporary database sorted, in the
+// order in which this node first got them. It skips those that are incomplete or wrongly signed. Then it adds the
+// salvaged values of other packages and the list of nodes to admit again, and flushes everything to the disk. found,
+// the repair's findings, gets the counts of commits, and a line for each log that ends earlier than it did.
 func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 	t := s.beginRebuild()
 	size := 0
@@ -206,10 +207,10 @@ func (s *Store) beginRebuild() *tx {
 	return t
 }
 
-// addRecovered adds the verified commit r from a damaged database to the batch, unless r was added before. If r cannot
-// enter its log, because its predecessor or a parent is lost or detached or the log has too many forks, r is stored
-// outside the log and detached is true. invalid is the damaged database's verdict on r, which is used if a parent is
-// lost.
+// addRecovered adds the verified commit r from a damaged database to the batch, unless r was added before. If r follows
+// a lost commit, directly or not, or its log has forked too often, r is stored where readers see it but other nodes
+// cannot get it, and detached is true. invalid says whether the damaged database had found r malformed, which cannot be
+// checked again if a parent is lost.
 func (t *tx) addRecovered(r Record, invalid bool) (detached bool, err error) {
 	if _, err := t.readInfo(r.Hash, r.Path); err == nil {
 		return false, nil // added already, with another arrival

@@ -19,9 +19,9 @@ const (
 	reissueBytes   = 8 << 20
 )
 
-// dropPendingOfGaps discards the pending commits of all logs that have detached commits, when those are about to be
-// reissued. A backup may have brought the detached commits a second time, and they would wait in memory for ever for a
-// lost parent.
+// dropPendingOfGaps discards the received commits that wait in memory to continue a log in which damage has left a gap.
+// It runs when the stored commits behind such gaps are about to be replaced by copies. A backup may have brought them a
+// second time, and they would wait for ever for a lost parent.
 func (s *Store) dropPendingOfGaps() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -32,10 +32,10 @@ func (s *Store) dropPendingOfGaps() {
 	}
 }
 
-// rebase prepares drafts for a save in a store with detached commits. Other nodes cannot get a detached parent, so its
-// child would block this node's whole log for them. If a draft has such a parent, rebase first saves copies of the
-// detached history of its path, and returns drafts that build on the copies. It does not modify the caller's slice, and
-// takes no lock if nothing is detached.
+// rebase keeps drafts, the commits about to be saved, from building on a parent that is stranded behind a commit lost
+// to damage. Other nodes cannot get such a parent, so its child would block this node's whole log for them. rebase
+// first saves copies of the page's stranded history, and returns drafts that build on the copies. It does not modify
+// the caller's slice, and takes no lock if nothing is stranded.
 func (s *Store) rebase(ctx context.Context, drafts []Draft) ([]Draft, error) {
 	hasHistory := func(d Draft) bool { return d.Kind.HasHeads() }
 	if !s.recovery.reissues.hasDetached.Load() || !slices.ContainsFunc(drafts, hasHistory) {
@@ -69,9 +69,10 @@ func (s *Store) rebase(ctx context.Context, drafts []Draft) ([]Draft, error) {
 	return drafts, nil
 }
 
-// moveDraft changes the draft d to name copies instead of detached commits, after the plan was saved: in its parents,
-// in the source of a rename, and in the heads that it expects. The expected heads are translated only if they were
-// right before the copying, so an outdated draft still fails with ErrHeadsMoved.
+// moveDraft updates d, a commit about to be saved, after revisions stranded behind a lost commit were replaced by
+// copies. d then names the copies as its parents, as the source of a rename, and as the revisions that it expects to be
+// the latest. That expectation is translated only if it was right before the copying, so an outdated edit still fails
+// with ErrHeadsMoved.
 func (p *reissuePlan) moveDraft(d *Draft) (err error) {
 	d.From = p.sourceOf(d.From)
 	before, isPlanned := p.heads[d.Path]
@@ -94,9 +95,10 @@ func (p *reissuePlan) moveDraft(d *Draft) (err error) {
 	return err
 }
 
-// save saves the planned copies in this node's log, in one or more synced batches. After an error, the finished batches
-// stay. governed are drafts that stand for the paths which the copies touch. They are not saved, only shown to the
-// [Gate] first, so that it can put the access rules for those paths into the log before the copies.
+// save writes the planned copies of commits that are stranded behind a lost one to this node's log, so that other nodes
+// can get them. It uses synced batches; after an error, the finished ones stay. governed names the paths that the
+// copies touch. It is only shown to the [Gate], the hook before each save, which can then put the access rules for
+// those paths into the log first.
 func (p *reissuePlan) save(ctx context.Context, governed []Draft) error {
 	queue, err := p.ordered()
 	if err != nil || len(queue) == 0 {
@@ -123,8 +125,9 @@ func (p *reissuePlan) save(ctx context.Context, governed []Draft) error {
 	return nil
 }
 
-// applyBatch takes the write lock, and applies one batch with copies of the first commits in queue. It returns the
-// batch, on which the caller calls finish to wait for the disk, and how many commits of queue it has dealt with.
+// applyBatch takes the write lock, and applies one batch with copies of the first commits in queue, which other nodes
+// cannot get because an ancestor is lost. It returns the batch, on which the caller calls finish to wait for the disk,
+// and how many commits of queue it has dealt with.
 func (p *reissuePlan) applyBatch(queue []Hash) (*tx, int, error) {
 	s := p.s
 	s.mu.Lock()
@@ -141,9 +144,10 @@ func (p *reissuePlan) applyBatch(queue []Hash) (*tx, int, error) {
 	return t, count, t.apply()
 }
 
-// fill adds copies of the first commits in queue to the batch t until t is full, and then the record that maps these
-// originals to their copies. It returns how many commits it has dealt with, including those that need no copy. A full
-// batch may still take a deletion, so that the two commits of a rename stay together.
+// fill copies commits from queue, which other nodes cannot get because an ancestor is lost, into the batch t until t is
+// full. Then it adds a record that maps these originals to their copies. It returns how many commits it has dealt with,
+// including those that need no copy. A full batch may still take a deletion, so that the two commits of a rename stay
+// together.
 func (p *reissuePlan) fill(t *tx, queue []Hash) (int, error) {
 	var done []reissue
 	for i, h := range queue {
@@ -165,9 +169,9 @@ func (p *reissuePlan) fill(t *tx, queue []Hash) (int, error) {
 	return len(done), t.addReissueRecord(done)
 }
 
-// addReissueRecord adds a record to the batch that lists the originals in done with their copies. The record replicates
-// like any commit, so every node can follow a reference to an original. It is named after the first original, so done
-// must not be empty.
+// addReissueRecord adds to the batch a record of done, the old and new hashes of commits that were saved again because
+// an ancestor is lost. The record replicates like any commit, so every node can follow a reference to an old hash. It
+// is named after the first old hash, so done must not be empty.
 func (t *tx) addReissueRecord(done []reissue) error {
 	value, err := json.Marshal(reissueValue{done})
 	if err != nil {
@@ -182,8 +186,9 @@ func (t *tx) addReissueRecord(done []reissue) error {
 	return err
 }
 
-// addCopy adds a copy of the commit r to the batch t and returns the copy's hash, or zero if r needs no copy. If r is a
-// revision that has rejoined its log since the plan was made, it is also queued for a merge with its copy.
+// addCopy adds to the batch t a copy of the commit r, which other nodes cannot get because an ancestor is lost. It
+// returns the copy's hash, or zero if r needs no copy. If r is a revision whose ancestor has come back meanwhile, it is
+// also queued for a merge with its copy.
 func (p *reissuePlan) addCopy(t *tx, r Record) (Hash, error) {
 	d, err := p.draftOf(r)
 	if err != nil || d == nil {
@@ -201,8 +206,8 @@ func (p *reissuePlan) addCopy(t *tx, r Record) (Hash, error) {
 }
 
 // addNew makes a commit from the draft d, signs it as the next entry of this node's log, adds it to the batch, and
-// returns its hash. Unlike [Store.Save], it neither asks the gate nor checks the disk's space; the caller has done
-// both.
+// returns its hash. Unlike [Store.Save], it neither calls the hook that precedes saves nor checks the disk's space; the
+// caller has done both.
 func (t *tx) addNew(d *Draft) (Hash, error) {
 	c, err := t.s.prepare(d, t.s.cfg.Clock())
 	if err != nil {
@@ -212,12 +217,12 @@ func (t *tx) addNew(d *Draft) (Hash, error) {
 	return c.Hash, err
 }
 
-// draftOf returns the draft for a copy of the commit r: the same content, author and message, on parents that other
-// nodes can get. In a record of an erasure, the hashes of other reissued erasure records are replaced by the hashes of
-// their copies. The caller holds the write lock.
+// draftOf prepares a copy of the commit r, which other nodes cannot get because an ancestor is lost: the same content,
+// author and message, on parents that they can get. If r refers to an order to erase content that was copied too, the
+// draft refers to that copy. The caller holds the write lock.
 //
 // The draft is nil if there is nothing to pass on: for the pack of a git push, erased content, a ban without effect, a
-// deletion with no parent left, and an admission that this node must not repeat.
+// deletion with no parent left, and a commit that lets in a node which this node must not let in.
 func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 	s := p.s
 	// A pack serves only its decision. An erased deletion is needed, because what follows it is another page.
@@ -243,9 +248,10 @@ func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 	return d, err
 }
 
-// ownAdmission adapts d, the draft for a copy of another node's admission r, so that this node can sign it. It removes
-// the claim that the signer has joined through the admitted node, which was true only of the first signer. It returns
-// nil if the admitted node is this node, is not accepted, or was removed by a ban, so that a copy lets nobody new in.
+// ownAdmission adapts d, a copy of the commit r by which another node let a node into the mesh, so that this node can
+// sign it after damage has made r impossible to send. It removes the claim that the signer has joined through the
+// admitted node, which was true only of the first signer. It returns nil if the admitted node is this node or no
+// member, so that a copy lets nobody new in.
 func (m *membership) ownAdmission(r Record, d *Draft) (*Draft, error) {
 	a, err := format.ParseAdmission(r.Commit, r.Content)
 	_, isRemoved := m.revocations[a.Node]

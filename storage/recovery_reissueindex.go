@@ -60,8 +60,8 @@ type reissues struct {
 	returned   []*Commit // originals that have rejoined their logs, until mergeReturned
 }
 
-// add enters the pairs of original and copy in all into the index, once their record is in the database. A later entry
-// for the same original replaces the earlier one.
+// add remembers all, the old and new hashes of commits that were saved again because an ancestor was lost, once their
+// list is in the database. A later entry for the same old hash replaces the earlier one.
 func (x *reissues) add(all []reissue) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -70,8 +70,8 @@ func (x *reissues) add(all []reissue) {
 	}
 }
 
-// of returns the index entry for the commit original, and whether there is one. It does not check whether a ban has
-// revoked the entry's record or its copy.
+// of looks up whether the commit original was saved again because an ancestor was lost, and returns the entry that
+// names its copy. It does not check whether a ban has cancelled the entry or the copy.
 func (x *reissues) of(original Hash) (reissue, bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -79,23 +79,23 @@ func (x *reissues) of(original Hash) (reissue, bool) {
 	return r, found
 }
 
-// exist reports whether the index has any entry. Most stores have never seen a reissued commit, and can skip the work
-// of hiding originals behind their copies.
+// exist reports whether any commit is known to have been saved again because damage destroyed an ancestor. Most stores
+// have none, and can skip the work of hiding originals behind their copies.
 func (x *reissues) exist() bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return len(x.byOriginal) > 0
 }
 
-// listsReissues reports whether the commit c is a reissue record, which maps detached commits to their copies. It looks
-// only at the kind and path of c.
+// listsReissues reports whether the commit c lists the old and new hashes of commits that a node has saved again after
+// losing an ancestor of theirs. It looks only at the kind and path of c.
 func listsReissues(c *Commit) bool {
 	return c.Kind == KindRecord && strings.HasPrefix(c.Path, format.RecordFolder(reissueType))
 }
 
-// parseReissues returns the pairs of original and copy that the reissue record c lists in content. Each carries the
-// place of c in its log, so that a ban of the signer can cancel it. The result is nil if c is another kind of commit,
-// or is malformed.
+// parseReissues decodes content, in which the commit c lists the old and new hashes of commits that were saved again
+// because damage destroyed an ancestor and other nodes could not get them. Each pair carries the position of c in its
+// log, so that a ban of the signer can cancel it. The result is nil if c is no such list, or is malformed.
 func parseReissues(c *Commit, content []byte) []reissue {
 	if !listsReissues(c) {
 		return nil
@@ -111,9 +111,9 @@ func parseReissues(c *Commit, content []byte) []reissue {
 	return slices.DeleteFunc(v.Commits, func(r reissue) bool { return r.Original.IsZero() })
 }
 
-// indexReissues does nothing unless the commit c with the given content is a reissue record. If it is, its entries are
-// kept for the index, and a check after this batch will hide their originals. An entry whose copy is not stored is
-// skipped: later damage has taken the copy, and the original must stay visible.
+// indexReissues checks whether content, that of the commit c, lists commits that were saved again as copies because an
+// ancestor was lost. If so, it remembers the pairs, and a check after this batch will hide the originals. A pair whose
+// copy is not stored is skipped: later damage has taken the copy, and the original must stay visible.
 func (t *tx) indexReissues(c *Commit, content []byte) error {
 	for _, r := range parseReissues(c, content) {
 		if !r.Copy.IsZero() {
@@ -130,8 +130,8 @@ func (t *tx) indexReissues(c *Commit, content []byte) error {
 	return nil
 }
 
-// loadReissues builds the index from originals to copies when the store opens, by reading all reissue records. It uses
-// a tx only to apply the same checks as for a new record, and writes nothing.
+// loadReissues reads, when the store opens, which commits were saved again under new hashes because an ancestor was
+// lost. It begins a batch only to check these lists as it would new ones, and writes nothing.
 func (s *Store) loadReissues() error {
 	folder := format.RecordFolder(reissueType)
 	t := s.begin()
@@ -151,16 +151,18 @@ func (s *Store) loadReissues() error {
 	return err
 }
 
-// isReissued reports whether a reissue record that no ban has revoked lists the commit h as an original. Then h has a
-// copy or needs none, and must not be copied again. The caller holds the write lock.
+// isReissued reports whether the commit h, once stranded behind a lost commit, has been dealt with: a node has saved a
+// copy that others can get, or found none needed, and no ban has cancelled that. Then h must not be copied again. The
+// caller holds the write lock.
 func (x *reissues) isReissued(h Hash) bool {
 	r, found := x.of(h)
 	return found && !x.members.revoked(r.record)
 }
 
-// lastCopy returns the newest usable copy of the commit h, or h if there is none. After repeated damage a copy can have
-// a copy, so it follows up to maxReissues steps. A copy is usable if it is neither invalid nor revoked, and its arrival
-// number is at most upTo; callers pass the last durable arrival to leave out unsynced copies.
+// lastCopy returns the newest usable copy of the commit h, if h was saved again because an ancestor was lost, and
+// otherwise h. After repeated damage a copy can have a copy, so it follows up to maxReissues steps. A copy is usable if
+// it is neither malformed nor hidden, as by a ban, and its local serial number is at most upTo, by which callers leave
+// out unsynced copies.
 func (x *reissues) lastCopy(h Hash, upTo uint64) Hash {
 	last := h
 	for range maxReissues {
@@ -176,9 +178,9 @@ func (x *reissues) lastCopy(h Hash, upTo uint64) Hash {
 	return last
 }
 
-// isReplaced reports whether lists of records should leave out the record c in favor of its copy: c is still detached,
-// and has a valid copy with an arrival number of at most upTo. Whatever readers then tell other nodes names a commit
-// that those nodes can get.
+// isReplaced reports whether listings should leave out the commit c in favor of its copy: c is still stranded behind a
+// lost commit, and was saved again with a local serial number of at most upTo. Whatever readers then tell other nodes
+// names a commit that those nodes can get.
 func (x *reissues) isReplaced(c *Commit, upTo uint64) (bool, error) {
 	if x.lastCopy(c.Hash, upTo) == c.Hash {
 		return false, nil
@@ -186,9 +188,10 @@ func (x *reissues) isReplaced(c *Commit, upTo uint64) (bool, error) {
 	return x.db.isDetached(c)
 }
 
-// duplicates maps each of commits to its copies and originals, following the index in both directions, with at most
-// maxReissues results each. A commit without any has no entry. A linked commit that is known to have another content is
-// left out, so that a wrong record cannot extend an erasure to other text.
+// duplicates maps each of commits to its other hashes, at most maxReissues, so that an erasure covers them all. A
+// commit gets another hash when it is saved again after the loss of an ancestor. One without any has no entry. A
+// supposed duplicate that is known to have another content is left out, so that a false claim cannot extend an erasure
+// to other text.
 func (x *reissues) duplicates(commits []Hash) map[Hash][]Hash {
 	links := map[Hash][]Hash{}
 	x.mu.Lock()

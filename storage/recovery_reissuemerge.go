@@ -10,8 +10,8 @@ import (
 // If a gap closes after all, a page has its history twice. A merge ties the two together. Without it, every edit of a
 // copy would conflict with its original.
 
-// noteRejoined takes commits that have just returned to their logs, and queues the revisions among them that were
-// copied while they were detached. Their pages now have that history twice, until Store.mergeReturned merges it.
+// noteRejoined takes commits whose lost ancestors have just come back, and queues the revisions among them that were
+// saved again as copies in the meantime. Their pages now have that history twice, until Store.mergeReturned merges it.
 func (x *reissues) noteRejoined(commits []*Commit) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -22,8 +22,9 @@ func (x *reissues) noteRejoined(commits []*Commit) {
 	}
 }
 
-// takeReturned empties the queue of copied originals that have returned to their logs, and returns their paths, sorted
-// and without repeats. The caller merges originals and copies at each path.
+// takeReturned empties the queue of pages and files that have part of their history twice, and returns their paths,
+// sorted and without repeats, for the caller to merge. That happens when revisions were saved again because an ancestor
+// was lost, and the ancestor then came back.
 func (x *reissues) takeReturned() []string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -35,9 +36,10 @@ func (x *reissues) takeReturned() []string {
 	return slices.Sorted(maps.Keys(paths))
 }
 
-// mergeReturned merges originals with their copies, at all paths where a reissued commit has returned to its log since
-// the last call. It goes on even if ctx is cancelled, because each path is offered only once. A failure is only logged:
-// it leaves at most a listed conflict. The caller must not hold the write lock or reissues.writing.
+// mergeReturned merges the pages and files that have part of their history twice, because revisions were saved again
+// after the loss of an ancestor that has now come back. It goes on even if ctx is cancelled, because each path is
+// offered only once. A failure is only logged: it leaves at most a listed conflict. The caller must not hold the write
+// lock or reissues.writing.
 func (s *Store) mergeReturned(ctx context.Context) {
 	for _, path := range s.recovery.reissues.takeReturned() {
 		if err := s.mergeOriginals(context.WithoutCancel(ctx), path); err != nil {
@@ -46,8 +48,9 @@ func (s *Store) mergeReturned(ctx context.Context) {
 	}
 }
 
-// mergeOriginals saves merge commits at path until each original that is back in its log has a head in common with its
-// copy. Otherwise the two histories would look like conflicting edits. It stops after MaxParents merges.
+// mergeOriginals saves merge commits that join two histories of path: revisions whose lost ancestor has come back, and
+// the copies that had replaced them meanwhile. Otherwise the two would look like conflicting edits. It stops after
+// MaxParents merges.
 func (s *Store) mergeOriginals(ctx context.Context, path string) error {
 	for range MaxParents {
 		d, err := s.nextMerge(path)
@@ -61,9 +64,9 @@ func (s *Store) mergeOriginals(ctx context.Context, path string) error {
 	return nil
 }
 
-// nextMerge finds the newest original at path that is visible again but has no head in common with its copy, and
-// returns the draft of a merge that joins the two. It returns nil if there is no such original, or if the text to keep
-// is erased.
+// nextMerge prepares a merge for a page that has revisions twice: as originals, whose lost ancestor has come back, and
+// as the copies that had replaced them. It joins the newest unmerged original at path with its copy. It returns nil if
+// there is no such original, or if the text to keep is erased.
 //
 // If nobody has edited the copy, the merge keeps the text of the head on the original's side. Otherwise it keeps the
 // text of the head on the copy's side, and takes only the original itself as its second parent. Later edits of the

@@ -25,14 +25,14 @@ type reissuePlan struct {
 	blocksLog bool
 }
 
-// newReissuePlan returns an empty plan for copying detached commits of s. The plan's add methods choose the commits,
-// and its save writes the copies.
+// newReissuePlan returns an empty plan for saving again those commits that other nodes cannot get, because damage has
+// destroyed an ancestor. The plan's add methods choose the commits, and its save writes the copies.
 func (s *Store) newReissuePlan() *reissuePlan {
 	return &reissuePlan{s: s, wanted: map[Hash]location{}, heads: map[string][]Head{}, copies: map[Hash]Hash{}, parents: map[Hash][]Hash{}}
 }
 
-// add plans a copy of the stored commit h, unless h has been reissued already, or is invalid or revoked. It takes the
-// write lock for a moment.
+// add plans to save the stored commit h again, so that it no longer depends on a lost commit. It skips h if that has
+// been done, or if h is malformed or hidden, as by a ban. It takes the write lock for a moment.
 func (p *reissuePlan) add(h Hash) error {
 	p.s.mu.Lock()
 	isDone := p.s.recovery.reissues.isReissued(h)
@@ -47,17 +47,18 @@ func (p *reissuePlan) add(h Hash) error {
 	return err
 }
 
-// addDetached plans a copy of every detached commit of the store that is neither invalid, revoked nor reissued already.
-// That suffices to count them; to save them, use addAll, which also reads the heads of their paths.
+// addDetached plans a copy of every commit that other nodes cannot get because it follows a lost one, unless it is
+// malformed, hidden by a ban or copied already. That suffices to count them; to save them, use addAll, which also reads
+// the latest revisions of their pages.
 func (p *reissuePlan) addDetached() error {
 	return p.s.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
 		return p.add(Hash(key[LogIDSize+8:]))
 	})
 }
 
-// addAll plans all that [ReissueDetached] copies: every detached commit that still needs a copy, and every erasure
-// record that names a detached erasure record. For example, the cancellation of an erasure has to be copied too, or it
-// would not cancel the erasure's copy.
+// addAll plans copies of all commits that other nodes cannot get because they follow a lost one. If an order to erase
+// content is among them, the records that refer to it are copied too. For example, its cancellation would otherwise not
+// cancel the order's copy.
 func (p *reissuePlan) addAll() error {
 	if err := p.addDetached(); err != nil {
 		return err
@@ -77,8 +78,8 @@ func (p *reissuePlan) addAll() error {
 	})
 }
 
-// addParents plans copies of the detached history of d.Path if any parent of the draft d is detached, so that d can be
-// saved on the copies. Otherwise it plans nothing.
+// addParents checks whether d, a commit about to be saved, has a parent that is stranded behind a lost commit, where
+// other nodes cannot get it. If so, it plans copies of the stranded history of d.Path, on which d can build instead.
 func (p *reissuePlan) addParents(d Draft) error {
 	for _, h := range d.Parents {
 		c, err := p.s.db.readDetached(h)
@@ -92,9 +93,10 @@ func (p *reissuePlan) addParents(d Draft) error {
 	return nil
 }
 
-// addPath plans copies of the detached commits of the page or file at path, and of the paths that detached renames
-// connect it with. It remembers the path's present heads, and sets p.blocksLog if a commit that is in its log has a
-// detached parent. It ignores a path that was added before, or that is no page or file.
+// addPath plans copies of those commits of the page or file at path that are stranded behind a lost commit, following
+// stranded renames to other paths. It remembers the path's latest revisions, and sets p.blocksLog if an ordinary commit
+// builds on a stranded one, which calls for a repair. It ignores a path that was added before, or that is no page or
+// file.
 func (p *reissuePlan) addPath(path string) (err error) {
 	if _, isAdded := p.heads[path]; isAdded || !format.ListedPath(path) {
 		return nil
@@ -123,13 +125,13 @@ func (p *reissuePlan) addPath(path string) (err error) {
 	return nil
 }
 
-// newestGenerationFirst orders the revisions a and b by descending generation. Sorting with it puts children before
-// their parents, which the order of arrival does not guarantee after a repair.
+// newestGenerationFirst orders the revisions a and b by descending depth in their page's history. Sorting with it puts
+// children before their parents, which the order in which they were stored does not guarantee after a repair.
 func newestGenerationFirst(a, b Revision) int { return cmp.Compare(b.Generation, a.Generation) }
 
-// addRename adds the other path of a rename to the plan, if the detached commit c is one half of a rename. A rename is
-// a commit at the new path, directly followed in the log by a deletion at the old path, so both must be copied
-// together.
+// addRename checks whether c, a commit to be saved again because it follows a lost one, is half of a rename, and if so
+// plans copies for the other path too. A rename is a commit at the new path, directly followed in the log by a deletion
+// at the old path, so both must be copied together.
 func (p *reissuePlan) addRename(c *Commit) error {
 	if c.From != nil {
 		return p.addPath(c.From.Path)
@@ -144,9 +146,10 @@ func (p *reissuePlan) addRename(c *Commit) error {
 	return p.addPath(previous.Path)
 }
 
-// erasuresNamedBy returns the hashes of the detached erasure records that the erasure record r refers to, as a
-// cancellation refers to its erasure. For any other kind of commit it returns nil. This package does not know the
-// fields of those records, so it tries every quoted string in the JSON of r as a hash.
+// erasuresNamedBy returns the records about erasing content to which r refers, as a cancellation refers to its erasure,
+// if they are stranded behind a lost commit. They get new hashes when they are saved again, so r has to be updated. It
+// returns nil unless r is itself about an erasure. This package does not know the fields of those records, so it tries
+// every quoted string in the JSON of r as a hash.
 func (db *database) erasuresNamedBy(r Record) (named []Hash, err error) {
 	if !strings.HasPrefix(r.Path, erasureRecords) {
 		return nil, nil
@@ -167,9 +170,10 @@ func (db *database) erasuresNamedBy(r Record) (named []Hash, err error) {
 	return named, nil
 }
 
-// ordered empties p.wanted, and returns its commits in the order in which they are to be copied. Erasures come first,
-// then other records, then pages and files, so that a neighbor gets restrictions before the content that they govern.
-// Within each group the order is by arrival, but a commit always follows its parents and the erasures that it names.
+// ordered empties p.wanted, the commits to be saved again because they follow a lost one, and returns them in the order
+// for that. Erasures come first, then other records such as access rules, then pages and files, so that a neighbor gets
+// restrictions before the content that they govern. Each group keeps the order in which it was stored, but a commit
+// always follows its parents and the erasures that it names.
 func (p *reissuePlan) ordered() (queue []Hash, err error) {
 	rank := func(path string) int {
 		switch {
@@ -187,9 +191,9 @@ func (p *reissuePlan) ordered() (queue []Hash, err error) {
 	return p.enqueue(nil, sorted)
 }
 
-// enqueue appends to queue those of commits that are still in p.wanted, removes them from p.wanted, and returns the
-// longer queue. Before each commit it enqueues the commit's parents and the erasures that it names, because its copy
-// needs the hashes of their copies.
+// enqueue moves commits from p.wanted, the set still to be saved again after the loss of an ancestor, to the end of
+// queue, and returns the longer queue. It skips those that are not in the set. Before each commit it enqueues the
+// commit's parents and the erasures that it names, because its copy needs the hashes of their copies.
 func (p *reissuePlan) enqueue(queue, commits []Hash) ([]Hash, error) {
 	for _, h := range commits {
 		where, isWanted := p.wanted[h]
@@ -213,15 +217,15 @@ func (p *reissuePlan) enqueue(queue, commits []Hash) ([]Hash, error) {
 	return queue, nil
 }
 
-// copyOf returns the hash of the newest copy of the commit h, whether an earlier run or this plan has made it, and even
-// if it is not durable yet. Without a copy it returns h.
+// copyOf returns the newest hash under which the commit h was saved again after the loss of an ancestor, by this run or
+// an earlier one, even if that copy is not durable yet. Without a copy it returns h.
 func (p *reissuePlan) copyOf(h Hash) Hash {
 	h = p.s.recovery.reissues.lastCopy(h, math.MaxUint64)
 	return cmp.Or(p.copies[h], h)
 }
 
-// sourceOf translates from, the path and commit that a renamed page came from, so that it names the copy of that
-// commit. It returns from unchanged if from is nil, or if its path is not part of the plan.
+// sourceOf updates from, the path and commit that a renamed page came from, if that commit was saved again under a new
+// hash after the loss of an ancestor. It returns from unchanged if from is nil, or if this run does not copy its path.
 func (p *reissuePlan) sourceOf(from *Source) *Source {
 	if from == nil || p.heads[from.Path] == nil {
 		return from
@@ -229,9 +233,9 @@ func (p *reissuePlan) sourceOf(from *Source) *Source {
 	return &Source{Path: from.Path, Commit: p.copyOf(from.Commit)}
 }
 
-// standIns returns the commits that a new commit can name as parents in place of commits, sorted and without repeats. A
-// commit with a copy is replaced by the copy. A detached commit without one, such as an erased revision, is replaced by
-// the parents that its copy would have. Other commits stay.
+// standIns replaces commits, the intended parents of a new commit, by ones that other nodes can get, sorted and without
+// repeats. A commit that was stranded behind a lost one is replaced by the copy saved for it. If it has none, like an
+// erased revision, it is replaced by the parents that its copy would have. Other commits stay.
 func (p *reissuePlan) standIns(commits []Hash) (all []Hash, err error) {
 	for _, h := range commits {
 		h = p.copyOf(h)
@@ -249,9 +253,10 @@ func (p *reissuePlan) standIns(commits []Hash) (all []Hash, err error) {
 	return slices.Compact(all), nil
 }
 
-// parentsOf returns the parents for a copy of the detached commit c, at most MaxParents. A detached parent is replaced
-// by its copy, and a lost parent by the last revisions before the gap. For example, if B of the history A, B, C, D is
-// lost, the copy of C gets the parent A, and the copy of D gets the copy of C. The result is kept for later calls.
+// parentsOf returns at most MaxParents parents for a copy of the commit c, which is saved again because it follows a
+// lost one. A copied parent is replaced by its copy, and a lost parent by the last revisions before the gap. For
+// example, if B of the history A, B, C, D is lost, the copy of C gets the parent A, and the copy of D gets the copy of
+// C. The result is kept for later calls.
 func (p *reissuePlan) parentsOf(c *Commit) ([]Hash, error) {
 	if known, found := p.parents[c.Hash]; found {
 		return known, nil
@@ -274,9 +279,9 @@ func (p *reissuePlan) parentsOf(c *Commit) ([]Hash, error) {
 	return p.parents[c.Hash], err
 }
 
-// headsBeforeGap returns the heads of c.Path that are probably ancestors of the commit c, and are heads only because a
-// parent of c is lost. Such a head is at least two generations older than c, and has either arrived before c or comes
-// from the same node. The copy of c builds on these heads, so that the page shows no false conflict.
+// headsBeforeGap finds substitutes for a lost parent of the commit c, so that c can be saved again without a false
+// conflict. It returns those heads (revisions without a child) of c.Path that are probably ancestors of c: they are at
+// least two generations older, and have either arrived before c or come from the same node.
 //
 // An edit that has come later from another node stays concurrent. So does an erased head, whose erasure would take a
 // new child for a late edit of the erased text.

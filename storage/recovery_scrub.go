@@ -63,7 +63,8 @@ const (
 	maxScrubKey       = 64 << 10
 )
 
-// encode returns p as it is stored in the database, with times in whole seconds. The package comment has the layout.
+// encode returns p, the progress of the daily check of all stored data, as it is kept in the database, with times in
+// whole seconds. The package comment has the layout.
 func (p scrubPosition) encode() []byte {
 	b := []byte{scrubVersion}
 	b = binary.BigEndian.AppendUint64(b, uint64(p.start.Unix()))
@@ -97,8 +98,9 @@ func parseScrubPosition(b []byte) (p scrubPosition, err error) {
 	return p, nil
 }
 
-// due returns the time of the scrub's next step in a store with arrivals commits. The commits are spread evenly over
-// scrubRound: when half of them are checked, the next step is due about 12 hours after the round's start.
+// due returns when the daily check of all stored data should make its next step; arrivals is the number of stored
+// commits. They are spread evenly over scrubRound: when half of them are checked, the next step is due about 12 hours
+// after the round's start.
 func (p scrubPosition) due(arrivals uint64) time.Time {
 	return p.start.Add(time.Duration(float64(scrubRound) * float64(min(p.arrival, arrivals)) / float64(arrivals+1)))
 }
@@ -221,8 +223,8 @@ func (sc *scrubber) run(ctx context.Context, p scrubPosition) {
 	}
 }
 
-// finish ends the round at the time now, keeps its figures in p.last, and resets p for the next round. The next round
-// starts scrubRound after the start of this one, or at once if this one took longer.
+// finish ends a round of the daily check of all stored data at the time now, keeps its figures in p.last, and resets
+// the progress. The next round starts scrubRound after the start of this one, or at once if this one took longer.
 func (p *scrubPosition) finish(now time.Time) {
 	now = now.Truncate(time.Second) // the stored precision
 	next := p.start.Add(scrubRound)
@@ -292,9 +294,9 @@ func (sc *scrubber) checkManifest(p *scrubPosition) {
 	}
 }
 
-// checkIndex reads the next stretch of the database's keys from p.key on, skipping the commits and their contents.
-// Reading is the whole check, because Pebble verifies the checksum of each block. After the last key, or after an
-// error, which it counts as damage, it moves p on to the first commit.
+// checkIndex looks for damage in the next stretch of the database's keys, skipping the commits and their contents. p is
+// the progress of the daily check. Reading is the whole check, because Pebble verifies the checksum of each block.
+// After the last key, or after an error, which it counts as damage, it moves p on to the first commit.
 func (sc *scrubber) checkIndex(p *scrubPosition) {
 	lower := []byte{keyMeta}
 	if p.key != "" {
@@ -327,8 +329,8 @@ func (sc *scrubber) checkIndex(p *scrubPosition) {
 	}
 }
 
-// checkCommit verifies the commit with the arrival number p.arrival against its hash, and for a file also its chunk
-// number p.chunk. It then moves p to the next chunk or commit. A damaged or absent commit is counted, and requests a
+// checkCommit verifies the commit at p, the progress of the daily check of all data, against its hash, and for a file
+// also one chunk. It then moves p to the next chunk or commit. A damaged or absent commit is counted, and requests a
 // repair. The result says whether a chunk was checked, which is enough work for one step.
 func (sc *scrubber) checkCommit(p *scrubPosition) (chunk bool) {
 	next := func() { p.arrival, p.chunk = p.arrival+1, 0 }
@@ -371,9 +373,9 @@ func (sc *scrubber) checkCommit(p *scrubPosition) (chunk bool) {
 	return true
 }
 
-// checkChunk verifies chunk number p.chunk of the manifest m, which belongs to the commit h. A vanished or damaged
-// chunk is counted in p and listed as missing, so that the node fetches it again. It is no damage if the chunk is still
-// waiting to be fetched, or if the file has just been erased.
+// checkChunk verifies one chunk of the file m, which the commit h has saved. p, the progress of the daily check, says
+// which. A vanished or damaged chunk is counted in p and listed as missing, so that the node fetches it again. It is no
+// damage if the chunk is still waiting to be fetched, or if the file has just been erased.
 func (sc *scrubber) checkChunk(p *scrubPosition, h Hash, m *Manifest) {
 	id := m.Chunks[p.chunk]
 	c, err := sc.files.openChunk(id)

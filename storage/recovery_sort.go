@@ -57,9 +57,10 @@ func (db *database) sortEntries(dir string, found *repairResult) error {
 	return flush(0)
 }
 
-// collect takes the entry e from a file of the damaged database. Commits and their flags are copied to batch, which
-// belongs to the database that sorts them. Ends of logs, admissions, and the newest version of each value that no
-// commit determines are noted in f. All other entries are indexes, which the repair computes again.
+// collect keeps what a repair needs of e, a key and value salvaged from the damaged database. Commits, and whether they
+// were found malformed, go to batch, for a temporary database that puts them back in order. The repair's findings, f,
+// get how far each log reached, who let whom into the mesh, and the newest version of local data such as the state of
+// other packages. All other keys are indexes, which the repair computes again.
 func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 	if len(e.Key) == 0 {
 		return nil
@@ -91,10 +92,10 @@ func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 	return nil
 }
 
-// collectCommit copies e, the log entry or the content of a commit, to batch, which belongs to the database that sorts
-// commits. A log entry also gets a key that sorts by arrival. The entry of an erased commit is kept under a separate
-// key, so that an older, whole version from an obsolete file cannot overwrite it and bring the content back. Deletions
-// are ignored.
+// collectCommit copies e, the header or the content of a commit salvaged from a damaged database, to batch, for the
+// repair's temporary database. A header also gets a key that sorts in the order in which this node got the commits. The
+// header of an erased commit is kept under a separate key, so that an older version from an obsolete file cannot
+// overwrite it and bring the content back. Deleted keys are ignored.
 func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
 	rest := e.Key[1:]
 	if len(rest) < 10 || e.Deleted {
@@ -112,9 +113,9 @@ func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
 	return batch.Set(e.Key, e.Value, nil)
 }
 
-// sortedRecord reads the commit with the given arrival number and path from db, the temporary database that
-// collectCommit has filled, and verifies it. An erased version wins over a whole one. ok is false if the commit is
-// incomplete or has a wrong signature. invalid is true if the old database had flagged the commit as breaking a rule.
+// sortedRecord reads a salvaged commit from db, the temporary database of a repair, and verifies it. path is its page
+// or file, and arrival its serial number in the old database. An erased version wins over a whole one. ok is false if
+// the commit is incomplete or has a wrong signature. invalid is true if the old database had found it malformed.
 func (db *database) sortedRecord(arrival uint64, path string) (r Record, invalid, ok bool, err error) {
 	entry, err := db.get(binary.BigEndian.AppendUint64([]byte{sortStub}, arrival))
 	if errors.Is(err, ErrNotFound) {

@@ -13,9 +13,10 @@ import (
 // showConflict prepares the editor show, which holds the author's text, for another try after the save has met the
 // conflict c. It returns the notice that says what happened and what to do.
 //
-// Normally the text is replaced with a merge of the author's and the others' changes, with markers where they clash,
-// and the base moves to the present heads, so that the next save resolves the conflict. If the page was deleted
-// meanwhile, only the base moves. If the page was moved to where the author cannot read it, nothing changes.
+// Normally the text is replaced with a merge of the author's and the others' changes, with markers where they clash.
+// The form then names the page's present versions as those being edited, so that the next save resolves the conflict.
+// If the page was deleted meanwhile, the text stays. If the page was moved to where the author cannot read it, nothing
+// changes.
 func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 	if c.OutOfSight { // the base stays, so that saving again publishes nothing
 		return h.lang.T("Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +

@@ -105,8 +105,9 @@ func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) e
 	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
-// editor returns the data of the editor for the page p, without any text or notices, which the caller adds. The heads
-// of p become the form's base, against which the save will be merged. If p does not exist, the heading says "New page".
+// editor returns the data of the editor for the page p, without any text or notices, which the caller adds. The form
+// records the present versions of p, so that the save can be merged with edits made meanwhile. If p does not exist, the
+// heading says "New page".
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	show := &web.Edit{Chrome: h.layout.PageChrome(r, p.Name, "edit"), Base: layout.JoinBase(p.Heads), Heading: h.lang.T("Edit %s", p.Name)}
 	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.wiki.Principal.User

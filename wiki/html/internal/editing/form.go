@@ -39,7 +39,8 @@ func (f *Form) MoveSource() string {
 }
 
 // fillIn copies the author's input from the submitted form f back into the editor show: text, summary, name and hidden
-// fields. The form's base is kept, so the next save is still merged with whatever others have saved meanwhile.
+// fields. These include the version from which the author started, so the next save is still merged with whatever
+// others have saved meanwhile.
 func (h *Handler) fillIn(r *http.Request, show *web.Edit, f *Form) {
 	show.Text, show.Base, show.Marker = f.Text, f.Values.Get("base"), f.marker()
 	if f.naming != nil {

@@ -34,9 +34,9 @@ func NewSaver(wiki *server.Server) Saver {
 // SaveFunc applies the edit e to a page, and returns the outcome. Examples are [Saver.Save] and [page.Service.Restore].
 type SaveFunc func(ctx context.Context, e page.Edit) (page.Saved, error)
 
-// Save saves e, an edit or a deletion of a page. If the node is still copying the wiki and lacks the edit's base, a
-// neighbor saves the edit. A new page is reported to [Saver.NoteCreation]. Save does not wait for the limiter of saves,
-// so pass it to [Saver.SaveAndRedirect].
+// Save saves e, an edit or a deletion of a page. If the node is still copying the wiki and lacks the version that was
+// edited, a neighbor saves the edit. A new page is reported to [Saver.NoteCreation]. Save ignores the limit on
+// concurrent saves, so pass it to [Saver.SaveAndRedirect], which enforces it.
 func (s Saver) Save(ctx context.Context, e page.Edit) (page.Saved, error) {
 	saved, err := through.Save(ctx, s.wiki, e)
 	if err == nil {
@@ -81,9 +81,9 @@ func (s Saver) NoteCreation(ctx context.Context, saved page.Saved) {
 	}
 }
 
-// SaveText answers the editor's button Save. It saves the text of the form f as the edit e, which already has the
-// page's name, the author and the base, and redirects to the page. A text that still has one of the node's conflict
-// markers is refused with a [server.MarkerError].
+// SaveText answers the editor's button Save. It saves the text of the form f as the edit e, which already names the
+// page, the author and the version that was edited, and redirects to the page. A text that still has one of the node's
+// conflict markers is refused with a [server.MarkerError].
 func (s Saver) SaveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form) error {
 	if !f.Values.Has("text") {
 		return server.BadRequest("form", `the field "text" is missing`)
@@ -112,7 +112,7 @@ func (s Saver) repeatsStarter(r *http.Request, e page.Edit) bool {
 }
 
 // Tick saves a click on a checkbox of a task list. The form f gives the task's position in the text and its new state;
-// e has the page's name, the author and the base.
+// e names the page, the author and, in e.Base, the version that the reader saw.
 //
 // The position refers to the text that the reader saw, which may no longer be the newest. So Tick changes the text of
 // e.Base, and lets the save merge the result with later edits. It answers 204 No Content. Unless there was a merge,
@@ -160,7 +160,7 @@ func (s Saver) Tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form
 
 // Accept answers the button that accepts a merge of the page e.Name. For a page in conflict it saves the proposed text,
 // and for an automatic merge with warnings it saves the merged text, which ends the warnings. Accept refuses if the
-// page's heads differ from e.Base, because the reader has then checked another text.
+// page has changed since e.Base, the versions that the reader has checked.
 func (s Saver) Accept(w http.ResponseWriter, r *http.Request, e page.Edit) error {
 	p, err := s.wiki.Pages.Page(r.Context(), e.Name)
 	if err != nil {
@@ -176,9 +176,9 @@ func (s Saver) Accept(w http.ResponseWriter, r *http.Request, e page.Edit) error
 	return s.SaveAndRedirect(w, r, e, s.Save)
 }
 
-// acceptProposal resolves the conflict of the page p by saving, in the name of author, the merged text that package
-// proposal offers, and redirects to the page. The caller has checked that the reader saw the present heads. If there is
-// no proposal, the error is [proposal.ErrChanged].
+// acceptProposal resolves the conflict of the page p by saving, in the name of author, the merged text that the wiki
+// has suggested, and redirects to the page. The caller has checked that the reader saw the present versions. If there
+// is no suggestion, the error is [proposal.ErrChanged].
 func (s Saver) acceptProposal(w http.ResponseWriter, r *http.Request, p *page.Page, author string) error {
 	text, err := proposal.For(r.Context(), s.wiki.Store, p)
 	if err != nil {
@@ -191,8 +191,8 @@ func (s Saver) acceptProposal(w http.ResponseWriter, r *http.Request, p *page.Pa
 }
 
 // AcceptProposals serves POST /-/conflicts, which accepts the proposed merges of many pages at once. Each field
-// "proposal" has the form "HEADS:NAME", with the heads that the reader saw, so that a page which has changed since is
-// left alone. The redirect to the list of conflicts says how many were resolved and how many left.
+// "proposal" has the form "HASHES:NAME", with the versions that the reader saw, so that a page which has changed since
+// is left alone. The redirect to the list of conflicts says how many were resolved and how many left.
 func (s Saver) AcceptProposals(w http.ResponseWriter, r *http.Request) error {
 	values, err := s.wiki.ReadForm(w, r)
 	if err != nil {

@@ -72,10 +72,10 @@ func fieldValue(field, title string, now time.Time) string {
 	return title
 }
 
-// fillProperties returns properties, the YAML front matter of a template, with its tokens replaced by the function
-// fill. It prefers a plain replacement in the text, which keeps the author's layout. If the result would parse to other
-// values than intended, as with "title: A: b", it encodes the YAML anew, with the necessary quotes. Invalid YAML gets
-// the plain replacement.
+// fillProperties returns properties, the YAML front matter of a template, with its placeholders for title, date and
+// time replaced by the function fill. It prefers a plain replacement in the text, which keeps the author's layout. If
+// the result would parse to other values than intended, as with "title: A: b", it encodes the YAML anew, with the
+// necessary quotes. Invalid YAML gets the plain replacement.
 func fillProperties(properties string, fill func(string) string) string {
 	inPlace := fill(properties)
 	var want, got yaml.Node

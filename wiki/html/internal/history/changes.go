@@ -31,8 +31,9 @@ type changeReader struct {
 	end      bool               // the store has no more
 }
 
-// readChanges returns an iterator over the changes that match filter, that the reader may see, and whose arrival number
-// is below before. If before is 0, it starts at the newest change.
+// readChanges returns an iterator over the changes that match filter and that the reader may see, newest first. This
+// node numbers changes as it stores them; the iterator starts below the number before, or at the newest change if
+// before is 0.
 func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
 	return &changeReader{
 		pages:    h.pages,
@@ -86,8 +87,8 @@ func (r *changeReader) take() storage.Revision {
 	return c
 }
 
-// jump drops the buffered changes, and continues with the changes whose arrival number is below before. It skips a
-// stretch of history whose summary is already cached.
+// jump skips a stretch of the recent changes whose summary is already cached. It drops the buffered changes, and
+// continues with those that this node stored earlier than the change with the serial number before.
 func (r *changeReader) jump(before uint64) {
 	r.batch, r.from, r.taken, r.end = nil, before, before, false
 }

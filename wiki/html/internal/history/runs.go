@@ -54,9 +54,9 @@ type runKey struct {
 	erasures uint64
 }
 
-// inRun reports whether the change c belongs to the same run as after, the next newer change. They must have been
-// committed within runPause seconds of each other, and either both be imported, or both be ordinary edits by the same
-// author.
+// inRun reports whether lists may fold the change c into one line with after, the next newer change. They must have
+// been committed within runPause seconds of each other, and either both be imported, or both be ordinary edits by the
+// same author.
 func inRun(c, after *storage.Revision) bool {
 	if c.Import != "" != (after.Import != "") || c.Import == "" && c.Author.Name != after.Author.Name {
 		return false
@@ -65,9 +65,9 @@ func inRun(c, after *storage.Revision) bool {
 	return -runPause <= pause && pause <= runPause
 }
 
-// nextRun consumes the next run of changes that belong together (see inRun), and returns its changes, newest first. If
-// the run has more than maxRun changes, it returns only the newest maxRun, and also a summary of the whole run; for a
-// shorter run the summary is nil. At the end of the list, it returns no changes.
+// nextRun consumes the next run of changes, such as an import or one author's edits without a pause, and returns them
+// newest first. If the run has more than maxRun changes, it returns only the newest maxRun, and also a summary of the
+// whole run; for a shorter run the summary is nil. At the end of the list, it returns no changes.
 func (r *changeReader) nextRun() ([]storage.Revision, *runSummary, error) {
 	var run []storage.Revision
 	for {
@@ -89,8 +89,8 @@ func (r *changeReader) nextRun() ([]storage.Revision, *runSummary, error) {
 	return run, all, err
 }
 
-// rest consumes the remainder of the run that the change c belongs to, and returns a summary of these older changes,
-// without c.
+// rest consumes the older changes that belong to the same import, or the same burst of one author's edits, as the
+// change c. It returns their summary, without c.
 //
 // It skips the stretches that earlier requests have summarized, and caches its own result. If the iterator reaches its
 // limit of reads first, the summary is marked as cut. The next request then gets further, so even a huge import is
@@ -169,8 +169,8 @@ func (m *runSummary) add(older *runSummary) {
 	m.changes, m.oldest = m.changes+older.changes, older.oldest
 }
 
-// people lists the authors of the run in the language lang. If there are more than [layout.MaxPeople], the list is
-// shortened to a form such as "Ann, Bob and others".
+// people lists, in the language lang, the authors of the changes that m summarizes. If there are more than
+// [layout.MaxPeople], the list is shortened to a form such as "Ann, Bob and others".
 func (m *runSummary) people(lang i18n.Language) string {
 	names := slices.Clone(m.authors)
 	if at := slices.Index(names, filterName(layout.Anonymous)); at >= 0 {
@@ -182,8 +182,8 @@ func (m *runSummary) people(lang i18n.Language) string {
 	return lang.List(names)
 }
 
-// what says in the language lang what the authors of the run did, such as "added 120 pages", followed by the commit
-// message if all changes share one. If the run was not read to its end, the count says "more than".
+// what says in the language lang what the changes that m summarizes did, such as "added 120 pages", followed by the
+// commit message if all share one. If there were too many to read them all, the count says "more than".
 func (m *runSummary) what(lang i18n.Language) string {
 	var count string
 	switch {

@@ -11,29 +11,29 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Chrome returns the frame of a screen that belongs to no wiki page, such as the search. title becomes the title of the
-// browser's tab. All folders of the menu are closed.
+// Chrome returns the header, sidebar and footer for a screen that belongs to no wiki page, such as the search. title
+// becomes the title of the browser's tab. All folders of the menu are closed.
 func (l Layout) Chrome(r *http.Request, title string) *web.Chrome { return l.frame(r, title, "") }
 
-// PageChrome returns the frame of a screen about the wiki page name, with the menu unfolded down to the page. active
-// names the screen, such as "edit" or "history", and is empty for the page's normal view.
+// PageChrome returns the header, sidebar and footer for a screen about the wiki page name, with the menu unfolded down
+// to the page. active names the screen, such as "edit" or "history", and is empty for the page's normal view.
 func (l Layout) PageChrome(r *http.Request, name page.Name, active string) *web.Chrome {
 	c := l.frame(r, name.Title(), string(name))
 	l.DescribePage(c, r, name, active)
 	return c
 }
 
-// QuestionChrome returns the frame of a form that asks what to do with the page or folder name, such as whether to
-// delete it. Unlike [Layout.PageChrome], it shows the page's title instead of its name, and notes that the form has the
-// screen's main button. active names the screen, such as "delete".
+// QuestionChrome returns the header, sidebar and footer for a form that asks what to do with the page or folder name,
+// such as whether to delete it. Unlike [Layout.PageChrome], it shows the page's title instead of its name, and notes
+// that the form has the screen's main button. active names the screen, such as "delete".
 func (l Layout) QuestionChrome(r *http.Request, name page.Name, active string) *web.Chrome {
 	c := l.PageChrome(r, name, active)
 	c.Title, c.Asks, c.Missing = l.Titles().Of(name), true, !l.wiki.Pages.IsLive(name)
 	return c
 }
 
-// frame returns a complete frame with title, the menu, the number of pages and the [SiteState]. The menu is unfolded
-// down to the page named open, or closed if open is empty.
+// frame returns the data for the header, sidebar and footer of a screen: title, the menu, the number of pages, and the
+// state of the wiki and the mesh. The menu is unfolded down to the page named open, or closed if open is empty.
 func (l Layout) frame(r *http.Request, title, open string) *web.Chrome {
 	c := l.BareChrome(r, title)
 	c.Pages, c.Tree = l.wiki.Catalog.Count(""), l.Menu().HTML(open)
@@ -41,16 +41,17 @@ func (l Layout) frame(r *http.Request, title, open string) *web.Chrome {
 	return c
 }
 
-// BareChrome returns a frame that has only title, the node's name and the details of the reader who sent r. It lacks
-// the menu, the number of pages and the [SiteState], so that the cache of responses can add and track these separately.
+// BareChrome begins the data for a screen's header, sidebar and footer with title, the node's name and the details of
+// the reader who sent r. It leaves out the menu, the number of pages and the state of the mesh, so that the cache of
+// responses can add and track these separately.
 func (l Layout) BareChrome(r *http.Request, title string) *web.Chrome {
 	reader := l.Reader(r)
 	return &web.Chrome{Title: title, Me: reader.name, Account: reader.Account, Team: l.wiki.Team, Node: l.wiki.NodeName, NoIndex: true, Arranges: reader.arranges}
 }
 
-// DescribePage adds to the frame c what it shows about the page name: the address, the breadcrumbs, whether the reader
-// may edit the page, and whether a rule limits its readers. active names the screen. It is empty for the page's normal
-// view, which is the only screen that search engines may index.
+// DescribePage adds to c, the data for a screen's header and sidebar, what they show about the page name: the address,
+// the breadcrumbs, whether the reader may edit the page, and whether a rule limits its readers. active names the
+// screen. It is empty for the page's normal view, which is the only screen that search engines may index.
 func (l Layout) DescribePage(c *web.Chrome, r *http.Request, name page.Name, active string) {
 	c.Page, c.URL, c.Active, c.NoIndex = string(name), server.PageURL(name), active, active != ""
 	c.Locked = l.wiki.Principal.User != "" && !l.MayWrite(r, name)
@@ -74,13 +75,14 @@ type SiteState struct {
 	open      bool // the wiki is new, and everybody can edit it
 }
 
-// SiteState returns the present state of the wiki and the mesh, as the reader's frames show it. Every page view calls
-// SiteState, so the state of the mesh comes from [Mesh.CachedState].
+// SiteState returns what every screen shows about the wiki as a whole, such as the number of conflicts and of nodes in
+// sync. Every page view calls it, so the state of the mesh comes from [Mesh.CachedState].
 func (l Layout) SiteState() SiteState {
 	return SiteState{l.Mesh().CachedState(), l.wiki.Conflicts(), l.hasServices(), l.wiki.Credits != nil && l.wiki.Credits(), l.wiki.IsNewAndOpen()}
 }
 
-// Fill copies s into the frame c, and puts the state of the mesh into words of the language lang.
+// Fill copies s, the facts about the whole wiki such as the number of conflicts, into c, the data for a screen's header
+// and sidebar. It puts the state of the mesh into words of the language lang.
 func (s SiteState) Fill(c *web.Chrome, lang i18n.Language) {
 	c.Nodes, c.Conflicts, c.Services, c.Credits = s.nodes.Words(lang), s.conflicts, s.services, s.credits
 	c.OpenWiki = s.open
@@ -103,8 +105,8 @@ type Reader struct {
 	arranges bool        // the reader may change the order of the menu
 }
 
-// Reader describes the sender of r for the frame. In a wiki without accounts, the name is whatever the sender last
-// typed into a form; see [TypedName].
+// Reader returns the name, account and rights of the sender of r, as every screen shows them. In a wiki without
+// accounts, the name is whatever the sender last typed into a form; see [TypedName].
 func (l Layout) Reader(r *http.Request) Reader {
 	p := &l.wiki.Principal
 	if !p.Accounts {

@@ -14,7 +14,7 @@ import (
 // Elsewhere returns links to path on the other live nodes, so that the sender of r can go on working if this node
 // fails. For each node it takes the first usable origin, trying the node's public URLs before its address in the mesh;
 // a node without one is left out. The nodes come from the cache that [Mesh.CachedState] fills, so build the screen's
-// frame first.
+// header first.
 func (m Mesh) Elsewhere(r *http.Request, path string) (all []web.Link) {
 	m.cache.nodes.mu.Lock()
 	nodes := m.cache.nodes.nodes

@@ -122,9 +122,9 @@ func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	return nil
 }
 
-// Move handles the submitted form f that renames or moves a page or folder; e has the author, the summary and the base.
-// On success, or if the form changes nothing, it leads to the page. If the reader can resolve a refusal, for example by
-// choosing another name, Move shows the form again.
+// Move handles the submitted form f that renames or moves a page or folder; e has the author, the summary and the
+// version that the author saw. On success, or if the form changes nothing, it leads to the page. If the reader can
+// resolve a refusal, for example by choosing another name, Move shows the form again.
 func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, e page.Edit) error {
 	through.AwaitSaves(r.Context(), h.wiki)
 	chosen := h.destinationIn(f.Values, f.Name, false)

@@ -15,10 +15,10 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// TakeBack handles the buttons of the history for the commit in the field "rev" of the form f; e has the page's name,
-// the author and the base. The action "revert" restores the whole text of that commit. The action "undo" takes back
-// only that commit's change, and keeps later edits. If the commit was a rename, undoing it moves the page back, and
-// sets f.Name to the name that the page has before this move.
+// TakeBack handles the buttons of the history for the commit in the field "rev" of the form f; e names the page, the
+// author and the version that the author saw. The action "revert" restores the whole text of that commit. The action
+// "undo" takes back only that commit's change, and keeps later edits. If the commit was a rename, undoing it moves the
+// page back, and sets f.Name to the name that the page has before this move.
 func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, f *editing.Form) error {
 	rev, err := storage.ParseHash(f.Values.Get("rev"))
 	if err != nil {

@@ -45,7 +45,7 @@ func NewArticles(wiki *server.Server, frame layout.Layout, renderer render.Rende
 
 // withoutBody returns the data of the screen for the page p, except for the body, which the caller inserts. It takes
 // the heading and the table of contents from doc, the page's rendered text, and adds the last edit, how many nodes hold
-// that edit, and any warnings about a merge. chrome becomes the screen's frame, and is modified.
+// that edit, and any warnings about a merge. chrome, the data for header, sidebar and footer, is modified and included.
 func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
 	show := &web.Page{Chrome: chrome, Base: layout.JoinBase(p.Heads)}
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.layout.MayWrite(r, p.Name)
@@ -66,8 +66,7 @@ func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page
 }
 
 // setHeading gives the screen show its main heading. If the rendered text doc has a title, the title becomes the
-// heading and the title of the browser's tab. Otherwise the heading repeats the frame's title, which is the last part
-// of the page's name.
+// heading and the title of the browser's tab. Otherwise the heading is the last part of the page's name, as in the tab.
 func setHeading(show *web.Page, doc *markdown.Document) {
 	if doc.Title != "" {
 		show.Chrome.Title, show.Heading = doc.Title, template.HTML(doc.HeadingHTML)
@@ -131,8 +130,8 @@ func (h *Articles) spreadOf(commit storage.Hash) spread {
 	return spread{s.Have, s.Of}
 }
 
-// state returns the label for s in the language lang, such as "on 2 of 3 nodes". It returns nil in a wiki with a single
-// node, where the label would say nothing.
+// state returns a label in the language lang that says how many nodes hold a commit, such as "on 2 of 3 nodes". It
+// returns nil in a wiki with a single node, where the label would say nothing.
 func (s spread) state(lang i18n.Language) *web.State {
 	switch {
 	case s.of <= 1:

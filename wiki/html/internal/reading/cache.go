@@ -83,7 +83,7 @@ func (h *Articles) viewKey(r *http.Request, name page.Name) viewKey {
 }
 
 // ServeCached answers r with the cached response for the page name, and reports whether it did. If only the tree of
-// pages has changed since, it puts a new menu into the cached frame. If there is no valid entry, it writes nothing, and
+// pages has changed since, it puts a new menu into the cached HTML. If there is no valid entry, it writes nothing, and
 // the caller goes on to [Handler.Page]. r must have no query. name need not be validated, since only valid names are
 // cached.
 func (h *Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
@@ -103,8 +103,8 @@ func (h *Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page
 	return true
 }
 
-// isFrameCurrent reports whether the cached frame of the page name, which was built from the inputs f, may still be
-// served.
+// isFrameCurrent reports whether the cached HTML of the page name, apart from its menu and search form, may still be
+// served. f records the data from which that HTML was built.
 //
 // Cheap inputs, such as the state of the mesh and of the rights, are compared at each call. The page's heads, links,
 // breadcrumbs and backlinks cost reads, so they are compared only if the change counters in f.stamps say that one may
@@ -142,9 +142,9 @@ func sameBacklinks(a, b *web.Backlinks) bool {
 	return a == b || a != nil && b != nil && a.More == b.More && slices.Equal(a.Items, b.Items)
 }
 
-// serveAndCache builds the response for the page p with its rendered text, caches the response, and sends it. The
-// caller must be sure that the response depends on nothing beyond its viewKey and its frameInputs; a notice that comes
-// from the query, for example, would be shown again to later requests.
+// serveAndCache builds the response for the page p with its rendered text, caches the response, and sends it. Apart
+// from the reader and the language, nothing in the request may affect the response; a notice that comes from the query,
+// for example, would be shown again to later requests.
 func (h *Articles) serveAndCache(w http.ResponseWriter, r *http.Request, p *page.Page, text *render.Text) error {
 	frame, err := h.newFrame(r, p, text)
 	if err != nil {
@@ -158,9 +158,9 @@ func (h *Articles) serveAndCache(w http.ResponseWriter, r *http.Request, p *page
 	return nil
 }
 
-// newFrame runs the page's template for p, and returns the output as a frame for the cache, together with the inputs
-// that were used. The frame has gaps for the menu and the search form, which change more often than the page, and for
-// text, whose HTML many readers share.
+// newFrame runs the template for the page p, and returns the HTML for the cache, together with the data from which it
+// was built. The HTML has placeholders for the menu and the search form, which change more often than the page, and for
+// text, the rendered Markdown, which many readers share.
 func (h *Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*cachedFrame, error) {
 	f := frameInputs{
 		text: text, site: h.layout.SiteState(), rules: h.wiki.RightsChanged(),
@@ -195,10 +195,10 @@ func (h *Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*
 // steps.
 const usualFrameBytes = 8 << 10
 
-// inputsOf returns the change counters to watch for a new frame of the page name, built from f. They cover the page
-// itself, the pages that it links to or embeds, its folders, and the pages in its box "Linked from". The result starts
-// out as changed, because some of the data was read before the counters were; so the first reuse of the frame compares
-// everything.
+// inputsOf returns the change counters that tell cheaply whether the cached HTML of the page name may be outdated; f is
+// the data from which it is built. They cover the page itself, the pages that it links to or embeds, its folders, and
+// the pages in its box "Linked from". The result starts out as changed, because some of the data was read before the
+// counters were; so the first reuse of the HTML compares everything.
 func (h *Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	inputs := h.wiki.Catalog.Stamps().Inputs(0)
 	inputs.Include(f.text.Trace.Targets)
@@ -217,7 +217,8 @@ func (h *Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	return inputs
 }
 
-// cacheView fills the gaps of frame with the present menu and search form, caches the resulting response under key, and
+// cacheView completes frame, a page's HTML with placeholders for the menu and the search form, by inserting the present
+// ones. They are kept apart because they change with every new page. It caches the finished response under key, and
 // returns it.
 func (h *Articles) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
 	state := h.layout.Menu().State() // before the names are looked at
@@ -240,8 +241,9 @@ type formKey struct {
 	lang  i18n.Language
 }
 
-// searchForm returns the HTML of the frame's search form, which mentions pages, the number of pages that the reader can
-// search. The HTML is cached, so that refreshing many responses after a new page runs the template only once.
+// searchForm returns the HTML of the search form on every page, which mentions pages, the number of pages that the
+// reader can search. The HTML is cached, so that refreshing many responses after a new page runs the template only
+// once.
 func (h *Articles) searchForm(pages int) (string, error) {
 	if form, found := h.cache.forms.Get(formKey{pages, h.lang}); found {
 		return form, nil

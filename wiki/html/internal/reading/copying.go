@@ -11,8 +11,8 @@ import (
 
 // copiedPage shows the page p while the node lacks part of the wiki, so that p either comes from a neighbor or may be
 // outdated. A notice says which, and the response is not cached. For a neighbor's page, the links that need a local
-// history are left out of the message about a save. erasures is the serial number of the wiki's erasures from before p
-// was read.
+// history are left out of the message about a save. erasures is a counter, read before p, that changes when an admin
+// erases content; it keeps erased text from being reused.
 func (h *Handler) copiedPage(w http.ResponseWriter, r *http.Request, p through.Reading, erasures uint64) error {
 	switch {
 	case !p.Live:

@@ -127,8 +127,8 @@ func (h *Handler) RawText(w http.ResponseWriter, r *http.Request, raw string) er
 	return nil
 }
 
-// livePage shows the page p, which exists and is not in conflict. erasures is the serial number of the wiki's erasures
-// from before p was read.
+// livePage shows the page p, which exists and is not in conflict. erasures is a counter, read before p, that changes
+// when an admin erases content; it keeps the caches from serving erased text.
 //
 // The response to a plain request is cached. It is built anew each time if the request has a query, which may ask for a
 // notice such as "Saved", if the page has a table of services, whose states change, if the page is a built-in one
@@ -161,8 +161,8 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page,
 	return h.articles.answerArticle(w, r, show)
 }
 
-// article returns the data of an uncached screen that shows the page p, whose rendered text is doc. The data has a
-// complete frame, and the text's lists of services are replaced with tables of their present states.
+// article returns the data of an uncached screen that shows the page p, whose rendered text is doc. The data includes
+// header, menu and footer, and the text's lists of services are replaced with tables of their present states.
 func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document) (*web.Page, error) {
 	body, err := h.services.ExpandLists(r, doc.HTML)
 	if err != nil {

@@ -58,9 +58,9 @@ func (h *Handler) savedAndMerged(p *page.Page) string {
 	return h.lang.T("Saved and merged with another edit.")
 }
 
-// spreadWords returns a sentence about how far a saved commit has been replicated, given the counts in s, or "" if all
-// nodes have the commit. If only this node has it, and no node depends on a carried stick, the sentence says that the
-// others get it when they are back.
+// spreadWords returns a sentence about how far a saved commit has been replicated, given the counts of nodes in s, or
+// "" if all have the commit. If only this node has it, and no node gets its edits by USB stick, the sentence says that
+// the others get it when they are back.
 func (h *Handler) spreadWords(s server.NodesEntry) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:

@@ -53,10 +53,11 @@ type Text struct {
 	rules      <-chan struct{}    // closed when rights change, on which embeds and links to missing pages depend
 }
 
-// Page returns the rendered text of the page p. It uses the cached text if that was made from the same heads, nothing
-// was erased since, and [Renderer.IsCurrent] holds. Otherwise it renders the text and caches it.
+// Page returns the rendered text of the page p. It uses the cached text if that was made from the same versions of p,
+// nothing was erased since, and [Renderer.IsCurrent] finds its links and embeds unchanged. Otherwise it renders the
+// text and caches it.
 //
-// erasures is the serial number of the wiki's erasures, which the caller must take before it reads p. If an erasure
+// erasures is a counter that changes when an admin erases content; the caller must read it before p. If an erasure
 // happens in between, the entry then has the old number, and later requests do not get the erased text.
 func (r Renderer) Page(ctx context.Context, p *page.Page, erasures uint64) (*Text, error) {
 	if e, ok := r.cache.rendered.Get(textKey{p.Name, r.principal.Reads.Key(), r.lang}); ok && e.Erasures == erasures && slices.Equal(e.Heads, p.Heads) && r.IsCurrent(e) {

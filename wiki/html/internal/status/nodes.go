@@ -136,8 +136,8 @@ func (h *Nodes) sendState(w http.ResponseWriter, r *http.Request) error {
 }
 
 // describeGit returns a warning if, by the status s, git clones of the wiki do not get the newest edits: git has a
-// problem on this node, its history arrives only by stick, or most voting nodes are unreachable. If git works normally,
-// the result is "".
+// problem on this node, its history arrives only by USB stick, or most of the nodes that agree on that history are
+// unreachable. If git works normally, the result is "".
 func (h *Nodes) describeGit(s server.GitStatus) string {
 	switch {
 	case s.Problem != "":
@@ -241,8 +241,9 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 	}
 }
 
-// describeCarried returns the state of a node that gets its edits on a carried stick: the date of the last exchange in
-// c, followed by the number of edits and the size of the files that the node still lacks, if any.
+// describeCarried returns the state of a node that gets its edits on a USB stick instead of over the network: the date
+// of the last exchange in c, followed by the number of edits and the size of the files that the node still lacks, if
+// any.
 func (h *Nodes) describeCarried(c *api.Carried) string {
 	parts := []string{h.lang.T("Last carried on %s", h.lang.Date(c.LastCarried()))}
 	if c.Lacks > 0 {
