@@ -52,6 +52,9 @@ func (f Finder) Survey(ctx context.Context, folder string, before, after route.R
 			return route.Survey{}, err
 		}
 	}
+	if err := s.examineDeleted(); err != nil {
+		return route.Survey{}, err
+	}
 	var err error
 	s.found.OldNames, err = s.shorten(s.found.OldNames)
 	return s.found, err
@@ -107,6 +110,18 @@ func (s *survey) examine(name string) error {
 		}
 	}
 	return s.examineNamedFiles(name, linked)
+}
+
+// examineDeleted notes the original of a deleted page with the folder's name, whose history the rule is to close.
+func (s *survey) examineDeleted() error {
+	if s.folder == "" || s.Wiki.Pages.Leads(s.folder) {
+		return nil
+	}
+	history, err := s.Wiki.Pages.History(page.Name(s.folder), 0, 1)
+	if len(history) == 0 {
+		return err
+	}
+	return s.examineNamedFiles(s.folder, nil)
 }
 
 // examineNamedFiles notes the open files among the [rename.NamedFilesOf] the page called name, except those in linked.

@@ -168,6 +168,9 @@ func (p *plan) attachments() map[string]string {
 		}
 		for _, file := range LiveFilesOf(p.wiki, page.Name(pair.From)) {
 			target := page.FilesFolder + path.Join(folder, path.Base(file))
+			if path.Dir(file) == page.FilesFolder+pair.From { // guests get only the files below a page
+				target = page.FilesFolder + path.Join(pair.To, path.Base(file))
+			}
 			change := p.readers.Compare(file, target)
 			switch {
 			case p.names[file] != "", names[file] != "", taken[target], p.wiki.Pages.Exists(target), p.isLinkedByOthers(file):
