@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -25,7 +26,13 @@ func (t *target) parents() []storage.Hash {
 	return slices.Clone(t.heads[:min(len(t.heads), storage.MaxParents-1)])
 }
 
+// fileTarget follows a file that the wiki has renamed, mostly along with its page. Otherwise --overwrite would bring it
+// back under the old name, outside the rule of that page. A new version does not follow to further readers.
 func (b *Batch) fileTarget(name page.FileName) (*target, error) {
+	to := string(b.Pages.RenamedTo(page.Name(name.Shown())))
+	if to != "" && b.Readers.MayWrite(to) && !b.Readers.Widens(name.Shown(), to) {
+		name = page.FileName(strings.TrimPrefix(to, page.FilesFolder))
+	}
 	f, err := b.Pages.File(name)
 	if err != nil {
 		return nil, err

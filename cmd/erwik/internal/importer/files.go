@@ -91,11 +91,15 @@ func (im *Import) nameDocuments(ctx context.Context, wiki destination, pages []*
 		if !owner.Original || err != nil || string(name) == owner.Page {
 			continue
 		}
-		results, err := wiki.Probe(ctx, []api.ImportItem{{Path: owner.Page}})
+		results, err := wiki.Probe(ctx, []api.ImportItem{{Path: owner.Page, Text: "?"}})
 		if err != nil {
 			return err
 		}
-		if results[0].Outcome != api.ImportCreated {
+		if earlier := results[0]; earlier.Outcome != api.ImportCreated {
+			if earlier.Path == owner.Page && earlier.Outcome != api.ImportKeptDeleted {
+				im.inventory.Report.Warn(fmt.Sprintf("the page %q has the text of %q, but lies outside that file's access rules; "+
+					"move it to %q", owner.Page, file.Name, name))
+			}
 			continue
 		}
 		for byName[string(name)] != nil {
@@ -108,13 +112,13 @@ func (im *Import) nameDocuments(ctx context.Context, wiki destination, pages []*
 	return nil
 }
 
-// noteExposures adds to r the files that have more readers than their pages, without those that the wiki has deleted
-// or refused.
+// noteExposures adds to r the files that have more readers than their pages, without those that the wiki has deleted,
+// refused or renamed.
 func (im *Import) noteExposures(r *Result) {
 	absent := map[string]bool{}
 	for _, e := range im.entries {
 		if e.Sum != "" {
-			absent[e.Name] = e.result.Outcome == api.ImportKeptDeleted || e.result.Outcome == api.ImportFailed
+			absent[e.Name] = e.result.Outcome == api.ImportKeptDeleted || e.result.Outcome == api.ImportFailed || e.result.Path != e.Name
 		}
 	}
 	r.Exposures = slices.DeleteFunc(slices.Clone(im.exposures), func(x Exposure) bool { return absent[x.File] })

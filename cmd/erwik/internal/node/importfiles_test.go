@@ -89,6 +89,19 @@ func TestNamesOfImportedFiles(t *testing.T) {
 			r.run(nil, "Wages/a.csv")
 			r.run(space("1", "a.csv", "2", "b.csv"), "Wages/a.csv", "Wages/b.csv")
 		},
+		"MovedIntoClosedFolder": func(r repeatedImport) {
+			r.run(space("1", "a (b).csv"), "Pay/a (b).csv")
+			r.restrict(r.into+"/HR", "admins", "admins")
+			r.want(201, "POST", "move", fmt.Sprintf(`{"from": "%s/Pay", "to": "%[1]s/HR/Pay", "attachments": true, "confirm": true}`, r.into))
+			if got := r.run(map[string]string{"attachments/12/1.csv": "newer"}, "HR/Pay/a (b).csv"); got.Pages > 0 || len(got.Exposures) > 0 {
+				r.t.Errorf("got %+v, want only a new version of the file", got)
+			}
+			r.want(200, "GET", "/-/files/"+r.into+"/HR/Pay/a%20(b).csv", "", "newer")
+		},
+		"RenamedHTML": func(r repeatedImport) {
+			files := map[string]string{"pay.html": space("1", "a.csv")["Pay_12.html"], "attachments/12/1.csv": "a", "attachments/12/b.csv": "b"}
+			r.run(files, "Pay/a.csv", "Pay/b.csv")
+		},
 		"OtherUsers": func(r repeatedImport) {
 			r.run(map[string]string{"A.html": picture, "img/a.gif": leakPicture}, "A/a.gif")
 			r.run(map[string]string{"B.html": picture}, "A/a.gif")

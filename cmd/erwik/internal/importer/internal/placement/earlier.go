@@ -61,6 +61,7 @@ func (p *Plan) keepEarlierNames(ctx context.Context, wiki Wiki) error {
 		return err
 	}
 	for _, fits := range []func(probe) bool{
+		func(q probe) bool { return q.isSourceName() && q.result.Path != q.name && p.isSameFile(q) }, // the node follows the rename
 		func(q probe) bool { return q.suffixed },
 		func(q probe) bool {
 			return !q.isSourceName() && isImported(q.result) && q.result.Outcome == api.ImportUnchanged

@@ -30,6 +30,9 @@ func Exclude(ctx context.Context, inv *inventory.Inventory, files []string, text
 	if err := excludeDumps(inv, files); err != nil {
 		return err
 	}
+	if settings := inv.FindFarAbove("mkdocs.yml", "mkdocs.yaml", "docusaurus.config.js", "docusaurus.config.ts"); settings != "" {
+		inv.Report.Warn("the import may take drafts and excluded files, since it does not read " + settings + "; import that site's whole folder")
+	}
 	unpublished := mkdocs.FindUnpublished(inv, files)
 	inv.Exclude(inventory.Exclusion{Matches: unpublished.Has, Reason: "draft or excluded in MkDocs", Warning: siteWarning, Optional: true})
 	if !unpublished.HasBlog && !inv.IsDocusaurus(files) {

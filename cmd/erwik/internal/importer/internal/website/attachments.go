@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"io"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -46,22 +47,23 @@ func (w *Site) noteOwners() error {
 		return nil
 	}
 	names := map[string]string{}
+	owners := maps.Clone(w.byID)
 	for _, file := range w.files {
-		if err := w.readRealNames(file, names); err != nil && !report.IsRefusal(err) { // check finds a refusal again
+		if err := w.readRealNames(file, names, owners); err != nil && !report.IsRefusal(err) { // check finds a refusal again
 			return err
 		}
 	}
 	for _, s := range attachments {
 		id := ofPage.FindStringSubmatch(s.File)[1]
-		w.inv.Attach(s.File, inventory.Ownership{Page: w.byID[id], RealName: names[s.File]})
+		w.inv.Attach(s.File, inventory.Ownership{Page: owners[id], RealName: names[s.File]})
 	}
 	return nil
 }
 
 // readRealNames adds to names, by their files, what the web page file calls attachments. Only two places count: the
 // list of attachments below the content, and the alias on a picture or link within it. The words of other links are
-// an author's prose.
-func (w *Site) readRealNames(file string, names map[string]string) error {
+// an author's prose. The list also shows the id of a page whose file has been renamed, which is added to owners.
+func (w *Site) readRealNames(file string, names, owners map[string]string) error {
 	content, _, err := w.inv.Open(file)
 	if err != nil {
 		return err
@@ -83,6 +85,9 @@ func (w *Site) readRealNames(file string, names map[string]string) error {
 		case target == "":
 		case inList && tag.Data == "a" && tokens.Next() == html.TextToken:
 			names[target] = tokens.Token().Data
+			if id := ofPage.FindStringSubmatch(target); id != nil {
+				owners[id[1]] = cmp.Or(owners[id[1]], file)
+			}
 		case names[target] == "":
 			names[target] = attributeOf(tag, "data-linked-resource-default-alias")
 		}
