@@ -15,9 +15,10 @@ import (
 	"github.com/erwik/erwik/internal/lib/mdblock"
 )
 
-// Blocks returns where the headings, code blocks and comments of the page with the text source are. It runs the parser
-// that renders pages, so a caller sees what readers see: a fence within a comment is no code, and one within a list
-// item is. A text that is too complex to format has no blocks; that limit also bounds the time of a call.
+// Blocks returns the positions of the headings, code blocks and comments in a page's Markdown source. It uses the
+// parser that renders pages, so the result matches what readers see: a fence inside a list item starts a code block,
+// but one inside a comment does not. If the text exceeds the parser's complexity limit, which bounds the running time,
+// the result is empty.
 func Blocks(source string) mdblock.Blocks {
 	body := frontmatter.Cut([]byte(source)).Body
 	recorder := &blockRecorder{text: source, offset: len(source) - len(body)}
@@ -46,7 +47,8 @@ type blockRecorder struct {
 	line   mdblock.Span // the last result of lineAt, since one long line may have thousands of comments
 }
 
-// lineAt returns the whole line of the page that has the parser's position at, with its line end.
+// lineAt returns the span of the line that contains the given parser offset, including its newline. Parser offsets
+// start after the front matter, whereas the span is relative to the whole page.
 func (r *blockRecorder) lineAt(at int) mdblock.Span {
 	at = min(r.offset+at, len(r.text))
 	if r.line.Start <= at && at < r.line.End {
@@ -60,8 +62,9 @@ func (r *blockRecorder) lineAt(at int) mdblock.Span {
 	return line
 }
 
-// noteHidden records the lines of a comment, whose first and last bytes are at the positions first and last. Lines that
-// continue the previous comment extend it. On a nil recorder, which is what rendering has, noteHidden does nothing.
+// noteHidden records the lines of a Markdown comment as hidden from readers, given the offsets of its first and last
+// bytes. If they touch the previous hidden span, that span is extended. It does nothing if r is nil, as it is during
+// normal rendering.
 func (r *blockRecorder) noteHidden(first, last int) {
 	if r == nil {
 		return
@@ -74,7 +77,8 @@ func (r *blockRecorder) noteHidden(first, last int) {
 	r.Hidden = append(r.Hidden, span)
 }
 
-// noteBox records box if it has code fences. end is a position in its closing line. On a nil recorder it does nothing.
+// noteBox records the span of an admonition, a callout box such as a note or warning, if it is fenced with backticks or
+// tildes like a code block. end is an offset in its closing line. It does nothing if r is nil.
 func (r *blockRecorder) noteBox(box *admonition, end int) {
 	if r != nil && bytes.ContainsAny(box.end, "`~") {
 		r.Boxes = append(r.Boxes, mdblock.Span{Start: r.lineAt(box.Pos()).Start, End: r.lineAt(end).End})
@@ -99,8 +103,8 @@ func (r *blockRecorder) noteHeading(n *ast.Heading, source []byte) {
 	})
 }
 
-// isNested reports whether prefix, the text before a block on its line, is more than the three blanks that Markdown
-// allows before any block.
+// isNested reports whether a Markdown block is inside a container such as a quote or list item, judging by prefix, the
+// text before the block on its line. Anything other than up to three spaces counts as nesting.
 func isNested(prefix string) bool { return !strings.HasPrefix("   ", prefix) }
 
 // beforeFence returns what precedes the backticks or tildes in line, which opens or closes a code block.
@@ -109,7 +113,9 @@ func beforeFence(line string) string { return line[:strings.IndexAny(line, "`~")
 // recordedFences is goldmark's parser of fenced code, which also tells the [blockRecorder] each line that it takes.
 type recordedFences struct{ parser.BlockParser }
 
-// Open implements parser.BlockParser.
+// Open starts a fenced code block if the current line is an opening fence such as "```go", by delegating to goldmark's
+// parser. When parsing for [Blocks], it also records the block's position, its language, and whether it is nested in a
+// quote or list.
 func (p recordedFences) Open(parent ast.Node, reader text.Reader, pc parser.Context) (ast.Node, parser.State) {
 	_, at := reader.Position()
 	node, state := p.BlockParser.Open(parent, reader, pc)
@@ -127,7 +133,9 @@ func (p recordedFences) Open(parent ast.Node, reader text.Reader, pc parser.Cont
 	return node, state
 }
 
-// Continue implements parser.BlockParser.
+// Continue passes the next line of an open fenced code block to goldmark's parser, and returns whether the block
+// continues. When parsing for [Blocks], it also records the line as content or as the closing fence, which the syntax
+// tree does not keep.
 func (p recordedFences) Continue(node ast.Node, reader text.Reader, pc parser.Context) parser.State {
 	_, at := reader.Position()
 	state := p.BlockParser.Continue(node, reader, pc)

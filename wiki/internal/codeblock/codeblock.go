@@ -10,11 +10,12 @@ import (
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
-// Find returns the blocks of text that have one of languages, the most important one first. They do not overlap.
+// Find returns the fenced code blocks in a Markdown text that are tagged with one of the given languages. The blocks do
+// not overlap, and those without a closing fence are left out.
 //
-// A caller that takes one block, or a limited number of lines, must not lose a working block to an example that
-// somebody quotes above it. So the blocks that every release reads come first; see [promised]. The parser's other
-// blocks follow: first those at the margin, then the nested ones. Within each group they have the order of the text.
+// Some callers use only the first block or the first few lines, and a quoted example must not displace a block that is
+// in use. So the result is ordered by priority: the blocks that releases up to 0.6.0 also recognize (see [promised]),
+// then other top-level blocks, then those nested in quotes or lists. Each group is in document order.
 func Find(text string, languages ...string) []mdblock.Code {
 	if !slices.ContainsFunc(languages, func(language string) bool { return followsFence(text, language) }) {
 		return nil
@@ -38,10 +39,12 @@ func Find(text string, languages ...string) []mdblock.Code {
 	return append(found, nested...)
 }
 
-// ServiceLists returns the blocks of text that list instances of services, in the order of [Find].
+// ServiceLists returns the fenced code blocks tagged "services" in a Markdown text, in which a page lists service
+// instances. They are ordered as by [Find], with top-level blocks before nested ones.
 func ServiceLists(text string) []mdblock.Code { return Find(text, "services") }
 
-// Text returns the lines of all blocks, without the fences and the marks of the quotations around them.
+// Text returns the concatenated content of the given code blocks, without their fences and without prefixes such as the
+// "> " of an enclosing quote.
 func Text(blocks ...mdblock.Code) string {
 	var text strings.Builder
 	for _, code := range blocks {
@@ -52,8 +55,8 @@ func Text(blocks ...mdblock.Code) string {
 	return text.String()
 }
 
-// followsFence reports whether language stands behind three backticks or tildes anywhere in text. Every saved page
-// is searched for lists of services, and this check spares nearly all of them the parser.
+// followsFence reports whether language follows three backticks or tildes anywhere in text. Every saved page is
+// searched for lists of services, and this check avoids parsing nearly all of them.
 func followsFence(text, language string) bool {
 	for {
 		before, after, found := strings.Cut(text, language)
@@ -68,7 +71,8 @@ func followsFence(text, language string) bool {
 	}
 }
 
-// overlaps reports whether span shares a byte with one of sorted, which are in ascending order and disjoint.
+// overlaps reports whether span shares a byte with any of the sorted spans, which must be disjoint and in ascending
+// order.
 func overlaps(sorted []mdblock.Span, span mdblock.Span) bool {
 	next, _ := slices.BinarySearchFunc(sorted, span.Start+1, func(s mdblock.Span, end int) int { return s.End - end })
 	return next < len(sorted) && sorted[next].Start < span.End

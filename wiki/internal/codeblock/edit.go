@@ -7,14 +7,15 @@ import (
 	"github.com/erwik/erwik/internal/lib/mdblock"
 )
 
-// AppendLine returns text with line, which has no line end, as the last line of its block code. The line gets the
-// block's prefix, such as "> ", because without that it would end the quotation or list item around the block.
+// AppendLine adds a line at the end of the given code block in text, and returns the new text. The line must not end in
+// a newline. It gets the block's prefix, such as "> ", because it would otherwise end the enclosing quote or list item.
 func AppendLine(text string, code mdblock.Code, line string) string {
 	return text[:code.Body.End] + code.Prefix + line + "\n" + text[code.Body.End:]
 }
 
-// DeleteLines returns text without those lines of its blocks for which matches is true. matches gets a line without
-// its prefix, and the line goes together with that prefix.
+// DeleteLines removes lines from the given code blocks in text, and returns the new text. The matches callback selects
+// them. It sees each line without the prefix of an enclosing quote or list, such as "> ", but the whole line is
+// removed.
 func DeleteLines(text string, blocks []mdblock.Code, matches func(line string) bool) string {
 	inOrder := slices.SortedFunc(slices.Values(blocks), func(a, b mdblock.Code) int { return a.Start - b.Start })
 	var kept strings.Builder

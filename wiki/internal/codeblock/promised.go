@@ -12,13 +12,13 @@ import (
 // backticks or tildes, and the language.
 var fence = regexp.MustCompile("^( {0,3})(`{3,}|~{3,})[ \\t]*([^`\\s]*)[^`]*$")
 
-// promised returns the blocks of text with one of languages that releases up to 0.6.0 have put to use, unless they
-// begin in one of the hidden parts of the page. This rule is frozen.
+// promised finds the fenced code blocks in the given languages as releases up to 0.6.0 did, by scanning lines for
+// top-level fences. It skips blocks that begin in a hidden span, such as a comment. For compatibility, this rule must
+// not change.
 //
-// Those releases took whatever stands between two fences at the margin. The parser mostly agrees, but it shows some of
-// these lines as plain text: directly below an HTML tag such as <details>, in a list item that is not indented
-// throughout, or on a page that is too complex to format. Readers still see them, so an upgrade must not end the
-// services that they describe.
+// The Markdown parser treats some of these blocks as plain text: directly below an HTML tag such as <details>, in an
+// inconsistently indented list item, or on a page that is too complex to format. But such a block may define a running
+// service, which an upgrade must not stop.
 func promised(text string, languages []string, hidden []mdblock.Span) (all []mdblock.Code) {
 	var code mdblock.Code
 	var at mdblock.Span

@@ -32,8 +32,8 @@ func (env *Env) NewCall(c *cobra.Command, args []string) Call {
 	return Call{Env: env, Ctx: c.Context(), Client: env.API(), Args: args}
 }
 
-// Change sends request, whose path is relative to /-/api/v1/, and ignores the body of the response. On success it
-// prints the line done, such as "removed ann", or {} with --json.
+// Change sends a request that modifies something on the node, and discards the response body. request.Path is relative
+// to /-/api/v1/. On success it prints the message in done, such as "removed ann", or {} with --json.
 func (c Call) Change(request apiclient.Request, done string) error {
 	request.Path = apiclient.Prefix + request.Path
 	response, err := c.Client.Open(c.Ctx, request)
@@ -103,10 +103,10 @@ func PrintPosted[Request, Response any](c Call, path string, request Request, de
 	return c.Print(raw, "%s", describe(response))
 }
 
-// SendConfirmed runs a request for which the node may want consent, such as one that shuts out older releases. It first
-// calls send with confirmed, the value of --yes. If the node asks for a confirmation, the person at the terminal sees
-// the node's warning, and after a yes, send is called again with true. Without a terminal, or after a no, the node's
-// refusal is returned with the advice to add --yes.
+// SendConfirmed runs a request for which the node may want consent, such as enabling a feature that nodes of older
+// releases cannot handle. It first calls send with confirmed, the value of --yes. If the node asks for a confirmation,
+// the person at the terminal sees the node's warning, and after a yes, send is called again with true. Without a
+// terminal, or after a no, the node's refusal is returned with the advice to add --yes.
 func (c Call) SendConfirmed(confirmed bool, send func(confirmed bool) error) error {
 	err := send(confirmed)
 	p, refused := errors.AsType[*api.Problem](err)

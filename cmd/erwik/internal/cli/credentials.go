@@ -29,12 +29,14 @@ ERWIK_EDIT_TOKEN is set. The help of each command ends with its exact order.`
 // the command looks for one, in order, and is printed at the end of the command's help.
 const OrderAnnotation = "credentials"
 
-// AsClient makes c a command that reads or edits the wiki through a node, and returns c. Such a command acts as a user
-// or a visitor, and sends the operator key only if --data is typed.
+// AsClient sets up c as a command that reads or edits the wiki through a node's API, and returns c. The command
+// normally acts as a user or an anonymous visitor. It sends the operator key, the administrative secret in the node's
+// data directory, only if --data is given on the command line.
 func (env *Env) AsClient(c *cobra.Command) *cobra.Command { return env.AsClientOf(credential.Wiki, c) }
 
-// AsClientOf adds --node, --data and --json to c, and returns c. Before c runs, a credential is chosen in the order
-// that kind prescribes, so the RunE of c can call [Env.API] at once.
+// AsClientOf adds --node, --data and --json to c, and returns c. It also installs a hook that looks up a credential
+// before c runs, so that c.RunE can call [Env.API] at once. The kind determines which sources of credentials are tried,
+// and in what order.
 func (env *Env) AsClientOf(kind credential.Kind, c *cobra.Command) *cobra.Command {
 	c.PreRunE = func(c *cobra.Command, _ []string) error { return env.Authenticate(kind, c) }
 	return env.AddNodeFlags(kind, c)
@@ -76,8 +78,8 @@ func (env *Env) NodeIsNamed(c *cobra.Command) bool {
 	return c.Flags().Changed("node") || env.Getenv("ERWIK_NODE") != ""
 }
 
-// Authenticate chooses the credential for the running command c, in the order that kind prescribes, and keeps it for
-// later calls of [Env.API]. It does not contact the node.
+// Authenticate looks up the credential for the running command c, and stores it for later calls of [Env.API]. The kind
+// determines which sources, such as environment variables and stored logins, are tried. The node is not contacted.
 func (env *Env) Authenticate(kind credential.Kind, c *cobra.Command) (err error) {
 	env.Credential, err = env.ChooseCredential(kind, c)
 	return err
@@ -95,8 +97,9 @@ func (env *Env) ChooseCredential(kind credential.Kind, c *cobra.Command) (creden
 // API returns a client for the node at env.Node, which sends the credential that was chosen for the running command.
 func (env *Env) API() *apiclient.Client { return env.APIWith(env.Credential) }
 
-// APIWith returns a client for the node at env.Node that sends the credential sent. The client prints the node's
-// warnings, and replaces the advice in its errors, which is about HTTP requests, by advice about commands and flags.
+// APIWith returns a client for the node at env.Node that authenticates with the given credential. The client prints the
+// node's warnings, and replaces the advice in its errors, which is about HTTP requests, by advice about commands and
+// flags.
 func (env *Env) APIWith(sent credential.Credential) *apiclient.Client {
 	client := &apiclient.Client{URL: env.Node, Key: sent.Secret, Outdated: env.warnOfLag, Warn: env.PrintWarnings}
 	client.Advise = func(p *api.Problem, method, path string) string {
@@ -117,9 +120,9 @@ func refusesCaller(p *api.Problem) bool {
 	return p.Status == http.StatusUnauthorized || p.Code == "forbidden" || p.Code == "suspended" || p.Code == "removed"
 }
 
-// adviseRefused returns the advice for a request that the node has refused with the problem p because of the credential
-// sent. A command picks its credential from several places, so the first line names the one that was tried. The rest
-// says how to get one that works.
+// adviseRefused returns advice for the user after the node has rejected a request as unauthorized or forbidden. p is
+// the node's error, and sent is the credential that was used. A credential can come from several places, so the first
+// line says which one was tried. The rest says how to get one that works.
 func (env *Env) adviseRefused(p *api.Problem, sent credential.Credential) string {
 	tried, advice := sent.String(), p.Next
 	switch {
@@ -145,27 +148,28 @@ func (env *Env) adviseRefused(p *api.Problem, sent credential.Credential) string
 	return fmt.Sprintf("tried: %s\n  %s", tried, advice)
 }
 
-// Calling makes run the work of the command c, and returns c. run gets a [Call] whose client sends the first credential
-// that is found in the order that kind prescribes.
+// Calling installs the run function as the action of c, and returns c. The function receives a [Call] with an API
+// client. The kind determines where the client's credential is looked for.
 func (env *Env) Calling(kind credential.Kind, c *cobra.Command, run func(Call) error) *cobra.Command {
 	c.RunE = func(c *cobra.Command, args []string) error { return run(env.NewCall(c, args)) }
 	return env.AsClientOf(kind, c)
 }
 
-// ForAdmin makes run the work of c, a command that needs an admin's token or the operator key, and returns c. If no
-// credential is found, the command fails before run is called.
+// ForAdmin installs the run function as the action of c, a command that needs an admin's token or the operator key, and
+// returns c. If no credential is found, the command fails before run is called.
 func (env *Env) ForAdmin(c *cobra.Command, run func(Call) error) *cobra.Command {
 	return env.Calling(credential.Admin, c, run)
 }
 
-// ForAnybody makes run the work of the command c, and returns c. The command looks for a credential as those of
-// [Env.ForAdmin] do, but runs as a visitor if it finds none.
+// ForAnybody installs the run function as the action of c, and returns c. Unlike with [Env.ForAdmin], a credential is
+// optional: if none is found, the command calls the node as an anonymous visitor.
 func (env *Env) ForAnybody(c *cobra.Command, run func(Call) error) *cobra.Command {
 	return env.Calling(credential.Public, c, run)
 }
 
-// ForEditor makes run the work of c, a command about messages or buckets, and returns c. Such a command sends a token
-// like the commands for pages, but also takes the operator key from ERWIK_OPERATOR_KEY.
+// ForEditor installs the run function as the action of c, and returns c. It is for commands that use the node's
+// publish/subscribe messaging or key-value store. They accept the same tokens as commands that edit pages, and also the
+// operator key in ERWIK_OPERATOR_KEY.
 func (env *Env) ForEditor(c *cobra.Command, run func(Call) error) *cobra.Command {
 	return env.Calling(credential.Programs, c, run)
 }

@@ -89,7 +89,7 @@ func isUsage(err error) bool {
 }
 
 // Root returns the command "erwik" with commands as its subcommands, ready for [Env.Execute]. The commands must have
-// all their flags, because Root teaches those for durations to accept days.
+// all their flags, because Root extends every duration flag to accept days, such as 30d.
 func (env *Env) Root(commands ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "erwik",
@@ -107,8 +107,8 @@ func (env *Env) Root(commands ...*cobra.Command) *cobra.Command {
 	return root
 }
 
-// prepare applies the common flags just before the command c runs. With --json, standard output is no longer filtered
-// for the terminal, and --data without --node selects the node of that directory.
+// prepare applies the common flags just before the command c runs. With --json, it stops replacing control characters
+// in standard output. With --data but no node URL, it directs requests to the node that owns that data directory.
 func (env *Env) prepare(c *cobra.Command) {
 	if env.JSON {
 		env.Stdout = Verbatim(env.Stdout)

@@ -48,8 +48,8 @@ func ReadTextFile(name string) (string, error) {
 }
 
 // DecodeText reads file to its end. If the content begins with a byte order mark, it is converted to UTF-8, because
-// Windows PowerShell writes UTF-16. Otherwise the bytes stay as they are, since a secret may be binary. More than
-// maxTextFile bytes are an error, which calls the source name.
+// Windows PowerShell writes UTF-16. Otherwise the bytes stay as they are, since a secret may be binary. It fails if the
+// result exceeds maxTextFile bytes; name identifies the input in that error.
 func DecodeText(name string, file io.Reader) (string, error) {
 	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), maxTextFile+1))
 	if len(text) > maxTextFile {

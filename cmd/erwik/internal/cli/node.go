@@ -24,8 +24,8 @@ func (env *Env) findNode(c *cobra.Command) {
 	env.UseNodeOf(data.Value.String())
 }
 
-// UseNodeOf sets env.Node to the address that the node has written into its data directory data. If the node has never
-// run, there is no such address, and env.Node stays.
+// UseNodeOf points env.Node at the node that owns the given data directory, using the address that the node recorded
+// there when it started. If there is no readable address, env.Node is left unchanged.
 func (env *Env) UseNodeOf(data string) {
 	if host, port, ok := addressfile.Nearest(data); ok {
 		env.Node = "http://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
@@ -53,7 +53,7 @@ func PagePath(name string) string {
 	return strings.Join(segments, "/")
 }
 
-// FilePath returns the escaped URL path at which a node serves the attachment name, such as /-/files/Notes/a%20b.png.
+// FilePath returns the escaped URL path at which a node serves the named attachment, such as /-/files/Notes/a%20b.png.
 func FilePath(name string) string { return "/-/files/" + PagePath(name) }
 
 // AnswerTime is how long status, doctor and login wait for a response, so that a script notices a node that hangs.

@@ -21,8 +21,8 @@ func (env *Env) PrintWarnings(warnings []string) {
 	}
 }
 
-// Print writes the result of a command to standard output: the text of format and args or, with --json, the node's
-// response raw. Passing raw on keeps the fields that a newer node has added.
+// Print writes the result of a command to standard output, formatted as by [fmt.Printf]. With --json it instead prints
+// raw, the node's undecoded response, which preserves any fields that a newer node has added.
 func (env *Env) Print(raw json.RawMessage, format string, args ...any) error {
 	if env.JSON {
 		return env.PrintJSON(raw)
@@ -64,9 +64,9 @@ func CopyLine(c *api.Copy) string {
 	return "copying the wiki: " + c.String()
 }
 
-// WriteAtomically copies from into the file name with the permissions mode, and returns the number of bytes. It writes
-// a temporary file and renames it at the end, so after an error an earlier file of that name is unchanged. If mode
-// admits only the owner, access is restricted before the first byte is written, also on Windows.
+// WriteAtomically copies the reader's content to the named file, sets its permissions to mode, and returns the number
+// of bytes. It writes a temporary file and renames it at the end, so after an error an earlier file of that name is
+// unchanged. If mode admits only the owner, access is restricted before the first byte is written, also on Windows.
 func WriteAtomically(name string, mode os.FileMode, from io.Reader) (n int64, err error) {
 	file, err := os.CreateTemp(filepath.Dir(name), ".erwik-*")
 	if err != nil {

@@ -9,10 +9,10 @@ const (
 	FutureNode   = "."
 )
 
-// PreserveOwner lets root run a command in the data directory data without locking the node's own user out. Call it
-// before the store is opened, and call handOver after the store is closed. handOver gives the files that root has
-// created meanwhile to the owner of reference, which is [ExistingNode] or [FutureNode]. If that fails, it only warns,
-// because the command has done its work.
+// PreserveOwner keeps a command that runs as root from leaving files in the data directory that the node's own user
+// cannot open. Call it before opening the store, and call handOver after closing it. handOver changes the owner of the
+// files that root has created in between to the owner of reference, a path within the directory ([ExistingNode] or
+// [FutureNode]). A failure is only a warning, because the command has done its work.
 func (env *Env) PreserveOwner(data, reference string) (handOver func()) {
 	restore := prepareHandOver(data, reference)
 	return func() {

@@ -6,8 +6,8 @@ import (
 	"github.com/schollz/progressbar/v3"
 )
 
-// progress returns a progress bar with the label what, which counts to total in the given unit. The bar prints nothing
-// unless standard error is a terminal.
+// progress returns a progress bar that counts up to total in the given unit; the what argument is its label. The bar
+// prints nothing unless standard error is a terminal.
 func (env *Env) progress(total int, what, unit string) *progressbar.ProgressBar {
 	if !IsTerminal(env.Stderr) {
 		return progressbar.DefaultSilent(int64(total))
@@ -28,8 +28,8 @@ type StageBar struct {
 // NewStageBar returns a progress bar for work in several stages. It stays invisible until its first Set.
 func (env *Env) NewStageBar() *StageBar { return &StageBar{env: env} }
 
-// Set shows that done of total items of stage are finished. If stage differs from the last call's, a new bar replaces
-// the old one.
+// Set updates the bar to show done/total items for the named stage of the work. It starts a new bar if the stage has
+// changed or the previous bar is complete.
 func (s *StageBar) Set(stage string, done, total int) {
 	if s.bar == nil || stage != s.stage || s.bar.IsFinished() {
 		s.Finish()
@@ -47,8 +47,8 @@ func (s *StageBar) Finish() {
 	}
 }
 
-// ByteProgress returns a progress bar with the label what, which counts the bytes that are written to it. total is
-// their expected number, or -1 if that is unknown. The bar prints nothing unless standard error is a terminal.
+// ByteProgress returns a progress bar that counts the bytes written to it. The what argument is its label, and total is
+// the expected size, or -1 if that is unknown. The bar prints nothing unless standard error is a terminal.
 func (env *Env) ByteProgress(total int64, what string) *progressbar.ProgressBar {
 	if !IsTerminal(env.Stderr) {
 		return progressbar.DefaultSilent(total)

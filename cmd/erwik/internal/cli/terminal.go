@@ -30,16 +30,17 @@ func newControlFilter(w io.Writer) *controlFilter {
 	return &controlFilter{terminal: w, filtered: transform.NewWriter(w, runes.Map(Visible))}
 }
 
-// Write implements io.Writer.
+// Write passes p on to the terminal with control characters replaced, so that text from the wiki cannot inject escape
+// sequences. It is safe for concurrent use.
 func (f *controlFilter) Write(p []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.filtered.Write(p)
 }
 
-// Visible returns what a terminal is given for r: a blank for a carriage return, U+FFFD for other control characters
-// except newline and tab, and otherwise r. One character replaces one, so that tables stay aligned. Unicode's pictures
-// of control characters will not do: a terminal that does not read UTF-8 takes their bytes for controls again.
+// Visible maps r to a rune that is safe to print on a terminal. A carriage return becomes a space, and other control
+// characters except newline and tab become U+FFFD. The mapping is one to one, so tables stay aligned. It avoids
+// Unicode's Control Pictures, such as ␛, because a non-UTF-8 terminal would interpret their bytes as control codes.
 func Visible(r rune) rune {
 	switch {
 	case r == '\n', r == '\t', !unicode.IsControl(r):
@@ -51,7 +52,7 @@ func Visible(r rune) rune {
 }
 
 // Filtered returns a writer that replaces control characters, if w is a terminal, so that the text of a page cannot
-// steer the screen. For a pipe or a file it returns w, because those must get every byte unchanged.
+// inject escape sequences. For a pipe or a file it returns w, because those must get every byte unchanged.
 func Filtered(w io.Writer) io.Writer {
 	if IsTerminal(w) {
 		return newControlFilter(w)

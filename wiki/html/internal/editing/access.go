@@ -30,9 +30,9 @@ func (h *Handler) AskToConfirm(w http.ResponseWriter, r *http.Request, f *Form, 
 	return h.layout.Respond(w, r, http.StatusConflict, screens.Confirm(show))
 }
 
-// mayFill reports whether the editor show, for the page name, may be filled with a text from the page from, such as a
-// template or an old version. It may if nobody would gain the right to read the text, or if the query of r confirms
-// name. Otherwise mayFill adds a warning to show, with a link that confirms.
+// mayFill reports whether the editor of the named page may be prefilled with text from another page, such as a
+// template. That is allowed if it would reveal the text to no new readers, or if the user has agreed through ?confirm=.
+// Otherwise mayFill adds a warning to the editor, with a link to confirm.
 func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name page.Name) bool {
 	query := r.URL.Query()
 	err := h.wiki.Readers.Check(from, string(name))
@@ -47,8 +47,8 @@ func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name pag
 	return false
 }
 
-// showReaders adds to the editor show who will be able to read the page name. It adds nothing in a wiki without access
-// rules, or if the author may not read name and so should not learn its rule.
+// showReaders adds a note to the editor that says who will be able to read the named page. It adds nothing in a wiki
+// without access rules, or if the author may not read the page and so should not learn its rule.
 func (h *Handler) showReaders(show *web.Edit, name page.Name) {
 	plan, err := h.wiki.Readers.Plan()
 	if err != nil || !plan.HasRules() || h.wiki.Principal.Accounts && !h.wiki.Principal.CanRead(string(name)) {
@@ -57,9 +57,9 @@ func (h *Handler) showReaders(show *web.Edit, name page.Name) {
 	show.Readers = plan.Who(h.lang, string(name))
 }
 
-// twinNotices returns a warning if the new page name misses a folder with restricted readers only by its capitals. For
-// example, "hr/Pay" is not covered by the rule for "HR", and might be public. The warning links to the editor of
-// "HR/Pay".
+// twinNotices returns a warning if a new page's folder differs only in letter case from a folder with restricted read
+// access. For example, "hr/Pay" is not covered by the rule for "HR", and might be public. The warning links to the
+// editor of "HR/Pay".
 func (h *Handler) twinNotices(name page.Name) []web.Notice {
 	plan, err := h.wiki.Readers.Plan()
 	if err != nil {
@@ -77,7 +77,7 @@ func (h *Handler) twinNotices(name page.Name) []web.Notice {
 	}}
 }
 
-// whyReadOnly returns a notice that warns the sender of r, before any typing, that saving the page name will be
+// whyReadOnly returns a notice that warns the sender of r, before any typing, that saving the named page will be
 // refused, with a link to the login for a visitor. It returns nil if the sender may save, or lacks only the edit token,
 // for which the editor has a field.
 func (h *Handler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {

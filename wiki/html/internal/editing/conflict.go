@@ -10,13 +10,13 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// showConflict prepares the editor show, which holds the author's text, for another try after the save has met the
-// conflict c. It returns the notice that says what happened and what to do.
+// showConflict prepares the editor, which holds the author's text, for another try after the save has met the conflict
+// c. It returns the notice that says what happened and what to do.
 //
 // Normally the text is replaced with a merge of the author's and the others' changes, with markers where they clash.
 // The form then names the page's present versions as those being edited, so that the next save resolves the conflict.
-// If the page was deleted meanwhile, the text stays. If the page was moved to where the author cannot read it, nothing
-// changes.
+// If the page was deleted meanwhile, the author's text is kept. If the page was moved to where the author cannot read
+// it, nothing changes.
 func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 	if c.OutOfSight { // the base stays, so that saving again publishes nothing
 		return h.lang.T("Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +
@@ -64,10 +64,12 @@ func (h *Handler) howToChoose(m page.Marked) string {
 	return how
 }
 
-// offerBetterMerge prepares the editor show for the page in reading, whose text is an automatic merge with warnings. It
-// always shows the warnings. Where possible, it also replaces the text with a repaired merge, or with both versions of
-// each doubtful place. The text stays if the page came from a neighbor, so that its history is not here, or if r asks
-// for an old version.
+// offerBetterMerge prepares the editor for a page whose text is an automatic merge that may have changed the meaning.
+// It shows the merge's warnings and, where possible, replaces the editor's text with a repaired merge, or with both
+// versions of each doubtful passage.
+//
+// The text is left alone if r asks for an old revision. It is also left alone if this node is still copying the wiki
+// and had to fetch the page from a peer, because redoing the merge needs the page's history.
 func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading through.Reading) error {
 	p := reading.Page
 	notice := h.lang.T("This text is a merge.") + " " + h.words.ListWarnings(p.Warnings)
@@ -85,9 +87,8 @@ func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading thro
 	return nil
 }
 
-// askAboutWarnings returns the notice for an edit that was held back although its lines merge, because the merge could
-// change the meaning. The notice names others, the people who have edited the page too, lists the doubts in c, and says
-// how to go on.
+// askAboutWarnings returns the notice for an edit that was not saved because merging it with concurrent edits could
+// change the meaning. The notice names the other authors, lists the warnings in c, and says how to proceed.
 func (h *Handler) askAboutWarnings(others string, c *page.ConflictError) string {
 	why := h.lang.T("Not saved yet: %s changed this page too, and a merge could change the meaning. %s", others, h.words.ListWarnings(slices.Concat(c.Clashes, c.Warnings)))
 	return why + " " + h.howToRepair(c.Marked)

@@ -34,8 +34,8 @@ type Handler struct {
 	renderer render.Renderer
 }
 
-// New returns the handler for the reader whose view of the server is wiki. frame and renderer must be made for the same
-// reader.
+// New returns the handler for editing and creating pages on behalf of one user. The wiki argument is the server as
+// limited to that user's access rights. The layout and renderer must belong to the same user.
 func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Handler {
 	return &Handler{
 		wiki:     wiki,
@@ -49,7 +49,7 @@ func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Ha
 	}
 }
 
-// Edit serves GET /{page}?edit, the editor of the page name. The editor normally holds the current text. For a page in
+// Edit serves GET /{page}?edit, the editor of the named page. The editor normally holds the current text. For a page in
 // conflict it holds all versions between conflict markers, with ?rev= an old version, and for a missing page nothing or
 // a template.
 //
@@ -122,9 +122,9 @@ func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	return show
 }
 
-// fillOld puts the version of the page name whose commit hash is rev into the editor show, and warns that saving
-// replaces the current text. The text stays as it is if rev is a deletion. If the version comes from an earlier name
-// with fewer readers, the author must confirm first; see mayFill.
+// fillOld loads an old revision of the named page, with the commit hash rev, into the editor, and warns that saving
+// will replace the current text. It does nothing if rev is a deletion. If the page then had another name that fewer
+// people may read, the author is asked to confirm first.
 func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev string) error {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
@@ -143,10 +143,10 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 	return nil
 }
 
-// uploadFolder returns the folder, with a closing slash, for files that are dropped into the editor of the page name.
+// uploadFolder returns the folder, with a closing slash, for files that are dropped into the editor of the named page.
 // Normally that is name itself, so that the page's access rule covers the files. But in git and in exports, a directory
-// "README.md" would collide with the file of a page "README". If name collides in that way, the result is its
-// siblingFolder.
+// "README.md" would collide with the file of a page "README". If name collides in that way, the files go beside the
+// page instead, provided that the author may write there and the readers are the same.
 func (h *Handler) uploadFolder(name page.Name) string {
 	if other, isListed := page.ShownPath(string(name)); isListed && h.wiki.Pages.Exists(other) {
 		return h.siblingFolder(name)
@@ -154,7 +154,7 @@ func (h *Handler) uploadFolder(name page.Name) string {
 	return string(name) + "/"
 }
 
-// siblingFolder returns the folder for a new page or file that is started from the page name, with a closing slash, or
+// siblingFolder returns the folder for a new page or file that is started from the named page, with a closing slash, or
 // "" for the top level. That is the folder which contains name. If this folder has other readers than the page, or the
 // author may not write there, the result is name itself, so that the new content keeps the page's readers.
 func (h *Handler) siblingFolder(name page.Name) string {

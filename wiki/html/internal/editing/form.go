@@ -29,7 +29,7 @@ func (f *Form) marker() int {
 	return max(0, n)
 }
 
-// MoveSource returns what a form that renames a page wants to move, in the notation of catalog.Move: "Team" for the
+// MoveSource returns what a form that renames a page wants to move, as a value for catalog.Move.From: "Team" for the
 // page alone, or "Team/" if the box for the pages below it is ticked.
 func (f *Form) MoveSource() string {
 	if f.Values.Has("below") {
@@ -38,7 +38,7 @@ func (f *Form) MoveSource() string {
 	return string(f.Name)
 }
 
-// fillIn copies the author's input from the submitted form f back into the editor show: text, summary, name and hidden
+// fillIn copies the author's input from the submitted form f back into the editor: text, summary, name and hidden
 // fields. These include the version from which the author started, so the next save is still merged with whatever
 // others have saved meanwhile.
 func (h *Handler) fillIn(r *http.Request, show *web.Edit, f *Form) {

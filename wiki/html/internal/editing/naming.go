@@ -17,8 +17,9 @@ type Naming struct {
 	fixed  string // the title at the first upload; it decides the name, because the files already lie below that name
 }
 
-// NamingOf reads a Naming from the fields "in", "title" and "fixed" of a form or query. It trims slashes from the
-// folder, and reduces the white space in titles to single spaces.
+// NamingOf reads the fields of a form or query that determine a new page's name: its folder ("in"), its title
+// ("title"), and the title that it had when a file was first attached ("fixed"). It trims slashes from the folder, and
+// collapses white space in the titles.
 func NamingOf(fields url.Values) Naming {
 	line := func(key string) string { return strings.Join(strings.Fields(fields.Get(key)), " ") }
 	return Naming{Folder: strings.Trim(fields.Get("in"), "/"), Title: line("title"), fixed: line("fixed")}
@@ -29,18 +30,18 @@ func NamingOf(fields url.Values) Naming {
 var titleToName = strings.NewReplacer("/", "-", `\`, "-", "|", "-", "[", "(", "]", ")", "#", "")
 
 // Name returns the name for a page with the title of n, directly in the folder of n. Characters that would make a
-// subfolder or break a wikilink are replaced, and a long title is cut: "Q1/Q2 [draft]" in "Team" gives
-// "Team/Q1-Q2 (draft)". Once a file was uploaded, the title of that moment counts. Name fails if the result is no valid
-// name.
+// subfolder or break a wikilink are replaced, and a long title is cut: "Q1/Q2 [draft]" in "Team" gives "Team/Q1-Q2
+// (draft)". Attachments are stored under the page's name, so after an upload the name no longer follows changes of the
+// title. Name fails if the result is no valid name.
 func (n Naming) Name() (page.Name, error) {
 	segment := strings.TrimLeft(titleToName.Replace(cmp.Or(n.fixed, n.Title)), ". ")
 	segment = strings.ToValidUTF8(segment[:min(len(segment), page.MaxSegment)], "")
 	return page.ParseName(strings.TrimPrefix(n.Folder+"/"+strings.TrimSpace(segment), "/"))
 }
 
-// TwinOf returns an existing page whose name differs from the new name only in capitals, such as "Plan" for "plan", so
-// that a screen can prevent an accidental duplicate. It returns "" if there is none, or if name itself exists. pages
-// and names are the reader's views, so hidden pages are not revealed.
+// TwinOf returns an existing page whose name differs from the new name only in letter case, such as "Plan" for "plan",
+// so that a screen can prevent an accidental duplicate. It returns "" if there is none, or if name itself exists. The
+// page service and the catalog must be limited to the user's read access, so that hidden pages are not revealed.
 func TwinOf(pages *page.Service, names *catalog.Catalog, name page.Name) page.Name {
 	if pages.Exists(string(name)) {
 		return ""

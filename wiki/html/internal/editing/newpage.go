@@ -21,8 +21,8 @@ import (
 const NewPagePath = "/-/new"
 
 // NewPage serves GET /-/new, the editor of a page that will get its name from its title. With ?name=, it redirects to
-// the editor of that name instead. If the name is invalid, or differs from an existing page only in capitals, NewPage
-// explains this and asks for another.
+// the editor of that name instead. If the name is invalid, or differs from an existing page only in letter case,
+// NewPage explains this and asks for another.
 func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 	wanted := strings.Trim(r.URL.Query().Get("name"), " /")
 	if wanted == "" {
@@ -132,7 +132,7 @@ func (h *Handler) nameFor(n Naming) (name page.Name, objection *web.Notice) {
 	return name, nil
 }
 
-// nameTaken returns the notice that asks for another title because the page name exists already, with a link to that
+// nameTaken returns the notice that asks for another title because the named page exists already, with a link to that
 // page.
 func (h *Handler) nameTaken(name page.Name) *web.Notice {
 	return &web.Notice{
@@ -141,7 +141,7 @@ func (h *Handler) nameTaken(name page.Name) *web.Notice {
 	}
 }
 
-// showUnnamed turns show into the editor of a page without a name, which has a field for the title, filled from n.
+// showUnnamed adapts the editor to a new page that has no name yet, by adding a field for the title, filled from n.
 // Uploads are turned off until the title gives a usable name, because files are stored below the page's name.
 func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n Naming) {
 	show.Naming = map[string]string{"in": n.Folder, "title": n.Title, "fixed": n.fixed}
@@ -199,16 +199,16 @@ func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values u
 	return nil
 }
 
-// isJoinable reports whether an author who wants to write a new page together with others may join the existing page
-// name instead of choosing another title. That is so if the page has a session of writing together, or is empty, as it
-// is just before a session begins.
+// isJoinable reports whether an author who wants to start a new page in the collaborative editor may join the existing
+// page of that name, instead of choosing another title. That is so if the page has a collaborative session, or is
+// empty, as it is just before a session begins.
 func (h *Handler) isJoinable(r *http.Request, name page.Name) bool {
 	p, err := through.Read(h.wiki, nil, r, name)
 	return err == nil && p.Live && (len(p.Text) == 0 || h.wiki.HasSession != nil && h.wiki.HasSession(string(name)))
 }
 
-// showNamedEditor shows the text of the form f in the editor of the page name, as if the page existed already. It saves
-// nothing. The browser needs this editor to begin writing a new page together with others.
+// showNamedEditor shows the text of the form f in the editor of the named page, as if the page existed already. It
+// saves nothing. The browser needs this editor to begin writing a new page together with others.
 func (h *Handler) showNamedEditor(w http.ResponseWriter, r *http.Request, f *Form, name page.Name) error {
 	show := h.editor(r, &page.Page{Name: name, View: &page.View{Live: true}})
 	h.fillIn(r, show, &Form{Name: name, Values: f.Values, Text: f.Text})
@@ -216,16 +216,16 @@ func (h *Handler) showNamedEditor(w http.ResponseWriter, r *http.Request, f *For
 	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
-// hasText reports whether the page name exists and has exactly text. If so, a form that creates the page is probably
+// hasText reports whether the named page exists and has exactly text. If so, a form that creates the page is probably
 // being sent again because its first answer was lost, and the name should not be refused as taken.
 func (h *Handler) hasText(r *http.Request, name page.Name, text string) bool {
 	p, err := through.Read(h.wiki, nil, r, name)
 	return err == nil && p.Live && string(p.Text) == text
 }
 
-// refuseTitle answers the form f of a new page with the HTTP status and the editor again, keeping the text. The notice
-// why says what is wrong with the title. If an upload had fixed the page's name, and the form has a title, the name is
-// released, so that another title can take effect.
+// refuseTitle rejects the title of a new page. It shows the editor again with the given HTTP status, the author's text,
+// and a notice that gives the reason. Uploading an attachment pins a new page's name; unless the title is empty, that
+// pin is removed, so that another title can take effect.
 func (h *Handler) refuseTitle(w http.ResponseWriter, r *http.Request, f *Form, status int, why *web.Notice) error {
 	if f.naming.Title != "" {
 		f.naming.fixed = ""

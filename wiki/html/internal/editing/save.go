@@ -45,9 +45,9 @@ func (s Saver) Save(ctx context.Context, e page.Edit) (page.Saved, error) {
 	return saved, err
 }
 
-// SaveAndRedirect applies the edit e with save once the limiter of saves allows it, and redirects the browser to the
-// saved page. The query of the redirect carries the commit and the outcome, such as "merged" or "unchanged", from which
-// the page words its confirmation. If the save fails, nothing is sent.
+// SaveAndRedirect applies the edit e by calling the save function, subject to the limit on concurrent saves, and
+// redirects the browser to the saved page. The query of the redirect carries the commit and the outcome, such as
+// "merged" or "unchanged", from which the page words its confirmation. If the save fails, nothing is sent.
 func (s Saver) SaveAndRedirect(w http.ResponseWriter, r *http.Request, e page.Edit, save SaveFunc) error {
 	saved, err := s.wiki.Save(w, r, func() (page.Saved, error) { return save(r.Context(), e) })
 	if err != nil {

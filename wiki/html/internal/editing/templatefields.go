@@ -30,8 +30,8 @@ var (
 	}
 )
 
-// fillTemplate returns template with {{title}} replaced by title, and {{date}} and {{time}} by now. Unknown fields
-// stay.
+// fillTemplate returns template with {{title}} replaced by title, and {{date}} and {{time}} by the given time. Unknown
+// fields stay.
 //
 // A title such as "A: b" would break YAML front matter if it were simply pasted in. So each field is first replaced
 // with a harmless token, which lets the front matter be parsed, and values are quoted where YAML needs it.
@@ -57,9 +57,9 @@ func fillTemplate(template, title string, now time.Time) string {
 	return string(parts.Open) + fillProperties(string(parts.Data), fill) + string(parts.Close) + fill(string(parts.Body))
 }
 
-// fieldValue returns the text that replaces field, one match of templateField: title for {{title}}, and now for
-// {{date}} and {{time}}. These two take a format after a colon, as in {{date:D MMM}}; the defaults are YYYY-MM-DD and
-// HH:mm.
+// fieldValue returns the replacement for one placeholder in a page template: the title for {{title}}, and the given
+// time for {{date}} and {{time}}. These two take a format after a colon, as in {{date:D MMM}}; the defaults are
+// YYYY-MM-DD and HH:mm.
 func fieldValue(field, title string, now time.Time) string {
 	found := templateField.FindStringSubmatch(field)
 	format := strings.TrimSpace(found[2])
@@ -95,8 +95,8 @@ func fillProperties(properties string, fill func(string) string) string {
 	return b.String()
 }
 
-// fillNode applies the replacement fill, in place, to the value and the comments of the YAML node n and of all nodes
-// below n.
+// fillNode applies the fill function, which expands a template's placeholders, to the value and the comments of the
+// YAML node n and of all nodes below n.
 func fillNode(n *yaml.Node, fill func(string) string) {
 	n.Value = fill(n.Value)
 	n.HeadComment, n.LineComment, n.FootComment = fill(n.HeadComment), fill(n.LineComment), fill(n.FootComment)

@@ -19,10 +19,10 @@ const (
 	shownTemplates = 30           // the most templates that the editor offers
 )
 
-// offerTemplates lets the new page name start from a template, which is a page in the folder Templates. If r names one
-// in ?template=, its text goes into the editor show, with fields such as {{date}} filled in and relative links
-// adjusted; a template with fewer readers than name needs a confirmation first. Without ?template=, show gets links to
-// the first shownTemplates templates.
+// offerTemplates lets a new page start from a template, which is a page in the folder Templates. If r names one in
+// ?template=, its text goes into the editor, with fields such as {{date}} filled in and relative links adjusted; a
+// template with fewer readers than the new page needs a confirmation first. Without ?template=, the editor gets links
+// to the first shownTemplates templates.
 func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name) error {
 	title := NamingOf(r.URL.Query()).Title
 	if chosen := r.URL.Query().Get("template"); chosen != "" {
@@ -62,10 +62,9 @@ func zoneOf(r *http.Request) *time.Location {
 	return layout.ParseZone(r.URL.Query().Get("zone"), time.Local)
 }
 
-// withLinksFrom returns text, the Markdown of the page template, with its relative links rewritten so that they lead to
-// the same pages and files from the new page name. For example, "logo.png" in "Templates/Memo" becomes
-// "/Templates/logo.png". Short wikilinks stay as they are. So do links that lead nowhere, since they may be meant for
-// the new page's folder.
+// withLinksFrom rewrites the relative links in a template's Markdown, so that they keep their targets when the text is
+// copied to the named page. For example, "logo.png" in "Templates/Memo" becomes "/Templates/logo.png". Wikilinks such
+// as [[Plan]] stay as they are. So do links that lead nowhere, since they may be meant for the new page's folder.
 func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name page.Name) (string, error) {
 	outline, err := h.wiki.Markdown.Outline(ctx, text)
 	if err != nil {
@@ -96,9 +95,9 @@ func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name
 	return b.String(), nil
 }
 
-// withTemplateTitle returns text, a filled template for the new page name, with title, which the author has typed, as
-// its title. If the template's own title already contains title, as "Minutes: {{title}}" does once filled, text is
-// returned unchanged.
+// withTemplateTitle sets the title that the author has typed in the text of a new page made from a template, and
+// returns the result. If the text's title already contains it, as "Minutes: {{title}}" does after expansion, the text
+// is returned unchanged.
 func (h *Handler) withTemplateTitle(ctx context.Context, text string, name page.Name, title string) (string, error) {
 	outline, err := h.wiki.Markdown.Outline(ctx, []byte(text))
 	if err != nil || strings.Contains(outline.Title, title) {

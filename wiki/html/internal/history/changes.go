@@ -32,8 +32,7 @@ type changeReader struct {
 }
 
 // readChanges returns an iterator over the changes that match filter and that the reader may see, newest first. This
-// node numbers changes as it stores them; the iterator starts below the number before, or at the newest change if
-// before is 0.
+// node numbers changes as it stores them; if before is not 0, only changes with a lower number are returned.
 func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
 	return &changeReader{
 		pages:    h.pages,
@@ -88,7 +87,7 @@ func (r *changeReader) take() storage.Revision {
 }
 
 // jump skips a stretch of the recent changes whose summary is already cached. It drops the buffered changes, and
-// continues with those that this node stored earlier than the change with the serial number before.
+// resumes with those that this node stored earlier than the given sequence number.
 func (r *changeReader) jump(before uint64) {
 	r.batch, r.from, r.taken, r.end = nil, before, before, false
 }

@@ -54,9 +54,9 @@ func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 // titleBytes is how much of a deleted page is searched for its title.
 const titleBytes = 8 << 10
 
-// lastTitle returns the title that the page name had just before the commit deletion. The catalog has no titles of
-// deleted pages, so lastTitle parses the first titleBytes of the old text. It returns "" if the text had no title or
-// cannot be read.
+// lastTitle returns the title that the named page had just before the given commit deleted it. The catalog has no
+// titles of deleted pages, so lastTitle parses the first titleBytes of the old text. It returns "" if the text had no
+// title or cannot be read.
 func (h *Handler) lastTitle(ctx context.Context, name page.Name, deletion *storage.Commit) string {
 	if len(deletion.Parents) == 0 {
 		return ""

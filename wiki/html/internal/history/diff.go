@@ -11,9 +11,9 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Diff serves GET /{page}?diff=A..B, the difference between the commits A and B of the page name. Without A it compares
-// with the first parent of B, and without B with the current text. The history's form sends ?diff&from=A&to=B instead.
-// The screen offers to restore an old version, and to undo the change if it is a single edit.
+// Diff serves GET /{page}?diff=A..B, the difference between the commits A and B of the named page. Without A it
+// compares with the first parent of B, and without B with the current text. The history's form sends ?diff&from=A&to=B
+// instead. The screen offers to restore an old version, and to undo the change if it is a single edit.
 func (h *Handler) Diff(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	query := r.URL.Query()
 	first, second, _ := strings.Cut(query.Get("diff"), "..")

@@ -128,9 +128,10 @@ func (h *Handler) entryOf(r *http.Request, c *storage.Commit, site string) (atom
 	}, nil
 }
 
-// entryOfRun returns the single feed entry for a long run of changes, such as an import. run has the newest changes,
-// and all summarizes the whole run. The entry links to the recent changes at the origin site, with filter. Its ID comes
-// from the oldest commit, so that a running import does not appear as a new entry at each poll.
+// entryOfRun returns the single feed entry for a long run of changes, such as an import. It takes the run's newest
+// changes and a summary of the whole run. The entry links to the filtered list of recent changes; site is the link's
+// scheme and host. Its ID comes from the oldest commit, so that a running import does not appear as a new entry at each
+// poll.
 func entryOfRun(run []storage.Revision, all *runSummary, site string, filter changeFilter) atomEntry {
 	who := all.people(i18n.English)
 	return atomEntry{

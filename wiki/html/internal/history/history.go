@@ -48,8 +48,9 @@ type Handler struct {
 	cache     *Cache
 }
 
-// New returns the handler for the reader whose view of the server is wiki. frame and renderer must be made for the same
-// reader; cache is shared by all readers.
+// New returns the handler for page histories, diffs and recent changes on behalf of one user. The wiki argument is the
+// server as limited to that user's access rights. The layout and renderer must belong to the same user; the cache is
+// shared by all users.
 func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
 	return &Handler{
 		principal: &wiki.Principal,
@@ -70,7 +71,7 @@ func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cac
 	}
 }
 
-// Versions serves GET /{page}?history: the versions of the page name, newest first and grouped by day, including the
+// Versions serves GET /{page}?history: the versions of the named page, newest first and grouped by day, including the
 // versions under its earlier names. With &name, it lists everything that was ever saved under this name instead, even
 // by different pages. A missing page without any history gets status 404.
 func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Name) error {
@@ -131,9 +132,9 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 	return h.layout.Respond(w, r, status, screens.History(show))
 }
 
-// followsOthers reports whether another page had the name before the page whose history ends with revisions, which are
-// ordered newest first. That is so if the page's oldest commit under name has a parent. The screen then links to the
-// history of the name.
+// followsOthers reports whether a page's name was used by another page before it. revisions is the oldest part of the
+// page's history, newest first. The name was in use if the page's first commit under it has a parent. The history
+// screen then links to those earlier commits.
 func followsOthers(revisions []storage.Revision, name page.Name) bool {
 	for _, r := range slices.Backward(revisions) {
 		if r.Path == name.Path() {
@@ -143,7 +144,7 @@ func followsOthers(revisions []storage.Revision, name page.Name) bool {
 	return false
 }
 
-// dayOf returns the group in days to which rev belongs, by the calendar of the time zone zone. That is the last group
+// dayOf returns the group in days to which rev belongs, by the calendar of the given time zone. That is the last group
 // if it has the date of rev; otherwise dayOf appends a new group. The caller adds rev to the group, and must not keep
 // the pointer across calls.
 func dayOf(days *[]web.Day, rev web.Revision, zone *time.Location) *web.Day {

@@ -57,7 +57,7 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.Recent(show))
 }
 
-// showRun adds the changes in run to days, the list of recent changes, under their dates in the time zone zone.
+// showRun adds the changes in run to days, the list of recent changes, under their dates in the given time zone.
 // Consecutive changes by one author share a group, whose heading links to that author's changes within the folder of
 // filter.
 func (h *Handler) showRun(days *[]web.Day, run []storage.Revision, filter changeFilter, zone *time.Location) {
@@ -82,10 +82,10 @@ func (h *Handler) whatChanged(changes []web.Revision) string {
 	return h.lang.T("changed %s", h.words.PagesAndFiles(pages, all-pages))
 }
 
-// showLongRun adds a long run of changes, such as an import, to days as one folded group. all summarizes the whole run.
-// run has its newest changes, which the reader can unfold; a link that keeps filter leads to the rest. The group is
-// dated, in the time zone zone, by when the changes were committed, because imported changes keep their authors' old
-// dates.
+// showLongRun adds a long run of changes, such as an import, to days as one folded group. The group's heading comes
+// from the summary of the whole run. Unfolding it reveals the newest changes, given in run, and a link to the rest. The
+// group is dated, in the given time zone, by when the changes were committed, because imported changes keep their
+// authors' old dates.
 func (h *Handler) showLongRun(days *[]web.Day, run []storage.Revision, all *runSummary, filter changeFilter, zone *time.Location) {
 	by := web.Person{
 		Name: all.people(h.lang), What: all.what(h.lang), Left: all.changes - len(run),
@@ -104,9 +104,9 @@ func (h *Handler) showLongRun(days *[]web.Day, run []storage.Revision, all *runS
 	day.People = append(day.People, by)
 }
 
-// addChange adds rev, the list entry for the commit c, to the author's group by. Changes must be added newest first. If
-// the group already has an entry for the page, that entry is extended to cover c. Entries beyond the first maxByPerson
-// go into the group's folded part.
+// addChange adds rev, the list entry for the commit c, to one author's group in the list of recent changes. Changes
+// must be added newest first. If the group already has an entry for the page, that entry is extended to cover c.
+// Entries beyond the first maxByPerson go into the group's folded part.
 func addChange(by *web.Person, rev web.Revision, c *storage.Commit) {
 	switch newest := newestOf(by, rev.Page); {
 	case newest != nil:
@@ -118,8 +118,8 @@ func addChange(by *web.Person, rev web.Revision, c *storage.Commit) {
 	}
 }
 
-// newestOf returns the entry for the page named page in the author's group by, whether it is visible or folded, or nil
-// if the group has none. The caller may modify the entry through the pointer.
+// newestOf returns the entry for the given page in one author's group of recent changes, whether it is visible or
+// folded, or nil if the group has none. The caller may modify the entry through the pointer.
 func newestOf(by *web.Person, page string) *web.Revision {
 	for _, list := range [][]web.Revision{by.Items, by.More} {
 		if at := slices.IndexFunc(list, func(r web.Revision) bool { return r.Page == page }); at >= 0 {
@@ -129,9 +129,9 @@ func newestOf(by *web.Person, page string) *web.Revision {
 	return nil
 }
 
-// joinEdits extends the list entry newest to cover earlier, an older commit of the same page: it counts one more edit,
-// and lets the entry's link show the combined difference. If earlier created the page, the link leads to the page
-// itself. The entry of a deletion keeps its link.
+// joinEdits folds an earlier commit of the same page into an entry of the list of recent changes. It increments the
+// entry's edit count, and makes its link show the combined diff, or the page itself if that commit created it. The
+// entry of a deletion keeps its link.
 func joinEdits(newest *web.Revision, earlier *storage.Commit) {
 	newest.Edits = max(newest.Edits, 1) + 1
 	if newest.Deleted {

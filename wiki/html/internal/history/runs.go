@@ -36,12 +36,13 @@ type Cache struct {
 	runs *lru.Cache[runKey, runSummary]
 }
 
-// NewCache returns an empty Cache with room for keptRuns summaries.
+// NewCache returns an empty Cache with room for keptRuns summaries, each of a long series of changes such as an import.
 func NewCache() *Cache {
 	return &Cache{runs: lru.New[runKey, runSummary](keptRuns, nil)}
 }
 
-// Clear drops all summaries. Call it after an erasure, because a summary may quote the message of an erased commit.
+// Clear drops all cached summaries of recent changes. Call it after content is erased from the history, because a
+// summary may quote the message of an erased commit.
 func (c *Cache) Clear() { c.runs.Clear() }
 
 // runKey is the cache key for the summary of the part of a run that is older than the change with the arrival number
@@ -54,9 +55,9 @@ type runKey struct {
 	erasures uint64
 }
 
-// inRun reports whether lists may fold the change c into one line with after, the next newer change. They must have
-// been committed within runPause seconds of each other, and either both be imported, or both be ordinary edits by the
-// same author.
+// inRun reports whether two consecutive changes belong to the same burst of activity, which lists may fold into one
+// line. They must have been committed within runPause seconds of each other, and either both be imported, or both be
+// ordinary edits by the same author.
 func inRun(c, after *storage.Revision) bool {
 	if c.Import != "" != (after.Import != "") || c.Import == "" && c.Author.Name != after.Author.Name {
 		return false
@@ -139,9 +140,9 @@ func describe(c *storage.Revision) *runSummary {
 	return m
 }
 
-// add extends the summary m by older, the summary of the changes just before it. Where the two differ, m becomes more
-// general: "added" and "deleted" give "changed", and different messages give none. It keeps one author more than a
-// sentence lists, which is enough to know that there are others.
+// add extends m, the summary of a series of changes, with the summary of the changes just before them. Where the two
+// differ, m becomes more general: "added" and "deleted" give "changed", and different messages give none. It keeps one
+// author more than a sentence lists, which is enough to know that there are others.
 func (m *runSummary) add(older *runSummary) {
 	m.cut = m.cut || older.cut
 	switch {
@@ -182,7 +183,7 @@ func (m *runSummary) people(lang i18n.Language) string {
 	return lang.List(names)
 }
 
-// what says in the language lang what the changes that m summarizes did, such as "added 120 pages", followed by the
+// what returns a translated description of the changes that m summarizes, such as "added 120 pages", followed by the
 // commit message if all share one. If there were too many to read them all, the count says "more than".
 func (m *runSummary) what(lang i18n.Language) string {
 	var count string

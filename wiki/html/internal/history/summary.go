@@ -18,8 +18,8 @@ const (
 	maxBriefWords = 28      // characters of either side of a change
 )
 
-// describeEdits gives each entry of edits, which are versions of the page name, an excerpt of its first change, such as
-// "10–14 → 10–13", if the entry would otherwise just say "Edited". To bound the work of one request, it stops after
+// describeEdits gives each entry of edits, which are versions of the named page, an excerpt of its first change, such
+// as "10–14 → 10–13", if the entry would otherwise just say "Edited". To bound the work of one request, it stops after
 // comparing maxBriefBytes of text. An edit whose previous version is erased or unavailable is skipped.
 func (h *Handler) describeEdits(ctx context.Context, name page.Name, edits []*web.Revision) error {
 	left := maxBriefBytes
@@ -104,8 +104,9 @@ func firstChanged(spans []merge.Span) (before int, words string) {
 	return before, ""
 }
 
-// clip makes words, a piece of a Markdown line, fit for an excerpt. It drops the leading marks of headings, quotes and
-// lists, unless there is nothing else, and cuts the rest to maxBriefWords characters, ending in "…" if it was longer.
+// clip shortens a piece of a Markdown line for the excerpt of an edit. It drops the leading marks of headings, quotes
+// and lists, unless there is nothing else, and cuts the rest to maxBriefWords characters, ending in "…" if it was
+// longer.
 func clip(words string) string {
 	if bare := strings.TrimLeft(words, "#>*-+ \t"); bare != "" {
 		words = bare

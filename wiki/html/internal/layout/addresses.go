@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// WithQuery returns the address of the page name with a query. pairs alternates between keys and values:
+// WithQuery returns the address of the named page with a query. pairs alternates between keys and values:
 // WithQuery("Plan", "from", "Draft") is "/Plan?from=Draft".
 func WithQuery(name page.Name, pairs ...string) string {
 	values := url.Values{}
@@ -22,7 +22,8 @@ func WithQuery(name page.Name, pairs ...string) string {
 	return server.PageURL(name) + "?" + values.Encode()
 }
 
-// LoginURL returns the address of the login form, which sends the reader to the local address next after the login.
+// LoginURL returns the address of the login form. The argument is the local URL to which the user is sent after logging
+// in.
 func LoginURL(next string) string { return "/-/login?" + url.Values{"next": {next}}.Encode() }
 
 // FolderURL returns the address of the list of pages in folder, or at the top level if folder is empty. The folder's
@@ -60,8 +61,8 @@ func (l Layout) MovedFrom(r *http.Request, p *page.Page) string {
 	return string(old)
 }
 
-// JoinBase returns the hashes of heads, separated by spaces, for the hidden field "base" of a form. When the form comes
-// back, the field tells which versions of the page its author has seen.
+// JoinBase returns the hashes of a page's latest commits (its heads), separated by spaces, for the hidden field "base"
+// of a form. When the form comes back, the field tells which versions of the page its author has seen.
 func JoinBase(heads []storage.Hash) string {
 	texts := make([]string, len(heads))
 	for i, h := range heads {

@@ -58,8 +58,8 @@ func (w Words) Author(c *storage.Commit) string {
 	return c.Author.Name
 }
 
-// writers returns the name of the author of c, followed by the co-authors if c comes from a session of writing
-// together. In a wiki with accounts, a co-author who has only typed a name is marked "(not logged in)", since anybody
+// writers returns the name of the author of c, followed by the co-authors if c comes from a collaborative editing
+// session. In a wiki with accounts, a co-author who has only typed a name is marked "(not logged in)", since anybody
 // can type any name.
 func (w Words) writers(c *storage.Commit) []string {
 	names := []string{w.Author(c)}

@@ -15,17 +15,17 @@ import (
 // becomes the title of the browser's tab. All folders of the menu are closed.
 func (l Layout) Chrome(r *http.Request, title string) *web.Chrome { return l.frame(r, title, "") }
 
-// PageChrome returns the header, sidebar and footer for a screen about the wiki page name, with the menu unfolded down
-// to the page. active names the screen, such as "edit" or "history", and is empty for the page's normal view.
+// PageChrome returns the header, sidebar and footer for a screen about the named page, with the menu unfolded down to
+// the page. The active argument names the screen, such as "edit" or "history", and is empty for the page's normal view.
 func (l Layout) PageChrome(r *http.Request, name page.Name, active string) *web.Chrome {
 	c := l.frame(r, name.Title(), string(name))
 	l.DescribePage(c, r, name, active)
 	return c
 }
 
-// QuestionChrome returns the header, sidebar and footer for a form that asks what to do with the page or folder name,
-// such as whether to delete it. Unlike [Layout.PageChrome], it shows the page's title instead of its name, and notes
-// that the form has the screen's main button. active names the screen, such as "delete".
+// QuestionChrome returns the header, sidebar and footer for a form that asks what to do with the named page or folder,
+// such as whether to delete it. Unlike [Layout.PageChrome], it shows the page's title instead of its name, and leaves
+// the primary button style to the form. The active argument names the screen, such as "delete".
 func (l Layout) QuestionChrome(r *http.Request, name page.Name, active string) *web.Chrome {
 	c := l.PageChrome(r, name, active)
 	c.Title, c.Asks, c.Missing = l.Titles().Of(name), true, !l.wiki.Pages.IsLive(name)
@@ -33,7 +33,8 @@ func (l Layout) QuestionChrome(r *http.Request, name page.Name, active string) *
 }
 
 // frame returns the data for the header, sidebar and footer of a screen: title, the menu, the number of pages, and the
-// state of the wiki and the mesh. The menu is unfolded down to the page named open, or closed if open is empty.
+// state of the wiki and the mesh. The open argument names the page to reveal in the menu; if it is empty, all folders
+// are collapsed.
 func (l Layout) frame(r *http.Request, title, open string) *web.Chrome {
 	c := l.BareChrome(r, title)
 	c.Pages, c.Tree = l.wiki.Catalog.Count(""), l.Menu().HTML(open)
@@ -49,9 +50,9 @@ func (l Layout) BareChrome(r *http.Request, title string) *web.Chrome {
 	return &web.Chrome{Title: title, Me: reader.name, Account: reader.Account, Team: l.wiki.Team, Node: l.wiki.NodeName, NoIndex: true, Arranges: reader.arranges}
 }
 
-// DescribePage adds to c, the data for a screen's header and sidebar, what they show about the page name: the address,
-// the breadcrumbs, whether the reader may edit the page, and whether a rule limits its readers. active names the
-// screen. It is empty for the page's normal view, which is the only screen that search engines may index.
+// DescribePage adds to c, the data for a screen's header and sidebar, what they show about the named page: the address,
+// the breadcrumbs, whether the reader may edit the page, and whether a rule limits its readers. The active argument
+// names the screen. It is empty for the page's normal view, which is the only screen that search engines may index.
 func (l Layout) DescribePage(c *web.Chrome, r *http.Request, name page.Name, active string) {
 	c.Page, c.URL, c.Active, c.NoIndex = string(name), server.PageURL(name), active, active != ""
 	c.Locked = l.wiki.Principal.User != "" && !l.MayWrite(r, name)
@@ -119,7 +120,7 @@ func (l Layout) Reader(r *http.Request) Reader {
 	}, l.wiki.Team && p.Can(route.EditSome)}
 }
 
-// MayWrite reports whether the sender of r may change the page name: by the access rules in a wiki with accounts, and
+// MayWrite reports whether the sender of r may change the named page: by the access rules in a wiki with accounts, and
 // otherwise by the edit token, if one is required. Screens use the result to decide which controls to offer. A save
 // checks the right again.
 func (l Layout) MayWrite(r *http.Request, name page.Name) bool {

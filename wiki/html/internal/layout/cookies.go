@@ -61,8 +61,8 @@ func ReaderZone(r *http.Request) *time.Location {
 	return ParseZone(cookie.Value, time.UTC)
 }
 
-// ParseZone returns the fixed time zone whose offset from UTC is east, in minutes: "60" is UTC+1. If east is no whole
-// number, or more than 14 hours either way, ParseZone returns otherwise.
+// ParseZone parses an offset from UTC in minutes, such as "60" for UTC+1, and returns that time zone. It returns the
+// given fallback if the offset is not an integer, or exceeds 14 hours either way.
 func ParseZone(east string, otherwise *time.Location) *time.Location {
 	const farthest = 14 * 60
 	minutes, err := strconv.Atoi(east)

@@ -26,8 +26,8 @@ type Layout struct {
 	cache  *Cache
 }
 
-// New returns the layout for the reader whose view of the server is wiki. writer must have its templates in the
-// language lang. All layouts of one wiki should get the same cache.
+// New returns the layout for one user. The wiki argument is the server as limited to that user's access rights. writer
+// must have its templates in the language lang. All layouts of one wiki should get the same cache.
 func New(wiki *server.Server, writer *web.Writer, lang i18n.Language, cache *Cache) Layout {
 	return Layout{wiki: wiki, writer: writer, lang: lang, cache: cache}
 }

@@ -41,7 +41,7 @@ type Menu struct {
 	cache     *Cache
 }
 
-// Menu returns the builder of the reader's tree of pages.
+// Menu returns the builder of the sidebar's navigation tree, limited to the pages that the current user may read.
 func (l Layout) Menu() Menu {
 	return Menu{
 		principal: &l.wiki.Principal,
@@ -83,8 +83,8 @@ type levelKey struct {
 	first  string
 }
 
-// HTML returns the menu, unfolded down to the page named open. If the template fails, HTML logs the error and returns
-// an empty menu, because the rest of the screen is still useful.
+// HTML renders the sidebar's navigation tree, with the folders that lead to the given page expanded. If the template
+// fails, HTML logs the error and returns an empty menu, because the rest of the screen is still useful.
 func (m Menu) HTML(open string) template.HTML {
 	html, err := m.writer.Tree(m.tree("", open))
 	if err != nil {
@@ -94,8 +94,8 @@ func (m Menu) HTML(open string) template.HTML {
 	return html
 }
 
-// level returns as many entries of folder as the menu shows at once, beginning with the entry named first, or at the
-// start if first is empty. The result is cached until the tree changes, so callers must not modify its slices.
+// level returns as many entries of folder as the menu shows at once, beginning at the named entry, or at the start if
+// that name is empty. The result is cached until the tree changes, so callers must not modify its slices.
 func (m Menu) level(folder, first string) menuLevel {
 	key, state := levelKey{folder, m.principal.Reads.Key(), first}, m.State()
 	if level, found := m.cache.menus.Get(key); found && level.state == state {
@@ -118,11 +118,12 @@ func (m Menu) level(folder, first string) menuLevel {
 	return level
 }
 
-// tree returns the menu's entries for folder, and recursively unfolds the subfolder that leads to the page named open.
+// tree returns the menu entries for folder, and recursively expands the subfolder that leads to the current page, whose
+// name is the open argument.
 //
-// A long folder is cut short, and ends in a link "Show more". If the cut would hide the way to open, tree lists the
-// first topBranches entries, then "Show more", and then continues at the entry that leads to open. So the reader sees
-// the current page in the menu even among thousands of siblings.
+// A long folder is truncated, and ends in a "Show more" link. If that would hide the current page, tree lists the first
+// topBranches entries, then "Show more", and resumes at the entry that leads to the page. So the page is visible even
+// among thousands of siblings.
 func (m Menu) tree(folder, open string) []web.Branch {
 	rest, isInside := strings.CutPrefix(open, folder+"/")
 	here, _, _ := strings.Cut(rest, "/")
@@ -153,9 +154,9 @@ func (m Menu) tree(folder, open string) []web.Branch {
 	return all
 }
 
-// gap returns the link "Show more", which stands for the omitted entries of folder, beginning with the entry named
-// from. The page's script replaces the link with the response of [Menu.ServePart]. Without scripts, the link opens the
-// folder's list.
+// gap returns the link "Show more", which stands for the omitted entries of folder, beginning at the named entry. The
+// page's script replaces the link with the response of [Menu.ServePart]. Without scripts, the link opens the folder's
+// list.
 func (m Menu) gap(folder, from string) web.Branch {
 	address := "/-/pages?" + url.Values{"in": {folder}, "from": {from}}.Encode()
 	return web.Branch{Link: web.Link{URL: address, Text: m.lang.T("Show more")}}

@@ -27,7 +27,7 @@ type Mesh struct {
 	cache *Cache
 }
 
-// Mesh returns the observer of the mesh's nodes. The observers of all readers share one cached state.
+// Mesh returns the helper that reports which nodes are reachable and in sync. Its cached state is shared by all users.
 func (l Layout) Mesh() Mesh {
 	return Mesh{wiki: l.wiki, cache: l.cache}
 }
@@ -180,11 +180,12 @@ func (s MeshState) Words(lang i18n.Language) web.State {
 // Name returns "nodes", the name under which browsers receive the state as a [server.Event].
 func (MeshState) Name() string { return "nodes" }
 
-// JSON returns the body of the event for browsers; see [StateJSON]. All subscribers get the same body, so its text is
-// English. A tab in another language then fetches its own text from /-/nodes?part=state.
+// JSON returns the body of the event that tells browsers the mesh's state; see [StateJSON]. All subscribers get the
+// same body, so its text is English. A tab in another language then fetches its own text from /-/nodes?part=state.
 func (s MeshState) JSON() []byte { return StateJSON(s.Words(i18n.English)) }
 
-// Erlang returns the event as an Erlang term, such as {nodes, "1 node"}, for streams of events in that format.
+// Erlang returns the English summary of the mesh's state as an Erlang term, such as {nodes, "1 node"}, for streams of
+// events in that format.
 func (s MeshState) Erlang() []byte {
 	return fmt.Appendf(nil, "{nodes, %q}", s.Words(i18n.English).Text)
 }

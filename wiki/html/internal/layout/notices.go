@@ -23,8 +23,8 @@ type Notices struct {
 	lang      i18n.Language
 }
 
-// Notices returns the helper that words, for this reader, the notices about an unfinished copy and about deleted
-// folders.
+// Notices returns the helper that builds, in the user's language, the notices that the node is still copying the wiki
+// from its peers, or that a folder was deleted.
 func (l Layout) Notices() Notices {
 	return Notices{
 		principal: &l.wiki.Principal,
@@ -93,7 +93,7 @@ func (n Notices) AboutDeletedFolder(name page.Name, c *storage.Commit) []web.Not
 	return []web.Notice{{Text: n.lang.T("The folder “%s” was deleted.", folder), Links: []web.Link{n.RestoreLink(folder, c)}}}
 }
 
-// AboutLastDeletion looks for the newest deletion of the folder name, or of a folder above name, and returns a notice
+// AboutLastDeletion looks for the newest deletion of the named folder, or of a folder above name, and returns a notice
 // that offers to restore that folder. It returns no notice if there was no such deletion, or if the reader may not
 // write name.
 func (n Notices) AboutLastDeletion(name page.Name) ([]web.Notice, error) {

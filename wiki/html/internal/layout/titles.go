@@ -22,20 +22,20 @@ func (l Layout) Titles() Titles {
 	return Titles{catalog: l.wiki.Catalog}
 }
 
-// Of returns the title of the page name. For a folder, or a page without a title, it returns the last part of the name,
-// such as "Plan" for "Team/Plan".
+// Of returns the title of the named page. For a folder, or a page without a title, it returns the last part of the
+// name, such as "Plan" for "Team/Plan".
 func (t Titles) Of(name page.Name) string {
 	return cmp.Or(t.catalog.Heading(name), name.Title())
 }
 
-// InFolder returns the title of the page name after its folder, such as "Team / Our plan", for lists that mix pages of
+// InFolder returns the title of the named page after its folder, such as "Team / Our plan", for lists that mix pages of
 // several folders. A page without a title gets its full name.
 func (t Titles) InFolder(name page.Name) string {
 	return WithFolder(name, t.catalog.Heading(name))
 }
 
-// WithFolder returns title after the folder of the page name: "Team/Plan" and "Our plan" give "Team / Our plan". A page
-// at the top level gets title alone. If title is empty, the result is the full name.
+// WithFolder returns title after the folder of the named page: "Team/Plan" and "Our plan" give "Team / Our plan". A
+// page at the top level gets title alone. If title is empty, the result is the full name.
 func WithFolder(name page.Name, title string) string {
 	if title == "" || name.Folder() == "" {
 		return cmp.Or(title, string(name))
@@ -43,7 +43,7 @@ func WithFolder(name page.Name, title string) string {
 	return name.Folder() + " / " + title
 }
 
-// Branches returns a closed menu entry for each of children, which are the entries of one folder, in the same order.
+// Branches returns a collapsed menu entry for each of children, which are the entries of one folder, in the same order.
 // Where several children have the same title, their entries also show the names, so that the reader can tell them
 // apart.
 func (t Titles) Branches(children []catalog.Child) []web.Branch {
@@ -62,7 +62,7 @@ func (t Titles) Branches(children []catalog.Child) []web.Branch {
 	return branches
 }
 
-// Breadcrumbs returns links to the folders that contain the page name, the outermost first: "A/B/C" gives links to "A"
+// Breadcrumbs returns links to the folders that contain the named page, the outermost first: "A/B/C" gives links to "A"
 // and "A/B".
 func (t Titles) Breadcrumbs(name page.Name) (all []web.Link) {
 	for folder := name.Folder(); folder != ""; folder = page.Name(folder).Folder() {
@@ -72,7 +72,7 @@ func (t Titles) Breadcrumbs(name page.Name) (all []web.Link) {
 	return all
 }
 
-// PageItem returns a list entry that links to the page name by its title, with the page's folder as a note.
+// PageItem returns a list entry that links to the named page by its title, with the page's folder as a note.
 func (t Titles) PageItem(name page.Name) web.ListItem {
 	return web.ListItem{Link: web.Link{URL: server.PageURL(name), Text: t.Of(name)}, Note: name.Folder()}
 }

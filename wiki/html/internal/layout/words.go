@@ -47,17 +47,17 @@ func (w Words) OfError(err error) (detail, next string) {
 	return w.lang.Translate(e.Detail), w.lang.Translate(e.Next)
 }
 
-// Explain translates words, an English text that has arrived without its message key, such as the reason in a
+// Explain translates an already formatted English message into the reader's language, such as the reason in a
 // [page.NameError]. It drops a leading "wiki: ". A text that matches no known message stays in English.
 func (w Words) Explain(words string) string {
 	return w.lang.Explain(strings.TrimPrefix(words, "wiki: "))
 }
 
-// Sentence translates the English phrase words as [Words.Explain] does, and gives the result a capital and a full stop.
+// Sentence translates an English phrase as [Words.Explain] does, and gives the result a capital and a full stop.
 func (w Words) Sentence(words string) string { return w.AsSentence(w.Explain(words)) }
 
-// AsSentence turns words, a phrase that is already translated, into a sentence: it capitalizes the first letter, and
-// adds the language's full stop unless the phrase ends in a full stop, "!" or "?". An empty phrase stays empty.
+// AsSentence turns an already translated phrase into a sentence: it capitalizes the first letter, and adds the
+// language's full stop unless the phrase ends in a full stop, "!" or "?". An empty phrase stays empty.
 func (w Words) AsSentence(words string) string {
 	if words == "" {
 		return ""

@@ -47,10 +47,10 @@ func (h *Handler) Wanted(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
 }
 
-// wantedURL returns the address at which to create the missing page name, to which the pages in from link; from must
-// not be empty. Normally that is the address of name. But if name would have readers who cannot read the linking page,
-// for each page in from, the address lies beside the first linking page. So a link in a closed folder does not lead its
-// author to write a public page.
+// wantedURL returns the address at which to create a missing page, given the pages that link to it, of which there must
+// be at least one. Normally that is the address of name. But if a page there would have a wider audience than each of
+// the linking pages, the address is beside the first of them instead. This keeps a link in a private folder from
+// leading its author to write a public page.
 func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
 	place := h.wiki.Catalog.PlaceOf(from[0], name)
 	if slices.ContainsFunc(from[1:], func(other page.Name) bool { return h.wiki.Catalog.PlaceOf(other, name) == name }) {

@@ -31,7 +31,8 @@ type Handler struct {
 	notices layout.Notices
 }
 
-// New returns the handler for the reader whose view of the server is wiki. frame must be made for the same reader.
+// New returns the handler for search and lists of pages on behalf of one user. The wiki argument is the server as
+// limited to that user's access rights. The layout must belong to the same user.
 func New(wiki *server.Server, frame layout.Layout) *Handler {
 	return &Handler{
 		wiki:    wiki,
@@ -57,8 +58,8 @@ func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notic
 // first part.
 func cursorOf(r *http.Request) page.Name { return page.Name(r.URL.Query().Get("cursor")) }
 
-// namesPage adds the pages names to the list show, and sends the list. If next is not empty, the screen links to the
-// following part, at the address of r with next as its cursor.
+// namesPage appends links to the named pages to a list screen, and sends the screen. If next is not empty, it becomes
+// the cursor in a link to the following part of the list.
 func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
 	for _, name := range names {
 		show.Items = append(show.Items, h.titles.PageItem(name))

@@ -69,8 +69,9 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
-// withFiles returns the search results show together with up to foundFiles files in folder that match words, and a link
-// to the rest if there are more. pages must be the reader's view, so that hidden files are not found.
+// withFiles extends a screen of search results with up to foundFiles matching attachments in folder, and a link to the
+// rest if there are more. The page service must be limited to the user's read access, so that hidden files are not
+// found.
 func withFiles(show *web.Search, pages *page.Service, folder, words string) (screens.SearchWithFiles, error) {
 	screen := screens.SearchWithFiles{SearchData: show}
 	prefix := strings.TrimPrefix(strings.Trim(folder, "/")+"/", "/")

@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// AskToDelete asks whether to delete the page name. The question says how many pages link to the page, that the pages
+// AskToDelete asks whether to delete the named page. The question says how many pages link to the page, that the pages
 // below it stay, and which guest links would end. status is 200 for GET /{page}?delete. It is 409 if a deletion was
 // refused because somebody had changed the page meanwhile; the question then names that author.
 func (h *Handler) AskToDelete(w http.ResponseWriter, r *http.Request, name page.Name, status int) error {
@@ -49,16 +49,17 @@ func (h *Handler) AskToDelete(w http.ResponseWriter, r *http.Request, name page.
 	return h.layout.Respond(w, r, status, screens.Delete(show))
 }
 
-// Delete handles the confirmed question: it deletes the page e.Name, and redirects to the page's address, which then
-// offers Undo. If the page has changed since e.Base, the error is a [page.ConflictError], and the caller should ask
-// again.
+// Delete handles the form that confirms a deletion: it deletes the page e.Name, and redirects to the page's address,
+// which then offers Undo. If the page has changed since e.Base, the error is a [page.ConflictError], and the caller
+// should ask again.
 func (h *Handler) Delete(w http.ResponseWriter, r *http.Request, e page.Edit) error {
 	e.Delete = true
 	return h.saver.SaveAndRedirect(w, r, e, h.saver.Save)
 }
 
-// guestNotices returns a warning that names the guest links which would stop working if pages were deleted, or nil if
-// there are none. All of pages lie at or below name.
+// guestNotices returns a warning that lists the guest links, which grant read access without an account, that would
+// stop working if the given pages were deleted. It returns nil if there are none. The pages must all be at or below
+// name.
 func (h *Handler) guestNotices(name page.Name, pages ...page.Name) ([]web.Notice, error) {
 	warning, err := h.wiki.Readers.DeletionWarning(h.lang, name, pages...)
 	if warning == "" {

@@ -18,13 +18,13 @@ import (
 // shownDeleted is the most pages that the question whether to delete a folder lists by name.
 const shownDeleted = 10
 
-// subtree returns the folder name as package subtree needs it to delete or restore everything inside. The folder is
-// bound to the reader's view of the wiki, so the reader's rights apply.
+// subtree returns a handle for deleting or restoring everything in the named folder, subject to the current user's
+// access rights.
 func (h *Handler) subtree(name page.Name) subtree.Folder {
 	return subtree.Folder{Name: name, Wiki: h.wiki.Catalog.WithLinks(), Store: h.wiki.Store}
 }
 
-// AskToDeleteFolder asks whether to delete the folder name, and shows what would be deleted. The form carries a digest
+// AskToDeleteFolder asks whether to delete the named folder, and shows what would be deleted. The form carries a digest
 // of those contents, so that [Handler.DeleteFolder] deletes only what the reader was asked about. status is 200 for GET
 // /{folder}?delete-folder, or 409 if the question is repeated because the folder has changed.
 func (h *Handler) AskToDeleteFolder(w http.ResponseWriter, r *http.Request, name page.Name, status int) error {
@@ -78,7 +78,7 @@ func (h *Handler) DeleteFolder(w http.ResponseWriter, r *http.Request, e page.Ed
 	return h.finish(w, r, e.Name, layout.WithQuery(e.Name, "deleted-folder", saved.Commit.Hash.String()), notices)
 }
 
-// OfferRestore serves GET /{folder}?deleted-folder=COMMIT, which says how many pages and files of the folder name were
+// OfferRestore serves GET /{folder}?deleted-folder=COMMIT, which says how many pages and files of the named folder were
 // deleted, and offers to restore them. rev is the hash of the deletion's first commit, or with &whole of any of its
 // commits. If nothing is left to restore, OfferRestore redirects to the folder.
 func (h *Handler) OfferRestore(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {

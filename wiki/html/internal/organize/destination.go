@@ -31,12 +31,13 @@ type destination struct {
 	withBelow bool   // the pages below the page come along
 }
 
-// destinationIn reads from form where the page from should go; isCopy says that the page is duplicated and not moved.
+// destinationIn parses the submitted form that moves or duplicates a page, and returns the page's destination; isCopy
+// says that the page is duplicated and not moved.
 //
 // The field "to" gives the whole name; with a closing slash, as in "Archive/", it gives only the folder. Without "to",
 // the name is made of the fields "parent" and "title", and a missing field leaves its part of the name unchanged. If
-// the title gives an invalid name, or one that differs from another page's only in capitals, the result's refusal says
-// so.
+// the title gives an invalid name, or one that differs from another page's only in letter case, the result's refusal
+// says so.
 func (h *Handler) destinationIn(form url.Values, from page.Name, isCopy bool) destination {
 	n := destination{from: from, isCopy: isCopy, withRule: form.Has("rule"), withBelow: form.Has("below")}
 	if n.isTyped = form.Has("to"); n.isTyped {
@@ -64,15 +65,15 @@ func (h *Handler) destinationIn(form url.Values, from page.Name, isCopy bool) de
 	return n
 }
 
-// keepsName reports whether the page name must keep its name when it gets a new title. That holds for Home and for the
+// keepsName reports whether the named page must keep its name when it gets a new title. That holds for Home and for the
 // index page of a folder, such as "Team/README", which would lose their role under another name.
 func (h *Handler) keepsName(name page.Name) bool {
 	return name == starter.Home || name.Folder() != "" && h.wiki.Catalog.IndexOf(name.Folder()) == name
 }
 
-// nameFields returns the inputs that the form for the destination n shows: a field for the title, a picker for the
-// parent folder, or both. An empty result means one text field for the whole name. It is used if the reader has typed a
-// whole name, unless the name only moves the page to another folder.
+// nameFields returns the inputs that the form for moving or copying a page needs in order to show the destination n: a
+// field for the title, a picker for the parent folder, or both. An empty result means one text field for the whole
+// name. It is used if the reader has typed a whole name, unless the name only moves the page to another folder.
 func (h *Handler) nameFields(n destination) screens.NameFields {
 	to, err := page.ParseName(n.to)
 	if n.isTyped && (err != nil || n.isCopy || to.Title() != n.from.Title()) {
@@ -93,21 +94,21 @@ func (h *Handler) nameFields(n destination) screens.NameFields {
 	return fields
 }
 
-// boxes encodes the two checkboxes of n that affect who can read the result: whether the page's access rule, and
-// whether the pages below it, come along. The question keeps this text in a hidden field, so that isConfirmed can
-// notice a change.
+// boxes encodes the two checkboxes of the move or copy form that affect who can read the result: whether to include the
+// page's access rule, and its subpages. The form keeps this text in a hidden field, so that a confirmation becomes
+// invalid if the user changes either box.
 func (n destination) boxes() string { return fmt.Sprint(n.withRule, n.withBelow) }
 
-// isConfirmed reports whether form confirms a change of readers for the new name to. A confirmation counts only for the
-// name and the checkboxes that the question was about. If the reader has changed either since, other people might gain
-// access, and the question must be asked again.
+// isConfirmed reports whether the user has confirmed, in form, a move or copy that changes who can read a page. A
+// confirmation counts only for the destination name and the checkboxes that it was given for. If the user has changed
+// either since, other people might gain access, so the question must be asked again.
 func isConfirmed(form url.Values, to string) bool {
 	ticked := destination{withRule: form.Has("rule"), withBelow: form.Has("below")}
 	return form.Get("confirm") == to && (!form.Has("asked") || form.Get("asked") == ticked.boxes())
 }
 
-// futureReaders returns a sentence that says who will be able to read the page at the destination n, or that the name
-// cannot be used. It returns "" in a wiki without access rules. Nothing is changed.
+// futureReaders returns a sentence that says who will be able to read a page after it is moved or copied to the
+// destination n, or that the name cannot be used. It returns "" in a wiki without access rules. Nothing is changed.
 func (h *Handler) futureReaders(n destination) string {
 	plan, err := h.wiki.Readers.Plan()
 	if err != nil || !plan.HasRules() {
@@ -120,9 +121,9 @@ func (h *Handler) futureReaders(n destination) string {
 	return h.lang.T("Who will read “%s”: %s.", to, plan.Who(h.lang, string(to)))
 }
 
-// planRules records in plan how the access rules would change if the page n.from were moved or copied to the name to. A
-// moved folder takes its rules along, and a single page takes its own rule only if n.withRule is set. planRules saves
-// nothing. It fails if the reader may not write to, or if plan refuses the change.
+// planRules records in plan how the access rules would change if the page n.from were moved or copied to the given
+// name. A moved folder takes its rules along, and a single page takes its own rule only if n.withRule is set. planRules
+// saves nothing. It fails if the reader may not write there, or if plan refuses the change.
 func (h *Handler) planRules(n destination, plan *scoped.Plan, to string) error {
 	from := string(n.from)
 	if err := plan.CheckWrite(to); err != nil {
@@ -144,7 +145,7 @@ func (h *Handler) planRules(n destination, plan *scoped.Plan, to string) error {
 
 // SendReaders serves GET /{page}?move&readers and ?duplicate&readers, which the form's script calls when its input
 // changes. query has the form's present fields. The response is a plain sentence that says who would be able to read
-// the page name at its destination.
+// the named page at its destination.
 func (h *Handler) SendReaders(w http.ResponseWriter, query url.Values, name page.Name) error {
 	if !h.wiki.Pages.IsLive(name) && h.wiki.Catalog.Count(string(name)) == 0 {
 		return page.ErrNoPage

@@ -19,7 +19,7 @@ import (
 // maxCopyNumber is the highest number that is tried in the suggested title of a copy, as in "Plan (copy) 2".
 const maxCopyNumber = 100
 
-// AskToDuplicate serves GET /{page}?duplicate, the form for copying the page name. It suggests the first title of the
+// AskToDuplicate serves GET /{page}?duplicate, the form for copying the named page. It suggests the first title of the
 // series "Plan (copy)", "Plan (copy) 2" and so on whose name no page has ever had. Under the name of a deleted page,
 // the copy would continue that page's history.
 func (h *Handler) AskToDuplicate(w http.ResponseWriter, r *http.Request, name page.Name) error {
@@ -34,9 +34,9 @@ func (h *Handler) AskToDuplicate(w http.ResponseWriter, r *http.Request, name pa
 	return h.duplicatePage(w, r, chosen, refusedMove{})
 }
 
-// duplicatePage shows the form that asks for the title and the parent folder of a copy, filled in with the destination
-// chosen. If last holds a refused attempt, the form explains the refusal with status 409, and asks for a confirmation
-// if the copy would have other readers than the original.
+// duplicatePage shows the form that asks for the title and the parent folder of a copy, filled in with the chosen
+// destination. If the last attempt was refused, the form explains the refusal with status 409, and asks for a
+// confirmation if the copy would have other readers than the original.
 func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen destination, last refusedMove) error {
 	name, to := chosen.from, chosen.to
 	if !h.wiki.Pages.IsLive(name) {

@@ -27,8 +27,8 @@ const shownUpdated = 20
 // accepted by saving them.
 const MaxAcceptedShown = 5
 
-// AskToMove serves GET /{page}?move, which asks for a new parent folder of the page name, and GET /{page}?rename, which
-// asks for a new title and starts with the present one.
+// AskToMove serves GET /{page}?move, which asks for a new parent folder of the named page, and GET /{page}?rename,
+// which asks for a new title and starts with the present one.
 func (h *Handler) AskToMove(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	query := r.URL.Query()
 	if query.Get("to") == "" {
@@ -49,8 +49,8 @@ type refusedMove struct {
 	form url.Values
 }
 
-// movePage shows the form that renames or moves a page or folder, filled in with the destination chosen. The form says
-// who will be able to read the page, and in which pages links will be updated. If last holds a refused attempt, the
+// movePage shows the form that renames or moves a page or folder, filled in with the chosen destination. The form says
+// who will be able to read the page, and in which pages links will be updated. If the last attempt was refused, the
 // form explains the refusal with status 409, and asks for a confirmation if the readers would change.
 func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destination, last refusedMove) error {
 	name, to := chosen.from, chosen.to
@@ -97,9 +97,9 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 	return h.layout.Respond(w, r, status, show)
 }
 
-// whyNotMoved returns a notice that explains err, the refusal to move or copy a page to the name to, if the reader can
-// resolve the refusal in the form: the name is taken, invalid or forbidden, or the page's readers would change. For any
-// other error, and for a nil err, it returns nil.
+// whyNotMoved returns a notice that explains err, the refusal to move or copy a page to the given name, if the reader
+// can resolve the refusal in the form: the name is taken, invalid or forbidden, or the page's readers would change. For
+// any other error, and for a nil err, it returns nil.
 func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	if errors.Is(err, server.ErrReadersChange) {
 		return &web.Notice{Class: "warn", Text: h.lang.T("Not renamed yet: %s.", h.words.AboutReaders(err))}
@@ -180,7 +180,7 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move)
 	return h.finish(w, r, moved.Name, layout.WithQuery(moved.Name, pairs...), notices)
 }
 
-// moveNotices returns the warnings about moved, the result of the move m. They name the links that are broken although
+// moveNotices returns the warnings to show after the move m has completed. They name the links that are broken although
 // m asked to update links, and the nodes that have not confirmed the new access rules and so may still serve the page
 // to its former readers.
 func (h *Handler) moveNotices(m catalog.Move, moved *catalog.Moved) (all []web.Notice) {

@@ -31,7 +31,8 @@ type Handler struct {
 	saver   editing.Saver
 }
 
-// New returns the handler for the reader whose view of the server is wiki. frame must be made for the same reader.
+// New returns the handler for moving, copying, deleting and restoring pages on behalf of one user. The wiki argument is
+// the server as limited to that user's access rights. The layout must belong to the same user.
 func New(wiki *server.Server, frame layout.Layout) *Handler {
 	return &Handler{
 		wiki:    wiki,
@@ -44,7 +45,7 @@ func New(wiki *server.Server, frame layout.Layout) *Handler {
 	}
 }
 
-// finish ends an action on the page name by redirecting the browser to address. If there are notices, such as links
+// finish ends an action on the named page by redirecting the browser to address. If there are notices, such as links
 // that the action has broken, a redirect would lose them; so finish then shows the notices, with a link to address.
 func (h *Handler) finish(w http.ResponseWriter, r *http.Request, name page.Name, address string, notices []web.Notice) error {
 	if len(notices) == 0 {

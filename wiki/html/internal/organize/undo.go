@@ -15,10 +15,10 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
-// TakeBack handles the buttons of the history for the commit in the field "rev" of the form f; e names the page, the
-// author and the version that the author saw. The action "revert" restores the whole text of that commit. The action
-// "undo" takes back only that commit's change, and keeps later edits. If the commit was a rename, undoing it moves the
-// page back, and sets f.Name to the name that the page has before this move.
+// TakeBack handles the buttons in a page's history that restore or undo the commit in the field "rev" of the form f; e
+// names the page, the author and the version that the author saw. The action "revert" restores the whole text of that
+// commit. The action "undo" takes back only that commit's change, and keeps later edits. If the commit was a rename,
+// undoing it moves the page back, and sets f.Name to the name that the page has before this move.
 func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, f *editing.Form) error {
 	rev, err := storage.ParseHash(f.Values.Get("rev"))
 	if err != nil {
@@ -39,13 +39,13 @@ func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, 
 	return h.saver.SaveAndRedirect(w, r, e, at(rev, h.wiki.Pages.Undo))
 }
 
-// at adapts change, an operation such as [page.Service.Undo] that needs a commit, to an [editing.SaveFunc] by fixing
-// the commit to rev.
+// at binds an operation that takes a commit, such as [page.Service.Undo], to the commit rev, and returns it as an
+// [editing.SaveFunc].
 func at(rev storage.Hash, change func(context.Context, page.Edit, storage.Hash) (page.Saved, error)) editing.SaveFunc {
 	return func(ctx context.Context, e page.Edit) (page.Saved, error) { return change(ctx, e, rev) }
 }
 
-// renamedBy finds out whether the commit rev, in the history of the page name, is part of a rename. If so, it returns
+// renamedBy finds out whether the commit rev, in the history of the named page, is part of a rename. If so, it returns
 // the page's present name, which later renames may have changed again, and the name before rev. For any other commit
 // both are empty. If the page has been deleted since, the error wraps [page.ErrNoPage].
 func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name, before string, err error) {

@@ -31,8 +31,8 @@ type Articles struct {
 	cache    *Cache
 }
 
-// NewArticles returns the builder of page views for the reader whose view of the server is wiki. frame and renderer
-// must be made for the same reader; cache is shared by all readers.
+// NewArticles returns the builder of page views for one user. The wiki argument is the server as limited to that user's
+// access rights. The layout and renderer must belong to the same user; the cache is shared by all users.
 func NewArticles(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) Articles {
 	return Articles{
 		wiki:     wiki,
@@ -65,8 +65,8 @@ func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page
 	return show
 }
 
-// setHeading gives the screen show its main heading. If the rendered text doc has a title, the title becomes the
-// heading and the title of the browser's tab. Otherwise the heading is the last part of the page's name, as in the tab.
+// setHeading sets the main heading of a page view. If the rendered text doc has a title, the title becomes the heading
+// and the title of the browser's tab. Otherwise the heading is the last part of the page's name, as in the tab.
 func setHeading(show *web.Page, doc *markdown.Document) {
 	if doc.Title != "" {
 		show.Chrome.Title, show.Heading = doc.Title, template.HTML(doc.HeadingHTML)
@@ -101,8 +101,8 @@ func (h *Articles) importedBy(c *storage.Commit) string {
 	return h.lang.T("Imported")
 }
 
-// showWarnings adds a notice to show if the text of p is an automatic merge that may have changed the meaning. The
-// notice lists the warnings. If the sender of r may edit the page, it also offers to correct or accept the merge.
+// showWarnings adds a notice to a page view if the text of p is an automatic merge that may have changed the meaning.
+// The notice lists the warnings. If the sender of r may edit the page, it also offers to correct or accept the merge.
 func (h *Articles) showWarnings(r *http.Request, show *web.Page, p *page.Page) {
 	if len(p.Warnings) == 0 {
 		return
@@ -142,8 +142,8 @@ func (s spread) state(lang i18n.Language) *web.State {
 	return &web.State{Class: "partial", Text: lang.T("on %d of %d nodes", s.have, s.of)}
 }
 
-// answerArticle sends the screen show without caching it on the node. The ETag is a hash of the HTML, so a browser that
-// already has the same HTML gets 304 Not Modified.
+// answerArticle renders and sends a page view without caching it on the node. The ETag is a hash of the HTML, so a
+// browser that already has the same HTML gets 304 Not Modified.
 func (h *Articles) answerArticle(w http.ResponseWriter, r *http.Request, show *web.Page) error {
 	var buffer bytes.Buffer
 	if err := h.layout.Write(&buffer, screens.Page(show)); err != nil {
@@ -161,7 +161,7 @@ func (h *Articles) answerArticle(w http.ResponseWriter, r *http.Request, show *w
 	return nil
 }
 
-// backlinks returns the box "Linked from" for the page name: the first [layout.ShownBacklinks] pages that link to it,
+// backlinks returns the box "Linked from" for the named page: the first [layout.ShownBacklinks] pages that link to it,
 // and the address of the full list if there are more. It returns nil if no page that the reader may read links to name.
 func (h *Articles) backlinks(ctx context.Context, name page.Name) (*web.Backlinks, error) {
 	links, next, err := h.wiki.Catalog.Backlinks(ctx, string(name), "", layout.ShownBacklinks)

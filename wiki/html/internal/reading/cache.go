@@ -77,12 +77,12 @@ type frameInputs struct {
 	backlinks *web.Backlinks
 }
 
-// viewKey returns the key under which the response to r, a request for the page name, is cached for this reader.
+// viewKey returns the key under which the response to r, a request for the named page, is cached for this reader.
 func (h *Articles) viewKey(r *http.Request, name page.Name) viewKey {
 	return viewKey{name, h.wiki.Principal.Reads.Key(), h.layout.Reader(r), h.layout.MayWrite(r, name), h.lang}
 }
 
-// ServeCached answers r with the cached response for the page name, and reports whether it did. If only the tree of
+// ServeCached answers r with the cached response for the named page, and reports whether it did. If only the tree of
 // pages has changed since, it puts a new menu into the cached HTML. If there is no valid entry, it writes nothing, and
 // the caller goes on to [Handler.Page]. r must have no query. name need not be validated, since only valid names are
 // cached.
@@ -103,13 +103,13 @@ func (h *Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page
 	return true
 }
 
-// isFrameCurrent reports whether the cached HTML of the page name, apart from its menu and search form, may still be
+// isFrameCurrent reports whether the cached HTML of the named page, apart from its menu and search form, may still be
 // served. f records the data from which that HTML was built.
 //
-// Cheap inputs, such as the state of the mesh and of the rights, are compared at each call. The page's heads, links,
-// breadcrumbs and backlinks cost reads, so they are compared only if the change counters in f.stamps say that one may
-// have changed. If all turn out equal, f.stamps records the check, and the next call is cheap again. A failed read
-// counts as a change.
+// Cheap inputs, such as the state of the mesh and of the rights, are compared at each call. The page's latest commits,
+// links, breadcrumbs and backlinks cost reads, so they are compared only if the change counters in f.stamps say that
+// one may have changed. If all turn out equal, f.stamps records the check, and the next call is cheap again. A failed
+// read counts as a change.
 func (h *Articles) isFrameCurrent(ctx context.Context, name page.Name, f *frameInputs) bool {
 	if f.site != h.layout.SiteState() || f.spread != h.spreadOf(f.latest) {
 		return false
@@ -195,10 +195,10 @@ func (h *Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*
 // steps.
 const usualFrameBytes = 8 << 10
 
-// inputsOf returns the change counters that tell cheaply whether the cached HTML of the page name may be outdated; f is
-// the data from which it is built. They cover the page itself, the pages that it links to or embeds, its folders, and
-// the pages in its box "Linked from". The result starts out as changed, because some of the data was read before the
-// counters were; so the first reuse of the HTML compares everything.
+// inputsOf returns the change counters that tell cheaply whether the cached HTML of the named page may be outdated; f
+// is the data from which it is built. They cover the page itself, the pages that it links to or embeds, its folders,
+// and the pages in its box "Linked from". Some of that data was read before the counters, so a change in between could
+// be missed. The result therefore reports a change at first, which forces a full comparison on the first cache hit.
 func (h *Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	inputs := h.wiki.Catalog.Stamps().Inputs(0)
 	inputs.Include(f.text.Trace.Targets)
@@ -241,9 +241,8 @@ type formKey struct {
 	lang  i18n.Language
 }
 
-// searchForm returns the HTML of the search form on every page, which mentions pages, the number of pages that the
-// reader can search. The HTML is cached, so that refreshing many responses after a new page runs the template only
-// once.
+// searchForm returns the HTML of the search form on every page, which mentions the number of pages that the reader can
+// search. The HTML is cached, so that refreshing many responses after a new page runs the template only once.
 func (h *Articles) searchForm(pages int) (string, error) {
 	if form, found := h.cache.forms.Get(formKey{pages, h.lang}); found {
 		return form, nil

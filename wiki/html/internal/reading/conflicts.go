@@ -48,8 +48,8 @@ type Conflicts struct {
 	renderer render.Renderer
 }
 
-// NewConflicts returns the screens about conflicts for the reader whose view of the server is wiki. frame and renderer
-// must be made for the same reader.
+// NewConflicts returns the screens about conflicts for one user. The wiki argument is the server as limited to that
+// user's access rights. The layout and renderer must belong to the same user.
 func NewConflicts(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Conflicts {
 	return &Conflicts{
 		wiki:     wiki,
@@ -137,8 +137,8 @@ func (h *Conflicts) keptNotices(p *page.Page) []web.Notice {
 	return nil
 }
 
-// conflictScreen returns the screen for show, the conflict of the page p. If package proposal can offer a merged text,
-// the screen includes the text, and a button to accept it if the sender of r may edit the page.
+// conflictScreen completes the screen that shows the conflicting versions of the page p. If the wiki can suggest a
+// merged text, the screen includes the text, and a button to accept it if the sender of r may edit the page.
 func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.Page) (screens.Screen, error) {
 	text, err := proposal.For(r.Context(), h.wiki.Store, p)
 	if err != nil || text == "" {
@@ -190,9 +190,9 @@ func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
-// addMergesToCheck adds the section "Merges to check" to the list show. The section has up to conflictsLength pages
-// that were merged automatically but with warnings, beginning after cursor. If there are no such pages, show stays as
-// it is.
+// addMergesToCheck adds the section "Merges to check" to the list of conflicts. The section has up to conflictsLength
+// pages that were merged automatically but with warnings, beginning after cursor. It is omitted if there are no such
+// pages and none remain to be examined.
 func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
 	pages, next, err := h.wiki.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
 	if err != nil || len(pages) == 0 && next == "" {
@@ -214,10 +214,10 @@ func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor str
 	return nil
 }
 
-// conflictsScreen returns the screen for show, a list of conflicts. It marks the pages that have a proposed merge which
-// the reader may accept, and adds a form that accepts these proposals at once, including proposals in later parts of
-// the list. After that form was sent, the query of r has the numbers of resolved and remaining conflicts, which become
-// notices.
+// conflictsScreen completes the screen that lists the pages in conflict. It marks the pages that have a proposed merge
+// which the reader may accept, and adds a form that accepts these proposals at once, including proposals in later parts
+// of the list. After that form was sent, the query of r has the numbers of resolved and remaining conflicts, which
+// become notices.
 func (h *Conflicts) conflictsScreen(r *http.Request, show *web.List) (screens.Screen, error) {
 	query := r.URL.Query()
 	if count, _ := strconv.Atoi(query.Get("resolved")); count > 0 {

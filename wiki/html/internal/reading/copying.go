@@ -9,10 +9,12 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// copiedPage shows the page p while the node lacks part of the wiki, so that p either comes from a neighbor or may be
-// outdated. A notice says which, and the response is not cached. For a neighbor's page, the links that need a local
-// history are left out of the message about a save. erasures is a counter, read before p, that changes when an admin
-// erases content; it keeps erased text from being reused.
+// copiedPage shows the page p while this node is still copying the wiki from its peers. The page was either fetched
+// from a peer or may be outdated; a notice says which, and the response is not cached. A fetched page has no local
+// history yet, so its "Saved" message has no diff link or Undo button.
+//
+// erasures is a counter that changes when an admin erases content. The caller must read it before p, so that erased
+// text is not served from the rendering cache.
 func (h *Handler) copiedPage(w http.ResponseWriter, r *http.Request, p through.Reading, erasures uint64) error {
 	switch {
 	case !p.Live:

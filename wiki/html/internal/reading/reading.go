@@ -44,8 +44,8 @@ type Handler struct {
 	services  *status.Services
 }
 
-// New returns the handler for the reader whose view of the server is wiki. frame and renderer must be made for the same
-// reader; cache is shared by all readers.
+// New returns the handler for viewing pages on behalf of one user. The wiki argument is the server as limited to that
+// user's access rights. The layout and renderer must belong to the same user; the cache is shared by all users.
 func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
 	return &Handler{
 		wiki:      wiki,
@@ -63,9 +63,9 @@ func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cac
 	}
 }
 
-// Page serves GET /{page} for the page name. If rev is not empty, it shows the version with that commit hash. Otherwise
-// the state of the page decides: Page shows the text, the versions of a conflict, or the screen for a missing page. A
-// name such as "Plan.md" that no page has ever had gets the Markdown source of "Plan".
+// Page serves GET /{page} for the named page. If rev is not empty, it shows the version with that commit hash.
+// Otherwise the state of the page decides: Page shows the text, the versions of a conflict, or the screen for a missing
+// page. A name such as "Plan.md" that no page has ever had gets the Markdown source of "Plan".
 func (h *Handler) Page(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	erasures := h.wiki.Pages.Erasures().Now().Serial
 	p, err := through.Read(h.wiki, w, r, name)
@@ -173,7 +173,7 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 	return show, nil
 }
 
-// oldPage shows the page name as it was at the commit whose hash is rev. A notice warns that the version is old, and
+// oldPage shows the named page as it was at the commit whose hash is rev. A notice warns that the version is old, and
 // links to the current version and to a comparison. Readers who may erase get a link for erasing the version, too.
 func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	hash, err := storage.ParseHash(rev)
@@ -204,7 +204,7 @@ func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name
 	return h.articles.answerArticle(w, r, show)
 }
 
-// Macros serves GET /{page}?macros, by which the browser finds the TeX macros for the formulas of the page name. It
+// Macros serves GET /{page}?macros, by which the browser finds the TeX macros for the formulas of the named page. It
 // redirects to the preamble file that applies to the page, among the files that the reader may see, or answers 204 No
 // Content if there is none.
 func (h *Handler) Macros(w http.ResponseWriter, r *http.Request, name page.Name) error {

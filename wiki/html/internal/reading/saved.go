@@ -72,9 +72,9 @@ func (h *Handler) spreadWords(s server.NodesEntry) string {
 	}
 }
 
-// showAcceptedByMove adds a notice to show that asks the reader to check the pages in ?accepted= of r. Those pages had
-// automatic merges with warnings, and the move that led here has saved them, which removed the warnings although nobody
-// had checked the text. Names of missing pages are ignored.
+// showAcceptedByMove adds a notice to a page view that asks the reader to check the pages in ?accepted= of r. Those
+// pages had automatic merges with warnings, and the move that led here has saved them, which removed the warnings
+// although nobody had checked the text. Names of missing pages are ignored.
 func (h *Handler) showAcceptedByMove(r *http.Request, show *web.Page) {
 	notice := web.Notice{Class: "warn", Text: h.lang.T("The move has accepted merges that nobody had checked. Please check:")}
 	names := r.URL.Query()["accepted"]

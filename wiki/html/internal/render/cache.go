@@ -88,11 +88,11 @@ func (r Renderer) Page(ctx context.Context, p *page.Page, erasures uint64) (*Tex
 
 // IsCurrent reports whether the cached text e is still right as far as other pages and settings go: its links resolve
 // as before, the linked pages still exist or are still missing, and the embedded pages, the relevant rights and the
-// setting for line breaks are unchanged. The caller compares the page's own heads and the erasures.
+// setting for line breaks are unchanged. The caller must check that the page itself is unchanged, and that no content
+// was erased.
 //
-// Usually the change counters of package stamp prove this without a read of the store. If they say that a linked or
-// embedded page may have changed, IsCurrent compares all those pages, and records a success so that the next call is
-// cheap again.
+// Usually in-memory change counters prove this without a read of the store. If they say that a linked or embedded page
+// may have changed, IsCurrent compares all those pages, and records a success so that the next call is cheap again.
 func (r Renderer) IsCurrent(e *Text) bool {
 	if e.LineBreaks != r.lineBreaks() || e.Trace.Targets.HasRules() && e.rules != r.rights.RightsChanged() || !e.Trace.Targets.Unchanged() {
 		return false

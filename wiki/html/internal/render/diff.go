@@ -9,10 +9,10 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Diff returns the screen for d, the difference between two versions of a page. show already compares their Markdown
-// line by line; Diff adds a comparison of the formatted texts. It leaves that comparison out if a version is larger
-// than [richdiff.MaxBytes], or if the formatted texts show no change. Comparing is expensive, so it takes a rendering
-// slot.
+// Diff returns the screen for d, the difference between two versions of a page. The screen data passed in already
+// compares their Markdown line by line; Diff adds a comparison of the formatted texts. It leaves that comparison out if
+// a version is larger than [richdiff.MaxBytes], or if the formatted texts show no change. Comparing is expensive, so it
+// counts against the limit on concurrent renderings.
 func (r Renderer) Diff(ctx context.Context, d *page.Difference, show *web.Diff) (screens.Screen, error) {
 	source := screens.Diff(show)
 	if len(show.Hunks) == 0 || max(len(d.Before), len(d.After)) > richdiff.MaxBytes {

@@ -42,8 +42,8 @@ type rightsWatcher interface {
 	RightsChanged() <-chan struct{}
 }
 
-// New returns a renderer for the reader whose view of the server is wiki, and whose language is lang. All renderers of
-// one wiki must get the same cache, since it also limits how many work at once.
+// New returns a renderer for one user, in the language lang. The wiki argument is the server as limited to that user's
+// access rights. All renderers of one wiki must get the same cache, since it also limits how many work at once.
 func New(wiki *server.Server, lang i18n.Language, cache *Cache) Renderer {
 	return Renderer{
 		principal:  &wiki.Principal,
@@ -61,7 +61,7 @@ func New(wiki *server.Server, lang i18n.Language, cache *Cache) Renderer {
 // renderFunc converts Markdown to HTML. It is either [markdown.Renderer.Render] or [markdown.Renderer.RenderPart].
 type renderFunc func(context.Context, []byte, markdown.Links) (*markdown.Document, error)
 
-// Whole renders text as the main content of a screen, and resolves its links as if text stood on the page name. The
+// Whole renders text as the main content of a screen, and resolves its links as if text stood on the named page. The
 // result is not cached, which suits texts that are seldom read, such as old versions.
 func (r Renderer) Whole(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
 	r.awaitCatalog(ctx)
@@ -69,15 +69,14 @@ func (r Renderer) Whole(ctx context.Context, name page.Name, text []byte) (*mark
 }
 
 // Part renders text as one of several texts on a screen, such as one version in a conflict. Its elements get no HTML
-// ids, since ids could repeat. Links are resolved as if text stood on the page name. The result is not cached.
+// ids, since ids could repeat. Links are resolved as if text stood on the named page. The result is not cached.
 func (r Renderer) Part(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
 	r.awaitCatalog(ctx)
 	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.markdown.RenderPart)
 }
 
-// Preview renders text, an unsaved draft of the page name. Previews have their own limiter, in which the call counts
-// against the share of client, so that people who type cannot use up the rendering slots of people who read. Preview
-// fails if the limiter refuses the call.
+// Preview renders text, an unsaved draft of the named page. Previews have their own concurrency limiter, with a quota
+// for each client, so that they cannot hold up ordinary page views. Preview fails if the limiter refuses the call.
 func (r Renderer) Preview(ctx context.Context, client string, name page.Name, text string) (template.HTML, error) {
 	r.awaitCatalog(ctx)
 	leave, err := r.previews.Enter(ctx, client)
@@ -106,8 +105,9 @@ func (r Renderer) awaitCatalog(ctx context.Context) {
 	}
 }
 
-// renderLimited waits for one of the rendering slots that all readers share, and then converts text with render, using
-// links to resolve its links. It fails if ctx ends first. The slots keep expensive pages from taking all processors.
+// renderLimited converts Markdown text to HTML with the given render function and link resolver. It first waits for a
+// semaphore that limits concurrent renderings, so that expensive pages cannot occupy all processors. It fails if ctx
+// ends while it waits.
 func (r Renderer) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
 	select {
 	case r.cache.renders <- struct{}{}:
@@ -118,9 +118,9 @@ func (r Renderer) renderLimited(ctx context.Context, text []byte, links markdown
 	return r.renderUnlimited(ctx, text, links, render)
 }
 
-// renderUnlimited converts text with render, using links to resolve its links. It applies the wiki's setting for line
-// breaks, and translates the labels that the conversion adds. The caller must already hold a slot for rendering or for
-// previews.
+// renderUnlimited converts Markdown text to HTML with the given render function and link resolver. It applies the
+// wiki's setting for line breaks, and translates the labels that the conversion adds. It does not limit concurrency, so
+// the caller must have passed the limiter for renderings or for previews.
 func (r Renderer) renderUnlimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
 	if r.lineBreaks() {
 		ctx = markdown.WithLineBreaks(ctx)

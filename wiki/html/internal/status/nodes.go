@@ -55,8 +55,8 @@ type Nodes struct {
 	mesh      layout.Mesh
 }
 
-// NewNodes returns the screen about the mesh for the reader whose view of the server is wiki. frame must be made for
-// the same reader.
+// NewNodes returns the screen about the mesh for one user. The wiki argument is the server as limited to that user's
+// access rights. The layout must belong to the same user.
 func NewNodes(wiki *server.Server, frame layout.Layout) *Nodes {
 	return &Nodes{
 		principal: &wiki.Principal,
@@ -150,9 +150,9 @@ func (h *Nodes) describeGit(s server.GitStatus) string {
 	return ""
 }
 
-// describeFolder returns the table row for f, a folder on disk that the node keeps in sync with the wiki. The row
-// states the folder's most serious problem, if any. data is the node's data directory, for the erwik doctor command
-// that some problems recommend.
+// describeFolder returns the table row for f, a folder on disk that the node keeps in sync with the wiki. The row says
+// whether the folder is missing, or has files that vanished or are not yet in sync. data is the node's data directory,
+// for the erwik doctor command that some problems recommend.
 func (h *Nodes) describeFolder(f folder.Status, data string) web.DiskFolder {
 	show := web.DiskFolder{Name: f.Name, Below: f.Prefix, Files: h.lang.T("%d files", f.Files)}
 	if !f.Changed.IsZero() {
@@ -173,10 +173,10 @@ func (h *Nodes) describeFolder(f folder.Status, data string) web.DiskFolder {
 	return show
 }
 
-// describeNodes adds a table row to show for each of nodes, and sets the verdict at the top of the screen, such as
-// "All is well". In the verdict, unreachable nodes take precedence over nodes that are catching up. Nodes that are
-// behind a slow line, or reached by stick, are expected to lag, and do not count as a problem. Nodes whose merge rules
-// differ from the local node's are named, too. show.Sites must be filled already.
+// describeNodes fills in the mesh status screen: a table row for each node, and the verdict at the top, such as "All is
+// well". In the verdict, unreachable nodes take precedence over nodes that are catching up. A node behind a slow link
+// is expected to lag, so it counts as a problem only if it is unreachable. A node that syncs by USB stick never does.
+// The screen also names networked nodes whose merge rules differ from the local node's. show.Sites must already be set.
 func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 	var away, late, others, carried []string
 	own := slices.IndexFunc(nodes, func(n layout.MeshNode) bool { return n.State == "self" })
@@ -256,7 +256,7 @@ func (h *Nodes) describeCarried(c *api.Carried) string {
 }
 
 // nodeServices adds to each row of show.Nodes the names of the services that have an instance on the node, at most
-// maxNodeServices. It does nothing if the reader has no registry of services.
+// maxNodeServices. It does nothing if the service registry is not available to the current user.
 func (h *Nodes) nodeServices(show *web.Mesh) {
 	if h.registry == nil {
 		return
@@ -271,8 +271,8 @@ func (h *Nodes) nodeServices(show *web.Mesh) {
 	}
 }
 
-// meshLinks adds a row to show for each link between two nodes, with the link's routing cost, rate and round-trip time.
-// A link that costs slowCost or more is marked as slow.
+// meshLinks adds a row to the mesh status screen for each link between two nodes, with the link's routing cost, rate
+// and round-trip time. A link that costs slowCost or more is marked as slow.
 func (h *Nodes) meshLinks(show *web.Mesh) {
 	for _, l := range h.topology.Links() {
 		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.words.Took(l.Cost), Millis: l.Cost}
@@ -287,9 +287,10 @@ func (h *Nodes) meshLinks(show *web.Mesh) {
 	}
 }
 
-// meshSaves adds to show the newest meshEvents commits that the reader may see, each with its way through the mesh:
-// which node got it from which, how long after the save, and how many redundant announcements were discarded. A delay
-// is shown as unknown if the time of the save is missing, or if differing clocks make the delay negative.
+// meshSaves adds to the mesh status screen the newest meshEvents commits that the reader may see, each with its way
+// through the mesh: which node got it from which, how long after the save, and how many redundant announcements were
+// discarded. A delay is shown as unknown if the time of the save is missing, or if differing clocks make the delay
+// negative.
 func (h *Nodes) meshSaves(r *http.Request, show *web.Mesh) error {
 	revisions, err := h.pages.Recent(0, meshEvents)
 	if err != nil {

@@ -37,8 +37,9 @@ type Services struct {
 	words        layout.Words
 }
 
-// NewServices returns the screens about services for the reader whose view of the server is wiki. frame must be made
-// for the same reader. If wiki has no registry, only [Services.ExpandLists] may be called.
+// NewServices returns the screens about services for one user. The wiki argument is the server as limited to that
+// user's access rights. The layout must belong to the same user. If wiki has no registry, only [Services.ExpandLists]
+// may be called.
 func NewServices(wiki *server.Server, frame layout.Layout) *Services {
 	return &Services{
 		guard:        wiki.Guard,
@@ -105,8 +106,8 @@ func (h *Services) Page(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screens.Service(show))
 }
 
-// readService asks the registry for the instances of the service name, and returns their summary for a template as well
-// as the instances themselves. The names of documentation pages that the sender of r may not read are removed from
+// readService asks the registry for the instances of the named service, and returns their summary for a template as
+// well as the instances themselves. The names of documentation pages that the sender of r may not read are removed from
 // both.
 func (h *Services) readService(r *http.Request, name string) (web.Service, []api.InstanceStatus) {
 	all := h.registry.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
@@ -120,10 +121,9 @@ type panels interface {
 	Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error)
 }
 
-// readDeployed returns the summary and the instances of the service name, as readService does. If the service is
-// deployed on erwik's own runtime, the summary gets the deployment's HTML panel, and the deployment's description takes
-// the place of the instances, so that the service has a screen even while nothing runs. details asks for the long form
-// of the panel.
+// readDeployed returns the summary and the instances of the named service. If erwik itself runs the service, the
+// summary also gets an HTML panel about the deployment, in its long form if details is set. The instances are then
+// replaced by a single entry that describes the deployment, so that the service has a screen even while nothing runs.
 func (h *Services) readDeployed(r *http.Request, name string, details bool) (web.Service, []api.InstanceStatus, error) {
 	s, all := h.readService(r, name)
 	deployments, ok := h.registry.(panels)
@@ -142,9 +142,9 @@ func (h *Services) readDeployed(r *http.Request, name string, details bool) (web
 	return s, all, err
 }
 
-// describeService summarizes all, the instances of the service name, for a template: a row for each instance, and the
-// number that work. Documentation, source and owner each come from the first instance that gives one. Since programs
-// supply these values, only page names and HTTP or HTTPS addresses become links.
+// describeService summarizes the instances of the named service for a template: a row for each instance, and the number
+// that work. Documentation, source and owner each come from the first instance that gives one. Since programs supply
+// these values, only page names and HTTP or HTTPS addresses become links.
 func (h *Services) describeService(name string, all []api.InstanceStatus) web.Service {
 	s := web.Service{Name: name, URL: "/-/services/" + url.PathEscape(name), CallURL: "/-/call/" + url.PathEscape(name) + "/"}
 	for i := range all {

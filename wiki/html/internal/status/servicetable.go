@@ -46,9 +46,10 @@ func (h *Services) ExpandLists(r *http.Request, body []byte) ([]byte, error) {
 	return shown, failed
 }
 
-// serviceTable returns the HTML table for one code block "services", whose text is lines. The table has all instances
-// of each service that a line names, and explains invalid lines and unknown services. room points to the number of
-// services that the page may still show; serviceTable reduces it, and skips services once it is 0.
+// serviceTable returns the HTML table for one code block "services", given the lines of the block. The table has all
+// instances of each service that a line names, and explains invalid lines and unknown services. The room argument
+// points to the number of services that the page may still show; serviceTable reduces it, and skips services once it is
+// 0.
 func (h *Services) serviceTable(r *http.Request, room *int, lines string) ([]byte, error) {
 	show := &web.ServiceTable{Chrome: &web.Chrome{}}
 	var names []string

@@ -20,8 +20,9 @@ type eraseDialog struct {
 	plan    api.ErasePlan
 }
 
-// run asks about doubtful matches, prints the resulting plan, and erases if the person agrees; otherwise it returns
-// errDeclined. The final request names the plan that was printed, so the node erases only what the person has seen.
+// run guides the user through permanently erasing a text from the wiki's history. It asks about matches that may be
+// accidental, prints the plan of what would be erased, and asks for confirmation; if the user declines, it returns
+// errDeclined. The final request identifies the printed plan, so the node erases only what the user has seen.
 func (d *eraseDialog) run() error {
 	for _, step := range []func() error{d.send, d.askAboutWords, d.askAboutFiles} {
 		if err := step(); err != nil {
@@ -49,8 +50,8 @@ func (d *eraseDialog) send() (err error) {
 	return err
 }
 
-// askAboutWords shows the longer words that contain the text, such as "Annual" for "Ann", and asks whether they are
-// meant too. After a no, it fetches a new plan with whole words only.
+// askAboutWords shows the longer words that contain the text to be erased, such as "Annual" for "Ann", and asks whether
+// to erase it from them too. After a no, it fetches a new plan with whole words only.
 func (d *eraseDialog) askAboutWords() error {
 	if d.request.WholeWords || len(d.plan.LongerWords) == 0 {
 		return nil
@@ -63,8 +64,8 @@ func (d *eraseDialog) askAboutWords() error {
 	return d.send()
 }
 
-// askAboutFiles shows the binary files whose bytes contain the text, perhaps by chance, and asks whether to destroy
-// them. After a no, it fetches a new plan without them.
+// askAboutFiles shows the binary files whose bytes contain the text to be erased, perhaps by chance, and asks whether
+// to destroy them. After a no, it fetches a new plan without them.
 func (d *eraseDialog) askAboutFiles() error {
 	if d.request.SkipBinary || len(d.plan.BinaryFiles) == 0 {
 		return nil

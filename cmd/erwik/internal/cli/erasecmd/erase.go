@@ -70,8 +70,9 @@ func noSecretArguments(_ *cobra.Command, args []string) error {
 	return cli.Usage(errors.New("the text is read from the terminal or standard input; remove this command from your shell's history"))
 }
 
-// eraser gives command the flags and the work for an erasure of the given kind, such as [api.ErasePage], and returns
-// it. If the command only prints the plan, it fails, so that no script takes a preview for an erasure.
+// eraser sets up the flags and the action of an "erase" subcommand, and returns the command. The kind, such as
+// [api.ErasePage], says what it permanently removes. Unless the user confirms, the command prints a preview and exits
+// with an error, so that a script cannot mistake the preview for an erasure.
 func (a app) eraser(kind string, command *cobra.Command) *cobra.Command {
 	request := api.EraseRequest{Kind: kind}
 	command.Flags().BoolVar(&request.Yes, "yes", false, "erase, and accept that the first erasure shuts out older releases")
@@ -119,7 +120,7 @@ func (a app) readSecretText() (string, error) {
 	return text, errors.Join(err, term.Restore(int(keyboard.Fd()), state))
 }
 
-// readKeys returns what is typed on keys, a terminal in raw mode, until Ctrl-D. Backspace removes a character. Ctrl-C
+// readKeys reads the text to be erased from a terminal in raw mode, until Ctrl-D. Backspace removes a character. Ctrl-C
 // and the end of the input are errors, because erasing half a text would match too much.
 func readKeys(keys io.RuneReader) (string, error) {
 	const ctrlC, ctrlD, rubout = 3, 4, 0x7f

@@ -82,8 +82,8 @@ func describeMatches(all []api.ErasedMatch) string {
 	return b.String()
 }
 
-// describeChoices returns the lines below the preview plan that name the flags with which request could spare some
-// matches, such as --whole-words. It returns "" once the erasure has begun, and for erasures that are not of a text.
+// describeChoices returns the hints printed below the preview of "erase text": the flags, such as --whole-words, with
+// which the user can exclude some matches. It returns "" if the erasure has already begun, or is of another kind.
 func describeChoices(plan api.ErasePlan, request api.EraseRequest) string {
 	if plan.Erased || request.Kind != api.EraseText {
 		return ""
@@ -147,8 +147,8 @@ func printErasures(c cli.Call, all []api.Erasure) error {
 	return nil
 }
 
-// needsReview reports whether a person should still look for the content of the erasure e, in edits that arrived after
-// it, or in unsaved text that people were writing together.
+// needsReview reports whether the content removed by the erasure e may survive in places that a person must check: in
+// edits that arrived after the erasure, or in unsaved drafts of collaborative editing sessions.
 func needsReview(e api.Erasure) bool {
 	return len(e.Review) > 0 || slices.ContainsFunc(e.Nodes, func(n api.ErasureNode) bool { return len(n.Unsaved) > 0 })
 }

@@ -15,8 +15,9 @@ var exampleLines string
 // parentExamples is how many examples a command takes from its subcommands, if it has none of its own.
 const parentExamples = 3
 
-// addExamples puts each line of examples.sh into the help of the command below root that the line calls. A command
-// without examples of its own, such as "erwik page", borrows the first example of a few subcommands.
+// addExamples fills in the "Examples" section of each command's help. Every line of the embedded examples.sh is
+// assigned to the command that it invokes. A command without examples of its own, such as "erwik page", borrows the
+// first example of a few subcommands.
 func addExamples(root *cobra.Command, shortNames []string) {
 	own, inherited := map[*cobra.Command][]string{}, map[*cobra.Command][]string{}
 	for _, line := range Examples(shortNames) {
@@ -52,8 +53,8 @@ func Examples(shortNames []string) (lines []string) {
 	return lines
 }
 
-// CalledBy returns the command below root that the shell command line calls first. For "echo hi | erwik page put Home"
-// that is "page put". It returns root if line names no command.
+// CalledBy returns the subcommand of root that a line of shell code invokes. For "echo hi | erwik page put Home" that
+// is "page put". Only the first call of erwik counts. It returns root if the line names no subcommand.
 func CalledBy(root *cobra.Command, line string) *cobra.Command {
 	_, arguments, _ := strings.Cut(line, "erwik ")
 	c := root

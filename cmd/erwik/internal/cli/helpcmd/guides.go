@@ -16,7 +16,7 @@ import (
 // manualTopic is the argument of "erwik help" that lists the guides.
 const manualTopic = "manual"
 
-// printGuide writes the guide name of the built-in manual to w. name may be a topic such as "mesh", a section such as
+// printGuide writes the named guide of the built-in manual to w. name may be a topic such as "mesh", a section such as
 // "MESH.md#containers", which is how guides link to each other, or "manual" for the list of guides. An unknown name is
 // a usage error.
 func printGuide(w io.Writer, root *cobra.Command, name string) error {

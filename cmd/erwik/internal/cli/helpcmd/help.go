@@ -50,7 +50,8 @@ Each flag of "erwik serve" has a variable too: ERWIK_ and the name of the flag,
 such as ERWIK_BACKUP_DIR for --backup-dir.`
 
 // Add gives root the commands help and completion, and gives all commands their examples and the layout of their help.
-// Call it after the last command has been added. shortNames are as for [Examples].
+// Call it after the last command has been added. shortNames lists the subcommands of "erwik service" that also exist at
+// the top level, and so need examples in both places.
 func Add(root *cobra.Command, shortNames []string) {
 	root.AddCommand(
 		&cobra.Command{Use: "credentials", Long: cli.CredentialRule},
@@ -73,8 +74,8 @@ func Add(root *cobra.Command, shortNames []string) {
 	})
 }
 
-// addGuides extends the command help of root. If its argument is no command, help prints the guide of that name, and
-// fails if there is no such guide either.
+// addGuides extends "erwik help" to cover the built-in manual. If the argument is not a command, help prints the guide
+// of that name, and fails if there is no such guide either.
 func addGuides(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	help, _, err := root.Find([]string{"help"})
@@ -94,8 +95,8 @@ func addGuides(root *cobra.Command) {
 	}
 }
 
-// usage returns the help of the command c below its description: synopsis, examples, guide, subcommands, flags, and the
-// order of credentials.
+// usage returns the help of c below its description: synopsis, examples, guide, subcommands, flags, and the order of
+// credentials.
 func usage(c *cobra.Command) string {
 	synopsis := "Usage:\n"
 	if c.Runnable() {

@@ -77,9 +77,9 @@ func (a app) warnOfMovedAside(files []string, dir string) {
 
 const lacksVersions = "this node lacks the exported versions, so it is behind or has another wiki"
 
-// judgeExport prints how the folder differs from the wiki after the export with the result r: by hidden pages, stale
-// files and failures. It returns an error if something could not be exported, or if prune was asked for and the export
-// could not tell whether some files are stale.
+// judgeExport reports the problems of a finished export to a folder: content omitted because of access rules, leftover
+// files that match no current page or attachment, and items that failed. It returns an error if an item failed, or if
+// prune is set and the export could not tell whether some leftover files are safe to remove.
 func (a app) judgeExport(r exporter.Result, prune bool) error {
 	if r.Partial {
 		fmt.Fprintln(a.Stderr, "erwik: the export lacks what access rules hide from you. For all of it, add --data DIR, or set ERWIK_EDIT_TOKEN to an admin's token")
@@ -110,7 +110,8 @@ func (a app) judgeExport(r exporter.Result, prune bool) error {
 	return nil
 }
 
-// someFiles returns the number of files with the noun kind, and their first names: 2 stale files ("a.md", "b.md").
+// someFiles formats the number of files and their first few names. For the kind "stale file", the result looks like: 2
+// stale files ("a.md", "b.md").
 func someFiles(files []string, kind string) string {
 	return words.Count(len(files), kind) + " " + quoteFirst(files[:min(len(files), maxOutcomeNames)], len(files))
 }

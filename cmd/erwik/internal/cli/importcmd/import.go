@@ -103,9 +103,9 @@ func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind
 	return kind, o, nil
 }
 
-// checkKey decides whether an import of format can go on although the search for the operator key has failed with err.
-// Only writing a history needs that key. So checkKey returns nil for a dry run and for an import of current files, and
-// otherwise err, with the advice to add --no-history where the format allows it.
+// checkKey decides whether an import can proceed, given err, the result of looking for the node's operator key. Only
+// importing a revision history needs that key. So checkKey returns nil for a dry run and for an import of current
+// files. Otherwise it returns err, with the advice to add --no-history where the format allows it.
 func (f *importFlags) checkKey(format importer.Format, err error) error {
 	switch {
 	case err == nil, f.dryRun, !format.HasHistory:
@@ -118,11 +118,14 @@ func (f *importFlags) checkKey(format importer.Format, err error) error {
 	return fmt.Errorf("%w\n  To import only the current files, add --no-history; this needs no operator key", err)
 }
 
-// runImport imports the source at path, as the flags f of the command c say.
+// runImport runs "erwik import" on the source at path, with the flags f.
 //
-// It always predicts the outcome first. That is the whole result of a dry run, and it lets a real import warn of closed
-// pages before anything is written. A dry run also works if the node does not answer, and then only describes the
-// source. Files that cannot be imported do not stop the others, but make the import end with status 1.
+// Before writing anything, it predicts the outcome, and warns if the source has pages with restricted read access,
+// because access rules are not imported. A dry run stops there; if the node is unreachable, it only describes the
+// source.
+//
+// Files that cannot be imported do not stop the others, but make the command exit with status 1. The exception is a dry
+// run of a format with revision history, such as git, which still exits with 0.
 func (a app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	kind, options, err := f.options(c, path)
 	if err != nil {

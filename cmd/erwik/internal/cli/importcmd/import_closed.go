@@ -11,9 +11,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// warnOfClosed warns before anything is written if the source in the report r hides pages from some readers, because an
-// import brings no access rules along. On a terminal it asks whether to go on, and returns an error after a no. Scripts
-// and dry runs only get the warning.
+// warnOfClosed warns before an import if the source has pages with restricted read access. Access rules are not
+// imported, so those pages could become public. On a terminal it asks whether to continue, and returns an error if the
+// user declines. It does not ask in a dry run, or if there is nothing to write.
 func (a app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) error {
 	warning := closedWarning(c, r)
 	if warning == "" {
@@ -29,8 +29,9 @@ func (a app) warnOfClosed(c *cobra.Command, r importReport, f *importFlags) erro
 	return nil
 }
 
-// closedWarning returns the warning that the source in the report r has pages for a limited audience, with the commands
-// that close them in this wiki. Those repeat the --data of c. It returns "" for a source that hides nothing.
+// closedWarning returns a warning that the source of an import has pages with restricted read access, or "" if it has
+// none. If the report r names those pages, the warning includes the "erwik access set" commands that restrict them in
+// this wiki too, with the --data flag that c was given.
 func closedWarning(c *cobra.Command, r importReport) string {
 	if r.summary.ClosedExport {
 		return "the source is an export of a wiki with closed pages. An import brings no access rules along, " +

@@ -86,15 +86,16 @@ func (a app) printImport(r importReport, took time.Duration) error {
 	return err
 }
 
-// DescribeUpload returns the text report for an import that an admin has started in the browser. It says what was
-// renamed, skipped or dropped according to summary, and what result did to existing pages. It omits the totals, which
-// the web page shows itself.
+// DescribeUpload returns the text report for an import that an admin has started in the browser. It lists what was
+// renamed, skipped or dropped, and what happened to existing pages. It omits the totals, which the web page shows
+// itself.
 func DescribeUpload(summary importer.Summary, result *importer.Result) string {
 	r := importReport{summary: summary, result: result}
 	return describeChanges(summary) + r.describeOutcomes(false)
 }
 
-// describeSource says what an import takes, renames, skips and drops.
+// describeSource returns the part of an import report that counts the pages and files in the source, and lists what the
+// import renames, skips or cannot convert.
 func (r importReport) describeSource() string {
 	var b strings.Builder
 	s, failing := r.summary, ""
@@ -209,8 +210,8 @@ func (r importReport) describeOutcomes(all bool) string {
 	return b.String()
 }
 
-// quoteFirst quotes names, which are the first of total names, in brackets. An ellipsis stands for the rest: ("a.md",
-// "b.md", …).
+// quoteFirst formats names as a quoted list in parentheses. If total is greater than len(names), an ellipsis stands for
+// the rest: ("a.md", "b.md", …).
 func quoteFirst(names []string, total int) string {
 	var quoted []string
 	for _, name := range names {

@@ -58,9 +58,9 @@ code of --invite: erwik serve --join-carried FOLDER.`,
 	return c
 }
 
-// withCarrier calls use with a function that exchanges changes between a stick and the node of the command c. If the
-// node is stopped, its data directory data is opened in this process. If the directory is locked by a running node, or
-// the user has named only a URL, the exchange goes through the node's API.
+// withCarrier gives the use callback a function that syncs the node with a USB stick, which is how nodes without a
+// network link exchange edits. If the node is stopped, its data directory is opened in this process. If a running node
+// has locked the directory, or the user has given only a URL, the sync goes through the node's API.
 func (a app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) error) error {
 	isNamed := a.NodeIsNamed(c)
 	if !isNamed || c.Flags().Changed("data") {
@@ -85,8 +85,9 @@ func (a app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) e
 	return err
 }
 
-// visitStick runs the exchange visit on the stick that is mounted at dir, with a progress bar. If it fails halfway, the
-// error says what was taken in before, and that repeating the command is safe.
+// visitStick opens the USB stick mounted at dir, and calls visit to exchange edits between the stick and the node,
+// showing a progress bar. If that fails after some data was received, the error says how much, and that the command is
+// safe to repeat.
 func (a app) visitStick(ctx context.Context, dir string, request api.CarryRequest, visit medium.Visit) (api.CarryReport, error) {
 	folder, err := medium.Open(dir)
 	if err != nil {
@@ -102,8 +103,8 @@ func (a app) visitStick(ctx context.Context, dir string, request api.CarryReques
 	return report, err
 }
 
-// printCarried prints the report r of an exchange with a stick: as text to w, or as JSON to standard output. If the
-// node has refused something on the stick, it returns the reasons as an error, so that the command fails.
+// printCarried prints the report r of syncing the node with a USB stick: as text to w, or as JSON to standard output.
+// If the node has refused something on the stick, it returns the reasons as an error, so that the command fails.
 func (a app) printCarried(w io.Writer, r api.CarryReport) (err error) {
 	a.PrintWarnings(r.Warnings)
 	if a.JSON {
@@ -167,8 +168,8 @@ func carriedAmount(a api.CarryAmount) string {
 	return strings.Join(parts, " and ")
 }
 
-// carriedSize formats a number of bytes like [words.Size], but in KiB below 1 MiB, because a stick mostly carries far
-// less than that.
+// carriedSize formats a number of bytes like [words.Size], but in KiB below 1 MiB, because a sync by USB stick usually
+// transfers far less than that.
 func carriedSize(bytes int64) string {
 	if bytes < 1<<20 {
 		return fmt.Sprintf("%d KiB", (bytes+1023)>>10)

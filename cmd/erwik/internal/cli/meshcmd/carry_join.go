@@ -17,13 +17,13 @@ import (
 // codeTries is how often a person may type the code of an invitation on a stick before the join fails.
 const codeTries = 5
 
-// JoinCarried does the work of "erwik serve --join-carried" before the node starts: the node of cfg joins the mesh
-// whose invitation is on the stick at cfg.JoinCarried, and takes in the wiki from there. The invitation's code is read
-// from codeFile or, if that is "", asked for at the terminal.
+// JoinCarried implements "erwik serve --join-carried", which joins a mesh by USB stick instead of over the network.
+// Before the node starts, it decrypts the invitation on the stick at cfg.JoinCarried, joins that mesh, and copies the
+// wiki from the stick. The invitation's passcode is read from codeFile or, if that is "", from the terminal.
 //
-// The flag may stay in a service file, so a node that has joined needs neither the stick nor the code. While the node
-// waits to be admitted, it reads the stick again if that is present. A full member reads it only if codeFile opens an
-// invitation to another mesh.
+// The flag may be left in a service file, so later starts need neither the stick nor the passcode. A node that still
+// awaits the mesh's acceptance syncs with the stick again if it is present. An accepted member does so only if codeFile
+// unlocks an invitation to a different mesh.
 func JoinCarried(ctx context.Context, env *cli.Env, cfg node.Config, codeFile string) (err error) {
 	a := app{env}
 	var invitation *carry.Invitation
@@ -69,8 +69,8 @@ func JoinCarried(ctx context.Context, env *cli.Env, cfg node.Config, codeFile st
 	})
 }
 
-// firstVisit takes in the wiki from the stick at dir, right after a join, and prints the report. A failure is only a
-// warning, because the node has joined, and can serve what it has.
+// firstVisit copies the wiki from the USB stick at dir, right after the node has used that stick to join a mesh, and
+// prints the report. A failure is only a warning, because the node has joined, and can serve what it has.
 func (a app) firstVisit(ctx context.Context, dir string, service *carry.Service) {
 	report, err := a.visitStick(ctx, dir, api.CarryRequest{}, service.Visit)
 	if err != nil {
@@ -93,8 +93,8 @@ func hasCarriedFiles(dir string) bool {
 	return len(names) > 0
 }
 
-// openInvitation decrypts the invitation on the stick at dir with the code in codeFile. If codeFile is "", it asks for
-// the code at the terminal.
+// openInvitation reads the invitation to join a mesh from the USB stick at dir, and decrypts it with the passcode in
+// codeFile. If codeFile is "", it asks for the passcode at the terminal.
 func (a app) openInvitation(ctx context.Context, dir, codeFile string) (*carry.Invitation, error) {
 	folder, err := medium.Open(dir)
 	if err != nil {
@@ -118,8 +118,9 @@ func (a app) openInvitation(ctx context.Context, dir, codeFile string) (*carry.I
 	return open(text)
 }
 
-// askForCode asks at the terminal for the code of an invitation, and passes it to open. After a wrong code it asks
-// again, up to codeTries times in all. What is typed stays visible, because the code is long, and serves only once.
+// askForCode asks at the terminal for the code that decrypts an invitation to a mesh, and passes it to the open
+// callback. After a wrong code it asks again, up to codeTries times in all. What is typed stays visible, because the
+// code is long, and serves only once.
 func (a app) askForCode(open func(text string) (*carry.Invitation, error)) (*carry.Invitation, error) {
 	if a.Keyboard() == nil {
 		return nil, cli.Usage(errors.New("there is no terminal to ask for the code; put it into a file, and add --token-file FILE"))

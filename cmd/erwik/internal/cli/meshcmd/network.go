@@ -34,8 +34,8 @@ func (a app) networkCommand() *cobra.Command {
 	return c
 }
 
-// networkList returns the command "network WHAT", which fetches the list of that name from the node. show writes the
-// list as lines of tab-separated cells, which are then aligned. about is the command's line in the help.
+// networkList returns the command "network WHAT", which fetches the list of that name from the node. The show callback
+// writes the list as lines of tab-separated cells, which are then aligned. about is the command's line in the help.
 func networkList[List any](a app, what, about string, show func(io.Writer, List)) *cobra.Command {
 	return a.AsClientOf(credential.Network, &cobra.Command{
 		Use: what, Short: about, Args: cobra.NoArgs,

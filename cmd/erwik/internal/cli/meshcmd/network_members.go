@@ -15,8 +15,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// operatorCall returns the command "network VERB NODE", with the help texts about and long. The command posts
-// request(NODE) with the operator key, and prints what text makes of the response.
+// operatorCall builds the command "network VERB NODE", which is authenticated with the operator key. The request
+// callback builds the POST body from the NODE argument, and the text callback formats the response. The about and long
+// arguments are the command's short and long help.
 func operatorCall[Request, Response any](a app, verb, about, long string, request func(node string) Request, text func(node string, r Response) string) *cobra.Command {
 	return a.AsClientOf(credential.Operator, &cobra.Command{
 		Use: verb + " NODE", Short: about, Args: cobra.ExactArgs(1), Long: long,

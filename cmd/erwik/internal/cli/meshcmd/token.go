@@ -65,9 +65,10 @@ can join one another without tokens.`,
 	return c
 }
 
-// ownerOfToken returns the data directory and the ID of the node that is to accept a new join token. Normally that is
-// the directory data. If the command c names only a URL, the node there is asked for its directory, and the ID in that
-// directory must match: a path within a container can mean another directory here.
+// ownerOfToken returns the data directory and the ID of the node for which "erwik token" creates a join token. Normally
+// the directory is the data argument. If the user has given only a URL, that node is asked for its directory. The ID
+// stored there must then match the node's, because a node in a container may report a path that is another directory on
+// the host.
 func (a app) ownerOfToken(c *cobra.Command, data string) (dir string, id storage.NodeID, err error) {
 	var s api.Status
 	isNamed := c.Flags().Changed("node") || a.Getenv("ERWIK_NODE") != "" && a.Getenv("ERWIK_DATA") == ""
@@ -110,7 +111,8 @@ func joinAddress(dir string) (address, warning string) {
 	return net.JoinHostPort(host, port), warning
 }
 
-// localAddress returns the address of this machine in its local network, or a placeholder.
+// localAddress returns an IPv4 address at which other machines may reach this one, preferring the interface of the
+// default route. If there is none, it returns the placeholder "THIS-MACHINE".
 func localAddress() string {
 	all, err := net.InterfaceAddrs()
 	if err != nil {

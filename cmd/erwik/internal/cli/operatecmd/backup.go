@@ -61,9 +61,9 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 }
 
 // openBackup returns the stream of a new backup, which the caller must close. The stream comes from the running node,
-// or from its data directory data if the node is stopped.
+// or from its data directory if the node is stopped.
 //
-// What the user has named for the command c decides which is tried. With a URL, only that node is asked. With only a
+// The flags and environment variables decide which is tried. With a URL, only that node is asked. With only a
 // directory, the directory is opened, and the node is asked if it holds the lock. With neither, the default node is
 // asked, and the default directory is opened if nothing listens there.
 func (a app) openBackup(ctx context.Context, c *cobra.Command, data string, options server.BackupOptions) (io.ReadCloser, error) {
@@ -99,8 +99,8 @@ type stopped struct {
 	done  chan struct{}
 }
 
-// openStopped opens the data directory data, and returns the stream of its backup. The directory stays locked until the
-// stream is closed. If a node is running there, the error matches [storage.ErrLocked].
+// openStopped opens the data directory of a stopped node, and returns the stream of its backup. The directory stays
+// locked until the stream is closed. If a node is running there, the error matches [storage.ErrLocked].
 func openStopped(ctx context.Context, data string, options server.BackupOptions) (io.ReadCloser, error) {
 	if _, err := storage.ReadNodeID(data); err != nil {
 		return nil, fmt.Errorf("backup: %w", err)
@@ -118,16 +118,17 @@ func openStopped(ctx context.Context, data string, options server.BackupOptions)
 	return s, nil
 }
 
-// Close ends the backup, and frees the data directory.
+// Close closes the backup stream, waits for the goroutine that writes it, and then closes the store, which unlocks the
+// data directory.
 func (s *stopped) Close() error {
 	err := s.PipeReader.Close()
 	<-s.done
 	return errors.Join(err, s.store.Close())
 }
 
-// writeBackup copies the backup stream from to file, or to standard output for "-", and prints what it holds. The
-// stream is verified on the way, and the file appears only if it is whole. messages is the flag --messages: an older
-// node ignores that request, which is then reported as an error.
+// writeBackup copies a backup stream to the named file, or to standard output for "-", and prints a summary. The stream
+// is verified on the way, and the file appears only if it is complete. messages says that the user asked to include
+// stored publish/subscribe messages. If the node is too old to do so, the backup is kept, but an error is returned.
 func (a app) writeBackup(from io.Reader, file string, messages bool) error {
 	begin := time.Now()
 	bar := a.ByteProgress(-1, "copying")
@@ -172,8 +173,9 @@ type backupOutput struct {
 	Seconds float64        `json:"seconds"`
 }
 
-// gatherBlobs asks the node behind client to fetch the objects and deployed services that only other nodes hold, so
-// that the following backup has them. If that fails, it only warns: a backup without them is better than none.
+// gatherBlobs asks the node to fetch the stored objects and service bundles that only other nodes hold, so that the
+// backup that follows includes them. It warns of server errors and unavailable blobs, but never fails: an incomplete
+// backup is better than none.
 func (a app) gatherBlobs(ctx context.Context, client *apiclient.Client) {
 	request := apiclient.Request{Method: http.MethodPost, Path: apiclient.Prefix + "blobs/gather"}
 	got, _, err := apiclient.Do[api.GatheredBlobs](ctx, client, request)

@@ -45,8 +45,8 @@ the exit status is 1. A node on another machine needs an admin's token, or its e
 	})
 }
 
-// noDiagnosis returns the error of doctor, whose request has failed with err. If the node did not answer at all, it
-// adds that nothing was checked, and how to start the node with the --data of the command c.
+// noDiagnosis returns the error to show when the request of "erwik doctor" has failed with err. An error response from
+// the node is returned unchanged. To any other error it adds that nothing was checked, and how to start the node.
 func noDiagnosis(c *cobra.Command, err error) error {
 	var p *api.Problem
 	if errors.As(err, &p) {

@@ -52,9 +52,9 @@ a stick could bring saves back.`,
 	return c
 }
 
-// repairFrom uploads the backup in the file name, or on standard input for "-", to the running node, which takes from
-// it what it has lost. It returns an error while commits or attachments are still missing, so that a script can go on
-// with another backup.
+// repairFrom uploads the backup in the named file, or on standard input for "-", to the running node, which uses it to
+// recover data lost to disk damage. It returns an error while commits or attachments are still missing, so that a
+// script can go on with another backup.
 func repairFrom(call cli.Call, name string) error {
 	from := call.Stdin
 	if name != "-" {
@@ -91,9 +91,9 @@ func repairFrom(call cli.Call, name string) error {
 	return nil
 }
 
-// acceptLoss tells the node to stop waiting for its lost commits, and prints the consequences, such as folders that
-// were closed as a precaution. With force, the node does so even if a scheduled backup or a stick might still have the
-// commits.
+// acceptLoss tells a damaged node to give up recovering the commits that it has lost, and prints the consequences. For
+// example, visitors may be locked out of folders whose access rules could have been lost. With force, the node gives up
+// even if a scheduled backup or a USB stick might still have the commits.
 func acceptLoss(call cli.Call, force bool) error {
 	path := "repair/accept-loss"
 	if force {

@@ -125,8 +125,8 @@ func outdatedRules(b storage.Backup, asNew bool) string {
 	return ""
 }
 
-// afterRestore returns the instructions for starting the node that was restored from the backup b into the directory
-// data. They differ for a copy with a new key (asNew), a member of a mesh, and a single node.
+// afterRestore returns the instructions for starting the node that was restored from the backup b into the given data
+// directory. They differ for a copy with a new key (asNew), a member of a mesh, and a single node.
 func afterRestore(b storage.Backup, data string, asNew bool) string {
 	serve, name := "erwik serve --data "+words.Quote(data), words.Quote(b.Name)
 	if nodeOf(b) != b.Name {

@@ -116,9 +116,9 @@ func (a app) listProposals(ctx context.Context) error {
 	return nil
 }
 
-// acceptProposals resolves each conflict for which the node proposes a text, by saving that text under the author name
-// by. It sends one page at a time, so that it can say what was saved before an error. It fails if a proposal was not
-// accepted, as when its page has changed meanwhile.
+// acceptProposals resolves each conflict for which the node proposes a merged text, by saving that text. The by
+// argument is the author's name. acceptProposals sends one page at a time, so that it can say what was saved before an
+// error. It fails if a proposal was not accepted, as when its page has changed meanwhile.
 func (a app) acceptProposals(ctx context.Context, by string) error {
 	var all []api.AcceptedProposal
 	left := 0

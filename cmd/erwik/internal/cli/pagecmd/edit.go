@@ -79,8 +79,9 @@ func (a app) addEditFlags(e *editFlags, c *cobra.Command) *cobra.Command {
 // invalid bytes.
 var errNotUTF8 = errors.New("the text is not valid UTF-8")
 
-// printSaved takes the three results of a request that has edited a page. If err is set, it returns err. Otherwise it
-// prints the warnings in s, and then a line that begins with verb, as in "saved Home 1a2b3c4d5e", or raw with --json.
+// printSaved prints the outcome of a request that edited a page, or just returns err if the request failed. It prints
+// the warnings in s, and then a line that begins with verb, as in "saved Home 1a2b3c4d5e". With --json, the node's raw
+// response replaces that line.
 func (a app) printSaved(verb string, s api.Saved, raw json.RawMessage, err error) error {
 	if err != nil {
 		return err
@@ -100,15 +101,15 @@ func (a app) printSaved(verb string, s api.Saved, raw json.RawMessage, err error
 	return a.Print(raw, "%s %s %s%s\n", verb, s.Path, cli.ShortHash(&s.Commit), merged)
 }
 
-// warnOfMerge prints warnings, the reasons why an automatic merge may have changed the meaning of the page name.
+// warnOfMerge prints warnings, the reasons why an automatic merge may have changed the meaning of the named page.
 func (a app) warnOfMerge(name string, warnings []string) {
 	for _, warning := range warnings {
 		fmt.Fprintf(a.Stderr, "warning: check the merge of %s: %s\n", name, warning)
 	}
 }
 
-// warnOfMove prints the side effects of the rename moved: access rules that were copied, the node's warnings, and
-// unchecked merges whose notice has ended with the move.
+// warnOfMove prints the side effects of a rename: access rules that were copied, and the node's warnings. It also names
+// the pages with an automatic merge that nobody has reviewed, because the rename has cleared their reminder to do so.
 func (a app) warnOfMove(moved api.Moved) {
 	if len(moved.Rules) > 0 {
 		fmt.Fprintf(a.Stderr, "access rules were copied to %s\n", words.List(moved.Rules))

@@ -30,8 +30,8 @@ func (a app) fileCommand() *cobra.Command {
 	return c
 }
 
-// sendFile uploads body as the attachment name if method is PUT, and deletes that attachment if it is DELETE. length is
-// the size of body, or -1 if that is unknown. e has the author, summary and base of the change.
+// sendFile uploads body as the named attachment if method is PUT, and deletes that attachment if it is DELETE. length
+// is the size of body, or -1 if that is unknown. e has the author, summary and base of the change.
 func (a app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, e *editFlags) (s api.SavedFile, raw json.RawMessage, err error) {
 	return apiclient.Do[api.SavedFile](ctx, a.API(), apiclient.Request{Method: method, Path: cli.FilePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
 }
@@ -90,9 +90,10 @@ func (a app) filePut() *cobra.Command {
 	return c
 }
 
-// screenPhoto returns the bytes of file to upload, and whether they have a GPS position. With removeGPS it wipes the
-// position without changing the length, and fails for a file from which it cannot remove one. The command does this
-// itself, because an older node would ignore such a request, and publish the position.
+// screenPhoto checks a file for a photo's GPS position before an upload. It returns the content to upload, and whether
+// that still has a position. With removeGPS it wipes the position without changing the length, and fails for a file
+// whose format does not allow that. This is done in the client, because an older node would ignore the option and
+// publish the position.
 func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition bool, err error) {
 	in := bufio.NewReader(file)
 	head, err := in.Peek(geotag.HeadSize)
@@ -198,7 +199,8 @@ func (a app) fileRemove() *cobra.Command {
 	}))
 }
 
-// eachFile calls fn with each file whose name begins with prefix.
+// eachFile lists the wiki's attachments whose names begin with prefix, and calls fn with each, both decoded and as raw
+// JSON. It stops at the first error.
 func (a app) eachFile(ctx context.Context, prefix string, fn func(f api.File, raw json.RawMessage) error) error {
 	return apiclient.Each(ctx, a.API(), "files", url.Values{"prefix": {prefix}}, fn)
 }

@@ -95,9 +95,8 @@ func (a app) pageRestore() *cobra.Command {
 	return c
 }
 
-// fullHash returns the whole hash of the revision of the page name that starts with the digits begin. It searches the
-// history of that name, and then the page's earlier names. It fails unless exactly one revision matches. A whole hash
-// is returned unchecked.
+// fullHash expands an abbreviated commit hash of the named page to the full hash. It searches the history of that name,
+// and then the page's earlier names. It fails unless exactly one revision matches. A whole hash is returned unchecked.
 func (a app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 	if len(begin) == 40 {
 		return begin, nil
@@ -122,8 +121,8 @@ func (a app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 	return found[0], nil
 }
 
-// fullHashes returns base, the values of --base for the page name, with each abbreviated hash made whole. The word
-// "current" stays, because the node resolves it.
+// fullHashes expands the abbreviated commit hashes given to --base, which names the revisions of the page that an edit
+// started from. The word "current" is kept, because the node resolves it.
 func (a app) fullHashes(c *cobra.Command, name string, base []string) ([]string, error) {
 	full := []string{}
 	for _, begin := range base {

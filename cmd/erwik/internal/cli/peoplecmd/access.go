@@ -67,8 +67,9 @@ token, users may set rules within their personal folder.`,
 	return c
 }
 
-// reportBelongings prints what setting rule has done about the attachments and old names of the folder's pages, which
-// may lie outside the folder and so have other readers. It names the flags that would move or close the remaining ones.
+// reportBelongings prints the side effects of setting a folder's access rule. The folder's pages may have attachments,
+// or history under former names, outside the folder, where the rule does not protect them. The output says which of
+// these were moved or restricted, and which flags would deal with the rest.
 func (a app) reportBelongings(rule api.Rule) {
 	if len(rule.Moved) > 0 {
 		fmt.Fprintln(a.Stderr, "files were moved to", words.List(rule.Moved))

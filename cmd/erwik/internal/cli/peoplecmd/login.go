@@ -31,8 +31,8 @@ and only to this scheme, host and port. They still need --node or ERWIK_NODE.`,
 	}
 }
 
-// login reads a user's token from standard input, and stores it on this machine for the URL node. It first has the node
-// check the token, so that a mistyped one does not replace one that works.
+// login reads a user's token from standard input, and stores it on this machine for later requests to the given node
+// URL. It first has the node check the token, so that a mistyped one does not replace one that works.
 func (a app) login(ctx context.Context, node string) error {
 	origin, err := credential.ParseOrigin(node)
 	if err != nil {

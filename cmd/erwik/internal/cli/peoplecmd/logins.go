@@ -76,8 +76,8 @@ With --yes alone, it changes none, and lets users set up a second factor.`,
 	})
 }
 
-// ifGiven returns value if the flag name in f was typed, and otherwise nil. So a request changes only the settings that
-// the user has named, even when one is set to false or "".
+// ifGiven returns value if the named flag was given on the command line, and otherwise nil. So a request changes only
+// the settings that the user has named, even when one is set to false or "".
 func ifGiven[T any](f *pflag.FlagSet, name string, value *T) *T {
 	if !f.Changed(name) {
 		return nil

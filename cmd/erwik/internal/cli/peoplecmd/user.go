@@ -210,8 +210,9 @@ func tokenRow(t api.Token) []string {
 	return []string{t.ID, t.Scope, cli.LocalTime(t.Created), expires, t.Label}
 }
 
-// strandedCredits returns a warning if the user name, who is about to be removed, still has credits. It returns "" if
-// there are none, or if the balance cannot be read, as when credits are switched off.
+// strandedCredits returns a warning if the named user, who is about to be removed, still has credits, the currency that
+// pays for calls of hosted services. It returns "" if there are none, or if the balance cannot be read, as when credits
+// are switched off.
 func strandedCredits(c cli.Call, name string) string {
 	balance, _, err := apiclient.Get[api.Balance](c.Ctx, c.Client, "credit/balance", url.Values{"account": {"user:" + name}})
 	if err != nil || balance.Balance <= 0 { // mostly, credits are off

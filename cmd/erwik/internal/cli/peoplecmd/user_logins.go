@@ -14,9 +14,9 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-// restrict sends a request with method to the API path, which restricts logins, such as a suspension, and then prints
-// done. The first such restriction in a wiki shuts out nodes of older releases. So the node may want consent, which
-// comes from confirmed (--yes) or from the terminal.
+// restrict sends an API request that restricts logins, such as suspending a user, and prints the message in done on
+// success. Nodes of older releases cannot enforce such restrictions, so the first one excludes them from the mesh. The
+// node may therefore ask for confirmation, which comes from --yes (confirmed) or from a prompt.
 func restrict(c cli.Call, method, path string, confirmed bool, done string) error {
 	return c.SendConfirmed(confirmed, func(confirmed bool) error {
 		request := apiclient.Request{Method: method, Path: path}

@@ -20,8 +20,8 @@ import (
 // copyLineEvery is how often a terminal is shown the progress of a node that copies the wiki from its neighbors.
 const copyLineEvery = 2 * time.Second
 
-// showCopies keeps one line of the terminal up to date while the node copies the wiki from its neighbors. copying
-// returns the progress, or nil while no copy runs. showCopies returns when ctx ends.
+// showCopies keeps one line of the terminal up to date while the node copies the wiki from its neighbors. The copying
+// callback returns the progress, or nil while no copy runs. showCopies returns when ctx ends.
 func (a app) showCopies(ctx context.Context, copying func() *api.Copy) {
 	const clearLine = "\r\x1b[K"
 	shown := false
@@ -48,8 +48,8 @@ func logLacks(ctx context.Context, log *slog.Logger) {
 }
 
 // servesOthers reports whether people at other machines are meant to reach the node: because listener is no loopback
-// address, or because the settings s name a proxy, a public URL or single sign-on. Only then does an open wiki deserve
-// a warning.
+// address, or because the settings s name a proxy, a public URL or single sign-on. Only then does a wiki that anybody
+// can edit deserve a warning.
 func servesOthers(s *settings, listener net.Addr) bool {
 	if tcp, ok := listener.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
 		return true
@@ -71,8 +71,8 @@ func summary(s *settings, address string, open bool) string {
 }
 
 // offerSetup prints the link that creates the first admin, if the wiki of n needs one. The link works only until the
-// node stops. Unless onTerminal is set, it goes to log, because scripts parse standard output. A wiki in a farm gets no
-// link, since all wikis there share one log.
+// node stops. Unless onTerminal is set, it goes to log, because scripts parse standard output. No link is offered under
+// "erwik farm", which hosts many wikis with one shared log.
 func (a app) offerSetup(n *node.Node, s *settings, log *slog.Logger, onTerminal bool) {
 	if s.logHost != "" {
 		return
@@ -89,8 +89,8 @@ func (a app) offerSetup(n *node.Node, s *settings, log *slog.Logger, onTerminal 
 	}
 }
 
-// announce waits until n is ready, and then prints the line "ready node=…", for which scripts wait. once keeps a
-// restart within this process from printing the line again. announce gives up when stop is closed.
+// announce waits until n is ready, and then prints the line "ready node=…", for which scripts wait. The [sync.Once]
+// keeps a restart within this process from printing the line again. announce gives up when stop is closed.
 func (a app) announce(n *node.Node, stop <-chan struct{}, once *sync.Once) {
 	poll := time.NewTicker(20 * time.Millisecond)
 	defer poll.Stop()

@@ -19,8 +19,9 @@ func (a app) farmCommand() *cobra.Command {
 		a.farmServe(), a.farmAdd(), a.farmRemove(), a.farmList())
 }
 
-// onFarm adds --data to the command c, makes run its work, and returns c. run gets the directory of the farm, and the
-// checked host name from the first argument, or "" if c has none.
+// onFarm sets up c as a subcommand of "erwik farm", which hosts many wikis on one machine, and returns c. It adds
+// --data, and installs the run function as the action. That function receives the farm's directory and the validated
+// host name from the first argument, or "" if there are no arguments.
 func (a app) onFarm(c *cobra.Command, run func(dir farm.Dir, host string) error) *cobra.Command {
 	dir := c.Flags().String("data", "", "directory of the farm (ERWIK_DATA; default: that of a node, with -farm appended)")
 	c.RunE = func(_ *cobra.Command, args []string) (err error) {

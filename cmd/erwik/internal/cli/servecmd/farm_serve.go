@@ -54,8 +54,9 @@ func (a app) farmServe() *cobra.Command {
 	})
 }
 
-// complete checks the flags of "farm serve", and derives the rest of the farm's configuration from them. With --ledger
-// it also checks the billing at that node, using the content of --ledger-token-file or else token.
+// complete validates the flags of "farm serve", which hosts many wikis on one machine, and derives the remaining
+// settings. If --ledger names a node that bills for the hosting, complete also checks the billing setup against that
+// node. It authenticates with the content of --ledger-token-file, or else with token.
 func (s *farmSettings) complete(ctx context.Context, token string) (err error) {
 	if s.Idle <= 0 || s.Awake <= 0 || s.Billing.Every <= 0 {
 		return cli.Usage(errors.New("--idle, --awake and --bill-every must be above 0"))
@@ -82,8 +83,8 @@ func (s *farmSettings) complete(ctx context.Context, token string) (err error) {
 // farmConnections is the most client connections that a farm keeps open at once. Further ones wait to be accepted.
 const farmConnections = 4096
 
-// serveFarm runs the farm with the settings s until ctx ends or a signal arrives. It then stops accepting connections,
-// and lets the wikis finish their requests.
+// serveFarm runs a farm, an HTTP server that hosts many wikis under their own host names, until ctx ends or a signal
+// arrives. It then stops accepting connections, and lets the wikis finish their requests.
 func (a app) serveFarm(ctx context.Context, s *farmSettings) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -111,9 +112,9 @@ func (a app) serveFarm(ctx context.Context, s *farmSettings) error {
 	return err
 }
 
-// wikiSettings returns the settings for the node that serves one wiki of a farm: the defaults of "erwik serve", with
-// the host name, data directory, quota and mesh that job gives. Variables and configuration files have no effect on
-// them.
+// wikiSettings returns the node settings for one of the many wikis that "erwik farm" hosts: the defaults of "erwik
+// serve", with the host name, data directory, quota and peers from job. Environment variables and configuration files
+// are ignored.
 func wikiSettings(job farm.Job) *settings {
 	s := &settings{}
 	s.flags(pflag.NewFlagSet("", pflag.ContinueOnError))
@@ -124,9 +125,9 @@ func wikiSettings(job farm.Job) *settings {
 	return s
 }
 
-// FarmWiki is the main function of the child process in which a farm runs one wiki, and returns its exit status. It
-// reads a [farm.Job] from standard input, and serves until that input ends, so the child stops even if the farm is
-// killed. version is the version of the program.
+// FarmWiki is the main function of the child process that "erwik farm" starts for each wiki it hosts, and returns its
+// exit status. It reads a [farm.Job] from standard input, and serves until that input ends, so the child stops even if
+// its parent is killed. version is the version of the program.
 func FarmWiki(version string) int {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // the shutdown must outlive the farm's pipes
 	var job farm.Job

@@ -61,7 +61,8 @@ erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 	return c
 }
 
-// labControls returns the commands that control a running lab.
+// labControls returns the subcommands of "erwik lab" that control a running lab, a local mesh for experiments. They
+// list, kill and restart its nodes, and cut and restore the links between them.
 func (a app) labControls() []*cobra.Command {
 	control := func(verb, arg, about string) *cobra.Command {
 		c := &cobra.Command{

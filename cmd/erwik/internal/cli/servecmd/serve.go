@@ -88,9 +88,9 @@ func (a app) serve(ctx context.Context, s *settings) error {
 	}
 }
 
-// raiseProcsAfterErasures raises GOMAXPROCS for a while after each erasure on the node n. An erasure makes the node
-// rebuild the git branch main and the search index, and saves would otherwise wait behind that work. stop ends the
-// watch, and waits for its goroutine.
+// raiseProcsAfterErasures raises GOMAXPROCS for a while whenever content is permanently erased from the history of the
+// node n. An erasure makes the node rebuild the git branch main and the search index, and saves would otherwise wait
+// behind that work. The returned function ends the watch, and waits for its goroutine.
 func raiseProcsAfterErasures(ctx context.Context, n *node.Node) (stop func()) {
 	erased := make(chan struct{}, 1)
 	unwatch := n.Store().WatchErased(func() {
@@ -116,10 +116,10 @@ const spaceEvery = time.Second
 
 // serveOnce starts the node with the settings s, runs it, and closes it.
 //
-// It returns again if the caller must start the node anew, which is the only way to reopen its database: to repair
+// The result again is true if the caller must restart the node, which is the only way to reopen its database: to repair
 // damage, or because a disk that was full at the start has space now. Otherwise the node has ended for good, by a
-// signal, by ctx or with err. starts counts the earlier starts in this process. Only the first start prints the
-// address, and readyOnce keeps the line "ready" from being repeated.
+// signal, by ctx or with err. The starts argument is the number of earlier runs in this process. Only the first start
+// prints the address, and readyOnce keeps the line "ready" from being repeated.
 func (a app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, signals chan os.Signal, starts int, readyOnce *sync.Once) (again bool, err error) {
 	damaged := make(chan string, 1)
 	begun := time.Now()

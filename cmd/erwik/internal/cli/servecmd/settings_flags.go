@@ -12,7 +12,8 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime"
 )
 
-// flags adds the flags of serve, in the groups and the order of its help.
+// flags registers the flags of "erwik serve" in f, bound to the fields of s. They are grouped and ordered as the help
+// shows them.
 func (s *settings) flags(f *pflag.FlagSet) {
 	helpcmd.AddFlagGroup(f, "Flags for every wiki", s.wikiFlags)
 	helpcmd.AddFlagGroup(f, "Flags for HTTPS and proxies", s.httpsFlags)

@@ -80,8 +80,8 @@ func (s *settings) secretFiles() []string {
 	return slices.DeleteFunc(all, func(file string) bool { return file == "" })
 }
 
-// readSecret returns the content of file, which holds a secret; what names that secret in errors. If the file is
-// missing, the error shows how to make it with create, a shell command that prints a new secret.
+// readSecret returns the content of a file that holds a secret. The what argument describes the secret in errors, such
+// as "edit token". If the file is missing, the error suggests running create, a shell command that prints a new secret.
 func readSecret(what, file, create string) (string, error) {
 	text, err := cli.ReadTextFile(file)
 	if errors.Is(err, fs.ErrNotExist) {

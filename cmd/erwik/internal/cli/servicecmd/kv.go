@@ -42,9 +42,9 @@ func (a app) kvQuota() *cobra.Command {
 	})
 }
 
-// keyFirst returns an argument check that applies count, and then demands a valid bucket name and a non-empty key as
-// the first two arguments. Both become part of a URL, where a slash in the bucket or an empty key would address another
-// resource.
+// keyFirst returns an argument validator for the key-value commands. It first runs the count validator. If there are at
+// least two arguments, they must begin with a valid bucket name and a non-empty key. Both become part of a URL, where a
+// slash in the bucket or an empty key would address another resource.
 func keyFirst(count cobra.PositionalArgs) cobra.PositionalArgs {
 	return cobra.MatchAll(count, func(_ *cobra.Command, args []string) error {
 		if len(args) < 2 {
@@ -112,8 +112,8 @@ func (a app) kvGet() *cobra.Command {
 	})
 }
 
-// printValue copies the value of a key from the response body from to standard output. With --json it prints an object
-// instead, with the field data for text, or data_base64 for other bytes.
+// printValue copies a value of the key-value store from a response body to standard output. With --json it prints an
+// object instead, with the field data for text, or data_base64 for other bytes.
 func (a app) printValue(from io.Reader) error {
 	if !a.JSON {
 		_, err := io.Copy(cli.Verbatim(a.Stdout), from)

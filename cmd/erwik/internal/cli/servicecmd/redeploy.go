@@ -54,9 +54,10 @@ repeatable flags replace their list, and an empty value clears it.`,
 
 // changeSettings returns spec, the settings of a deployed service, with the changes that "erwik redeploy" was given.
 //
-// Only the flags that were typed in given count, because the default of any other flag would undo an earlier setting.
-// So they are replayed onto a second set of flags that starts from spec. --env and --prefer add to their tables, other
-// lists are replaced, and the variables in unsetEnv are removed. The result is checked like a new service.
+// Only flags that were set on the command line count, because the default of any other flag would undo an earlier
+// setting. So they are replayed onto a second set of flags that starts from spec. --env and --prefer add to their
+// tables, other lists are replaced, and the variables in unsetEnv are removed. The result is checked like a new
+// service.
 func changeSettings(spec api.ServiceSpec, given *pflag.FlagSet, unsetEnv []string) (_ api.ServiceSpec, err error) {
 	var o runOptions
 	settings := pflag.NewFlagSet("", pflag.ContinueOnError)

@@ -126,9 +126,9 @@ func (a app) addressesOf(ctx context.Context, service, id string) (addresses []s
 	return addresses
 }
 
-// warnOfReplaced warns if registering the instance id of service has displaced one of the addresses in before. That
-// happens by accident when two hosts with the same port are registered from one machine, since both get the same
-// default ID.
+// warnOfReplaced warns if registering a service instance has replaced another one with the same id. The before argument
+// lists the addresses that had this id before the registration. Such a clash happens by accident when two hosts with
+// the same port are registered from one machine, since both get the same default ID.
 func (a app) warnOfReplaced(ctx context.Context, service, id string, before []string) {
 	for _, address := range before {
 		if now := a.addressesOf(ctx, service, id); now != nil && !slices.Contains(now, address) {
@@ -140,8 +140,8 @@ func (a app) warnOfReplaced(ctx context.Context, service, id string, before []st
 // firstCheckTime is how long a registration waits for the result of the first health check.
 const firstCheckTime = 3 * time.Second
 
-// awaitCheck waits up to firstCheckTime for the first health check of the new instance id of service. It returns the
-// last state and reason that the node has reported, or "" if the node has not listed the instance.
+// awaitCheck waits up to firstCheckTime for the first health check of a newly registered service instance. It returns
+// the last state and reason that the node has reported, or "" if the node has not listed the instance.
 func (a app) awaitCheck(ctx context.Context, service, id string) (state, reason string) {
 	ctx, cancel := context.WithTimeout(ctx, firstCheckTime)
 	defer cancel()
@@ -163,8 +163,8 @@ func (a app) awaitCheck(ctx context.Context, service, id string) (state, reason 
 	}
 }
 
-// withFlags returns d, the description of an instance from --file, with each field replaced that the command line has
-// set in flags.
+// withFlags merges two descriptions of a service instance: d, read from --file, and flags, built from the command line.
+// Non-zero values from the command line take precedence.
 func withFlags(d, flags services.Instance) services.Instance {
 	set := func(to *string, value string) {
 		if value != "" {

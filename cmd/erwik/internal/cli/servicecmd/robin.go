@@ -57,8 +57,8 @@ Run this on one machine only.`,
 	return c
 }
 
-// open returns a client that updates the DNS zone name at the chosen provider, or nil for a dry run. The key comes from
-// --key-file, or else from ERWIK_ZONE_KEY in getenv.
+// open returns a client that updates the named DNS zone at the chosen provider, or nil for a dry run. The key comes
+// from --key-file, or else from ERWIK_ZONE_KEY in getenv.
 func (o *robinOptions) open(getenv func(string) string, name string) (zone.Zone, error) {
 	if o.Service == "" {
 		return nil, cli.Usage(errors.New("--service is missing"))

@@ -76,8 +76,8 @@ erwik redeploy keeps the others. If it fails to build or start, the old version 
 	})
 }
 
-// deploy posts body, a change of a service, with query to the API path, and prints the progress until the change is
-// done. If the node wants consent, that comes from confirmed (--yes) or from the terminal.
+// deploy posts a change to a deployed service, such as a new version, to the API path, and prints its progress until it
+// is done. If the node asks for confirmation and confirmed (--yes) is false, the user is prompted at the terminal.
 func deploy(c cli.Call, path string, query url.Values, body []byte, confirmed bool) error {
 	return c.SendConfirmed(confirmed, func(confirmed bool) error {
 		if confirmed {

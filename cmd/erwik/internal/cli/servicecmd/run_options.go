@@ -136,8 +136,8 @@ func (c spendCap) Set(text string) error {
 
 func shellCommand(text string) []string { return []string{"/bin/sh", "-c", text} }
 
-// addPairs stores each KEY=VALUE of pairs in the map to. origin names the flag or key in the error for a malformed
-// pair.
+// addPairs parses each of pairs as KEY=VALUE, and stores it in the given map. origin names the flag or configuration
+// key in the error for a malformed pair.
 func addPairs(to map[string]string, origin string, pairs []string) error {
 	for _, pair := range pairs {
 		key, value, found := strings.Cut(pair, "=")
@@ -220,8 +220,8 @@ func (o *runOptions) setKey(f *pflag.FlagSet, key string, value any) error {
 	return cli.SetFromFile(flag, key, value)
 }
 
-// addTable adds the entries of value to the map to. value is what the TOML file has for key: a table, or a list of
-// KEY=VALUE. A fraction without quotes is refused, because the version 1.10 would become 1.1.
+// addTable copies a setting such as "env" from a TOML file into the given map. The value must be a table or a list of
+// KEY=VALUE strings; key names it in errors. Unquoted floats are rejected, because the version 1.10 would become 1.1.
 func addTable(to map[string]string, key string, value any) error {
 	table, ok := value.(map[string]any)
 	if !ok {
@@ -242,8 +242,8 @@ func addTable(to map[string]string, key string, value any) error {
 	return nil
 }
 
-// decodeValue stores value, which a TOML file has for key, in into, a pointer to a type of the API. It goes through
-// JSON, so that the file uses the API's field names. Unknown fields are refused.
+// decodeValue converts a value from a TOML file to an API type, and stores it through the given pointer; key names the
+// setting in errors. It goes through JSON, so that the file uses the API's field names. Unknown fields are rejected.
 func decodeValue(key string, value, into any) error {
 	text, err := json.Marshal(value)
 	if err == nil {

@@ -30,8 +30,9 @@ and no node can go back to an older release.`,
 	return c
 }
 
-// printTogether takes the three results of a request about writing together. It prints whether the feature is on
-// according to now, or raw with --json. If err shows that the node lacks the route, it advises an upgrade.
+// printTogether prints whether real-time collaborative editing is enabled, given the decoded response, raw JSON and
+// error of an API request. If the request failed, it returns the error, or advice to upgrade if the node is too old for
+// the feature.
 func (a app) printTogether(now api.Together, raw []byte, err error) error {
 	switch {
 	case apiclient.IsUnknownRoute(err):

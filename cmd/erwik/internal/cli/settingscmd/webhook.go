@@ -94,8 +94,8 @@ func testWebhook(c cli.Call) error {
 	return printTest(c, delivery, raw)
 }
 
-// printTest prints d, the receiver's response to a test mail or a test event, or raw with --json. It returns an error
-// unless the receiver has accepted the test, so that the exit status tells.
+// printTest prints d, the receiver's response to a test mail or a test event, as text or, with --json, as raw JSON. It
+// returns an error unless the receiver has accepted the test, so that scripts can rely on the exit status.
 func printTest(c cli.Call, d api.Delivery, raw json.RawMessage) error {
 	if err := c.Print(raw, "%s\n", d); err != nil {
 		return err
