@@ -53,8 +53,9 @@ type database struct {
 	fileNames    string                // of Pebble's own files, for errors
 }
 
-// newDatabase returns a database in dir that is not open yet. cfg supplies the logger, and the callbacks for failure
-// and damage. A failed write will be recorded in write, where it stops all saves that take this lock.
+// newDatabase returns an unopened database in dir. cfg supplies the logger and the callbacks for failure and damage.
+// The parameter write is the lock that serializes saves. The database records a failed write there, which makes all
+// later saves fail.
 func newDatabase(cfg Config, dir *directory, write *writeLock) *database {
 	db := &database{dir: dir, write: write, log: cfg.Logger, fatal: cfg.Fatal}
 	db.damage = damageLog{dir: dir, log: cfg.Logger, onDamage: cfg.Damaged}
@@ -62,9 +63,9 @@ func newDatabase(cfg Config, dir *directory, write *writeLock) *database {
 	return db
 }
 
-// openUnshared opens or creates the database in the folder name of dir, for work that needs no Store: a restore, or the
-// sorting of commits. The database has a write lock and a damage log of its own, so damage in it requests no repair of
-// the store. The caller closes it.
+// openUnshared opens or creates a standalone database in the named subfolder of dir. It is for work that needs no
+// Store, such as restoring a backup. A failed write or damage in this database does not affect the store. The caller
+// must close it.
 func openUnshared(cfg Config, dir *directory, name string) (*database, error) {
 	db := newDatabase(cfg, dir, &writeLock{log: cfg.Logger})
 	if err := db.open(name); err != nil {
@@ -73,9 +74,9 @@ func openUnshared(cfg Config, dir *directory, name string) (*database, error) {
 	return db, nil
 }
 
-// open opens the Pebble database in the folder name of the data directory, or creates it, with settings that suit the
-// size of the disk. It returns ErrCorrupt if the content of the files is wrong. After Close it may be called again, as
-// happens after a repair; the cache of heads then starts empty.
+// open opens or creates the Pebble database in the named subfolder of the data directory, with settings that suit the
+// size of the disk. It returns ErrCorrupt if the files are damaged. It may be called again after Close, as happens
+// after a repair; nothing stays cached from before.
 func (db *database) open(name string) error {
 	dir := filepath.Join(db.dir.path, name)
 	memTable := uint64(memTableSize)

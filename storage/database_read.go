@@ -177,8 +177,9 @@ func (db *database) readArrival(arrival uint64) (Record, error) {
 	return r, err
 }
 
-// readLogIndex returns the hash and the local serial number of the commit at the position sequence of a log, or
-// ErrNotFound. number is the short id that stands for the log in database keys; see logState.
+// readLogIndex looks up a commit by its sequence number in a log, the chain of commits that a node signs. The log is
+// identified by its short number from logState. The result is the commit's hash and local serial number, or
+// ErrNotFound.
 func (db *database) readLogIndex(number uint32, sequence uint64) (logIndex, error) {
 	value, err := db.get(logKey(make([]byte, 0, 16), number, sequence))
 	if err != nil {

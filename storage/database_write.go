@@ -60,8 +60,8 @@ func (db *database) awaitSync(batch *pebble.Batch) error {
 }
 
 // putState writes the named values in one batch, and deletes those whose Value is nil. sync says whether to wait for
-// the disk. A read-only store returns ErrDiskFull. A failed write ends all writing, so the caller must not hold the
-// write lock.
+// the disk. A read-only store returns ErrDiskFull. If the write fails, putState takes the write lock to disable all
+// further writes, so the caller must not hold that lock.
 func (db *database) putState(sync *pebble.WriteOptions, values []State) error {
 	if db.dir.readOnly {
 		return ErrDiskFull

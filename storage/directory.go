@@ -58,9 +58,9 @@ func (d *directory) checkSpace(n int) error {
 	return d.space.Check(d.clock(), n)
 }
 
-// checkUrgent decides whether n bytes may be written for something that must work on a nearly full disk, such as a ban.
-// Unlike an ordinary write, this one may use half of the disk's reserve, and may exceed a quota by the same amount.
-// Beyond that, or in a read-only store, the result is ErrDiskFull.
+// checkUrgent checks that there is room for an urgent write of n bytes, such as a ban. Ordinary writes must leave a
+// reserve of free disk space. An urgent write may use half of that reserve, and may exceed the quota by the same
+// amount. checkUrgent returns ErrDiskFull if even that is not enough, or if the store is read-only.
 func (d *directory) checkUrgent(n int) error {
 	err := d.checkSpace(n)
 	if err == nil || d.readOnly {
@@ -110,8 +110,9 @@ func (d *directory) needsSpace(forWhat string) error {
 	return fmt.Errorf("%w: %s needs at least %s more", ErrDiskFull, forWhat, words.Size(d.shortage()))
 }
 
-// markRestricted raises the directory's base format to 2, so that releases which would ignore access rules refuse to
-// open it. It does nothing if the format already says that there are such rules.
+// markRestricted records in the file "format" that the wiki has access rules, by raising the version to 2. Older
+// releases, which would ignore the rules, then refuse to open the directory. It does nothing if this is recorded
+// already.
 func (d *directory) markRestricted() error {
 	d.marking.Lock()
 	defer d.marking.Unlock()
@@ -121,8 +122,8 @@ func (d *directory) markRestricted() error {
 	return d.writeFormat(datadir.RestrictedText)
 }
 
-// markGuarded raises the directory's base format to 3, so that releases which would ignore second factors and
-// suspensions refuse to open it. It does nothing if the base format is 3 already.
+// markGuarded records in the file "format" that the wiki uses two-factor login or account suspensions, by raising the
+// version to 3. Older releases, which would ignore both, then refuse to open the directory. It is idempotent.
 func (d *directory) markGuarded() error {
 	d.marking.Lock()
 	defer d.marking.Unlock()
@@ -132,9 +133,9 @@ func (d *directory) markGuarded() error {
 	return d.writeFormat(datadir.GuardedText)
 }
 
-// extendFormat raises the directory to one of the formats from 4 on, so that older releases refuse to open it. The
-// parameter to is that format's text, such as datadir.ErasedText; it is written in front of the base format in the file
-// "format". If the file names the same or a later format, nothing changes.
+// extendFormat raises the data directory's format version to 4 or later, so that older releases refuse to open it. The
+// argument is the text that identifies the version, such as datadir.ErasedText. It is written to the file "format" in
+// front of the text of version 1, 2 or 3, which is kept. extendFormat never lowers the version.
 func (d *directory) extendFormat(to string) error {
 	d.marking.Lock()
 	defer d.marking.Unlock()
@@ -164,16 +165,16 @@ func (d *directory) writeFormat(base string) error {
 	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(extension+base))
 }
 
-// isGuarded reports whether the base format is 3, which [Store.MarkGuarded] sets for a wiki with second factors or
-// suspensions. It returns false if the file "format" cannot be read.
+// isGuarded reports whether the file "format" says that the wiki uses two-factor login or account suspensions; see
+// [Store.MarkGuarded]. It returns false if the file cannot be read.
 func (d *directory) isGuarded() bool {
 	base, _, err := d.readFormat()
 	return err == nil && base == datadir.GuardedText
 }
 
-// removeIncoming deletes the folder in which [Store.ReceiveBulk] prepares tables, with all tables that the database has
-// not taken. It runs after each step of ReceiveBulk, and at the start for what a crash has left. A failure only wastes
-// space, and is logged.
+// removeIncoming deletes the temporary folder in which [Store.ReceiveBulk] builds SSTables for Pebble to ingest. It
+// runs after each step of ReceiveBulk, and at startup to clean up after a crash. A failure only wastes space, so it is
+// just logged.
 func (d *directory) removeIncoming() {
 	dir := filepath.Join(d.path, incomingName)
 	if _, err := d.fs.Stat(dir); err != nil {

@@ -103,9 +103,9 @@ func (f *fileStore) addLeftovers(ids []ChunkID) {
 	}
 }
 
-// removeLeftovers tries again to delete the chunks whose removal has failed earlier, and that no commit or upload
-// needs. A purge calls it, because such chunks may belong to an erased file. The caller holds moveMu, but not the write
-// lock.
+// removeLeftovers retries the deletion of chunks that could not be deleted earlier, unless a commit or an upload needs
+// them now. [Store.Purge] calls it, because such chunks may hold content that was ordered erased. The caller holds
+// moveMu, but not the write lock.
 func (f *fileStore) removeLeftovers() error {
 	var left []ChunkID
 	f.write.Lock() // a concurrent save may need a chunk
@@ -150,8 +150,9 @@ func (f *fileStore) openChunk(id ChunkID) (*Chunk, error) {
 	return f.chunks.Read(id)
 }
 
-// readChunkAt reads into b from the offset at of the chunk id, and returns the number of bytes read and the size of the
-// whole chunk. It verifies the chunk only if at is 0, because the neighbor that fetches it verifies it again.
+// readChunkAt reads part of a chunk into b, starting at the given offset. It returns the number of bytes read and the
+// size of the whole chunk. Only a read at offset 0 verifies the chunk's hash, because the neighbor that fetches the
+// chunk verifies it again.
 func (f *fileStore) readChunkAt(id ChunkID, at int64, b []byte) (n int, size int64, err error) {
 	if !f.db.beginCall() {
 		return 0, 0, ErrClosed
@@ -160,17 +161,17 @@ func (f *fileStore) readChunkAt(id ChunkID, at int64, b []byte) (n int, size int
 	return f.chunks.ReadRange(id, at, b)
 }
 
-// noteApplied updates the state in memory after a batch of commits was applied. incomplete is the number of files in
-// the batch that lack chunks. used are the uploaded chunks that the batch is the first to name, and that must stay from
-// now on. The caller holds the write lock.
+// noteApplied updates the in-memory bookkeeping of chunks after a batch of commits was written. The arguments are the
+// number of files in the batch that still lack chunks, and the uploaded chunks that a commit now references for the
+// first time. Those chunks are kept from now on. The caller holds the write lock.
 func (f *fileStore) noteApplied(incomplete int, used []ChunkID) {
 	f.incomplete += incomplete
 	f.markUsed(used)
 }
 
-// noteErased updates the state in memory after the batch of an erasure was applied. incomplete is the number of erased
-// files that lacked chunks, which are no longer waited for. The chunks in unneeded are hidden, so that no save names
-// them before the caller removes them. The caller holds moveMu and the write lock.
+// noteErased updates the in-memory bookkeeping of chunks after files were permanently erased. The first argument is how
+// many of these files were still being fetched. The second is the set of chunks that the caller is about to delete.
+// They are made to look absent, so that no concurrent save references them. The caller holds moveMu and the write lock.
 func (f *fileStore) noteErased(incomplete int, unneeded map[ChunkID]bool) {
 	f.incomplete -= incomplete
 	for id := range unneeded {

@@ -2,11 +2,11 @@ package storage
 
 import "context"
 
-// noteActivity is called with the kind of each saved or received commit. It marks the node as busy for a moment, which
-// slows the storing of files, and leaves the disk to people's edits.
+// noteActivity marks the node as busy for a moment when a commit of the given kind is saved or received. File transfers
+// slow down while the node is busy, which leaves the disk to people's edits.
 //
-// Files and git pushes do not count, or a series of files would slow itself down. Nor do the commits by which nodes
-// agree on git's branch main: one follows each file, and nobody's save waits for it.
+// Files and git pushes are ignored, or a series of them would throttle itself. So is KindDecision, a background commit
+// that follows each file and that no edit waits for.
 func (f *fileStore) noteActivity(kind Kind) {
 	if kind != KindFile && kind != KindPush && kind != KindDecision {
 		f.chunks.NoteActivity()

@@ -7,11 +7,11 @@ import (
 	"github.com/erwik/erwik/storage/chunk"
 )
 
-// Upload reads a file from r to its end and stores it as durable chunks, for a commit that the caller saves next. The
-// caller must release the result. Upload keeps one chunk in memory at a time.
+// Upload reads a file from r and stores it as durable chunks, for a commit that the caller saves next. The caller must
+// release the result. Upload keeps one chunk in memory at a time.
 //
-// It returns ErrTooLarge if the file has more than most bytes, and passes errors of r on. After an error it leaves
-// nothing on the disk.
+// The parameter most is the size limit in bytes, capped at MaxFile; a larger file gives ErrTooLarge. Errors from r are
+// passed on. After an error, Upload removes what it has written.
 func (s *Store) Upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
 	return s.files.upload(ctx, r, most)
 }
@@ -34,8 +34,9 @@ func (s *Store) OpenChunk(id ChunkID) (*Chunk, error) {
 	return s.files.openChunk(id)
 }
 
-// ReadChunkAt reads into b from the offset at of the chunk id, for a neighbor that fetches the chunk. It returns the
-// number of bytes read, and the size of the whole chunk. The chunk is verified only if at is 0.
+// ReadChunkAt reads part of a chunk into b, starting at the given offset, to serve a neighbor that is fetching the
+// chunk. It returns the number of bytes read and the size of the whole chunk. Only a read at offset 0 verifies the
+// chunk's hash.
 func (s *Store) ReadChunkAt(id ChunkID, at int64, b []byte) (n int, size int64, err error) {
 	return s.files.readChunkAt(id, at, b)
 }
@@ -68,8 +69,9 @@ func (s *Store) RecheckChunks(h Hash) (missing int, err error) {
 // interrupted fetch goes on.
 func (s *Store) PartSize(id ChunkID) int64 { return s.files.chunks.PartSize(id) }
 
-// AddPart appends data, fetched from a neighbor, to the unfinished chunk id, which must have exactly at bytes so far.
-// The chunk cannot be read before [Store.FinishPart]. AddPart returns ErrDiskFull if there is no room.
+// AddPart appends data, fetched from a neighbor, to the unfinished chunk with the given id. The offset at must equal
+// the number of bytes stored so far. The chunk cannot be read before [Store.FinishPart]. AddPart returns ErrDiskFull if
+// there is no room.
 func (s *Store) AddPart(ctx context.Context, id ChunkID, at int64, data []byte) error {
 	return s.files.addPart(ctx, id, at, data)
 }

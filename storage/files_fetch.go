@@ -7,8 +7,9 @@ import (
 	"fmt"
 )
 
-// addPart appends data to the partly fetched chunk id, which must have exactly at bytes so far. It returns ErrDiskFull
-// if there is no room. The bytes are not synced, because finishPart checks all of them.
+// addPart appends data to the partly fetched chunk with the given id. The offset at must equal the number of bytes
+// stored so far. It returns ErrDiskFull if there is no room. It does not sync, because finishPart verifies the whole
+// chunk.
 func (f *fileStore) addPart(ctx context.Context, id ChunkID, at int64, data []byte) error {
 	if !f.db.beginCall() {
 		return ErrClosed

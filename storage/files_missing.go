@@ -61,9 +61,9 @@ func parseMissingChunk(key, value []byte) (m MissingChunk, err error) {
 	return m, nil
 }
 
-// missingChunks returns at most limit missing chunks, beginning behind the chunk after; the zero value begins at the
-// start. The newest commit comes first, but the chunks of one commit are in the order of the file. So the iterator goes
-// backward from commit to commit, and forward within each.
+// missingChunks returns one page of the list of chunks that have yet to be fetched, with at most limit entries. The
+// cursor, after, is the last entry of the previous page, or zero for the first page. Files are listed newest first, and
+// the chunks of each file in their natural order.
 func (f *fileStore) missingChunks(after MissingChunk, limit int) ([]MissingChunk, error) {
 	if !f.db.beginCall() {
 		return nil, ErrClosed
@@ -96,8 +96,9 @@ func (f *fileStore) missingChunks(after MissingChunk, limit int) ([]MissingChunk
 	return all, nil
 }
 
-// firstOfLast moves it, an iterator over the list of missing chunks, back to the newest commit with a key below before,
-// and there to the commit's first missing chunk. It returns false if there is no such commit.
+// firstOfLast steps an iterator over the missing chunks back to the previous file. It finds the last key that is less
+// than the given one, and then seeks to the first missing chunk of the same file. It returns false if there is no
+// smaller key.
 func firstOfLast(it *pebble.Iterator, before []byte) bool {
 	if !it.SeekLT(before) {
 		return false
@@ -169,9 +170,9 @@ func deleteMissing(batch *pebble.Batch, m MissingChunk) error {
 		batch.Delete(missingByChunkKey(nil, m.ID, m.Arrival, m.Index), nil))
 }
 
-// chunkArrived takes the chunk id, which is now on the disk, off the list of missing chunks for all files that waited
-// for it. Files that lack nothing else count as complete. If an upload has brought a chunk that a file waited for, the
-// chunk also stops being unused, so that it outlasts the upload. chunkArrived takes the write lock.
+// chunkArrived takes a chunk that is now on the disk off the list of missing chunks, and updates the number of
+// incomplete files. The chunk may have come from a local upload of the same bytes. If a file was waiting for it, it is
+// then marked as used, so that releasing the upload does not delete it. chunkArrived takes the write lock.
 func (f *fileStore) chunkArrived(id ChunkID) error {
 	f.write.Lock()
 	defer f.write.Unlock()
@@ -261,9 +262,9 @@ func lostContentKey(h Hash) []byte {
 	return append([]byte{keyState}, "storage/lost-content/"+h.String()...)
 }
 
-// writeMissingChunks adds keys to batch that list for fetching each chunk of the file m which the disk lacks, and
-// returns the number of those chunks. arrival is the local serial number of the file's commit. The caller holds the
-// write lock, and updates the count of incomplete files.
+// writeMissingChunks finds the chunks in the manifest m that are not on the disk, and returns their number. For each
+// one it adds keys to batch that queue the chunk for fetching. arrival is the local serial number of the file's commit.
+// The caller holds the write lock, and updates the count of incomplete files.
 func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival uint64) (missing int, err error) {
 	var key [64]byte
 	var value [len(ChunkID{}) + 4]byte

@@ -27,9 +27,9 @@ type Upload struct {
 // the commit that saves the file.
 func (u *Upload) Manifest() *Manifest { return &u.manifest }
 
-// upload splits the bytes of r into durable chunks, which stay on the disk at least until the result is released. It
-// first writes all new chunks to temporary files, and moves them to their places only when r has ended. More than most
-// or MaxFile bytes give ErrTooLarge. After an error it removes what it has written.
+// upload splits the bytes of r into durable chunks, which stay on the disk at least until the result is released. New
+// chunks go to temporary files, and are moved into place only when r has ended. If the size exceeds min(most, MaxFile),
+// upload returns ErrTooLarge. After an error it removes what it has written.
 func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
 	u := &Upload{files: f, created: make(map[ChunkID]string)}
 	err := u.read(ctx, r, min(most, MaxFile))
@@ -43,7 +43,7 @@ func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Uploa
 }
 
 // read consumes r chunk by chunk, fills in the upload's manifest, and writes each chunk that the store lacks to a
-// temporary file. It returns ErrTooLarge once it has read more than most bytes.
+// temporary file. It returns ErrTooLarge once the file exceeds the given size limit.
 func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 	whole := sha256.New()
 	buffer := make([]byte, 0, readStep) // enough for most files
@@ -71,9 +71,9 @@ func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
 	}
 }
 
-// readChunk appends bytes from r to data until data has the size of a whole chunk or r has ended, which ended reports.
-// It writes the same bytes to the hashes in sums, and pauses while the node is busy. If r fails with
-// io.ErrUnexpectedEOF, that is returned as an error, so a broken connection does not pass for a shorter file.
+// readChunk reads the next chunk of an upload from r and appends it to data. The boolean result reports whether r has
+// reached EOF. The bytes are also written to sums for hashing. Reading pauses while the node is busy with edits.
+// io.ErrUnexpectedEOF is returned as an error, so that a broken connection is not mistaken for a shorter file.
 func (f *fileStore) readChunk(ctx context.Context, r io.Reader, data []byte, sums io.Writer) (_ []byte, ended bool, err error) {
 	for len(data) < MaxChunk && err == nil {
 		n := len(data)
@@ -117,8 +117,9 @@ func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
 	return err
 }
 
-// hold reports whether the store has the chunk id already. If so, and no commit names the chunk yet, u is counted among
-// the uploads that need it. Otherwise the release of another upload could remove the chunk before u is saved.
+// hold reports whether the store already has the chunk with the given id. A chunk that no commit references yet is
+// deleted when its last upload is released. So hold adds a reference from u to such a chunk, which keeps it until u is
+// released too.
 func (u *Upload) hold(id ChunkID) bool {
 	f := u.files
 	f.mu.Lock()

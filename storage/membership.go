@@ -41,8 +41,9 @@ type membership struct {
 	unsavedVoucher error                  // why Open could not vouch for restored history
 }
 
-// load reads, when the store opens, the commits that say whose edits count: those that admit, ban or unban a node, and
-// those that vouch for history restored from a backup. Store.loadRevocations works out their effect next.
+// load reads the membership state from the database when the store opens: admissions of nodes, bans, unbans, and the
+// signed statements that approve history restored from a backup. It does not work out which commits these hide;
+// Store.loadRevocations does that next.
 func (m *membership) load() error {
 	m.graph.init(m.self)
 	if err := m.graph.load(m.db); err != nil {
@@ -54,9 +55,9 @@ func (m *membership) load() error {
 	return m.loadBans()
 }
 
-// noteApplied remembers what a batch that was just written says about nodes: whom it lets into the mesh (admissions),
-// its bans and unbans, and which history from a restored backup it declares genuine (vouched). Commits of admitted
-// nodes are taken at once. Which commits are hidden changes only with the next recompute.
+// noteApplied adds the membership changes of a newly written batch to the state in memory. These are admissions of
+// nodes, bans, unbans, and approvals of history restored from a backup. Admissions take effect at once, and the others
+// with the next call of recompute.
 func (m *membership) noteApplied(admissions []admission, bans []ban, unbans []unban, vouched []signedTips) {
 	for _, a := range admissions {
 		m.graph.addAdmission(a)

@@ -55,9 +55,9 @@ func (g *admissionGraph) hasAdmission(sponsor, node NodeID) bool {
 	return slices.Contains(g.admissions[sponsor], node)
 }
 
-// sponsorChain returns the nodes through which node has joined, directly or indirectly, the nearest first. If oak
-// joined through elm and ash through oak, the chain of ash is oak, elm; the chain of the founder elm is empty. A node
-// cannot ban the nodes in its chain, and the bans of a node with a shorter chain take effect first.
+// sponsorChain returns the node that invited the given node into the mesh, then the node that invited that one, and so
+// on up to the founder. The founder's own chain is empty. The chain determines seniority: a node cannot ban anyone in
+// its chain, and bans by nodes with shorter chains take precedence.
 func (g *admissionGraph) sponsorChain(node NodeID) (chain []NodeID) {
 	for open := []NodeID{node}; len(open) > 0; open = open[1:] {
 		for _, next := range g.sponsors[open[0]] {
@@ -69,9 +69,9 @@ func (g *admissionGraph) sponsorChain(node NodeID) (chain []NodeID) {
 	return chain
 }
 
-// addAdmission records that the node a.sponsor has let a.node into the mesh; repeating that does no harm. The store
-// takes commits of a.node as soon as it takes those of a.sponsor, now or later, so the order of calls makes no
-// difference.
+// addAdmission records that a.sponsor has admitted a.node to the mesh. The store accepts commits from a.node once it
+// accepts commits from a.sponsor, whether that is now or later. Calls can therefore come in any order, and may be
+// repeated.
 func (g *admissionGraph) addAdmission(a admission) {
 	if a.reverse && !slices.Contains(g.sponsors[a.sponsor], a.node) {
 		g.sponsors[a.sponsor] = append(g.sponsors[a.sponsor], a.node)
@@ -97,9 +97,11 @@ func (g *admissionGraph) accept(node NodeID) {
 	}
 }
 
-// indexAdmission adds to the batch the index key for c, a commit that lets the node named in content into the mesh. If
-// the signer of c was let in itself, the rest of the same batch may already hold commits of that node. The key also
-// says whether the signer has joined through that node, which no later commit can take back.
+// indexAdmission adds an index entry to the batch for c, a commit by which its signer admits another node to the mesh.
+// If the store accepts the signer's commits, it accepts the other node's too, starting with the rest of this batch.
+//
+// Admission is mutual: the inviter admits the newcomer, and the newcomer admits the inviter. The entry has a flag for
+// the second case, because a node must never ban its inviter. Admitting the same node again does not clear that flag.
 func (t *tx) indexAdmission(c *Commit, content []byte) error {
 	parsed, err := format.ParseAdmission(c, content)
 	if err != nil {
@@ -119,8 +121,9 @@ func (t *tx) indexAdmission(c *Commit, content []byte) error {
 	return t.batch.Set(admissionKey(nil, a.sponsor, a.node), value, nil)
 }
 
-// admittedThrough returns the members to which every chain of admissions from this node passes through node, sorted by
-// id. In other words, only node has let them in, directly or through others. node itself is left out.
+// admittedThrough returns the nodes that owe their membership solely to the given node, sorted by id. It has admitted
+// them, directly or indirectly, and no other chain of admissions leads to them from the local node. The result excludes
+// the given node, and nodes that a stored ban keeps out.
 func (m *membership) admittedThrough(node NodeID) (only []NodeID) {
 	others := map[NodeID]bool{m.self: true, node: true}
 	for open := []NodeID{m.self}; len(open) > 0; open = open[1:] {
@@ -139,8 +142,9 @@ func (m *membership) admittedThrough(node NodeID) (only []NodeID) {
 	return only
 }
 
-// sponsorOf returns the node that has let node into the mesh, the one with the lowest id if there are several, or zero
-// if there is none. A node that joined through node has admitted it in return, but does not count.
+// sponsorOf returns the inviter of the given node, or zero if it has none. Of several inviters, it picks the lowest id.
+// Admission to the mesh is mutual, so a node is also admitted by every newcomer that it invites; sponsorOf ignores
+// those admissions.
 func (m *membership) sponsorOf(node NodeID) (sponsor NodeID) {
 	for id, admitted := range m.graph.admissions {
 		if slices.Contains(admitted, node) && !slices.Contains(m.graph.sponsors[id], node) && (sponsor.IsZero() || id.Compare(sponsor) < 0) {

@@ -9,21 +9,22 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// Admit makes node a member of the mesh by saving an admission in this node's log; name is the node's name for people.
-// It does nothing if node is this node, or if this node has admitted it before. It returns ErrBanned if node has a
-// valid ban.
+// Admit makes the given node a member of the mesh by saving a commit that says so; name is its display name. Admit does
+// nothing for the local node, or for one that the local node has admitted before. It returns ErrBanned if a stored ban
+// of the node is in force.
 func (s *Store) Admit(ctx context.Context, node NodeID, name string) error {
 	return s.admit(ctx, format.Admission{Node: node, Name: name})
 }
 
-// AdmitSponsor is like [Store.Admit], for the node through which this node has joined the mesh. The admission records
-// that fact, after which this node can never ban node.
+// AdmitSponsor is like [Store.Admit], but is called by a newcomer for the node that invited it. Admission is mutual,
+// because each side must accept the other's commits. The saved commit also identifies the node as the inviter, which
+// the newcomer can then never ban.
 func (s *Store) AdmitSponsor(ctx context.Context, node NodeID, name string) error {
 	return s.admit(ctx, format.Admission{Node: node, Name: name, Sponsor: true})
 }
 
-// admit lets a.Node into the mesh by saving a as a commit, unless a.Node is this node or was let in by it before. It
-// returns ErrBanned if a.Node has a valid ban.
+// admit admits a.Node to the mesh by saving the admission as a commit. It does nothing for the local node, or for one
+// that the local node has admitted before. It returns ErrBanned if a stored ban of a.Node is in force.
 func (s *Store) admit(ctx context.Context, a format.Admission) error {
 	s.mu.Lock()
 	known := a.Node == s.self || s.members.graph.hasAdmission(s.self, a.Node)
@@ -53,9 +54,9 @@ func (s *Store) IsMember(node NodeID) bool {
 	return s.members.isMember(node)
 }
 
-// Accepts reports whether the store takes all commits that node signs, because this node has let it into the mesh,
-// directly or through others. That stays true after a ban, because other nodes still hold the commits; those signed
-// after the ban are stored, but hidden. For keys known only from a restored backup, see [Store.Vouched].
+// Accepts reports whether the store accepts all commits signed by the given node. It does once the local node has
+// admitted that node to the mesh, directly or indirectly. A ban does not change this: commits signed after it are still
+// stored and replicated, but hidden. For keys known only from a restored backup, see [Store.Vouched].
 func (s *Store) Accepts(node NodeID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -77,8 +78,8 @@ func (s *Store) FormerMembers() []NodeID {
 	return s.members.former()
 }
 
-// AdmittedThrough returns the members that only node has let in, directly or through others, sorted by id. A member is
-// left out if a chain of admissions leads to it from this node without passing through node.
+// AdmittedThrough returns the nodes that owe their membership solely to the given node, sorted by id. It has admitted
+// them, directly or indirectly, and no other chain of admissions leads to them from the local node.
 func (s *Store) AdmittedThrough(node NodeID) (only []NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -93,17 +94,19 @@ func (s *Store) Sponsor(node NodeID) (sponsor NodeID) {
 	return s.members.sponsorOf(node)
 }
 
-// Distance returns through how many nodes node has joined the mesh: 0 for the founder or an unknown node, 1 for a node
-// that joined through the founder, and so on.
+// Distance returns the length of the chain of invitations from the founder of the mesh to the given node: 0 for the
+// founder or an unknown node, 1 for a node that the founder invited, and so on.
 func (s *Store) Distance(node NodeID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.members.graph.sponsorChain(node))
 }
 
-// Ban removes node from the mesh by saving a ban; name is the node's name for people. The commits of node that this
-// store holds remain valid, and later ones are revoked wherever the ban takes effect. Ban does nothing if node has a
-// valid ban already. It returns ErrInvalid if node is this node, or a node through which this one has joined.
+// Ban removes the given node from the mesh by saving a ban; name is its display name. The node's commits that are in
+// this store now stay valid. Any later ones are hidden on every node that applies the ban.
+//
+// Ban does nothing if a stored ban of the node is in force. It returns ErrInvalid for the local node, and for its
+// direct or indirect inviters.
 func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
 	s.mu.Lock()
 	text := format.Ban{Node: node, Name: name, Ends: s.logs.logEnds(node)}
@@ -111,9 +114,9 @@ func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
 	return s.saveBan(ctx, text)
 }
 
-// saveBan saves a ban with the content text, which names the node and the ends up to which its logs stay valid. It
-// returns ErrInvalid if this node may not ban that node. It does nothing if the node has a valid ban already, because a
-// second ban could only revoke more.
+// saveBan saves the given ban as a commit. The ban names a node and the last of its commits that stay valid. saveBan
+// returns ErrInvalid if the local node may not ban that node. It does nothing if a stored ban of the node is in force,
+// because a second one could only hide more commits.
 func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
 	node := text.Node
 	s.mu.Lock()
@@ -135,9 +138,9 @@ func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
 	return nil
 }
 
-// Unban takes back all valid bans of node, so that the commits which they have revoked count again. This node must have
-// signed each ban, or be closer to the founder than the ban's signer. Otherwise, or if there is no valid ban, Unban
-// saves nothing and returns ErrInvalid.
+// Unban lifts all bans in force against the given node, so that the commits they hid are shown again. The local node
+// may lift a ban if it signed the ban, or if it has a smaller [Store.Distance] from the mesh's founder than the signer.
+// If it may not lift them all, or there are none, Unban saves nothing and returns ErrInvalid.
 func (s *Store) Unban(ctx context.Context, node NodeID) error {
 	s.mu.Lock()
 	bans, obstacle := s.members.bansToTakeBack(node)
@@ -203,9 +206,10 @@ type Vouched struct {
 	Unsaved error
 }
 
-// Vouched reports on history that came from a backup restored under a new node key. The old keys are no members, so
-// their commits count only because a member has vouched for them. The result names those keys, and what keeps their
-// history from being complete. It is empty for a wiki that was never restored that way.
+// Vouched returns the status of history restored from a backup under a new node key. The keys that signed this history
+// are not members of the new mesh, so it is accepted only because a member has vouched for it in a signed statement.
+// The result lists the old keys, and any problems that leave their history incomplete. It is empty if there was no such
+// restore.
 func (s *Store) Vouched() (Vouched, error) {
 	if !s.db.beginCall() {
 		return Vouched{}, ErrClosed

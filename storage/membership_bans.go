@@ -38,8 +38,8 @@ func parseBan(c *Commit, content []byte, bans *[]ban, unbans *[]unban) error {
 	return err
 }
 
-// indexBan parses the ban or unban c from its content, and keeps it for the membership, which gets it when the batch is
-// applied. It also adds the key by which the next start finds c.
+// indexBan parses the content of c, a ban or unban of a node, and queues it to take effect when the batch is applied.
+// It also adds an index key to the batch, so that c is found again after a restart.
 func (t *tx) indexBan(c *Commit, content []byte) error {
 	if err := parseBan(c, content, &t.bans, &t.unbans); err != nil {
 		return err
@@ -66,15 +66,15 @@ func (m *membership) bansToTakeBack(node NodeID) (bans []Hash, obstacle string) 
 	return bans, ""
 }
 
-// mayUnban reports whether the node by may take back bans that the node author has signed. It may if it is the author,
-// or if it has joined through fewer nodes than author, and so is closer to the founder of the mesh.
+// mayUnban reports whether the first node may lift bans signed by the second. A node may lift its own bans, and those
+// of any node that is more invitations away from the founder of the mesh than itself.
 func (m *membership) mayUnban(by, author NodeID) bool {
 	return by == author || len(m.graph.sponsorChain(by)) < len(m.graph.sponsorChain(author))
 }
 
-// banObstacle returns why the node by can never ban node, in words for the operator, or "" if nothing forbids it. A
-// node can ban neither itself nor a node through which it has joined, directly or indirectly. So a stolen key cannot
-// lock out the nodes that let it in.
+// banObstacle checks whether the first node may ban the second. It returns "" if so, and otherwise an explanation for
+// the operator. A node can ban neither itself nor its direct or indirect inviters, so that a stolen key cannot lock out
+// the nodes that let it in.
 func (m *membership) banObstacle(by, node NodeID) string {
 	switch {
 	case by == node:
@@ -108,8 +108,8 @@ func (m *membership) banned() []NodeID {
 	return all
 }
 
-// loadBans reads all bans and unbans from the database when the store opens. It also forgets which commits have to be
-// hidden, so recompute has to follow if the wiki has bans, or history restored under a new node key.
+// loadBans reads all bans and unbans from the database when the store opens. It also clears the derived state that says
+// which commits to hide; call recompute to rebuild it.
 func (m *membership) loadBans() error {
 	m.bans, m.unbans, m.revocations, m.void = nil, nil, nil, nil
 	return m.db.scan([]byte{keyBan}, func(key, _ []byte) error {
@@ -132,9 +132,11 @@ func (m *membership) loadBans() error {
 	})
 }
 
-// hasLostBan reports whether node is kept out by a ban that this store once held, and that the database has lost. That
-// ends when the signer's log is back up to the position of the ban. It also ends if the signer is banned, or if that
-// log has forked into rival versions, whose positions cannot be compared.
+// hasLostBan reports whether the given node was banned by a commit that the database has since lost, for example to
+// disk damage. Such a node must still be kept out.
+//
+// The result turns false once the signer's commits are recovered up to the ban. It is also false if the signer is
+// banned, or if its commit log has forked, which makes the ban's recorded position ambiguous.
 func (m *membership) hasLostBan(node NodeID) bool {
 	at, found := m.lostBans[node]
 	if !found || m.logs.forked[at.Log] || m.revocations[at.Log.Node].banned {
@@ -143,9 +145,9 @@ func (m *membership) hasLostBan(node NodeID) bool {
 	return m.logs.ends[at.Log].sequence < at.Sequence
 }
 
-// setLostBans replaces the list of bans that the database has lost. known maps each banned node to the place of its ban
-// in a log, according to files outside the database; setLostBans keeps a copy of the entries for which hasLostBan
-// holds. Passing nil ends the effect of all lost bans.
+// setLostBans works out which bans the database has lost, for example to disk damage, so that their targets stay out of
+// the mesh. The argument comes from files outside the database, and maps each banned node to the position of its ban in
+// the signer's commit log. The entries that satisfy hasLostBan replace the previous set. Passing nil clears the set.
 func (m *membership) setLostBans(known map[NodeID]reach.Place) {
 	m.lostBans = maps.Clone(known)
 	for node := range known {

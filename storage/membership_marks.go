@@ -15,9 +15,10 @@ import (
 
 const metaRecheck = 'j' // this key below keyMeta exists while the effects of bans are not stored
 
-// loadRevocations works out, when the store opens, which commits have to be hidden, such as those signed after a ban.
-// Usually the database has flagged them already, and nothing is written. But a ban and these flags are two batches. If
-// a crash came between them, all commits are checked again; a read-only store fails with ErrDiskFull then.
+// loadRevocations works out at startup which commits must be hidden, such as those that a node signed after it was
+// banned. Usually they are flagged in the database already, and nothing is written. But a crash can come between
+// storing a ban and storing the flags. In that case it rechecks all commits, or returns ErrDiskFull if the store is
+// read-only.
 func (s *Store) loadRevocations() error {
 	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.recovery.reissues.exist() {
 		return nil
@@ -47,13 +48,13 @@ func (s *Store) recheckAllCommits() error {
 	return errors.Join(t.batch.SyncWait(), t.batch.Close())
 }
 
-// applyRevocations hides the commits that no longer count, as after a ban of their signer, and shows those that count
-// again. It also hides revisions that a copy has replaced after disk damage. One batch stores that, with the new totals
-// and the new heads (latest revisions) of the affected pages.
+// applyRevocations updates which commits are hidden, typically after a node was banned or unbanned. It also hides
+// revisions that were replaced by copies after disk damage. It writes the changes in one batch, together with the new
+// totals and the new heads (latest revisions) of the affected pages.
 //
-// It checks only the logs of nodes whose standing has changed, unless all is set. The heads of the paths in also are
-// computed again in any case. The caller holds the write lock, and has to wait for the sync of the returned batch and
-// close it.
+// Normally only nodes whose status has changed are rechecked; the flag all extends that to the others. The second
+// argument lists extra paths whose heads must be recomputed. The caller holds the write lock, and must wait for the
+// returned batch to sync and then close it.
 func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	old, err := s.members.recompute()
 	if err != nil {
@@ -89,9 +90,9 @@ func (s *Store) applyRevocations(all bool, also map[string]bool) (*tx, error) {
 	return t, t.apply()
 }
 
-// recheckLog decides anew which commits of the log id are hidden, as after a ban or unban of the node that wrote it.
-// That includes commits stranded behind a lost one. l is the log's present state. The pages and files whose latest
-// revisions must then be computed again are added to paths.
+// recheckLog updates the hidden flag of every commit in one log (a node's chain of commits), typically after that node
+// was banned or unbanned. This includes commits that follow a gap left by disk damage. l is the log's current state.
+// Affected pages and files are added to paths, so that the caller can recompute their latest revisions.
 func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 	if l.number == 0 { // all its commits are detached
 		return t.recheckDetached(id, paths)
@@ -109,10 +110,10 @@ func (t *tx) recheckLog(id LogID, l logState, paths map[string]bool) error {
 	return t.recheckDetached(id, paths)
 }
 
-// recheckCommit stores whether the commit named by at is revoked, which means hidden, as by a ban of its signer. If
-// that is a change, it adjusts the total of commits, and adds the commit's page to paths, so that the caller finds its
-// latest revisions anew. With t.recheckAll, it also adds the page of a commit that stays revoked. Malformed commits,
-// which are never shown, affect neither the total nor paths.
+// recheckCommit sets or clears a commit's revoked flag, which hides it, for example because its signer is banned. If
+// the flag changes, it adjusts the commit total and adds the commit's page to paths, so that the caller recomputes the
+// page's latest revisions. With t.recheckAll, it also adds the page of a commit that stays revoked. Malformed commits
+// are never shown, so they affect neither the total nor paths.
 func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) error {
 	stored, err := t.s.db.get(arrivalKey(make([]byte, 0, 16), at.arrival))
 	if err != nil {
@@ -148,9 +149,10 @@ func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) err
 	return err
 }
 
-// recomputeHeads computes the heads of path from all its commits, and adds them to the batch. It is needed when commits
-// were revoked or count again. A head is a commit that is neither invalid nor revoked, and has no such descendant. For
-// example, in the history A, B, C, revoking B and C makes A the head, but revoking only B leaves C the only head.
+// recomputeHeads recomputes the heads (latest revisions) of path from its whole history, and adds them to the batch.
+// This is needed after a ban or unban has changed which commits are visible. A head is a visible commit with no visible
+// descendant. For example, in the history A, B, C, hiding B and C makes A the head, but hiding only B leaves C the only
+// head.
 func (t *tx) recomputeHeads(path string) (err error) {
 	it, err := t.s.db.NewIter(&pebble.IterOptions{LowerBound: pageKey(nil, path, partEntry, 0), UpperBound: pageKey(nil, path, partEntry, ^uint64(0))})
 	if err != nil {

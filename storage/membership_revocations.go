@@ -28,27 +28,27 @@ type revocation struct {
 	banned bool
 }
 
-// keeps reports whether a commit still counts although its node's logs were cut off, as by a ban. It does if at, its
-// position in one of these logs, is not beyond the cut-off that v has for the log.
+// keeps reports whether the commit at the given position stays valid under v. A revocation, which typically results
+// from a ban, sets a cut-off in each of a node's commit logs. Only the commits up to and including the cut-off stay
+// valid.
 func (v revocation) keeps(at LogPlace) bool { return at.Sequence <= v.upTo[at.Log] }
 
-// equal reports whether v and o cut off a node's logs at the same positions, and agree on whether the node is banned.
-// If so, both hide the same commits.
+// equal reports whether v and o invalidate the same commits of a node, and agree on whether that node is banned.
 func (v revocation) equal(o revocation) bool {
 	return v.banned == o.banned && maps.Equal(v.upTo, o.upTo)
 }
 
-// revoked reports whether a commit at the log position at has to be hidden: a ban has cut off the log before it, or the
-// log comes from a restored backup and no member has vouched for it that far. The answer comes from memory, so the
-// commit need not be stored yet.
+// revoked reports whether the commit at the given position in a node's commit log must be hidden. That is the case if
+// it was signed after the node was banned, if a ban has cancelled the node's admission, or if it comes from a restored
+// backup and lies beyond what members have approved. The commit need not be stored yet.
 func (m *membership) revoked(at LogPlace) bool {
 	v, revoked := m.revocations[at.Log.Node]
 	return revoked && !v.keeps(at)
 }
 
-// recompute works out anew up to which position each node's commits count, as is needed after a ban or unban, and keeps
-// the result in memory. It returns the previous cut-offs as old, so that the caller can find the stored commits to hide
-// or to show again.
+// recompute rebuilds m.revocations, the in-memory table of whose commits are hidden and from which point on. It is
+// needed after a ban or unban, for example. It returns the previous table, so that the caller can compare the two and
+// update the stored commits.
 func (m *membership) recompute() (old map[NodeID]revocation, err error) {
 	now, err := m.computeRevocations()
 	if err != nil {
@@ -59,11 +59,12 @@ func (m *membership) recompute() (old map[NodeID]revocation, err error) {
 	return old, nil
 }
 
-// needsRecheck reports whether stored commits of node may have to be hidden or shown again, as after a ban or unban.
-// That is so if its logs are now cut off elsewhere than in old, the previous cut-offs by node, or if all is set.
+// needsRecheck reports whether the given node's stored commits may have to be hidden or shown again, as after a ban or
+// unban. It compares the node's entry in m.revocations with that in the previous table, old. The flag all forces a
+// recheck.
 //
-// The exception is a node that was never let into this mesh, and has no cut-off before or after. Its commits come from
-// a restored backup, and stay as they are until this node has signed a statement of which of them count.
+// The result is always false for a node that was never admitted and is in neither table. Its commits come from a
+// freshly restored backup, and their stored flags are the only record of which ones were hidden.
 func (m *membership) needsRecheck(node NodeID, old map[NodeID]revocation, all bool) bool {
 	was, revokedBefore := old[node]
 	is, revoked := m.revocations[node]
@@ -73,19 +74,19 @@ func (m *membership) needsRecheck(node NodeID, old map[NodeID]revocation, all bo
 	return all || revoked != revokedBefore || !was.equal(is)
 }
 
-// computeRevocations returns, for each node of which not all commits count, how far its logs do. It also sorts m.bans,
-// and sets m.void to the reasons why some bans have no effect.
+// computeRevocations evaluates all bans and unbans. For each node with commits to hide, it returns the cut-offs after
+// which they are hidden. It also sorts m.bans, and records in m.void why some bans have no effect.
 //
-// All nodes but the banned one must get the same result from the same commits. So bans take effect in a fixed order:
-// first those whose signer has joined through fewer nodes, then by the signer's id, then by hash. If two nodes ban each
-// other, the first ban in this order wins. A ban has no effect if:
-//   - it bans this node, which continues alone;
-//   - it bans its signer, or a node through which its signer has joined;
-//   - its signer is banned earlier in the order, or is no member;
-//   - a valid unban takes it back.
+// All nodes except the banned one must reach the same result, so bans are applied in a fixed order: by the signer's
+// distance from the founder of the mesh, then by the signer's id, then by hash. If two nodes ban each other, the first
+// ban wins. A ban has no effect if:
+//   - it bans the local node, which continues alone;
+//   - it bans its signer, or a direct or indirect inviter of its signer;
+//   - its signer is banned earlier in the order, or is not a member;
+//   - a valid unban lifts it.
 //
-// Bans decide who is a member, and only members may ban. So the computation is repeated without the bans and unbans of
-// nodes that have turned out to be no members, until there are no further ones. Vouchers are applied last.
+// Bans decide who is a member, yet only members may ban. So the computation is repeated without the bans and unbans of
+// non-members until the result is stable. Finally, applyVouchers adds cut-offs for history restored from backups.
 func (m *membership) computeRevocations() (map[NodeID]revocation, error) {
 	rank := make(map[NodeID]int)
 	for _, b := range m.bans {
@@ -157,9 +158,9 @@ func (m *membership) computeRevocations() (map[NodeID]revocation, error) {
 	}
 }
 
-// takenBack returns an unban that cancels the ban b, or nil. The unban must list the hash of b and must not be in void,
-// the commits known to have no effect. Its signer must have the right to take b back, and must not be banned in found,
-// the result of the bans that precede b.
+// takenBack returns an unban that lifts the ban b, or nil. The unban must name b, and its signer must be entitled to
+// lift b. Two kinds of unban are ignored: those in the map void, which are known to have no effect, and those whose
+// signer is banned according to the map found, which reflects the bans evaluated before b.
 func (m *membership) takenBack(b ban, found map[NodeID]revocation, void map[Hash]string) *unban {
 	for i := range m.unbans {
 		u := &m.unbans[i]
@@ -173,8 +174,9 @@ func (m *membership) takenBack(b ban, found map[NodeID]revocation, void map[Hash
 
 const voidNotMember = "the banning node is not a member"
 
-// lowerEnds returns for each log the lower of its last valid sequences in a and b, so that a commit counts only if both
-// let it. A log that either map lacks has no valid commit, and is left out.
+// lowerEnds combines two restrictions on a node's commits, such as two bans, so that a commit stays valid only if both
+// allow it. a and b map each of the node's commit logs to its last valid sequence number, and the result has the
+// minimum. A missing entry means 0, that is, no valid commit.
 func lowerEnds(a, b map[LogID]uint64) map[LogID]uint64 {
 	both := make(map[LogID]uint64)
 	for id, n := range a {
@@ -185,9 +187,9 @@ func lowerEnds(a, b map[LogID]uint64) map[LogID]uint64 {
 	return both
 }
 
-// validMembers returns this node and all nodes that it has let into the mesh, directly or through others. found says
-// where bans have cut off the logs of banned nodes. Such a node is in the result if it was validly let in. So is a node
-// that it let in before its ban, but not one that it let in afterwards.
+// validMembers returns the local node and all nodes that it has admitted to the mesh, directly or indirectly. It does
+// not follow admissions that a node signed after being banned; the argument says where each ban takes effect. A banned
+// node is itself still in the result if its own admission is valid.
 func (m *membership) validMembers(found map[NodeID]revocation) (map[NodeID]bool, error) {
 	members := map[NodeID]bool{m.self: true}
 	for open := []NodeID{m.self}; len(open) > 0; {
@@ -211,9 +213,9 @@ func (m *membership) validMembers(found map[NodeID]revocation) (map[NodeID]bool,
 	return members, nil
 }
 
-// admissionIsValid reports whether the banned node sponsor let node into the mesh before its ban; v says where the ban
-// cuts off the sponsor's logs. It reads all stored commits that let node in, because the index has only one for each
-// pair of nodes, and the sponsor may have signed several.
+// admissionIsValid reports whether sponsor, which is now banned, admitted the given node to the mesh before its ban. v
+// says which of the sponsor's commits precede the ban. The sponsor may have admitted the node several times, and the
+// index keeps only one of those commits, so all of them are read.
 func (m *membership) admissionIsValid(sponsor, node NodeID, v revocation) (found bool, err error) {
 	prefix := append(pathKey(nil, keyPage, format.AdmissionPath(node)), 0, partEntry)
 	err = m.db.scan(prefix, func(_, value []byte) error {
@@ -248,9 +250,9 @@ func (m *membership) admissionIsValid(sponsor, node NodeID, v revocation) (found
 	return found, err
 }
 
-// banReach returns, for each log of the node that b bans, the position of the last commit that stays valid; the parts
-// of a forked log have entries of their own. A log that b does not list gets no entry, so all its commits are hidden.
-// That covers logs begun after the ban.
+// banReach returns which commits of the banned node stay valid under the ban b. A node writes its commits to numbered
+// chains called logs. The result maps each log, or each branch of a forked log, to its last valid sequence number. A
+// log that b does not list, such as one begun after the ban, gets no entry and is hidden entirely.
 func (m *membership) banReach(b ban) (map[LogID]uint64, error) {
 	ends := make(map[LogID]uint64)
 	for _, end := range b.Ends {

@@ -38,15 +38,16 @@ func (v *vouchers) init() {
 	*v = vouchers{bySigner: make(map[NodeID][]voucher.Tip)}
 }
 
-// add remembers signed, a node's statement that logs from a restored backup are genuine up to certain commits. The
-// statement lets no commit into the store until the method index has run.
+// add records a voucher, a node's signed statement that history restored from a backup is genuine. The store starts to
+// accept that history only after the next call of v.index.
 func (v *vouchers) add(signed signedTips) {
 	v.bySigner[signed.signer] = append(v.bySigner[signed.signer], signed.tips...)
 }
 
-// index rebuilds the table that says how far the store takes each log from a restored backup. The keys that wrote those
-// logs are no members, so another node has to vouch for them. Only the word of the nodes in accepted, which were let
-// into the mesh, is used; so an old key cannot vouch for further keys.
+// index rebuilds v.byLog, the lookup table of which commits from restored backups the store accepts. Those commits are
+// signed by old keys that are not members of the mesh, so they need a voucher: another node's signed statement that
+// they are genuine. Only vouchers from the given set of admitted nodes are used, so an old key cannot approve further
+// keys.
 func (v *vouchers) index(accepted map[NodeID]bool) {
 	v.byLog = make(map[LogID][]voucher.Tip)
 	for signer, tips := range v.bySigner {
@@ -59,15 +60,16 @@ func (v *vouchers) index(accepted map[NodeID]bool) {
 	}
 }
 
-// covers reports whether the store may take the commit c although its signer was never let into the mesh, as with
-// history from a restored backup. It may if an admitted node has vouched for the log of c at least up to c. Whether c
-// is also shown is decided later, by comparing hashes.
+// covers reports whether an admitted node has signed a statement that approves c as part of a restored backup. If so,
+// the store accepts c even though its signer is not a member. covers looks only at the position of c in its signer's
+// commit log. Hashes are compared later, when the store decides whether to show c.
 func (v *vouchers) covers(c *Commit) bool {
 	return slices.ContainsFunc(v.byLog[c.Log], func(tip voucher.Tip) bool { return c.Sequence <= tip.Sequence })
 }
 
-// vouchesAsValid reports whether a node of this mesh has declared that c, a commit from a restored backup, counts. It
-// is not enough that the node has listed c among the commits that a ban had hidden.
+// vouchesAsValid reports whether an admitted node has approved c, a commit from a restored backup, as valid. Such an
+// approval also lists the commits that a ban had already hidden in the backup. For those, covers returns true but
+// vouchesAsValid does not.
 func (v *vouchers) vouchesAsValid(c *Commit) bool {
 	return slices.ContainsFunc(v.byLog[c.Log], func(tip voucher.Tip) bool { return !tip.Revoked && c.Sequence <= tip.Sequence })
 }
@@ -119,10 +121,10 @@ func (m *membership) loadVouchers() error {
 	})
 }
 
-// changesVouchedEnds reports whether storing the commit c can change how much history from a restored backup is shown.
-// A member vouches for such a log by naming the position and hash of its last commit. If c has that position, it
-// matters in two cases: the log has forked into rival versions, and c may show which one is meant; or c has another
-// hash, and so contradicts the member.
+// changesVouchedEnds reports whether storing c requires a recheck of which restored commits are shown. A member
+// approves a chain of commits from a backup by naming the position and hash of the last one. A recheck is needed if c
+// has that position but a different hash, which exposes the chain as not the approved one. It is also needed if c has
+// that position and the chain has forked, because c may identify the approved branch.
 func (t *tx) changesVouchedEnds(c *Commit) bool {
 	forked := t.branchesOf(c.Log) != nil
 	return slices.ContainsFunc(t.s.members.vouchers.byLog[c.Log], func(tip voucher.Tip) bool {
@@ -130,13 +132,13 @@ func (t *tx) changesVouchedEnds(c *Commit) bool {
 	})
 }
 
-// applyVouchers decides how far the logs from a restored backup count, and adds that to found, which has the cut-offs
-// that bans set for each node. Such a log counts only if an unbanned node in members has signed a statement that
-// vouches for it. These statements have no effect on the logs of members.
+// applyVouchers decides which commits from restored backups are valid. Their signers are not members, so each of their
+// logs (chains of commits) is valid only as far as an unbanned member has approved it in a signed voucher. The
+// resulting cut-offs are added to the map found. If that map already has a cut-off from a ban, the lower one applies.
 //
-// A log counts up to the highest sequence that any signer calls valid, unless a signer has seen a ban cut it shorter.
-// For example, if elm vouches for a log up to 5 and oak up to 8, it counts up to 8. But if elm also says that it held 6
-// and 7 as revoked, the log counts only up to 5. A ban of the vouched node in found can lower the result further.
+// When vouchers differ, the longest wins: if one approves a log up to commit 5 and another up to 8, it is valid up to
+// 8. But if the first also says that a ban had hidden commits 6 and 7, the log is valid only up to 5, unless that ban
+// has since been lifted.
 func (m *membership) applyVouchers(found map[NodeID]revocation, members map[NodeID]bool) error {
 	m.vouchers.index(m.graph.accepted)
 	valid := make(map[LogID]uint64) // the highest that a signer names
@@ -169,10 +171,11 @@ func (m *membership) applyVouchers(found map[NodeID]revocation, members map[Node
 	return nil
 }
 
-// tipsInForce filters tips, the commits up to which a node has declared the logs of its restored backup genuine.
-// Usually it returns them all. But if the writer of one of the logs is in members, the restored node has joined its old
-// mesh again. That mesh knows better whom a ban has excluded, so the logs of all nodes that were ever let in are
-// dropped.
+// tipsInForce returns the entries of a voucher that still apply. A voucher is a node's signed approval of the history
+// that it restored from a backup, and each tip approves the commits of one old key.
+//
+// Usually all tips apply. But if one of the old keys is a member, the restored node has rejoined its original mesh,
+// whose bans are more current than the backup. The tips for all keys ever admitted to that mesh are then dropped.
 func (m *membership) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []voucher.Tip {
 	rejoined := slices.ContainsFunc(tips, func(tip voucher.Tip) bool { return members[tip.Log.Node] })
 	if !rejoined {
@@ -181,10 +184,12 @@ func (m *membership) tipsInForce(tips []voucher.Tip, members map[NodeID]bool) []
 	return slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return m.graph.accepted[tip.Log.Node] })
 }
 
-// vouchedEnds turns tips, the commits up to which one node has declared logs from a restored backup genuine, into
-// positions by log. valid says how far that node lets each log count. limits repeats that position for each log whose
-// later commits a ban had hidden there; no other node's word may bring those back. An entry of tips is ignored if the
-// stored log has another commit in its place.
+// vouchedEnds converts one node's approval of restored history into sequence numbers. Each tip names the last commit of
+// a log (a chain of commits) in that node's backup. Tips that contradict the stored log are ignored.
+//
+// The first result maps each log to its last approved commit. The second has the same number, but only for logs whose
+// later commits were hidden by a ban in the backup. It is an upper bound on what other nodes' approvals can make
+// visible.
 func (m *membership) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]uint64, err error) {
 	valid, limits = make(map[LogID]uint64), make(map[LogID]uint64)
 	held := make(map[LogID]uint64)
@@ -213,10 +218,10 @@ func (m *membership) vouchedEnds(tips []voucher.Tip) (valid, limits map[LogID]ui
 	return valid, limits, nil
 }
 
-// contradicts checks tip, the commit up to which a node has declared a log from a restored backup genuine. It reports
-// whether the stored log has another commit at that position. Somebody has then written the log anew with the old key,
-// and it must not count. The result is false while the log is too short, and if it has forked into rival versions,
-// among which the hash selects.
+// contradicts reports whether a stored chain of commits differs from the one that a node approved when it restored a
+// backup. tip has the position and hash of the last approved commit. A different hash at that position means that
+// somebody has rewritten the chain with the old key. The result is false if the chain does not reach that position yet,
+// or if it has forked, in which case the hash selects a branch.
 func (lt *logTable) contradicts(tip voucher.Tip) (bool, error) {
 	l := lt.ends[tip.Log]
 	if lt.logBranches[tip.Log] != nil || l.sequence < tip.Sequence {
@@ -226,9 +231,9 @@ func (lt *logTable) contradicts(tip voucher.Tip) (bool, error) {
 	return err == nil && at.hash != tip.Hash, err
 }
 
-// hasNewerUnban reports whether a restored backup may reflect a ban that was taken back since. tips are the ends of the
-// backup's logs. That is so if a valid unban names the writer of one of these logs, and is not itself in the backup.
-// The caller then lets other backups bring back the commits that the ban had hidden.
+// hasNewerUnban reports whether a node with commits in a restored backup was unbanned by a commit that the backup
+// lacks. tips lists the backup's last commits. Such a backup may hide commits because of a ban that no longer applies,
+// so the caller lets other backups make them visible.
 func (m *membership) hasNewerUnban(tips []voucher.Tip) bool {
 	for _, u := range m.unbans {
 		isTarget := func(tip voucher.Tip) bool { return tip.Log.Node == u.Node }
@@ -241,8 +246,9 @@ func (m *membership) hasNewerUnban(tips []voucher.Tip) bool {
 	return false
 }
 
-// lowerLimits merges others into limits. Both map a log to the highest sequence that may count, and the lower value
-// wins. A log that a map lacks has no limit there.
+// lowerLimits merges the second map into the first, keeping the smaller value where both have a key. Each value is an
+// upper bound: the sequence number after which a log (a node's chain of commits) is hidden because of a ban. A missing
+// key means that there is no bound.
 func lowerLimits(limits, others map[LogID]uint64) {
 	for id, other := range others {
 		limit, found := limits[id]
@@ -252,9 +258,10 @@ func lowerLimits(limits, others map[LogID]uint64) {
 	}
 }
 
-// groupByVouchedNode groups ends, the positions up to which logs from restored backups count, by the node that wrote
-// each log. Every writer of such a log gets an entry, unless it is in members. The entry is empty if ends has nothing
-// for the node, as after a ban of the member that restored the backup; none of the node's commits count then.
+// groupByVouchedNode splits the map ends by the node that wrote each log (chain of commits). That map has the last
+// valid sequence number of each log restored from a backup. Members are left out, because their commits need no
+// approval. Every other writer of a restored log gets an entry. An empty entry hides all its commits, as happens when
+// the member that approved the backup is banned.
 func (m *membership) groupByVouchedNode(ends map[LogID]uint64, members map[NodeID]bool) map[NodeID]map[LogID]uint64 {
 	byNode := make(map[NodeID]map[LogID]uint64)
 	for log := range m.vouchers.byLog {
@@ -270,9 +277,9 @@ func (m *membership) groupByVouchedNode(ends map[LogID]uint64, members map[NodeI
 	return byNode
 }
 
-// vouched builds the report on history that was restored from a backup under a new node key: the old keys that wrote
-// it, those of them with commits still missing here, and the nodes whose word for that history would make a difference
-// if they were not banned.
+// vouched builds the report for [Store.Vouched] on history restored from a backup under a new node key. It lists the
+// old keys that signed the history, and those whose commits have not all arrived here. It also lists banned nodes whose
+// approval of the history is being ignored, if that changes what is shown.
 func (m *membership) vouched() (Vouched, error) {
 	nodes, incomplete := make(map[NodeID]bool), make(map[NodeID]bool)
 	for log, tips := range m.vouchers.byLog {
@@ -295,8 +302,8 @@ func (m *membership) vouched() (Vouched, error) {
 	return Vouched{Nodes: sortedNodes(nodes), Incomplete: sortedNodes(incomplete), BannedSigners: banned, Unsaved: m.unsavedVoucher}, nil
 }
 
-// holdsTips reports whether this node has all of log, which comes from a restored backup. tips are the commits at which
-// the log ended there. All of them must be stored, and the log must have no gap.
+// holdsTips reports whether this node has the whole of a log (a node's chain of commits) that was restored from a
+// backup. tips names the log's last commits in the backup. They must all be stored here, and the log must have no gap.
 func (lt *logTable) holdsTips(log LogID, tips []voucher.Tip) (bool, error) {
 	if lt.detached.logs[log] > 0 {
 		return false, nil
@@ -333,9 +340,9 @@ func (m *membership) bannedSigners() ([]NodeID, error) {
 	return sortedNodes(signers), nil
 }
 
-// wouldChangeEnds reports whether believing a banned node would show or hide any commit. tips are the commits up to
-// which that node has declared logs from a restored backup genuine. Logs of nodes that were let into this mesh are
-// ignored.
+// wouldChangeEnds reports whether honoring a banned node's voucher would show or hide any commit. A voucher is a signed
+// approval of history restored from a backup, and is ignored once its signer is banned. tips lists the last commits
+// that it approves. Commits of nodes admitted to this mesh are not considered.
 func (m *membership) wouldChangeEnds(tips []voucher.Tip) (bool, error) {
 	tips = slices.DeleteFunc(slices.Clone(tips), func(tip voucher.Tip) bool { return m.graph.accepted[tip.Log.Node] })
 	valid, limits, err := m.vouchedEnds(tips)

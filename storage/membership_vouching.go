@@ -12,12 +12,12 @@ import (
 	"github.com/erwik/erwik/storage/internal/voucher"
 )
 
-// vouch makes history from a backup that was restored under a new key acceptable to other nodes, which refuse commits
-// of unknown keys. It saves a voucher, a signed statement that the old keys' logs belong to the wiki, unless a member
-// has done so before. On a full disk, vouch leaves the work to the next start.
+// vouch lets history replicate after a backup was restored under a new node key. Other nodes would refuse that history,
+// because they do not know the old keys that signed it. So vouch saves a voucher, a signed statement that the history
+// is genuine, unless one exists. On a full disk it leaves this to the next start.
 //
-// It runs in Open, so that the voucher precedes all edits in this node's new log. Behind an edit of a restored page it
-// would never reach a neighbor: the edit would wait there for its parent, and the parent for the voucher.
+// It must run in Open, before any edit, because neighbors apply this node's commits in order. An earlier edit would
+// wait forever for its restored parent, and would block the voucher that the parent needs.
 func (s *Store) vouch() error {
 	s.mu.Lock()
 	tips, err := s.members.unvouchedTips(s.recovery.reissues.isReissued)
@@ -38,8 +38,9 @@ func (s *Store) vouch() error {
 	return s.catchUpWithVouchers()
 }
 
-// saveVouchers signs and saves this node's statement that the logs of a restored backup belong to the wiki, up to the
-// commits in tips. A long list takes several commits, which are saved all or none.
+// saveVouchers signs and saves this node's statement that the history restored from a backup is genuine, so that other
+// nodes accept it despite its unknown signers. tips lists the last commits that the statement covers. A long list is
+// split over several commits, which are saved atomically.
 func (s *Store) saveVouchers(tips []voucher.Tip) error {
 	records, err := voucher.Encode(tips)
 	if err != nil {
@@ -53,12 +54,12 @@ func (s *Store) saveVouchers(tips []voucher.Tip) error {
 	return err
 }
 
-// unvouchedTips returns the last commits of all stored logs whose writers were never let into this mesh, as after a
-// restore under a new key. This node has to declare those logs genuine, or other nodes refuse them. The result is nil
-// if that has been done for all of them.
+// unvouchedTips returns what this node has to approve after restoring a backup under a new key. Other nodes refuse
+// commits signed by the old keys until a member declares them genuine. The result has the last commits of each chain
+// that those keys signed, or is nil if all are approved already.
 //
-// Commits that a ban in the old mesh had hidden are listed as such, so that they stay hidden. isReissued tells which
-// commits are hidden only because a copy has replaced them after disk damage.
+// Commits that a ban had hidden are flagged, so that they stay hidden. The callback isReissued identifies commits that
+// are hidden for a different reason: a copy replaced them after disk damage.
 func (m *membership) unvouchedTips(isReissued func(Hash) bool) ([]voucher.Tip, error) {
 	strangers := m.strangers()
 	if len(strangers) == 0 {
@@ -103,9 +104,9 @@ func (m *membership) strangers() map[NodeID]bool {
 	return owners
 }
 
-// tipsOfLog returns the commits that this node names when it declares the log id from a restored backup genuine: the
-// last one that counts, and the very last one if a ban has hidden it. A log of 7 commits that a ban has cut after 5
-// gives commit 5 as valid, and commit 7 as revoked.
+// tipsOfLog summarizes a log (a node's chain of commits) from a restored backup, for the signed statement that declares
+// it genuine. It returns the last visible commit, if any, and also the final commit if a ban has hidden it. For
+// example, if a ban hides the last 2 of 7 commits, it returns commit 5 as valid and commit 7 as revoked.
 func (lt *logTable) tipsOfLog(id LogID) ([]voucher.Tip, error) {
 	l := lt.ends[id]
 	valid, err := lt.markedEnd(l)
@@ -130,8 +131,9 @@ func (lt *logTable) tipsOfLog(id LogID) ([]voucher.Tip, error) {
 	return tips, nil
 }
 
-// markedEnd returns the position of the last commit in the log l that the database has not flagged as revoked (hidden,
-// as by a ban), or 0 if there is none. Revoked commits always form the end of a log, so a binary search finds it.
+// markedEnd returns the sequence number of the last commit in l, a node's commit log, that is not flagged as revoked in
+// the database, or 0 if there is none. A ban revokes everything after some point in the log, so a binary search is
+// enough.
 func (lt *logTable) markedEnd(l logState) (uint64, error) {
 	valid, revoked := uint64(0), l.sequence+1
 	for probe := l.sequence; valid+1 < revoked; probe = valid + (revoked-valid)/2 { // mostly the last one is valid
@@ -152,10 +154,12 @@ func (lt *logTable) markedEnd(l logState) (uint64, error) {
 	return valid, nil
 }
 
-// detachedTips lists commits of a restored backup that are stranded behind a lost one, so that this node can declare
-// them genuine along with the intact logs; otherwise they would be hidden. For the logs of the nodes in owners, it
-// returns the last commit of each run of valid commits, and of each run that a ban has hidden. A commit for which
-// isReissued is true counts as valid, because it is hidden only to show a copy instead.
+// detachedTips is the counterpart of tipsOfLog for commits that follow a gap left by disk damage. After a restore under
+// a new key, this node must declare those commits genuine too, or they would be hidden.
+//
+// It divides such commits of the given nodes into runs that are either all valid or all hidden by a ban, and returns
+// the last commit of each run. A commit for which isReissued returns true is treated as valid, because it is hidden
+// only in favor of a copy.
 func (m *membership) detachedTips(owners map[NodeID]bool, isReissued func(Hash) bool) ([]voucher.Tip, error) {
 	var tips []voucher.Tip
 	err := m.db.scan([]byte{keyDetached}, func(key, _ []byte) error { // loadDetached has checked the keys
@@ -178,9 +182,9 @@ func (m *membership) detachedTips(owners map[NodeID]bool, isReissued func(Hash) 
 	return tips, err
 }
 
-// catchUpWithVouchers corrects, while the store opens, which commits from a restored backup are hidden. That depends on
-// the statements by which members vouch for them, and an older release may have stored such a statement, or the ban of
-// its signer, without acting on it. A read-only store is left as it is.
+// catchUpWithVouchers corrects the hidden flags of restored commits at startup. Commits restored from a backup under a
+// new key are shown only if an unbanned member has approved them in a signed statement, a voucher. An older release may
+// have stored a voucher, or a ban of its signer, without updating the flags. A read-only store is left as it is.
 func (s *Store) catchUpWithVouchers() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -193,8 +197,10 @@ func (s *Store) catchUpWithVouchers() error {
 	return err
 }
 
-// marksAreOutdated reports whether the database hides other commits from a restored backup than it should. That happens
-// after the store was used by an older release, which ignores how far members have vouched for such history.
+// marksAreOutdated reports whether any restored commit has the wrong hidden flag in the database. After a backup is
+// restored under a new node key, the old keys are not members, so their commits should be visible only if a member has
+// signed an approval of them. Older releases store these approvals without acting on them, which leaves the flags
+// stale.
 func (m *membership) marksAreOutdated() (bool, error) {
 	vouched := make(map[NodeID]bool)
 	for log := range m.vouchers.byLog {

@@ -40,8 +40,8 @@ type recoverer struct {
 	merging  sync.Mutex // held by MergeBackup, which needs "pebble.sort" for itself
 }
 
-// start is the last step of Open, when the database is usable. It refreshes the spare list of members in the file
-// "pool", lets damage request a repair at the next start, and starts the daily check of all stored data.
+// start is the last step of Open. It refreshes the backup copy of the member list in the file "pool", and starts the
+// daily check of all stored data. From now on, any damage that is found schedules a repair for the next Open.
 func (rc *recoverer) start() {
 	rc.pool.save()
 	rc.damage.opened()
@@ -118,11 +118,10 @@ func (rc *recoverer) repairDatabase(reason string) error {
 	return rc.swap(folder, reason, found)
 }
 
-// swap ends a repair. It moves the old database to "damaged/<folder>", renames "pebble.new" to "pebble", and removes
-// the file "repair" last. It skips steps that are done, so it can be repeated after a crash.
-//
-// reason and the damages in found are written to a report beside the old database. found is nil if an earlier process
-// has built the new database; swap writes no report then.
+// swap ends a repair. It moves the old database to "damaged/<folder>", renames "pebble.new" to "pebble", and finally
+// removes the file "repair". It skips completed steps, so it can be repeated after a crash. It also writes the reason
+// for the repair and its findings to a report beside the old database. The findings are nil when resuming after a
+// crash, and then no report is written.
 func (rc *recoverer) swap(folder, reason string, found *repairResult) error {
 	dir := rc.dir.path
 	damaged := filepath.Join(dir, damagedName, folder)

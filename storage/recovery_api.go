@@ -16,8 +16,8 @@ type Damage struct {
 	Detached int    // detached commits
 }
 
-// Damage returns the damage that reads and the scrub have found in the database, whether [Open] has repaired it, and
-// how many commits lie behind gaps in their logs. It checks nothing itself.
+// Damage returns what is known about damage to the database: what reads and the daily check have found, whether [Open]
+// has repaired it, and how many commits cannot be replicated because an earlier one is lost. It runs no check itself.
 func (s *Store) Damage() Damage {
 	s.mu.Lock()
 	behind := s.logs.detached.count
@@ -83,9 +83,9 @@ func ReissueDetached(ctx context.Context, s *Store) (int, error) {
 	return p.copied, err
 }
 
-// Reissued returns the hash under which s shows the commit h now. If a node has lost commits before h, and has
-// therefore saved h again under a new hash, the result is the newest valid, durable copy. Otherwise it is h, which need
-// not be stored here.
+// Reissued returns the hash that now stands for the commit h. When disk damage destroys a commit, those that follow it
+// can no longer be replicated, so they are saved again as copies with new hashes. Reissued returns the newest valid,
+// durable copy of h. If there is none, it returns h, which need not be stored here.
 func Reissued(s *Store, h Hash) Hash {
 	if !s.db.beginCall() {
 		return h

@@ -56,8 +56,9 @@ func (d *damageLog) reset() {
 	d.mu.Unlock()
 }
 
-// report counts one finding of damage, which the text what describes. Only the first description is kept, cut to
-// maxDamageText bytes. If the store is open, the first finding also requests a repair at the next start.
+// report records one finding of damage with the given description. All findings are counted, but only the first
+// description is kept, truncated to maxDamageText bytes. If the store is open, the first finding also schedules a
+// repair for the next start.
 func (d *damageLog) report(what string) {
 	if len(what) > maxDamageText {
 		what = what[:maxDamageText]
@@ -74,9 +75,8 @@ func (d *damageLog) report(what string) {
 	}
 }
 
-// announce logs the damage that what describes, and writes the file "repair", so that the next Open repairs the
-// database. It then calls [Config].Damaged in a new goroutine, because the finder of the damage may hold locks of the
-// store.
+// announce logs the given description of damage, and writes the file "repair" so that the next Open repairs the
+// database. It then calls [Config].Damaged, if set, in a new goroutine, because the caller may hold locks of the store.
 func (d *damageLog) announce(what string) {
 	d.log.Error("the database is damaged", "what", what)
 	if err := d.dir.writeRepair(repair{phase: repairWanted, reason: what}); err != nil {

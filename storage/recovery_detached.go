@@ -22,9 +22,9 @@ type detachedCommits struct {
 	missing map[Hash]bool // missing parents of visible commits
 }
 
-// loadDetached counts, when the store opens, the commits of each log that are stranded because damage has destroyed an
-// earlier one, and reads the hashes of the lost parents that they wait for. It returns ErrCorrupt for a malformed key,
-// so later scans of these keys need no check.
+// loadDetached loads the record of gaps that disk damage has left in the history, when the store opens. For each commit
+// log it counts the stored commits that follow a lost one. It also reads the hashes of their lost parents. It returns
+// ErrCorrupt for a malformed key, so later scans need not check these keys.
 func (lt *logTable) loadDetached() error {
 	lt.detached = detachedCommits{logs: make(map[LogID]int), missing: make(map[Hash]bool)}
 	err := lt.db.scan([]byte{keyDetached}, func(key, _ []byte) error {
@@ -47,8 +47,8 @@ func (lt *logTable) loadDetached() error {
 	})
 }
 
-// isDetached reports whether the commit c is stored outside its log, because damage has taken a commit before it.
-// c.Hash must be set. The result is false for a commit that is not stored.
+// isDetached reports whether c is detached: stored here, but impossible to replicate because disk damage has destroyed
+// a commit before it. c.Hash must be set. The result is false for a commit that is not stored.
 func (db *database) isDetached(c *Commit) (bool, error) {
 	_, err := db.get(detachedKey(nil, c.Log, c.Sequence, c.Hash))
 	if errors.Is(err, ErrNotFound) {
@@ -57,8 +57,8 @@ func (db *database) isDetached(c *Commit) (bool, error) {
 	return err == nil, err
 }
 
-// readDetached returns the commit h, without its content, if it is detached: kept outside its log because damage has
-// destroyed a commit before it. It returns nil and no error if h is in its log, or is not stored at all.
+// readDetached returns the commit h, without its content, if it is detached: stored here, but impossible to replicate
+// because disk damage has destroyed a commit before it. For any other hash it returns nil and no error.
 func (db *database) readDetached(h Hash) (*Commit, error) {
 	p, err := db.readLocation(h)
 	if errors.Is(err, ErrNotFound) {
@@ -96,9 +96,9 @@ func (t *tx) checkAttached(h Hash) error {
 	return nil
 }
 
-// setDetached notes that the commit h cannot be sent to other nodes, because damage has destroyed a commit before it
-// (to is true), or that this gap has closed (to is false). Later commits of the same batch need the note to check their
-// parents, because the database shows the change only once the batch is applied.
+// setDetached records whether the commit h is detached, meaning that it cannot be replicated because disk damage has
+// destroyed a commit before it. Later commits in the same batch consult this record to check their parents, since the
+// database shows the change only after the batch is applied.
 func (t *tx) setDetached(h Hash, to bool) {
 	if t.isDetached == nil {
 		t.isDetached = make(map[Hash]bool)
@@ -106,9 +106,9 @@ func (t *tx) setDetached(h Hash, to bool) {
 	t.isDetached[h] = to
 }
 
-// detachedArrival looks up whether the received commit r is stored already, stranded behind a commit that damage had
-// destroyed. If so, it returns the local serial number under which r is stored. It reads the database only if the log
-// of r has stranded commits.
+// detachedArrival checks whether the received commit r is a duplicate of one that survived disk damage. Neighbors
+// resend everything from the first lost commit on, including later commits that are still stored here. If r is one of
+// those, detachedArrival returns its existing local serial number.
 func (t *tx) detachedArrival(r Record) (arrival uint64, found bool, err error) {
 	if t.s.logs.detached.logs[r.Log]-t.reattached[r.Log] <= 0 {
 		return 0, false, nil
@@ -126,9 +126,9 @@ func (t *tx) detachedArrival(r Record) (arrival uint64, found bool, err error) {
 	return binary.BigEndian.Uint64(value), true, nil
 }
 
-// extendLog appends the received commit r to its signer's log, at the position at; parents describes the parents of r.
-// r may be stored already, but outside the log, because damage had destroyed a commit before it. It then rejoins the
-// log instead of being stored twice.
+// extendLog appends the received commit r to its signer's commit log at the given position. Usually r is new, and is
+// stored. But after disk damage, neighbors resend everything from the first lost commit on, so r may be stored already.
+// In that case the stored commit is linked back into the log.
 func (t *tx) extendLog(r Record, parents []commitInfo, at LogPlace) error {
 	arrival, found, err := t.detachedArrival(r)
 	if err != nil {
@@ -140,10 +140,10 @@ func (t *tx) extendLog(r Record, parents []commitInfo, at LogPlace) error {
 	return t.addReceived(r, parents, at)
 }
 
-// reattach puts the stored commit r back into its log, at the position at, now that the commits before it, which damage
-// had destroyed, are back. r keeps its local serial number, arrival, and its place in the page's history. Watchers are
-// told of r, because it can now be sent to neighbors. If r now has to be hidden, or shown again, all commits are
-// checked for that after this batch.
+// reattach links the stored commit r back into its signer's commit log at the given position. Disk damage had destroyed
+// commits before r, and they have now been recovered. r keeps its local serial number, arrival, and its place in the
+// page's history. Watchers are notified, because r can be replicated again. If its hidden flag is now wrong, all
+// commits are rechecked after this batch.
 func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 	heads, err := t.headsOf(r.Path)
 	if err != nil {
@@ -171,9 +171,9 @@ func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 		t.batch.Delete(detachedKey(nil, r.Log, r.Sequence, r.Hash), nil))
 }
 
-// advanceLog makes the commit c the end of its log in this batch, at the position at, and returns the log's new state.
-// arrival is the serial number of c on this node. A log that is new here gets the short number that stands for it in
-// database keys. The caller writes the key of the entry.
+// advanceLog records in the transaction that c, at the given position, is now the last commit in its signer's commit
+// log. It returns the log's new state. arrival is the local serial number of c. A log seen for the first time is
+// assigned a short number for use in database keys. The caller writes the index entry for c.
 func (t *tx) advanceLog(c *Commit, at LogPlace, arrival uint64) logState {
 	l, found := t.logState(at.Log)
 	if !found {
@@ -191,9 +191,9 @@ func (t *tx) advanceLog(c *Commit, at LogPlace, arrival uint64) logState {
 // maxReattached is the number of detached commits that one batch reattaches.
 const maxReattached = 1024
 
-// reattachAll puts commits that were stranded behind lost ones back into their logs, as far as the lost ones have
-// returned, in as many synced batches as that takes. Receive calls it after storing commits, which may have closed such
-// a gap. The caller must not hold the write lock.
+// reattachAll makes commits replicable again once the lost commits before them have been recovered. It links them back
+// into their signers' commit logs, in as many synced batches as needed. Receive calls it, because newly received
+// commits may have filled a gap left by disk damage. The caller must not hold the write lock.
 func (s *Store) reattachAll() error {
 	for {
 		t, err := s.reattachBatch()
@@ -256,10 +256,12 @@ func (t *tx) reattachReady() (total int, err error) {
 	return total, nil
 }
 
-// nextDetached helps to mend log after damage has left stored commits stranded behind a gap. It returns the stranded
-// commit that directly follows l, the log's present end, and the local serial number under which it is stored. It
-// returns ErrNotFound if there is none, if a parent of that commit is still lost or stranded, or if commits from a
-// neighbor already wait in memory to continue the log.
+// nextDetached finds the next commit to link back into a node's commit log after disk damage. The log ends at l, but
+// later commits may have survived. nextDetached returns the survivor that directly follows l, and its local serial
+// number.
+//
+// It returns ErrNotFound if there is none, or if one of its ancestors is still lost. It also does so if received
+// commits are already queued to continue the log.
 func (t *tx) nextDetached(log LogID, l logState) (r Record, arrival uint64, err error) {
 	if len(t.s.mu.pending.logs[log]) > 0 {
 		return r, 0, ErrNotFound
@@ -292,10 +294,11 @@ func (t *tx) nextDetached(log LogID, l logState) (r Record, arrival uint64, err 
 	return r, arrival, err
 }
 
-// addDetached stores the commit r during a repair although r cannot enter its log, as when its predecessor or a parent
-// is lost. Readers will see r. Lost parents are listed, so that they do not pass for the page's latest revision when
-// they come back. r cannot be checked against a lost parent, so invalid, which says whether the damaged database had
-// found r malformed, stands in for that check.
+// addDetached stores a commit that a repair has salvaged but cannot link into its signer's commit log, usually because
+// an earlier commit is lost. Local readers can see r, but it is not replicated. Its lost parents are recorded, so that
+// they are not mistaken for the page's latest revision if they come back.
+//
+// r cannot be validated against a lost parent, so the flag invalid supplies the verdict from the damaged database.
 func (t *tx) addDetached(r Record, invalid bool) error {
 	var parents []commitInfo
 	var missing []Hash
@@ -333,9 +336,9 @@ func (t *tx) isMissingParent(h Hash) bool {
 	return t.missingParents[h] || t.s.logs.detached.missing[h] && !t.arrivedParents[h]
 }
 
-// parentArrived takes the commit c, which has come back after its children, off the list of parents lost to damage. If
-// the store may hide commits, as after a ban, it also has the latest revisions of c.Path computed again after this
-// batch: the children may all be hidden, and c is the latest then.
+// parentArrived takes c off the list of parents lost to disk damage, now that it has been received again. Normally c is
+// not the latest revision of its page, because its children are here. But they may all be hidden, for example by a ban.
+// So if the store may have hidden commits, the page's latest revisions are recomputed after this batch.
 func (t *tx) parentArrived(c *Commit) error {
 	h := c.Hash
 	if len(t.s.members.revocations) > 0 || t.s.recovery.reissues.exist() { // a revoked commit may lie between it and its children
@@ -352,9 +355,9 @@ func (t *tx) parentArrived(c *Commit) error {
 	return t.batch.Delete(missingParentKey(nil, h), nil)
 }
 
-// applyDetached updates, once the batch is applied, what the store keeps in memory about gaps left by damage: the lost
-// parents, how many commits are stranded behind them, and which of those were saved again as copies. Copied commits
-// whose gap has now closed are queued for a merge with their copies.
+// applyDetached updates the in-memory record of gaps left by disk damage, once the batch is applied. It tracks which
+// parents are lost, how many commits follow a gap, and which of those were replaced by copies. If a gap has now been
+// filled, the replaced revisions after it are queued for a merge with their copies.
 func (t *tx) applyDetached() {
 	i := &t.s.logs.detached
 	for log, n := range t.detached {
@@ -374,10 +377,10 @@ func (t *tx) applyDetached() {
 	t.s.recovery.reissues.noteRejoined(t.rejoined)
 }
 
-// eachDetached calls visit for each commit of the log id that is stranded behind a lost one, in the log's order, until
-// visit fails. where is the commit's position in the log, and at has its hash and local serial number. isCopied is true
-// for a revision of a page or file that has been saved again so that other nodes can get it. The caller holds the write
-// lock.
+// eachDetached iterates in order over the commits that follow a gap left by disk damage in the given commit log, and
+// stops at the first error. The callback gets each commit's position, its hash and local serial number, and isCopied.
+// That flag is set for a page or file revision that was replaced by a replicable copy, or was found to need none. The
+// caller holds the write lock.
 func (x *reissues) eachDetached(id LogID, visit func(where LogPlace, at logIndex, isCopied bool) error) error {
 	prefix := detachedKey(nil, id, 0, Hash{})[:1+LogIDSize]
 	return x.db.scan(prefix, func(key, value []byte) error {
@@ -396,9 +399,9 @@ func (x *reissues) eachDetached(id LogID, visit func(where LogPlace, at logIndex
 	})
 }
 
-// recheckDetached decides anew which to hide of the commits that damage has stranded behind a gap in the log id. A
-// commit is hidden if it does not count, as after a ban of its signer, or if it is a revision that a copy has replaced.
-// The pages and files whose latest revisions must then be computed again are added to paths.
+// recheckDetached updates the hidden flags of the commits that follow a gap left by disk damage in the given commit
+// log. Such a commit is hidden if it is revoked, as by a ban of its signer, or if it is a revision that a copy has
+// replaced. Affected pages and files are added to paths, so that the caller can recompute their latest revisions.
 func (t *tx) recheckDetached(id LogID, paths map[string]bool) error {
 	return t.s.recovery.reissues.eachDetached(id, func(where LogPlace, at logIndex, isCopied bool) error {
 		return t.recheckCommit(at, isCopied || t.s.members.revoked(where), paths)

@@ -81,13 +81,13 @@ type Losses struct {
 	traced       map[LogID]bool // the logs of those commits, and the logs that decide access
 }
 
-// open finds out whether commits are lost, while the store opens and before anybody else uses it. It gathers how far
-// each log once reached from notes outside the database (the files "vector" and "mark", and files beside derived data),
-// and from a loss recorded earlier. repaired, which is nil unless Open has just repaired the database, adds the ends in
-// the damaged database. Every log that ends earlier now is recorded as a loss.
+// open detects at startup whether the database has lost commits. Each node's commit log only grows, so a log that is
+// shorter than it once was has lost some. The earlier lengths come from files outside the database, chiefly "vector",
+// and from any loss recorded before. If Open has just repaired the database, the argument supplies the lengths in the
+// damaged one; otherwise it is nil.
 //
-// If "vector" turns out to be outdated, whole logs may be missing that no file names. If the directory's format then
-// says that the wiki has access rules, but the database has none, open records the loss of a rule.
+// If "vector" proves outdated, whole logs may be missing unnoticed. In that case open assumes that an access rule is
+// lost if the file "format" says that the wiki has rules and the database has none.
 func (l *Losses) open(repaired *repairResult) error {
 	l.short = map[LogID]bool{}
 	l.traced = map[LogID]bool{}
@@ -131,18 +131,18 @@ func (l *Losses) open(repaired *repairResult) error {
 	return nil
 }
 
-// close closes the two files that record outside the database how far the logs have reached, when the store closes or
-// fails to open.
+// close closes "vector" and "mark", the two files that track which commits the database should have. It is called when
+// the store closes or fails to open.
 func (l *Losses) close() error { return errors.Join(l.held.Close(), l.mark.Close()) }
 
-// raise remembers that log has reached at least the positions in to, so that a shorter log will show a loss of commits.
-// It never lowers what is remembered, and writes nothing to the disk yet. The caller holds the publisher's lock, or the
-// store is opening.
+// raise raises the high-water marks of a node's commit log to at least the given values. If the log is later found to
+// be shorter, commits have been lost. raise changes only memory. The caller holds the publisher's lock, or the store is
+// opening.
 func (l *Losses) raise(log LogID, to reach.End) { l.held.Set(log, l.held.Ends[log].Max(to)) }
 
-// noteDatabase remembers what the database holds at the start, so that its loss can be noticed later: the ends of the
-// logs, the bans, and the records about access and erasures. The file that tracks these may not know them, because it
-// may be new, or an older release may have run since it was written.
+// noteDatabase takes stock of the database at startup, so that a later loss of commits can be detected. It notes the
+// length of each node's commit log, the bans, and the records about access and erased content. The file that tracks
+// these may be behind, because it is new or because an older release has run in the meantime.
 func (l *Losses) noteDatabase() error {
 	for log, at := range l.pub.vector {
 		if l.logs.branches[log].first.IsZero() {
@@ -155,10 +155,9 @@ func (l *Losses) noteDatabase() error {
 	return errors.Join(l.noteRecords(accessRecords), l.noteRecords(erasureRecords))
 }
 
-// noteRecords remembers where in the logs the records below the path prefix stand, such as accounts and access rules,
-// so that their loss can be told from that of ordinary edits. It skips records behind a gap in their log, which would
-// bring back a loss that the operator has accepted. One scan suffices, because the commits of each path sort before
-// their contents.
+// noteRecords passes the stored records under the given path prefix, such as accounts and access rules, to l.note. If
+// commits are lost later, the store can then tell whether such records were among them. Records that follow an already
+// lost commit are skipped, because they would raise the alarm again for a loss that the operator has accepted.
 func (l *Losses) noteRecords(prefix string) error {
 	entries := map[uint64]*Commit{}
 	return l.db.scan(pathKey(nil, keyPage, prefix), func(key, value []byte) error {
@@ -179,9 +178,10 @@ func (l *Losses) noteRecords(prefix string) error {
 	})
 }
 
-// note remembers that the log of the durable commit c has reached c. If c is a ban, or a record about access whose
-// content is new, it also remembers that losing c would affect access. A record that only repeats a known content does
-// not count, because losing a repetition opens nothing. The caller holds the publisher's lock, or the store is opening.
+// note records that the store holds the durable commit c, so that its disappearance can be detected. If c is a ban or
+// an access record, it also records that losing c could expose restricted content. An access record that merely repeats
+// a stored one is exempt, because losing a duplicate is harmless. The caller holds the publisher's lock, or the store
+// is opening.
 func (l *Losses) note(c *Commit, content []byte) {
 	end := reach.End{Last: c.Sequence}
 	if decidesAccess(c.Path) {
@@ -200,9 +200,9 @@ func (l *Losses) note(c *Commit, content []byte) {
 	l.raise(c.Log, end)
 }
 
-// noteVersion adds content, which is the content of a record about access or the hash of a ban, to the set of those
-// that the store holds, and reports whether it is new. It keeps the digest of that set up to date, by which a later
-// start can tell that none of them is lost.
+// noteVersion adds an item to the set of security-relevant data that the store holds, and reports whether it is new.
+// The item is the content of an access record, or the hash of a ban. It also updates the set's digest, which the next
+// startup can compare to confirm that no item was lost.
 func (l *Losses) noteVersion(content []byte) bool {
 	version := sha256.Sum256(content)
 	if l.versions[version] {
@@ -219,10 +219,10 @@ func decidesAccess(path string) bool {
 	return strings.HasPrefix(path, accessRecords) && !strings.HasPrefix(path, activityRecords) || strings.HasPrefix(path, erasureRecords)
 }
 
-// noteBatch records outside the database how far the logs reach with commits, which have just become durable, so that a
-// later start notices if they are lost. It writes the ends of the logs to the file "vector", also if commits is empty,
-// and this node's last save among them to the file "mark". Neither file is synced, and a failure is only logged,
-// because the commits themselves are safe. The caller holds the publisher's lock.
+// noteBatch records newly durable commits outside the database, so that the next startup notices if the database has
+// lost them. It always writes the length of each commit log to the file "vector". If any of the commits were saved
+// locally, it writes the last of those to the file "mark". Neither file is synced, and errors are only logged, because
+// the commits themselves are safe. The caller holds the publisher's lock.
 func (l *Losses) noteBatch(commits []Committed) {
 	var own *Commit
 	for _, c := range commits {
@@ -241,10 +241,10 @@ func (l *Losses) noteBatch(commits []Committed) {
 	}
 }
 
-// expect remembers that log once reached the position sequence, so that a shorter log counts as a loss, and reports
-// whether that is beyond what was known. The kind of those commits is unknown, so in a wiki with access rules it
-// assumes the worst: that they were rules. It ignores a log that has forked into rival versions, whose positions cannot
-// be compared.
+// expect records evidence that a node's commit log once reached the given sequence number, so that a shorter log is
+// reported as data loss. It returns true if this is further than was known. The evidence does not say what the
+// additional commits were, so in a wiki with access rules they are assumed to be rules. A forked log is ignored,
+// because its sequence numbers are ambiguous.
 func (l *Losses) expect(log LogID, sequence uint64) bool {
 	if sequence <= l.held.Ends[log].Last || l.pub.vector[log].Closed {
 		return false
@@ -257,8 +257,9 @@ func (l *Losses) expect(log LogID, sequence uint64) bool {
 	return true
 }
 
-// Expect tells the store that it has held the commits at places, as data derived from those commits proves. If the
-// database lacks any of them, they count as lost from now on, also after a restart.
+// Expect tells the store that it once held the commits at the given positions. The caller knows this from data that it
+// derived from them. Any that the database lacks are reported as lost from now on, even after a restart. Positions in a
+// commit log that has forked are ambiguous, and are ignored.
 func (l *Losses) Expect(places ...LogPlace) error {
 	unlock := l.lock()
 	for _, at := range places {
@@ -268,8 +269,8 @@ func (l *Losses) Expect(places ...LogPlace) error {
 	return l.compare(nil)
 }
 
-// lock takes the write lock and then the publisher's lock, so that the logs, the members and what l remembers all stand
-// still. It returns the function that releases both.
+// lock takes the write lock and then the publisher's lock, which gives the caller a consistent view of the stored
+// commits, the members and the fields of l. It returns a function that releases both.
 func (l *Losses) lock() (unlock func()) {
 	l.write.Lock()
 	l.pub.mu.Lock()
@@ -279,9 +280,10 @@ func (l *Losses) lock() (unlock func()) {
 	}
 }
 
-// compare finds the logs that end earlier than they once did, and logs an error if there are any. It records them and
-// the lost bans in the database, so that a backup carries the loss along. stored is the value recorded there so far, or
-// nil if the caller has not read it; an equal value is not written again. The caller holds no lock.
+// compare detects lost commits by comparing the length of each node's commit log with its high-water mark, and logs an
+// error if any are lost. Unless the store is read-only, it saves the findings, including lost bans, in the database, so
+// that a restored backup reports them too. The argument is the previously saved value, if known, and avoids a redundant
+// write. The caller holds no lock.
 func (l *Losses) compare(stored []byte) error {
 	unlock := l.lock()
 	for log := range l.held.Ends {
@@ -308,9 +310,10 @@ func (l *Losses) compare(stored []byte) error {
 	return l.db.putState(pebble.Sync, []State{{lossState, entries}})
 }
 
-// sum adds up the lost commits of l.short, the logs that end earlier than they once did. It drops logs from that set
-// that are whole again, or have forked and cannot be compared. Commits signed after their node's ban do not count,
-// because nobody has to send them back. The caller holds the write lock and the publisher's lock.
+// sum returns how many commits are lost, and whether any may affect access control. It goes through l.short, the commit
+// logs that are shorter than they once were, and removes those that have recovered or have forked and cannot be
+// compared. Commits signed after their node was banned are excluded, because nobody has to resend them. The caller
+// holds the write lock and the publisher's lock.
 func (l *Losses) sum() (loss Loss) {
 	for log := range l.short {
 		held, at := l.held.Ends[log], l.pub.vector[log]
@@ -373,9 +376,9 @@ func (l *Losses) Accept() error {
 	return errors.Join(l.mark.Write(datadir.HighWater{}), l.mark.Write(datadir.HighWater{}), l.held.Sync()) // the mark has two slots
 }
 
-// WasWhole reports whether this node once had all chunks of the file saved by the commit file, and then found some
-// gone. For an incomplete file, this tells damage from a download that has not finished. After an error it returns
-// false.
+// WasWhole reports whether this node once had all chunks of a file, and later found some of them gone. The argument is
+// the hash of the file's commit. For an incomplete file, this distinguishes damage from an unfinished download. It
+// returns false on error.
 func (l *Losses) WasWhole(file Hash) bool {
 	if !l.db.beginCall() {
 		return false

@@ -21,12 +21,12 @@ import (
 // traceFolders are the folders of the data directory whose traces Open reads.
 var traceFolders = []string{"git", "quorum", "search"}
 
-// LeaveTrace writes a trace, a small file that says how far the logs reach now, into the folder dir. Call it before
-// writing data there that is derived from new commits. If dir is later found beside an older database, as in a file
-// copy of a running node, the trace proves the loss.
+// LeaveTrace writes a trace into dir: a small file that says which commits the database has now. Call it before writing
+// data there that is derived from new commits, such as a search index. Copying the files of a running node can pair
+// that data with an older database, and the trace then reveals that commits are missing.
 //
-// It does nothing if dir is "". It neither syncs nor returns an error, because a failure can only hide a loss, or make
-// one look worse.
+// It does nothing if dir is "", or if no commit was stored since Open. It is best effort, and neither syncs nor returns
+// an error.
 func (l *Losses) LeaveTrace(dir string) {
 	if dir == "" {
 		return
@@ -40,10 +40,12 @@ func (l *Losses) LeaveTrace(dir string) {
 	}
 }
 
-// traceEntries encodes the note that is left beside derived data, such as the search index, to prove later that the
-// database has lost commits. It has the end of each log that affects access or has grown since the start, and the
-// position of each ban. It names only what the database holds, or it would bring back a loss that the operator has
-// accepted. Before the first new commit it returns nil, so that the last run's note, which knows more, stays.
+// traceEntries encodes the file that LeaveTrace writes, a summary of the stored commits by which their loss can be
+// detected later. It has the position of each ban, and the length of each commit log that affects access control or has
+// grown since Open. Commits that are already lost are omitted, so that they are not reported again after the operator
+// gives up on them.
+//
+// It returns nil if no commit was stored since Open, which preserves the previous run's more complete file.
 func (l *Losses) traceEntries() (entries []byte) {
 	l.pub.mu.Lock()
 	defer l.pub.mu.Unlock()
@@ -62,10 +64,9 @@ func (l *Losses) traceEntries() (entries []byte) {
 	return entries
 }
 
-// ReadTrace compares the database with the trace in the folder dir, a file in which [Losses.LeaveTrace] has noted how
-// far the logs reached. If it names commits that the database lacks, ReadTrace records them as lost and removes the
-// file, so that the operator can accept the loss. Open has done this for the folders git, quorum and search of the data
-// directory. It does nothing if dir is "".
+// ReadTrace checks that the database still has the commits that [Losses.LeaveTrace] noted in dir. If some are missing,
+// it records them as lost. It then deletes the note, which would otherwise report them again after [Losses.Accept].
+// Open already does this for the folders git, quorum and search. ReadTrace does nothing if dir is "".
 func (l *Losses) ReadTrace(dir string) error {
 	if dir == "" {
 		return nil
@@ -91,10 +92,13 @@ type folderTrace struct {
 	dir string
 }
 
-// addHarmlessMark keeps a loss of ordinary edits from being taken for a loss of access rules. mark is this node's last
-// save, noted outside the database with a digest of the accounts, rules, bans and erasures of that time. If mark is
-// later than all known saves, and the database has the same digest, the commits up to mark are remembered as not
-// affecting access, and the result is true. Otherwise nothing changes.
+// addHarmlessMark handles a data directory that was copied while the node ran. The file "mark", which names the last
+// local save, can then be newer than the other files, and reveal that the database lacks commits. By default the store
+// must assume that access rules are among those, and that private pages could be exposed.
+//
+// But the file also has a digest of all access-control data. If the database has such data with the same digest, none
+// of it is missing. addHarmlessMark then records the commits up to that save as ordinary edits. It reports whether it
+// recorded any that were not known before.
 func (l *Losses) addHarmlessMark(mark datadir.HighWater) (isNews bool) {
 	isHarmless := len(l.versions) > 0 && l.mark.Digest() == l.accessDigest
 	if !isHarmless || mark.Sequence <= l.held.Ends[mark.Log].Last {
@@ -104,9 +108,10 @@ func (l *Losses) addHarmlessMark(mark datadir.HighWater) (isNews bool) {
 	return true
 }
 
-// ownTraces looks for proof of lost commits in the folders git, quorum and search, each of which has a note of how far
-// the logs once reached. It returns the notes that name commits which the database lacks. Unless trusted is set, all
-// are treated as incomplete: they still prove a loss, but not that no access rule is part of it.
+// ownTraces looks for evidence of lost commits in the folders git, quorum and search. Each may hold a trace, a file
+// that says which commits the database had when the folder was written. It returns the traces that name commits now
+// missing. If trusted is false, the traces may be stale, and are flagged as incomplete so that they are not used to
+// rule out the loss of access rules.
 func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 	for _, name := range traceFolders {
 		traces = append(traces, l.tracesAhead(filepath.Join(l.dir.path, name))...)
@@ -117,9 +122,9 @@ func (l *Losses) ownTraces(trusted bool) (traces []folderTrace) {
 	return traces
 }
 
-// tracesAhead reads the note in the folder dir of how far the logs once reached, and keeps only the logs that are
-// shorter in the database, and so have lost commits. Forked logs cannot be compared, and are dropped. It returns a list
-// with that one note, or nil if no log is left.
+// tracesAhead reads the trace in dir, a file with the earlier length of each node's commit log. It keeps only the
+// entries for logs that are shorter now, and have therefore lost commits. Forked logs cannot be compared, and are
+// dropped. It returns the trace as a one-element slice, or nil if no entry is left.
 func (l *Losses) tracesAhead(dir string) []folderTrace {
 	trace := reach.ReadTrace(l.dir.fs, filepath.Join(dir, vectorName))
 	for log, end := range trace.Ends {
@@ -133,10 +138,11 @@ func (l *Losses) tracesAhead(dir string) []folderTrace {
 	return []folderTrace{{trace, dir}}
 }
 
-// addTraces remembers the ends of logs and the bans in traces, which are notes outside the database of what it once
-// held. It reports whether any log reached further than was known. A complete note tells which commits affect access,
-// while those known only from an incomplete one may be anything. So the complete notes go first, and leave as few
-// commits as possible to that suspicion.
+// addTraces extends the record of which commits and bans the database should have. Each trace is a file that says what
+// the database held at some earlier time. It reports whether the traces named any previously unknown commit.
+//
+// Complete traces are processed first, because they say which commits affect access control. A commit first seen in an
+// incomplete trace has to be treated as a possible access rule.
 func (l *Losses) addTraces(traces []folderTrace) (isNews bool) {
 	whole := slices.DeleteFunc(slices.Clone(traces), func(t folderTrace) bool { return !t.Whole })
 	partial := slices.DeleteFunc(slices.Clone(traces), func(t folderTrace) bool { return t.Whole })

@@ -13,9 +13,9 @@ import (
 // and its node is no member while the log does not reach that place. That writes no commit, because the ban may have
 // been taken back elsewhere.
 
-// findLostBans finds the bans that files outside the database name but the database has lost, and keeps their nodes out
-// of the mesh all the same. Each also counts as a loss that affects access. It runs when the store opens, and when such
-// a file shows a loss later. The caller holds no lock.
+// findLostBans detects bans that the database has lost, using the list of bans kept in separate files. The banned nodes
+// stay out of the mesh, and the loss is flagged as affecting access control. It runs at startup, and when ReadTrace
+// finds commits missing. The caller holds no lock.
 func (l *Losses) findLostBans() {
 	unlock := l.lock()
 	l.members.setLostBans(l.held.Bans)
@@ -61,16 +61,17 @@ func (l *Losses) Bans() []NodeID {
 	return slices.DeleteFunc(all, func(node NodeID) bool { return !l.members.hasLostBan(node) || l.members.revocations[node].banned })
 }
 
-// RepeatBan saves a new ban of node in place of a lost one; name is the node's name for people. Unlike [Store.Ban], it
-// leaves valid the commits of node that this store has lost. Call it before [Losses.Accept], which forgets those
-// commits. It returns ErrInvalid if this node may not ban node.
+// RepeatBan bans a node again after the database has lost the original ban; name is the node's display name.
+// [Store.Ban] would invalidate all of the node's commits that are not stored here, including legitimate ones lost along
+// with the ban. RepeatBan keeps those valid. Call it before [Losses.Accept], which forgets them. It returns ErrInvalid
+// if the local node may not ban that node.
 func (l *Losses) RepeatBan(ctx context.Context, node NodeID, name string) error {
 	return l.saveBan(ctx, format.Ban{Node: node, Name: name, Ends: l.formerEnds(node)})
 }
 
-// formerEnds returns the ends of node's logs for a repeated ban: the present ends, and for each log with lost commits
-// the sequence that it once reached. With the present ends alone, the ban would revoke the lost commits on the nodes
-// that still have them.
+// formerEnds returns the cut-offs for a ban that replaces one lost to disk damage. A ban lists the last valid commit in
+// each of the banned node's commit logs. The result has the current end of each log, and also the former end of each
+// log that has lost commits. Without the latter, the ban would hide those commits on the nodes that still have them.
 func (l *Losses) formerEnds(node NodeID) []format.LogEnd {
 	defer l.lock()()
 	ends := l.logs.logEnds(node)

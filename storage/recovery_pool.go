@@ -68,8 +68,9 @@ func encodeMembersCopy(nodes []NodeID, values []State) []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// parseMembersCopy decodes b, the spare copy that a repair has of the ids of the members and of the values that other
-// packages have stored. If the header, the checksum or a length is wrong, it returns ErrCorrupt and no partial result.
+// parseMembersCopy decodes the file "pool", a backup copy of the member ids and of the [State] values, which is used to
+// repair a damaged database. If the header, the checksum or a length is wrong, it returns ErrCorrupt and no partial
+// result.
 func parseMembersCopy(b []byte) (nodes []NodeID, values []State, err error) {
 	broken := fmt.Errorf("%w: file %s", ErrCorrupt, membersCopyName)
 	if len(b) < len(membersCopyHeader)+12 || !strings.HasPrefix(string(b), membersCopyHeader) {
@@ -137,8 +138,9 @@ func (c *membersCopy) writeFile() error {
 	return datadir.WriteFile(c.dir.fs, c.dir.path, membersCopyName, encodeMembersCopy(nodes, values))
 }
 
-// strangersValue returns a value for the file "pool" that lists the nodes which have logs here but were never admitted,
-// or nil if there are none. These are the keys from before a restore, which a repair must not mistake for members.
+// strangersValue lists the nodes that have commits in this store but were never admitted to the mesh, typically the old
+// keys of a restored backup. It returns the list as one entry for the recovery file "pool", or nil if there are no such
+// nodes. The entry keeps a database repair from mistaking them for members.
 func (c *membersCopy) strangersValue() []State {
 	c.write.Lock()
 	defer c.write.Unlock()

@@ -58,8 +58,9 @@ func (f *repairResult) addAdmission(sponsor, node NodeID) {
 	}
 }
 
-// addStrangers notes nodes that had logs here without ever being admitted, so that the repair does not make them
-// members. ids holds their ids one after the other, as in the file "pool"; an incomplete last id is ignored.
+// addStrangers records nodes that had commits in the store without ever being admitted to the mesh, such as the old
+// keys of a restored backup. The repair must not make them members. ids is a concatenation of node ids; a truncated
+// last id is ignored.
 func (f *repairResult) addStrangers(ids []byte) {
 	for id := range slices.Chunk(ids, len(NodeID{})) {
 		if len(id) == len(NodeID{}) {
@@ -68,11 +69,12 @@ func (f *repairResult) addStrangers(ids []byte) {
 	}
 }
 
-// toAdmit returns the nodes that may have been members before the damage, sorted by id, so that this node can admit
-// them again and get its commits back. The damage may have taken the only proof of a membership. So a node that the old
-// database names is left out only if it is known as a stranger, a key that was never admitted here, or if only
-// strangers have admitted it. vouched has the logs that came from a restored backup; their writers count as strangers,
-// unless they surely were members.
+// toAdmit returns the nodes that may have been members before the database was damaged, sorted by id. This node admits
+// them again, so that it can fetch its lost commits from them.
+//
+// The proof of a membership may itself be lost, so every node that the old database mentions gets the benefit of the
+// doubt. The exceptions are known non-members, and nodes admitted only by those. The argument identifies history
+// restored from a backup, whose signers are treated as non-members unless proven otherwise.
 func (f *repairResult) toAdmit(vouched map[LogID][]voucher.Tip) []NodeID {
 	for log := range vouched {
 		f.strangers[log.Node] = true
@@ -112,9 +114,9 @@ func (s *Store) rebuildDatabase() (*repairResult, error) {
 	return found, errors.Join(err, sorted.Close())
 }
 
-// openSibling returns a second Store on the database in the folder name, with the key, the directory and the chunks of
-// s. A repair fills it through the usual write path, which computes all indexes. It has no scrub and no Losses, so the
-// caller closes only its database, and never calls Close.
+// openSibling opens a second Store on the database in the named folder, sharing the node key, data directory and file
+// chunks of s. A repair fills it through the normal write path, which rebuilds all indexes. The Store is only partly
+// initialized, so the caller must close its database directly instead of calling Close.
 func (s *Store) openSibling(name string) (*Store, error) {
 	o := &Store{cfg: s.cfg, fs: s.fs, log: s.log, key: s.key, self: s.self, dir: s.dir}
 	o.assemble(s.files.chunks)
@@ -127,10 +129,10 @@ func (s *Store) openSibling(name string) (*Store, error) {
 	return o, nil
 }
 
-// copyCommits fills s, the new store of a repair, with the salvaged commits in the temporary database sorted, in the
-// order in which this node first got them. It skips those that are incomplete or wrongly signed. Then it adds the
-// salvaged values of other packages and the list of nodes to admit again, and flushes everything to the disk. found,
-// the repair's findings, gets the counts of commits, and a line for each log that ends earlier than it did.
+// copyCommits is the second pass of a repair. It fills the new store s with the salvaged commits from the given
+// temporary database, in their original order, and skips those that are incomplete or wrongly signed. It then adds the
+// salvaged [State] values and the list of nodes to admit again, and flushes to disk. It reports what was recovered and
+// what is missing in the given repairResult.
 func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 	t := s.beginRebuild()
 	size := 0
@@ -199,8 +201,8 @@ func (s *Store) copyCommits(sorted *database, found *repairResult) error {
 	return s.db.wrapError(s.db.Flush())
 }
 
-// beginRebuild begins a batch of recovered commits. Unlike the batch of a save, it keeps its new log entries in memory,
-// because placing a later commit of the same batch may have to read them.
+// beginRebuild begins a batch for commits salvaged by a repair. Unlike a normal save, it also keeps the batch's index
+// entries in memory, because later commits in the same batch may need to look up earlier ones.
 func (s *Store) beginRebuild() *tx {
 	t := s.begin()
 	t.logIndexes = make(map[logIndexKey]logIndex)

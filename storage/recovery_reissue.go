@@ -19,9 +19,9 @@ const (
 	reissueBytes   = 8 << 20
 )
 
-// dropPendingOfGaps discards the received commits that wait in memory to continue a log in which damage has left a gap.
-// It runs when the stored commits behind such gaps are about to be replaced by copies. A backup may have brought them a
-// second time, and they would wait for ever for a lost parent.
+// dropPendingOfGaps discards received commits that are queued in memory for a commit log in which disk damage has left
+// a gap. It runs when the store gives up on the lost commits, and is about to replace their successors with copies.
+// Merging a backup may have queued those successors a second time, and they would wait forever for a lost parent.
 func (s *Store) dropPendingOfGaps() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -32,10 +32,12 @@ func (s *Store) dropPendingOfGaps() {
 	}
 }
 
-// rebase keeps drafts, the commits about to be saved, from building on a parent that is stranded behind a commit lost
-// to damage. Other nodes cannot get such a parent, so its child would block this node's whole log for them. rebase
-// first saves copies of the page's stranded history, and returns drafts that build on the copies. It does not modify
-// the caller's slice, and takes no lock if nothing is stranded.
+// rebase makes sure that the drafts about to be saved can be replicated. After disk damage, a draft's parent may follow
+// a lost commit, and other nodes cannot accept it. They apply this node's commits in order, so the draft would block
+// all later ones too.
+//
+// In that case rebase saves replicable copies of the affected revisions, and returns drafts that build on the copies.
+// It does not modify the caller's slice, and takes no lock in an undamaged store.
 func (s *Store) rebase(ctx context.Context, drafts []Draft) ([]Draft, error) {
 	hasHistory := func(d Draft) bool { return d.Kind.HasHeads() }
 	if !s.recovery.reissues.hasDetached.Load() || !slices.ContainsFunc(drafts, hasHistory) {
@@ -69,10 +71,10 @@ func (s *Store) rebase(ctx context.Context, drafts []Draft) ([]Draft, error) {
 	return drafts, nil
 }
 
-// moveDraft updates d, a commit about to be saved, after revisions stranded behind a lost commit were replaced by
-// copies. d then names the copies as its parents, as the source of a rename, and as the revisions that it expects to be
-// the latest. That expectation is translated only if it was right before the copying, so an outdated edit still fails
-// with ErrHeadsMoved.
+// moveDraft rewrites the draft d after revisions that follow a lost commit were replaced by copies with new hashes. It
+// points the parents and the rename source of d at the copies. It does the same for d.IfHeads, the revisions that d
+// expects to be the latest, but only if they were the latest before the copying. A stale edit thus still fails with
+// ErrHeadsMoved.
 func (p *reissuePlan) moveDraft(d *Draft) (err error) {
 	d.From = p.sourceOf(d.From)
 	before, isPlanned := p.heads[d.Path]
@@ -95,10 +97,11 @@ func (p *reissuePlan) moveDraft(d *Draft) (err error) {
 	return err
 }
 
-// save writes the planned copies of commits that are stranded behind a lost one to this node's log, so that other nodes
-// can get them. It uses synced batches; after an error, the finished ones stay. governed names the paths that the
-// copies touch. It is only shown to the [Gate], the hook before each save, which can then put the access rules for
-// those paths into the log first.
+// save carries out the plan: it saves replicable copies of commits that other nodes cannot accept because an earlier
+// commit is lost. It writes synced batches, and completed batches stay after an error.
+//
+// The given drafts are not saved. They only tell the pre-save hook, [Gate], which paths are affected, so that it can
+// save the access rules for those paths first.
 func (p *reissuePlan) save(ctx context.Context, governed []Draft) error {
 	queue, err := p.ordered()
 	if err != nil || len(queue) == 0 {
@@ -186,9 +189,9 @@ func (t *tx) addReissueRecord(done []reissue) error {
 	return err
 }
 
-// addCopy adds to the batch t a copy of the commit r, which other nodes cannot get because an ancestor is lost. It
-// returns the copy's hash, or zero if r needs no copy. If r is a revision whose ancestor has come back meanwhile, it is
-// also queued for a merge with its copy.
+// addCopy adds a replicable copy of r to the batch t. Other nodes cannot accept r itself, because an earlier commit is
+// lost. addCopy returns the copy's hash, or zero if r needs no copy. If the lost commit has just been recovered, the
+// page will have both revisions, so r is queued for a merge with its copy.
 func (p *reissuePlan) addCopy(t *tx, r Record) (Hash, error) {
 	d, err := p.draftOf(r)
 	if err != nil || d == nil {
@@ -217,12 +220,12 @@ func (t *tx) addNew(d *Draft) (Hash, error) {
 	return c.Hash, err
 }
 
-// draftOf prepares a copy of the commit r, which other nodes cannot get because an ancestor is lost: the same content,
-// author and message, on parents that they can get. If r refers to an order to erase content that was copied too, the
-// draft refers to that copy. The caller holds the write lock.
+// draftOf prepares a replicable copy of r, a commit that other nodes cannot accept because an earlier one is lost. The
+// copy has the same content, author and message, but intact parents. References to erasure records that were also
+// copied are updated. The caller holds the write lock.
 //
-// The draft is nil if there is nothing to pass on: for the pack of a git push, erased content, a ban without effect, a
-// deletion with no parent left, and a commit that lets in a node which this node must not let in.
+// It returns nil if r should not be copied. That applies to the data of a git push, erased content, a ban or unban
+// without effect, a deletion with no parent left, and an admission that ownAdmission rejects.
 func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 	s := p.s
 	// A pack serves only its decision. An erased deletion is needed, because what follows it is another page.
@@ -248,10 +251,10 @@ func (p *reissuePlan) draftOf(r Record) (*Draft, error) {
 	return d, err
 }
 
-// ownAdmission adapts d, a copy of the commit r by which another node let a node into the mesh, so that this node can
-// sign it after damage has made r impossible to send. It removes the claim that the signer has joined through the
-// admitted node, which was true only of the first signer. It returns nil if the admitted node is this node or no
-// member, so that a copy lets nobody new in.
+// ownAdmission adapts d, a copy of the commit r, for signing by the local node. In r, another node admitted someone to
+// the mesh, but disk damage has made r impossible to replicate. ownAdmission clears the flag that means "the admitted
+// node invited me", which held only for the original signer. It returns nil if the admitted node is the local node or
+// is not a member, so that a copy never lets anyone new in.
 func (m *membership) ownAdmission(r Record, d *Draft) (*Draft, error) {
 	a, err := format.ParseAdmission(r.Commit, r.Content)
 	_, isRemoved := m.revocations[a.Node]

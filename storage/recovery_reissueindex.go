@@ -60,8 +60,9 @@ type reissues struct {
 	returned   []*Commit // originals that have rejoined their logs, until mergeReturned
 }
 
-// add remembers all, the old and new hashes of commits that were saved again because an ancestor was lost, once their
-// list is in the database. A later entry for the same old hash replaces the earlier one.
+// add adds entries to the in-memory index, once they are in the database. Each entry maps a commit that could not be
+// replicated, because an earlier one was lost, to the copy saved in its place. A later entry for the same commit
+// replaces the earlier one.
 func (x *reissues) add(all []reissue) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -70,8 +71,9 @@ func (x *reissues) add(all []reissue) {
 	}
 }
 
-// of looks up whether the commit original was saved again because an ancestor was lost, and returns the entry that
-// names its copy. It does not check whether a ban has cancelled the entry or the copy.
+// of returns the index entry for a commit that had to be replaced because an earlier one was lost, and whether there is
+// such an entry. Its Copy field is the hash of the replacement, or zero if none was needed. It does not check whether a
+// ban has invalidated the entry or the copy.
 func (x *reissues) of(original Hash) (reissue, bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -111,9 +113,11 @@ func parseReissues(c *Commit, content []byte) []reissue {
 	return slices.DeleteFunc(v.Commits, func(r reissue) bool { return r.Original.IsZero() })
 }
 
-// indexReissues checks whether content, that of the commit c, lists commits that were saved again as copies because an
-// ancestor was lost. If so, it remembers the pairs, and a check after this batch will hide the originals. A pair whose
-// copy is not stored is skipped: later damage has taken the copy, and the original must stay visible.
+// indexReissues indexes c if it is a reissue record. Such a record maps commits that could not be replicated, because
+// an earlier one was lost, to the copies saved in their place. The original revisions are hidden after this batch.
+//
+// An entry whose copy has itself been lost is skipped, so that the original stays visible. An entry with a zero Copy is
+// kept: it means that the original needed no copy.
 func (t *tx) indexReissues(c *Commit, content []byte) error {
 	for _, r := range parseReissues(c, content) {
 		if !r.Copy.IsZero() {
@@ -159,10 +163,10 @@ func (x *reissues) isReissued(h Hash) bool {
 	return found && !x.members.revoked(r.record)
 }
 
-// lastCopy returns the newest usable copy of the commit h, if h was saved again because an ancestor was lost, and
-// otherwise h. After repeated damage a copy can have a copy, so it follows up to maxReissues steps. A copy is usable if
-// it is neither malformed nor hidden, as by a ban, and its local serial number is at most upTo, by which callers leave
-// out unsynced copies.
+// lastCopy returns the hash of the newest usable copy of the commit h, or h if there is none. A commit is copied when
+// disk damage destroys an earlier one. Repeated damage leads to copies of copies, which are followed for up to
+// maxReissues steps. Malformed and hidden copies are not usable. Nor are those with a local serial number above upTo,
+// which lets callers exclude unsynced ones.
 func (x *reissues) lastCopy(h Hash, upTo uint64) Hash {
 	last := h
 	for range maxReissues {
@@ -178,9 +182,9 @@ func (x *reissues) lastCopy(h Hash, upTo uint64) Hash {
 	return last
 }
 
-// isReplaced reports whether listings should leave out the commit c in favor of its copy: c is still stranded behind a
-// lost commit, and was saved again with a local serial number of at most upTo. Whatever readers then tell other nodes
-// names a commit that those nodes can get.
+// isReplaced reports whether listings should omit c in favor of its copy. That is so if c still cannot be replicated
+// because an earlier commit is lost, and a usable copy with a local serial number of at most upTo exists. Omitting c
+// keeps callers from passing on a hash that other nodes cannot fetch.
 func (x *reissues) isReplaced(c *Commit, upTo uint64) (bool, error) {
 	if x.lastCopy(c.Hash, upTo) == c.Hash {
 		return false, nil
@@ -188,10 +192,10 @@ func (x *reissues) isReplaced(c *Commit, upTo uint64) (bool, error) {
 	return x.db.isDetached(c)
 }
 
-// duplicates maps each of commits to its other hashes, at most maxReissues, so that an erasure covers them all. A
-// commit gets another hash when it is saved again after the loss of an ancestor. One without any has no entry. A
-// supposed duplicate that is known to have another content is left out, so that a false claim cannot extend an erasure
-// to other text.
+// duplicates returns, for each given commit, up to maxReissues other hashes under which it was saved, so that erasing
+// its content can cover them all. Duplicates arise when commits are saved again after disk damage. Commits without
+// duplicates get no entry. A claimed duplicate whose content is known to differ is omitted, so that a false claim
+// cannot get unrelated text erased.
 func (x *reissues) duplicates(commits []Hash) map[Hash][]Hash {
 	links := map[Hash][]Hash{}
 	x.mu.Lock()
@@ -213,8 +217,9 @@ func (x *reissues) duplicates(commits []Hash) map[Hash][]Hash {
 	return found
 }
 
-// contentsDiffer reports whether the commits a and b are known to have different checksums of kind, path and content.
-// It returns false if either cannot be read, because most nodes never get the original of a copy.
+// contentsDiffer reports whether the commits a and b are known to have different content checksums. It is used to check
+// a claim that one is a copy of the other, saved after disk damage. It returns false if either cannot be read, because
+// most nodes only ever receive the copy.
 func (x *reissues) contentsDiffer(a, b Hash) bool {
 	if !x.db.beginCall() {
 		return false

@@ -64,13 +64,12 @@ func (s *Store) mergeOriginals(ctx context.Context, path string) error {
 	return nil
 }
 
-// nextMerge prepares a merge for a page that has revisions twice: as originals, whose lost ancestor has come back, and
-// as the copies that had replaced them. It joins the newest unmerged original at path with its copy. It returns nil if
-// there is no such original, or if the text to keep is erased.
+// nextMerge prepares a merge for a page that has part of its history twice. That happens when revisions were replaced
+// by copies because an ancestor was lost, and the ancestor was later recovered. The merge joins the newest unmerged
+// original with its copy. The result is nil if there is none, or if the text to keep has been erased.
 //
-// If nobody has edited the copy, the merge keeps the text of the head on the original's side. Otherwise it keeps the
-// text of the head on the copy's side, and takes only the original itself as its second parent. Later edits of the
-// original then remain to be merged, with the original as their base.
+// If nobody has edited the copy, the merge keeps the latest text on the original's branch. Otherwise it keeps the
+// latest text on the copy's branch, and any later edits of the original are left for an ordinary merge.
 func (s *Store) nextMerge(path string) (*Draft, error) {
 	all, err := s.Revisions(path)
 	if err != nil {
@@ -93,9 +92,9 @@ func (s *Store) nextMerge(path string) (*Draft, error) {
 	return nil, nil
 }
 
-// headsAbove maps each commit in all, the revisions of one path, to the heads that descend from it; a head maps to
-// itself. A revoked commit is no head, but connects its parents with its children. all must list children before their
-// parents.
+// headsAbove maps each revision of a page to the heads (latest visible revisions) that descend from it. A head maps to
+// itself. A hidden revision is never a head, but still links its parents to its children. The argument must list
+// children before their parents.
 func headsAbove(all []Revision) map[Hash][]*Commit {
 	heads := map[Hash][]*Commit{}
 	for _, r := range all {
@@ -113,8 +112,8 @@ func headsAbove(all []Revision) map[Hash][]*Commit {
 	return heads
 }
 
-// mergeInto returns the draft of a merge with the parents head and other that keeps the kind and content of head, so
-// the page reads as it does at head. It returns nil if head is erased, because its content must not be saved again.
+// mergeInto returns the draft of a merge of the two given commits that keeps the kind and content of the first, like
+// git's "ours" strategy. It returns nil if that content has been erased, because it must not be saved again.
 func (s *Store) mergeInto(head *Commit, other Hash) (*Draft, error) {
 	if head.Erased {
 		return nil, nil

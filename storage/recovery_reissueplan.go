@@ -56,9 +56,9 @@ func (p *reissuePlan) addDetached() error {
 	})
 }
 
-// addAll plans copies of all commits that other nodes cannot get because they follow a lost one. If an order to erase
-// content is among them, the records that refer to it are copied too. For example, its cancellation would otherwise not
-// cancel the order's copy.
+// addAll plans copies of the commits that cannot be replicated because they follow a lost one. Copies get new hashes.
+// So if a request to erase content is copied, the records that refer to it by hash are copied and updated too.
+// Otherwise a cancelled request, for example, would come back into force.
 func (p *reissuePlan) addAll() error {
 	if err := p.addDetached(); err != nil {
 		return err
@@ -93,10 +93,10 @@ func (p *reissuePlan) addParents(d Draft) error {
 	return nil
 }
 
-// addPath plans copies of those commits of the page or file at path that are stranded behind a lost commit, following
-// stranded renames to other paths. It remembers the path's latest revisions, and sets p.blocksLog if an ordinary commit
-// builds on a stranded one, which calls for a repair. It ignores a path that was added before, or that is no page or
-// file.
+// addPath plans copies of those revisions of path that are detached, meaning that they cannot be replicated because
+// they follow a lost commit. If one is a rename, the other path is added too. It records the path's latest revisions in
+// p.heads. It sets p.blocksLog if a normal commit has a detached parent, which requires a repair. Paths already added,
+// and those that are not pages or files, are ignored.
 func (p *reissuePlan) addPath(path string) (err error) {
 	if _, isAdded := p.heads[path]; isAdded || !format.ListedPath(path) {
 		return nil
@@ -146,10 +146,10 @@ func (p *reissuePlan) addRename(c *Commit) error {
 	return p.addPath(previous.Path)
 }
 
-// erasuresNamedBy returns the records about erasing content to which r refers, as a cancellation refers to its erasure,
-// if they are stranded behind a lost commit. They get new hashes when they are saved again, so r has to be updated. It
-// returns nil unless r is itself about an erasure. This package does not know the fields of those records, so it tries
-// every quoted string in the JSON of r as a hash.
+// erasuresNamedBy finds the hashes in r that must be updated when commits are saved again after disk damage. Records
+// about erasing content refer to each other by hash; a cancellation names its request, for example. If r is such a
+// record, the result lists the records it names that follow a lost commit, and will therefore get new hashes. This
+// package does not know their schema, so it tries every quoted string in r as a hash.
 func (db *database) erasuresNamedBy(r Record) (named []Hash, err error) {
 	if !strings.HasPrefix(r.Path, erasureRecords) {
 		return nil, nil
@@ -170,10 +170,10 @@ func (db *database) erasuresNamedBy(r Record) (named []Hash, err error) {
 	return named, nil
 }
 
-// ordered empties p.wanted, the commits to be saved again because they follow a lost one, and returns them in the order
-// for that. Erasures come first, then other records such as access rules, then pages and files, so that a neighbor gets
-// restrictions before the content that they govern. Each group keeps the order in which it was stored, but a commit
-// always follows its parents and the erasures that it names.
+// ordered drains p.wanted, the commits to be saved again after disk damage, and returns them in the order in which to
+// save them. Requests to erase content come first, then other records such as access rules, then pages and files. A
+// neighbor thus gets restrictions before the content that they govern. Each group keeps its stored order, except that a
+// commit always follows its parents and the erasure records that it names.
 func (p *reissuePlan) ordered() (queue []Hash, err error) {
 	rank := func(path string) int {
 		switch {
@@ -224,8 +224,9 @@ func (p *reissuePlan) copyOf(h Hash) Hash {
 	return cmp.Or(p.copies[h], h)
 }
 
-// sourceOf updates from, the path and commit that a renamed page came from, if that commit was saved again under a new
-// hash after the loss of an ancestor. It returns from unchanged if from is nil, or if this run does not copy its path.
+// sourceOf translates the source of a rename, which is a page's old path and commit. If that commit was replaced by a
+// copy after disk damage, the result names the copy. The argument is returned unchanged if it is nil, or if its path is
+// not part of this plan.
 func (p *reissuePlan) sourceOf(from *Source) *Source {
 	if from == nil || p.heads[from.Path] == nil {
 		return from
@@ -233,9 +234,9 @@ func (p *reissuePlan) sourceOf(from *Source) *Source {
 	return &Source{Path: from.Path, Commit: p.copyOf(from.Commit)}
 }
 
-// standIns replaces commits, the intended parents of a new commit, by ones that other nodes can get, sorted and without
-// repeats. A commit that was stranded behind a lost one is replaced by the copy saved for it. If it has none, like an
-// erased revision, it is replaced by the parents that its copy would have. Other commits stay.
+// standIns maps the intended parents of a new commit to parents that can be replicated, sorted and deduplicated. A
+// parent that follows a commit lost to disk damage cannot be, so its copy is used instead. If it has no copy, as with
+// an erased revision, the result of parentsOf takes its place. Parents unaffected by damage are kept.
 func (p *reissuePlan) standIns(commits []Hash) (all []Hash, err error) {
 	for _, h := range commits {
 		h = p.copyOf(h)
@@ -279,12 +280,12 @@ func (p *reissuePlan) parentsOf(c *Commit) ([]Hash, error) {
 	return p.parents[c.Hash], err
 }
 
-// headsBeforeGap finds substitutes for a lost parent of the commit c, so that c can be saved again without a false
-// conflict. It returns those heads (revisions without a child) of c.Path that are probably ancestors of c: they are at
-// least two generations older, and have either arrived before c or come from the same node.
+// headsBeforeGap finds substitutes for a lost parent of c, so that c can be saved again without causing a false
+// conflict. Losing a revision leaves its predecessor childless. So the result has the childless revisions of c.Path
+// that are probably ancestors of c: those at least two generations older that either arrived before c or came from the
+// same node.
 //
-// An edit that has come later from another node stays concurrent. So does an erased head, whose erasure would take a
-// new child for a late edit of the erased text.
+// Erased revisions are excluded, because a new child would be mistaken for an edit of the erased text.
 func (p *reissuePlan) headsBeforeGap(c *Commit) (older []Hash, err error) {
 	where, err := p.s.db.readLocation(c.Hash)
 	if err != nil {

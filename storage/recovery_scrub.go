@@ -98,9 +98,9 @@ func parseScrubPosition(b []byte) (p scrubPosition, err error) {
 	return p, nil
 }
 
-// due returns when the daily check of all stored data should make its next step; arrivals is the number of stored
-// commits. They are spread evenly over scrubRound: when half of them are checked, the next step is due about 12 hours
-// after the round's start.
+// due returns when the next step of the daily integrity check should run, given the number of stored commits. The work
+// is spread evenly over scrubRound. For example, once half of the commits are checked, the next step is due about 12
+// hours after the round began.
 func (p scrubPosition) due(arrivals uint64) time.Time {
 	return p.start.Add(time.Duration(float64(scrubRound) * float64(min(p.arrival, arrivals)) / float64(arrivals+1)))
 }
@@ -132,8 +132,8 @@ type scrubber struct {
 	}
 }
 
-// start starts the goroutine of the scrub at the position that the last process has stored. If there is none, or it is
-// unreadable, a new round begins.
+// start launches the scrub, the daily background check of all stored data. It resumes at the position that the previous
+// process saved. If that is missing or unreadable, a new round begins.
 func (sc *scrubber) start() {
 	p := scrubPosition{start: sc.dir.clock()}
 	value, err := sc.db.get([]byte{keyMeta, scrubName})
@@ -179,12 +179,12 @@ func sleepFor(ctx context.Context, d time.Duration) {
 	}
 }
 
-// run is the goroutine of the scrub. Beginning at the position p, it makes each step when it is due, until ctx ends.
-// After a step it rests scrubShare times as long as the step took, which bounds its share of a core. It makes no steps
-// after a failed write.
+// run is the main loop of the daily integrity check. Starting at p, it runs each step when it is due, until ctx ends.
+// To limit CPU use, it then sleeps scrubShare times as long as the step took. It stays idle once a write to the store
+// has failed.
 //
-// It stores the position at most once a minute, and also at the end of a round and before it returns. The end of a
-// round also refreshes the file "pool".
+// It saves its position at most once a minute, and also after each round and before returning. After each round it also
+// refreshes the backup copy of the member list.
 func (sc *scrubber) run(ctx context.Context, p scrubPosition) {
 	sleep := sc.rest
 	if sleep == nil {
@@ -373,9 +373,9 @@ func (sc *scrubber) checkCommit(p *scrubPosition) (chunk bool) {
 	return true
 }
 
-// checkChunk verifies one chunk of the file m, which the commit h has saved. p, the progress of the daily check, says
-// which. A vanished or damaged chunk is counted in p and listed as missing, so that the node fetches it again. It is no
-// damage if the chunk is still waiting to be fetched, or if the file has just been erased.
+// checkChunk verifies one chunk of a file for the daily integrity check. h is the file's commit, m its manifest, and
+// p.chunk the index of the chunk. A vanished or corrupt chunk is counted in p and queued to be fetched again. Its
+// absence is not an error if it has yet to be fetched, or if the file has just been erased.
 func (sc *scrubber) checkChunk(p *scrubPosition, h Hash, m *Manifest) {
 	id := m.Chunks[p.chunk]
 	c, err := sc.files.openChunk(id)

@@ -57,10 +57,10 @@ func (db *database) sortEntries(dir string, found *repairResult) error {
 	return flush(0)
 }
 
-// collect keeps what a repair needs of e, a key and value salvaged from the damaged database. Commits, and whether they
-// were found malformed, go to batch, for a temporary database that puts them back in order. The repair's findings, f,
-// get how far each log reached, who let whom into the mesh, and the newest version of local data such as the state of
-// other packages. All other keys are indexes, which the repair computes again.
+// collect routes one key-value pair salvaged from a damaged database. Commits and their validity flags go to batch,
+// which fills a temporary database that sorts them. f keeps the length of each commit log, the admissions of nodes to
+// the mesh, and the newest version of local data such as [State] values. Everything else is dropped, because the repair
+// rebuilds it.
 func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 	if len(e.Key) == 0 {
 		return nil
@@ -113,9 +113,10 @@ func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
 	return batch.Set(e.Key, e.Value, nil)
 }
 
-// sortedRecord reads a salvaged commit from db, the temporary database of a repair, and verifies it. path is its page
-// or file, and arrival its serial number in the old database. An erased version wins over a whole one. ok is false if
-// the commit is incomplete or has a wrong signature. invalid is true if the old database had found it malformed.
+// sortedRecord reads and verifies a salvaged commit in the temporary database of a repair. The commit is identified by
+// its path and its serial number in the old database. If it was salvaged both from before and after its content was
+// erased, the erased form is returned. ok is false if the commit is incomplete or wrongly signed. invalid is true if
+// the old database had flagged it as malformed.
 func (db *database) sortedRecord(arrival uint64, path string) (r Record, invalid, ok bool, err error) {
 	entry, err := db.get(binary.BigEndian.AppendUint64([]byte{sortStub}, arrival))
 	if errors.Is(err, ErrNotFound) {
