@@ -140,10 +140,10 @@ func (t *tx) extendLog(r Record, parents []commitInfo, at LogPlace) error {
 	return t.addReceived(r, parents, at)
 }
 
-// reattach links the stored commit r back into its signer's commit log at the given position. Disk damage had destroyed
-// commits before r, and they have now been recovered. r keeps its local serial number, arrival, and its place in the
-// page's history. Watchers are notified, because r can be replicated again. If its hidden flag is now wrong, all
-// commits are rechecked after this batch.
+// reattach links the stored commit r back into its signer's commit log at the given position, now that the commits
+// before it, which disk damage destroyed, have been recovered. r keeps its local serial number (arrival) and its place
+// in the page's history. Watchers are notified, because r can be replicated again. If r's stored revoked flag no longer
+// fits this position, for example because r was hidden behind its copy, all commits are rechecked after this batch.
 func (t *tx) reattach(r Record, at LogPlace, arrival uint64) error {
 	heads, err := t.headsOf(r.Path)
 	if err != nil {

@@ -184,8 +184,8 @@ func (MeshState) Name() string { return "nodes" }
 // same body, so its text is English. A tab in another language then fetches its own text from /-/nodes?part=state.
 func (s MeshState) JSON() []byte { return StateJSON(s.Words(i18n.English)) }
 
-// Erlang returns the English summary of the mesh's state as an Erlang term, such as {nodes, "1 node"}, for streams of
-// events in that format.
+// Erlang implements [server.Event] for clients that request the event stream with ?format=erlang. It returns the page
+// header's English status text as an Erlang tuple, such as {nodes, "3 of 3 nodes in sync"}.
 func (s MeshState) Erlang() []byte {
 	return fmt.Appendf(nil, "{nodes, %q}", s.Words(i18n.English).Text)
 }
