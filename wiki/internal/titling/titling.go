@@ -26,5 +26,9 @@ func Set(ctx context.Context, renderer *markdown.Renderer, text []byte, name pag
 
 // Add begins text with a heading, unless the page name has that title without one. Imports follow the same rule.
 func Add(ctx context.Context, renderer *markdown.Renderer, text string, name page.Name, title string) (string, error) {
+	outline, err := renderer.Outline(ctx, []byte(text))
+	if err != nil || outline.Title == "" && name.Title() == title { // an undo could not raise lowered headings again
+		return text, err
+	}
 	return renderer.AddTitle(ctx, text, name.Title(), title)
 }
