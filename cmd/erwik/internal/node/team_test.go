@@ -224,6 +224,7 @@ func TestQuotedListDisplacesNoInstance(t *testing.T) {
 	hasFax := func() bool { return strings.Contains(operator.want(200, "GET", "services", ""), "fax") }
 	timing.Until(t, "the quoted list is registered", hasFax)
 	operator.want(200, "GET", "services/files", "", `"weight":2`)
+	operator.want(200, "GET", "/Services/files", "", "Live</span><span>files</span>")
 	operator.wantWithout("services", "hidden")
 	operator.want(200, "DELETE", "pages/Howto?base=current", "")
 	timing.Until(t, "the quoted list is gone", func() bool { return !hasFax() })
