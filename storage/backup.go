@@ -46,19 +46,14 @@ const (
 	guardedBackup = 4
 	// extendedBackup says in its description whether it is guarded; see [Store.MarkExtended].
 	extendedBackup = 5
-	// mountsBackup differs from that only in its number; see [Store.MarkMounts].
-	mountsBackup = 6
-	// erasedBackup may hold stubs; see [Store.MarkErased].
-	erasedBackup = 7
-	// sessionsBackup differs from that only in its number; see [Store.MarkSessions].
-	sessionsBackup = 8
-	// choicesBackup differs from that only in its number; see [MarkChoices].
-	choicesBackup = 9
-	unreadEntry   = "database/unread."
-	aboutEntry    = "about"
-	databasePart  = "database/"
-	chunkPart     = "chunks/"
-	backupStep    = 1 << 20 // bytes of the database in one entry, or a little more
+	// The formats up to newestBackup differ from that in their numbers; see formatExtensions. From 7 on, they may hold
+	// stubs, and from 10 on, large files.
+	newestBackup = 10
+	unreadEntry  = "database/unread."
+	aboutEntry   = "about"
+	databasePart = "database/"
+	chunkPart    = "chunks/"
+	backupStep   = 1 << 20 // bytes of the database in one entry, or a little more
 )
 
 // Backup describes a backup.
@@ -92,17 +87,8 @@ func (d description) formatText() string {
 	} else if d.isRestricted() {
 		text = datadir.RestrictedText
 	}
-	switch d.Format {
-	case extendedBackup:
-		return datadir.ExtendedText + text
-	case mountsBackup:
-		return datadir.MountsText + text
-	case erasedBackup:
-		return datadir.ErasedText + text
-	case sessionsBackup:
-		return datadir.SessionsText + text
-	case choicesBackup:
-		return datadir.ChoicesText + text
+	if d.Format >= extendedBackup {
+		return formatExtensions()[d.Format-extendedBackup] + text
 	}
 	return text
 }
@@ -178,15 +164,9 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
 	_, extension, _ := s.dir.readFormat()
 	switch {
-	case extension == datadir.ChoicesText:
-		about.Format, about.Guarded = choicesBackup, s.dir.isGuarded()
-	case extension == datadir.SessionsText:
-		about.Format, about.Guarded = sessionsBackup, s.dir.isGuarded()
-	case extension == datadir.ErasedText:
-		about.Format, about.Guarded = erasedBackup, s.dir.isGuarded()
-	case extension == datadir.MountsText:
-		about.Format, about.Guarded = mountsBackup, s.dir.isGuarded()
-	case extension != "" || len(extra.Volumes) > 0:
+	case extension != "":
+		about.Format, about.Guarded = extendedBackup+slices.Index(formatExtensions(), extension), s.dir.isGuarded()
+	case len(extra.Volumes) > 0:
 		about.Format, about.Guarded = extendedBackup, s.dir.isGuarded()
 	case s.dir.isGuarded():
 		about.Format = guardedBackup
@@ -378,8 +358,8 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && (about.Format < backupFormat || about.Format > choicesBackup) {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, choicesBackup)
+	if err == nil && (about.Format < backupFormat || about.Format > newestBackup) {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, newestBackup)
 	}
 	for err == nil {
 		if name, content, err = in.Next(); err == nil {

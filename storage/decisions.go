@@ -131,7 +131,8 @@ func (s *Store) Between(span Span, fn func(sequence uint64, r Revision) error) e
 
 // Complete returns the last sequence of a span up to which this node has all commits, and all bytes of
 // their files, on its disk. It is span.After if the first one is missing. The pack of a push counts only at the end of
-// the span: no later save needs it, and nobody can upload or erase a lost one.
+// the span: no later save needs it, and nobody can upload or erase a lost one. The bytes of files above [MaxFile] never
+// count, because git does not carry them.
 func (s *Store) Complete(span Span) (uint64, error) {
 	end := min(span.UpTo, s.Position(span.Log).Sequence)
 	if !s.db.beginCall() {
@@ -147,16 +148,27 @@ func (s *Store) Complete(span Span) (uint64, error) {
 			return 0, fmt.Errorf("log %s at %d: %w", span.Log, sequence, err)
 		}
 		missing, err := s.files.isIncomplete(at.arrival)
-		if err == nil && missing && sequence < span.UpTo {
-			var where location
-			where, err = s.db.readLocation(at.hash)
-			missing = format.ListedPath(where.path)
+		if err == nil && missing {
+			missing, err = s.gitNeedsChunks(at.hash, sequence == span.UpTo)
 		}
 		if err != nil || missing {
 			return sequence - 1, err
 		}
 	}
 	return max(end, span.After), nil
+}
+
+// gitNeedsChunks reports whether the chunks of the commit h count for [Store.Complete]. isLast says whether it ends the span.
+func (s *Store) gitNeedsChunks(h Hash, isLast bool) (bool, error) {
+	where, err := s.db.readLocation(h)
+	if err != nil {
+		return false, err
+	}
+	if !format.ListedPath(where.path) { // a push
+		return isLast, nil
+	}
+	content, err := s.db.readContent(where)
+	return !isLargeFile(content), err
 }
 
 // Quorums returns all quorums that have made decisions, and more, the most important first. Later

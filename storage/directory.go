@@ -133,6 +133,15 @@ func (d *directory) markGuarded() error {
 	return d.writeFormat(datadir.GuardedText)
 }
 
+// formatExtensions returns the texts of the formats from 4 on, the oldest first. The backups of a directory with the
+// text at index i have the format extendedBackup+i.
+func formatExtensions() []string {
+	return []string{
+		datadir.ExtendedText, datadir.MountsText, datadir.ErasedText, datadir.SessionsText, datadir.ChoicesText,
+		datadir.LargeFilesText,
+	}
+}
+
 // extendFormat raises the data directory's format version to 4 or later, so that older releases refuse to open it. The
 // argument is the text that identifies the version, such as datadir.ErasedText. It is written to the file "format" in
 // front of the text of version 1, 2 or 3, which is kept. extendFormat never lowers the version.
@@ -143,7 +152,7 @@ func (d *directory) extendFormat(to string) error {
 	if errors.Is(err, os.ErrNotExist) { // a repair has set it aside
 		base, err = datadir.FormatText, nil
 	}
-	order := []string{datadir.ExtendedText, datadir.MountsText, datadir.ErasedText, datadir.SessionsText, datadir.ChoicesText}
+	order := formatExtensions()
 	if err != nil || slices.Index(order, extension) >= slices.Index(order, to) {
 		return err
 	}

@@ -132,7 +132,7 @@ func TestPurgeWaitsForBackup(t *testing.T) {
 	restored := openTest(t, fs, "a")
 	wantErased(t, restored, leaked...)
 	wantNoCanary(t, restored)
-	if about.Format != erasedBackup || about.Incomplete != 0 {
+	if about.Format != 7 || about.Incomplete != 0 {
 		t.Errorf("the next backup is %+v", about)
 	}
 }

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"sync"
 
+	"golang.org/x/sync/semaphore"
+
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/storage/chunk"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -30,9 +33,11 @@ type fileStore struct {
 	erased *erasedState // only read
 
 	chunks     *chunk.Dir
-	incomplete int        // commits with missing chunks; guarded by write
-	moveMu     sync.Mutex // held while chunks move to their place or are removed
-	throttleMu sync.Mutex // held, with no other lock, while an upload yields to saves
+	incomplete int                 // commits with missing chunks; guarded by write
+	moveMu     sync.Mutex          // held while chunks move to their place or are removed
+	throttleMu sync.Mutex          // held, with no other lock, while an upload yields to saves
+	writers    *semaphore.Weighted // the goroutines that write chunks for long uploads
+	buffers    sync.Pool           // of *[]byte, for those chunks
 	mu         struct {
 		sync.Mutex
 		unused map[ChunkID]int // chunks without a commit → number of uploads that need them
@@ -232,6 +237,12 @@ func (f *fileStore) checkChunks(content []byte) error {
 		}
 	}
 	return nil
+}
+
+// isLargeFile reports whether content is the manifest of a file above MaxFile.
+func isLargeFile(content []byte) bool {
+	m, err := format.ParseManifest(content)
+	return err == nil && filesize.IsLarge(m.Size)
 }
 
 // indexFile adds to the batch what the commit of a file means for its chunks. content is the file's list of chunks, and

@@ -8,7 +8,7 @@ import (
 )
 
 // Upload reads a file from r and stores it as durable chunks, for a commit that the caller saves next. The caller must
-// release the result. Upload keeps one chunk in memory at a time.
+// release the result. Upload keeps only a few chunks in memory.
 //
 // The parameter most is the size limit in bytes, capped at MaxFile; a larger file gives ErrTooLarge. Errors from r are
 // passed on. After an error, Upload removes what it has written.

@@ -4,22 +4,21 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/lib/purpose"
 )
-
-// readStep is how much of an upload is read at once, in bytes.
-const readStep = 64 << 10
 
 // Upload is a file whose chunks are on the disk, but perhaps in no commit yet. It keeps those chunks from being
 // removed. Save a commit with its Manifest, and then call Release, whether or not the save has succeeded.
 type Upload struct {
 	files    *fileStore
+	mu       sync.Mutex // guards the lists below while the file is read
 	manifest Manifest
 	held     []ChunkID          // chunks that must not be removed
 	created  map[ChunkID]string // new chunks → their files
@@ -30,11 +29,14 @@ type Upload struct {
 func (u *Upload) Manifest() *Manifest { return &u.manifest }
 
 // upload splits the bytes of r into durable chunks, which stay on the disk at least until the result is released. New
-// chunks go to temporary files, and are moved into place only when r has ended. If the size exceeds min(most, MaxFile),
-// upload returns ErrTooLarge. After an error it removes what it has written.
+// chunks go to temporary files, and are moved into place only when r has ended. If the size exceeds most, or MaxFile
+// unless ctx allows a large file, upload returns ErrTooLarge. After an error it removes what it has written.
 func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
 	u := &Upload{files: f, created: make(map[ChunkID]string)}
-	err := u.read(ctx, r, min(most, MaxFile))
+	if !purpose.LargeFile.In(ctx) {
+		most = min(most, MaxFile)
+	}
+	err := u.read(ctx, r, min(most, filesize.Max))
 	if err == nil {
 		err = u.moveChunks()
 	}
@@ -44,62 +46,9 @@ func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Uploa
 	return u, nil
 }
 
-// read consumes r chunk by chunk, fills in the upload's manifest, and writes each chunk that the store lacks to a
-// temporary file. It returns ErrTooLarge once the file exceeds the given size limit.
-func (u *Upload) read(ctx context.Context, r io.Reader, most int64) error {
-	whole := sha256.New()
-	buffer := make([]byte, 0, readStep) // enough for most files
-	for {
-		sum := sha256.New()
-		data, ended, err := u.files.readChunk(ctx, r, buffer, io.MultiWriter(sum, whole))
-		if err != nil {
-			return err
-		}
-		buffer = data[:0]
-		if u.manifest.Size += int64(len(data)); u.manifest.Size > most {
-			return fmt.Errorf("%w: file of more than %d bytes", ErrTooLarge, most)
-		}
-		if len(data) > 0 {
-			id := ChunkID(sum.Sum(nil))
-			u.manifest.Chunks = append(u.manifest.Chunks, id)
-			if err := u.addChunk(ctx, id, data); err != nil {
-				return err
-			}
-		}
-		if ended {
-			whole.Sum(u.manifest.SHA256[:0])
-			return nil
-		}
-	}
-}
-
-// readChunk reads the next chunk of an upload from r and appends it to data. The boolean result reports whether r has
-// reached EOF. The bytes are also written to sums for hashing. Reading pauses while the node is busy with edits.
-// io.ErrUnexpectedEOF is returned as an error, so that a broken connection is not mistaken for a shorter file.
-func (f *fileStore) readChunk(ctx context.Context, r io.Reader, data []byte, sums io.Writer) (_ []byte, ended bool, err error) {
-	for len(data) < MaxChunk && err == nil {
-		n := len(data)
-		if n == cap(data) {
-			data = slices.Grow(data, MaxChunk-n)
-		}
-		var more int
-		more, err = r.Read(data[n:min(cap(data), MaxChunk, n+readStep)])
-		data = data[:n+more]
-		sums.Write(data[n:]) // a hash returns no error
-		if waitErr := f.throttleUpload(ctx, more); waitErr != nil {
-			return data, false, waitErr
-		}
-	}
-	if errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return data, true, nil
-	}
-	return data, false, err
-}
-
-// addChunk writes data, the bytes of the chunk id, to a temporary file that moveChunks will put in its place. It writes
-// nothing if this upload has written the same chunk before, or if the store has the chunk already. It returns
-// ErrDiskFull if there is no room.
-func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
+// addChunk enters data into the manifest as the chunk with the given index, and writes it to a temporary file that
+// moveChunks will put in its place. It returns ErrDiskFull if there is no room. Several calls may run at once.
+func (u *Upload) addChunk(ctx context.Context, index int, data []byte) error {
 	f := u.files
 	if err := ctx.Err(); err != nil {
 		return err
@@ -108,7 +57,8 @@ func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
 		return ErrClosed
 	}
 	defer f.db.endCall()
-	if _, twice := u.created[id]; twice || u.hold(id) {
+	id := ChunkID(sha256.Sum256(data))
+	if !u.enter(index, id) {
 		return nil
 	}
 	checkSpace := f.dir.checkSpace
@@ -119,8 +69,23 @@ func (u *Upload) addChunk(ctx context.Context, id ChunkID, data []byte) error {
 		return err
 	}
 	path, err := f.chunks.Create(ctx, data)
+	u.mu.Lock()
+	defer u.mu.Unlock()
 	u.created[id] = path
 	return err
+}
+
+// enter puts id into the manifest at index. It reports whether the caller has to write that chunk, because it is new
+// to both this upload and the store.
+func (u *Upload) enter(index int, id ChunkID) (isNew bool) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	isRepeated := slices.Contains(u.manifest.Chunks, id)
+	for len(u.manifest.Chunks) <= index {
+		u.manifest.Chunks = append(u.manifest.Chunks, ChunkID{})
+	}
+	u.manifest.Chunks[index] = id
+	return !isRepeated && !u.hold(id)
 }
 
 // hold reports whether the store already has the chunk with the given id. A chunk that no commit references yet is

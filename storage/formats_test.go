@@ -24,11 +24,12 @@ func TestMarksAreIndependent(t *testing.T) {
 		{[]func(*Store) error{extend, restrict}, datadir.ExtendedText + datadir.RestrictedText, extendedBackup},
 		{[]func(*Store) error{restrict, extend, guard}, datadir.ExtendedText + datadir.GuardedText, extendedBackup},
 		{[]func(*Store) error{guard, extend, restrict}, datadir.ExtendedText + datadir.GuardedText, extendedBackup},
-		{[]func(*Store) error{mount, extend, restrict}, datadir.MountsText + datadir.RestrictedText, mountsBackup},
-		{[]func(*Store) error{guard, extend, mount, mount}, datadir.MountsText + datadir.GuardedText, mountsBackup},
-		{[]func(*Store) error{erase, (*Store).MarkSessions, guard, erase}, datadir.SessionsText + datadir.GuardedText, sessionsBackup},
-		{[]func(*Store) error{erase, MarkChoices, guard, (*Store).MarkSessions}, datadir.ChoicesText + datadir.GuardedText, choicesBackup},
-		{[]func(*Store) error{mount, erase, guard, mount, extend}, datadir.ErasedText + datadir.GuardedText, erasedBackup},
+		{[]func(*Store) error{mount, extend, restrict}, datadir.MountsText + datadir.RestrictedText, 6},
+		{[]func(*Store) error{guard, extend, mount, mount}, datadir.MountsText + datadir.GuardedText, 6},
+		{[]func(*Store) error{erase, (*Store).MarkSessions, guard, erase}, datadir.SessionsText + datadir.GuardedText, 8},
+		{[]func(*Store) error{erase, MarkChoices, guard, (*Store).MarkSessions}, datadir.ChoicesText + datadir.GuardedText, 9},
+		{[]func(*Store) error{erase, MarkLargeFiles, restrict, MarkChoices}, datadir.LargeFilesText + datadir.RestrictedText, 10},
+		{[]func(*Store) error{mount, erase, guard, mount, extend}, datadir.ErasedText + datadir.GuardedText, 7},
 	} {
 		fs := vfs.NewMem()
 		s, err := Open(Config{Dir: "/first", FS: windowsfs.Wrap(fs)})

@@ -56,3 +56,8 @@ func (s *Store) MarkSessions() error { return s.dir.extendFormat(datadir.Session
 // MarkChoices raises the format of the data directory to 8, and that of its backups to 9, for ever. Nothing else
 // changes, but releases that would widen an erasure, or carry out a cancelled one, refuse both.
 func MarkChoices(s *Store) error { return s.dir.extendFormat(datadir.ChoicesText) }
+
+// MarkLargeFiles raises the format of the data directory to 9, and that of its backups to 10, for ever. Releases that
+// would take the commit of a file above [MaxFile] for invalid refuse both. The store does this itself before it writes
+// such a commit.
+func MarkLargeFiles(s *Store) error { return s.dir.extendFormat(datadir.LargeFilesText) }

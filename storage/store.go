@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/erwik/erwik/storage/chunk"
 	"github.com/erwik/erwik/storage/datadir"
@@ -175,7 +176,7 @@ func (s *Store) assemble(chunks *chunk.Dir) {
 	write.log = s.log
 	s.db = newDatabase(s.cfg, s.dir, write)
 	s.logs = &logTable{db: s.db}
-	s.files = &fileStore{dir: s.dir, db: s.db, write: write, erased: &s.erased, chunks: chunks}
+	s.files = &fileStore{dir: s.dir, db: s.db, write: write, erased: &s.erased, chunks: chunks, writers: semaphore.NewWeighted(maxChunkWriters)}
 	s.members = &membership{self: s.self, db: s.db, logs: s.logs}
 
 	pool := &membersCopy{dir: s.dir, db: s.db, write: write, members: s.members, log: s.log}

@@ -114,7 +114,7 @@ var importers = map[string][]string{
 	"github.com/beevik/etree":            {"cmd/erwik/internal/importer/internal/wordml"},
 	"github.com/bep/imagemeta":           {"wiki/internal/thumbnail"},
 	"golang.org/x/mod":                   {"internal/compute/runtime"},
-	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime", "wiki/internal/thumbnail", "wiki/search"},
+	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime", "storage", "wiki/internal/thumbnail", "wiki/search"},
 	"golang.org/x/time":                  {"cluster/internal/files", "internal/secret/guess", "internal/commons/trust", "internal/compute/broker", "internal/compute/runtime", "internal/team/access", "services"},
 	"golang.org/x/crypto":                {"internal/operate/carry/envelope", "internal/operate/https", "internal/team/access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives

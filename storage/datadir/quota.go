@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -46,3 +47,15 @@ func (s *Space) SetQuota(bytes uint64) {
 
 // quotaLeft is for a space with a quota.
 func (s *Space) quotaLeft() uint64 { return s.quota - min(s.quota, uint64(Size(s.dir))) }
+
+// updateQuota brings s.mu.left up to date before a write of n bytes. A measurement adds up the whole directory, so
+// while plenty is left, a long upload causes only one a second. The caller holds s.mu.
+func (s *Space) updateQuota(now time.Time, n int) {
+	const plenty = 16 << 20
+	age := now.Sub(s.mu.measured)
+	if age >= 0 && age < spaceCheckEvery && s.mu.left > s.mu.written+uint64(n)+plenty {
+		s.mu.left -= s.mu.written
+		return
+	}
+	s.mu.left, s.mu.measured = s.quotaLeft(), now
+}

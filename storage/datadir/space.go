@@ -16,10 +16,11 @@ type Space struct {
 	quota uint64 // 0 if there is none
 	mu    struct {
 		sync.Mutex
-		checked time.Time
-		written uint64 // bytes since the last check
-		full    bool
-		left    uint64 // of the quota, at the last check
+		checked  time.Time
+		written  uint64 // bytes since the last check
+		full     bool
+		left     uint64    // of the quota, at the last check
+		measured time.Time // when left was last exact
 	}
 }
 
@@ -80,7 +81,7 @@ func (s *Space) Check(now time.Time, n int) error {
 			fits = u.AvailBytes >= s.reserve()+uint64(n)
 		}
 		if s.quota > 0 {
-			s.mu.left = s.quotaLeft()
+			s.updateQuota(now, n)
 		}
 		s.mu.checked, s.mu.written = now, 0
 	}

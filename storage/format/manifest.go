@@ -7,16 +7,19 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/erwik/erwik/internal/lib/filesize"
 )
 
 // MaxChunk is the size of a chunk in bytes. The last chunk of a file may be smaller.
 const MaxChunk = 1 << 20
 
-// MaxFile is the largest file, in bytes.
+// MaxFile is the largest git push, and the largest file that git and all releases take, in bytes. A manifest may
+// describe a larger file, of up to 2 GiB.
 const MaxFile = 64 << 20
 
 // maxManifest is the largest manifest, in bytes.
-const maxManifest = 256 + MaxFile/MaxChunk*(len("chunk \n")+2*sha256.Size)
+const maxManifest = 256 + int(filesize.Max/MaxChunk)*(len("chunk \n")+2*sha256.Size)
 
 // ChunkID names a chunk: the SHA-256 of its bytes.
 type ChunkID [sha256.Size]byte
@@ -84,8 +87,8 @@ func ParseManifest(text []byte) (*Manifest, error) {
 	m := &Manifest{}
 	size, found := strings.CutPrefix(lines[1], "size ")
 	n, err := strconv.ParseUint(size, 10, 63)
-	if !found || err != nil || n > MaxFile {
-		return refuse(fmt.Sprintf("line %.60q has no size up to %d", lines[1], MaxFile))
+	if !found || err != nil || int64(n) > filesize.Max {
+		return refuse(fmt.Sprintf("line %.60q has no size up to %d", lines[1], filesize.Max))
 	}
 	m.Size = int64(n)
 	sum, found := strings.CutPrefix(lines[2], "sha256 ")

@@ -13,6 +13,7 @@ func TestManifestsAreStrict(t *testing.T) {
 		"erwik file 1\nsize 5\nsha256 " + sum + "\nchunk " + sum + "\n",
 		"erwik file 1\nsize 1048577\nsha256 " + empty + "\nchunk " + sum + "\nchunk " + sum + "\n",
 		"erwik file 1\nsize 67108864\nsha256 " + empty + strings.Repeat("\nchunk "+sum, 64) + "\n",
+		"erwik file 1\nsize 2147483648\nsha256 " + empty + strings.Repeat("\nchunk "+sum, 2048) + "\n",
 	} {
 		m, err := ParseManifest([]byte(good))
 		if err != nil || string(m.Encode()) != good {
@@ -29,7 +30,7 @@ func TestManifestsAreStrict(t *testing.T) {
 		"erwik file 1\nsize 5\nsha256 " + sum + "\n",
 		"erwik file 1\nsize 5\nsha256 " + sum + "\nchunk " + sum + "\n\n",
 		"erwik file 1\nsize 1048577\nsha256 " + sum + "\nchunk " + sum + "\n",
-		"erwik file 1\nsize 67108865\nsha256 " + empty + strings.Repeat("\nchunk "+sum, 65) + "\n",
+		"erwik file 1\nsize 2147483649\nsha256 " + empty + strings.Repeat("\nchunk "+sum, 2049) + "\n",
 		"erwik file 1\nsize 18446744073709551616\nsha256 " + empty + "\n",
 		"erwik file 1\nsize 5\nsha256 " + sum + "\nchunk ../../../../etc/passwd\n",
 		strings.Repeat("x", 1<<20),
@@ -43,6 +44,8 @@ func TestManifestsAreStrict(t *testing.T) {
 func FuzzManifest(f *testing.F) {
 	sum := strings.Repeat("ab", 32)
 	f.Add("erwik file 1\nsize 5\nsha256 " + sum + "\nchunk " + sum + "\n")
+	f.Add("erwik file 1\nsize 67108865\nsha256 " + sum + strings.Repeat("\nchunk "+sum, 65) + "\n")
+	f.Add("erwik file 1\nsize 2147483648\nsha256 " + sum + strings.Repeat("\nchunk "+sum, 2048) + "\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		m, err := ParseManifest([]byte(text))
 		if err == nil && string(m.Encode()) != text {

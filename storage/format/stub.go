@@ -47,6 +47,9 @@ func checkManifest(c *Commit, content []byte) error {
 	if c.Erased {
 		return nil
 	}
-	_, err := ParseManifest(content)
+	m, err := ParseManifest(content)
+	if err == nil && c.Kind == KindPush && m.Size > MaxFile { // every node reads a push into memory
+		return fmt.Errorf("%w: a push of %d bytes, at most %d", ErrInvalid, m.Size, MaxFile)
+	}
 	return err
 }

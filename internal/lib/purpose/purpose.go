@@ -13,6 +13,8 @@ const (
 	Rescue Purpose = iota
 	// Tidying marks an erasure that only makes room. Its content is no secret, so every copy of it is to stay.
 	Tidying
+	// LargeFile marks an upload that may exceed 64 MiB. Its caller makes sure that all nodes can read such a file.
+	LargeFile
 )
 
 // Mark returns a context that has the purpose p, beside those of ctx.
