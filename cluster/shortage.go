@@ -37,11 +37,8 @@ func (h host) FileRoom() int64 {
 	return h.n.cfg.FileRoom()
 }
 
-func (h host) AnnounceShortage(short bool) error {
-	if !short {
-		return h.n.Set(replicated.KindShortage, "", nil)
-	}
-	return h.n.Set(replicated.KindShortage, "", []byte{1})
+func (h host) AnnounceShortage(s *api.Shortage) error {
+	return h.n.Set(replicated.KindShortage, "", s.Announcement())
 }
 
 func (h host) InFirstCopy() bool {

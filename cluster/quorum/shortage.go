@@ -14,9 +14,14 @@ import (
 
 var errShortage = errors.New("it has no room for all files")
 
-// lackingRoom returns the reachable nodes that have announced that they lack room for files, this one included.
-func (q *Quorum) lackingRoom() []storage.NodeID {
-	return api.Map(q.cfg.Mesh.List(replicated.KindShortage), func(e *replicated.Entry) storage.NodeID { return e.Owner })
+// lackingRoom returns the reachable nodes that have announced that they lack room for files of main, this one included.
+func (q *Quorum) lackingRoom() (nodes []storage.NodeID) {
+	for _, e := range q.cfg.Mesh.List(replicated.KindShortage) {
+		if api.AnnouncesNoGit(e.Value) {
+			nodes = append(nodes, e.Owner)
+		}
+	}
+	return nodes
 }
 
 // tooFewHaveRoom reports whether voters can elect no leader because some of them are in short: neither the others

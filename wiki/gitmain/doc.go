@@ -7,7 +7,8 @@
 // # How it works
 //
 // The leader makes a decision at most once a second, if pages or files have changed. All nodes then
-// read the new commits, merge the heads of each changed page, and make one commit of main.
+// read the new commits, merge the heads of each changed page, and make one commit of main. Files above 64 MiB stay
+// out of it (large.go).
 //
 // A node that cannot come to lead defers all this until somebody uses main; see [Config].Needed and [Main.Build].
 //

@@ -313,6 +313,9 @@ func (l *leader) editedHeads(e *edit) ([]storage.Hash, error) {
 			return []storage.Hash{shown.Hash}, nil
 		}
 	}
+	if heads, err = withoutLarge(l.cfg.Store, heads); err != nil {
+		return nil, err
+	}
 	all := make([]storage.Hash, len(heads))
 	for i, h := range heads {
 		all[i] = h.Hash

@@ -68,7 +68,7 @@ func (j *judge) content(e gitrepo.Edit) error {
 	}
 	if !isPage {
 		if len(o.Data) > storage.MaxFile {
-			return fmt.Errorf("%s has %d bytes; a file may have %d (%d MiB)", e.Path, len(o.Data), storage.MaxFile, storage.MaxFile>>20)
+			return fmt.Errorf("%s has %d bytes; a file may have %d (%d MiB) in git. Upload it with 'erwik file put'", e.Path, len(o.Data), storage.MaxFile, storage.MaxFile>>20)
 		}
 		return nil
 	}

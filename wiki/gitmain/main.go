@@ -64,8 +64,8 @@ type Config struct {
 	Needed func() bool
 	// Unindexed returns how many commits the catalog or the search has yet to read. They go first. Nil: none.
 	Unindexed func() uint64
-	// Shortage returns an error for git's clients while the node has no room for all files. Main is then neither built
-	// nor served. Nil: it always has room.
+	// Shortage returns an error for git's clients while the node has no room for the files of main, which is then
+	// neither built nor served. Nil: it always has room.
 	Shortage func() error
 }
 

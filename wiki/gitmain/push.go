@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/room/missing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/githttp"
@@ -51,7 +52,7 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 	defer cancel()
 	upload, err := m.cfg.Store.Upload(ctx, pack, storage.MaxFile)
 	if errors.Is(err, storage.ErrTooLarge) {
-		return fmt.Errorf("it has more than %d MiB, which is also the limit of a file. Bring it with 'erwik import', or push some of your commits first: git push origin HEAD~1:refs/heads/main", storage.MaxFile>>20)
+		return fmt.Errorf("it has more than %d MiB, which is also the limit of a file in git. Bring it with 'erwik import', or push some of your commits first: git push origin HEAD~1:refs/heads/main", storage.MaxFile>>20)
 	}
 	if err != nil {
 		return err
@@ -155,7 +156,7 @@ func (m *Main) awaitLeader(ctx context.Context, limit time.Duration, what string
 			return fmt.Errorf("%w; pull from another node to see whether it has your commits", storage.ErrDiskFull)
 		}
 		report("Waiting for " + what + " …")
-		if m.cfg.Store.Stats().Incomplete > 0 {
+		if missing.AnySmall(m.cfg.Store) {
 			report("Files are still being copied, and main may need them first. 'erwik status' says how long that takes.")
 		}
 	}
@@ -225,11 +226,14 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 	if err := checkWrites(ctx, c, old, edits); err != nil {
 		return base, nil, err
 	}
+	if err := m.checkLarge(edits); err != nil {
+		return base, nil, err
+	}
 	if err := m.checkReaders(ctx, c, old, edits, report); err != nil {
 		return base, nil, err
 	}
 	reportUnpaired(edits, report)
-	return base, edits, nil
+	return base, edits, m.reportLeftLarge(edits, report)
 }
 
 // prepared is a push that was read, and may become part of main.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/erwik/erwik/internal/room/missing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/githttp"
 )
@@ -40,7 +41,7 @@ func (m *Main) Progress() githttp.Progress {
 		return githttp.Progress{Done: applied, Total: applied}
 	}
 	p := githttp.Progress{Done: applied, Total: last}
-	hasAll := m.cfg.Copying() == nil && m.cfg.Store.Stats().Incomplete == 0
+	hasAll := m.cfg.Copying() == nil && !missing.AnySmall(m.cfg.Store)
 	if hasAll && m.builder.isApplying() && !m.builder.incomplete.Load() && !m.builder.lacksSpace.Load() {
 		p.Tip = result
 	}

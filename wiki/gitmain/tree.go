@@ -195,7 +195,7 @@ func (b *builder) blob(c *gitrepo.Change, s pathState) (blob storage.Hash, other
 
 func (b *builder) fileBlob(c *gitrepo.Change, name page.FileName, heads []storage.Head) (blob storage.Hash, others []*storage.Commit, err error) {
 	f, err := b.cfg.Pages.FileAt(name, heads)
-	if err != nil || !f.Live {
+	if err != nil || !f.Live || isLarge(f.Shown) {
 		return blob, nil, err
 	}
 	content := b.cfg.Store.OpenFile(f.Shown.Manifest)

@@ -30,6 +30,7 @@ type chunk struct {
 	doneAt    time.Time // when it arrived, or ceased to be wanted
 
 	planned bool   // it is in the list
+	isLarge bool   // the list has it for a large file
 	buffer  []byte // its bytes so far, if it passes through; see transit
 
 	// Each of the readers gets its bytes when it has passed through, or nil when it is stored or no neighbor has it.
@@ -102,7 +103,8 @@ func (f *Fetcher) listMissing(now time.Time) {
 	b.outdated.Store(false)
 	b.listedAt = now
 	next, shortage, err := f.nextPlan()
-	if err == nil && (shortage == nil) != (b.shortage == nil) {
+	differs := (shortage == nil) != (b.shortage == nil) || shortage.StopsGit() != b.shortage.StopsGit()
+	if err == nil && differs {
 		err = f.announce(shortage)
 	}
 	if err != nil {
@@ -159,21 +161,22 @@ func (f *Fetcher) nextPlan() (plan, *api.Shortage, error) {
 		return next, nil, err
 	}
 	return next, &api.Shortage{
-		Files:    files,
-		Bytes:    next.missing,
-		Needed:   next.missing - room.free(),
-		ByChoice: next.missing > room.chosen.bytes-room.written,
+		Files:     files,
+		Bytes:     next.missing,
+		Needed:    next.missing - room.free(),
+		ByChoice:  next.missing > room.chosen.bytes-room.written,
+		OnlyLarge: next.smallFit,
 	}, nil
 }
 
-// announce tells the log and the other nodes that a shortage has begun, or that it has ended if it is nil.
+// announce tells the log and the other nodes that a shortage has begun or changed, or that it has ended if it is nil.
 func (f *Fetcher) announce(shortage *api.Shortage) error {
 	if shortage == nil {
 		f.log.Info("this node has room for all files again")
 	} else {
 		f.log.Info("this node has no room for all files; readers get the others through its neighbors", "by_choice", shortage.ByChoice)
 	}
-	return f.node.AnnounceShortage(shortage != nil)
+	return f.node.AnnounceShortage(shortage)
 }
 
 // Shortage returns what the node lacks if it has no room for all files, and otherwise nil. It lags by a moment.
@@ -194,9 +197,9 @@ func (f *Fetcher) replaceList(now time.Time, next plan) (begun []*chunk) {
 		c.planned = false
 	}
 	b.list = make([]*chunk, 0, len(next.chunks))
-	for _, m := range next.chunks {
+	for i, m := range next.chunks {
 		if c := b.add(m, now); !c.planned { // several files may have it
-			c.planned = true
+			c.planned, c.isLarge = true, i >= next.small
 			b.list = append(b.list, c)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
@@ -40,8 +41,8 @@ type Node interface {
 	FileSources() []source.Link
 	// FileRoom returns how many more bytes of files the operator lets the node fetch ahead.
 	FileRoom() int64
-	// AnnounceShortage tells the other nodes whether this one lacks room for files.
-	AnnounceShortage(short bool) error
+	// AnnounceShortage tells the other nodes for which files this one lacks room. It gets nil if all fit.
+	AnnounceShortage(*api.Shortage) error
 	// InFirstCopy reports whether the commits of the node's first copy are arriving.
 	InFirstCopy() bool
 	// NoteRate reports the rate at which a neighbor delivers.

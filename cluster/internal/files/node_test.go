@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/storage"
@@ -59,8 +60,8 @@ func (n *testNode) addNeighbor(link source.Link, dial func() *pullconn.Conn) sto
 func (n *testNode) FileRoom() int64   { return n.fileRoom() }
 func (n *testNode) InFirstCopy() bool { return n.copying.Load() }
 
-func (n *testNode) AnnounceShortage(short bool) error {
-	n.short.Store(short)
+func (n *testNode) AnnounceShortage(shortage *api.Shortage) error {
+	n.short.Store(shortage != nil)
 	return nil
 }
 

@@ -4,25 +4,33 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/erwik/erwik/internal/room/missing"
 	"github.com/erwik/erwik/storage"
 )
 
-// chunksAtOnce is how many missing chunks are read from the store in one call.
-const chunksAtOnce = 4096
-
 // plan says which missing chunks a node fetches before anybody asks for them.
 //
-// If all fit, those of current files come first, and then those of old and deleted revisions. Otherwise the plan has
-// only current files, each whole or not at all: nothing is ever evicted, so an old revision would take the room of
-// the next upload for good. Within each group, the newest files come first.
+// Small files come before large ones, and get their room first. Each of the two groups is planned alike. If all of it
+// fits, its current files come first, and then its old and deleted revisions. Otherwise the plan has only its current
+// files, each whole or not at all: nothing is ever evicted, so an old revision would take the room of the next upload
+// for good. Beyond that, the newest files come first.
 type plan struct {
 	chunks    []storage.MissingChunk // about maxListed at most; one that files share may be repeated
+	small     int                    // how many of them, at the front, are of small files
 	truncated bool                   // there is room for more than these
 
-	missing int64 // bytes of all missing chunks, planned or not
-	short   bool  // they do not all fit
-	needed  int64 // if short: the least room with which the plan would differ
-	effort  int   // the chunks that were read, and the equivalent of the other work
+	missing  int64 // bytes of all missing chunks, planned or not
+	short    bool  // they do not all fit
+	smallFit bool  // those of small files do
+	needed   int64 // if short: the least room with which the plan would differ
+	effort   int   // the chunks that were read, and the equivalent of the other work
+}
+
+// group is the missing chunks of either the small or the large files.
+type group struct {
+	isLarge bool
+	chunks  chunkSet
+	bytes   int64
 }
 
 // planner makes one plan.
@@ -36,29 +44,56 @@ type planner struct {
 // makePlan returns the plan for free bytes of room. stored has the bytes that are on the disk already, by chunk.
 func makePlan(store *storage.Store, free int64, stored map[storage.ChunkID]int) (plan, error) {
 	p := planner{store: store, free: max(free, 0), stored: stored}
-	counted := chunkSet{}
-	err := p.eachFile(func(file []storage.MissingChunk) (bool, error) {
-		p.plan.missing += p.bytesOf(file, counted)
-		counted.add(file)
-		return true, nil
-	})
+	small, large, err := p.measure()
 	if err != nil {
 		return plan{}, err
 	}
+	p.plan.missing = small.bytes + large.bytes
+	p.plan.needed = p.plan.missing
 	p.plan.short = p.plan.missing > p.free
-	if p.plan.short {
-		err = p.takeWhatFits()
-	} else {
-		err = p.takeAll()
+	p.plan.smallFit = small.bytes <= p.free
+	if err := p.take(small, p.plan.smallFit); err != nil {
+		return plan{}, err
 	}
+	p.plan.small = len(p.plan.chunks)
+	err = p.take(large, !p.plan.short)
 	p.plan.truncated = len(p.plan.chunks) >= maxListed
 	return p.plan, err
 }
 
-// takeAll plans all files. The packs of git pushes go with the current ones, because a push may be waiting.
-func (p *planner) takeAll() error {
-	var first, last []storage.MissingChunk
-	err := p.eachFile(func(file []storage.MissingChunk) (bool, error) {
+// measure adds up the two groups. A chunk that is in both counts twice.
+func (p *planner) measure() (small, large group, err error) {
+	small = group{chunks: chunkSet{}}
+	large = group{chunks: chunkSet{}, isLarge: true}
+	err = missing.Each(p.store, func(file missing.File) (bool, error) {
+		g := &small
+		if file.IsLarge() {
+			g = &large
+		}
+		p.plan.effort += len(file)
+		g.bytes += p.bytesOf(file, g.chunks)
+		g.chunks.add(file)
+		return true, nil
+	})
+	return small, large, err
+}
+
+// take plans the group g. fits says whether there is room for all of it.
+func (p *planner) take(g group, fits bool) error {
+	switch {
+	case len(g.chunks) == 0 || len(p.plan.chunks) >= maxListed:
+		return nil
+	case fits:
+		return p.takeAll(g)
+	}
+	return p.takeWhatFits(g)
+}
+
+// takeAll plans all files of g. The packs of git pushes go with the current ones, because a push may be waiting.
+func (p *planner) takeAll(g group) error {
+	first := p.plan.chunks
+	var last []storage.MissingChunk
+	err := p.eachFile(g, func(file missing.File) (bool, error) {
 		kind, err := p.classify(file[0].Arrival)
 		if kind != oldRevision {
 			first = append(first, file...)
@@ -69,14 +104,15 @@ func (p *planner) takeAll() error {
 	})
 	all := append(first, last...)
 	p.plan.chunks = all[:min(len(all), maxListed)]
+	p.free -= g.bytes
 	return err
 }
 
-// takeWhatFits plans each current file for which the newer ones have left room.
-func (p *planner) takeWhatFits() error {
-	p.plan.needed = p.plan.missing
+// takeWhatFits plans each current file of g for which those before it have left room.
+func (p *planner) takeWhatFits(g group) error {
+	p.plan.needed = min(p.plan.needed, g.bytes)
 	taken := chunkSet{}
-	return p.eachFile(func(file []storage.MissingChunk) (bool, error) {
+	return p.eachFile(g, func(file missing.File) (bool, error) {
 		bytes := p.bytesOf(file, taken)
 		if bytes > p.free {
 			p.plan.needed = min(p.plan.needed, bytes)
@@ -105,35 +141,15 @@ func (p *planner) bytesOf(file []storage.MissingChunk, counted chunkSet) (bytes 
 	return bytes
 }
 
-// eachFile calls visit with the missing chunks of each commit, the newest first, until it returns false or an error.
-func (p *planner) eachFile(visit func(file []storage.MissingChunk) (more bool, err error)) error {
-	var file []storage.MissingChunk
-	var after storage.MissingChunk
-	for {
-		chunks, err := p.store.MissingChunks(after, chunksAtOnce)
-		if err != nil {
-			return err
+// eachFile is [missing.Each] for the files of g.
+func (p *planner) eachFile(g group, visit func(missing.File) (more bool, err error)) error {
+	return missing.Each(p.store, func(file missing.File) (bool, error) {
+		p.plan.effort += len(file)
+		if file.IsLarge() != g.isLarge {
+			return true, nil
 		}
-		p.plan.effort += len(chunks)
-		for _, m := range chunks {
-			if len(file) > 0 && m.Arrival != after.Arrival {
-				if more, err := visit(file); !more || err != nil {
-					return err
-				}
-				file = file[:0]
-			}
-			file = append(file, m)
-			after = m
-		}
-		if len(chunks) < chunksAtOnce {
-			break
-		}
-	}
-	if len(file) == 0 {
-		return nil
-	}
-	_, err := visit(file)
-	return err
+		return visit(file)
+	})
 }
 
 // contentKind says what a commit with chunks is to readers.

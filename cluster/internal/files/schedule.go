@@ -114,8 +114,17 @@ func (f *Fetcher) nextTransfer(now time.Time, p *peer) *transfer {
 			return f.begin(now, p, c)
 		}
 	}
+	if t := f.nextPlanned(now, p, false); t != nil {
+		return t
+	}
+	return f.nextPlanned(now, p, true)
+}
+
+// nextPlanned is nextTransfer for what no reader waits for. Without withLarge it passes over large files, even over
+// their running transfers, because one chunk can take an hour on a slow line.
+func (f *Fetcher) nextPlanned(now time.Time, p *peer, withLarge bool) *transfer {
 	for _, t := range p.transfers {
-		if t.wantsPiece() {
+		if t.wantsPiece() && (withLarge || !t.chunk.isLarge) {
 			return t
 		}
 	}
@@ -123,7 +132,11 @@ func (f *Fetcher) nextTransfer(now time.Time, p *peer) *transfer {
 		return nil
 	}
 	for list := f.backlog.list; p.cursor < len(list) && f.parts < maxParts; p.cursor++ {
-		if c := list[p.cursor]; f.shouldAsk(now, p, c) && f.hasPlace(c) {
+		c := list[p.cursor]
+		if c.isLarge && !withLarge {
+			break
+		}
+		if f.shouldAsk(now, p, c) && f.hasPlace(c) {
 			return f.begin(now, p, c)
 		}
 	}

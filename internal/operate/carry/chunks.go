@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -38,19 +39,25 @@ func (d *delivery) noteFile(r storage.Record) {
 	}
 }
 
-// wantedChunks returns those that are here and that a receiver lacks, the newest first, with their sizes. The list may
+// wantedChunks returns those that are here and that a receiver lacks, with their sizes: those of new small files,
+// those that it has asked for, and those of new large files. The newest files come first. The list may
 // repeat one, or have one without a size.
 func (d *delivery) wantedChunks(n need) (order chunkList, sizes map[storage.ChunkID]int64) {
 	store, held := d.cfg.Store, n.held()
 	newestFirst := func(a, b attachment) int {
 		return cmp.Or(cmp.Compare(b.time, a.time), cmp.Compare(b.sequence, a.sequence))
 	}
+	var large chunkList
 	for _, a := range slices.SortedFunc(maps.Values(d.files), newestFirst) {
-		if a.sequence > held[a.log] {
+		switch {
+		case a.sequence <= held[a.log]:
+		case filesize.IsLarge(int64(len(a.chunks)) * storage.MaxChunk):
+			large = append(large, a.chunks...)
+		default:
 			order = append(order, a.chunks...)
 		}
 	}
-	order = append(order, n.chunks...)
+	order = slices.Concat(order, n.chunks, large)
 	sizes = map[storage.ChunkID]int64{}
 	for _, id := range order {
 		if _, size, err := store.ReadChunkAt(id, storage.MaxChunk, nil); err == nil { // at the end, nothing is read

@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/carry/medium"
+	"github.com/erwik/erwik/internal/room/missing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -86,11 +87,11 @@ func (v *visit) newState(p *plan) (s *state, err error) {
 	if last := v.states[v.self]; last != nil {
 		s.Counter = max(s.Counter, last.Counter+1)
 	}
-	missing, err := store.MissingChunks(storage.MissingChunk{}, maxMissing)
+	chunks, err := missing.SmallFirst(store, maxMissing)
 	if err != nil {
 		return nil, err
 	}
-	s.Missing = api.Map(missing, func(m storage.MissingChunk) storage.ChunkID { return m.ID })
+	s.Missing = api.Map(chunks, func(m storage.MissingChunk) storage.ChunkID { return m.ID })
 	s.Completion = v.cfg.Erasures.Completion()
 	s.Stubs = v.cfg.Erasures.Unexplained()
 	s.Stubs = s.Stubs[:min(len(s.Stubs), maxStubs)]

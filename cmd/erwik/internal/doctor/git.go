@@ -25,7 +25,7 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth, sites api.Sites) (all []a
 		all = append(all, explained("/-/help/git#mirrors", advise(api.LevelAct, "git", "the mirror "+where+" gets no changes: "+err.Error(), do)))
 	}
 	all = append(all, rebuiltFindings(n.DataDir)...)
-	if n.Member.Topology().Shortage() != nil && !n.Store.DiskFull() { // shortageFindings has it
+	if n.Member.Topology().Shortage().StopsGit() && !n.Store.DiskFull() { // shortageFindings has it
 		return all
 	}
 	if err := n.Quorum.Suspended(); err != nil {

@@ -30,7 +30,10 @@ func (n *Node) shortageFindings(s *api.Shortage) []api.Finding {
 }
 
 func ownShortageFinding(s *api.Shortage) api.Finding {
-	text := s.Describe() + "; readers get them through its neighbors, and it does not serve git"
+	text := s.Describe() + "; readers get them through its neighbors"
+	if s.StopsGit() {
+		text += ", and it does not serve git"
+	}
 	needed := words.Size(uint64(max(s.Needed, 1<<20))) // less could read as 0.0 MiB
 	if s.ByChoice {
 		return advise(api.LevelNote, "files", text, "keep backups of a node that has all files. To hold them here, this node needs "+needed+" more")
@@ -49,6 +52,6 @@ func wholeCopyFinding(here, away []string) api.Finding {
 		return advise(api.LevelNote, "files", "no node that can be reached has room for all files; it is not known whether these have: "+listed(away),
 			"start one of them, or run  erwik doctor  there")
 	}
-	return advise(api.LevelAct, "files", "no member has room for all files, so no single node or backup could rebuild the wiki, and git stands still",
+	return advise(api.LevelAct, "files", "no member has room for all files, so no single node or backup could rebuild the wiki, and git may stand still",
 		"give one node more room, or join a larger one. Remove no node before then")
 }

@@ -40,9 +40,9 @@ func (n *Node) othersWithRoom() []storage.NodeID {
 	})
 }
 
-// gitElsewhere returns nil if this node has room for all files. Otherwise its error tells git's clients where to go.
+// gitElsewhere returns nil if this node has room for the files of git. Otherwise its error tells git's clients where to go.
 func (n *Node) gitElsewhere() error {
-	if !n.lacksRoom() {
+	if !n.member.Topology().Shortage().StopsGit() {
 		return nil
 	}
 	const reason = "this node has no room for all attachments, so it does not serve git"
