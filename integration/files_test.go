@@ -16,7 +16,7 @@ import (
 // goes on.
 func TestBadFileRequests(t *testing.T) {
 	t.Parallel()
-	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n := harness.NewNode(t, "e1", "--max-file", "64MiB").Start().AwaitReady()
 	for _, c := range []struct {
 		what, method, path string
 		body               io.Reader

@@ -31,3 +31,8 @@ type File struct {
 	Missing  int64         `json:"missing"` // bytes that are not on this node yet
 	Conflict bool          `json:"conflict"`
 }
+
+// FileLimit says how large an upload to a node may be.
+type FileLimit struct {
+	MaxBytes int64 `json:"max_bytes"`
+}

@@ -26,6 +26,8 @@ type Principal struct {
 	Limits *Limits
 	// Accounts is whether the wiki has users, access rules or single sign-on.
 	Accounts bool
+	// HasKey is whether the caller has shown the edit token or the operator key.
+	HasKey bool
 	// Personal is whether the caller has a personal folder, or gets one at its first use.
 	Personal bool
 	// Refusal, if not nil, says why the caller lacks its usual rights, such as a revoked token. At most those
@@ -42,6 +44,9 @@ type Identity struct {
 
 // Actor returns the name under which the audit log lists the changes of an admin or of the operator.
 func (i Identity) Actor() string { return cmp.Or(i.Name, "operator") }
+
+// IsVisitor reports whether the wiki has accounts, and p has neither a login nor a key.
+func (p Principal) IsVisitor() bool { return p.Accounts && p.User == "" && !p.HasKey }
 
 // Can reports whether p has a permission.
 func (p Principal) Can(permission Permission) bool {

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ingest"
+	"github.com/erwik/erwik/wiki/internal/upload"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -30,30 +31,29 @@ func (h *Handler) ImportItems(w http.ResponseWriter, r *http.Request) error {
 
 // ImportFile serves PUT import/files/{path}, which imports the current version of a file.
 func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
-	if r.ContentLength > storage.MaxFile {
-		return server.ErrFileTooLarge
+	receiver := upload.Receiver{Store: h.Store, Limit: h.NodeInfo.Uploads, Sender: h.Principal}
+	if err := receiver.Check(r.ContentLength); err != nil {
+		return err
 	}
 	body := h.HoldBody(w, r, r.Body)
 	defer body.Release()
 	if err := body.Grow(storage.MaxChunk); err != nil {
 		return err
 	}
-	upload, err := h.Store.Upload(r.Context(), body, storage.MaxFile)
+	stored, err := receiver.Receive(r.Context(), body)
 	body.Release()
 	switch {
-	case errors.Is(err, storage.ErrTooLarge):
-		return server.ErrFileTooLarge
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return server.BadRequest("body", "it ended early")
 	case err != nil:
 		return err
 	}
 	defer func() {
-		if err := upload.Release(); err != nil {
+		if err := stored.Release(); err != nil {
 			h.Log.Error("release an imported file", "err", err)
 		}
 	}()
-	query, content := r.URL.Query(), upload.Manifest()
+	query, content := r.URL.Query(), stored.Manifest()
 	sum := hex.EncodeToString(content.SHA256[:])
 	if query.Get("sha256") != sum {
 		return server.BadRequest("sha256", "the body has the SHA-256 %s; the file changed or was cut off", sum)
@@ -73,7 +73,7 @@ func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
 	}, content)
 }
 
-func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.ImportRequest, upload *storage.Manifest) error {
+func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.ImportRequest, content *storage.Manifest) error {
 	if request.Source == "" {
 		return server.BadRequest("source", "it is missing")
 	}
@@ -89,7 +89,7 @@ func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.Imp
 	if err != nil {
 		return err
 	}
-	batch := ingest.Batch{Store: h.Store, Pages: h.Pages, Readers: h.Readers, Options: request.ImportOptions, Upload: upload}
+	batch := ingest.Batch{Store: h.Store, Pages: h.Pages, Readers: h.Readers, Options: request.ImportOptions, Upload: content}
 	defer leave()
 	results, err := batch.Apply(r.Context(), request.Items)
 	h.Metrics.Commits(metrics.OriginImport, batch.Commits)

@@ -35,6 +35,11 @@ type chunkReader interface {
 	ReadChunk(ctx context.Context, m storage.MissingChunk, ahead int) (passed []byte, err error)
 }
 
+// missingFinder is a store that tells which chunks it is fetching.
+type missingFinder interface {
+	FindMissingChunk(id storage.ChunkID) (storage.MissingChunk, error)
+}
+
 // fileContent reads a file, and gets missing chunks from other nodes. It implements io.ReadSeeker, and has at most one
 // chunk in memory.
 type fileContent struct {
@@ -47,10 +52,11 @@ type fileContent struct {
 	// isPrefetch means that a browser asks for later use, and nobody has opened the file.
 	isPrefetch bool
 
-	index   int               // of the open chunk
-	chunk   *io.SectionReader // its bytes
-	stored  *storage.Chunk    // nil if it has passed through
-	started bool
+	index     int               // of the open chunk
+	chunk     *io.SectionReader // its bytes
+	stored    *storage.Chunk    // nil if it has passed through
+	started   bool
+	rechecked bool // the store has looked for lost chunks of the file
 }
 
 // openFile returns the bytes of v, for the response w to the request r. The caller closes the result.
@@ -159,10 +165,11 @@ func (c *fileContent) openMissing(m storage.MissingChunk) error {
 	if err := c.hold(waitingBytes); err != nil {
 		return err
 	}
-	if c.v.Missing == 0 || !lacksRoom { // the store may not know that the chunk is gone
+	if !c.isKnownMissing(m.ID) { // a recheck looks at all chunks of the file, and saves wait meanwhile
 		if _, err := c.h.Store.RecheckChunks(c.v.Hash); err != nil && !errors.Is(err, storage.ErrDiskFull) {
 			return err
 		}
+		c.rechecked = true
 	}
 	passed, err := c.fetch(m, c.patience(lacksRoom))
 	switch {
@@ -177,6 +184,16 @@ func (c *fileContent) openMissing(m storage.MissingChunk) error {
 	}
 	c.chunk = io.NewSectionReader(bytes.NewReader(passed), 0, int64(len(passed)))
 	return c.hold(len(passed)) // until the client has read it
+}
+
+// isKnownMissing reports whether the store already knows that the file lacks the chunk id.
+func (c *fileContent) isKnownMissing(id storage.ChunkID) bool {
+	store, ok := c.h.Store.(missingFinder)
+	if !ok || c.v.Missing == 0 && !c.rechecked {
+		return false
+	}
+	_, err := store.FindMissingChunk(id)
+	return err == nil
 }
 
 // patience returns how long the reader waits for the next missing chunk.

@@ -213,15 +213,15 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if r.ContentLength > storage.MaxFile {
-		return server.ErrFileTooLarge
-	}
 	query := r.URL.Query()
 	e, err := fileEdit(name, query.Get, query["base"])
 	if err != nil {
 		return err
 	}
 	matchFile(r, &e)
+	if err := h.checkUpload(r.Context(), e, r.ContentLength); err != nil {
+		return err
+	}
 	saved, m, err := h.saveFile(w, r, e, r.Body, query.Get("gps"))
 	if err != nil {
 		return err
@@ -245,12 +245,9 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// saveFile takes the bytes of a file in and saves it. gps is the choice of [screenPosition].
+// saveFile takes the bytes of a file in and saves it, after checkUpload. gps is the choice of [screenPosition].
 func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e page.FileEdit, body io.Reader, gps string) (page.Saved, *storage.Manifest, error) {
 	ctx := r.Context()
-	if err := h.Pages.CheckFile(ctx, e); err != nil {
-		return page.Saved{}, nil, err
-	}
 	in := h.HoldBody(w, r, body)
 	defer in.Release()
 	if err := in.Grow(storage.MaxChunk); err != nil {
@@ -261,12 +258,9 @@ func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e page.FileEd
 	if err != nil {
 		return page.Saved{}, nil, err
 	}
-	upload, err := h.Store.Upload(ctx, content, storage.MaxFile)
+	upload, err := h.receiver().Receive(ctx, content)
 	in.Release()
 	if err != nil {
-		if errors.Is(err, storage.ErrTooLarge) {
-			err = server.ErrFileTooLarge
-		}
 		return page.Saved{}, nil, err
 	}
 	e.Manifest = upload.Manifest()

@@ -10,7 +10,6 @@ import (
 	"path"
 	"strings"
 
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/internal/media"
 	"github.com/erwik/erwik/wiki/internal/screens"
@@ -52,7 +51,7 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) fileForm(r *http.Request) web.FileForm {
-	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Principal.Accounts && h.Guard.HasEditToken() && !h.Guard.MayEdit(r), Most: media.Size(h.Lang, storage.MaxFile)}
+	return web.FileForm{Action: server.FilesPath, NeedToken: !h.Principal.Accounts && h.Guard.HasEditToken() && !h.Guard.MayEdit(r), Most: media.Size(h.Lang, h.receiver().Most())}
 }
 
 // previewBytes is the largest image that a list shows as it is. The browser loads it whole.
@@ -179,9 +178,6 @@ func (h *Handler) uploadForm(w http.ResponseWriter, r *http.Request, name page.F
 		}
 		return server.BadRequest("form", "send it as multipart/form-data: %v", err)
 	}
-	if r.ContentLength > storage.MaxFile+maxField {
-		return server.ErrFileTooLarge
-	}
 	fields := url.Values{}
 	for range maxFields {
 		part, err := parts.NextPart()
@@ -212,24 +208,20 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 	if err != nil {
 		return err
 	}
-	if part.FileName() == "" {
-		return server.BadRequest("form", "no file was chosen")
+	if name, err = uploadName(name, fields, part.FileName()); err != nil {
+		return err
 	}
-	if name == "" {
-		raw := strings.TrimSpace(fields.Get("path"))
-		if raw == "" || strings.HasSuffix(raw, "/") {
-			raw += path.Base(strings.ReplaceAll(part.FileName(), `\`, "/"))
-		}
-		var err error
-		if name, err = page.ParseFileName(raw); err != nil {
-			return err
-		}
+	if err := h.receiver().Check(r.ContentLength - maxField); err != nil { // the other fields take some of that
+		return err
 	}
-	if from := fields.Get("page"); h.isWider(name, from) && fields.Get("confirm") != string(name) {
+	if h.needsConsent(name, fields) {
 		return h.askAboutReaders(w, r, name, fields, part)
 	}
 	e, err := fileEdit(name, fields.Get, fields["base"])
 	if err != nil {
+		return err
+	}
+	if err := h.checkUpload(r.Context(), e, -1); err != nil {
 		return err
 	}
 	saved, _, err := h.saveFile(w, r, e, part, fields.Get("gps"))
@@ -250,11 +242,30 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 	return nil
 }
 
+// uploadName returns the name under which a form with some fields saves the file that the browser calls chosen. fixed is
+// the name in the form's address, if that has one.
+func uploadName(fixed page.FileName, fields url.Values, chosen string) (page.FileName, error) {
+	if chosen == "" {
+		return "", server.BadRequest("form", "no file was chosen")
+	}
+	if fixed != "" {
+		return fixed, nil
+	}
+	raw := strings.TrimSpace(fields.Get("path"))
+	if raw == "" || strings.HasSuffix(raw, "/") {
+		raw += path.Base(strings.ReplaceAll(chosen, `\`, "/"))
+	}
+	return page.ParseFileName(raw)
+}
+
 // fileAction does what a form without a file asks for.
 func (h *Handler) fileAction(w http.ResponseWriter, r *http.Request, name page.FileName, form url.Values) error {
 	h, err := h.authorize(w, r, form)
 	if err != nil {
 		return err
+	}
+	if form.Get("action") == "check" {
+		return h.checkForm(w, r, name, form)
 	}
 	if name != "" && form.Get("action") == "move" {
 		return h.moveFile(w, r, name, form)

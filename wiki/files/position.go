@@ -53,7 +53,7 @@ func screenPosition(in *limit.Body, choice string, declared int64, warn func(str
 		return nil, err
 	}
 	if err := applyChoice(photo.Bytes(), choice, warn); err != nil {
-		_, _ = io.CopyN(io.Discard, body, storage.MaxFile) // a browser shows no response before it has sent everything
+		_, _ = io.CopyN(io.Discard, body, max(declared, storage.MaxFile)) // a browser shows no response before it has sent everything
 		return nil, err
 	}
 	return io.MultiReader(photo, body), nil

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
@@ -27,6 +26,11 @@ func (h *Handler) readersNotices(name page.FileName) ([]web.Notice, error) {
 func (h *Handler) isWider(name page.FileName, from string) bool {
 	mayKnow := h.Principal.CanRead(from) && h.Principal.CanWrite(name.Shown())
 	return from != "" && mayKnow && h.Readers.Widens(from, name.Shown())
+}
+
+// needsConsent reports whether a form with some fields would give name wider readers, and has not confirmed that.
+func (h *Handler) needsConsent(name page.FileName, fields url.Values) bool {
+	return h.isWider(name, fields.Get("page")) && fields.Get("confirm") != string(name)
 }
 
 // uploadScreen returns the form for a name. from is the page whose link has led to it, or "".
@@ -52,7 +56,7 @@ func (h *Handler) redirectNotices(name page.FileName) []web.Notice {
 
 // askAboutReaders shows the form again, in place of saving its file.
 func (h *Handler) askAboutReaders(w http.ResponseWriter, r *http.Request, name page.FileName, fields url.Values, file io.Reader) error {
-	in := h.HoldBody(w, r, io.LimitReader(file, storage.MaxFile))
+	in := h.HoldBody(w, r, io.LimitReader(file, h.receiver().Most()))
 	_, err := io.Copy(io.Discard, &fileBody{in}) // a browser shows no response before it has sent everything
 	in.Release()
 	if err != nil {

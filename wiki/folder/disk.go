@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/secret"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -50,6 +50,7 @@ type unfitError struct {
 	why       string
 	advice    string // may be empty
 	isRoutine bool   // only doctor lists it, since each scan would log it again
+	mayPass   bool   // the reason can end without a change of the file or the page
 }
 
 func (e *unfitError) Error() string { return e.why }
@@ -101,8 +102,8 @@ func readChecked(root *os.Root, file string, isPage bool, check func(io.ReaderAt
 	if isPage && d.size > 2*page.MaxText+3 { // as UTF-16
 		return nil, unfit("it has %d bytes; a page has at most %d", d.size, page.MaxText)
 	}
-	if d.size > storage.MaxFile {
-		return nil, unfit("it has %d bytes; a file has at most %d", d.size, storage.MaxFile)
+	if d.size > filesize.Max {
+		return nil, unfit("it has %d bytes; a file has at most %d", d.size, filesize.Max)
 	}
 	in, err := root.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -50,6 +50,8 @@ type Config struct {
 	Heard func() bool
 	// LacksRoom reports whether the node has no room for all attachments, so that some may never come. Nil: it has.
 	LacksRoom func() bool
+	// CheckSize returns why an attachment of size bytes may not enter the wiki, or nil. Nil: it may have 64 MiB.
+	CheckSize func(size int64) error
 }
 
 // workers is how many files are compared at once. Their saves share syncs of the disk.
@@ -65,6 +67,7 @@ type Folder struct {
 	pairing   pairing
 	memory    *memory
 	jobs      *queue
+	large     largeWork
 	watcher   *fsnotify.Watcher
 	platform  platform
 	preview   bool // nothing may be written

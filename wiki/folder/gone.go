@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesize"
 )
 
 const (
@@ -27,6 +28,9 @@ func (f *Folder) wasDeleted(git string) bool {
 	f.depart(git)
 	total := f.baselines.count()
 	arriving := slices.ContainsFunc(f.baselines.newPaths(), f.jobs.isDue)
+	if n := f.baselines.get(git); n != nil && filesize.IsLarge(n.Size) {
+		arriving = arriving || slices.ContainsFunc(f.baselines.newPaths(), f.large.isWaiting)
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.allowed[git] {

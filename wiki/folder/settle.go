@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/errno"
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/erased"
@@ -61,6 +62,7 @@ func (f *Folder) settle(git string) {
 	}
 	defer root.Close()
 	defer f.pairing.retryClaims()
+	defer func() { f.large.end(git, err) }()
 	f.notUnfetched(git)
 	for step := 0; err == nil && f.ctx.Err() == nil; step++ {
 		if step == maxSteps {
@@ -102,6 +104,11 @@ func (f *Folder) settle(git string) {
 	case errors.Is(err, errUnfetched): // watchUnfetched adds it again
 	case errors.Is(err, errWait):
 		f.jobs.Add(git, 5*quiet)
+	case errors.Is(err, errLargeWaits):
+		f.jobs.Add(git, largePause)
+	case errors.As(err, &refused) && refused.mayPass:
+		f.setUnfit(git, err)
+		f.jobs.Add(git, failurePause)
 	case errors.As(err, &refused), isSecret(err), cannotHold(err):
 		f.setUnfit(git, err)
 	default:
@@ -161,6 +168,11 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 	s.newer = s.newer || s.erased || n.Doubted
 	s.changed = d.there && (!s.known || d.size != n.Size || d.time != n.Time)
 	if d.there && (s.changed || s.newer) {
+		if filesize.IsLarge(d.size) && !c.shown.isPage() && !f.preview {
+			if err := f.checkBeforeReading(c, s.changed); err != nil {
+				return nil, err
+			}
+		}
 		if c.disk, err = readChecked(root, n.File, c.shown.isPage(), secret.Check); err != nil {
 			return nil, err
 		}

@@ -128,6 +128,9 @@ func Try(ctx context.Context, cfg Config) (*Preview, error) {
 		if err == nil && c.do == takeIn && !c.baseline.known() && !c.shown.live {
 			err = f.checkStray(c, nil)
 		}
+		if err == nil && c.do == takeIn && !c.shown.isPage() {
+			err = f.checkSize(c.disk.size)
+		}
 		if refused := (*unfitError)(nil); errors.As(err, &refused) || isSecret(err) {
 			f.setUnfit(git, err)
 			continue

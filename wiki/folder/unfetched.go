@@ -5,23 +5,25 @@ import (
 	"maps"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
 
-// The attachments that the node has no room for are looked for again after unfetchedPause, and unfetchedPauseEach for each.
+// The missing attachments that are large, or that the node has no room for, are looked for again after unfetchedPause,
+// and unfetchedPauseEach for each.
 const (
 	unfetchedPause     = time.Second
 	unfetchedPauseEach = time.Millisecond
 )
 
-var errUnfetched = errors.New("folder: the node has no room for the attachment")
+var errUnfetched = errors.New("folder: the node lacks the attachment for a long time")
 
-// awaitChunk returns why the attachment at the path git cannot be written while the node lacks the chunk id. Its
+// awaitChunk returns why the attachment of size bytes at git cannot be written while the node lacks the chunk id. Its
 // baseline stays as it is, so the gap in the folder never counts as a deletion.
-func (f *Folder) awaitChunk(git string, id storage.ChunkID) error {
-	if f.cfg.LacksRoom == nil || !f.cfg.LacksRoom() {
-		return errWait // the node is still fetching it
+func (f *Folder) awaitChunk(git string, id storage.ChunkID, size int64) error {
+	if !filesize.IsLarge(size) && (f.cfg.LacksRoom == nil || !f.cfg.LacksRoom()) {
+		return errWait // it comes soon
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()

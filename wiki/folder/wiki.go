@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/lib/purpose"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -169,7 +170,7 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 }
 
 func (f *Folder) saveFile(ctx context.Context, c *compared) (page.Saved, error) {
-	if err := f.checkOrigin(c); err != nil {
+	if err := cmp.Or(f.checkOrigin(c), f.checkSize(c.disk.size)); err != nil {
 		return page.Saved{}, err
 	}
 	in, err := c.root.Open(c.baseline.File)
@@ -180,7 +181,10 @@ func (f *Folder) saveFile(ctx context.Context, c *compared) (page.Saved, error) 
 		return page.Saved{}, err
 	}
 	defer in.Close()
-	upload, err := f.cfg.Store.Upload(ctx, in, storage.MaxFile)
+	upload, err := f.cfg.Store.Upload(purpose.LargeFile.Mark(ctx), in, c.disk.size)
+	if errors.Is(err, storage.ErrTooLarge) { // it has grown
+		return page.Saved{}, errChanged
+	}
 	if err != nil {
 		return page.Saved{}, err
 	}
@@ -234,10 +238,8 @@ func (f *Folder) writeOut(ctx context.Context, c *compared) (*baseline, error) {
 		sum = sha256.Sum256(data)
 		write = func(w io.Writer) error { _, err := w.Write(data); return err }
 	} else {
-		for _, id := range c.shown.file.Manifest.Chunks {
-			if !f.cfg.Store.HasChunk(id) {
-				return nil, f.awaitChunk(c.shown.git, id)
-			}
+		if err := f.checkWritable(c); err != nil {
+			return nil, err
 		}
 		sum = c.shown.file.Manifest.SHA256
 	}

@@ -14,14 +14,22 @@ const (
 	skipTime     = time.Second
 )
 
+// Once a body has brought longBody bytes, its window is longBodyWindow: a long upload must outlast a gap in the Wi-Fi.
+const (
+	longBody       = 4 << 20
+	longBodyWindow = 2 * time.Minute
+)
+
 // progressBody is a body that must bring some bytes now and then.
 type progressBody struct {
 	io.ReadCloser
 	control *http.ResponseController
 	began   time.Time // of the window
 	got     int       // in it
-	free    bool      // no rule
-	ended   bool      // all of it has come
+	isLong  bool      // it has brought longBody bytes
+	total   int64
+	free    bool // no rule
+	ended   bool // all of it has come
 }
 
 // Read implements io.Reader. Not every connection has deadlines; the ones of a
@@ -31,12 +39,18 @@ func (b *progressBody) Read(p []byte) (int, error) {
 		return b.ReadCloser.Read(p)
 	}
 	now := time.Now()
-	if b.began.IsZero() || b.got >= bodyProgress && now.Sub(b.began) > bodyWindow/8 {
-		b.began, b.got = now, 0
-		_ = b.control.SetReadDeadline(now.Add(bodyWindow))
+	isLong := b.total >= longBody
+	if b.began.IsZero() || isLong != b.isLong || b.got >= bodyProgress && now.Sub(b.began) > bodyWindow/8 {
+		b.began, b.got, b.isLong = now, 0, isLong
+		window := bodyWindow
+		if isLong {
+			window = longBodyWindow
+		}
+		_ = b.control.SetReadDeadline(now.Add(window))
 	}
 	n, err := b.ReadCloser.Read(p)
-	b.got += n
+	b.got = min(b.got+n, bodyProgress)
+	b.total += int64(n)
 	switch {
 	case err == io.EOF:
 		b.ended = true

@@ -85,6 +85,7 @@ func (g *Guard) Identify(r *http.Request) route.Principal {
 		return c.Principal()
 	}
 	p := g.authority.Identify(r, c)
+	p.HasKey = c.Operator || c.EditToken
 	if user, ok := r.Context().Value(onBehalf{}).(route.Identity); ok && c.Operator {
 		p.Identity = user
 	}

@@ -6,7 +6,11 @@
 // default to [Source.WithDefaults], fill the field where the node opens the wiki, and read it from Server.NodeInfo.
 package nodeinfo
 
-import "github.com/erwik/erwik/internal/api"
+import (
+	"context"
+
+	"github.com/erwik/erwik/internal/api"
+)
 
 // Source has one field for each fact about the node, and a function if the fact can change.
 // Requests call the functions concurrently.
@@ -23,6 +27,8 @@ type Source struct {
 	Backlog func() *api.Backlog
 	// Shortage returns what the node lacks if it has no room for all files, and otherwise nil.
 	Shortage func() *api.Shortage
+	// Uploads bounds the sizes of uploads. If it is nil, a file may have 64 MiB.
+	Uploads UploadLimit
 	// PublicURLs returns, by node ID, the addresses that the nodes have announced for browsers.
 	PublicURLs func() map[string][]string
 	// ThumbnailDir is the folder for the smaller copies of pictures. If it is empty, they are kept only in memory.
@@ -48,4 +54,14 @@ func (s Source) WithDefaults() Source {
 		s.PublicURLs = func() map[string][]string { return nil }
 	}
 	return s
+}
+
+// UploadLimit judges the sizes of uploads, in bytes. Its refusals are responses, and may name other nodes.
+type UploadLimit interface {
+	// Most returns the largest size that Check accepts now.
+	Most() int64
+	// Check returns why a file of size may not be uploaded, or nil.
+	Check(size int64) error
+	// Admit must succeed before an uploaded file of size is saved.
+	Admit(ctx context.Context, size int64) error
 }

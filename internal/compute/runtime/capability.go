@@ -177,7 +177,7 @@ func (g capabilityGate) mayActivate(ctx context.Context, e extension, v *version
 func (g capabilityGate) awaitAnnouncements(ctx context.Context, e extension) {
 	ctx, cancel := context.WithTimeout(ctx, placement.Period)
 	defer cancel()
-	for g.capabilities.IsNewWiki() && capability.Check(g.capabilities, e.capability, true) != nil && task.Sleep(ctx, 50*time.Millisecond) {
+	for g.capabilities.IsBornWith(e.capability) && capability.Check(g.capabilities, e.capability, true) != nil && task.Sleep(ctx, 50*time.Millisecond) {
 	}
 }
 

@@ -93,7 +93,7 @@ func (m *mesh) Reachable() []storage.NodeID { return nil }
 
 func (m *mesh) Lacking(string) (lacking, unheard []string, err error) { return m.lacking, nil, nil }
 func (m *mesh) Active(string) bool                                    { return m.active }
-func (m *mesh) IsNewWiki() bool                                       { return false }
+func (m *mesh) IsBornWith(string) bool                                { return false }
 func (m *mesh) Enforce(string) error                                  { return nil }
 
 func (m *mesh) Activate(context.Context, string, bool) error {

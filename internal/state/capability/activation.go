@@ -16,7 +16,7 @@ import (
 type Gate interface {
 	Lacking(capability string) (lacking, unheard []string, err error)
 	Active(capability string) bool
-	IsNewWiki() bool
+	IsBornWith(capability string) bool
 	Activate(ctx context.Context, capability string, confirmed bool) error
 	Enforce(capability string) error
 }
@@ -40,7 +40,7 @@ func Check(g Gate, capability string, confirmed bool) error {
 		return heldBack(rowOf(capability).lackedBy, lacking)
 	case len(unheard) > 0:
 		return heldBack("this node has not heard what these nodes support: %s", unheard)
-	case confirmed || g.IsNewWiki():
+	case confirmed || g.IsBornWith(capability):
 		return nil
 	}
 	next := i18n.Phrase(`to go ahead, send "confirm": true`)
@@ -63,7 +63,7 @@ func (t *Tracker) Activate(ctx context.Context, capability string, confirmed boo
 	if err := t.activations.Put(ctx, capability, struct{}{}); err != nil {
 		return err
 	}
-	if warn, wanted := ctx.Value(warnKey{}).(func(string)); wanted && !t.IsNewWiki() {
+	if warn, wanted := ctx.Value(warnKey{}).(func(string)); wanted && !t.IsBornWith(capability) {
 		warn(rowOf(capability).warning().String())
 	}
 	return t.Enforce(capability)
@@ -93,27 +93,51 @@ func (t *Tracker) Enforce(capability string) error {
 	return err
 }
 
-// BirthMark names a stored value, and is announced like a capability: release 0.6.0 or a later one has created the
-// node. That covers all rows of the table; one that a later release adds needs another mark.
-const BirthMark = "born-6"
+// BirthMarks returns the names of the stored values that tell which release has created a node. They are announced
+// like capabilities. A release that adds rows to the table adds a mark.
+func BirthMarks() []string { return []string{bornSince6, bornSince7} }
+
+const (
+	bornSince6 = "born-6" // covers the rows up to release 0.6.0
+	bornSince7 = "born-7"
+)
 
 // Announced returns what a node announces. It must be called before the node's first commit.
 func Announced(store *storage.Store, supported []string) ([]string, error) {
-	if store.LastArrival() == 0 && !store.DiskFull() && !store.Stats().Regressed {
-		if err := store.PutState(storage.State{Name: BirthMark, Value: []byte("1")}); err != nil {
+	isNew := store.LastArrival() == 0 && !store.DiskFull() && !store.Stats().Regressed
+	announced := slices.Clone(supported)
+	for _, mark := range BirthMarks() {
+		if isNew {
+			if err := store.PutState(storage.State{Name: mark, Value: []byte("1")}); err != nil {
+				return nil, err
+			}
+		}
+		stored, err := store.ReadState(mark)
+		if err != nil {
 			return nil, err
 		}
+		if len(stored) > 0 {
+			announced = append(announced, mark)
+		}
 	}
-	stored, err := store.ReadState(BirthMark)
-	if len(stored) == 0 {
-		return supported, err
-	}
-	return append(slices.Clip(supported), BirthMark), nil
+	return announced, nil
 }
 
-// IsNewWiki reports whether the founder has the [BirthMark], so that there is no older release to go back to.
-// While admissions are still arriving, several members seem to be the founder, and all of those must have it.
-func (t *Tracker) IsNewWiki() bool {
+// IsNewWiki reports whether release 0.6.0 or a later one has founded the wiki.
+func (t *Tracker) IsNewWiki() bool { return t.founderHas(bornSince6) }
+
+// IsBornWith reports whether the release that founded the wiki is known to have had capability, so that its activation
+// ends no rollback.
+func (t *Tracker) IsBornWith(capability string) bool {
+	if rowOf(capability).since == "0.7.0" {
+		return t.founderHas(bornSince7)
+	}
+	return t.founderHas(bornSince6)
+}
+
+// founderHas reports whether the founder has announced one of the [BirthMarks]. While admissions are still arriving,
+// several members seem to be the founder, and all of those must have it.
+func (t *Tracker) founderHas(mark string) bool {
 	members := append(t.store.Members(), t.mesh.CountedMembers()...)
 	nearest := t.store.Distance(t.store.Node())
 	for _, id := range members {
@@ -122,6 +146,6 @@ func (t *Tracker) IsNewWiki() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return !slices.ContainsFunc(members, func(id storage.NodeID) bool {
-		return t.store.Distance(id) == nearest && !slices.Contains(t.announced[statePrefix+id.String()], BirthMark)
+		return t.store.Distance(id) == nearest && !slices.Contains(t.announced[statePrefix+id.String()], mark)
 	})
 }

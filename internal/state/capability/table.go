@@ -18,6 +18,8 @@ const (
 	EraseChoices = "erase-choices" // it widens no erasure that leaves matches out, and obeys cancellations
 	H2C          = "h2c"           // it speaks HTTP/2 to the deployed services that ask for it
 	Volumes      = "volumes"       // it knows a working directory in a volume, and the mounts in that
+
+	LargeFiles = "large-files" // it reads files above 64 MiB, and leaves them out of git
 )
 
 // row says what the activation of a capability means.
@@ -44,6 +46,8 @@ func rowOf(capability string) row {
 		return row{"0.5.0", (*storage.Store).MarkSessions, "these nodes have not announced that people can write together there: %s"}
 	case H2C, Volumes, EraseChoices:
 		return row{"0.6.0", storage.MarkChoices, lackedBy}
+	case LargeFiles:
+		return row{"0.7.0", storage.MarkLargeFiles, "these nodes have not announced that they take files above 64 MiB: %s"}
 	default: // Sharing
 		return row{"0.3.0", nil, lackedBy}
 	}

@@ -18,7 +18,7 @@ const (
 	maxPages     = 2000
 	maxTextBytes = 16 << 20 // which stay in memory until the zip is sent
 	maxFiles     = 10_000
-	maxFileBytes = 1 << 30
+	maxFileBytes = 8 << 30
 )
 
 func tooLarge() error {

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -61,5 +62,9 @@ func Size(lang i18n.Language, bytes int64) string {
 	if bytes < 1<<10 {
 		return lang.T("%d bytes", bytes)
 	}
-	return strings.Replace(web.Size(bytes), ".", lang.DecimalSign(), 1)
+	text := web.Size(bytes)
+	if bytes >= 1<<30 {
+		text = words.Size(uint64(bytes))
+	}
+	return strings.Replace(text, ".", lang.DecimalSign(), 1)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/secret"
 )
 
@@ -101,7 +102,8 @@ func (n *Remote) Upload(ctx context.Context, o api.ImportOptions, item api.Impor
 	response, _, err = apiclient.Do[api.ImportResponse](ctx, n.Operator, apiclient.Request{
 		Method: http.MethodPut, Path: apiclient.Prefix + "import/files/" + url.PathEscape(item.Path), Query: query, Body: content, Length: size, ContentType: "application/octet-stream",
 	})
-	if refusesItem(err) {
+	othersMayFit := apiclient.Status(err) == http.StatusInsufficientStorage && filesize.IsLarge(size)
+	if refusesItem(err) || othersMayFit {
 		return api.ImportResponse{Items: []api.ImportResult{{Path: item.Path, Outcome: api.ImportFailed, Detail: err.Error()}}}, nil
 	}
 	return response, err

@@ -18,8 +18,10 @@ import (
 func startUpgraded(t *testing.T, cfg Config) caller {
 	first := startAsOperator(t, cfg)
 	first.create("Old", "x")
-	if err := first.node.store.PutState(storage.State{Name: capability.BirthMark}); err != nil {
-		t.Fatal(err)
+	for _, mark := range capability.BirthMarks() {
+		if err := first.node.store.PutState(storage.State{Name: mark}); err != nil {
+			t.Fatal(err)
+		}
 	}
 	first.stop()
 	return startAsOperator(t, first.node.cfg)

@@ -141,7 +141,7 @@ type RestoreOptions struct {
 
 // Restore makes the data directory dir from a backup.
 func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) (storage.Backup, error) {
-	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState, capability.BirthMark}}
+	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: append(capability.BirthMarks(), credit.SharedState)}
 	options.Set = append(options.Set, folder.Restored(), storage.State{Name: restoredState, Value: []byte{1}}, storage.State{Name: backupDirState})
 	if o.EndLogins {
 		options.Set = append(options.Set, directory.EndLogins())

@@ -4,6 +4,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/operate/clock"
+	"github.com/erwik/erwik/internal/operate/uploadlimit"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -18,6 +19,7 @@ func supported() []string {
 		capability.Volumes,
 		capability.H2C,
 		quorum.WideVotesCapability,
+		capability.LargeFiles,
 	}
 }
 
@@ -26,6 +28,12 @@ func (n *Node) openCapabilities() (err error) {
 		n.onClose(func() error { return excuseFullDisk(n.log, n.capabilities.Close()) })
 	}
 	return err
+}
+
+func (n *Node) openUploadLimit() error {
+	n.uploadLimit = uploadlimit.Open(uploadlimit.Config{Store: n.store, Capabilities: n.capabilities, Max: n.cfg.MaxFile, Logger: n.log})
+	n.onClose(n.uploadLimit.Close)
+	return nil
 }
 
 // vouchersCapability says that a node can copy the history of a wiki that was restored under a new key. It is never

@@ -27,6 +27,7 @@ type Config struct {
 	Data              string // the data directory
 	Name, Site        string
 	FileSpace         *int64 // bytes of files from which on the node fetches none ahead; nil: no bound
+	MaxFile           int64  // bytes of the largest upload; 0: only the limit of all nodes
 	MeshSite          string // where the node stands; Site is the name of the wiki
 	Version           string
 	Drain             time.Duration // how long Close waits for requests

@@ -61,6 +61,7 @@ func (n *Node) folderConfig(f sharedFolder, author string) folder.Config {
 		Dir: f.dir, Prefix: f.prefix, Pages: n.wiki.Pages, Store: n.store, Author: author, Ready: n.readyForFolders, Logger: n.log,
 		Secrets: n.cfg.SecretFiles, Readers: n.wiki.Readers, Rules: n.access.Directory, Joins: n.cfg.joins(),
 		Heard: func() bool { return heardNeighbor(n.member, n.store) }, LacksRoom: n.lacksRoom,
+		CheckSize: n.uploadLimit.CheckUnattended,
 	}
 }
 

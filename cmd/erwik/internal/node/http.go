@@ -46,6 +46,7 @@ func (n *Node) routes() []route.Route {
 		warnOfActivations(n.accessWeb.Routes()),
 		n.teamRoutes(),
 		n.funding.guard(warnOfActivations(n.together.Routes())),
+		warnOfActivations(n.uploadLimit.Routes()),
 		n.arrangement.routes(),
 		n.imports.Routes(),
 		n.erasures.service.Routes(),
@@ -88,6 +89,7 @@ func (n *Node) openWiki() (err error) {
 			Backlog:    n.member.Topology().Backlog,
 			PublicURLs: n.urls.All,
 			Shortage:   n.member.Topology().Shortage,
+			Uploads:    n.uploadLimit,
 
 			ThumbnailDir: filepath.Join(s.Data, thumbnailsName),
 		},

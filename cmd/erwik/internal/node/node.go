@@ -27,6 +27,7 @@ import (
 	"github.com/erwik/erwik/internal/operate/clock"
 	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/operate/publicurl"
+	"github.com/erwik/erwik/internal/operate/uploadlimit"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/internal/state/blob"
@@ -67,6 +68,7 @@ type Node struct {
 	member       *cluster.Node
 	port         *cluster.Port
 	capabilities *capability.Tracker
+	uploadLimit  *uploadlimit.Limit
 	announced    []string // by this node
 	access       *access.Control
 	behind       *behind.Mark
@@ -161,6 +163,7 @@ func (n *Node) steps() []func() error {
 		n.erasures.hide,
 		n.openMesh,
 		n.openCapabilities,
+		n.openUploadLimit,
 		n.openAccess,
 	}
 	if !n.cfg.DryRun {

@@ -210,6 +210,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "POST", "network/unban", `{"node": "e2"}`)
 	c.do(200, "DELETE", "round/listed?address="+address, "")
 	c.do(204, "DELETE", "services/echo/one", "")
+	c.do(200, "PUT", "large-files", "")
 	c.do(200, "DELETE", "/-/files/a.txt?base=current", "")
 	c.do(404, "GET", "pages/C", "")
 	c.do(invalid, "PUT", "pages/A", `{"summary": "no text"}`)

@@ -75,9 +75,9 @@ func (r mesh) Lacking(string) (lacking, unheard []string, err error) {
 	return r.Replica.Lacking, r.Unheard, nil
 }
 
-func (mesh) Active(string) bool   { return false }
-func (r mesh) IsNewWiki() bool    { return r.NewWiki }
-func (mesh) Enforce(string) error { return nil }
+func (mesh) Active(string) bool       { return false }
+func (r mesh) IsBornWith(string) bool { return r.NewWiki }
+func (mesh) Enforce(string) error     { return nil }
 
 func (r mesh) Activate(_ context.Context, name string, confirmed bool) error {
 	return capability.Check(r, name, confirmed)

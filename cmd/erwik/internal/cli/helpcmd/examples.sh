@@ -23,6 +23,7 @@ erwik file get img/net.png -o copy.png
 erwik file ls img/
 erwik file mv img/net.png img/network.png
 erwik file rm img/network.png
+erwik file allow-large --data wiki
 
 erwik search flat tyre
 erwik search '"flat tyre" in:Guides by:ann'

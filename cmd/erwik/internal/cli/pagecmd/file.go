@@ -3,6 +3,7 @@ package pagecmd
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,7 +27,7 @@ import (
 
 func (a app) fileCommand() *cobra.Command {
 	c := cli.Parent(&cobra.Command{Use: "file", Short: "Upload and download attachments"})
-	c.AddCommand(a.filePut(), a.fileGet(), a.fileMove(), a.fileRemove(), a.fileList())
+	c.AddCommand(a.filePut(), a.fileGet(), a.fileMove(), a.fileRemove(), a.fileList(), a.fileAllowLarge())
 	return c
 }
 
@@ -34,6 +35,38 @@ func (a app) fileCommand() *cobra.Command {
 // is the size of body, or -1 if that is unknown. e has the author, summary and base of the change.
 func (a app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, e *editFlags) (s api.SavedFile, raw json.RawMessage, err error) {
 	return apiclient.Do[api.SavedFile](ctx, a.API(), apiclient.Request{Method: method, Path: cli.FilePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
+}
+
+// uploadFile is sendFile for PUT, with a progress bar.
+func (a app) uploadFile(ctx context.Context, name string, body io.Reader, length int64, e *editFlags) (api.SavedFile, json.RawMessage, error) {
+	if length == 0 { // a bar needs something to count
+		return a.sendFile(ctx, http.MethodPut, name, body, length, e)
+	}
+	bar := a.ByteProgress(length, "uploading")
+	defer bar.Finish()
+	saved, raw, err := a.sendFile(ctx, http.MethodPut, name, io.TeeReader(body, bar), length, e)
+	if err != nil && ctx.Err() != nil {
+		err = errors.New("the upload was cancelled; the node keeps nothing of an incomplete file")
+	}
+	return saved, raw, err
+}
+
+func (a app) fileAllowLarge() *cobra.Command {
+	return a.ForAdmin(&cobra.Command{
+		Use: "allow-large", Short: "Allow files above 64 MiB, on all nodes", Args: cobra.NoArgs,
+		Long: `Afterwards a file may have 2 GiB. Git does not carry files above 64 MiB.
+All nodes must run release 0.7.0 or later. This cannot be undone, and no node can go back
+to an older release. A wiki that 0.7.0 or later has founded needs it only for synced folders.`,
+	}, func(call cli.Call) error {
+		limit, raw, err := apiclient.Send[api.FileLimit](call.Ctx, call.Client, http.MethodPut, "large-files", struct{}{})
+		if apiclient.IsUnknownRoute(err) {
+			return errors.New("this node is too old for files above 64 MiB; upgrade it")
+		}
+		if err != nil {
+			return err
+		}
+		return a.Print(raw, "large files are allowed; this node takes uploads of up to %s\n", words.Size(uint64(limit.MaxBytes)))
+	})
 }
 
 func (a app) filePut() *cobra.Command {
@@ -74,7 +107,7 @@ func (a app) filePut() *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("nothing was saved: %w", err)
 			}
-			s, raw, err := a.sendFile(c.Context(), http.MethodPut, args[0], body, length, &e)
+			s, raw, err := a.uploadFile(c.Context(), args[0], body, length, &e)
 			if err != nil {
 				return err
 			}
@@ -169,7 +202,9 @@ func (a app) fileGet() *cobra.Command {
 			if out == "" {
 				n, err = io.Copy(io.Discard, response.Body)
 			} else {
-				n, err = cli.WriteAtomically(out, 0o644, response.Body)
+				bar := a.ByteProgress(cmp.Or(response.ContentLength, -1), "downloading")
+				n, err = cli.WriteAtomically(out, 0o644, io.TeeReader(response.Body, bar))
+				bar.Finish()
 			}
 			if err != nil {
 				return fmt.Errorf("write %s: %w", args[0], err)

@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/cmd/erwik/internal/cli/helpcmd"
 	"github.com/erwik/erwik/internal/compute/runtime"
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -36,6 +37,7 @@ func (s *settings) wikiFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.Site, "site", "", "name of the wiki, as readers see it")
 	f.StringArrayVar(&s.URLs, "url", nil, "public URL of the wiki, such as https://wiki.example; repeatable")
 	f.StringVar(&s.editTokenFile, "edit-token-file", "", "file with the edit token; without it and without access rules, everybody can edit")
+	f.Func("max-file", "largest attachment that may be uploaded to this node, as a `size` such as 500MiB; those of other nodes still arrive (default 2GiB)", s.setMaxFile)
 	f.BoolVar(&s.Private, "private", false, "keep pages of other sites, such as Federated Wiki, from reading this wiki in a reader's browser")
 	f.StringVar(&s.config, "config", "", "TOML file with settings; its keys are the names of these flags")
 }
@@ -82,6 +84,15 @@ func (s *settings) setFileSpace(text string) error {
 		return errors.New("want a size such as 500MiB or 2GiB, or 0")
 	}
 	s.FileSpace = &bytes
+	return nil
+}
+
+// setMaxFile takes text as the value of --max-file. An empty one sets no bound.
+func (s *settings) setMaxFile(text string) error {
+	s.MaxFile = words.ParseSize(text)
+	if text != "" && (s.MaxFile < 1<<20 || s.MaxFile > filesize.Max) {
+		return errors.New("want a size from 1MiB to 2GiB")
+	}
 	return nil
 }
 

@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/internal/lib/filesize"
 )
 
 // File is a file of the source.
@@ -40,7 +40,7 @@ func WithSize(file *os.File, err error) (File, int64, error) {
 
 // RefuseSize returns the *report.Refusal of a file that is too large for the wiki.
 func RefuseSize(name string, size int64) error {
-	return report.NewRefusal(name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, storage.MaxFile))
+	return report.NewRefusal(name, fmt.Errorf("%d bytes, at most %d in a file; make it smaller", size, filesize.Max))
 }
 
 // maxInMemory is the largest entry of an archive that is unpacked into memory instead of a temporary file.

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/internal/lib/filesize"
 )
 
 // Tree has the files of a folder, of a zip archive, or of the folder around a single file.
@@ -93,7 +93,7 @@ func (t *Tree) Content(name string) (File, int64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	if info.Size() > storage.MaxFile {
+	if info.Size() > filesize.Max {
 		return nil, 0, RefuseSize(name, info.Size())
 	}
 	content, size, err := unpack(file, info.Size())

@@ -20,8 +20,8 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/mdx"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/secret"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitsource"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -197,7 +197,7 @@ func (inv *Inventory) HashFile(name string) (string, error) {
 		return "", fmt.Errorf("read %s: %w", name, err)
 	}
 	defer file.Close()
-	if size > storage.MaxFile {
+	if size > filesize.Max {
 		return "", filetree.RefuseSize(name, size)
 	}
 	if err := refuseSecret(name, secret.Check(file, size)); err != nil {

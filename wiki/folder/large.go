@@ -1,0 +1,134 @@
+package folder
+
+import (
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/filesize"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/room"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+// A large attachment takes seconds to read or write, and each of its versions stays in the history of every node.
+
+const (
+	// largeQuiet is how long a large file must stay unchanged before it is read, so that a download or a recording
+	// is not saved at each of its pauses.
+	largeQuiet = 10 * time.Second
+	// largeWorkers is how many of the workers may read or write large files. The others stay free for pages.
+	largeWorkers = 2
+	// largePause is the time until a file that waits for either is looked at again.
+	largePause = time.Second
+)
+
+// errLargeWaits is errWait for a large file, whose comparison costs more.
+var errLargeWaits = errors.New("folder: a large file waits")
+
+// checkSize returns why an attachment of size bytes may not enter the wiki from this folder, or nil.
+func (f *Folder) checkSize(size int64) error {
+	if f.cfg.CheckSize == nil {
+		if filesize.IsLarge(size) {
+			return unfit("it has %d bytes; a file has at most %d", size, filesize.MaxSmall)
+		}
+		return nil
+	}
+	if filesize.IsLarge(size) && size > room.Spare(f.cfg.Store.Disk()) {
+		return lacksRoom("node", size)
+	}
+	err := f.cfg.CheckSize(size)
+	if refusal, ok := errors.AsType[*route.Error](err); ok {
+		return &unfitError{why: refusal.Detail.String(), advice: refusal.Next.String(), mayPass: true}
+	}
+	return err
+}
+
+// checkBeforeReading returns why the file of c, which is large, is not read now, or nil. changed says whether its size or
+// time differs from the baseline.
+func (f *Folder) checkBeforeReading(c *compared, changed bool) error {
+	if age := time.Since(time.Unix(0, c.disk.time)); changed && age >= 0 && age < largeQuiet {
+		return errLargeWaits
+	}
+	mayBeEqual := c.shown.live && c.shown.file.Manifest.Size == c.disk.size
+	if changed && !mayBeEqual && f.isUnfit(c.shown.git) { // it was read before, and that showed no rename
+		if err := f.checkSize(c.disk.size); err != nil {
+			return err
+		}
+	}
+	return f.large.begin(c.shown.git)
+}
+
+func (f *Folder) isUnfit(git string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	_, found := f.unfit[git]
+	return found
+}
+
+// checkWritable returns why the attachment that readers see in c cannot be written to the folder yet, or nil.
+func (f *Folder) checkWritable(c *compared) error {
+	m := c.shown.file.Manifest
+	for _, id := range slices.Backward(m.Chunks) { // the last one arrives last
+		if !f.cfg.Store.HasChunk(id) {
+			return f.awaitChunk(c.shown.git, id, m.Size)
+		}
+	}
+	if !filesize.IsLarge(m.Size) {
+		return nil
+	}
+	if m.Size > room.Spare(datadir.NewSpace(nil, f.cfg.Dir).Usage()) { // the node may be on the same disk
+		return lacksRoom("folder", m.Size)
+	}
+	return f.large.begin(c.shown.git)
+}
+
+// lacksRoom returns the error for a file of size bytes that the disk of owner cannot take.
+func lacksRoom(owner string, size int64) error {
+	why := "the " + owner + "'s disk cannot spare " + words.Size(uint64(size))
+	return &unfitError{why: why, advice: "free some space; it is tried again", mayPass: true}
+}
+
+// largeWork tracks the large files that are being compared, or are about to be, by git path. Its zero value is ready.
+type largeWork struct {
+	mu      sync.Mutex
+	running []string
+	waiting map[string]bool
+}
+
+// begin lets a worker read or write the file git until end. It returns errLargeWaits if largeWorkers do that already.
+func (w *largeWork) begin(git string) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case slices.Contains(w.running, git):
+	case len(w.running) < largeWorkers:
+		w.running = append(w.running, git)
+	default:
+		return errLargeWaits
+	}
+	return nil
+}
+
+// end notes that the comparison of git has ended with err.
+func (w *largeWork) end(git string, err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.running = slices.DeleteFunc(w.running, func(other string) bool { return other == git })
+	if !errors.Is(err, errLargeWaits) {
+		delete(w.waiting, git)
+		return
+	}
+	if w.waiting == nil {
+		w.waiting = map[string]bool{}
+	}
+	w.waiting[git] = true
+}
+
+func (w *largeWork) isWaiting(git string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.waiting[git]
+}
