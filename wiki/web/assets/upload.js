@@ -1,6 +1,7 @@
 // Files that people drop on a text, paste or choose. They are uploaded below the name of the
 // page, so that its rule covers them, and the text names them.
-/* global askForName, button, drawings, editedPage, element, fieldOf, namingOf, pagePath, partOf, say, sendChange, showBar, showError, whyFailed */
+/* global askForName, button, checkUpload, drawings, editedPage, element, fieldOf, isLongUpload, namingOf, pagePath, partOf, reasonOf, say */
+/* global sendChange, sendLong, showBar, showError, whyFailed */
 "use strict";
 
 /** @typedef {{path: string, link: string}} Uploaded */
@@ -83,14 +84,15 @@ function acceptFiles(form, editor, mark, fail) {
       const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
       const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value, gps });
       say(form, tr("Uploading %s …", path));
-      const response = await sendChange("/-/files" + pagePath(path) + "?" + query, { method: "PUT", body: file });
+      const { response, isCancelled } = await put(file, path, query);
+      if (isCancelled) return cancelled(file);
       const about = await response?.json().catch(() => null);
       if (response?.status === 409 && tries < mostTries) continue;
       if (about?.code === "gps_position" || about?.code === "gps_stays") {
         const choice = await askAboutPosition(file, about.code === "gps_position");
         return choice ? upload(file, isPasted, choice) : null;
       }
-      if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, about?.detail));
+      if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, reasonOf(about)));
       const redirected = about.redirects?.pages?.join(", ");
       const warning = response.headers.get("Erwik-Warning");
       if (warning) say(form, tr("Uploaded %s.", about.path) + " (" + decodeURIComponent(warning) + ")");
@@ -98,6 +100,29 @@ function acceptFiles(form, editor, mark, fail) {
       else say(form, tr("Uploaded %s.", about.path));
       return about;
     }
+  }
+
+  /**
+   * put sends a file under one name.
+   * @param {File} file
+   * @param {string} path
+   * @param {URLSearchParams} query
+   * @returns {Promise<{response: Response | null, isCancelled?: boolean}>}
+   */
+  async function put(file, path, query) {
+    const address = "/-/files" + pagePath(path) + "?" + query;
+    const options = { method: "PUT", body: file };
+    if (!isLongUpload(file)) return { response: await sendChange(address, options) };
+    const checked = await checkUpload(address, new URLSearchParams(query), file);
+    if (checked?.status !== 204) return { response: checked };
+    return sendLong(address, options, partOf(form, "transfer"), file.name);
+  }
+
+  /** cancelled also stops a save that has been waiting for the file. @param {File} file */
+  function cancelled(file) {
+    failures++;
+    say(form, tr("The upload of %s was cancelled.", file.name));
+    return null;
   }
 
   /** @param {File} file @param {string} why */
