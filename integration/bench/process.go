@@ -96,6 +96,8 @@ func (p *process) watchMemory() (peak func() int64) {
 type status struct {
 	Digest, Main   string
 	Pages, Commits int
+	Files          int
+	FilesMissing   int `json:"files_missing"`
 	Folders        []struct{ Files, Waiting int }
 }
 

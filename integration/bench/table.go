@@ -50,6 +50,7 @@ func (b *bench) parts() []part {
 		{name: "dump", run: b.dump, method: dumpMethod},
 		{name: "git", run: b.git, needs: git, method: "A node as a git remote, beside `git http-backend` with the same history."},
 		{name: "files", run: b.files, method: "Saves while a large file travels between two nodes."},
+		{name: "large", run: largeFileBench{b}.measure, method: largeFileMethod, needs: []string{"ip"}},
 		{name: "internet", run: b.internet, needs: []string{"ip", "git", "syncthing"}, method: fmt.Sprintf(internetMethod, congestionControl())},
 		{name: "folder", run: b.folder, method: folderMethod},
 		{name: "idle", run: b.idle, method: idleMethod},

@@ -29,7 +29,7 @@ var limitRows = []struct{ label, constants string }{
 	{"request header", "maxHeader headerTime"},
 	{"HTTP/2 connection", "maxStreams maxUnread maxFrame"},
 	{"keep-alive", "idleTime"},
-	{"request body", "bodyProgress bodyWindow skipTime"},
+	{"request body", "bodyProgress bodyWindow longBody longBodyWindow skipTime"},
 	{"slow reader", "writeProgress maxUnsent"},
 	{"views, also cached ones", "maxViews maxViewsWaiting"},
 	{"histories, diffs, lists", "maxCostly maxCostlyWaiting"},
