@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/cli/servecmd"
 	"github.com/erwik/erwik/cmd/erwik/internal/cli/servicecmd"
 	"github.com/erwik/erwik/cmd/erwik/internal/cli/settingscmd"
+	"github.com/erwik/erwik/cmd/erwik/internal/extract"
 	"github.com/erwik/erwik/cmd/erwik/internal/farm"
 	"github.com/erwik/erwik/cmd/erwik/internal/webimport"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
@@ -38,6 +39,9 @@ func main() {
 	}
 	if len(os.Args) == 2 && os.Args[1] == webimport.Argument {
 		os.Exit(webimport.Main(importcmd.DescribeUpload))
+	}
+	if len(os.Args) == 2 && os.Args[1] == extract.Argument {
+		os.Exit(extract.Main())
 	}
 	os.Exit(run(context.Background(), os.Args[1:], os.Getenv, os.Stdin, os.Stdout, os.Stderr))
 }

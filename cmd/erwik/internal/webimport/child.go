@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime/debug"
-	"runtime/metrics"
 	"sync"
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/importer"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/ownprocess"
 )
 
 // Argument makes the program call [Main], if it is the only one.
@@ -56,8 +55,9 @@ func Main(describe Describer) int {
 		mustEnd <- 1
 	}()
 	go func() {
-		awaitMemory(o.Memory)
-		mustEnd <- exitMemory
+		if ownprocess.ExceedsMemory(ctx, o.Memory) {
+			mustEnd <- exitMemory
+		}
 	}()
 	go func() {
 		defer close(done)
@@ -70,18 +70,6 @@ func Main(describe Describer) int {
 		cancel()
 		<-time.After(grace)
 		return status
-	}
-}
-
-// awaitMemory returns when the process holds more than so many bytes, although it has collected its garbage.
-func awaitMemory(most int64) {
-	debug.SetMemoryLimit(most / 4 * 3)
-	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
-	for look := time.Tick(lookEvery); ; <-look {
-		metrics.Read(samples)
-		if samples[0].Value.Uint64()-samples[1].Value.Uint64() > uint64(most) {
-			return
-		}
 	}
 }
 

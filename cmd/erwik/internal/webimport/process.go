@@ -9,12 +9,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"sync"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/ownprocess"
 )
 
-// lookEvery is how often the free space is checked while a child unpacks, and how often the child checks its memory.
+// lookEvery is how often the free space is checked while a child unpacks.
 const lookEvery = 20 * time.Millisecond
 
 // runChild runs the importer once, and notes its progress.
@@ -68,7 +69,7 @@ func (s *Service) watchLimits(ctx context.Context) error {
 
 // start gives a new child its order. Its input stays open for as long as it may run.
 func (s *Service) start(ctx context.Context, o order) (*exec.Cmd, io.Reader, error) {
-	program, err := executable()
+	program, err := ownprocess.Program()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -90,13 +91,6 @@ func (s *Service) start(ctx context.Context, o order) (*exec.Cmd, io.Reader, err
 	}
 	_ = json.NewEncoder(input).Encode(o) // it fails only if the child has ended, which Wait reports
 	return cmd, output, nil
-}
-
-func executable() (string, error) {
-	if runtime.GOOS == "linux" {
-		return "/proc/self/exe", nil // it stays the same file during an upgrade
-	}
-	return os.Executable()
 }
 
 // follow reads the messages of a child, and returns the last one.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
+	"github.com/erwik/erwik/internal/lib/ownprocess"
 )
 
 // Argument is the only argument of a child. Its job arrives as JSON on standard input, whose end means "stop".
@@ -114,7 +115,7 @@ type Process struct {
 
 // Start starts a child whose output goes to log. The caller must Stop it.
 func Start(job Job, log io.Writer) (*Process, error) {
-	self, err := executable()
+	self, err := ownprocess.Program()
 	if err != nil {
 		return nil, err
 	}

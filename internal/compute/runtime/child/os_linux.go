@@ -11,9 +11,6 @@ import (
 	landlocksys "github.com/landlock-lsm/go-landlock/landlock/syscall"
 )
 
-// executable stays the node's own release after an upgrade has replaced the file.
-func executable() (string, error) { return "/proc/self/exe", nil }
-
 func attributes(sandbox bool) *syscall.SysProcAttr {
 	a := &syscall.SysProcAttr{Setsid: true}
 	if sandbox { // an endless loop keeps it from noticing the end of its input

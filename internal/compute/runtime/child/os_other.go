@@ -13,7 +13,6 @@ import (
 
 const Continue, ChildEnded = syscall.Signal(0), syscall.Signal(0) // no signal
 
-func executable() (string, error)                           { return os.Executable() }
 func attributes(bool) *syscall.SysProcAttr                  { return nil }
 func KillGroup(leader *os.Process)                          { leader.Kill() }
 func (p *Process) Memory() int64                            { return 0 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/codepage"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/report"
 )
 
@@ -113,7 +114,7 @@ func TestArchiveEncodings(t *testing.T) {
 		{"cp866", "Заметки.md"}, {"gbk", "会议记录.md"}, {"big5", "會議記錄.md"}, {"euc-kr", "회의록.md"},
 		{"shift_jis", "テスト表.md"}, {"shift_jis", "議事録.md"},
 	} {
-		codePage, err := findEncoding(c[0])
+		codePage, err := codepage.Find(c[0])
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,13 +5,10 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/htmlindex"
-	"golang.org/x/text/encoding/ianaindex"
+	"github.com/erwik/erwik/cmd/erwik/internal/codepage"
 )
 
 // flagUTF8 says that the name of an entry is UTF-8; see appendix D of PKWARE's APPNOTE.
@@ -39,9 +36,9 @@ func (a *archive) decodeNames(files []*zip.File) error {
 	}
 	label := a.encoding
 	if label == "" {
-		label = guessEncoding(all)
+		label = codepage.OfNames(all)
 	}
-	codePage, err := findEncoding(label)
+	codePage, err := codepage.Find(label)
 	if err != nil {
 		return err
 	}
@@ -77,69 +74,4 @@ func unicodePath(f *zip.File) string {
 		extra = extra[end:]
 	}
 	return ""
-}
-
-func findEncoding(label string) (encoding.Encoding, error) {
-	if found, err := ianaindex.IANA.Encoding(label); err == nil && found != nil {
-		return found, nil
-	}
-	if found, err := htmlindex.Get(label); err == nil {
-		return found, nil
-	}
-	return nil, fmt.Errorf("the encoding %q is unknown; examples are cp850, cp866, gbk, big5, shift_jis and euc-kr", label)
-}
-
-const (
-	latinLetters = `^[[:ascii:]ÄÖÜßÀÁÂÃÅÆÇÈÉÊÍÑÓÔÕØÚà-öø-ÿ°§]*$`
-	noLatinWord  = `[^[:ascii:]]{3}|(^|[^A-Za-z])[^[:ascii:]]{2}($|[^A-Za-z])`
-	anyIdeograph = `^[[:ascii:]\p{Han}\x{3000}-\x{30FF}\x{FF01}-\x{FF5E}·—“”]*$`
-)
-
-// guesses are tried in order. Read in the right encoding, names match like, and do not match unlike.
-var guesses = []struct {
-	label        string
-	like, unlike string
-	paired       bool // its common characters are two bytes above 0xA0
-}{
-	{label: "shift_jis", like: `[ぁ-ヶー]{2}`, unlike: `[\x{FFFD}\x{FF61}-\x{FF9F}]`},
-	{label: "cp850", like: latinLetters, unlike: noLatinWord},
-	{label: "windows-1252", like: latinLetters, unlike: noLatinWord},
-	{label: "cp866", like: `^[[:ascii:]А-яЁё№]*$`, unlike: `[а-я][А-Я][А-Я]|[A-Za-z][А-я]|[А-я][A-Za-z]`},
-	{label: "euc-kr", like: `^[[:ascii:]가-힣]*$`, paired: true},
-	{label: "gbk", like: anyIdeograph, paired: true},
-	{label: "shift_jis", like: anyIdeograph},
-	{label: "big5", like: anyIdeograph},
-	{label: "gbk", like: anyIdeograph},
-}
-
-// guessEncoding returns the first encoding in which names look like words, or that of the standard.
-func guessEncoding(names string) string {
-	for _, g := range guesses {
-		codePage, err := findEncoding(g.label)
-		if err != nil || g.paired && !isPaired(names) {
-			continue
-		}
-		decoded, err := codePage.NewDecoder().String(names)
-		if err != nil || g.unlike != "" && regexp.MustCompile(g.unlike).MatchString(decoded) {
-			continue
-		}
-		if regexp.MustCompile(g.like).MatchString(decoded) {
-			return g.label
-		}
-	}
-	return "cp437"
-}
-
-// isPaired reports whether all bytes beyond ASCII are above 0xA0, and stand in pairs.
-func isPaired(names string) bool {
-	for i := 0; i < len(names); i++ {
-		if names[i] < utf8.RuneSelf {
-			continue
-		}
-		if i+1 == len(names) || min(names[i], names[i+1]) <= 0xA0 {
-			return false
-		}
-		i++
-	}
-	return true
 }
