@@ -33,6 +33,7 @@ func (b *bench) parts() []part {
 		{name: "work", run: b.work, method: workMethod},
 		{name: "saves", run: savesBench{b}.saves, method: savesMethod},
 		{name: "merge", run: mergeBench{b}.measure, method: mergeMethod},
+		{name: "extraction", run: extractionBench{b}.measure, method: extractionMethod, needs: []string{"go", "gzip", "pdftotext", historyPDFs, refcardPDFs}},
 		{name: "replication", run: b.replication, method: replicationMethod},
 		{name: "editor", run: b.editor, method: editorMethod, needs: []string{"node", "chromium-headless-shell"}},
 		{name: "browser", run: browserBench{b}.measure, method: browserMethod, needs: []string{"node", "chromium-headless-shell", "nginx", phpFPM(), dokuWikiRoot}},

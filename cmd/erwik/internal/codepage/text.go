@@ -20,12 +20,13 @@ const anyIdeographText = `^[[:ascii:]\p{Han}\p{P}\p{S}\p{N}\x{3000}-\x{30FF}\x{F
 var textGuesses = []guess{
 	{label: "shift_jis", like: `[ぁ-ヶー]{2}`, unlike: `\x{FFFD}`},
 	{label: "windows-1252", unlike: noLatinWord},
-	{label: "windows-1251", like: `[А-я]{3}`, unlike: `[а-я][А-Я][А-Я]|[а-я][А-Я][а-я][А-Я]|[A-Za-z][А-я]+[A-Za-z]|[А-я][¤¦§¬±µ¶·Ѕѕјќџ]`},
 	{label: "euc-kr", like: `[가-힣]{2}`, unlike: `[\p{Han}\x{FFFD}]`, paired: true},
 	{label: "gbk", like: anyIdeographText, unlike: `\x{FFFD}`, paired: true},
+	{label: "windows-1251", like: `[А-я]{3}`, unlike: `[а-я][А-Я][А-Я]|[а-я][А-Я][а-я][А-Я]|[A-Za-z][А-я]+[A-Za-z]|[А-я][¤¦§¬±µ¶·Ѕѕјќџ]`},
 	{label: "shift_jis", like: anyIdeographText, unlike: `\x{FFFD}`},
 	{label: "big5", like: anyIdeographText, unlike: `\x{FFFD}`},
 	{label: "gbk", like: anyIdeographText, unlike: `\x{FFFD}`},
+	{label: "windows-1251", like: `([а-я]{5}.*){3}`},
 }
 
 // OfText returns the likely encoding of raw, the beginning of a text file. If

@@ -95,7 +95,7 @@ func (d *document) readPage(index int) error {
 	if err != nil {
 		return err
 	}
-	d.out.Show(joinLines(text))
+	d.out.Show(joinLines(placeAccents(text)))
 	return d.noteAnnotations(page)
 }
 
@@ -114,5 +114,5 @@ func (d *document) textOf(page requests.Page) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return text.Text, nil
+	return d.closeLigatures(loaded.TextPage, text.Text), nil
 }
