@@ -50,6 +50,12 @@ func TestPDF(t *testing.T) {
 		heavy := "(heavy) Tj %" + strings.Repeat("x", 12<<20) + "\n"
 		check(t, pdfOf("", "(first) Tj", heavy, heavy, heavy, "(last) Tj"), "first", "heavy", "heavy", "heavy", "last")
 	})
+	t.Run("no properties", func(t *testing.T) {
+		content := strings.Replace(pdfOf("", "(a) Tj"), "/Info 3 0 R", "", 1)
+		if got, err := extractString(t, r, doctext.PDF, content); err != nil || got.Truncated {
+			t.Errorf("got %+v, %v, want the whole text", got, err)
+		}
+	})
 	t.Run("failures", func(t *testing.T) {
 		locked := fmt.Sprintf("/Encrypt<</Filter/Standard/V 1/R 2/P -1/O(%032d)/U(%032d)>>", 0, 0)
 		for want, content := range map[error]string{

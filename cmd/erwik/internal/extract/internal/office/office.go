@@ -21,8 +21,10 @@ import (
 const (
 	// maxUnpacked bounds the XML that is read of one document.
 	maxUnpacked = 128 << 20
+	// maxBeginning is what is read of a part that alone is beyond maxUnpacked.
+	maxBeginning = 16 << 20
 	// A part of over smallPart bytes is not read if it is packed more than maxRatio
-	// times. The most monotonous real sheets reach a fraction of that.
+	// times. Only endless repetition packs so well.
 	smallPart = 4 << 20
 	maxRatio  = 400
 	// maxDirectory bounds the archive's list of names, which is held in memory.

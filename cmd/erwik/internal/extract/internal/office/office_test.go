@@ -148,7 +148,7 @@ func TestFailures(t *testing.T) {
 		{"encrypted", []byte(compoundSignature), doctext.Password},
 		{"encrypted OpenDocument", parts{manifestName: "<encryption-data/>"}.pack(t, zip.Store), doctext.Password},
 		{"deep", wordWith(strings.Repeat("<a>", 2*maxDepth)).pack(t, zip.Store), doctext.TooLong},
-		{"one huge tag", wordWith("<" + strings.Repeat("a", maxToken+1<<16)).pack(t, zip.Store), doctext.TooLong},
+		{"one huge tag", wordWith("<"+strings.Repeat("a", maxToken+1<<16)).pack(t, zip.Store), doctext.TooLong},
 	} {
 		if _, got := read(c.packed); got != c.want {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
@@ -178,6 +178,20 @@ func TestUnpackingEndsEarly(t *testing.T) {
 		if _, err := d.out.Result(); err != doctext.TooLong || d.unpacked-c.before > 1<<16 {
 			t.Errorf("%s: got %v after %d bytes, want too long within 64 KiB", name, err, d.unpacked-c.before)
 		}
+	}
+}
+
+func TestOnlyTheBeginningOfAHugePartIsRead(t *testing.T) {
+	filler := "<!--" + strings.Repeat(" ", maxBeginning/16) + "-->"
+	packed := wordWith(paragraph("first")+strings.Repeat(filler, 17)+paragraph("last")).pack(t, zip.Store)
+	d, err := open(bytes.NewReader(packed), int64(len(packed)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.byName["main.xml"].UncompressedSize64 = maxUnpacked + 1
+	readOpenXML(d)
+	if got, err := d.out.Result(); err != nil || !got.Truncated || got.Parts[0] != "first" {
+		t.Errorf("got %+v, %v, want only the first word, truncated", got, err)
 	}
 }
 

@@ -113,7 +113,10 @@ func (d *document) parse(file *zip.File, within visibility, v visitor) error {
 		return err
 	}
 	defer content.Close()
-	source := &meteredPart{content: content, unpacked: &d.unpacked}
+	source := &meteredPart{content: content, unpacked: &d.unpacked, limit: maxUnpacked}
+	if size > maxUnpacked {
+		source.limit = min(d.unpacked+maxBeginning, maxUnpacked)
+	}
 	decoder := xml.NewDecoder(transform.NewReader(source, utf.BOMOverride(transform.Nop)))
 	decoder.CharsetReader = decodeCharset
 	current := &element{visibility: within}
@@ -162,15 +165,16 @@ func decodeCharset(label string, input io.Reader) (io.Reader, error) {
 	return found.NewDecoder().Reader(input), nil
 }
 
-// meteredPart enforces maxUnpacked and maxToken.
+// meteredPart fails when the document or the current token is too long.
 type meteredPart struct {
 	content  io.Reader
 	unpacked *int64 // of the whole document
+	limit    int64  // of unpacked
 	ofToken  int
 }
 
 func (m *meteredPart) Read(p []byte) (int, error) {
-	if *m.unpacked > maxUnpacked || m.ofToken > maxToken {
+	if *m.unpacked > m.limit || m.ofToken > maxToken {
 		return 0, doctext.TooLong
 	}
 	n, err := m.content.Read(p)

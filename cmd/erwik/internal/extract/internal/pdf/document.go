@@ -42,9 +42,11 @@ func (d *document) readFrom(first int, file *io.SectionReader) (next int, done b
 		d.out.Lose(doctext.Password)
 		return 0, true
 	}
-	if err != nil || first == 0 && d.noteProperties() != nil {
+	if err != nil {
 		d.out.Lose(doctext.Damaged)
+		return 0, true
 	}
+	d.noteProperties()
 	var startSize uint64
 	for index := first; index < pages && !d.heap.exhausted; index++ {
 		if index == maxPages || d.out.Full() {

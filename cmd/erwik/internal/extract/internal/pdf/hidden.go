@@ -7,15 +7,14 @@ import (
 )
 
 // noteProperties adds the title, the author and the like to the hidden text.
-func (d *document) noteProperties() error {
+func (d *document) noteProperties() {
 	properties, err := d.pdfium.GetMetaData(&requests.GetMetaData{Document: d.handle})
 	if err != nil {
-		return err
+		return // go-pdfium reports a PDF without properties in this way
 	}
 	for _, tag := range properties.Tags {
 		d.out.Note(tag.Value)
 	}
-	return nil
 }
 
 // noteAnnotations adds the comments, form values and links of page to the hidden text.

@@ -4,6 +4,7 @@ package plain
 
 import (
 	"io"
+	"regexp"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/codepage"
 	"github.com/erwik/erwik/cmd/erwik/internal/extract/internal/collect"
@@ -24,7 +25,8 @@ func Read(file io.ReaderAt, size int64) (doctext.Text, error) {
 		return doctext.Text{}, doctext.Damaged
 	}
 	var out collect.Text
-	out.Show(string(decoded))
+	colours := regexp.MustCompile("\x1b\\[[0-9;]*[mK]") // in a log, they would stick to words
+	out.Show(string(colours.ReplaceAll(decoded, nil)))
 	if size > maxRead {
 		out.Lose(doctext.TooLong)
 	}

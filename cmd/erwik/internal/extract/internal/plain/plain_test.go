@@ -40,3 +40,10 @@ func TestFailures(t *testing.T) {
 		}
 	}
 }
+
+func TestColoursOfLogsAreDropped(t *testing.T) {
+	const raw = "\x1b[1;31merror\x1b[0m: full"
+	if got, err := Read(strings.NewReader(raw), int64(len(raw))); err != nil || got.Parts[0] != "error: full" {
+		t.Errorf("got %q, %v, want error: full", got.Parts, err)
+	}
+}
