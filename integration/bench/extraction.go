@@ -41,12 +41,32 @@ func (b extractionBench) measure() error {
 	if err != nil {
 		return err
 	}
-	output, ours, err := outputAndCPU(program, append([]string{code}, files...)...)
+	var sum extractionRounds
+	for range b.rounds {
+		if err := sum.addRound(program, code, files); err != nil {
+			return err
+		}
+	}
+	rounds := float64(b.rounds)
+	b.add(row{"distinct words that are extracted", 100 * sum.recall / rounds, "%", "pdftotext", 100, atLeast(0.97)})
+	b.add(row{"CPU to extract them", ms(sum.ours) / rounds, "ms", "pdftotext", ms(sum.theirs) / rounds, atMost(2.5)})
+	b.add(row{work: "CPU for the first PDF, with the one compilation", figure: ms(compiling), unit: "ms"})
+	return nil
+}
+
+// extractionRounds adds up the figures of several rounds.
+type extractionRounds struct {
+	ours, theirs time.Duration
+	recall       float64
+}
+
+// addRound reads files with program, which has PDFium in the folder code, and then with pdftotext.
+func (sum *extractionRounds) addRound(program, code string, files []string) error {
+	output, cpu, err := outputAndCPU(program, append([]string{code}, files...)...)
 	if err != nil {
 		return err
 	}
-	var theirs time.Duration
-	var recall float64
+	sum.ours += cpu
 	texts := json.NewDecoder(strings.NewReader(output))
 	for _, file := range files {
 		var got doctext.Text
@@ -57,12 +77,9 @@ func (b extractionBench) measure() error {
 		if err != nil {
 			return err
 		}
-		theirs += cpu
-		recall += shareOfWords(want, strings.Join(got.Parts, "\n")) / float64(len(files))
+		sum.theirs += cpu
+		sum.recall += shareOfWords(want, strings.Join(got.Parts, "\n")) / float64(len(files))
 	}
-	b.add(row{"distinct words that are extracted", 100 * recall, "%", "pdftotext", 100, atLeast(0.97)})
-	b.add(row{"CPU to extract them", ms(ours), "ms", "pdftotext", ms(theirs), atMost(2.5)})
-	b.add(row{work: "CPU for the first PDF, with the one compilation", figure: ms(compiling), unit: "ms"})
 	return nil
 }
 
