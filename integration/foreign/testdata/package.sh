@@ -13,6 +13,7 @@ kept() { await 'erwik status' && [ "$(erwik page get Plan)" = kept ]; }
 dpkg --path-include '/usr/share/*' --install erwik_*.deb
 [ "$(erwik version)" = "erwik $1" ]
 grep -q '^==== github.com/hashicorp/raft@' /usr/share/doc/erwik/NOTICES
+grep -q 'PDFium Authors' /usr/share/doc/erwik/NOTICES
 grep -q '^==== npm:mermaid' /usr/share/doc/erwik/NOTICES
 grep -q 'venn.js' /usr/share/doc/erwik/NOTICES # only in a file THIRD_PARTY_NOTICES
 grep -q '^Its source code.* github.com/hashicorp/raft@' /usr/share/doc/erwik/NOTICES
