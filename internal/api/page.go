@@ -91,4 +91,28 @@ type SearchHit struct {
 type SearchResponse struct {
 	List[SearchHit]
 	Total int `json:"total"`
+	// Files is missing if only pages were asked for, or if the node does not search inside documents.
+	Files *FileHits `json:"files,omitempty"`
+}
+
+// The values of the parameter "only" of a search.
+const (
+	OnlyPages = "pages"
+	OnlyFiles = "files"
+)
+
+// FileHits lists the attached documents that a search found.
+type FileHits struct {
+	List[FileHit]
+	Total  int `json:"total"`
+	Unread int `json:"unread"` // documents of this reader that the node has yet to read, and so has not searched
+}
+
+// FileHit is an attached document that a search found.
+type FileHit struct {
+	Path    string `json:"path"`
+	URL     string `json:"url"`                // opens a PDF at the page of the snippet
+	Page    string `json:"page,omitempty"`     // the nearest wiki page above the file that the reader may read
+	PDFPage int    `json:"pdf_page,omitempty"` // counted from 1
+	Snippet string `json:"snippet"`            // escaped HTML, with <mark>
 }

@@ -28,6 +28,8 @@
 //
 // A word is found with and without hyphens: wifi and Wi-Fi, 401k and 401(k). In quotes, it counts as it was typed.
 //
+// A number is found without the letters before it: 2.14.3 in v2.14.3, and 9001 in ISO9001.
+//
 // C++ and C# are words of their own. -D does not leave out pages that have "-D" themselves, so a
 // pasted command finds its page.
 //

@@ -11,13 +11,11 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	index "github.com/blevesearch/bleve_index_api"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/wiki/internal/pace"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -56,7 +54,6 @@ type Index struct {
 	pages    *page.Service
 	markdown *markdown.Renderer
 	log      *slog.Logger
-	dir      string
 	changes  chan page.Change
 	clears   chan chan error
 	stop     context.CancelFunc
@@ -64,15 +61,7 @@ type Index struct {
 	writer   sync.WaitGroup
 	starters []page.Change // for a rebuild; they belong to the writer
 
-	mu       sync.RWMutex // held for reading while bleve is used
-	bleve    *engine      // belongs to the writer while damage is set, and is nil after Close
-	damage   atomic.Pointer[error]
-	damaged  task.Signal // wakes the writer
-	segments segments
-	names    nameCache
-	length   atomic.Pointer[textLength]
-
-	scratches sync.Pool // of *scratch
+	core
 }
 
 // Open opens the index in a folder, or begins an empty one there. An empty folder name
@@ -82,7 +71,7 @@ func Open(dir string, pages *page.Service, renderer *markdown.Renderer, log *slo
 	if err != nil {
 		return nil, fmt.Errorf("open search index: %w", err)
 	}
-	x := &Index{pages: pages, markdown: renderer, log: log, dir: dir, bleve: opened, changes: make(chan page.Change)}
+	x := &Index{pages: pages, markdown: renderer, log: log, core: core{dir: dir, bleve: opened}, changes: make(chan page.Change)}
 	if x.Position() > pages.Position() {
 		x.damage.Store(new(errors.New("it is ahead of the database")))
 	}
@@ -97,7 +86,19 @@ func open(dir string, log *slog.Logger) (index *engine, err error) {
 	if dir == "" {
 		return create(dir)
 	}
-	damage := guarded(func() error {
+	index, damage := openSealed(dir, log)
+	if damage != nil {
+		err = setAside(dir, damage, log)
+	}
+	if err != nil || index != nil {
+		return index, err
+	}
+	return create(dir)
+}
+
+// openSealed opens the index in dir. It returns nil if there is none of this format that was closed and is intact.
+func openSealed(dir string, log *slog.Logger) (index *engine, damage error) {
+	damage = guarded(func() error {
 		if sealed, err := unseal(dir); err != nil || !sealed {
 			return err
 		}
@@ -113,13 +114,7 @@ func open(dir string, log *slog.Logger) (index *engine, err error) {
 		index = old
 		return nil
 	})
-	if damage != nil {
-		err = setAside(dir, damage, log)
-	}
-	if err != nil || index != nil {
-		return index, err
-	}
-	return create(dir)
+	return index, damage
 }
 
 // create replaces dir by an empty index.
@@ -167,18 +162,7 @@ func (x *Index) Add(c page.Change) {
 func (x *Index) Close() error {
 	x.stop()
 	x.writer.Wait()
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	index := x.bleve
-	if index == nil {
-		return nil
-	}
-	intact := x.damage.Load() == nil && x.segments.verify(index) == nil
-	x.bleve = nil
-	if err := guarded(index.Close); err != nil || !intact || x.dir == "" {
-		return err
-	}
-	return seal(x.dir)
+	return x.close()
 }
 
 // write indexes the changes in batches, until Close.

@@ -29,10 +29,7 @@ func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
 		if len(terms) == 0 || !r.ok(r.ctx.Err()) {
 			return
 		}
-		for len(r.cursors) < len(terms) {
-			r.cursors = append(r.cursors, cursor{})
-		}
-		cursors, segments, first := r.cursors[:len(terms)], r.snapshot.Segments(), 0
+		cursors, segments, first := r.cursorsFor(terms), r.snapshot.Segments(), 0
 		for i, dictionary := range r.dictionariesOf(field) {
 			if r.start(cursors, terms, dictionary) {
 				deleted := segments[i].Deleted()
@@ -49,6 +46,14 @@ func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
 			first += int(segments[i].FullSize())
 		}
 	}
+}
+
+// cursorsFor returns a cursor for each of terms, in place of the last ones.
+func (r *reader) cursorsFor(terms []string) []cursor {
+	for len(r.cursors) < len(terms) {
+		r.cursors = append(r.cursors, cursor{})
+	}
+	return r.cursors[:len(terms)]
 }
 
 // fieldLength returns the number of words in the field of a posting. Norm would take a square root for each.
@@ -142,7 +147,8 @@ func (r *reader) locate(cursors []cursor) bool {
 	return true
 }
 
-// countPhrases counts the places at which the terms of aligned cursors follow one another.
+// countPhrases counts the places at which the terms of aligned cursors follow one another. It leaves their ends at
+// the beginning of r.ends.
 func (r *reader) countPhrases(cursors []cursor) int {
 	r.ends = appendPositions(r.ends[:0], cursors[0].at)
 	ends := r.ends // of the phrases so far

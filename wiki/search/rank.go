@@ -60,6 +60,8 @@ type scorer struct {
 	part      int
 	// typed counts the fields that have the current part as it was typed, and typedInEnglish those of English pages.
 	typed, typedInEnglish int
+	// strict rules out similar words, and partial matches of a short query. Long documents would nearly always have some.
+	strict bool
 }
 
 // rarity is the inverse document frequency.
@@ -71,6 +73,7 @@ func (s *scorer) rarity(found scores) float32 {
 // score returns how well each document matches a part, before its rarity counts.
 func (s *scorer) score(p part) scores {
 	found, tag := s.newScores(), fold(strings.TrimPrefix(p.value, "#"))
+	s.addAfterLetters(found, p) // first, so that a number that it finds is not taken for a typo
 	switch {
 	case p.filter == "tag", p.hash && (p.not || s.has(fieldTags, tag)): // without such a tag, #shop is a word
 		s.add(found, 1, fieldTags, tag)
@@ -198,7 +201,7 @@ func (s *scorer) addWord(found scores, forms forms) {
 		}
 	}
 	s.addCompounds(found, forms)
-	if letters < 4 || !s.typos && found.matches() > 0 {
+	if s.strict || letters < 4 || !s.typos && found.matches() > 0 {
 		return
 	}
 	for _, f := range scoredFields {

@@ -108,20 +108,24 @@ func (r *reader) terms(field string, dict index.FieldDict, err error) (all []str
 	return all
 }
 
+// segmentOf returns the index of the segment that has doc, and the document's number there.
+func (r *reader) segmentOf(doc int) (at int, number uint64) {
+	segments := r.snapshot.Segments()
+	for doc >= int(segments[at].FullSize()) {
+		doc -= int(segments[at].FullSize())
+		at++
+	}
+	return at, uint64(doc)
+}
+
 // packedShown returns the field Shown of a document.
 func (r *reader) packedShown(doc int) (packed []byte) {
-	for _, s := range r.snapshot.Segments() {
-		if size := int(s.FullSize()); doc >= size {
-			doc -= size
-			continue
+	at, number := r.segmentOf(doc)
+	r.ok(r.snapshot.Segments()[at].VisitDocument(number, func(field string, _ byte, value []byte, _ []uint64) bool {
+		if field == fieldShown {
+			packed = slices.Clone(value)
 		}
-		r.ok(s.VisitDocument(uint64(doc), func(field string, _ byte, value []byte, _ []uint64) bool {
-			if field == fieldShown {
-				packed = slices.Clone(value)
-			}
-			return true
-		}))
-		break
-	}
+		return true
+	}))
 	return packed
 }

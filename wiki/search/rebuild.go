@@ -17,30 +17,6 @@ var errClosed = errors.New("the search index is closed")
 // rebuildPause is the time between two attempts to rebuild the index.
 const rebuildPause = 10 * time.Second
 
-// use calls fn with the verified index. Damage makes the writer rebuild it.
-func (x *Index) use(fn func(*engine) error) error {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	if x.damage.Load() != nil {
-		return ErrRebuilding
-	}
-	if x.bleve == nil {
-		return errClosed
-	}
-	err := guarded(func() error {
-		if err := x.segments.verify(x.bleve); err != nil {
-			return err
-		}
-		return fn(x.bleve)
-	})
-	if errors.Is(err, errDamaged) {
-		x.damage.CompareAndSwap(nil, &err)
-		x.damaged.Notify()
-		return ErrRebuilding
-	}
-	return err
-}
-
 // setAside moves a damaged index away.
 func setAside(dir string, damage error, log *slog.Logger) error {
 	if dir == "" {

@@ -15,7 +15,7 @@ type scratch struct {
 }
 
 // takeScratch returns arrays for so many documents. Put them into x.scratches after a query that has ended in order.
-func (x *Index) takeScratch(size int) *scratch {
+func (x *core) takeScratch(size int) *scratch {
 	s, _ := x.scratches.Get().(*scratch)
 	if s == nil {
 		s = &scratch{}

@@ -3,7 +3,6 @@ package search
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,14 +40,8 @@ func (x *Index) SearchVisible(
 	if err != nil || len(q.parts) == 0 || skip >= MaxFound {
 		return nil, 0, err
 	}
-	err = x.use(func(index *engine) (err error) {
-		r, err := newReader(ctx, index, &x.names)
-		if err != nil {
-			return err
-		}
-		defer func() { err = errors.Join(err, r.close()) }()
-		s := &scorer{reader: r, scratch: x.takeScratch(r.slots), usualText: x.usualText(r), marks: map[string]int{}}
-		r.restrict(visible) // after usualText, which all readers share
+	err = x.read(ctx, func(r *reader) error {
+		s := x.newScorer(r, visible)
 		hits := s.find(q)
 		total = len(hits)
 		marker := newMarker(q, s.marks, s.phrases...)
@@ -92,7 +85,7 @@ type textLength struct {
 }
 
 // usualText returns the average length of a text. It is measured again when a twentieth of the pages has come or gone.
-func (x *Index) usualText(r *reader) float32 {
+func (x *core) usualText(r *reader) float32 {
 	if known := x.length.Load(); known != nil && 20*max(r.pages-known.pages, known.pages-r.pages) < r.pages {
 		return known.average
 	}
@@ -120,6 +113,9 @@ func (s *scorer) find(q query) []hit {
 	hits, words := s.gather(q)
 	complete := countComplete(hits)
 	if complete == 0 && words > 0 && !q.question && !q.runOn {
+		if s.strict {
+			return nil
+		}
 		s.typos = true // a typo may be a word of another page
 		hits = slices.Clone(hits)
 		similar, _ := s.gather(q)

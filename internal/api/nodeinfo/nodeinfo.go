@@ -10,6 +10,7 @@ import (
 	"context"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/filesearch"
 )
 
 // Source has one field for each fact about the node, and a function if the fact can change.
@@ -33,6 +34,8 @@ type Source struct {
 	PublicURLs func() map[string][]string
 	// ThumbnailDir is the folder for the smaller copies of pictures. If it is empty, they are kept only in memory.
 	ThumbnailDir string
+	// Documents searches inside attached documents. It is nil if the node does not.
+	Documents filesearch.Finder
 }
 
 // WithDefaults returns a copy of s in which no function is nil, so that callers need no checks. The defaults describe
