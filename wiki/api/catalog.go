@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strconv"
@@ -9,7 +10,9 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/filesearch"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/filehits"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/search"
@@ -116,7 +119,7 @@ func (h *Handler) tagged(w http.ResponseWriter, r *http.Request, tag string, lim
 	return pages, string(next), nil
 }
 
-// Search serves GET search?q=, pages by their words.
+// Search serves GET search?q=&only=, pages and documents by their words.
 func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	limit, err := server.LimitOf(r)
 	if err != nil {
@@ -127,16 +130,33 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	through.MarkSearch(h.Server, w)
-	results, total, err := h.Find(r.Context(), r.URL.Query().Get("q"), skip, limit)
+	query := r.URL.Query()
+	asked, only := filesearch.Query{Text: query.Get("q"), Skip: skip, Limit: limit}, query.Get("only")
+	found := api.SearchResponse{List: api.ListOf([]api.SearchHit{}, "")}
+	if only != api.OnlyFiles {
+		if found, err = h.findPages(r.Context(), asked); err != nil {
+			return err
+		}
+	}
+	if only != api.OnlyPages {
+		if found.Files, err = filehits.Find(r.Context(), h.Server, asked); err != nil {
+			return err
+		}
+	}
+	return server.AnswerJSON(w, r, http.StatusOK, found)
+}
+
+func (h *Handler) findPages(ctx context.Context, q filesearch.Query) (api.SearchResponse, error) {
+	results, total, err := h.Find(ctx, q.Text, q.Skip, q.Limit)
 	if err != nil {
-		return err
+		return api.SearchResponse{}, err
 	}
 	next := ""
-	if skip+limit < min(total, search.MaxFound) {
-		next = strconv.Itoa(skip + limit)
+	if q.Skip+q.Limit < min(total, search.MaxFound) {
+		next = strconv.Itoa(q.Skip + q.Limit)
 	}
 	hits := api.Map(results, func(r search.Result) api.SearchHit {
 		return api.SearchHit{Path: string(r.Name), Title: r.Title, Snippet: r.Snippet}
 	})
-	return server.AnswerJSON(w, r, http.StatusOK, api.SearchResponse{List: api.ListOf(hits, next), Total: total})
+	return api.SearchResponse{List: api.ListOf(hits, next), Total: total}, nil
 }

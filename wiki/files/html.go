@@ -118,6 +118,11 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	if err != nil {
 		return err
 	}
+	unsearched, err := h.searchNotices(f)
+	if err != nil {
+		return err
+	}
+	remarks = append(remarks, unsearched...)
 	remarks = append(remarks, screens.ErasedAgain(h.Lang, r)...)
 	if r.URL.Query().Has("redirects") {
 		remarks = append(remarks, h.redirectNotices(name)...)

@@ -73,7 +73,7 @@ func (h *Handler) PagesPage(w http.ResponseWriter, r *http.Request) error {
 	return h.listing().Pages(w, r)
 }
 
-// SearchPage serves GET /-/search?q=&in=.
+// SearchPage serves GET /-/search?q=&in=&by=&only=.
 func (h *Handler) SearchPage(w http.ResponseWriter, r *http.Request) error {
 	return h.listing().Search(w, r)
 }

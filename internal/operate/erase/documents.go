@@ -3,6 +3,7 @@ package erase
 import (
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,6 +27,7 @@ var packedFormat = regexp.MustCompile(`(?i)\.(pdf|(doc|dot|xls|ppt|pps|vsd)[xmb]
 type documents struct{ originals, below map[string]bool }
 
 // documentNotes names the originals of the pages that lose revisions to selected, and the documents below these pages.
+// For a text, it also names the documents that have it.
 func (s *Service) documentNotes(ctx context.Context, selected *selection.Selection) (all []i18n.Message, _ error) {
 	found := documents{originals: map[string]bool{}, below: map[string]bool{}}
 	for _, path := range selected.Paths() {
@@ -35,6 +37,14 @@ func (s *Service) documentNotes(ctx context.Context, selected *selection.Selecti
 		if err := s.findDocuments(found, selected, path); err != nil {
 			return nil, err
 		}
+	}
+	if selected.Phrase() != "" {
+		inside, err := s.lookInside(ctx, selected)
+		if err != nil {
+			return nil, err
+		}
+		all = s.insideNotes(inside)
+		maps.DeleteFunc(found.below, func(path string, _ bool) bool { return inside.unread[path] == 0 })
 	}
 	if len(found.originals) > 0 {
 		all = append(all, i18n.Format("the pages may have been imported from these documents, which keep their text until you erase them: %s",
@@ -57,11 +67,11 @@ func (s *Service) findDocuments(found documents, selected *selection.Selection, 
 		return err
 	}
 	for _, name := range names {
-		files, err := s.lastingDocuments(selected, name)
+		files, err := s.lastingVersions(selected, name, isPacked)
 		if err != nil {
 			return err
 		}
-		for _, file := range files {
+		for file := range files {
 			switch {
 			case original.Is(file, names...):
 				found.originals[file] = true
@@ -73,29 +83,32 @@ func (s *Service) findDocuments(found documents, selected *selection.Selection, 
 	return nil
 }
 
-// lastingDocuments returns the paths of documents that begin with prefix, and have a revision that neither selected nor
-// an earlier erasure takes. Deleted files count, since their revisions can be read.
-func (s *Service) lastingDocuments(selected *selection.Selection, prefix string) (paths []string, _ error) {
+// lastingVersions returns, by path, the revisions of files that neither selected nor an earlier erasure takes. It looks at
+// the paths that begin with prefix, and that isWanted accepts. Deleted files count, since their revisions can be read.
+func (s *Service) lastingVersions(selected *selection.Selection, prefix string, isWanted func(path string) bool) (map[string][]storage.Hash, error) {
 	const batch = 1000
+	versions := map[string][]storage.Hash{}
 	lasts := func(r storage.Revision) bool {
 		return r.Kind == storage.KindFile && !r.Erased && !slices.Contains(selected.At(r.Path), r.Hash)
 	}
 	for after := ""; ; {
 		files, err := s.cfg.Store.Files(prefix, after, batch)
 		if err != nil || len(files) == 0 {
-			return paths, err
+			return versions, err
 		}
 		for _, file := range files {
 			after = file.Path
-			if !packedFormat.MatchString(file.Path) {
+			if !isWanted(file.Path) {
 				continue
 			}
 			revisions, err := s.cfg.Store.Revisions(file.Path)
 			if err != nil {
 				return nil, err
 			}
-			if slices.ContainsFunc(revisions, lasts) {
-				paths = append(paths, file.Path)
+			for _, r := range revisions {
+				if lasts(r) {
+					versions[file.Path] = append(versions[file.Path], r.Hash)
+				}
 			}
 		}
 	}

@@ -226,7 +226,7 @@ func shortHash(h storage.Hash) string { return fmt.Sprintf("%.10s", h) }
 
 func (s *Service) outOfReach(ctx context.Context, selected *selection.Selection) (all []i18n.Message) {
 	if selected.Pattern != nil {
-		all = append(all, i18n.Phrase("only the bytes of files are searched, so it is missed in pictures, and in the packed text of formats such as PDF and Word"))
+		all = append(all, i18n.Phrase("a file is erased only if its bytes have it, so it stays in pictures, and in the packed text of formats such as PDF and Word"))
 	}
 	if mirrors := s.cfg.Mirrors.All(ctx); len(mirrors) > 0 {
 		all = append(all, i18n.Format("these copies may keep it until their nodes can overwrite them: %s", words.List(mirrors)))

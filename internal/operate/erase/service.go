@@ -55,6 +55,8 @@ type Wiki interface {
 	History(path string) ([]storage.Hash, error)
 	// PageNames returns the present and earlier names of the page that stands at path, or has last left it.
 	PageNames(path string) ([]string, error)
+	// DocumentText returns what search has read of a revision of a file, also hidden text. isWhole is false if it may say more.
+	DocumentText(path string, commit storage.Hash) (text string, isWhole bool)
 	GuestLinks(by route.Principal, folder string) ([]api.GuestLink, error)
 	// Accounts returns the users, also removed ones, of whose profile any version is wanted.
 	Accounts(isWanted func(text string) bool) ([]string, error)

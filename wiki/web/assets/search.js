@@ -71,7 +71,7 @@
     };
     let names, texts;
     try {
-      [names, texts] = await Promise.all([get("suggest?limit=5&q="), get("search?limit=8&q=")]);
+      [names, texts] = await Promise.all([get("suggest?limit=5&q="), get("search?only=pages&limit=8&q=")]);
     } catch (_) { return; } // a newer question, or no answer
     const snippets = new Map(texts.items.map((t) => [t.path, t.snippet]));
     const named = new Set(names.items.map((n) => n.path));

@@ -119,7 +119,7 @@ func (m *Meter) countFolders() ([]share, error) {
 		case "chunks":
 		case "pebble":
 			database += datadir.Size(path)
-		case "git", "git.merge", "git.erased", "search", "catalog", "thumbnails", "runtime":
+		case "git", "git.merge", "git.erased", "search", "catalog", "thumbnails", "documents", "runtime":
 			derived += datadir.Size(path)
 		default:
 			if !isSameFolder(path, backups) {

@@ -68,6 +68,9 @@ type Config struct {
 
 	NATS, NATSUpstream string
 
+	// SearchDocuments needs a program whose main runs the child process of package extract.
+	SearchDocuments bool
+
 	// Logger: nil logs nothing.
 	Logger *slog.Logger
 	// Dial connects to other nodes. Nil means TCP.

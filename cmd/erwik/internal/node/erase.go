@@ -182,6 +182,13 @@ func (w eraseWiki) HasPhrase(ctx context.Context, text []byte, phrase string) bo
 	return w.node.wiki.Search.HasPhrase(ctx, text, phrase)
 }
 
+func (w eraseWiki) DocumentText(path string, commit storage.Hash) (text string, isWhole bool) {
+	if w.node.documents == nil {
+		return "", false
+	}
+	return w.node.documents.TextOf(path, commit)
+}
+
 func (eraseWiki) View(ctx context.Context, g selection.Graph, heads []storage.Hash) (selection.View, error) {
 	v, err := page.ViewOf(ctx, g, heads)
 	if err != nil {

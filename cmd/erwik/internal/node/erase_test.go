@@ -64,12 +64,13 @@ func (c caller) head(name string) string {
 //suite:heavy
 func TestNoRouteShowsErasedText(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{})
+	operator := startAsOperator(t, Config{SearchDocuments: true})
 	plantCanary(operator) // its text is in names too, which stay
 	operator.overwrite(canaryPage, strings.ReplaceAll(operator.want(200, "GET", "/"+canaryPage+".md", ""), canaryText, leaked))
 	operator.want(200, "PUT", "/-/files/"+canaryPage+".txt?base=current", leaked)
 	operator.comment(canaryPage, leaked, "")
-	operator.await("search?q=walrus", leaked)
+	operator.await("search?only=pages&q=walrus", leaked)
+	operator.awaitDocuments()
 	commit := operator.head(canaryPage)
 	admin := operator.addUser("admin", api.RoleAdmin)
 	reads := slices.DeleteFunc(probes(operator, commit), func(p probe) bool { return p.method != "GET" })

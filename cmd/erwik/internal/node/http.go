@@ -92,6 +92,7 @@ func (n *Node) openWiki() (err error) {
 			Uploads:    n.uploadLimit,
 
 			ThumbnailDir: filepath.Join(s.Data, thumbnailsName),
+			Documents:    n.newDocuments(),
 		},
 	})
 	if err != nil {

@@ -33,6 +33,7 @@ import (
 //   - A copy has no reader whom its folder lacks, and only named ones whom the original lacks.
 //   - What is typed in a session reaches nobody who has lost its page.
 //   - A node that keeps a lost right is named.
+//   - A search lists and counts exactly the documents that its reader can open now.
 //   - An import puts the files of a page under its rule, or names them.
 //
 // More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100
@@ -109,7 +110,8 @@ func newLeakModel(t *testing.T, seed uint64) *leakModel {
 	m := &leakModel{
 		model: &model{t: t, random: rand.New(rand.NewPCG(seed, 1))}, secrets: map[string]*leakSecret{}, crew: map[string]bool{"ann": true},
 	}
-	first, second := startAsOperator(t, Config{}), startAsOperator(t, Config{Name: "e2"})
+	first := startAsOperator(t, Config{SearchDocuments: true})
+	second := startAsOperator(t, Config{Name: "e2", SearchDocuments: true})
 	callers := map[string]caller{"root": first.addUser("root", api.RoleAdmin), "visitors": {}}
 	for _, name := range leakPeople[:4] {
 		callers[name] = first.addUser(name, api.RoleEditor)
@@ -224,7 +226,9 @@ func wordsAt(c caller, address string) []string {
 
 func (s *leakStep) checkExposures(at *site) {
 	exposed, addresses := map[exposure]bool{}, s.addresses(at)
+	at.as["root"].awaitDocuments()
 	for _, who := range leakPeople {
+		s.checkDocuments(at, who)
 		got := map[string]bool{}
 		for address, place := range addresses {
 			for _, word := range wordsAt(at.as[who], address) {
@@ -253,6 +257,23 @@ func (s *leakStep) checkExposures(at *site) {
 		}
 	}
 	s.exposed = exposed
+}
+
+// checkDocuments compares the documents that a search gives somebody with those that they can download.
+func (m *leakModel) checkDocuments(at *site, who string) {
+	var want []string
+	for _, file := range decoded[api.List[api.File]](m.t, at.as["root"].want(200, "GET", "files?limit=100", "")).Items {
+		if path.Ext(file.Path) == ".txt" {
+			want = append(want, wordsAt(at.as[who], "/-/files/"+file.Path)...)
+		}
+	}
+	response := at.as[who].send("GET", "search?only=files&limit=100&q=word", "")
+	got := leakWord.FindAllString(response.Body.String(), -1)
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) || response.Code == 200 && decoded[api.SearchResponse](m.t, response.Body.String()).Files.Total != len(want) {
+		m.fail("%s finds %s, want the documents with %s", who, response.Body, want)
+	}
 }
 
 func (m *leakModel) allows(at *site, who, word string) bool {

@@ -146,7 +146,11 @@ func (s *leakStep) rewrite(p *leakPage, more string) {
 
 func (s *leakStep) edit() { s.rewrite(pick(s.model, s.pages), "") }
 
-func (s *leakStep) newFileTitle() string { return fmt.Sprintf("f%d.png", len(s.secrets)) }
+// newFileTitle returns that of a picture or of a document.
+func (s *leakStep) newFileTitle() string {
+	endings := []string{"png", "txt"}
+	return fmt.Sprintf("f%d.%s", len(s.secrets), endings[len(s.secrets)%len(endings)])
+}
 
 func (s *leakStep) upload(p *leakPage, name string) {
 	word := s.newWord(p, false)

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"testing"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/extract"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/guest"
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -15,6 +16,9 @@ import (
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == child.Argument {
 		os.Exit(guest.Main())
+	}
+	if len(os.Args) == 2 && os.Args[1] == extract.Argument {
+		os.Exit(extract.Main())
 	}
 	if err := timing.Overlap(4); err != nil {
 		log.Fatal(err)

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/cmd/erwik/internal/diskuse"
+	"github.com/erwik/erwik/cmd/erwik/internal/docsearch"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/cmd/erwik/internal/webimport"
 	"github.com/erwik/erwik/internal/commons/toll"
@@ -91,6 +92,7 @@ type Node struct {
 	broker       *broker.Broker // nil if it is off
 	runtime      *runtime.Runtime
 	wiki         *wiki.Handler
+	documents    *docsearch.Service // nil if it is off
 	urls         publicurl.Table
 	team         team
 	together     *together.Service
@@ -174,6 +176,7 @@ func (n *Node) steps() []func() error {
 		n.openAudit,
 		n.openServices,
 		n.openWiki,
+		n.startDocuments,
 		n.openGit,
 		n.openAccessWeb,
 		n.openToll,

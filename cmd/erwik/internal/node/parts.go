@@ -78,6 +78,7 @@ func (n *Node) parts() []part {
 		{name: "erasures", findings: n.erasures.service.Findings},
 		{name: "carrying", findings: n.carrier.service.Findings, noContent: "the states of other nodes"},
 		foldersPart(n.folders),
+		n.documentsPart(),
 
 		{
 			name:     "files",

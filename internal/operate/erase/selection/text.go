@@ -57,6 +57,9 @@ func (f Selector) Text(ctx context.Context, q Query) (*Selection, error) {
 	return s, s.addComments(ctx)
 }
 
+// Phrase returns the text to erase as the admin has given it, or "" for another kind of erasure.
+func (s *Selection) Phrase() string { return s.phrase }
+
 // surveyRevision notes all matches, and adds the revision unless they are left out.
 func (s *Selection) surveyRevision(r storage.Revision, content []byte) error {
 	at := place{path: r.Path, excepted: s.except.cover(r.Path, r.Hash)}

@@ -1,13 +1,18 @@
 package listing
 
 import (
+	"context"
 	"html/template"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/filesearch"
+	"github.com/erwik/erwik/wiki/internal/filehits"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/through"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -17,30 +22,86 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// foundFiles is how many files the first page of results lists.
-const foundFiles = 5
+const (
+	// foundPerScreen is how many results a screen lists.
+	foundPerScreen = listLength / 4
+	// foundFiles is how many files the first screen lists below the pages, by their texts and again by their names.
+	foundFiles = 5
+)
 
-// Search serves GET /-/search, the pages that match the query in ?q=, within the folder in ?in= if there is one. For a
-// query of plain words, the first screen of results also lists matching files. If the query could be the name of a new
-// page, the screen offers to create the page.
-func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
+// searchRequest is what a reader has entered into the form of the search.
+type searchRequest struct {
+	words, folder, author, only string
+	skip                        int
+}
+
+func searchRequestOf(r *http.Request) (searchRequest, error) {
+	query := r.URL.Query()
+	get := func(name string) string { return strings.TrimSpace(query.Get(name)) }
 	skip, err := server.SkipOf(r)
+	return searchRequest{words: get("q"), folder: strings.Trim(get("in"), "/"), author: get("by"), only: get("only"), skip: skip}, err
+}
+
+// query returns the words and the filters in the language of package search.
+func (s searchRequest) query() string {
+	filter := func(name, value string) string {
+		if value == "" {
+			return ""
+		}
+		return name + `:"` + strings.ReplaceAll(value, `"`, " ") + `" `
+	}
+	if s.words == "" {
+		return ""
+	}
+	return filter("in", s.folder) + filter("by", s.author) + s.words // last, because they may leave a quote open
+}
+
+// address returns that of the same search among the kind in only, after the first skip results.
+func (s searchRequest) address(only string, skip int) string {
+	values := url.Values{"q": {s.words}, "in": {s.folder}, "by": {s.author}, "only": {only}}
+	maps.DeleteFunc(values, func(_ string, value []string) bool { return value[0] == "" })
+	if skip > 0 {
+		values.Set("cursor", strconv.Itoa(skip))
+	}
+	return "/-/search?" + values.Encode()
+}
+
+// Search serves GET /-/search, the pages and files that match the query in ?q=. ?in= names a folder, ?by= an author, and
+// ?only= pages or files. Without that, the first screen lists a few files below the pages.
+func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
+	asked, err := searchRequestOf(r)
 	if err != nil {
 		return err
 	}
-	query := r.URL.Query()
 	show := &web.Search{Chrome: h.layout.Chrome(r, h.lang.T("Search"))}
-	show.Chrome.Query, show.Chrome.Asks = strings.TrimSpace(query.Get("q")), true
-	asked := show.Chrome.Query
-	if folder := query.Get("in"); folder != "" && asked != "" {
-		asked += ` in:"` + folder + `"`
-		show.Chrome.Query = asked
-	}
-	lags := through.MarkSearch(h.wiki, w)
-	if lags {
+	show.Chrome.Query, show.Chrome.Asks = asked.words, true
+	if through.MarkSearch(h.wiki, w) {
 		show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("The results may be incomplete: the node is still indexing pages.")}}
 	}
-	results, total, err := h.wiki.Find(r.Context(), asked, skip, listLength/4)
+	screen := screens.SearchWithFiles{
+		SearchData: show, In: asked.folder, By: asked.author, Only: asked.only, ReadsDocuments: h.wiki.NodeInfo.Documents != nil,
+	}
+	if asked.only != api.OnlyFiles {
+		if err := h.findPages(r.Context(), asked, show); err != nil {
+			return err
+		}
+	}
+	wantsFiles := asked.only == api.OnlyFiles || asked.only != api.OnlyPages && asked.skip == 0
+	if wantsFiles && asked.words != "" {
+		if err := h.findDocuments(r.Context(), asked, &screen); err != nil {
+			return err
+		}
+		if err := h.findFileNames(asked, &screen); err != nil {
+			return err
+		}
+	}
+	return h.layout.Respond(w, r, http.StatusOK, screen)
+}
+
+// findPages adds the matching pages to show. If the query could be the name of a new page, it offers to create that.
+func (h *Handler) findPages(ctx context.Context, asked searchRequest, show *web.Search) error {
+	query := asked.query()
+	results, total, err := h.wiki.Find(ctx, query, asked.skip, foundPerScreen)
 	if err != nil {
 		return err
 	}
@@ -51,40 +112,67 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 			Snippet: template.HTML(found.Snippet), // made by package search
 		})
 	}
-	if skip+listLength/4 < total {
-		show.NextURL = "/-/search?" + url.Values{"q": {asked}, "cursor": {strconv.Itoa(skip + listLength/4)}}.Encode()
+	if next := asked.skip + foundPerScreen; next < total {
+		show.NextURL = asked.address(asked.only, next)
 	}
-	isTitle := slices.ContainsFunc(results, func(found search.Result) bool { return strings.EqualFold(found.Title, asked) })
-	if name, err := page.ParseName(show.Chrome.Query); err == nil && !isTitle && !isFiltered(asked) && !h.wiki.Pages.IsLive(name) {
+	isTitle := slices.ContainsFunc(results, func(found search.Result) bool { return strings.EqualFold(found.Title, query) })
+	if name, err := page.ParseName(query); err == nil && !isTitle && !isFiltered(query) && !h.wiki.Pages.IsLive(name) {
 		show.Create = &web.Link{URL: h.layout.CreateURL(name), Text: string(name)}
 	}
-	words := strings.ReplaceAll(query.Get("q"), `"`, " ")
-	if skip > 0 || strings.TrimSpace(words) == "" || isFiltered(words) {
-		return h.layout.Respond(w, r, http.StatusOK, screens.Search(show))
-	}
-	screen, err := withFiles(show, h.wiki.Pages, query.Get("in"), words)
-	if err != nil {
-		return err
-	}
-	return h.layout.Respond(w, r, http.StatusOK, screen)
+	return nil
 }
 
-// withFiles extends a screen of search results with up to foundFiles matching attachments in folder, and a link to the
-// rest if there are more. The page service must be limited to the user's read access, so that hidden files are not
-// found.
-func withFiles(show *web.Search, pages *page.Service, folder, words string) (screens.SearchWithFiles, error) {
-	screen := screens.SearchWithFiles{SearchData: show}
-	prefix := strings.TrimPrefix(strings.Trim(folder, "/")+"/", "/")
-	files, _, err := pages.FindFiles(prefix, words, "", foundFiles+1)
-	if len(files) > foundFiles {
-		files = files[:foundFiles]
+// findDocuments adds to screen the files whose texts match.
+func (h *Handler) findDocuments(ctx context.Context, asked searchRequest, screen *screens.SearchWithFiles) error {
+	limit, next := foundFiles, 0
+	if asked.only == api.OnlyFiles {
+		limit, next = foundPerScreen, asked.skip+foundPerScreen
+	}
+	found, err := filehits.Find(ctx, h.wiki, filesearch.Query{Text: asked.query(), Skip: asked.skip, Limit: limit})
+	if err != nil || found == nil {
+		return err
+	}
+	screen.Documents = api.Map(found.Items, foundDocument)
+	screen.DocumentTotal, screen.Unread = found.Total, found.Unread
+	if asked.skip+limit < found.Total {
+		screen.MoreDocuments = asked.address(api.OnlyFiles, next)
+	}
+	return nil
+}
+
+func foundDocument(hit api.FileHit) screens.FoundDocument {
+	row := screens.FoundDocument{
+		Link: web.Link{URL: hit.URL, Text: page.FileName(hit.Path).Title()}, PDFPage: hit.PDFPage,
+		Folder:  page.Name(hit.Path).Folder(),
+		Snippet: template.HTML(hit.Snippet), // made by package search
+	}
+	if hit.Page != "" {
+		row.Page = &web.Link{URL: server.PageURL(page.Name(hit.Page)), Text: hit.Page}
+	}
+	return row
+}
+
+// findFileNames adds to the first screen the files whose names have all words of a plain query, unless it lists them
+// as documents already. Names have no authors, so that filter leaves all out.
+func (h *Handler) findFileNames(asked searchRequest, screen *screens.SearchWithFiles) error {
+	words := strings.ReplaceAll(asked.words, `"`, " ")
+	if asked.skip > 0 || asked.author != "" || strings.TrimSpace(words) == "" || isFiltered(words) {
+		return nil
+	}
+	prefix := strings.TrimPrefix(asked.folder+"/", "/")
+	files, _, err := h.wiki.Pages.FindFiles(prefix, words, "", len(screen.Documents)+foundFiles+1)
+	for _, f := range files {
+		title, folder := f.Name.Title(), page.Name(f.Name).Folder()
+		isSame := func(d screens.FoundDocument) bool { return d.Text == title && d.Folder == folder }
+		if !slices.ContainsFunc(screen.Documents, isSame) {
+			screen.Files = append(screen.Files, web.ListItem{Link: web.Link{URL: markdown.URL(f.Name.Shown()), Text: title}, Badge: folder})
+		}
+	}
+	if len(screen.Files) > foundFiles {
+		screen.Files = screen.Files[:foundFiles]
 		screen.MoreFiles = server.FilesPath + "?" + url.Values{"prefix": {prefix}, "q": {words}}.Encode()
 	}
-	for _, f := range files {
-		link := web.Link{URL: markdown.URL(f.Name.Shown()), Text: f.Name.Title()}
-		screen.Files = append(screen.Files, web.ListItem{Link: link, Badge: page.Name(f.Name).Folder()})
-	}
-	return screen, err
+	return err
 }
 
 // isFiltered reports whether query uses search syntax beyond plain words: a filter such as in:Team, a quoted phrase, an

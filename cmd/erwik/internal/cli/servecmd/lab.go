@@ -39,7 +39,7 @@ erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
 			}
 			ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
 			defer stop()
-			o.Out, o.Node = a.Stdout, node.Config{Version: a.Version, Logger: log, Fatal: exitOnDiskFailure(log)}
+			o.Out, o.Node = a.Stdout, node.Config{Version: a.Version, SearchDocuments: true, Logger: log, Fatal: exitOnDiskFailure(log)}
 			o.Node.Runtime, o.Node.Capacity = []string{"wasm", "js"}, runtime.DefaultCapacity
 			if err = lab.Run(ctx, &o); errors.As(err, new(lab.OptionError)) {
 				return cli.Usage(err)

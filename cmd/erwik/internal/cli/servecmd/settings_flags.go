@@ -123,6 +123,7 @@ func (s *settings) signOnFlags(f *pflag.FlagSet) {
 }
 
 func (s *settings) processFlags(f *pflag.FlagSet) {
+	f.BoolVar(&s.SearchDocuments, "search-documents", true, "search inside attached PDF, office and text files; turn it off with --search-documents=false")
 	f.StringVar(&s.logLevel, "log-level", "info", "lowest level that is logged: debug, info, warn or error")
 	f.StringVar(&s.logFormat, "log-format", "text", "format of the log: text or json")
 	f.DurationVar(&s.Drain, "drain", 10*time.Second, "time that running requests get to finish after SIGTERM")

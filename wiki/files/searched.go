@@ -1,0 +1,45 @@
+package files
+
+import (
+	"github.com/erwik/erwik/internal/api/filesearch"
+	"github.com/erwik/erwik/internal/lib/doctext"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// searchNotices says why search misses the text of f, if it does. f must come from the reader's own view.
+func (h *Handler) searchNotices(f *page.File) ([]web.Notice, error) {
+	if h.NodeInfo.Documents == nil || !f.Live {
+		return nil, nil
+	}
+	state, err := h.NodeInfo.Documents.StateOf(f.Name.Path())
+	if err != nil || state == (filesearch.State{}) {
+		return nil, err
+	}
+	return []web.Notice{{Text: whyUnsearched(h.Lang, state)}}, nil
+}
+
+func whyUnsearched(lang i18n.Language, state filesearch.State) string {
+	switch state.Failure {
+	case doctext.NoText:
+		return lang.T("Search finds only the name of this file: it has no text. Scanned pages are not read.")
+	case doctext.Password:
+		return lang.T("Search finds only the name of this file: it needs a password.")
+	case doctext.TooLong:
+		return lang.T("Search finds only the name of this file: it is too long.")
+	case doctext.Damaged:
+		return lang.T("Search finds only the name of this file: it is damaged, or of another format than its name says.")
+	case doctext.PDFsLeftOut:
+		return lang.T("Search finds only the name of this file: this node has too little memory to read PDFs.")
+	case doctext.Time, doctext.Memory:
+		return lang.T("Reading this file for search took too much time or memory. The node will try again later.")
+	}
+	switch {
+	case state.Absent:
+		return lang.T("Search will read this file once all of it is at this node.")
+	case state.Truncated:
+		return lang.T("Search finds only some of the text of this file: it is too long, or partly damaged.")
+	}
+	return lang.T("Search has yet to read this file.")
+}
