@@ -37,6 +37,7 @@ func (b *bench) parts() []part {
 		{name: "replication", run: b.replication, method: replicationMethod},
 		{name: "editor", run: b.editor, method: editorMethod, needs: []string{"node", "chromium-headless-shell"}},
 		{name: "browser", run: browserBench{b}.measure, method: browserMethod, needs: []string{"node", "chromium-headless-shell", "nginx", phpFPM(), dokuWikiRoot}},
+		{name: "archive", run: archiveBench{b}.measure, method: archiveMethod},
 		{name: "album", run: albumBench{b}.measure, method: albumMethod, needs: []string{"node", "chromium-headless-shell", "vipsthumbnail"}},
 		{name: "search", run: b.search, method: "Ranking on one copy of the notes."},
 		{name: "size", run: b.size, method: "The same load on a wiki of 100,000 short pages and on one of 1,000."},
