@@ -81,6 +81,7 @@ func TestSyncedFolderWaitsForLargeFiles(t *testing.T) {
 	harness.NoError(t, os.Chtimes(filepath.Join(here, "film.mp4"), yesterday, yesterday))
 	a := harness.NewNode(t, "a", "--folder", here).Start().AwaitReady()
 	a.AwaitOutput("erwik file allow-large", "doctor")
+	a.FolderRest()
 	if got := string(harness.ContentOf(t, filepath.Join(a.Dir, "format"))); strings.Contains(got, "format 9") {
 		t.Errorf("the folder has raised the format to %q", got)
 	}

@@ -34,6 +34,7 @@ func checkLargeFiles(t *testing.T, old release) {
 	attic.Binary = ""
 	attic.Start().AwaitReady()
 	office.AwaitOutput("erwik file allow-large", put...)
+	office.AwaitOutput("erwik file allow-large", "import", harness.SourceDir(t, "film.mp4", string(film), "P.md", "x"), "--dry-run")
 	office.WantOutput(0, "ends rollbacks", "file", "allow-large")
 	office.MustOperate(put...)
 	attic.AwaitFile("film.mp4", film)

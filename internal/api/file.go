@@ -35,4 +35,6 @@ type File struct {
 // FileLimit says how large an upload to a node may be.
 type FileLimit struct {
 	MaxBytes int64 `json:"max_bytes"`
+	// Refusal tells people why a larger file is refused, and what they can do.
+	Refusal string `json:"refusal,omitempty"`
 }

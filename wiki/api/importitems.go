@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ingest"
+	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/internal/upload"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
@@ -31,7 +32,7 @@ func (h *Handler) ImportItems(w http.ResponseWriter, r *http.Request) error {
 
 // ImportFile serves PUT import/files/{path}, which imports the current version of a file.
 func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
-	receiver := upload.Receiver{Store: h.Store, Limit: h.NodeInfo.Uploads, Sender: h.Principal}
+	receiver := upload.To(h.Server)
 	if err := receiver.Check(r.ContentLength); err != nil {
 		return err
 	}
@@ -64,7 +65,12 @@ func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
 			return server.BadRequest("time", "%v", err)
 		}
 	}
-	return h.ingest(w, r, api.ImportRequest{
+	sender, err := upload.SenderNow(h.Server, r)
+	if err != nil {
+		return err
+	}
+	now := &Handler{Server: h.For(sender)}
+	return now.ingest(w, r, api.ImportRequest{
 		ImportOptions: api.ImportOptions{
 			Source: query.Get("source"), Related: query["related"], Unrelated: query.Get("unrelated") == "true",
 			Base: query["base"], Overwrite: query.Get("overwrite") == "true",
@@ -100,7 +106,19 @@ func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.Imp
 		return err
 	}
 	digest := h.Store.Stats().Digest
-	return server.AnswerJSON(w, r, http.StatusOK, api.ImportResponse{Items: results, Digest: hex.EncodeToString(digest[:])})
+	response := api.ImportResponse{Items: results, Digest: hex.EncodeToString(digest[:])}
+	if request.DryRun {
+		response.FileLimit = h.fileLimit()
+	}
+	return server.AnswerJSON(w, r, http.StatusOK, response)
+}
+
+// fileLimit tells a dry run, which sends no sizes, which files would be refused.
+func (h *Handler) fileLimit() *api.FileLimit {
+	receiver := upload.To(h.Server)
+	most := receiver.Most()
+	refusal := problem.Of(receiver.Exceeded(most))
+	return &api.FileLimit{MaxBytes: most, Refusal: refusal.Detail.String() + "; " + refusal.Next.String()}
 }
 
 // noteImport puts an import into the audit log. Its commits name their sender even if that fails.

@@ -14,9 +14,7 @@ import (
 
 // This file refuses an upload before its bytes are sent.
 
-func (h *Handler) receiver() upload.Receiver {
-	return upload.Receiver{Store: h.Store, Limit: h.NodeInfo.Uploads, Sender: h.Principal}
-}
+func (h *Handler) receiver() upload.Receiver { return upload.To(h.Server) }
 
 // checkUpload returns why the edit e would be refused for a file of size bytes, as far as that is known without them.
 // size is negative if the sender has not stated it.

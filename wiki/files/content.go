@@ -35,11 +35,6 @@ type chunkReader interface {
 	ReadChunk(ctx context.Context, m storage.MissingChunk, ahead int) (passed []byte, err error)
 }
 
-// missingFinder is a store that tells which chunks it is fetching.
-type missingFinder interface {
-	FindMissingChunk(id storage.ChunkID) (storage.MissingChunk, error)
-}
-
 // fileContent reads a file, and gets missing chunks from other nodes. It implements io.ReadSeeker, and has at most one
 // chunk in memory.
 type fileContent struct {
@@ -165,7 +160,8 @@ func (c *fileContent) openMissing(m storage.MissingChunk) error {
 	if err := c.hold(waitingBytes); err != nil {
 		return err
 	}
-	if !c.isKnownMissing(m.ID) { // a recheck looks at all chunks of the file, and saves wait meanwhile
+	isKnown := (c.v.Missing > 0 || c.rechecked) && c.h.NodeInfo.AwaitsChunk(m.ID)
+	if !isKnown { // a recheck looks at all chunks of the file, and saves wait meanwhile
 		if _, err := c.h.Store.RecheckChunks(c.v.Hash); err != nil && !errors.Is(err, storage.ErrDiskFull) {
 			return err
 		}
@@ -184,16 +180,6 @@ func (c *fileContent) openMissing(m storage.MissingChunk) error {
 	}
 	c.chunk = io.NewSectionReader(bytes.NewReader(passed), 0, int64(len(passed)))
 	return c.hold(len(passed)) // until the client has read it
-}
-
-// isKnownMissing reports whether the store already knows that the file lacks the chunk id.
-func (c *fileContent) isKnownMissing(id storage.ChunkID) bool {
-	store, ok := c.h.Store.(missingFinder)
-	if !ok || c.v.Missing == 0 && !c.rechecked {
-		return false
-	}
-	_, err := store.FindMissingChunk(id)
-	return err == nil
 }
 
 // patience returns how long the reader waits for the next missing chunk.

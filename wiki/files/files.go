@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/erased"
+	"github.com/erwik/erwik/wiki/internal/upload"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -222,10 +223,11 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkUpload(r.Context(), e, r.ContentLength); err != nil {
 		return err
 	}
-	saved, m, err := h.saveFile(w, r, e, r.Body, query.Get("gps"))
+	saved, err := h.saveFile(w, r, &e, r.Body, choices{gps: query.Get("gps"), followsPage: query.Get("follow") == "true"})
 	if err != nil {
 		return err
 	}
+	name, m := e.Name, e.Manifest
 	if saved.WasErased {
 		api.AddWarning(w.Header(), erased.Warning)
 	}
@@ -245,30 +247,50 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// saveFile takes the bytes of a file in and saves it, after checkUpload. gps is the choice of [screenPosition].
-func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e page.FileEdit, body io.Reader, gps string) (page.Saved, *storage.Manifest, error) {
-	ctx := r.Context()
+// choices are what the sender of a file has decided beforehand.
+type choices struct {
+	gps         string // see screenPosition
+	followsPage bool   // see nameAfterUpload
+}
+
+// saveFile takes the bytes of a file in and saves it, after checkUpload. It sets the manifest and the final name in e.
+func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e *page.FileEdit, body io.Reader, chosen choices) (page.Saved, error) {
+	owner := h.pageAbove(e.Name)
+	stored, err := h.storeBytes(w, r, body, chosen.gps)
+	if err != nil {
+		return page.Saved{}, err
+	}
+	defer func() {
+		if err := stored.Release(); err != nil {
+			h.Log.Error("throw away what an upload left", "err", err)
+		}
+	}()
+	sender, err := upload.SenderNow(h.Server, r)
+	if err != nil {
+		return page.Saved{}, err
+	}
+	now := &Handler{h.ViewOf(r, sender)}
+	isNew := len(e.Base) == 0 && !e.OnTop // a base belongs to the old name
+	if e.Name, err = now.nameAfterUpload(w, e.Name, owner, chosen.followsPage && isNew); err != nil {
+		return page.Saved{}, err
+	}
+	e.Manifest = stored.Manifest()
+	return now.Save(w, r, func() (page.Saved, error) { return now.Pages.SaveFile(r.Context(), *e) })
+}
+
+// storeBytes reads body into the store. The caller releases the result.
+func (h *Handler) storeBytes(w http.ResponseWriter, r *http.Request, body io.Reader, gps string) (*storage.Upload, error) {
 	in := h.HoldBody(w, r, body)
 	defer in.Release()
 	if err := in.Grow(storage.MaxChunk); err != nil {
-		return page.Saved{}, nil, err
+		return nil, err
 	}
 	warn := func(warning string) { api.AddWarning(w.Header(), warning) }
 	content, err := screenPosition(in, gps, r.ContentLength, warn)
 	if err != nil {
-		return page.Saved{}, nil, err
+		return nil, err
 	}
-	upload, err := h.receiver().Receive(ctx, content)
-	in.Release()
-	if err != nil {
-		return page.Saved{}, nil, err
-	}
-	e.Manifest = upload.Manifest()
-	saved, err := h.Save(w, r, func() (page.Saved, error) { return h.Pages.SaveFile(ctx, e) })
-	if releaseErr := upload.Release(); releaseErr != nil {
-		h.Log.Error("throw away what an upload left", "err", releaseErr)
-	}
-	return saved, e.Manifest, err
+	return h.receiver().Receive(r.Context(), content)
 }
 
 // fileBody marks the errors of a client that sends a file.

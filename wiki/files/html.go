@@ -229,15 +229,15 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 	if err := h.checkUpload(r.Context(), e, -1); err != nil {
 		return err
 	}
-	saved, _, err := h.saveFile(w, r, e, part, fields.Get("gps"))
+	saved, err := h.saveFile(w, r, &e, part, choices{gps: fields.Get("gps"), followsPage: true})
 	if question := h.positionQuestion(err); question != "" {
 		return h.askAgain(w, r, name, fields, question)
 	}
 	if err != nil {
 		return err
 	}
-	next := fileURL(name) + "?history"
-	if saved.Created && !h.Catalog.Redirects(name.Shown()).IsZero() {
+	next := fileURL(e.Name) + "?history"
+	if saved.Created && !h.Catalog.Redirects(e.Name.Shown()).IsZero() {
 		next += "&redirects"
 	}
 	if saved.WasErased {

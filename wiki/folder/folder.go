@@ -196,6 +196,7 @@ func (f *Folder) Close() error {
 // Status returns the state of the folder.
 func (f *Folder) Status() Status {
 	s := Status{Name: filepath.Base(f.cfg.Dir), Dir: f.cfg.Dir, Prefix: string(f.cfg.Prefix), Files: f.baselines.count(), Waiting: f.jobs.Len()}
+	s.Waiting = max(s.Waiting-f.large.refused(), 0)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.failures) > 0 {

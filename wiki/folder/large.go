@@ -19,6 +19,8 @@ const (
 	// largeQuiet is how long a large file must stay unchanged before it is read, so that a download or a recording
 	// is not saved at each of its pauses.
 	largeQuiet = 10 * time.Second
+	// growingFrom is the size from which a file that has grown waits as long, since it may be going to be large.
+	growingFrom = 4 << 20
 	// largeWorkers is how many of the workers may read or write large files. The others stay free for pages.
 	largeWorkers = 2
 	// largePause is the time until a file that waits for either is looked at again.
@@ -46,11 +48,17 @@ func (f *Folder) checkSize(size int64) error {
 	return err
 }
 
-// checkBeforeReading returns why the file of c, which is large, is not read now, or nil. changed says whether its size or
-// time differs from the baseline.
+// checkBeforeReading returns why the attachment of c is not read now, or nil. changed says whether its size or time
+// differs from the baseline.
 func (f *Folder) checkBeforeReading(c *compared, changed bool) error {
-	if age := time.Since(time.Unix(0, c.disk.time)); changed && age >= 0 && age < largeQuiet {
+	isLarge := filesize.IsLarge(c.disk.size)
+	hasGrown := c.baseline.known() && c.disk.size > max(c.baseline.Size, growingFrom)
+	age := time.Since(time.Unix(0, c.disk.time))
+	if changed && (isLarge || hasGrown) && age >= 0 && age < largeQuiet {
 		return errLargeWaits
+	}
+	if !isLarge {
+		return nil
 	}
 	mayBeEqual := c.shown.live && c.shown.file.Manifest.Size == c.disk.size
 	if changed && !mayBeEqual && f.isUnfit(c.shown.git) { // it was read before, and that showed no rename
@@ -95,7 +103,7 @@ func lacksRoom(owner string, size int64) error {
 type largeWork struct {
 	mu      sync.Mutex
 	running []string
-	waiting map[string]bool
+	waiting map[string]bool // false for a refused file that is tried again
 }
 
 // begin lets a worker read or write the file git until end. It returns errLargeWaits if largeWorkers do that already.
@@ -117,18 +125,32 @@ func (w *largeWork) end(git string, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.running = slices.DeleteFunc(w.running, func(other string) bool { return other == git })
-	if !errors.Is(err, errLargeWaits) {
+	refused, isRefused := errors.AsType[*unfitError](err)
+	isRefused = isRefused && refused.mayPass
+	if !isRefused && !errors.Is(err, errLargeWaits) {
 		delete(w.waiting, git)
 		return
 	}
 	if w.waiting == nil {
 		w.waiting = map[string]bool{}
 	}
-	w.waiting[git] = true
+	w.waiting[git] = !isRefused
 }
 
 func (w *largeWork) isWaiting(git string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.waiting[git]
+}
+
+// refused counts the files that stay in the queue, although waiting alone will not sync them.
+func (w *largeWork) refused() (count int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, waits := range w.waiting {
+		if !waits {
+			count++
+		}
+	}
+	return count
 }

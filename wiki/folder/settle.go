@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/errno"
-	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/erased"
@@ -168,7 +167,7 @@ func (f *Folder) compare(ctx context.Context, root *os.Root, git string) (c *com
 	s.newer = s.newer || s.erased || n.Doubted
 	s.changed = d.there && (!s.known || d.size != n.Size || d.time != n.Time)
 	if d.there && (s.changed || s.newer) {
-		if filesize.IsLarge(d.size) && !c.shown.isPage() && !f.preview {
+		if !c.shown.isPage() && !f.preview {
 			if err := f.checkBeforeReading(c, s.changed); err != nil {
 				return nil, err
 			}

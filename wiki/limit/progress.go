@@ -3,6 +3,7 @@ package limit
 import (
 	"io"
 	"net/http"
+	"strings"
 	"time"
 )
 
@@ -23,13 +24,14 @@ const (
 // progressBody is a body that must bring some bytes now and then.
 type progressBody struct {
 	io.ReadCloser
-	control *http.ResponseController
-	began   time.Time // of the window
-	got     int       // in it
-	isLong  bool      // it has brought longBody bytes
-	total   int64
-	free    bool // no rule
-	ended   bool // all of it has come
+	response http.ResponseWriter
+	control  *http.ResponseController
+	began    time.Time // of the window
+	got      int       // in it
+	isLong   bool      // it has brought longBody bytes
+	total    int64
+	free     bool // no rule
+	ended    bool // all of it has come
 }
 
 // Read implements io.Reader. Not every connection has deadlines; the ones of a
@@ -67,15 +69,33 @@ func WatchBody(w http.ResponseWriter, r *http.Request) *http.Request {
 	if r.Body == nil || r.Body == http.NoBody {
 		return r
 	}
-	r.Body = &progressBody{ReadCloser: r.Body, control: http.NewResponseController(w)}
+	r.Body = &progressBody{ReadCloser: r.Body, response: w, control: http.NewResponseController(w)}
 	return r
 }
 
 // LeaveBody gives the server a moment to skip the rest of a body.
 func LeaveBody(r *http.Request) {
-	if b, ok := r.Body.(*progressBody); ok && !b.ended {
-		_ = b.control.SetReadDeadline(time.Now().Add(skipTime))
+	b, ok := r.Body.(*progressBody)
+	if !ok || b.ended {
+		return
 	}
+	_ = b.control.SetReadDeadline(time.Now().Add(skipTime))
+	if b.total >= 1<<20 { // an upload was refused halfway
+		linger(b.response)
+	}
+}
+
+// linger makes the server wait a moment before it closes the connection of w. Otherwise a client that is still sending
+// gets a reset instead of the response. Package http does that for a request that has exceeded a MaxBytesReader.
+func linger(w http.ResponseWriter) {
+	for {
+		wrapper, ok := w.(interface{ Unwrap() http.ResponseWriter })
+		if !ok {
+			break
+		}
+		w = wrapper.Unwrap()
+	}
+	_, _ = io.ReadAll(http.MaxBytesReader(w, io.NopCloser(strings.NewReader("x")), 0))
 }
 
 // FreeBody takes the limit of [WatchBody] away.

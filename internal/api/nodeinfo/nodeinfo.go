@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/filesearch"
+	"github.com/erwik/erwik/storage"
 )
 
 // Source has one field for each fact about the node, and a function if the fact can change.
@@ -28,6 +29,10 @@ type Source struct {
 	Backlog func() *api.Backlog
 	// Shortage returns what the node lacks if it has no room for all files, and otherwise nil.
 	Shortage func() *api.Shortage
+	// Disk returns the space on the node's disk, or zeros if that is unknown.
+	Disk func() storage.Disk
+	// AwaitsChunk reports whether the node knows that it lacks a chunk of some file.
+	AwaitsChunk func(storage.ChunkID) bool
 	// Uploads bounds the sizes of uploads. If it is nil, a file may have 64 MiB.
 	Uploads UploadLimit
 	// PublicURLs returns, by node ID, the addresses that the nodes have announced for browsers.
@@ -52,6 +57,12 @@ func (s Source) WithDefaults() Source {
 	}
 	if s.Shortage == nil {
 		s.Shortage = func() *api.Shortage { return nil }
+	}
+	if s.Disk == nil {
+		s.Disk = func() storage.Disk { return storage.Disk{} }
+	}
+	if s.AwaitsChunk == nil {
+		s.AwaitsChunk = func(storage.ChunkID) bool { return false }
 	}
 	if s.PublicURLs == nil {
 		s.PublicURLs = func() map[string][]string { return nil }

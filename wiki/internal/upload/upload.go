@@ -16,18 +16,30 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/problem"
+	"github.com/erwik/erwik/wiki/server"
 )
-
-// Store keeps the bytes of files. If it also has the method Disk of [storage.Store], room is checked in advance.
-type Store interface {
-	Upload(ctx context.Context, r io.Reader, most int64) (*storage.Upload, error)
-}
 
 // Receiver takes the uploads of one sender.
 type Receiver struct {
-	Store  Store
+	Store  server.FileChunks
+	Disk   func() storage.Disk
 	Limit  nodeinfo.UploadLimit // nil: only small files
 	Sender route.Principal
+}
+
+// To returns the receiver for the principal of view.
+func To(view *server.Server) Receiver {
+	return Receiver{Store: view.Store, Disk: view.NodeInfo.Disk, Limit: view.NodeInfo.Uploads, Sender: view.Principal}
+}
+
+// SenderNow returns the rights that the sender of r has after its upload, which may have taken an hour. view has those
+// from before. It fails if the sender's login has ended.
+func SenderNow(view *server.Server, r *http.Request) (route.Principal, error) {
+	now := view.Guard.Identify(r)
+	if now.User != view.Principal.User {
+		return now, route.Refuse(http.StatusUnauthorized, route.CodeLogin, "log in again", "your login has ended")
+	}
+	return now, nil
 }
 
 // Most returns the size of the largest file that the sender may upload, if there is room.
@@ -39,6 +51,11 @@ func (r Receiver) Most() int64 {
 		return min(r.Limit.Most(), filesize.MaxSmall)
 	}
 	return r.Limit.Most()
+}
+
+// Exceeded returns the refusal of a file above most, which is a result of Most.
+func (r Receiver) Exceeded(most int64) error {
+	return cmp.Or(r.checkSize(most+1), problem.ErrFileTooLarge) // the limit may have risen meanwhile
 }
 
 // Check returns why a file of at least size bytes would be refused, or nil. A handler calls it before it reads the
@@ -65,11 +82,10 @@ func (r Receiver) checkSize(size int64) error {
 // checkRoom leaves a file of one chunk to the store, which refuses that as quickly. A large file must leave twice the
 // disk's reserve, so that pages can still be saved afterwards.
 func (r Receiver) checkRoom(size int64) error {
-	store, ok := r.Store.(interface{ Disk() storage.Disk })
-	if !ok || size <= storage.MaxChunk {
+	if size <= storage.MaxChunk {
 		return nil
 	}
-	disk := store.Disk()
+	disk := r.Disk()
 	needed := uint64(size) + disk.Reserve
 	if filesize.IsLarge(size) {
 		needed += disk.Reserve
@@ -87,7 +103,7 @@ func (r Receiver) Receive(ctx context.Context, content io.Reader) (*storage.Uplo
 	most := r.Most()
 	upload, err := r.Store.Upload(purpose.LargeFile.Mark(ctx), content, most)
 	if errors.Is(err, storage.ErrTooLarge) {
-		return nil, cmp.Or(r.checkSize(most+1), problem.ErrFileTooLarge) // the limit may have risen meanwhile
+		return nil, r.Exceeded(most)
 	}
 	if err != nil || r.Limit == nil {
 		return upload, err

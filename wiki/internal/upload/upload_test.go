@@ -11,15 +11,6 @@ import (
 
 const mib = 1 << 20
 
-type diskWith struct {
-	Store
-	free uint64
-}
-
-func (d diskWith) Disk() storage.Disk {
-	return storage.Disk{Size: 1000 * mib, Free: d.free, Reserve: 50 * mib}
-}
-
 type anySize struct{ nodeinfo.UploadLimit }
 
 func (anySize) Check(int64) error { return nil }
@@ -41,7 +32,8 @@ func TestCheck(t *testing.T) {
 		"large, room for pages":  {route.Principal{}, 100 * mib, 200 * mib, ""},
 		"large, little for them": {route.Principal{}, 100*mib + 1, 200 * mib, "disk_full"},
 	} {
-		r := Receiver{Store: diskWith{free: uint64(c.free)}, Limit: anySize{}, Sender: c.sender}
+		disk := func() storage.Disk { return storage.Disk{Size: 1000 * mib, Free: uint64(c.free), Reserve: 50 * mib} }
+		r := Receiver{Disk: disk, Limit: anySize{}, Sender: c.sender}
 		got := ""
 		if err := r.Check(c.size); err != nil {
 			got = problem.Of(err).Code

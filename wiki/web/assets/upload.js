@@ -77,12 +77,12 @@ function acceptFiles(form, editor, mark, fail) {
    */
   async function upload(file, isPasted, gps = "ask") {
     const [name, ending] = nameOf(file, isPasted);
-    const folder = await presentFolder();
-    if (folder === "" && namingOf(form)) return refuse(file, tr("the page needs a title of its own first."));
-    if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
     for (let tries = 1; ; tries++) {
+      const folder = await presentFolder();
+      if (folder === "" && namingOf(form)) return refuse(file, tr("the page needs a title of its own first."));
+      if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
       const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
-      const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value, gps });
+      const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value, gps, follow: "true" });
       say(form, tr("Uploading %s …", path));
       const { response, isCancelled } = await put(file, path, query);
       if (isCancelled) return cancelled(file);

@@ -56,6 +56,7 @@ function startWriting(form, before, closed) {
     });
     const isWhole = await Promise.race([Promise.all([uploaded, uploads.done()]).then((all) => all.every(Boolean)), skipped]);
     clearTimeout(timer);
+    partOf(form, "transfer").querySelector("button")?.click(); // cancels a skipped upload, which would hold up leaving
     if (isWhole) solved();
     return isWhole;
   }

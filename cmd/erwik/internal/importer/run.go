@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/importer/internal/source"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -113,6 +114,9 @@ func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRu
 		if err == nil {
 			err = setResults(entries[done:done+len(request.Items)], response)
 		}
+		if err == nil && dryRun {
+			failTooLarge(entries[done:done+len(request.Items)], response.FileLimit)
+		}
 		request.Items, done, size = nil, done+len(request.Items), 0
 		im.options.Progress(stage, done, len(entries))
 		return err
@@ -144,6 +148,18 @@ func setResults(entries []*entry, response api.ImportResponse) error {
 		e.result = response.Items[i]
 	}
 	return nil
+}
+
+// failTooLarge corrects the predictions for those entries that exceed limit, which is nil for an older node.
+func failTooLarge(entries []*entry, limit *api.FileLimit) {
+	if limit == nil {
+		limit = &api.FileLimit{MaxBytes: filesize.MaxSmall, Refusal: "this node takes files of up to 64 MiB; upgrade it"}
+	}
+	for _, e := range entries {
+		if e.Size > limit.MaxBytes && e.writes() {
+			e.result = api.ImportResult{Path: e.result.Path, Outcome: api.ImportFailed, Detail: limit.Refusal}
+		}
+	}
 }
 
 func errResults(got, want int) error {

@@ -32,6 +32,12 @@ func (s *Config) fileRoom() int64 {
 // lacksRoom reports whether the node has no room for all files.
 func (n *Node) lacksRoom() bool { return n.member.Topology().Shortage() != nil }
 
+// awaitsChunk reports whether the store lists the chunk id as missing.
+func (n *Node) awaitsChunk(id storage.ChunkID) bool {
+	_, err := n.store.FindMissingChunk(id)
+	return err == nil
+}
+
 // othersWithRoom returns the other nodes that can be reached, and report no lack of room.
 func (n *Node) othersWithRoom() []storage.NodeID {
 	short := n.member.List(replicated.KindShortage)

@@ -77,7 +77,7 @@ func addDocument(ctx context.Context, inv *inventory.Inventory, o Options, progr
 	if taken[string(name)] {
 		return &pandoc.Refusal{Why: fmt.Sprintf("another file is the page %q", name)}
 	}
-	if _, err := inv.HashFile(s.File); err != nil { // it refuses secrets
+	if _, _, err := inv.HashFile(s.File); err != nil { // it refuses secrets
 		return err
 	}
 	file, size, err := inv.Open(s.File)

@@ -135,7 +135,7 @@ func (x *Export) isUnchanged(file string, e manifest.Entry) bool {
 		text, err := x.inv.ReadText(file)
 		return err == nil && sumOf(text) == e.SHA256
 	}
-	sum, err := x.inv.HashFile(file)
+	sum, _, err := x.inv.HashFile(file)
 	return err == nil && sum == e.SHA256
 }
 

@@ -39,7 +39,7 @@ func (inv *Inventory) Check(ctx context.Context, read PageReader) error {
 	inv.Files = nil
 	for _, s := range files {
 		var err error
-		if s.Sum, err = inv.HashFile(s.File); !unfit(err) {
+		if s.Sum, s.Size, err = inv.HashFile(s.File); !unfit(err) {
 			inv.Files = append(inv.Files, s)
 		}
 	}

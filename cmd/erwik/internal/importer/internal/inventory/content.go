@@ -190,27 +190,27 @@ func DecodeText(name string, file io.Reader) (string, error) {
 	return string(text), nil
 }
 
-// HashFile returns the SHA-256 of an attachment. The error is a *report.Refusal if the wiki cannot store it.
-func (inv *Inventory) HashFile(name string) (string, error) {
+// HashFile returns the SHA-256 and the size of an attachment. The error is a *report.Refusal if the wiki cannot store it.
+func (inv *Inventory) HashFile(name string) (string, int64, error) {
 	file, size, err := inv.Open(name)
 	if err != nil {
-		return "", fmt.Errorf("read %s: %w", name, err)
+		return "", 0, fmt.Errorf("read %s: %w", name, err)
 	}
 	defer file.Close()
 	if size > filesize.Max {
-		return "", filetree.RefuseSize(name, size)
+		return "", 0, filetree.RefuseSize(name, size)
 	}
 	if err := refuseSecret(name, secret.Check(file, size)); err != nil {
-		return "", err
+		return "", 0, err
 	}
 	sum := sha256.New()
 	if inv.checkFile != nil {
 		if err := inv.checkFile(name, io.TeeReader(file, sum)); err != nil {
-			return "", err
+			return "", 0, err
 		}
 	}
 	if _, err := io.Copy(sum, file); err != nil {
-		return "", fmt.Errorf("read %s: %w", name, err)
+		return "", 0, fmt.Errorf("read %s: %w", name, err)
 	}
-	return hex.EncodeToString(sum.Sum(nil)), nil
+	return hex.EncodeToString(sum.Sum(nil)), size, nil
 }

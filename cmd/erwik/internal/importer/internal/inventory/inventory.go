@@ -78,6 +78,7 @@ type Inventory struct {
 type Item struct {
 	Name, File string
 	Sum        string // SHA-256 of an attachment; empty for a page
+	Size       int64  // of an attachment
 }
 
 // New returns an empty inventory. Before files are added, UseTree, UseRoot or UseOpener must say how to read them.
