@@ -1,6 +1,8 @@
 package files
 
 import (
+	"strings"
+
 	"github.com/erwik/erwik/internal/api/filesearch"
 	"github.com/erwik/erwik/internal/lib/doctext"
 	"github.com/erwik/erwik/internal/lib/i18n"
@@ -13,9 +15,15 @@ func (h *Handler) searchNotices(f *page.File) ([]web.Notice, error) {
 	if h.NodeInfo.Documents == nil || !f.Live {
 		return nil, nil
 	}
+	if isUnreadFormat(f.Name) {
+		return []web.Notice{{Text: h.Lang.T("Search finds only the name of this file: it does not read this format.")}}, nil
+	}
 	state, err := h.NodeInfo.Documents.StateOf(f.Name.Path())
 	if err != nil || state == (filesearch.State{}) {
 		return nil, err
+	}
+	if state.Absent && h.NodeInfo.Shortage() != nil {
+		return []web.Notice{{Text: h.Lang.T("This node has no room for all files. To find the text of this one, search at another node.")}}, nil
 	}
 	return []web.Notice{{Text: whyUnsearched(h.Lang, state)}}, nil
 }
@@ -42,4 +50,13 @@ func whyUnsearched(lang i18n.Language, state filesearch.State) string {
 		return lang.T("Search finds only some of the text of this file: it is too long, or partly damaged.")
 	}
 	return lang.T("Search has yet to read this file.")
+}
+
+// isUnreadFormat reports whether name is that of a document whose text people would expect search to find, in vain.
+func isUnreadFormat(name page.FileName) bool {
+	switch strings.ToLower(extension(name)) {
+	case ".doc", ".xls", ".xlsb", ".ppt", ".pps", ".rtf", ".fodt", ".pages", ".numbers", ".epub", ".eml", ".msg", ".html", ".htm":
+		return true
+	}
+	return false
 }

@@ -44,14 +44,15 @@ func (s *Service) documentNotes(ctx context.Context, selected *selection.Selecti
 			return nil, err
 		}
 		all = s.insideNotes(inside)
-		maps.DeleteFunc(found.below, func(path string, _ bool) bool { return inside.unread[path] == 0 })
+		// The others stay suspect even if search has read them, since it skips pictures and embedded files.
+		maps.DeleteFunc(found.below, func(path string, _ bool) bool { return inside.having[path] })
 	}
 	if len(found.originals) > 0 {
 		all = append(all, i18n.Format("the pages may have been imported from these documents, which keep their text until you erase them: %s",
 			s.longList(found.originals)))
 	}
 	if len(found.below) > 0 && selected.Kind != api.ErasePage { // which names all that lies below
-		all = append(all, i18n.Format("these documents lie below the pages, and their text cannot be searched; look into them: %s",
+		all = append(all, i18n.Format("these documents lie below the pages, and not all of their text can be searched; look into them: %s",
 			s.longList(found.below)))
 	}
 	return all, nil

@@ -16,12 +16,12 @@ import (
 // insides is what is known about the versions of documents that outlast the erasure of a text.
 type insides struct {
 	having map[string]bool // the paths whose current version has the text
-	unread map[string]int  // by path, the versions whose text was not searched in full
+	unread int             // the versions whose text was not searched in full
 }
 
 // lookInside searches the documents that outlast selected, which must be that of a text.
 func (s *Service) lookInside(ctx context.Context, selected *selection.Selection) (insides, error) {
-	found := insides{having: map[string]bool{}, unread: map[string]int{}}
+	found := insides{having: map[string]bool{}}
 	versions, err := s.lastingVersions(selected, "", hasText)
 	if err != nil {
 		return found, err
@@ -36,7 +36,7 @@ func (s *Service) lookInside(ctx context.Context, selected *selection.Selection)
 				found.having[path] = true
 			}
 			if !isWhole && isPacked(path) { // the bytes of the others were searched
-				found.unread[path]++
+				found.unread++
 			}
 		}
 	}
@@ -72,12 +72,8 @@ func (s *Service) insideNotes(found insides) (all []i18n.Message) {
 		all = append(all, i18n.Format("these documents have it in their visible or hidden text, and keep it until you erase them as files: %s",
 			s.longList(found.having)))
 	}
-	unread := 0
-	for _, versions := range found.unread {
-		unread += versions
-	}
-	if unread > 0 {
-		all = append(all, i18n.Format("it may stay in unread versions of documents, which are old, deleted, truncated or not indexed: %d", unread))
+	if found.unread > 0 {
+		all = append(all, i18n.Format("it may stay in unread versions of documents, which are old, deleted, truncated or not indexed: %d", found.unread))
 	}
 	return all
 }

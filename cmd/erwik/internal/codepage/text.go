@@ -19,6 +19,7 @@ const anyIdeographText = `^[[:ascii:]\p{Han}\p{P}\p{S}\p{N}\x{3000}-\x{30FF}\x{F
 // textGuesses has the code pages in which Windows saves texts.
 var textGuesses = []guess{
 	{label: "shift_jis", like: `[ぁ-ヶー]{2}`, unlike: `\x{FFFD}`},
+	{label: "windows-1250", like: `[A-Za-z][a-z][łąźżťě][a-z]|[a-z]ří`, unlike: `[^[:ascii:]]{6}|\x{FFFD}`},
 	{label: "windows-1252", unlike: noLatinWord},
 	{label: "euc-kr", like: `[가-힣]{2}`, unlike: `[\p{Han}\x{FFFD}]`, paired: true},
 	{label: "gbk", like: anyIdeographText, unlike: `\x{FFFD}`, paired: true},

@@ -13,8 +13,8 @@ const (
 	// A batch for the index ends with batchBytes of text, or with batchDocuments.
 	batchBytes     = 512 << 10
 	batchDocuments = 200
-	// minRoom is the spare room that work needs: for a text, its index, and the reader's compiled code.
-	minRoom = 64 << 20
+	// minRoom is the spare room that work needs: for a text and its index.
+	minRoom = 16 << 20
 	// keepFormer is how long the text of a former document may stay. The two halves of a rename can arrive apart, and
 	// a deletion is often undone.
 	keepFormer = time.Hour

@@ -31,6 +31,8 @@ type Config struct {
 	Billing Billing
 	Logger  *slog.Logger
 	Log     io.Writer // of the wikis
+
+	SearchDocuments bool // in all wikis
 }
 
 // Farm is an [http.Handler].

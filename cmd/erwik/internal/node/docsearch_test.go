@@ -93,6 +93,7 @@ func TestErasureOfTextInDocuments(t *testing.T) {
 	operator.putRevisions("hidden.docx", packedDocument(t, "snowdrifts", leaked))
 	operator.putRevisions("deleted.docx", packedDocument(t, "once "+leaked, ""))
 	operator.putRevisions("replaced.docx", packedDocument(t, leaked, ""), packedDocument(t, "rain", ""))
+	operator.putRevisions("Servers/photos.docx", packedDocument(t, "captions", ""))
 	operator.putRevisions("broken.docx", "no archive")
 	operator.putRevisions("plain.csv", leaked)
 	operator.awaitDocuments()
@@ -100,7 +101,7 @@ func TestErasureOfTextInDocuments(t *testing.T) {
 	operator.lacks("search?q="+leaked, "hidden.docx")
 
 	plan := operator.preview(api.EraseRequest{Kind: api.EraseText, Text: leaked},
-		`as files: -/files/hidden.docx, -/files/shown.docx"`, `or not indexed: 3"`)
+		`as files: -/files/hidden.docx, -/files/shown.docx"`, `or not indexed: 3"`, `look into them: -/files/Servers/photos.docx"`)
 	if plan.Revisions != 2 {
 		t.Errorf("got %+v, want only the page and the plain file", plan.Items)
 	}

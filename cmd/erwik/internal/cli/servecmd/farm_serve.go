@@ -40,6 +40,7 @@ func (a app) farmServe() *cobra.Command {
 	f.DurationVar(&s.Idle, "idle", time.Minute, "time without requests after which a wiki stops")
 	f.IntVar(&s.Awake, "awake", 12, "wikis that run at once, besides those with a mesh")
 	f.StringArrayVar(&s.proxies, "proxy", nil, "address of a trusted proxy, which names client and scheme; repeatable")
+	f.BoolVar(&s.SearchDocuments, "search-documents", true, "let the wikis search inside attached documents; turn it off with --search-documents=false")
 	f.StringVar(&s.ledger, "ledger", "", "URL of the node at which owners pay for their wikis")
 	f.StringVar(&s.tokenFile, "ledger-token-file", "", "file with an admin's token for that node (default: ERWIK_EDIT_TOKEN)")
 	f.DurationVar(&s.Billing.Every, "bill-every", 10*time.Minute, "time between two bills")
@@ -121,6 +122,7 @@ func wikiSettings(job farm.Job) *settings {
 	s.Name, _, _ = strings.Cut(job.Host, ".")
 	s.Site, s.Data, s.Listen = job.Host, job.Data, cmp.Or(job.MeshListen, "127.0.0.1:0")
 	s.Join, s.Token, s.logLevel, s.logHost = strings.Fields(job.Join), job.Token, "warn", job.Host
+	s.SearchDocuments = job.SearchDocuments
 	s.InFarm(job.Host, job.Secret, uint64(job.Quota))
 	return s
 }

@@ -1,5 +1,7 @@
 package office
 
+import "github.com/erwik/erwik/internal/lib/doctext"
+
 // markup reads one part of Office Open XML. Documents, slides, drawings and comments
 // all have paragraphs (p) of runs (r) with text (t).
 type markup struct {
@@ -7,6 +9,7 @@ type markup struct {
 	ofRoot   visibility
 	listed   []string              // the relations to sheets or slides, in their order
 	referred map[string]visibility // of the elements that name a relation
+	original original
 }
 
 func newMarkup(x *openXML) *markup {
@@ -22,6 +25,8 @@ func (m *markup) start(e *element) {
 	}
 	m.readAttributes(e)
 	switch e.name {
+	case "altChunk": // a part of the text in another format, such as HTML
+		m.out.Lose(doctext.Damaged)
 	case "txbxContent", "br", "cr":
 		m.write(e, "\n")
 	case "tab", "ptab", "sym":
@@ -97,7 +102,10 @@ func (m *markup) readAttributes(e *element) {
 
 func (m *markup) text(e *element, text string) {
 	switch e.name {
-	case "t", "delText", "instrText", "delInstrText":
+	case "t", "delText":
+		m.write(e, text)
+		m.original.add(e, text)
+	case "instrText", "delInstrText":
 		m.write(e, text)
 	case "v": // a label or figure of a chart
 		m.write(e, text+"\n")
@@ -111,5 +119,6 @@ func (m *markup) text(e *element, text string) {
 func (m *markup) end(e *element) {
 	if e.name == "p" || e.name == "comment" {
 		m.write(e, "\n")
+		m.out.Note(m.original.take())
 	}
 }

@@ -78,6 +78,8 @@ var samples = []struct {
 		"word/comments.xml": paragraph("comment"), "docProps/core.xml": "<title>property</title>",
 	}, "caretaker snow\nbox\ncell\nheader\nfootnote",
 		[]string{"deleted", "Ann", "vanished", "styled", "field", "moved", "comment", "property", "example.org/target"}},
+	{"half of a phrase is replaced", wordWith(`<p><r><t>north </t></r><ins><r><t>wing</t></r></ins><del><r><delText>gate</delText></r></del></p>`),
+		"north wing", []string{"north gate"}},
 	{"Excel", parts{
 		"_rels/.rels":         relations("officeDocument book.xml"),
 		"_rels/book.xml.rels": relations("worksheet 1.xml", "worksheet 2.xml", "sharedStrings strings.xml", "styles styles.xml"),

@@ -13,6 +13,7 @@ func TestEncodings(t *testing.T) {
 	for _, c := range [][2]string{
 		{"utf-8", german}, {"utf-16", chinese}, {"utf-16le", german}, {"utf-16be", german},
 		{"windows-1252", german}, {"windows-1252", "«été» à l’école, Informação"},
+		{"windows-1250", "Michał;Wrocław;żółć"}, {"windows-1250", "Jiří;Plzeň"},
 		{"windows-1251", "Имя;Заметка\nИван;«Дворник» убирает снег — №5"},
 		{"gbk", chinese}, {"gbk", "姓名,年龄\n张三,30"}, {"big5", "姓名,備註\n張三,管理員負責清除積雪。"},
 		{"shift_jis", "名前,メモ\n佐藤,雪かきをします。"}, {"shift_jis", "名前,年齢,住所\n佐藤太郎,30,東京"},
