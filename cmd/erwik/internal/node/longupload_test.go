@@ -52,7 +52,10 @@ func TestUploadObeysChangesMeanwhile(t *testing.T) {
 	}
 	ann.uploadWhile(403, "/-/files/Team/v.mp4", 2, func() { operator.restrict("Team", "bob", "bob") })
 	ann.uploadWhile(401, "/-/files/v.mp4", 2, func() { operator.send("DELETE", "users/ann", "") })
-	operator.wantFiles("", "HR/Talk/v.mp4", "Notes/v.mp4")
+	operator.want(200, "GET", "files", "", `"HR/Talk/v.mp4"`, `"Notes/v.mp4"`)
+	if got := operator.node.store.Stats().Files; got != 2 {
+		t.Errorf("got %d files, want 2", got)
+	}
 }
 
 func TestUploadWithoutRoomIsNotRead(t *testing.T) {
