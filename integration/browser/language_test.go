@@ -79,7 +79,7 @@ func TestBrowserPseudoLanguage(t *testing.T) {
 	t.Parallel()
 	n, b, screens := foreignScreens(t)
 	// The product, its own pages, the author of the test's pages, units and keys.
-	names := strings.Fields("erwik Home Welcome Help Editing API Second node Opening hours test UTC ms MiB Shift Alt Enter")
+	names := strings.Fields("erwik Home Welcome Help Editing API Second node Opening hours test UTC ms MiB GiB Shift Alt Enter")
 	for _, name := range slices.Sorted(maps.Keys(screens)) {
 		b.showIn("en-XA", n, screens[name])
 		words := slices.DeleteFunc(evaluate[[]string](b, plainWords), func(word string) bool { return slices.Contains(names, word) })

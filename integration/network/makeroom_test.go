@@ -23,6 +23,9 @@ func TestEraseDeletedAtTheReserve(t *testing.T) {
 			n.PutFile("video.bin", harness.RandomBytes(14<<20))
 			n.MustOperate("file", "rm", "video.bin")
 			n.MustOperate("file", "rm", "logo.txt")
+			// Only a built main has the content of .logo, and a full disk stops the build.
+			n.MustPut("Last", "text\n")
+			n.AwaitGitFile("Last.md", "text\n")
 			disk.leave(belowReserve)
 			if restarts {
 				n.Stop()

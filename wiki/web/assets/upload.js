@@ -24,6 +24,7 @@
  */
 function acceptFiles(form, editor, mark, fail) {
   const mostTries = 6;
+  const hasTransfers = typeof sendLong === "function"; // the offline editor, which every reader fetches, does without
   /** @type {Promise<unknown>} */
   let last = Promise.resolve();
   let failures = 0;
@@ -92,7 +93,7 @@ function acceptFiles(form, editor, mark, fail) {
         const choice = await askAboutPosition(file, about.code === "gps_position");
         return choice ? upload(file, isPasted, choice) : null;
       }
-      if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, reasonOf(about)));
+      if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, hasTransfers ? reasonOf(about) : about?.detail));
       const redirected = about.redirects?.pages?.join(", ");
       const warning = response.headers.get("Erwik-Warning");
       if (warning) say(form, tr("Uploaded %s.", about.path) + " (" + decodeURIComponent(warning) + ")");
@@ -112,7 +113,7 @@ function acceptFiles(form, editor, mark, fail) {
   async function put(file, path, query) {
     const address = "/-/files" + pagePath(path) + "?" + query;
     const options = { method: "PUT", body: file };
-    if (!isLongUpload(file)) return { response: await sendChange(address, options) };
+    if (!hasTransfers || !isLongUpload(file)) return { response: await sendChange(address, options) };
     const checked = await checkUpload(address, new URLSearchParams(query), file);
     if (checked?.status !== 204) return { response: checked };
     return sendLong(address, options, partOf(form, "transfer"), file.name);
