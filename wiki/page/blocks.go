@@ -24,25 +24,22 @@ func historyOf(g Graph) *blockmerge.History {
 }
 
 // mergeByBlocks merges two texts over the bases of their commits. Without one, it is a conflict that has no sections.
-func mergeByBlocks(ctx context.Context, h *blockmerge.History, a, b source) (mergecheck.Merge, error) {
-	texts := mergecheck.Merge{A: string(a.text), B: string(b.text)}
-	var err error
-	texts.Base, texts.Blocks, err = h.Two(ctx, blockmerge.Version{Text: texts.A, Heads: a.heads}, blockmerge.Version{Text: texts.B, Heads: b.heads})
+func mergeByBlocks(ctx context.Context, h *blockmerge.History, a, b source) (blockmerge.Result, error) {
+	textA, textB := string(a.text), string(b.text)
+	merged, err := h.Two(ctx, blockmerge.Version{Text: textA, Heads: a.heads}, blockmerge.Version{Text: textB, Heads: b.heads})
 	if err == nil {
-		texts.Result = texts.Blocks.Text()
-		return texts, nil
+		return merged, nil
 	}
-	result := merge.Result{Conflicts: 1}
+	byWords, base := merge.Result{Conflicts: 1}, ""
 	switch {
 	case errors.Is(err, blockmerge.ErrNoBase):
 		err = nil
 	case errors.Is(err, blockmerge.ErrTooLarge):
 		m := newMerger(ctx, h.Graph)
-		m.onClean = func(step mergecheck.Merge) { texts = step }
-		result, err = m.mergeTwo(a.text, a.heads, b.text, b.heads)
+		m.onClean = func(step mergecheck.Merge) { base = step.Base }
+		byWords, err = m.mergeTwo(a.text, a.heads, b.text, b.heads)
 	}
-	texts.Blocks = blockmerge.Unchecked(result.Widened(texts.A, texts.B))
-	return texts, err
+	return blockmerge.Unchecked(byWords, base, textA, textB), err
 }
 
 // versionsOf returns the versions of a view, also if they merge.
@@ -71,6 +68,6 @@ func checkedViewOf(ctx context.Context, g Graph, heads []storage.Hash) (*View, e
 	if err != nil {
 		return nil, err
 	}
-	v.Warnings = mergecheck.Add(v.Warnings, mergecheck.Describe(findings)...)
+	v.Warnings = mergecheck.Add(v.Warnings, blockmerge.Describe(findings)...)
 	return v, nil
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/lineage"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
 )
 
 // CarryEdits moves edits that were made on a page while another node renamed it to the new name. They
@@ -132,14 +131,14 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 	if err != nil {
 		return nil, err
 	}
-	text := []byte(merged.Result)
-	if !merged.Blocks.Clean() || CheckText(text) != nil {
+	text := []byte(merged.Text())
+	if !merged.Clean() || CheckText(text) != nil {
 		return conflictingDrafts(to, edited), nil
 	}
 	parents := present[:min(len(present), storage.MaxParents)]
-	if warnings := mergecheck.Warnings(merged); len(warnings) > 0 {
+	if warnings := merged.Warnings(); len(warnings) > 0 {
 		s.log.Warn("check the merge of an edit that has missed a rename", "page", string(to), "warnings", warnings)
-		if isBaseOfHeads(s.store, r.Arrival, to, merged.Base, present) { // nobody can be asked, so readers get a merge to check
+		if isBaseOfHeads(s.store, r.Arrival, to, merged.Texts.Base, present) { // nobody can be asked, so readers get a merge to check
 			text, parents = edited.Text, []storage.Hash{r.Arrival.Hash}
 		}
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/blockmerge"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -83,11 +82,11 @@ func mark(ctx context.Context, g Graph, base *View, sources []source) (Marked, e
 
 // markTwo is one step of mark. If a has markers already, whole lines are merged, so that nothing moves across those.
 func markTwo(ctx context.Context, h *blockmerge.History, base *View, a, b source, hasMarkers bool) (result merge.Result, err error) {
-	propose := func(m mergecheck.Merge, err error) (merge.Result, error) {
+	propose := func(m blockmerge.Result, err error) (merge.Result, error) {
 		if err != nil {
 			return merge.Result{}, err
 		}
-		return mergecheck.Propose(ctx, m)
+		return m.Propose(ctx)
 	}
 	if hasMarkers {
 		byLine := newMerger(ctx, h.Graph)
@@ -109,7 +108,7 @@ func markTwo(ctx context.Context, h *blockmerge.History, base *View, a, b source
 		case hasMarkers:
 			return merge.ThreeByLine(ctx, string(base.Text), textA, textB)
 		default:
-			return propose(mergecheck.Three(ctx, string(base.Text), textA, textB))
+			return propose(blockmerge.Merge(ctx, string(base.Text), textA, textB))
 		}
 	}
 	result, err = merge.Two(ctx, textA, textB)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
+	"github.com/erwik/erwik/wiki/internal/blockmerge"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 )
@@ -178,17 +179,17 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 	if cur, err = s.viewWithin(ctx, set); err != nil {
 		return nil, fmt.Errorf("read page %q: %w", e.Name, err)
 	}
-	texts, err := s.mergeEdit(ctx, e, cur, newer)
+	result, err := s.mergeEdit(ctx, e, cur, newer)
 	if err != nil {
 		return nil, err
 	}
 	// The commit ends the notice of heads that merge with warnings, which this editor has not seen.
-	warnings := mergecheck.Add(mergecheck.Warnings(texts), cur.Warnings...)
+	warnings := mergecheck.Add(result.Warnings(), cur.Warnings...)
 	if e.Ask && len(warnings) > 0 {
-		return nil, warningConflict(ctx, e, cur, texts, warnings)
+		return nil, warningConflict(ctx, e, cur, result, warnings)
 	}
 	merged := *e
-	merged.Text = []byte(texts.Result)
+	merged.Text = []byte(result.Text())
 	if err := CheckText(merged.Text); err != nil {
 		return nil, err
 	}
@@ -199,7 +200,7 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 		}
 		p.saved.Merged = true
 	}
-	p.saved.SameLine, p.saved.Warnings = texts.Blocks.SameLine, warnings
+	p.saved.SameLine, p.saved.Warnings = result.SameLine, warnings
 	return p, nil
 }
 
@@ -327,51 +328,51 @@ func (s *Service) missingBase(base []storage.Hash, paths ...string) ([]storage.H
 
 // mergeEdit merges e with the heads that its base does not know; the caller has a
 // place for it. Side A of the merge is the text of e.
-func (s *Service) mergeEdit(ctx context.Context, e *Edit, cur *View, newer []storage.Hash) (texts mergecheck.Merge, err error) {
+func (s *Service) mergeEdit(ctx context.Context, e *Edit, cur *View, newer []storage.Hash) (result blockmerge.Result, err error) {
 	base := &View{}
 	if slices.ContainsFunc(e.Base, s.isLeftBehind) { // a merge would tell what the base says
 		baseless := *e
 		baseless.Base, baseless.outOfSight = nil, !e.Delete
-		return texts, s.newConflict(ctx, &baseless, base, cur, newer)
+		return result, s.newConflict(ctx, &baseless, base, cur, newer)
 	}
 	if e.onErased {
-		return texts, s.newConflict(ctx, e, base, cur, newer)
+		return result, s.newConflict(ctx, e, base, cur, newer)
 	}
 	if len(e.Base) > 0 {
 		if base, err = s.viewWithin(ctx, sortedSet(e.Base)); err != nil {
-			return texts, fmt.Errorf("read base of the edit of %q: %w", e.Name, err)
+			return result, fmt.Errorf("read base of the edit of %q: %w", e.Name, err)
 		}
 	}
 	if len(e.Base) == 0 { // the editor may have seen a text that comes with the program
 		base.Text, base.Live = s.starter(e.Name)
 	}
 	if e.Delete || e.lost || !cur.Live || !base.Live || s.erasures.Check(newer...) != nil {
-		return texts, s.newConflict(ctx, e, base, cur, newer)
+		return result, s.newConflict(ctx, e, base, cur, newer)
 	}
 	if base.Clean() && cur.Clean() {
-		texts, err = mergecheck.Three(ctx, string(base.Text), string(e.Text), string(cur.Text))
+		result, err = blockmerge.Merge(ctx, string(base.Text), string(e.Text), string(cur.Text))
 	} else {
-		texts, err = s.mergeNewer(ctx, e, newer)
+		result, err = s.mergeNewer(ctx, e, newer)
 	}
-	if err == nil && !texts.Blocks.Clean() {
+	if err == nil && !result.Clean() {
 		err = s.newConflict(ctx, e, base, cur, newer)
 	}
 	if conflict, ok := errors.AsType[*ConflictError](err); ok {
-		conflict.Clashes = mergecheck.Describe(texts.Blocks.Clashes)
+		conflict.Clashes = blockmerge.Describe(result.Clashes)
 	}
-	return texts, err
+	return result, err
 }
 
 // mergeNewer merges e with the newer heads alone, because its editor saw a conflict, or
 // the newer heads made one.
-func (s *Service) mergeNewer(ctx context.Context, e *Edit, newer []storage.Hash) (texts mergecheck.Merge, err error) {
+func (s *Service) mergeNewer(ctx context.Context, e *Edit, newer []storage.Hash) (result blockmerge.Result, err error) {
 	theirs, err := s.viewWithin(ctx, newer)
 	if err != nil {
-		return texts, fmt.Errorf("read newer heads of %q: %w", e.Name, err)
+		return result, fmt.Errorf("read newer heads of %q: %w", e.Name, err)
 	}
 	if !theirs.Live || !theirs.Clean() {
-		texts.Blocks.Conflicts = 1
-		return texts, nil
+		result.Conflicts = 1
+		return result, nil
 	}
 	return mergeByBlocks(ctx, historyOf(s.byName.store), source{text: e.Text, heads: e.Base}, source{text: theirs.Text, heads: newer})
 }

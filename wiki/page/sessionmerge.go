@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
+	"github.com/erwik/erwik/wiki/internal/blockmerge"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/internal/union"
 	"github.com/erwik/erwik/wiki/merge"
@@ -39,12 +40,12 @@ func (p sessionPages) Merge(ctx context.Context, base, own, shared string) ([]co
 // mergeOrAsk is the merge of saves, with conflicts where that is in doubt. A session has no place for a warning, so if
 // the conflicts do not cover a doubt, each difference of the sides is one.
 func mergeOrAsk(ctx context.Context, base, own, shared string) (merge.Result, error) {
-	merged, err := mergecheck.Three(ctx, base, own, shared)
-	if err != nil || merged.Blocks.Clean() && len(mergecheck.Warnings(merged)) == 0 {
-		return merged.Blocks.Result, err
+	merged, err := blockmerge.Merge(ctx, base, own, shared)
+	if err != nil || merged.Clean() && len(merged.Warnings()) == 0 {
+		return merged.Result, err
 	}
-	choices, err := mergecheck.Propose(ctx, merged)
-	if err != nil || !choices.Clean() && !hidesDoubt(merged, choices) {
+	choices, err := merged.Propose(ctx)
+	if err != nil || !choices.Clean() && !hidesDoubt(merged.Texts, choices) {
 		return choices, err
 	}
 	return merge.Two(ctx, own, shared)

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
+	"github.com/erwik/erwik/wiki/internal/blockmerge"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -27,17 +27,17 @@ func (e *Edit) accepts(cur *View) bool {
 }
 
 // warningConflict returns the *[ConflictError] of an edit that merges with warnings, or ctx's error.
-func warningConflict(ctx context.Context, e *Edit, cur *View, m mergecheck.Merge, warnings []string) error {
-	proposal, err := mergecheck.Propose(ctx, m)
+func warningConflict(ctx context.Context, e *Edit, cur *View, m blockmerge.Result, warnings []string) error {
+	proposal, err := m.Propose(ctx)
 	if err != nil {
 		return err
 	}
-	marker := merge.MarkerSize(m.A, m.B)
+	marker := merge.MarkerSize(m.Texts.A, m.Texts.B)
 	marked := Marked{Text: proposal.WithMarkers("yours", "current", marker)}
 	if !proposal.Clean() {
 		marked.Marker = marker
 	}
-	return &ConflictError{Name: e.Name, Base: []byte(m.Base), Current: cur, Yours: e.Text, Marked: marked, Warnings: warnings}
+	return &ConflictError{Name: e.Name, Base: []byte(m.Texts.Base), Current: cur, Yours: e.Text, Marked: marked, Warnings: warnings}
 }
 
 // warningsBeside returns the warnings that readers get now that an edit stands beside other heads.

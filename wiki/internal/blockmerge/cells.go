@@ -3,27 +3,12 @@ package blockmerge
 import (
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/wiki/internal/mdline"
 )
 
-// maxCells is up to how many cells a row is merged cell by cell.
-const maxCells = 100
-
-// cellsOf cuts the first line of a block at its bars. What stands before the first and behind the last counts too.
-func cellsOf(b *block) (cells []string) {
-	line, start := strings.TrimSuffix(firstLine(b.text), "\n"), 0
-	inLink := false
-	for i := 0; i < len(line) && len(cells) <= maxCells; i++ {
-		switch {
-		case line[i] == '\\':
-			i++
-		case strings.HasPrefix(line[i:], "[["), strings.HasPrefix(line[i:], "]]"):
-			inLink = line[i] == '['
-		case line[i] == '|' && !inLink:
-			cells, start = append(cells, line[start:i]), i+1
-		}
-	}
-	return append(cells, line[start:])
-}
+// cellsOf returns the cells of the first line of a block, as [mdline.Cells] does.
+func cellsOf(b *block) []string { return mdline.Cells(strings.TrimSuffix(firstLine(b.text), "\n")) }
 
 func isSameCell(x, y string) bool { return strings.TrimSpace(x) == strings.TrimSpace(y) }
 
@@ -33,7 +18,7 @@ func (m *merger) columnsOf(b *block) []int {
 	old := b.in(base)
 	names, oldNames := make([]string, len(cellsOf(b))), make([]string, len(cellsOf(old)))
 	hasNewHead := b.parent.kind == tableHead && old.parent.kind == tableHead && b.parent.text != old.parent.text
-	if !hasNewHead && len(names) != len(oldNames) || max(len(names), len(oldNames)) > maxCells {
+	if !hasNewHead && len(names) != len(oldNames) || max(len(names), len(oldNames)) > mdline.MaxCells {
 		return nil
 	}
 	if hasNewHead {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/wiki/internal/mdline"
 )
 
 const (
@@ -46,7 +47,7 @@ func (x syntax) frontMatterOf(text string) string {
 func (x syntax) read(b *block, text string, previous *block) {
 	line := firstLine(text)
 	bare, indent := x.bare(line)
-	content, isItem := cutItemMark(bare)
+	content, isItem := mdline.CutItemMark(bare)
 	b.text, b.content, b.level = line, content, textLevel+indent
 	if isItem {
 		b.kind = item
@@ -61,19 +62,19 @@ func (x syntax) read(b *block, text string, previous *block) {
 	nextLine := firstLine(text[len(line):])
 	next, _ := x.bare(nextLine)
 	isInTable := b.gap == "" && (previous.kind == row || previous.kind == tableHead)
-	switch fence := openingFence(content); {
+	switch fence := mdline.OpeningFence(bare); {
 	case fence != "":
-		end := len(line) + x.lengthWhile(text[len(line):], func(bare string) bool { return !closesFence(bare, fence) })
+		end := len(line) + x.lengthWhile(text[len(line):], func(bare string) bool { return !mdline.ClosesFence(bare, fence) })
 		b.kind, b.text, b.content = fenced, text[:end+len(firstLine(text[end:]))], text[len(line):end]
 	case isItem:
 	case isQuoted(bare):
 		b.kind, b.text = quotation, text[:x.lengthWhile(text, isQuoted)]
 		b.content = b.text
-	case indent < 4 && headingLevel(bare) > 0:
-		b.kind, b.level = heading, headingLevel(bare)
+	case indent < 4 && mdline.HeadingLevel(bare) > 0:
+		b.kind, b.level = heading, mdline.HeadingLevel(bare)
 	case isInTable && strings.Contains(bare, "|"):
 		b.kind, b.level = row, previous.level
-	case strings.Contains(bare, "|") && isDelimiterRow(next):
+	case strings.Contains(bare, "|") && mdline.IsDelimiterRow(next):
 		b.kind, b.text = tableHead, text[:len(line)+len(nextLine)]
 	case bare[0] == '|':
 		b.kind = row

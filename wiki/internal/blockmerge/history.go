@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
+	"github.com/erwik/erwik/wiki/internal/mergecheck"
 )
 
 const (
@@ -66,8 +67,8 @@ func (h *History) spend(bytes int) error {
 
 // Step is a clean merge of the versions so far with the next one.
 type Step struct {
-	Base, A, B, Result string
-	isIntricate        bool
+	mergecheck.Merge
+	isIntricate bool
 }
 
 // Merge merges two or more versions one after the other. It ends at the first step that has findings. Its errors are
@@ -79,7 +80,8 @@ func (h *History) Merge(ctx context.Context, versions []Version) (steps []Step, 
 		if err != nil || len(out.findings) > 0 {
 			return nil, out.findings, err
 		}
-		steps = append(steps, Step{Base: old, A: text, B: next.Text, Result: out.texts[sideA], isIntricate: out.isIntricate})
+		texts := mergecheck.Merge{Base: old, A: text, B: next.Text, Result: out.texts[sideA]}
+		steps = append(steps, Step{Merge: texts, isIntricate: out.isIntricate})
 		text, heads = out.texts[sideA], slices.Concat(heads, next.Heads)
 	}
 	return steps, nil, nil
@@ -108,15 +110,13 @@ func (h *History) Check(ctx context.Context, versions []Version, shown string) (
 	return nil, nil
 }
 
-// Two is [Merge] over the base of two versions, which it returns too. Errors: [ErrNoBase], [ErrTooLarge], and those
-// of ctx and the graph.
-func (h *History) Two(ctx context.Context, a, b Version) (old string, _ Result, _ error) {
+// Two is [Merge] over the base of two versions. Errors: [ErrNoBase], [ErrTooLarge], and those of ctx and the graph.
+func (h *History) Two(ctx context.Context, a, b Version) (Result, error) {
 	old, out, err := h.step(ctx, a, b)
 	if err != nil {
-		return "", Result{}, err
+		return Result{}, err
 	}
-	result, err := out.result(ctx, old, a.Text, b.Text)
-	return old, result, err
+	return out.result(ctx, old, a.Text, b.Text)
 }
 
 // step merges two versions. If their editors have seen a wrong merge of the bases, it is unknown whether one has

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/wiki/internal/mdline"
 )
 
 // join returns what both sides have put between two blocks that stay. As in version 1, an addition that the other
@@ -35,7 +37,7 @@ func (m *merger) join(a, b []*block) (all []*block) {
 
 // opensCode reports whether a line of code begins something that each addition needs for itself.
 func (m *merger) opensCode(b *block) bool {
-	return m.syntax.isCode && (openingFence(b.content) != "" || strings.HasPrefix(b.content, "[[") || strings.TrimRight(b.content, "{[(") != b.content)
+	return m.syntax.isCode && (mdline.OpeningFence(b.content) != "" || strings.HasPrefix(b.content, "[[") || strings.TrimRight(b.content, "{[(") != b.content)
 }
 
 // contains reports whether some blocks are all new, and stand in the same order and below the same parent in others.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -39,6 +40,8 @@ type Finding struct {
 type Result struct {
 	// Result has conflicts after a definite clash, and after a doubt about texts that conflict in version 1.
 	merge.Result
+	// Texts are the three that were merged, and the text of Result, which counts only if that is clean.
+	Texts mergecheck.Merge
 	// Doubts are set if a clean result is that of version 1, and may be wrong.
 	Doubts []Finding
 	// Clashes are set if only they make it a conflict. As two heads, the texts would be a merge to check.
@@ -47,12 +50,13 @@ type Result struct {
 	Choices merge.Result
 }
 
-// Merge merges what a and b each changed in old. Its only error is that of ctx.
+// Merge merges what a and b each changed in old. Every save, undo and import merges through it, or through
+// [History.Two] if the base must first be found. Its only error is that of ctx.
 func Merge(ctx context.Context, old, a, b string) (Result, error) {
 	out, _, err := mergePage(ctx, [3]string{a, b, old}, options{})
 	if errors.Is(err, ErrTooLarge) {
 		byWords, err := merge.Three(ctx, old, a, b)
-		return Unchecked(byWords.Widened(a, b)), err
+		return Unchecked(byWords, old, a, b), err
 	}
 	if err != nil {
 		return Result{}, err
@@ -60,8 +64,15 @@ func Merge(ctx context.Context, old, a, b string) (Result, error) {
 	return out.result(ctx, old, a, b)
 }
 
-// result decides between the outcome for three texts and their merge by version 1.
+// result returns the outcome for three texts as a merge to commit.
 func (out outcome) result(ctx context.Context, old, a, b string) (Result, error) {
+	r, err := out.choose(ctx, old, a, b)
+	r.Texts = mergecheck.Merge{Base: old, A: a, B: b, Result: r.Text()}
+	return r, err
+}
+
+// choose decides between the outcome for three texts and their merge by version 1.
+func (out outcome) choose(ctx context.Context, old, a, b string) (Result, error) {
 	byWords, err := merge.Three(ctx, old, a, b)
 	if err != nil {
 		return Result{}, err
@@ -95,10 +106,13 @@ func (out outcome) result(ctx context.Context, old, a, b string) (Result, error)
 	return Result{Result: byWords, Doubts: out.findings, Choices: choices}, nil
 }
 
-// Unchecked returns a merge of version 1 as the result for texts or histories that are beyond the budget.
-func Unchecked(r merge.Result) Result {
-	if !r.Clean() {
-		return Result{Result: r, Choices: r}
+// Unchecked returns byWords, the merge of three texts by version 1, as the result for texts or histories that are
+// beyond the budget.
+func Unchecked(byWords merge.Result, old, a, b string) Result {
+	byWords = byWords.Widened(a, b)
+	r := Result{Result: byWords, Choices: byWords, Texts: mergecheck.Merge{Base: old, A: a, B: b, Result: byWords.Text()}}
+	if r.Clean() {
+		r.Doubts = []Finding{{Cause: TooLarge}}
 	}
-	return Result{Result: r, Doubts: []Finding{{Cause: TooLarge}}, Choices: r}
+	return r
 }

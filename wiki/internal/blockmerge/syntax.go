@@ -42,17 +42,6 @@ func isEmpty(bare string) bool { return bare == "" }
 
 func isQuoted(bare string) bool { return strings.HasPrefix(bare, ">") }
 
-func endsMark(rest string) bool { return rest == "" || rest[0] == ' ' || rest[0] == '\t' }
-
-// headingLevel returns the level of a heading that begins with #, or 0.
-func headingLevel(bare string) int {
-	rest := strings.TrimLeft(bare, "#")
-	if level := len(bare) - len(rest); level <= 6 && endsMark(rest) {
-		return level
-	}
-	return 0
-}
-
 // underlineLevel returns the level of the heading that a line underlines, or 0.
 func underlineLevel(bare string) int {
 	switch {
@@ -69,45 +58,6 @@ func underlineLevel(bare string) int {
 // isSection reports whether a line of code begins a section, as in TOML and INI files.
 func isSection(bare string) bool {
 	return bare[0] == '[' && strings.HasSuffix(bare, "]") && !strings.Contains(bare, ",")
-}
-
-// cutItemMark returns a line without the bullet or number of a list item, and without the box of a task.
-func cutItemMark(bare string) (content string, isItem bool) {
-	rest, marks := strings.TrimLeft(bare, "0123456789"), ".)"
-	if rest == bare {
-		marks = "-*+"
-	}
-	if rest == "" || !strings.Contains(marks, rest[:1]) || !endsMark(rest[1:]) {
-		return bare, false
-	}
-	content = strings.TrimLeft(rest[1:], " \t")
-	if len(content) >= 3 && content[0] == '[' && content[2] == ']' && endsMark(content[3:]) {
-		content = strings.TrimLeft(content[3:], " \t")
-	}
-	return content, true
-}
-
-// openingFence returns the marks with which a line opens code or a formula, or "".
-func openingFence(bare string) string {
-	if bare == "$$" {
-		return bare
-	}
-	if !strings.HasPrefix(bare, "```") && !strings.HasPrefix(bare, "~~~") {
-		return ""
-	}
-	info := strings.TrimLeft(bare, bare[:1])
-	if strings.Contains(info, "`") { // code within a line
-		return ""
-	}
-	return bare[:len(bare)-len(info)]
-}
-
-func closesFence(bare, fence string) bool {
-	return strings.HasPrefix(bare, fence) && strings.Trim(bare, fence[:1]) == "" || fence == "$$" && strings.HasSuffix(bare, fence)
-}
-
-func isDelimiterRow(bare string) bool {
-	return strings.Trim(bare, "|-: \t") == "" && strings.Contains(bare, "|") && strings.Contains(bare, "-")
 }
 
 // isLabel reports whether a line names the list below it, as "Has a key:" does.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/blockmerge"
 	"github.com/erwik/erwik/wiki/internal/editkind"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -159,20 +159,20 @@ func (b *Batch) reconcile(ctx context.Context, p *plan, in *incoming, t *target)
 	if t.conflict || in.isFile() || in.Deleted || b.Pages.Erasures().Check(t.heads...) != nil {
 		return nil
 	}
-	merged, err := mergecheck.Three(ctx, l.base.content, in.content, t.content)
-	if clashes := merged.Blocks.Clashes; len(clashes) > 0 && parents != nil { // readers see the two heads as a merge to check
-		p.Outcome, p.Warnings = api.ImportMerged, mergecheck.Describe(clashes)
+	merged, err := blockmerge.Merge(ctx, l.base.content, in.content, t.content)
+	if clashes := merged.Clashes; len(clashes) > 0 && parents != nil { // readers see the two heads as a merge to check
+		p.Outcome, p.Warnings = api.ImportMerged, blockmerge.Describe(clashes)
 	}
-	if err != nil || !merged.Blocks.Clean() {
+	if err != nil || !merged.Clean() {
 		return err
 	}
-	text := []byte(merged.Result)
+	text := []byte(merged.Text())
 	if err := page.CheckText(text); err != nil {
 		*p = *failure(in.ImportItem, fmt.Errorf("merge with the wiki's edits: %w", err))
 		return nil
 	}
 	p.Outcome = api.ImportMerged
-	p.Warnings = mergecheck.Warnings(merged)
+	p.Warnings = merged.Warnings()
 	p.merge = &storage.Draft{
 		Kind: storage.KindPage, Path: t.path, Content: text, Author: storage.Ident{Name: in.draft.Author.Name}, Message: editkind.ImportMergeSummary,
 		Parents: slices.DeleteFunc(t.parents(), func(h storage.Hash) bool { return h == l.base.Hash }),

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/erwik/erwik/wiki/internal/blockmerge"
+	"github.com/erwik/erwik/wiki/internal/mdline"
 )
 
 const (
-	// maxWarnings bounds the warnings of one page.
-	maxWarnings = 10
+	// MaxWarnings bounds the warnings of one page.
+	MaxWarnings = 10
 	// maxQuote is how many characters of the text a warning quotes.
 	maxQuote = 60
 )
@@ -23,8 +23,6 @@ const (
 type Merge struct {
 	Base, A, B string
 	Result     string
-	// Blocks is set by [Three]. Result counts only if it is clean.
-	Blocks blockmerge.Result
 }
 
 // span is a range of bytes in a text.
@@ -41,7 +39,7 @@ type finding struct {
 
 // Warnings describes what is doubtful in a merge, each in a phrase for people.
 func Warnings(m Merge) []string {
-	warnings := Describe(m.Blocks.Doubts)
+	var warnings []string
 	for _, f := range m.findings() {
 		warnings = Add(warnings, f.warning)
 	}
@@ -51,7 +49,7 @@ func Warnings(m Merge) []string {
 // Add appends those warnings that a list lacks, as far as there is room.
 func Add(list []string, warnings ...string) []string {
 	for _, warning := range warnings {
-		if len(list) < maxWarnings && !slices.Contains(list, warning) {
+		if len(list) < MaxWarnings && !slices.Contains(list, warning) {
 			list = append(list, warning)
 		}
 	}
@@ -82,17 +80,19 @@ type line struct {
 	inCode bool // it is a fence, or stands between two
 }
 
+// bare returns the line as package mdline takes it.
+func (l line) bare() string { return strings.TrimSpace(strings.TrimLeft(l.text, " \t>")) }
+
 func linesOf(text string) []line {
 	lines := make([]line, 0, strings.Count(text, "\n")+1)
 	at, fence := 0, ""
 	for whole := range strings.Lines(text) {
 		l := line{text: strings.TrimSuffix(whole, "\n"), inCode: fence != ""}
 		l.span = span{at, at + len(l.text)}
-		marks := fenceOf(l.text)
-		switch {
-		case fence == "" && marks != "":
-			fence, l.inCode = marks, true
-		case fence != "" && strings.HasPrefix(marks, fence):
+		if fence == "" {
+			fence = mdline.OpeningFence(l.bare())
+			l.inCode = fence != ""
+		} else if mdline.ClosesFence(l.bare(), fence) {
 			fence = ""
 		}
 		lines = append(lines, l)
@@ -101,21 +101,8 @@ func linesOf(text string) []line {
 	return lines
 }
 
-// fenceOf returns the backticks or tildes with which a line opens or closes code.
-func fenceOf(text string) string {
-	text = strings.TrimLeft(text, " \t>")
-	if !strings.HasPrefix(text, "```") && !strings.HasPrefix(text, "~~~") {
-		return ""
-	}
-	rest := strings.TrimLeft(text, text[:1])
-	if strings.Contains(rest, "`") { // code within a line
-		return ""
-	}
-	return text[:len(text)-len(rest)]
-}
-
-// quote returns the beginning of a text, on one line and in quotation marks.
-func quote(text string) string {
+// Quote returns the beginning of a text, on one line and in quotation marks.
+func Quote(text string) string {
 	text = strings.Join(strings.Fields(text), " ")
 	if utf8.RuneCountInString(text) > maxQuote {
 		text = string([]rune(text)[:maxQuote]) + "…"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/wiki/internal/blockmerge"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
@@ -25,11 +26,11 @@ func merged(t testing.TB, base, a, b string) (mergecheck.Merge, bool) {
 
 // propose returns the text that the editor offers.
 func propose(t testing.TB, base, a, b string) (merge.Result, error) {
-	m, err := mergecheck.Three(t.Context(), base, a, b)
+	m, err := blockmerge.Merge(t.Context(), base, a, b)
 	if err != nil {
 		return merge.Result{}, err
 	}
-	return mergecheck.Propose(t.Context(), m)
+	return m.Propose(t.Context())
 }
 
 func choice(a, b string) string { return "<<<<<<< a\n" + a + "\n=======\n" + b + "\n>>>>>>> b\n" }
@@ -245,7 +246,7 @@ func TestHardTexts(t *testing.T) {
 		m := mergecheck.Merge{Base: "", A: a, B: b, Result: a + b}
 		began := time.Now()
 		warnings := mergecheck.Warnings(m)
-		_, err := mergecheck.Propose(t.Context(), m)
+		_, err := blockmerge.Result{Texts: m}.Propose(t.Context())
 		timing.Target(t, strings.TrimSpace(tt.format), time.Since(began), 5*time.Second)
 		if err != nil || len(warnings) > 10 || len(warnings) == 0 && tt.format[0] == '[' {
 			t.Errorf("%q: %d warnings, %v", tt.format, len(warnings), err)
@@ -263,7 +264,7 @@ func TestProposalOfManyClashesIsLinear(t *testing.T) {
 		a, b := notes.String(), strings.ReplaceAll(notes.String(), "one", "other")
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		if _, err := mergecheck.Propose(t.Context(), mergecheck.Merge{A: a, B: b, Result: a + b}); err != nil {
+		if _, err := (blockmerge.Result{Texts: mergecheck.Merge{A: a, B: b, Result: a + b}}).Propose(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&after)
@@ -285,7 +286,7 @@ func FuzzCheck(f *testing.F) {
 			return
 		}
 		warnings := mergecheck.Warnings(m)
-		proposal, err := mergecheck.Propose(t.Context(), m)
+		proposal, err := blockmerge.Result{Texts: m}.Propose(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -18,11 +18,11 @@ type name struct {
 func (n name) String() string {
 	switch n.kind {
 	case "footnote":
-		return "the footnote " + quote("[^"+n.label+"]")
+		return "the footnote " + Quote("[^"+n.label+"]")
 	case "link":
-		return "the link " + quote("["+n.label+"]")
+		return "the link " + Quote("["+n.label+"]")
 	}
-	return "the property " + quote(n.label)
+	return "the property " + Quote(n.label)
 }
 
 // definition is the first line of a definition, with the indented lines that continue it.

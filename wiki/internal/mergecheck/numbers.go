@@ -99,9 +99,9 @@ func (m Merge) inventedNumbers() (found []finding) {
 	var invented []span
 	for _, at := range numbersOf(m.Result) {
 		number := m.Result[at.from:at.to]
-		if len(found) < maxWarnings && result[number] > max(a[number], b[number], a[number]+b[number]-base[number]) {
+		if len(found) < MaxWarnings && result[number] > max(a[number], b[number], a[number]+b[number]-base[number]) {
 			invented = append(invented, at)
-			found = append(found, finding{warning: "the edits together make the number or date " + quote(number) + ", which neither has"})
+			found = append(found, finding{warning: "the edits together make the number or date " + Quote(number) + ", which neither has"})
 		}
 	}
 	if len(found) == 0 {

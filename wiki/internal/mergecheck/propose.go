@@ -2,7 +2,6 @@ package mergecheck
 
 import (
 	"cmp"
-	"context"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,44 +10,24 @@ import (
 	"github.com/erwik/erwik/wiki/merge"
 )
 
-// Propose returns a better text than that of [Three], for the author of side A to check. Labels of A that B has taken
-// are renamed. Where one of two texts should go, there is a conflict. Its only error is that of ctx.
-func Propose(ctx context.Context, m Merge) (merge.Result, error) {
-	if !m.Blocks.Choices.Clean() {
-		return m.Blocks.Choices, nil
-	}
-	if m.isWritten() {
-		return withChoices(m.Result, nil), nil
-	}
-	renamed, err := renameLabels(ctx, m)
-	if err != nil {
-		return merge.Result{}, err
-	}
-	return withChoices(renamed.Result, renamed.findings()), nil
-}
+// Choices returns the result of m with a conflict wherever one of two texts should go.
+func Choices(m Merge) merge.Result { return withChoices(m.Result, m.findings()) }
 
-// renameLabels gives new labels to those footnotes and links of side A that side B defines, too.
-func renameLabels(ctx context.Context, m Merge) (Merge, error) {
+// Relabel returns side A of m with new labels for those footnotes and links that side B defines, too.
+func Relabel(m Merge) string {
 	clashes := m.clashes()
 	if len(clashes) == 0 {
-		return m, nil
+		return m.A
 	}
-	renamed, inBase, taken := m, byName(m.Base), usesOf(m.A+m.B)
-	for _, c := range clashes[:min(len(clashes), maxWarnings)] {
+	renamed, inBase, taken := m.A, byName(m.Base), usesOf(m.A+m.B)
+	for _, c := range clashes[:min(len(clashes), MaxWarnings)] {
 		if c.name.kind != "property" && inBase[c.name] == nil {
 			label := freeLabel(c.name, taken)
 			taken[name{c.name.kind, label}]++
-			renamed.A = rename(renamed.A, c.name, label)
+			renamed = rename(renamed, c.name, label)
 		}
 	}
-	if renamed.A == m.A {
-		return m, nil
-	}
-	renamed, err := Three(ctx, renamed.Base, renamed.A, renamed.B)
-	if err != nil || !renamed.Blocks.Choices.Clean() {
-		return m, err
-	}
-	return renamed, nil
+	return renamed
 }
 
 // freeLabel returns a label like that of n, which has no use yet.

@@ -119,8 +119,8 @@ func (m Merge) repeatedInsertions() []finding {
 		if old == nil {
 			old = wordingsOf(base)
 		}
-		if len(found) < maxWarnings && !followsPattern(r.first, old, &left) {
-			found = append(found, finding{warning: "both edits add nearly the same text, and both are kept: " + quote(r.first.text), a: r.a, b: r.b})
+		if len(found) < MaxWarnings && !followsPattern(r.first, old, &left) {
+			found = append(found, finding{warning: "both edits add nearly the same text, and both are kept: " + Quote(r.first.text), a: r.a, b: r.b})
 		}
 	}
 	return found

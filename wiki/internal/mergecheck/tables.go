@@ -1,13 +1,11 @@
 package mergecheck
 
 import (
-	"regexp"
 	"slices"
 	"strings"
-)
 
-// maxColumns is the width of the widest table that is checked.
-const maxColumns = 100
+	"github.com/erwik/erwik/wiki/internal/mdline"
+)
 
 // row is a row of a table, below its header.
 type row struct {
@@ -18,8 +16,6 @@ type row struct {
 func (r row) key() string { return strings.Join(r.cells, "|") }
 
 func (r row) fits() bool { return len(r.cells) == len(r.header) }
-
-var delimiterRow = regexp.MustCompile(`^[\s>]*\|?\s*:?-+:?\s*(\|\s*:?-+:?\s*)*\|?\s*$`)
 
 func rowsOf(text string) []row {
 	if !strings.Contains(text, "|") {
@@ -33,19 +29,21 @@ func rowsOf(text string) []row {
 		case l.inCode || !strings.Contains(l.text, "|"):
 			header = nil
 		case header != nil:
-			rows = append(rows, row{l.text, cellsOf(l.text), header})
-		case strings.Count(l.text, "|") > maxColumns+1:
-		case i > 0 && delimiterRow.MatchString(l.text) && len(cellsOf(l.text)) == len(cellsOf(lines[i-1].text)):
-			header = cellsOf(lines[i-1].text)
+			rows = append(rows, row{l.text, cellsOf(l), header})
+		case strings.Count(l.text, "|") > mdline.MaxCells+1:
+		case i > 0 && mdline.IsDelimiterRow(l.bare()) && len(cellsOf(l)) == len(cellsOf(lines[i-1])):
+			header = cellsOf(lines[i-1])
 		}
 	}
 	return rows
 }
 
-func cellsOf(text string) []string {
-	text = strings.ReplaceAll(strings.Trim(text, " \t>"), `\|`, "¦")
-	text = strings.TrimSuffix(strings.TrimPrefix(text, "|"), "|")
-	cells := strings.Split(text, "|")
+// cellsOf returns the cells of a row as readers see them, without their padding.
+func cellsOf(l line) []string {
+	cells := mdline.Cells(strings.TrimPrefix(l.bare(), "|"))
+	if last := len(cells) - 1; last > 0 && cells[last] == "" {
+		cells = cells[:last]
+	}
 	for i := range cells {
 		cells[i] = strings.TrimSpace(cells[i])
 	}
@@ -56,7 +54,7 @@ func cellsOf(text string) []string {
 func (m Merge) misfitRows() []finding {
 	written := map[string][]row{}
 	for _, r := range append(rowsOf(m.A), rowsOf(m.B)...) {
-		if same := written[r.key()]; len(same) < maxWarnings && (len(same) == 0 || !slices.Equal(same[len(same)-1].header, r.header)) {
+		if same := written[r.key()]; len(same) < MaxWarnings && (len(same) == 0 || !slices.Equal(same[len(same)-1].header, r.header)) {
 			written[r.key()] = append(same, r)
 		}
 	}
@@ -68,7 +66,7 @@ func (m Merge) misfitRows() []finding {
 	for _, r := range rowsOf(m.Result) {
 		inTable[r.key()] = true
 		if isMisfit(r, written[r.key()]) {
-			found = append(found, finding{warning: "the table row " + quote(r.text) + " no longer fits its header"})
+			found = append(found, finding{warning: "the table row " + Quote(r.text) + " no longer fits its header"})
 		}
 	}
 	linesA, linesB := lineSet(m.A), lineSet(m.B)
@@ -77,11 +75,11 @@ func (m Merge) misfitRows() []finding {
 		if l.inCode || isSeen || !strings.Contains(l.text, "|") {
 			continue
 		}
-		key := row{cells: cellsOf(l.text)}.key()
+		key := row{cells: cellsOf(l)}.key()
 		if written[key] != nil && !inTable[key] {
-			found = append(found, finding{warning: "the table row " + quote(l.text) + " is no longer in its table"})
+			found = append(found, finding{warning: "the table row " + Quote(l.text) + " is no longer in its table"})
 		}
-		if len(found) >= maxWarnings {
+		if len(found) >= MaxWarnings {
 			break
 		}
 	}

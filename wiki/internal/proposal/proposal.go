@@ -69,7 +69,7 @@ func mergeVersions(ctx context.Context, history *blockmerge.History, versions []
 		return "", err
 	}
 	for _, step := range steps {
-		if mergecheck.ChangesMeaning(mergecheck.Merge{Base: step.Base, A: step.A, B: step.B, Result: step.Result}) {
+		if mergecheck.ChangesMeaning(step.Merge) {
 			return "", nil
 		}
 	}

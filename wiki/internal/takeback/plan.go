@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/blockmerge"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -150,10 +151,10 @@ func (u *undo) without(ctx context.Context, t *task, r run) (content, error) {
 	case !before.live || !after.live:
 		return present, errBuiltUpon
 	}
-	merged, err := mergecheck.Three(ctx, after.text, before.text, present.text)
-	if err != nil || !merged.Blocks.Clean() {
+	merged, err := blockmerge.Merge(ctx, after.text, before.text, present.text)
+	if err != nil || !merged.Clean() {
 		return present, cmp.Or(err, errBuiltUpon)
 	}
-	t.warnings = mergecheck.Add(t.warnings, mergecheck.Warnings(merged)...)
-	return content{true, merged.Result}, nil
+	t.warnings = mergecheck.Add(t.warnings, merged.Warnings()...)
+	return content{true, merged.Text()}, nil
 }
