@@ -38,6 +38,9 @@ type block struct {
 	level     int // up to boldLevel for headings, otherwise textLevel plus the indent
 	rowNumber int // of a row: which of its table it is, from 1
 
+	list   *numberedList // of a numbered item, or nil; see setNumbersAside
+	number int           // that its text has given it
+
 	at, end int // its index, and that behind its last descendant
 	depth   int
 	parent  *block // the heading, item, label or table head that it is below

@@ -127,7 +127,7 @@ func (m *merger) contestTable(head *block) {
 	}
 }
 
-// mergeCell lets a change of the words win over one of the padding.
+// mergeCell lets a change of the words win over one of the padding. It never mixes two changes to one value.
 func (m *merger) mergeCell(texts [3]string) string {
 	a, b, old := texts[sideA], texts[sideB], texts[base]
 	switch {
@@ -135,7 +135,12 @@ func (m *merger) mergeCell(texts [3]string) string {
 		return b
 	case isSameCell(b, old), isSameCell(a, b):
 		return a
-	case isSameCell(old, ""):
+	}
+	unpadded := [3]string{strings.TrimSpace(a), strings.TrimSpace(b), strings.TrimSpace(old)}
+	if united, isUnited := uniteSeries(unpadded); isUnited {
+		return strings.Replace(a, unpadded[sideA], united, 1)
+	}
+	if unpadded[base] == "" || mixesCell(unpadded) {
 		m.findings = append(m.findings, Finding{Cause: SameWords})
 		return old
 	}

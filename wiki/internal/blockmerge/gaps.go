@@ -5,11 +5,12 @@ import "strings"
 // write returns the text of some arranged blocks, and where each begins.
 func (m *merger) write(blocks []*block, favored side) (text string, starts []int) {
 	var out strings.Builder
+	numbers := numberer{merger: m, favored: favored}
 	starts = make([]int, len(blocks))
 	for i := 1; i < len(blocks); i++ {
 		out.WriteString(m.gapBetween(blocks[i-1], blocks[i]))
 		starts[i] = out.Len()
-		out.WriteString(blocks[i].node.text(favored))
+		out.WriteString(numbers.text(blocks[i]))
 	}
 	return out.String(), starts
 }

@@ -15,8 +15,6 @@ const (
 	sureIfOtherMoved = 55
 	// manyWords are more than a correction replaces.
 	manyWords = 4
-	// maxKey is how many bytes before a colon count as the name of what a line is about.
-	maxKey = 40
 )
 
 // isSure reports whether a block of a side is beyond doubt the one of the base that it is linked with.
@@ -29,7 +27,7 @@ func (m *merger) isSure(b *block) bool {
 		return true
 	case b.isContainer():
 		return b.stays || b.score >= sureScore
-	case other != nil && hasOtherKey(b) && keyOf(b) != keyOf(other):
+	case other != nil && m.hasOtherKey(b) && keyOf(b) != keyOf(other):
 		return false
 	case claimOf(b) > movedWithParent: // a log that drops its oldest line and gains a new one looks like this
 		return b.score >= sureScore && digitsOf(b.content) == digitsOf(old.content)
@@ -43,29 +41,15 @@ func (m *merger) isSure(b *block) bool {
 	return !other.hasLeft() || b.score >= sureIfOtherMoved
 }
 
-func isTicked(b *block) bool {
+// marksOf returns what stands before the words of a block.
+func marksOf(b *block) string {
 	marks, _, _ := strings.Cut(b.text, b.content)
-	return b.kind == item && strings.ContainsAny(marks, "xX")
+	return marks
 }
 
-// keyOf returns what a line is about: the first cell of a row, or the words before the colon of an item.
-func keyOf(b *block) string {
-	if b.kind == row {
-		cell, _, _ := strings.Cut(strings.TrimPrefix(b.content, "|"), "|")
-		return strings.TrimSpace(cell)
-	}
-	if at := strings.IndexAny(b.content, ":："); b.kind == item && at >= 0 && at <= maxKey {
-		return b.content[:at]
-	}
-	return ""
-}
+func isTask(b *block) bool { return b.kind == item && strings.Contains(marksOf(b), "[") }
 
-// hasOtherKey reports whether a side has replaced the key of a line, and not just corrected or completed it.
-func hasOtherKey(b *block) bool {
-	old, now := keyOf(b.in(base)), keyOf(b)
-	isKept := b.kind == row && slices.ContainsFunc(cellsOf(b), func(cell string) bool { return isSameCell(cell, old) })
-	return !isKept && old != "" && now != "" && !isCorrected(old, now)
-}
+func isTicked(b *block) bool { return b.kind == item && strings.ContainsAny(marksOf(b), "xX") }
 
 // isCorrected reports whether a text has only gained or lost words at one place, or spells them differently.
 func isCorrected(old, now string) bool {

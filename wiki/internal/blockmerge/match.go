@@ -35,6 +35,7 @@ func (m *merger) match(s side) {
 	t.linkByDiff(byPath)
 	t.linkEqual(maxBlocks)
 	t.linkByDiff(func(b *block) Path { return m.paths.of(0, b.text) }) // below a parent that has changed
+	t.linkByKey()
 	t.findMoves()
 	pairs := t.linkSimilar()
 	t.findMoves()

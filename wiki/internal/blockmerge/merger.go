@@ -148,6 +148,7 @@ func (m *merger) run() outcome {
 	m.linkLastCopies()
 	m.fuseReflowed()
 	m.linkEqualAdditions()
+	m.setNumbersAside()
 	m.decide()
 	if m.isBase {
 		text, _ := m.write(m.arrange(base), base)

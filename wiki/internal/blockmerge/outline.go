@@ -94,6 +94,8 @@ func (p *Paths) outline(x syntax, text string, within Path) (all []*block) {
 			}
 		case b.kind == plain && isMarkup(b.content):
 			b.path = p.of(within, b.text)
+		case x.numberOf(b) != "": // readers see a list counted from its first number
+			b.path = p.of(b.parent.path, x.withNumber(b.text, "1"))
 		case b.kind == row: // padding makes no difference
 			b.path = p.of(b.parent.path, strings.Join(strings.Fields(b.text), " "))
 		default:

@@ -41,8 +41,7 @@ func (m *merger) mergeText(n *node, isSure bool) {
 	for s, b := range n.in {
 		p, isContainer := m.syntax.open(b)
 		if !isContainer || b.kind != n.in[base].kind {
-			texts := m.mergeWords([3]string{n.in[sideA].text, n.in[sideB].text, n.in[base].text}, isSure && !b.isFused)
-			n.texts = &texts
+			n.texts = new(m.mergeLine(n, isSure && !b.isFused))
 			return
 		}
 		first[s], body[s], last[s], inner.syntax = p.first, p.body, p.last, p.syntax
@@ -58,6 +57,23 @@ func (m *merger) mergeText(n *node, isSure bool) {
 	for s := range n.texts {
 		n.texts[s] = first[s] + merged.texts[s] + last[s]
 	}
+}
+
+// mergeLine merges a block that holds no others. It returns the result in favor of each text.
+func (m *merger) mergeLine(n *node, isSure bool) [3]string {
+	texts := [3]string{n.in[sideA].text, n.in[sideB].text, n.in[base].text}
+	if m.syntax.isCode && !m.isSet { // the order of a function's arguments matters, unlike that of a page's tags
+		return m.mergeWords(texts, isSure)
+	}
+	if united, isUnited := uniteSeries(texts); isUnited {
+		m.sameLine = true
+		return agreed(united).texts
+	}
+	if !m.isBase && mixesItem(n) {
+		m.report(SameWords, n.in[base], isSure)
+		return texts
+	}
+	return m.mergeWords(texts, isSure)
 }
 
 // mergeWords lets version 1 merge the texts of one block. It returns the result in favor of each.
