@@ -127,7 +127,7 @@ func (n *Node) dialAddress(ctx context.Context, address, proto string, want stor
 	if err := secure.HandshakeContext(ctx); err != nil {
 		conn.Close()
 		n.hintAddress(address, err)
-		return nil, markAlert(cause.Mark(fmt.Errorf("verify key of %s: %w", address, err), cause.ErrHandshake))
+		return nil, cause.Mark(fmt.Errorf("verify key of %s: %w", address, err), cause.ErrHandshake)
 	}
 	if peer, err := peerKey(secure.ConnectionState()); err == nil {
 		counted.belongs(n.health.peer(peer))
@@ -196,8 +196,10 @@ func isTLSAlert(err error) bool {
 	return errors.As(err, &op) && op.Op == "remote error"
 }
 
+// markAlert marks the error with which another node has refused this one's key. In TLS 1.3 that comes after the client's
+// handshake. An earlier alert is from a program that does not speak the protocol, such as a proxy.
 func markAlert(err error) error {
-	if isTLSAlert(err) {
+	if isTLSAlert(err) && !errors.Is(err, cause.ErrHandshake) {
 		return cause.Mark(err, cause.ErrTurnedAway)
 	}
 	return err

@@ -80,7 +80,7 @@ func (m *membership) banObstacle(by, node NodeID) string {
 	case by == node:
 		return "a node can't ban itself"
 	case slices.Contains(m.graph.sponsorChain(by), node):
-		return "node " + by.String() + " joined through node " + node.String() + " and can't ban it; ban it on a node that did not"
+		return "node " + by.String() + " joined through node " + node.String() + " and can't ban it"
 	}
 	return ""
 }

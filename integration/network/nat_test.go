@@ -3,11 +3,18 @@
 package network
 
 import (
+	"context"
+	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -73,4 +80,54 @@ func TestNAT(t *testing.T) {
 		}
 		return err
 	})
+}
+
+// TestRentedServer follows "Two offices behind NAT" in docs/MESH.md.
+func TestRentedServer(t *testing.T) {
+	t.Parallel()
+	w := harness.NewNetwork(t, "hub", "home", "cafe")
+	hub, north, south := w.Node("hub"), w.BehindNAT("home", "north"), w.BehindNAT("cafe", "south")
+	hub.Env, north.Env, south.Env = nil, nil, nil // no shared secret
+	address := w.IP("hub") + ":8000"
+	north.Start().AwaitReady()
+	north.MustPut("Plans", "not for strangers")
+	north.MustOperate("user", "add", "ann", "--role", "admin")
+	north.MustOperate("access", "set", "/", "--read", "users", "--write", "users", "--yes")
+
+	parcel := t.TempDir()
+	var report api.CarryReport
+	harness.NoError(t, json.Unmarshal([]byte(north.MustOperate("carry", parcel, "--invite", "--json")), &report))
+
+	// A stranger tries the server from before its first start on.
+	ctx, stop := context.WithCancel(t.Context())
+	var stranger sync.WaitGroup
+	defer stranger.Wait()
+	defer stop()
+	visitor := w.Node("hub")
+	stranger.Go(func() {
+		for task.Sleep(ctx, 5*time.Millisecond) {
+			if _, status, _ := visitor.Put("Spam", "by a stranger"); status/100 == 2 {
+				t.Error("a stranger has saved a page")
+			}
+			if status, _, _ := visitor.Do("GET", "/Plans.md", nil, nil); status == http.StatusOK {
+				t.Error("a stranger has read a page")
+			}
+		}
+	})
+	hub.Start("--advertise", address, "--join-carried", parcel, "--token-file", harness.PlainFile(t, report.Invitation.Code)).AwaitReady()
+	hub.MustOperate("carry", parcel)
+	north.MustOperate("carry", parcel)
+	stop()
+
+	north.Stop()
+	north.Address = ":8000"
+	north.Start("--join", address).AwaitReady()
+	south.Start("--join", address, "--token", hub.Administer("token")).AwaitReady()
+	south.AwaitOutput("not for strangers", "page", "get", "Plans")
+	south.AwaitOperator("page", "mv", "Plans", "Aims")
+	north.AwaitOutput("not for strangers", "page", "get", "Aims")
+	for _, n := range []*harness.Node{hub, north, south} {
+		n.AwaitWell()
+	}
+	north.MustOperate("network", "ban", "hub")
 }

@@ -34,8 +34,19 @@ func joinAdvice(err error) string {
 		return "free some space here; the join is retried"
 	case errors.Is(err, cause.ErrJoinRefused) && !errors.Is(err, cause.ErrLacksCapability):
 		return "the other node refuses this one. Unless it names another remedy, run  erwik token --data DIR  there, and start this node with that --token"
+	case isOtherProgram(err):
+		return "another program or a proxy answers at that address, and nodes cannot talk through a web proxy. " +
+			"Give --join the other node's own port, that of its --listen. If a port forwarder leads there, start that node"
 	}
 	return dialAdvice(err)
+}
+
+// isOtherProgram reports whether something has answered, but not as a node does.
+func isOtherProgram(err error) bool {
+	network, _ := errors.AsType[net.Error](err)
+	isSilent := network != nil && network.Timeout() || errno.IsUnreachable(err)
+	isNode := errors.Is(err, cause.ErrOtherKey) || errors.Is(err, cause.ErrLacksCapability) || errors.Is(err, cause.ErrTurnedAway)
+	return errors.Is(err, cause.ErrHandshake) && !isSilent && !isNode
 }
 
 // dialAdvice returns the solution for an unreachable address. err is nil if no attempt has failed.

@@ -115,6 +115,7 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	d.Add("mesh", n.capabilityFindings()...)
 	if !n.Brief {
 		d.Add("git", n.omittedFindings()...)
+		d.Add("mesh", revokedTextFindings(n.Store, time.Now())...)
 		d.Add("binary", BinaryFindings()...)
 	}
 	for _, p := range h.Peers {

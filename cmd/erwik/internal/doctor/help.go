@@ -35,6 +35,7 @@ var helpByPart = map[string]string{
 	"folders":       "/-/help/folders",
 	"git":           "/-/help/git",
 	"import":        "/-/help/import",
+	"members":       "/-/help/mesh#joining-and-leaving",
 	"mesh":          "/-/help/operating#alerts",
 	"messages":      "/-/help/messaging#damage-and-failures",
 	"neighbors":     "/-/help/troubleshooting#a-node-is-gone",
@@ -55,6 +56,7 @@ var helpByPart = map[string]string{
 // helpBySubject has the findings, by [api.Finding.About], for which another section fits better. It is never written.
 var helpBySubject = map[string]string{
 	"address":          "/-/help/mesh#across-the-internet",
+	"bans":             "/-/help/security#bans",
 	"capabilities":     helpUpgrade,
 	"clock":            helpClock,
 	"saves":            helpLost,

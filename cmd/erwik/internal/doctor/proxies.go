@@ -102,3 +102,16 @@ func (p *Proxies) Findings() (all []api.Finding) {
 	}
 	return all
 }
+
+// URLFindings notes each of urls, the values of --url, that has a path. Links and cookies all begin at the root.
+func URLFindings(urls []string) (all []api.Finding) {
+	for _, public := range urls {
+		u, err := url.Parse(public)
+		if err == nil && strings.Trim(u.Path, "/") != "" {
+			all = append(all, advise(api.LevelNote, "url",
+				"--url "+public+" has a path, but the wiki's links leave it out, so the wiki does not work below a path",
+				"give the wiki a host name or a port of its own, such as https://wiki.example, in the proxy and in --url"))
+		}
+	}
+	return all
+}

@@ -63,3 +63,10 @@ func TestProxiesAreForgotten(t *testing.T) {
 		}
 	})
 }
+
+func TestURLWithAPath(t *testing.T) {
+	got := URLFindings([]string{"https://wiki.example", "https://wiki.example/", "https://intra.example/wiki"})
+	if len(got) != 1 || !strings.Contains(got[0].Text, "intra.example/wiki has a path") {
+		t.Errorf("got %+v, want one note about the last URL", got)
+	}
+}

@@ -172,6 +172,9 @@ func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
 }
 
 func (n *Node) serveHTTP() error {
+	for _, f := range doctor.URLFindings(n.cfg.URLs) {
+		n.log.Warn(f.Text, "do", f.Do)
+	}
 	var handler http.Handler = n.wiki
 	if !n.cfg.hosted() { // the farm is the proxy, from any address
 		handler = n.proxies.Watch(handler)

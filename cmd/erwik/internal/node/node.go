@@ -67,6 +67,7 @@ type Node struct {
 
 	store        *storage.Store
 	member       *cluster.Node
+	removals     removals
 	port         *cluster.Port
 	capabilities *capability.Tracker
 	uploadLimit  *uploadlimit.Limit

@@ -69,6 +69,7 @@ func (n *Node) parts() []part {
 			forget:  n.store.Purge,
 		},
 		{name: "mesh", entries: []string{addressfile.AddressName, addressfile.ListenName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens"},
+		n.membersPart(),
 		{name: "vouchers", findings: n.voucherFindings},
 		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
 		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget},
@@ -100,7 +101,7 @@ func (n *Node) parts() []part {
 			findings: func() []api.Finding { return n.audit.Findings() },
 		}, {
 			name:     "proxies",
-			findings: func() []api.Finding { return n.proxies.Findings() },
+			findings: func() []api.Finding { return append(n.proxies.Findings(), doctor.URLFindings(n.cfg.URLs)...) },
 		}, {
 			name:     "clock",
 			check:    func(ctx context.Context) { n.clocks.Check(ctx) },

@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"time"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -13,7 +15,22 @@ type removals struct{ table *record.Table[api.Removal] }
 func (n *Node) openRemovals() removals {
 	table := record.Open[api.Removal](n.store, "forgotten-node")
 	n.onClose(table.Close)
-	return removals{table}
+	n.removals = removals{table}
+	return n.removals
+}
+
+// membersPart reports forgotten nodes that have returned.
+func (n *Node) membersPart() part {
+	returns := doctor.Returns{Store: n.store, Removals: n.removals.All, Members: n.member.CountedMembers, NameOf: n.describedName}
+	return part{
+		name: "members",
+		check: func(context.Context) {
+			if err := returns.Note(time.Now()); err != nil {
+				n.log.Warn("store that a forgotten node has returned", "err", err)
+			}
+		},
+		findings: func() []api.Finding { return returns.Findings(time.Now()) },
+	}
 }
 
 func (r removals) Put(ctx context.Context, removal api.Removal) error {

@@ -99,10 +99,15 @@ func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, e
 		return api.Banned{}, errNoNode
 	}
 	banned, err := n.Member.Ban(ctx, request.Node, request.WithAdmitted)
-	banned.Warning = n.banWarning(banned.Node)
+	isSenior := n.Store.Distance(banned.Node) < n.Store.Distance(n.Store.Node())
+	if errors.Is(err, storage.ErrInvalid) && isSenior && !n.Store.IsBanned(banned.Node) {
+		next := doctor.ShutOutAdvice(n.Store, banned.Node, n.Member.NameOf)
+		err = refuse(next, "this node joined through %s, and can't ban it", request.Node)
+	}
 	if err != nil {
 		return api.Banned(banned), err
 	}
+	banned.Warning = strings.TrimSpace(n.banWarning(banned.Node) + "\n" + doctor.RevokedTextWarning(n.Store))
 	revoked, err := n.RevokeErasures(ctx)
 	if len(revoked) > 0 {
 		banned.Warning = strings.TrimSpace(banned.Warning + "\nthese erasures are revoked, and what they hid is shown again: " + words.List(revoked))

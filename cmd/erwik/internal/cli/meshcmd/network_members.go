@@ -74,6 +74,9 @@ issued itself no longer count. The nodes that it admitted stay members, unless y
 the operator key, so run it on the machine of the node. "erwik network bans" lists all
 bans, and "erwik network unban" takes them back.
 
+A node that has not heard of the ban yet may merge or edit a later save, whose text then
+stays. "erwik doctor" lists such pages, and so does this command if you repeat it.
+
 The ban also revokes those of its erasures that wait here for "erwik erase confirm".`, request, func(node string, b api.Banned) string {
 		if b.Warning != "" {
 			fmt.Fprintf(a.Stderr, "warning: %s: %s\n", node, b.Warning)
