@@ -40,7 +40,10 @@ func (h *Handler) apiRoutes() []route.Route {
 			Query:   []route.Param{paramRev, route.String("fields", "nodes omits the text.")}},
 		{Method: "PUT", Path: route.V1 + "pages/{path:(?s:.*)}", Permission: route.EditSome, Summary: "Saves a page.",
 			Handler: responds(h.api(inAPI.PutPage), route.Of[api.Saved]()).Accepts(route.Of[api.SaveRequest]()),
-			Query:   []route.Param{route.String("verbatim", "1, with keep_both, commits the text as it is, beside newer edits. Readers see their merge.")}},
+			Query: []route.Param{
+				route.String("verbatim", "1, with keep_both, commits the text as it is, beside newer edits. Readers see their merge."),
+				route.String("merge", "1, with keep_both, lets nodes resolve the conflict by themselves if the edits do not clash."),
+			}},
 		{Method: "DELETE", Path: route.V1 + "pages/{path:(?s:.*)}", Permission: route.EditSome, Summary: "Deletes a page.",
 			Handler: responds(h.api(inAPI.DeletePage), route.Of[api.Saved]()), Query: []route.Param{paramBase, paramAuthor, paramSummary}},
 		{Method: "GET", Path: route.V1 + "tree", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists one level of a folder.",

@@ -57,19 +57,28 @@ func TestImportThatClashesIsAMergeToCheck(t *testing.T) {
 	wantBody(t, w.get(api+"merges"), movedTwice)
 }
 
+// Both edits add nearly the same sentence, so that no node merges them by itself.
+const (
+	reminder     = "\n# Notes\n\nThe fee is due by the end of April.\n"
+	likeReminder = "\n# Notes\n\nThe fee is due by the end of April too.\n"
+)
+
 func TestEditorOffersTheBetterMerge(t *testing.T) {
 	w := newWorld(t, nil)
-	w.fork("P", w.put("P", feeOpen), feePaid, feeWithBob)
+	w.fork("P", w.put("P", feeOpen), feePaid+reminder, feeWithBob+likeReminder)
 	wantBody(t, w.get("/P"), "Please check the result", "Correct it")
 	editor := w.get("/P?edit")
-	wantStatus(t, w.form("/P", "text", textarea(t, editor), "base", field(t, editor, "base"), "action", "save"), 303)
-	w.wantPageText("P", feeMerged)
+	if got := textarea(t, editor); !strings.HasPrefix(got, feeMerged) {
+		t.Errorf("the editor offers %q, want it to begin with %q", got, feeMerged)
+	}
+	wantStatus(t, w.form("/P", "text", feeMerged+reminder, "base", field(t, editor, "base"), "action", "save"), 303)
+	w.wantPageText("P", feeMerged+reminder)
 }
 
 func TestOlderEditHearsOfAMergeToCheck(t *testing.T) {
 	w := newWorld(t, nil)
 	base := w.put("P", feeOpen)
-	w.fork("P", base, feePaid, feeWithBob)
+	w.fork("P", base, feePaid+reminder, feeWithBob+likeReminder)
 	wantBody(t, w.json("PUT", api+"pages/P", fields{"text": "# Fees\n\n" + feeOpen, "base": []string{base}}), "where the edits do not put it")
 }
 

@@ -73,7 +73,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"internal/operate/carry", "what one state asks for", "maxMissing maxStubs"},
 	{"internal/operate/carry", "state of a node", "maxState maxStates"},
 	{"internal/team/access/prefetch", "changes of access ahead of a delivery", "maxExported"},
-	{"wiki/internal/proposal", "proposals for conflicts", "maxPages maxRead maxBatchWork maxGenerations"},
+	{"wiki/internal/proposal", "proposals for conflicts", "maxPages maxRead maxBatchWork"},
 	{"wiki/internal/blockmerge", "merge by blocks", "maxBlocks maxSteps maxQuotes maxLevels maxHistoryBytes"},
 	{"wiki/internal/mdline", "merge by blocks", "MaxCells"},
 	{"internal/lib/doctext", "text of a document", "MaxText MaxHidden"},

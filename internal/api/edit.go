@@ -1,8 +1,6 @@
 package api
 
-import (
-	"github.com/erwik/erwik/storage/format"
-)
+import "github.com/erwik/erwik/storage/format"
 
 // SaveRequest is the body of PUT pages/{path}.
 type SaveRequest struct {
@@ -129,4 +127,14 @@ type PreviewRequest struct {
 // Preview is the response of POST preview.
 type Preview struct {
 	HTML string `json:"html"`
+}
+
+// MergerAddress marks an automatic merge: a commit by which a node has joined the heads of a page, and which adds
+// nothing to them. As the committer's, no request can set it.
+const MergerAddress = "merge@erwik.invalid"
+
+// IsAutomaticMerge reports whether c has that mark. An older release keeps the mark when it copies a commit to the new
+// name of its page, but such a copy has one parent.
+func IsAutomaticMerge(c *format.Commit) bool {
+	return c.Committer.Email == MergerAddress && c.Import == "" && len(c.Parents) > 1
 }

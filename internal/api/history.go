@@ -33,6 +33,8 @@ type Revision struct {
 	Source     string        `json:"source,omitempty"` // what it was imported from: a git commit
 	Erased     bool          `json:"erased,omitempty"` // its text, summary and author are gone
 	ErasedBy   string        `json:"erased_by,omitempty"`
+	// AutomaticMerge says that a node has made it from its parents. Author then lists their writers.
+	AutomaticMerge bool `json:"automatic_merge,omitempty"`
 }
 
 // CoAuthor is somebody who has written a revision together with its author.

@@ -64,7 +64,7 @@ func (h *Handler) revisionEntries(revisions []storage.Revision) []api.Revision {
 			Author: c.Author.Name, User: scoped.UserOf(c.Commit), Time: c.Author.When(), Node: c.Committer.Name,
 			Summary: coedit.Summary(c.Commit), Parents: orEmpty(c.Parents), Generation: c.Generation,
 			Log: c.Log, Sequence: c.Sequence, Source: c.Import,
-			Erased: c.Erased, ErasedBy: h.Pages.Erasures().By(c.Hash),
+			Erased: c.Erased, ErasedBy: h.Pages.Erasures().By(c.Hash), AutomaticMerge: api.IsAutomaticMerge(c.Commit),
 		}
 		for _, w := range coedit.MarkOf(c.Commit).CoAuthors {
 			items[i].CoAuthors = append(items[i].CoAuthors, api.CoAuthor{Name: w.Name, User: w.User})

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/erased"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/similar"
@@ -162,6 +163,9 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	e := page.Edit{Name: name, Text: []byte(*body.Text), Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
+	}
+	if body.KeepBoth && r.URL.Query().Get("merge") != "1" {
+		r = r.WithContext(editkind.NewContext(r.Context(), editkind.KeptApart))
 	}
 	e.Beside = body.KeepBoth && r.URL.Query().Get("verbatim") == "1" && h.mergesInPlace(r.Context(), e)
 	err = h.saveJSON(w, r, e)

@@ -51,6 +51,10 @@ func (c *Catalog) LinksOf(from page.Name) markdown.Links { return c.TracedLinksO
 
 // TracedLinksOf is LinksOf for one goroutine. It adds the inputs of all answers to a trace.
 func (c *Catalog) TracedLinksOf(from page.Name, trace stamp.Trace) markdown.Links {
+	return c.tracedLinksOf(from, trace)
+}
+
+func (c *Catalog) tracedLinksOf(from page.Name, trace stamp.Trace) *links {
 	return &links{finder: shown{c, trace.Targets}, catalog: c, from: from, trace: trace, writers: c.followRules()}
 }
 
@@ -63,8 +67,12 @@ type links struct {
 	// onContest, if not nil, is called for each embed that other rules could lead elsewhere.
 	onContest func()
 	// redirects has the old names of a planned move, if they count as leading on.
-	redirects map[string]*entry
+	redirects    map[string]*entry
+	isUnresolved bool
 }
+
+// IsUnresolved reports whether an embedded page is in conflict, or has a merge to check.
+func (l *links) IsUnresolved() bool { return l.isUnresolved }
 
 func (l *links) lookup(target string, file bool) lookup {
 	return lookup{target: target, file: file, folder: l.from.Folder(), within: l.catalog.reads}
@@ -217,7 +225,9 @@ func (l *links) Read(ctx context.Context, name string) (markdown.Source, error) 
 	if err != nil {
 		return markdown.Source{}, err
 	}
-	return markdown.Source{Text: p.Text, Version: version, Links: l.catalog.TracedLinksOf(found, l.trace)}, nil
+	inner := l.catalog.tracedLinksOf(found, l.trace)
+	inner.isUnresolved = p.Conflict || len(p.Warnings) > 0
+	return markdown.Source{Text: p.Text, Version: version, Links: inner}, nil
 }
 
 // File implements markdown.Links.

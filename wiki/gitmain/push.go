@@ -115,6 +115,7 @@ func (m *Main) reportConflicts(ctx context.Context, edits []edit, report func(st
 				names = append(names, string(name))
 			}
 		} else if name, ok := page.NameOfPath(e.path); ok {
+			_, _ = m.cfg.Pages.MergeHeads(ctx, name) // if that fails, the pusher hears what readers get
 			p, err := m.cfg.Pages.Page(ctx, name)
 			if err != nil {
 				continue

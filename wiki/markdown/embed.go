@@ -24,6 +24,12 @@ const (
 	embedSteps = budgetSteps / 2
 )
 
+// unresolved is implemented by the [Links] of a [Source] that know whether its page is in conflict, or has a merge to check.
+type unresolved interface{ IsUnresolved() bool }
+
+// unresolvedNotice stands above the text of such a page. Package render translates it.
+const unresolvedNotice = `<p class="callout warn">This embedded page has several versions. Open it to check them.</p>` + "\n"
+
 // embeds shows the text of other pages, or a part of it, in place of ![[Page#Heading]].
 type embeds struct{ *Renderer }
 
@@ -177,6 +183,9 @@ func (r *Renderer) embedded(s *renderState, page, heading string) []byte {
 		inner.policy = r.part
 	}
 	var out bytes.Buffer
+	if state, isKnown := source.Links.(unresolved); isKnown && state.IsUnresolved() {
+		out.WriteString(unresolvedNotice)
+	}
 	if err := inner.sanitize(&out, html); err != nil {
 		panic(abort{err})
 	}

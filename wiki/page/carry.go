@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
+	"github.com/erwik/erwik/wiki/internal/automerge"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/internal/lineage"
 )
@@ -28,8 +29,16 @@ func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID
 	if err != nil || rest.Conflict {
 		return err
 	}
+	heads, err := automerge.ReadHeads(s.store, p.Heads)
+	if err != nil {
+		return err
+	}
 	for _, left := range late {
-		edited, err := s.viewOf(ctx, left.Heads)
+		edits := heads.WithoutEchoes(left.Heads)
+		if len(edits) == 0 { // the renamed page has all that they hold, and MergeHeads clears them away
+			continue
+		}
+		edited, err := s.viewOf(ctx, edits)
 		if err != nil {
 			return err
 		}
@@ -100,7 +109,7 @@ func (s *Service) placeLateEdits(ctx context.Context, p *Page, missed *lineage.R
 		return nil, "", nil
 	}
 	// The merge rules know only names, and have mixed the edits into the page that took this one.
-	drafts := conflictingDrafts(p.Name, edited)
+	drafts := s.conflictingDrafts(p.Name, edited)
 	drafts[0].IfHeads, drafts[0].CheckHeads = p.Heads, true
 	return drafts, "set apart an edit of the page that had this name before", nil
 }
@@ -124,16 +133,20 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 		return nil, err
 	}
 	if edited.Conflict || target.Conflict || shared {
-		return conflictingDrafts(to, edited), nil
+		return s.conflictingDrafts(to, edited), nil
+	}
+	arrived, err := s.arrivedEdits(r)
+	if err != nil {
+		return nil, err
 	}
 	merged, err := mergeByBlocks(ctx, historyOf(s.store),
-		source{text: edited.Text, heads: edited.Heads}, source{text: target.Text, heads: r.Deletion.Parents})
+		source{text: edited.Text, heads: edited.Heads}, source{text: target.Text, heads: arrived})
 	if err != nil {
 		return nil, err
 	}
 	text := []byte(merged.Text())
 	if !merged.Clean() || CheckText(text) != nil {
-		return conflictingDrafts(to, edited), nil
+		return s.conflictingDrafts(to, edited), nil
 	}
 	parents := present[:min(len(present), storage.MaxParents)]
 	if warnings := merged.Warnings(); len(warnings) > 0 {
@@ -142,13 +155,33 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 			text, parents = edited.Text, []storage.Hash{r.Arrival.Hash}
 		}
 	}
-	d := copyOf(edited.Latest, to, text)
+	d := s.copyOf(edited.Latest, to, text)
 	if len(late) > 0 {
 		markCopy(&d, edited.Latest, late)
 	}
 	d.Parents = parents
 	d.IfHeads, d.CheckHeads = p.Heads, true
 	return []storage.Draft{d}, nil
+}
+
+// arrivedEdits returns the commits under the old name of a renamed page whose changes the new name has: those from
+// before the rename, and those carried since. A late edit may be built on the latter, and must not repeat them.
+func (s *Service) arrivedEdits(r *lineage.Rename) ([]storage.Hash, error) {
+	heads, err := s.store.Heads(r.Deletion.Path)
+	if err != nil {
+		return nil, err
+	}
+	since, err := ancestry.Between(s.store, hashes(heads), []storage.Hash{r.Deletion.Hash}, maxSinceBase)
+	if err != nil {
+		return nil, err
+	}
+	arrived := slices.Clone(r.Deletion.Parents)
+	for _, c := range since {
+		if c.Committer.Email == string(editkind.Carry) {
+			arrived = append(arrived, c.Hash)
+		}
+	}
+	return arrived, nil
 }
 
 // isBaseOfHeads reports whether a new child of a commit would merge with the heads of a page over this text.
@@ -161,18 +194,20 @@ func isBaseOfHeads(g Graph, c *storage.Commit, name Name, base string, heads []s
 }
 
 // conflictingDrafts returns the versions of a view as commits without ancestors, which conflict with every other.
-func conflictingDrafts(to Name, edited *View) (drafts []storage.Draft) {
+func (s *Service) conflictingDrafts(to Name, edited *View) (drafts []storage.Draft) {
 	if edited.Clean() {
-		return []storage.Draft{copyOf(edited.Latest, to, edited.Text)}
+		return []storage.Draft{s.copyOf(edited.Latest, to, edited.Text)}
 	}
 	for _, v := range edited.Versions {
-		drafts = append(drafts, copyOf(v.Commit, to, v.Text))
+		drafts = append(drafts, s.copyOf(v.Commit, to, v.Text))
 	}
 	return drafts
 }
 
-// copyOf returns a text under a name, in the name of whoever made a commit.
-func copyOf(by *storage.Commit, to Name, text []byte) storage.Draft {
+// copyOf returns a text under a name, in the name of whoever made a commit. The copy of an automatic merge is an
+// edit by one of its writers: under that name, no other commit has their changes.
+func (s *Service) copyOf(by *storage.Commit, to Name, text []byte) storage.Draft {
+	by = automerge.Edits(s.store, by)[0]
 	d := storage.Draft{Kind: storage.KindPage, Path: to.Path(), Content: text, Author: by.Author, Message: by.Message}
 	editkind.MarkCopy(&d, by)
 	if coedit.IsMarked(by) {

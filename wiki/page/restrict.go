@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/automerge"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 )
 
@@ -60,8 +61,10 @@ func (s *Service) mayCarryTo(edits []storage.Hash, to Name) (bool, error) {
 		if err != nil {
 			return false, fmt.Errorf("read edit %s: %w", h, err)
 		}
-		if s.mayCross(c.Path, to) != nil || s.mayCarry != nil && !s.mayCarry(c, string(to)) {
-			return false, nil
+		for _, edit := range automerge.Edits(s.store, c) {
+			if s.mayCross(edit.Path, to) != nil || s.mayCarry != nil && !s.mayCarry(edit, string(to)) {
+				return false, nil
+			}
 		}
 	}
 	return true, nil

@@ -31,7 +31,11 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 			saved = p.saved
 			return nil
 		}
-		editkind.Mark(&p.draft, editkind.FromContext(ctx, editkind.Edit))
+		kind := editkind.FromContext(ctx, editkind.Edit)
+		if kind == editkind.KeptApart && len(p.saved.Heads) == 0 { // it stands beside no other version
+			kind = editkind.Edit
+		}
+		editkind.Mark(&p.draft, kind)
 		wasErased, err := s.erasures.Recognises(p.draft.Kind, p.draft.Path, p.draft.Content)
 		if err != nil {
 			return fmt.Errorf("save %q: %w", e.Name, err)
@@ -45,7 +49,7 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 		saved.Heads = append(saved.Heads, commits[0].Hash)
 		slices.SortFunc(saved.Heads, storage.Hash.Compare)
 		if e.Beside && len(saved.Heads) > 1 {
-			saved.Warnings = s.warningsBeside(ctx, saved)
+			s.mergeBeside(ctx, &saved)
 		}
 		return nil
 	})

@@ -39,13 +39,3 @@ func warningConflict(ctx context.Context, e *Edit, cur *View, m blockmerge.Resul
 	}
 	return &ConflictError{Name: e.Name, Base: []byte(m.Texts.Base), Current: cur, Yours: e.Text, Marked: marked, Warnings: warnings}
 }
-
-// warningsBeside returns the warnings that readers get now that an edit stands beside other heads.
-func (s *Service) warningsBeside(ctx context.Context, saved Saved) []string {
-	v, err := s.viewOf(ctx, saved.Heads)
-	if err != nil { // the edit is saved, and the page shows the warnings
-		s.log.Debug("check the merge of an edit", "page", string(saved.Name), "err", err)
-		return nil
-	}
-	return v.Warnings
-}

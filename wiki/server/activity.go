@@ -116,7 +116,7 @@ func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, o
 	arrivals = slices.DeleteFunc(arrivals, func(a storage.Arrival) bool { return a.Ban })
 	revisions, err := s.whole.Store.Recent(next+1, len(arrivals))
 	for _, r := range slices.Backward(revisions) {
-		if r.Arrival <= position || own && r.Log.Node != s.Node {
+		if r.Arrival <= position || own && r.Log.Node != s.Node || api.IsAutomaticMerge(r.Commit) {
 			continue
 		}
 		a := api.Activity{

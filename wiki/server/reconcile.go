@@ -13,10 +13,12 @@ import (
 )
 
 // reconciler finishes what concurrent saves have left undone: it carries edits to pages that were renamed
-// meanwhile, and separates uploads of one name. It does so by ordinary saves, so views and merges stay
+// meanwhile, merges heads, and separates uploads of one name. It does so by ordinary saves, so views stay
 // functions of the commits.
 type reconciler struct {
 	*Server
+	merges *mergeQueue
+
 	mu      sync.Mutex
 	current bool               // the catalog has all changes
 	due     map[page.Name]bool // pages and files with several heads
@@ -35,6 +37,9 @@ func (r *reconciler) load() error {
 			if name, ok := page.ShownPath(p.Path); ok {
 				r.due[page.Name(name)] = true
 			}
+			if name, isPage := page.NameOfPath(p.Path); isPage {
+				r.merges.add(name, false)
+			}
 			after = p.Path
 		}
 	}
@@ -47,6 +52,9 @@ func (r *reconciler) note(p *page.Page) {
 	r.current = false
 	if len(p.Heads) > 1 {
 		r.due[p.Name] = true
+	}
+	if len(p.Heads) > 1 && !p.File && p.Latest != nil {
+		r.merges.add(p.Name, p.Latest.Log.Node == r.Node)
 	}
 	if r.conflicts.Count() == 0 {
 		return

@@ -156,6 +156,8 @@ type History struct {
 	CanCompare, Compare bool
 	From, To            string
 	EraseURL            string // empty unless the reader may erase
+	// Merges has, by the hash of each automatic merge, links to the versions that it has joined.
+	Merges map[string][]Link
 }
 
 // DiffLine is one line of a diff.

@@ -70,6 +70,8 @@ type Config struct {
 	Greeter  Greeter
 	Rules    Rules
 	Erasures Erasures
+	// MergeHeads commits the automatic merges of what has just come, so that they go back with the same stick.
+	MergeHeads func(context.Context) error
 	// AwaitDecision waits a moment for git's main to get what has just come, so that the decision goes back at once.
 	AwaitDecision func(context.Context)
 	// CountUnresolved counts the pages in conflict, and those with a merge to check.
@@ -130,6 +132,9 @@ func (v *visit) run(m medium.Medium) error {
 	v.report.NewStick = len(v.stick.files) == 0
 	if err := v.takeIn(); err != nil {
 		return fmt.Errorf("take in: %w", err)
+	}
+	if err := v.cfg.MergeHeads(v.ctx); err != nil {
+		v.warn("some concurrent edits are not merged yet (%v); the node does that while it runs", err)
 	}
 	v.cfg.AwaitDecision(v.ctx)
 	p, err := v.makePlan()

@@ -46,7 +46,7 @@ type block struct {
 	parent  *block // the heading, item, label or table head that it is below
 	elder   *block // the sibling before it, or nil
 	intro   *block // of an item: the sibling before its list, or nil
-	path    Path
+	path    pathID
 
 	node     *node
 	hunks    [2]*hunk // with which side it differs, if it does not stay

@@ -2,8 +2,8 @@ package blockmerge
 
 // linkLastCopies saves a line that the base has twice, and of which each side has removed another copy.
 func (m *merger) linkLastCopies() {
-	onlyInA := map[Path]*block{}
-	isInBoth := map[Path]bool{}
+	onlyInA := map[pathID]*block{}
+	isInBoth := map[pathID]bool{}
 	for _, o := range m.blocks[base] {
 		if a := o.in(sideA); a != nil && o.in(sideB) == nil {
 			onlyInA[o.path] = o
@@ -32,7 +32,7 @@ func (m *merger) linkLastCopies() {
 // linkEqualAdditions takes what both sides have added below one parent for one addition, wherever it stands there,
 // as far as the options ask for that.
 func (m *merger) linkEqualAdditions() {
-	added := map[Path][]*block{}
+	added := map[pathID][]*block{}
 	for _, a := range m.blocks[sideA] {
 		if a.isNew() && (m.isSet || m.itemsOnce && a.isEntry() || m.dropped[a.text]) {
 			added[a.path] = append(added[a.path], a)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/mergecheck"
@@ -46,9 +47,6 @@ type History struct {
 	Graph Graph
 	// Shown returns the text that readers see for several heads, unless these are in conflict.
 	Shown func(ctx context.Context, heads []storage.Hash) (text string, isClean bool, err error)
-	// ItemsOnce makes [History.Merge] keep one of two equal items that versions add to one list. Version 1 keeps both,
-	// unless they are at the same place.
-	ItemsOnce bool
 
 	spent  int
 	merged map[string]string // sets of bases
@@ -71,12 +69,13 @@ type Step struct {
 	isIntricate bool
 }
 
-// Merge merges two or more versions one after the other. It ends at the first step that has findings. Its errors are
-// those of [History.Two].
+// Merge merges two or more versions one after the other. Of two equal items that they add to one list it keeps one;
+// version 1 does so only at the same place. It ends at the first step that has findings. Its errors are those
+// of [History.Two].
 func (h *History) Merge(ctx context.Context, versions []Version) (steps []Step, _ []Finding, _ error) {
 	text, heads := versions[0].Text, versions[0].Heads
 	for _, next := range versions[1:] {
-		old, out, err := h.step(ctx, Version{Text: text, Heads: heads}, next)
+		old, out, err := h.step(ctx, Version{Text: text, Heads: heads}, next, options{itemsOnce: true})
 		if err != nil || len(out.findings) > 0 {
 			return nil, out.findings, err
 		}
@@ -99,20 +98,25 @@ func (h *History) Check(ctx context.Context, versions []Version, shown string) (
 	case err != nil || len(steps) == 0:
 		return findings, err
 	}
+	return Compare(shown, steps), nil
+}
+
+// Compare finds what a text gets wrong, if the result of some steps is right. There must be at least one step.
+func Compare(text string, steps []Step) []Finding {
 	right := steps[len(steps)-1].Result
-	f, differs := difference(shown, right)
+	f, differs := difference(text, right)
 	if !differs && slices.ContainsFunc(steps, func(s Step) bool { return s.isIntricate }) {
-		f, differs = regrouping(shown, right)
+		f, differs = regrouping(text, right)
 	}
 	if differs {
-		return []Finding{f}, nil
+		return []Finding{f}
 	}
-	return nil, nil
+	return nil
 }
 
 // Two is [Merge] over the base of two versions. Errors: [ErrNoBase], [ErrTooLarge], and those of ctx and the graph.
 func (h *History) Two(ctx context.Context, a, b Version) (Result, error) {
-	old, out, err := h.step(ctx, a, b)
+	old, out, err := h.step(ctx, a, b, options{})
 	if err != nil {
 		return Result{}, err
 	}
@@ -121,7 +125,7 @@ func (h *History) Two(ctx context.Context, a, b Version) (Result, error) {
 
 // step merges two versions. If their editors have seen a wrong merge of the bases, it is unknown whether one has
 // corrected that, or the other has built on it. Then both readings must give the same.
-func (h *History) step(ctx context.Context, a, b Version) (old string, out outcome, err error) {
+func (h *History) step(ctx context.Context, a, b Version, o options) (old string, out outcome, err error) {
 	fork, bases, err := h.basesOf(a.Heads, b.Heads)
 	if err != nil {
 		return "", out, err
@@ -131,10 +135,10 @@ func (h *History) step(ctx context.Context, a, b Version) (old string, out outco
 		return "", out, err
 	}
 	_, wasWrong := difference(shown, old)
-	if wasWrong && !inheritsError(shown, old, [2]string{a.Text, b.Text}, !h.ItemsOnce) {
+	if wasWrong && !inheritsError(shown, old, [2]string{a.Text, b.Text}, !o.itemsOnce) {
 		shown, wasWrong = old, false
 	}
-	o := options{itemsOnce: h.ItemsOnce, dropped: droppedLines(bases, old)}
+	o.dropped = droppedLines(bases, old)
 	out, err = h.three(ctx, [3]string{a.Text, b.Text, shown}, o)
 	if err != nil || !wasWrong || len(out.findings) > 0 {
 		return shown, out, err
@@ -153,7 +157,7 @@ func (h *History) step(ctx context.Context, a, b Version) (old string, out outco
 func (h *History) baseTexts(ctx context.Context, fork ancestry.Fork, bases []Version) (merged, shown string, err error) {
 	merged, err = h.mergeBases(ctx, bases, 1)
 	heads := headsOf(bases)
-	isOnBases := func(c *storage.Commit) bool { return slices.Equal(c.Parents, heads) }
+	isOnBases := func(c *storage.Commit) bool { return slices.Equal(c.Parents, heads) && !api.IsAutomaticMerge(c) }
 	wasShown := len(fork.OnlyA) == 0 || slices.ContainsFunc(slices.Concat(fork.OnlyA, fork.OnlyB), isOnBases)
 	if err != nil || len(bases) == 1 || !wasShown {
 		return merged, merged, err

@@ -58,14 +58,14 @@ func countsOn(first, second *block) bool {
 
 // listKey is a key within one list or table.
 type listKey struct {
-	list Path
+	list pathID
 	key  string
 }
 
 // keyed returns the blocks of one text by their keys. The padding of a table's head makes no difference.
 func (m *merger) keyed(blocks []*block) map[listKey][]*block {
 	found := map[listKey][]*block{}
-	lists := map[*block]Path{} // by the block before them, which may be long
+	lists := map[*block]pathID{} // by the block before them, which may be long
 	for _, b := range blocks {
 		if !m.hasKey(b) {
 			continue
@@ -90,7 +90,7 @@ func (t matcher) linkByKey() {
 	}
 	mayHaveMoved := t.keysThatMayHaveMoved()
 	inSide := t.keyed(t.new)
-	byList := map[Path][]pair{}
+	byList := map[pathID][]pair{}
 	for k, old := range t.keyed(t.old) {
 		now := inSide[k]
 		if len(old) == 1 && len(now) == 1 && t.isFree(old[0]) && t.isFree(now[0]) && !mayHaveMoved[k.key] {

@@ -29,12 +29,12 @@ func (m *merger) match(s side) {
 	if t.old[1].kind == frontMatter && t.new[1].kind == frontMatter {
 		t.new[1].link(t.old[1], exact)
 	}
-	byPath := func(b *block) Path { return b.path }
+	byPath := func(b *block) pathID { return b.path }
 	t.linkParagraphs()
 	t.linkEqual(1)
 	t.linkByDiff(byPath)
 	t.linkEqual(maxBlocks)
-	t.linkByDiff(func(b *block) Path { return m.paths.of(0, b.text) }) // below a parent that has changed
+	t.linkByDiff(func(b *block) pathID { return m.paths.of(0, b.text) }) // below a parent that has changed
 	t.linkByKey()
 	t.findMoves()
 	pairs := t.linkSimilar()
@@ -113,8 +113,8 @@ func (t matcher) linkEqual(most int) {
 }
 
 // linkByDiff links free blocks with equal keys that stand at the same place among the linked ones.
-func (t matcher) linkByDiff(key func(*block) Path) {
-	isFreeKey := map[Path]bool{}
+func (t matcher) linkByDiff(key func(*block) pathID) {
+	isFreeKey := map[pathID]bool{}
 	for _, o := range t.free(t.old) {
 		isFreeKey[key(o)] = true
 	}
@@ -146,7 +146,7 @@ func (t matcher) linkByDiff(key func(*block) Path) {
 	}
 }
 
-func asLines(blocks []*block, key func(*block) Path) string {
+func asLines(blocks []*block, key func(*block) pathID) string {
 	var lines []byte
 	for _, b := range blocks {
 		lines = append(strconv.AppendInt(lines, int64(key(b)), 36), '\n')

@@ -80,7 +80,7 @@ type merger struct {
 	*work
 	options
 	blocks   [3][]*block
-	paths    Paths
+	paths    pathTable
 	words    vocabulary
 	findings []Finding
 }

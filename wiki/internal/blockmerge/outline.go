@@ -5,31 +5,31 @@ import (
 	"strings"
 )
 
-// Path is equal for blocks that have the same text, and whose ancestors have too.
-type Path int32
+// pathID is equal for blocks that have the same text, and whose ancestors have too.
+type pathID int32
 
-// Paths numbers the blocks of several versions of a page alike. The zero value is ready to use.
-type Paths struct{ known map[step]Path }
+// pathTable numbers the blocks of several versions of a page alike. The zero value is ready to use.
+type pathTable struct{ known map[step]pathID }
 
 type step struct {
-	parent Path
+	parent pathID
 	text   string
 }
 
-func (p *Paths) of(parent Path, text string) Path {
+func (p *pathTable) of(parent pathID, text string) pathID {
 	path := p.known[step{parent, text}]
 	if path == 0 {
-		path = Path(len(p.known) + 1)
+		path = pathID(len(p.known) + 1)
 		p.known[step{parent, text}] = path
 	}
 	return path
 }
 
 // cut is [syntax.cut] with paths.
-func (p *Paths) cut(x syntax, text string) []*block {
+func (p *pathTable) cut(x syntax, text string) []*block {
 	blocks := x.cut(withLineEnd(text))
 	if p.known == nil {
-		p.known = make(map[step]Path, len(blocks))
+		p.known = make(map[step]pathID, len(blocks))
 	}
 	for _, b := range blocks {
 		b.path = p.of(b.parent.path, b.text)
@@ -37,48 +37,8 @@ func (p *Paths) cut(x syntax, text string) []*block {
 	return blocks
 }
 
-// Count returns how many blocks of a text have each path.
-func (p *Paths) Count(text string) map[Path]int {
-	counts := map[Path]int{}
-	for _, b := range p.cut(syntax{}, text) {
-		counts[b.path]++
-	}
-	return counts
-}
-
-// Limit returns a text with only the first so many blocks of the paths in most. A block stays if a descendant does.
-func (p *Paths) Limit(text string, most map[Path]int) string {
-	blocks := p.cut(syntax{}, text)
-	isKept, counts := make([]bool, len(blocks)), map[Path]int{}
-	for _, b := range blocks {
-		counts[b.path]++
-		if limit, isLimited := most[b.path]; isLimited && counts[b.path] > limit {
-			continue
-		}
-		for ; !isKept[b.at]; b = b.parent {
-			isKept[b.at] = true
-		}
-	}
-	if !slices.Contains(isKept, false) {
-		return text
-	}
-	var kept strings.Builder
-	gap := ""
-	for _, b := range blocks {
-		gap = longer(gap, b.gap)
-		if isKept[b.at] {
-			if b.text == "" {
-				gap = b.gap
-			}
-			kept.WriteString(gap + b.text)
-			gap = ""
-		}
-	}
-	return kept.String()
-}
-
 // outline returns the blocks of a text, with those of containers in their place.
-func (p *Paths) outline(x syntax, text string, within Path) (all []*block) {
+func (p *pathTable) outline(x syntax, text string, within pathID) (all []*block) {
 	for _, b := range p.cut(x, text) {
 		if b.text == "" {
 			b.path = within
@@ -112,7 +72,7 @@ func difference(text, right string) (_ Finding, differs bool) {
 	if text == right {
 		return Finding{}, false
 	}
-	var p Paths
+	var p pathTable
 	got, want := p.outline(syntax{}, text, 0), p.outline(syntax{}, right, 0)
 	if b := firstSurplus(got, want); b != nil {
 		return Finding{Cause: Unwritten, Text: b.text}, true
@@ -146,8 +106,8 @@ func hasSamePlaces(x, y string, added []string) bool {
 // inheritsError reports whether one of some later texts still has a block that a wrong merge has added to the right
 // text, or lacks one that it has lost. Further copies of a block count only if asked for.
 func inheritsError(wrong, right string, later [2]string, countsCopies bool) bool {
-	var p Paths
-	counts := map[Path][4]int{}
+	var p pathTable
+	counts := map[pathID][4]int{}
 	for i, text := range []string{wrong, right, later[0], later[1]} {
 		for _, b := range p.outline(syntax{}, text, 0) {
 			n := counts[b.path]
@@ -167,7 +127,7 @@ func inheritsError(wrong, right string, later [2]string, countsCopies bool) bool
 // regrouping reports the first paragraph or code of a text whose lines, in any order, are not together in the right one.
 // The block before code counts as its part, since it says what the code is for.
 func regrouping(text, right string) (_ Finding, differs bool) {
-	var p Paths
+	var p pathTable
 	groupsOf := func(text string) (groups []*block) {
 		blocks := p.cut(syntax{}, text)
 		for _, lines := range paragraphsOf(blocks) {
@@ -191,7 +151,7 @@ func regrouping(text, right string) (_ Finding, differs bool) {
 
 // firstSurplus prefers a block with words to mere markup.
 func firstSurplus(blocks, allowed []*block) (surplus *block) {
-	left := make(map[Path]int, len(allowed))
+	left := make(map[pathID]int, len(allowed))
 	for _, b := range allowed {
 		left[b.path]++
 	}

@@ -13,6 +13,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
 )
@@ -33,7 +34,17 @@ const (
 	Carry Kind = "carry@erwik.invalid"
 	// Import has come with an import or a git push, or merges such a commit with later edits.
 	Import Kind = "import@erwik.invalid"
+	// Merge is an automatic merge. Nobody has written it; see package automerge.
+	Merge Kind = api.MergerAddress
 )
+
+// KeptApart marks an [Edit] whose author has asked for a second version beside the current one.
+const KeptApart Kind = "keep-both@erwik.invalid"
+
+// IsKeptApart reports whether a commit has that mark.
+func IsKeptApart(c *storage.Commit) bool {
+	return c.Import == "" && Kind(c.Committer.Email) == KeptApart
+}
 
 // FolderDeletion marks an [Edit] that deletes a page or file along with its folder. The node has written its summary.
 const FolderDeletion Kind = "folder-deletion@erwik.invalid"
@@ -54,12 +65,15 @@ func Of(c *storage.Commit) Kind {
 	if c.Import != "" || strings.HasSuffix(c.Committer.Email, UserDomain) {
 		return Import
 	}
+	if api.IsAutomaticMerge(c) {
+		return Merge
+	}
 	switch mark := Kind(c.Committer.Email); mark {
 	case Edit, Move, Revert, Takeback, Carry, Import:
 		return mark
 	case namedMove:
 		return Move
-	case FolderDeletion, coedit.CommitterAddress:
+	case FolderDeletion, KeptApart, coedit.CommitterAddress:
 		return Edit
 	}
 	return guess(c)

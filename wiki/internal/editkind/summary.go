@@ -26,6 +26,8 @@ const (
 
 	// RestoreSummary is the summary of the restoration of a deleted page.
 	RestoreSummary = "restored"
+	// MergeSummary is the summary of a [Merge].
+	MergeSummary = "merged automatically"
 	// ImportMergeSummary is the summary of the merge of an imported version with later edits.
 	ImportMergeSummary = "merged an import with later edits"
 )

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -90,6 +91,9 @@ func (x *Index) Predecessors(c *storage.Commit) (before []storage.Hash, err erro
 		if err == nil {
 			parents = append(parents, parent)
 		}
+	}
+	if c.Kind == storage.KindDelete && api.IsAutomaticMerge(c) { // it repeats a deletion, whose last text may be newer
+		parents = slices.DeleteFunc(parents, func(p *storage.Commit) bool { return p.Kind != storage.KindDelete })
 	}
 	if len(parents) == 1 && parents[0].Kind != storage.KindDelete {
 		return c.Parents, nil

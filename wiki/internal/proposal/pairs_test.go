@@ -123,7 +123,7 @@ func (plan schedule) run(t *testing.T) {
 		sites[0].commit(name, written[name])
 	}
 	meet(sites...)
-	pair := 0
+	pair, doubled := 0, 0
 	for round := range rounds {
 		for i, s := range sites {
 			for _, name := range names {
@@ -153,10 +153,13 @@ func (plan schedule) run(t *testing.T) {
 			pair += 1 + random.IntN(2)
 		}
 		meet(sites[pair%3], sites[(pair+1)%3])
+		if plan.oneWay {
+			doubled += mergeDoubledItems(sites, names)
+		}
 	}
 	meet(sites...)
 
-	conflicts, doubled := 0, 0
+	conflicts := 0
 	for _, name := range names {
 		p := sites[0].page(name)
 		want := slices.Sorted(strings.Lines(written[name]))
@@ -164,9 +167,6 @@ func (plan schedule) run(t *testing.T) {
 			continue
 		}
 		conflicts++
-		if slices.ContainsFunc(p.Versions, hasDoubledItem) {
-			doubled++
-		}
 		for _, s := range sites[:2] {
 			text := s.proposal(name)
 			if !slices.Equal(slices.Sorted(strings.Lines(text)), want) {
@@ -177,7 +177,7 @@ func (plan schedule) run(t *testing.T) {
 			check(t, err)
 		}
 	}
-	t.Logf("of %d pages, %d were in conflict, %d of them with a doubled item", pages, conflicts, doubled)
+	t.Logf("of %d pages, %d were in conflict, and %d merges of the rules doubled an item", pages, conflicts, doubled)
 	if conflicts < pages/50 || plan.oneWay && doubled == 0 {
 		t.Error("the schedule no longer makes the conflicts that it is for")
 	}
@@ -196,8 +196,26 @@ func versionsOf(p *page.Page) (all string) {
 	return all
 }
 
-func hasDoubledItem(version page.Version) bool {
-	_, list, _ := strings.Cut(string(version.Text), "- first\n")
+// mergeDoubledItems has each site correct the pages in which the merge rules double an item, before anybody edits them.
+func mergeDoubledItems(sites []*site, names []page.Name) (count int) {
+	for _, s := range sites {
+		for _, name := range names {
+			if !hasDoubledItem(s.page(name)) {
+				continue
+			}
+			count++
+			_, err := s.pages.MergeHeads(s.t.Context(), name)
+			check(s.t, err)
+			if p := s.page(name); hasDoubledItem(p) {
+				s.t.Errorf("%s keeps a doubled item, with the warnings %q:\n%s", name, p.Warnings, p.Text)
+			}
+		}
+	}
+	return count
+}
+
+func hasDoubledItem(p *page.Page) bool {
+	_, list, _ := strings.Cut(string(p.Text), "- first\n")
 	items := slices.Sorted(strings.Lines(list))
 	return len(slices.Compact(items)) < len(items)
 }

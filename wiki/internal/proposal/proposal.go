@@ -1,8 +1,9 @@
-// Package proposal offers a text for a conflict that only the merge rules see.
+// Package proposal offers a text for a conflict that only the merge rules see, and that no node resolves by itself.
 //
-// That is the result of the merge by blocks, or for people who wrote together that of [page.Unite]. It is no part of
-// the rules: a page changes only when somebody accepts it. A proposal depends only on the heads and their ancestors,
-// so nodes of one release that accept it independently save the same text.
+// For people who wrote together, that is the result of [page.Unite]. Otherwise it is the merge by blocks, as for
+// versions that were kept apart on request. It is no part of the rules: a page changes only when somebody accepts it.
+// A proposal depends only on the heads and their ancestors, so nodes of one release that accept it independently save
+// the same text.
 package proposal
 
 import (
@@ -36,13 +37,10 @@ func propose(ctx context.Context, g page.Graph, p *page.Page) (text string, work
 		return "", 0, nil
 	}
 	r := &reader{ctx: ctx, graph: g}
-	history := &blockmerge.History{Graph: r, Shown: r.shown, ItemsOnce: true}
+	history := &blockmerge.History{Graph: r, Shown: r.shown}
 	text, err = page.Unite(ctx, r, p.View)
 	if err == nil && text == "" {
 		text, err = mergeVersions(ctx, history, p.Versions)
-		if text != "" {
-			text, err = withoutCopies(r, p.View, text)
-		}
 	}
 	work = r.spent + history.Spent()
 	isRemote := errors.Is(err, storage.ErrNotFound) // a node that is still copying shows pages of others

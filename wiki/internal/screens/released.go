@@ -10,7 +10,6 @@ type (
 	ErrorData    = web.Error
 	FileData     = web.File
 	FilesData    = web.Files
-	ListData     = web.List
 	MissingData  = web.Missing
 	MoveData     = web.Move
 	RecentData   = web.Recent

@@ -51,7 +51,7 @@ func TestReleasedDataIsEnough(t *testing.T) {
 // TestScreensHideNoField: a template would get the screen's value in place of the released one.
 func TestScreensHideNoField(t *testing.T) {
 	for _, screen := range []Screen{
-		ConflictWithProposal{}, ListWithProposals{}, Upload{}, RemarkedFile{}, MissingWithFolder{}, DeletedWithFolders{}, FormattedDiff{},
+		ConflictWithProposal{}, Upload{}, RemarkedFile{}, MissingWithFolder{}, DeletedWithFolders{}, FormattedDiff{},
 	} {
 		outer := reflect.TypeOf(screen)
 		released := outer.Field(0).Type.Elem()

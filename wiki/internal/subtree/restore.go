@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/automerge"
 	"github.com/erwik/erwik/wiki/internal/editkind"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -32,8 +33,14 @@ func (f Folder) revision(h storage.Hash) (storage.Revision, error) {
 	return f.original(r), nil
 }
 
-// original returns the deletion that an erasure has repeated on a cleaned version, or else its argument.
+// original returns the deletion that an erasure has repeated on a cleaned version, or a node on an automatic merge.
+// Otherwise it returns its argument.
 func (f Folder) original(deletion storage.Revision) storage.Revision {
+	if api.IsAutomaticMerge(deletion.Commit) {
+		if first, err := f.Store.Revision(automerge.Edits(f.Store, deletion.Commit)[0].Hash); err == nil {
+			deletion = first
+		}
+	}
 	for slices.Contains(deletion.Parents, deletion.Previous) {
 		version, err := f.Store.Revision(deletion.Previous)
 		if err != nil || len(version.Parents) == 0 {

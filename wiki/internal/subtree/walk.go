@@ -11,6 +11,7 @@ import (
 
 // Store has the pages and files that the caller may read, also the deleted ones.
 type Store interface {
+	Commit(storage.Hash) (*storage.Commit, error)
 	Heads(path string) ([]storage.Head, error)
 	Paths(prefix, after string, limit int) ([]storage.PathHeads, error)
 	Files(prefix, after string, limit int) ([]storage.PathHeads, error)

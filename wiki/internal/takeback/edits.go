@@ -51,6 +51,9 @@ func editsOf(ctx context.Context, store page.Store, pages *page.Service, request
 }
 
 func isBy(c *storage.Commit, author string) bool {
+	if api.IsAutomaticMerge(c) { // it only bears the names of the writers
+		return false
+	}
 	return strings.EqualFold(c.Author.Name, author) || isSentBy(c, author)
 }
 

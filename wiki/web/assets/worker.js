@@ -165,7 +165,7 @@ const isInConflict = (name) => fetch(apiPath(name)).then((response) => response.
 // sendEdit saves an edit. One that conflicts becomes a listed conflict; one that is refused stays here.
 // Its commit has exactly its text, so that a draft which continues it has a true base.
 async function sendEdit({ id, user, page, text, base, author, language = "en" }) {
-  const response = await fetch(apiPath(page) + "?verbatim=1", {
+  const response = await fetch(apiPath(page) + "?verbatim=1&merge=1", {
     method: "PUT", redirect: "manual", headers: { "Content-Type": "application/json", "Erwik-Expect-User": user, "Erwik-Language": language },
     body: JSON.stringify({ text, base, author, summary: "edited offline", keep_both: true }),
   });

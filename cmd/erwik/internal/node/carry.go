@@ -38,7 +38,7 @@ func (c *carrier) open() error {
 	erasures := carryErasures{n.erasures.ledger, n.erasures.service}
 	c.service = carry.New(carry.Config{
 		Store: n.store, Mesh: n.member, Greeter: greeter{n}, Rules: rules, Erasures: erasures, AwaitDecision: c.awaitDecision,
-		CountUnresolved: c.countUnresolved, Now: func() time.Time { return time.Now().Add(n.cfg.clockError) },
+		MergeHeads: c.mergeHeads, CountUnresolved: c.countUnresolved, Now: func() time.Time { return time.Now().Add(n.cfg.clockError) },
 	})
 	c.host = &medium.Host{Visit: c.service.Visit}
 	c.host.Life, c.endVisits = context.WithCancel(context.Background())
@@ -57,6 +57,31 @@ func (c *carrier) awaitDecision(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, decisionTime)
 	defer cancel()
 	_ = n.main.Refresh(ctx) // otherwise it goes with the next stick
+}
+
+// mergingTime is how long a stick waits for automatic merges.
+const mergingTime = 30 * time.Second
+
+func (c *carrier) mergeHeads(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, mergingTime)
+	defer cancel()
+	pages := c.pages()
+	for after := ""; ; {
+		diverged, err := c.node.store.Diverged(after, page.MaxList)
+		if err != nil || len(diverged) == 0 {
+			return err
+		}
+		for _, p := range diverged {
+			after = p.Path
+			name, isPage := page.NameOfPath(p.Path)
+			if !isPage {
+				continue
+			}
+			if _, err := pages.MergeHeads(ctx, name); err != nil && !errors.Is(err, storage.ErrHeadsMoved) {
+				return err
+			}
+		}
+	}
 }
 
 // countingTime is how long a stick waits for the count of conflicts and merges to check.

@@ -13,10 +13,11 @@ import (
 )
 
 // conflictOfAdditions makes two heads that add a line each, and have more bases than the merge rules take.
-// It returns a function that adds another such head.
+// They are kept apart on request. It returns a function that adds another such head.
 func conflictOfAdditions(c caller, name string) (add func(line string)) {
 	save := func(author, text string, parents ...storage.Hash) storage.Hash {
 		draft := storage.Draft{Kind: storage.KindPage, Path: name + ".md", Content: []byte(text), Parents: parents, Author: storage.Ident{Name: author}}
+		draft.CommitterEmail = "keep-both@erwik.invalid"
 		commits, err := c.node.store.Save(c.t.Context(), draft)
 		if err != nil {
 			c.t.Fatal(err)
@@ -65,15 +66,17 @@ func TestAcceptProposals(t *testing.T) {
 	if view := editor.want(200, "GET", "/Locked/List", "", "What they share stands once"); strings.Contains(view, `value="accept"`) {
 		t.Error("a page that the reader may not edit has the button")
 	}
-	editor.want(200, "GET", "/-/conflicts", "", "Pages with a proposal: 2")
 	if listed := editor.want(200, "GET", "proposals", "", "Two", "Late"); strings.Contains(listed, "/List") {
 		t.Errorf("the proposals of the editor: %s", listed)
 	}
 
-	all := admin.want(200, "GET", "/-/conflicts", "", "Pages with a proposal: 4")
+	all := url.Values{} // the form of an older release's screen
+	for _, p := range decoded[api.List[api.ProposedText]](t, admin.want(200, "GET", "proposals", "")).Items {
+		all.Add("proposal", strings.Join(api.Map(p.Heads, storage.Hash.String), " ")+":"+p.Path)
+	}
 	add["Late"]("- tea\n")
-	next := editor.send("POST", "/-/conflicts", hiddenFields(all, "proposal")).Header().Get("Location")
-	editor.want(200, "GET", next, "", "Conflicts resolved: 1.", "have changed: 3.", "Pages with a proposal: 1")
+	next := editor.send("POST", "/-/conflicts", all.Encode()).Header().Get("Location")
+	editor.want(200, "GET", next, "", "Conflicts resolved: 1.", "have changed: 3.")
 
 	for _, p := range decoded[api.List[api.ProposedText]](t, admin.want(200, "GET", "proposals", "")).Items {
 		heads := strings.Join(api.Map(p.Heads, storage.Hash.String), `", "`)

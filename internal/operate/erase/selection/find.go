@@ -79,6 +79,9 @@ func (f Selector) Revisions(ctx context.Context, path string, commits []storage.
 		return nil, err
 	}
 	for _, path := range append(s.Paths(), path) {
+		if err := s.addAutomaticMerges(path); err != nil {
+			return nil, err
+		}
 		if err := s.noteInherited(path); err != nil {
 			return nil, err
 		}

@@ -129,10 +129,22 @@ func (s *Selection) cleanLive(ctx context.Context, path string, c *cleaning) err
 		c.drafts, c.outcome.Current = s.onAllHeads(heads, view), Cleaned
 	default:
 		for _, h := range going {
-			err = errors.Join(err, s.replace(c, h.Hash, reverts))
+			err = errors.Join(err, s.cleanHead(ctx, c, h.Hash, reverts))
 		}
 	}
 	return err
+}
+
+// cleanHead adds the successors of one head that goes.
+func (s *Selection) cleanHead(ctx context.Context, c *cleaning, head storage.Hash, reverts bool) error {
+	commit, err := Graph{s.store}.Commit(head)
+	if err != nil {
+		return err
+	}
+	if s.Kind == api.EraseRevision && api.IsAutomaticMerge(commit) {
+		return s.revertMerge(ctx, c, commit)
+	}
+	return s.replace(c, head, reverts)
 }
 
 func (s *Selection) view(ctx context.Context, path string) ([]storage.Head, View, error) {

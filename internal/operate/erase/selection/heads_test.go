@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/erase/ledger"
 	"github.com/erwik/erwik/storage"
 )
@@ -59,5 +60,30 @@ func TestCleanVersionsOfAConflict(t *testing.T) {
 		if err := errors.Join(err, f.Ledger.Close(), store.Close()); err != nil || strings.Join(texts, ", ") != want {
 			t.Errorf("the heads are %q, want %s: %v", texts, want, err)
 		}
+	}
+}
+
+// TestAutomaticMergeGoesWithARevision: what else each side has written stays.
+func TestAutomaticMergeGoesWithARevision(t *testing.T) {
+	store := must(storage.Open(storage.Config{Dir: t.TempDir()}))
+	f := Selector{Store: store, Ledger: must(ledger.Open(store, nil)), Wiki: conflicting{}}
+	page := func(text string, after ...int) storage.Draft {
+		return storage.Draft{Kind: storage.KindPage, Path: "P.md", Content: []byte(text), After: after, Author: storage.Ident{Name: "a"}}
+	}
+	merge := page("a hunter2 b", 2, 3)
+	merge.CommitterEmail = api.MergerAddress
+	saved := must(store.Save(t.Context(), page("base"), page("a", 0), page("a hunter2", 1), page("b", 0), merge))
+	selected := must(f.Revisions(t.Context(), "P.md", []storage.Hash{saved[2].Hash}))
+	if !selected.has(saved[4].Hash) {
+		t.Error("the merge is not selected")
+	}
+	err := selected.Clean(t.Context(), "admin")
+	var texts []string
+	for _, h := range must(store.Heads("P.md")) {
+		texts = append(texts, string(must(store.Content(h.Hash))))
+	}
+	slices.Sort(texts)
+	if err := errors.Join(err, f.Ledger.Close(), store.Close()); err != nil || !slices.Equal(texts, []string{"a", "b"}) {
+		t.Errorf("the heads are %q, want a and b: %v", texts, err)
 	}
 }

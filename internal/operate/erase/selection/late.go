@@ -269,7 +269,8 @@ func (l *lateSearch) ownDescendants() map[string]map[storage.Hash]bool {
 	return byPath
 }
 
-// addMerged adds late edits if their work lives on in a merge with what the eraser has left. Otherwise they stay.
+// addMerged adds late edits if their work lives on in a merge with what the eraser has left. Otherwise they stay,
+// unless they are automatic merges.
 func (l *lateSearch) addMerged(ctx context.Context, path string, edits map[storage.Hash]bool) error {
 	revisions, err := l.store.Revisions(path)
 	if err != nil {
@@ -291,7 +292,7 @@ func (l *lateSearch) addMerged(ctx context.Context, path string, edits map[stora
 	}
 	isMerged := !view.Conflict && slices.ContainsFunc(heads, func(h storage.Head) bool { return !l.texts[h.Hash] })
 	for _, r := range slices.Backward(revisions) {
-		if edits[r.Hash] && isMerged {
+		if edits[r.Hash] && (isMerged || api.IsAutomaticMerge(r.Commit)) {
 			err = errors.Join(err, l.addIfLate(r, pattern.Match{}))
 		} else if edits[r.Hash] {
 			l.Review = append(l.Review, r.Hash)

@@ -3,6 +3,7 @@ package history
 import (
 	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -16,8 +17,8 @@ const (
 )
 
 // changeReader iterates over the changes that match a filter, newest first, for one request. A rename appears once: the
-// commit that deletes the old name is skipped. The iterator stops after reading maxChanges commits from the store, so
-// that a filter with few matches cannot make a request scan the whole history.
+// commit that deletes the old name is skipped, and so are automatic merges. The iterator stops after reading maxChanges
+// commits from the store, so that a filter with few matches cannot make a request scan the whole history.
 type changeReader struct {
 	pages    *page.Service
 	runs     *lru.Cache[runKey, runSummary]
@@ -62,7 +63,7 @@ func (r *changeReader) peek() (*storage.Revision, error) {
 		if len(r.batch) == 0 {
 			return nil, nil
 		}
-		if c := &r.batch[0]; r.filter.has(c) && !r.isOldName(c) {
+		if c := &r.batch[0]; r.filter.has(c) && !r.isOldName(c) && !api.IsAutomaticMerge(c.Commit) {
 			return c, nil
 		}
 		r.take()

@@ -2,8 +2,10 @@ package history
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/page"
@@ -50,6 +52,7 @@ func (h *Handler) Diff(w http.ResponseWriter, r *http.Request, name page.Name) e
 	if err != nil {
 		return err
 	}
+	edits = slices.DeleteFunc(edits, api.IsAutomaticMerge)
 	show.Edits, show.Authors = len(edits), h.words.People(h.words.AuthorsOf(edits))
 	old := []*storage.Commit{d.From, d.To}
 	if len(edits) == 1 {

@@ -12,12 +12,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/html/internal/render"
+	"github.com/erwik/erwik/wiki/internal/automerge"
 	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -102,6 +104,7 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 	} else if len(p.Heads) > 1 {
 		show.Several = h.lang.T("Merged into the current text")
 	}
+	show.Merges = h.mergedVersions(name, revisions)
 	shown := make([]*web.Revision, len(revisions))
 	for i, c := range revisions {
 		shown[i] = new(h.words.Revision(c.Commit))
@@ -130,6 +133,24 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 		status = http.StatusNotFound
 	}
 	return h.layout.Respond(w, r, status, screens.History(show))
+}
+
+// mergedVersions returns, by the hash of each automatic merge among revisions, links to the versions of the named page
+// that it has joined.
+func (h *Handler) mergedVersions(name page.Name, revisions []storage.Revision) map[string][]web.Link {
+	merges := map[string][]web.Link{}
+	for _, r := range revisions {
+		if !api.IsAutomaticMerge(r.Commit) {
+			continue
+		}
+		merges[r.Hash.String()] = api.Map(automerge.Edits(h.store, r.Commit), func(edit *storage.Commit) web.Link {
+			return web.Link{
+				URL:  server.PageURL(name) + "?rev=" + edit.Hash.String(),
+				Text: h.lang.T("the version by %s on %s", h.words.Author(edit), edit.Committer.Name),
+			}
+		})
+	}
+	return merges
 }
 
 // followsOthers reports whether a page's name was used by another page before it. revisions is the oldest part of the

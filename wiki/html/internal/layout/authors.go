@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/automerge"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -23,7 +24,8 @@ const Anonymous = "anonymous"
 func (w Words) Revision(c *storage.Commit) web.Revision {
 	r := web.Revision{
 		Hash: c.Hash.String(), Short: c.Hash.String()[:10], Page: server.ShownPath(c.Path),
-		Author: w.byline(c), Unverified: w.principal.Accounts && !scoped.IsVerified(c) && c.Author.Name != Anonymous, Node: c.Committer.Name, Summary: coedit.Summary(c),
+		Author: w.byline(c), Unverified: slices.ContainsFunc(automerge.Edits(w.commits, c), w.isUnverified),
+		Node: c.Committer.Name, Summary: coedit.Summary(c),
 		Time: web.At(c.Author.When()), Deleted: c.Kind == storage.KindDelete, First: len(c.Parents) == 0,
 	}
 	if scoped.UserOf(c) != "" && w.Author(c) != c.Author.Name {
@@ -35,6 +37,9 @@ func (w Words) Revision(c *storage.Commit) web.Revision {
 	r.PageURL = markdown.URL(r.Page)
 	r.URL = r.PageURL + "?rev=" + r.Hash
 	r.DiffURL = r.PageURL + "?diff=.." + r.Hash
+	if api.IsAutomaticMerge(c) {
+		r.Summary = w.lang.T("Merged automatically")
+	}
 	if c.Erased {
 		r.Erased, r.Unverified, r.Summary = true, false, w.lang.T("Erased")
 		if by := w.pages.Erasures().By(c.Hash); by != "" {
@@ -46,9 +51,26 @@ func (w Words) Revision(c *storage.Commit) web.Revision {
 	return r
 }
 
-// Author returns the name by which a sentence calls the author of c: the present display name of the author's account
-// if there is one, a translated "Anonymous" for an edit without a name, and otherwise the name in the commit.
+func (w Words) isUnverified(c *storage.Commit) bool {
+	return w.principal.Accounts && !scoped.IsVerified(c) && c.Author.Name != Anonymous
+}
+
+// Author returns the name by which a sentence calls the author of c, or the writers if c is an automatic merge.
 func (w Words) Author(c *storage.Commit) string {
+	if !api.IsAutomaticMerge(c) {
+		return w.nameOf(c)
+	}
+	var names []string
+	for _, edit := range automerge.Edits(w.commits, c) {
+		names = append(names, w.writers(edit)...)
+	}
+	slices.Sort(names)
+	return w.People(slices.Compact(names))
+}
+
+// nameOf returns the present display name of the account that has made c if there is one, a translated "Anonymous" for
+// an edit without a name, and otherwise the name in the commit.
+func (w Words) nameOf(c *storage.Commit) string {
 	if user := scoped.UserOf(c); user != "" {
 		return cmp.Or(w.users.DisplayName(user), c.Author.Name)
 	}
@@ -62,7 +84,7 @@ func (w Words) Author(c *storage.Commit) string {
 // session. In a wiki with accounts, a co-author who has only typed a name is marked "(not logged in)", since anybody
 // can type any name.
 func (w Words) writers(c *storage.Commit) []string {
-	names := []string{w.Author(c)}
+	names := []string{w.nameOf(c)}
 	for _, other := range coedit.MarkOf(c).CoAuthors {
 		switch {
 		case other.User != "":
@@ -94,12 +116,10 @@ func (w Words) byline(c *storage.Commit) string {
 func (w Words) AuthorsOf(commits []*storage.Commit) []string {
 	var names []string
 	for _, c := range commits {
-		if name := w.Author(c); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = append(names, api.Map(automerge.Edits(w.commits, c), w.nameOf)...)
 	}
 	slices.Sort(names)
-	return names
+	return slices.Compact(names)
 }
 
 // VersionAuthors returns the names of the people who wrote versions, the competing versions of a page, sorted and

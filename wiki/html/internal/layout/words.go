@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/internal/ancestry"
 	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
@@ -21,6 +22,7 @@ import (
 type Words struct {
 	principal *route.Principal // the reader
 	pages     *page.Service
+	commits   ancestry.Commits
 	users     userDirectory
 	lang      i18n.Language
 }
@@ -35,6 +37,7 @@ func (l Layout) Words() Words {
 	return Words{
 		principal: &l.wiki.Principal,
 		pages:     l.wiki.Pages,
+		commits:   l.wiki.Store,
 		users:     l.wiki,
 		lang:      l.lang,
 	}

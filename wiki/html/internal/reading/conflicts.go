@@ -5,7 +5,6 @@ import (
 	"html/template"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -37,7 +36,7 @@ const conflictsLength = 50
 const warningsURL = "/-/conflicts?warnings"
 
 // Conflicts shows one reader the pages whose concurrent edits could not be merged, singly and as a list. Some conflicts
-// have a proposal: a text from a finer merge than the automatic one, which takes effect only if somebody accepts it.
+// have a proposal: a text with the changes of all versions, which takes effect only if somebody accepts it.
 type Conflicts struct {
 	wiki     *server.Server // the reader's view
 	lang     i18n.Language
@@ -183,11 +182,8 @@ func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	screen, err := h.conflictsScreen(r, show)
-	if err != nil {
-		return err
-	}
-	return h.layout.Respond(w, r, http.StatusOK, screen)
+	show.Notices = h.acceptedNotices(r.URL.Query())
+	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
 }
 
 // addMergesToCheck adds the section "Merges to check" to the list of conflicts. The section has up to conflictsLength
@@ -214,33 +210,15 @@ func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor str
 	return nil
 }
 
-// conflictsScreen completes the screen that lists the pages in conflict. It marks the pages that have a proposed merge
-// which the reader may accept, and adds a form that accepts these proposals at once, including proposals in later parts
-// of the list. After that form was sent, the query of r has the numbers of resolved and remaining conflicts, which
-// become notices.
-func (h *Conflicts) conflictsScreen(r *http.Request, show *web.List) (screens.Screen, error) {
-	query := r.URL.Query()
+// acceptedNotices tells what POST /-/conflicts has done, whose redirect has the numbers of resolved and remaining
+// conflicts in its query.
+func (h *Conflicts) acceptedNotices(query url.Values) (notices []web.Notice) {
 	if count, _ := strconv.Atoi(query.Get("resolved")); count > 0 {
-		show.Notices = append(show.Notices, web.Notice{Text: h.lang.T("Conflicts resolved: %d.", count)})
+		notices = append(notices, web.Notice{Text: h.lang.T("Conflicts resolved: %d.", count)})
 	}
 	if count, _ := strconv.Atoi(query.Get("left")); count > 0 {
 		text := h.lang.T("Left as they are, because the pages or your rights have changed: %d.", count)
-		show.Notices = append(show.Notices, web.Notice{Class: "warn", Text: text})
+		notices = append(notices, web.Notice{Class: "warn", Text: text})
 	}
-	if len(show.Items) == 0 || !h.wiki.Principal.Accounts && !h.wiki.Guard.MayEdit(r) {
-		return screens.List(show), nil
-	}
-	proposals, _, err := proposal.List(r.Context(), h.wiki, query.Get("cursor"))
-	if err != nil || len(proposals) == 0 {
-		return screens.List(show), err
-	}
-	screen := screens.ListWithProposals{ListData: show}
-	for _, p := range proposals {
-		screen.Proposals = append(screen.Proposals, screens.Proposed{Page: p.Path, Base: layout.JoinBase(p.Heads)})
-		address := server.PageURL(page.Name(p.Path))
-		if i := slices.IndexFunc(show.Items, func(item web.ListItem) bool { return item.URL == address }); i >= 0 {
-			show.Items[i].Badge = h.lang.T("Proposal")
-		}
-	}
-	return screen, nil
+	return notices
 }

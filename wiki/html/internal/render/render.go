@@ -164,6 +164,7 @@ func (r Renderer) translateDocument(doc *markdown.Document) {
 		{"<summary>", i18n.Mark("Properties"), "</summary>\n<pre>"},
 		{`<input aria-label="`, i18n.Mark("Done"), `"`},
 		{` title="`, i18n.Mark("Ambiguous link: it could also mean"), " "},
+		{`<p class="callout warn">`, i18n.Mark("This embedded page has several versions. Open it to check them."), "</p>"},
 		{`<p class="notice">`, i18n.Mark("This page is too complex to format, so it is shown as plain text."), "</p>"},
 	} {
 		translated := own[0] + template.HTMLEscapeString(r.lang.T(own[1])) + own[2]
