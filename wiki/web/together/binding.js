@@ -2,6 +2,8 @@
 /* global fieldOf, say */
 import { atCursor, corrections, cross, listOf, setOf, textOf, unpack } from "./changes.js";
 import { Correction, selectionInReplacement } from "./correction.js";
+import { pairFence } from "./fence.js";
+import { belowTypist, selectionAtLineEnd } from "./lineend.js";
 import { movedSelection, Moves } from "./moves.js";
 import { leastChanges } from "./narrow.js";
 import { History, takeUndoKeys } from "./undo.js";
@@ -30,6 +32,8 @@ export class Binding {
     this.moves = new Moves();
     this.correction = new Correction();
     this.isApplying = false;
+    /** @type {number[]} The cursors of the other writers, in the confirmed text. */
+    this.cursors = [];
     /** @type {ChangeSet | null} What the writer has changed since `watch`. */
     this.watched = null;
     if (editor.text() !== client.doc.toString()) editor.load(client.doc.toString());
@@ -38,17 +42,44 @@ export class Binding {
     });
     editor.onSwitch(() => { this.history = new History(); });
     takeUndoKeys(this.field, (direction) => this.step(direction), ended);
+    this.field.addEventListener("compositionend", ({ data }) => {
+      this.history.endWord();
+      if (data) this.pairFence(false); // many keyboards compose a backtick
+    }, { signal: ended });
   }
 
   /** @param {Change[]} list */
   notice(list) {
     const { doc } = this.client;
-    const changes = leastChanges(atCursor(list, doc, this.editor.selection().to), doc);
-    if (!this.editor.isVisual()) this.history.edit(changes, doc, performance.now());
+    const least = leastChanges(atCursor(list, doc, this.editor.selection().to), doc);
+    const changes = belowTypist(least, doc, this.cursors.map((at) => this.client.placeOf(at)));
+    if (!this.editor.isVisual()) this.noticeInSource(changes);
     this.moves.edit(changes);
     this.record(this.correction.edit(changes, doc, performance.now()));
     if (this.correction.isOpen) this.client.markCorrection();
     if (corrections(changes).length > 0) queueMicrotask(() => this.correct()); // once the editor has done with the key
+  }
+
+  /** @param {ChangeSet} changes are the writer's in the Markdown editor, and not yet recorded. */
+  noticeInSource(changes) {
+    const isComposing = this.editor.isComposing(), grown = changes.newLength - changes.length;
+    this.history.edit(changes, this.client.doc, performance.now(), isComposing);
+    if (!isComposing && Math.abs(grown) === 1) queueMicrotask(() => this.pairFence(grown < 0));
+  }
+
+  /**
+   * Adds to the last key what keeps code closed. Both are sent together, and undone together.
+   * @param {boolean} hasDeleted
+   */
+  pairFence(hasDeleted) {
+    const { doc } = this.client, selection = this.editor.selection();
+    const change = pairFence(doc, selection.to, hasDeleted);
+    if (!change) return;
+    const changes = setOf([change], doc.length);
+    this.history.edit(changes, doc, this.history.editedAt);
+    this.moves.edit(changes);
+    this.record(changes);
+    this.apply(changes, selection);
   }
 
   /** @param {ChangeSet} changes */
@@ -98,13 +129,15 @@ export class Binding {
   hear(entries) {
     let all = setOf([], this.client.doc.length);
     let selection = this.editor.selection(), hasMoved = false;
+    const isTyping = Boolean(this.correction.runAt(selection, performance.now())); // following others would then mix letters
     for (const entry of entries) { // one by one, since a later entry may blur a move
       const before = this.client.doc;
       const theirs = this.client.hear(entry);
       const { own, moved: withBlock } = this.moves.hear(theirs, before, selection);
       if (!own.empty) this.record(own);
       const both = theirs.compose(own);
-      const moved = withBlock ?? selectionInReplacement(both, before, selection);
+      const atLineEnd = isTyping ? undefined : selectionAtLineEnd(both, before, selection);
+      const moved = withBlock ?? selectionInReplacement(both, before, selection) ?? atLineEnd;
       selection = moved ?? { from: both.mapPos(selection.from), to: both.mapPos(selection.to) };
       hasMoved ||= Boolean(moved);
       all = all.compose(both);
@@ -129,6 +162,7 @@ export class Binding {
     const typed = this.watched ?? setOf([], this.client.doc.length);
     const { own, theirs } = cross(typed, unpack(toClient, typed.length));
     this.watched = null;
+    this.cursors = [];
     this.client = client;
     client.edit(own);
     this.show(theirs);

@@ -69,7 +69,7 @@ export class Correction {
       this.close();
       return changes;
     }
-    const run = this.run && meet(this.run, change) && now - this.keyAt < time.fresh ? this.run : null;
+    const run = this.runAt(change, now);
     const range = withFigures(change, doc), old = doc.sliceString(range.from, range.to);
     const corrects = /[\p{L}\p{N}]/u.test(old) && !(run && covers(run, range));
     if (corrects && !this.isOpen) this.openedAt = now;
@@ -82,6 +82,15 @@ export class Correction {
     if (!corrects) return changes;
     const insert = doc.sliceString(range.from, change.from) + change.insert + doc.sliceString(change.to, range.to);
     return setOf([{ ...range, insert }], doc.length);
+  }
+
+  /**
+   * Returns what the writer has just typed at a place, or null if they are not typing there.
+   * @param {Range} place
+   * @param {number} now
+   */
+  runAt(place, now) {
+    return this.run && meet(this.run, place) && now - this.keyAt < time.fresh ? this.run : null;
   }
 
   /** @param {ChangeSet} changes are not the writer's keys. */

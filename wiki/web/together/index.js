@@ -4,6 +4,7 @@
 //   client.js, changes.js, undo.js   the text and its changes; they need no browser
 //   moves.js, narrow.js              keep a change to what it means, and keys with their block
 //   correction.js                    keeps a correction whole
+//   fence.js, lineend.js             keep code closed, and a sentence on its line
 //   delay.js, merge.js, private.js   merge what was written apart from the others
 //   session.js, stream.js            talk to the node
 //   binding.js, screen.js, draft.js  connect that to the editor, its bars and its drafts

@@ -20,7 +20,7 @@ const time = {
   reconnect: 1000,
   refused: 5000, // the next try after the node has ended the stream
   quiet: 800, // without a key, before the whole text is saved or merged
-  composing: 15000, // for which a word of an input method holds up the changes of others, without a key
+  composing: 15000, // for which a word of an input method holds up sending and hearing, without a key
   confirm: 12000, // that a command waits for the writer's changes
 };
 const mostBytes = 1 << 20;
@@ -71,6 +71,8 @@ export class Session {
     this.sent = { seq: 0, at: -Infinity, selection: "", isUnderWay: false };
     /** Whether Save or the like is under way, which the host takes only from a tab with a stream. */
     this.isBusy = false;
+    /** When the writer last gave such a command. All that they had typed by then counts as finished. */
+    this.commandAt = -Infinity;
     this.isReleased = false;
     this.hasLatestStream = true;
     this.otherTabs = new BroadcastChannel("erwik streams");
@@ -90,6 +92,16 @@ export class Session {
   /** Whether a word would be torn in two if the whole text were taken now. */
   get isTyping() {
     return this.editor.isComposing() || this.binding.correction.isOpen || performance.now() - this.editedAt < time.quiet;
+  }
+
+  /** Whether an input method is spelling a word. Some keyboards never end the last one, so this ends by itself. */
+  get isSpelling() {
+    return this.editor.isComposing() && performance.now() - this.editedAt < time.composing;
+  }
+
+  /** Whether the writer's last keys are no text yet. Then the tab neither sends them, nor shows the changes of others. */
+  get isUnfinished() {
+    return this.isSpelling || this.binding.correction.isOpen;
   }
 
   stop() {
@@ -167,11 +179,9 @@ export class Session {
   takeHeld() {
     if (this.isMerging || this.held.length === 0) return;
     if (this.mustMerge()) return void this.merge();
-    const isComposing = this.editor.isComposing() && performance.now() - this.editedAt < time.composing;
-    const mustWait = isComposing || this.binding.correction.isOpen;
     while (this.held.length > 0 && !this.stream.signal.aborted) {
       const [news] = this.held;
-      if (mustWait && news.entries?.some(({ seq, changes }) => !seq && changes.length > 0)) return;
+      if (this.isUnfinished && news.entries?.some(({ seq, changes }) => !seq && changes.length > 0)) return;
       this.held.shift();
       this.take(news);
     }
@@ -261,6 +271,7 @@ export class Session {
     this.news = news;
     if (news.ticket) this.keeper.keepSoon();
     const others = (news.writers ?? []).filter(({ own, head }) => !own && head >= 0);
+    this.binding.cursors = others.map(({ head }) => head);
     this.editor.showCursors(others.map(({ tab, name, head }) => ({ id: tab, name, at: this.client.placeOf(head) })));
   }
 
@@ -273,7 +284,7 @@ export class Session {
     if (this.isMerging) return;
     this.noticeDelay();
     if (client.queue.length === 0) {
-      if (this.binding.correction.isOpen) return;
+      if (this.isUnfinished && this.waitsSince > this.commandAt) return this.holdBack();
       this.isTooLong = 3 * client.doc.length > mostBytes && new Blob([client.doc.toString()]).size > mostBytes;
       if (this.isTooLong) return;
       this.pendingSince = Infinity;
@@ -289,6 +300,11 @@ export class Session {
     }
   }
 
+  /** The time that choosing a word takes is no delay of the line, so it leads to neither a warning nor a merge. */
+  holdBack() {
+    if (this.isSpelling && !this.client.isConfirmed) this.waitsSince = this.pendingSince = performance.now();
+  }
+
   /** @param {object} request */
   async post(request) {
     Object.assign(this.sent, { at: performance.now(), isUnderWay: true });
@@ -299,7 +315,7 @@ export class Session {
   /** Waits until the host has all that the writer has typed so far, and reports whether it does. */
   async isConfirmedSoon() {
     this.binding.correction.close();
-    const now = performance.now();
+    const now = this.commandAt = performance.now();
     const isWaiting = () => this.waitsSince <= now && !this.client.isConfirmed;
     while (isWaiting() && !this.end && this.news.problem !== "away" && performance.now() - now < time.confirm) await sleep(20);
     return !isWaiting() && !this.end;

@@ -14,22 +14,30 @@ export class History {
     /** @type {{undo: Step[], redo: Step[]}} The last step of each applies to the present text. */
     this.steps = { undo: [], redo: [] };
     this.editedAt = -Infinity;
+    /** Whether the last step ends in the unfinished word of an input method, so that the next change belongs to it. */
+    this.isInWord = false;
+  }
+
+  endWord() {
+    this.isInWord = false;
   }
 
   /**
    * @param {ChangeSet} changes are the writer's.
    * @param {Text} before
    * @param {number} now
+   * @param {boolean} [isComposing]
    */
-  edit(changes, before, now) {
+  edit(changes, before, now, isComposing = false) {
     const { undo } = this.steps;
-    const earlier = now - this.editedAt < groupTime ? undo.pop() : undefined;
+    const earlier = this.isInWord || now - this.editedAt < groupTime ? undo.pop() : undefined;
     const inverse = changes.invert(before);
     const both = earlier ? inverse.compose(earlier.changes) : inverse;
     const ofOthers = earlier ? gapsOf(earlier.changes) - earlier.gaps : 0;
     undo.push({ changes: both, gaps: gapsOf(both) - ofOthers });
     this.steps = { undo: undo.slice(-mostSteps), redo: [] };
     this.editedAt = now;
+    this.isInWord = isComposing;
   }
 
   /** @param {ChangeSet} changes are those of others. */

@@ -57,8 +57,8 @@ class Tab extends Session {
 
   follow() {}
 
-  hearEntries(entries, version) {
-    this.hear({ entries, ticket: String(version), writers: [{ own: true }] });
+  hearEntries(entries, version, others = []) {
+    this.hear({ entries, ticket: String(version), writers: [{ own: true }, ...others] });
   }
 
   async post({ seq, changes }) {
@@ -70,9 +70,10 @@ class Tab extends Session {
   /** Presses keys one by one, after a delay. ⌫ is Backspace, and … presses nothing. */
   type(keys, delay = 0) {
     [...keys].forEach((key, i) => setTimeout(() => {
-      const { to } = this.editor.selection();
-      if (key === "⌫") this.writer.dispatch({ changes: { from: to - 1, to } });
-      else if (key !== "…") this.writer.do(key);
+      if (key === "…") return;
+      if (key === "⌫") this.writer.put("", 1);
+      else if (this.writer.isVisual) this.writer.do(key === "\n" ? "@Enter" : key);
+      else this.writer.put(key);
     }, delay + i * time.key));
   }
 }
@@ -90,6 +91,7 @@ export class Meeting {
     this.tabs = pages.map((page) => {
       const { text, state } = new Editor(page), tab = new Tab(text, this);
       tab.writer.select(state.selection.main.anchor, state.selection.main.head);
+      tab.head = state.selection.main.head;
       return tab;
     });
   }
@@ -102,7 +104,12 @@ export class Meeting {
       else return;
     }
     const next = this.log.push(changes);
-    for (const tab of this.tabs) setTimeout(() => tab.hearEntries([{ seq: tab === sender ? seq : 0, changes: pack(changes) }], next), time.oneWay);
+    for (const tab of this.tabs) tab.head = changes.mapPos(tab.head);
+    changes.iterChangedRanges((_, __, ___, end) => { sender.head = end; });
+    for (const tab of this.tabs) {
+      const others = this.tabs.filter((other) => other !== tab).map(({ head }) => ({ head }));
+      setTimeout(() => tab.hearEntries([{ seq: tab === sender ? seq : 0, changes: pack(changes) }], next, others), time.oneWay);
+    }
   }
 
   get texts() {

@@ -10,21 +10,30 @@ import { Client } from "../client.js";
 globalThis.fieldOf = () => new EventTarget();
 
 export class Editor extends Writer {
+  isVisual = true;
+  isComposing = false;
+
   asPageEditor() {
     return {
       text: () => this.text,
       selection: () => this.state.selection.main,
-      isVisual: () => true,
-      isComposing: () => false,
+      isVisual: () => this.isVisual,
+      isComposing: () => this.isComposing,
       showCursors() {},
       onSwitch() {},
       onChange: (listener) => { this.onChange = listener; },
       apply: (changes, moved) => {
         const selection = moved && { anchor: moved.from, head: moved.to };
         this.dispatch({ changes, selection, annotations: Transaction.addToHistory.of(false), filter: false });
-        this.dispatch({ selection: snap(this.state, this.state.selection.main) });
+        if (this.isVisual) this.dispatch({ selection: snap(this.state, this.state.selection.main) });
       },
     };
+  }
+
+  /** Puts words in place of some characters before the cursor, as a textarea or an input method does. */
+  put(insert, replaced = 0) {
+    const { to } = this.state.selection.main, from = to - replaced;
+    this.dispatch({ changes: { from, to, insert }, selection: { anchor: from + insert.length }, filter: false });
   }
 
   take(transaction) {

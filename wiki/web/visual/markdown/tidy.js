@@ -111,23 +111,21 @@ export function trimMarks(tokens, isBad) {
 /**
  * Gives code a fence that is longer than any in it.
  * @param {Block} block
+ * @param {boolean} isLast Code that was open to the end of the page stays so: another writer may be about to close it.
  */
-function fitFence(block) {
+function fitFence(block, isLast) {
   const [, indent, fence = "```"] = /^(\s*)(`+|~+)?/.exec(block.head) ?? [];
   const inner = Array.from(wordsOf(tokensOf(block)).matchAll(/^[ \t]*(`+|~+)[ \t]*$/gm), (line) => line[1]);
   const longest = inner.reduce((most, run) => run[0] === fence[0] ? Math.max(most, run.length) : most, 0);
   const needed = fence[0].repeat(Math.max(fence.length, longest + 1));
-  if (needed === fence && block.tail !== "") return;
+  const staysOpen = isLast && block.origin?.kind === "code" && !block.parent;
+  if (needed === fence && (block.tail !== "" || staysOpen)) return;
   block.head = block.head.replace(fence, needed);
   block.tail = "\n" + indent + needed;
 }
 
 /** @param {Block} block */
 function tidyText(block) {
-  if (block.kind === "code") {
-    fitFence(block);
-    return;
-  }
   tidyLines(block);
   const tokens = liveTokens(block);
   joinMarks(tokens);
@@ -200,7 +198,9 @@ export function tidy(blocks) {
     tidyContainers(blocks, i);
     const isUnclosed = block.kind === "code" && block.tail === "" && i < blocks.length - 1;
     if (isUnclosed) block.isEdited = true;
-    if (block.isEdited && !isOpaque(block)) tidyText(block);
+    if (!block.isEdited || isOpaque(block)) return;
+    if (block.kind === "code") fitFence(block, i === blocks.length - 1);
+    else tidyText(block);
   });
   blocks.forEach((_, i) => tidyFiller(blocks, i));
 }
