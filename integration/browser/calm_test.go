@@ -27,7 +27,7 @@ func TestBrowserOthersLeaveOnesPlace(t *testing.T) {
 	ann, bob := newDefaultBrowser(t).editAs("Ann Lee", n.Address), newDefaultBrowser(t).editAs("Bob", n.Address)
 	meet(ann, bob)
 	cy := newBrowser(t).editAs("Cy", n.Address)
-	cy.awaitText("You have joined")
+	cy.awaitText("You are writing together with")
 	for b, text := range map[*browser]string{bob: ".v-text", cy: "textarea[name=text]"} {
 		b.do(chromedp.EmulateViewport(390, 664))
 		b.await(fmt.Sprintf(`(({top, bottom}) => Math.min(bottom, innerHeight) - top >= innerHeight * 2 / 3)(

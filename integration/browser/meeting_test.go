@@ -43,7 +43,7 @@ func TestBrowserMeetingInSixClicks(t *testing.T) {
 		b.click(`a[href="/Minutes"]`)
 		b.await(`location.pathname === "/Minutes"`)
 		b.click("[data-edit]")
-		b.awaitText("You have joined the others")
+		b.awaitText("You are writing together with")
 	}
 	all := []*browser{ann, bob, cy}
 	for i, b := range all {
@@ -145,7 +145,7 @@ func TestBrowserMeetingKeepsFigures(t *testing.T) {
 		b.typeOver("40", "45")
 		b.typeOver("12", day)
 	}
-	ann.click(saveButton)
+	ann.chooseInSession("Save")
 	ann.awaitText("Saved for everybody")
 	setCut(false)
 	bob.await(`/Yours.*May 14.*Theirs.*May 13/.test(document.querySelector(".picks")?.textContent)`)

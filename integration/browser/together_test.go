@@ -52,8 +52,15 @@ func (b *browser) editAs(name, address string) *browser {
 // pressInBar waits for a button above the text, and presses it.
 func (b *browser) pressInBar(label string) {
 	b.t.Helper()
-	button := fmt.Sprintf(`[...document.querySelectorAll(".bar .btn")].find((b) => b.textContent === %q && b.checkVisibility())`, label)
+	button := fmt.Sprintf(`[...document.querySelectorAll(".bar :is(.btn, .link)")].find((b) => b.textContent === %q && b.checkVisibility())`, label)
 	b.await(fmt.Sprintf(`((button) => button && (button.focus(), button.click(), true))(%s)`, button))
+}
+
+// chooseInSession opens the menu in the bar of a session, and presses one of its entries.
+func (b *browser) chooseInSession(label string) {
+	b.t.Helper()
+	b.click(".company summary")
+	b.pressInBar(label)
 }
 
 const shareButton = "[data-write-together]"
@@ -156,13 +163,15 @@ func TestBrowserTogether(t *testing.T) {
 	ann.undo()
 	awaitSameText("alpha draft\n\nbeta\n"+table, ann, bob)
 
-	// A key of the other does not end a word of an input method.
+	// A key of the other does not end a word of an input method, and their Save does not take its spelling.
 	for i, pair := range [][2]*browser{{ann, bob}, {bob, ann}} {
 		composer, other := pair[0], pair[1]
 		composer.typeAfter("alpha", "")
 		composer.compose("ni")
 		other.typeAfter("beta", "!")
-		other.await(`document.querySelector("textarea").value.includes("alphani")`)
+		other.chooseInSession("Save")
+		elm.AwaitBody("/Notes.md", "alpha"+strings.Repeat("你好", i)+" draft\n\nbeta"+strings.Repeat("!", i+1))
+		other.awaitText("Saved for everybody")
 		composer.compose("nihao")
 		composer.insertText("你好")
 		awaitSameText("alpha"+strings.Repeat("你好", i+1)+" draft\n\nbeta"+strings.Repeat("!", i+1)+"\n"+table, ann, bob)
@@ -182,7 +191,7 @@ func TestBrowserTogether(t *testing.T) {
 	const want = before + "| one | twBoAC |\n"
 	awaitSameText(want, ann, bob)
 
-	bob.click(saveButton)
+	bob.chooseInSession("Save")
 	bob.awaitText("Saved for everybody")
 	oak.AwaitBody("/Notes.md", want)
 	for _, b := range []*browser{bob, ann} {
@@ -338,7 +347,7 @@ func TestBrowserTogetherOutlivesItsHost(t *testing.T) {
 		cy.pressInBar("Keep what both added")
 		cy.await(hasAll)
 	}
-	cy.click(saveButton)
+	cy.chooseInSession("Save")
 	cy.awaitText("Saved for everybody")
 	harness.AwaitEqual(t, elm, oak)
 	slices.Sort(words)

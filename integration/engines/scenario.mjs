@@ -191,7 +191,7 @@ await step("writing together", async () => {
   await ann.type(" ann");
   await eventually("the other node knows the session", async () => (await (await fetch(oak + "/Notes?edit")).text()).includes("data-running"));
   await bob.visit("/Notes?edit");
-  await bob.sees("You have joined the others");
+  await bob.sees("You are writing together with");
   await bob.sees("Present: ann");
   await bob.driver.press("Control", "End");
   await bob.type(" bob");

@@ -182,15 +182,7 @@ export class Offer {
   async joinUnless(hasTyped) {
     await this.run(async () => {
       const { body } = await this.askForSeat();
-      const screen = body && !hasTyped() && await this.sit(body);
-      if (!screen) return;
-      const close = () => {
-        if (partOf(this.form, "news").contains(document.activeElement)) this.writing.editor.focus();
-        showBar(this.form, "news", "");
-      };
-      const words = tr("You have joined the others on this page. They see what you type.");
-      showBar(this.form, "news", words, button(tr("Edit alone"), () => screen.editAlone()), button(tr("Close"), close));
-      screen.session.ended.signal.addEventListener("abort", close);
+      if (body && !hasTyped()) await this.sit(body);
     });
     await this.refresh();
   }

@@ -8,7 +8,8 @@ import { ask } from "./stream.js";
 /** @import { Client } from "./client.js" */
 /** @import { Failure } from "./session.js" */
 /** @import { Problem } from "./stream.js" */
-/** @typedef {{words: string, action?: [label: string, act: () => unknown], help?: string, people?: {id: string, name: string}[]}} Notice */
+/** @typedef {[label: string, act: () => unknown]} Act */
+/** @typedef {{words: string, action?: Act, other?: Act, help?: string, people?: {id: string, name: string}[]}} Notice */
 
 /** After so many milliseconds without an answer, the bar says so, and later offers to go on without the host. */
 const warnAfter = 4500, takeOverAfter = 30000;
@@ -47,16 +48,17 @@ export class Screen {
     this.shown = {};
     /** Whether the writer has tried to save while the open question waits. */
     this.isSaveRefused = false;
+    this.menu = this.newMenu();
     form.dataset.shared = ""; // the other scripts now neither save nor keep the text
     for (const bar of ["news", "restored", "unsaved"]) showBar(form, bar, "");
     this.session = new Session(form, writing.editor, start, () => this.update());
 
     const { signal } = this.session.ended;
     keepLineSteady(form, signal);
-    const cancel = partOf(document, "cancel"), label = cancel.textContent;
-    cancel.textContent = tr("Done");
+    const cancel = partOf(document, "cancel"), { textContent, className } = cancel;
+    Object.assign(cancel, { textContent: tr("Done"), className: "btn go" });
     partOf(form, "write-together").hidden = true;
-    signal.addEventListener("abort", () => { cancel.textContent = label; });
+    signal.addEventListener("abort", () => Object.assign(cancel, { textContent, className }));
     cancel.addEventListener("click", (event) => this.take(event, () => this.leave()), { capture: true, signal });
     form.addEventListener("submit", (event) => {
       if (event.submitter?.getAttribute("value") !== "preview") this.take(event, () => this.save());
@@ -92,6 +94,17 @@ export class Screen {
     this.update();
   }
 
+  /** Returns the menu of what few writers need, since the node saves by itself, and Done is the way out. */
+  newMenu() {
+    /** @type {(label: string, act: () => unknown) => HTMLElement} */
+    const entry = (label, act) => element("button", { type: "button", className: "link", onclick: act }, label);
+    const entries = element("div", {}, entry(tr("Save"), () => this.run(() => this.save())), entry(tr("Edit alone"), () => this.editAlone()));
+    const menu = element("details", { className: "more" }, element("summary", { className: "btn quiet" }, tr("More")), entries);
+    menu.dataset.more = "";
+    entries.addEventListener("click", () => { menu.open = false; });
+    return menu;
+  }
+
   /** On a phone, the field of the summary lies below the window. */
   summaryButton() {
     const field = fieldOf(this.form, "summary");
@@ -99,17 +112,17 @@ export class Screen {
   }
 
   /** @param {string} bar @param {Notice} notice */
-  show(bar, { words, action, help, people }) {
+  show(bar, { words, action, other, help, people }) {
     const shown = JSON.stringify([words, action?.[0], people]);
     if (this.shown[bar] === shown) return;
     this.shown[bar] = shown;
-    showBar(this.form, bar, words, ...action ? [button(...action)] : []);
+    showBar(this.form, bar, words, ...[action, other].flatMap((act) => act ? [button(...act)] : []));
     const row = partOf(this.form, bar);
     if (help) row.append(element("a", { href: help, target: "_blank", rel: "noopener" }, tr("Help")));
     row.classList.toggle("company", Boolean(people));
     if (!people) return;
     row.prepend(...people.slice(0, mostAvatars).map(avatarOf));
-    row.append(this.summaryButton());
+    row.append(this.summaryButton(), this.menu);
   }
 
   update() {
@@ -128,7 +141,8 @@ export class Screen {
     const others = writers?.filter(({ own }) => !own) ?? [];
     const people = others.map(({ tab, name }) => ({ id: tab, name: name === "anonymous" ? tr("Anonymous") : name }));
     const who = new Intl.ListFormat(document.documentElement.lang).format(new Set(people.map(({ name }) => name)));
-    return { words: who ? tr("You are writing together with %s.", who) : tr("You are writing together. Nobody else is here now."), people };
+    if (!who) return { words: tr("You are writing together. Nobody else is here now."), people };
+    return { words: tr("You are writing together with %s.", who), people };
   }
 
   /** @returns {Notice} */
@@ -137,7 +151,7 @@ export class Screen {
     const { problem, host, away = 0 } = session.news;
     const where = session.keeper.isKept ? tr("Your text is safe in this browser.") : tr("This browser cannot keep your text: copy it before you leave.");
     const now = performance.now(), waited = session.held.length > 0 ? 0 : now - session.waitsSince;
-    /** @type {Notice["action"]} */
+    /** @type {Act} */
     const alone = [tr("Edit alone"), () => this.goOnAlone(tr("Your text is an ordinary draft now."))];
     switch (session.end) {
       case "forbidden": return { words: tr("You may no longer edit this page, or your login has ended. The others do not see what you type.") + " " + where, action: alone };
@@ -166,6 +180,7 @@ export class Screen {
       if (problem === "by_hand") return { words, action: [tr("Compare the versions"), () => this.editAlone()] };
       return { words, action: [tr("Keep what both added"), () => this.run(() => this.unite())] };
     }
+    if (problem === "gone" || problem === "moved") return { words: explain(problem), action: [tr("Save"), () => this.run(() => this.save())], other: alone };
     return problem && problem !== "away" ? { words: explain(problem), action: alone } : { words: "" };
   }
 
