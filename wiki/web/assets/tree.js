@@ -66,6 +66,9 @@ function tellInMenu(words) {
     if (pathOfBranch(link)) toggle(link);
     else fillGap(link);
   });
+  tree.addEventListener("pointerover", ({ target }) => {
+    if (target instanceof HTMLAnchorElement && target.scrollHeight > 1.3 * target.clientHeight) target.title = target.innerText; // it is cut off
+  });
   tree.addEventListener("keydown", (event) => {
     const { key, altKey, target } = /** @type {KeyboardEvent} */ (event), link = /** @type {HTMLAnchorElement} */ (target);
     if (!altKey && link.querySelector(".i") && key === (link.nextElementSibling ? "ArrowLeft" : "ArrowRight")) toggle(link);
