@@ -1,5 +1,40 @@
 // The dialog that shows who can use a page or folder, and lets admins and owners change that. The node makes its content.
-/* global element, sendChange, whyFailed */
+/* global button, element, pagePath, sendChange, whyFailed */
+
+/**
+ * copyButton returns a button that copies a text. navigator.clipboard would be missing on plain HTTP.
+ * @param {string} label
+ * @param {string} text
+ */
+function copyButton(label, text) {
+  const copy = button(label, () => {
+    const field = element("input", { className: "in", value: text, readOnly: true, ariaLabel: label });
+    copy.after(field);
+    field.select();
+    if (!document.execCommand("copy")) return; // the field stays, to be copied by hand
+    field.remove();
+    copy.textContent = tr("Copied");
+    copy.focus();
+  });
+  return copy;
+}
+
+/** offerCopies adds buttons for the address of the page, and for a new guest link. @param {Element} form @param {string} page */
+function offerCopies(form, page) {
+  if (form.matches("[data-question]")) return;
+  form.querySelector("header")?.append(copyButton(tr("Copy link"), location.origin + pagePath(page === "/" ? "" : page)));
+  for (const field of form.querySelectorAll("[data-secret]")) {
+    const row = element("div", { className: "copyable" });
+    field.replaceWith(row);
+    row.append(field, copyButton(tr("Copy"), field.getAttribute("value") ?? ""));
+  }
+}
+
+/** loadSheet also resolves after a failure, since the dialog works without its style. @param {string | undefined} href */
+async function loadSheet(href) {
+  if (document.querySelector(`link[href="${href}"]`)) return;
+  await new Promise((done) => document.head.append(element("link", { rel: "stylesheet", href, onload: done, onerror: done })));
+}
 
 /**
  * share opens the dialog of a link to /-/access. It fails if the node does not send the content.
@@ -14,8 +49,10 @@ export async function share(link) {
   async function show(response) {
     const text = await response?.text().catch(() => "") ?? "";
     const form = new DOMParser().parseFromString(text, "text/html").querySelector("form[data-sharing]");
-    if (form) dialog.replaceChildren(form);
-    return form !== null;
+    if (!form) return false;
+    dialog.replaceChildren(form);
+    offerCopies(form, new URLSearchParams(link.search).get("page") ?? "");
+    return true;
   }
 
   /** @param {SubmitEvent} e */
@@ -39,7 +76,8 @@ export async function share(link) {
     sending = false;
   }
 
-  if (!await show(await fetch(address))) throw new Error("no dialog at " + address);
+  const [content] = await Promise.all([fetch(address), loadSheet(link.dataset.sheet)]);
+  if (!await show(content)) throw new Error("no dialog at " + address);
   dialog.setAttribute("aria-labelledby", "ui:sharing");
   dialog.addEventListener("submit", save);
   dialog.addEventListener("close", () => {

@@ -173,6 +173,7 @@ func TestGuestGetsNothingThatWasMeantForOthers(t *testing.T) {
 	o.hana.create("Offer", "the offer")
 	o.hana.attach("Contracts/other.txt")
 	o.root.sendDialog(409, "Offer", "guest_link=&users=none", "not saved yet")
+	o.root.sendDialog(409, "Offer", "guest_link=&only=on", "not saved yet")
 	guest := o.root.inviteGuest("Offer")
 	o.hana.move("Offer", "Contracts")
 	o.hana.want(200, "GET", "/Contracts?edit", "", "guests with a link")

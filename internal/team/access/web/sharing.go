@@ -135,7 +135,8 @@ func (h *Handler) takeLevels(c route.Call, form url.Values, folder string) (outc
 	return h.takeChange(c, form, change, guesses)
 }
 
-// levelsOf reads the levels of a form. That of a party who is added again replaces the listed one.
+// levelsOf reads the levels of a form. That of a party who is added again replaces the listed one. The box "only"
+// shuts out all who are not named, whatever their lists say.
 func levelsOf(form url.Values, added []string) (wanted rules.Sharing, err error) {
 	level := func(field string) rules.Level {
 		chosen := rules.Level(form.Get(field))
@@ -145,6 +146,9 @@ func levelsOf(form url.Values, added []string) (wanted rules.Sharing, err error)
 		return chosen
 	}
 	wanted.Users, wanted.Visitors = level("users"), level("visitors")
+	if form.Has("only") {
+		wanted.Users, wanted.Visitors = rules.LevelNone, rules.LevelNone
+	}
 	wanted.Version = form.Get("version")
 	for field := range form {
 		if name, isLevel := strings.CutPrefix(field, levelField); isLevel {
@@ -162,7 +166,10 @@ func hasUnsavedLevels(form url.Values, present rules.Sharing) bool {
 	differs := func(field string, level rules.Level) bool {
 		return form.Has(field) && rules.Level(form.Get(field)) != level
 	}
-	if strings.TrimSpace(form.Get("add")) != "" || differs("users", present.Users) || differs("visitors", present.Visitors) {
+	if strings.TrimSpace(form.Get("add")) != "" || form.Has("only") {
+		return true
+	}
+	if differs("users", present.Users) || differs("visitors", present.Visitors) {
 		return true
 	}
 	return slices.ContainsFunc(present.Parties, func(p rules.Party) bool { return differs(levelField+p.Name, p.Level) })
