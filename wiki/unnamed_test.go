@@ -52,3 +52,18 @@ func TestTemplateTakesTitle(t *testing.T) {
 	wantBody(t, w.get("/-/new?title=a/b"), "template=Plan", "title=a%2Fb")
 	wantBody(t, w.get("/a-b?edit&template=Plan&title=a/b"), ">\n# a/b\n\nAbout a/b\n")
 }
+
+func TestTemplateBeforeTitle(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("Team/Plan", "# Plan\n\nAbout {{title}}\n")
+	wantBody(t, w.get("/Team/Plan"), "?duplicate&amp;parent=Templates")
+	wantBody(t, w.get("/Team/Plan?duplicate&parent=Templates"), "<h1>Save as template", `value="Plan (template)"`, `value="Templates"`)
+	wantStatus(t, w.form("/Team/Plan", "action", "duplicate", "parent", "Templates", "title", "Plan (template)"), 303)
+
+	const use = "use=Plan+%28template%29"
+	wantBody(t, w.get("/-/new?in=Team"), "/-/new?in=Team&amp;title=&amp;use=Plan", ">Plan (template)</a>")
+	wantBody(t, w.get("/-/new?in=Team&"+use), "New page from “Plan (template)”", `name="in" value="Team"`)
+	wantBody(t, w.get("/-/new?in=Team&title=Plan&"+use), "Choose another title")
+	editor := w.get("/-/new?in=Shop&title=Plan&" + use).Header().Get("Location")
+	wantBody(t, w.get(editor), `action="/Shop/Plan"`, ">\n# Plan\n\nAbout Plan\n")
+}

@@ -15,12 +15,22 @@ type Duplicate struct {
 	Notices             []web.Notice
 	To                  string
 	Confirm             bool // the copy would have wider readers
+	IsTemplate          bool // the copy will be offered for new pages
 	HasRule, LeavesRule bool // as in [web.Move]
 	NewReaders
 	NameFields
 }
 
 func (Duplicate) templateName() string { return "duplicate" }
+
+// FromTemplate asks for the title of a new page that starts from a template.
+type FromTemplate struct {
+	*web.Chrome
+	Notices                    []web.Notice
+	Template, Folder, NewTitle string
+}
+
+func (FromTemplate) templateName() string { return "from-template" }
 
 // NameFields says how a form asks for a new name. If it is zero, the form has one field for the whole name.
 type NameFields struct {

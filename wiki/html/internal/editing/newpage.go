@@ -65,6 +65,9 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	if _, err := page.ParseName(n.Folder); err != nil {
 		n.Folder = ""
 	}
+	if template := query.Get("use"); template != "" {
+		return h.askForTitle(w, r, n, template)
+	}
 	name, objection := h.nameFor(n)
 	show := h.editor(r, &page.Page{Name: name, View: &page.View{}})
 	h.showUnnamed(r, show, n)
@@ -73,7 +76,10 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}
-	} else if n.Title != "" {
+	} else if err := h.listTemplates(show, n.titleQuestion); err != nil {
+		return err
+	}
+	if objection != nil && n.Title != "" {
 		show.Notices = []web.Notice{*objection}
 	}
 	aboutFolder, err := h.formerFolderNotices(page.Name(n.Folder))

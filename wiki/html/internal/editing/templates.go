@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/wiki/html/internal/layout"
+	"github.com/erwik/erwik/wiki/internal/screens"
 	"github.com/erwik/erwik/wiki/internal/titling"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -18,6 +20,9 @@ const (
 	templateFolder = "Templates/" // every page in this folder is a template
 	shownTemplates = 30           // the most templates that the editor offers
 )
+
+// IsTemplate reports whether a page with this name is a template.
+func IsTemplate(name string) bool { return strings.HasPrefix(name, templateFolder) }
 
 // offerTemplates lets a new page start from a template, which is a page in the folder Templates. If r names one in
 // ?template=, its text goes into the editor, with fields such as {{date}} filled in and relative links adjusted; a
@@ -40,20 +45,52 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 		text, err := h.withLinksFrom(r.Context(), p.Text, p.Name, name)
 		show.Text = fillTemplate(text, cmp.Or(title, name.Title()), time.Now().In(zoneOf(r)))
 		if err == nil && title != "" {
-			show.Text, err = h.withTemplateTitle(r.Context(), show.Text, name, title)
+			show.Text, err = h.withTemplateTitle(r.Context(), show.Text, p.Name, name, title)
 		}
 		return err
 	}
+	return h.listTemplates(show, func(template string) string { return editorWithTemplate(name, title, template) })
+}
+
+// listTemplates gives the editor links to the first shownTemplates templates that the reader may see. addressOf returns
+// the target of a link from the template's name without its folder.
+func (h *Handler) listTemplates(show *web.Edit, addressOf func(template string) string) error {
 	all, _, err := h.wiki.Pages.Pages(templateFolder, "", shownTemplates)
 	for _, t := range all {
 		short := strings.TrimPrefix(string(t.Name), templateFolder)
-		query := []string{"edit", "", "new", "", "template", short}
-		if title != "" {
-			query = append(query, "title", title)
-		}
-		show.Templates = append(show.Templates, web.Link{URL: layout.WithQuery(name, query...), Text: short})
+		show.Templates = append(show.Templates, web.Link{URL: addressOf(short), Text: short})
 	}
 	return err
+}
+
+// editorWithTemplate returns the address at which the named new page starts from a template. title may be empty.
+func editorWithTemplate(name page.Name, title, template string) string {
+	query := []string{"edit", "", "new", "", "template", template}
+	if title != "" {
+		query = append(query, "title", title)
+	}
+	return layout.WithQuery(name, query...)
+}
+
+// titleQuestion returns the address of [Handler.askForTitle] for a template, with the folder and title of n.
+func (n Naming) titleQuestion(template string) string {
+	return NewPagePath + "?" + url.Values{"use": {template}, "in": {n.Folder}, "title": {n.Title}}.Encode()
+}
+
+// askForTitle serves GET /-/new?use=, for a template that was chosen before the page had a title. Its fields, its links
+// and the check of its readers depend on the page's name, so the editor opens only once n gives a usable one.
+func (h *Handler) askForTitle(w http.ResponseWriter, r *http.Request, n Naming, template string) error {
+	w.Header().Set("Cache-Control", "no-store")
+	name, objection := h.nameFor(n)
+	if objection == nil {
+		http.Redirect(w, r, editorWithTemplate(name, n.Title, template), http.StatusSeeOther)
+		return nil
+	}
+	show := screens.FromTemplate{Chrome: h.layout.Chrome(r, h.lang.T("New page")), Template: template, Folder: n.Folder, NewTitle: n.Title}
+	if n.Title != "" {
+		show.Notices = []web.Notice{*objection}
+	}
+	return h.layout.Respond(w, r, http.StatusOK, show)
 }
 
 // zoneOf returns the time zone for the dates in a template: the offset in minutes that the browser sends in ?zone= of
@@ -97,11 +134,14 @@ func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name
 
 // withTemplateTitle sets the title that the author has typed in the text of a new page made from a template, and
 // returns the result. If the text's title already contains it, as "Minutes: {{title}}" does after expansion, the text
-// is returned unchanged.
-func (h *Handler) withTemplateTitle(ctx context.Context, text string, name page.Name, title string) (string, error) {
+// is returned unchanged. A title that only names the template, such as "Minutes (template)", is always replaced.
+func (h *Handler) withTemplateTitle(ctx context.Context, text string, template, name page.Name, title string) (string, error) {
 	outline, err := h.wiki.Markdown.Outline(ctx, []byte(text))
-	if err != nil || strings.Contains(outline.Title, title) {
+	if err != nil {
 		return text, err
+	}
+	if outline.Title != template.Title() && strings.Contains(outline.Title, title) {
+		return text, nil
 	}
 	titled, err := titling.Set(ctx, h.wiki.Markdown, []byte(text), name, title)
 	return string(titled), err

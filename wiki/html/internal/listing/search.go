@@ -66,12 +66,24 @@ func (s searchRequest) address(only string, skip int) string {
 	return "/-/search?" + values.Encode()
 }
 
+// sectionOf returns the folder of the pages below the named page, or the folder that it lies in if it has none.
+func (h *Handler) sectionOf(name page.Name) string {
+	if h.wiki.Catalog.Count(string(name)) > 0 {
+		return string(name)
+	}
+	return name.Folder()
+}
+
 // Search serves GET /-/search, the pages and files that match the query in ?q=. ?in= names a folder, ?by= an author, and
-// ?only= pages or files. Without that, the first screen lists a few files below the pages.
+// ?only= pages or files. Without that, the first screen lists a few files below the pages. ?around= names a page,
+// whose section takes the place of ?in=.
 func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	asked, err := searchRequestOf(r)
 	if err != nil {
 		return err
+	}
+	if around, err := page.ParseName(r.URL.Query().Get("around")); err == nil {
+		asked.folder = h.sectionOf(around)
 	}
 	show := &web.Search{Chrome: h.layout.Chrome(r, h.lang.T("Search"))}
 	show.Chrome.Query, show.Chrome.Asks = asked.words, true

@@ -7,6 +7,7 @@ import (
 	"net/url"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/html/internal/editing"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/screens"
@@ -25,7 +26,11 @@ const maxCopyNumber = 100
 func (h *Handler) AskToDuplicate(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	through.AwaitSaves(r.Context(), h.wiki)
 	first := h.lang.T("%s (copy)", h.titles.Of(name))
-	form := url.Values{"title": {first}, "parent": {r.URL.Query().Get("parent")}}
+	parent := r.URL.Query().Get("parent")
+	if editing.IsTemplate(parent + "/") {
+		first = h.lang.T("%s (template)", h.titles.Of(name)) // under the same title, it would compete for short links
+	}
+	form := url.Values{"title": {first}, "parent": {parent}}
 	chosen := h.destinationIn(form, name, true)
 	for number := 2; number <= maxCopyNumber && h.wiki.Pages.Holds(page.Name(chosen.to)); number++ {
 		form.Set("title", fmt.Sprint(first, " ", number))
@@ -47,6 +52,7 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen d
 		return err
 	}
 	show := screens.Duplicate{Chrome: h.layout.QuestionChrome(r, name, "duplicate"), To: to, HasRule: readers.HasRule(string(name))}
+	show.IsTemplate = editing.IsTemplate(to)
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {
 		show.Confirm, show.LeavesRule = errors.Is(last.why, server.ErrReadersChange), !last.form.Has("rule")

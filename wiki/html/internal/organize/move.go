@@ -1,6 +1,7 @@
 package organize
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"net/url"
@@ -22,6 +23,9 @@ import (
 
 // shownUpdated is the most pages that a screen lists as having links which a move or copy affects.
 const shownUpdated = 20
+
+// searchedBelow is for how many pages below a moved one the form looks up the links.
+const searchedBelow = 200
 
 // MaxAcceptedShown is how many pages the notice after a move names, among the pages whose unchecked merges the move has
 // accepted by saving them.
@@ -82,7 +86,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 	}
 	chosen.withRule, chosen.withBelow = show.HasRule && !show.LeavesRule, p.Live && below > 0 && !show.LeavesBelow
 	show.Readers, show.Asked = h.futureReaders(chosen), chosen.boxes()
-	links, next, err := h.wiki.Catalog.Backlinks(r.Context(), string(name), "", shownUpdated)
+	links, isComplete, err := h.linksInto(r.Context(), name, !p.Live || chosen.withBelow)
 	if err != nil {
 		return err
 	}
@@ -90,11 +94,45 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 		from, err := h.wiki.Pages.Page(r.Context(), l.Name)
 		return err == nil && from.Starter || !h.wiki.Principal.Writes.Has(string(l.Name)) || h.wiki.Readers.Widens(to, string(l.Name))
 	}))
-	if next != "" {
-		show.MoreUpdated = h.lang.T("And more.")
+	if !isComplete {
+		show.MoreUpdated = h.lang.T("There may be more.")
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return h.layout.Respond(w, r, status, show)
+}
+
+// linksInto returns up to shownUpdated pages that link to the named page or, if withBelow is set, to a page below it.
+// isComplete is false if a limit has ended the search.
+func (h *Handler) linksInto(ctx context.Context, name page.Name, withBelow bool) (all []catalog.Backlink, isComplete bool, err error) {
+	targets, isComplete := []page.Name{name}, true
+	if withBelow {
+		below, next, err := h.wiki.Pages.Pages(string(name)+"/", "", searchedBelow)
+		if err != nil {
+			return nil, false, err
+		}
+		for _, p := range below {
+			targets = append(targets, p.Name)
+		}
+		isComplete = next == ""
+	}
+	listed, read := map[page.Name]bool{}, 0
+	for _, target := range targets {
+		links, next, err := h.wiki.Catalog.Backlinks(ctx, string(target), "", shownUpdated)
+		if err != nil {
+			return nil, false, err
+		}
+		for _, link := range links {
+			if !listed[link.Name] {
+				all = append(all, link)
+			}
+			listed[link.Name] = true
+		}
+		read += len(links) // each costs a look into its page, also one that is listed already
+		if next != "" || len(all) > shownUpdated || read > searchedBelow {
+			return all[:min(len(all), shownUpdated)], false, nil
+		}
+	}
+	return all, isComplete, nil
 }
 
 // whyNotMoved returns a notice that explains err, the refusal to move or copy a page to the given name, if the reader
