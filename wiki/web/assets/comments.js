@@ -209,6 +209,9 @@
     const field = target.closest(".change:not([open]) > summary")?.parentElement.querySelector("textarea");
     if (field) requestAnimationFrame(() => field.focus());
   });
+  section.addEventListener("keydown", (e) => {
+    if (e.key === "Enter" && (e.ctrlKey || e.metaKey) && !e.isComposing && e.target.matches("textarea")) e.target.form.requestSubmit();
+  });
   section.addEventListener("reset", ({ target }) => {
     target.closest(".change")?.removeAttribute("open");
     unsent.forget(target);

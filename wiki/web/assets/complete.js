@@ -3,7 +3,10 @@
 "use strict";
 
 /** @typedef {{label: string, hint?: string, words: string}} Offered words take the place of what was typed. */
-/** @typedef {{typed: string, offers: Offered[], closer?: string}} Offers closer follows the words, unless it is there. */
+/**
+ * @typedef {{typed: string, offers: Offered[], closer?: string, isGuess?: boolean}} Offers closer follows the words, unless
+ *   it is there. Enter takes a guess only once the writer has chosen it.
+ */
 /** @typedef {(before: string, signal: AbortSignal) => Promise<Offers | null>} Completer gets the text before the cursor. */
 
 /** completePeople offers users and groups to those who are logged in. @type {Completer} */
@@ -12,7 +15,8 @@ async function completePeople(before, signal) {
   // No letter precedes the "@", except in scripts that have no spaces.
   const typed = /(?:^|[^\p{L}\p{N}\\`/]|[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}])@([\p{L}\p{N}\p{M}._+-]{0,64})$/u
     .exec(before.slice(-100))?.[1];
-  if (typed === undefined || !page || !user) return null;
+  if (typed === undefined) return null;
+  if (!page || !user) return { typed, offers: [] };
   const response = await fetch("/-/api/v1/mentionable" + pagePath(page) + "?" + new URLSearchParams({ q: typed }), { signal });
   /** @type {{items?: {name: string, display_name?: string, group?: boolean}[]}} */
   const { items = [] } = await response.json();
@@ -99,7 +103,9 @@ function completeIn(field, ...completers) {
     list.hidden = false;
     field.setAttribute("aria-controls", id);
     place();
-    choose(0);
+    chosen = -1;
+    field.removeAttribute("aria-activedescendant");
+    if (!found.isGuess) choose(0);
   }
 
   list.addEventListener("mousedown", (event) => event.preventDefault()); // the field keeps the focus
@@ -109,6 +115,7 @@ function completeIn(field, ...completers) {
   field.addEventListener("keydown", (event) => {
     if (list.hidden || event.isComposing) return;
     if (["ArrowLeft", "ArrowRight", "Home", "End"].includes(event.key)) return close();
+    if (chosen < 0 && ["Enter", "Tab", "ArrowUp"].includes(event.key)) return close();
     if (event.key === "ArrowDown") choose(chosen + 1);
     else if (event.key === "ArrowUp") choose(chosen - 1);
     else if (event.key === "Enter" || event.key === "Tab") take(chosen);

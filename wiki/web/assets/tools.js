@@ -31,7 +31,7 @@
         continueList(text, e);
       }
     });
-    completeIn(text, completePages, completePeople);
+    completeIn(text, completePages, completeMentions);
   }
 
   function isAddress(words) { return /^https?:\/\/[^\s()]+$/.test(words); }
@@ -84,6 +84,17 @@
     }
     const mark = item[3] ? Number(item[3]) + 1 + item[4] + " " : item[2];
     replaceText(text, "\n" + item[1] + mark + (item[5] ? "[ ] " : ""), at, at);
+  }
+
+  // completeMentions offers the people that match the word after @, and below them links to pages.
+  async function completeMentions(before, signal) {
+    const people = await completePeople(before, signal);
+    if (!people) return null;
+    const typed = "@" + people.typed;
+    const pages = await completePages(before.slice(0, -typed.length) + " [[" + people.typed, signal).catch(() => null);
+    const names = people.offers.map((offer) => ({ ...offer, words: "@" + offer.words }));
+    const links = (pages?.offers ?? []).map((offer) => ({ ...offer, words: "[[" + offer.words + "]]" }));
+    return { typed, offers: [...names, ...links], closer: " ", isGuess: names.length === 0 };
   }
 
   // completePages offers the pages that match the words after [[.

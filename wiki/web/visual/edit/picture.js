@@ -1,5 +1,5 @@
-// The width and the description of the selected picture, as in ![[name|words|400]] and ![words|400](name).
-import { newToken, splice, tokensOf } from "../markdown/tokens.js";
+// The width and the description of the selected picture, as in ![[name|words|400]] and ![words|400](name), and its caption.
+import { newToken, splice, tokensOf, typed } from "../markdown/tokens.js";
 import { commit, refuse, selectionIn } from "./excerpt.js";
 import { isInSource } from "./source.js";
 
@@ -50,3 +50,23 @@ export const setPicture = (wanted) => (state) => {
   splice(start.block, start.index, end.index, [newToken("figure", source, "", tokensOf(start.block)[start.index].marks)]);
   return commit(excerpt, start, end, { scrollIntoView: false });
 };
+
+/**
+ * Selects the caption of the selected picture, after adding one if it has none. A caption is a line in italics below
+ * its picture, as in ![[name]]<br>*words*, so it needs no syntax of its own, and is edited as any text is.
+ * @type {Action}
+ */
+export function editCaption(state) {
+  if (!selectedPicture(state)) return null;
+  const { excerpt, end: { block, index } } = selectionIn(state);
+  const isItalic = (/** @type {number} */ at) => tokensOf(block)[at]?.marks.some(({ tag }) => tag === "em");
+  const next = tokensOf(block).at(index);
+  if (next?.kind !== "break" || !isItalic(index + 1)) {
+    const words = typed(tr("Caption"), block.kind, [{ tag: "em", open: "*", close: "*" }]);
+    const beforeRest = typed(next && next.kind !== "break" ? "\n" : "", block.kind);
+    splice(block, index, index, [...typed("\n", block.kind), ...words, ...beforeRest]);
+  }
+  let end = index + 1;
+  while (isItalic(end)) end++;
+  return commit(excerpt, { block, index: index + 1 }, { block, index: end });
+}

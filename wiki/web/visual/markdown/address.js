@@ -55,13 +55,16 @@ function withoutPunctuation(path) {
 /** @param {string} before is the text of the block so far. */
 const hasOpenBracket = (before) => /\[[^\]]*$/.test(before.replace(/\\.|`[^`]*`/g, ""));
 
+/** Matches within a mention, whose login may look like an e-mail address. */
+const inMention = /(?<=@[\w.+-]{0,64})/y;
+
 /** @type {InlineParser} */
 export const address = {
   name: "Autolink",
   parse(cx, next, at) {
-    beginning.lastIndex = at - cx.offset;
+    beginning.lastIndex = inMention.lastIndex = at - cx.offset;
     const scheme = beginning.exec(cx.text)?.[0];
-    if (!scheme) return /^(www\.|https?:)/.test(cx.slice(at, at + 6)) ? -1 : lezer.parse(cx, next, at); // for e-mail
+    if (!scheme) return /^(www\.|https?:)/.test(cx.slice(at, at + 6)) || inMention.test(cx.text) ? -1 : lezer.parse(cx, next, at); // for e-mail
     if (cx.hasOpenLink || hasOpenBracket(cx.slice(cx.offset, at))) return -1;
     const rest = cx.slice(at + scheme.length, cx.end);
     const word = beforeClosing(rest.slice(0, rest.search(/[\s<`]|\*\*|\[\^|$/)), openMarks(cx));

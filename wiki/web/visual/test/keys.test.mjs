@@ -7,7 +7,7 @@ import { copySelection, insertBlock, insertFormula, insertMarkdown } from "../ed
 import { setLink } from "../edit/link.js";
 import { eraseMention } from "../edit/mention.js";
 import { selectAll } from "../edit/motion.js";
-import { setPicture } from "../edit/picture.js";
+import { editCaption, setPicture } from "../edit/picture.js";
 import { moveBlocks } from "../edit/reorder.js";
 import { findWords, replaceMatches, shownText } from "../edit/search.js";
 import { makeToggle, reshaping, setCallout, setHeading, setLanguage, toggleCode, toggleList, toggleQuote } from "../edit/structure.js";
@@ -85,6 +85,12 @@ const cases = {
     ["a¦\n\n```\nopen\n", [down], "a\n\n```\nopen\n"],
   ],
   pictures: [
+    ["‹![[a.png]]›", [editCaption, "Our shop"], "![[a.png]]<br>*Our shop*"],
+    ["‹![[a.png]]›", [editCaption, "b", enter, "c"], "![[a.png]]<br>*b*\n\nc"],
+    ["‹![a](a.png)›\\\n_b_", [editCaption], "![a](a.png)\\\n_b_"],
+    ["‹![[a.png]]›<br>*old*", [editCaption, "new"], "![[a.png]]<br>*new*"],
+    ["‹![[a.png]]›![[b.png]]", [editCaption, "店"], "![[a.png]]<br>*店*<br>![[b.png]]"],
+    ["|‹![[a.png]]›|\n|-|", [editCaption, "b"], "|![[a.png]]<br>*b*|\n|-|"],
     ["‹![[a.png]]›", [setPicture({ size: "240" }), setPicture({ description: "A b" })], "![[a.png|A b|240]]"],
     ['‹![b|30x20](a.png "t")›', [setPicture({ size: "" })], '![b](a.png "t")'],
     ["|‹![[a.png\\|b]]›|\n|-|", [setPicture({ size: "240" })], "|![[a.png\\|b\\|240]]|\n|-|"],

@@ -21,8 +21,12 @@ export const newTable = insertBlock("|  |  |  |\n| --- | --- | --- |\n|  |  |  |
 /** @type {Offer[]} */
 export const styles = [
   { label: tr("Text"), does: reshaping(setHeading(0)), words: "text paragraph" },
-  // Level 1 is the title of the page.
-  ...[2, 3, 4].map((level) => ({ label: tr("Heading %d", level), does: reshaping(setHeading(level)), keys: `${mod} Shift ${level}`, words: `heading ${level} h${level}` })),
+  ...[2, 3, 4].map((level) => ({
+    label: tr("Heading %d", level),
+    does: reshaping(setHeading(level)),
+    keys: `${mod} Shift ${level}`,
+    words: `heading ${level} h${level}` + (level === 2 ? " 1 h1" : ""), // level 1 is the title of the page
+  })),
 ];
 
 /** @type {Offer[]} */

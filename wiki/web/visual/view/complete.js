@@ -1,4 +1,4 @@
-// The menus that open while typing: blocks behind a slash, pages behind [[, people behind @, and emoji behind a colon.
+// The menus that open while typing: blocks behind a slash, pages behind [[, people and pages behind @, and emoji behind a colon.
 /* global labelOf */
 import { commit, selectionIn } from "../edit/excerpt.js";
 import { labelledLink, wikilink } from "../edit/link.js";
@@ -71,6 +71,8 @@ export class Completion {
     /** An input method is composing behind the slash. Its letters so far need not match anything. */
     this.isComposing = false;
     this.wantsEmoji = false;
+    /** Counts the calls of cancel, for an answer that has waited for another. */
+    this.turn = 0;
   }
 
   /** Types a colon, behind which the writer can narrow the choice. */
@@ -117,23 +119,41 @@ export class Completion {
       surface.offer(matching(isCell ? inCell : blocks, slash[1]), null, () => run(surface.view, replaceTrigger("/", "")));
       if (slash[0] !== words && slash[1] !== "") surface.menu.choose(-1); // in a sentence, it may be a path, and Enter may only end that
     } else if (page) {
-      const pages = await this.finder.find(page);
-      const choices = pages?.map((found) => choiceOf(found, () => run(surface.view, replaceTrigger("[[", decodeTarget(found.link), labelOf(found)))));
+      const choices = await this.findPages(page, "[[");
       if (choices) surface.openMenu(choices, null);
     } else if (emoji !== undefined) {
       this.showEmoji(emoji);
       if (!this.wantsEmoji) surface.menu.choose(-1); // it may be a word such as :root
     } else if (mention !== undefined) {
-      const people = await this.people.find(mention);
-      if (!people) return;
-      surface.openMenu(people.map(({ name, display_name: called, group }) => ({
-        label: called ?? name, hint: group ? tr("Group") : called && "@" + name, pick: () => run(surface.view, completeName(name)),
-      })), null);
+      await this.showMentions(mention);
     }
+  }
+
+  /**
+   * Resolves to the choices of pages, or to nothing if a later key has overtaken it.
+   * @param {string} words
+   * @param {string} trigger begins what the link replaces.
+   */
+  async findPages(words, trigger) {
+    const pages = await this.finder.find(words);
+    return pages?.map((found) => choiceOf(found, () => run(this.surface.view, replaceTrigger(trigger, decodeTarget(found.link), labelOf(found)))));
+  }
+
+  /** @param {string} words are typed behind "@". */
+  async showMentions(words) {
+    const { surface, turn } = this;
+    const [people, pages] = await Promise.all([this.people.find(words), words ? this.findPages(words, "@") : []]);
+    if (turn !== this.turn || !pages) return;
+    const names = (people ?? []).map(({ name, display_name: called, group }) => ({
+      label: called ?? name, hint: group ? tr("Group") : called && "@" + name, pick: () => run(surface.view, completeName(name)),
+    }));
+    surface.openMenu([...names, ...pages], null);
+    if (names.length === 0) surface.menu.choose(-1); // Enter must not turn an unknown name into a link
   }
 
   /** Drops the answers that are still to come. */
   cancel() {
+    this.turn++;
     this.finder.cancel();
     this.people.cancel();
   }

@@ -1,5 +1,5 @@
-// The bar at a selected picture, with its widths and its description.
-import { canDescribe, selectedPicture, setPicture } from "../edit/picture.js";
+// The bar at a selected picture, with its widths, its caption and its description.
+import { canDescribe, editCaption, selectedPicture, setPicture } from "../edit/picture.js";
 import { element, run } from "./dom.js";
 
 /** @import { Surface } from "./surface.js" */
@@ -18,7 +18,8 @@ export class PictureBar {
     this.description = element("input", { className: "in", placeholder: tr("Description"), ariaLabel: tr("Description"), maxLength: 300, autocomplete: "off" });
     /** For a drawing, whose own button the Tab key does not reach. */
     this.edit = element("button", { type: "button", className: "btn" }, tr("Edit"));
-    this.dom = element("div", { className: "v-picture", role: "group", ariaLabel: tr("Picture"), hidden: true }, ...this.buttons, this.edit, this.description);
+    const caption = element("button", { type: "button", className: "btn", onclick: () => this.editCaption() }, tr("Caption"));
+    this.dom = element("div", { className: "v-picture", role: "group", ariaLabel: tr("Picture"), hidden: true }, ...this.buttons, this.edit, caption, this.description);
     /** The description when its field got the focus. */
     this.before = "";
     this.description.addEventListener("focus", () => { this.before = selectedPicture(surface.view.state)?.description ?? ""; });
@@ -27,6 +28,11 @@ export class PictureBar {
     surface.view.scrollDOM.addEventListener("scroll", () => this.place());
     surface.text.addEventListener("load", () => this.place(), true);
     surface.dom.append(this.dom);
+  }
+
+  editCaption() {
+    run(this.surface.view, editCaption);
+    this.surface.focus();
   }
 
   /** Writes the typed description, and reports whether it could. If not, the old one returns, so that no half stays. */
