@@ -3,7 +3,7 @@
 import { atCursor, corrections, cross, listOf, setOf, textOf, unpack } from "./changes.js";
 import { Correction, selectionInReplacement } from "./correction.js";
 import { pairFence } from "./fence.js";
-import { belowTypist, selectionAtLineEnd } from "./lineend.js";
+import { belowTypist, lacksLastBreak, selectionAtLineEnd } from "./lineend.js";
 import { movedSelection, Moves } from "./moves.js";
 import { leastChanges } from "./narrow.js";
 import { History, takeUndoKeys } from "./undo.js";
@@ -87,6 +87,15 @@ export class Binding {
     this.client.edit(changes);
     this.watched &&= this.watched.compose(changes);
     this.onEdit();
+  }
+
+  /** Ends the text with a line break if the writer types there in company, so that belowTypist has its place. */
+  endLastLine() {
+    const { pending, doc: { length } } = this.client;
+    if (this.cursors.length === 0 || this.editor.isComposing() || !lacksLastBreak(pending)) return;
+    const changes = setOf([{ from: length, to: length, insert: "\n" }], length);
+    this.record(changes);
+    this.show(changes);
   }
 
   correct() {

@@ -33,6 +33,16 @@ export function belowTypist(changes, doc, cursors) {
   if (!change?.insert.startsWith("\n") || more.length > 0) return changes;
   const line = doc.lineAt(change.from);
   const isBeforeBreak = change.from === line.to && change.to === line.to && line.to < doc.length;
-  if (!isBeforeBreak || !cursors.some((at) => line.from < at && at <= line.to)) return changes;
+  const isInLine = (/** @type {number} */ at) => line.from < at && at <= line.to || at === line.to + 1 && at === doc.length; // the host puts it behind an added break
+  if (!isBeforeBreak || !cursors.some(isInLine)) return changes;
   return setOf([{ from: line.to + 1, to: line.to + 1, insert: change.insert.slice(1) + "\n" }], doc.length);
+}
+
+/**
+ * Reports whether the writer is adding words to a last line without a line break, behind which others could insert.
+ * @param {ChangeSet} changes are the writer's.
+ */
+export function lacksLastBreak(changes) {
+  const last = listOf(changes).at(-1);
+  return last?.from === changes.length && !last.insert.endsWith("\n");
 }

@@ -285,6 +285,7 @@ export class Session {
     this.noticeDelay();
     if (client.queue.length === 0) {
       if (this.isUnfinished && this.waitsSince > this.commandAt) return this.holdBack();
+      this.binding.endLastLine();
       this.isTooLong = 3 * client.doc.length > mostBytes && new Blob([client.doc.toString()]).size > mostBytes;
       if (this.isTooLong) return;
       this.pendingSince = Infinity;

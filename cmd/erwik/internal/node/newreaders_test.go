@@ -159,3 +159,20 @@ func TestLinksToLoopbackSaySo(t *testing.T) {
 	operator.node.accessWeb.Outside = "desk:8000"
 	admin.want(200, "POST", "/-/admin/users", "name=bob&role=editor", note, `value="http://desk:8000/-/`)
 }
+
+func TestTemplateOfClosedPageAsksFirst(t *testing.T) {
+	t.Parallel()
+	operator, ann, bob := annAndBob(t)
+	operator.restrict("Board", "ann", "ann")
+	ann.create("Board/Pay", "salaries")
+	form := formIn(ann.want(200, "GET", "/Board/Pay?duplicate&parent=Templates", "", "Who will read “Templates/Pay (template)”"))
+	form.Set("action", "duplicate")
+	form.Set("title", "Pay (template)")
+	ann.want(409, "POST", "/Board/Pay", form.Encode(), "Save as template", "Change who can read")
+	bob.wantWithout("/-/new", "Pay")
+
+	operator.restrict("Templates/Bonus", "ann", "ann")
+	ann.create("Templates/Bonus", "salaries")
+	ann.want(200, "GET", "/-/new", "", "use=Bonus")
+	bob.wantWithout("/-/new", "Bonus")
+}

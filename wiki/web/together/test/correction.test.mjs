@@ -78,7 +78,7 @@ test("new text waits for no pause, and a correction not for long", async () => {
 
 /** Returns a meeting in which Bob is asked about his 14 and Ann's 13. */
 async function clash() {
-  const meeting = new Meeting("May ‹12›", "May ‹12›"), [ann, bob] = meeting.tabs;
+  const meeting = new Meeting("May ‹12›\n", "May ‹12›\n"), [ann, bob] = meeting.tabs;
   ann.type("13");
   bob.type("14", 100);
   await meeting.pass(2000);
@@ -91,11 +91,11 @@ test("a question follows both texts, and is answered once", async () => {
   ann.type(" or so");
   bob.type(" at");
   await meeting.pass(2000);
-  assert.deepEqual(bob.question.shown.at(-1), { own: "May 14 at", shared: "May 13 or so" });
+  assert.deepEqual(bob.question.shown.at(-1), { own: "May 14 at\n", shared: "May 13 or so\n" });
   bob.question.keepOwn();
   bob.type(" noon");
   await meeting.pass(2000);
-  assert.deepEqual([...meeting.texts, bob.question.isOpen], ["May 14 at noon", "May 14 at noon", false]);
+  assert.deepEqual([...meeting.texts, bob.question.isOpen], ["May 14 at noon\n", "May 14 at noon\n", false]);
 });
 
 test("an answer drops no words that the question has not shown", async () => {
@@ -104,12 +104,12 @@ test("an answer drops no words that the question has not shown", async () => {
   bob.type("!");
   ann.type("?");
   await meeting.pass(2000);
-  assert.deepEqual([...meeting.texts, bob.question.isOpen], ["May 13?", "May 14!", true]);
+  assert.deepEqual([...meeting.texts, bob.question.isOpen], ["May 13?\n", "May 14!\n", true]);
 });
 
 test("a question goes when the texts agree", async () => {
   const { meeting, ann, bob } = await clash();
   ann.type("⌫4");
   await meeting.pass(2000);
-  assert.deepEqual([...meeting.texts, bob.question.isOpen], ["May 14", "May 14", false]);
+  assert.deepEqual([...meeting.texts, bob.question.isOpen], ["May 14\n", "May 14\n", false]);
 });

@@ -6,7 +6,7 @@ import { Session } from "../session.js";
 import { Editor } from "./tabs.mjs";
 
 /** In milliseconds. */
-const time = { step: 10, oneWay: 80, key: 140 };
+const time = { step: 10, oneWay: 80, key: 140, pulse: 2000 };
 
 function merge({ own, shared, choices }) {
   const text = own === shared ? own : choices?.[0];
@@ -52,12 +52,11 @@ class Tab extends Session {
     this.meeting = meeting;
     this.keeper = { keep() {}, keepSoon() {} };
     this.question = this.merger.question = new Question();
-    this.hearEntries([], 0);
   }
 
   follow() {}
 
-  hearEntries(entries, version, others = []) {
+  hearEntries(entries, version, others) {
     this.hear({ entries, ticket: String(version), writers: [{ own: true }, ...others] });
   }
 
@@ -94,6 +93,19 @@ export class Meeting {
       tab.head = state.selection.main.head;
       return tab;
     });
+    for (const tab of this.tabs) {
+      tab.hearEntries([], 0, this.othersOf(tab));
+      setInterval(() => this.tell(tab, []), time.pulse);
+    }
+  }
+
+  othersOf(tab) {
+    return this.tabs.filter((other) => other !== tab).map(({ head }) => ({ head }));
+  }
+
+  tell(tab, entries) {
+    const version = this.log.length, others = this.othersOf(tab);
+    setTimeout(() => tab.hearEntries(entries, version, others), time.oneWay);
   }
 
   submit(sender, seq, version, changes) {
@@ -103,13 +115,10 @@ export class Meeting {
       else if (isEqual) changes = setOf([], newer.newLength);
       else return;
     }
-    const next = this.log.push(changes);
+    this.log.push(changes);
     for (const tab of this.tabs) tab.head = changes.mapPos(tab.head);
     changes.iterChangedRanges((_, __, ___, end) => { sender.head = end; });
-    for (const tab of this.tabs) {
-      const others = this.tabs.filter((other) => other !== tab).map(({ head }) => ({ head }));
-      setTimeout(() => tab.hearEntries([{ seq: tab === sender ? seq : 0, changes: pack(changes) }], next, others), time.oneWay);
-    }
+    for (const tab of this.tabs) this.tell(tab, [{ seq: tab === sender ? seq : 0, changes: pack(changes) }]);
   }
 
   get texts() {
