@@ -66,4 +66,5 @@ func TestTemplateBeforeTitle(t *testing.T) {
 	wantBody(t, w.get("/-/new?in=Team&title=Plan&"+use), "Choose another title")
 	editor := w.get("/-/new?in=Shop&title=Plan&" + use).Header().Get("Location")
 	wantBody(t, w.get(editor), `action="/Shop/Plan"`, ">\n# Plan\n\nAbout Plan\n")
+	wantBody(t, w.get("/Trip?edit&template=Plan+%28template%29"), ">\n# Trip\n\nAbout Trip\n")
 }

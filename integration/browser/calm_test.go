@@ -35,7 +35,7 @@ func TestBrowserOthersLeaveOnesPlace(t *testing.T) {
 	}
 	bob.await(`document.querySelector(".company [data-initials=AL]")`)
 	cy.await(`document.querySelector(".company [data-initials=AL]")?.checkVisibility()`)
-	cy.pressInBar("What changed")
+	cy.chooseInSession("What changed")
 	cy.await(`document.activeElement.name === "summary" && document.activeElement.getBoundingClientRect().bottom <= innerHeight`)
 
 	// One types in the moved item, and one in its neighbor.

@@ -61,7 +61,7 @@
   async function show() {
     const words = field.value.trim();
     if (asked) asked.abort();
-    if (!words) { close(); return; }
+    if (!words || form.elements.in?.value || form.elements.by?.value) { close(); return; } // the list knows no filters
     const mine = asked = new AbortController();
     let loggedOut = false;
     const get = async (what) => {

@@ -19,11 +19,15 @@ function copyButton(label, text) {
   return copy;
 }
 
-/** offerCopies adds buttons for the address of the page, and for a new guest link. @param {Element} form @param {string} page */
+/**
+ * offerCopies adds a button for a new guest link, or else for the page's address: of two, people would press the wrong one.
+ * @param {Element} form
+ * @param {string} page
+ */
 function offerCopies(form, page) {
-  if (form.matches("[data-question]")) return;
-  form.querySelector("header")?.append(copyButton(tr("Copy link"), location.origin + pagePath(page === "/" ? "" : page)));
-  for (const field of form.querySelectorAll("[data-secret]")) {
+  const secrets = form.querySelectorAll("[data-secret]"), address = location.origin + pagePath(page === "/" ? "" : page);
+  if (secrets.length === 0 && !form.matches("[data-question]")) form.querySelector("header")?.append(copyButton(tr("Copy link"), address));
+  for (const field of secrets) {
     const row = element("div", { className: "copyable" });
     field.replaceWith(row);
     row.append(field, copyButton(tr("Copy"), field.getAttribute("value") ?? ""));

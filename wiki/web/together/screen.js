@@ -98,17 +98,15 @@ export class Screen {
   newMenu() {
     /** @type {(label: string, act: () => unknown) => HTMLElement} */
     const entry = (label, act) => element("button", { type: "button", className: "link", onclick: act }, label);
-    const entries = element("div", {}, entry(tr("Save"), () => this.run(() => this.save())), entry(tr("Edit alone"), () => this.editAlone()));
+    const summary = fieldOf(this.form, "summary"); // on a phone, it lies below the window
+    const entries = element("div", {},
+      entry(tr("Save"), () => this.run(() => this.save())),
+      entry(summary.placeholder, () => summary.focus()),
+      entry(tr("Edit alone"), () => this.editAlone()));
     const menu = element("details", { className: "more" }, element("summary", { className: "btn quiet" }, tr("More")), entries);
     menu.dataset.more = "";
     entries.addEventListener("click", () => { menu.open = false; });
     return menu;
-  }
-
-  /** On a phone, the field of the summary lies below the window. */
-  summaryButton() {
-    const field = fieldOf(this.form, "summary");
-    return Object.assign(button(field.placeholder, () => field.focus()), { className: "btn quiet phone" });
   }
 
   /** @param {string} bar @param {Notice} notice */
@@ -122,7 +120,7 @@ export class Screen {
     row.classList.toggle("company", Boolean(people));
     if (!people) return;
     row.prepend(...people.slice(0, mostAvatars).map(avatarOf));
-    row.append(this.summaryButton(), this.menu);
+    row.append(this.menu);
   }
 
   update() {

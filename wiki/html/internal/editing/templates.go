@@ -44,7 +44,7 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 		}
 		text, err := h.withLinksFrom(r.Context(), p.Text, p.Name, name)
 		show.Text = fillTemplate(text, cmp.Or(title, name.Title()), time.Now().In(zoneOf(r)))
-		if err == nil && title != "" {
+		if err == nil {
 			show.Text, err = h.withTemplateTitle(r.Context(), show.Text, p.Name, name, title)
 		}
 		return err
@@ -134,7 +134,8 @@ func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name
 
 // withTemplateTitle sets the title that the author has typed in the text of a new page made from a template, and
 // returns the result. If the text's title already contains it, as "Minutes: {{title}}" does after expansion, the text
-// is returned unchanged. A title that only names the template, such as "Minutes (template)", is always replaced.
+// is returned unchanged. A title that only names the template, such as "Minutes (template)", is always replaced: by
+// the page's name if title is empty.
 func (h *Handler) withTemplateTitle(ctx context.Context, text string, template, name page.Name, title string) (string, error) {
 	outline, err := h.wiki.Markdown.Outline(ctx, []byte(text))
 	if err != nil {
@@ -143,6 +144,6 @@ func (h *Handler) withTemplateTitle(ctx context.Context, text string, template, 
 	if outline.Title != template.Title() && strings.Contains(outline.Title, title) {
 		return text, nil
 	}
-	titled, err := titling.Set(ctx, h.wiki.Markdown, []byte(text), name, title)
+	titled, err := titling.Set(ctx, h.wiki.Markdown, []byte(text), name, cmp.Or(title, name.Title()))
 	return string(titled), err
 }

@@ -18,7 +18,7 @@ export class PictureBar {
     this.description = element("input", { className: "in", placeholder: tr("Description"), ariaLabel: tr("Description"), maxLength: 300, autocomplete: "off" });
     /** For a drawing, whose own button the Tab key does not reach. */
     this.edit = element("button", { type: "button", className: "btn" }, tr("Edit"));
-    const caption = element("button", { type: "button", className: "btn", onclick: () => this.editCaption() }, tr("Caption"));
+    const caption = element("button", { type: "button", className: "btn quiet", onclick: () => this.editCaption() }, tr("Caption"));
     this.dom = element("div", { className: "v-picture", role: "group", ariaLabel: tr("Picture"), hidden: true }, ...this.buttons, this.edit, caption, this.description);
     /** The description when its field got the focus. */
     this.before = "";
@@ -27,6 +27,7 @@ export class PictureBar {
     this.dom.addEventListener("keydown", (event) => this.takeKey(event));
     surface.view.scrollDOM.addEventListener("scroll", () => this.place());
     surface.text.addEventListener("load", () => this.place(), true);
+    addEventListener("resize", () => this.place(), { signal: surface.ended.signal });
     surface.dom.append(this.dom);
   }
 
