@@ -16,11 +16,11 @@ import (
 func TestBrowserTextStaysOnEdit(t *testing.T) {
 	t.Parallel()
 	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newDefaultBrowser(t)
-	n.RestartAsUpgraded() // without the banner of a new wiki
 	b.do(chromedp.EmulateViewport(1280, 720))
 	for _, name := range []string{"Notes", "Team/Notes"} {
 		n.MustPut(name, "alpha\n")
 		b.visit(n, "/"+name, "alpha")
+		b.script(`document.querySelector(".open-wiki")?.remove()`) // only a wiki that is not set up has it
 		read := evaluate[string](b, `JSON.stringify(document.querySelector(".text p").getBoundingClientRect())`)
 		b.editor(n, name)
 		b.await(fmt.Sprintf(`["left", "top", "width"].every((side) =>

@@ -110,7 +110,7 @@ func TestBrowserImportsUpload(t *testing.T) {
 	b.script(`const chosen = new DataTransfer(); chosen.items.add(new File(["# Tides\n\n![](gone.png)"], "tides.md"));
 		document.querySelector("[name=file]").files = chosen.files`)
 	b.submit("Nothing is written yet", "into", "Harbour")
-	b.awaitText("Links to missing pictures")
+	b.enterOn("main summary", "Links to missing pictures")
 	b.awaitText("Harbour/tides")
 	b.inspectWithAxe("import-preview")
 	b.enterOn("[name=start]", "Imported from")

@@ -51,7 +51,7 @@ func (b *browser) writeHowTo() {
 	b.pasteScreenshot()
 	b.await(`document.querySelector(".v-figure img")?.naturalWidth === 900`)
 	b.do(chromedp.KeyEvent(kb.ArrowLeft, chromedp.KeyModifiers(kb.ModifierShift)))
-	b.press("\r\r\t\t\tThe dialog\r") // to the picture's bar, Narrow, and on to the description
+	b.press("\r\r\t\t\t\tThe dialog\r") // to the picture's bar, Narrow, and on to the description
 	b.press("\rSend a test page\rSwitch the printer on\r\r/task\r@ann orders paper")
 	b.await(`document.querySelector(".v-text .mention")?.textContent === "@Ann Müller"`)
 	b.press(kb.ArrowUp)
