@@ -82,7 +82,7 @@ test("keys move over what is shown", async (t) => {
     ["a\n", ["@End", " /emoji rocke", enter], "a 🚀\n"],
     ["a ![[b.png|c]]\n", ["@End", "@Shift+ArrowLeft", enter, "@Tab", "@Tab", "@Tab", "@Tab", "d [", enter, back, "e", enter], "a ![[b.png|d e]]\n"],
     ["a ![[b.png]]\n", ["@End", "@Shift+ArrowLeft", enter, "@Tab", "@Tab", "@Tab", enter, "Our shop"], "a ![[b.png]]<br>*Our shop*\n"],
-    ["a ![[b.png|c]]\n", ["@End", "@Shift+ArrowLeft", enter, "@Tab", "@Tab", "@Tab", "d | e", "@Escape"], "a ![[b.png|c]]\n"],
+    ["a ![[b.png|c]]\n", ["@End", "@Shift+ArrowLeft", enter, "@Tab", "@Tab", "@Tab", "@Tab", "d | e", "@Escape"], "a ![[b.png|c]]\n"],
     ["# T", ["x"], "# T\n\nx"],
     ["# `T` a\n\nb\n", ["@Escape", "@Shift+Tab", "@End", "x", enter, "y"], "# `T` ax\n\nyb\n"],
     ["b\n", ["@Escape", "@Shift+Tab", "@Control+a", "Q3/Q4"], "# Q3/Q4\n\nb\n"],
