@@ -39,6 +39,9 @@ func (s *Schedule) file(e Entry) string {
 // left: they would suspend the schedule, and displace newer ones. They are not pruned, because it may be the
 // present clock that is wrong.
 func (s *Schedule) list() (all []Entry, future []string, err error) {
+	if s.isUnused() {
+		return nil, nil, nil
+	}
 	if err := s.makeDir(); err != nil {
 		return nil, nil, err
 	}
@@ -165,3 +168,9 @@ func isLastComplete(e Entry, later []Entry) bool {
 }
 
 func (s *Schedule) hasLost() bool { return s.cfg.Lost != nil && s.cfg.Lost() }
+
+// isUnused reports whether the schedule is off and has no directory. It then makes none.
+func (s *Schedule) isUnused() bool {
+	_, err := os.Stat(s.cfg.Dir)
+	return errors.Is(err, os.ErrNotExist) && s.Status().Off
+}

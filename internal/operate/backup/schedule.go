@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -37,6 +38,7 @@ type Plan struct {
 // Config configures a [Schedule].
 type Config struct {
 	Plan
+	Off  bool   // at the start; see [Schedule.Switch]
 	Node string // part of the file names; files of other nodes are left alone
 	Data string // the node's data directory, for advice
 	// Known returns the nodes of this wiki, as in file names. Backups of others get a warning. Nil: none do.
@@ -65,12 +67,14 @@ type Config struct {
 
 // Status is the state of a [Schedule].
 type Status struct {
-	Last    Entry     // the newest backup; zero without one
-	All     []Entry   // the oldest first
-	Overdue time.Time // when the next one is half an interval late
-	Failure error     // of the last attempt
-	Future  []string  // files that are dated later than now
-	Bytes   int64     // of the files of All
+	Last       Entry     // the newest backup; zero without one
+	All        []Entry   // the oldest first
+	Overdue    time.Time // when the next one is half an interval late
+	Failure    error     // of the last attempt
+	Future     []string  // files that are dated later than now
+	Bytes      int64     // of the files of All
+	Off        bool      // no backups are written or removed
+	SharesDisk bool      // the directory is known to be on the file system of the data
 
 	remade       bool      // the directory had vanished; see vanished.go
 	emptied      time.Time // when its backups were found missing, or zero
@@ -92,10 +96,12 @@ type Schedule struct {
 	shrunk    atomic.Bool // an erasure has followed that measurement
 	lastBegun atomic.Pointer[time.Time]
 
-	mu     sync.Mutex
-	status Status
-	others map[string]stored // the newest backup of each other node
-	setup  map[SetupStep]setupProgress
+	mu         sync.Mutex
+	status     Status
+	off        bool
+	switchedOn time.Time         // zero unless that has happened since the start
+	others     map[string]stored // the newest backup of each other node
+	setup      map[SetupStep]setupProgress
 }
 
 // Start begins with a backup, unless the directory has a recent one, or the node lacks the wiki.
@@ -103,6 +109,7 @@ type Schedule struct {
 func Start(cfg Config) *Schedule {
 	s := &Schedule{cfg: cfg, began: time.Now(), running: task.NewGroup(context.Background())}
 	s.loadSetup()
+	s.off = cfg.Off
 	s.running.Go(func(ctx context.Context) {
 		for ctx.Err() == nil {
 			woken := s.wake.Changed()
@@ -110,6 +117,18 @@ func Start(cfg Config) *Schedule {
 		}
 	})
 	return s
+}
+
+// Switch turns the schedule on or off. While it is off, it still lists the backups that exist, because erasures and
+// repairs must know of them. A running backup is finished.
+func (s *Schedule) Switch(on bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if on && s.off {
+		s.switchedOn = time.Now()
+	}
+	s.off = !on
+	s.wake.Notify()
 }
 
 // Close abandons a running backup.
@@ -121,7 +140,7 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 	s.rememberSetup()
 	status := s.Status()
 	earlier, future, err := s.list()
-	status.Future = future
+	status.Future, status.SharesDisk = future, s.sharesDisk()
 	if err == nil {
 		if status.Last = (Entry{}); len(earlier) > 0 {
 			status.Last = earlier[len(earlier)-1]
@@ -129,6 +148,11 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 		status.All = earlier
 		s.noteVanished(&status)
 		s.report(status)
+	}
+	if status.Off {
+		status.Failure = err
+		s.report(status)
+		return checkEvery
 	}
 	if err == nil && len(earlier) == 0 && s.tooEarly() {
 		return time.Second
@@ -163,6 +187,16 @@ func (s *Schedule) tooEarly() bool {
 	return (copying || lost) && time.Now().Before(s.Status().Overdue)
 }
 
+// sharesDisk reports whether the directory, or the place where it will be made, is on the file system of the data.
+func (s *Schedule) sharesDisk() bool {
+	own, err := volumeOf(s.cfg.Dir)
+	if err != nil {
+		own, err = volumeOf(filepath.Dir(s.cfg.Dir))
+	}
+	data, dataErr := volumeOf(s.cfg.Data)
+	return err == nil && dataErr == nil && own == data
+}
+
 func (s *Schedule) copying() bool { return s.cfg.Copying != nil && s.cfg.Copying() }
 
 func (s *Schedule) report(status Status) {
@@ -180,12 +214,19 @@ func (s *Schedule) Status() Status {
 	if !status.Last.Time.IsZero() {
 		due = status.Last.Time.Add(s.cfg.Every)
 	}
+	if s.switchedOn.After(due) {
+		due = s.switchedOn
+	}
+	status.Off = s.off
 	status.Overdue = due.Add(max(s.cfg.Every/2, leastGrace))
 	return status
 }
 
 // Findings describes the status for erwik doctor.
 func (s *Schedule) Findings() []api.Finding {
+	if s.Status().Off {
+		return nil
+	}
 	all := slices.Concat([]api.Finding{s.finding()}, s.roomFindings(), s.vanishedFindings())
 	if future := s.Status().Future; len(future) > 0 {
 		all = append(all, api.Finding{

@@ -42,7 +42,7 @@ func (s *Schedule) NoteSetup(step SetupStep) {
 	defer s.mu.Unlock()
 	p, begun := s.setup[step]
 	asksAnew := !begun || s.status.Last.Time.After(p.Last)
-	if begun && time.Since(p.Last) > setupPause || asksAnew && p.Backups >= maxEarly {
+	if s.off || begun && time.Since(p.Last) > setupPause || asksAnew && p.Backups >= maxEarly {
 		return
 	}
 	if asksAnew {
