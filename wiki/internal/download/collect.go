@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 
@@ -29,7 +30,7 @@ func tooLarge() error {
 // contents is what goes into a zip.
 type contents struct {
 	wiki    *server.Server // as the reader sees it
-	top     page.Name
+	top     page.Name      // empty for the whole wiki
 	pages   []*page.Page
 	files   []*page.File
 	gaps    gaps
@@ -60,11 +61,16 @@ func collect(ctx context.Context, wiki *server.Server, top page.Name) (*contents
 			return nil, err
 		}
 	}
-	if len(c.pages) == 0 {
+	if len(c.pages) == 0 && top != "" {
 		return nil, page.ErrNoPage
 	}
 	for _, p := range c.pages {
 		if err := c.findLinkedFiles(ctx, p); err != nil {
+			return nil, err
+		}
+	}
+	if top == "" {
+		if err := c.requireAllFiles(); err != nil {
 			return nil, err
 		}
 	}
@@ -81,12 +87,27 @@ func collect(ctx context.Context, wiki *server.Server, top page.Name) (*contents
 	return c, nil
 }
 
+// requireAllFiles treats unused files like linked ones, so that the zip of a whole wiki never lacks them unasked.
+func (c *contents) requireAllFiles() error {
+	unused, err := c.unlinkedFiles()
+	for _, f := range unused {
+		c.linked[f.Name] = true
+	}
+	if len(c.linked) > maxFiles {
+		return tooLarge()
+	}
+	return err
+}
+
+// prefix returns how the names below c.top begin.
+func (c *contents) prefix() string { return strings.TrimPrefix(string(c.top)+"/", "/") }
+
 func (c *contents) pageNames() (names []page.Name, _ error) {
-	if c.wiki.Pages.Exists(string(c.top)) {
+	if c.top != "" && c.wiki.Pages.Exists(string(c.top)) {
 		names = append(names, c.top)
 	}
 	for after := ""; ; {
-		part, next, err := c.wiki.Pages.Pages(string(c.top)+"/", after, page.MaxList)
+		part, next, err := c.wiki.Pages.Pages(c.prefix(), after, page.MaxList)
 		if err != nil {
 			return nil, err
 		}
@@ -173,7 +194,7 @@ func (c *contents) order() (all []api.FolderOrder) {
 	}
 	order := c.wiki.Order()
 	for _, folder := range slices.Sorted(maps.Keys(has)) {
-		names := slices.DeleteFunc(slices.Clone(order.Of(folder)), func(name string) bool { return !has[folder+"/"+name] })
+		names := slices.DeleteFunc(slices.Clone(order.Of(folder)), func(name string) bool { return !has[path.Join(folder, name)] })
 		if len(names) > 0 {
 			all = append(all, api.FolderOrder{Folder: folder, Names: names})
 		}

@@ -5,6 +5,7 @@
 package download
 
 import (
+	"cmp"
 	"errors"
 	"mime"
 	"net/http"
@@ -30,7 +31,7 @@ const (
 
 var errWithdrawn = errors.New("the reader's rights have changed, or content was erased")
 
-// Routes returns the route of the menu entry Export.
+// Routes returns the routes of the menu entry Export, for a page and for the whole wiki.
 func Routes(site *html.Handler) []route.Route {
 	zips := limit.NewRequests(maxZips, 0, func(error) { site.Metrics.Refused("exports", "full") })
 	serve := func(c route.Call) error {
@@ -48,21 +49,29 @@ func Routes(site *html.Handler) []route.Route {
 		}
 		return server.BadRequest("format", "it is neither zip nor md")
 	}
+	partial := route.String("partial", "1 accepts that versions or files are left out, which otherwise gets 409.")
 	return []route.Route{{
 		Method: "GET", Path: "/-/export/{path:(?s:.+)}", Permission: route.ReadSome,
 		Summary: "Sends a page or folder as a zip, with its subpages and their files.",
 		Query: []route.Param{
 			route.String("format", "zip (the default), or md for the text of one page."),
-			route.String("partial", "1 accepts that versions or files are left out, which otherwise gets 409."),
+			partial,
 		},
 		Handler: route.Handler{Response: route.Media("application/zip", "text/markdown"), Serve: serve},
+	}, {
+		Method: "GET", Path: "/-/admin/export.zip", Permission: route.Admin, Summary: "Sends all pages and files as a zip.",
+		Query: []route.Param{partial},
+		Handler: route.Handler{Response: route.Media("application/zip"), Serve: func(c route.Call) error {
+			c.NoStore()
+			return request{Call: c, view: site.ViewOf(c.R, c.Principal())}.sendZip(zips)
+		}},
 	}}
 }
 
 type request struct {
 	route.Call
 	view *html.Handler
-	name page.Name
+	name page.Name // empty for the whole wiki
 }
 
 func (r request) sendText() error {
@@ -129,7 +138,7 @@ func (r request) checkOfAccess() func(name string) error {
 }
 
 func (r request) nameFile(contentType, ending string) {
-	file := strings.TrimSuffix(path.Base(r.name.File()), storage.PageSuffix) + ending
+	file := strings.TrimSuffix(path.Base(cmp.Or(r.name, "wiki").File()), storage.PageSuffix) + ending
 	r.W.Header().Set("Content-Type", contentType)
 	r.W.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": file}))
 }

@@ -61,7 +61,7 @@ func (c *contents) joinAbsent() {
 // unlinkedFiles returns the files below c.top that are not in c.linked. It stops once it has more than maxFiles.
 func (c *contents) unlinkedFiles() (files []*page.File, _ error) {
 	for after := ""; ; {
-		part, next, err := c.wiki.Pages.Files(string(c.top)+"/", after, page.MaxList)
+		part, next, err := c.wiki.Pages.Files(c.prefix(), after, page.MaxList)
 		if err != nil {
 			return nil, err
 		}
