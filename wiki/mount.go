@@ -105,6 +105,8 @@ func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) e
 	show := screens.Feature{Chrome: view.Chrome(r, p.Title), Body: p.Body}
 	if r.URL.Path == "/-/work" {
 		show.Active = "work"
+	} else if show.Account.Admin {
+		show.Active = r.URL.Path // for the menu of the administration
 	}
 	return screens.Respond(w, r, cmp.Or(p.Status, http.StatusOK), view.Web, show)
 }

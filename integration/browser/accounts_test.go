@@ -28,7 +28,7 @@ func TestBrowserAccounts(t *testing.T) {
 	admin.click("[name=close]") // the rules below close it
 	admin.submit("Administration", "password", harness.Password, "again", harness.Password)
 	admin.visit(n, "/-/admin/users", "Invite")
-	admin.submit("Send this link to bob", "name", "bob")
+	admin.submit("Send this link to bob", "people", "bob")
 	invitation := strings.TrimPrefix(admin.shownSecret(), "http://"+n.Address)
 	admin.visit(n, "/-/admin/groups", "No groups yet")
 	admin.submit("@board", "group", "board", "add", "bob")

@@ -105,7 +105,7 @@ func TestBrowserImportsUpload(t *testing.T) {
 	b.do(chromedp.Navigate(n.Administer("user", "invite", "ann", "--role", "admin")))
 	b.submit("Administration", "password", harness.Password, "again", harness.Password)
 	b.visit(n, "/-/admin/users", "Import")
-	b.enterOn(`main a[href$="/import"]`, "Choose a Word")
+	b.enterOn(`nav a[href$="/import"]`, "Choose a Word")
 	b.inspectWithAxe("import")
 	b.script(`const chosen = new DataTransfer(); chosen.items.add(new File(["# Tides\n\n![](gone.png)"], "tides.md"));
 		document.querySelector("[name=file]").files = chosen.files`)

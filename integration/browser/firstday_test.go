@@ -43,7 +43,7 @@ func foundTeam(t *testing.T) firstTeam {
 // invite makes a link on the page that an admin has open, with which a guest then joins.
 func (b *browser) invite(guest *browser, login, displayName string) {
 	b.t.Helper()
-	b.submit("Send this link to "+login, "name", login, "display", displayName)
+	b.submit("Send this link to "+login, "people", displayName+" ("+login+")")
 	guest.do(chromedp.Navigate(b.shownSecret()))
 	guest.awaitText("Welcome, " + displayName)
 	guest.submit("This is the start page", "password", harness.Password, "again", harness.Password)

@@ -45,7 +45,8 @@ func foreignScreens(t *testing.T) (*harness.Node, *browser, map[string]string) {
 		screens[name] = "/Цех/План?" + name
 	}
 	for name := range strings.FieldsSeq(`pages recent deleted conflicts nodes services tags wanted orphans new name offline inbox work favourites
-		comments settings profile admin/users admin/groups admin/rules admin/sharing admin/logins admin/audit`) {
+		comments settings profile admin/users admin/groups admin/rules admin/sharing admin/logins admin/audit
+		admin admin/brand admin/backups admin/export admin/mail admin/nodes`) {
 		screens[strings.ReplaceAll(name, "/", "-")] = "/-/" + name
 	}
 	return n, b, screens
@@ -63,9 +64,9 @@ func (b *browser) showIn(language string, n *harness.Node, address string) {
 }
 
 // plainWords lists the words of ASCII letters that a reader can see or hear, except in code and in times, which the
-// browser writes.
+// browser writes, and in the findings of doctor, which are marked as English.
 const plainWords = `(() => {
-	const words = [document.title], exempt = "code, pre, kbd, time, script, textarea, option[lang], [data-preview]";
+	const words = [document.title], exempt = "code, pre, kbd, time, script, textarea, option[lang], .findings [lang=en], [data-preview]";
 	for (const element of document.body.querySelectorAll("*")) {
 		if (element.closest(exempt)) continue;
 		for (const name of ["aria-label", "title", "placeholder", "alt"]) words.push(element.getAttribute(name) ?? "");
@@ -79,7 +80,7 @@ func TestBrowserPseudoLanguage(t *testing.T) {
 	t.Parallel()
 	n, b, screens := foreignScreens(t)
 	// The product, its own pages, the author of the test's pages, units and keys.
-	names := strings.Fields("erwik Home Welcome Help Editing API Second node Opening hours test UTC ms MiB GiB Shift Alt Enter")
+	names := strings.Fields("erwik Home Welcome Help Editing API Second node Opening hours test UTC ms KiB MiB GiB Shift Alt Enter")
 	for _, name := range slices.Sorted(maps.Keys(screens)) {
 		b.showIn("en-XA", n, screens[name])
 		words := slices.DeleteFunc(evaluate[[]string](b, plainWords), func(word string) bool { return slices.Contains(names, word) })

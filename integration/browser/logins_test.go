@@ -108,7 +108,7 @@ func TestBrowserSuspension(t *testing.T) {
 	bob.await(`document.querySelector("[data-begin]") && document.querySelector("[data-watch] button")`)
 	bob.typeAfterAPause("[data-begin] textarea", "Whom?")
 
-	ann.visit(n, "/-/admin/users", "Open links")
+	ann.visit(n, "/-/admin/users", "Pending invitations")
 	page := evaluate[string](ann, `document.querySelector(".rows li:last-child a").pathname`)
 	ann.visit(n, page, "Remove bob")
 	ann.click("[value=suspend]")
@@ -154,10 +154,11 @@ func TestBrowserSuspension(t *testing.T) {
 	}
 	bob.visit(n, "/Pay", "forgot the password")
 
-	ann.visit(n, "/-/admin/users", "Open links")
+	ann.visit(n, "/-/admin/users", "Pending invitations")
 	ann.click("[name=revoke]")
 	ann.awaitText("The link is revoked")
-	ann.visit(n, "/-/admin/logins", "A login ends after")
+	ann.visit(n, "/-/admin/logins", "A login lasts")
+	ann.script(`document.querySelector("[name=lifetime]").add(new Option("a week"))`)
 	ann.submit("is no duration", "lifetime", "a week", "domains", "example.org")
 	ann.submit("Saved", "lifetime", "168h")
 	ann.inspectShown("login-settings")

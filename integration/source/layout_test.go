@@ -111,7 +111,7 @@ var importers = map[string][]string{
 	"github.com/tetratelabs/wazero":      {"internal/compute/runtime", "cmd/erwik/internal/extract/internal/pdf"},
 	"github.com/klippa-app/go-pdfium":    {"cmd/erwik/internal/extract/internal/pdf"},
 	"github.com/landlock-lsm":            {"internal/compute/runtime"},
-	"golang.org/x/image":                 {"wiki/internal/thumbnail"},
+	"golang.org/x/image":                 {"wiki/internal/thumbnail", "internal/team/brand"},
 	"github.com/beevik/etree":            {"cmd/erwik/internal/importer/internal/wordml"},
 	"github.com/bep/imagemeta":           {"wiki/internal/thumbnail"},
 	"golang.org/x/mod":                   {"internal/compute/runtime"},

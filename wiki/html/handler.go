@@ -98,6 +98,6 @@ func (h *Handler) Static(w http.ResponseWriter, r *http.Request) error {
 
 // Icon leads browsers to the icon that ask for it at its old address.
 func (h *Handler) Icon(w http.ResponseWriter, r *http.Request) error {
-	http.Redirect(w, r, h.Web.Asset("icon.svg"), http.StatusFound)
+	http.Redirect(w, r, cmp.Or(h.NodeInfo.Brand().Logo, h.Web.Asset("icon.svg")), http.StatusFound)
 	return nil
 }

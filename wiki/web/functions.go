@@ -19,7 +19,8 @@ func (w *Writer) functions() template.FuncMap {
 		"translated": func(file string) string { return w.Asset(translatedFile(w.lang, file)) },
 		"ago":        w.ago, "moment": w.moment, "day": w.day, "full": w.full,
 		"folderAt": folderAt, "backlog": w.backlog, "linkOf": func(e MeshEdge) MeshLink { return e.link },
-		"what": func(r Revision) string { return r.what(w.lang) },
+		"adminMenu": adminMenu,
+		"what":      func(r Revision) string { return r.what(w.lang) },
 	}
 }
 

@@ -1,12 +1,14 @@
 package web
 
 import (
+	"cmp"
 	"embed"
 	"fmt"
 	"html/template"
 	"io"
 	"time"
 
+	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 )
@@ -65,7 +67,7 @@ type Chrome struct {
 	URL       string // its address
 	Commit    string // its revision, for the script
 	From      string // the old name by which the reader asked for the page
-	Active    string // current entry of the menu: home, recent, conflicts, files; or edit, history
+	Active    string // current entry of the menu: home, recent, conflicts, files; or edit, history; or the path of an admin's screen
 	Missing   bool   // the page does not exist
 	Asks      bool   // the content has a filled button of its own
 	Editor    bool   // the content is an editor
@@ -89,8 +91,9 @@ type Chrome struct {
 	OpenWiki  bool // the wiki is new, and everybody can edit it
 	Pages     int  // of the wiki; if it is negative, Tree also stands in place of the template "find"
 	Query     string
-	Tree      template.HTML // see [Writer.Tree]
-	Site      string        // the Writer sets it
+	Tree      template.HTML  // see [Writer.Tree]
+	Site      string         // the Writer sets it
+	Brand     nodeinfo.Brand // its name, if any, replaces that of the Writer
 }
 
 // Account is the reader's standing in a wiki with accounts.
@@ -221,7 +224,7 @@ func (w *Writer) Write(out io.Writer, template string, p Content) error {
 	if w.err != nil {
 		return w.err
 	}
-	p.chrome().Site = w.site
+	p.chrome().Site = cmp.Or(p.chrome().Brand.Name, w.site)
 	if err := w.templates.ExecuteTemplate(out, template, p); err != nil {
 		return fmt.Errorf("write page %q: %w", template, err)
 	}

@@ -41,6 +41,14 @@ type Source struct {
 	ThumbnailDir string
 	// Documents searches inside attached documents. It is nil if the node does not.
 	Documents filesearch.Finder
+	// Brand returns the wiki's name and logo. Every page view calls it.
+	Brand func() Brand
+}
+
+// Brand is how a wiki presents itself to everybody, also to visitors who may read nothing.
+type Brand struct {
+	Name string // plain text; empty if the wiki has none of its own
+	Logo string // the address of a picture, or empty
 }
 
 // WithDefaults returns a copy of s in which no function is nil, so that callers need no checks. The defaults describe
@@ -66,6 +74,9 @@ func (s Source) WithDefaults() Source {
 	}
 	if s.PublicURLs == nil {
 		s.PublicURLs = func() map[string][]string { return nil }
+	}
+	if s.Brand == nil {
+		s.Brand = func() Brand { return Brand{} }
 	}
 	return s
 }

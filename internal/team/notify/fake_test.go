@@ -63,7 +63,7 @@ func newWorld(t *testing.T, m Mail) *world {
 }
 
 func (w *world) open(m Mail) {
-	cfg := Config{Store: w.store, Wiki: w, Mail: m, Site: "Club", URL: "https://club.example"}
+	cfg := Config{Store: w.store, Wiki: w, Mail: m, Site: func() string { return "Club" }, URL: "https://club.example"}
 	cfg.Rules = func() (route.Rulebook, error) { return noRules{}, nil }
 	cfg.Logger = slog.New(slog.DiscardHandler)
 	sender, err := Open(cfg)

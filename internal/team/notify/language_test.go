@@ -19,7 +19,7 @@ func TestMailIsInTheRecipientsLanguage(t *testing.T) {
 }
 
 func TestMailNamesTheAuthorInFull(t *testing.T) {
-	s := &Sender{Config: Config{Site: "Club", Wiki: &world{}}}
+	s := &Sender{Config: Config{Site: func() string { return "Club" }, Wiki: &world{}}}
 	reader := (&world{}).PrincipalOf("")
 	reader.Grants = ^reader.Grants
 	mention := api.Activity{Kind: api.PageMentioned, Page: "A", Author: "zoe", User: "zoe", Mentioned: []string{"ann"}}

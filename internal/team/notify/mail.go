@@ -98,7 +98,7 @@ func (s *Sender) testMail(c route.Call, request api.MailTestRequest) (delivery a
 	}
 	lang := c.Principal().Language
 	body := lang.T("An admin of %s has sent this mail to test the wiki's mail server.", s.URL) + "\n"
-	message, err := s.newMessage(request.To, rand.Text(), lang.T("[%s] Test", s.Site), body)
+	message, err := s.newMessage(request.To, rand.Text(), lang.T("[%s] Test", s.Site()), body)
 	if err != nil {
 		return delivery, route.BadRequest("to", "%.100q is no address such as ann@example.org", request.To)
 	}
@@ -129,7 +129,7 @@ func (s *Sender) visibleTo(reader route.Principal, activities []api.Activity) (v
 }
 
 func (s *Sender) compose(lang i18n.Language, user string, activities []api.Activity) (subject, text string) {
-	subject = fmt.Sprintf("[%s] %.150s", s.Site, activities[0].HeadlineIn(lang, user))
+	subject = fmt.Sprintf("[%s] %.150s", s.Site(), activities[0].HeadlineIn(lang, user))
 	if len(activities) > 1 {
 		subject = lang.T("%s, and %d more", subject, len(activities)-1)
 	}

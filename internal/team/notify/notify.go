@@ -59,7 +59,8 @@ type Config struct {
 	Store      *storage.Store
 	Wiki       Wiki
 	Mail       Mail
-	Site, URL  string // of the wiki, for mails and links
+	Site       func() string // returns the present name of the wiki
+	URL        string        // of the wiki, for mails and links
 	NoWebhooks bool
 	Rules      func() (route.Rulebook, error) // all of them
 	Logger     *slog.Logger

@@ -88,7 +88,7 @@ func (h handler) refuse(c route.Call, err error) error {
 	if problem.Status >= http.StatusInternalServerError {
 		advice = lang.T("This node cannot show it at present. Try again in a moment.")
 	}
-	show := screens.Guest{Chrome: &web.Chrome{Title: lang.T("This link does not work")}, Advice: advice}
+	show := screens.Guest{Chrome: &web.Chrome{Title: lang.T("This link does not work"), Brand: h.site.NodeInfo.Brand()}, Advice: advice}
 	return screens.Respond(c.W, c.R, problem.Status, h.site.Web.In(lang), show)
 }
 
@@ -134,7 +134,7 @@ func (v visit) readPage(presenter *media.Presenter) (show screens.Guest, named m
 	}
 	addresses := addresses{v.key, pass, map[string]bool{}}
 	show = screens.Guest{
-		Chrome:  &web.Chrome{Title: cmp.Or(outline.Title, p.Name.Title())},
+		Chrome:  &web.Chrome{Title: cmp.Or(outline.Title, p.Name.Title()), Brand: v.view.NodeInfo.Brand()},
 		Heading: template.HTML(addresses.rewrite(doc.HeadingHTML)),
 		Body:    template.HTML(addresses.rewrite(doc.HTML)),
 		Lang:    property.Language(p.Text),

@@ -6,7 +6,7 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Guest is a page without the wiki around it. Of its Chrome, only the title counts.
+// Guest is a page without the wiki around it. Of its Chrome, only the title and the brand count.
 type Guest struct {
 	*web.Chrome
 	Heading, Body template.HTML // without a heading, the title is shown

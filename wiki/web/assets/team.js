@@ -50,7 +50,7 @@
   async function showWatches() {
     const watches = await read("watches"), inbox = document.querySelector("[data-unread]"), place = document.querySelector("[data-watch]");
     if (!watches) return;
-    inbox.textContent = watches.unread || "";
+    if (inbox) inbox.textContent = watches.unread || "";
     if (!place) return;
     const name = place.dataset.watch, watching = watches.items.includes(name);
     const button = place.querySelector("button") ?? element("button", { className: "link" });

@@ -190,3 +190,18 @@ func (m *Meter) Samples(yield func(metrics.Sample)) {
 		})
 	}
 }
+
+// Bytes has the space counted again as [Meter.Check] does, and returns the last count by the kinds of the metrics. It
+// returns nil if there is none.
+func (m *Meter) Bytes(ctx context.Context) map[string]int64 {
+	m.Check(ctx)
+	c := m.last.Load()
+	if c == nil || c.err != nil {
+		return nil
+	}
+	byKind := map[string]int64{}
+	for _, s := range m.withBackups(c) {
+		byKind[s.kind] = s.bytes
+	}
+	return byKind
+}

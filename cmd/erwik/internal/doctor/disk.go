@@ -100,3 +100,10 @@ func rebuiltFindings(data string) (all []api.Finding) {
 	}
 	return all
 }
+
+// OnlyCopyFinding is for a single node without scheduled backups. It is only a note, because the operator may copy the
+// wiki in a way that the node cannot see.
+func OnlyCopyFinding() api.Finding {
+	return advise(api.LevelNote, "copies", "this node has the only copy of the wiki, and no schedule for backups",
+		"start it with --backup-dir, or switch on daily backups under Administration; or add a second node")
+}

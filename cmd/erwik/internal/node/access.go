@@ -105,7 +105,7 @@ func (n *Node) openAccessWeb() error {
 		Accounts: n.access.Accounts, Logins: n.access.Logins, Invitations: n.access.Invitations,
 		Rules: n.access.Rules, Guests: n.guests, Personal: personal, Audit: n.access.Audit, Age: n.access.Age,
 		OIDC: s.Accounts.OIDC, URL: cmp.Or(s.URLs...), EditToken: s.EditToken != "",
-		Site:      cmp.Or(s.Site, "erwik"),
+		Brand:     n.brand,
 		LogoutURL: s.Accounts.LogoutURL,
 		Warnings: func(ctx context.Context, folder string) []string {
 			return append(survey.Warnings(ctx, folder), n.team.sender.Warnings(folder)...)

@@ -6,9 +6,12 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
@@ -28,17 +31,60 @@ func (s *Config) checkBackups() error {
 	return nil
 }
 
-func (n *Node) startBackups() error {
-	if n.cfg.Backups.Dir == "" {
-		return nil
+// backupsName is the folder of the data directory for the backups that an admin switches on.
+const backupsName = "backups"
+
+// dailyBackupState names whether an admin has switched them on at this node.
+const dailyBackupState = "node/backup-daily"
+
+// backupPlan returns the plan of the operator, or else the one that admins can switch on.
+func (s *Config) backupPlan() backup.Plan {
+	if s.Backups.Dir != "" {
+		return s.Backups
 	}
+	return backup.Plan{Dir: fullPath(filepath.Join(s.Data, backupsName)), Every: 24 * time.Hour, Keep: 7}
+}
+
+// hasBackupSwitch reports whether admins decide about backups. In a farm, those would use up the wiki's quota.
+func (s *Config) hasBackupSwitch() bool { return s.Backups.Dir == "" && !s.hosted() }
+
+func (n *Node) wantsBackups() bool {
+	if !n.cfg.hasBackupSwitch() {
+		return n.cfg.Backups.Dir != ""
+	}
+	return string(backupMemory{n.store}.read(dailyBackupState)) == "true"
+}
+
+// switchBackups turns the daily backups on or off, also for later starts.
+func (n *Node) switchBackups(on bool) error {
+	n.backupSwitch.Lock()
+	defer n.backupSwitch.Unlock()
+	err := backupMemory{n.store}.write(dailyBackupState, strconv.AppendBool(nil, on))
+	if err != nil {
+		return err
+	}
+	n.backups.Switch(on)
+	n.log.Info("an admin has switched the daily backups", "on", on)
+	return nil
+}
+
+// backupFindings describes the schedule, or notes that a single node has none.
+func (n *Node) backupFindings() []api.Finding {
+	if n.backups.Status().Off && len(n.store.Members()) == 1 {
+		return []api.Finding{doctor.OnlyCopyFinding()}
+	}
+	return n.backups.Findings()
+}
+
+func (n *Node) startBackups() error {
 	data, err := filepath.Abs(n.cfg.Data)
 	if err != nil {
 		return err
 	}
 	options := server.BackupOptions{Messages: n.cfg.Backups.Messages, Volumes: n.cfg.Backups.Volumes}
 	n.backups = backup.Start(backup.Config{
-		Plan: n.cfg.Backups, Node: n.store.Node().Short(), Logger: n.log, Data: data, Outdated: n.erasures.outdates,
+		Plan: n.cfg.backupPlan(), Off: !n.wantsBackups(),
+		Node: n.store.Node().Short(), Logger: n.log, Data: data, Outdated: n.erasures.outdates,
 		Known:   func() map[string]bool { return knownNodes(n.store) },
 		Copying: func() bool { return n.member.Copying() != nil || n.access.Directory.Waiting() || n.restore.lasts() },
 		Lost:    func() bool { return n.store.Stats().Regressed }, Memory: backupMemory{n.store},

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/cmd/erwik/internal/admin"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/operate/https"
@@ -70,6 +71,9 @@ type Config struct {
 
 	// SearchDocuments needs a program whose main runs the child process of package extract.
 	SearchDocuments bool
+
+	// Launch is how the operator has started the node, for the commands that admins are shown.
+	Launch admin.Launch
 
 	// Logger: nil logs nothing.
 	Logger *slog.Logger

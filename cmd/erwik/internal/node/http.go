@@ -45,6 +45,7 @@ func (n *Node) routes() []route.Route {
 		n.funding.guard(n.messagingRoutes()),
 		warnOfActivations(n.accessWeb.Routes()),
 		n.teamRoutes(),
+		n.adminRoutes(),
 		n.funding.guard(warnOfActivations(n.together.Routes())),
 		warnOfActivations(n.uploadLimit.Routes()),
 		n.arrangement.routes(),
@@ -91,6 +92,7 @@ func (n *Node) openWiki() (err error) {
 			Shortage:    n.member.Topology().Shortage,
 			Uploads:     n.uploadLimit,
 			Disk:        n.store.Disk,
+			Brand:       n.brand.Current,
 			AwaitsChunk: n.awaitsChunk,
 
 			ThumbnailDir: filepath.Join(s.Data, thumbnailsName),
@@ -257,9 +259,12 @@ func outside(address net.Addr) route.Outside {
 }
 
 // absolute returns the absolute path of a file, quoted for a shell.
-func absolute(path string) string {
+func absolute(path string) string { return words.Quote(fullPath(path)) }
+
+// fullPath returns the absolute form of path, or path itself if the working directory is gone.
+func fullPath(path string) string {
 	if full, err := filepath.Abs(path); err == nil {
-		path = full
+		return full
 	}
-	return words.Quote(path)
+	return path
 }

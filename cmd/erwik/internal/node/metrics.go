@@ -20,7 +20,7 @@ func (n *Node) samples(yield func(metrics.Sample)) {
 		samples.Broker(n.broker.Stats(), yield)
 	}
 	samples.Services(n.services.Working(), yield)
-	if n.backups != nil {
+	if n.backups != nil && !n.backups.Status().Off {
 		samples.Backups(n.backups.Status(), yield)
 	}
 	problems := n.diagnose(context.Background(), false).Problems

@@ -37,6 +37,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/behind"
 	"github.com/erwik/erwik/internal/team/access/guests"
 	accessweb "github.com/erwik/erwik/internal/team/access/web"
+	"github.com/erwik/erwik/internal/team/brand"
 	"github.com/erwik/erwik/internal/team/together"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
@@ -96,6 +97,7 @@ type Node struct {
 	documents    *docsearch.Service // nil if it is off
 	urls         publicurl.Table
 	team         team
+	brand        *brand.Service
 	together     *together.Service
 	arrangement  arrangement
 	imports      *webimport.Service
@@ -107,7 +109,8 @@ type Node struct {
 	closeGit     func() error
 	folders      []*folder.Folder
 	closeFolders func() error
-	backups      *backup.Schedule // nil if they are off
+	backups      *backup.Schedule // nil in a dry run
+	backupSwitch sync.Mutex       // held while an admin switches them
 	space        *diskuse.Meter
 }
 
@@ -176,6 +179,7 @@ func (n *Node) steps() []func() error {
 		n.openClocks,
 		n.openAudit,
 		n.openServices,
+		n.openBrand,
 		n.openWiki,
 		n.startDocuments,
 		n.openGit,

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/addressfile"
+	"github.com/erwik/erwik/cmd/erwik/internal/admin"
 	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
-	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/operate/https"
 	"github.com/erwik/erwik/internal/team/access/behind"
 	"github.com/erwik/erwik/internal/team/access/directory"
@@ -133,13 +133,14 @@ func (n *Node) parts() []part {
 			findings: func() []api.Finding { return n.toll.PolicyFindings() },
 		}, {
 			name:     "notifications",
+			entries:  []string{admin.MailPasswordName},
 			findings: func() []api.Finding { return n.team.sender.Findings() },
 			backup:   fromStore(n.store, notify.Supplement),
 			forget:   n.team.sender.Forget,
 		},
 		n.togetherPart(),
 		certificatePart(n.certificate, n.serviceCertificates),
-		schedulePart(n.backups),
+		n.schedulePart(),
 		{name: "space", check: n.space.Check, findings: n.space.Findings},
 		{name: "background", findings: func() []api.Finding { return api.Map(n.failures.Lasting(), doctor.FailureFinding) }},
 	}
@@ -195,10 +196,10 @@ func certificatePart(own *https.Keeper, ofServices *https.Services) part {
 	return p
 }
 
-func schedulePart(backups *backup.Schedule) part {
-	p := part{name: "backups"}
-	if backups != nil {
-		p.findings, p.forget = backups.Findings, backups.Forget
+func (n *Node) schedulePart() part {
+	p := part{name: "backups", entries: []string{backupsName}, forget: func(ctx context.Context) error { return n.backups.Forget(ctx) }}
+	if n.backups != nil {
+		p.findings = n.backupFindings
 	}
 	return p
 }

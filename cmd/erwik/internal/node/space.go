@@ -8,7 +8,7 @@ func (n *Node) openSpace() error {
 		if n.backups == nil {
 			return "", 0
 		}
-		return n.cfg.Backups.Dir, n.backups.Status().Bytes
+		return n.cfg.backupPlan().Dir, n.backups.Status().Bytes
 	})
 	n.run(n.space.Run)
 	return nil

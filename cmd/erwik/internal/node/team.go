@@ -45,7 +45,7 @@ func (n *Node) openTeam() (err error) {
 	})
 	t.sender, err = notify.Open(notify.Config{
 		Store: n.store, Wiki: pages, Mail: n.cfg.Mail, NoWebhooks: n.cfg.NoWebhooks, Logger: n.log,
-		Site: cmp.Or(n.cfg.Site, "erwik"), URL: strings.TrimSuffix(cmp.Or(n.cfg.URLs...), "/"),
+		Site: n.brand.Name, URL: strings.TrimSuffix(cmp.Or(n.cfg.URLs...), "/"),
 		Rules: func() (route.Rulebook, error) { return n.access.Rulebook(route.Principal{}) },
 	})
 	if err == nil {

@@ -88,14 +88,20 @@ func (n names) checkFree(kind, name, owner string) error {
 // FreeNameLike returns a valid, unused name for a new user that resembles the wanted one. People may choose the wanted
 // name at their provider, so a name that passes for another login counts as used.
 func (s *State) FreeNameLike(wanted string) string {
-	base := strings.Join(strings.FieldsFunc(wanted, func(r rune) bool { return !inNames(r) }), ".")
-	base = strings.TrimLeftFunc(base, func(r rune) bool { return !isAlphanumeric(r) })
+	base := NameLike(wanted, ".")
 	base = cmp.Or(strings.ToValidUTF8(base[:min(len(base), MaxName-10)], ""), "user")
 	name := base
 	for i := 2; s.userNames.checkFree("user", name, "") != nil || s.PassesForOther(likeness.Keys(name), "", name); i++ {
 		name = fmt.Sprintf("%s-%d", base, i)
 	}
 	return name
+}
+
+// NameLike returns wanted with separator in the place of what no name may have, such as spaces. The result may be empty,
+// too long or taken.
+func NameLike(wanted, separator string) string {
+	name := strings.Join(strings.FieldsFunc(wanted, func(r rune) bool { return !inNames(r) }), separator)
+	return strings.TrimLeftFunc(name, func(r rune) bool { return !isAlphanumeric(r) })
 }
 
 func isAlphanumeric(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }

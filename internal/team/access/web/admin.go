@@ -10,13 +10,14 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
+	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
 func (h *Handler) adminRoutes() []route.Route {
 	users := screen[people]{"users", i18n.Mark("Users"), h.people, h.inviteUser}
 	user := screen[account]{"user", i18n.Mark("Users"), func(c route.Call) (account, error) { return h.account(c.Var("id")) }, h.changeUser}
-	groups := screen[[]api.Group]{"groups", i18n.Mark("Groups"), func(route.Call) ([]api.Group, error) { return h.Accounts.Groups() }, h.changeGroups}
+	groups := screen[groupList]{"groups", i18n.Mark("Groups"), h.groupList, h.changeGroups}
 	folders := screen[[]rules.Description]{"rules", i18n.Mark("Access rules"), h.describeRules, h.changeRules}
 	settings := screen[sharingSettings]{"sharing settings", i18n.Mark("Sharing"), h.forOwners.settings, h.forOwners.changeSettings}
 	changes := screen[api.List[audit.Entry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.auditEntries}
@@ -50,28 +51,12 @@ func (h *Handler) inviteUser(c route.Call, form url.Values) (outcome, error) {
 		err := h.Invitations.Revoke(c.Context(), actor(c), form.Get("revoke"), form.Has("confirm"))
 		return outcome{Done: i18n.Mark("The link is revoked.")}, err
 	}
+	if form.Has("people") {
+		return h.inviteAll(c, form.Get("people"), api.Role(form.Get("role")))
+	}
 	return h.showLink(c, api.InvitationRequest{
 		Name: strings.TrimSpace(form.Get("name")), DisplayName: form.Get("display"), Role: api.Role(form.Get("role")),
 	})
-}
-
-func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (outcome, error) {
-	link, err := h.invite(c, request)
-	about := []any{request.Name, wording{c.Language()}.moment(link.Expires)}
-	sent := outcome{Done: i18n.Mark("Send this link to %s. It works once, until %s."), about: about, Invitee: request.Name}
-	return sent.withLink(link.URL, h.Outside), err
-}
-
-// invitationLink is shown only once by the node, which does not keep it. So the form carries it to the next page.
-type invitationLink struct{ Invitee, URL string }
-
-// earlierLinks returns the links that a form carries, the newest first.
-func earlierLinks(form url.Values) (links []invitationLink) {
-	invitees, addresses := form["invitee"], form["link"]
-	for i := range min(len(invitees), len(addresses)) {
-		links = append(links, invitationLink{invitees[i], addresses[i]})
-	}
-	return links
 }
 
 func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
@@ -109,10 +94,39 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 	return outcome{}, errAction(form)
 }
 
+// groupList is the groups, and the users who can be put into them.
+type groupList struct {
+	Groups []api.Group
+	Users  []api.User
+}
+
+func (h *Handler) groupList(route.Call) (groupList, error) {
+	all, err := h.roster()
+	return groupList{all.groups, all.users}, err
+}
+
+// offerGroupName refuses the name of a new group if only a similar one is valid, and puts that into form.
+func (h *Handler) offerGroupName(form url.Values, name string) error {
+	name = strings.TrimPrefix(name, "@")
+	all, err := h.roster()
+	similar := directory.NameLike(name, "-")
+	if err != nil || all.isGroup(name) || similar == name || similar == "" {
+		return err
+	}
+	form.Set("group", similar)
+	return &route.Error{
+		Status: http.StatusBadRequest, Code: "offer",
+		Detail: i18n.Phrase("the name of a group is one word"), Next: i18n.Format("add it as “%s”, or choose another name", similar),
+	}
+}
+
 func (h *Handler) changeGroups(c route.Call, form url.Values) (outcome, error) {
 	group := strings.TrimSpace(form.Get("group"))
 	if form.Has("delete") {
 		return outcome{Done: i18n.Mark("The group is removed.")}, h.Accounts.RemoveGroup(c.Context(), actor(c), group)
+	}
+	if err := h.offerGroupName(form, group); err != nil {
+		return outcome{}, err
 	}
 	request := api.GroupRequest{Add: listOf(form.Get("add")), Remove: form["remove"], RemoveOutside: form["remove_outside"]}
 	outside := strings.TrimSpace(form.Get("outside"))

@@ -24,7 +24,7 @@ func (h *Handler) proceed(c route.Call, session logins.Session, next string) (ou
 	}
 	form := &step{Step: *session.Step, Next: next}
 	if form.Secret != "" {
-		picture, err := factor.QR(h.Site, form.Name, form.Secret)
+		picture, err := factor.QR(h.Brand.Name(), form.Name, form.Secret)
 		if err != nil {
 			return outcome{}, err
 		}

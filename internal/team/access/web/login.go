@@ -76,12 +76,19 @@ func (h *Handler) redeem(c route.Call, form url.Values) (outcome, error) {
 	if err := checkRepeated(form); err != nil {
 		return outcome{}, err
 	}
+	saveBrand, err := h.brandAtSetup(c, form)
+	if err != nil {
+		return outcome{}, err
+	}
 	session, err := h.Invitations.Redeem(c.Context(), c.Query("code"), invitations.SignUp{
 		Name: strings.TrimSpace(form.Get("name")), DisplayName: optional(form, "display"), Password: form.Get("password"),
 		Close: form.Has("close"),
 	})
 	if err != nil {
 		return outcome{}, err
+	}
+	if err := saveBrand(c.Context()); err != nil { // the link is used up, so the admin must get in
+		return h.proceed(c, session, "/-/admin/brand")
 	}
 	if form.Has("close") {
 		return h.proceed(c, session, welcomePath)

@@ -28,7 +28,7 @@ type outcome struct {
 	about    []any  // its arguments
 	Secret   string // shown once, for copying
 	Better   string // the same link for other machines, if Secret leads to loopback
-	Invitee  string // whom Secret invites
+	Invited  invitationResult
 	Warnings []string
 	Notes    []i18n.Message // warnings with their keys
 	// Each of the rest replaces the page. A step also does that after an error.
@@ -84,7 +84,7 @@ func (s screen[Data]) serve(h *Handler, c route.Call) (err error) {
 	page := route.Page{Title: s.title, Bare: c.R.URL.Query().Has("bare")}
 	v := view[Data]{Name: s.name, Form: c.R.URL.Query(), Bare: page.Bare}
 	if c.R.Method == http.MethodPost && s.act != nil {
-		form, err := c.Form()
+		form, err := h.readForm(c)
 		if err != nil {
 			return err
 		}
@@ -114,6 +114,9 @@ func (s screen[Data]) serve(h *Handler, c route.Call) (err error) {
 		shown, page.Title = "recovery", i18n.Mark("Recovery codes")
 	default:
 		v.Data, err = s.load(c)
+		if who, ok := any(v.Data).(invited); ok && who.Name == "" {
+			page.Title = i18n.Mark("Set up this wiki")
+		}
 	}
 	if err != nil {
 		return err

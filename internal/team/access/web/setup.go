@@ -1,8 +1,11 @@
 package web
 
 import (
+	"context"
 	"net/http"
+	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
@@ -61,4 +64,35 @@ func (h *Handler) challenge(lacking route.Permission) route.Func {
 			return p.Deny("use this")
 		}
 	}
+}
+
+// readForm reads the form of a screen. Only one with a valid invitation may be large enough for a logo.
+func (h *Handler) readForm(c route.Call) (url.Values, error) {
+	if c.R.URL.Path != invitationPath || !strings.HasPrefix(c.R.Header.Get("Content-Type"), "multipart/") {
+		return c.Form()
+	}
+	if _, err := h.Invitations.Invited(c.Query("code")); err != nil {
+		return nil, err
+	}
+	return h.Brand.ReadForm(c)
+}
+
+// brandAtSetup is [Brand.Prepare] if the first admin has sent form. For other invitees, save changes nothing.
+func (h *Handler) brandAtSetup(c route.Call, form url.Values) (save func(context.Context) error, err error) {
+	name, err := h.Invitations.Invited(c.Query("code"))
+	if err != nil || name != "" {
+		return func(context.Context) error { return nil }, err
+	}
+	if form.Get("site") == "" { // a wiki that has lost its admins keeps its name
+		form.Del("site")
+	}
+	return h.Brand.Prepare(form)
+}
+
+// ExplainingSetup makes routes, which are screens for admins, tell a wiki without accounts how it gets an admin.
+func (h *Handler) ExplainingSetup(routes []route.Route) []route.Route {
+	for i := range routes {
+		routes[i].Challenge = h.challenge(routes[i].Permission)
+	}
+	return routes
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"embed"
 	"html/template"
+	"net/url"
 	"slices"
 	"sync/atomic"
 
@@ -40,8 +41,8 @@ type Config struct {
 	URL string
 	// Outside is offered beside a link to loopback.
 	Outside route.Outside
-	// Site names the wiki in authenticator apps.
-	Site string
+	// Brand names the wiki in authenticator apps, and takes the name and the logo at the set-up.
+	Brand Brand
 	// EditToken is whether the node has a shared edit token.
 	EditToken bool
 	// Warnings returns what an admin should know after restricting a folder.
@@ -56,6 +57,17 @@ type Config struct {
 	Webhooks func() ([]route.Webhook, error)
 	// Unconfirmed names the members that are not known to have all that this node has written. It waits a moment.
 	Unconfirmed func(ctx context.Context) []string
+}
+
+// Brand is the name and the logo of the wiki.
+type Brand interface {
+	Name() string
+	// FixedName returns the name that wins at this node whatever admins choose, or "".
+	FixedName() string
+	// ReadForm reads a form that may have a logo.
+	ReadForm(route.Call) (url.Values, error)
+	// Prepare checks the name and the logo in such a form, and returns the function that stores them.
+	Prepare(url.Values) (save func(context.Context) error, err error)
 }
 
 // Handler has the routes about accounts. It starts no goroutine.
@@ -84,6 +96,8 @@ func New(cfg Config) *Handler {
 	h.templates = i18n.Each(func(lang i18n.Language) parsed {
 		t, err := lang.ParseFS(template.New("").Funcs(wording{lang}.funcs()).Funcs(template.FuncMap{
 			"settingsForm": settingsForm,
+			"durations":    wording{lang}.durations,
+			"fixedSite":    func() string { return cfg.Brand.FixedName() },
 			"hasOIDC":      func() bool { return cfg.OIDC.Issuer != "" },
 			"hasLogoutURL": func() bool { return cfg.LogoutURL != "" },
 			"hasEditToken": func() bool { return cfg.EditToken },

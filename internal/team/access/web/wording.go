@@ -104,3 +104,26 @@ func (w wording) moment(t time.Time) template.HTML {
 	t = t.UTC()
 	return template.HTML(`<time data-moment datetime="` + t.Format(time.RFC3339) + `">` + w.Date(t) + t.Format(" 15:04 UTC") + "</time>")
 }
+
+// durationChoice is an entry of a list of durations. Its value is written as the API does.
+type durationChoice struct {
+	Value, Text string
+	Chosen      bool
+}
+
+// durations returns the usual durations, and also chosen if a command has set another, so that a save keeps it.
+func (w wording) durations(chosen string) []durationChoice {
+	all := []durationChoice{
+		{Value: "1h", Text: w.T("one hour")},
+		{Value: "8h", Text: w.T("eight hours")},
+		{Value: "24h", Text: w.T("one day")},
+		{Value: "168h", Text: w.T("one week")},
+		{Value: "720h", Text: w.T("thirty days")},
+	}
+	if i := slices.IndexFunc(all, func(c durationChoice) bool { return c.Value == chosen }); i >= 0 {
+		all[i].Chosen = true
+	} else if chosen != "" {
+		all = append(all, durationChoice{chosen, chosen, true})
+	}
+	return all
+}

@@ -3,6 +3,7 @@ package layout
 import (
 	"net/http"
 
+	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
@@ -74,19 +75,27 @@ type SiteState struct {
 	services  bool // the sidebar links to the services
 	credits   bool // the sidebar links to the credits
 	open      bool // the wiki is new, and everybody can edit it
+	brand     nodeinfo.Brand
 }
 
 // SiteState returns what every screen shows about the wiki as a whole, such as the number of conflicts and of nodes in
 // sync. Every page view calls it, so the state of the mesh comes from [Mesh.CachedState].
 func (l Layout) SiteState() SiteState {
-	return SiteState{l.Mesh().CachedState(), l.wiki.Conflicts(), l.hasServices(), l.wiki.Credits != nil && l.wiki.Credits(), l.wiki.IsNewAndOpen()}
+	return SiteState{
+		nodes:     l.Mesh().CachedState(),
+		conflicts: l.wiki.Conflicts(),
+		services:  l.hasServices(),
+		credits:   l.wiki.Credits != nil && l.wiki.Credits(),
+		open:      l.wiki.IsNewAndOpen(),
+		brand:     l.wiki.NodeInfo.Brand(),
+	}
 }
 
 // Fill copies s, the facts about the whole wiki such as the number of conflicts, into c, the data for a screen's header
 // and sidebar. It puts the state of the mesh into words of the language lang.
 func (s SiteState) Fill(c *web.Chrome, lang i18n.Language) {
 	c.Nodes, c.Conflicts, c.Services, c.Credits = s.nodes.Words(lang), s.conflicts, s.services, s.credits
-	c.OpenWiki = s.open
+	c.OpenWiki, c.Brand = s.open, s.brand
 }
 
 // hasServices reports whether at least one service is registered and the reader may see services. Only then does the

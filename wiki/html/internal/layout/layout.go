@@ -7,6 +7,7 @@
 package layout
 
 import (
+	"cmp"
 	"io"
 	"net/http"
 
@@ -47,8 +48,8 @@ func NewCache() *Cache {
 // Lang returns the language in which the reader gets all screens.
 func (l Layout) Lang() i18n.Language { return l.lang }
 
-// Site returns the name of the wiki as the operator has configured it, such as "erwik".
-func (l Layout) Site() string { return l.writer.Site() }
+// Site returns the name of the wiki, such as "erwik".
+func (l Layout) Site() string { return cmp.Or(l.wiki.NodeInfo.Brand().Name, l.writer.Site()) }
 
 // Respond answers r with the HTTP status and with screen, in the reader's language. If the template fails, Respond
 // sends nothing, so the caller can still send an error page.

@@ -120,7 +120,7 @@ func wikiSettings(job farm.Job) *settings {
 	s := &settings{}
 	s.flags(pflag.NewFlagSet("", pflag.ContinueOnError))
 	s.Name, _, _ = strings.Cut(job.Host, ".")
-	s.Site, s.Data, s.Listen = job.Host, job.Data, cmp.Or(job.MeshListen, "127.0.0.1:0")
+	s.Data, s.Listen = job.Data, cmp.Or(job.MeshListen, "127.0.0.1:0")
 	s.Join, s.Token, s.logLevel, s.logHost = strings.Fields(job.Join), job.Token, "warn", job.Host
 	s.SearchDocuments = job.SearchDocuments
 	s.InFarm(job.Host, job.Secret, uint64(job.Quota))

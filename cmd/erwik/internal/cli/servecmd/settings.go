@@ -84,5 +84,6 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 		return cli.Usage(err)
 	}
 	s.SecretFiles = s.secretFiles()
+	s.Launch = s.launch(c.Flags(), getenv)
 	return s.secrets(getenv, file)
 }

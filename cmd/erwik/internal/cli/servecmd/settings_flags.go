@@ -34,7 +34,7 @@ func (s *settings) flags(f *pflag.FlagSet) {
 func (s *settings) wikiFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.Data, "data", "", "data directory of this node (default: "+cli.DefaultData(os.Getenv)+")")
 	f.StringVar(&s.Listen, "listen", ":8000", "address on which browsers and other nodes reach this node; port 0 picks a free port")
-	f.StringVar(&s.Site, "site", "", "name of the wiki, as readers see it")
+	f.StringVar(&s.Site, "site", "", "name of the wiki at this node; it wins over the name that admins choose")
 	f.StringArrayVar(&s.URLs, "url", nil, "public URL of the wiki, such as https://wiki.example; repeatable")
 	f.StringVar(&s.editTokenFile, "edit-token-file", "", "file with the edit token; without it and without access rules, everybody can edit")
 	f.Func("max-file", "largest attachment that may be uploaded to this node, as a `size` such as 500MiB; those of other nodes still arrive (default 2GiB)", s.setMaxFile)

@@ -1,0 +1,117 @@
+package web
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/team/access/directory"
+)
+
+// maxInvitees bounds the people of one form.
+const maxInvitees = 50
+
+// invitationLink is shown only once by the node, which does not keep it. So the form carries it to the next page.
+type invitationLink struct {
+	Invitee, URL string
+	Expires      time.Time // zero for one that was carried
+}
+
+// invitationResult has one link for each person who was invited, and a reason for each who was not.
+type invitationResult struct {
+	Links   []invitationLink
+	Refused []refusedInvitee
+	Role    api.Role // that was asked for
+	// The admin uses the wiki at loopback. The links then have the machine's name, unless no other machine can reach it.
+	UsesHostName, IsLocal bool
+}
+
+type refusedInvitee struct {
+	Entry string // as it was typed
+	Why   i18n.Message
+}
+
+// earlierLinks returns the links that a form carries, the newest first.
+func earlierLinks(form url.Values) (links []invitationLink) {
+	invitees, addresses := form["invitee"], form["link"]
+	for i := range min(len(invitees), len(addresses)) {
+		links = append(links, invitationLink{Invitee: invitees[i], URL: addresses[i]})
+	}
+	return links
+}
+
+// addLink makes the link for request, and adds it to result.
+func (h *Handler) addLink(c route.Call, request api.InvitationRequest, result *invitationResult) error {
+	code, expires, err := h.Invitations.Invite(c.Context(), actor(c), request)
+	if err != nil {
+		return err
+	}
+	link := h.linkTo(c.Origin(), code)
+	better := h.Outside.Better(link)
+	link = cmp.Or(better, link)
+	result.UsesHostName, result.IsLocal = better != "", route.IsLoopback(link)
+	result.Links = append(result.Links, invitationLink{request.Name, link, expires})
+	return nil
+}
+
+func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (done outcome, err error) {
+	err = h.addLink(c, request, &done.Invited)
+	return done, err
+}
+
+// inviteAll invites the people in list with role. It goes on after a failure, because an error page would lose the
+// links that were made.
+func (h *Handler) inviteAll(c route.Call, list string, role api.Role) (outcome, error) {
+	entries := entriesOf(list)
+	if len(entries) == 0 || len(entries) > maxInvitees {
+		return outcome{}, route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain, "name 1 to %d people", maxInvitees)
+	}
+	if err := directory.CheckRole(role); err != nil { // without one, the links would reset the passwords of users
+		return outcome{}, err
+	}
+	result := invitationResult{Role: role}
+	for _, entry := range entries {
+		login, displayName := namesIn(entry)
+		err := h.addLink(c, api.InvitationRequest{Name: login, DisplayName: displayName, Role: role}, &result)
+		if problem, refused := errors.AsType[*route.Error](err); refused {
+			result.Refused = append(result.Refused, refusedInvitee{entry, problem.Detail})
+		} else if err != nil {
+			result.Refused = append(result.Refused, refusedInvitee{entry, i18n.Format("%v", err)})
+		}
+	}
+	return outcome{Invited: result}, nil
+}
+
+// listEntry ends at a line's end, or at a comma or semicolon outside of quotes.
+var listEntry = regexp.MustCompile(`(?:"[^"\n]*"|[^\n,;，、；])+`)
+
+func entriesOf(list string) (entries []string) {
+	for _, entry := range listEntry.FindAllString(list, -1) {
+		if entry = strings.TrimSpace(entry); entry != "" {
+			entries = append(entries, entry)
+		}
+	}
+	return entries
+}
+
+// withLogin matches "Ann Lee (ann)", as the wiki shows people, and "Ann Lee <ann@example.org>", as mail programs do.
+var withLogin = regexp.MustCompile(`^(.*)[(<（](\S+)[)>）]$`)
+
+// namesIn reads one entry of a list. One word is a login. Several are a display name, of which a login is made.
+func namesIn(entry string) (login, displayName string) {
+	if parts := withLogin.FindStringSubmatch(entry); parts != nil {
+		return parts[2], strings.Trim(parts[1], "\" \t")
+	}
+	if !strings.ContainsFunc(entry, unicode.IsSpace) {
+		return entry, ""
+	}
+	return cmp.Or(strings.ToLower(directory.NameLike(entry, ".")), entry), entry
+}
