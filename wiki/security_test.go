@@ -170,7 +170,7 @@ func TestHeadersOfEveryRoute(t *testing.T) {
 	check := func(name string, answer *httptest.ResponseRecorder) {
 		t.Helper()
 		for header, want := range map[string]string{
-			"Content-Security-Policy": web.Policy + "; frame-src 'self'; font-src 'self'; media-src 'self'",
+			"Content-Security-Policy": web.Policy + "; frame-src 'self'; font-src 'self'; media-src 'self'; manifest-src 'self'",
 			"X-Content-Type-Options":  "nosniff", "Referrer-Policy": "same-origin",
 		} {
 			if got := answer.Header().Get(header); got != want {

@@ -293,7 +293,7 @@ func (s *Server) countCommits(commits []storage.Committed) {
 // Header values that never change, shared by all answers; net/http does not
 // write to them.
 var (
-	valuePolicy   = []string{web.Policy + "; frame-src 'self'; font-src 'self'; media-src 'self'"}
+	valuePolicy   = []string{web.Policy + "; frame-src 'self'; font-src 'self'; media-src 'self'; manifest-src 'self'"}
 	valueNosniff  = []string{"nosniff"}
 	valueReferrer = []string{"same-origin"}
 	ValueNoCache  = []string{"no-cache"}

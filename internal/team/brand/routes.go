@@ -32,11 +32,14 @@ type view struct {
 	Problem    *route.Error
 }
 
-// Routes returns the logo, and the screen on which admins change it and the name.
+// Routes returns the logo, the web app manifest, and the screen on which admins change name and logo.
 func (s *Service) Routes() []route.Route {
 	return []route.Route{{
 		Method: "GET", Path: logoPath, Permission: route.Public, Summary: "Serves the logo of the wiki.",
 		Handler: route.Handler{Serve: s.serveLogo, Response: route.Media(typePNG, typeSVG)},
+	}, {
+		Method: "GET", Path: manifestPath, Permission: route.Public, Summary: "Describes the wiki to a browser that installs it as an app.",
+		Handler: route.Handler{Serve: s.serveManifest, Response: route.Media(typeManifest)},
 	}, {
 		Method: "GET", Path: pagePath, Permission: route.Admin, Summary: "Shows the name and the logo of the wiki.",
 		Handler: route.Handler{Response: route.Media("text/html"), Serve: func(c route.Call) error {

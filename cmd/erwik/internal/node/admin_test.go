@@ -39,6 +39,7 @@ func TestBrand(t *testing.T) {
 		admin.want(200, "GET", "/Plan", "", shown+"</title>", "/-/logo?v=")
 		admin.want(200, "GET", "/-/recent.atom", "", shown)
 		visitor.want(200, "GET", "/-/login", "", shown, "/-/logo?v=")
+		visitor.want(200, "GET", "/-/manifest.json", "", `"name":"自行车 `, `"src":"/-/logo?v=`)
 		if got := visitor.send("GET", "/-/logo", "").Header().Get("Content-Security-Policy"); !strings.HasSuffix(got, "; sandbox") {
 			t.Errorf("got the policy %q, want a sandbox", got)
 		}
@@ -101,6 +102,7 @@ func TestBackupSwitch(t *testing.T) {
 		restart()
 		operator.want(409, "POST", "/-/admin/backups", "off=")
 		operator.want(200, "GET", "/-/admin/backups", "", "backups are on", cfg.Backups.Dir)
+		operator.want(200, "GET", "doctor", "", "backups from before --backup-dir")
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -70,10 +71,24 @@ func (n *Node) switchBackups(on bool) error {
 
 // backupFindings describes the schedule, or notes that a single node has none.
 func (n *Node) backupFindings() []api.Finding {
-	if n.backups.Status().Off && len(n.store.Members()) == 1 {
+	if n.backups.Status().Off && len(n.member.CountedMembers()) == 1 {
 		return []api.Finding{doctor.OnlyCopyFinding()}
 	}
-	return n.backups.Findings()
+	return append(n.backups.Findings(), n.leftBackupFindings()...)
+}
+
+// leftBackupFindings notes the backups that admins had switched on before the operator chose another folder.
+func (n *Node) leftBackupFindings() []api.Finding {
+	dir := fullPath(filepath.Join(n.cfg.Data, backupsName))
+	left, _ := os.ReadDir(dir) // most nodes never had that folder
+	if len(left) == 0 || strings.HasPrefix(fullPath(n.cfg.backupPlan().Dir), dir) {
+		return nil
+	}
+	return []api.Finding{{
+		Level: api.LevelNote, About: "backups",
+		Text: dir + " has backups from before --backup-dir. They never expire, and keep whatever is erased",
+		Do:   "move them to " + n.cfg.Backups.Dir + ", or delete them",
+	}}
 }
 
 func (n *Node) startBackups() error {
