@@ -101,7 +101,7 @@ func (s *Service) placeLateEdits(ctx context.Context, p *Page, missed *lineage.R
 			return nil, "", err
 		}
 		if allowed {
-			drafts, err := s.carriedDrafts(ctx, missed, edited, names[0])
+			drafts, err := s.carriedDrafts(ctx, p, missed, edited, names[0])
 			return drafts, s.carriedSummary(p.Name, names[0]), err
 		}
 	}
@@ -109,13 +109,13 @@ func (s *Service) placeLateEdits(ctx context.Context, p *Page, missed *lineage.R
 		return nil, "", nil
 	}
 	// The merge rules know only names, and have mixed the edits into the page that took this one.
-	drafts := s.conflictingDrafts(p.Name, edited)
+	drafts := conflictingDrafts(p.Name, edited)
 	drafts[0].IfHeads, drafts[0].CheckHeads = p.Heads, true
 	return drafts, "set apart an edit of the page that had this name before", nil
 }
 
-// carriedDrafts returns the commits that bring edits to their renamed page; none if that is deleted.
-func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *View, to Name) ([]storage.Draft, error) {
+// carriedDrafts returns the commits that bring edits from old to their renamed page; none if that is deleted.
+func (s *Service) carriedDrafts(ctx context.Context, old *Page, r *lineage.Rename, edited *View, to Name) ([]storage.Draft, error) {
 	p, err := s.Page(ctx, to)
 	if err != nil {
 		return nil, err
@@ -133,9 +133,9 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 		return nil, err
 	}
 	if edited.Conflict || target.Conflict || shared {
-		return s.conflictingDrafts(to, edited), nil
+		return conflictingDrafts(to, edited), nil
 	}
-	arrived, err := s.arrivedEdits(r)
+	arrived, err := s.arrivedEdits(old, r)
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +146,7 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 	}
 	text := []byte(merged.Text())
 	if !merged.Clean() || CheckText(text) != nil {
-		return s.conflictingDrafts(to, edited), nil
+		return conflictingDrafts(to, edited), nil
 	}
 	parents := present[:min(len(present), storage.MaxParents)]
 	if warnings := merged.Warnings(); len(warnings) > 0 {
@@ -155,7 +155,7 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 			text, parents = edited.Text, []storage.Hash{r.Arrival.Hash}
 		}
 	}
-	d := s.copyOf(edited.Latest, to, text)
+	d := copyOf(edited.Latest, to, text)
 	if len(late) > 0 {
 		markCopy(&d, edited.Latest, late)
 	}
@@ -166,12 +166,12 @@ func (s *Service) carriedDrafts(ctx context.Context, r *lineage.Rename, edited *
 
 // arrivedEdits returns the commits under the old name of a renamed page whose changes the new name has: those from
 // before the rename, and those carried since. A late edit may be built on the latter, and must not repeat them.
-func (s *Service) arrivedEdits(r *lineage.Rename) ([]storage.Hash, error) {
-	heads, err := s.store.Heads(r.Deletion.Path)
+func (s *Service) arrivedEdits(old *Page, r *lineage.Rename) ([]storage.Hash, error) {
+	present, _, err := s.sortHeads(old)
 	if err != nil {
 		return nil, err
 	}
-	since, err := ancestry.Between(s.store, hashes(heads), []storage.Hash{r.Deletion.Hash}, maxSinceBase)
+	since, err := ancestry.Between(s.store, present, []storage.Hash{r.Deletion.Hash}, maxSinceBase)
 	if err != nil {
 		return nil, err
 	}
@@ -194,20 +194,18 @@ func isBaseOfHeads(g Graph, c *storage.Commit, name Name, base string, heads []s
 }
 
 // conflictingDrafts returns the versions of a view as commits without ancestors, which conflict with every other.
-func (s *Service) conflictingDrafts(to Name, edited *View) (drafts []storage.Draft) {
+func conflictingDrafts(to Name, edited *View) (drafts []storage.Draft) {
 	if edited.Clean() {
-		return []storage.Draft{s.copyOf(edited.Latest, to, edited.Text)}
+		return []storage.Draft{copyOf(edited.Latest, to, edited.Text)}
 	}
 	for _, v := range edited.Versions {
-		drafts = append(drafts, s.copyOf(v.Commit, to, v.Text))
+		drafts = append(drafts, copyOf(v.Commit, to, v.Text))
 	}
 	return drafts
 }
 
-// copyOf returns a text under a name, in the name of whoever made a commit. The copy of an automatic merge is an
-// edit by one of its writers: under that name, no other commit has their changes.
-func (s *Service) copyOf(by *storage.Commit, to Name, text []byte) storage.Draft {
-	by = automerge.Edits(s.store, by)[0]
+// copyOf returns a text under a name, in the name of whoever made a commit.
+func copyOf(by *storage.Commit, to Name, text []byte) storage.Draft {
 	d := storage.Draft{Kind: storage.KindPage, Path: to.Path(), Content: text, Author: by.Author, Message: by.Message}
 	editkind.MarkCopy(&d, by)
 	if coedit.IsMarked(by) {

@@ -121,8 +121,8 @@ func TestMergeFollowsARenameAsItsWriters(t *testing.T) {
 	a.reconcile()
 	a.want("P", "")
 	a.want("Q", shifts.merged)
-	if got := a.read("Q").Latest.Committer.Email; got != string(editkind.Edit) {
-		t.Errorf("the copy has the mark %q, want that of an edit", got)
+	if got := a.read("Q").Latest; got.Committer.Email != string(editkind.Edit) || got.Author.Name != "Ann, Bob" {
+		t.Errorf("the copy by %q has the mark %q, want an edit by both", got.Author.Name, got.Committer.Email)
 	}
 }
 
@@ -156,4 +156,15 @@ func TestNoMergeAcrossAnErasure(t *testing.T) {
 	nodes[0].wantCommits(0)
 	nodes[0].Hide(nil)
 	nodes[0].wantCommits(1)
+}
+
+func TestEqualStepsAtTwoPlacesStay(t *testing.T) {
+	e := edits{
+		base: shifts.base + "\n- Kernel\n- Driver\n",
+		a:    shifts.a + "\n- Kernel\n- Reboot\n- Driver\n",
+		b:    shifts.b + "\n- Kernel\n- Driver\n- Reboot\n",
+	}
+	a, _ := e.meet(t)
+	a.wantCommits(1)
+	a.want("P", shifts.merged+"\n- Kernel\n- Reboot\n- Driver\n- Reboot\n")
 }

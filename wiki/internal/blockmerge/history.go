@@ -47,6 +47,9 @@ type History struct {
 	Graph Graph
 	// Shown returns the text that readers see for several heads, unless these are in conflict.
 	Shown func(ctx context.Context, heads []storage.Hash) (text string, isClean bool, err error)
+	// ItemsOnce makes [History.Merge] keep one of two equal items that versions add to one list. Version 1 keeps both,
+	// unless they are at the same place. Both may be meant, as with two steps "Reboot", so a person must see the result.
+	ItemsOnce bool
 
 	spent  int
 	merged map[string]string // sets of bases
@@ -69,13 +72,12 @@ type Step struct {
 	isIntricate bool
 }
 
-// Merge merges two or more versions one after the other. Of two equal items that they add to one list it keeps one;
-// version 1 does so only at the same place. It ends at the first step that has findings. Its errors are those
-// of [History.Two].
+// Merge merges two or more versions one after the other. It ends at the first step that has findings. Its errors are
+// those of [History.Two].
 func (h *History) Merge(ctx context.Context, versions []Version) (steps []Step, _ []Finding, _ error) {
 	text, heads := versions[0].Text, versions[0].Heads
 	for _, next := range versions[1:] {
-		old, out, err := h.step(ctx, Version{Text: text, Heads: heads}, next, options{itemsOnce: true})
+		old, out, err := h.step(ctx, Version{Text: text, Heads: heads}, next)
 		if err != nil || len(out.findings) > 0 {
 			return nil, out.findings, err
 		}
@@ -116,7 +118,7 @@ func Compare(text string, steps []Step) []Finding {
 
 // Two is [Merge] over the base of two versions. Errors: [ErrNoBase], [ErrTooLarge], and those of ctx and the graph.
 func (h *History) Two(ctx context.Context, a, b Version) (Result, error) {
-	old, out, err := h.step(ctx, a, b, options{})
+	old, out, err := h.step(ctx, a, b)
 	if err != nil {
 		return Result{}, err
 	}
@@ -125,7 +127,7 @@ func (h *History) Two(ctx context.Context, a, b Version) (Result, error) {
 
 // step merges two versions. If their editors have seen a wrong merge of the bases, it is unknown whether one has
 // corrected that, or the other has built on it. Then both readings must give the same.
-func (h *History) step(ctx context.Context, a, b Version, o options) (old string, out outcome, err error) {
+func (h *History) step(ctx context.Context, a, b Version) (old string, out outcome, err error) {
 	fork, bases, err := h.basesOf(a.Heads, b.Heads)
 	if err != nil {
 		return "", out, err
@@ -135,10 +137,10 @@ func (h *History) step(ctx context.Context, a, b Version, o options) (old string
 		return "", out, err
 	}
 	_, wasWrong := difference(shown, old)
-	if wasWrong && !inheritsError(shown, old, [2]string{a.Text, b.Text}, !o.itemsOnce) {
+	if wasWrong && !inheritsError(shown, old, [2]string{a.Text, b.Text}, !h.ItemsOnce) {
 		shown, wasWrong = old, false
 	}
-	o.dropped = droppedLines(bases, old)
+	o := options{itemsOnce: h.ItemsOnce, dropped: droppedLines(bases, old)}
 	out, err = h.three(ctx, [3]string{a.Text, b.Text, shown}, o)
 	if err != nil || !wasWrong || len(out.findings) > 0 {
 		return shown, out, err

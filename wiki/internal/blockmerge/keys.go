@@ -2,6 +2,7 @@ package blockmerge
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -82,8 +83,9 @@ func (m *merger) keyed(blocks []*block) map[listKey][]*block {
 
 // linkByKey links the changed rows and items whose key stands once in their list, in both texts.
 //
-// It leaves two cases to likeness. If the keys have changed their order, they may be what was exchanged. And a block
-// may have moved to another list, while a new one has taken its key.
+// It leaves three cases to likeness, and so to a doubt if that disagrees with the keys. The keys may only count the lines.
+// If they have changed their order, they may be what was exchanged. And a block may have moved to another list, while a
+// new one has taken its key.
 func (t matcher) linkByKey() {
 	if !slices.ContainsFunc(t.free(t.old), t.hasKey) {
 		return
@@ -91,15 +93,18 @@ func (t matcher) linkByKey() {
 	mayHaveMoved := t.keysThatMayHaveMoved()
 	inSide := t.keyed(t.new)
 	byList := map[pathID][]pair{}
+	isCounted := map[pathID]bool{}
 	for k, old := range t.keyed(t.old) {
+		isCounted[k.list] = isCounted[k.list] || isPosition(k.key)
 		now := inSide[k]
 		if len(old) == 1 && len(now) == 1 && t.isFree(old[0]) && t.isFree(now[0]) && !mayHaveMoved[k.key] {
 			byList[k.list] = append(byList[k.list], pair{old: old[0], new: now[0]})
 		}
 	}
-	for _, pairs := range byList {
+	for list, pairs := range byList {
 		slices.SortFunc(pairs, func(x, y pair) int { return x.old.at - y.old.at })
-		if !slices.IsSortedFunc(pairs, func(x, y pair) int { return x.new.at - y.new.at }) {
+		keepOrder := slices.IsSortedFunc(pairs, func(x, y pair) int { return x.new.at - y.new.at })
+		if !keepOrder || isCounted[list] || t.haveShifted(pairs) {
 			continue
 		}
 		for _, p := range pairs {
@@ -109,6 +114,39 @@ func (t matcher) linkByKey() {
 			}
 		}
 	}
+}
+
+var (
+	// positionKey matches the first of a series, such as "Step 1", "2.1", "TC-01", "A" or "第一步", and a time of day.
+	positionKey = regexp.MustCompile(`(^|\D)0*1\D*$|^\PL*[AaIi一]\PL*$|第|\d[:.h]\d\d\D*$|\d ?(am|pm|Uhr|点|時)`)
+	dateKey     = regexp.MustCompile(`\b(19|20)\d\d\b`)
+)
+
+// isPosition reports whether a key shows that those of its list say where a line stands, and not what it is about.
+func isPosition(key string) bool { return positionKey.MatchString(key) && !dateKey.MatchString(key) }
+
+// haveShifted reports whether a list has grown or shrunk, and several of its lines now stand behind their neighbors'
+// keys, as in a plan whose weeks have slipped. pairs are its changed lines, matched by their keys.
+func (t matcher) haveShifted(pairs []pair) bool {
+	old, now := pairs[0].old.parent, pairs[0].new.parent
+	if old.end-old.at == now.end-now.at {
+		return false
+	}
+	shifted := 0
+	for _, p := range pairs {
+		isDown := restOf(p.old) == restOf(t.new[p.new.end])
+		isUp := restOf(p.new) == restOf(t.old[p.old.end])
+		if (isDown || isUp) && restOf(p.old) != restOf(p.new) {
+			shifted++
+		}
+	}
+	return shifted > 1
+}
+
+// restOf returns what follows the key of a block, without spaces.
+func restOf(b *block) string {
+	_, rest, _ := strings.Cut(b.content, keyOf(b))
+	return strings.ReplaceAll(rest, " ", "")
 }
 
 // keysThatMayHaveMoved returns the keys of free blocks that one text has more often, or that both have with equal words.

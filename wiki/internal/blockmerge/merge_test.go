@@ -48,9 +48,10 @@ var cleanMerges = []example{
 	{"a moved item, and a new one with its key", "# A/- Ben: send it, by 9/# B/", "# A/- Ben: call the baker now/# B/- Ben: send it, by 9/",
 		"# A/- Ben: send it, by 11/# B/", "# A/- Ben: call the baker now/# B/- Ben: send it, by 11/"},
 	{"two names", "Present: Ada, Ben./", "Present: Ada, Ben, Cleo./", "Present: Ada, Ben, Dev./", "Present: Ada, Ben, Cleo, Dev./"},
-	{"two names in the middle", "Ada, Cleo/", "Ada, Ben, Cem, Cleo/", "Ada, Bo, Cem, Cleo/", "Ada, Ben, Cem, Bo, Cleo/"},
+	{"two names in the middle", "Ada, Cleo/", "Ada, Ben, Cem, Cleo/", "Ada, Bo, Cleo/", "Ada, Ben, Cem, Bo, Cleo/"},
 	{"two Chinese names", "参会：张伟、王芳/", "参会：张伟、王芳、赵磊/", "参会：张伟、王芳、陈静/", "参会：张伟、王芳、赵磊、陈静/"},
 	{"two names in a cell", "| Mon | Ada     |/", "| Mon | Ada, Bo |/", "| Mon | Ada, Cleo |/", "| Mon | Ada, Bo, Cleo |/"},
+	{"two things", "Bring tea, milk/", "Bring tea, milk, eggs/", "Bring tea, milk, rice/", "Bring tea, milk, eggs, rice/"},
 	{"two tags", "---/tags: [a]/---/", "---/tags: [a, b]/---/", "---/tags: [a, c]/---/", "---/tags: [a, b, c]/---/"},
 	{"two removed steps", "1. a/2. b/3. c/4. d/5. e/", "1. b/2. c/3. d/4. e/", "1. a/2. b/3. c/4. e/", "1. b/2. c/3. e/"},
 	{"two new steps", "1. a/2. b/   1. x/3. c/", "1. n/2. a/3. b/   1. x/4. c/", "1. a/2. m/3. b/   1. x/4. c/", "1. n/2. a/3. m/4. b/   1. x/5. c/"},
@@ -123,6 +124,10 @@ var conflicts = []example{
 	{"one name of an item", "- 周二：王小明/", "- 周二：李小明/", "- 周二：王小红/", "{- 周二：李小明/~- 周二：王小红/}"},
 	{"one long name", "|a|Jan van der Berg|/", "|a|Eva van der Berg|/", "|a|Jan van der Wal|/", "{|a|Eva van der Berg|/~|a|Jan van der Wal|/}"},
 	{"one date", "|a|May 5, 2027|/", "|a|June 5, 2027|/", "|a|May 5, 2028|/", "{|a|June 5, 2027|/~|a|May 5, 2028|/}"},
+	{"two verdicts", "Plan: read/", "Plan: read, approved/", "Plan: read, rejected/", "{Plan: read, approved/~Plan: read, rejected/}"},
+	{"two Chinese clauses", "翻炒均匀/", "翻炒均匀，焖三分钟/", "翻炒均匀，焖五分钟/", "{翻炒均匀，焖三分钟/~翻炒均匀，焖五分钟/}"},
+	{"one surname", "Lee, Jo/", "Lee, Jo, Fox, Al/", "Lee, Jo, Fox, Bo/", "{Lee, Jo, Fox, Al/~Lee, Jo, Fox, Bo/}"},
+	{"two days", "12. Juni Rat/", "14. Juni Rat/", "19. Juni Rat/", "{14. Juni Rat/~19. Juni Rat/}"},
 	{"two years", "on May 5/", "on May 5, 2027/", "on May 5, 2028/", "{on May 5, 2027/~on May 5, 2028/}"},
 	{"two arguments", "```/f(a, b)/```/", "```/f(a, b, c)/```/", "```/f(a, b, d)/```/", "```/{f(a, b, c)/~f(a, b, d)/}```/"},
 	{"a cell of a removed column", "| a | b | c |/|-|-|-|/| Ann | 0 | 0 |/", "| a | c |/|-|-|/| Ann | 0 |/", "| a | b | c |/|-|-|-|/| Ann | 5 | 0 |/",
@@ -194,3 +199,21 @@ func TestConflicts(t *testing.T) { runExamples(t, conflicts, false, false) }
 func TestDoubts(t *testing.T) { runExamples(t, doubts, true, true) }
 
 func TestKnownLimits(t *testing.T) { runExamples(t, unnoticed, true, false) }
+
+// TestKeysThatOnlyCount: a new first row pushes the others to the next keys, while the other side marks the old first one.
+func TestKeysThatOnlyCount(t *testing.T) {
+	for _, series := range []string{"Step 1,Step 2", "1.1,1.2", "A,B", "TC-01,TC-02", "第一步,第二步", "09:00,09:30", "Week 14,Week 15,Week 16"} {
+		keys := strings.Split(series, ",")
+		table := func(rows ...string) (text string) {
+			for i, row := range rows[:len(rows)+len(keys)-3] {
+				text += "| " + keys[i] + " | " + row + " |\n"
+			}
+			return text
+		}
+		const approve, save, stop = "Get approval | open", "Back up the data | open", "Stop all workers | open"
+		r := mergeOf(t, table(save, stop), table(approve, save, stop), table("Back up the data | done", stop))
+		if r.Choices.Clean() && !strings.Contains(r.Text(), "the data | done") {
+			t.Errorf("%s: got %q, want the mark in its row, or a question", series, r.Text())
+		}
+	}
+}

@@ -13,8 +13,8 @@ import (
 
 // numberedList is the numbering of one list in one text.
 type numberedList struct {
-	start    int
-	countsUp bool // each number is one more than the last
+	// countsUp says that its numbers are 1, 2, 3 and so on. Any others may mean something, as days or years do.
+	countsUp bool
 }
 
 // numberOf returns the number of an item as it is written, or "".
@@ -35,26 +35,36 @@ func (x syntax) withNumber(text, number string) string {
 	return text
 }
 
-// setNumbersAside notes how each text numbers its lists, and gives each matched item the number that it has in the base.
+// setNumbersAside gives each item that both sides only count the number that it has in the base.
 func (m *merger) setNumbersAside() {
-	for _, s := range []side{base, sideA, sideB} {
-		for _, b := range m.blocks[s] {
-			written := m.syntax.numberOf(b)
-			number, err := strconv.ParseInt(written, 10, 30)
-			if err != nil || written != strconv.FormatInt(number, 10) { // such as "01"
-				continue
-			}
-			b.number = int(number)
-			b.list = &numberedList{start: b.number, countsUp: true}
-			if b.elder != nil && b.elder.list != nil {
-				b.list = b.elder.list
-				b.list.countsUp = b.list.countsUp && b.number == b.elder.number+1
-			}
-			if old := b.in(base); old != nil && old.list != nil {
-				b.text = m.syntax.withNumber(b.text, strconv.Itoa(old.number))
-			}
+	blocks := slices.Concat(m.blocks[:]...)
+	for _, b := range blocks {
+		m.readNumber(b)
+	}
+	for _, b := range blocks {
+		if old := b.in(base); old != nil && old.list != nil && b.node.isCounted() {
+			b.text = m.syntax.withNumber(b.text, strconv.Itoa(old.number))
 		}
 	}
+}
+
+// readNumber sets the number and the list of b, if it is a numbered item. Its elder siblings must have theirs.
+func (m *merger) readNumber(b *block) {
+	written := m.syntax.numberOf(b)
+	if written == "" || written[0] == '0' {
+		return
+	}
+	b.number, _ = strconv.Atoi(written) // one that is too large does not count up
+	b.list = &numberedList{countsUp: b.number == 1}
+	if b.elder != nil && b.elder.list != nil {
+		b.list = b.elder.list
+		b.list.countsUp = b.list.countsUp && b.number == b.elder.number+1
+	}
+}
+
+// isCounted reports whether each side that has the block has it in a list that counts up.
+func (n *node) isCounted() bool {
+	return !slices.ContainsFunc(n.in[:base], func(b *block) bool { return b != nil && (b.list == nil || !b.list.countsUp) })
 }
 
 // numberer numbers the items of a result, from its top down.
@@ -73,31 +83,32 @@ type openList struct{ level, last int }
 // otherwise differ in every later line, and where one more digit would push the item's words past those of its children.
 func (r *numberer) text(b *block) string {
 	text := b.node.text(r.favored)
-	last, continues := r.closeLists(b.level)
+	counted := r.closeLists(b.level) + 1
 	written := r.versionWithNumber(b.node)
 	if written == nil || written.list == nil {
 		return text
 	}
-	counted := written.list.start
-	if continues {
-		counted = last + 1
-	}
 	number := written.number
-	losesChildren := len(strconv.Itoa(counted)) > len(strconv.Itoa(number)) && slices.ContainsFunc(b.node.in[:], hasChildren)
-	if len(r.findings) == 0 && !slices.ContainsFunc(b.node.in[:base], isNumberedFreely) && !losesChildren {
-		number = counted
+	if b.node.isCounted() {
+		losesChildren := len(strconv.Itoa(counted)) > len(strconv.Itoa(number)) && slices.ContainsFunc(b.node.in[:], hasChildren)
+		if len(r.findings) == 0 && !losesChildren {
+			number = counted
+		}
+		text = r.syntax.withNumber(text, strconv.Itoa(number))
 	}
 	r.open = append(r.open, openList{b.level, number})
-	return r.syntax.withNumber(text, strconv.Itoa(number))
+	return text
 }
 
-// closeLists ends the lists at a level and below it. It returns the last number of the outermost of them.
-func (r *numberer) closeLists(level int) (last int, found bool) {
+// closeLists ends the lists at a level and below it. It returns the last number of the one at that level, or 0.
+func (r *numberer) closeLists(level int) (last int) {
 	for n := len(r.open); n > 0 && r.open[n-1].level+1 >= level; n-- { // one stray space makes no sublist
-		last, found = r.open[n-1].last, r.open[n-1].level <= level+1
+		if r.open[n-1].level <= level+1 {
+			last = r.open[n-1].last
+		}
 		r.open = r.open[:n-1]
 	}
-	return last, found
+	return last
 }
 
 // versionWithNumber returns the version of a block whose number counts.
@@ -113,5 +124,3 @@ func (r *numberer) versionWithNumber(n *node) *block {
 }
 
 func hasChildren(b *block) bool { return b != nil && b.end > b.at+1 }
-
-func isNumberedFreely(b *block) bool { return b != nil && b.list != nil && !b.list.countsUp }

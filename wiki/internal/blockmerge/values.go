@@ -67,9 +67,6 @@ func areRivals(old, a, b string) bool {
 // mixesValue reports whether merging texts by words would mix two changes to one value of a series. A text without
 // commas is a series of one.
 func mixesValue(texts [3]string) bool {
-	if _, isUnited := uniteSeries(texts); isUnited {
-		return false
-	}
 	old, a, b := seriesOf(texts[base]), seriesOf(texts[sideA]), seriesOf(texts[sideB])
 	if len(old) > 1 && (len(a) != len(old) || len(b) != len(old)) {
 		return false
@@ -123,31 +120,45 @@ func uniteSeries(texts [3]string) (united string, isUnited bool) {
 		ofA, ofB := a[at:at+len(a)-len(old)], b[at:at+len(b)-len(old)]
 		for _, comma := range commas() {
 			if strings.HasPrefix(ofA, comma) && strings.HasPrefix(ofB, comma) && !isAlphanumeric(firstRune(old[at:])) {
-				added, isUnited := uniteValues(ofA, ofB, comma)
-				return old[:at] + added + old[at:], isUnited
+				return old[:at] + ofA + ofB + old[at:], continueSeries(old[:at], ofA+ofB, comma)
 			}
 		}
 	}
 	return "", false
 }
 
-// uniteValues returns the values of two insertions that begin with comma, each once. It refuses what may be two
-// answers to one question: figures, whole clauses, and a value that continues another, as "Cleo Diaz" does "Cleo".
-func uniteValues(a, b, comma string) (united string, isUnited bool) {
+// continueSeries reports whether added, which begins with comma, has only further values of the series with which
+// before ends. They must all differ: "Cleo" and "Cleo Diaz" may be one person, and two times "Smith" be two.
+func continueSeries(before, added, comma string) bool {
 	const maxAdded = 100
-	all := strings.Split(a+b, comma)[1:]
-	if len(all) > maxAdded {
-		return "", false
+	values := strings.Split(added, comma)[1:]
+	if len(values) > maxAdded || strings.Contains(added, "\n") {
+		return false
 	}
-	for i, value := range all {
-		continues := func(other string) bool { return other != value && strings.HasPrefix(value, other) }
-		isFigure := unicode.IsDigit(firstRune(value))
-		if isFigure || !isOneValue(value) || strings.Contains(value, "\n") || slices.ContainsFunc(all, continues) {
-			return "", false
-		}
-		if !slices.Contains(all[:i], value) {
-			united += comma + value
+	slices.Sort(values)
+	for i, value := range values {
+		if !fitsSeries(before, value, comma) || i > 0 && strings.HasPrefix(value, values[i-1]) {
+			return false
 		}
 	}
-	return united, true
+	return true
+}
+
+// fitsSeries tells a further name or tag behind before from what may be one of two answers, such as ", approved",
+// ", on Friday" or a figure.
+func fitsSeries(before, value, comma string) bool {
+	const maxChineseName = 3
+	series := seriesOf(before)
+	last, isSeries := series[len(series)-1], len(series) > 1
+	isPlainWord := func(text string) bool { return unicode.IsLower(firstRune(text)) && !strings.Contains(text, " ") }
+	switch first := firstRune(value); {
+	case !isOneValue(value), unicode.IsDigit(first):
+		return false
+	case comma == "，": // it mostly separates clauses
+		return isSeries && max(utf8.RuneCountInString(last), utf8.RuneCountInString(value)) <= maxChineseName
+	case unicode.IsLower(first):
+		isInBrackets := strings.LastIndexByte(before, '[') > strings.LastIndexByte(before, ']')
+		return isInBrackets || isSeries && isPlainWord(last) && isPlainWord(value)
+	}
+	return true
 }

@@ -89,6 +89,9 @@ func MarkNamedMove(d *storage.Draft) { d.CommitterEmail = namedMove }
 // MarkCopy gives a draft the kind of the commit that it repeats under another name, and its sender, if it has one.
 func MarkCopy(d *storage.Draft, original *storage.Commit) {
 	d.CommitterEmail = original.Committer.Email
+	if api.IsAutomaticMerge(original) { // under that name, no other commit has the changes that it has joined
+		Mark(d, Edit)
+	}
 	if original.Import != "" && !strings.HasSuffix(d.CommitterEmail, UserDomain) {
 		Mark(d, Import)
 	}

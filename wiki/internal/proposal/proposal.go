@@ -37,7 +37,7 @@ func propose(ctx context.Context, g page.Graph, p *page.Page) (text string, work
 		return "", 0, nil
 	}
 	r := &reader{ctx: ctx, graph: g}
-	history := &blockmerge.History{Graph: r, Shown: r.shown}
+	history := &blockmerge.History{Graph: r, Shown: r.shown, ItemsOnce: true}
 	text, err = page.Unite(ctx, r, p.View)
 	if err == nil && text == "" {
 		text, err = mergeVersions(ctx, history, p.Versions)
