@@ -11,8 +11,6 @@ import (
 )
 
 // TestFounderLeaves follows "When the first node must go" in docs/MESH.md.
-//
-//suite:long
 func TestFounderLeaves(t *testing.T) {
 	t.Parallel()
 	laptop, server, office := harness.NewNode(t, "laptop"), harness.NewNode(t, "server"), harness.NewNode(t, "office")

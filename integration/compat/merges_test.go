@@ -65,8 +65,6 @@ func checkMerges(t *testing.T, old release) {
 
 // TestCompatAutomaticMerges: two offices reconnect, of which one runs the last release. The wiki has accounts, and
 // meanwhile a node was banned, a text erased, and a session begun.
-//
-//suite:long
 func TestCompatAutomaticMerges(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkAutomaticMerges, releasesSince(t, lastRelease)...)

@@ -14,6 +14,7 @@ func TestStickCountsWhatWaitsForAPerson(t *testing.T) {
 			"Price":  {"10", "11", "12"},
 			"Day":    {"Monday", "Tuesday", "Friday"},
 			"Keys":   {"- Zoe\n- Ann\n- Bob\n", "- Ann\n- Bob\n", "- Ann\n- Bob\n- Zoe\n"},
+			"Fees":   {"| Ann | 1 | no |\n", "| Bob | 1 | no |\n", "| Ann | 1 | yes |\n"},
 			"Errand": {"- milk\n", "- milk\n- eggs\n", "- milk\n- tea\n"},
 		}
 		town := startAsOperator(t, Config{Name: "town"})
@@ -33,6 +34,7 @@ func TestStickCountsWhatWaitsForAPerson(t *testing.T) {
 		}
 		village.carry(stick)
 		check(town.carry(stick))
+		town.wantWithout("/Keys.md", "Zoe") // merged automatically
 
 		village.stop()
 		err := Offline(village.node.cfg, func(service *carry.Service) error {
