@@ -20,3 +20,11 @@ func TestRenameListsLinksToSubpages(t *testing.T) {
 		w.awaitBody("/"+name+"?rename", `<a class="t" href="/News">`)
 	}
 }
+
+func TestSectionIncludesItsTopPage(t *testing.T) {
+	w := newWorld(t, nil)
+	for _, name := range []string{"Teamwork", "Team/Hiring", "Team"} {
+		w.put(name, "walrus\n")
+	}
+	w.awaitBody(api+"search?q=walrus+in:Team", `"path":"Team"`, `"path":"Team/Hiring"`, `"total":2`)
+}

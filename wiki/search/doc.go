@@ -17,7 +17,7 @@
 //	"flat tyre"      the words in this order
 //	-flat            no pages with this word; also before a phrase or one of the following
 //	tag:shop, #shop  pages with this tag, or one below it such as #shop/tools
-//	in:Guides        pages in this folder and below
+//	in:Guides        pages in this folder and below, and the page of exactly this name
 //	by:ann           pages that Ann changed last
 //
 // English inflections count in all pages. German, French, Spanish and Russian ones count in pages that may be in that

@@ -22,6 +22,7 @@ const (
 	fieldParts     = "Parts"
 	fieldTags      = "Tags"
 	fieldFolders   = "Folders"
+	fieldID        = "_id" // bleve's own, with the exact name of a page
 	fieldLanguages = "Languages"
 	fieldShown     = "Shown" // only stored: see packShown
 )

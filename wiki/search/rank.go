@@ -78,7 +78,9 @@ func (s *scorer) score(p part) scores {
 	case p.filter == "tag", p.hash && (p.not || s.has(fieldTags, tag)): // without such a tag, #shop is a word
 		s.add(found, 1, fieldTags, tag)
 	case p.filter == "in":
-		s.add(found, 1, fieldFolders, strings.ToLower(strings.Trim(p.value, "/")))
+		folder := strings.Trim(p.value, "/")
+		s.add(found, 1, fieldFolders, strings.ToLower(folder))
+		s.add(found, 1, fieldID, folder) // the page at the top of the section
 	case p.filter == "by":
 		s.add(found, 1, fieldAuthor, p.terms...)
 	case p.isHyphenated():
