@@ -19,7 +19,7 @@ func TestClosedTitleStaysHidden(t *testing.T) {
 	o.rita.want(404, "GET", "/-/access?page=HR", "")
 	o.rita.await("/-/access?page=HR/Open", "“Canteen” has its own rule")
 	o.hana.create("HR/pay", "# Salaries")
-	o.hana.await("/-/access?page=HR/pay", "“Salaries” follows the rule for “Layoffs”.<br><small>In the folder HR<")
+	o.hana.await("/-/access?page=HR/pay", "“Salaries” follows the rule for “Layoffs”. <small>In the folder HR<")
 	o.hana.want(204, "PUT", "favourites?page=HR", "")
 	o.hana.want(200, "GET", "favourites", "", `"title":"Layoffs"`)
 }
