@@ -113,7 +113,7 @@ var importers = map[string][]string{
 	"github.com/landlock-lsm":            {"internal/compute/runtime"},
 	"golang.org/x/image":                 {"wiki/internal/thumbnail", "internal/team/brand"},
 	"github.com/beevik/etree":            {"cmd/erwik/internal/importer/internal/wordml"},
-	"github.com/bep/imagemeta":           {"wiki/internal/thumbnail"},
+	"github.com/bep/imagemeta":           {"internal/lib/orientation"},
 	"golang.org/x/mod":                   {"internal/compute/runtime"},
 	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime", "storage", "wiki/internal/thumbnail", "wiki/search"},
 	"golang.org/x/time":                  {"cluster/internal/files", "internal/secret/guess", "internal/commons/trust", "internal/compute/broker", "internal/compute/runtime", "internal/team/access", "services"},

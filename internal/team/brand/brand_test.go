@@ -5,8 +5,10 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"image"
+	"image/jpeg"
 	"image/png"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,5 +55,20 @@ func TestRefusedChanges(t *testing.T) {
 				t.Errorf("%s %.40q: got no error, want a refusal", field, value)
 			}
 		}
+	}
+}
+
+func TestLogoStandsUpright(t *testing.T) {
+	const quarterTurn = "\xff\xe1\x00\x22Exif\x00\x00MM\x00\x2a\x00\x00\x00\x08\x00\x01\x01\x12\x00\x03\x00\x00\x00\x01\x00\x06\x00\x00\x00\x00\x00\x00"
+	var photo bytes.Buffer
+	if err := jpeg.Encode(&photo, image.NewGray(image.Rect(0, 0, 16, 32)), nil); err != nil {
+		t.Fatal(err)
+	}
+	stored, err := newLogo(slices.Insert(photo.Bytes(), 2, []byte(quarterTurn)...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := png.DecodeConfig(bytes.NewReader(stored.Data)); err != nil || got.Width != 32 || got.Height != 16 {
+		t.Errorf("got %d by %d pixels and %v, want 32 by 16", got.Width, got.Height, err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/image/draw"
 	_ "golang.org/x/image/webp" // for image.Decode
 
+	"github.com/erwik/erwik/internal/lib/orientation"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -40,7 +41,7 @@ func errLogo() error {
 		"a logo is a PNG, JPEG or WebP of at most %d MiB and %d pixels a side, or an SVG of at most %d KiB", maxUpload>>20, maxSide, maxSVG>>10)
 }
 
-// newLogo judges an upload by its content. Pixels are scaled down and encoded anew, which also drops their metadata.
+// newLogo judges an upload by its content. Pixels are scaled down, turned upright and encoded anew, which also drops their metadata.
 // An SVG stays as it is; see [Service.serveLogo].
 func newLogo(upload []byte) (*logo, error) {
 	if len(upload) <= maxSVG && isSVG(upload) {
@@ -56,12 +57,12 @@ func newLogo(upload []byte) (*logo, error) {
 		return nil, errLogo()
 	}
 	var encoded bytes.Buffer
-	err = png.Encode(&encoded, scaled(picture))
+	err = png.Encode(&encoded, orientation.Of(upload, format).Apply(scaled(picture)))
 	return &logo{typePNG, encoded.Bytes()}, err
 }
 
 // scaled returns picture in its proportions, with at most storedSide pixels a side.
-func scaled(picture image.Image) image.Image {
+func scaled(picture image.Image) *image.RGBA {
 	size := picture.Bounds().Size()
 	size = size.Mul(storedSide).Div(max(size.X, size.Y, storedSide))
 	small := image.NewRGBA(image.Rect(0, 0, max(size.X, 1), max(size.Y, 1)))

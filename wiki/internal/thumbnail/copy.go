@@ -10,6 +10,8 @@ import (
 	"image/png"
 	"runtime/debug"
 	"slices"
+
+	"github.com/erwik/erwik/internal/lib/orientation"
 )
 
 // This file makes the copies and the thumbnail of a picture.
@@ -74,15 +76,15 @@ func convert(ctx context.Context, file []byte) copies {
 	if picture == nil || picture.Bounds().Empty() {
 		return made
 	}
-	turn, model := orientationOf(file, format), picture.ColorModel()
+	turn, model := orientation.Of(file, format), picture.ColorModel()
 	forThumbnail := picture
 	for _, width := range slices.Backward(Widths()) {
 		if len(file) < LightBytes || !made.shape.hasCopy(width) {
 			continue
 		}
 		size := image.Pt(width, int(made.shape.HeightAt(width)))
-		small := scale(picture, picture.Bounds(), turn.size(size))
-		if encoded := encodeLike(file, format, model, turn.apply(small)); len(encoded) < len(file) {
+		small := scale(picture, picture.Bounds(), turn.Size(size))
+		if encoded := encodeLike(file, format, model, turn.Apply(small)); len(encoded) < len(file) {
 			made.byWidth[width] = encoded
 		}
 		picture = small
@@ -90,7 +92,7 @@ func convert(ctx context.Context, file []byte) copies {
 			forThumbnail = small
 		}
 	}
-	made.byWidth[side] = encodePNG(turn.apply(middleSquare(forThumbnail)))
+	made.byWidth[side] = encodePNG(turn.Apply(middleSquare(forThumbnail)))
 	return made
 }
 

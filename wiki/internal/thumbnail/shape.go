@@ -8,6 +8,7 @@ import (
 	_ "golang.org/x/image/bmp" // formats of which only the size is read
 	_ "golang.org/x/image/webp"
 
+	"github.com/erwik/erwik/internal/lib/orientation"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -37,7 +38,7 @@ func shapeOf(file []byte) Shape {
 	if err != nil || c.Width < 1 || c.Height < 1 {
 		return Shape{}
 	}
-	size := orientationOf(file, format).size(image.Pt(c.Width, c.Height))
+	size := orientation.Of(file, format).Size(image.Pt(c.Width, c.Height))
 	scalable := format == "jpeg" && c.ColorModel != color.CMYKModel || format == "png" && !isAnimatedPNG(file)
 	return Shape{Width: size.X, Height: size.Y, Scalable: scalable}
 }

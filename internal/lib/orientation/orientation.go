@@ -1,4 +1,6 @@
-package thumbnail
+// Package orientation turns a photo as its camera has noted. It reads the EXIF tag of a JPEG or PNG file, and never
+// fails: a picture without a readable tag stays as it is, as in browsers.
+package orientation
 
 import (
 	"bytes"
@@ -7,14 +9,14 @@ import (
 	"github.com/bep/imagemeta"
 )
 
-// orientation is the EXIF tag that says how to turn or mirror a picture for display, from 1 to 8. Cameras store
+// Tag is the EXIF tag that says how to turn or mirror a picture for display, from 1 to 8. Cameras store
 // the pixels as the sensor saw them.
-type orientation uint16
+type Tag uint16
 
-const upright orientation = 1
+const upright Tag = 1
 
-// orientationOf reads the tag of a JPEG or PNG file. Without a readable one, the picture is upright, as in browsers.
-func orientationOf(file []byte, format string) orientation {
+// Of reads the tag of a JPEG or PNG file. Without a readable one, the picture is upright, as in browsers.
+func Of(file []byte, format string) Tag {
 	kind, hasTags := map[string]imagemeta.ImageFormat{"jpeg": imagemeta.JPEG, "png": imagemeta.PNG}[format]
 	if !hasTags {
 		return upright
@@ -29,7 +31,7 @@ func orientationOf(file []byte, format string) orientation {
 		},
 		HandleTag: func(tag imagemeta.TagInfo) error {
 			if value, ok := tag.Value.(uint16); ok && value >= 1 && value <= 8 {
-				found = orientation(value)
+				found = Tag(value)
 			}
 			return imagemeta.ErrStopWalking
 		},
@@ -37,24 +39,24 @@ func orientationOf(file []byte, format string) orientation {
 	return found
 }
 
-func (o orientation) transposes() bool { return o >= 5 }
+func (o Tag) transposes() bool { return o >= 5 }
 
-// size turns the stored size of a picture into the one that is seen, and back.
-func (o orientation) size(of image.Point) image.Point {
+// Size turns the stored size of a picture into the one that is seen, and back.
+func (o Tag) Size(of image.Point) image.Point {
 	if o.transposes() {
 		return image.Pt(of.Y, of.X)
 	}
 	return of
 }
 
-// apply returns a stored picture as it is meant to be seen.
-func (o orientation) apply(stored *image.RGBA) *image.RGBA {
+// Apply returns a stored picture as it is meant to be seen.
+func (o Tag) Apply(stored *image.RGBA) *image.RGBA {
 	if o == upright {
 		return stored
 	}
 	mirrors := o == 2 || o == 3 || o == 6 || o == 7
 	flips := o == 3 || o == 4 || o == 7 || o == 8
-	size := o.size(stored.Rect.Size())
+	size := o.Size(stored.Rect.Size())
 	shown := image.NewRGBA(image.Rectangle{Max: size})
 	for y := range stored.Rect.Dy() {
 		for x := range stored.Rect.Dx() {
