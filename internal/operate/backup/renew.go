@@ -75,9 +75,8 @@ func (s *Schedule) dueAfter(all []Entry) time.Time {
 // dueByPlanOrErasure is dueAfter for a wiki that is set up, and has a backup.
 func (s *Schedule) dueByPlanOrErasure(all []Entry) time.Time {
 	last, now := all[len(all)-1].Time, time.Now().Truncate(time.Second)
-	earlyAtEnd := len(all) - 1 - slices.Max(s.regular(all))
 	switch {
-	case !s.isOutdated(last) || earlyAtEnd >= maxEarly:
+	case !s.isOutdated(last) || s.earlyAtEnd(all) >= maxEarly:
 		return last.Add(s.cfg.Every)
 	case s.isOutdated(now):
 		return now.Add(time.Second)
@@ -85,7 +84,21 @@ func (s *Schedule) dueByPlanOrErasure(all []Entry) time.Time {
 	return last.Add(time.Second)
 }
 
-// regular returns the indexes of the backups that were not written for an erasure.
+// earlyAtEnd counts the backups in all that erasures have asked for since the last regular one. Those that are older than
+// the erasure were written for the wiki's set-up. At most maxForSetup pass as such, because the clock may have been wrong.
+func (s *Schedule) earlyAtEnd(all []Entry) int {
+	first := slices.Max(s.regular(all)) + 1
+	forSetup := 0
+	for i := first; i < len(all) && s.cfg.ErasedAt != nil; i++ {
+		erased := s.cfg.ErasedAt(all[i-1].Time).Truncate(time.Second)
+		if all[i].Time.Before(erased) {
+			forSetup++
+		}
+	}
+	return len(all) - first - min(forSetup, maxForSetup)
+}
+
+// regular returns the indexes of the backups that do not follow an outdated one early.
 func (s *Schedule) regular(all []Entry) (indexes []int) {
 	for i, e := range all {
 		if i == 0 || e.Time.Sub(all[i-1].Time) >= s.cfg.Every || !s.isOutdated(all[i-1].Time) {

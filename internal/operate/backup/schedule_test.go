@@ -121,3 +121,28 @@ func TestErasuresDisplaceNoBackup(t *testing.T) {
 		wantFiles(t, cfg.Dir, all[5:]...)
 	})
 }
+
+func TestErasureAfterTheSetupGetsItsBackups(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := hourly(t)
+		cfg.Keep = 7
+		s := Start(cfg)
+		for range maxEarly {
+			<-time.After(time.Minute)
+			s.NoteSetup(FirstRule)
+		}
+		<-time.After(time.Minute)
+		s.Close()
+
+		var erasures []time.Time
+		cfg.Outdated = func(began time.Time) bool { return slices.ContainsFunc(erasures, began.Before) }
+		cfg.ErasedAt = func(began time.Time) time.Time { return erasures[slices.IndexFunc(erasures, began.Before)] }
+		for _, want := range []int{5, 6, 7, 7} {
+			erasures = append(erasures, time.Now())
+			run(t, cfg, time.Minute, api.LevelOK, " old")
+			if files, err := os.ReadDir(cfg.Dir); err != nil || len(files) != want {
+				t.Errorf("erasure %d: got %d backups and %v, want %d", len(erasures), len(files), err, want)
+			}
+		}
+	})
+}

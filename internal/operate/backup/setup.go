@@ -22,6 +22,8 @@ const (
 	setupQuiet = 15 * time.Second
 	// setupPause is the longest rest after which a step can go on, and get a further backup.
 	setupPause = 10 * time.Minute
+	// maxForSetup is how many backups the two steps can ask for.
+	maxForSetup = 2 * maxEarly
 )
 
 // SetupMemory keeps the progress of the steps across restarts.

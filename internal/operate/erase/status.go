@@ -170,7 +170,7 @@ func (s *Service) Findings() (all []api.Finding) {
 		all = append(all, work.finding(words.List(ids)))
 	}
 	for node, files := range backups {
-		all = append(all, finding(api.LevelNote, "delete them once there is a newer one, or wait until they are pruned",
+		all = append(all, finding(api.LevelNote, "delete them once there is a newer one. That node writes and prunes backups only while its schedule is on",
 			"these scheduled backups of %s are older than an erasure, and may have its content: %s", node, words.List(files)))
 	}
 	for _, e := range erasures {
