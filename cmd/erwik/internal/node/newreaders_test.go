@@ -156,7 +156,7 @@ func TestLinksToLoopbackSaySo(t *testing.T) {
 		}
 	}
 	admin.sendDialog(200, "Offer", "guest_link", note)
-	admin.want(200, "POST", "/-/admin/users", "name=eve&role=editor", note)
+	admin.want(200, "POST", "/-/admin/users", "name=eve&role=editor", note, "first step under “Add a node”")
 	operator.node.accessWeb.Outside = "desk:8000"
 	admin.want(200, "POST", "/-/admin/users", "name=bob&role=editor", "this machine’s name", `value="http://desk:8000/-/`)
 }

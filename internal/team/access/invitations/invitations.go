@@ -64,6 +64,13 @@ func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir, c
 
 // Invite returns the code of a link with which a person chooses a password, once. Earlier links of that user end.
 func (svc *Service) Invite(ctx context.Context, by route.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
+	return svc.InviteWithEmail(ctx, by, request, "")
+}
+
+// InviteWithEmail is like [Service.Invite]. If request makes a new user, that gets the address email, which may be empty.
+func (svc *Service) InviteWithEmail(
+	ctx context.Context, by route.Identity, request api.InvitationRequest, email string,
+) (code string, expires time.Time, err error) {
 	ttl, err := directory.ParseTTL(request.TTL)
 	if err != nil {
 		return "", expires, err
@@ -82,7 +89,7 @@ func (svc *Service) Invite(ctx context.Context, by route.Identity, request api.I
 			return route.BadRequest("display_name", "only a new user with a name and a role is invited with one")
 		case request.Name == "":
 		case request.Role != "":
-			invited := api.UserRequest{Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName}
+			invited := api.UserRequest{Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName, Email: &email}
 			err = svc.cfg.Accounts.Create(ctx, s, by, user, invited, directory.Password{})
 		default:
 			user, err = s.FindUser(request.Name)

@@ -128,7 +128,17 @@ func (h *Handler) changeGroups(c route.Call, form url.Values) (outcome, error) {
 	if err := h.offerGroupName(form, group); err != nil {
 		return outcome{}, err
 	}
-	request := api.GroupRequest{Add: listOf(form.Get("add")), Remove: form["remove"], RemoveOutside: form["remove_outside"]}
+	known, err := h.roster()
+	if err != nil {
+		return outcome{}, err
+	}
+	added, guesses := known.loginsIn(form.Get("add"))
+	if len(guesses) > 0 {
+		if q := ask(form, guesses, survey{}); q != nil {
+			return outcome{Question: q}, nil
+		}
+	}
+	request := api.GroupRequest{Add: added, Remove: form["remove"], RemoveOutside: form["remove_outside"]}
 	outside := strings.TrimSpace(form.Get("outside"))
 	if outside != "" {
 		request.AddOutside = []string{outside}

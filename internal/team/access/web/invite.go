@@ -5,10 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"regexp"
-	"strings"
 	"time"
-	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
@@ -48,9 +45,9 @@ func earlierLinks(form url.Values) (links []invitationLink) {
 	return links
 }
 
-// addLink makes the link for request, and adds it to result.
-func (h *Handler) addLink(c route.Call, request api.InvitationRequest, result *invitationResult) error {
-	code, expires, err := h.Invitations.Invite(c.Context(), actor(c), request)
+// addLink makes the link for request, and adds it to result. A new user gets the address email, which may be empty.
+func (h *Handler) addLink(c route.Call, request api.InvitationRequest, email string, result *invitationResult) error {
+	code, expires, err := h.Invitations.InviteWithEmail(c.Context(), actor(c), request, email)
 	if err != nil {
 		return err
 	}
@@ -63,14 +60,14 @@ func (h *Handler) addLink(c route.Call, request api.InvitationRequest, result *i
 }
 
 func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (done outcome, err error) {
-	err = h.addLink(c, request, &done.Invited)
+	err = h.addLink(c, request, "", &done.Invited)
 	return done, err
 }
 
 // inviteAll invites the people in list with role. It goes on after a failure, because an error page would lose the
 // links that were made.
 func (h *Handler) inviteAll(c route.Call, list string, role api.Role) (outcome, error) {
-	entries := entriesOf(list)
+	entries := inviteesIn(list)
 	if len(entries) == 0 || len(entries) > maxInvitees {
 		return outcome{}, route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain, "name 1 to %d people", maxInvitees)
 	}
@@ -78,40 +75,19 @@ func (h *Handler) inviteAll(c route.Call, list string, role api.Role) (outcome, 
 		return outcome{}, err
 	}
 	result := invitationResult{Role: role}
-	for _, entry := range entries {
-		login, displayName := namesIn(entry)
-		err := h.addLink(c, api.InvitationRequest{Name: login, DisplayName: displayName, Role: role}, &result)
+	for _, person := range entries {
+		if person.login == "" {
+			why := i18n.Format("it is unclear who is meant; write each person on a line, as %s", "Ann Lee <ann@example.org>")
+			result.Refused = append(result.Refused, refusedInvitee{person.entry, why})
+			continue
+		}
+		request := api.InvitationRequest{Name: person.login, DisplayName: person.displayName, Role: role}
+		err := h.addLink(c, request, person.email(), &result)
 		if problem, refused := errors.AsType[*route.Error](err); refused {
-			result.Refused = append(result.Refused, refusedInvitee{entry, problem.Detail})
+			result.Refused = append(result.Refused, refusedInvitee{person.entry, problem.Detail})
 		} else if err != nil {
-			result.Refused = append(result.Refused, refusedInvitee{entry, i18n.Format("%v", err)})
+			result.Refused = append(result.Refused, refusedInvitee{person.entry, i18n.Format("%v", err)})
 		}
 	}
 	return outcome{Invited: result}, nil
-}
-
-// listEntry ends at a line's end, or at a comma or semicolon outside of quotes.
-var listEntry = regexp.MustCompile(`(?:"[^"\n]*"|[^\n,;，、；])+`)
-
-func entriesOf(list string) (entries []string) {
-	for _, entry := range listEntry.FindAllString(list, -1) {
-		if entry = strings.TrimSpace(entry); entry != "" {
-			entries = append(entries, entry)
-		}
-	}
-	return entries
-}
-
-// withLogin matches "Ann Lee (ann)", as the wiki shows people, and "Ann Lee <ann@example.org>", as mail programs do.
-var withLogin = regexp.MustCompile(`^(.*)[(<（](\S+)[)>）]$`)
-
-// namesIn reads one entry of a list. One word is a login. Several are a display name, of which a login is made.
-func namesIn(entry string) (login, displayName string) {
-	if parts := withLogin.FindStringSubmatch(entry); parts != nil {
-		return parts[2], strings.Trim(parts[1], "\" \t")
-	}
-	if !strings.ContainsFunc(entry, unicode.IsSpace) {
-		return entry, ""
-	}
-	return cmp.Or(strings.ToLower(directory.NameLike(entry, ".")), entry), entry
 }

@@ -49,6 +49,11 @@ func (r roster) partiesIn(text string) (parties []string, guesses []i18n.Message
 	return parties, guesses
 }
 
+// loginsIn is like [roster.partiesIn] for a list that can name only users.
+func (r roster) loginsIn(text string) (logins []string, guesses []i18n.Message) {
+	return roster{users: r.users}.partiesIn(text)
+}
+
 // isSyntax reports whether a word has a meaning in rules whoever has an account.
 func isSyntax(word string) bool {
 	word = directory.FoldName(word)

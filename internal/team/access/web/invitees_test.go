@@ -1,0 +1,67 @@
+package web
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/internal/api"
+)
+
+// pastedLists maps a list to its people, each as login=display name, or as "?" if the entry is unclear.
+var pastedLists = map[string]string{
+	"bob, ann\r\n\r\nEva Müller":                "bob= | ann= | eva.müller=Eva Müller",
+	"bob, Ann Lee (ann); 李明（li）":                "bob= | ann=Ann Lee | li=李明",
+	"Jo Park\tjo@x.org":                         "jo@x.org=Jo Park",
+	"jo@x.org\tjo":                              "jo@x.org=jo",
+	"Jo Park jo@x.org":                          "jo@x.org=Jo Park",
+	"jo@x.org (Jo)":                             "jo@x.org=Jo",
+	"Sam Oh,sam@x.org":                          "sam@x.org=Sam Oh",
+	`"Oh, Sam";"sam@x.org"`:                     "sam@x.org=Oh, Sam",
+	"l@x.org m@x.org, n@x.org":                  "l@x.org= | m@x.org= | n@x.org=",
+	"Meier, Hans <h@x.org>":                     "h@x.org=Meier, Hans",
+	"Meier, Hans <h@x.org>; l@x.org":            "h@x.org=Meier, Hans | l@x.org=",
+	"Oh, Sam <s@x.org>; de Wit, Jan <j@x.org>;": "s@x.org=Oh, Sam | j@x.org=de Wit, Jan",
+	`"Oh, Sam" <s@x.org>, 'Li, Bo' <b@x.org>`:   "s@x.org=Oh, Sam | b@x.org=Li, Bo",
+	"'l@x.org' <l@x.org>":                       "l@x.org=",
+	"Name,E-Mail\nJo\tPark":                     "? | ?",
+	"Oh,Sam,sam@x.org":                          "?",
+	"Sam Oh;<sam@x.org>":                        "?",
+	"meier, hans <h@x.org>":                     "?",
+	"Sam Oh,sam@":                               "?",
+	"ann, bob@x.org":                            "?",
+	"Eva Roth, Jo Park <jo@x.org>":              "?",
+	"Jo <jo@x.org> Sam <sam@x.org>":             "?",
+	"Jo Park <jo@x.org":                         "?",
+}
+
+func TestPastedLists(t *testing.T) {
+	describe := func(p invitee) string {
+		if p.login == "" {
+			return "?"
+		}
+		return p.login + "=" + p.displayName
+	}
+	for list, want := range pastedLists {
+		if got := strings.Join(api.Map(inviteesIn(list), describe), " | "); got != want {
+			t.Errorf("%q: got %q, want %q", list, got, want)
+		}
+	}
+}
+
+func FuzzPastedLists(f *testing.F) {
+	for list := range pastedLists {
+		f.Add(list)
+	}
+	f.Fuzz(func(t *testing.T, list string) {
+		kept := 0
+		for _, p := range inviteesIn(list) {
+			kept += strings.Count(p.entry, "@")
+			if strings.Contains(p.displayName, "@") || strings.Count(p.login, "@") > 1 {
+				t.Errorf("%q: got %+v, want at most one address, as the login", list, p)
+			}
+		}
+		if want := strings.Count(list, "@"); kept != want {
+			t.Errorf("%q: got %d addresses in the entries, want %d", list, kept, want)
+		}
+	})
+}
