@@ -3,11 +3,15 @@ package admin
 import (
 	"fmt"
 	"net"
+	"net/url"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
 )
 
 // Machine has what the commands for the operator must name.
@@ -61,8 +65,9 @@ func (l Launch) with(changed ...Flag) restart {
 
 // joining is how another machine reaches the node.
 type joining struct {
-	Address string
-	Restart *restart // nil unless the node listens only on loopback
+	Address    string
+	Restart    *restart // nil unless the node listens only on loopback
+	ChangesURL bool     // Restart replaces a --url that leads to loopback
 }
 
 // Joining returns the address for --join, and what must change before that works.
@@ -75,12 +80,43 @@ func (m Machine) Joining() (j joining, err error) {
 		return j, err
 	}
 	ip := net.ParseIP(host)
-	if ip.IsLoopback() {
-		j.Restart = new(m.Launch.with(Flag{"listen", ":" + port}))
-	}
 	if ip.IsLoopback() || ip.IsUnspecified() {
 		host, err = os.Hostname()
 	}
 	j.Address = net.JoinHostPort(host, port)
+	if !ip.IsLoopback() {
+		return j, err
+	}
+	changed := []Flag{{"listen", ":" + port}}
+	j.ChangesURL = isLoopbackAt(m.URL, port)
+	if j.ChangesURL {
+		changed = append(changed, Flag{"url", route.Outside(j.Address).Better(m.URL)})
+	}
+	j.Restart = new(m.Launch.with(changed...))
 	return j, err
+}
+
+// isLoopbackAt reports whether link leads to port on loopback. Another port belongs to a proxy or a tunnel.
+func isLoopbackAt(link, port string) bool {
+	address, err := url.Parse(link)
+	return err == nil && address.Port() == port && route.IsLoopback(link)
+}
+
+// localCommand matches the commands that findings only ever advise for their own node. Others, such as backup, token and
+// ban, may be meant for another node, where this node's directory would be wrong.
+var localCommand = regexp.MustCompile(`erwik (?:repair|network (?:forget|recover|unban)|erase (?:deleted|file)|user add)(?: \S+)*? --data DIR\b`)
+
+// withData returns f with the data directory in the commands that are for this node. A farm does not show its paths.
+func (m Machine) withData(f api.Finding) api.Finding {
+	if m.Hosted {
+		return f
+	}
+	fill := strings.NewReplacer("--data DIR", "--data "+words.Quote(m.Data)).Replace
+	if f.Level == api.LevelOK { // it asks nothing of other nodes
+		f.Text = fill(f.Text)
+	} else {
+		f.Text = localCommand.ReplaceAllStringFunc(f.Text, fill)
+	}
+	f.Do = localCommand.ReplaceAllStringFunc(f.Do, fill)
+	return f
 }

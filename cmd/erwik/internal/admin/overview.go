@@ -60,7 +60,7 @@ func (s *Screens) health(ctx context.Context, thorough bool) health {
 			h.Behind = append(h.Behind, n.Name)
 		}
 	}
-	for _, f := range findings {
+	for _, f := range api.Map(findings, s.withData) {
 		switch f.Level {
 		case api.LevelAct:
 			h.Problems = append(h.Problems, f)

@@ -81,6 +81,7 @@ func TestBackupSwitch(t *testing.T) {
 		}
 		operator.want(200, "GET", "doctor", "", "the only copy", `"ok":true`)
 		operator.want(200, "GET", "/-/admin", "", "This is the only copy", "Visitors can edit")
+		operator.wantWithout("/-/admin", "--data DIR")
 		operator.wantWithout("/-/nodes", "#i-check")
 		if _, err := os.Stat(filepath.Join(cfg.Data, backupsName)); err == nil {
 			t.Error("got a folder for backups, want none while they are off")
@@ -103,6 +104,18 @@ func TestBackupSwitch(t *testing.T) {
 		operator.want(409, "POST", "/-/admin/backups", "off=")
 		operator.want(200, "GET", "/-/admin/backups", "", "backups are on", cfg.Backups.Dir)
 		operator.want(200, "GET", "doctor", "", "backups from before --backup-dir")
+	})
+}
+
+func TestErasureWhileBackupsAreOff(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		operator := startAsOperator(t, Config{})
+		operator.create("Leak", "text")
+		operator.want(303, "POST", "/-/admin/backups", "")
+		operator.await("/-/admin", "Everything is on one disk")
+		operator.want(303, "POST", "/-/admin/backups", "off=")
+		operator.want(200, "POST", "erasures", `{"kind": "page", "path": "Leak", "yes": true}`)
+		operator.await("/-/admin", "prunes backups only while its schedule is on")
 	})
 }
 
@@ -156,11 +169,16 @@ func TestFormsAboutPeople(t *testing.T) {
 		if want := "[bob eva.müller li dan@example.org]"; got != want {
 			t.Errorf("got links for %s, want %s", got, want)
 		}
+		admin.want(200, "GET", "users", "", `"email":"dan@example.org"`)
+		admin.want(200, "POST", "/-/admin/users", "role=reader&people=Oh,Sam,sam@x.org", "unclear who is meant", ">Oh,Sam,sam@x.org\n")
 		admin.want(400, "POST", "/-/admin/users", "people=ann")
 		admin.want(400, "POST", "/-/admin/users", "role=reader&people="+strings.Repeat("a,", 51))
 
 		admin.want(400, "POST", "/-/admin/groups", "group=HR+team&add=bob", `value="HR-team"`, "No groups yet")
 		admin.want(200, "POST", "/-/admin/groups", "group=HR-team&add=bob", "@HR-team")
+		question := admin.want(409, "POST", "/-/admin/groups", "group=HR-team&add=li,+Eva+Müller", "the login eva.müller")
+		admin.wantWithout("/-/admin/groups", "eva.müller ×")
+		admin.want(200, "POST", "/-/admin/groups", formIn(question).Encode(), "eva.müller ×", "li ×")
 		admin.want(200, "POST", "/-/admin/logins", "lifetime=90m&factor=optional&passwords=on&confirm=on", `value="1h30m" selected`)
 	})
 }
