@@ -83,6 +83,10 @@ func TestBrowserSessionHasOneBar(t *testing.T) {
 	bob.typeAfter("one", "\rtwo")
 	ann.keys("\r```\rok")
 	awaitSameText("Run\n```\nls\n```\nok\n\n- [ ] one\n- [ ] two\n", ann, bob)
+	ann.keys("\r```a``` b\rmake")
+	ann.typeAfter("` b", "\r```")
+	ann.typeAfter("make", "\r```\rend")
+	awaitSameText("Run\n```\nls\n```\nok\n```a``` b\n```\nmake\n```\nend\n\n- [ ] one\n- [ ] two\n", ann, bob)
 	bob.chooseInSession("Edit alone")
 	bob.await(`location.search === "?edit&alone"`)
 }

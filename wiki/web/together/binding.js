@@ -2,7 +2,7 @@
 /* global fieldOf, say */
 import { atCursor, corrections, cross, listOf, setOf, textOf, unpack } from "./changes.js";
 import { Correction, selectionInReplacement } from "./correction.js";
-import { pairFence } from "./fence.js";
+import { LentFence } from "./fence.js";
 import { belowTypist, lacksLastBreak, selectionAtLineEnd } from "./lineend.js";
 import { movedSelection, Moves } from "./moves.js";
 import { leastChanges } from "./narrow.js";
@@ -31,6 +31,7 @@ export class Binding {
     this.history = new History();
     this.moves = new Moves();
     this.correction = new Correction();
+    this.fence = new LentFence((change) => this.addToKey(change));
     this.isApplying = false;
     /** @type {number[]} The cursors of the other writers, in the confirmed text. */
     this.cursors = [];
@@ -40,11 +41,14 @@ export class Binding {
     editor.onChange((changes) => {
       if (!this.isApplying && !ended.aborted) this.notice(changes);
     });
-    editor.onSwitch(() => { this.history = new History(); });
+    editor.onSwitch(() => {
+      this.history = new History();
+      this.fence.forget();
+    });
     takeUndoKeys(this.field, (direction) => this.step(direction), ended);
     this.field.addEventListener("compositionend", ({ data }) => {
       this.history.endWord();
-      if (data) this.pairFence(false); // many keyboards compose a backtick
+      if (data) this.pairFence(true); // many keyboards compose a backtick
     }, { signal: ended });
   }
 
@@ -64,22 +68,26 @@ export class Binding {
   noticeInSource(changes) {
     const isComposing = this.editor.isComposing(), grown = changes.newLength - changes.length;
     this.history.edit(changes, this.client.doc, performance.now(), isComposing);
-    if (!isComposing && Math.abs(grown) === 1) queueMicrotask(() => this.pairFence(grown < 0));
+    this.fence.edit(changes, this.client.doc, this.editor.selection().to);
+    if (!isComposing) queueMicrotask(() => this.pairFence(grown === 1));
+  }
+
+  /** @param {boolean} isKey is whether the writer has added one character. */
+  pairFence(isKey) {
+    this.fence.pair(this.client.doc, this.editor.selection().to, isKey);
   }
 
   /**
-   * Adds to the last key what keeps code closed. Both are sent together, and undone together.
-   * @param {boolean} hasDeleted
+   * Adds a change to the last key. Both are sent together, and undone together.
+   * @param {Change} change
    */
-  pairFence(hasDeleted) {
-    const { doc } = this.client, selection = this.editor.selection();
-    const change = pairFence(doc, selection.to, hasDeleted);
-    if (!change) return;
+  addToKey(change) {
+    const { doc } = this.client, { from, to } = this.editor.selection();
     const changes = setOf([change], doc.length);
     this.history.edit(changes, doc, this.history.editedAt);
     this.moves.edit(changes);
     this.record(changes);
-    this.apply(changes, selection);
+    this.apply(changes, { from: changes.mapPos(from), to: changes.mapPos(to) });
   }
 
   /** @param {ChangeSet} changes */
@@ -118,6 +126,7 @@ export class Binding {
   /** @param {ChangeSet} changes @param {Range} [selection] */
   apply(changes, selection) {
     this.correction.map(changes);
+    this.fence.map(changes);
     this.isApplying = true;
     try {
       this.editor.apply(listOf(changes), selection);

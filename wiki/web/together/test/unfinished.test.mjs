@@ -62,6 +62,42 @@ test("fences stay in pairs", async () => {
   }
 });
 
+test("a lent fence gives way to what the writer types, while another types above", async () => {
+  // A step is keys, or a pattern to put the cursor behind, or a number of characters to delete at once.
+  for (const [page, steps, want] of [
+    ["a¦\nmake\nz", ["\n```", /make/, "\n```\nok"], "a\n```\nmake\n```\nok\nz"],
+    ["a¦\nmake\nz", ["\n````sh", /make/, "\n````"], "a\n````sh\nmake\n````\nz"],
+    ["a\nmake¦\nz", ["\n```", /a/, "\n```sh"], "a\n```sh\nmake\n```\nz"],
+    ["a¦\nmake\n```go\nb\n```", ["\n```", /make/, "\n```"], "a\n```\nmake\n```\n```go\nb\n```"],
+    ["a¦\nz", ["\n```one``` inline"], "a\n```one``` inline\nz"],
+    ["a¦\nz", ["\n```", 3], "a\n\nz"],
+    ["a¦\nz", ["\n```", 4], "a\nz"],
+    ["a¦\nz", ["\n```", /```\n/, 4], "a\nz"],
+    ["a¦\nz", ["\n```sh\nls", /sh/, 6], "a\nls\nz"],
+    ["a¦\nz", ["\n```", /a\n/, "b "], "a\nb ```\nz"],
+    ["a¦\nz", ["\n```sh\nls", /```/, "`"], "a\n````sh\nls\n````\nz"],
+    ["a¦\nz", ["\n```sh\nls", /```/, "`", /ls/, "\n````"], "a\n````sh\nls\n````\nz"],
+    ["a¦\nz", ["\n```", /```\n```/, 4, /z/, "\n```"], "a\n```\nz\n```"],
+    ["a¦\nz", ["\n```\nls", /z/, "\n```\ncd"], "a\n```\nls\n```\nz\n```\ncd\n```"],
+    ["```¦\na\n```\n```go\nb\n```", [/```/, "⌫`"], "```\na\n```\n```go\nb\n```"],
+  ]) {
+    const meeting = new Meeting(`T\n\n${page}\n`, `T¦\n\n${page.replace("¦", "")}\n`), [ann, bob] = meeting.tabs;
+    ann.writer.isVisual = false;
+    bob.type("12345678", 400);
+    for (const step of steps) {
+      if (typeof step === "string") ann.type(step);
+      else if (typeof step === "number") ann.writer.put("", step);
+      else {
+        const found = step.exec(ann.writer.text), end = found.index + found[0].length;
+        ann.writer.dispatch({ selection: { anchor: end }, filter: false });
+      }
+      await meeting.pass(typeof step === "string" ? step.length * 150 : 10);
+    }
+    await meeting.pass(1500);
+    assert.deepEqual(meeting.texts, Array(2).fill(`T12345678\n\n${want}\n`));
+  }
+});
+
 test("the visual editor leaves a fence open that another has yet to close", async () => {
   const meeting = new Meeting("```\nls\n\nEnd¦\n");
   meeting.tabs[0].type("s\nhere");
