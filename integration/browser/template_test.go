@@ -33,3 +33,24 @@ func TestBrowserTemplateZone(t *testing.T) {
 	evaluate[string](b, `location.href = "/Tuesday?edit&template=Day"`)
 	b.await(`location.pathname === "/Tuesday" && ` + filled)
 }
+
+// TestBrowserTemplateAsks: in New page, a template replaces typed text only if the writer agrees.
+func TestBrowserTemplateAsks(t *testing.T) {
+	t.Parallel()
+	inBothEditors(t, func(t *testing.T, b *browser) {
+		n := harness.NewNode(t, "e1").Start().AwaitReady()
+		n.MustPut("Templates/Day", "Agenda\n")
+		const written = `document.querySelector("textarea[name=text]")?.value.trim()`
+		b.visit(n, "/-/new", "Start from")
+		b.awaitEditor()
+		b.await(`document.activeElement.matches(".page-title")`)
+		b.keys("Monday\rtyped")
+		b.awaitText("New page: Monday")
+		b.script(`window.confirm = () => { window.hasAsked = true; return false; }`)
+		b.click(`a[href*="template=Day"]`)
+		b.await(`window.hasAsked && ` + written + ` === "typed"`)
+		b.script(`window.confirm = () => true`)
+		b.click(`a[href*="template=Day"]`)
+		b.await(written + `.endsWith("Agenda")`)
+	})
+}

@@ -42,6 +42,16 @@
   }
 
   /**
+   * askBeforeTemplate guards the text of a page without a name. A template opens under the title, where that draft is not offered.
+   * @param {MouseEvent} click
+   * @param {KeptDraft} draft
+   */
+  function askBeforeTemplate(click, draft) {
+    const link = /** @type {Element} */ (click.target).closest("[data-notices] a[href*='template=']");
+    if (link && draft.isChanged() && !confirm(tr("Discard your changes?"))) click.preventDefault();
+  }
+
+  /**
    * start runs one form. The node answers a save that it refuses with another.
    * @param {HTMLFormElement} form
    * @param {Partial<Pick<Draft, "key" | "continues">>} before
@@ -61,8 +71,12 @@
       return reopened;
     };
     const saver = newSaver(form, writing, reopen);
-    if (namingOf(form)) followTitle(form, writing.editor, () => tellZone(form));
-    else followNews(form, writing, saver, closed);
+    if (namingOf(form)) {
+      followTitle(form, writing.editor, () => tellZone(form));
+      form.addEventListener("click", (click) => askBeforeTemplate(click, writing.draft));
+    } else {
+      followNews(form, writing, saver, closed);
+    }
     offerTogether(form, writing, saver, reopen, closed);
     followThreads(writing.editor, closed);
     askChoices(form, writing.editor);
