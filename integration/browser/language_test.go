@@ -63,6 +63,22 @@ func (b *browser) showIn(language string, n *harness.Node, address string) {
 	}
 }
 
+// TestBrowserNewPageHeadingFits: on a phone, long labels of buttons leave the heading its room.
+func TestBrowserNewPageHeadingFits(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	b := newBrowser(t)
+	b.do(chromedp.EmulateViewport(390, 664))
+	b.visit(n, "/-/new", "New page")
+	for _, language := range []string{"de", "es", "fr"} {
+		b.showIn(language, n, "/-/new")
+		b.await(`document.querySelector("[data-write-together]").checkVisibility()`)
+		if cut := evaluate[int](b, `((h) => h.scrollWidth - h.clientWidth)(document.querySelector(".where h1"))`); cut != 0 {
+			t.Errorf("%s: got %d px cut off the heading, want 0", language, cut)
+		}
+	}
+}
+
 // plainWords lists the words of ASCII letters that a reader can see or hear, except in code and in times, which the
 // browser writes, and in the findings of doctor, which are marked as English.
 const plainWords = `(() => {
