@@ -57,6 +57,18 @@ func TestLinksOfOtherDialects(t *testing.T) {
 	}
 }
 
+// TestMoveKeepsWordsOfLinks: a move into a folder puts no path into the sentences that link to the page.
+func TestMoveKeepsWordsOfLinks(t *testing.T) {
+	w := newWorld(t, nil)
+	w.write("Docker", "x")
+	w.write("Note", "See [[docker]], [[Docker|this]], [[that|Docker]].\n\n![[Docker]]\n\n| [[Docker]] |\n|-|")
+	wantStatus(t, w.json("POST", api+"move", fields{"from": "Docker", "to": "Ops/Docker"}), 201)
+	want := "See [[Ops/Docker|docker]], [[Ops/Docker|this]], [[that|Ops/Docker]].\n\n![[Ops/Docker]]\n\n| [[Ops/Docker\\|Docker]] |\n|-|"
+	if got := w.text("Note"); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestRenameKeepsHTMLPictures(t *testing.T) {
 	w := newWorld(t, nil)
 	for _, name := range []string{"Ann's/plan.png", "Archive/plan.png"} {

@@ -145,7 +145,8 @@ func (r *Relinker) rewrite(
 			kept = append(kept, l)
 			continue
 		}
-		if l.Wiki && wentByTitle {
+		gainsFolders := was != want && !l.Embed && !inProperties && addsFolders(string(from.Text[l.Start:l.End]), written)
+		if l.Wiki && (wentByTitle || gainsFolders) {
 			written += asLabel(from.Text, l)
 		}
 		text = append(append(text, from.Text[last:l.Start]...), written...)
@@ -158,10 +159,15 @@ func (r *Relinker) rewrite(
 	return rewritten{text: text, changed: true, kept: kept}, nil
 }
 
+// addsFolders reports whether the target old has no folder, and written is the same one with folders before it.
+func addsFolders(old, written string) bool {
+	return strings.Contains(written, "/") && strings.EqualFold(path.Base(written), strings.TrimSpace(old))
+}
+
 // asLabel returns the target of a wikilink as its label, so that its sentence keeps its words. It returns "" for a link
 // that has a label.
 func asLabel(text []byte, l markdown.Reference) string {
-	if !bytes.HasPrefix(text[l.End:], []byte("]]")) {
+	if !bytes.HasPrefix(text[l.End:], []byte("]]")) || bytes.HasSuffix(bytes.TrimSpace(text[:l.Start]), []byte("|")) {
 		return ""
 	}
 	bar, line := "|", text[bytes.LastIndexByte(text[:l.Start], '\n')+1:l.Start]
