@@ -1,7 +1,9 @@
 package brand
 
 import (
+	"encoding/base64"
 	"encoding/json"
+	"fmt"
 
 	"github.com/erwik/erwik/internal/route"
 )
@@ -24,14 +26,17 @@ type icon struct {
 
 func (s *Service) serveManifest(c route.Call) error {
 	m := manifest{Name: s.Name(), StartURL: "/", Display: "minimal-ui"} // readers need the Back button
-	r, err := s.logos.Get(key)
-	if err != nil {
-		return err
-	}
-	if r.Value.isKnown() {
-		m.Icons = []icon{{Source: s.Current().Logo, Sizes: "any", Type: r.Value.Type}}
+	if address := s.Current().Logo; address != "" {
+		m.Icons = []icon{{Source: address + "&square=1", Sizes: "any", Type: typeSVG}}
 	}
 	c.W.Header().Set("Content-Type", typeManifest)
 	c.W.Header().Set("Cache-Control", "no-cache")
 	return json.NewEncoder(c.W).Encode(m)
+}
+
+// squared returns l in the middle of a square. Chromium installs no app whose icon is oblong or small.
+func (l logo) squared() logo {
+	const frame = `<svg xmlns="http://www.w3.org/2000/svg" width="512" height="512" viewBox="0 0 512 512">` +
+		`<image width="512" height="512" href="data:%s;base64,%s"/></svg>`
+	return logo{typeSVG, fmt.Appendf(nil, frame, l.Type, base64.StdEncoding.EncodeToString(l.Data))}
 }

@@ -60,15 +60,19 @@ func (s *Service) serveLogo(c route.Call) error {
 	if !r.Value.isKnown() {
 		return route.ErrNoPage
 	}
+	shown := r.Value
+	if route.IsSet(c.Query("square")) {
+		shown = shown.squared()
+	}
 	header := c.W.Header()
-	header.Set("Content-Type", r.Value.Type)
+	header.Set("Content-Type", shown.Type)
 	header.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox")
 	header.Set("Content-Disposition", "attachment")
 	header.Set("Cache-Control", "no-cache")
 	if c.Query("v") == versionOf(r.ID) {
 		header.Set("Cache-Control", "private, max-age=31536000, immutable")
 	}
-	http.ServeContent(c.W, c.R, "", time.Time{}, bytes.NewReader(r.Value.Data))
+	http.ServeContent(c.W, c.R, "", time.Time{}, bytes.NewReader(shown.Data))
 	return nil
 }
 

@@ -40,6 +40,7 @@ func TestBrand(t *testing.T) {
 		admin.want(200, "GET", "/-/recent.atom", "", shown)
 		visitor.want(200, "GET", "/-/login", "", shown, "/-/logo?v=")
 		visitor.want(200, "GET", "/-/manifest.json", "", `"name":"自行车 `, `"src":"/-/logo?v=`)
+		visitor.want(200, "GET", "/-/logo?square=1", "", `viewBox="0 0 512 512"`, "data:image/svg+xml;base64,")
 		if got := visitor.send("GET", "/-/logo", "").Header().Get("Content-Security-Policy"); !strings.HasSuffix(got, "; sandbox") {
 			t.Errorf("got the policy %q, want a sandbox", got)
 		}
