@@ -64,7 +64,7 @@ func TestSearchInsideDocuments(t *testing.T) {
 	bob.want(200, "GET", "/-/files/Broken.docx?history", "", "it is damaged")
 	for filters, want := range map[string][2]bool{
 		"": {true, true}, "only=pages": {true, false}, "only=files": {false, true},
-		"by=bob": {true, false}, "by=ann": {false, true}, "in=Office/": {false, true}, "in=Closed": {false, false},
+		"by=bob": {true, false}, "by=ann": {false, true}, "in=Office/": {true, true}, "in=Closed": {false, false},
 	} {
 		body := bob.want(200, "GET", "/-/search?q=caretaker&"+filters, "")
 		got := [2]bool{strings.Contains(body, "Ask the <mark>"), strings.Contains(body, "</mark> clears")}
