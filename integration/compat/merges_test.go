@@ -75,7 +75,9 @@ func checkAutomaticMerges(t *testing.T, r release) {
 	old.Binary = r.binary
 	old.Start().AwaitReady()
 	current := harness.NewNode(t, "current", "--join", old.Address).Start().AwaitReady()
-	stolen := harness.NewNode(t, "stolen", "--join", old.Address).Start().AwaitReady()
+	stolen := harness.NewNode(t, "stolen", "--join", old.Address)
+	stolen.Binary = r.binary // so that it makes no merge itself, which its ban would revoke
+	stolen.Start().AwaitReady()
 	ann, bob := old.AddUser("ann", "admin"), old.AddUser("bob", "editor")
 	old.AwaitOperator("together", "enable")
 	rota := func(early, late string) string { return "| Thu | " + early + " | " + late + " |  |\n" }
