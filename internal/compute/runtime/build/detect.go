@@ -109,7 +109,7 @@ func Detect(from io.Reader, dir string, wishes Wishes) (Detection, error) {
 func telling(name string) bool {
 	return !strings.Contains(name, "/") &&
 		(slices.Contains([]string{".go", ".js", ".py"}, strings.ToLower(path.Ext(name))) ||
-			slices.Contains([]string{packageFile, requirementsFile, procfile, pyprojectFile, uvFile, pnpmLock, "go.mod", "config.toml"}, name) ||
+			slices.Contains([]string{packageFile, requirementsFile, procfile, pyprojectFile, uvFile, pnpmLock, yarnLock, "go.mod", "config.toml"}, name) ||
 			strings.HasPrefix(name, "next.config."))
 }
 

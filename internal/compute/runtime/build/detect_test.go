@@ -117,7 +117,7 @@ func TestWhatIsLeftOutIsNamed(t *testing.T) {
 		"Procfile=\ufeff# a\r\nrelease: r\r\n\r\nweb: w\r\n|requirements.txt":        nil,
 		"Procfile=web: first\nworker: a\nweb: second":                                {`"web: first"`, `"worker: a"`},
 		"main.go|Procfile=release: bin/migrate":                                      {`"release: bin/migrate"`},
-		`server.js|yarn.lock|.nvmrc|fly.toml|package.json={"engines":{"node":"22"}}`: {"fly.toml:", "yarn.lock:", ".nvmrc:", "Node.js 22"},
+		`server.js|bun.lockb|.nvmrc|fly.toml|package.json={"engines":{"node":"22"}}`: {"fly.toml:", "bun.lockb:", ".nvmrc:", "Node.js 22"},
 		"app.py|Pipfile|pyproject.toml=[":                                            {"pyproject.toml, Pipfile:", "cannot be read"},
 		"app.py=Flask(\nif __name__ == '__main__':\n db.drop_all()\n app.run()":      {"__main__ in app.py"},
 		"app.py=Flask(\nif __name__ == '__main__':\n app.run()":                      nil,

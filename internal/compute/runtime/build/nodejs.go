@@ -7,12 +7,16 @@ import (
 	"path"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-const pnpmLock = "pnpm-lock.yaml"
+const (
+	pnpmLock = "pnpm-lock.yaml"
+	yarnLock = "yarn.lock"
+)
 
 // packageJSON is what detection reads of package.json. A field that packages fill in several ways is raw.
 type packageJSON struct {
@@ -84,8 +88,24 @@ func (s source) nodeBuild(p packageJSON) (command, lock string) {
 		return fmt.Sprintf("npm exec --yes --package %s --call %s", s.pnpm(p), words.Quote(steps)), pnpmLock
 	case lock != "":
 		return "npm ci" + p.buildStep("npm"), lock
+	case s.has(yarnLock) && s.usesModernYarn(p):
+		// The braces keep the fallback from covering an earlier step of the build.
+		return "{ " + orUnlocked(yarnInstall, yarnLock, "npm install") + "; }" + p.buildStep("npm"), yarnLock
 	}
-	return "npm install" + p.buildStep("npm"), ""
+	return "npm install" + p.buildStep("npm"), s.firstOf(yarnLock) // npm obeys the lock file of Yarn 1
+}
+
+// yarnInstall runs Yarn 4, which reads the lock files of Yarn 2 and 3, too. It uses npm's registry, and makes a folder
+// node_modules, without which only Yarn could start the app.
+const yarnInstall = `npm exec --yes --package @yarnpkg/cli-dist@4 --call 'YARN_NPM_REGISTRY_SERVER=$(npm config get registry) ` +
+	`YARN_NODE_LINKER=node-modules YARN_ENABLE_TELEMETRY=0 YARN_ENABLE_IMMUTABLE_INSTALLS=0 yarn install'`
+
+// usesModernYarn reports whether the lock file is that of Yarn 2 or later. The text of a large one is unknown.
+func (s source) usesModernYarn(p packageJSON) bool {
+	if text := s.text(yarnLock); text != "" {
+		return strings.Contains("\n"+text, "\n__metadata:")
+	}
+	return s.has(".yarnrc.yml") || strings.HasPrefix(p.PackageManager, "yarn@") && !strings.HasPrefix(p.PackageManager, "yarn@1.")
 }
 
 var (

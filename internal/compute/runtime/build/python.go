@@ -38,6 +38,10 @@ func (s source) python() (d Detection, err error) {
 		if d.Build != "" {
 			d.uses = []string{pyprojectFile}
 		}
+		if lock := s.firstOf(strings.Fields(pythonLocks)...); lock != "" && d.Build != "" {
+			d.Build = orUnlocked(project.install(pip+constraintsOption, script != ""), lock, d.Build)
+			d.uses = append(d.uses, lock)
+		}
 	}
 	if d.Start != "" || d.Build != "" {
 		d.Found = "a Python app"

@@ -34,7 +34,7 @@ func (b *Build) forScript(ctx context.Context) (*toolchain, error) {
 	if goroot, err := query(ctx, "go", "env", "GOROOT"); err == nil {
 		t.paths, search = append(t.paths, goroot), search+":"+filepath.Join(goroot, "bin")
 	}
-	tool, _, _ := strings.Cut(b.Build, " ")
+	tool, _, _ := strings.Cut(strings.TrimPrefix(b.Build, "{ "), " ")
 	if slices.Contains([]string{"npm", "python3", "hugo", "mkdocs", "jekyll"}, tool) && driver.Installed(tool) == "" {
 		return nil, fmt.Errorf("%w: %s is not installed in %s", ErrToolchain, tool, driver.SearchPath)
 	}
@@ -46,7 +46,9 @@ func (b *Build) forScript(ctx context.Context) (*toolchain, error) {
 	if _, err := os.Stat("/usr/include/node/node_api.h"); err == nil && driver.Installed("node") != "/usr/local/bin/node" {
 		t.env = append(t.env, "npm_config_nodedir=/usr") // native modules then need no download of these headers
 	}
-	return t, nil
+	constraints, err := b.provideConstraints()
+	t.env = append(t.env, constraints...)
+	return t, err
 }
 
 // memoryUsage is a script that each Node.js of a build runs first.
