@@ -45,6 +45,8 @@ func TestGRPC(t *testing.T) {
 			harness.WantText(t, client(service, "-tls", "test", n.Address), "passed")
 		}
 	}
+	harness.WantText(t, client("misspelt", "call", host.Address), "Unimplemented", `there is no service "misspelt"`)
+	harness.WantText(t, client("", "-authority", host.Address, "call", host.Address), "Unimplemented", "set the call's authority")
 	var instances api.InstanceList
 	harness.NoError(t, host.Get("services/deployed", &instances))
 	harness.WantText(t, client("deployed", "test", instances.Items[0].Address), "passed")

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -78,7 +79,22 @@ func withContext(r *http.Request, derive func(context.Context) context.Context) 
 	return r.WithContext(derive(r.Context()))
 }
 
+// intercept takes all gRPC calls outside the node's own routes, because their clients could not read a page of the wiki.
 func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Request) bool {
+	isOwnRoute := strings.HasPrefix(r.URL.Path, "/-/") && !strings.HasPrefix(r.URL.Path, callPath)
+	if r.Method != http.MethodPost || isOwnRoute || !grpcwire.IsCall(r) {
+		return g.serve(front, w, r)
+	}
+	grpcwire.Refusals(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !g.serve(front, w, r) {
+			http.Error(w, fmt.Sprintf("%.100q names no service; set the call's authority to NAME.service.erwik", r.Host), http.StatusNotFound)
+		}
+	})).ServeHTTP(w, r)
+	return true
+}
+
+// serve responds to a request for a service, and reports false for any other.
+func (g gateway) serve(front route.Front, w http.ResponseWriter, r *http.Request) bool {
 	if client := front.FromClient(r); client != r { // a trusted proxy has named the client, so its headers hide nobody
 		client.Header = r.Header.Clone()
 		client.Header.Del("X-Forwarded-For")

@@ -162,7 +162,7 @@ func (i *instance) watchHealth() error {
 			if passed = time.Now(); suspect {
 				i.mark("passing", "")
 			}
-		case time.Since(passed) > checkEvery+patience:
+		case time.Since(passed) > checkEvery+patience && i.traffic.prolonged.Load() == 0:
 			return fmt.Errorf("unhealthy for longer than the timeout of %s: %w", i.v.Spec.Timeout, err)
 		case !suspect:
 			i.mark("failing", err.Error())

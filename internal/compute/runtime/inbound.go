@@ -19,7 +19,8 @@ import (
 // exitTime is how long a broken call waits for the guest's exit, to name its cause.
 const exitTime = 200 * time.Millisecond
 
-// RoundTrip passes a call from the gateway to the guest. The timeout applies until the response begins.
+// RoundTrip passes a call from the gateway to the guest. The timeout counts from the last progress of the request,
+// until the response begins.
 func (i *instance) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !i.traffic.add(1, 0) {
 		return nil, &net.OpError{Op: "dial", Net: "guest", Err: errRetired} // the gateway may try elsewhere
@@ -27,7 +28,7 @@ func (i *instance) RoundTrip(r *http.Request) (*http.Response, error) {
 	i.relinkMounts()
 	begun := time.Now()
 	ctx, cancel := context.WithCancel(r.Context())
-	timer := time.AfterFunc(i.v.Spec.timeout(), cancel)
+	timer := startCallTimer(i.v.Spec.timeout(), &i.traffic.prolonged, cancel)
 	queued := i.queue(ctx, r)
 	done := sync.OnceFunc(func() {
 		if cancel(); queued {
@@ -36,11 +37,13 @@ func (i *instance) RoundTrip(r *http.Request) (*http.Response, error) {
 		i.traffic.add(-1, 0)
 	})
 	r.URL.Scheme, r.URL.Host = "http", "localhost"
-	response, err := i.client.RoundTrip(r.WithContext(ctx))
-	late := !timer.Stop()
+	timed := r.WithContext(ctx)
+	timed.Body = timer.watch(r.Body)
+	response, err := i.client.RoundTrip(timed)
+	late := timer.stop()
 	i.traffic.record(begun, response)
 	if err == nil && !late {
-		response.Body = upstream.OnClose(response.Body, done)
+		response.Body = upstream.OnClose(i.traffic.meter(response), done)
 		return response, nil
 	}
 	if done(); err == nil {
@@ -51,6 +54,9 @@ func (i *instance) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	return nil, i.explain(r, err)
 }
+
+// IsFull tells the gateway whether a further call should rather go to a far instance.
+func (i *instance) IsFull() bool { return i.traffic.isFull() }
 
 // queue waits for one of the service's slots, and reports whether it has taken one. Nested calls need none, because
 // their callers may hold all of them.

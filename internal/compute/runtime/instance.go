@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/trial"
+	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/upstream"
@@ -248,7 +249,7 @@ func (i *instance) openPort() (address string, closePort func(), err error) {
 	name := i.v.Spec.Name + ".service.erwik"
 	server := &http.Server{ReadHeaderTimeout: 5 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
 	server.Protocols = h2c.ServerProtocols()
-	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server.Handler = grpcwire.Refusals(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// Under any other name, a web page could reach the service by DNS rebinding.
 		host := strings.TrimSuffix((&url.URL{Host: r.Host}).Hostname(), ".")
 		if net.ParseIP(host) == nil && host != "localhost" && !strings.HasSuffix(host, ".erwik") {
@@ -258,7 +259,7 @@ func (i *instance) openPort() (address string, closePort func(), err error) {
 		r.Host = net.JoinHostPort(name, strconv.Itoa(at.Port))
 		r.Header.Set(api.InstanceHeader, i.ID)
 		i.r.cfg.Entrance.ServeHTTP(w, r)
-	})
+	}))
 	var serving sync.WaitGroup
 	serving.Go(func() { server.Serve(netutil.LimitListener(listener, maxPortConnections)) })
 	return at.String(), func() { server.Close(); serving.Wait() }, nil

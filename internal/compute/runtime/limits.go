@@ -1,8 +1,6 @@
 package runtime
 
-import (
-	"time"
-)
+import "time"
 
 // The limits of deployments.
 const (
@@ -25,6 +23,10 @@ const (
 	maxOutgoing = 2048
 	// defaultConcurrency open calls are a load of 100 %, unless the service sets a limit.
 	defaultConcurrency = 8
+	// From a load of lastingLoad percent, that many calls are more than a burst.
+	lastingLoad = 50
+	// A response that is silent for streamPause was idle meanwhile.
+	streamPause        = 400 * time.Millisecond
 	maxPortConnections = 1024
 )
 

@@ -18,11 +18,14 @@ type traffic struct {
 	*counters
 	slots chan struct{} // nil without a limit
 	full  int           // open calls at a load of 100 %
+	// prolonged counts the uploads that outlast the timeout. A guest with one thread answers no check meanwhile.
+	prolonged atomic.Int32
 
 	mu             sync.Mutex
 	open, outgoing int
+	streams        int // the open calls that are no load by being open; see meter
 	closed         bool
-	changed, begun time.Time     // the last change of open or outgoing; the start of this measurement
+	changed, begun time.Time     // the last change of the numbers; the start of this measurement
 	busy           time.Duration // the integral of the working calls since begun
 	called         bool
 	responded      time.Time
@@ -45,11 +48,34 @@ func (t *traffic) add(open, outgoing int) bool {
 	if t.closed && open > 0 || t.outgoing+outgoing > maxOutgoing {
 		return false
 	}
-	now := time.Now()
-	t.busy += time.Duration(max(0, t.open-t.outgoing)) * now.Sub(t.changed) // a call that waits for another is no load
-	t.open, t.outgoing, t.changed = t.open+open, t.outgoing+outgoing, now
+	t.integrate()
+	t.open += open
+	t.outgoing += outgoing
 	t.called = t.called || t.open > 0
 	return true
+}
+
+// working returns the calls that are load. One that waits for another service is none. The caller holds mu.
+func (t *traffic) working() int { return max(0, t.open-t.outgoing-t.streams) }
+
+// integrate brings busy up to date, before a number changes. The caller holds mu.
+func (t *traffic) integrate() {
+	now := time.Now()
+	t.busy += time.Duration(t.working()) * now.Sub(t.changed)
+	t.changed = now
+}
+
+// isFull reports whether a further call would wait for a slot. Without slots, it reports a full load that has lasted:
+// a mere burst, such as the pictures of one page, is over before a far instance could help.
+func (t *traffic) isFull() bool {
+	if t.slots != nil {
+		return len(t.slots) == cap(t.slots)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	byCalls := t.working() >= t.full && t.reported >= lastingLoad
+	byStreams := t.streams >= t.full && t.reported > 100
+	return byCalls || byStreams
 }
 
 // load returns the load in percent. It changes rarely, because all nodes get each change, and is 0 only without calls.

@@ -44,6 +44,9 @@ func Is(h http.Header) bool {
 	return found && (rest == "" || rest[0] == '+' || rest[0] == ';')
 }
 
+// IsCall reports whether a client speaks gRPC, and so reads no other kind of error.
+func IsCall(r *http.Request) bool { return r.ProtoMajor == 2 && Is(r.Header) }
+
 // Outcome returns the status of a response. For a failed gRPC call, which has 200, it is 500 if the server is at
 // fault, and else 400. Trailers count once the body is read.
 func Outcome(response *http.Response) int {
@@ -64,6 +67,11 @@ func Outcome(response *http.Response) int {
 	return http.StatusBadRequest
 }
 
+// IsUnavailable reports whether the header of a response tells a gRPC client UNAVAILABLE.
+func IsUnavailable(response *http.Response) bool {
+	return response.Header.Get(statusHeader) == strconv.Itoa(unavailable) || codeOf(response.StatusCode) == unavailable
+}
+
 func codeOf(status int) int {
 	switch status {
 	case http.StatusUnauthorized:
@@ -82,11 +90,11 @@ func codeOf(status int) int {
 	return unknown
 }
 
-// Refusals moves the text of an HTTP error into a gRPC status, if the client speaks gRPC. The HTTP status stays.
+// Refusals turns an HTTP error into a gRPC status with the same text, if the client speaks gRPC.
 // A stream that a proxy aborts gets a status, too: a reset would read as INTERNAL, after which clients do not call again.
 func Refusals(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ProtoMajor != 2 || !Is(r.Header) {
+		if !IsCall(r) {
 			next.ServeHTTP(w, r)
 			return
 		}
@@ -160,9 +168,9 @@ func (w *refusal) send() {
 	h.Set("Content-Type", mediaType)
 	code := codeOf(w.status)
 	if code == unavailable && w.isLate() {
-		code, w.status = deadlineExceeded, http.StatusOK // some clients read no other response's code
+		code = deadlineExceeded
 	}
 	h.Set(statusHeader, strconv.Itoa(code))
 	h.Set(messageHeader, url.PathEscape(strings.TrimSpace(string(w.text))))
-	w.ResponseWriter.WriteHeader(w.status)
+	w.ResponseWriter.WriteHeader(http.StatusOK) // the protocol has no other, and clients would drop the code and the text
 }
