@@ -112,7 +112,7 @@ func (r *Registration) Close() error {
 // ErrNoInstance means that no instance of a service works.
 var ErrNoInstance = errors.New("client: no instance of the service works")
 
-// Resolve returns the addresses of the instances that work, beginning with another one each time.
+// Resolve returns the addresses of the instances that work. The near ones come first, beginning with another one each time.
 func Resolve(ctx context.Context, service string) (addresses []string, err error) {
 	answer, err := send(ctx, http.MethodGet, "/-/api/v1/round/"+url.PathEscape(service), nil)
 	if err != nil {

@@ -29,6 +29,12 @@ func (t Topology) Between(a, b storage.NodeID) (roundTrip time.Duration, wide bo
 	return roundTrip, wide
 }
 
+// RoundTripTo returns the round trip of the fastest path to another node. It reports false if no path leads there.
+func (t Topology) RoundTripTo(node storage.NodeID) (roundTrip time.Duration, reachable bool) {
+	t.node.do(func(c *mesh.Core, _ mesh.Time) { roundTrip, reachable = c.RoundTripTo(node) })
+	return roundTrip, reachable
+}
+
 // Backlog returns what this node has yet to fetch, or nil. Its time is 0 while that cannot be told.
 func (t Topology) Backlog() *api.Backlog {
 	b := t.node.files.Backlog()

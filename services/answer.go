@@ -128,7 +128,11 @@ func (s *Services) Round(client, service string, all, rotate bool) any {
 }
 
 func (s *Services) round(client, service string, all, rotate bool) api.Round {
-	list := s.turn(service, rotate, nil)
+	return s.roundOf(client, service, all, rotated(s.view.passing(service, rotate, nil)))
+}
+
+// roundOf describes a list of healthy instances. With all, it adds the others.
+func (s *Services) roundOf(client, service string, all bool, list []*Status) api.Round {
 	if all {
 		s.view.mu.RLock()
 		for _, st := range s.view.services[service] {

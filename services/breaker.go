@@ -25,7 +25,7 @@ type innerTransport struct{ g *gateway }
 
 // RoundTrip implements http.RoundTripper.
 func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	key, blamed := r.Header.Get(keyHeader), r.Header.Get(othersHeader) != ""
+	key, blamed := r.Header.Get(keyHeader), blame(r.Header.Get(othersHeader))
 	r.Header.Del(othersHeader)
 	r.Header.Del(keyHeader)
 	if h := t.g.s.hostedAt(key); h != nil {
@@ -46,11 +46,11 @@ func (t innerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.Body = callerBody{r.Body}
 	}
 	answer, err := b.Execute(func() (*http.Response, error) {
-		answer, err := t.g.direct.of(i).RoundTrip(r)
+		answer, err := t.g.callRegistered(r, i)
 		if err == nil && grpcwire.Outcome(answer) >= 500 {
 			err = errStatus
 		}
-		if err != nil && !blamed {
+		if err != nil && !blamed.covers(answer) {
 			err = excusedError{err}
 		}
 		return answer, err

@@ -23,11 +23,14 @@ func (g *gateway) choose(r *http.Request, to call) ([]*Status, error) {
 	if id := r.Header.Get(api.InstanceHeader); id != "" {
 		return g.fixed(to.service, id, fits)
 	}
-	all := g.s.turn(to.service, true, fits)
+	tiers := g.s.nearest(to.service, fits)
+	all := slices.Concat(tiers...)
 	if id := g.s.transactionOf(r, to.service); id != "" {
 		return g.sticky(r, to.service, id, all)
 	}
 	switch {
+	case deployed && len(tiers) > 1:
+		return withOverflow(all), nil
 	case len(all) > 0:
 		return all, nil
 	case deployed:

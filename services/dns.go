@@ -184,10 +184,11 @@ func (d *DNS) service(m *dns.Msg, q dns.Question, service string, by asker) int 
 		return dns.RcodeNameError
 	}
 	head := dns.RR_Header{Name: q.Name, Rrtype: q.Qtype, Class: dns.ClassINET}
-	all := d.s.turn(service, true, func(st *Status) bool { // many programs ask for A and AAAA in turn
+	tiers := d.s.nearest(service, func(st *Status) bool { // many programs ask for A and AAAA in turn
 		a, _ := netip.ParseAddrPort(d.s.addressFor(by, st))
 		return q.Qtype != dns.TypeA && q.Qtype != dns.TypeAAAA || addressRecord(head, a.Addr()) != nil
 	})
+	all := slices.Concat(tiers...)
 	for _, st := range all[:min(len(all), maxRecords)] {
 		at, _ := netip.ParseAddrPort(d.s.addressFor(by, st))
 		address := at.Addr()
@@ -201,7 +202,8 @@ func (d *DNS) service(m *dns.Msg, q dns.Question, service string, by asker) int 
 			if st.listed || d.s.nodeAddress(by.address, st.owner) != address {
 				target = fmt.Sprintf("%x.%s.", address.AsSlice(), nodeZone)
 			}
-			m.Answer = append(m.Answer, &dns.SRV{Hdr: head, Priority: 1, Weight: uint16(st.Weight), Port: at.Port(), Target: target})
+			priority := 1 + slices.IndexFunc(tiers, func(tier []*Status) bool { return slices.Contains(tier, st) })
+			m.Answer = append(m.Answer, &dns.SRV{Hdr: head, Priority: uint16(priority), Weight: uint16(st.Weight), Port: at.Port(), Target: target})
 			extra := dns.RR_Header{Name: target, Rrtype: dns.TypeA, Class: dns.ClassINET}
 			if address.Is6() {
 				extra.Rrtype = dns.TypeAAAA

@@ -18,23 +18,27 @@ import (
 	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/lib/upstream"
 	"github.com/erwik/erwik/storage"
 )
 
 // The headers of a call between nodes.
 const (
 	keyHeader      = "Erwik-Instance"        // names the instance
-	othersHeader   = "Erwik-Others-Work"     // a failure of this call counts against the instance
+	othersHeader   = "Erwik-Others-Work"     // which failures of this call count against the instance; see blame
 	holdsHeader    = "Erwik-Holds"           // only asks whether the instance holds this transaction
 	callerHeader   = "Erwik-Calling-Service" // names the service whose guest calls
 	streamedHeader = "Erwik-Streamed"        // names the deployed service, if the sender cannot repeat the body
+	nextHeader     = "Erwik-Next"            // the further tries of such a call
+	offerHeader    = "Erwik-Unless-Full"     // a full instance may decline the call
 )
 
 // dropInnerHeaders removes the headers that only a gateway may set, also with the underscores that CGI reads as dashes.
 func dropInnerHeaders(h http.Header) {
 	for name := range h {
 		switch http.CanonicalHeaderKey(strings.ReplaceAll(name, "_", "-")) {
-		case othersHeader, holdsHeader, callerHeader, streamedHeader, api.DepthHeader, api.CallerHeader, api.CallerNameHeader,
+		case othersHeader, holdsHeader, callerHeader, streamedHeader, nextHeader, offerHeader,
+			api.DepthHeader, api.CallerHeader, api.CallerNameHeader,
 			api.SubjectHeader, api.AttemptHeader, api.ErrorHeader, api.ScheduleHeader:
 			delete(h, name)
 		}
@@ -44,9 +48,10 @@ func dropInnerHeaders(h http.Header) {
 // gateway passes calls to instances, over the nodes that own them.
 type gateway struct {
 	s       *Services
-	direct  transports // to instances of this node
-	mesh    transports // to other nodes
-	patient transports // to their runtimes, which have the timeout of each service
+	direct  transports    // to instances of this node
+	untimed upstream.Pool // to these, for gRPC calls that have a deadline of their own
+	mesh    transports    // to other nodes
+	patient transports    // to these, for calls that have a deadline, or the timeout of a deployed service
 	proxy   http.Handler
 	inner   *http.Server // answers the calls of other nodes
 	nodes   nodeListener
@@ -102,10 +107,11 @@ func (l nodeListener) Addr() net.Addr { return &net.TCPAddr{} }
 func newGateway(s *Services) *gateway {
 	g := &gateway{s: s, breakers: make(map[string]*breaker), nodes: nodeListener{make(chan net.Conn), make(chan struct{}), new(sync.Once)}}
 	g.waiting, g.bindings = newQuota(maxWaiting, maxWaitingForOne), lru.New[string, binding](maxTransactions, nil)
-	g.direct = toInstances(&http.Transport{
+	direct := &http.Transport{
 		DialContext: s.cfg.dialer(connectTime), MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime,
 		ResponseHeaderTimeout: answerTime, MaxResponseHeaderBytes: maxHeader, DisableCompression: true,
-	})
+	}
+	g.direct, g.untimed = toInstances(direct), h2c.NewTransport(withoutTimeout(direct))
 	mesh := &http.Transport{
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
 			host, _, _ := net.SplitHostPort(address)
@@ -121,9 +127,7 @@ func newGateway(s *Services) *gateway {
 		},
 		MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTime, ResponseHeaderTimeout: answerTime, DisableCompression: true,
 	}
-	patient := mesh.Clone()
-	patient.ResponseHeaderTimeout = 0
-	g.mesh, g.patient = toNodes(mesh), toNodes(patient)
+	g.mesh, g.patient = toNodes(mesh), toNodes(withoutTimeout(mesh))
 	log := slog.NewLogLogger(s.log.Handler(), slog.LevelDebug)
 	outer := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
@@ -161,6 +165,7 @@ func (g *gateway) close() {
 	g.inner.Close()
 	g.nodes.Close()
 	g.direct.closeIdle()
+	g.untimed.CloseIdleConnections()
 	g.mesh.closeIdle()
 	g.patient.closeIdle()
 }

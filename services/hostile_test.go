@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -39,7 +40,7 @@ func TestForgedInstances(t *testing.T) {
 	hostile.forge("state", "127.0.0.1:9", "", "odd")
 	hostile.forge("zero", "127.0.0.1:9", `,"weight":0`, Passing)
 	a.refresh()
-	if got := a.turn("echo", true, nil); len(got) != 1 {
+	if got := slices.Concat(a.nearest("echo", nil)...); len(got) != 1 {
 		t.Errorf("%d instances get calls, want 1", len(got))
 	}
 	a.await("state=unknown", "zero=passing")

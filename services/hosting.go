@@ -60,7 +60,8 @@ func (s *Services) refuseReserved(service string) error {
 	return nil
 }
 
-// Host adds a healthy instance. Its transport must bound the wait for a response.
+// Host adds a healthy instance. Its transport must bound the wait for a response. If it has a method
+// IsFull() bool, far instances take the calls for which it has no room.
 func (h Hosting) Host(in api.Instance, transport http.RoundTripper) error {
 	fact := announced{Deployed: true, Instance: Instance{
 		Service: in.Service, ID: in.ID, Address: in.Address, Version: in.Version, Doc: in.Doc, Source: in.Source, External: in.External,
@@ -147,6 +148,9 @@ func (s *Services) hostedAt(key string) *hosted {
 func (s *Services) callHosted(h *hosted, r *http.Request) (*http.Response, error) {
 	if id := r.Header.Get(holdsHeader); id != "" {
 		return h.transactions.respond(id), nil
+	}
+	if h.declines(r) {
+		return nil, errFull
 	}
 	release := func() {}
 	if r.Header.Get(api.DepthHeader) == "" { // the runtime bounds nested calls where they begin

@@ -203,4 +203,6 @@ type Status struct {
 	checker   storage.NodeID   // whose result counts
 	checkers  []storage.NodeID // all with a result
 	results   []*result        // that it was judged by
+
+	unlessFull bool // this copy is an offer among the tries of one call; see withOverflow
 }

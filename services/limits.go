@@ -1,8 +1,6 @@
 package services
 
-import (
-	"time"
-)
+import "time"
 
 // The limits of a description.
 const (
@@ -55,6 +53,8 @@ const (
 	// maxTries bounds the tries of one call, and maxSent those that may have reached an instance.
 	maxTries = 10
 	maxSent  = 3
+	// maxOffers bounds the tries that a full instance may decline.
+	maxOffers = 4
 	// rerouteTime is the pause before the second try at a node. The mesh finds another path in this time.
 	rerouteTime = 100 * time.Millisecond
 	// maxBuffered is the largest body, in bytes, with which a call can be repeated.
@@ -67,6 +67,10 @@ const (
 	// badCalls failures in a row keep an instance out of use for barTime.
 	badCalls = 5
 	barTime  = 10 * time.Second
+	// After suspectCalls failures in a row, a near instance shares its calls with far ones: until it succeeds, or has
+	// had no call for suspectTime.
+	suspectCalls = 2
+	suspectTime  = 10 * time.Minute
 	// maxIdle bounds the unused connections to one instance or node.
 	maxIdle = 256
 	// maxStreams calls share an HTTP/2 connection between two nodes. It gets a ping when it was silent for pingAfter.

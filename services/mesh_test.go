@@ -44,6 +44,7 @@ type testNode struct {
 	mesh      *testMesh
 	store     *storage.Store
 	name      string
+	city      atomic.Int64 // its place on a line, in milliseconds of round trip
 	failDials atomic.Int32 // so many connections to it fail next
 	logged    []string     // guarded by mesh.mu
 }
@@ -100,6 +101,7 @@ func (m *testMesh) node(t testing.TB, name string) *testNode {
 func (n *testNode) open() {
 	n.t.Helper()
 	cfg := Config{Store: n.store, Mesh: n, FactsHash: n.factsHash, Nets: n.mesh.nets, Logger: slog.New(slog.NewTextHandler(n, nil)), Gossip: Gossip{clock: n.mesh.clock}}
+	cfg.RoundTripTo = n.roundTripTo
 	if n.mesh.network != nil {
 		cfg.dial = n.mesh.network.DialContext
 	}
@@ -168,6 +170,12 @@ func (n *testNode) Nodes() (all []storage.NodeID) {
 
 // Reaches implements Mesh.
 func (n *testNode) Reaches(node storage.NodeID) bool { return slices.Contains(n.Nodes(), node) }
+
+func (n *testNode) roundTripTo(node storage.NodeID) (time.Duration, bool) {
+	n.mesh.mu.Lock()
+	defer n.mesh.mu.Unlock()
+	return time.Duration(n.city.Load()-n.mesh.nodes[node].city.Load()).Abs() * time.Millisecond, !n.mesh.lost[node]
+}
 
 // AddressOf implements Mesh.
 func (n *testNode) AddressOf(storage.NodeID) string { return "192.0.2.1" }

@@ -70,6 +70,8 @@ type Config struct {
 	FactsHash func() uint64
 	// FactsChanged returns a channel that is closed at the next such change. Without it, the facts are polled.
 	FactsChanged func() <-chan struct{}
+	// RoundTripTo tells how far another node is, so that calls stay near. If it is nil, all nodes are equally near.
+	RoundTripTo func(storage.NodeID) (roundTrip time.Duration, reachable bool)
 
 	dial dialFunc // for tests; nil means TCP
 }
@@ -97,6 +99,7 @@ type Services struct {
 	listChanged task.Signal // the list of a page has
 	wg          sync.WaitGroup
 	view        view
+	distances   distances
 	checks      checks
 	gateway     *gateway
 	gossip      *gossip
@@ -132,6 +135,7 @@ func Open(cfg Config) (*Services, error) {
 	s.hosted = make(map[string]*hosted)
 	s.reserved.Store(&reservations{})
 	s.view.init()
+	s.distances.self, s.distances.measure = s.self, cfg.RoundTripTo
 	s.checks.init(s)
 	s.gateway = newGateway(s)
 	s.gossip = newGossip(s, cfg.Gossip)

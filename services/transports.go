@@ -1,9 +1,12 @@
 package services
 
 import (
+	"context"
 	"net/http"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/upstream"
 )
@@ -21,6 +24,34 @@ func toNodes(general *http.Transport) transports {
 	shared := h2c.NewTransport(general)
 	shared.HTTP2.SendPingTimeout, shared.HTTP2.PingTimeout = pingAfter, answerTime
 	return transports{general, shared}
+}
+
+// withoutTimeout returns a transport that waits for a response as long as the request's context lasts.
+func withoutTimeout(general *http.Transport) *http.Transport {
+	patient := general.Clone()
+	patient.ResponseHeaderTimeout = 0
+	return patient
+}
+
+// ownTimeout returns the time that a gRPC client has given its call. It replaces answerTime, because a server sends
+// no header before its first message, for which a watch may wait for hours.
+func ownTimeout(r *http.Request, i *Instance) (timeout time.Duration, found bool) {
+	if i.Protocol != api.H2C || !grpcwire.Is(r.Header) {
+		return 0, false
+	}
+	return grpcwire.Timeout(r.Header)
+}
+
+// callRegistered sends a request to a program that this node calls itself.
+func (g *gateway) callRegistered(r *http.Request, i *Instance) (*http.Response, error) {
+	timeout, found := ownTimeout(r, i)
+	if !found {
+		return g.direct.of(i).RoundTrip(r)
+	}
+	// The call is cancelled, as by its client: a short deadline is no fault of the instance.
+	ctx, cancel := context.WithCancel(r.Context())
+	defer time.AfterFunc(timeout, cancel).Stop()
+	return g.untimed.RoundTrip(r.WithContext(ctx))
 }
 
 func (t transports) of(i *Instance) http.RoundTripper {

@@ -71,30 +71,35 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 		if len(all) > 1 || st.owner != g.s.self || st.deployed || !whole {
 			again = r.Clone(r.Context())
 		}
-		switch {
-		case !whole:
-			again.Body = io.NopCloser(r.Body)
-		case len(body) > 0:
-			again.Body = io.NopCloser(bytes.NewReader(body))
-		default:
-			again.Body = http.NoBody
+		again.Body = bodyOfTry(r, body, whole)
+		if !whole && st.owner != g.s.self {
+			delegateTries(again.Header, st, queue)
 		}
-		if !whole && st.deployed && st.owner != g.s.self {
-			again.Header.Set(streamedHeader, st.Service)
-		}
-		if attempt.blames(st, all) {
-			again.Header.Set(othersHeader, "1")
+		blamed := attempt.blames(st, all)
+		if blamed != noFailure {
+			again.Header.Set(othersHeader, string(blamed))
 		}
 		send := g.send
 		if mayRepeat && len(queue) > 0 {
 			send = g.sendUntilFailing
 		}
 		answer, err := send(again, st)
-		st.outcomes.record(attempt, err != nil || grpcwire.Outcome(answer) >= 500)
 		g.noteForwarded(r, st, err)
 		unsent := isUnsent(err)
+		refused := err == nil && answer.Header.Get(unsentHeader) != ""
+		switch {
+		case (unsent || refused) && st.unlessFull: // declining an offer is no failure
+		case unsent || refused:
+			st.outcomes.missed(attempt)
+		case err != nil || grpcwire.Outcome(answer) >= 500:
+			st.outcomes.failed(attempt, blamed.covers(answer) && r.Context().Err() == nil)
+		default:
+			st.outcomes.succeeded(attempt)
+		}
+		if st.unlessFull && !unsent && !refused { // it has taken the offer, and needs no second try
+			queue = slices.DeleteFunc(slices.Clone(queue), func(other *Status) bool { return other.key == st.key })
+		}
 		if err == nil {
-			refused := answer.Header.Get(unsentHeader) != ""
 			if unsent = whole && refused; !refused {
 				noteReached(r)
 			}
@@ -126,6 +131,9 @@ func (g *gateway) tryAll(r *http.Request, all []*Status, depth int) (*http.Respo
 		}
 		if !unsent && !mayRepeat || len(queue) == 0 || sent == maxSent || tries == maxTries || r.Context().Err() != nil {
 			return answer, err
+		}
+		if refused { // a node's text is short, and reading it saves the connection
+			io.CopyN(io.Discard, answer.Body, maxBuffered)
 		}
 		if answer != nil {
 			answer.Body.Close()
@@ -183,10 +191,24 @@ func readBody(r *http.Request) (body []byte, whole bool, err error) {
 	return body, true, err
 }
 
+// bodyOfTry takes the results of readBody. A try cannot close a streamed body, which the next try may need.
+func bodyOfTry(r *http.Request, body []byte, whole bool) io.ReadCloser {
+	switch {
+	case !whole:
+		return io.NopCloser(r.Body)
+	case len(body) > 0:
+		return io.NopCloser(bytes.NewReader(body))
+	}
+	return http.NoBody
+}
+
 // send passes a request to one instance.
 func (g *gateway) send(r *http.Request, st *Status) (*http.Response, error) {
 	owner := st.owner
 	r.Header.Set(keyHeader, st.key)
+	if st.unlessFull {
+		r.Header.Set(offerHeader, "1")
+	}
 	if owner == g.s.self {
 		answer, err := innerTransport{g}.RoundTrip(r)
 		if owner = st.checker; !st.listed || !isUnsent(err) || owner == g.s.self || owner.IsZero() {
@@ -195,7 +217,7 @@ func (g *gateway) send(r *http.Request, st *Status) (*http.Response, error) {
 		r.Header.Set(keyHeader, st.key) // the node that checks it reaches it
 	}
 	r.URL.Scheme, r.URL.Host = "http", owner.String()
-	if st.deployed {
+	if _, timed := ownTimeout(r, &st.Instance); timed || st.deployed {
 		return g.patient.of(&st.Instance).RoundTrip(r)
 	}
 	return g.mesh.of(&st.Instance).RoundTrip(r)

@@ -2,6 +2,7 @@ package services
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -27,6 +28,11 @@ func (t Typed) Describe(ctx context.Context, client, service string, healthy boo
 // Round is [Services.Round].
 func (t Typed) Round(client, service string, all, rotate bool) api.Round {
 	return t.round(client, service, all, rotate)
+}
+
+// Nearest is Round with the near instances first, as the gateway and DNS order them.
+func (t Typed) Nearest(client, service string, all bool) api.Round {
+	return t.roundOf(client, service, all, slices.Concat(t.nearest(service, nil)...))
 }
 
 // Register is [Services.Register].

@@ -124,33 +124,27 @@ func (s *Services) publish(now map[string][]*Status) {
 	}
 }
 
-// turn returns the healthy instances of a service that fit; nil means all. With rotate, the next call begins with
-// another one, by their weights.
-func (s *Services) turn(service string, rotate bool, fits func(*Status) bool) []*Status {
-	v := &s.view
+// passing returns the healthy instances of a service that fit; nil means all. turn counts the earlier calls with rotate.
+func (v *view) passing(service string, rotate bool, fits func(*Status) bool) (all []*Status, turn uint64) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	var all []*Status
-	sum := 0
 	for _, st := range v.services[service] {
 		if st.State == Passing && (fits == nil || fits(st)) {
 			all = append(all, st)
-			sum += st.Weight
 		}
 	}
-	if len(all) == 0 {
-		return nil
-	}
-	at := int(v.turns[service] % uint64(sum))
-	if rotate {
+	turn = v.turns[service]
+	if rotate && len(all) > 0 {
 		v.turns[service]++
 	}
-	for i, st := range all {
-		if at -= st.Weight; at < 0 {
-			return slices.Concat(all[i:], all[:i])
-		}
-	}
-	return all
+	return all, turn
+}
+
+// withKey returns an instance in any state, or nil.
+func (v *view) withKey(key string) *Status {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	return v.byKey[key]
 }
 
 // awaitFailure waits until an instance has failed its health check for some time, or its node is gone. It reports false

@@ -72,6 +72,24 @@ func (c *Core) Between(a, b storage.NodeID) (roundTrip time.Duration, wide bool)
 	return min(there.roundTrip, back.roundTrip), there.out.IsWide() && back.out.IsWide()
 }
 
+// RoundTripTo returns the round trip of the fastest path to another node, without the time that frames spend in queues.
+// It reports false if no path leads there.
+func (c *Core) RoundTripTo(id storage.NodeID) (sum time.Duration, reachable bool) {
+	n := c.table.byID[id]
+	if n == nil {
+		return 0, false
+	}
+	hops := c.routes().To(n.place)
+	from := c.self()
+	for _, place := range hops {
+		to := c.table.nodes[place]
+		estimate := 2 * min(c.LinkCost(from.id, to.id), time.Hour) // for a new link, or one between older releases
+		sum += cmp.Or(c.measuredBy(from, to).roundTrip, c.measuredBy(to, from).roundTrip, estimate)
+		from = to
+	}
+	return sum, len(hops) > 0
+}
+
 // rateTo returns the best figure for what one node can send to another.
 func (c *Core) rateTo(from, to *node) bandwidth.Rate {
 	tested, seen := c.measuredBy(from, to).out, c.measuredBy(to, from).in

@@ -5,12 +5,14 @@ package network
 import (
 	"errors"
 	"net/http"
+	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/integration/internal/wan"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -82,4 +84,34 @@ func TestCallOutlivesLostReset(t *testing.T) {
 		t.Fatal("the call still waits")
 	}
 	e1.AwaitServed("one/", "here")
+}
+
+// TestCallsStayInTheirCity: two cities are 150 ms apart, and each has an instance.
+func TestCallsStayInTheirCity(t *testing.T) {
+	t.Parallel()
+	all := farApart(harness.NewInternet(t, wan.Ordinary(150*time.Millisecond), "east", "west"), "--runtime", "process")
+	east := all[0]
+	east.AwaitNodes(2)
+	const program = `echo $$ >pid; exec python3 -m http.server --bind 127.0.0.1 $PORT`
+	east.AwaitOperator("run", harness.SourceDir(t, "empty", ""), "--name", "who", "--driver", "process", "--per-node", "--command", program)
+	call := func(n *harness.Node) (pid string) {
+		status, body, err := n.Do("GET", "/-/call/who/pid", nil, nil)
+		if err != nil || status != http.StatusOK {
+			t.Fatalf("a call at %s: got %d %s, %v; want 200", n.Name, status, body, err)
+		}
+		return strings.TrimSpace(string(body))
+	}
+	for _, n := range all {
+		timing.Eventually(t, "both instances work", func() error { return harness.Holds(n.Exchange("", "GET", "services", ""), `"healthy":2`) })
+	}
+	near, far := call(east), call(all[1])
+	for i := range 100 {
+		if got := call(east); got != near || got == far {
+			t.Fatalf("call %d went to process %s, want %s, and not %s", i, got, near, far)
+		}
+	}
+	harness.NoError(t, exec.Command("sh", "-c", "kill -9 "+near).Run())
+	for range 20 {
+		call(east)
+	}
 }

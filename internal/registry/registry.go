@@ -20,6 +20,7 @@ type Registry interface {
 	Instances(client string) []api.InstanceStatus
 	Describe(ctx context.Context, client, service string, healthy bool, after uint64, wait time.Duration) api.InstanceList
 	Round(client, service string, all, rotate bool) api.Round
+	Nearest(client, service string, all bool) api.Round
 	RegisterAs(by api.Registrant, client, service, id string, body []byte) (api.Instance, error)
 	DeregisterAs(by api.Registrant, service, id string) error
 
@@ -61,7 +62,7 @@ func (h Handlers) Routes() []route.Route {
 		Method: http.MethodDelete, Path: route.V1 + "services/{service}/{id}", Summary: "Removes an instance of a service.",
 		Permission: route.Edit, Handler: route.NoContent(h.DeleteInstance),
 	}, {
-		Method: http.MethodGet, Path: route.V1 + "round/{service}", Summary: "Lists healthy instances in round-robin order.",
+		Method: http.MethodGet, Path: route.V1 + "round/{service}", Summary: "Lists healthy instances in round-robin order, the near ones first.",
 		Permission: route.Read, Limit: route.Unlimited, Handler: route.Returns(h.GetRound),
 		Query: []route.Param{route.String("all", "1 adds the other instances, and the states.")},
 	}, {

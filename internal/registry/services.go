@@ -70,7 +70,7 @@ func (h Handlers) GetService(c route.Call) (list api.InstanceList, err error) {
 // GetRound serves GET round/{service}.
 func (h Handlers) GetRound(c route.Call) (api.Round, error) {
 	c.NoStore()
-	return h.Registry.Round(c.Client(), c.Var("service"), route.IsSet(c.Query("all")), true), nil
+	return h.Registry.Nearest(c.Client(), c.Var("service"), route.IsSet(c.Query("all"))), nil
 }
 
 // PutInstance serves PUT services/{service}/{id}.

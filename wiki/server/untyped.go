@@ -55,6 +55,11 @@ func (u untypedServices) Round(client, service string, all, rotate bool) api.Rou
 	return retype[api.Round](u.log, u.Services.Round(client, service, all, rotate))
 }
 
+// Nearest has the order of Round, because such a registry tells no distances.
+func (u untypedServices) Nearest(client, service string, all bool) api.Round {
+	return u.Round(client, service, all, true)
+}
+
 func (u untypedServices) DeregisterAs(_ api.Registrant, service, id string) error {
 	return u.Services.Deregister(service, id)
 }

@@ -100,7 +100,7 @@ func (n *Node) openServices() error {
 	}
 	n.services, err = services.Open(services.Config{
 		Store: n.store, Mesh: serviceMesh{n.member}, FactsHash: n.member.ListHash, FactsChanged: n.member.ListChanged,
-		Nets: nets, Gossip: s.gossip(n), Logger: n.log,
+		Nets: nets, Gossip: s.gossip(n), Logger: n.log, RoundTripTo: n.member.Topology().RoundTripTo,
 		Publish: func(st services.Status) { n.feed.Publish(newServiceEvent(st)) },
 	})
 	if err != nil {
