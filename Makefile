@@ -62,11 +62,11 @@ package-files: web-libs build # what a package holds besides the binary
 release: package-files ## build binaries for Linux, macOS and Windows and Debian packages in bin/release, with checksums
 	@deploy/release '$(VERSION)' '$(LDFLAGS)'
 film: build ## make the pictures of the README and the manual again, with Chromium
-	$(GO) run ./integration/film -erwik bin/erwik -out docs
+	$(GO) run ./integration/film -erwik bin/erwik -out docs/images
 clean: ## remove what build made
 	rm -rf bin
 
-# Testing: docs/TESTING.md describes the lanes, and the suites that tests join with a //suite: comment
+# Testing: docs/internals/testing.md describes the lanes, and the suites that tests join with a //suite: comment
 
 test: ## run the units with few seeds, and the main paths of the whole program. Other lanes: LANES=browser. More: WITH=lint
 	@.ci/test $(or $(LANES),--available scripts units loopback samples main-paths triangle) $(WITH)
@@ -113,8 +113,8 @@ $(NIGHTLY): nightly-%:
 
 # Measuring
 
-bench: bench-deps build ## run the benchmarks, write docs/BENCH.md, and check the timing targets (as root, on an idle machine)
-	$(GO) run ./integration/bench -erwik bin/erwik -out docs/BENCH.md; status=$$?; make bench-timing && exit $$status
+bench: bench-deps build ## run the benchmarks, write docs/internals/bench.md, and check the timing targets (as root, on an idle machine)
+	$(GO) run ./integration/bench -erwik bin/erwik -out docs/internals/bench.md; status=$$?; make bench-timing && exit $$status
 bench-quick: build ## compare views, saves, search and idle memory with another commit, in a minute: make bench-quick BASE=HEAD~1
 	@.ci/bench-quick '$(or $(BASE),HEAD)' $(BUILDFLAGS)
 bench-timing: test-deps

@@ -9,8 +9,9 @@ import (
 
 // The other pictures are those of the README.
 //
-//go:embed *.md comments.png conflict.png editor.png nodes.png services.png
+//go:embed *.md */*.md
+//go:embed images/comments.png images/conflict.png images/editor.png images/nodes.png images/services.png
 var files embed.FS
 
-// Files returns the guides in Markdown, and their pictures.
+// Files returns the guides in Markdown, in their folders, and their pictures.
 func Files() fs.FS { return files }

@@ -14,7 +14,7 @@ import (
 
 // helpLinksInSource returns the addresses of the manual that the program names, each with one of its files.
 func helpLinksInSource(t *testing.T) map[string]string {
-	address := regexp.MustCompile(`/-/help/[a-z]+(#[\w-]+)?|erwik help ([A-Z]+)\.md(#[\w-]+)?`)
+	address := regexp.MustCompile(`/-/help/[a-z]+(#[\w-]+)?|erwik help ([A-Za-z]+)\.md(#[\w-]+)?`)
 	isProgram := regexp.MustCompile(`\.(go|html|js|md)$`)
 	found := map[string]string{}
 	for _, top := range []string{"../cmd", "../internal", "../wiki"} {
@@ -51,9 +51,9 @@ func TestEachLinkToTheManualLeadsToItsSection(t *testing.T) {
 	if len(links) < 40 {
 		t.Fatalf("the source has only these links: %v", links)
 	}
-	files, err := fs.Glob(docs.Files(), "*.md")
-	if err != nil {
-		t.Fatal(err)
+	files := manual.Pages(docs.Files())
+	if len(files) < 45 {
+		t.Fatalf("the manual has only these pages: %v", files)
 	}
 	local := regexp.MustCompile(`(?:href|src)="([/#][^"]*)"`)
 	byAccident := regexp.MustCompile(`.{0,40}(class="(tag|wikilink|math|notice)|<mark>|<del>).{0,60}`)

@@ -31,7 +31,7 @@ func TestHelpPrintsGuides(t *testing.T) {
 	for _, task := range tasks {
 		help(task[1], 0)
 	}
-	if got := help("backup", 0); !strings.Contains(got, "Usage:") || !strings.Contains(got, "erwik help BACKUP.md") {
+	if got := help("backup", 0); !strings.Contains(got, "Usage:") || !strings.Contains(got, "erwik help backup.md") {
 		t.Errorf("a command has lost its help, or hides its guide: %s", got)
 	}
 	if got := help("MESH.md#containers", 0); !strings.HasPrefix(got, "## Containers\n") || strings.Contains(got, "\n## ") {

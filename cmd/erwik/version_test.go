@@ -33,7 +33,7 @@ func TestVersionsAgree(t *testing.T) {
 		"Makefile":                     "\nVERSION ?= $(shell deploy/version)\n",
 		"deploy/debian/nfpm.yaml":      "\nversion: ${DEB_VERSION}\n",
 		"deploy/helm/erwik/Chart.yaml": "\nversion: " + release + "\nappVersion: \"" + release + "\"\n",
-		"docs/UPGRADING.md":            "\n| " + release + " |",
+		"docs/operate/upgrading.md":    "\n| " + release + " |",
 		"CHANGELOG.md":                 "\n## " + release,
 	} {
 		if text, err := os.ReadFile(file); err != nil || !strings.Contains(string(text), want) {

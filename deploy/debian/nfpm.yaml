@@ -23,7 +23,13 @@ contents:
   - {src: bin/package/fish, dst: /usr/share/fish/vendor_completions.d/erwik.fish}
   - {src: bin/package/NOTICES, dst: /usr/share/doc/erwik/NOTICES}
   - {src: LICENSE, dst: /usr/share/doc/erwik/copyright}
-  - {src: docs/*, dst: /usr/share/doc/erwik/}
+  - {src: docs/*.md, dst: /usr/share/doc/erwik/}
+  - {src: docs/use/*, dst: /usr/share/doc/erwik/use/}
+  - {src: docs/operate/*, dst: /usr/share/doc/erwik/operate/}
+  - {src: docs/services/*, dst: /usr/share/doc/erwik/services/}
+  - {src: docs/reference/*, dst: /usr/share/doc/erwik/reference/}
+  - {src: docs/internals/*, dst: /usr/share/doc/erwik/internals/}
+  - {src: docs/images/*, dst: /usr/share/doc/erwik/images/}
 scripts:
   postinstall: deploy/debian/postinst
   preremove: deploy/debian/prerm

@@ -1,5 +1,5 @@
 # Alert rules for erwik. Every node is scraped at /-/metrics (over loopback, or
-# with the edit token or operator's key as bearer token). docs/OPERATING.md,
+# with the edit token or operator's key as bearer token). docs/operate/operating.md,
 # "Alerts", says of each what it means and what to do.
 groups:
   - name: erwik

@@ -1,7 +1,7 @@
 // Command film makes the pictures of the README and the manual: some screens, and a
 // short animation of a node that fails and comes back.
 //
-//	go run ./integration/film -erwik bin/erwik -out docs
+//	go run ./integration/film -erwik bin/erwik -out docs/images
 //
 // It needs Chromium.
 package main
@@ -57,7 +57,7 @@ var others = map[string]string{
 
 func main() {
 	erwik := flag.String("erwik", "bin/erwik", "the binary")
-	out := flag.String("out", "docs", "folder for the pictures")
+	out := flag.String("out", "docs/images", "folder for the pictures")
 	flag.Parse()
 	if err := film(*erwik, *out); err != nil {
 		log.Fatal(err)

@@ -100,7 +100,7 @@ func (k *kubernetes) await(commands, pattern string) (match []string) {
 // guide returns the commands below a heading of docs/KUBERNETES.md.
 func (k *kubernetes) guide(heading string) (commands string) {
 	k.t.Helper()
-	text, err := os.ReadFile("../../docs/KUBERNETES.md")
+	text, err := os.ReadFile("../../docs/operate/kubernetes.md")
 	harness.NoError(k.t, err)
 	_, section, _ := strings.Cut(string(text), "\n### "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n##")

@@ -37,12 +37,37 @@ func TestManual(t *testing.T) {
 	}
 	follow("README.md", "README.md")
 	// These start their own nodes.
-	for _, name := range strings.Fields("TUTORIAL MESH SHARING BACKUP TROUBLESHOOTING FARM SERVICES RUNTIME MESSAGING CREDITS") {
-		follow(name+".md", "docs/"+name+".md")
+	for _, name := range []string{
+		"operate/backup",
+		"operate/farm",
+		"operate/mesh",
+		"operate/sharing",
+		"operate/troubleshooting",
+		"services/credits",
+		"services/messaging",
+		"services/runtime",
+		"services/services",
+		"tutorial",
+	} {
+		follow(filepath.Base(name)+".md", "docs/"+name+".md")
 	}
 	// These use the node that the index of the manual starts.
-	for _, name := range strings.Fields("WRITING TOGETHER TEAM MCP IMPORT GIT CARRY ACCESS LOGINS SSO SECURITY ERASE OPERATING") {
-		follow(name+".md", "docs/README.md", "docs/"+name+".md")
+	for _, name := range []string{
+		"operate/access",
+		"operate/carry",
+		"operate/erase",
+		"operate/logins",
+		"operate/operating",
+		"operate/security",
+		"operate/sso",
+		"use/git",
+		"use/import",
+		"use/mcp",
+		"use/team",
+		"use/together",
+		"use/writing",
+	} {
+		follow(filepath.Base(name)+".md", "docs/README.md", "docs/"+name+".md")
 	}
 }
 

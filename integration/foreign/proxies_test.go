@@ -137,7 +137,7 @@ func TestProxyRecipes(t *testing.T) {
 	t.Parallel()
 	for _, syntax := range []string{"caddyfile", "nginx"} {
 		t.Run(syntax, func(t *testing.T) {
-			p := startProxied(t, "MESH.md", syntax, "")
+			p := startProxied(t, "operate/mesh.md", syntax, "")
 			p.open(401, "", "GET", closedPage, "")
 			p.wantWork("Authorization: Bearer " + p.AddUser("ann", "editor"))
 		})
@@ -168,7 +168,7 @@ func TestForwardAuthenticationRecipes(t *testing.T) {
 		t.Run(syntax, func(t *testing.T) {
 			auth := httptest.NewServer(authenticator(refusal))
 			t.Cleanup(auth.Close)
-			p := startProxied(t, "SSO.md", syntax, auth.Listener.Addr().String())
+			p := startProxied(t, "operate/sso.md", syntax, auth.Listener.Addr().String())
 			harness.WantText(t, p.open(302, "", "GET", closedPage, "").Header.Get("Location"), "https://auth.example/")
 			p.open(401, "Cookie: as=visitor", "GET", closedPage, "")
 			p.open(404, "Cookie: as=bob", "GET", closedPage, "")

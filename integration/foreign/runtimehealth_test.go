@@ -70,7 +70,7 @@ func TestRuntimeNamesAnUnreadableSource(t *testing.T) {
 func TestRsyslogRecipe(t *testing.T) {
 	t.Parallel()
 	dir, rsyslog := t.TempDir(), installed(t, "rsyslog")
-	recipe := regexp.MustCompile("(?s)```rsyslog\n(.*?)```").FindSubmatch(harness.ContentOf(t, "../../docs/LOGS.md"))[1]
+	recipe := regexp.MustCompile("(?s)```rsyslog\n(.*?)```").FindSubmatch(harness.ContentOf(t, "../../docs/services/logs.md"))[1]
 	config := harness.PlainFile(t, `global(workDirectory="`+dir+`")`+"\n"+strings.ReplaceAll(string(recipe), "/var/log/erwik", dir))
 	modules, _ := filepath.Glob(rsyslog + "/usr/lib/*/rsyslog")
 

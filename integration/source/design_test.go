@@ -13,7 +13,7 @@ import (
 // TestDesignNamesEveryPackage: under the heading Packages, each subheading is a folder, and the first cell of each
 // row has packages below that folder.
 func TestDesignNamesEveryPackage(t *testing.T) {
-	text, err := os.ReadFile("../../docs/DESIGN.md")
+	text, err := os.ReadFile("../../docs/internals/design.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,12 +27,12 @@ func TestDesignNamesEveryPackage(t *testing.T) {
 	}
 	for _, pkg := range slices.Sorted(maps.Keys(existing)) {
 		if !named[pkg] {
-			t.Errorf("docs/DESIGN.md lacks the package %s", pkg)
+			t.Errorf("docs/internals/design.md lacks the package %s", pkg)
 		}
 	}
 	for _, pkg := range slices.Sorted(maps.Keys(named)) {
 		if !existing[pkg] {
-			t.Errorf("docs/DESIGN.md names the package %s, which does not exist", pkg)
+			t.Errorf("docs/internals/design.md names the package %s, which does not exist", pkg)
 		}
 	}
 }

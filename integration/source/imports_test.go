@@ -58,7 +58,7 @@ func brokenRule(from, to string) string {
 		}
 		return "integration tests run the binary"
 	case fromLayer < 0 || toLayer < 0:
-		return "each package belongs to a layer; see docs/DESIGN.md"
+		return "each package belongs to a layer; see docs/internals/design.md"
 	case within(from, "internal/lib") && !within(to, from):
 		return "a package of lib imports nothing of ours but its own parts"
 	case within(to, features...) && within(from, features...):
@@ -84,7 +84,7 @@ func brokenRule(from, to string) string {
 func TestImportRule(t *testing.T) {
 	for _, s := range sources(t) {
 		if layer, _ := placeOf(s.pkg()); layer < 0 && !within(s.pkg(), "integration") {
-			t.Errorf("%s is in no layer; see docs/DESIGN.md", s.path)
+			t.Errorf("%s is in no layer; see docs/internals/design.md", s.path)
 		}
 		for _, p := range imports(s) {
 			to, ours := strings.CutPrefix(p, module)

@@ -199,7 +199,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 
 // TestLimitsTable: the limits in docs/LIMITS.md are those of the code, and none that clients meet is missing.
 func TestLimitsTable(t *testing.T) {
-	text, err := os.ReadFile("../../docs/LIMITS.md")
+	text, err := os.ReadFile("../../docs/reference/limits.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -235,7 +235,7 @@ func checkRow(t *testing.T, page, label, constants string, values map[string]int
 	t.Helper()
 	rows := strings.Split(page, "\n| "+label+" |")
 	if len(rows) != 2 {
-		t.Errorf("docs/LIMITS.md has %d rows %q, want one", len(rows)-1, label)
+		t.Errorf("docs/reference/limits.md has %d rows %q, want one", len(rows)-1, label)
 		return
 	}
 	cell, _, _ := strings.Cut(rows[1], "|")

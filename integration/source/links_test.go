@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/erwik/erwik/internal/lib/manual"
 )
 
 var (
@@ -19,7 +21,7 @@ var (
 	link      = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	heading   = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	// pageName matches a page of the manual in a checkout, or where the Debian package installs it.
-	pageName = regexp.MustCompile(`\b(?:docs|doc/erwik)/([A-Z]+\.md(?:#[\w-]+)?)`)
+	pageName = regexp.MustCompile(`\b(?:docs|doc/erwik)/((?:[A-Z]+|tutorial|concepts|(?:use|operate|services|reference|internals)/[a-z]+)\.md(?:#[\w-]+)?)`)
 	// unslugged are the characters of a heading that GitHub leaves out of its anchor.
 	unslugged = regexp.MustCompile(`[^\pL\pN _-]`)
 )
@@ -41,7 +43,7 @@ func TestIndex(t *testing.T) {
 	top := os.DirFS("../..")
 	index, readme := linksOf(t, top, "docs/README.md"), linksOf(t, top, "README.md")
 	for _, page := range manualPages(t, top) {
-		if page != "docs/README.md" && !slices.Contains(index, path.Base(page)) {
+		if page != "docs/README.md" && !slices.Contains(index, strings.TrimPrefix(page, "docs/")) {
 			t.Errorf("docs/README.md lacks %s", page)
 		}
 		if !slices.Contains(readme, page) {
@@ -102,9 +104,16 @@ func TestLinkChecker(t *testing.T) {
 
 func manualPages(t *testing.T, top fs.FS) []string {
 	t.Helper()
-	pages, err := fs.Glob(top, "docs/*.md")
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("the manual has no pages: %v", err)
+	folder, err := fs.Sub(top, "docs")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var pages []string
+	for _, page := range manual.Pages(folder) {
+		pages = append(pages, "docs/"+page)
+	}
+	if len(pages) < 45 {
+		t.Fatalf("the manual has only these pages: %v", pages)
 	}
 	return pages
 }

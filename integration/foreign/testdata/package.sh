@@ -1,4 +1,4 @@
-# Follows docs/INSTALL.md with the package in this directory, whose version is $1. Only boot.sh may run it.
+# Follows docs/operate/install.md with the package in this directory, whose version is $1. Only boot.sh may run it.
 set -euo pipefail
 [ "$PWD" = /trial ]
 trap 'echo "failed in line $LINENO: $BASH_COMMAND"; journalctl --no-pager -n 60; cat ./*.log' ERR
@@ -13,6 +13,7 @@ kept() { await 'erwik status' && [ "$(erwik page get Plan)" = kept ]; }
 dpkg --path-include '/usr/share/*' --install erwik_*.deb
 [ "$(erwik version)" = "erwik $1" ]
 grep -q '^==== github.com/hashicorp/raft@' /usr/share/doc/erwik/NOTICES
+test -s /usr/share/doc/erwik/operate/access.md
 grep -q 'PDFium Authors' /usr/share/doc/erwik/NOTICES
 grep -q '^==== npm:mermaid' /usr/share/doc/erwik/NOTICES
 grep -q 'venn.js' /usr/share/doc/erwik/NOTICES # only in a file THIRD_PARTY_NOTICES

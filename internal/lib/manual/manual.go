@@ -1,10 +1,11 @@
 // Package manual finds the guides of the manual and their sections, for the web interface and for the command line. A
-// guide has one name in both: its topic, which is the name of its file in lower case and without the ending.
+// guide has one name in both: its topic, which is the name of its file in lower case, without the folder and the ending.
 package manual
 
 import (
 	"fmt"
 	"io/fs"
+	"path"
 	"regexp"
 	"strings"
 	"unicode"
@@ -17,35 +18,60 @@ const (
 	Index = "readme"
 )
 
-// Topic returns the topic that a name means: mesh for mesh, MESH.md or docs/MESH.md.
+// Topic returns the topic that a name means: mesh for mesh, MESH.md or docs/operate/mesh.md.
 func Topic(name string) string {
-	return strings.TrimSuffix(strings.TrimPrefix(strings.ToLower(name), "docs/"), ".md")
+	return strings.TrimSuffix(strings.ToLower(path.Base(name)), ".md")
 }
 
-func fileOf(topic string) string { return strings.ToUpper(topic) + ".md" }
+// Pages returns the paths of all guides in files. Guides lie at the top, or one folder below it.
+func Pages(files fs.FS) []string {
+	// Glob fails only for a malformed pattern.
+	top, _ := fs.Glob(files, "*.md")
+	below, _ := fs.Glob(files, "*/*.md")
+	return append(top, below...)
+}
+
+// fileOf returns the path in files of the guide about topic, or "" if there is none.
+func fileOf(files fs.FS, topic string) string {
+	for _, file := range Pages(files) {
+		if Topic(file) == topic {
+			return file
+		}
+	}
+	return ""
+}
 
 // Command returns the command that prints what an address below [Path] shows.
 func Command(address string) string {
 	topic, section, hasSection := strings.Cut(strings.TrimPrefix(address, Path+"/"), "#")
-	command := "erwik help " + fileOf(topic) // the bare topic may be the name of a command
+	command := "erwik help " + topic + ".md" // the bare topic may be the name of a command
 	if hasSection {
 		command += "#" + section
 	}
 	return command
 }
 
-// sourceLink matches a link to a file of the repository that the binary lacks.
-var sourceLink = regexp.MustCompile(`\[([^\[\]]+)\]\(\.\./([^()#]+)[^()]*\)`)
+// fileLink matches a relative link or picture. Its groups are the words, the file, and the anchor with its "#".
+var fileLink = regexp.MustCompile(`\[([^\[\]]+)\]\(([^()#:]+)(#[^()]*)?\)`)
 
-// Read returns a guide in Markdown, and whether there is one. Links that leave the manual say where their file is.
+// Read returns a guide in Markdown, and whether there is one. Links within the manual lose their folders, so that they
+// read as "erwik help" takes them. Links that leave the manual say where their file is, because the binary lacks it.
 func Read(files fs.FS, topic string) (guide string, found bool) {
-	text, err := fs.ReadFile(files, fileOf(topic))
+	page := fileOf(files, topic)
+	text, err := fs.ReadFile(files, page)
 	if err != nil {
 		return "", false
 	}
-	return sourceLink.ReplaceAllStringFunc(string(text), func(link string) string {
-		parts := sourceLink.FindStringSubmatch(link)
-		words, file := parts[1], parts[2]
+	return fileLink.ReplaceAllStringFunc(string(text), func(link string) string {
+		parts := fileLink.FindStringSubmatch(link)
+		words, target, anchor := parts[1], path.Join(path.Dir(page), parts[2]), parts[3]
+		if _, err := fs.Stat(files, target); err == nil {
+			return fmt.Sprintf("[%s](%s%s)", words, path.Base(target), anchor)
+		}
+		file, leaves := strings.CutPrefix(target, "../")
+		if !leaves {
+			return link // an example of Markdown
+		}
 		if strings.Trim(words, "`") == file {
 			return fmt.Sprintf("`%s` in erwik's source", file)
 		}

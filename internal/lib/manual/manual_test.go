@@ -8,8 +8,8 @@ import (
 
 func TestGuidesAndSections(t *testing.T) {
 	files := fstest.MapFS{
-		"README.md": {Data: []byte("# Manual\n| I want to | read |\n| try it | [The lab](MESH.md#the-lab) |\n## Use\n| page | topics |\n| [A mesh](MESH.md) | joining |\n")},
-		"MESH.md":   {Data: []byte("# Mesh\n## The `lab`\n```sh\n# no heading\n```\n### More\nSee [the unit](../deploy/a.service#x).\n## Next\n")},
+		"README.md":       {Data: []byte("# Manual\n| I want to | read |\n| try it | [The lab](operate/mesh.md#the-lab) |\n## Use\n| page | topics |\n| [A mesh](operate/mesh.md) | joining |\n")},
+		"operate/mesh.md": {Data: []byte("# Mesh\n## The `lab`\n```sh\n# no heading\n```\n### More\nSee [the unit](../../deploy/a.service#x).\n## Next\n")},
 	}
 	guide, _ := Read(files, Topic("docs/Mesh.md"))
 	want := "## The `lab`\n```sh\n# no heading\n```\n### More\nSee the unit (`deploy/a.service` in erwik's source).\n"
@@ -28,7 +28,7 @@ func TestGuidesAndSections(t *testing.T) {
 	if got := Tasks(files); !reflect.DeepEqual(got, []Task{{"try it", Path + "/mesh#the-lab"}}) {
 		t.Errorf("the tasks are %v", got)
 	}
-	if got := Command(Path + "/mesh#the-lab"); got != "erwik help MESH.md#the-lab" {
+	if got := Command(Path + "/mesh#the-lab"); got != "erwik help mesh.md#the-lab" {
 		t.Errorf("the command is %q", got)
 	}
 }

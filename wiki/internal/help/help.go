@@ -23,6 +23,9 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
+// picturesFolder is where the manual keeps its pictures. Their addresses leave it out.
+const picturesFolder = "images/"
+
 // Routes returns the routes of the manual.
 func Routes(renderer *markdown.Renderer, writer *web.Writer) []route.Route {
 	h := handler{renderer, writer}
@@ -65,7 +68,7 @@ func (h handler) serve(c route.Call) error {
 }
 
 func sendPicture(c route.Call, name string) (found bool) {
-	picture, err := fs.ReadFile(docs.Files(), name)
+	picture, err := fs.ReadFile(docs.Files(), picturesFolder+name)
 	if err != nil {
 		return false
 	}
@@ -106,7 +109,7 @@ var pictureSource = regexp.MustCompile(`src="/` + page.FilesFolder + `([^"]+)"`)
 // would push away the section that a link has opened.
 func pictureAttributes(source []byte) []byte {
 	name := string(pictureSource.FindSubmatch(source)[1])
-	file, err := docs.Files().Open(name)
+	file, err := docs.Files().Open(picturesFolder + name)
 	if err != nil {
 		return source
 	}

@@ -57,7 +57,7 @@ func dialAdvice(err error) string {
 	case err == nil:
 		return "is it running? Run  erwik doctor  there"
 	case errors.Is(err, cause.ErrLacksCapability):
-		return "it runs a release that lacks what the mesh uses. Upgrade it; see  erwik help UPGRADING.md"
+		return "it runs a release that lacks what the mesh uses. Upgrade it; see  erwik help upgrading.md"
 	case errno.IsRefused(err):
 		return "its machine answers, but erwik does not. Start it there, or correct its --advertise"
 	case unresolved:

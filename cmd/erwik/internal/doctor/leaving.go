@@ -29,7 +29,7 @@ func ShutOutAdvice(store *storage.Store, node storage.NodeID, nameOf func(storag
 	const newKeys = "give all nodes that stay new keys. Stop them, and run on each:  erwik backup FILE --data DIR  and  " +
 		"erwik restore FILE --data NEW --as-new --end-logins.  Start one with NEW, and without its old --join, token or secret. " +
 		"Start each other one with its NEW, --join and a new  erwik token  of the first. Remove the account of whoever has left:  " +
-		"erwik user rm NAME --data NEW.  This ends all logins, tokens and guest links. See \"When the first node must go\" in  erwik help MESH.md"
+		"erwik user rm NAME --data NEW.  This ends all logins, tokens and guest links. See \"When the first node must go\" in  erwik help mesh.md"
 	if store.Distance(node) == 0 {
 		return "it has founded the mesh, so no node can ban it. Instead, " + newKeys
 	}

@@ -37,7 +37,7 @@ func siteFindings(sites api.Sites, older []string) (all []api.Finding) {
 	if len(older) > 0 && hasSlowLine(sites) {
 		all = append(all, advise(api.LevelNote, "line",
 			"these nodes run an older release, which floods a slow line with connection attempts: "+words.List(older),
-			"upgrade them, those at the far site first; see  erwik help UPGRADING.md"))
+			"upgrade them, those at the far site first; see  erwik help upgrading.md"))
 	}
 	return all
 }
@@ -106,7 +106,7 @@ func voterFindings(sites api.Sites, leader string) []api.Finding {
 	return []api.Finding{advise(api.LevelNote, "git",
 		fmt.Sprintf("%s leads at the site %q, although more nodes run at %q", leader, voting.Name, largest.Name),
 		"the votes move by themselves across a quick line; if it has just become fast, restart one end of its link. "+
-			"To move them across a slow one, see  erwik help GIT.md#voters-at-stated-sites")}
+			"To move them across a slow one, see  erwik help git.md#voters-at-stated-sites")}
 }
 
 // olderNodes names the reachable nodes with release 0.3.0 or an earlier one, none of which has the clock capability.

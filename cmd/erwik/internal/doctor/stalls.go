@@ -14,7 +14,7 @@ import (
 // This file has the findings of doctor about replication that makes no progress.
 
 // upgradeAdvice is the remedy for a node that speaks mesh protocol 1.
-const upgradeAdvice = "upgrade all nodes that run release 0.1.0; the saves of both sides then merge. See  erwik help UPGRADING.md"
+const upgradeAdvice = "upgrade all nodes that run release 0.1.0; the saves of both sides then merge. See  erwik help upgrading.md"
 
 // stuckEffects describes a node whose disk has no room for the commits of its neighbors.
 const stuckEffects = "saves are refused, also those of other nodes, and closed pages are not served once a neighbor is ahead"

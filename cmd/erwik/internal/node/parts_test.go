@@ -82,14 +82,14 @@ func TestOnlyFailedPartsForgetAgain(t *testing.T) {
 }
 
 func TestManualListsAllEntries(t *testing.T) {
-	manual, err := os.ReadFile("../../../../docs/BACKUP.md")
+	manual, err := os.ReadFile("../../../../docs/operate/backup.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, table, _ := strings.Cut(string(manual), "## The data directory")
 	for _, entry := range claimedEntries(&Node{}) {
 		if !strings.Contains(table, "`"+entry+"` |") && !strings.Contains(table, "| `"+entry+"/`") && !strings.Contains(table, "| `"+entry+"`") {
-			t.Errorf("BACKUP.md does not describe %s", entry)
+			t.Errorf("backup.md does not describe %s", entry)
 		}
 	}
 }

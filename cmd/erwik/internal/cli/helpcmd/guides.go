@@ -44,7 +44,7 @@ func printGuide(w io.Writer, root *cobra.Command, name string) error {
 func guideList(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("Print a guide with: erwik help TOPIC\n")
-	b.WriteString("Print one section of a guide with: erwik help MESH.md#containers\n")
+	b.WriteString("Print one section of a guide with: erwik help mesh.md#containers\n")
 	b.WriteString("In a browser, open " + manual.Path + " at any node.\n")
 	b.WriteString("\n")
 	for _, task := range manual.Tasks(docs.Files()) {

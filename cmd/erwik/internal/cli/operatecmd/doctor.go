@@ -58,7 +58,7 @@ func noDiagnosis(c *cobra.Command, err error) error {
 	}
 	return fmt.Errorf("%w\n  Nothing was checked, because only a running node can check its data\n"+
 		"  Start it:  erwik serve --data %s  with its usual flags\n"+
-		"  If it does not start:  erwik help TROUBLESHOOTING.md#mend-a-damaged-node", err, data)
+		"  If it does not start:  erwik help troubleshooting.md#mend-a-damaged-node", err, data)
 }
 
 // printReport writes the doctor's report r to w: a line for each finding and each neighbor, with advice where there is
