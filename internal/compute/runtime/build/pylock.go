@@ -29,13 +29,6 @@ const (
 	constraintsOption   = ` -c "${` + constraintsVariable + `:-/dev/null}"`
 )
 
-// orUnlocked returns a command that installs the versions of a lock file, or else warns and installs others. A source
-// with an outdated lock file has always been deployed.
-func orUnlocked(locked, lock, unlocked string) string {
-	warning := "warning: the versions in " + lock + " cannot be installed, so other versions are; update that file"
-	return fmt.Sprintf("%s || { echo %s; %s; }", locked, words.Quote(warning), unlocked)
-}
-
 // provideConstraints returns the variables for a command that asks for the locked versions.
 func (b *Build) provideConstraints() (env []string, err error) {
 	if !strings.Contains(b.Build, constraintsVariable) {

@@ -83,7 +83,7 @@ func TestLockFilesAreDetected(t *testing.T) {
 	const python, node = "app.py|pyproject.toml=[project]\ndependencies=['a']|", "server.js|package.json={}|"
 	for files, want := range map[string]struct{ build, leftOut string }{
 		python + "uv.lock":                      {constraintsOption + " -- a ||", ""},
-		python + "poetry.lock|pdm.lock":         {"the versions in poetry.lock", "pdm.lock"},
+		python + "poetry.lock|pdm.lock":         {skipLock + " poetry.lock", "pdm.lock"},
 		python + "uv.lock|requirements.txt":     {".python -r requirements.txt", "pyproject.toml, uv.lock"},
 		node + "yarn.lock=# yarn lockfile v1":   {"npm install", ""},
 		node + "yarn.lock=#\r\n__metadata:\r\n": {"yarn install", ""},
@@ -98,8 +98,14 @@ func TestLockFilesAreDetected(t *testing.T) {
 }
 
 func TestOutdatedLockFileWarns(t *testing.T) {
+	shims := t.TempDir()
+	if err := provideShims(shims); err != nil {
+		t.Fatal(err)
+	}
 	for locked, want := range map[string]string{"true": "", "false": "warning: the versions in uv.lock cannot be installed"} {
-		out, err := exec.Command("sh", "-c", orUnlocked(locked, "uv.lock", "true")).Output()
+		build := exec.Command("sh", "-c", orUnlocked(locked, "uv.lock", "true"))
+		build.Env = []string{"PATH=" + shims}
+		out, err := build.Output()
 		if got, _, _ := strings.Cut(string(out), ","); err != nil || got != want {
 			t.Errorf("after %s: got %q, %v; want %q", locked, got, err, want)
 		}
