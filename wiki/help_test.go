@@ -60,6 +60,9 @@ func TestEachLinkToTheManualLeadsToItsSection(t *testing.T) {
 	bodies := map[string]string{}
 	for _, file := range files {
 		path := manual.Path + "/" + manual.Topic(file)
+		if bodies[path] != "" {
+			t.Errorf("%s has the topic of another page", file)
+		}
 		response := w.get(path)
 		wantStatus(t, response, 200)
 		menu, article, _ := strings.Cut(response.Body.String(), "<article")
@@ -103,4 +106,47 @@ func TestScreensLinkToTheManual(t *testing.T) {
 	for _, missing := range []string{"Page", "docs.go", "none.png"} {
 		wantStatus(t, w.get("/-/help/"+missing), 404)
 	}
+}
+
+// TestReleasedAddressesOfTheManual opens the topics of all releases, the sections that their binaries print, and all
+// that docs/moved.txt lists.
+//
+//suite:heavy
+func TestReleasedAddressesOfTheManual(t *testing.T) {
+	w := newWorld(t, nil)
+	firstWord := regexp.MustCompile(`(?m)^\w\S*`)
+	bodies := map[string]string{}
+	for _, file := range []string{"testdata/released-help.txt", "../docs/moved.txt"} {
+		list, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, address := range firstWord.FindAllString(string(list), -1) {
+			topic, anchor, _ := strings.Cut(address, "#")
+			if bodies[topic] == "" {
+				response := w.get(manual.Path + "/" + topic)
+				wantStatus(t, response, 200)
+				bodies[topic] = response.Body.String()
+			}
+			if got := strings.Count(bodies[topic], ` id="`+anchor+`"`); anchor != "" && got != 1 {
+				t.Errorf("%s has %d targets in the browser, want 1; see docs/moved.txt", address, got)
+			}
+			if manual.Text(docs.Files(), topic, anchor) == "" {
+				t.Errorf("erwik help %s prints nothing; see docs/moved.txt", address)
+			}
+		}
+	}
+	if len(bodies) < 45 {
+		t.Errorf("the lists have %d topics, want at least 45", len(bodies))
+	}
+	for picture := range strings.FieldsSeq("comments conflict editor nodes services") {
+		wantStatus(t, w.get(manual.Path+"/"+picture+".png"), 200)
+	}
+}
+
+func TestSearchOfTheManual(t *testing.T) {
+	w := newWorld(t, nil)
+	wantBody(t, w.get("/-/help?q=https"), `<a href="/-/help/install#https">Installing: HTTPS</a>`)
+	wantBody(t, w.get("/-/help?q=%3Cnosuch%3E"), `value="&lt;nosuch&gt;"`, "No heading matches.")
+	wantBody(t, w.get("/-/help?q=a"), "More headings match.")
 }

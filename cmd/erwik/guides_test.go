@@ -42,6 +42,14 @@ func TestHelpPrintsGuides(t *testing.T) {
 			t.Errorf("the help of %s names no guide", command)
 		}
 	}
+	for word := range strings.FieldsSeq("https password upgrade restic") {
+		_, first, _ := strings.Cut(help(word, 0), "    erwik help ")
+		first, _, _ = strings.Cut(first, "\n")
+		if got := help(first, 0); !strings.HasPrefix(got, "#") {
+			t.Errorf("the first match of %s prints %.80q, want a section", word, got)
+		}
+	}
+	help("docs/MESH.md#behind-a-proxy", 0)
 	help("mesh#nothing", 2)
 	help("nothing", 2)
 }

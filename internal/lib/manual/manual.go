@@ -5,6 +5,7 @@ package manual
 import (
 	"fmt"
 	"io/fs"
+	"iter"
 	"path"
 	"regexp"
 	"strings"
@@ -41,12 +42,18 @@ func fileOf(files fs.FS, topic string) string {
 	return ""
 }
 
+// split returns the parts of an address below [Path]. The anchor is empty for a whole guide.
+func split(address string) (topic, anchor string) {
+	topic, anchor, _ = strings.Cut(strings.TrimPrefix(address, Path+"/"), "#")
+	return topic, anchor
+}
+
 // Command returns the command that prints what an address below [Path] shows.
 func Command(address string) string {
-	topic, section, hasSection := strings.Cut(strings.TrimPrefix(address, Path+"/"), "#")
+	topic, anchor := split(address)
 	command := "erwik help " + topic + ".md" // the bare topic may be the name of a command
-	if hasSection {
-		command += "#" + section
+	if anchor != "" {
+		command += "#" + anchor
 	}
 	return command
 }
@@ -82,25 +89,38 @@ func Read(files fs.FS, topic string) (guide string, found bool) {
 // Section returns the part of a guide from the heading with an anchor to the next one of its level, or "".
 func Section(guide, anchor string) string {
 	var section strings.Builder
-	level, inCode := 0, false
-	for line := range strings.Lines(guide) {
-		if strings.HasPrefix(line, "```") {
-			inCode = !inCode
+	top := 0 // the level of the section's heading, once it is found
+	for line, level := range linesOf(guide) {
+		if level > 0 && level <= top {
+			break
 		}
-		marks, heading, _ := strings.Cut(line, " ")
-		if !inCode && marks != "" && strings.Trim(marks, "#") == "" {
-			if len(marks) <= level {
-				break
-			}
-			if level == 0 && anchorOf(heading) == anchor {
-				level = len(marks)
-			}
+		if level > 0 && top == 0 && anchorOf(line[level:]) == anchor {
+			top = level
 		}
-		if level > 0 {
+		if top > 0 {
 			section.WriteString(line)
 		}
 	}
 	return section.String()
+}
+
+// linesOf yields each line of guide with its level as a heading, which is 0 for text and code.
+func linesOf(guide string) iter.Seq2[string, int] {
+	return func(yield func(string, int) bool) {
+		inCode := false
+		for line := range strings.Lines(guide) {
+			if strings.HasPrefix(line, "```") {
+				inCode = !inCode
+			}
+			marks, _, _ := strings.Cut(line, " ")
+			if inCode || strings.Trim(marks, "#") != "" {
+				marks = ""
+			}
+			if !yield(line, len(marks)) {
+				return
+			}
+		}
+	}
 }
 
 // anchorOf is enough for the headings of the manual. A test compares it with the renderer for each link.

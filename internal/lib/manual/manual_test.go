@@ -2,6 +2,7 @@ package manual
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 	"testing/fstest"
 )
@@ -30,5 +31,54 @@ func TestGuidesAndSections(t *testing.T) {
 	}
 	if got := Command(Path + "/mesh#the-lab"); got != "erwik help mesh.md#the-lab" {
 		t.Errorf("the command is %q", got)
+	}
+}
+
+func smallManual() fstest.MapFS {
+	return fstest.MapFS{
+		"README.md":      {Data: []byte("## Use\n| [B](use/b.md) | x |\n| [A](reference/a.md) | x |\n")},
+		"use/b.md":       {Data: []byte("# Upgrading\n## HTTPS\n```sh\n# restic\n```\n## A lost `password`\nReset it.\n")},
+		"reference/a.md": {Data: []byte("# Limits\n## HTTP\n## Passwords\n" + strings.Repeat("## Row\n", maxMatches+1))},
+		"moved.txt":      {Data: []byte("# A comment\na#old b#a-lost-password\na#gone b\n")},
+	}
+}
+
+func TestSearch(t *testing.T) {
+	for query, want := range map[string]string{
+		"upgrade":                     "b",
+		"https":                       "b#https",
+		"PASSWORDS":                   "b#a-lost-password a#passwords",
+		"password limit":              "a#passwords",
+		"password other":              "",
+		"word":                        "",
+		"restic":                      "",
+		" ?":                          "",
+		strings.Repeat("https ", 100): "",
+	} {
+		matches, more := Search(smallManual(), query)
+		var addresses []string
+		for _, match := range matches {
+			addresses = append(addresses, strings.TrimPrefix(match.Address, Path+"/"))
+		}
+		if got := strings.Join(addresses, " "); got != want || more {
+			t.Errorf("%q finds %q (more: %v), want only %q", query, got, more, want)
+		}
+	}
+	if matches, more := Search(smallManual(), "row"); len(matches) != maxMatches || !more {
+		t.Errorf("got %d matches (more: %v), want %d and more", len(matches), more, maxMatches)
+	}
+}
+
+func TestTextFollowsMovedSections(t *testing.T) {
+	files := smallManual()
+	for anchor, want := range map[string]string{
+		"http":    "## HTTP\n",
+		"old":     "## A lost `password`\nReset it.\n",
+		"gone":    string(files["use/b.md"].Data),
+		"unknown": "",
+	} {
+		if got := Text(files, "a", anchor); got != want {
+			t.Errorf("a#%s is %q, want %q", anchor, got, want)
+		}
 	}
 }

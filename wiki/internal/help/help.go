@@ -30,7 +30,8 @@ const picturesFolder = "images/"
 func Routes(renderer *markdown.Renderer, writer *web.Writer) []route.Route {
 	h := handler{renderer, writer}
 	return []route.Route{{
-		Method: "GET", Path: manual.Path, Summary: "Shows the index of the manual.",
+		Method: "GET", Path: manual.Path, Summary: "Shows the index of the manual, or searches its headings.",
+		Query:      []route.Param{route.String("q", "Words to find in the headings.")},
 		Permission: route.Public, Limit: route.Costly,
 		Handler: route.Handler{Response: route.Media("text/html"), Serve: h.serve},
 	}, {
@@ -64,6 +65,11 @@ func (h handler) serve(c route.Call) error {
 		return err
 	}
 	show.Topic, show.NotFound = topic, !found
+	show.Moved = manual.Moved(docs.Files(), topic)
+	show.Query = c.Query("q")
+	if show.Query != "" {
+		show.Matches, show.MoreMatches = manual.Search(docs.Files(), show.Query)
+	}
 	return screens.Respond(c.W, c.R, status, h.writer.In(c.Language()), show)
 }
 

@@ -7,13 +7,17 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Guide is a page of the manual, without the wiki around it. Of its Chrome, only the title and the contents count.
+// Guide is a page of the manual, without the wiki around it. Of its Chrome, only the title, the contents and the query count.
 type Guide struct {
 	*web.Chrome
 	Heading, Body template.HTML
 	Topic         string
 	Parts         []manual.Part
 	NotFound      bool // the index stands in for an unknown topic
+
+	Moved       map[string]manual.Heading // by former anchor
+	Matches     []manual.Heading          // of the query
+	MoreMatches bool
 }
 
 func (Guide) templateName() string { return "guide" }

@@ -17,25 +17,42 @@ import (
 const manualTopic = "manual"
 
 // printGuide writes the named guide of the built-in manual to w. name may be a topic such as "mesh", a section such as
-// "MESH.md#containers", which is how guides link to each other, or "manual" for the list of guides. An unknown name is
-// a usage error.
+// "mesh.md#the-lab", which is how guides link to each other, or "manual" for the list of guides. Any other name is
+// searched for in the headings.
 func printGuide(w io.Writer, root *cobra.Command, name string) error {
 	if name == manualTopic {
 		_, err := io.WriteString(w, guideList(root))
 		return err
 	}
 	file, anchor, _ := strings.Cut(name, "#")
-	text, found := manual.Read(docs.Files(), manual.Topic(file))
-	if !found {
-		return cli.Usage(fmt.Errorf("help %q: unknown command; see erwik help, or erwik help manual for the guides", name))
+	topic := manual.Topic(file)
+	if _, found := manual.Read(docs.Files(), topic); !found {
+		return printMatches(w, name)
 	}
-	if anchor != "" {
-		text = manual.Section(text, strings.ToLower(anchor))
-	}
+	text := manual.Text(docs.Files(), topic, strings.ToLower(anchor))
 	if text == "" {
-		return cli.Usage(fmt.Errorf("help %q: the guide has no such section; see %s", name, manual.Command(manual.Topic(file))))
+		return cli.Usage(fmt.Errorf("help %q: the guide has no such section; see %s", name, manual.Command(topic)))
 	}
 	_, err := io.WriteString(w, text)
+	return err
+}
+
+// printMatches writes the headings of the manual that match query to w, each with the command that prints its section.
+// A query that finds nothing is a usage error.
+func printMatches(w io.Writer, query string) error {
+	matches, more := manual.Search(docs.Files(), query)
+	if len(matches) == 0 {
+		return cli.Usage(fmt.Errorf("help %q: unknown command, and no heading of the manual matches; "+
+			"see erwik help, or erwik help manual for the guides", query))
+	}
+	var b strings.Builder
+	for _, match := range matches {
+		fmt.Fprintf(&b, "%s\n    %s\n", match, manual.Command(match.Address))
+	}
+	if more {
+		b.WriteString("More headings match. Add a word to narrow the search.\n")
+	}
+	_, err := io.WriteString(w, b.String())
 	return err
 }
 
@@ -45,6 +62,7 @@ func guideList(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("Print a guide with: erwik help TOPIC\n")
 	b.WriteString("Print one section of a guide with: erwik help mesh.md#containers\n")
+	b.WriteString("Search all headings with: erwik help WORD\n")
 	b.WriteString("In a browser, open " + manual.Path + " at any node.\n")
 	b.WriteString("\n")
 	for _, task := range manual.Tasks(docs.Files()) {

@@ -21,7 +21,7 @@ The wiki:
   settings, mail, webhook, mcp  Set up the wiki; connect programs and AI agents
 People:
   login, logout, together       Keep your token here; allow writing together
-  user, group, access, logins   Manage accounts, and who may read and write
+  user, group, access, logins   Close the wiki; say who may read and write
 Nodes:
   status, doctor                Show a node's state; find its problems
   backup, restore, repair       Copy a node to a file, and bring it back
@@ -31,7 +31,7 @@ Services:
   service, topic, kv, robin     Run programs; give them messages, data and DNS
   credit, id, trust, policy     Share hosts with others, and charge for calls
   run, redeploy, ps, logs, stop, rollback, volume   Short for: service run, …
-More (to list the guides: erwik help manual):
+More (to list the guides: erwik help manual; to search them: erwik help WORD):
   help, version, completion     Try: erwik help page put
 Commands ask the node at --node or ERWIK_NODE, with --data DIR, ERWIK_EDIT_TOKEN
 or else your login. See: erwik help credentials, erwik help variables
@@ -75,15 +75,16 @@ func Add(root *cobra.Command, shortNames []string) {
 }
 
 // addGuides extends "erwik help" to cover the built-in manual. If the argument is not a command, help prints the guide
-// of that name, and fails if there is no such guide either.
+// of that name, or else searches the headings of all guides.
 func addGuides(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	help, _, err := root.Find([]string{"help"})
 	if err != nil || help == root {
 		return
 	}
-	help.Use = "help [command | guide]"
-	help.Long = "Print the help of a command, or a guide of the manual.\n\"erwik help manual\" lists the guides."
+	help.Use = "help [command | guide | words]"
+	help.Long = "Print the help of a command, or a guide of the manual.\n\"erwik help manual\" lists the guides. " +
+		"Other words are searched for in their headings."
 	help.Run = nil
 	help.RunE = func(c *cobra.Command, args []string) error {
 		topic, rest, err := root.Find(args)
