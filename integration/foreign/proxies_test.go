@@ -137,7 +137,7 @@ func TestProxyRecipes(t *testing.T) {
 	t.Parallel()
 	for _, syntax := range []string{"caddyfile", "nginx"} {
 		t.Run(syntax, func(t *testing.T) {
-			p := startProxied(t, "operate/mesh.md", syntax, "")
+			p := startProxied(t, "operate/proxy.md", syntax, "")
 			p.open(401, "", "GET", closedPage, "")
 			p.wantWork("Authorization: Bearer " + p.AddUser("ann", "editor"))
 		})
