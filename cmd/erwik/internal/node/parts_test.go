@@ -82,14 +82,19 @@ func TestOnlyFailedPartsForgetAgain(t *testing.T) {
 }
 
 func TestManualListsAllEntries(t *testing.T) {
-	manual, err := os.ReadFile("../../../../docs/operate/backup.md")
-	if err != nil {
-		t.Fatal(err)
+	var table string
+	for _, page := range []string{"reference/storage.md", "internals/formats.md"} {
+		text, err := os.ReadFile("../../../../docs/" + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, section, _ := strings.Cut(string(text), "## The data directory")
+		section, _, _ = strings.Cut(section, "\n## ")
+		table += section
 	}
-	_, table, _ := strings.Cut(string(manual), "## The data directory")
 	for _, entry := range claimedEntries(&Node{}) {
 		if !strings.Contains(table, "`"+entry+"` |") && !strings.Contains(table, "| `"+entry+"/`") && !strings.Contains(table, "| `"+entry+"`") {
-			t.Errorf("backup.md does not describe %s", entry)
+			t.Errorf("neither storage.md nor formats.md describes %s", entry)
 		}
 	}
 }
