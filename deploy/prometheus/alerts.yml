@@ -1,6 +1,6 @@
 # Alert rules for erwik. Every node is scraped at /-/metrics (over loopback, or
-# with the edit token or operator's key as bearer token). docs/operate/operating.md,
-# "Alerts", says of each what it means and what to do.
+# with the edit token or operator's key as bearer token). docs/reference/monitoring.md,
+# "Alerts", says what each means.
 groups:
   - name: erwik
     rules:
