@@ -97,7 +97,7 @@ func TestGitAheadOfTheDatabase(t *testing.T) {
 	n.AwaitFinding("note +disk: .*last copy of lost pages")
 	n.MustPut("Three", "three\n")
 	n.MustOperate("repair", "--accept-loss")
-	n.AwaitFinding("ACT +git: .*names saves that this node lacks\n +do: .*\n +see: erwik help backup.md#lost-saves")
+	n.AwaitFinding("ACT +git: .*names saves that this node lacks\n +do: .*\n +see: erwik help troubleshooting.md#lost-saves")
 	n.MustOperate("network", "recover")
 	harness.AwaitSameMain(t, timing.Patience, map[string]string{"One": "one\n", "Three": "three\n"}, n)
 	n.AwaitFinding("note +git: another history of main is not merged")

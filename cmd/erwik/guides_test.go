@@ -49,7 +49,7 @@ func TestHelpPrintsGuides(t *testing.T) {
 			t.Errorf("the first match of %s prints %.80q, want a section", word, got)
 		}
 	}
-	help("docs/MESH.md#behind-a-proxy", 0)
+	help("docs/operate/proxy.md", 0)
 	help("mesh#nothing", 2)
-	help("nothing", 2)
+	help("nosuch", 2)
 }

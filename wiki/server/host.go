@@ -64,7 +64,7 @@ func (f *front) errHost(r *http.Request) error {
 		Status: http.StatusMisdirectedRequest, Code: "wrong_host",
 		Detail: i18n.Format("this node does not serve the host %.100q%s, only addresses and the names localhost, %s", r.Host, also, served),
 		Next: i18n.Format("if this is a name of the wiki, start the node with --url, such as --url http://%s; "+
-			"see erwik help mesh.md#behind-a-proxy", r.Host),
+			"see erwik help proxy.md", r.Host),
 	}
 }
 

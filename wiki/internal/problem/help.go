@@ -20,11 +20,11 @@ func HelpFor(code string, status int) string {
 	case "first_admin":
 		return "/-/help/access#the-first-admins-link"
 	case "bad_link":
-		return "/-/help/logins#links"
+		return "/-/help/logins#invitation-links"
 	case "bad_login", "weak_password":
 		return "/-/help/logins#passwords"
 	case "bad_code", "no_factor":
-		return "/-/help/logins#a-second-factor"
+		return "/-/help/logins#two-factor-authentication-2fa-totp"
 	case "provider":
 		return "/-/help/sso"
 	case "guests_off":
@@ -40,7 +40,7 @@ func HelpFor(code string, status int) string {
 	case "wrong_host": // the manual is refused under that host name, too
 		return ""
 	case "cross_origin":
-		return "/-/help/mesh#behind-a-proxy"
+		return "/-/help/proxy"
 	case "disk_full":
 		return "/-/help/operating#a-full-disk"
 	case "store_failed", "damaged":

@@ -10,7 +10,7 @@ import (
 const (
 	helpUpgrade = "/-/help/upgrading"
 	helpDamage  = "/-/help/troubleshooting#mend-a-damaged-node"
-	helpLost    = "/-/help/backup#lost-saves"
+	helpLost    = "/-/help/troubleshooting#lost-saves"
 	helpJoin    = "/-/help/troubleshooting#a-node-cannot-join"
 	helpLine    = "/-/help/mesh#a-site-behind-a-slow-line"
 	helpLinks   = "/-/help/mesh#speed-between-cities"
@@ -42,7 +42,7 @@ var helpByPart = map[string]string{
 	"notifications": "/-/help/notifications",
 	"policy":        "/-/help/credits#policy",
 	"provider":      "/-/help/sso",
-	"proxies":       "/-/help/mesh#behind-a-proxy",
+	"proxies":       "/-/help/proxy",
 	"secrets":       "/-/help/security#secrets-stay-in-the-history",
 	"services":      "/-/help/runtime",
 	"space":         "/-/help/erase#making-room",

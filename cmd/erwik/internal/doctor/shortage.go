@@ -7,7 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-const helpSmallNode = "/-/help/operating#a-small-node"
+const helpSmallNode = "/-/help/mesh#a-small-node"
 
 // shortageFindings reports that this node has no room for all files, and whether another member has.
 func (n *Node) shortageFindings(s *api.Shortage) []api.Finding {
