@@ -65,7 +65,7 @@
 // a delta against a parent that comes before it, or that the receiver has.
 //
 // On erwik-join both sides send JSON objects after a length (4 bytes, at most
-// 1 MiB). docs/PROTOCOL.md has their order and fields.
+// 1 MiB). docs/internals/protocol.md has their order and fields.
 //
 // A token is "erw1.<node id>.<26 characters of secret>".
 package cluster

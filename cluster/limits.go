@@ -2,7 +2,7 @@ package cluster
 
 import "time"
 
-// Limits of the connections that this node accepts; see Port. docs/LIMITS.md lists them,
+// Limits of the connections that this node accepts; see Port. docs/reference/limits.md lists them,
 // and a test compares both. The limits of mesh.Core are in cluster/mesh/limits.go.
 const (
 	// firstByteTime is how long a new connection may stay silent.

@@ -16,7 +16,7 @@ import (
 )
 
 // This file is the operator of the drill. It knows which machines exist, which of them have the wiki, and where the
-// backups are. It takes all commands from what erwik prints. docs/TROUBLESHOOTING.md has the same recipes.
+// backups are. It takes all commands from what erwik prints. docs/operate/troubleshooting.md has the same recipes.
 
 // finding is a finding of doctor that needs the operator.
 type finding struct {

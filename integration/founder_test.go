@@ -10,7 +10,7 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
-// TestFounderLeaves follows "When the first node must go" in docs/MESH.md.
+// TestFounderLeaves follows "When the first node must go" in docs/operate/mesh.md.
 func TestFounderLeaves(t *testing.T) {
 	t.Parallel()
 	laptop, server, office := harness.NewNode(t, "laptop"), harness.NewNode(t, "server"), harness.NewNode(t, "office")

@@ -35,7 +35,7 @@
 // a file as "-/files/" and its name. No page can have such a name, and "/" before it
 // gives the address. Errors of PUT and DELETE below /-/files/ are problems of RFC 9457.
 //
-// docs/API.md describes the routes. Lists
+// docs/reference/api.md describes the routes. Lists
 // are {"items":[…],"next":cursor}; a cursor is opaque. An entity tag of JSON
 // and raw text is a hash of the page's heads; of HTML, a hash of the bytes.
 //

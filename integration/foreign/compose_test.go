@@ -51,7 +51,7 @@ func TestContainers(t *testing.T) {
 	t.Parallel() // only now, so that the slow link comes up while this test waits for its turn
 	mark = time.Now()
 
-	e.followReadme()
+	e.followManual()
 	lap("the commands of the README")
 	e.awaitSlow(all)
 	lap("the link is slow: %v", costs(t, e1))
@@ -110,15 +110,15 @@ func TestContainers(t *testing.T) {
 	lap("another rate")
 }
 
-// followReadme runs the README's proof, until it shows a save that came through e2 and whose late notice was discarded.
-func (e *engine) followReadme() {
+// followManual runs the manual's proof, until it shows a save that came through e2 and whose late notice was discarded.
+func (e *engine) followManual() {
 	e.t.Helper()
-	readme, err := os.ReadFile("../../README.md")
-	script := regexp.MustCompile("(?s)```sh\n(commits=.*?)```").FindSubmatch(readme)
+	page, err := os.ReadFile("../../docs/reference/replication.md")
+	script := regexp.MustCompile("(?s)```sh\n(commits=.*?)```").FindSubmatch(page)
 	if script == nil {
-		e.t.Fatalf("the README has no such commands: %v", err)
+		e.t.Fatalf("the manual has no such commands: %v", err)
 	}
-	timing.Within(e.t, 3*timing.Patience, "the README's proof", func() error {
+	timing.Within(e.t, 3*timing.Patience, "the manual's proof", func() error {
 		out := e.must("nsenter", "--net=/run/netns/"+e.space, "sh", "-ec", string(script[1]))
 		e.t.Log("\n" + out)
 		if !strings.Contains(out, "from e2, late notices of e1 discarded: 1") {

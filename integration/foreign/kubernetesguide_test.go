@@ -97,7 +97,7 @@ func (k *kubernetes) await(commands, pattern string) (match []string) {
 	return match
 }
 
-// guide returns the commands below a heading of docs/KUBERNETES.md.
+// guide returns the commands below a heading of docs/operate/kubernetes.md.
 func (k *kubernetes) guide(heading string) (commands string) {
 	k.t.Helper()
 	text, err := os.ReadFile("../../docs/operate/kubernetes.md")
@@ -209,7 +209,7 @@ func (k *kubernetes) restoreFromFile() {
 	k.awaitWhole(3, "restored from a file")
 }
 
-// TestKubernetesGuide runs the commands of docs/KUBERNETES.md, and the disasters that they are for.
+// TestKubernetesGuide runs the commands of docs/operate/kubernetes.md, and the disasters that they are for.
 //
 //suite:kubernetes
 func TestKubernetesGuide(t *testing.T) {

@@ -47,6 +47,7 @@ func TestManual(t *testing.T) {
 		"services/messaging",
 		"services/runtime",
 		"services/services",
+		"services/volumes",
 		"tutorial",
 	} {
 		follow(filepath.Base(name)+".md", "docs/"+name+".md")

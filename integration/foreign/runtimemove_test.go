@@ -151,7 +151,7 @@ func TestRuntimeDatabaseAsSidecar(t *testing.T) {
 		"postgres": `psql -Atq -c "create table if not exists notes(t text); insert into notes values('$1'); select t from notes"`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, recipe, _ := strings.Cut(string(harness.ContentOf(t, "../../docs/services/runtime.md")), "# "+name+".toml")
+			_, recipe, _ := strings.Cut(string(harness.ContentOf(t, "../../docs/services/volumes.md")), "# "+name+".toml")
 			recipe, _, _ = strings.Cut(recipe, "```")
 			// PostgreSQL refuses root, and the path of a test is too long for a socket.
 			recipe = strings.Replace(recipe, `["sh", `, `["unshare", "--map-user=nobody", "sh", `, 1)

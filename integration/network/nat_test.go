@@ -82,7 +82,7 @@ func TestNAT(t *testing.T) {
 	})
 }
 
-// TestRentedServer follows "Two offices behind NAT" in docs/MESH.md.
+// TestRentedServer follows "Two offices behind NAT" in docs/operate/mesh.md.
 func TestRentedServer(t *testing.T) {
 	t.Parallel()
 	w := harness.NewNetwork(t, "hub", "home", "cafe")

@@ -18,7 +18,7 @@ var (
 	contracts = []string{"internal/api", "internal/route", "internal/registry", "internal/apiclient", "internal/secret", "internal/canary", "internal/coedit", "internal/room"}
 )
 
-// layers lists all folders of production code from the top down, as the diagram in docs/DESIGN.md does.
+// layers lists all folders of production code from the top down, as the diagram in docs/internals/design.md does.
 var layers = [][]string{
 	{"cmd", "examples"},
 	{"wiki", "services", "cluster", "client"},

@@ -197,7 +197,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"cmd/erwik/internal/cli/servecmd", "connections of a farm", "farmConnections"},
 }
 
-// TestLimitsTable: the limits in docs/LIMITS.md are those of the code, and none that clients meet is missing.
+// TestLimitsTable: the limits in docs/reference/limits.md are those of the code, and none that clients meet is missing.
 func TestLimitsTable(t *testing.T) {
 	text, err := os.ReadFile("../../docs/reference/limits.md")
 	if err != nil {

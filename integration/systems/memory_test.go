@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// TestSmallMachine backs the figure in docs/INSTALL.md. The kernel refuses the node any private memory beyond it.
+// TestSmallMachine backs the figure in docs/operate/install.md. The kernel refuses the node any private memory beyond it.
 //
 //suite:memory
 func TestSmallMachine(t *testing.T) {

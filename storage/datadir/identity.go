@@ -95,7 +95,7 @@ func IsRestricted(fs vfs.FS, dir string) bool {
 // lostKeyAdvice keeps the saves that are newer than the backup.
 const lostKeyAdvice = "With a backup of this node, run  erwik restore BACKUP --data NEW  and copy node.key from NEW, then delete NEW. " +
 	"Do not start NEW, which lacks the later saves. Without a backup, let a new data directory join another node. " +
-	"See  erwik help TROUBLESHOOTING.md#mend-a-damaged-node"
+	"See  erwik help troubleshooting.md#mend-a-damaged-node"
 
 // LoadKey reads the key of the node, or makes one if fresh is set. The lines of the
 // file are a header, the seed in hex, and 8 bytes of the seed's SHA-256.

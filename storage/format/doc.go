@@ -22,7 +22,7 @@
 //	gpgsig <SSH signature>                 namespace git, SHA-512, Ed25519, 70 columns
 //
 // The kinds are page, file, delete, admit, ban, unban, decision, push and record.
-// docs/PROTOCOL.md specifies their contents.
+// docs/internals/protocol.md specifies their contents.
 //
 // A log is named <node id>.<16 hex>. The node id is the base32 of the node's public
 // key.

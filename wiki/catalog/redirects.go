@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// docs/LIMITS.md lists these limits, which bound what a new name adds to its save.
+// docs/reference/limits.md lists these limits, which bound what a new name adds to its save.
 const (
 	maxRedirected    = 20
 	maxExaminedPages = 1000

@@ -18,7 +18,7 @@ import (
 // Where a name ends depends on who has an account, because some scripts put no space behind it. So the index holds
 // the word behind each "@", and is asked for its beginning. It needs no change when users come or go.
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxTasks    = 1000 // of one page
 	maxTaskText = 500  // bytes that are shown of a task

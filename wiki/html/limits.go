@@ -2,7 +2,7 @@ package html
 
 import "github.com/erwik/erwik/internal/lib/budget"
 
-// The limits of the user interface. docs/LIMITS.md lists them, and a test compares
+// The limits of the user interface. docs/reference/limits.md lists them, and a test compares
 // the two.
 const (
 	// maxRenders is how many pages are rendered at once; more wait. Expensive pages

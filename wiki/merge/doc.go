@@ -1,5 +1,5 @@
 // Package merge merges and compares texts. It knows nothing of pages or commits.
-// docs/MERGE.md specifies the rules.
+// docs/internals/merge.md specifies the rules.
 //
 // # How a merge works
 //

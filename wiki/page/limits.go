@@ -2,7 +2,7 @@ package page
 
 import "github.com/erwik/erwik/internal/lib/budget"
 
-// The limits of views and merges. docs/LIMITS.md lists them, and a test compares
+// The limits of views and merges. docs/reference/limits.md lists them, and a test compares
 // the two.
 const (
 	// maxViewMerges and maxEditMerges are how many views of several heads are made at once,

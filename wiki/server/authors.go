@@ -10,7 +10,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxAuthors         = 20
 	maxAuthorRevisions = 200

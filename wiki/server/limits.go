@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/wiki/metrics"
 )
 
-// The limits of requests. docs/LIMITS.md lists them, and a test
+// The limits of requests. docs/reference/limits.md lists them, and a test
 // compares the two.
 const (
 	// For each kind, the first number of requests is served at once, and the second may

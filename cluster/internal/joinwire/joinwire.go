@@ -1,7 +1,7 @@
 // Package joinwire defines the messages of a join, and the proofs of its secret.
 //
 // A proof is an HMAC over the TLS exporter. So the secret is never sent, and a proof is good for one connection and
-// one role only. docs/PROTOCOL.md has the order of the messages.
+// one role only. docs/internals/protocol.md has the order of the messages.
 package joinwire
 
 import (

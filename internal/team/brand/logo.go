@@ -17,7 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
-// docs/LIMITS.md lists these limits. What is stored must fit into one record, in base64.
+// docs/reference/limits.md lists these limits. What is stored must fit into one record, in base64.
 const (
 	maxUpload  = 4 << 20
 	maxSide    = 4096 // pixels of an upload

@@ -25,7 +25,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxText, maxQuote, maxContext = 10_000, 2000, 200 // bytes
 	maxOfPage                     = 1000              // without deleted comments

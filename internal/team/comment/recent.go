@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxRecent   = 50
 	maxSearched = 10_000 // of the newest entries of a list, for those that a reader may read

@@ -21,7 +21,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxWebhooks   = 20
 	maxQueued     = 1000             // for one recipient

@@ -33,7 +33,7 @@ const (
 	FolderName = "together"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxWriters     = 20 // tabs in one session
 	maxSessions    = 50 // that one node hosts or follows

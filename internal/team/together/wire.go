@@ -7,7 +7,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// The messages of [Stream], as lines of JSON. docs/PROTOCOL.md specifies them.
+// The messages of [Stream], as lines of JSON. docs/internals/protocol.md specifies them.
 
 // maxLine fits a snapshot of the longest page, in which each character is escaped, with all recent entries.
 const maxLine = 6*storage.MaxContent + 2*session.MaxRecent

@@ -15,7 +15,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxWatches  = 200 // of one user
 	maxCreated  = 500 // watches of the pages that one user has created; the oldest gives way

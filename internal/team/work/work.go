@@ -16,7 +16,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	listLength  = 100 // tasks, unless the caller asks for another number
 	maxList     = 1000

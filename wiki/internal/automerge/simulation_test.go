@@ -28,7 +28,7 @@ type scenario struct {
 	renames      bool // in the middle of the busy rounds
 	deletes      bool // after them, while the other nodes merge
 	rightPercent int  // of the reads, at least
-	wrongReads   int  // without a warning, at most; docs/MERGE.md admits them
+	wrongReads   int  // without a warning, at most; docs/internals/merge.md admits them
 }
 
 //suite:heavy

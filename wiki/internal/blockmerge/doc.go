@@ -1,5 +1,5 @@
 // Package blockmerge merges Markdown by blocks, so that a change stays in its row and under its heading.
-// docs/MERGE.md describes it.
+// docs/internals/merge.md describes it.
 //
 // It is no part of the merge rules, which package merge implements as version 1. Releases may differ in its results,
 // so these are committed or offered to a person, and never decide the text of several heads.

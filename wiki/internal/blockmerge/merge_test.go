@@ -171,7 +171,7 @@ var doubts = []example{
 	{"an open fence", "s/", "s/```/x/", "s/y/", "s/{```/x/~y/}"},
 }
 
-// unnoticed are the wrong merges that docs/MERGE.md admits. If one gets better, so must that list.
+// unnoticed are the wrong merges that docs/internals/merge.md admits. If one gets better, so must that list.
 var unnoticed = []example{
 	{"a replaced line", "Ann comes Monday/", "Bob comes Monday/", "Ann comes Friday/", "Bob comes Friday/"},
 	{"a replaced heading", "# Allowed/- tents/", "# Forbidden/- tents/", "# Allowed/- tents/- fire/", "# Forbidden/- tents/- fire/"},

@@ -11,7 +11,7 @@ import (
 
 // This file tells from the headers of a picture what decoding it would cost. The size of the file does not.
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxPixels = 70_000_000
 	maxMemory = 128 << 20 // that a decoder allocates

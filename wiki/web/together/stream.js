@@ -1,4 +1,4 @@
-// The requests of a tab to its node. docs/PROTOCOL.md describes them.
+// The requests of a tab to its node. docs/internals/protocol.md describes them.
 /* global post, sendChange, tabStream */
 
 /** @import { Packed } from "./changes.js" */

@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
-// CredentialRule explains to users which credential a command sends. "erwik help credentials" and docs/CLI.md print it.
+// CredentialRule explains to users which credential a command sends. "erwik help credentials" and docs/reference/cli.md print it.
 const CredentialRule = `A command sends the first credential that it finds: the operator key, if you
 type --data DIR; else the token in ERWIK_EDIT_TOKEN; else the token that
 "erwik login" has stored for that scheme, host and port. The operator key is

@@ -25,7 +25,7 @@ var helpByPart = map[string]string{
 	"background":    "/-/help/operating#messages-that-need-attention",
 	"backups":       "/-/help/backup#scheduled-backups",
 	"binary":        "/-/help/install#with-go-install",
-	"blobs":         "/-/help/messaging#damage-and-failures",
+	"blobs":         "/-/help/broker#damage-and-failures",
 	"carrying":      "/-/help/carry#when-something-goes-wrong-at-a-place",
 	"certificate":   "/-/help/install#https",
 	"clock":         helpClock,
@@ -37,7 +37,7 @@ var helpByPart = map[string]string{
 	"import":        "/-/help/import",
 	"members":       "/-/help/mesh#joining-and-leaving",
 	"mesh":          "/-/help/operating#alerts",
-	"messages":      "/-/help/messaging#damage-and-failures",
+	"messages":      "/-/help/broker#damage-and-failures",
 	"neighbors":     "/-/help/troubleshooting#a-node-is-gone",
 	"notifications": "/-/help/notifications",
 	"policy":        "/-/help/credits#policy",
@@ -64,8 +64,8 @@ var helpBySubject = map[string]string{
 	"copy":             "/-/help/mesh#the-first-copy",
 	"disk":             helpDamage,
 	"alarm lost_saves": helpDamage,
-	"embeds":           "/-/help/writing#embeds-under-access-rules",
-	"formulas":         "/-/help/writing#formulas",
+	"embeds":           "/-/help/markup#embeds-under-access-rules",
+	"formulas":         "/-/help/markup#formulas",
 	"join":             helpJoin,
 	"joins":            helpJoin,
 	"line":             helpLine,
@@ -74,7 +74,7 @@ var helpBySubject = map[string]string{
 	"ready":            "/-/help/operating#health",
 	"sites":            helpLine,
 	"upgrade":          helpUpgrade,
-	"volumes":          "/-/help/runtime#backing-a-volume-up",
+	"volumes":          "/-/help/volumes#backing-a-volume-up",
 }
 
 // HasHelp reports whether the manual has a section for the findings of a part.

@@ -27,7 +27,7 @@ const (
 // ErrDamaged means that bytes are no entry.
 var ErrDamaged = errors.New("they are damaged, or missing from this copy")
 
-// Append encodes the entry, as docs/PROTOCOL.md specifies.
+// Append encodes the entry, as docs/internals/protocol.md specifies.
 func (e Entry) Append(to []byte) []byte {
 	start := len(to)
 	to = append(to, make([]byte, prefixSize)...)

@@ -1,4 +1,4 @@
-// Package envelope signs and encrypts the files on a stick, with age. docs/PROTOCOL.md has the format.
+// Package envelope signs and encrypts the files on a stick, with age. docs/internals/protocol.md has the format.
 //
 // Anybody can encrypt to a node, so each file is also signed. The signature covers the header, and the hash of the
 // body. So a header can be trusted without reading the rest.

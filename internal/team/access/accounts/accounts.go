@@ -13,7 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/password"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxTokens = 100 // of one user
 	maxLabel  = 100 // bytes

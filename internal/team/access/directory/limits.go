@@ -2,7 +2,7 @@ package directory
 
 import "time"
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	MaxUsers, MaxGroups, MaxRules = 10_000, 1000, 1000
 	MaxNamed                      = 200 // users and groups in a rule's list, or groups in a claim

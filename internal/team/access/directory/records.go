@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// Each type of record says in its method narrow how concurrent versions combine. docs/PROTOCOL.md specifies both.
+// Each type of record says in its method narrow how concurrent versions combine. docs/internals/protocol.md specifies both.
 
 // RecordPrefix begins the paths of all records about access.
 const RecordPrefix = ".erwik/records/access-"

@@ -18,7 +18,7 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	defaultTTL  = 30 * 24 * time.Hour
 	maxTTL      = 365 * 24 * time.Hour

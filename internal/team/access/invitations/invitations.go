@@ -20,7 +20,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/ticket"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	linkTTL, maxLinkTTL = 72 * time.Hour, 30 * 24 * time.Hour
 	setupTTL            = 24 * time.Hour // of the link that a new wiki prints

@@ -23,7 +23,7 @@ import (
 // FileName is the journal's file in the data directory. It has one [Entry] a line, as JSON.
 const FileName = "logins"
 
-// Of each kind, the newest entries are kept. docs/LIMITS.md lists these limits.
+// Of each kind, the newest entries are kept. docs/reference/limits.md lists these limits.
 const (
 	maxLogins, maxLoginsOfUser = 10_000, 100
 	maxFailures                = 2000

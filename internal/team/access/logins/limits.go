@@ -2,7 +2,7 @@ package logins
 
 import "time"
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	// An address may fail to log in freeAttempts times, a name five times as often, and then once per attemptEvery.
 	freeAttempts = 10

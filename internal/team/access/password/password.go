@@ -19,7 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	minPassword, maxPassword = 10, 1024 // characters
 	// maxHashing passwords are hashed at once, and maxHashWaiting wait.

@@ -13,7 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
-// docs/LIMITS.md lists these limits.
+// docs/reference/limits.md lists these limits.
 const (
 	maxReached     = 500 // users, by the mentions of one text
 	maxSuggestions = 8

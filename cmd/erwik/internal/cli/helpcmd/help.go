@@ -37,7 +37,7 @@ Commands ask the node at --node or ERWIK_NODE, with --data DIR, ERWIK_EDIT_TOKEN
 or else your login. See: erwik help credentials, erwik help variables
 `
 
-// Variables describes the environment variables that commands read. "erwik help variables" and docs/CLI.md print it.
+// Variables describes the environment variables that commands read. "erwik help variables" and docs/reference/cli.md print it.
 const Variables = `Commands read these variables:
 
   ERWIK_NODE          URL of the node (--node); default http://127.0.0.1:8000
