@@ -77,6 +77,9 @@ func (a *archive) read(content io.ReaderAt, size int64, depth int) ([]*zip.File,
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) {
 		return nil, fmt.Errorf("it is no zip archive, or it is cut off (%w); download or pack it again", err)
 	}
+	if isCutOff(content, size, r) {
+		return nil, errors.New("it is cut off; download or pack it again")
+	}
 	r.RegisterDecompressor(methodBzip2, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
 	if err := a.checkEntries(r.File); err != nil {
 		return nil, err
