@@ -64,8 +64,10 @@ func (h Heading) matches(stems []string) bool {
 	return hasOwn
 }
 
+// hasWord also reads text without its hyphens, so that "email" finds "E-mail".
 func hasWord(text, stem string) bool {
-	return slices.ContainsFunc(wordsOf(text), func(word string) bool { return strings.HasPrefix(word, stem) })
+	words := wordsOf(text + " " + strings.ReplaceAll(text, "-", ""))
+	return slices.ContainsFunc(words, func(word string) bool { return strings.HasPrefix(word, stem) })
 }
 
 func wordsOf(text string) []string {

@@ -38,7 +38,7 @@ func smallManual() fstest.MapFS {
 	return fstest.MapFS{
 		"README.md":      {Data: []byte("## Use\n| [B](use/b.md) | x |\n| [A](reference/a.md) | x |\n")},
 		"use/b.md":       {Data: []byte("# Upgrading\n## HTTPS\n```sh\n# restic\n```\n## A lost `password`\nReset it.\n")},
-		"reference/a.md": {Data: []byte("# Limits\n## HTTP\n## Passwords\n" + strings.Repeat("## Row\n", maxMatches+1))},
+		"reference/a.md": {Data: []byte("# Limits\n## HTTP\n## E-mail\n## Passwords\n" + strings.Repeat("## Row\n", maxMatches+1))},
 		"moved.txt":      {Data: []byte("# A comment\na#old b#a-lost-password\na#gone b\n")},
 	}
 }
@@ -50,6 +50,7 @@ func TestSearch(t *testing.T) {
 		"PASSWORDS":                   "b#a-lost-password a#passwords",
 		"password limit":              "a#passwords",
 		"password other":              "",
+		"email":                       "a#e-mail",
 		"word":                        "",
 		"restic":                      "",
 		" ?":                          "",
