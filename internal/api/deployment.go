@@ -20,6 +20,7 @@ type ServiceSpec struct {
 	Env      map[string]string `json:"env,omitempty"`
 	Volume   bool              `json:"volume,omitempty"`   // it has a lasting directory, and runs only on the host of that
 	Mounts   []string          `json:"mounts,omitempty"`   // paths of the app that lie on the volume; they imply Volume
+	Layout   string            `json:"layout,omitempty"`   // of a process's mounts: workdir, data-dir or auto; empty keeps it
 	Check    string            `json:"check,omitempty"`    // a path that a healthy instance answers with 2xx
 	Protocol string            `json:"protocol,omitempty"` // as in [Instance]
 
@@ -62,6 +63,13 @@ type ServiceSpec struct {
 	Endpoints []Endpoint `json:"endpoints,omitempty"`
 }
 
+// A process reaches a mount by two names, of which one is a link. The layout says which one is the real file or folder.
+const (
+	LayoutWorkDir = "workdir"  // PATH in its working directory
+	LayoutDataDir = "data-dir" // $DATA_DIR/PATH
+	LayoutAuto    = "auto"     // in a request: choose again, by the program's code and settings
+)
+
 // DefaultGrace is the grace period of a service that names none.
 const DefaultGrace = "10s"
 
@@ -100,6 +108,7 @@ type Deployment struct {
 	Failure   string             `json:"failure,omitempty"`  // why the source's newest commit is not deployed
 	Stopped   bool               `json:"stopped,omitempty"`  // it has no versions, and its instances are draining
 	Spec      *ServiceSpec       `json:"spec,omitempty"`     // for admins only
+	Layout    map[string]string  `json:"layout,omitempty"`   // as in [Volume]; for admins only
 
 	CrashLoop  string `json:"crash_loop,omitempty"` // how often the current version has crashed, and why
 	Unreadable string `json:"unreadable,omitempty"` // why the last poll of its git source has failed
@@ -135,6 +144,8 @@ type Volume struct {
 	// State is "used"; "kept" while the service is stopped or does without it; "away" while its host is unreachable;
 	// "missing" if that host has lost it; or "spare" for a directory that the service is not bound to.
 	State string `json:"state"`
+	// Layout has "workdir" or "data-dir" for each mount of a process, if the deployment stores that.
+	Layout map[string]string `json:"layout,omitempty"`
 }
 
 // VolumeHost is the request of PUT volumes/{service}, and of POST volumes/{service}/move.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
 	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/storage"
@@ -31,6 +32,8 @@ type VolumeCopies struct {
 
 	scratch string
 	fetched []string
+	// onDoubt is told of a volume that is copied although a container may write to it. Without it, the copy fails.
+	onDoubt func(service string, doubt error)
 }
 
 // Supplement copies each volume to scratch space, so that a slow backup does not prolong the pause of its service.
@@ -39,6 +42,10 @@ func (c *VolumeCopies) Supplement(ctx context.Context, to *storage.Supplement) e
 	here, err := volume.In(c.DataDir).List()
 	if err != nil {
 		return err
+	}
+	c.onDoubt = func(service string, doubt error) { // a backup must not depend on the engine
+		why := "the volume may have changed during its copy: " + doubt.Error()
+		to.Lacks = append(to.Lacks, storage.BackupItem{Kind: "pause", Count: 1, Names: []string{service}, Why: why, Expected: true})
 	}
 	err = c.addOthers(ctx, to, here)
 	held := slices.Clone(c.fetched)
@@ -142,15 +149,31 @@ func (c *VolumeCopies) inScratch(ctx context.Context, service string, write func
 func (c *VolumeCopies) pack(ctx context.Context, service string, to io.Writer) (err error) {
 	volumes := volume.In(c.DataDir)
 	release := func() error { return nil }
+	goesOn := func(err error) bool {
+		if c.onDoubt == nil || !errors.Is(err, engine.ErrInDoubt) {
+			return false
+		}
+		c.onDoubt(service, err)
+		return true
+	}
 	if c.Runtime != nil {
-		release, err = c.Runtime.hold(ctx, service)
-	} else {
-		err = child.AwaitUnlocked(ctx, volumes.LockPath(service))
+		release, err = c.Runtime.holdDespite(ctx, service, goesOn)
+	} else if err = c.freeAtStoppedNode(ctx, service); goesOn(err) {
+		err = nil
 	}
 	if err != nil {
 		return err
 	}
 	return errors.Join(volumes.Pack(ctx, service, to), release())
+}
+
+// freeAtStoppedNode returns when nothing that a killed node has left uses the volume of service.
+func (c *VolumeCopies) freeAtStoppedNode(ctx context.Context, service string) error {
+	containers := engine.NewOwner(c.Store.Node().String(), c.DataDir)
+	if err := child.AwaitUnlocked(ctx, volume.In(c.DataDir).LockPath(service)); err != nil || !containers.IsMarked(service) {
+		return err
+	}
+	return containers.FreeVolume(ctx, service)
 }
 
 // fetchState names the stored time of the last backup that has fetched a volume. No such name begins another.

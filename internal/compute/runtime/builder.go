@@ -10,8 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/artifact"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
+	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/compute/runtime/scratch"
@@ -30,7 +32,7 @@ const refusedTime = 5 * time.Second
 // returns that host.
 func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress) (storage.NodeID, error) {
 	v, hosts := q.Version, r.hosts()
-	var refusals []string
+	var refusals refusals
 	var occupied []storage.NodeID
 	ranked := r.rank(hosts, v)
 	if at := slices.IndexFunc(ranked, func(p placement.Host) bool { return v.mayRunOn(hosts[p.ID].id) }); at > 0 {
@@ -53,14 +55,32 @@ func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress)
 			}
 			return h.id, err
 		default:
-			refusals = append(refusals, fmt.Sprintf("%s: %v", h.name, err))
+			refusals = refusals.with(h.name, err)
 		}
 	}
 	if len(occupied) > 0 && len(refusals) == 0 {
 		report(untriedNote)
 		return occupied[0], nil
 	}
-	return storage.NodeID{}, cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build and start it: %s", strings.Join(refusals, "; ")))
+	return storage.NodeID{}, cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build and start it: %s", refusals))
+}
+
+// refusals has each reason for which hosts have failed once, in the order of their first use.
+type refusals []refusal
+
+type refusal struct{ hosts, reason string }
+
+func (all refusals) with(host string, err error) refusals {
+	at := slices.IndexFunc(all, func(r refusal) bool { return r.reason == err.Error() })
+	if at < 0 {
+		return append(all, refusal{hosts: host, reason: err.Error()})
+	}
+	all[at].hosts += ", " + host
+	return all
+}
+
+func (all refusals) String() string {
+	return strings.Join(api.Map(all, func(r refusal) string { return r.hosts + ": " + r.reason }), "; ")
 }
 
 // buildAndTry builds a version unless it has an artifact, and sees whether it becomes healthy.
@@ -130,7 +150,7 @@ func (i *instance) try(ctx context.Context, lenient bool) (a reply, err error) {
 	case a.Untried && lenient && ctx.Err() == nil:
 		i.log.note("warning: it goes on, because it may need its release step to start; the trial has failed: %v", err)
 	default:
-		a.Faulty = driver.Sandboxed(i.v.Plan.Driver) // a process or container also depends on what its host has installed
+		a.Faulty = driver.Sandboxed(i.v.Plan.Driver) || child.IsFault(err) // else it may lack what another host has installed
 		return a, fmt.Errorf("the service failed to start: %w", err)
 	}
 	return a, nil

@@ -39,7 +39,7 @@ func volumesExtension() extension {
 }
 
 func extensions() []extension {
-	return []extension{appsExtension(), mountsExtension(), h2cExtension(), volumesExtension()}
+	return []extension{appsExtension(), mountsExtension(), h2cExtension(), volumesExtension(), layoutsExtension()}
 }
 
 // bornState names a stored value: the node's store was empty when a release with the capability opened it.
@@ -146,9 +146,10 @@ func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, r
 	if refusal, refused := errors.AsType[*route.Error](err); refused {
 		report.printf("warning: a mount that the program deletes comes back, because this version runs without %s; %s", refusal.Detail, refusal.Next)
 		v.OnVolume = false
-		return nil
+	} else if err != nil {
+		return err
 	}
-	return err
+	return g.admitLayout(ctx, v, confirmed, report)
 }
 
 // mayActivate is [capability.Check] for a version, and names its settings in a refusal. It also spares the wikis of

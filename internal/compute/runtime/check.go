@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -54,7 +55,11 @@ func (i *instance) check(ctx context.Context) error {
 	io.CopyN(io.Discard, response.Body, 4<<10)
 	if path != "" && response.StatusCode/100 != 2 {
 		i.checkAs.refused()
-		return fmt.Errorf("its health check returns %d", response.StatusCode)
+		err := fmt.Errorf("its health check returns %d", response.StatusCode)
+		if response.StatusCode < http.StatusInternalServerError { // the path is wrong, and not what the program depends on
+			return child.Blame(err)
+		}
+		return err
 	}
 	i.checkAs.accepted = true
 	return nil

@@ -50,6 +50,9 @@ func (h *host) giveVolume(ctx context.Context, q request, report progress) error
 	if err := awaitEnds(ctx, ending); err != nil {
 		return err
 	}
+	if err := h.freeIfUnused(ctx, service); err != nil {
+		return err
+	}
 	dir := r.volumes.Dir(service)
 	defer dir.Leftovers().Remove() // the next start would, too
 	if err := volume.LeftoversOf(r.cfg.DataDir, service).CopyTo(dir.Leftovers()); err != nil {

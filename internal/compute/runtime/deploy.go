@@ -50,6 +50,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err != nil {
 		return nil, err
 	}
+	chooseAgain := v.takeLayoutFlag(old, report)
 	if old.Current != nil {
 		reportChanges(old.Current, v, report)
 	}
@@ -80,6 +81,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	if err := r.warnOfLoss(ctx, old, v, report); err != nil && !o.confirmed {
 		return nil, err
 	}
+	if err := inheritLayout(ctx, r, old, v, chooseAgain); err != nil {
+		return nil, err
+	}
 	build := planTrial(ctx, r, old, v)
 	build.Lenient = mayFailTrial(old, o)
 	if build.NoTrial {
@@ -93,6 +97,9 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		return nil, err
 	}
 	hint = "" // the plan works
+	if err := completeLayout(ctx, r, v, report); err != nil {
+		return nil, err
+	}
 	if err := r.gate.activate(ctx, v, report); err != nil {
 		return nil, err
 	}
@@ -124,7 +131,8 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 
 // repeats reports whether a version has the source and the settings of another, which may be nil.
 func (v *version) repeats(other *version) bool {
-	return other != nil && v.Source == other.Source && v.Expand == other.Expand && len(changes(&other.Spec, &v.Spec)) == 0
+	return other != nil && v.Source == other.Source && v.Expand == other.Expand &&
+		v.keepsLayoutOf(other) && len(changes(&other.Spec, &v.Spec)) == 0
 }
 
 // follow completes a version that has its plan, as the next one of a deployment.

@@ -292,3 +292,11 @@ func TestGuestThatGainsItsFilesGetsAWarning(t *testing.T) {
 		}
 	})
 }
+
+func TestFailureOfSeveralHostsIsReportedOnce(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		m.addHosts("a", "b")
+		m.respond(func(string, request) reply { return reply{Error: "exit status 1"} })
+		wantText(t, m.change("deployments", webRequest).Error, "start it: a, b: exit status 1")
+	})
+}

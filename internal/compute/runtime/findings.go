@@ -16,7 +16,7 @@ func (r *Runtime) Findings() (all []api.Finding) {
 		return []api.Finding{{Level: api.LevelAct, About: "services", Text: err.Error(), Do: "check the disk"}}
 	}
 	hosts := r.hosts()
-	all = r.Volumes.findings(hosts)
+	all = append(r.Volumes.findings(hosts), r.host.orphanFindings()...)
 	for _, name := range slices.Sorted(maps.Keys(deployments)) {
 		all = append(all, r.deploymentFindings(deployments[name], hosts)...)
 		all = append(all, r.strayFindings(&deployments[name].Current.Spec, hosts)...)

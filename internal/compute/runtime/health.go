@@ -75,14 +75,13 @@ func (i *instance) awaitHealth() error {
 		}
 		if err == errNoResponse && !explained && time.Since(begun) > explainTime {
 			explained = true
-			if cause, _ := i.explainSilence(); cause != "" {
+			if cause, _, _ := i.explainSilence(); cause != "" {
 				i.log.note("still waiting: %v%s", err, cause)
 			}
 		}
 		if !task.Sleep(ctx, min(2*time.Millisecond+time.Since(begun)/20, reconcileEvery)) {
 			if err == errNoResponse && !driver.Sandboxed(i.v.Plan.Driver) {
-				cause, hint := i.explainSilence()
-				err = fmt.Errorf("%w%s; %s", err, cause, hint)
+				err = i.silenceError()
 			}
 			return cmp.Or(context.Cause(i.ctx), fmt.Errorf("not healthy after %s: %w", time.Since(begun).Round(time.Second), err))
 		}
@@ -92,25 +91,48 @@ func (i *instance) awaitHealth() error {
 // explainTime is after how long a start says what it waits for. It goes on, as a program may open other ports first.
 const explainTime = 5 * time.Second
 
-// explainSilence continues the text of errNoResponse with what is known, and says what may help.
-func (i *instance) explainSilence() (cause, hint string) {
+// silenceError is errNoResponse with its explanation.
+func (i *instance) silenceError() error {
+	cause, hint, isFault := i.explainSilence()
+	err := fmt.Errorf("%w%s; %s", errNoResponse, cause, hint)
+	if isFault {
+		return child.Blame(err)
+	}
+	return err
+}
+
+// explainSilence continues the text of errNoResponse with what is known, and says what may help. isFault says that
+// the program would be as silent on any other host.
+func (i *instance) explainSilence() (cause, hint string, isFault bool) {
 	const otherVariable = "if it reads its port from another variable, add --env 'NAME=$PORT'"
 	ctx, cancel := context.WithTimeout(i.ctx, probeTime)
 	defer cancel()
 	conn, err := i.guest.Dial(ctx)
 	if err != nil {
 		if ports := i.guest.Ports(); len(ports) > 0 {
-			return ", but listens on port " + words.List(api.Map(ports, strconv.Itoa)), "make it use $PORT, or " + otherVariable
+			cause = ", but listens on port " + words.List(api.Map(ports, strconv.Itoa))
+			return cause, "make it use $PORT, or " + otherVariable, len(ports) > len(i.v.Spec.Sidecars) // each may have one
 		}
-		return "", otherVariable
+		return "", otherVariable, false
 	}
 	switch greets := h2c.Greets(ctx, conn); {
 	case greets && !i.v.Spec.speaksH2C():
-		return " to HTTP/1.1, but to HTTP/2", "for gRPC, add --protocol h2c"
+		return " to HTTP/1.1, but to HTTP/2", "for gRPC, add --protocol h2c", true
 	case !greets && i.v.Spec.speaksH2C():
-		return " to HTTP/2 without TLS", "a server of HTTP/1.1 needs --protocol http"
+		return " to HTTP/2 without TLS", "a server of HTTP/1.1 needs --protocol http", true
+	case i.v.Plan.Driver == driver.Container:
+		return "", i.portHint() + "; " + otherVariable, true
 	}
-	return "", otherVariable
+	return "", otherVariable, false
+}
+
+// withCaveat adds the guest's caveat, if it has one, to err, the result of its start. The failure then no longer counts
+// as the program's fault, because another host may run it as its image asks.
+func (i *instance) withCaveat(err error) error {
+	if !child.IsFault(err) || i.guest.Caveat() == "" {
+		return err
+	}
+	return fmt.Errorf("%v (%s)", err, i.guest.Caveat())
 }
 
 // staysHealthy is part of a trial. A program may answer once while it starts, and then hang or exit.

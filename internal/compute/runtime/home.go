@@ -40,9 +40,6 @@ func sameHome(a, b *home) bool { return a == b || a != nil && b != nil && a.Node
 func (v *version) mayRunOn(node storage.NodeID) bool { return v.Home == nil || v.Home.Node == node }
 
 func (s *spec) checkVolume() error {
-	if _, set := s.Env[driver.DataVariable]; s.Volume && set {
-		return route.BadRequest("env", "with --volume, erwik sets %s itself", driver.DataVariable)
-	}
 	if s.Volume && (s.Min > 1 || s.PerNode) {
 		return route.BadRequest("volume", "one instance uses it, so it goes with neither --per-node nor a --min above 1")
 	}
@@ -77,7 +74,7 @@ func (i *instance) mountVolume(p *driver.Program) error {
 	case !i.v.Spec.Volume:
 		return nil
 	case i.onTrial:
-		p.Volume = filepath.Join(p.Dir, "data")
+		p.Volume, p.LiveVolume = filepath.Join(p.Dir, "data"), volumes.Dir(service)
 		return os.Mkdir(p.Volume, 0o700)
 	case !volumes.Has(service): // an empty one would hide the loss
 		return errors.New("its volume is missing; see: erwik volume --help")

@@ -87,6 +87,7 @@ func (r *Runtime) withProgram(ctx context.Context, v *version, use func(*driver.
 		Image: v.Image, Command: s.Command, Sidecars: s.Sidecars, Env: s.Env, Memory: s.memory(), Timeout: s.timeout(),
 		CPUs: s.CPUs, Grace: s.grace(), Cache: r.scratch.CodeCache(v.Artifact), Log: io.Discard,
 		AllowHosts: s.AllowHosts, Mounts: s.Mounts, Expand: v.Expand, Defaults: v.Defaults, OnVolume: v.OnVolume,
+		Service: s.Name, Containers: r.containers, Layout: v.Layout,
 	}
 	if v.Plan.Driver == driver.Process {
 		p.Command, p.Built = v.command(), v.Plan.Build != "" || v.Plan.Start != ""
@@ -168,7 +169,8 @@ func (i *instance) run(use func() error) (err error) {
 		defer i.stopGuest()
 		healthy := make(chan struct{})
 		watching.Go(func() { i.end(i.watchProcess(healthy)) })
-		if err = i.awaitHealth(); err == nil {
+		watching.Go(func() { i.choosePort(healthy) })
+		if err = i.withCaveat(i.awaitHealth()); err == nil {
 			i.healthyAt = time.Now()
 			i.prepareRescue(p.Dir)
 			close(healthy)

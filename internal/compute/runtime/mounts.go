@@ -65,17 +65,22 @@ func (v *version) withMountsOf(later *version) *version {
 	if v == nil || v.Plan.Driver != later.Plan.Driver {
 		return v
 	}
+	if !v.Spec.Volume && v.Spec.setsDataDir() && !layoutsExtension().isUsedBy(later) { // older nodes would refuse the result
+		return v
+	}
 	next := *v
 	s := &next.Spec
 	s.Mounts = stray.Merge(s.Mounts, later.Spec.Mounts...)
 	if !s.Volume {
 		next.ReleaseID = "" // it has run
+		s.Env = envWithDataDirOf(s, &later.Spec)
 	}
 	s.Volume, s.Min, s.PerNode, next.Home = true, min(s.Min, 1), false, later.Home
 	if slices.Equal(s.Mounts, v.Spec.Mounts) || next.check() != nil {
 		return v
 	}
 	next.OnVolume = later.OnVolume
+	next.Layout = mergeLayouts(later.Layout, v.Layout)
 	return next.at(later.Home)
 }
 

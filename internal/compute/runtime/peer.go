@@ -42,6 +42,10 @@ const (
 	opGiveVolume    = "give-volume" // move it to a host
 	opTakeVolume    = "take-volume" // fetch it from a host that gives it
 	opStartMoved    = "start-moved" // or bind it back to a host, and say so by Faulty
+
+	// Nodes with [capability.Layouts] also know these.
+	opFreeVolume = "free-volume" // remove the containers that are left on it; Found says that the request is known
+	opLayout     = "layout"      // say with which one a version starts there
 )
 
 const (
@@ -83,6 +87,7 @@ type reply struct {
 	Probes   bool          `json:"probes,omitempty"`  // see [version.Probes]
 	Stray    driver.Fate   `json:"stray,omitzero"`
 	Ports    []int         `json:"ports,omitempty"`
+	Layout   driver.Layout `json:"layout,omitempty"`
 	Occupied bool          `json:"occupied,omitempty"` // there was no trial, because live sidecars have its ports
 	Binding  int           `json:"binding,omitempty"`  // the last one that a host knows which cannot wake a service
 
@@ -192,6 +197,9 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 		return reply{}, r.releaseWithoutVolume(ctx, q.Version, report)
 	case q.Op == opStray && q.Version != nil:
 		return r.host.strayReply(ctx, q.Version)
+	case q.Op == opLayout && q.Version != nil && q.Version.check() == nil:
+		layout, err := r.host.findLayout(ctx, q.Version)
+		return reply{Layout: layout}, err
 	case q.Op == opWake:
 		return r.host.wakeReply(ctx, q.Service)
 	case q.Op == opPorts && q.Version != nil:
@@ -205,6 +213,8 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 		return reply{}, r.host.giveVolume(ctx, q, report)
 	case q.Op == opTakeVolume && validService(q.Service) && q.Host != nil:
 		return reply{}, r.host.takeVolume(ctx, q, report)
+	case q.Op == opFreeVolume && validService(q.Service):
+		return reply{Found: true}, r.host.freeIfUnused(ctx, q.Service)
 	case q.Op == opStartMoved:
 		return r.host.startMoved(ctx, q)
 	case q.Op == opCreateVolume && validService(q.Service):

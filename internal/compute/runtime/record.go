@@ -28,11 +28,13 @@ type deployment struct {
 	Binding int `json:"binding,omitempty"`
 	// NoDefaults says that a stopped service has written its volume as a process without [version.Defaults].
 	NoDefaults bool `json:"no_defaults,omitempty"`
+	// Layout is that of a stopped service, for its next version.
+	Layout driver.Layout `json:"layout,omitempty"`
 }
 
 // stopped returns what remains of a deployed service after a stop.
 func (d deployment) stopped() deployment {
-	return deployment{Home: d.Home, NoDefaults: d.Current.Plan.Driver == driver.Process && !d.Current.Defaults}
+	return deployment{Home: d.Home, Layout: d.layout(), NoDefaults: d.Current.Plan.Driver == driver.Process && !d.Current.Defaults}
 }
 
 // version is an artifact with its settings. It never changes once it is recorded.
@@ -61,6 +63,8 @@ type version struct {
 	Untried   bool   `json:"untried,omitempty"` // it has failed its trial, which has no release step
 	// OnVolume puts the working directory of a process with mounts on its volume.
 	OnVolume bool `json:"on_volume,omitempty"`
+	// Layout also remembers the mounts of earlier versions. Without it, each start guesses.
+	Layout driver.Layout `json:"layout,omitzero"`
 	// FreeHost is the ID of a host on which the ports of the previous version's sidecars were free.
 	FreeHost string `json:"free_host,omitempty"`
 }
@@ -123,7 +127,8 @@ func (r *Runtime) deployment(service string) (deployment, error) {
 func (r *Runtime) recordOf(service string) (deployment, error) {
 	record, err := r.table.Get(service)
 	if err == nil && !usable(record) {
-		return deployment{Home: record.Value.Home, Binding: record.Value.Binding, NoDefaults: record.Value.NoDefaults}, nil
+		d := record.Value
+		return deployment{Home: d.Home, Binding: d.Binding, NoDefaults: d.NoDefaults, Layout: d.Layout}, nil
 	}
 	return record.Value, err
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/artifact"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
 	"github.com/erwik/erwik/internal/compute/runtime/scratch"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -82,21 +83,22 @@ type Registry interface {
 type Runtime struct {
 	Volumes *VolumeReport
 
-	cfg       Config
-	self      storage.NodeID
-	table     deploymentTable
-	facts     *fact.Table[hostEntry]
-	host      *host
-	volumes   volume.Folder
-	scratch   scratch.Space
-	artifacts *artifact.Maker
-	sources   sourceReader
-	gate      capabilityGate
-	logs      logs
-	troubles  *troubles
-	loads     loadHistory
-	flows     atomic.Pointer[[]api.Flow]
-	domains   atomic.Pointer[domains]
+	cfg        Config
+	self       storage.NodeID
+	table      deploymentTable
+	facts      *fact.Table[hostEntry]
+	host       *host
+	volumes    volume.Folder
+	containers *engine.Owner
+	scratch    scratch.Space
+	artifacts  *artifact.Maker
+	sources    sourceReader
+	gate       capabilityGate
+	logs       logs
+	troubles   *troubles
+	loads      loadHistory
+	flows      atomic.Pointer[[]api.Flow]
+	domains    atomic.Pointer[domains]
 
 	tasks *task.Group
 	ctx   context.Context // of tasks
@@ -117,6 +119,7 @@ var errClosed = errors.New("the node is shutting down")
 func Open(cfg Config) (*Runtime, error) {
 	r := &Runtime{cfg: cfg, self: cfg.Store.Node(), claimed: make(map[string]bool)}
 	r.scratch = scratch.Space{DataDir: cfg.DataDir, CacheDir: cfg.CacheDir, DiskFull: cfg.Store.DiskFull}
+	r.containers = engine.NewOwner(r.self.String(), cfg.DataDir)
 	r.artifacts = artifact.NewMaker(cfg.Blobs, r.scratch)
 	r.sources = sourceReader{artifacts: r.artifacts, script: cfg.Script}
 	r.gate = capabilityGate{store: cfg.Store, capabilities: cfg.Capabilities, log: cfg.Logger, isBornCapable: r.askBorn}
@@ -151,6 +154,9 @@ func Open(cfg Config) (*Runtime, error) {
 // Start offers this node as a host, if it has drivers, and follows the deployments.
 func (r *Runtime) Start() error {
 	r.tasks.Go(r.follow)
+	if r.host.mayHaveContainers() {
+		r.tasks.Go(r.host.sweepOrphans)
+	}
 	if len(r.cfg.Drivers) == 0 {
 		return nil
 	}

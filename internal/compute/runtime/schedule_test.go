@@ -20,6 +20,7 @@ func (m *mesh) Deliver(w http.ResponseWriter, r *http.Request, _ string) {
 }
 
 func TestOnlyTheBestHostKeepsTheSchedule(t *testing.T) {
+	t.Setenv("PATH", t.TempDir()) // the host must not find the engine of this machine
 	inMesh(t, Offer{Drivers: []string{"container"}, Capacity: 1, Cost: 5}, func(t *testing.T, m *mesh) {
 		m.addHosts("a")
 		v := &version{ID: "v1", Spec: webSpec(), Plan: build.Plan{Driver: "container"}}

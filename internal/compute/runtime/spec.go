@@ -58,6 +58,7 @@ func (s *spec) check() error {
 		{"name", validService(s.Name), "up to 63 of a-z, 0-9 and inner dashes"},
 		{"driver", badDriver == nil, "wasm, js, static, process or container"},
 		{"protocol", api.ValidProtocol(s.Protocol), "http or h2c"},
+		{"layout", slices.Contains([]string{"", api.LayoutWorkDir, api.LayoutDataDir, api.LayoutAuto}, s.Layout), "workdir, data-dir or auto"},
 		{"min", s.Min >= 0, "0 or more"},
 		{"max", s.Max >= max(1, s.Min) && s.Max <= 1000, "1 to 1000, and at least min"},
 		{"cost", s.Cost >= 1 && s.Cost <= 1e6, "1 to 1000000"},

@@ -63,6 +63,7 @@ func (d deployment) describe(hosts hostViews, reader route.Principal) api.Deploy
 	}
 	if page, _, isPage := d.Current.Spec.page(); reader.Can(route.Admin) && (!isPage || reader.CanRead(page)) {
 		out.Spec = (*api.ServiceSpec)(&d.Current.Spec)
+		out.Layout = d.Current.layoutOfMounts()
 	}
 	return out
 }

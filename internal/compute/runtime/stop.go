@@ -50,7 +50,7 @@ func awaitLastWrite(ctx context.Context, r *Runtime, v *version) (warnings []str
 		case h == nil:
 			return []string{v.Home.Name + " has the volume, and is away; the program may go on writing there until that host hears of this"}
 		case len(h.instances[v.Spec.Name]) == 0:
-			return nil
+			return warnOfOrphan(ctx, r, v)
 		case h.DiskFull, !task.Sleep(ctx, 20*time.Millisecond):
 			return []string{"the program may still write to its volume on " + h.name + "; see: erwik ps"}
 		}

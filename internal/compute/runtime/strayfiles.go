@@ -43,6 +43,9 @@ func (s *spec) remedy(files stray.Report) string {
 	}
 	if mounts := stray.Merge(s.Mounts, files.Mounts...); !slices.Equal(mounts, s.Mounts) {
 		flags := mountFlags(mounts)
+		if files.MayReadDataDir && !s.Volume && !s.setsDataDir() {
+			flags += " --env " + driver.DataVariable + "=" // it stays unset
+		}
 		if s.Min > 1 || s.PerNode {
 			flags += " --min 1 --per-node=false"
 		}
@@ -140,6 +143,9 @@ func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version,
 func reportFate(fate driver.Fate, host string, old, next *version, report progress) {
 	if len(fate.Taken) > 0 {
 		report.printf("what the instance on %s has written to %s moves to the volume", host, words.List(fate.Taken))
+	}
+	if fate.Lost.MayReadDataDir && len(fate.Taken)+len(fate.Restored) > 0 && !old.Spec.Volume && !next.Spec.setsDataDir() {
+		report.printf("warning: the volume also sets DATA_DIR; %s", old.Spec.dataDirRemedy())
 	}
 	if len(fate.Aside) > 0 {
 		report.printf("warning: the volume has %s already; what the instance on %s has written there is set aside in volumes/%s/%s",

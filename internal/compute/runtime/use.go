@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/lib/task"
 )
@@ -38,6 +38,8 @@ func (p *pauses) since(when time.Time) bool {
 type volumeUse struct {
 	sync.Mutex
 	by *instance // whose guest runs; may be nil
+	// inDoubt says that the engine has not confirmed the end of the last container. It needs no lock.
+	inDoubt atomic.Bool
 }
 
 func (r *Runtime) useOf(service string) *volumeUse {
@@ -59,7 +61,7 @@ func (i *instance) startGuest(d driver.Driver, p *driver.Program) (err error) {
 	use := i.r.useOf(i.v.Spec.Name)
 	use.Lock()
 	defer use.Unlock()
-	if err := child.AwaitUnlocked(i.ctx, p.Lock); err != nil {
+	if err := i.r.host.freeVolume(i.ctx, i.v.Spec.Name, i.v.Plan.Driver == driver.Container); err != nil {
 		return err
 	}
 	if now, err := i.r.recordOf(i.v.Spec.Name); err != nil || !now.isBoundTo(i.r.self) { // the host has decided on an older record
@@ -93,6 +95,9 @@ func (i *instance) stopGuest() {
 	if !i.hasVolume() {
 		return
 	}
+	if i.v.Plan.Driver == driver.Container {
+		i.confirmEnd()
+	}
 	if err := handover.Volume.RemoveWorkDir(); err != nil { // the next start tries again
 		i.log.note("its working directory could not be removed: %v", err)
 	}
@@ -100,12 +105,17 @@ func (i *instance) stopGuest() {
 
 // hold keeps everything from changing the directory of a service, until release.
 func (r *Runtime) hold(ctx context.Context, service string) (release func() error, err error) {
+	return r.holdDespite(ctx, service, func(error) bool { return false })
+}
+
+// holdDespite is hold, but asks goesOn whether to do without the certainty that earlier programs have ended.
+func (r *Runtime) holdDespite(ctx context.Context, service string, goesOn func(error) bool) (release func() error, err error) {
 	use := r.useOf(service)
 	for {
 		use.Lock()
 		i := use.by
 		if i == nil {
-			if err := child.AwaitUnlocked(ctx, r.volumes.LockPath(service)); err != nil {
+			if err := r.host.freeVolume(ctx, service, false); err != nil && !goesOn(err) {
 				use.Unlock()
 				return nil, err
 			}

@@ -62,7 +62,10 @@ func allVolumes(table deploymentTable, hosts hostViews) (all []api.Volume, err e
 		if d.Home == nil {
 			continue
 		}
-		v := api.Volume{Service: record.Key, Node: d.Home.Name, NodeID: d.Home.Node.String(), State: volumeKept}
+		v := api.Volume{Service: record.Key, Node: d.Home.Name, NodeID: d.Home.Node.String(), State: volumeKept, Layout: d.Layout}
+		if d.Current != nil {
+			v.Layout = d.Current.layoutOfMounts()
+		}
 		switch h := hosts[v.NodeID]; {
 		case h == nil:
 			v.State = volumeAway
@@ -190,6 +193,7 @@ func (v volumeAPI) delete(c route.Call) error {
 		}
 	}
 	next := d
+	next.Layout = nil
 	if next.Home = nil; d.Previous != nil && d.Previous.Home != nil {
 		next.Previous = nil
 	}

@@ -20,6 +20,7 @@ const (
 	Volumes      = "volumes"       // it knows a working directory in a volume, and the mounts in that
 
 	LargeFiles = "large-files" // it reads files above 64 MiB, and leaves them out of git
+	Layouts    = "layouts"     // it obeys the stored layout of mounts, and a service's own DATA_DIR beside a volume
 )
 
 // row says what the activation of a capability means.
@@ -48,6 +49,8 @@ func rowOf(capability string) row {
 		return row{"0.6.0", storage.MarkChoices, lackedBy}
 	case LargeFiles:
 		return row{"0.7.0", storage.MarkLargeFiles, "these nodes have not announced that they take files above 64 MiB: %s"}
+	case Layouts:
+		return row{"0.7.0", storage.MarkLargeFiles, lackedBy}
 	default: // Sharing
 		return row{"0.3.0", nil, lackedBy}
 	}

@@ -111,11 +111,11 @@ func translate(spec api.ServiceSpec, image string) (w workload, notes []string, 
 	if cooldown > maxStabilization {
 		notes = append(notes, "cooldown is one hour, the most that an autoscaler allows")
 	}
-	data := spec.Env[driver.DataVariable]
+	var volume string
 	if spec.Volume {
-		data = "/data"
+		volume = "/data"
 	}
-	spec.Env = driver.Expand(spec.Env, "8080", data) // as the template and the notes have them
+	spec.Env = driver.OwnVariables(spec.Env, "8080", volume) // as the template and the notes have them
 	w = workload{
 		ServiceSpec: spec, MemoryBytes: words.ParseSize(spec.Memory), Stabilization: int(min(cooldown, maxStabilization).Seconds()),
 		Containers: []api.Sidecar{{Image: image, Command: spec.Command}},

@@ -20,6 +20,7 @@ func supported() []string {
 		capability.H2C,
 		quorum.WideVotesCapability,
 		capability.LargeFiles,
+		capability.Layouts,
 	}
 }
 

@@ -5,18 +5,15 @@ package build
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/bundle"
@@ -117,7 +114,7 @@ func (b *Build) openArtifact(dir *os.Root) (io.ReadCloser, error) {
 	case b.Driver == driver.Process || b.Driver == driver.Static:
 		return bundle.Reader(dir.FS(), "."), nil
 	case b.Language == dockerfile:
-		return os.Open(filepath.Join(b.Work, "image"))
+		return os.Open(b.imagePath())
 	case b.Language == verbatim && len(b.Files) == 1:
 		name = b.Files[0]
 	}
@@ -125,24 +122,6 @@ func (b *Build) openArtifact(dir *os.Root) (io.ReadCloser, error) {
 		return nil, fmt.Errorf("%s is not a regular file", name)
 	}
 	return dir.Open(name)
-}
-
-// image builds a Dockerfile. Its steps run in containers, which see only the source.
-func (b *Build) image(ctx context.Context) (name string, err error) {
-	if _, err := exec.LookPath("docker"); err != nil {
-		return "", fmt.Errorf("%w: docker is not installed", ErrToolchain)
-	}
-	if _, err := b.root.Stat(path.Join(b.Dir, dockerfile)); err != nil { // the client would follow a link to anywhere
-		return "", err
-	}
-	name = "erwik-build:" + strings.ToLower(rand.Text())
-	return name, child.Run(ctx, child.Job{Commands: &child.Commands{
-		Dir: b.path(b.Dir), Env: child.DockerEnv(), FileSize: maxFile,
-		Steps: [][]string{
-			{"docker", "build", "--force-rm", "--label=erwik", "--tag", name, "."},
-			{"docker", "save", "--output", filepath.Join(b.Work, "image"), name},
-		},
-	}}, b.Log)
 }
 
 func (b *Build) compile(ctx context.Context) error {

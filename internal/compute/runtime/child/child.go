@@ -65,11 +65,12 @@ type Commands struct {
 	Env      []string
 	Steps    [][]string    // run one after the other; each must succeed
 	Daemons  [][]string    // then run together, until one ends; the first is stopped before the others
-	Cleanup  [][]string    // run in the end, even if the node has died
 	Output   string        // file for the standard output of the steps; empty: the log
 	FileSize int64         // limit of each written file; 0: none
 	Lock     string        // a file that stays locked while any of the commands runs; empty: none
 	Grace    time.Duration // between SIGTERM and SIGKILL
+	// Containers run in place of steps and daemons, until one ends. The first is stopped before the others.
+	Containers []Container
 	// Links are written back while the commands run, and after their end, even if the node has died.
 	Links     volume.Links
 	LinksLock string // a file that whoever does that keeps locked
@@ -77,9 +78,15 @@ type Commands struct {
 	Confine *Confinement
 }
 
-// TotalGrace allows for the first daemon, and then for the others.
+// Container is one that the child starts, and removes in the end.
+type Container struct {
+	Name string
+	Run  []string // the arguments of docker that start it in the background
+}
+
+// TotalGrace allows for the first daemon or container, and then for the others.
 func (c *Commands) TotalGrace() time.Duration {
-	if len(c.Daemons) > 1 {
+	if len(c.Daemons)+len(c.Containers) > 1 {
 		return 2 * c.Grace
 	}
 	return c.Grace
@@ -155,6 +162,9 @@ func (p *Process) run(started chan<- error) {
 	KillGroup(p.cmd.Process)
 	if failure.Len() > 0 {
 		p.err = errors.New(failure.String())
+	}
+	if p.cmd.ProcessState.ExitCode() == FaultStatus {
+		p.err = Blame(p.err)
 	}
 }
 

@@ -35,5 +35,5 @@ func WaitWithin(ctx context.Context, job Running, memory int64) error {
 
 // OutOfMemory returns the error for a limit, as it was written and in bytes.
 func OutOfMemory(written string, limit int64) error {
-	return fmt.Errorf("out of memory: the limit is %s; to raise it, add --memory %dMiB", written, max(512, 2*limit>>20))
+	return Blame(fmt.Errorf("out of memory: the limit is %s; to raise it, add --memory %dMiB", written, max(512, 2*limit>>20)))
 }

@@ -1,31 +1,25 @@
 package driver
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
-	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/child"
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
 )
 
-const (
-	containerPort = "8080"
-	containerData = "/data"
-	// dockerTime bounds one command that the node itself gives to the engine, such as a pull.
-	dockerTime = 3 * time.Minute
-)
+// containerData is where a container has its volume.
+const containerData = "/data"
 
 // container runs an image on Docker's default bridge. Sidecars share its network namespace.
 type container struct{}
@@ -39,123 +33,125 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 	if err != nil {
 		return job, fmt.Errorf("the Docker engine must run on this machine: %w", err)
 	}
-	if _, err := g.pickPort(); err != nil {
+	env := strings.Join(p.environment(strconv.Itoa(ContainerPort), containerData, node), "\n")
+	if err := os.WriteFile(p.envFile(), []byte(env), 0o600); err != nil {
 		return job, err
 	}
-	c := &child.Commands{Dir: p.Dir, Env: child.DockerEnv(), Output: os.DevNull, Grace: p.Grace, Lock: p.Lock}
-	if p.Volume != "" {
-		if err := shareVolume(p.Volume); err != nil {
-			return job, err
-		}
-	}
-	names := []string{"erwik-" + strings.ToLower(rand.Text())}
-	files := layer{container: names[0], image: p.Image, scratch: p.Dir}
-	g.files = files
-	if err := provideImage(ctx, c, p); err != nil {
+	l := layer{scratch: p.Dir, found: new(lastLook)}
+	if l.images, err = provideImages(ctx, p); err != nil {
 		return job, err
 	}
-	binds, err := files.binds(ctx, p)
-	if err != nil {
+	if l.claim, err = p.Containers.Claim(p.Service, p.Volume != "" && !p.Trial); err != nil {
 		return job, err
 	}
-	shared := volumeFlags(binds)
-	addContainer(c, p, names[0], append([]string{"--publish=" + g.address + ":" + containerPort}, shared...), p.Image, p.Command)
-	for i, sidecar := range p.Sidecars {
-		names = append(names, fmt.Sprintf("%s-%d", names[0], i+1))
-		flags := append([]string{"--network=container:" + names[0]}, shared...)
-		addContainer(c, p, names[i+1], flags, cmp.Or(sidecar.Image, p.Image), sidecar.Command)
+	g.cleanup = append(g.cleanup, l.claim.Release)
+	l.containers = []string{l.claim.Name}
+	for n := range p.Sidecars {
+		l.containers = append(l.containers, fmt.Sprintf("%s-%d", l.claim.Name, n+1))
 	}
-	g.containers = names
-	stop := []string{"docker", "stop", "-t", fmt.Sprint(math.Ceil(p.Grace.Seconds()))}
-	c.Cleanup = [][]string{slices.Concat(stop, names[:1])}
-	if sidecars := names[1:]; len(sidecars) > 0 {
-		c.Cleanup = append(c.Cleanup, slices.Concat(stop, sidecars))
-	}
-	c.Cleanup = append(c.Cleanup, append([]string{"docker", "rm", "--force", "--volumes"}, names...))
-	env := strings.Join(p.environment(containerPort, containerData, node), "\n") // in a file, to keep it out of the process list
-	return child.Job{Commands: c}, os.WriteFile(filepath.Join(p.Dir, "env"), []byte(env), 0o600)
+	g.files, g.containers, g.caveat = l, l.containers, caveatOf(p, l.images)
+	c := &child.Commands{Dir: p.Dir, Env: child.DockerEnv(), Grace: p.Grace, Lock: p.Lock}
+	c.Containers, err = l.planRuns(ctx, p, g)
+	return child.Job{Commands: c}, err
 }
 
-// provideImage gets the image into the engine. Only mounts need it before the start.
-func provideImage(ctx context.Context, c *child.Commands, p *Program) error {
-	if p.Artifact != nil {
+// envFile returns the path of the file that keeps the variables of containers out of the process list.
+func (p *Program) envFile() string { return filepath.Join(p.Dir, "env") }
+
+// planRuns returns how the containers of p and its sidecars are started, and gives g its ports.
+func (l layer) planRuns(ctx context.Context, p *Program, g *Guest) (all []child.Container, err error) {
+	mounts, err := l.volumeFlags(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	commands := [][]string{p.Command}
+	for _, sidecar := range p.Sidecars {
+		commands = append(commands, sidecar.Command)
+	}
+	for n, image := range l.images {
+		if commands[n], err = l.invocation(ctx, p, image, commands[n]); err != nil {
+			return nil, err
+		}
+	}
+	network, err := g.publish(p, l.images[0]) // last, so that others have little time to take the ports
+	if err != nil {
+		return nil, err
+	}
+	for n, name := range l.containers {
+		all = append(all, child.Container{Name: name, Run: slices.Concat(l.runFlags(p, name), network, mounts, commands[n])})
+		network = []string{"--network=container:" + l.containers[0]}
+	}
+	return all, nil
+}
+
+// runFlags returns the beginning of the arguments of docker that start a container of p under name.
+func (l layer) runFlags(p *Program, name string) []string {
+	return append([]string{
+		"run", "--detach", "--name", name, "--env-file=" + p.envFile(),
+		"--security-opt=no-new-privileges", "--log-driver=local", "--log-opt=max-size=1m",
+		fmt.Sprint("--memory=", p.Memory), fmt.Sprint("--cpus=", p.CPUs), fmt.Sprint("--stop-timeout=", math.Ceil(p.Grace.Seconds())),
+	}, l.claim.Flags...)
+}
+
+// provideImages gets the images of p and its sidecars into the engine, and returns them in that order.
+func provideImages(ctx context.Context, p *Program) (images []engine.Image, err error) {
+	names := []string{p.Image}
+	for _, sidecar := range p.Sidecars {
+		names = append(names, cmp.Or(sidecar.Image, p.Image))
+	}
+	for _, name := range names {
+		image, err := engine.InspectImage(ctx, name)
+		if err != nil {
+			image, err = fetchImage(ctx, p, name)
+		}
+		if err != nil {
+			return nil, err
+		}
+		images = append(images, image)
+	}
+	return images, nil
+}
+
+// fetchImage loads the image with name from the artifact of p, or pulls it if no build has made it.
+func fetchImage(ctx context.Context, p *Program, name string) (engine.Image, error) {
+	fetch := []string{"pull", "--quiet", "--", name}
+	if name == p.Image && p.Artifact != nil {
 		file, err := p.saveArtifact()
 		if err != nil {
-			return err
+			return engine.Image{}, err
 		}
-		load := []string{"docker", "load", "--quiet", "--input", file}
-		if len(p.Mounts) == 0 {
-			c.Steps = append(c.Steps, load)
-			return nil
+		defer os.Remove(file)
+		fetch = []string{"load", "--quiet", "--input", file}
+	}
+	if _, err := engine.Do(ctx, fetch...); err != nil {
+		return engine.Image{}, err
+	}
+	return engine.InspectImage(ctx, name)
+}
+
+// Caveat says in what this host does not run the guest as its images ask, which may explain a failure. It may be empty.
+func (g *Guest) Caveat() string { return g.caveat }
+
+func caveatOf(p *Program, images []engine.Image) string {
+	for _, image := range images {
+		if image.Architecture != runtime.GOARCH {
+			return fmt.Sprintf("the image is for %s, and this host is %s", image.Architecture, runtime.GOARCH)
 		}
-		_, err = docker(ctx, load[1:]...)
-		return err
 	}
-	if len(p.Mounts) == 0 {
-		return nil
+	if p.replacesUser() {
+		return fmt.Sprintf("with a volume, it runs as the node's user %d instead of the image's USER %s, which only a node that runs as root keeps",
+			os.Geteuid(), cmp.Or(images[0].Config.User, "root"))
 	}
-	_, err := docker(ctx, "image", "inspect", "--", p.Image)
-	if err != nil {
-		_, err = docker(ctx, "pull", "--quiet", "--", p.Image)
-	}
-	return err
-}
-
-// volumeFlags returns those of docker run for some folders, by their paths in the container.
-func volumeFlags(binds map[string]string) (flags []string) {
-	if len(binds) == 0 {
-		return nil
-	}
-	for _, target := range slices.Sorted(maps.Keys(binds)) {
-		flags = append(flags, "--mount=type=bind,"+csvField("source="+binds[target])+","+csvField("target="+target))
-	}
-	if os.Geteuid() != 0 { // the node must be able to back up and delete the files
-		flags = append(flags, fmt.Sprintf("--user=%d:%d", os.Geteuid(), os.Getegid()))
-	}
-	return append(flags, "--env="+DataVariable+"="+containerData)
-}
-
-func csvField(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
-
-// docker runs a command, and returns what it prints.
-func docker(ctx context.Context, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, dockerTime)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, "docker", args...)
-	cmd.Env = child.DockerEnv()
-	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		err = fmt.Errorf("docker %s: %w: %.200s", args[0], err, bytes.TrimSpace(exit.Stderr))
-	}
-	return string(out), err
-}
-
-// shareVolume lets the user of any image write to a new directory. The folder above it keeps others out.
-func shareVolume(dir string) error {
-	entries, err := os.ReadDir(dir)
-	if err != nil || len(entries) > 0 || os.Geteuid() != 0 {
-		return err
-	}
-	return os.Chmod(dir, 0o777)
-}
-
-func addContainer(c *child.Commands, p *Program, name string, flags []string, image string, command []string) {
-	run := []string{
-		"docker", "run", "--detach", "--name", name, "--label=erwik", "--env-file=env",
-		"--security-opt=no-new-privileges", "--log-driver=local", "--log-opt=max-size=1m",
-		fmt.Sprint("--memory=", p.Memory), fmt.Sprint("--cpus=", p.CPUs),
-	}
-	c.Steps = append(c.Steps, slices.Concat(run, flags, []string{"--", image}, command))
-	c.Daemons = append(c.Daemons, []string{"docker", "logs", "--follow", name}) // it ends with the container
+	return ""
 }
 
 // bridgeAddress returns the address at which containers reach this machine.
 func bridgeAddress(ctx context.Context) (string, error) {
-	name, err := docker(ctx, "network", "inspect", "bridge", "--format", `{{index .Options "com.docker.network.bridge.name"}}`)
+	name, err := engine.Do(ctx, "network", "inspect", "bridge", "--format", `{{index .Options "com.docker.network.bridge.name"}}`)
 	if err != nil {
 		return "", fmt.Errorf("the Docker engine is not available: %w", err)
 	}
-	bridge, err := net.InterfaceByName(strings.TrimSpace(name))
+	bridge, err := net.InterfaceByName(name)
 	if err != nil {
 		return "", fmt.Errorf("the Docker engine must run on this machine: find its bridge: %w", err)
 	}

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime/bundle"
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 )
@@ -26,47 +28,117 @@ const (
 	maxMentions     = 1000
 )
 
-// layoutOf leaves in $DATA_DIR the folders that a program names there, and all files if it knows the variable.
-// A link does for a file nearly all that the file would, which is not so for a folder.
+// Layout has [api.LayoutWorkDir] or [api.LayoutDataDir] for each mount of a process, by its cleaned path.
+type Layout map[string]string
+
+// String returns a list such as "app.db=data-dir, uploads=workdir".
+func (l Layout) String() string {
+	return strings.Join(api.Map(slices.Sorted(maps.Keys(l)), func(mount string) string { return mount + "=" + l[mount] }), ", ")
+}
+
+// FindLayout returns the layout with which p would start: that of p.Layout, and a guess for all other mounts.
+// It unpacks the artifact into p.Dir, and only reads p.Volume, which need not exist.
+func FindLayout(p *Program) (Layout, error) {
+	if err := bundle.UnpackWhole(p.Artifact, p.Dir); err != nil {
+		return nil, err
+	}
+	stay := layoutOf(p, stray.Snapshot(p.Dir, p.Mounts...)).Stay
+	found := make(Layout)
+	for _, mount := range p.Mounts {
+		found[path.Clean(mount)] = api.LayoutWorkDir
+		if slices.Contains(stay, mount) {
+			found[path.Clean(mount)] = api.LayoutDataDir
+		}
+	}
+	return found, nil
+}
+
+// layoutOf follows p.Layout. Of the mounts that this lacks, it leaves in $DATA_DIR the folders that a program names
+// there, and all files if it knows the variable. A link does for a file nearly all that the file would, which is not so
+// for a folder.
 func layoutOf(p *Program, source *stray.Folder) volume.Layout {
-	mentions := p.mentionsOfDataDir(source)
+	mentions := p.mentionsOfVolume(source)
 	layout := volume.Layout{Mounts: p.Mounts, UsesDataDir: len(mentions) > 0}
 	for _, mount := range p.Mounts {
-		isFile := stray.NamesFile(mount)
-		if info, err := os.Stat(volume.Dir(p.Volume).Path(mount)); err == nil {
-			isFile = !info.IsDir()
-		}
 		whole := regexp.MustCompile(`^[^\pL\d_;|&\n]{1,12}` + regexp.QuoteMeta(path.Clean(mount)) + `/?($|[\s"'\x60;)])`)
-		if isFile && layout.UsesDataDir || slices.ContainsFunc(mentions, whole.MatchString) {
-			layout.Stay = append(layout.Stay, mount)
+		stays := len(mentions) > 0 && p.isFile(mount, source) || slices.ContainsFunc(mentions, whole.MatchString)
+		if place, isStored := p.Layout[path.Clean(mount)]; isStored {
+			stays = place == api.LayoutDataDir
+		}
+		if stays {
+			layout.Stay, layout.UsesDataDir = append(layout.Stay, mount), true
 		}
 	}
 	return layout
 }
 
-// mentionsOfDataDir returns what follows the name of the variable in the settings and the source.
-func (p *Program) mentionsOfDataDir(source *stray.Folder) (mentions []string) {
-	search := func(text []byte) {
-		for len(mentions) < maxMentions {
-			_, rest, found := bytes.Cut(text, []byte(DataVariable))
-			if !found {
-				return
-			}
-			mentions, text = append(mentions, string(rest[:min(len(rest), mentionLength)])), rest
+// isFile judges mount by what the volume has, or else the source, or else by its name.
+func (p *Program) isFile(mount string, source *stray.Folder) bool {
+	for _, dir := range []string{p.Volume, source.Dir} {
+		if info, err := os.Stat(filepath.Join(dir, mount)); err == nil {
+			return !info.IsDir()
 		}
 	}
+	return stray.NamesFile(mount)
+}
+
+// mentionsOfVolume is mentionsOfDataDir for the places in which that variable means the volume. Prose counts only
+// without a stored layout, so that such a version starts as it does with release 0.6.0.
+func (p *Program) mentionsOfVolume(source *stray.Folder) []string {
+	own, isSet := p.Env[DataVariable]
+	switch {
+	case !isSet || p.variables("", p.Volume)[DataVariable] == p.Volume:
+		return p.mentionsOfDataDir(source, p.Layout == nil)
+	case own == "":
+		own = strings.Join(slices.Collect(maps.Values(p.Env)), "\n")
+	}
+	return appendMentions(nil, []byte(own), true)
+}
+
+// mentionsOfDataDir returns what follows the name of the variable in the settings and the source. withProse adds
+// documents and lines of comment.
+func (p *Program) mentionsOfDataDir(source *stray.Folder, withProse bool) []string {
 	settings := slices.AppendSeq(slices.Clone(p.Command), maps.Values(p.Env))
 	for _, sidecar := range p.Sidecars {
 		settings = append(settings, sidecar.Command...)
 	}
-	search([]byte(strings.Join(settings, "\n")))
+	mentions := appendMentions(nil, []byte(strings.Join(settings, "\n")), true)
 	room := int64(maxSearched)
 	for _, name := range slices.Sorted(maps.Keys(source.Before)) {
-		if file := source.Before[name]; file.Kind&fs.ModeType == 0 && file.Size <= min(room, maxSearchedFile) {
-			room -= file.Size
-			text, _ := os.ReadFile(filepath.Join(source.Dir, name)) // the program meets the same failure
-			search(text)
+		file := source.Before[name]
+		if file.Kind&fs.ModeType != 0 || file.Size > min(room, maxSearchedFile) || !withProse && documentName.MatchString(name) {
+			continue
 		}
+		room -= file.Size
+		text, _ := os.ReadFile(filepath.Join(source.Dir, name)) // the program meets the same failure
+		mentions = appendMentions(mentions, text, withProse)
+	}
+	return mentions
+}
+
+var (
+	// documentName matches the paths of files that only people read.
+	documentName = regexp.MustCompile(`(?i:\.(md|mdx|markdown|rst|txt|adoc|asciidoc|org|rdoc|textile|tex|html?|pdf|example|sample)$)` +
+		`|(^|/)((?i:readme|changelog|licen[cs]e)|CHANGES|CONTRIBUTING|COPYING|FAQ|HISTORY|INSTALL|NEWS|NOTES|NOTICE|TODO)$`)
+	// commentStart matches the beginning of a line of comment.
+	commentStart = regexp.MustCompile(`^\s*(#+\s|#$|//|/\*|\* |""")`)
+)
+
+// appendMentions adds to mentions what follows each DATA_DIR in text, unless that is in a line of comment and
+// withComments is false.
+func appendMentions(mentions []string, text []byte, withComments bool) []string {
+	for inComment, isFirst := false, true; len(mentions) < maxMentions; isFirst = false {
+		before, rest, found := bytes.Cut(text, []byte(DataVariable))
+		if !found {
+			break
+		}
+		if lineEnd := bytes.LastIndexByte(before, '\n'); lineEnd >= 0 || isFirst {
+			inComment = commentStart.Match(before[lineEnd+1:])
+		}
+		if withComments || !inComment {
+			mentions = append(mentions, string(rest[:min(len(rest), mentionLength)]))
+		}
+		text = rest
 	}
 	return mentions
 }

@@ -17,12 +17,14 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/net/netutil"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 )
 
@@ -63,8 +65,15 @@ type Program struct {
 	Lock   string   // a file to keep locked while any process may use Volume; may be empty
 	// OnVolume puts the working directory of a process on its volume. The caller removes it in the end.
 	OnVolume bool
+	// LiveVolume is that of the service, for which Volume stands in during a trial. It need not exist.
+	LiveVolume volume.Dir
+	// Layout is stored with the version. If it is nil, each start guesses one.
+	Layout Layout
 	// Leftovers are what new mounts begin with.
 	Leftovers volume.Leftovers
+
+	Service    string        // its name
+	Containers *engine.Owner // of the node
 
 	Dir   string // an empty folder, which the caller removes in the end
 	Cache string // a folder that all guests with this artifact share
@@ -132,6 +141,12 @@ type Guest struct {
 	files            workspace       // nil in a sandbox
 	commands         *child.Commands // of a process
 	releaseLinks     func() error    // during its pause; may be nil
+
+	// Only containers have these.
+	published    []Port
+	used         atomic.Pointer[Port]
+	promisesPort bool
+	caveat       string
 }
 
 // Start starts a guest, which the caller must Stop. ctx bounds only the start.
@@ -146,6 +161,9 @@ func Start(ctx context.Context, d Driver, p *Program) (*Guest, error) {
 
 // Dial connects to the guest's HTTP server.
 func (g *Guest) Dial(ctx context.Context) (net.Conn, error) {
+	if port := g.used.Load(); port != nil {
+		return port.Dial(ctx)
+	}
 	return new(net.Dialer).DialContext(ctx, g.network, g.address)
 }
 

@@ -1,57 +1,94 @@
 package driver
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
-	"io/fs"
+	"io"
 	"os"
-	"path"
 	"path/filepath"
-	"strings"
+	"slices"
+	"sync"
+	"time"
 
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 )
 
-// layer is the workspace of a container: its writable layer, and its anonymous volumes.
+// copyTime bounds the copy of one folder out of a container.
+const copyTime = 10 * time.Minute
+
+// layer is the workspace of a guest's containers: their writable layers, and their anonymous volumes.
 type layer struct {
-	container, image string
-	scratch          string // a folder on this machine
+	claim      engine.Claim
+	containers []string       // that of the program, and then those of its sidecars
+	images     []engine.Image // one for each container
+	scratch    string         // a folder on this machine
+	found      *lastLook
 }
 
-// resolve counts a relative path from the image's working directory.
-func (l layer) resolve(ctx context.Context, mount string) (string, error) {
-	if path.IsAbs(mount) {
-		return path.Clean(mount), nil
+// lastLook keeps the stray files of each container, because the engine takes seconds to find them in a large image.
+type lastLook struct {
+	mu    sync.Mutex
+	begun time.Time
+	each  [][]stray.File
+}
+
+// set ignores a look that has begun before the one that it has.
+func (l *lastLook) set(begun time.Time, each [][]stray.File) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if begun.After(l.begun) {
+		l.begun, l.each = begun, each
 	}
-	dir, err := docker(ctx, "image", "inspect", "--format={{.Config.WorkingDir}}", "--", l.image)
-	return path.Join("/", strings.TrimSpace(dir), mount), err
 }
 
-func (l layer) strayFiles(ctx context.Context) ([]stray.File, error) {
-	text, err := docker(ctx, "container", "inspect", "--format={{json .}}", l.container)
+func (l *lastLook) ofEach() [][]stray.File {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.each
+}
+
+// resolve counts a relative path from the working directory of the program's image.
+func (l layer) resolve(mount string) string { return l.images[0].Resolve(mount) }
+
+func (l layer) strayFiles(ctx context.Context) (files []stray.File, err error) {
+	begun := time.Now()
+	each, err := l.strayFilesOfEach(ctx)
 	if err != nil {
 		return nil, err
 	}
-	var state struct {
-		Config struct{ WorkingDir string }
-		Mounts []struct{ Type, Destination string }
-	}
-	if err := json.Unmarshal([]byte(text), &state); err != nil {
-		return nil, fmt.Errorf("docker inspect: %w", err)
-	}
-	c := stray.Container{WorkDir: state.Config.WorkingDir}
-	for _, m := range state.Mounts {
-		if m.Type == "volume" {
-			c.Anonymous = append(c.Anonymous, m.Destination)
-		} else {
-			c.Bound = append(c.Bound, m.Destination)
+	l.found.set(begun, each)
+	seen := make(map[stray.File]bool)
+	for _, f := range slices.Concat(each...) {
+		if !seen[f] {
+			seen[f], files = true, append(files, f)
 		}
 	}
-	c.Diff, err = docker(ctx, "diff", l.container)
-	return c.Files(), err
+	return files, nil
+}
+
+// strayFilesOfEach returns a list for each container.
+func (l layer) strayFilesOfEach(ctx context.Context) (each [][]stray.File, err error) {
+	all, err := engine.Inspect(ctx, l.containers...)
+	if err != nil {
+		return nil, err
+	}
+	for n, described := range all {
+		c := stray.Container{WorkDir: l.images[n].Config.WorkingDir}
+		for _, m := range described.Mounts {
+			if m.Type == "volume" {
+				c.Anonymous = append(c.Anonymous, m.Destination)
+			} else {
+				c.Bound = append(c.Bound, m.Destination)
+			}
+		}
+		slices.Sort(c.Anonymous)
+		if c.Diff, err = engine.Do(ctx, "diff", described.ID); err != nil {
+			return nil, err
+		}
+		each = append(each, c.Files())
+	}
+	return each, nil
 }
 
 func (layer) unmount() error { return nil }
@@ -59,90 +96,63 @@ func (layer) unmount() error { return nil }
 // hasData cannot ask for the time of a file.
 func (layer) hasData(_ stray.File, use Use) bool { return use.Called }
 
+// mayReadDataDir cannot search an image.
+func (layer) mayReadDataDir() bool { return true }
+
 func (l layer) keep(ctx context.Context, to volume.Dir, files []stray.File) error {
 	for _, mount := range stray.Summarize(files).Mounts {
-		target, err := l.resolve(ctx, mount)
-		if err != nil {
-			return err
-		}
-		if err := l.seed(ctx, to, target); err != nil {
+		if err := l.seed(ctx, to, l.resolve(mount)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (l layer) seed(ctx context.Context, to volume.Dir, mount string) error {
-	return l.seedFor(ctx, &Program{Volume: string(to)}, mount)
-}
-
-// seedFor gives a program's volume what the container has at a mount, below the program's leftovers.
-func (l layer) seedFor(ctx context.Context, p *Program, mount string) error {
-	target, err := l.resolve(ctx, mount)
-	if err != nil {
-		return err
-	}
-	copied := filepath.Join(l.scratch, "seed")
-	defer os.RemoveAll(copied)
-	if _, err := docker(ctx, "cp", "--follow-link", l.container+":"+target, copied); err != nil {
-		return err
-	}
-	to := volume.Dir(p.Volume)
-	seed := func() error { return to.Seed(mount, copied) }
-	if err := p.restoreLeftovers(target, copied, seed); err != nil || os.Geteuid() != 0 {
-		return err
-	}
-	return shareAll(to.Path(mount))
-}
-
-// shareAll is shareVolume for the files that root has copied.
-func shareAll(top string) error {
-	return filepath.Walk(top, func(name string, info fs.FileInfo, err error) error {
-		if err != nil || info.Mode()&fs.ModeSymlink != 0 {
+// seed takes mount from the container in which strayFiles, which must precede it, has found files there. If there are
+// several, as when a sidecar has the program's image with its VOLUME, it takes the copy with the latest write, and sets
+// the others aside.
+func (l layer) seed(ctx context.Context, to volume.Dir, mount string) (err error) {
+	target := l.resolve(mount)
+	var copies []string
+	written := make(map[string]time.Time)
+	for n, files := range l.found.ofEach() {
+		if !slices.ContainsFunc(files, func(f stray.File) bool { return stray.Within(target, f.Path) }) {
+			continue
+		}
+		copied, err := l.copyOut(ctx, l.containers[n], target)
+		if err != nil {
 			return err
 		}
-		owner := info.Mode() & 0o700
-		return os.Chmod(name, owner|owner>>3|owner>>6)
-	})
+		usage, _ := volume.Dir(copied).Measure(ctx) // without a time, the program comes first
+		copies, written[copied] = append(copies, copied), usage.Written
+	}
+	slices.SortStableFunc(copies, func(a, b string) int { return written[b].Compare(written[a]) })
+	for n, copied := range copies {
+		place := to
+		if n > 0 {
+			if place, err = to.Aside(); err != nil {
+				return err
+			}
+		}
+		if err := place.Seed(mount, copied); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// binds returns the folders of this machine that a container gets, by their paths in it. It seeds new mounts.
-func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error) {
-	if p.Volume == "" {
-		return nil, nil
+// copyOut returns the path of a copy of target in container, with its modes and, if the node is root, its owners.
+func (l layer) copyOut(ctx context.Context, container, target string) (copied string, err error) {
+	dir, err := os.MkdirTemp(l.scratch, "copy")
+	if err != nil {
+		return "", err
 	}
-	dir := volume.Dir(p.Volume)
-	hadData := !dir.IsEmpty()
-	binds := map[string]string{containerData: p.Volume}
-	for _, mount := range p.Mounts {
-		target, err := l.resolve(ctx, mount)
-		if err != nil {
-			return nil, err
-		}
-		if stray.Within(containerData, target) && dir.Lacks(mount) && hadData {
-			continue // an earlier version has kept its files there, by --volume alone
-		}
-		if err = l.seedFromImage(ctx, p, mount, target); err == nil {
-			err = cmp.Or(dir.Provide(mount, false), p.setLeftoversAside(target))
-		}
-		if err != nil {
-			return nil, fmt.Errorf("--mount %s: %w", mount, err)
-		}
-		binds[target] = dir.Path(mount)
-	}
-	return binds, nil
-}
-
-// seedFromImage copies from a container that never starts. Its anonymous volume makes the folder exist.
-func (l layer) seedFromImage(ctx context.Context, p *Program, mount, target string) error {
-	if !volume.Dir(p.Volume).Lacks(mount) {
-		return nil
-	}
-	l.container += "-seed"
-	defer docker(context.WithoutCancel(ctx), "rm", "--force", "--volumes", l.container)
-	anonymous := "--mount=type=volume," + csvField("target="+target)
-	if _, err := docker(ctx, "create", "--name", l.container, "--label=erwik", anonymous, "--", l.image, "unused"); err != nil {
+	ctx, cancel := context.WithTimeout(ctx, copyTime)
+	defer cancel()
+	err = engine.Read(ctx, []string{"cp", "--follow-link", container + ":" + target, "-"}, func(archive io.Reader) error {
+		top, err := volume.Extract(archive, dir)
+		copied = filepath.Join(dir, top)
 		return err
-	}
-	return l.seedFor(ctx, p, mount)
+	})
+	return copied, err
 }

@@ -16,7 +16,7 @@ import (
 type workspace interface {
 	strayFiles(ctx context.Context) ([]stray.File, error)
 	// resolve returns a mount as the paths of stray files begin.
-	resolve(ctx context.Context, mount string) (string, error)
+	resolve(mount string) string
 	// seed gives a volume what is at the path of a mount, if there is anything. The guest is at rest.
 	seed(ctx context.Context, to volume.Dir, mount string) error
 	// unmount gives the volume its mounts back. The guest has ended.
@@ -25,6 +25,8 @@ type workspace interface {
 	keep(ctx context.Context, to volume.Dir, files []stray.File) error
 	// hasData reports whether a stray file may hold more than each start writes.
 	hasData(f stray.File, use Use) bool
+	// mayReadDataDir reports whether a first volume, by setting DATA_DIR, may make the program look for its files elsewhere.
+	mayReadDataDir() bool
 }
 
 // Use says how a guest has served.
@@ -70,10 +72,7 @@ func (g *Guest) fate(ctx context.Context, h Handover, restored []string) (fate F
 	}
 	hasData := func(f stray.File) bool { return g.files.hasData(f, h.Use) }
 	for _, mount := range h.Mounts {
-		resolved, err := g.files.resolve(ctx, mount)
-		if err != nil {
-			return fate, err
-		}
+		resolved := g.files.resolve(mount)
 		own := fate.take(resolved)
 		isNew := h.Volume.Lacks(mount)
 		if h.Leftovers.Has(resolved) {
@@ -95,6 +94,7 @@ func (g *Guest) fate(ctx context.Context, h Handover, restored []string) (fate F
 		}
 	}
 	fate.Lost = stray.Summarize(fate.lost)
+	fate.Lost.MayReadDataDir = len(fate.lost)+len(fate.Taken)+len(fate.Restored) > 0 && g.files.mayReadDataDir()
 	// The files of a mere start would hide those of an earlier instance.
 	fate.Kept = h.Leftovers != "" && len(fate.lost) > 0 && (h.Leftovers.IsEmpty() || slices.ContainsFunc(fate.lost, hasData))
 	return fate, nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/child"
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
 )
 
 // pauseTime bounds the time that a guest takes to come to rest, or to go on.
@@ -47,6 +48,6 @@ func (g *Guest) Resume() error {
 }
 
 func (g *Guest) docker(ctx context.Context, verb string) error {
-	_, err := docker(ctx, append([]string{verb}, g.containers...)...)
+	_, err := engine.Do(ctx, append([]string{verb}, g.containers...)...)
 	return err
 }

@@ -79,9 +79,6 @@ func (p *Program) processDefaults(home string) (env []string, err error) {
 		env = append(env, "NODE_ENV=production", "HOST=127.0.0.1", "PYTHONUNBUFFERED=1")
 		err = ProvidePython(shims)
 	}
-	if p.Volume != "" {
-		env = append(env, DataVariable+"="+p.Volume)
-	}
 	if p.CPUs > 0 {
 		env = append(env, "GOMAXPROCS="+strconv.Itoa(p.CPUs))
 	}

@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"strings"
@@ -44,15 +45,37 @@ func Refers(env map[string]string, variable string) bool {
 	return false
 }
 
-// variables returns the service's own, for a guest that sees its volume at a path.
+// OwnVariables is [Expand] for an env that may set DATA_DIR itself. In that value, $DATA_DIR is the volume; in all
+// others, it is that value. Beside a volume, an empty DATA_DIR is left out, so that the program keeps its own default.
+func OwnVariables(env map[string]string, port, volume string) map[string]string {
+	own := Expand(env, port, volume)[DataVariable]
+	expanded := Expand(env, port, cmp.Or(own, volume))
+	if own != "" {
+		expanded[DataVariable] = own
+	} else if volume != "" {
+		delete(expanded, DataVariable)
+	}
+	return expanded
+}
+
+// variables returns the service's own, for a guest that sees its volume at a path. That is DATA_DIR, unless they set it.
 func (p *Program) variables(port, volume string) map[string]string {
-	if !p.Expand {
-		return p.Env
-	}
 	if p.Volume == "" {
-		volume = p.Env[DataVariable]
+		volume = ""
 	}
-	return Expand(p.Env, port, volume)
+	env := make(map[string]string)
+	maps.Copy(env, p.Env)
+	if p.Expand {
+		env = OwnVariables(env, port, volume)
+	}
+	switch own, isSet := p.Env[DataVariable]; {
+	case volume == "":
+	case !isSet:
+		env[DataVariable] = volume
+	case own == "":
+		delete(env, DataVariable)
+	}
+	return env
 }
 
 func (p *Program) environment(port, volume, node string) (env []string) {

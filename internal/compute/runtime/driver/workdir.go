@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
@@ -21,6 +22,8 @@ type workDir struct {
 	on       volume.Dir // the volume that it lies on, or empty
 	links    volume.Links
 	snapshot *stray.Folder
+	// namesDataDir searches the program for that variable. It is nil if the program has a volume, or is being rescued.
+	namesDataDir func() bool
 }
 
 // openWorkDir puts the mounts of a program into its unpacked artifact.
@@ -30,6 +33,9 @@ func openWorkDir(ctx context.Context, dir string, p *Program) (*workDir, error) 
 		if err := w.prepare(ctx, p, mount); err != nil {
 			return nil, fmt.Errorf("--mount %s: %w", mount, err)
 		}
+	}
+	if p.Volume == "" {
+		w.namesDataDir = sync.OnceValue(func() bool { return len(p.mentionsOfDataDir(w.snapshot, true)) > 0 })
 	}
 	if !p.OnVolume {
 		w.snapshot = stray.Snapshot(dir)
@@ -142,4 +148,7 @@ func (w *workDir) strayFiles(context.Context) ([]stray.File, error) {
 	return slices.DeleteFunc(w.snapshot.Files(), isKept), nil
 }
 
-func (w *workDir) resolve(_ context.Context, mount string) (string, error) { return mount, nil }
+func (w *workDir) resolve(mount string) string { return mount }
+
+// mayReadDataDir also believes a README, because the code that reads the variable may be in a package.
+func (w *workDir) mayReadDataDir() bool { return w.namesDataDir != nil && w.namesDataDir() }

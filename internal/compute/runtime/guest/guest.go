@@ -31,11 +31,14 @@ func Main() int {
 	if err == nil {
 		err = do(job)
 	}
-	if err != nil {
-		fmt.Print(err)
-		return 1
+	if err == nil {
+		return 0
 	}
-	return 0
+	fmt.Print(err)
+	if child.IsFault(err) {
+		return child.FaultStatus
+	}
+	return 1
 }
 
 func do(job child.Job) error {

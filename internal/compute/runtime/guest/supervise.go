@@ -5,15 +5,10 @@ import (
 	"context"
 	"errors"
 	"os"
-	"os/exec"
 	"strings"
-	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 )
-
-// cleanupTime is what the cleanup may take beyond the grace period.
-const cleanupTime = 10 * time.Second
 
 // supervise runs commands until they end, or ctx does. No process that they have started outlives it.
 func supervise(ctx context.Context, c *child.Commands) error {
@@ -36,7 +31,9 @@ func supervise(ctx context.Context, c *child.Commands) error {
 		defer lock.Close()
 		f.inherited = []*os.File{lock} // so that it outlasts this process, if that is killed
 	}
-	defer cleanUp(c)
+	if len(c.Containers) > 0 {
+		return superviseContainers(ctx, c, f)
+	}
 	defer keepLinks(c)()
 	defer f.reapOrphans()()
 	if err := runSteps(ctx, c, f); err != nil || len(c.Daemons) == 0 {
@@ -104,12 +101,4 @@ func enter(c *child.Commands) error {
 		err = errors.Join(err, child.LimitFiles(c.FileSize))
 	}
 	return err
-}
-
-func cleanUp(c *child.Commands) {
-	ctx, cancel := context.WithTimeout(context.Background(), c.TotalGrace()+cleanupTime)
-	defer cancel()
-	for _, args := range c.Cleanup {
-		exec.CommandContext(ctx, args[0], args[1:]...).Run() // it fails for what a step never created
-	}
 }

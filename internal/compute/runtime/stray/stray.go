@@ -26,6 +26,8 @@ type Report struct {
 	Paths       []string `json:"paths,omitempty"` // the first ones
 	Mounts      []string `json:"mounts,omitempty"`
 	Unmountable string   `json:"unmountable,omitempty"` // the first file that no mount can keep
+	// MayReadDataDir says that their program may look for them elsewhere once DATA_DIR is set.
+	MayReadDataDir bool `json:"may_read_data_dir,omitempty"`
 }
 
 // Summarize returns the report about some files.

@@ -121,8 +121,29 @@ func (f Folder) unpack(archive string) error {
 	return cmp.Or(os.Rename(path.Join(partial, service), f.Path(service)), datadir.SyncDir(nil, string(f)))
 }
 
-// extract returns the name of the archive's first folder.
+// extract unpacks the archive of a volume into root, and returns the name of its service.
 func extract(in *tar.Reader, root *os.Root) (service string, err error) {
+	service, err = extractAll(in, root)
+	if err != nil {
+		return "", err
+	}
+	if info, err := root.Lstat(service); err != nil || !info.IsDir() || strings.ContainsAny(service, "./") {
+		return "", errors.New("it does not begin with the folder of a service")
+	}
+	return service, nil
+}
+
+// Extract unpacks a tar archive into the folder dir, with what [Folder.Pack] keeps, and returns its first name.
+func Extract(archive io.Reader, dir string) (top string, err error) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return "", err
+	}
+	defer root.Close()
+	return extractAll(tar.NewReader(archive), root)
+}
+
+func extractAll(in *tar.Reader, root *os.Root) (top string, err error) {
 	var folders []*tar.Header
 	for {
 		h, err := in.Next()
@@ -131,6 +152,8 @@ func extract(in *tar.Reader, root *os.Root) (service string, err error) {
 		} else if err != nil {
 			return "", err
 		}
+		h.Name = path.Clean(h.Name)
+		top = cmp.Or(top, h.Name)
 		if h.Typeflag == tar.TypeDir {
 			folders = append(folders, h)
 		}
@@ -138,19 +161,16 @@ func extract(in *tar.Reader, root *os.Root) (service string, err error) {
 			return "", err
 		}
 	}
-	if len(folders) == 0 || strings.ContainsAny(folders[0].Name, "./") {
-		return "", errors.New("it does not begin with the folder of a service")
-	}
 	for _, h := range slices.Backward(folders) { // a folder may be read-only
 		dir, err := root.Open(h.Name)
 		if err != nil {
 			return "", err
 		}
-		if err := errors.Join(setAttributes(root, dir, h), syncReadOnly(dir), dir.Close()); err != nil {
+		if err := errors.Join(setAttributes(root, h), syncReadOnly(dir), dir.Close()); err != nil {
 			return "", err
 		}
 	}
-	return folders[0].Name, nil
+	return top, nil
 }
 
 func extractEntry(in io.Reader, root *os.Root, h *tar.Header) error {
@@ -158,22 +178,26 @@ func extractEntry(in io.Reader, root *os.Root, h *tar.Header) error {
 	case tar.TypeDir:
 		return root.Mkdir(h.Name, 0o700)
 	case tar.TypeSymlink:
-		return root.Symlink(h.Linkname, h.Name)
+		err := root.Symlink(h.Linkname, h.Name)
+		setOwner(root, h.Name, h.Uid, h.Gid)
+		return err
+	case tar.TypeLink:
+		return root.Link(h.Linkname, h.Name)
+	case tar.TypeFifo, tar.TypeChar, tar.TypeBlock: // they hold no data
+		return nil
 	case tar.TypeReg:
 		file, err := root.OpenFile(h.Name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return err
 		}
 		_, err = io.Copy(file, in)
-		return errors.Join(err, setAttributes(root, file, h), file.Sync(), file.Close())
+		return errors.Join(err, setAttributes(root, h), file.Sync(), file.Close())
 	}
 	return fmt.Errorf("%s is not a file, folder or symbolic link", h.Name)
 }
 
 // setAttributes sets the mode by name, because on Windows an open folder has no write access.
-func setAttributes(root *os.Root, file *os.File, h *tar.Header) error {
-	if os.Geteuid() == 0 { // the user of a container may own it
-		file.Chown(h.Uid, h.Gid) // in a user namespace, root cannot give files to everybody
-	}
-	return errors.Join(root.Chtimes(h.Name, time.Time{}, h.ModTime), root.Chmod(h.Name, h.FileInfo().Mode().Perm()))
+func setAttributes(root *os.Root, h *tar.Header) error {
+	setOwner(root, h.Name, h.Uid, h.Gid)
+	return errors.Join(root.Chtimes(h.Name, time.Time{}, h.ModTime), root.Chmod(h.Name, keptMode(h.FileInfo().Mode())))
 }

@@ -57,12 +57,12 @@ func copyAll(from, to string) error {
 		return err
 	}
 	if info.IsDir() {
-		return os.CopyFS(to, os.DirFS(from))
+		return cmp.Or(os.CopyFS(to, os.DirFS(from)), copyShape(from, to))
 	}
 	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, info.Mode())
 	if err != nil {
 		return err
 	}
 	_, err = target.ReadFrom(source)
-	return errors.Join(err, target.Close(), os.Chtimes(to, time.Time{}, info.ModTime()))
+	return errors.Join(err, target.Close(), os.Chtimes(to, time.Time{}, info.ModTime()), matchAttributes(from, to))
 }

@@ -106,6 +106,11 @@ func (l Leftovers) Restore(mount, onto string, save func() error) error {
 			return err
 		}
 	}
+	if len(names) > 0 {
+		if err := copyShape(instance.Path(mount), onto); err != nil {
+			return err
+		}
+	}
 	if err := save(); err != nil {
 		return err
 	}
@@ -137,12 +142,16 @@ func (l Leftovers) CopyTo(other Leftovers) error {
 	if err := other.Remove(); err != nil || l.IsEmpty() {
 		return err
 	}
-	return fs.WalkDir(os.DirFS(string(l)), ".", func(name string, entry fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(string(l)), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() {
 			return err
 		}
 		return Dir(other).Keep(name, Dir(l).Path(name))
 	})
+	if err != nil {
+		return err
+	}
+	return copyShape(string(l), string(other))
 }
 
 // Remove deletes all of them.

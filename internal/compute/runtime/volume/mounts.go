@@ -69,6 +69,10 @@ func (d Dir) Seed(mount, from string) error {
 		return d.move(mount, from)
 	}
 	entries, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+	err = matchAttributes(from, d.Path(mount))
 	known := d.mounts()
 	for _, entry := range entries {
 		inner := path.Join(placeOf(mount), entry.Name())

@@ -52,6 +52,7 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.Hosts, "host", nil, "domain name that leads to it at every node, with --external; repeatable")
 	f.BoolVar(&o.Volume, "volume", false, "give a process or container the lasting directory $DATA_DIR, on one host")
 	f.StringArrayVar(&o.Mounts, "mount", nil, "folder or file of the app to keep on its volume, such as data; implies --volume; repeatable")
+	f.StringVar(&o.Layout, "layout", "", "where a process's mounts are real, and no links: workdir, data-dir or auto (default: as before, or from its code)")
 	f.StringArrayVar(&o.env, "env", nil, "KEY=VALUE for its environment, in which $DATA_DIR and $PORT are expanded; repeatable")
 	f.StringVar(&o.Poll, "poll", o.Poll, "how often to look for a new commit; 0 = never")
 	f.StringVar(&o.Memory, "memory", o.Memory, "memory limit of an instance")

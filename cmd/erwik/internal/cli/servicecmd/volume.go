@@ -2,11 +2,13 @@ package servicecmd
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -15,6 +17,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/compute/runtime/driver"
 )
 
 func (a app) volumeCommand() *cobra.Command {
@@ -47,9 +50,18 @@ func listVolumes(c cli.Call) error {
 		return c.PrintJSON(raw)
 	}
 	w := tabwriter.NewWriter(c.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "SERVICE\tHOST\tSTATE\tID OF THE HOST")
+	header := "SERVICE\tHOST\tSTATE\tID OF THE HOST"
+	hasLayouts := slices.ContainsFunc(list.Items, func(v api.Volume) bool { return len(v.Layout) > 0 })
+	if hasLayouts {
+		header += "\tLAYOUT"
+	}
+	fmt.Fprintln(w, header)
 	for _, v := range list.Items {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%.10s\n", v.Service, v.Node, v.State, v.NodeID)
+		row := fmt.Sprintf("%s\t%s\t%s\t%.10s", v.Service, v.Node, v.State, v.NodeID)
+		if hasLayouts {
+			row += "\t" + cmp.Or(driver.Layout(v.Layout).String(), "-")
+		}
+		fmt.Fprintln(w, row)
 	}
 	return w.Flush()
 }

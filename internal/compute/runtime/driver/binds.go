@@ -1,0 +1,171 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
+	"github.com/erwik/erwik/internal/compute/runtime/stray"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
+)
+
+// This file gives containers their volume and its mounts. The program and its sidecars all get the same ones.
+
+// volumeFlags returns those of docker run for the volume of p, if it has one. It seeds new mounts.
+func (l layer) volumeFlags(ctx context.Context, p *Program) (flags []string, err error) {
+	if p.Volume == "" {
+		return nil, nil
+	}
+	if err := shareVolume(p.Volume); err != nil {
+		return nil, err
+	}
+	binds, err := l.binds(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	for _, target := range slices.Sorted(maps.Keys(binds)) {
+		flags = append(flags, "--mount=type=bind,"+csvField("source="+binds[target])+","+csvField("target="+target))
+	}
+	if p.replacesUser() {
+		flags = append(flags, fmt.Sprintf("--user=%d:%d", os.Geteuid(), os.Getegid()))
+	}
+	return flags, nil
+}
+
+// replacesUser reports whether containers run as the node's user, who must be able to back up and delete their files.
+func (p *Program) replacesUser() bool { return p.Volume != "" && os.Geteuid() != 0 }
+
+func csvField(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
+
+// shareVolume lets the user of any image write to a new directory. The folder above it keeps others out.
+func shareVolume(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil || len(entries) > 0 || os.Geteuid() != 0 {
+		return err
+	}
+	return os.Chmod(dir, 0o777)
+}
+
+// binds returns the folders of this machine that a container gets, by their paths in it.
+func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error) {
+	dir := volume.Dir(p.Volume)
+	hadData := !dir.IsEmpty()
+	binds := map[string]string{containerData: p.Volume}
+	for _, mount := range p.Mounts {
+		target := l.resolve(mount)
+		if stray.Within(containerData, target) && dir.Lacks(mount) && hadData {
+			continue // an earlier version has kept its files there, by --volume alone
+		}
+		err := l.seedFromImages(ctx, p, mount)
+		if err == nil {
+			err = cmp.Or(dir.Provide(mount, false), p.setLeftoversAside(target), l.bindDeclared(binds, dir.Path(mount), target))
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--mount %s: %w", mount, err)
+		}
+		binds[target] = dir.Path(mount)
+	}
+	return binds, nil
+}
+
+// bindDeclared adds to binds each VOLUME below target, the path at which the folder source is mounted. The engine would
+// otherwise cover it with an anonymous volume, which ends with the container.
+func (l layer) bindDeclared(binds map[string]string, source, target string) error {
+	for _, image := range l.images {
+		for _, declared := range image.Volumes() {
+			inner, isBelow := strings.CutPrefix(declared, target+"/")
+			if !isBelow {
+				continue
+			}
+			if err := makeWithin(source, inner); err != nil {
+				return err
+			}
+			binds[declared] = filepath.Join(source, inner)
+		}
+	}
+	return nil
+}
+
+// makeWithin provides the folder name in dir. It fails if a link leads out of dir, because the engine would follow that.
+func makeWithin(dir, name string) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	if _, err := root.Stat(name); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return cmp.Or(root.MkdirAll(name, 0o755), root.Chmod(name, 0o777))
+}
+
+// seedFromImages gives the volume of p a mount that it lacks: what an image has there, below the leftovers.
+func (l layer) seedFromImages(ctx context.Context, p *Program, mount string) error {
+	to, target := volume.Dir(p.Volume), l.resolve(mount)
+	if !to.Lacks(mount) {
+		return nil
+	}
+	copied, err := l.copyFromImages(ctx, target)
+	if err == nil && p.Trial && p.LiveVolume.IsShared(mount) { // the program may depend on that
+		err = volume.ShareRoots(copied)
+	}
+	if err != nil {
+		return err
+	}
+	return p.restoreLeftovers(target, copied, func() error { return to.Seed(mount, copied) })
+}
+
+// copyFromImages returns a copy of the folder target from the first image that has prepared it. If none has, or if
+// that image has a USER of its own, all users may write to what is root's in the copy.
+func (l layer) copyFromImages(ctx context.Context, target string) (copied string, err error) {
+	for _, image := range l.imagesFor(target) {
+		if copied, err = l.copyFromImage(ctx, image, target); err != nil {
+			return "", err
+		}
+		if volume.IsBlank(copied) {
+			continue
+		}
+		if image.StartsAsRoot() {
+			return copied, nil
+		}
+		break
+	}
+	return copied, volume.ShareRoots(copied)
+}
+
+// imagesFor returns each image once. Those come first that declare a VOLUME at, above or below target.
+func (l layer) imagesFor(target string) []engine.Image {
+	overlaps := func(declared string) bool { return stray.Within(target, declared) || stray.Within(declared, target) }
+	var declaring, others []engine.Image
+	seen := make(map[string]bool)
+	for _, image := range l.images {
+		switch {
+		case seen[image.Name]:
+		case slices.ContainsFunc(image.Volumes(), overlaps):
+			declaring = append(declaring, image)
+		default:
+			others = append(others, image)
+		}
+		seen[image.Name] = true
+	}
+	return append(declaring, others...)
+}
+
+// copyFromImage copies from a container that never starts. Its anonymous volume makes the folder exist.
+func (l layer) copyFromImage(ctx context.Context, image engine.Image, target string) (copied string, err error) {
+	name := l.claim.Name + "-seed"
+	defer engine.Remove(context.WithoutCancel(ctx), name)
+	create := []string{"create", "--name", name, "--mount=type=volume," + csvField("target="+target)}
+	if _, err := engine.Do(ctx, slices.Concat(create, l.claim.Flags, []string{"--", image.Name, "unused"})...); err != nil {
+		return "", err
+	}
+	return l.copyOut(ctx, name, target)
+}

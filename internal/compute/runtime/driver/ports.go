@@ -1,0 +1,61 @@
+package driver
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
+)
+
+const (
+	// ContainerPort is $PORT in a container.
+	ContainerPort = 8080
+	// maxExposed bounds the further ports of an image that are published.
+	maxExposed = 8
+)
+
+// Port is one of a container, which the engine publishes on the loopback interface.
+type Port struct {
+	Number  int
+	address string
+}
+
+// Dial connects to the port. The engine accepts that even if nothing listens there.
+func (p Port) Dial(ctx context.Context) (net.Conn, error) {
+	return new(net.Dialer).DialContext(ctx, "tcp", p.address)
+}
+
+// Published returns $PORT and then the other ports that the image exposes, or nil if the guest is no container.
+func (g *Guest) Published() []Port { return g.published }
+
+// UsePort makes [Guest.Dial] connect to port, which is one of [Guest.Published].
+func (g *Guest) UsePort(port Port) { g.used.Store(&port) }
+
+// PromisesPort reports whether the image or the command of a container shows that it is going to listen on $PORT.
+func (g *Guest) PromisesPort() bool { return g.promisesPort }
+
+// publish chooses free addresses for $PORT and the ports of image, and returns the flags of docker run for them.
+func (g *Guest) publish(p *Program, image engine.Image) (flags []string, err error) {
+	command := p.Command
+	if len(command) == 0 {
+		command = image.Config.Cmd
+	}
+	start := map[string]string{"": strings.Join(slices.Concat(image.Config.Entrypoint, command), " ")}
+	g.promisesPort = slices.Contains(image.Ports(), ContainerPort) || Refers(start, PortVariable) || Refers(p.Env, PortVariable)
+
+	exposed := slices.DeleteFunc(image.Ports(), func(number int) bool { return number == ContainerPort })
+	for _, number := range append([]int{ContainerPort}, exposed[:min(len(exposed), maxExposed)]...) {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return nil, err
+		}
+		defer listener.Close() // only in the end, so that no address is chosen twice
+		g.published = append(g.published, Port{Number: number, address: listener.Addr().String()})
+		flags = append(flags, fmt.Sprintf("--publish=%s:%d", listener.Addr(), number))
+	}
+	g.UsePort(g.published[0])
+	return flags, nil
+}
