@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/erwik/erwik/internal/compute/runtime/engine"
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
@@ -73,6 +75,8 @@ func (l layer) strayFilesOfEach(ctx context.Context) (each [][]stray.File, err e
 	if err != nil {
 		return nil, err
 	}
+	each = make([][]stray.File, len(all))
+	var asking errgroup.Group // at once, so that sidecars do not use up the time of a look
 	for n, described := range all {
 		c := stray.Container{WorkDir: l.images[n].Config.WorkingDir}
 		for _, m := range described.Mounts {
@@ -83,12 +87,13 @@ func (l layer) strayFilesOfEach(ctx context.Context) (each [][]stray.File, err e
 			}
 		}
 		slices.Sort(c.Anonymous)
-		if c.Diff, err = engine.Do(ctx, "diff", described.ID); err != nil {
-			return nil, err
-		}
-		each = append(each, c.Files())
+		asking.Go(func() (err error) {
+			c.Diff, err = engine.Do(ctx, "diff", described.ID)
+			each[n] = c.Files()
+			return err
+		})
 	}
-	return each, nil
+	return each, asking.Wait()
 }
 
 func (layer) unmount() error { return nil }
