@@ -51,10 +51,11 @@ for library in $(ldd $program | grep -o '/[^ ]*'); do install -D $library $0$lib
 }
 
 // checkReasonsOfEnds: a command replaces a server but not a wrapper, and only one host tries a program that fails.
-// A USER can write to mounts that its image lacks, or has left to root.
+// Any user can write to mounts that its image lacks, or has left to root.
 func checkReasonsOfEnds(t *testing.T, n *harness.Node) {
 	for want, flags := range map[string][]string{
 		"exited with status 7": {"image:db", "--mount", "/new", "--mount", "/www", "--command", "touch /new/f /www/index.html && exit $STATUS"},
+		"exited with status 8": {"image:web", "--mount", "/www", "--command", "test $(stat -c %a /www) = 777 && exit 8"},
 		"out of memory":        {"image:web", "--memory", "32MiB", "--command", "sleep 1; exec dd if=/dev/zero of=/dev/null bs=200M"},
 	} {
 		out, _ := n.Operate(append([]string{"run"}, flags...)...)

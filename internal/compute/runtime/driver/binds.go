@@ -133,8 +133,8 @@ func (l layer) copyFromImages(ctx context.Context, target string) (copied string
 		if volume.IsBlank(copied) {
 			continue
 		}
-		if image.StartsAsRoot() {
-			return copied, nil
+		if image.StartsAsRoot() { // it may drop that user, and rely on the open mounts of earlier releases
+			return copied, volume.SharePlain(copied)
 		}
 		break
 	}

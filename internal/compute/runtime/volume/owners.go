@@ -51,12 +51,26 @@ func IsBlank(dir string) bool {
 }
 
 // ShareRoots gives all users root's rights to top and what lies below it. It leaves alone what belongs to another user.
-func ShareRoots(top string) error {
+func ShareRoots(top string) error { return shareRoots(top, 0) }
+
+// SharePlain is ShareRoots for a folder to which nobody has given an owner or a mode, and spares its private entries.
+// It leaves any other folder alone.
+func SharePlain(top string) error {
+	info, err := os.Lstat(top)
+	if err != nil || !isPlainFolder(info) {
+		return err
+	}
+	const readableByAll = 0o004
+	return shareRoots(top, readableByAll)
+}
+
+// shareRoots changes only the entries that have the permissions in required.
+func shareRoots(top string, required fs.FileMode) error {
 	return filepath.Walk(top, func(name string, info fs.FileInfo, err error) error {
 		if err != nil || info.Mode()&fs.ModeSymlink != 0 {
 			return err
 		}
-		if user, _ := ownerOf(info); user != 0 {
+		if user, _ := ownerOf(info); user != 0 || info.Mode()&required != required {
 			return nil
 		}
 		rights := info.Mode() & 0o700
