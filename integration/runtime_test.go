@@ -1,8 +1,10 @@
 package integration
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -159,5 +161,25 @@ func TestRuntimeRoles(t *testing.T) {
 				t.Errorf("%s as %s: %d %s", path, role, status, body)
 			}
 		}
+	}
+}
+
+// TestStalledUploadEnds: a client that falls silent gets the timeout, and gives the only slot back.
+func TestStalledUploadEnds(t *testing.T) {
+	t.Parallel()
+	host := harness.NewNode(t, "host", "--runtime", "js").Start().AwaitReady()
+	other := harness.NewNode(t, "other", "--join", host.Address).Start().AwaitReady()
+	host.AwaitOperator("run", harness.SourceDir(t, "a.js", harness.Returning("here")), "--name", "one", "--timeout", "2s", "--concurrency", "1")
+	for _, n := range []*harness.Node{host, other} {
+		n.AwaitServed("one/", "here")
+		conn, err := net.Dial("tcp", n.Address)
+		harness.NoError(t, err)
+		defer conn.Close()
+		harness.NoError(t, conn.SetDeadline(time.Now().Add(timing.Patience)))
+		fmt.Fprintf(conn, "POST /-/call/one/ HTTP/1.1\r\nHost: %s\r\nContent-Length: 1000000\r\n\r\nbegun", n.Address)
+		if line, err := bufio.NewReader(conn).ReadString('\n'); !strings.Contains(line, " 504 ") {
+			t.Errorf("at %s: got %q, %v; want status 504", n.Name, line, err)
+		}
+		n.AwaitServed("one/", "here")
 	}
 }

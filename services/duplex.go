@@ -4,8 +4,10 @@ import (
 	"io"
 	"net/http"
 	"sync/atomic"
+	"time"
 
 	"github.com/erwik/erwik/internal/lib/h2c"
+	"github.com/erwik/erwik/internal/lib/upstream"
 )
 
 // fullDuplex lets a handler read the request body after its response has begun. By default,
@@ -16,9 +18,10 @@ func fullDuplex(next http.Handler) http.Handler {
 			r = h2c.Forwardable(r)
 		} else if r.ContentLength != 0 {
 			// Only a writer without a connection lacks this, and it discards nothing.
-			_ = http.NewResponseController(w).EnableFullDuplex()
-			body := &upload{ReadCloser: r.Body}
-			w, r = duplexWriter{w, body}, r.WithContext(r.Context())
+			control := http.NewResponseController(w)
+			_ = control.EnableFullDuplex()
+			body := &upload{ReadCloser: r.Body, control: control}
+			w, r = duplexWriter{w, body}, r.WithContext(upstream.WithAbort(r.Context(), body.abort))
 			r.Body = body
 		}
 		next.ServeHTTP(w, r)
@@ -28,7 +31,15 @@ func fullDuplex(next http.Handler) http.Handler {
 // upload is a request body that knows whether it was read to its end.
 type upload struct {
 	io.ReadCloser
+	control  *http.ResponseController
 	complete atomic.Bool
+}
+
+// abort makes a Read that waits for the client fail. The response can still be sent.
+func (u *upload) abort() {
+	if !u.complete.Load() {
+		_ = u.control.SetReadDeadline(time.Now())
+	}
 }
 
 // Read implements io.Reader.

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/artifact"
 	"github.com/erwik/erwik/internal/compute/runtime/build"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
@@ -33,6 +32,7 @@ const refusedTime = 5 * time.Second
 func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress) (storage.NodeID, error) {
 	v, hosts := q.Version, r.hosts()
 	var refusals refusals
+	output := newTrialOutput(report)
 	var occupied []storage.NodeID
 	ranked := r.rank(hosts, v)
 	if at := slices.IndexFunc(ranked, func(p placement.Host) bool { return v.mayRunOn(hosts[p.ID].id) }); at > 0 {
@@ -43,7 +43,7 @@ func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress)
 		if !driver.Offered(h.Drivers, v.Plan.Driver) {
 			continue
 		}
-		a, err := r.ask(ctx, h.id, q, report)
+		a, err := r.ask(ctx, h.id, q, output.of(h.name))
 		v.Untried, v.Probes = a.Untried, a.Probes
 		v.product = cmp.Or(a.Product, v.product)
 		switch {
@@ -63,24 +63,6 @@ func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress)
 		return occupied[0], nil
 	}
 	return storage.NodeID{}, cmp.Or(context.Cause(ctx), fmt.Errorf("no host can build and start it: %s", refusals))
-}
-
-// refusals has each reason for which hosts have failed once, in the order of their first use.
-type refusals []refusal
-
-type refusal struct{ hosts, reason string }
-
-func (all refusals) with(host string, err error) refusals {
-	at := slices.IndexFunc(all, func(r refusal) bool { return r.reason == err.Error() })
-	if at < 0 {
-		return append(all, refusal{hosts: host, reason: err.Error()})
-	}
-	all[at].hosts += ", " + host
-	return all
-}
-
-func (all refusals) String() string {
-	return strings.Join(api.Map(all, func(r refusal) string { return r.hosts + ": " + r.reason }), "; ")
 }
 
 // buildAndTry builds a version unless it has an artifact, and sees whether it becomes healthy.

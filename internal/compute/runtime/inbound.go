@@ -28,7 +28,10 @@ func (i *instance) RoundTrip(r *http.Request) (*http.Response, error) {
 	i.relinkMounts()
 	begun := time.Now()
 	ctx, cancel := context.WithCancel(r.Context())
-	timer := startCallTimer(i.v.Spec.timeout(), &i.traffic.prolonged, cancel)
+	timer := startCallTimer(i.v.Spec.timeout(), &i.traffic.prolonged, func() {
+		cancel()
+		upstream.AbortUpload(ctx)
+	})
 	queued := i.queue(ctx, r)
 	done := sync.OnceFunc(func() {
 		if cancel(); queued {
@@ -85,6 +88,7 @@ func (i *instance) timedOut(r *http.Request) *http.Response {
 // explain replaces the error of a connection, which names local paths.
 func (i *instance) explain(r *http.Request, err error) error {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
+		i.client.CloseIdleConnections() // over a kept one, a guest that no longer listens would pass its checks
 		return &net.OpError{Op: "dial", Net: "guest", Err: errNoResponse}
 	}
 	if r.Context().Err() != nil || task.Sleep(i.ctx, exitTime) {

@@ -102,7 +102,7 @@ func TestOutdatedLockFileWarns(t *testing.T) {
 	if err := provideShims(shims); err != nil {
 		t.Fatal(err)
 	}
-	for locked, want := range map[string]string{"true": "", "false": "warning: the versions in uv.lock cannot be installed"} {
+	for locked, want := range map[string]string{"true": "", "false": "warning: the install with uv.lock has failed"} {
 		build := exec.Command("sh", "-c", orUnlocked(locked, "uv.lock", "true"))
 		build.Env = []string{"PATH=" + shims}
 		out, err := build.Output()

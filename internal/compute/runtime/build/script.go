@@ -68,7 +68,7 @@ exec %s "$@"
 // skipLock is a command that warns of a lock file. As an echo, its text would show wherever a build command is printed.
 const (
 	skipLock     = "skip-lock-file"
-	skipLockShim = "#!/bin/sh\necho \"warning: the versions in $1 cannot be installed, so other versions are; update that file\"\n"
+	skipLockShim = "#!/bin/sh\necho \"warning: the install with $1 has failed, so it is repeated without; versions may then differ from that file\"\n"
 )
 
 // orUnlocked returns a command that installs the versions of a lock file, or else warns and installs others. A source
