@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -169,7 +170,7 @@ func (c *VolumeCopies) pack(ctx context.Context, service string, to io.Writer) (
 
 // freeAtStoppedNode returns when nothing that a killed node has left uses the volume of service.
 func (c *VolumeCopies) freeAtStoppedNode(ctx context.Context, service string) error {
-	containers := engine.NewOwner(c.Store.Node().String(), c.DataDir)
+	containers := newContainerOwner(c.Store, c.DataDir, slog.Default())
 	if err := child.AwaitUnlocked(ctx, volume.In(c.DataDir).LockPath(service)); err != nil || !containers.IsMarked(service) {
 		return err
 	}

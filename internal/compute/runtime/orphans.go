@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -11,7 +12,10 @@ import (
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
 	"github.com/erwik/erwik/internal/compute/runtime/engine"
+	"github.com/erwik/erwik/internal/compute/runtime/scratch"
+	"github.com/erwik/erwik/internal/compute/runtime/volume"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/storage"
 )
 
 // This file ends the containers that have outlived their guests, as after a crash of the node or a restart of the engine.
@@ -44,6 +48,24 @@ func (h *host) sweepOnce(ctx context.Context) error {
 		err = errors.Join(err, h.freeIfUnused(ctx, service))
 	}
 	return err
+}
+
+// newContainerOwner returns that of the node with store and dataDir. It makes leftovers of the files of orphans, as the
+// end of an instance does, and names them in log.
+func newContainerOwner(store *storage.Store, dataDir string, log *slog.Logger) *engine.Owner {
+	space := scratch.Space{DataDir: dataDir, DiskFull: store.DiskFull}
+	rescue := func(ctx context.Context, service string, containers []engine.Container) error {
+		return space.InFolder(func(dir string) error {
+			leftovers := volume.LeftoversOf(dataDir, service)
+			files, err := driver.RescueContainers(ctx, containers, dir, leftovers)
+			if err == nil && files.Count > 0 {
+				log.Warn("files end with their container; those that a mount can take are kept for a day",
+					"service", service, "files", files.String(), "in", leftovers)
+			}
+			return err
+		})
+	}
+	return engine.NewOwner(store.Node().String(), dataDir, rescue, log)
 }
 
 // freeIfUnused is freeVolume for a caller that does not hold the volume's use. A running guest has freed it before.

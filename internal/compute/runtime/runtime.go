@@ -119,7 +119,7 @@ var errClosed = errors.New("the node is shutting down")
 func Open(cfg Config) (*Runtime, error) {
 	r := &Runtime{cfg: cfg, self: cfg.Store.Node(), claimed: make(map[string]bool)}
 	r.scratch = scratch.Space{DataDir: cfg.DataDir, CacheDir: cfg.CacheDir, DiskFull: cfg.Store.DiskFull}
-	r.containers = engine.NewOwner(r.self.String(), cfg.DataDir)
+	r.containers = newContainerOwner(cfg.Store, cfg.DataDir, cfg.Logger)
 	r.artifacts = artifact.NewMaker(cfg.Blobs, r.scratch)
 	r.sources = sourceReader{artifacts: r.artifacts, script: cfg.Script}
 	r.gate = capabilityGate{store: cfg.Store, capabilities: cfg.Capabilities, log: cfg.Logger, isBornCapable: r.askBorn}

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/erwik/erwik/internal/compute/runtime/engine"
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
@@ -66,7 +67,7 @@ func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error)
 		}
 		err := l.seedFromImages(ctx, p, mount)
 		if err == nil {
-			err = cmp.Or(dir.Provide(mount, false), p.setLeftoversAside(target), l.bindDeclared(binds, dir.Path(mount), target))
+			err = cmp.Or(dir.Provide(mount, false), l.bindDeclared(p, binds, dir.Path(mount), target), p.setLeftoversAside(target))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--mount %s: %w", mount, err)
@@ -78,7 +79,7 @@ func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error)
 
 // bindDeclared adds to binds each VOLUME below target, the path at which the folder source is mounted. The engine would
 // otherwise cover it with an anonymous volume, which ends with the container.
-func (l layer) bindDeclared(binds map[string]string, source, target string) error {
+func (l layer) bindDeclared(p *Program, binds map[string]string, source, target string) error {
 	for _, image := range l.images {
 		for _, declared := range image.Volumes() {
 			inner, isBelow := strings.CutPrefix(declared, target+"/")
@@ -88,10 +89,29 @@ func (l layer) bindDeclared(binds map[string]string, source, target string) erro
 			if err := makeWithin(source, inner); err != nil {
 				return err
 			}
+			if err := p.fillDeclared(declared, volume.Dir(source), inner); err != nil {
+				return err
+			}
 			binds[declared] = filepath.Join(source, inner)
 		}
 	}
 	return nil
+}
+
+// fillDeclared gives the folder inner of mounted, if it is empty, the leftovers of the VOLUME declared. Up to release
+// 0.6.0, an anonymous volume has covered that folder, and has got its data.
+func (p *Program) fillDeclared(declared string, mounted volume.Dir, inner string) error {
+	if !p.Leftovers.Has(declared) {
+		return nil
+	}
+	if wasEmpty := syscall.Rmdir(mounted.Path(inner)) == nil; !wasEmpty {
+		return nil
+	}
+	copied, err := os.MkdirTemp(p.Dir, "copy")
+	if err != nil {
+		return err
+	}
+	return p.restoreLeftovers(declared, copied, func() error { return mounted.Seed(inner, copied) })
 }
 
 // makeWithin provides the folder name in dir. It fails if a link leads out of dir, because the engine would follow that.

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/engine"
@@ -44,7 +45,10 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 	if l.claim, err = p.Containers.Claim(p.Service, p.Volume != "" && !p.Trial); err != nil {
 		return job, err
 	}
-	g.cleanup = append(g.cleanup, l.claim.Release)
+	if p.Trial {
+		l.claim.Flags = append(l.claim.Flags, engine.TrialFlag)
+	}
+	g.cleanup = append(g.cleanup, g.removeContainers, l.claim.Release)
 	l.containers = []string{l.claim.Name}
 	for n := range p.Sidecars {
 		l.containers = append(l.containers, fmt.Sprintf("%s-%d", l.claim.Name, n+1))
@@ -53,6 +57,20 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 	c := &child.Commands{Dir: p.Dir, Env: child.DockerEnv(), Grace: p.Grace, Lock: p.Lock}
 	c.Containers, err = l.planRuns(ctx, p, g)
 	return child.Job{Commands: c}, err
+}
+
+// removeTime bounds removeContainers, which also runs while the node shuts down.
+const removeTime = 12 * time.Second
+
+// removeContainers deletes those of a guest that has ended, unless they have files that are still to be saved.
+// What it leaves are orphans, which the node rescues and removes.
+func (g *Guest) removeContainers() {
+	if g.hasUnsavedFiles {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), removeTime)
+	defer cancel()
+	engine.Remove(ctx, g.containers...)
 }
 
 // envFile returns the path of the file that keeps the variables of containers out of the process list.

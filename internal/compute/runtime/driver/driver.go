@@ -143,10 +143,11 @@ type Guest struct {
 	releaseLinks     func() error    // during its pause; may be nil
 
 	// Only containers have these.
-	published    []Port
-	used         atomic.Pointer[Port]
-	promisesPort bool
-	caveat       string
+	published       []Port
+	used            atomic.Pointer[Port]
+	promisesPort    bool
+	caveat          string
+	hasUnsavedFiles bool // its handover has failed
 }
 
 // Start starts a guest, which the caller must Stop. ctx bounds only the start.
@@ -186,6 +187,10 @@ func (g *Guest) Stop() {
 	if g.runner != nil {
 		g.runner.Stop()
 	}
+	g.cleanUp()
+}
+
+func (g *Guest) cleanUp() {
 	for _, f := range g.cleanup {
 		f()
 	}

@@ -65,7 +65,7 @@ func (l layer) hasWrapper(ctx context.Context, p *Program, image engine.Image) (
 	}
 	name := l.claim.Name + "-entrypoint"
 	defer engine.Remove(context.WithoutCancel(ctx), name)
-	test := []string{"--network=none", "--entrypoint=" + shell, "--", image.Name, "-c", wrapperTest, shell}
+	test := []string{engine.TrialFlag, "--network=none", "--entrypoint=" + shell, "--", image.Name, "-c", wrapperTest, shell}
 	_, err := engine.Do(ctx, slices.Concat(l.runFlags(p, name), test, entrypoint)...)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == notFoundStatus {
 		return true, nil // without a shell, nothing can replace the entrypoint

@@ -117,17 +117,8 @@ func (f *Fate) take(mount string) (taken []stray.File) {
 // HandOver is Stop for a guest that may have stray files.
 func (g *Guest) HandOver(ctx context.Context, h Handover) (Fate, error) {
 	predicted, _ := g.StrayFiles(ctx, h) // the next look reports a failure
-	if g.containers == nil {
-		g.Stop() // it may save its data only now
-	} else {
-		defer g.Stop() // its files end with it
-	}
-	if g.containers != nil && (len(h.Mounts) > 0 || predicted.Kept) {
-		defer g.Resume()
-		if err := g.Pause(ctx); err != nil {
-			return Fate{Lost: predicted.Lost}, err
-		}
-	}
+	g.runner.Stop()                      // it may save its data only now
+	defer g.cleanUp()                    // the files of containers end with that
 	if g.files == nil {
 		return Fate{}, nil
 	}
@@ -149,6 +140,7 @@ func (g *Guest) HandOver(ctx context.Context, h Handover) (Fate, error) {
 		failure := g.keep(ctx, h.Leftovers, fate.lost)
 		fate.Kept, err = failure == nil, errors.Join(err, failure)
 	}
+	g.hasUnsavedFiles = err != nil
 	return fate, err
 }
 

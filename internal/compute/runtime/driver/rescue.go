@@ -8,11 +8,12 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
 	"github.com/erwik/erwik/internal/compute/runtime/stray"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
 )
 
-// A node that is killed hands no files over. This file lets its next start do that for processes.
+// A node that is killed hands no files over. This file lets its next start do that.
 
 // rescueName is the file with a [rescue], in [Program.Dir].
 const rescueName = "rescue.json"
@@ -60,4 +61,20 @@ func rescueFrom(ctx context.Context, root, folder string) error {
 		return err
 	}
 	return g.keep(ctx, r.Handover.Leftovers, fate.lost)
+}
+
+// RescueContainers adds the stray files of one guest's stopped containers to leftovers, and returns them. It uses the
+// folder scratch for its copies.
+func RescueContainers(ctx context.Context, containers []engine.Container, scratch string, leftovers volume.Leftovers) (stray.Report, error) {
+	l := layer{scratch: scratch, found: new(lastLook), images: make([]engine.Image, len(containers))}
+	for n, c := range containers {
+		l.containers = append(l.containers, c.ID)
+		l.images[n].Config.WorkingDir = c.Config.WorkingDir
+	}
+	files, err := l.strayFiles(ctx)
+	if err != nil || len(files) == 0 {
+		return stray.Report{}, err
+	}
+	g := &Guest{files: l}
+	return stray.Summarize(files), g.keep(ctx, leftovers, files)
 }

@@ -11,13 +11,16 @@ import (
 
 // Container is what the engine knows about one.
 type Container struct {
-	ID         string
-	Config     struct{ Labels map[string]string }
+	ID     string
+	Config struct {
+		Labels     map[string]string
+		WorkingDir string
+	}
 	HostConfig struct {
 		NetworkMode string
 		Memory      int64
 	}
-	Mounts []struct{ Type, Source, Destination string }
+	Mounts []struct{ Type, Name, Source, Destination string }
 	State  struct {
 		Status    string
 		ExitCode  int

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,7 +27,11 @@ const (
 	serviceLabel = "erwik.service"
 	guestLabel   = "erwik.guest"  // the name of a [Claim]
 	volumeLabel  = "erwik.volume" // the service again, if the container uses its volume
+	trialLabel   = "erwik.trial"
 )
+
+// TrialFlag of docker run marks a container that serves nobody, so that its files are never rescued.
+const TrialFlag = "--label=" + trialLabel + "=true"
 
 // A removal is repeated, because the engine refuses it while another one is in progress.
 const (
@@ -43,11 +48,15 @@ type Owner struct {
 	node, dataDir string
 	released      chan struct{}
 	claimed       sync.Map // the names of claims
+	rescue        Rescue
+	rescued       sync.Map // the IDs of orphans whose files are safe, until their removal
+	log           *slog.Logger
 }
 
-// NewOwner returns the owner for the node with the ID node, and the data directory dataDir.
-func NewOwner(node, dataDir string) *Owner {
-	return &Owner{node: node, dataDir: dataDir, released: make(chan struct{}, 1)}
+// NewOwner returns the owner for the node with the ID node, and the data directory dataDir. It calls rescue before
+// it removes orphans, and names in log what it leaves in the engine.
+func NewOwner(node, dataDir string, rescue Rescue, log *slog.Logger) *Owner {
+	return &Owner{node: node, dataDir: dataDir, rescue: rescue, log: log, released: make(chan struct{}, 1)}
 }
 
 // Claim keeps the containers of one guest from counting as orphans.
@@ -138,25 +147,14 @@ func (o *Owner) removeOrphans(ctx context.Context, service string) (others []Con
 		if err != nil {
 			return nil, err
 		}
-		var programs, sidecars []string
-		for _, c := range orphans {
-			switch {
-			case o.volumeOf(c) != service:
-			case c.isSidecar():
-				sidecars = append(sidecars, c.ID)
-			default:
-				programs = append(programs, c.ID)
-			}
-		}
-		all := slices.Concat(programs, sidecars)
-		if len(all) == 0 {
+		due := slices.DeleteFunc(slices.Clone(orphans), func(c Container) bool { return o.volumeOf(c) != service })
+		if len(due) == 0 {
 			return orphans, nil
 		}
 		if attempt == removeAttempts {
-			return nil, errors.Join(fmt.Errorf("the container %.12s cannot be removed", all[0]), failure)
+			return nil, errors.Join(fmt.Errorf("the container %.12s cannot be removed", due[0].ID), failure)
 		}
-		Stop(ctx, programs, sidecars) // the removal kills what is left
-		if failure = Remove(ctx, all...); failure != nil {
+		if failure = o.retire(ctx, due); failure != nil {
 			task.Sleep(ctx, removePause)
 		}
 	}

@@ -3,11 +3,14 @@
 package engine
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -17,7 +20,7 @@ func TestWhichContainersANodeOwns(t *testing.T) {
 	if err := errors.Join(os.MkdirAll(in("a/volumes/shop"), 0o700), os.MkdirAll(in("a2/volumes/shop"), 0o700), os.Symlink("a", in("link"))); err != nil {
 		t.Fatal(err)
 	}
-	owner := NewOwner("me", in("a"))
+	owner := NewOwner("me", in("a"), nil, nil)
 	for name, c := range map[string]struct{ node, data, mount, want string }{
 		"its label":                    {"me", "a", "", "true "},
 		"its data directory has moved": {"me", "gone", "", "true "},
@@ -42,7 +45,7 @@ func TestWhichContainersANodeOwns(t *testing.T) {
 }
 
 func TestVolumeStaysMarkedUntilTheEngineAnswers(t *testing.T) {
-	bin, owner := t.TempDir(), NewOwner("me", t.TempDir())
+	bin, owner := t.TempDir(), NewOwner("me", t.TempDir(), nil, nil)
 	t.Setenv("PATH", bin)
 	claim, err := owner.Claim("shop", true)
 	if err != nil {
@@ -65,5 +68,37 @@ func TestOrderOfExposedPorts(t *testing.T) {
 	image.Config.ExposedPorts = map[string]struct{}{"443/tcp": {}, "22/tcp": {}, "53/udp": {}, "3000": {}, "80/tcp": {}}
 	if got, want := fmt.Sprint(image.Ports()), "[80 22 3000 443]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestAnonymousVolumeStaysUnlessItIsRescued(t *testing.T) {
+	docker := filepath.Join(t.TempDir(), "docker")
+	t.Setenv("PATH", filepath.Dir(docker))
+	if err := os.WriteFile(docker, []byte("#!/bin/sh\necho $* >$0.last\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	rescue := func(_ context.Context, service string, _ []Container) error {
+		return map[string]error{"big": errors.New("no room")}[service]
+	}
+	for labels, wantKept := range map[string]bool{
+		`{"erwik.service": "shop"}`:                       false,
+		`{"erwik.service": "big"}`:                        true,
+		`{"erwik.service": "big", "erwik.trial": "true"}`: false,
+		`{}`: true,
+	} {
+		var orphans []Container
+		text := `[{"ID": "c1", "Mounts": [{"Type": "volume", "Name": "anon1"}], "Config": {"Labels": ` + labels + `}}]`
+		if err := json.Unmarshal([]byte(text), &orphans); err != nil {
+			t.Fatal(err)
+		}
+		var log strings.Builder
+		owner := NewOwner("me", t.TempDir(), rescue, slog.New(slog.NewTextHandler(&log, nil)))
+		if err := owner.retire(t.Context(), orphans); err != nil {
+			t.Fatal(err)
+		}
+		last, _ := os.ReadFile(docker + ".last")
+		if isKept := string(last) == "rm --force c1\n"; isKept != wantKept || strings.Contains(log.String(), "anon1") != wantKept {
+			t.Errorf("%s: got %q and the log %q, want the volume kept and named: %t", labels, last, &log, wantKept)
+		}
 	}
 }

@@ -21,15 +21,15 @@ const (
 	settleTime = 3 * time.Second
 )
 
-// superviseContainers runs those of c until one ends, or ctx does, and then removes them, even if the node has died.
-// The members of f only copy their logs.
+// superviseContainers runs those of c until one ends, or ctx does, and then stops them, even if the node has died.
+// The node removes them, once it has saved their files. The members of f only copy their logs.
 func superviseContainers(ctx context.Context, c *child.Commands, f *family) error {
 	var names []string
 	defer func() { endContainers(names, c.TotalGrace(), f) }()
 	logEnded := make(chan error, len(c.Containers))
 	for started, container := range c.Containers {
 		names = append(names, container.Name)
-		// The engine would go on with a start that is interrupted, and so the removal could come too early.
+		// The engine would go on with a start that is interrupted, and so the stop could come too early.
 		if _, err := engine.Do(context.WithoutCancel(ctx), container.Run...); err != nil {
 			exit, _ := firstExit(ctx, names[:started]) // a sidecar cannot join a program that has ended
 			return cmp.Or(exit, err)
@@ -81,7 +81,7 @@ func firstExit(ctx context.Context, names []string) (exit, err error) {
 	return nil, err
 }
 
-// endContainers stops those with names within grace, lets f copy their last lines, and removes them. It ignores
+// endContainers stops those with names within grace, and lets f copy their last lines. It ignores
 // failures, because the node asks the engine what is left.
 func endContainers(names []string, grace time.Duration, f *family) {
 	ctx, cancel := context.WithTimeout(context.Background(), grace+cleanupTime)
@@ -89,5 +89,4 @@ func endContainers(names []string, grace time.Duration, f *family) {
 	engine.Stop(ctx, names[:1], names[1:])
 	f.await(settleTime)
 	f.end(0)
-	engine.Remove(ctx, names...)
 }
