@@ -87,7 +87,7 @@ func (l layer) planRuns(ctx context.Context, p *Program, g *Guest) (all []child.
 		commands = append(commands, sidecar.Command)
 	}
 	for n, image := range l.images {
-		if commands[n], err = l.invocation(ctx, p, image, commands[n]); err != nil {
+		if commands[n], err = l.invocation(ctx, p, g, image, commands[n]); err != nil {
 			return nil, err
 		}
 	}
