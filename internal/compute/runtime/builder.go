@@ -50,6 +50,7 @@ func (r *Runtime) buildAnywhere(ctx context.Context, q request, report progress)
 		case err == nil && a.Occupied:
 			occupied = append(occupied, h.id)
 		case err == nil || a.Faulty:
+			v.Exposed = a.Exposed
 			if len(q.Ports) > 0 {
 				v.FreeHost = p.ID
 			}
@@ -83,7 +84,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, q request, report progress) (
 			return reply{Faulty: !errors.Is(err, scratch.ErrDiskFull) && !errors.Is(err, blob.ErrFull)}, fmt.Errorf("the build failed: %w", err)
 		}
 	}
-	var a reply
+	a := reply{Exposed: v.Exposed}
 	var err error
 	switch {
 	case q.NoTrial:
@@ -119,9 +120,11 @@ func (i *instance) try(ctx context.Context, lenient bool) (a reply, err error) {
 			i.end(errors.New("it is still starting"))
 		}
 	})
+	a.Exposed = i.v.Exposed
 	err = i.run(func() error {
 		err := i.examine()
 		a.Probes = err == nil && i.takesProbes()
+		a.Exposed = i.guest.UsesExposed()
 		return err
 	})
 	a.Untried = err != nil && i.v.ReleaseID != ""

@@ -154,10 +154,12 @@ func (v *version) follow(old deployment, o order) {
 	v.Expand = v.refersToVariables()
 	v.OnVolume = v.hasProcessMounts()
 	v.Defaults = v.Plan.Driver == driver.Process && !old.NoDefaults
+	v.Exposed = v.Plan.Driver == driver.Container
 	if old.Current == nil || old.Current.Plan.Driver != v.Plan.Driver {
 		return
 	}
 	v.Defaults = old.Current.Defaults // NODE_ENV may choose its database
+	v.Exposed = old.Current.Exposed
 	if o.again || o.polled {
 		wasLiteral := old.Current.refersToVariables() && !old.Current.Expand
 		if wasLiteral && maps.Equal(s.Env, old.Current.Spec.Env) && !o.confirmed { // it may be a password

@@ -85,6 +85,7 @@ type reply struct {
 	Lines    []api.LogLine `json:"lines,omitempty"`
 	Untried  bool          `json:"untried,omitempty"` // a version with a release step has failed its trial
 	Probes   bool          `json:"probes,omitempty"`  // see [version.Probes]
+	Exposed  bool          `json:"exposed,omitempty"` // see [version.Exposed]
 	Stray    driver.Fate   `json:"stray,omitzero"`
 	Ports    []int         `json:"ports,omitempty"`
 	Layout   driver.Layout `json:"layout,omitempty"`

@@ -65,6 +65,8 @@ type version struct {
 	OnVolume bool `json:"on_volume,omitempty"`
 	// Layout also remembers the mounts of earlier versions. Without it, each start guesses.
 	Layout driver.Layout `json:"layout,omitzero"`
+	// Exposed lets the calls of a container go to a port that its image exposes. A trial on $PORT clears it for good.
+	Exposed bool `json:"exposed,omitempty"`
 	// FreeHost is the ID of a host on which the ports of the previous version's sidecars were free.
 	FreeHost string `json:"free_host,omitempty"`
 }

@@ -34,6 +34,12 @@ func (g *Guest) Published() []Port { return g.published }
 // UsePort makes [Guest.Dial] connect to port, which is one of [Guest.Published].
 func (g *Guest) UsePort(port Port) { g.used.Store(&port) }
 
+// UsesExposed reports whether [Guest.Dial] connects to another port of a container than $PORT.
+func (g *Guest) UsesExposed() bool {
+	port := g.used.Load()
+	return port != nil && port.Number != ContainerPort
+}
+
 // PromisesPort reports whether the image or the command of a container shows that it is going to listen on $PORT.
 func (g *Guest) PromisesPort() bool { return g.promisesPort }
 
