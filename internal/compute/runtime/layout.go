@@ -36,10 +36,21 @@ func (s *spec) setsDataDir() bool {
 	return isSet
 }
 
-// dataDirRemedy says how a later version gets back the DATA_DIR of s, or its lack of one.
-func (s *spec) dataDirRemedy() string {
-	variable := words.Quote(driver.DataVariable + "=" + s.Env[driver.DataVariable])
-	return fmt.Sprintf("if the program reads that, and no longer finds its files:  erwik redeploy %s --env %s", s.Name, variable)
+// dataDirCondition says what it takes to use --env DATA_DIR beside a volume. It is empty if that costs nothing.
+func (g capabilityGate) dataDirCondition() string {
+	switch {
+	case capability.Check(g.capabilities, capability.Layouts, false) == nil:
+		return ""
+	case capability.Check(g.capabilities, capability.Layouts, true) == nil:
+		return "--env DATA_DIR needs --yes, which ends rollbacks to releases before 0.7.0"
+	}
+	return "--env DATA_DIR needs all nodes upgraded first, and then --yes, which ends rollbacks to releases before 0.7.0"
+}
+
+// dataDirRemedy says how service gets back the value that DATA_DIR has had, which is empty if it was unset.
+func dataDirRemedy(service, value string) string {
+	variable := words.Quote(driver.DataVariable + "=" + value)
+	return fmt.Sprintf("if the program reads that, and no longer finds its files:  erwik redeploy %s --env %s", service, variable)
 }
 
 // envWithDataDirOf returns the variables of s, for when it gets its first volume from the settings later. If those keep

@@ -200,7 +200,7 @@ func (i *instance) handOver(h driver.Handover) {
 		i.log.note("its files could not be kept: %v", err)
 	}
 	if fate.Lost.Count > 0 {
-		i.log.note("warning: these files end with the instance: %s; %s", fate.Lost, i.v.Spec.lateRemedy(fate))
+		i.log.note("warning: these files end with the instance: %s; %s", fate.Lost, i.v.Spec.lateRemedy(fate, i.r.gate.dataDirCondition()))
 		i.r.cfg.Logger.Warn("files end with their instance", "service", service, "files", fate.Lost.String())
 	}
 }

@@ -36,15 +36,19 @@ func (i *instance) strayFiles(ctx context.Context) (stray.Report, error) {
 }
 
 // remedy says how to keep stray files. It names all mounts, because a redeployment replaces their list.
-func (s *spec) remedy(files stray.Report) string {
+// condition is the result of [capabilityGate.dataDirCondition].
+func (s *spec) remedy(files stray.Report, condition string) string {
 	var ways []string
 	if files.Unmountable != "" {
 		ways = append(ways, fmt.Sprintf("no mount suits %s: if it must last, point a setting of the program at $DATA_DIR", files.Unmountable))
 	}
 	if mounts := stray.Merge(s.Mounts, files.Mounts...); !slices.Equal(mounts, s.Mounts) {
 		flags := mountFlags(mounts)
-		if files.MayReadDataDir && !s.Volume && !s.setsDataDir() {
+		if !s.Volume && !s.setsDataDir() && (condition == "" || files.MayReadDataDir) {
 			flags += " --env " + driver.DataVariable + "=" // it stays unset
+			if condition != "" {
+				ways = append(ways, condition+", so leave it out if the program does not read that variable")
+			}
 		}
 		if s.Min > 1 || s.PerNode {
 			flags += " --min 1 --per-node=false"
@@ -58,11 +62,11 @@ func (s *spec) remedy(files stray.Report) string {
 }
 
 // lateRemedy is remedy for the files of an instance that ends.
-func (s *spec) lateRemedy(fate driver.Fate) string {
+func (s *spec) lateRemedy(fate driver.Fate, condition string) string {
 	if fate.Kept {
-		return "its host keeps them for a day; " + s.remedy(fate.Lost)
+		return "its host keeps them for a day; " + s.remedy(fate.Lost, condition)
 	}
-	return s.remedy(fate.Lost)
+	return s.remedy(fate.Lost, condition)
 }
 
 func (s *spec) outside() string {
@@ -76,7 +80,7 @@ func (s *spec) outside() string {
 func (i *instance) warnOfStrayFiles(writer string) {
 	files, _ := i.strayFiles(i.ctx) // doctor reports a failure
 	if s := &i.v.Spec; files.Count > 0 {
-		i.log.note("warning: %s writes %s, which does not last: %s; %s", writer, s.outside(), files, s.remedy(files))
+		i.log.note("warning: %s writes %s, which does not last: %s; %s", writer, s.outside(), files, s.remedy(files, i.r.gate.dataDirCondition()))
 	}
 }
 
@@ -130,7 +134,7 @@ func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version,
 		if err != nil {
 			report.printf("note: %s has not told whether its instance has written files, which would end with it: %v", h.name, err)
 		}
-		reportFate(a.Stray, h.name, old.Current, next, report)
+		r.reportFate(a.Stray, h.name, old.Current, next, report)
 		isMounted := func(name string) bool { return stray.Covered(next.Spec.Mounts, name) }
 		if lost := a.Stray.Lost; !next.mayRunOn(h.id) && slices.ContainsFunc(slices.Concat(lost.Paths, lost.Mounts), isMounted) {
 			refusal = route.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
@@ -140,12 +144,16 @@ func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version,
 	return refusal
 }
 
-func reportFate(fate driver.Fate, host string, old, next *version, report progress) {
+func (r *Runtime) reportFate(fate driver.Fate, host string, old, next *version, report progress) {
+	condition := r.gate.dataDirCondition()
 	if len(fate.Taken) > 0 {
 		report.printf("what the instance on %s has written to %s moves to the volume", host, words.List(fate.Taken))
 	}
 	if fate.Lost.MayReadDataDir && len(fate.Taken)+len(fate.Restored) > 0 && !old.Spec.Volume && !next.Spec.setsDataDir() {
-		report.printf("warning: the volume also sets DATA_DIR; %s", old.Spec.dataDirRemedy())
+		report.printf("warning: the volume also sets DATA_DIR; %s", dataDirRemedy(old.Spec.Name, old.Spec.Env[driver.DataVariable]))
+		if condition != "" {
+			report("note: " + condition)
+		}
 	}
 	if len(fate.Aside) > 0 {
 		report.printf("warning: the volume has %s already; what the instance on %s has written there is set aside in volumes/%s/%s",
@@ -161,7 +169,7 @@ func reportFate(fate driver.Fate, host string, old, next *version, report progre
 	}
 	if fate.Lost.Count > 0 {
 		report.printf("warning: this ends what the instance on %s has written %s: %s; %s",
-			host, old.Spec.outside(), clip(fate.Lost.String(), maxLogLine), next.Spec.lateRemedy(fate))
+			host, old.Spec.outside(), clip(fate.Lost.String(), maxLogLine), next.Spec.lateRemedy(fate, condition))
 	}
 }
 
@@ -184,16 +192,17 @@ func (r *Runtime) strayFindings(s *spec, hosts hostViews) (all []api.Finding) {
 	}
 	files, err := i.strayFiles(r.ctx)
 	text := fmt.Sprintf("it has written %s, which no backup holds and a restart loses: %s", s.outside(), files)
+	remedy := s.remedy(files, r.gate.dataDirCondition())
 	switch {
 	case err != nil:
 		add(api.LevelNote, "it is not known which files it has written: "+err.Error(), "try again")
 	case files.Count == 0:
 	case files.Unmountable != "" && stray.Covered(s.Mounts, files.Unmountable):
-		add(api.LevelAct, "it has replaced the link of a mount, so "+text, s.remedy(files))
+		add(api.LevelAct, "it has replaced the link of a mount, so "+text, remedy)
 	case s.Volume && r.volumes.Dir(s.Name).IsEmpty():
-		add(api.LevelAct, "its volume is empty, and "+text, s.remedy(files))
+		add(api.LevelAct, "its volume is empty, and "+text, remedy)
 	default:
-		add(api.LevelNote, text, s.remedy(files))
+		add(api.LevelNote, text, remedy)
 	}
 	return all
 }

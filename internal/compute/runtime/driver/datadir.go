@@ -3,6 +3,7 @@ package driver
 import (
 	"bytes"
 	"io/fs"
+	"iter"
 	"maps"
 	"os"
 	"path"
@@ -98,22 +99,50 @@ func (p *Program) mentionsOfVolume(source *stray.Folder) []string {
 // mentionsOfDataDir returns what follows the name of the variable in the settings and the source. withProse adds
 // documents and lines of comment.
 func (p *Program) mentionsOfDataDir(source *stray.Folder, withProse bool) []string {
+	mentions := appendMentions(nil, p.settingsText(), true)
+	for text := range textsOf(source, withProse) {
+		mentions = appendMentions(mentions, text, withProse)
+	}
+	return mentions
+}
+
+// namesDataDir reports whether the settings or the source name the variable in any capitals, because libraries fill a
+// field data_dir from it.
+func (p *Program) namesDataDir(source *stray.Folder) bool {
+	names := func(text []byte) bool { return bytes.Contains(bytes.ToUpper(text), []byte(DataVariable)) }
+	for text := range textsOf(source, true) {
+		if names(text) {
+			return true
+		}
+	}
+	return names(p.settingsText())
+}
+
+// settingsText returns the commands and the values of the variables, one on a line.
+func (p *Program) settingsText() []byte {
 	settings := slices.AppendSeq(slices.Clone(p.Command), maps.Values(p.Env))
 	for _, sidecar := range p.Sidecars {
 		settings = append(settings, sidecar.Command...)
 	}
-	mentions := appendMentions(nil, []byte(strings.Join(settings, "\n")), true)
-	room := int64(maxSearched)
-	for _, name := range slices.Sorted(maps.Keys(source.Before)) {
-		file := source.Before[name]
-		if file.Kind&fs.ModeType != 0 || file.Size > min(room, maxSearchedFile) || !withProse && documentName.MatchString(name) {
-			continue
+	return []byte(strings.Join(settings, "\n"))
+}
+
+// textsOf yields the content of the files of source, within the limits of a search. withProse adds documents.
+func textsOf(source *stray.Folder, withProse bool) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		room := int64(maxSearched)
+		for _, name := range slices.Sorted(maps.Keys(source.Before)) {
+			file := source.Before[name]
+			if file.Kind&fs.ModeType != 0 || file.Size > min(room, maxSearchedFile) || !withProse && documentName.MatchString(name) {
+				continue
+			}
+			room -= file.Size
+			text, _ := os.ReadFile(filepath.Join(source.Dir, name)) // the program meets the same failure
+			if !yield(text) {
+				return
+			}
 		}
-		room -= file.Size
-		text, _ := os.ReadFile(filepath.Join(source.Dir, name)) // the program meets the same failure
-		mentions = appendMentions(mentions, text, withProse)
 	}
-	return mentions
 }
 
 var (

@@ -35,7 +35,7 @@ func openWorkDir(ctx context.Context, dir string, p *Program) (*workDir, error) 
 		}
 	}
 	if p.Volume == "" {
-		w.namesDataDir = sync.OnceValue(func() bool { return len(p.mentionsOfDataDir(w.snapshot, true)) > 0 })
+		w.namesDataDir = sync.OnceValue(func() bool { return p.namesDataDir(w.snapshot) })
 	}
 	if !p.OnVolume {
 		w.snapshot = stray.Snapshot(dir)
