@@ -33,8 +33,8 @@ func adviseOnData(old deployment, v *version, report progress) {
 	if !s.Volume && old.Home != nil {
 		report.printf("warning: without --volume, this version does not get the data on %s, which is kept", old.Home.Name)
 	}
-	if was := old.Current; was != nil && was.Spec.Volume && was.Spec.setsDataDir() && s.Volume && !s.setsDataDir() {
-		report.printf("warning: DATA_DIR is now the volume; %s", dataDirRemedy(s.Name, was.Spec.Env[driver.DataVariable]))
+	if was := old.ownDataDir(); was != nil && s.Volume && !s.setsDataDir() {
+		report.printf("warning: DATA_DIR is now the volume; %s", dataDirRemedy(s.Name, *was))
 	}
 	if old.Current != nil {
 		warnOfDroppedMounts(old.Current, v, report)

@@ -23,3 +23,15 @@ func TestAdviceForAFirstMount(t *testing.T) {
 		}
 	}
 }
+
+func TestWarningOfADroppedDataDirOutlastsAStop(t *testing.T) {
+	next := version{Spec: webSpec()}
+	next.Spec.Volume = true
+	old := next
+	old.Spec.Env = map[string]string{"DATA_DIR": "store"}
+	var got string
+	adviseOnData(deployment{Current: &old}.stopped(), &next, func(line string) { got += line })
+	if want := "--env DATA_DIR=store"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
+	}
+}

@@ -30,11 +30,25 @@ type deployment struct {
 	NoDefaults bool `json:"no_defaults,omitempty"`
 	// Layout is that of a stopped service, for its next version.
 	Layout driver.Layout `json:"layout,omitempty"`
+	// DataDir is the result of ownDataDir for a stopped service.
+	DataDir *string `json:"data_dir,omitempty"`
+}
+
+// ownDataDir returns the value that --env has last given DATA_DIR beside a volume, or nil.
+func (d deployment) ownDataDir() *string {
+	if d.Current == nil {
+		return d.DataDir
+	}
+	if s := &d.Current.Spec; s.Volume && s.setsDataDir() {
+		return new(s.Env[driver.DataVariable])
+	}
+	return nil
 }
 
 // stopped returns what remains of a deployed service after a stop.
 func (d deployment) stopped() deployment {
-	return deployment{Home: d.Home, Layout: d.layout(), NoDefaults: d.Current.Plan.Driver == driver.Process && !d.Current.Defaults}
+	noDefaults := d.Current.Plan.Driver == driver.Process && !d.Current.Defaults
+	return deployment{Home: d.Home, Layout: d.layout(), DataDir: d.ownDataDir(), NoDefaults: noDefaults}
 }
 
 // version is an artifact with its settings. It never changes once it is recorded.
@@ -130,7 +144,7 @@ func (r *Runtime) recordOf(service string) (deployment, error) {
 	record, err := r.table.Get(service)
 	if err == nil && !usable(record) {
 		d := record.Value
-		return deployment{Home: d.Home, Binding: d.Binding, NoDefaults: d.NoDefaults, Layout: d.Layout}, nil
+		return deployment{Home: d.Home, Binding: d.Binding, NoDefaults: d.NoDefaults, Layout: d.Layout, DataDir: d.DataDir}, nil
 	}
 	return record.Value, err
 }
