@@ -82,14 +82,15 @@ const (
 )
 
 type instanceFact struct {
-	ID      string    `json:"id"`
-	Version string    `json:"version"`
-	State   string    `json:"state"`
-	Cost    int       `json:"cost"`
-	Load    int       `json:"load,omitempty"`
-	Reason  string    `json:"reason"`
-	Since   time.Time `json:"since"`
-	Stray   string    `json:"stray,omitempty"` // where it has written outside its volume
+	ID       string    `json:"id"`
+	Version  string    `json:"version"`
+	State    string    `json:"state"`
+	Cost     int       `json:"cost"`
+	Load     int       `json:"load,omitempty"`
+	Reason   string    `json:"reason"`
+	Since    time.Time `json:"since"`
+	Stray    string    `json:"stray,omitempty"`     // where it has written outside its volume
+	NoEngine bool      `json:"no_engine,omitempty"` // it has failed for lack of the Docker engine
 }
 
 func (i instanceFact) live() bool { return i.State == starting || i.State == running }
@@ -185,6 +186,17 @@ func (hosts hostViews) obstacles(v *version) string {
 	}
 	slices.Sort(all)
 	return cmp.Or(strings.Join(all, "; "), "each host runs one instance, and there are no more hosts")
+}
+
+// withoutEngine returns the sorted names of the hosts on which v has failed for lack of the Docker engine.
+func (hosts hostViews) withoutEngine(v *version) (names []string) {
+	for _, h := range hosts {
+		if slices.ContainsFunc(h.instances[v.Spec.Name], func(i instanceFact) bool { return i.Version == v.ID && i.NoEngine }) {
+			names = append(names, h.name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // able counts the hosts that run a version or could start it.

@@ -47,6 +47,9 @@ func (r *Runtime) deploymentFindings(d deployment, hosts hostViews) (all []api.F
 		add(api.LevelAct, "it is down: "+hosts.obstacles(v), fmt.Sprintf(
 			"start %s with  --runtime %s,  or restore its backup on another host, and run  erwik volume rebind %s NODE",
 			v.Home.Name, v.Plan.Driver, name))
+	case instances == 0 && hosts.able(v) == 0 && len(hosts.withoutEngine(v)) > 0:
+		add(api.LevelAct, "it runs nowhere: "+hosts.obstacles(v),
+			"start the Docker engine on "+words.List(hosts.withoutEngine(v))+"; the service then returns by itself")
 	case instances == 0 && hosts.able(v) == 0:
 		add(api.LevelAct, "it runs nowhere: "+hosts.obstacles(v), fmt.Sprintf(
 			"start a node with  --runtime %s,  or read  erwik logs %s.  If it is not needed:  erwik stop %[2]s", v.Plan.Driver, name))

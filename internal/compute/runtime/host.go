@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/compute/runtime/engine"
 	"github.com/erwik/erwik/internal/compute/runtime/placement"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
@@ -225,11 +226,14 @@ func (h *host) keep(s *hosted, i *instance) {
 			s.crashes = 0
 		}
 		i.enter(failed, err.Error())
+		i.NoEngine = engine.IsOutage(err)
 		s.crashes++
 		pause := task.Backoff{First: minBackoff, Max: maxBackoff}.After(s.crashes)
 		s.failure, s.retry = i.instanceFact, time.Now().Add(pause)
 		s.counters.failures.Add(1)
-		h.r.troubles.noteCrash(i.v, i.Reason)
+		if !i.NoEngine {
+			h.r.troubles.noteCrash(i.v, i.Reason)
+		}
 		if s.displacedBy == i.Version {
 			h.r.background("take back "+s.name+" "+i.Version, func() error { return h.takeBack(s, i.v, err) })
 		}

@@ -28,7 +28,7 @@ import (
 
 // instance is one guest, from fetching its artifact to its end.
 type instance struct {
-	instanceFact // State, Reason, Since, Load and Stray are guarded by the host's lock
+	instanceFact // State, Reason, Since, Load, Stray and NoEngine are guarded by the host's lock
 
 	r       *Runtime
 	v       *version

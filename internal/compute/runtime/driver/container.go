@@ -167,7 +167,7 @@ func caveatOf(p *Program, images []engine.Image) string {
 func bridgeAddress(ctx context.Context) (string, error) {
 	name, err := engine.Do(ctx, "network", "inspect", "bridge", "--format", `{{index .Options "com.docker.network.bridge.name"}}`)
 	if err != nil {
-		return "", fmt.Errorf("the Docker engine is not available: %w", err)
+		return "", fmt.Errorf("%w: %w", engine.ErrUnavailable, err)
 	}
 	bridge, err := net.InterfaceByName(name)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os/exec"
@@ -24,6 +25,12 @@ const (
 	// questionTime bounds one that only reads the engine's state.
 	questionTime = 30 * time.Second
 )
+
+// ErrUnavailable means that a start has found no engine.
+var ErrUnavailable = errors.New("the Docker engine is not available")
+
+// IsOutage reports whether err is a failure of the engine, which says nothing about a program.
+func IsOutage(err error) bool { return errors.Is(err, ErrUnavailable) || errors.Is(err, ErrInDoubt) }
 
 // Do runs docker with args, and returns what it prints.
 func Do(ctx context.Context, args ...string) (string, error) {
