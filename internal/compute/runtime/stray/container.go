@@ -29,7 +29,8 @@ func (c Container) Files() (files []File) {
 		}
 	}
 	system := []string{"/dev", "/etc", "/run", "/tmp", "/var/cache", "/var/log", "/var/run", "/var/tmp"}
-	ignored := slices.Concat(system, c.Bound, c.Anonymous)
+	buffers := []string{"/var/lib/nginx/body", "/var/lib/nginx/fastcgi", "/var/lib/nginx/proxy", "/var/lib/nginx/scgi", "/var/lib/nginx/uwsgi"}
+	ignored := slices.Concat(system, buffers, c.Bound, c.Anonymous)
 	slices.Sort(changed)
 	for _, name := range changed {
 		if isParent[name] || Covered(ignored, name) || slices.ContainsFunc(strings.Split(name, "/"), isDisposable) {

@@ -48,7 +48,8 @@ func TestMountKeepsTheFileAndHidesNoCode(t *testing.T) {
 	}
 }
 
-const diff = "C /app\nA /app/db\nA /app/db/a\nA /app/db/a/b c\nA /app/x.db\nA /data\nC /tmp\nA /tmp/a\nC /opt\nD /opt/gone\n"
+const diff = "C /app\nA /app/db\nA /app/db/a\nA /app/db/a/b c\nA /app/x.db\nA /data\nC /tmp\nA /tmp/a\nC /opt\nD /opt/gone\n" +
+	"C /var/lib/nginx\nA /var/lib/nginx/body\n"
 
 func TestContainer(t *testing.T) {
 	c := Container{Diff: diff, WorkDir: "/app", Bound: []string{"/data"}, Anonymous: []string{"/srv"}}
