@@ -46,7 +46,7 @@ func (c *VolumeCopies) Supplement(ctx context.Context, to *storage.Supplement) e
 	}
 	c.onDoubt = func(service string, doubt error) { // a backup must not depend on the engine
 		why := "the volume may have changed during its copy: " + doubt.Error()
-		to.Lacks = append(to.Lacks, storage.BackupItem{Kind: "pause", Count: 1, Names: []string{service}, Why: why, Expected: true})
+		to.Lacks = append(to.Lacks, storage.BackupItem{Kind: "consistent snapshot", Count: 1, Names: []string{service}, Why: why, Expected: true})
 	}
 	err = c.addOthers(ctx, to, here)
 	held := slices.Clone(c.fetched)

@@ -97,7 +97,11 @@ func (g capabilityGate) admitLayout(ctx context.Context, v *version, confirmed b
 	v.Layout = driver.Layout{}
 	err := g.mayActivate(ctx, layoutsExtension(), v, confirmed)
 	if refusal, refused := errors.AsType[*route.Error](err); refused {
-		report.printf("note: each start guesses where its mounts are real, because this version runs without %s; %s", refusal.Detail, refusal.Next)
+		way := "--yes would store one, and end rollbacks to releases before 0.7.0"
+		if refusal.Code != capability.Unconfirmed {
+			way = "storing one needs all nodes upgraded"
+		}
+		report("note: each start guesses where its mounts are real, because this version runs without a stored layout; " + way)
 		v.Layout = nil
 		return nil
 	}
