@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestRuntimeFaults: each fault has a clear error, and disturbs neither the wiki nor another service.
@@ -128,7 +129,9 @@ func TestRuntimeContainer(t *testing.T) {
 	n.WantCall("erwik-build/", 200, "ANY=2")
 	checkContainerMounts(t, e, n)
 	killWithGuests(n)
-	if left := e.must("docker", "ps", "--all", "--quiet"); left != "" {
+	if left := e.must("docker", "ps", "--quiet"); left != "" {
 		t.Errorf("containers have outlived their node: %s", left)
 	}
+	n.Start().AwaitReady() // it saves their files before it removes them
+	timing.Eventually(t, "no containers", func() error { return harness.Same(e.must("docker", "ps", "--all", "--quiet"), "") })
 }

@@ -49,8 +49,8 @@ func TestFactsOnTheWire(t *testing.T) {
 	offer := Offer{Drivers: []string{"js", "wasm"}, Capacity: 8, Labels: map[string]string{"zone": "<a>"}, Cost: 2}
 	inMesh(t, offer, func(t *testing.T, m *mesh) {
 		web := &hosted{name: "web", instances: []*instance{
-			{instanceFact: instanceFact{"i1", "v1", running, 3, 40, "a & b", wireTime, ""}},
-			{instanceFact: instanceFact{"i2", "v2", failed, 1, 0, "", wireTime, ""}},
+			{instanceFact: instanceFact{"i1", "v1", running, 3, 40, "a & b", wireTime, "", false}},
+			{instanceFact: instanceFact{"i2", "v2", failed, 1, 0, "", wireTime, "", false}},
 		}}
 		m.host.publish(web)
 		sent := m.cfg.Facts.List()
