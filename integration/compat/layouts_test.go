@@ -38,7 +38,7 @@ func checkStoredLayouts(t *testing.T, old release) {
 		a.Start().AwaitServed("app/", asBefore)
 	}
 	restartWith("")
-	harness.WantText(t, a.MustOperate(deploy...), "deploy with --yes")
+	harness.WantText(t, a.MustOperate(deploy...), "--yes would store one")
 	restartWith(old.binary)
 	restartWith("")
 	harness.WantText(t, a.MustOperate("redeploy", "app", "--yes"), "ends rollbacks", "db.json=data-dir")
