@@ -6,12 +6,14 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/erwik/erwik/integration/internal/harness"
 	"github.com/erwik/erwik/integration/internal/wan"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -40,6 +42,23 @@ func bySatellite(t *testing.T, args ...string) (city, village *harness.Node) {
 	all := farApart(harness.NewInternet(t, wan.Ordinary(satellite), "city", "village"), args...)
 	harness.AwaitEqual(t, all...)
 	return all[0], all[1]
+}
+
+// keepInUse saves a page now and then, until the test ends. A busy machine can fail a link's first rate tests, and
+// without a commit the next one comes only after an hour. Until then, messages and objects are paced.
+func keepInUse(t *testing.T, n *harness.Node) {
+	var saving sync.WaitGroup
+	saving.Go(func() {
+		for i := 0; task.Sleep(t.Context(), 5*time.Second); i++ {
+			if _, _, err := n.Put(fmt.Sprint("Note", i), "text\n"); err != nil {
+				t.Errorf("save a page: %v", err)
+			}
+		}
+	})
+	t.Cleanup(func() {
+		saving.Wait()
+		t.Log("the links:", n.Exchange("", "GET", "network/links", ""))
+	})
 }
 
 func wantInTime(t *testing.T, took time.Duration) {
@@ -90,6 +109,7 @@ func TestSatelliteCarriesManyFiles(t *testing.T) {
 func TestSatelliteCarriesAnObject(t *testing.T) {
 	t.Parallel()
 	city, village := bySatellite(t)
+	keepInUse(t, city)
 	film := harness.RandomBytes(largeFile)
 	city.Send("", "PUT", "kv/films/intro", string(film))
 	took := timing.Within(t, transferTime, "the object arrives", func() error {
@@ -106,6 +126,7 @@ func TestSatelliteCarriesKeptMessages(t *testing.T) {
 	t.Parallel()
 	const size = 512 << 10
 	city, village := bySatellite(t, harness.NATSFlag)
+	keepInUse(t, city)
 	city.MustOperate("topic", "keep", "log.>")
 	village.AwaitBody("topics", "log.")
 	var want []string
