@@ -45,7 +45,8 @@
 
   async function load() {
     const response = await fetch(address, { redirect: "manual" }).catch(() => null);
-    if (response?.ok) show(await response.text());
+    const html = await response?.text().catch(() => null);
+    if (response?.ok && html !== null) show(html);
   }
 
   async function send(form, button) {
@@ -81,7 +82,7 @@
     const asked = new URL(performance.getEntriesByType("navigation")[0]?.name || location).searchParams; // wiki.js has changed the address
     if (!asked.get("saved") || asked.has("unchanged") || !texts()[0]?.textContent.includes("@")) return;
     const response = await fetch("/-/notified" + pagePath(page) + "?" + new URLSearchParams({ commit: asked.get("saved") })).catch(() => null);
-    if (response?.ok) document.querySelector("[data-news], .sides").insertAdjacentHTML("beforebegin", await response.text());
+    if (response?.ok) document.querySelector("[data-news], .sides").insertAdjacentHTML("beforebegin", await response.text().catch(() => ""));
   }
 
   // only returns where a text has a part, or -1 unless it has it exactly once.

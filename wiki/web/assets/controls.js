@@ -13,7 +13,7 @@
   async function loadPart(details) {
     const response = await fetch(details.dataset.part ?? "", { redirect: "manual" }).catch(() => null);
     if (!response?.ok) return; // its link stays
-    const part = new DOMParser().parseFromString(await response.text(), "text/html").body;
+    const part = new DOMParser().parseFromString(await response.text().catch(() => ""), "text/html").body;
     if (part.children.length > 0) details.replaceChildren(details.children[0], ...part.childNodes); // or the link says that there is nothing
     document.dispatchEvent(new Event("wiki:times"));
   }

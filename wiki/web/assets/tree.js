@@ -21,9 +21,10 @@ function tellInMenu(words) {
   /** entriesAt fetches the items of a list of the tree. @param {string} address */
   async function entriesAt(address) {
     const response = await sendChange(address + "&part=menu", {});
-    tellInMenu(response?.ok ? "" : tr("Not loaded: %s", whyFailed(response)));
-    if (!response?.ok) return null;
-    return Array.from(new DOMParser().parseFromString(await response.text(), "text/html").querySelectorAll("li"));
+    const html = response?.ok ? await response.text().catch(() => null) : null;
+    tellInMenu(html !== null ? "" : tr("Not loaded: %s", whyFailed(response?.ok ? null : response)));
+    if (html === null) return null;
+    return Array.from(new DOMParser().parseFromString(html, "text/html").querySelectorAll("li"));
   }
 
   /** fillGap replaces "Show more" by the entries that it stands for. @param {HTMLAnchorElement} link */
