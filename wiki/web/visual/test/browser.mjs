@@ -35,6 +35,9 @@ export async function awaitText(url, name, words) {
   }
 }
 
+// isLeaving recognizes the error with which Firefox ends what a page still waits for when the next one loads.
+const isLeaving = (error) => String(error.message).startsWith("AbortError: The operation was aborted.");
+
 // A Tab is a page with an editor. It collects errors of scripts and breaches of the content security policy.
 export class Tab {
   static async open(browser, url) {
@@ -43,7 +46,7 @@ export class Tab {
     tab.errors = [];
     tab.page = await (await browser.createBrowserContext()).newPage();
     tab.page.setDefaultTimeout(patience);
-    tab.page.on("pageerror", (error) => tab.errors.push(String(error.stack ?? error)));
+    tab.page.on("pageerror", (error) => isLeaving(error) || tab.errors.push(String(error.stack ?? error)));
     tab.page.on("console", (message) => /Content.Security.Policy|CodeMirror|Error/.test(message.text()) && tab.errors.push(message.text()));
     return tab;
   }

@@ -225,12 +225,15 @@ test("two people edit one table on two nodes", async (t) => {
   await open(t, "Shared", sample);
   const other = await Tab.open(browser, otherURL);
   const arrives = (words) => awaitText(otherURL, prefix + "Shared", words);
+  const otherEditors = "[data-editors]:not([hidden])"; // this bar moves the table down by a row when it comes
   await arrives("Rollout");
   await other.edit(prefix + "Shared");
+  await other.page.waitForSelector(otherEditors);
   await other.clickWord("Build");
   await other.button("Row", "Add row above");
   await other.press("Design");
   await tab.page.bringToFront();
+  await tab.page.waitForSelector(otherEditors);
   await tab.clickWord("Operations", 2);
   await tab.press("@End", " team");
   await tab.save();
