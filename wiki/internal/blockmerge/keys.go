@@ -14,8 +14,12 @@ import (
 // The key of a row or item says what it is about. When two people swap their shifts, the row of Monday looks like the
 // old row of Tuesday, and still is Monday's.
 
-// maxKey is how many bytes before a colon count as a key.
-const maxKey = 40
+const (
+	// maxKey is how many bytes before a colon count as a key.
+	maxKey = 40
+	// manyCells are more than the usual update of a row replaces.
+	manyCells = 3
+)
 
 // keyOf returns the first cell of a row, or the words before the colon of an item, or "".
 func keyOf(b *block) string {
@@ -83,13 +87,14 @@ func (m *merger) keyed(blocks []*block) map[listKey][]*block {
 
 // linkByKey links the changed rows and items whose key stands once in their list, in both texts.
 //
-// It leaves three cases to likeness, and so to a doubt if that disagrees with the keys. The keys may only count the lines.
-// If they have changed their order, they may be what was exchanged. And a block may have moved to another list, while a
-// new one has taken its key.
+// It leaves four cases to likeness, and so to a doubt if that disagrees with the keys. The keys may only count the lines.
+// If they have changed their order, they may be what was exchanged. A block may have moved to another list, while a
+// new one has taken its key. And a key at another place of its list may be that of a new line, after the old one was removed.
 func (t matcher) linkByKey() {
 	if !slices.ContainsFunc(t.free(t.old), t.hasKey) {
 		return
 	}
+	t.findMoves()
 	mayHaveMoved := t.keysThatMayHaveMoved()
 	inSide := t.keyed(t.new)
 	byList := map[pathID][]pair{}
@@ -107,13 +112,49 @@ func (t matcher) linkByKey() {
 		if !keepOrder || isCounted[list] || t.haveShifted(pairs) {
 			continue
 		}
+		kept := newCellsOf(pairs)
 		for _, p := range pairs {
 			// The key of a task is whoever should do it, and does not say that the task is the same.
-			if !isTask(p.old) {
+			if !isTask(p.old) && t.inOneHunk(p.old, p.new) {
 				p.new.link(p.old, exact)
+				p.new.hasRival = mayBeReplaced(p.old, kept)
 			}
 		}
 	}
+}
+
+// newCellsOf returns the cells that changed rows have now, without their padding.
+func newCellsOf(pairs []pair) map[string]bool {
+	found := map[string]bool{}
+	for _, p := range pairs {
+		if p.new.kind != row {
+			continue
+		}
+		for _, cell := range cellsOf(p.new) {
+			found[strings.TrimSpace(cell)] = true
+		}
+	}
+	return found
+}
+
+// mayBeReplaced reports whether most cells of a row are gone, so that another row may have taken its place and key.
+// A cell is not gone if it is in kept, as after a swap between two rows.
+func mayBeReplaced(old *block, kept map[string]bool) bool {
+	if old.kind != row {
+		return false
+	}
+	filled, gone := 0, 0
+	for _, cell := range cellsOf(old) {
+		cell = strings.TrimSpace(cell)
+		if strings.Trim(cell, "-?") == "" {
+			continue
+		}
+		filled++
+		if !kept[cell] {
+			gone++
+		}
+	}
+	return gone >= manyCells && 2*gone > filled
 }
 
 var (
