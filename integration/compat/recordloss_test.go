@@ -44,8 +44,8 @@ func recordVectors(t *testing.T, r release, dir string) {
 	e1.AsOperator("network", "ban", "e2")
 	e1.MustPut("Minutes", "heirloom\n")
 	e1.AwaitResponse("/-/api/v1/search?q=heirloom", "Minutes")
+	e1.Stop() // first, or the vector could count a record that the node has written by itself after the backup
 	e1.AsOperator("backup", filepath.Join(dir, "late.backup"))
-	e1.Stop()
 }
 
 func recordReissued(t *testing.T, r release, dir string) {
