@@ -82,6 +82,15 @@ func TestDamage(t *testing.T) {
 }
 
 // TestNames: an archive can name no file outside the data directory.
+func TestEmptyFileIsToldFromCutOne(t *testing.T) {
+	for length, want := range map[int]string{0: "it is empty", 100: "it is cut off"} {
+		_, err := read(bytes.NewReader(write(t)[:length]))
+		if !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%d bytes: got %v, want %q", length, err, want)
+		}
+	}
+}
+
 func TestNames(t *testing.T) {
 	for _, h := range []tar.Header{
 		{Name: "../key"}, {Name: "/etc/key"}, {Name: "a/../../b"}, {Name: "a//b"}, {Name: "a\\b"}, {Name: "a/"}, {Name: "A"},

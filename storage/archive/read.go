@@ -37,12 +37,16 @@ func check(name string, size int64) error {
 // source remembers an error of the file itself, which is no damage.
 type source struct {
 	io.Reader
-	err error
+	err      error
+	hasBytes bool
 }
 
 // Read implements io.Reader.
 func (s *source) Read(b []byte) (int, error) {
 	n, err := s.Reader.Read(b)
+	if n > 0 && !s.hasBytes { // written only once, because the decoder may still be reading during explain
+		s.hasBytes = true
+	}
 	if err != nil && !errors.Is(err, io.EOF) {
 		s.err = err
 	}
@@ -114,6 +118,8 @@ func (r *Reader) explain(err error) error {
 	switch {
 	case r.from.err != nil:
 		return fmt.Errorf("read backup: %w", r.from.err)
+	case !r.from.hasBytes:
+		return fmt.Errorf("%w: it is empty, so the command that fetched or wrote it may have failed", ErrDamaged)
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return fmt.Errorf("%w: it is cut off", ErrDamaged)
 	case errors.Is(err, zstd.ErrMagicMismatch):
