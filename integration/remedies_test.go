@@ -133,7 +133,12 @@ func TestRemediesForLostData(t *testing.T) {
 	if about.Incomplete != 2 || about.Name != "e1" {
 		t.Errorf("%+v", about)
 	}
-	harness.WantText(t, restoreFrom(harness.NewNode(t, "copy"), lacking), "erwik://films/intro", "hello v1-", "orders.>", "--name e1")
+	restored := restoreFrom(harness.NewNode(t, "copy"), lacking)
+	harness.WantText(t, restored, "erwik://films/intro", "hello v1-", "orders.>", "--name e1", "\nthe backup is incomplete\n")
+	harness.WantText(t, n.MustOperate("backup", lacking+"2"), "\nthe backup is incomplete\n")
+	if restored = restoreFrom(harness.NewNode(t, "whole"), whole); strings.Contains(restored, "incomplete") {
+		t.Errorf("a whole backup is restored with: %s", restored)
+	}
 	if _, about, warnings = n.BackUp("--messages"); about.Incomplete != 3 {
 		t.Errorf("%+v: %s", about, warnings)
 	}

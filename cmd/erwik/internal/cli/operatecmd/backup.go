@@ -174,7 +174,7 @@ func (a app) writeBackup(from io.Reader, file string, messages, strict bool) err
 		return errors.Join(a.PrintJSON(backupOutput{Backup: about, Bytes: size, Seconds: seconds}), incomplete)
 	}
 	_, err = fmt.Fprintf(report, "copied %s of node %s to %s, %.1f MB in %.1f s\n%s",
-		contents(about), nodeOf(about), place, float64(size)/1e6, seconds, furtherContents(about))
+		contents(about), nodeOf(about), place, float64(size)/1e6, seconds, endOfSummary(about))
 	return errors.Join(err, incomplete)
 }
 

@@ -19,6 +19,16 @@ func contents(b storage.Backup) string {
 	return text
 }
 
+// endOfSummary returns the lines that follow the counts of pages and files. Those counts include files whose content is
+// missing, and a log of standard output lacks the warnings. So the summary itself says if the backup is incomplete.
+func endOfSummary(b storage.Backup) string {
+	text := furtherContents(b)
+	if b.Incomplete > 0 {
+		text += "the backup is incomplete\n"
+	}
+	return text
+}
+
 // furtherContents returns a line that counts what the backup b holds besides pages and files, such as users and
 // volumes. It returns "" if there is nothing else, or if b is from a release that kept no inventory.
 func furtherContents(b storage.Backup) string {

@@ -73,7 +73,7 @@ links and tokens on all nodes, when this one starts. Passwords stay.`,
 			}
 			fmt.Fprint(a.Stderr, afterRestore(about, data, options.AsNew))
 			_, err = fmt.Fprintf(a.Stdout, "restored %s of node %s, as of %s, to %s in %.1f s\n%s",
-				contents(about), nodeOf(about), cli.LocalTime(about.Time), data, seconds, furtherContents(about))
+				contents(about), nodeOf(about), cli.LocalTime(about.Time), data, seconds, endOfSummary(about))
 			return errors.Join(err, packed)
 		},
 	}
@@ -145,6 +145,7 @@ func afterRestore(b storage.Backup, data string, asNew bool) string {
 			"As a wiki of its own:     " + serve + " --name NAME\n"
 	case b.Members > 1:
 		return "Start the node:  " + serve + " --name " + name + "\n" + oldFlags +
+			"If other nodes still run, add  --join HOST:PORT --token TOKEN  so that visitors' edits wait for today's access rules.\n" +
 			"The old node must never run again. Later saves come back from the other nodes" + exception + ".\n" +
 			"When the node has found them, look for problems:  erwik doctor --data " + words.Quote(data) + "\n" + rehearsal
 	}
