@@ -25,6 +25,7 @@ func TestFounderWithoutFileSpace(t *testing.T) {
 	laptop.AwaitFinding("note +files: this node lacks 2 file revisions .* --file-space")
 	laptop.AwaitFinding("note .*missing or outdated in the folder.*2 attachments")
 	laptop.AwaitWell()
+	server.AwaitFinding("note +copies: only this node has room for all files")
 	laptop.AwaitOutput("this node lacks 2 file revisions", "status")
 
 	server.PushPage("Pushed", "text\n")

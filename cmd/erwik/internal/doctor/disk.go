@@ -107,3 +107,9 @@ func OnlyCopyFinding() api.Finding {
 	return advise(api.LevelNote, "copies", "this node has the only copy of the wiki, and no schedule for backups",
 		"start it with --backup-dir, or switch on daily backups under Administration; or add a second node")
 }
+
+// OnlyWholeCopyFinding is the same for a node whose fellow members all lack room for some files.
+func OnlyWholeCopyFinding() api.Finding {
+	return advise(api.LevelNote, "copies", "only this node has room for all files, and it has no schedule for backups",
+		"start it with --backup-dir, or switch on daily backups under Administration; or add a node with enough room")
+}

@@ -69,12 +69,24 @@ func (n *Node) switchBackups(on bool) error {
 	return nil
 }
 
-// backupFindings describes the schedule, or notes that a single node has none.
+// backupFindings describes the schedule, or notes that a node which no other could replace has none.
 func (n *Node) backupFindings() []api.Finding {
-	if n.backups.Status().Off && len(n.member.CountedMembers()) == 1 {
+	off := n.backups.Status().Off
+	if off && len(n.member.CountedMembers()) == 1 {
 		return []api.Finding{doctor.OnlyCopyFinding()}
 	}
-	return append(n.backups.Findings(), n.leftBackupFindings()...)
+	all := append(n.backups.Findings(), n.leftBackupFindings()...)
+	if off && n.hasOnlyWholeCopy() {
+		all = append(all, doctor.OnlyWholeCopyFinding())
+	}
+	return all
+}
+
+// hasOnlyWholeCopy reports whether this node is the one member that has not announced a lack of room for files.
+func (n *Node) hasOnlyWholeCopy() bool {
+	small := n.member.Topology().LackingRoom()
+	whole := slices.DeleteFunc(n.member.CountedMembers(), func(id storage.NodeID) bool { return slices.Contains(small, id) })
+	return slices.Equal(whole, []storage.NodeID{n.store.Node()})
 }
 
 // leftBackupFindings notes the backups that admins had switched on before the operator chose another folder.
