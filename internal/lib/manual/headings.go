@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"cmp"
 	"io/fs"
 	"slices"
 	"strings"
@@ -29,22 +30,29 @@ func (h Heading) String() string {
 	return h.Title + ": " + h.Text
 }
 
-// Search returns the headings that match all words of query, and whether it has left some out. They come in the order
-// of the index, which puts guides before reference and internals.
+// Search returns the headings that match all words of query, and whether it has left some out. Headings that have all
+// words themselves come before those that need their guide's title. Otherwise the order is that of the index, which
+// puts guides before reference and internals.
 func Search(files fs.FS, query string) (matches []Heading, more bool) {
 	if len(query) > maxQueryBytes {
 		return nil, false
 	}
 	stems := stemsOf(query)
+	var weaker []Heading
 	for _, part := range Contents(files) {
 		for _, guide := range part.Guides {
 			for _, heading := range headingsOf(files, guide.Topic) {
-				if heading.matches(stems) {
+				switch {
+				case !heading.matches(stems):
+				case heading.hasAll(stems):
 					matches = append(matches, heading)
+				default:
+					weaker = append(weaker, heading)
 				}
 			}
 		}
 	}
+	matches = append(matches, weaker...)
 	if len(matches) > maxMatches {
 		return matches[:maxMatches], true
 	}
@@ -62,6 +70,12 @@ func (h Heading) matches(stems []string) bool {
 		hasOwn = hasOwn || h.Text == "" || hasWord(h.Text, stem)
 	}
 	return hasOwn
+}
+
+// hasAll reports whether each of stems begins a word of h, without the help of its guide's title.
+func (h Heading) hasAll(stems []string) bool {
+	own := cmp.Or(h.Text, h.Title)
+	return !slices.ContainsFunc(stems, func(stem string) bool { return !hasWord(own, stem) })
 }
 
 // hasWord also reads text without its hyphens, so that "email" finds "E-mail".

@@ -2,6 +2,7 @@ package manual
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -67,6 +68,21 @@ func TestSearch(t *testing.T) {
 	}
 	if matches, more := Search(smallManual(), "row"); len(matches) != maxMatches || !more {
 		t.Errorf("got %d matches (more: %v), want %d and more", len(matches), more, maxMatches)
+	}
+}
+
+func TestSearchPrefersHeadingsWithAllWords(t *testing.T) {
+	files := smallManual()
+	files["use/b.md"].Data = []byte("# A closed wiki\n## Stop a node\n")
+	files["reference/a.md"].Data = []byte("# Accounts\n## Close a wiki\n")
+	matches, _ := Search(files, "close a wiki")
+	want := []Heading{
+		{Title: "A closed wiki", Address: Path + "/b"},
+		{Title: "Accounts", Text: "Close a wiki", Address: Path + "/a#close-a-wiki"},
+		{Title: "A closed wiki", Text: "Stop a node", Address: Path + "/b#stop-a-node"},
+	}
+	if !slices.Equal(matches, want) {
+		t.Errorf("got %v, want %v", matches, want)
 	}
 }
 
