@@ -72,6 +72,31 @@ func TestManual(t *testing.T) {
 	}
 }
 
+// TestNightlyScriptReportsFailures runs the guide's script for restic, whose exit status is all that a scheduler sees.
+func TestNightlyScriptReportsFailures(t *testing.T) {
+	t.Parallel()
+	shell := newManualShell(t)
+	for _, step := range manualSteps(t, "../../docs/operate/backup.md") {
+		if strings.Contains(step.command, "RESTIC_") || strings.Contains(step.command, "restic.password") ||
+			step.command == "restic init" || strings.HasPrefix(step.command, "cat >nightly.sh") {
+			shell.follow(step)
+		}
+	}
+	if out, err := shell.run("sh nightly.sh"); err == nil || !bytes.Contains(out, []byte("erwik: ")) {
+		t.Errorf("without a data directory: %v, want a failure of erwik:\n%s", err, out)
+	}
+	shell.follow(manualStep{"restic snapshots --json", []string{"[]"}})
+
+	// This is what --strict does with an incomplete backup: it keeps the file, and fails.
+	const incomplete = `erwik() { echo pages >"$2"; return 1; }; . ./nightly.sh`
+	if out, err := shell.run(incomplete); err == nil || bytes.Contains(out, []byte("Applying Policy")) {
+		t.Errorf("with an incomplete backup: %v, want a failure before old snapshots are deleted:\n%s", err, out)
+	}
+	shell.follow(manualStep{"test ! -e nightly.backup", nil})
+	shell.follow(manualStep{"restic backup --quiet restic.password", nil})
+	shell.follow(manualStep{"restic dump --path /wiki.backup latest wiki.backup", []string{"pages"}})
+}
+
 // manualStep is a command and lines of its output, in any order. An ellipsis matches any text.
 // If the output begins as erwik's errors do, the command must fail.
 type manualStep struct {
