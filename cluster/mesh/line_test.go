@@ -120,6 +120,31 @@ func TestSiteBehindLine(t *testing.T) {
 	})
 }
 
+// TestEndOfLineHangs: the process at the near end of the link freezes. Its kernel answers dials, and then holds them.
+// The far end keeps the silent link for 90 s, and may close a new one as surplus meanwhile. So a later save may have to
+// wait for a second takeover.
+//
+//suite:sites
+func TestEndOfLineHangs(t *testing.T) {
+	eachShape(t, [][]int{{4, 1}, {2, 2}}, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {
+		w.coldStart(bySite, 1540)
+		w.crossing(running(bySite)...)
+		w.run(w.between(time.Minute, 2*time.Minute))
+		w.wantLinksAcross(t, seed, 1)
+		if len(w.linksAcross()) == 0 {
+			return
+		}
+		end := w.linksAcross()[0].a
+		end.hangs = true
+		stop([]*simNode{end})
+		figures.note(t, seed, "takeover", w.crossing(running(bySite)...), 3*time.Minute)
+		for range 10 {
+			w.run(w.between(0, 15*time.Second))
+			figures.note(t, seed, "a later save", w.crossing(running(bySite)...), 3*time.Minute)
+		}
+	})
+}
+
 //suite:sites
 func TestFarSiteBehindNAT(t *testing.T) {
 	eachShape(t, [][]int{{2, 1}, {4, 1}}, func(t *testing.T, seed uint64, figures worst, w *world, bySite [][]*simNode) {

@@ -112,7 +112,7 @@ func (d *simDial) synArrived(id storage.NodeID, s *socket) {
 	}
 	switch {
 	case d.to.hidden || d.to.off:
-	case !d.to.up:
+	case !d.to.up && !d.to.hangs:
 		d.send(d.to, rstBytes, func() { d.fail(id) })
 	case s.accepting:
 		answer()
@@ -138,6 +138,10 @@ func (d *simDial) handshake(id storage.NodeID, flight int, natsBegan Time) {
 	w := d.w
 	switch {
 	case !d.open(id):
+		return
+	case d.to.hangs:
+		d.send(d.from, handshakeFlights[flight], func() {})
+		w.in(dialTime, func() { d.fail(id) })
 		return
 	case !d.to.up || d.pair.up: // or the other side's dial came first
 		w.in(2*d.pair.latency, func() { d.fail(id) })

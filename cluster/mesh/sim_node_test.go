@@ -37,6 +37,7 @@ type simNode struct {
 	lies   bool
 	hidden bool // behind NAT: it dials, but cannot be dialed
 	off    bool // while it is down, its machine does not even refuse dials
+	hangs  bool // while it is down, its kernel keeps its connections, and accepts new ones
 	site   int
 	states string // as its site, or ""
 	dials  map[storage.NodeID]*simDial
@@ -78,7 +79,7 @@ func (n *simNode) start() {
 	n.log = storage.LogID{}
 	n.writes, n.syncAt, n.pulls = nil, 0, map[uint64]bool{}
 	n.mem, n.digs = n.disk.clone(), map[storage.LogID]bool{}
-	n.dials, n.off = map[storage.NodeID]*simDial{}, false
+	n.dials, n.off, n.hangs = map[storage.NodeID]*simDial{}, false, false
 	clear(n.links)
 	if w.clocks && w.chance(0.5) {
 		n.skew = w.between(-24*time.Hour, 24*time.Hour)
@@ -165,7 +166,7 @@ func (n *simNode) crash() {
 	for _, m := range w.nodes {
 		if m != n {
 			p := w.pair(n, m)
-			if p.cut() {
+			if p.cut() || n.hangs {
 				w.down(p) // nobody hears of it
 			} else {
 				w.reset(p, n)
