@@ -4,6 +4,7 @@ package network
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -125,7 +126,27 @@ func formTwoSites(t *testing.T, near, far int, args func(int) []string) *twoSite
 	s := &twoSites{t: t, line: separate(w, w.Hosts[near:]...)}
 	all := formMesh(w, args)
 	s.near, s.far = all[:near:near], all[near:]
+	s.explainFailure()
 	return s
+}
+
+// explainFailure lets a failed test log the line's queues, and what each node last said of its links. Failures behind a
+// line take minutes and seldom repeat, so the one run must show their cause.
+func (s *twoSites) explainFailure() {
+	const linesPerNode = 40
+	nodes := s.all()
+	telling := regexp.MustCompile(`(?m)^(.* (msg="link down"|msg=dial|msg=mesh|level=ERROR) .*|panic: .*|fatal error: .*)$`)
+	s.t.Cleanup(func() {
+		if !s.t.Failed() {
+			return
+		}
+		s.t.Log(s.line.w.Sh("tc -n %s -s qdisc show", s.line.w.Namespace("sw")))
+		for _, n := range nodes {
+			lines := telling.FindAllString(n.Log.String(), -1)
+			lines = lines[max(0, len(lines)-linesPerNode):]
+			s.t.Logf("%s:\n%s", n.Name, strings.Join(lines, "\n"))
+		}
+	})
 }
 
 // newTwoSites forms a mesh while the line is still fast.
