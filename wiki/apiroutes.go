@@ -7,10 +7,10 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
-	"github.com/erwik/erwik/wiki/internal/ingest"
-	"github.com/erwik/erwik/wiki/internal/proposal"
+	"github.com/erwik/erwik/wiki/internal/change/ingest"
+	"github.com/erwik/erwik/wiki/internal/change/takeback"
 	"github.com/erwik/erwik/wiki/internal/rename"
-	"github.com/erwik/erwik/wiki/internal/takeback"
+	"github.com/erwik/erwik/wiki/internal/serve/proposal"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )

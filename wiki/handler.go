@@ -12,8 +12,8 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/html"
-	"github.com/erwik/erwik/wiki/internal/mount"
-	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/internal/serve/mount"
+	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/server"
 )
 

@@ -15,12 +15,12 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/api"
 	"github.com/erwik/erwik/wiki/html"
-	"github.com/erwik/erwik/wiki/internal/download"
-	"github.com/erwik/erwik/wiki/internal/guest"
-	"github.com/erwik/erwik/wiki/internal/help"
-	"github.com/erwik/erwik/wiki/internal/mount"
-	"github.com/erwik/erwik/wiki/internal/picker"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/download"
+	"github.com/erwik/erwik/wiki/internal/serve/guest"
+	"github.com/erwik/erwik/wiki/internal/serve/help"
+	"github.com/erwik/erwik/wiki/internal/serve/mount"
+	"github.com/erwik/erwik/wiki/internal/serve/picker"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/server"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/api"
-	"github.com/erwik/erwik/wiki/internal/mount"
+	"github.com/erwik/erwik/wiki/internal/serve/mount"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )

@@ -20,9 +20,9 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/cli/servecmd"
 	"github.com/erwik/erwik/cmd/erwik/internal/cli/servicecmd"
 	"github.com/erwik/erwik/cmd/erwik/internal/cli/settingscmd"
-	"github.com/erwik/erwik/cmd/erwik/internal/extract"
-	"github.com/erwik/erwik/cmd/erwik/internal/farm"
-	"github.com/erwik/erwik/cmd/erwik/internal/webimport"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/extract"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/webimport"
+	"github.com/erwik/erwik/cmd/erwik/internal/tools/farm"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/guest"
 )

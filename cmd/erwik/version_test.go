@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/events"
 )
 

@@ -78,7 +78,7 @@ func imports(s source) (paths []string) {
 var importers = map[string][]string{
 	"github.com/cockroachdb/pebble":      {"storage", "integration", "internal/canary"}, // integration: the bench's bare Pebble server
 	"github.com/cockroachdb/errors":      {"storage"},
-	"github.com/go-git/go-git":           {"storage", "wiki", "cmd/erwik/internal/importer/internal/mkdocs"}, // repositories to import; patterns of drafts
+	"github.com/go-git/go-git":           {"storage", "wiki", "cmd/erwik/internal/content/importer/internal/mkdocs"}, // repositories to import; patterns of drafts
 	"github.com/go-git/go-billy":         {"storage", "wiki"},
 	"github.com/pjbgf/sha1cd":            {"storage"},
 	"github.com/oasisprotocol":           {"storage"},
@@ -99,7 +99,7 @@ var importers = map[string][]string{
 	"github.com/JohannesKaufmann":        {"wiki"}, // HTML to Markdown
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
 	"github.com/blevesearch":             {"wiki", "internal/canary"},
-	"github.com/cespare/xxhash":          {"wiki/internal/viewcache"},
+	"github.com/cespare/xxhash":          {"wiki/html/internal/viewcache"},
 	"github.com/google/btree":            {"wiki"},
 	"golang.org/x/text":                  {"internal/lib/filesys", "internal/lib/i18n", "internal/operate/erase/pattern", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},
@@ -108,11 +108,11 @@ var importers = map[string][]string{
 	"github.com/tdewolff/parse":          {"internal/compute/runtime"},
 	"github.com/tdewolff/minify":         {"wiki/web"},
 	"github.com/robfig/cron":             {"internal/compute/runtime"},
-	"github.com/tetratelabs/wazero":      {"internal/compute/runtime", "cmd/erwik/internal/extract/internal/pdf"},
-	"github.com/klippa-app/go-pdfium":    {"cmd/erwik/internal/extract/internal/pdf"},
+	"github.com/tetratelabs/wazero":      {"internal/compute/runtime", "cmd/erwik/internal/content/extract/internal/pdf"},
+	"github.com/klippa-app/go-pdfium":    {"cmd/erwik/internal/content/extract/internal/pdf"},
 	"github.com/landlock-lsm":            {"internal/compute/runtime"},
 	"golang.org/x/image":                 {"wiki/internal/thumbnail", "internal/team/brand"},
-	"github.com/beevik/etree":            {"cmd/erwik/internal/importer/internal/wordml"},
+	"github.com/beevik/etree":            {"cmd/erwik/internal/content/importer/internal/wordml"},
 	"github.com/bep/imagemeta":           {"internal/lib/orientation"},
 	"golang.org/x/mod":                   {"internal/compute/runtime"},
 	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime", "storage", "wiki/internal/thumbnail", "wiki/search"},

@@ -72,8 +72,8 @@ func messagesInGo(code []source) uses {
 // shownInPages lists the packages whose refusals people meet in the web interface.
 var shownInPages = []string{
 	"internal/route", "internal/team/access", "internal/team/comment", "internal/team/watch", "internal/team/favourite",
-	"wiki/html", "wiki/files", "wiki/internal/mount", "wiki/internal/scoped", "internal/team/order",
-	"cmd/erwik/internal/webimport", "internal/state/capability", "internal/team/brand", "cmd/erwik/internal/admin",
+	"wiki/html", "wiki/files", "wiki/internal/serve/mount", "wiki/internal/scoped", "internal/team/order",
+	"cmd/erwik/internal/content/webimport", "internal/state/capability", "internal/team/brand", "cmd/erwik/internal/node/admin",
 }
 
 // keyArguments says, by function, which arguments are keys of the catalogue of errors.
@@ -196,7 +196,7 @@ func nameOf(expr ast.Expr) string {
 func interfaceFiles(t *testing.T, extension string) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
-	for _, root := range []string{"../../wiki/web", "../../wiki/internal/picker", "../../internal", "../../cmd/erwik/internal/webimport", "../../cmd/erwik/internal/admin"} {
+	for _, root := range []string{"../../wiki/web", "../../wiki/internal/serve/picker", "../../internal", "../../cmd/erwik/internal/content/webimport", "../../cmd/erwik/internal/node/admin"} {
 		err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 			if err == nil && d.IsDir() && slices.Contains([]string{"testdata", "test", "js"}, d.Name()) {
 				return fs.SkipDir

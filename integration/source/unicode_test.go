@@ -23,7 +23,7 @@ func TestCompatUnicodeTables(t *testing.T) {
 				continue
 			}
 			if name := types.ExprString(selector); changing.MatchString(name) && !slices.Contains(stable, name) {
-				t.Errorf("%s uses %s, which depends on the compiler; use wiki/internal/unicode15", s.path, name)
+				t.Errorf("%s uses %s, which depends on the compiler; use wiki/internal/text/unicode15", s.path, name)
 			}
 		}
 	}

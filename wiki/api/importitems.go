@@ -14,9 +14,9 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/ingest"
-	"github.com/erwik/erwik/wiki/internal/problem"
-	"github.com/erwik/erwik/wiki/internal/upload"
+	"github.com/erwik/erwik/wiki/internal/change/ingest"
+	"github.com/erwik/erwik/wiki/internal/serve/problem"
+	"github.com/erwik/erwik/wiki/internal/serve/upload"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/internal/codeblock"
+	"github.com/erwik/erwik/wiki/internal/text/codeblock"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/mount"
+	"github.com/erwik/erwik/wiki/internal/serve/mount"
 )
 
 // The handlers of this file are those of package registry, for programs with a router of their own.

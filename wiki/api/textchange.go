@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/internal/worddiff"
+	"github.com/erwik/erwik/wiki/internal/merging/worddiff"
 	"github.com/erwik/erwik/wiki/merge"
 )
 

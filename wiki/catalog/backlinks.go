@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/mdsuffix"
+	"github.com/erwik/erwik/wiki/internal/text/mdsuffix"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )

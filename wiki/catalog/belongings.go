@@ -2,7 +2,7 @@ package catalog
 
 import (
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/belongings"
+	"github.com/erwik/erwik/wiki/internal/change/belongings"
 )
 
 // Belongings returns what finds the files and old names that the rules of their pages do not cover.

@@ -13,10 +13,10 @@ import (
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/property"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )

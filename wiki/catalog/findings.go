@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/preamble"
+	"github.com/erwik/erwik/wiki/internal/text/preamble"
 	"github.com/erwik/erwik/wiki/page"
 )
 

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/mdsuffix"
 	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/internal/text/mdsuffix"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )

@@ -3,7 +3,7 @@ package catalog
 import (
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/accents"
+	"github.com/erwik/erwik/wiki/internal/text/accents"
 )
 
 // orderOf returns a key that puts pages in the order of their folders. Names that differ in

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/internal/preamble"
+	"github.com/erwik/erwik/wiki/internal/text/preamble"
 	"github.com/erwik/erwik/wiki/page"
 )
 

@@ -15,7 +15,7 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/lib/mdblock"
-	"github.com/erwik/erwik/wiki/internal/codeblock"
+	"github.com/erwik/erwik/wiki/internal/text/codeblock"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 

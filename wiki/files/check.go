@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/upload"
+	"github.com/erwik/erwik/wiki/internal/serve/upload"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/erased"
-	"github.com/erwik/erwik/wiki/internal/upload"
+	"github.com/erwik/erwik/wiki/internal/serve/upload"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"

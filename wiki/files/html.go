@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/wiki/html"
-	"github.com/erwik/erwik/wiki/internal/media"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/media"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/internal/thumbnail"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"

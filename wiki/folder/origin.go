@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/match"
+	"github.com/erwik/erwik/wiki/internal/merging/match"
 	"github.com/erwik/erwik/wiki/page"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/gitsource"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
+	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
-	"github.com/erwik/erwik/wiki/internal/match"
+	"github.com/erwik/erwik/wiki/internal/merging/match"
 	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"

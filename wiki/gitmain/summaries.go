@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/mdsuffix"
+	"github.com/erwik/erwik/wiki/internal/text/mdsuffix"
 )
 
 // This file decides between a page and a file, for views and for the index of links. A link leads to a page that

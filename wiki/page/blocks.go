@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/blockmerge"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
+	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
+	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
 

@@ -3,7 +3,7 @@ package page
 import (
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/accents"
+	"github.com/erwik/erwik/wiki/internal/text/accents"
 )
 
 // nameQuery is the words that the name of a file must contain, in any order.

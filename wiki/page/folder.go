@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 )
 
 // A folder has no commits. It is known by its pages, and goes where their renames take it.

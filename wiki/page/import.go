@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 )
 
 // The size of the batches in which an import is saved.

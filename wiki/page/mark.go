@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/blockmerge"
+	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
 	"github.com/erwik/erwik/wiki/merge"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/ancestry"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
+	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
+	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
 )
 

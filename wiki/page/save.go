@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/ancestry"
-	"github.com/erwik/erwik/wiki/internal/blockmerge"
-	"github.com/erwik/erwik/wiki/internal/editkind"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
+	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
+	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
+	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
 )
 
 // maxTries bounds the repeated merges of an edit while others save the same page.

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/coedit"
-	"github.com/erwik/erwik/wiki/internal/ancestry"
-	"github.com/erwik/erwik/wiki/internal/blockmerge"
-	"github.com/erwik/erwik/wiki/internal/mergecheck"
-	"github.com/erwik/erwik/wiki/internal/union"
+	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
+	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
+	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
+	"github.com/erwik/erwik/wiki/internal/merging/union"
 	"github.com/erwik/erwik/wiki/merge"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/ancestry"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 )
 
 // maxBetween is how many edits Between returns.

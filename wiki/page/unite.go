@@ -6,8 +6,8 @@ import (
 
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/ancestry"
-	"github.com/erwik/erwik/wiki/internal/union"
+	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
+	"github.com/erwik/erwik/wiki/internal/merging/union"
 )
 
 // maxUnited is how many versions [Unite] takes.

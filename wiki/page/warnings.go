@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/blockmerge"
+	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
 	"github.com/erwik/erwik/wiki/merge"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )

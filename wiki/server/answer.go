@@ -11,7 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/problem"
+	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )

@@ -15,7 +15,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"github.com/erwik/erwik/wiki/internal/problem"
+	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"

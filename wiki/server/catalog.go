@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/codeblock"
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/internal/text/codeblock"
 	"github.com/erwik/erwik/wiki/page"
 )
 

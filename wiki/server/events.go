@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/erwik/erwik/wiki/internal/problem"
+	"github.com/erwik/erwik/wiki/internal/serve/problem"
 )
 
 // keepAliveTime is the time between keep-alive comments, and eventTimeout the time

@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/problem"
+	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 )

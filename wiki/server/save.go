@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/wiki/catalog"
-	"github.com/erwik/erwik/wiki/internal/problem"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/page"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/codeblock"
+	"github.com/erwik/erwik/wiki/internal/text/codeblock"
 	"github.com/erwik/erwik/wiki/page"
 )
 

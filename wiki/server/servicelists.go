@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/internal/lib/mdblock"
-	"github.com/erwik/erwik/wiki/internal/codeblock"
+	"github.com/erwik/erwik/wiki/internal/text/codeblock"
 )
 
 // serviceLists holds the blocks "services" of all pages. The registry is visible to all who may read the

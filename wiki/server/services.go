@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/mdblock"
-	"github.com/erwik/erwik/wiki/internal/codeblock"
+	"github.com/erwik/erwik/wiki/internal/text/codeblock"
 	"github.com/erwik/erwik/wiki/page"
 )
 

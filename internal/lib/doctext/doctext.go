@@ -2,7 +2,7 @@
 // extracts it and the code that searches it. It reads no document itself, so
 // that the search does not depend on the parsers.
 //
-// The reader is cmd/erwik/internal/extract. It has these methods:
+// The reader is cmd/erwik/internal/content/extract. It has these methods:
 //
 //	Extract(ctx context.Context, format Format, file io.ReaderAt, size int64) (Text, error)
 //	LeavesOutPDFs() bool

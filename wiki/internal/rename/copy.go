@@ -10,9 +10,9 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/change/titling"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
-	"github.com/erwik/erwik/wiki/internal/titling"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )

@@ -11,8 +11,8 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/mdsuffix"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/text/mdsuffix"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )

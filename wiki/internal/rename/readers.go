@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
 )

@@ -6,8 +6,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/erwik/erwik/wiki/internal/editkind"
-	"github.com/erwik/erwik/wiki/internal/titling"
+	"github.com/erwik/erwik/wiki/internal/change/titling"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 	"github.com/erwik/erwik/wiki/page"
 )
 

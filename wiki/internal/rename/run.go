@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 	"github.com/erwik/erwik/wiki/internal/scoped"
-	"github.com/erwik/erwik/wiki/internal/unicode15"
+	"github.com/erwik/erwik/wiki/internal/text/unicode15"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/editkind"
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 	"github.com/erwik/erwik/wiki/page"
 )
 

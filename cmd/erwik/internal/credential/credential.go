@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/operator"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/operator"
 	"github.com/erwik/erwik/internal/route"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/lib/i18n"

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/admin"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/admin"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/route"

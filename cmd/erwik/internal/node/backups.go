@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/team/access/directory"

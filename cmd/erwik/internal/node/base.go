@@ -10,7 +10,7 @@ import (
 	"syscall"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/cmd/erwik/internal/operator"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/operator"
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/state/capability"

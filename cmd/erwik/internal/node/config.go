@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/cmd/erwik/internal/admin"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/admin"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/operate/https"

@@ -5,8 +5,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/docsearch"
-	"github.com/erwik/erwik/cmd/erwik/internal/extract"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/docsearch"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/extract"
 	"github.com/erwik/erwik/internal/api/filesearch"
 	"github.com/erwik/erwik/internal/room"
 )

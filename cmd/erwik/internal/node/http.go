@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/replicated"
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
-	"github.com/erwik/erwik/cmd/erwik/internal/operator"
-	"github.com/erwik/erwik/cmd/erwik/internal/remotesave"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/operator"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/remotesave"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/lib/gather"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/importer"
 	"github.com/erwik/erwik/internal/api"
 )
 

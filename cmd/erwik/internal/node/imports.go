@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/webimport"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/webimport"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/importer"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/wiki/markdown"

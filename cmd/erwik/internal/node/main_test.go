@@ -6,7 +6,7 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/extract"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/extract"
 	"github.com/erwik/erwik/internal/compute/runtime/child"
 	"github.com/erwik/erwik/internal/compute/runtime/guest"
 	"github.com/erwik/erwik/internal/lib/timing"

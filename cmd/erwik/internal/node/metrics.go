@@ -6,7 +6,7 @@ import (
 	"runtime/debug"
 	"slices"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/samples"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/samples"
 	"github.com/erwik/erwik/wiki/metrics"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/addressfile"
-	"github.com/erwik/erwik/cmd/erwik/internal/admin"
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/admin"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/broker"

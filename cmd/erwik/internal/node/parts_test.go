@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"

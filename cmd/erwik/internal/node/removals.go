@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/state/record"
 )

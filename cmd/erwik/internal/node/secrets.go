@@ -3,7 +3,7 @@ package node
 import (
 	"net/http"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret"

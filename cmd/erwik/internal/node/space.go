@@ -1,6 +1,6 @@
 package node
 
-import "github.com/erwik/erwik/cmd/erwik/internal/diskuse"
+import "github.com/erwik/erwik/cmd/erwik/internal/node/diskuse"
 
 // openSpace starts the meter, which rests until doctor or the metrics ask it.
 func (n *Node) openSpace() error {

@@ -3,7 +3,7 @@ package node
 import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/wiki/html/internal/layout"
-	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
 )

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/wiki/html/internal/layout"
-	"github.com/erwik/erwik/wiki/internal/screens"
-	"github.com/erwik/erwik/wiki/internal/through"
-	"github.com/erwik/erwik/wiki/internal/titling"
+	"github.com/erwik/erwik/wiki/internal/change/titling"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"

@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )

@@ -10,8 +10,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
-	"github.com/erwik/erwik/wiki/internal/proposal"
-	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/internal/serve/proposal"
+	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"

@@ -7,7 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/automerge"
+	"github.com/erwik/erwik/wiki/internal/merging/automerge"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"

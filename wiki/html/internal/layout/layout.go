@@ -13,7 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )

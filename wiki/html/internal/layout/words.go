@@ -10,9 +10,9 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/ancestry"
-	"github.com/erwik/erwik/wiki/internal/problem"
+	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
 	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/html/internal/history"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
-	"github.com/erwik/erwik/wiki/internal/accents"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/internal/text/accents"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
 )

@@ -12,9 +12,9 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/filesearch"
-	"github.com/erwik/erwik/wiki/internal/filehits"
-	"github.com/erwik/erwik/wiki/internal/screens"
-	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/internal/serve/filehits"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/search"

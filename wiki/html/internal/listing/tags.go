@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/wiki/catalog"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/web"
 )

@@ -4,9 +4,9 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/wiki/html/internal/layout"
-	"github.com/erwik/erwik/wiki/internal/screens"
-	"github.com/erwik/erwik/wiki/internal/subtree"
-	"github.com/erwik/erwik/wiki/internal/through"
+	"github.com/erwik/erwik/wiki/internal/change/subtree"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"

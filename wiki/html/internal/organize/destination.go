@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/html/internal/editing"
 	"github.com/erwik/erwik/wiki/internal/scoped"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/starter"

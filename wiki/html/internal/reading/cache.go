@@ -14,9 +14,9 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/html/internal/render"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/html/internal/viewcache"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/internal/stamp"
-	"github.com/erwik/erwik/wiki/internal/viewcache"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
 )

@@ -5,7 +5,7 @@ import (
 	"net/url"
 
 	"github.com/erwik/erwik/wiki/html/internal/layout"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"

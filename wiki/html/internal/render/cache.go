@@ -7,7 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/media"
+	"github.com/erwik/erwik/wiki/internal/serve/media"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"

@@ -3,8 +3,8 @@ package render
 import (
 	"context"
 
-	"github.com/erwik/erwik/wiki/internal/richdiff"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/html/internal/richdiff"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
-	"github.com/erwik/erwik/wiki/internal/media"
+	"github.com/erwik/erwik/wiki/internal/serve/media"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"

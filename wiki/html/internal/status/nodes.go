@@ -19,7 +19,7 @@ import (
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"

@@ -15,7 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"

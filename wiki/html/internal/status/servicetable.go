@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/erwik/erwik/wiki/internal/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )

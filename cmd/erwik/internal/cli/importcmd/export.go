@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/internal/content/exporter"
 	"github.com/erwik/erwik/cmd/erwik/internal/credential"
-	"github.com/erwik/erwik/cmd/erwik/internal/exporter"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 

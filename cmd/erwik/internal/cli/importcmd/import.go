@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/importer"
 	"github.com/erwik/erwik/cmd/erwik/internal/credential"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/importer"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/importer"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/gitsource"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/importer"
+	"github.com/erwik/erwik/cmd/erwik/internal/content/importer"
 )
 
 // As a folder, a bundle or a bare repository would become attachments that give everybody the whole history.

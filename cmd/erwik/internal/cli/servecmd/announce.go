@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/doctor"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"

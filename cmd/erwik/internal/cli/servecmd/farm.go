@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/farm"
+	"github.com/erwik/erwik/cmd/erwik/internal/tools/farm"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 

@@ -22,7 +22,7 @@ import (
 	"golang.org/x/net/netutil"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/farm"
+	"github.com/erwik/erwik/cmd/erwik/internal/tools/farm"
 	"github.com/erwik/erwik/internal/apiclient"
 )
 

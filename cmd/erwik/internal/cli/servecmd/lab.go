@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/lab"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/cmd/erwik/internal/tools/lab"
 	"github.com/erwik/erwik/internal/compute/runtime"
 )
 

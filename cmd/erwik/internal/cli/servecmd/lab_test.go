@@ -10,7 +10,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/cmd/erwik/internal/cli/clitest"
-	"github.com/erwik/erwik/cmd/erwik/internal/lab"
+	"github.com/erwik/erwik/cmd/erwik/internal/tools/lab"
 )
 
 // TestLabList: a running lab lists its nodes and cut links, as text and as JSON.

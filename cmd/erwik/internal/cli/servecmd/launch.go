@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/admin"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/admin"
 )
 
 // launch returns how to start the node again with the settings in flags, wherever those came from. Admins see the

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/admin"
+	"github.com/erwik/erwik/cmd/erwik/internal/node/admin"
 )
 
 func TestLaunchRepeatsAllButSecrets(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/kubernetes"
+	"github.com/erwik/erwik/cmd/erwik/internal/tools/kubernetes"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 )

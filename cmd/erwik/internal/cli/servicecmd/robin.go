@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/robin"
+	"github.com/erwik/erwik/cmd/erwik/internal/tools/robin"
 	"github.com/erwik/erwik/services/zone"
 )
 
