@@ -9,13 +9,13 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func TestGoldenLists(t *testing.T) {
-	var all []storage.NodeID
+	var all []format.NodeID
 	for i := range 20 {
-		all = append(all, storage.NodeID{byte(10 * i), 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15})
+		all = append(all, format.NodeID{byte(10 * i), 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15})
 	}
 	sum := Checksum{1, 2, 3, 4, 5, 6, 7, 8, 9}
 	few := ExcludeBut(all[3:6], sum)
@@ -29,10 +29,10 @@ func TestGoldenLists(t *testing.T) {
 
 func TestCommitEventSize(t *testing.T) {
 	_, origin := goldenKey(1)
-	e := NewCommit(storage.LogID{Node: origin, Nonce: 1 << 63}, 1<<40, storage.Hash{9}, strings.Repeat("x", 20))
-	open := make([]storage.NodeID, 60)
+	e := NewCommit(format.LogID{Node: origin, Nonce: 1 << 63}, 1<<40, format.Hash{9}, strings.Repeat("x", 20))
+	open := make([]format.NodeID, 60)
 	for i := range open {
-		open[i] = storage.NodeID{byte(i), 7}
+		open[i] = format.NodeID{byte(i), 7}
 	}
 	x := ExcludeBut(open, e.Checksum())
 	if n := len(e.Append(nil, &x)); n > 300 {
@@ -47,7 +47,7 @@ func TestCommitEventSize(t *testing.T) {
 func TestSignaturesBindEverything(t *testing.T) {
 	key, origin := goldenKey(1)
 	_, other := goldenKey(2)
-	e := NewCommit(storage.LogID{Node: origin, Nonce: 5}, 42, storage.Hash{1}, "Page")
+	e := NewCommit(format.LogID{Node: origin, Nonce: 5}, 42, format.Hash{1}, "Page")
 	e.Sign(key)
 	if err := e.Verify(); err != nil {
 		t.Fatal(err)
@@ -113,12 +113,12 @@ func TestJSON(t *testing.T) {
 	_, other := goldenKey(2)
 	record := &Record{ID: other, Name: "e2", Addresses: []string{"e2:8000"}, Incarnation: 4, Version: "0.1.0", MergeRules: 1}
 	for _, e := range []Event{
-		NewCommit(storage.LogID{Node: origin, Nonce: 5}, 42, storage.Hash{1}, "MyPants <are> melting"),
+		NewCommit(format.LogID{Node: origin, Nonce: 5}, 42, format.Hash{1}, "MyPants <are> melting"),
 		NewNeighbor(origin, record),
 		NewDead(origin, Dead{Node: other, Incarnation: 3, Removed: true}),
 	} {
 		e.Sign(key)
-		e.Exclude = []storage.NodeID{origin, other}
+		e.Exclude = []format.NodeID{origin, other}
 		text, err := json.Marshal(e)
 		if err != nil {
 			t.Fatal(err)
@@ -151,12 +151,12 @@ func TestJSON(t *testing.T) {
 
 func TestErlang(t *testing.T) {
 	_, origin := goldenKey(1)
-	e := NewCommit(storage.LogID{Node: origin, Nonce: 5}, 42, storage.Hash{0xab}, "Page")
+	e := NewCommit(format.LogID{Node: origin, Nonce: 5}, 42, format.Hash{0xab}, "Page")
 	hash := "ab" + strings.Repeat("0", 38)
 	if got, want := e.Erlang(), `{event, commit, [{checksum, "`+hash+`"}, {exclude, []}]}`; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
-	e.Exclude = []storage.NodeID{origin, origin}
+	e.Exclude = []format.NodeID{origin, origin}
 	if got, want := e.Erlang(), `{event, commit, [{checksum, "`+hash+`"}, {exclude, ["`+origin.String()+`", "`+origin.String()+`"]}]}`; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -168,7 +168,7 @@ func TestTags(t *testing.T) {
 	shared := 0
 	for range 2000 {
 		var sum Checksum
-		var a, b storage.NodeID
+		var a, b format.NodeID
 		for i := range 16 {
 			sum[i], a[i], b[i] = byte(rng.Uint32()), byte(rng.Uint32()), byte(rng.Uint32())
 		}
@@ -187,7 +187,7 @@ func FuzzEvent(f *testing.F) {
 	_, other := goldenKey(2)
 	record := &Record{ID: origin, Name: "e1", Addresses: []string{"a:1"}, Incarnation: 9, Version: "v"}
 	for _, e := range []Event{
-		NewCommit(storage.LogID{Node: origin, Nonce: 5}, 42, storage.Hash{1}, "Page"),
+		NewCommit(format.LogID{Node: origin, Nonce: 5}, 42, format.Hash{1}, "Page"),
 		NewNeighbor(origin, record), NewDead(origin, Dead{Node: other, Incarnation: 3, Removed: true}),
 	} {
 		e.Sign(key)

@@ -3,7 +3,7 @@ package events
 import (
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Step is the cost of a link, on a scale with the factor 1.25 that begins at 1 ms.
@@ -44,4 +44,4 @@ func (s Step) Cost() time.Duration { return time.Duration(s.Micros()) * time.Mic
 type ShortID [8]byte
 
 // ShortOf returns the short form of id.
-func ShortOf(id storage.NodeID) ShortID { return ShortID(id[:8]) }
+func ShortOf(id format.NodeID) ShortID { return ShortID(id[:8]) }

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Type is the kind of an event. The numbers are part of the wire format.
@@ -49,16 +49,16 @@ var ErrSignature = errors.New("events: wrong signature")
 
 // Commit holds the args of a commit event.
 type Commit struct {
-	Log      storage.LogID
+	Log      format.LogID
 	Sequence uint64 // starts at 1
-	Hash     storage.Hash
+	Hash     format.Hash
 	Page     string // cut to MaxPage bytes; only for people
 }
 
 // Dead holds the args of a dead_neighbor event. The event's origin announces the
 // death.
 type Dead struct {
-	Node        storage.NodeID
+	Node        format.NodeID
 	Incarnation uint64 // the ended incarnation; a higher one is alive
 	Removed     bool   // an operator removed the node
 }
@@ -68,28 +68,28 @@ type Dead struct {
 // is an [Exclusion].
 type Event struct {
 	Type     Type
-	Origin   storage.NodeID
+	Origin   format.NodeID
 	Commit   Commit
 	Neighbor *Record
 	Dead     Dead
-	Exclude  []storage.NodeID
+	Exclude  []format.NodeID
 	Sig      [SignatureSize]byte
 }
 
 // NewCommit returns an unsigned commit event. Its origin is the owner of the log.
-func NewCommit(log storage.LogID, sequence uint64, hash storage.Hash, page string) Event {
+func NewCommit(log format.LogID, sequence uint64, hash format.Hash, page string) Event {
 	return Event{Type: TypeCommit, Origin: log.Node,
 		Commit: Commit{Log: log, Sequence: sequence, Hash: hash, Page: CutPage(page)}}
 }
 
 // NewNeighbor returns an unsigned new_neighbor event, in which origin announces the
 // signed record of another node.
-func NewNeighbor(origin storage.NodeID, record *Record) Event {
+func NewNeighbor(origin format.NodeID, record *Record) Event {
 	return Event{Type: TypeNewNeighbor, Origin: origin, Neighbor: record}
 }
 
 // NewDead returns an unsigned dead_neighbor event.
-func NewDead(origin storage.NodeID, dead Dead) Event {
+func NewDead(origin format.NodeID, dead Dead) Event {
 	return Event{Type: TypeDeadNeighbor, Origin: origin, Dead: dead}
 }
 
@@ -151,7 +151,7 @@ func (e *Event) Sign(priv ed25519.PrivateKey) {
 // record. The error is ErrSignature.
 func (e *Event) Verify() error {
 	var buf [320]byte
-	if !storage.SignedBy(e.Origin, e.SignedBytes(buf[:0]), &e.Sig) {
+	if !format.SignedBy(e.Origin, e.SignedBytes(buf[:0]), &e.Sig) {
 		return ErrSignature
 	}
 	if e.Type == TypeNewNeighbor {
@@ -201,7 +201,7 @@ func ReadEvent(r *wire.Reader) (e Event, exclude Exclusion) {
 	r.Copy(e.Origin[:])
 	switch e.Type {
 	case TypeCommit:
-		e.Commit.Log = storage.LogID{Node: e.Origin, Nonce: r.Uint64()}
+		e.Commit.Log = format.LogID{Node: e.Origin, Nonce: r.Uint64()}
 		e.Commit.Sequence = r.Uvarint()
 		r.Copy(e.Commit.Hash[:])
 		e.Commit.Page = r.Text(MaxPage)

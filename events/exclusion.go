@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // MaxNodes is the largest number of nodes in a mesh. See Set.
@@ -17,7 +17,7 @@ type Exclusion struct{ Except []uint16 } // in ascending order
 
 // Tag is a two-byte hash of a node and an event. If two nodes have the same tag, one
 // of them may get a needless notice.
-func Tag(id storage.NodeID, sum Checksum) uint16 {
+func Tag(id format.NodeID, sum Checksum) uint16 {
 	x := (binary.BigEndian.Uint64(id[0:8]) ^ binary.BigEndian.Uint64(sum[0:8])) * 0x9E3779B97F4A7C15
 	x += (binary.BigEndian.Uint64(id[8:16]) ^ binary.BigEndian.Uint64(sum[8:16])) * 0xC2B2AE3D27D4EB4F
 	x = (x ^ x>>32) * 0xD6E8FEB86659FD93
@@ -25,7 +25,7 @@ func Tag(id storage.NodeID, sum Checksum) uint16 {
 }
 
 // ExcludeBut returns the list that excludes all nodes except open.
-func ExcludeBut(open []storage.NodeID, sum Checksum) Exclusion {
+func ExcludeBut(open []format.NodeID, sum Checksum) Exclusion {
 	tags := make([]uint16, len(open))
 	for i := range open {
 		tags[i] = Tag(open[i], sum)

@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
-func goldenKey(n byte) (ed25519.PrivateKey, storage.NodeID) {
+func goldenKey(n byte) (ed25519.PrivateKey, format.NodeID) {
 	key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{n}, ed25519.SeedSize))
-	return key, storage.NodeID(key.Public().(ed25519.PublicKey))
+	return key, format.NodeID(key.Public().(ed25519.PublicKey))
 }
 
 // goldenFile compares got with testdata/name. ERWIK_GOLDEN=write replaces the file.
@@ -43,8 +43,8 @@ func TestGoldenBytes(t *testing.T) {
 	record.Sign(key)
 	goldenFile(t, "record.hex", record.Append(nil))
 
-	log := storage.LogID{Node: origin, Nonce: 0x0123456789abcdef}
-	commit := NewCommit(log, 42, storage.Hash{1, 2, 3}, "MyPantsAreMelting")
+	log := format.LogID{Node: origin, Nonce: 0x0123456789abcdef}
+	commit := NewCommit(log, 42, format.Hash{1, 2, 3}, "MyPantsAreMelting")
 	neighbor := NewNeighbor(origin, record)
 	dead := NewDead(origin, Dead{Node: other, Incarnation: 7, Removed: true})
 	for name, e := range map[string]Event{"commit": commit, "new_neighbor": neighbor, "dead_neighbor": dead} {

@@ -7,41 +7,41 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // jsonEvent is the JSON form of an event.
 type jsonEvent struct {
-	Type     string           `json:"type"`
-	Origin   storage.NodeID   `json:"origin"`
-	Args     json.RawMessage  `json:"args"`
-	Exclude  []storage.NodeID `json:"exclude"`
-	Checksum string           `json:"checksum"`
-	Sig      string           `json:"sig,omitempty"`
+	Type     string          `json:"type"`
+	Origin   format.NodeID   `json:"origin"`
+	Args     json.RawMessage `json:"args"`
+	Exclude  []format.NodeID `json:"exclude"`
+	Checksum string          `json:"checksum"`
+	Sig      string          `json:"sig,omitempty"`
 }
 
 type jsonCommit struct {
-	Log      storage.LogID `json:"log"`
-	Sequence uint64        `json:"sequence"`
-	Checksum storage.Hash  `json:"checksum"`
-	Page     string        `json:"page"`
+	Log      format.LogID `json:"log"`
+	Sequence uint64       `json:"sequence"`
+	Checksum format.Hash  `json:"checksum"`
+	Page     string       `json:"page"`
 }
 
 type jsonRecord struct {
-	ID          storage.NodeID `json:"id"`
-	Name        string         `json:"name"`
-	Addresses   []string       `json:"addresses"`
-	Incarnation uint64         `json:"incarnation"`
-	Version     string         `json:"version"`
-	MergeRules  uint64         `json:"merge_rules"`
-	Sig         string         `json:"sig"`
+	ID          format.NodeID `json:"id"`
+	Name        string        `json:"name"`
+	Addresses   []string      `json:"addresses"`
+	Incarnation uint64        `json:"incarnation"`
+	Version     string        `json:"version"`
+	MergeRules  uint64        `json:"merge_rules"`
+	Sig         string        `json:"sig"`
 }
 
 type jsonDead struct {
-	Node        storage.NodeID `json:"node"`
-	By          storage.NodeID `json:"by"`
-	Incarnation uint64         `json:"incarnation"`
-	Removed     bool           `json:"removed,omitempty"`
+	Node        format.NodeID `json:"node"`
+	By          format.NodeID `json:"by"`
+	Incarnation uint64        `json:"incarnation"`
+	Removed     bool          `json:"removed,omitempty"`
 }
 
 // MarshalJSON encodes the event with its exclusion list. An event that was learned by
@@ -65,7 +65,7 @@ func (e Event) MarshalJSON() ([]byte, error) {
 	}
 	sum := e.Checksum()
 	return json.Marshal(jsonEvent{Type: e.Type.String(), Origin: e.Origin, Args: raw,
-		Exclude: append([]storage.NodeID{}, e.Exclude...), Checksum: hex.EncodeToString(sum[:]), Sig: sigText(e.Sig)})
+		Exclude: append([]format.NodeID{}, e.Exclude...), Checksum: hex.EncodeToString(sum[:]), Sig: sigText(e.Sig)})
 }
 
 // UnmarshalJSON decodes an event and checks its checksum, but no signature.

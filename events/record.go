@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Limits of a node record. Valid and the decoder refuse larger ones.
@@ -20,7 +20,7 @@ const (
 // Record describes a node, signed by itself. The id identifies the node; the name is
 // only for people.
 type Record struct {
-	ID          storage.NodeID
+	ID          format.NodeID
 	Name        string
 	Addresses   []string // HOST:PORT, best first
 	Incarnation uint64   // increases at each start with a new record; the highest counts
@@ -72,7 +72,7 @@ func (r *Record) Sign(priv ed25519.PrivateKey) {
 
 // Verify checks the signature of the node. The error is ErrSignature.
 func (r *Record) Verify() error {
-	if !storage.SignedBy(r.ID, r.SignedBytes(nil), &r.Sig) {
+	if !format.SignedBy(r.ID, r.SignedBytes(nil), &r.Sig) {
 		return ErrSignature
 	}
 	return nil

@@ -7,7 +7,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // alive is what is known of the life of another node.
@@ -55,7 +55,7 @@ func (a *alive) patience() time.Duration {
 }
 
 // witness returns the neighbor of a dead node with the lowest ID.
-func (c *Core) witness(dead *node) storage.NodeID {
+func (c *Core) witness(dead *node) format.NodeID {
 	lowest := c.cfg.Self
 	for _, n := range c.table.nodes[1:] {
 		if n.record == nil || n.alive.lostAt != 0 || n.id.Compare(lowest) > 0 {
@@ -72,7 +72,7 @@ func (c *Core) witness(dead *node) storage.NodeID {
 // the founder's first, and its own. The other one accepts them if it knows one of these nodes,
 // even before the admission arrives. After a first link it returns nothing, until
 // [Core.Refused].
-func (c *Core) Introduction(to storage.NodeID) (all []*replicated.Entry) {
+func (c *Core) Introduction(to format.NodeID) (all []*replicated.Entry) {
 	if n := c.table.byID[to]; n != nil && n.met {
 		return nil
 	}

@@ -3,7 +3,7 @@ package mesh
 import (
 	"testing"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func TestBehindOutlastsTheLink(t *testing.T) {
@@ -12,7 +12,7 @@ func TestBehindOutlastsTheLink(t *testing.T) {
 	w.pair(a, b).exists, w.pair(a, b).rate = true, 1<<20
 	w.assemble()
 	c := a.core
-	neighbor, theirs := c.table.byID[b.id], c.log(storage.LogID{Node: b.id, Nonce: 77})
+	neighbor, theirs := c.table.byID[b.id], c.log(format.LogID{Node: b.id, Nonce: 77})
 	want := func(when string, want bool) {
 		t.Helper()
 		if got := c.Behind(); got != want {
@@ -26,7 +26,7 @@ func TestBehindOutlastsTheLink(t *testing.T) {
 	want("while it is away", true)
 	c.LinkUp(c.now, b.id, LinkInfo{})
 	want("before the first comparison", true)
-	c.setHeld(theirs, 2, storage.Hash{1})
+	c.setHeld(theirs, 2, format.Hash{1})
 	want("with its commits", false)
 
 	neighbor.holdsUpTo(theirs, 3)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/replicated"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // receiveBeat compares the hashes of a neighbor with the own ones. If they differ, it answers
@@ -66,7 +66,7 @@ func (c *Core) ask(l *link, names []replicated.Short) {
 	}
 }
 
-func shortID(id storage.NodeID) (s [6]byte) { copy(s[:], id[:]); return s }
+func shortID(id format.NodeID) (s [6]byte) { copy(s[:], id[:]); return s }
 
 func (c *Core) originSums() []originSum {
 	all := make([]originSum, 0, len(c.vector.origins))
@@ -107,8 +107,8 @@ func (c *Core) receiveOrigins(l *link, theirs []originSum) {
 			}
 		}
 	}
-	known := slices.SortedFunc(maps.Keys(c.table.banned), storage.NodeID.Compare)
-	known = append(known, slices.SortedFunc(maps.Keys(c.vector.vouched), storage.NodeID.Compare)...)
+	known := slices.SortedFunc(maps.Keys(c.table.banned), format.NodeID.Compare)
+	known = append(known, slices.SortedFunc(maps.Keys(c.vector.vouched), format.NodeID.Compare)...)
 	for _, n := range c.table.nodes {
 		known = append(known, n.id)
 	}
@@ -137,7 +137,7 @@ func (c *Core) receiveLogs(l *link, item *logsItem) {
 	listed := map[uint64]uint64{}
 	for _, h := range item.heads {
 		listed[h.nonce] = h.sequence
-		of := c.log(storage.LogID{Node: item.origin, Nonce: h.nonce})
+		of := c.log(format.LogID{Node: item.origin, Nonce: h.nonce})
 		if of == nil || h.sequence == 0 {
 			continue
 		}

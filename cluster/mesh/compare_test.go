@@ -3,7 +3,7 @@ package mesh
 import (
 	"testing"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // TestCompareEmptyOrigin: a notice has named a log of which nothing has arrived. The next
@@ -13,9 +13,9 @@ func TestCompareEmptyOrigin(t *testing.T) {
 	a, b := w.addNode("e1"), w.addNode("e2")
 	w.pair(a, b).exists, w.pair(a, b).rate = true, 1<<20
 	w.assemble()
-	stranger := storage.NodeID{7}
+	stranger := format.NodeID{7}
 	a.core.know(stranger)
-	a.core.log(storage.LogID{Node: stranger, Nonce: 1})
+	a.core.log(format.LogID{Node: stranger, Nonce: 1})
 	l := a.core.table.byID[b.id].link
 	l.queue.logs = nil
 	a.core.receiveOrigins(l, []originSum{{id: shortID(stranger), sum: [6]byte{1}}})

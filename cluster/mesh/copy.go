@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/cluster/replicated"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // A node learns what it lacks from its neighbors, but those may be copying, too. So a node that copies tells all
@@ -26,7 +26,7 @@ type Holding struct {
 	// node has. [Core.Lacking] then counts all that is missing.
 	Confirmed bool
 	// Copiers are the reachable nodes that are copying.
-	Copiers []storage.NodeID
+	Copiers []format.NodeID
 }
 
 // SetCopy tells all nodes of this node's copy. The zero Copy means that it has ended.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Time is a reading of a monotonic clock, in nanoseconds since any fixed moment.
@@ -22,11 +22,11 @@ func (t Time) Sub(u Time) time.Duration { return time.Duration(t - u) }
 
 // Config configures a Core. All fields are required.
 type Config struct {
-	Self storage.NodeID
+	Self format.NodeID
 	Seed [2]uint64
 	// Sign signs a message as this node. Verify checks a signature. Both are pure functions.
 	Sign   func(message []byte) [events.SignatureSize]byte
-	Verify func(id storage.NodeID, message []byte, sig *[events.SignatureSize]byte) bool
+	Verify func(id format.NodeID, message []byte, sig *[events.SignatureSize]byte) bool
 }
 
 // Self is what this node says of itself. Its links are added by the core.
@@ -38,20 +38,20 @@ type Self struct {
 
 // Head is one entry of the version vector: everything up to Sequence of Log is visible here.
 type Head struct {
-	Log      storage.LogID
+	Log      format.LogID
 	Sequence uint64
-	Tip      storage.Hash // of the last commit
-	Closed   bool         // the log has forked; what follows is in branches
+	Tip      format.Hash // of the last commit
+	Closed   bool        // the log has forked; what follows is in branches
 }
 
 // Member is a node that a commit has admitted, and the owner of that commit.
-type Member struct{ Node, Sponsor storage.NodeID }
+type Member struct{ Node, Sponsor format.NodeID }
 
 // Restored is what a start finds on disk.
 type Restored struct {
 	State    []Persist
 	Admitted []Member
-	Banned   []storage.NodeID
+	Banned   []format.NodeID
 	Vector   []Head
 }
 
@@ -60,9 +60,9 @@ type Split struct{ Kept, Into Head }
 
 // Entry is a commit that became durable and visible here.
 type Entry struct {
-	Log      storage.LogID
+	Log      format.LogID
 	Sequence uint64
-	Hash     storage.Hash
+	Hash     format.Hash
 	Page     string // for people
 	Own      bool   // it was saved here
 	// Content is the commit in the form that travels inside notices, or nil if it is too long.
@@ -165,7 +165,7 @@ func (c *Core) Tick(now Time) {
 
 // Introduce reports whether a link with a node may stand: it is known, or its introduction makes
 // it known. See [Core.Introduction].
-func (c *Core) Introduce(now Time, id storage.NodeID, introduction ...*replicated.Entry) bool {
+func (c *Core) Introduce(now Time, id format.NodeID, introduction ...*replicated.Entry) bool {
 	defer c.begin(now)()
 	for _, e := range introduction {
 		c.learn(e, nil)
@@ -175,7 +175,7 @@ func (c *Core) Introduce(now Time, id storage.NodeID, introduction ...*replicate
 }
 
 // LinkUp reports a connection to a neighbor that has proved its key.
-func (c *Core) LinkUp(now Time, peer storage.NodeID, info LinkInfo) {
+func (c *Core) LinkUp(now Time, peer format.NodeID, info LinkInfo) {
 	defer c.begin(now)()
 	c.linkUp(peer, info)
 	c.tickSite()
@@ -183,7 +183,7 @@ func (c *Core) LinkUp(now Time, peer storage.NodeID, info LinkInfo) {
 }
 
 // LinkDown reports that a connection has ended.
-func (c *Core) LinkDown(now Time, peer storage.NodeID) {
+func (c *Core) LinkDown(now Time, peer format.NodeID) {
 	defer c.begin(now)()
 	if n := c.table.byID[peer]; n != nil && n.link != nil {
 		c.linkDown(n.link)
@@ -191,13 +191,13 @@ func (c *Core) LinkDown(now Time, peer storage.NodeID) {
 }
 
 // DialAnswered reports that a Dial has got its TCP connection, and how long that took.
-func (c *Core) DialAnswered(now Time, peer storage.NodeID, took time.Duration) {
+func (c *Core) DialAnswered(now Time, peer format.NodeID, took time.Duration) {
 	defer c.begin(now)()
 	c.dialAnswered(peer, took)
 }
 
 // DialVerified reports that a Dial has finished its TLS handshake.
-func (c *Core) DialVerified(now Time, peer storage.NodeID) {
+func (c *Core) DialVerified(now Time, peer format.NodeID) {
 	defer c.begin(now)()
 	if n := c.table.byID[peer]; n != nil {
 		n.dial.verified = n.dial.way != notDialing
@@ -205,21 +205,21 @@ func (c *Core) DialVerified(now Time, peer storage.NodeID) {
 }
 
 // DialFailed answers a Dial that brought no link.
-func (c *Core) DialFailed(now Time, peer storage.NodeID) {
+func (c *Core) DialFailed(now Time, peer format.NodeID) {
 	defer c.begin(now)()
 	c.dialFailed(peer)
 }
 
 // Refused reports that a node has refused this one as a stranger. It may have been restored from an
 // old backup, so it gets the introduction again.
-func (c *Core) Refused(peer storage.NodeID) {
+func (c *Core) Refused(peer format.NodeID) {
 	if n := c.table.byID[peer]; n != nil {
 		n.met = false
 	}
 }
 
 // Receive takes one frame of a neighbor. It does not keep the slice.
-func (c *Core) Receive(now Time, peer storage.NodeID, frame []byte) {
+func (c *Core) Receive(now Time, peer format.NodeID, frame []byte) {
 	defer c.begin(now)()
 	c.receive(peer, frame)
 }
@@ -258,7 +258,7 @@ func (c *Core) Admit(now Time, m Member) {
 }
 
 // Full returns an error if this node can't let another one in now.
-func (c *Core) Full(id storage.NodeID) error {
+func (c *Core) Full(id format.NodeID) error {
 	if n := c.table.byID[id]; n != nil && n.known {
 		return nil
 	}
@@ -272,14 +272,14 @@ func (c *Core) Full(id storage.NodeID) error {
 }
 
 // Ban reports that a commit has banned a node.
-func (c *Core) Ban(now Time, node storage.NodeID) {
+func (c *Core) Ban(now Time, node format.NodeID) {
 	defer c.begin(now)()
 	c.ban(node)
 }
 
 // Learn takes what the answer to a join holds: the nodes that the sponsor knows, and entries
 // of the map. It must be durable before the join counts.
-func (c *Core) Learn(now Time, known []storage.NodeID, entries ...*replicated.Entry) {
+func (c *Core) Learn(now Time, known []format.NodeID, entries ...*replicated.Entry) {
 	defer c.begin(now)()
 	for _, id := range known {
 		c.know(id)
@@ -291,14 +291,14 @@ func (c *Core) Learn(now Time, known []storage.NodeID, entries ...*replicated.En
 }
 
 // Blame counts what the shell had to refuse of a neighbor.
-func (c *Core) Blame(now Time, peer storage.NodeID, reason Drop) {
+func (c *Core) Blame(now Time, peer format.NodeID, reason Drop) {
 	defer c.begin(now)()
 	c.drop(c.table.byID[peer], reason)
 }
 
 // Heard reports that another connection with a neighbor moves bytes. On a slow link, its frames
 // may wait behind a long answer.
-func (c *Core) Heard(now Time, peer storage.NodeID) {
+func (c *Core) Heard(now Time, peer format.NodeID) {
 	defer c.begin(now)()
 	if n := c.table.byID[peer]; n != nil && n.link != nil {
 		n.link.heard = c.now
@@ -310,7 +310,7 @@ func (c *Core) Heard(now Time, peer storage.NodeID) {
 
 // Forget removes a node from the lists of all nodes, until it comes back with a new
 // incarnation. It returns false if the node is unknown or is this one.
-func (c *Core) Forget(now Time, node storage.NodeID) bool {
+func (c *Core) Forget(now Time, node format.NodeID) bool {
 	defer c.begin(now)()
 	return c.forget(node)
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // TestCostRecovers: both ends of an idle link correct a cost that they measured in a busy moment.
@@ -53,7 +53,7 @@ func TestPauseAfterLinkTest(t *testing.T) {
 		6 * time.Second:  {2 * time.Minute, 4 * time.Minute, 8 * time.Minute},
 		17 * time.Second: {4 * time.Minute, 8 * time.Minute, 16 * time.Minute},
 	} {
-		peer := storage.NodeID{2}
+		peer := format.NodeID{2}
 		c := loneCore(t, peer)
 		c.LinkUp(1, peer, LinkInfo{RTT: 2 * time.Second})
 		l := c.table.byID[peer].link
@@ -82,7 +82,7 @@ func TestLateNodeKeepsItsLinksFast(t *testing.T) {
 		"the node is late": {3 * time.Second, false},
 		"the link is slow": {TickEvery, true},
 	} {
-		peer := storage.NodeID{2}
+		peer := format.NodeID{2}
 		core := loneCore(t, peer)
 		for range 3 {
 			core.Tick(core.now.Add(TickEvery))
@@ -106,7 +106,7 @@ func TestLateNodeKeepsItsLinksFast(t *testing.T) {
 // TestCopyMakesNoLinkSlow: acknowledgements wait behind a pull. Only a slow one makes the link slow.
 func TestCopyMakesNoLinkSlow(t *testing.T) {
 	for bytesPerTick, wantSlow := range map[int]bool{6000: false, 12: true} {
-		peer := storage.NodeID{2}
+		peer := format.NodeID{2}
 		core := loneCore(t, peer)
 		core.LinkUp(core.now, peer, LinkInfo{RTT: time.Millisecond})
 		l := core.table.byID[peer].link

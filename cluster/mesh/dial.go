@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Inside its site, a node dials all others at once. Any other node may lie behind a slow line, where a single SYN takes
@@ -111,7 +111,7 @@ func (c *Core) abandon(n *node) {
 	n.dial = dial{at: c.now, failures: n.dial.failures + 1, patient: n.dial.patient}
 }
 
-func (c *Core) dialAnswered(peer storage.NodeID, rtt time.Duration) {
+func (c *Core) dialAnswered(peer format.NodeID, rtt time.Duration) {
 	n := c.table.byID[peer]
 	if n == nil || n.dial.way == notDialing || n.dial.answeredAt != 0 {
 		return
@@ -120,7 +120,7 @@ func (c *Core) dialAnswered(peer storage.NodeID, rtt time.Duration) {
 	c.superviseDial(n)
 }
 
-func (c *Core) dialFailed(peer storage.NodeID) {
+func (c *Core) dialFailed(peer format.NodeID) {
 	n := c.table.byID[peer]
 	if n == nil || n.dial.way == notDialing {
 		return

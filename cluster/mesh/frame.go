@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // A frame is: version (2), number and acknowledged number as uvarints (0: none), then items,
@@ -52,7 +52,7 @@ type noticeItem struct {
 // logsItem lists heads of one origin. They are all that the sender has with nonces between from
 // and to. If from is greater than to, there may be others.
 type logsItem struct {
-	origin   storage.NodeID
+	origin   format.NodeID
 	from, to uint64
 	heads    []logHead
 }

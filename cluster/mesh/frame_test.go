@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cluster/replicated"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // append encodes a frame, for tests that compare what was decoded.
@@ -43,7 +43,7 @@ func (f *frame) append(dst []byte) []byte {
 //
 //suite:decoders
 func FuzzFrame(f *testing.F) {
-	heads := &logsItem{origin: storage.NodeID{1}, to: 9, heads: []logHead{{nonce: 3, sequence: 300}}}
+	heads := &logsItem{origin: format.NodeID{1}, to: 9, heads: []logHead{{nonce: 3, sequence: 300}}}
 	for _, items := range [][]any{
 		{&beat{1, 2, true}, same(7)},
 		{offer{{Version: 1}}, padding(3), replicated.Summary{Versions: []replicated.Version{{Version: 2}}}},

@@ -4,7 +4,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // legacyVersion is the first byte of the frames and the node records of release 0.1.0. Its stored
@@ -13,7 +13,7 @@ const legacyVersion = 1
 
 // parseLegacyRecord decodes a node record of format 1: version (1), node ID (32), name, number of
 // addresses (1), addresses, incarnation (uvarint), software version, signature (64).
-func parseLegacyRecord(b []byte) (id storage.NodeID, incarnation uint64, r *Record, err error) {
+func parseLegacyRecord(b []byte) (id format.NodeID, incarnation uint64, r *Record, err error) {
 	rd := wire.NewReader(b)
 	if rd.Byte() != legacyVersion {
 		rd.Fail(wire.ErrVersion)

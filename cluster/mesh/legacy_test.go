@@ -7,17 +7,17 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
-func legacyRecord(id storage.NodeID) Persist {
+func legacyRecord(id format.NodeID) Persist {
 	return Persist{Key: "node/" + id.String(), Value: slices.Concat([]byte{1}, id[:], []byte("\x02e2\x01\x07e2:8000\x05\x03old"), make([]byte, events.SignatureSize))}
 }
 
 func TestLegacyRecordIsDialed(t *testing.T) {
-	peer := storage.NodeID{2}
+	peer := format.NodeID{2}
 	for name, state := range map[string][]Persist{
-		"6f13a3f":           {{Key: "gone/" + storage.NodeID{3}.String(), Value: []byte{1}}, legacyRecord(storage.NodeID{1}), legacyRecord(peer)},
+		"6f13a3f":           {{Key: "gone/" + format.NodeID{3}.String(), Value: []byte{1}}, legacyRecord(format.NodeID{1}), legacyRecord(peer)},
 		"opened by b2de6ee": {{Key: "known/" + peer.String(), Value: []byte{}}, legacyRecord(peer)},
 	} {
 		c := loneCore(t, peer, state...)
@@ -37,7 +37,7 @@ func TestLegacyRecordIsDialed(t *testing.T) {
 }
 
 func TestLegacyNeighborIsNamed(t *testing.T) {
-	peer := storage.NodeID{2}
+	peer := format.NodeID{2}
 	c := loneCore(t, peer, legacyRecord(peer))
 	for range 2 * maxFaults {
 		c.LinkUp(1, peer, LinkInfo{})
@@ -56,7 +56,7 @@ func TestLegacyNeighborIsNamed(t *testing.T) {
 }
 
 func FuzzLegacyRecord(f *testing.F) {
-	f.Add(legacyRecord(storage.NodeID{2}).Value)
+	f.Add(legacyRecord(format.NodeID{2}).Value)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if _, _, r, err := parseLegacyRecord(b); err == nil {
 			if _, err := parseRecord(r.Append(nil)); err != nil {

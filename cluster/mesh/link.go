@@ -7,7 +7,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // slowCost is the cost from which on a link is slow.
@@ -101,7 +101,7 @@ func (l *link) patience() time.Duration {
 	return silence * beatEvery
 }
 
-func (c *Core) linkUp(peer storage.NodeID, info LinkInfo) {
+func (c *Core) linkUp(peer format.NodeID, info LinkInfo) {
 	refuse := func(reason string) { c.out.Close = append(c.out.Close, Close{Peer: peer, Reason: reason}) }
 	if peer == c.cfg.Self {
 		c.alarm(Alarm{Kind: AlarmTwin, Node: peer, Text: "a connection with this node's own key: " + info.Address})
@@ -221,7 +221,7 @@ func (c *Core) tickLinks() {
 	}
 }
 
-func (c *Core) receive(peer storage.NodeID, b []byte) {
+func (c *Core) receive(peer format.NodeID, b []byte) {
 	n := c.table.byID[peer]
 	if n == nil || n.link == nil {
 		c.drop(n, DropNoLink)

@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // loneCore returns a started core with one other member.
-func loneCore(t *testing.T, peer storage.NodeID, state ...Persist) *Core {
+func loneCore(t *testing.T, peer format.NodeID, state ...Persist) *Core {
 	t.Helper()
-	self := storage.NodeID{1}
+	self := format.NodeID{1}
 	c, err := New(Config{Self: self, Verify: fakeVerify, Sign: func(m []byte) [events.SignatureSize]byte { return fakeSig(self, m) }})
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +31,7 @@ func TestLinkCutAtOnce(t *testing.T) {
 		{RTT: 2 * time.Second, Handshake: 4 * time.Second}:       91 * time.Second,
 		{Handshake: 4 * time.Second}:                             91 * time.Second,
 	} {
-		peer := storage.NodeID{2}
+		peer := format.NodeID{2}
 		c := loneCore(t, peer)
 		c.LinkUp(1, peer, info)
 		var waited time.Duration

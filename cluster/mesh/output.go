@@ -2,7 +2,7 @@ package mesh
 
 import (
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Outputs are the tasks of the shell since the last Take.
@@ -13,7 +13,7 @@ type Outputs struct {
 	Pull    []Pull
 	Cancel  []uint64 // pulls by id: stop, and report nothing
 	Dig     []Dig
-	Abandon []storage.NodeID // dials, before those in Dial: stop, and report nothing
+	Abandon []format.NodeID // dials, before those in Dial: stop, and report nothing
 	Dial    []Dial
 	Close   []Close
 	Events  []events.Event // for local readers; needs Watch
@@ -47,23 +47,23 @@ type Persist struct {
 
 // Send is one frame for a neighbor.
 type Send struct {
-	Peer  storage.NodeID
+	Peer  format.NodeID
 	Frame []byte
 }
 
 // Carried is a commit that came inside its notice. The shell verifies and stores it, and then
 // calls Appended.
 type Carried struct {
-	From     storage.NodeID
-	Log      storage.LogID
+	From     format.NodeID
+	Log      format.LogID
 	Sequence uint64
-	Hash     storage.Hash
+	Hash     format.Hash
 	Content  []byte
 }
 
 // Range asks for the commits of Log after After. The source holds them up to Upto, at least.
 type Range struct {
-	Log         storage.LogID
+	Log         format.LogID
 	After, Upto uint64
 }
 
@@ -71,21 +71,21 @@ type Range struct {
 // visible, and PullDone or PullFailed at the end.
 type Pull struct {
 	ID     uint64
-	From   storage.NodeID
+	From   format.NodeID
 	Ranges []Range // at most MaxRanges, one for each log
 }
 
 // Dig asks the shell to pull earlier parts of a log, until the store finds where the commits of
 // the neighbor and those here part.
 type Dig struct {
-	From storage.NodeID
-	Log  storage.LogID
+	From format.NodeID
+	Log  format.LogID
 }
 
 // Dial asks the shell to connect to a node. The shell reports DialAnswered, DialVerified and LinkUp,
 // or DialFailed. With Probe or Patient, the node may lie behind a slow line, and each address gets one socket.
 type Dial struct {
-	Node      storage.NodeID
+	Node      format.NodeID
 	Addresses []string
 	Probe     bool // it is abandoned within a second unless an address answers
 	Patient   bool
@@ -93,7 +93,7 @@ type Dial struct {
 
 // Close asks the shell to drop the connection to a neighbor. The link is down already.
 type Close struct {
-	Peer   storage.NodeID
+	Peer   format.NodeID
 	Reason string
 }
 
@@ -117,8 +117,8 @@ const (
 // Alarm is one line for the log.
 type Alarm struct {
 	Kind AlarmKind
-	Node storage.NodeID
-	Log  storage.LogID // if it is about a log
+	Node format.NodeID
+	Log  format.LogID // if it is about a log
 	Text string
 }
 
@@ -143,7 +143,7 @@ const (
 
 // DropKey is a neighbor and a reason; the zero NodeID means this node.
 type DropKey struct {
-	Peer   storage.NodeID
+	Peer   format.NodeID
 	Reason Drop
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // mapTurn says that the replicated map goes before the comparison of logs in every so many frames of a slow link.
@@ -361,7 +361,7 @@ func (c *Core) noticeFor(l *link, w *notice) *noticeItem {
 	if e.Commit.Sequence == 0 {
 		return nil
 	}
-	var open []storage.NodeID
+	var open []format.NodeID
 	for v := range w.open.All() {
 		if n := c.table.nodes[v]; n != l.node && n.holding(w.log) < e.Commit.Sequence {
 			open = append(open, n.id)

@@ -8,13 +8,13 @@ import (
 	"github.com/erwik/erwik/cluster/internal/source"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // This file answers questions about round trips and rates: of own links from their gauges, of others from the map.
 
 // NoteRate reports the rate at which a transfer from a neighbor arrives.
-func (c *Core) NoteRate(now Time, peer storage.NodeID, sample bandwidth.Rate) {
+func (c *Core) NoteRate(now Time, peer format.NodeID, sample bandwidth.Rate) {
 	defer c.begin(now)()
 	n := c.table.byID[peer]
 	if n == nil || n.link == nil {
@@ -63,7 +63,7 @@ func (c *Core) source(n *node) source.Link {
 
 // Between returns the round trip of the link between two nodes, and whether both have found it wide. The round trip
 // is 0 unless both have stated it.
-func (c *Core) Between(a, b storage.NodeID) (roundTrip time.Duration, wide bool) {
+func (c *Core) Between(a, b format.NodeID) (roundTrip time.Duration, wide bool) {
 	x, y := c.table.byID[a], c.table.byID[b]
 	if x == nil || y == nil {
 		return 0, false
@@ -74,7 +74,7 @@ func (c *Core) Between(a, b storage.NodeID) (roundTrip time.Duration, wide bool)
 
 // RoundTripTo returns the round trip of the fastest path to another node, without the time that frames spend in queues.
 // It reports false if no path leads there.
-func (c *Core) RoundTripTo(id storage.NodeID) (sum time.Duration, reachable bool) {
+func (c *Core) RoundTripTo(id format.NodeID) (sum time.Duration, reachable bool) {
 	n := c.table.byID[id]
 	if n == nil {
 		return 0, false

@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // apart returns a mesh at rest whose links all have one round trip and rate.
@@ -179,7 +179,7 @@ func TestLongPullLeavesAThinSource(t *testing.T) {
 			w := restingTrio(t)
 			core := w.nodes[0].core
 			first, other := core.table.byID[w.nodes[1].id], core.table.byID[w.nodes[2].id]
-			l := core.log(storage.LogID{Node: first.id, Nonce: 7})
+			l := core.log(format.LogID{Node: first.id, Nonce: 7})
 			first.holdsUpTo(l, c.commits)
 			core.want(l)
 			core.NoteRate(w.now, other.id, c.ofOther)
@@ -202,7 +202,7 @@ func TestLongPullReturnsToAFastSource(t *testing.T) {
 		w := restingTrio(t)
 		core := w.nodes[0].core
 		fast, thin := core.table.byID[w.nodes[1].id], core.table.byID[w.nodes[2].id]
-		l := core.log(storage.LogID{Node: fast.id, Nonce: 7})
+		l := core.log(format.LogID{Node: fast.id, Nonce: 7})
 		fast.holdsUpTo(l, commits)
 		core.want(l)
 		core.NoteRate(w.now, thin.id, bandwidth.Rate{})
@@ -245,7 +245,7 @@ func TestLongPullSeeksAThirdSite(t *testing.T) {
 		}
 		core := w.nodes[leaf].core
 		from := core.table.byID[core.Sources()[0].Node]
-		l := core.log(storage.LogID{Node: from.id, Nonce: 7})
+		l := core.log(format.LogID{Node: from.id, Nonce: 7})
 		from.holdsUpTo(l, 10_000)
 		core.want(l)
 		for range 3 {

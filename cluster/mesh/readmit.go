@@ -1,13 +1,13 @@
 package mesh
 
-import "github.com/erwik/erwik/storage"
+import "github.com/erwik/erwik/storage/format"
 
 // readmitAfter is how long neighbors get to bring back an admission before it counts as lost.
 const readmitAfter = silence * beatEvery
 
 // Readmit asks the shell to admit a node by a commit, and then to call Admit. It is repeated until then.
 type Readmit struct {
-	Node storage.NodeID
+	Node format.NodeID
 	Name string
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Record is what a node says of itself.
@@ -20,7 +20,7 @@ type Record struct {
 	MergeRules uint64
 	// Sponsor admitted the node, and Admission is its signature of that. They let links form
 	// before the admission itself arrives.
-	Sponsor   storage.NodeID
+	Sponsor   format.NodeID
 	Admission [events.SignatureSize]byte
 	Links     []LinkCost // in order of To
 }
@@ -99,7 +99,7 @@ func parseRecord(b []byte) (*Record, error) {
 }
 
 // link returns the cost of the link to a node.
-func (r *Record) link(to storage.NodeID) (events.Step, bool) {
+func (r *Record) link(to format.NodeID) (events.Step, bool) {
 	short := events.ShortOf(to)
 	at, found := slices.BinarySearchFunc(r.Links, short, func(l LinkCost, s events.ShortID) int { return bytes.Compare(l.To[:], s[:]) })
 	if !found {
@@ -109,6 +109,6 @@ func (r *Record) link(to storage.NodeID) (events.Step, bool) {
 }
 
 // AdmissionBytes returns what a sponsor signs to let a node in.
-func AdmissionBytes(node storage.NodeID) []byte {
+func AdmissionBytes(node format.NodeID) []byte {
 	return append([]byte("erwik admission 1\x00"), node[:]...)
 }

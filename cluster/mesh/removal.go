@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/replicated"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // The node at which an operator removes another states that in an entry. Every node that obeys the entry stores the
@@ -28,7 +28,7 @@ type removal struct {
 }
 
 // forget removes a node by an entry of this one.
-func (c *Core) forget(id storage.NodeID) bool {
+func (c *Core) forget(id format.NodeID) bool {
 	n := c.table.byID[id]
 	if n == nil || n == c.self() || n.record == nil {
 		return false
@@ -41,14 +41,14 @@ func (c *Core) forget(id storage.NodeID) bool {
 }
 
 // Forgotten reports whether an operator has removed a node, and it has not come back.
-func (c *Core) Forgotten(id storage.NodeID) bool {
+func (c *Core) Forgotten(id format.NodeID) bool {
 	n := c.table.byID[id]
 	return n != nil && n.entry != nil && n.record == nil
 }
 
 // parseRemoval returns the node that an entry removes, and the last incarnation for which that holds.
-func parseRemoval(e *replicated.Entry) (id storage.NodeID, upTo uint64, ok bool) {
-	id, err := storage.ParseNodeID(e.Key)
+func parseRemoval(e *replicated.Entry) (id format.NodeID, upTo uint64, ok bool) {
+	id, err := format.ParseNodeID(e.Key)
 	if err != nil || len(e.Value) != 8 {
 		return id, 0, false
 	}
@@ -79,13 +79,13 @@ func (c *Core) obeyForgotten() {
 	}
 }
 
-func (c *Core) removedNodes() []storage.NodeID {
-	return slices.SortedFunc(maps.Keys(c.table.removed), storage.NodeID.Compare)
+func (c *Core) removedNodes() []format.NodeID {
+	return slices.SortedFunc(maps.Keys(c.table.removed), format.NodeID.Compare)
 }
 
 // hide takes a node off the lists, unless its incarnation is above upTo. It stores the incarnation of the record, not
 // upTo: a forged entry could hide the node for ever, also after the ban of its owner.
-func (c *Core) hide(id storage.NodeID, upTo uint64) {
+func (c *Core) hide(id format.NodeID, upTo uint64) {
 	t := &c.table
 	n := t.byID[id]
 	if n == nil || n.record == nil || n == c.self() || n.entry.Incarnation > upTo {
@@ -102,10 +102,10 @@ func (c *Core) hide(id storage.NodeID, upTo uint64) {
 	}
 }
 
-func removalKey(id storage.NodeID) string { return "gone/" + id.String() + removalSuffix }
+func removalKey(id format.NodeID) string { return "gone/" + id.String() + removalSuffix }
 
 // dropRemoval ends the removal of a node that has come back, or is banned.
-func (c *Core) dropRemoval(id storage.NodeID) {
+func (c *Core) dropRemoval(id format.NodeID) {
 	if c.table.removed[id] != nil {
 		delete(c.table.removed, id)
 		c.persist(removalKey(id), nil, false)
@@ -115,7 +115,7 @@ func (c *Core) dropRemoval(id storage.NodeID) {
 // restoreRemoval ignores the keys of format 1, which deleted the record of a forgotten node.
 func (c *Core) restoreRemoval(key string, value []byte) {
 	text, found := strings.CutSuffix(key, removalSuffix)
-	id, err := storage.ParseNodeID(text)
+	id, err := format.ParseNodeID(text)
 	if found && err == nil && len(value) == 8 && !c.table.banned[id] {
 		c.table.removed[id] = &removal{incarnation: binary.BigEndian.Uint64(value)}
 	}
@@ -129,7 +129,7 @@ func (c *Core) tickRemovals() {
 		return
 	}
 	t.removalsAt = c.now
-	stated := map[storage.NodeID]uint64{}
+	stated := map[format.NodeID]uint64{}
 	for _, e := range c.List(replicated.KindForgotten) {
 		if id, upTo, ok := parseRemoval(e); ok {
 			stated[id] = max(stated[id], upTo)

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // ticksDuring runs a world, and counts the ticks that its first node asks for.
@@ -31,7 +31,7 @@ func TestQuietMeshNeedsFewTicks(t *testing.T) {
 }
 
 func TestInputEndsRest(t *testing.T) {
-	peer := storage.NodeID{2}
+	peer := format.NodeID{2}
 	c := loneCore(t, peer)
 	for range 100 {
 		c.Tick(c.now.Add(TickEvery))

@@ -3,7 +3,7 @@ package mesh
 import (
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // What a dial puts on the wire, in bytes.
@@ -68,11 +68,11 @@ func (w *world) connect(from, to *simNode, how Dial) {
 	w.in(2*dialTime, func() { d.fail(how.Node) })
 }
 
-func (d *simDial) open(id storage.NodeID) bool {
+func (d *simDial) open(id format.NodeID) bool {
 	return d.from.up && d.from.life == d.life && d.from.dials[id] == d
 }
 
-func (d *simDial) fail(id storage.NodeID) {
+func (d *simDial) fail(id format.NodeID) {
 	if d.open(id) {
 		delete(d.from.dials, id)
 		d.from.core.DialFailed(d.w.now, id)
@@ -92,7 +92,7 @@ func (w *world) repeat(seconds []time.Duration, do func() bool) {
 	}
 }
 
-func (d *simDial) openSocket(id storage.NodeID) {
+func (d *simDial) openSocket(id format.NodeID) {
 	s := &socket{began: d.w.now}
 	d.w.repeat(repeats, func() bool {
 		if !d.open(id) || d.answered {
@@ -103,7 +103,7 @@ func (d *simDial) openSocket(id storage.NodeID) {
 	})
 }
 
-func (d *simDial) synArrived(id storage.NodeID, s *socket) {
+func (d *simDial) synArrived(id format.NodeID, s *socket) {
 	answer := func() bool {
 		if !s.settled {
 			d.send(d.to, synBytes, func() { d.answerArrived(id, s) })
@@ -122,7 +122,7 @@ func (d *simDial) synArrived(id storage.NodeID, s *socket) {
 	}
 }
 
-func (d *simDial) answerArrived(id storage.NodeID, s *socket) {
+func (d *simDial) answerArrived(id format.NodeID, s *socket) {
 	d.send(d.from, rstBytes, func() { s.settled = true }) // or an ACK
 	if !d.open(id) || d.answered {
 		return
@@ -134,7 +134,7 @@ func (d *simDial) answerArrived(id storage.NodeID, s *socket) {
 }
 
 // handshake sends a flight and the following ones. natsBegan is when TLS was complete.
-func (d *simDial) handshake(id storage.NodeID, flight int, natsBegan Time) {
+func (d *simDial) handshake(id format.NodeID, flight int, natsBegan Time) {
 	w := d.w
 	switch {
 	case !d.open(id):
@@ -173,7 +173,7 @@ func (d *simDial) handshake(id storage.NodeID, flight int, natsBegan Time) {
 	next()
 }
 
-func (d *simDial) linkUp(id storage.NodeID, handshake time.Duration) {
+func (d *simDial) linkUp(id format.NodeID, handshake time.Duration) {
 	w, p, from, to := d.w, d.pair, d.from, d.to
 	if p.cut() || !to.core.Introduce(w.now, from.id, from.core.Introduction(to.id)...) || !from.core.Introduce(w.now, to.id) {
 		w.in(time.Second, func() { d.fail(id) })

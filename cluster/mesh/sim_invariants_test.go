@@ -3,7 +3,7 @@ package mesh
 import (
 	"bytes"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // copyKey names the copies of one commit's notice that go one way.
@@ -41,7 +41,7 @@ func (w *world) checkFrame(n *simNode, s Send) {
 			}
 		case *logsItem:
 			for _, h := range item.heads {
-				if l := n.disk.logs[storage.LogID{Node: item.origin, Nonce: h.nonce}]; w.forkers[item.origin] {
+				if l := n.disk.logs[format.LogID{Node: item.origin, Nonce: h.nonce}]; w.forkers[item.origin] {
 				} else if l.held() < h.sequence {
 					w.fail("%s says that it holds %d of a log, and has %d synced", n.name, h.sequence, l.held())
 				} else if !bytes.Equal(l.commits[h.sequence-1].hash[:4], h.tip[:]) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // lie adds false statements to a frame of a hostile member: about costs and links, about what
@@ -43,7 +43,7 @@ func (n *simNode) lie(b []byte) []byte {
 		return appendEntries(out, []*replicated.Entry{e})
 	case 2: // strangers
 		for i := range 20 {
-			var id storage.NodeID
+			var id format.NodeID
 			binary.BigEndian.PutUint64(id[:], r.Uint64N(300)+1)
 			e := &replicated.Entry{Owner: id, Incarnation: 1, Kind: replicated.KindNode, Version: uint64(i + 1), Value: (&Record{Name: "stranger", Sponsor: victim}).Append(nil)}
 			e.Sig = fakeSig(id, e.SignedBytes(nil))
@@ -51,7 +51,7 @@ func (n *simNode) lie(b []byte) []byte {
 		}
 		return out
 	case 3: // a commit that was never made
-		e := events.NewCommit(storage.LogID{Node: victim, Nonce: r.Uint64()}, 1, storage.Hash{2}, "X")
+		e := events.NewCommit(format.LogID{Node: victim, Nonce: r.Uint64()}, 1, format.Hash{2}, "X")
 		e.Sig = forged
 		return (&noticeItem{event: e, exclude: events.Exclusion{}}).append(out)
 	case 4: // more of a log than there is

@@ -7,7 +7,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // write is a commit on its way to the disk.
@@ -19,17 +19,17 @@ type write struct {
 type simNode struct {
 	w     *world
 	index int
-	id    storage.NodeID
+	id    format.NodeID
 	name  string
 
 	up     bool
 	life   int // counts starts
 	core   *Core
-	disk   *disk         // what is synced
-	mem    *disk         // with what is not synced yet
-	log    storage.LogID // own log of this life
-	links  map[storage.NodeID]*simNode
-	digs   map[storage.LogID]bool
+	disk   *disk        // what is synced
+	mem    *disk        // with what is not synced yet
+	log    format.LogID // own log of this life
+	links  map[format.NodeID]*simNode
+	digs   map[format.LogID]bool
 	skew   time.Duration // of the wall clock
 	most   uint64        // highest incarnation that its disk may know of
 	left   bool          // for good
@@ -40,7 +40,7 @@ type simNode struct {
 	hangs  bool // while it is down, its kernel keeps its connections, and accepts new ones
 	site   int
 	states string // as its site, or ""
-	dials  map[storage.NodeID]*simDial
+	dials  map[format.NodeID]*simDial
 	writes []write // not synced yet, in order
 	syncAt Time
 	state  []Persist // not synced yet, in order
@@ -52,7 +52,7 @@ type simNode struct {
 }
 
 func (w *world) addNode(name string) *simNode {
-	n := &simNode{w: w, index: len(w.nodes), name: name, disk: newDisk(), links: map[storage.NodeID]*simNode{}}
+	n := &simNode{w: w, index: len(w.nodes), name: name, disk: newDisk(), links: map[format.NodeID]*simNode{}}
 	for i := range 4 {
 		binary.BigEndian.PutUint64(n.id[8*i:], w.rng.Uint64())
 	}
@@ -76,10 +76,10 @@ func (n *simNode) start() {
 	w := n.w
 	n.up = true
 	n.life++
-	n.log = storage.LogID{}
+	n.log = format.LogID{}
 	n.writes, n.syncAt, n.pulls = nil, 0, map[uint64]bool{}
-	n.mem, n.digs = n.disk.clone(), map[storage.LogID]bool{}
-	n.dials, n.off, n.hangs = map[storage.NodeID]*simDial{}, false, false
+	n.mem, n.digs = n.disk.clone(), map[format.LogID]bool{}
+	n.dials, n.off, n.hangs = map[format.NodeID]*simDial{}, false, false
 	clear(n.links)
 	if w.clocks && w.chance(0.5) {
 		n.skew = w.between(-24*time.Hour, 24*time.Hour)
@@ -225,13 +225,13 @@ func (n *simNode) unban(m *simNode) {
 }
 
 // save makes a commit here. It returns nil if the node is down.
-func (n *simNode) save(admits storage.NodeID) *simCommit {
+func (n *simNode) save(admits format.NodeID) *simCommit {
 	w := n.w
 	if !n.up {
 		return nil
 	}
 	if n.log.IsZero() {
-		n.log = storage.LogID{Node: n.id, Nonce: w.rng.Uint64()}
+		n.log = format.LogID{Node: n.id, Nonce: w.rng.Uint64()}
 	}
 	l := n.mem.logs[n.log]
 	c := &simCommit{place: place{n.log, l.held() + 1}, previous: l.tip(), size: 200 + w.rng.IntN(400), admits: admits, maker: n.index}
@@ -256,7 +256,7 @@ func (n *simNode) write(c *simCommit, own bool) bool {
 		return false
 	}
 	if at.split != nil && at.split.Kept.Log == n.log {
-		n.log = storage.LogID{} // never write there again
+		n.log = format.LogID{} // never write there again
 	}
 	n.writes = append(n.writes, write{c, own})
 	entry := Entry{Log: at.log, Sequence: at.sequence, Hash: c.hash, Page: "APageOfTwentyLetters", Own: own, Split: at.split, Content: make([]byte, c.size)}

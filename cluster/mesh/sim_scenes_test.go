@@ -6,7 +6,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // restingTrio returns a full mesh of three nodes at rest.
@@ -76,8 +76,8 @@ func TestForgedNotice(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := restingTrio(t)
 			receiver, sender, origin := w.nodes[0], w.nodes[1], w.nodes[2]
-			log := storage.LogID{Node: origin.id, Nonce: 7}
-			e := events.NewCommit(log, 1, storage.Hash{2}, "X")
+			log := format.LogID{Node: origin.id, Nonce: 7}
+			e := events.NewCommit(log, 1, format.Hash{2}, "X")
 			if e.Sig = fakeSig(sender.id, e.SignedBytes(nil)); signed {
 				e.Sig = fakeSig(origin.id, e.SignedBytes(nil))
 			}

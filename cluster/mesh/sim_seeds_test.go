@@ -16,7 +16,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/gittest"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 var (
@@ -266,7 +266,7 @@ func (w *world) plan(s swarm, first int) {
 		w.in(at(), func() {
 			for range 1100 {
 				if n.up {
-					n.log = storage.LogID{}
+					n.log = format.LogID{}
 					n.save(zeroID)
 				}
 			}

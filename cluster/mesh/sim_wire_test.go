@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // deliver brings what transmit put on the wire, unless it is cut there by then.
@@ -115,7 +115,7 @@ func (w *world) carry(from *simNode, s Send) {
 	}
 }
 
-func (w *world) byID(id storage.NodeID) *simNode {
+func (w *world) byID(id format.NodeID) *simNode {
 	for _, n := range w.nodes {
 		if n.id == id {
 			return n

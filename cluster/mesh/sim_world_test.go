@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // The simulator: one thread, virtual time, own event heap, one seeded source of
@@ -40,19 +40,19 @@ func (a *agenda) Pop() any {
 
 // place is one sequence of one log.
 type place struct {
-	log      storage.LogID
+	log      format.LogID
 	sequence uint64
 }
 
 // simCommit is a commit as the world knows it.
 type simCommit struct {
 	place
-	hash     storage.Hash
-	previous storage.Hash // of the same log
+	hash     format.Hash
+	previous format.Hash // of the same log
 	size     int
-	admits   storage.NodeID
-	bans     storage.NodeID
-	unbans   storage.NodeID
+	admits   format.NodeID
+	bans     format.NodeID
+	unbans   format.NodeID
 	acked    Time // 0: the saver never heard that it was saved
 	lost     bool // only a lost disk had it
 	maker    int
@@ -70,10 +70,10 @@ type world struct {
 	tickEvery time.Duration
 	unchecked bool // too many nodes to look at all after each step
 	watch     bool
-	clocks    bool                    // wall clocks jump
-	forkers   map[storage.NodeID]bool // may sign two commits for one place
-	twins     map[storage.NodeID]bool // live twice
-	banned    map[storage.NodeID]bool
+	clocks    bool                   // wall clocks jump
+	forkers   map[format.NodeID]bool // may sign two commits for one place
+	twins     map[format.NodeID]bool // live twice
+	banned    map[format.NodeID]bool
 	alarms    map[AlarmKind]int
 	copies    map[copyKey]int // quiet seeds: notices by way and commit
 
@@ -99,7 +99,7 @@ const maxSteps = 4_000_000
 func newWorld(seed uint64) *world {
 	return &world{rng: rand.New(rand.NewPCG(seed, 0x6d657368)), now: Time(time.Millisecond),
 		tickEvery: TickEvery, commits: map[place]*simCommit{},
-		alarms: map[AlarmKind]int{}, forkers: map[storage.NodeID]bool{}, twins: map[storage.NodeID]bool{}, banned: map[storage.NodeID]bool{},
+		alarms: map[AlarmKind]int{}, forkers: map[format.NodeID]bool{}, twins: map[format.NodeID]bool{}, banned: map[format.NodeID]bool{},
 		byName: map[string]*simNode{}}
 }
 
@@ -165,7 +165,7 @@ func (w *world) mix(parts ...[]byte) {
 }
 
 // fakeSig is a signature that costs little: a hash of who and what.
-func fakeSig(id storage.NodeID, message []byte) (sig [events.SignatureSize]byte) {
+func fakeSig(id format.NodeID, message []byte) (sig [events.SignatureSize]byte) {
 	h := uint64(14695981039346656037)
 	for _, b := range id[:8] {
 		h = (h ^ uint64(b)) * 1099511628211
@@ -184,7 +184,7 @@ func fakeSig(id storage.NodeID, message []byte) (sig [events.SignatureSize]byte)
 	return sig
 }
 
-func fakeVerify(id storage.NodeID, message []byte, sig *[events.SignatureSize]byte) bool {
+func fakeVerify(id format.NodeID, message []byte, sig *[events.SignatureSize]byte) bool {
 	return fakeSig(id, message) == *sig
 }
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/routing"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // A node's site is itself and all nodes that fast links lead to. One slow line carries all links between two sites,
@@ -163,7 +163,7 @@ func (c *Core) setDistant(n *node, distant bool) {
 // restoreDistant reads a stored note, and reports whether key, which follows known/, names one.
 func (c *Core) restoreDistant(key string) bool {
 	name, found := strings.CutSuffix(key, distantSuffix)
-	if id, err := storage.ParseNodeID(name); found && err == nil && !c.table.banned[id] {
+	if id, err := format.ParseNodeID(name); found && err == nil && !c.table.banned[id] {
 		if n := c.addNode(id); n != nil {
 			n.distance.distant = true
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func (n *simNode) healthOf(m *simNode) Health {
@@ -47,7 +47,7 @@ func TestNeighborThatIgnoresAnOrigin(t *testing.T) {
 		holder, ignorant := w.nodes[i], w.nodes[1-i]
 		w.nodes[2].leave()
 		holder.crash()
-		old := storage.LogID{Node: storage.NodeID{1}, Nonce: 1}
+		old := format.LogID{Node: format.NodeID{1}, Nonce: 1}
 		holder.disk.log(old, old).commits = []*simCommit{{}}
 		holder.start()
 		w.run(80 * time.Second)

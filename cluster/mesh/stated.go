@@ -6,7 +6,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // An operator may state at which site a node stands. This file keeps track of who states what.
@@ -68,7 +68,7 @@ func (c *Core) setStatement(n *node, site string) {
 // restoreStatement reads a stored statement, and reports whether key, which follows known/, names one.
 func (c *Core) restoreStatement(key string, value []byte) bool {
 	name, found := strings.CutSuffix(key, statedSuffix)
-	id, err := storage.ParseNodeID(name)
+	id, err := format.ParseNodeID(name)
 	if !found || err != nil || c.table.banned[id] {
 		return found
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // NodeState is the state of a node as this one sees it.
@@ -27,14 +27,14 @@ const (
 
 // NodeInfo is an item of network/nodes.
 type NodeInfo struct {
-	ID         storage.NodeID `json:"id"`
-	Name       string         `json:"name"` // "e1", or "e1~abcd" if two nodes have the name
-	Address    string         `json:"address"`
-	State      NodeState      `json:"state"`
-	Version    string         `json:"version"`
-	MergeRules uint64         `json:"merge_rules"`
-	RTT        float64        `json:"rtt_ms"` // of the own link; 0 without one
-	Via        string         `json:"via"`    // the first node on the path, if there is no own link
+	ID         format.NodeID `json:"id"`
+	Name       string        `json:"name"` // "e1", or "e1~abcd" if two nodes have the name
+	Address    string        `json:"address"`
+	State      NodeState     `json:"state"`
+	Version    string        `json:"version"`
+	MergeRules uint64        `json:"merge_rules"`
+	RTT        float64       `json:"rtt_ms"` // of the own link; 0 without one
+	Via        string        `json:"via"`    // the first node on the path, if there is no own link
 }
 
 // LinkRow is an item of network/links: one direction of a link, as From measures it.
@@ -45,12 +45,12 @@ type RouteInfo api.Route
 
 // NeighborInfo is an item of status.neighbors.
 type NeighborInfo struct {
-	ID     storage.NodeID `json:"id"`
-	Name   string         `json:"name"`
-	State  string         `json:"state"` // "up" or "slow"
-	RTT    float64        `json:"rtt_ms"`
-	Speed  int64          `json:"bytes_per_s"` // as transfers measured it; 0 = unknown
-	Behind uint64         `json:"behind_commits"`
+	ID     format.NodeID `json:"id"`
+	Name   string        `json:"name"`
+	State  string        `json:"state"` // "up" or "slow"
+	RTT    float64       `json:"rtt_ms"`
+	Speed  int64         `json:"bytes_per_s"` // as transfers measured it; 0 = unknown
+	Behind uint64        `json:"behind_commits"`
 	// BehindFor is for how many seconds it has lacked commits that are here.
 	BehindFor float64 `json:"behind_s"`
 }
@@ -58,7 +58,7 @@ type NeighborInfo struct {
 func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
 // NodeName returns the name of a node for people.
-func (c *Core) NodeName(id storage.NodeID) string {
+func (c *Core) NodeName(id format.NodeID) string {
 	if n := c.table.byID[id]; n != nil {
 		return c.nameOf(n)
 	}
@@ -78,7 +78,7 @@ func (c *Core) nameOf(n *node) string {
 }
 
 // EventRecord returns the record of a node in the form of events, or nil.
-func (c *Core) EventRecord(id storage.NodeID) *events.Record {
+func (c *Core) EventRecord(id format.NodeID) *events.Record {
 	n := c.table.byID[id]
 	if n == nil || n.record == nil {
 		return nil
@@ -97,7 +97,7 @@ func (c *Core) Entries() (all []*replicated.Entry) {
 }
 
 // Known returns the nodes whose messages are read.
-func (c *Core) Known() (all []storage.NodeID) {
+func (c *Core) Known() (all []format.NodeID) {
 	for _, n := range c.table.nodes {
 		if n.known {
 			all = append(all, n.id)
@@ -195,7 +195,7 @@ func (c *Core) Routes() []RouteInfo {
 }
 
 // Reachable returns all nodes that a path leads to, this one included.
-func (c *Core) Reachable() (all []storage.NodeID) {
+func (c *Core) Reachable() (all []format.NodeID) {
 	for _, n := range c.table.nodes {
 		if n.record != nil && c.routes().Cost[n.place] < routing.Far {
 			all = append(all, n.id)
@@ -207,7 +207,7 @@ func (c *Core) Reachable() (all []storage.NodeID) {
 // NextHop returns the first node on the fastest path to another one, or zero.
 //
 // Deprecated: use the field Next of [Core.PathTo].
-func (c *Core) NextHop(to storage.NodeID) (next storage.NodeID) { return c.PathTo(to).Next }
+func (c *Core) NextHop(to format.NodeID) (next format.NodeID) { return c.PathTo(to).Next }
 
 // Distant reports whether only paths over slow links lead to some node.
 func (c *Core) Distant() bool {
@@ -220,7 +220,7 @@ func (c *Core) Distant() bool {
 }
 
 // LinkCost returns the cost of the link between two nodes, or routing.Far if there is none.
-func (c *Core) LinkCost(a, b storage.NodeID) time.Duration {
+func (c *Core) LinkCost(a, b format.NodeID) time.Duration {
 	x, y := c.table.byID[a], c.table.byID[b]
 	if x == nil || y == nil || x.record == nil || y.record == nil {
 		return routing.Far
@@ -261,7 +261,7 @@ func (c *Core) lag(n *node) (commits uint64) {
 }
 
 // Spread returns how many of all nodes are known to hold a commit.
-func (c *Core) Spread(id storage.LogID, sequence uint64) (have, of int) {
+func (c *Core) Spread(id format.LogID, sequence uint64) (have, of int) {
 	l := c.vector.byID[id]
 	for _, n := range c.table.nodes {
 		if n.record == nil {
@@ -276,7 +276,7 @@ func (c *Core) Spread(id storage.LogID, sequence uint64) (have, of int) {
 }
 
 // Holds reports whether another node is known to hold a commit.
-func (c *Core) Holds(node storage.NodeID, id storage.LogID, sequence uint64) bool {
+func (c *Core) Holds(node format.NodeID, id format.LogID, sequence uint64) bool {
 	n, l := c.table.byID[node], c.vector.byID[id]
 	return n != nil && l != nil && n.holding(l) >= sequence
 }
@@ -308,14 +308,14 @@ func (c *Core) Lacking() (commits uint64) {
 }
 
 // Slow reports whether there is a slow link to a node.
-func (c *Core) Slow(id storage.NodeID) bool {
+func (c *Core) Slow(id format.NodeID) bool {
 	n := c.table.byID[id]
 	return n != nil && n.link != nil && n.link.slow()
 }
 
 // Health is what this node knows of another one, for operators. Times are in seconds.
 type Health struct {
-	ID        storage.NodeID
+	ID        format.NodeID
 	Name      string
 	State     NodeState
 	Addresses []string

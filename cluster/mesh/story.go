@@ -3,7 +3,7 @@ package mesh
 import (
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Story is the way of one commit to this node.
@@ -15,7 +15,7 @@ type Story struct {
 }
 
 type story struct {
-	hash          storage.Hash
+	hash          format.Hash
 	heard, pulled *node
 	own           bool
 	at, whole     Time // whole: when all nodes were known to have it
@@ -27,10 +27,10 @@ type stories struct {
 	ring   []*story
 	next   int
 	newest *story // the last save of this node, until all nodes are known to have it
-	byHash map[storage.Hash]*story
+	byHash map[format.Hash]*story
 }
 
-func (s *stories) init() { s.byHash = map[storage.Hash]*story{} }
+func (s *stories) init() { s.byHash = map[format.Hash]*story{} }
 
 func (s *stories) add(t story) {
 	if s.byHash[t.hash] != nil {
@@ -60,7 +60,7 @@ func (c *Core) noteSpread() {
 	}
 }
 
-func (s *stories) discarded(hash storage.Hash, from *node) {
+func (s *stories) discarded(hash format.Hash, from *node) {
 	if t := s.byHash[hash]; t != nil {
 		if t.late == nil {
 			t.late = map[*node]int{}
@@ -70,7 +70,7 @@ func (s *stories) discarded(hash storage.Hash, from *node) {
 }
 
 // Story returns the way of a commit, if it is among the last MaxStories.
-func (c *Core) Story(hash storage.Hash) (Story, bool) {
+func (c *Core) Story(hash format.Hash) (Story, bool) {
 	t := c.stories.byHash[hash]
 	if t == nil {
 		return Story{}, false
@@ -90,7 +90,7 @@ func (c *Core) Story(hash storage.Hash) (Story, bool) {
 
 // SpreadTime returns how long it took until all nodes were known to have a save of this node,
 // or 0 if that is unknown.
-func (c *Core) SpreadTime(hash storage.Hash) time.Duration {
+func (c *Core) SpreadTime(hash format.Hash) time.Duration {
 	if t := c.stories.byHash[hash]; t != nil && t.whole != 0 {
 		return t.whole.Sub(t.at)
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // node is what this core knows of a node. Its place in table.nodes never changes.
 type node struct {
-	id      storage.NodeID
+	id      format.NodeID
 	place   int
 	known   bool // messages about it are read
-	sponsor storage.NodeID
+	sponsor format.NodeID
 	// entry is its record in the map, and record the same decoded. Both are nil if there is
 	// none, or if an operator removed the node.
 	entry  *replicated.Entry
@@ -54,31 +54,31 @@ type node struct {
 // table holds the nodes, and the map of their entries.
 type table struct {
 	nodes    []*node // by place; this node is the first
-	byID     map[storage.NodeID]*node
+	byID     map[format.NodeID]*node
 	byShort  map[events.ShortID]*node
-	admitted map[storage.NodeID]bool
-	banned   map[storage.NodeID]bool
+	admitted map[format.NodeID]bool
+	banned   map[format.NodeID]bool
 	entries  *replicated.Map
 	asked    map[replicated.Short]bool // entries that a neighbor was asked for since askedAt
 	askedAt  Time
 	paths    *routing.Paths // from here; nil: an own link has changed
 	pathsOld bool           // another record has changed; the next tick computes them again
 
-	removed    map[storage.NodeID]*removal
+	removed    map[format.NodeID]*removal
 	removalsAt Time // when tickRemovals looked last
 }
 
 func (t *table) init() {
-	t.byID, t.byShort = map[storage.NodeID]*node{}, map[events.ShortID]*node{}
-	t.admitted, t.banned = map[storage.NodeID]bool{}, map[storage.NodeID]bool{}
-	t.removed = map[storage.NodeID]*removal{}
+	t.byID, t.byShort = map[format.NodeID]*node{}, map[events.ShortID]*node{}
+	t.admitted, t.banned = map[format.NodeID]bool{}, map[format.NodeID]bool{}
+	t.removed = map[format.NodeID]*removal{}
 	t.entries, t.asked = replicated.New(stable), map[replicated.Short]bool{}
 }
 
 func (c *Core) self() *node { return c.table.nodes[0] }
 
 // addNode returns the state of a node, or nil if there are too many.
-func (c *Core) addNode(id storage.NodeID) *node {
+func (c *Core) addNode(id format.NodeID) *node {
 	t := &c.table
 	if n := t.byID[id]; n != nil {
 		return n
@@ -95,7 +95,7 @@ func (c *Core) addNode(id storage.NodeID) *node {
 }
 
 // know makes messages about a node count from now on.
-func (c *Core) know(id storage.NodeID) {
+func (c *Core) know(id format.NodeID) {
 	if c.table.banned[id] {
 		return
 	}
@@ -137,7 +137,7 @@ func (c *Core) admit(m Member) {
 
 // unseen counts the nodes of a sponsor to which no path has led yet. They are few, so that one
 // member can't fill the mesh with nodes that do not exist.
-func (c *Core) unseen(sponsor storage.NodeID) (count int) {
+func (c *Core) unseen(sponsor format.NodeID) (count int) {
 	for _, n := range c.table.nodes[1:] {
 		if n.known && n.sponsor == sponsor && !n.alive.seen && n.link == nil {
 			count++
@@ -148,7 +148,7 @@ func (c *Core) unseen(sponsor storage.NodeID) (count int) {
 
 // ban takes a node out. What others hold of its logs is pulled on, so that all nodes end with
 // the same commits.
-func (c *Core) ban(id storage.NodeID) {
+func (c *Core) ban(id format.NodeID) {
 	t := &c.table
 	if id == c.cfg.Self || t.banned[id] {
 		return
@@ -195,7 +195,7 @@ func (c *Core) accepts(e *replicated.Entry) bool {
 }
 
 // linked reports whether another node also lists one of the links in a record.
-func (c *Core) linked(owner storage.NodeID, r *Record) bool {
+func (c *Core) linked(owner format.NodeID, r *Record) bool {
 	return slices.ContainsFunc(r.Links, func(l LinkCost) bool {
 		n := c.table.byShort[l.To]
 		if n == nil || n.record == nil {
@@ -308,7 +308,7 @@ func (c *Core) restoreState(p Persist) {
 	case kind == "known" && c.restoreDistant(key), kind == "known" && c.restoreStatement(key, p.Value):
 		return
 	case kind == "known":
-		id, err := storage.ParseNodeID(key)
+		id, err := format.ParseNodeID(key)
 		if err != nil || c.table.banned[id] {
 			return
 		}

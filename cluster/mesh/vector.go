@@ -9,16 +9,16 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/events"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // log is what this core knows of one log.
 type log struct {
 	number int // in vector.logs
-	id     storage.LogID
+	id     format.LogID
 	origin *origin
 	held   uint64 // highest sequence that is visible here
-	tip    storage.Hash
+	tip    format.Hash
 	sum    uint64 // of this head in the hash of the vector
 	closed bool   // it ends in a fork
 
@@ -44,7 +44,7 @@ type log struct {
 
 // origin is one node's part of the vector.
 type origin struct {
-	id     storage.NodeID
+	id     format.NodeID
 	logs   []*log // by nonce
 	sum    uint64
 	forked bool // it signed two commits for one place; others are asked for its logs
@@ -53,17 +53,17 @@ type origin struct {
 // vector holds how far each log is here.
 type vector struct {
 	logs    []*log
-	byID    map[storage.LogID]*log
+	byID    map[format.LogID]*log
 	origins []*origin // by id
 	sum     uint64
 	own     *log
-	vouched map[storage.NodeID]bool // owners of logs that are no members → whether vouched commits are missing
+	vouched map[format.NodeID]bool // owners of logs that are no members → whether vouched commits are missing
 }
 
-func (v *vector) init() { v.byID = map[storage.LogID]*log{} }
+func (v *vector) init() { v.byID = map[format.LogID]*log{} }
 
-func (v *vector) origin(id storage.NodeID) (o *origin, at int) {
-	at, found := slices.BinarySearchFunc(v.origins, id, func(o *origin, id storage.NodeID) int { return o.id.Compare(id) })
+func (v *vector) origin(id format.NodeID) (o *origin, at int) {
+	at, found := slices.BinarySearchFunc(v.origins, id, func(o *origin, id format.NodeID) int { return o.id.Compare(id) })
 	if found {
 		return v.origins[at], at
 	}
@@ -71,7 +71,7 @@ func (v *vector) origin(id storage.NodeID) (o *origin, at int) {
 }
 
 // log returns the state of a log, or nil if there are too many.
-func (c *Core) log(id storage.LogID) *log {
+func (c *Core) log(id format.LogID) *log {
 	v := &c.vector
 	if l := v.byID[id]; l != nil {
 		return l
@@ -93,7 +93,7 @@ func (c *Core) log(id storage.LogID) *log {
 	return l
 }
 
-func (c *Core) setHeld(l *log, sequence uint64, tip storage.Hash) {
+func (c *Core) setHeld(l *log, sequence uint64, tip format.Hash) {
 	sum := uint64(0)
 	if sequence > 0 {
 		b, _ := l.id.AppendBinary([]byte("erwik head 2\x00"))

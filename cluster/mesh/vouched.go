@@ -1,13 +1,13 @@
 package mesh
 
-import "github.com/erwik/erwik/storage"
+import "github.com/erwik/erwik/storage/format"
 
 // SetVouched names the nodes that are no members, but whose logs belong to the wiki up to vouched tips, and those of
 // them of which commits are missing here. Their logs are compared and pulled; nothing else about them is read.
-func (c *Core) SetVouched(now Time, nodes, incomplete []storage.NodeID) {
+func (c *Core) SetVouched(now Time, nodes, incomplete []format.NodeID) {
 	defer c.begin(now)()
 	before := c.vector.vouched
-	c.vector.vouched = make(map[storage.NodeID]bool, len(nodes))
+	c.vector.vouched = make(map[format.NodeID]bool, len(nodes))
 	for _, id := range nodes {
 		c.vector.vouched[id] = false
 	}
@@ -25,24 +25,24 @@ func (c *Core) SetVouched(now Time, nodes, incomplete []storage.NodeID) {
 }
 
 // takesLogsOf reports whether missing commits of a node are pulled.
-func (c *Core) takesLogsOf(id storage.NodeID) bool {
+func (c *Core) takesLogsOf(id format.NodeID) bool {
 	return c.table.admitted[id] || c.table.banned[id] || c.vector.vouched[id]
 }
 
 // comparesLogsOf reports whether it is read how far neighbors hold the logs of a node.
-func (c *Core) comparesLogsOf(id storage.NodeID) bool {
+func (c *Core) comparesLogsOf(id format.NodeID) bool {
 	_, vouched := c.vector.vouched[id]
 	return vouched || c.table.banned[id] || c.isKnown(id)
 }
 
-func (c *Core) isKnown(id storage.NodeID) bool {
+func (c *Core) isKnown(id format.NodeID) bool {
 	n := c.table.byID[id]
 	return n != nil && n.known
 }
 
 // endsHere reports whether all that is vouched for of a node is here. A neighbor of an older release can hold more,
 // from another backup. That is not missing here: the store would refuse it. The admission of a known node is only late.
-func (c *Core) endsHere(id storage.NodeID) bool {
+func (c *Core) endsHere(id format.NodeID) bool {
 	_, vouched := c.vector.vouched[id]
 	return vouched && !c.takesLogsOf(id) && !c.isKnown(id)
 }

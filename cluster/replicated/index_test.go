@@ -8,13 +8,13 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func drawMap(t *rapid.T) (m *Map, entries []*Entry) {
 	m = New(all)
 	for range rapid.IntRange(0, 300).Draw(t, "changes") {
-		owner := storage.NodeID{byte(rapid.IntRange(0, 3).Draw(t, "owner"))}
+		owner := format.NodeID{byte(rapid.IntRange(0, 3).Draw(t, "owner"))}
 		rare := rapid.IntRange(0, 100).Draw(t, "rare")
 		if rare == 50 {
 			m.Remove(owner)

@@ -16,7 +16,7 @@ import (
 
 	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // The limits of an entry. The decoder refuses larger ones.
@@ -58,7 +58,7 @@ const (
 
 // Entry is a fact that its owner has signed.
 type Entry struct {
-	Owner       storage.NodeID
+	Owner       format.NodeID
 	Incarnation uint64 // of the owner
 	Kind        Kind
 	Key         string
@@ -69,7 +69,7 @@ type Entry struct {
 
 // Ref names an entry.
 type Ref struct {
-	Owner storage.NodeID
+	Owner format.NodeID
 	Kind  Kind
 	Key   string
 }
@@ -135,7 +135,7 @@ func (e *Entry) Newer(old *Entry) bool {
 // Map holds the newest entry of each name.
 type Map struct {
 	stable func(*Entry) []byte
-	owners map[storage.NodeID]*owner
+	owners map[format.NodeID]*owner
 	byName index
 	digest uint64
 }
@@ -150,7 +150,7 @@ type owner struct {
 // New returns an empty map. stable returns the part of a value that the digest covers. What
 // changes often, such as costs, should not make two maps look different.
 func New(stable func(*Entry) []byte) *Map {
-	return &Map{stable: stable, owners: map[storage.NodeID]*owner{}}
+	return &Map{stable: stable, owners: map[format.NodeID]*owner{}}
 }
 
 // Get returns an entry, or nil.
@@ -162,7 +162,7 @@ func (m *Map) Get(ref Ref) *Entry {
 }
 
 // Incarnation returns the newest incarnation that is known of an owner, or 0.
-func (m *Map) Incarnation(id storage.NodeID) uint64 {
+func (m *Map) Incarnation(id format.NodeID) uint64 {
 	if o := m.owners[id]; o != nil {
 		return o.incarnation
 	}
@@ -203,7 +203,7 @@ func (m *Map) HasRoom(ref Ref) bool {
 }
 
 // Remove takes out all entries of an owner.
-func (m *Map) Remove(id storage.NodeID) {
+func (m *Map) Remove(id format.NodeID) {
 	if o := m.owners[id]; o != nil {
 		for _, e := range o.entries {
 			m.digest -= m.sum(e)
@@ -233,7 +233,7 @@ func (m *Map) sum(e *Entry) uint64 {
 }
 
 // Of returns the entries of an owner in order: all, or those of some kinds.
-func (m *Map) Of(id storage.NodeID, kinds ...Kind) (all []*Entry) {
+func (m *Map) Of(id format.NodeID, kinds ...Kind) (all []*Entry) {
 	o := m.owners[id]
 	if o == nil {
 		return nil
@@ -247,6 +247,6 @@ func (m *Map) Of(id storage.NodeID, kinds ...Kind) (all []*Entry) {
 }
 
 // Owners returns all owners, in order.
-func (m *Map) Owners() []storage.NodeID {
-	return slices.SortedFunc(maps.Keys(m.owners), storage.NodeID.Compare)
+func (m *Map) Owners() []format.NodeID {
+	return slices.SortedFunc(maps.Keys(m.owners), format.NodeID.Compare)
 }

@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/erwik/erwik/events/wire"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func all(e *Entry) []byte { return e.Value }
@@ -21,7 +21,7 @@ func TestMapsBecomeEqual(t *testing.T) {
 		var made []*Entry
 		for i := range rapid.IntRange(0, 40).Draw(t, "entries") {
 			e := &Entry{
-				Owner: storage.NodeID{byte(rapid.IntRange(0, 3).Draw(t, "owner"))}, Incarnation: uint64(rapid.IntRange(1, 3).Draw(t, "incarnation")),
+				Owner: format.NodeID{byte(rapid.IntRange(0, 3).Draw(t, "owner"))}, Incarnation: uint64(rapid.IntRange(1, 3).Draw(t, "incarnation")),
 				Kind: Kind(rapid.IntRange(1, 2).Draw(t, "kind")), Key: rapid.SampledFrom([]string{"", "x"}).Draw(t, "key"),
 				Version: uint64(rapid.IntRange(1, 4).Draw(t, "version")),
 			}
@@ -70,7 +70,7 @@ func TestMapsBecomeEqual(t *testing.T) {
 
 //suite:decoders
 func FuzzEntry(f *testing.F) {
-	e := &Entry{Owner: storage.NodeID{1}, Incarnation: 2, Kind: 1, Key: "x", Version: 3, Value: []byte("y")}
+	e := &Entry{Owner: format.NodeID{1}, Incarnation: 2, Kind: 1, Key: "x", Version: 3, Value: []byte("y")}
 	f.Add(e.Append(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r := wire.NewReader(b)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const mergeMethod = "A page of sections, each with a paragraph, tasks and a table. In every fifth section, one editor moves a task and " +
@@ -42,7 +42,7 @@ func (b mergeBench) cpuOfMerge(node *process, size, times int) (time.Duration, e
 	o := b.operatorOf(node, "merge")
 	name := fmt.Sprint("Page", size)
 	sections := size * 100 / len(sectionedPage(100, false, false))
-	var base storage.Hash
+	var base format.Hash
 	for _, isEdited := range []bool{false, true} {
 		body, _ := json.Marshal(api.SaveRequest{Text: new(sectionedPage(sections, isEdited, false)), Base: []string{"current"}})
 		var saved api.Saved

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // sidebandAll is the feature by which progress can come before any part of the response to a fetch.
@@ -51,7 +51,7 @@ func advertiseCommands(p pktWriter, building bool) {
 }
 
 // listReferences answers ls-refs.
-func listReferences(p pktWriter, tip storage.Hash, args []string) {
+func listReferences(p pktWriter, tip format.Hash, args []string) {
 	for _, name := range []string{"HEAD", branch} {
 		wanted, prefixes := false, 0
 		for _, arg := range args {

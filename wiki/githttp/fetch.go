@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
 )
 
@@ -104,7 +104,7 @@ func (f *fetcher) arg(line string) (err error) {
 	switch key {
 	case "want":
 		// The branch may have moved since the client has listed it, so a want need not be the tip.
-		h, err := storage.ParseHash(value)
+		h, err := format.ParseHash(value)
 		if err != nil || !f.repo.Has(h) {
 			// The warning says why a build has not reached the tip that the client was told.
 			return errors.New(strings.TrimSpace(fmt.Sprintf("upload-pack: not our ref %.60s\n%s", value, f.warning)))
@@ -113,7 +113,7 @@ func (f *fetcher) arg(line string) (err error) {
 	case "have":
 		f.have(value)
 	case "shallow":
-		if h, err := storage.ParseHash(value); err == nil {
+		if h, err := format.ParseHash(value); err == nil {
 			f.want.Shallow = append(f.want.Shallow, h)
 		}
 	case "deepen":
@@ -142,7 +142,7 @@ func (f *fetcher) arg(line string) (err error) {
 
 // have notes a commit of the client, and reports whether the repository has it.
 func (f *fetcher) have(value string) bool {
-	h, err := storage.ParseHash(value)
+	h, err := format.ParseHash(value)
 	known := err == nil && f.repo.Has(h)
 	if known {
 		f.want.Haves = append(f.want.Haves, h)

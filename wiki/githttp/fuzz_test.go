@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
 )
@@ -43,7 +43,7 @@ func FuzzRequest(f *testing.F) {
 	}
 	h := &Handler{Config{
 		Repo: func() (*gitrepo.Repo, error) { return repo, nil }, Refresh: func(context.Context) error { return nil },
-		Push:  func(context.Context, storage.Hash, io.Reader, func(string)) error { return errors.New("refused") },
+		Push:  func(context.Context, format.Hash, io.Reader, func(string)) error { return errors.New("refused") },
 		Enter: func(*http.Request) (func(), error) { return func() {}, nil },
 	}}
 	pkt := func(lines ...string) string {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
 )
 
@@ -46,7 +46,7 @@ type Config struct {
 	Warning func() string
 	// Push makes a commit the newest one of main. The pack has the objects that the repository
 	// lacks. report shows a line to the person who pushes. An error of Push is shown by git.
-	Push func(ctx context.Context, tip storage.Hash, pack io.Reader, report func(line string)) error
+	Push func(ctx context.Context, tip format.Hash, pack io.Reader, report func(line string)) error
 	// Enter bounds the packs that are sent at the same time.
 	Enter func(r *http.Request) (leave func(), err error)
 }

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Reasons that git knows and explains.
@@ -23,14 +23,14 @@ var (
 // update is a reference that a push wants to move.
 type update struct {
 	name     string
-	old, new storage.Hash
+	old, new format.Hash
 	reason   string // why it is refused
 }
 
 func (u *update) refuse(why error) { u.reason = strings.ReplaceAll(why.Error(), "\n", " ") }
 
 // judge refuses what a push can never do.
-func (u *update) judge(tip storage.Hash) {
+func (u *update) judge(tip format.Hash) {
 	switch {
 	case u.new.IsZero():
 		u.reason = "deletion prohibited"
@@ -64,8 +64,8 @@ func (h *Handler) receive(ctx context.Context, in pktReader, out pktWriter, flus
 			return fmt.Errorf("bad command %.200q", line)
 		}
 		u := &update{name: fields[2]}
-		u.old, err = storage.ParseHash(fields[0])
-		if u.new, _ = storage.ParseHash(fields[1]); err != nil {
+		u.old, err = format.ParseHash(fields[0])
+		if u.new, _ = format.ParseHash(fields[1]); err != nil {
 			return fmt.Errorf("bad command %.200q", line)
 		}
 		updates = append(updates, u)

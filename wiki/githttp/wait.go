@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // A node may need many minutes to build main. Git shows progress only in the response to a fetch, and sends that only
@@ -18,7 +18,7 @@ import (
 type Progress struct {
 	Done, Total uint64
 	// Tip is the commit that the build is going to reach, or zero if that is not certain.
-	Tip storage.Hash
+	Tip format.Hash
 }
 
 const (
@@ -93,7 +93,7 @@ func (h *Handler) awaitReferences(w http.ResponseWriter, r *http.Request, p pktW
 }
 
 // awaitTip returns the tip that main has, or the one that a long build is going to reach.
-func (h *Handler) awaitTip(ctx context.Context) (tip storage.Hash, err error) {
+func (h *Handler) awaitTip(ctx context.Context) (tip format.Hash, err error) {
 	err = watch(ctx, h.build, func() bool {
 		tip = h.progress().Tip
 		return !tip.IsZero()

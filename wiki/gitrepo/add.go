@@ -6,18 +6,18 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // open is a commit whose parents are being added.
 type open struct {
 	commit
 	text    []byte
-	parents []storage.Hash
+	parents []format.Hash
 	seen    int
 }
 
-func (c *Change) open(h storage.Hash) (*open, error) {
+func (c *Change) open(h format.Hash) (*open, error) {
 	text, err := c.read(h, Commit)
 	if err != nil {
 		return nil, fmt.Errorf("commit %s: %w", h, err)
@@ -30,17 +30,17 @@ func (c *Change) open(h storage.Hash) (*open, error) {
 		var err error
 		switch {
 		case key == "tree" && o.tree.IsZero():
-			o.tree, err = storage.ParseHash(value)
+			o.tree, err = format.ParseHash(value)
 		case key == "parent":
-			var parent storage.Hash
-			parent, err = storage.ParseHash(value)
+			var parent format.Hash
+			parent, err = format.ParseHash(value)
 			o.parents = append(o.parents, parent)
 		case key == "committer":
 			if fields := strings.Fields(value[strings.LastIndexByte(value, '>')+1:]); len(fields) > 0 {
 				o.time, err = strconv.ParseInt(fields[0], 10, 64)
 			}
 		}
-		if err != nil || len(o.parents) > storage.MaxParents {
+		if err != nil || len(o.parents) > format.MaxParents {
 			return nil, fmt.Errorf("%w: commit %s", ErrObject, h)
 		}
 	}
@@ -49,7 +49,7 @@ func (c *Change) open(h storage.Hash) (*open, error) {
 
 // Add adds a commit that follows the tip, and its unknown ancestors. It fails if an object is
 // missing.
-func (c *Change) Add(tip storage.Hash) error {
+func (c *Change) Add(tip format.Hash) error {
 	if _, known := c.number(tip); known {
 		return nil
 	}
@@ -85,16 +85,16 @@ func (c *Change) Add(tip storage.Hash) error {
 // append adds a commit whose parents are known.
 func (c *Change) append(o *open) error {
 	n := uint32(len(c.commits))
-	b := &builder{c: c, number: n, gone: make(map[storage.Hash]bool)}
+	b := &builder{c: c, number: n, gone: make(map[format.Hash]bool)}
 	same := false
-	var trees []storage.Hash
+	var trees []format.Hash
 	for _, h := range o.parents {
 		p, _ := c.number(h)
 		o.commit.parents = append(o.commit.parents, p)
 		trees = append(trees, c.commits[p].tree)
 		same = same || c.commits[p].tree == o.tree
 	}
-	if err := b.add(o.hash, Object{Kind: Commit, Data: o.text}, storage.Hash{}); err != nil {
+	if err := b.add(o.hash, Object{Kind: Commit, Data: o.text}, format.Hash{}); err != nil {
 		return err
 	}
 	if !same {

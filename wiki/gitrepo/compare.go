@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // maxDepth bounds the nesting of folders.
@@ -12,21 +12,21 @@ const maxDepth = 500
 
 // Edit is a change of a file.
 type Edit struct {
-	Commit storage.Hash
+	Commit format.Hash
 	Path   string
-	Mode   string       // empty if the file is deleted
-	Blob   storage.Hash // zero if the file is deleted
+	Mode   string      // empty if the file is deleted
+	Blob   format.Hash // zero if the file is deleted
 }
 
 // Edits calls fn with the edits of all commits after another one, parents first. Only what a commit
 // changes itself counts: a merge that takes a file from one of its parents does not edit it.
-func (c *Change) Edits(after storage.Hash, fn func(Edit) error) error {
+func (c *Change) Edits(after format.Hash, fn func(Edit) error) error {
 	first := 0
 	if n, found := c.number(after); found {
 		first = int(n) + 1
 	}
 	for i := first; i < len(c.commits); i++ {
-		var trees []storage.Hash
+		var trees []format.Hash
 		for _, p := range c.commits[i].parents {
 			trees = append(trees, c.commits[p].tree)
 		}
@@ -38,12 +38,12 @@ func (c *Change) Edits(after storage.Hash, fn func(Edit) error) error {
 }
 
 // Differences calls fn with each file that differs between two trees. Edit.Commit is zero.
-func (c *Change) Differences(old, now storage.Hash, fn func(Edit) error) error {
-	return c.edits(storage.Hash{}, now, []storage.Hash{old}, fn)
+func (c *Change) Differences(old, now format.Hash, fn func(Edit) error) error {
+	return c.edits(format.Hash{}, now, []format.Hash{old}, fn)
 }
 
-func (c *Change) edits(commit, tree storage.Hash, olds []storage.Hash, fn func(Edit) error) error {
-	w := walker{c: c, strict: true, file: func(path string, d *difference, _ storage.Hash) error {
+func (c *Change) edits(commit, tree format.Hash, olds []format.Hash, fn func(Edit) error) error {
+	w := walker{c: c, strict: true, file: func(path string, d *difference, _ format.Hash) error {
 		e := Edit{Commit: commit, Path: path, Blob: d.newHash()}
 		if d.new != nil {
 			e.Mode = d.new.Mode
@@ -60,13 +60,13 @@ type walker struct {
 	// seen gets all differences of a folder from that of the first tree.
 	seen func([]difference)
 	// file gets a new or deleted file. before is the blob of the first tree there, or zero.
-	file func(path string, d *difference, before storage.Hash) error
+	file func(path string, d *difference, before format.Hash) error
 	// folder gets a new folder after all that is below it.
-	folder func(tree storage.Hash, text []byte, before storage.Hash) error
+	folder func(tree format.Hash, text []byte, before format.Hash) error
 }
 
 // compare visits a tree. A path that is not empty ends in a slash.
-func (w *walker) compare(path string, tree storage.Hash, olds []storage.Hash) error {
+func (w *walker) compare(path string, tree format.Hash, olds []format.Hash) error {
 	if strings.Count(path, "/") > maxDepth {
 		return fmt.Errorf("folders are nested more than %d deep", maxDepth)
 	}
@@ -96,7 +96,7 @@ func (w *walker) compare(path string, tree storage.Hash, olds []storage.Hash) er
 	if w.folder == nil || tree.IsZero() {
 		return nil
 	}
-	var before storage.Hash
+	var before format.Hash
 	if len(olds) > 0 {
 		before = olds[0]
 	}
@@ -104,7 +104,7 @@ func (w *walker) compare(path string, tree storage.Hash, olds []storage.Hash) er
 }
 
 func (w *walker) difference(path string, d *difference, others [][]byte) error {
-	olds, now := []storage.Hash{d.oldHash()}, d.newHash()
+	olds, now := []format.Hash{d.oldHash()}, d.newHash()
 	for _, other := range others {
 		h := find(other, d.name, d.folder())
 		if h == now {

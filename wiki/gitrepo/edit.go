@@ -6,20 +6,20 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // File is a new state of a file.
 type File struct {
 	Path string
-	Blob storage.Hash // zero: it is deleted
-	Mode string       // empty: an existing file keeps its mode
+	Blob format.Hash // zero: it is deleted
+	Mode string      // empty: an existing file keeps its mode
 }
 
 // ChangeFiles stages the tree that has some files changed. Where a
 // file and a folder have the same name, the folder stays; git allows only one of them. emptied
 // lists the folders that have disappeared.
-func (c *Change) ChangeFiles(tree storage.Hash, files []File) (now storage.Hash, emptied []string, err error) {
+func (c *Change) ChangeFiles(tree format.Hash, files []File) (now format.Hash, emptied []string, err error) {
 	now, err = c.changeFolder("", tree, files, &emptied)
 	if now.IsZero() {
 		now = c.Put(Tree, nil)
@@ -68,7 +68,7 @@ func slotsOf(prefix string, tree []byte, files []File) (map[string]*slot, error)
 
 // changeFolder returns the changed tree of a folder, or zero if it has become empty. The paths of
 // files begin with prefix.
-func (c *Change) changeFolder(prefix string, tree storage.Hash, files []File, emptied *[]string) (now storage.Hash, err error) {
+func (c *Change) changeFolder(prefix string, tree format.Hash, files []File, emptied *[]string) (now format.Hash, err error) {
 	text, err := c.read(tree, Tree)
 	if err != nil {
 		return now, fmt.Errorf("folder %q: %w", prefix, err)
@@ -90,7 +90,7 @@ func (c *Change) changeFolder(prefix string, tree storage.Hash, files []File, em
 		if len(s.below) == 0 {
 			continue
 		}
-		var old storage.Hash
+		var old format.Hash
 		if s.folder != nil {
 			old = s.folder.Hash
 		}

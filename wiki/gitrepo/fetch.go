@@ -5,20 +5,20 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Fetch describes the commits that a client wants and has.
 type Fetch struct {
-	Wants []storage.Hash
-	Haves []storage.Hash // commits of this repository that the client has
+	Wants []format.Hash
+	Haves []format.Hash // commits of this repository that the client has
 	// Shallow are the client's commits without parents.
-	Shallow []storage.Hash
+	Shallow []format.Hash
 	// Depth, Since and Not limit the history that the client gets: in commits, by the time of the
 	// committer in seconds, and to what these commits do not contain.
 	Depth int
 	Since int64
-	Not   []storage.Hash
+	Not   []format.Hash
 	// Relative: Depth is counted from Shallow.
 	Relative bool
 	// Thin: the pack may have deltas against objects that the client has.
@@ -30,7 +30,7 @@ func (f *Fetch) Deepens() bool { return f.Depth > 0 || f.Since > 0 || len(f.Not)
 
 // Cut is how a request changes the client's shallow commits.
 type Cut struct {
-	Added, Removed []storage.Hash
+	Added, Removed []format.Hash
 	shallow        map[uint32]bool // all afterwards
 }
 
@@ -50,7 +50,7 @@ func (r *Repo) history() history {
 }
 
 // numbers turns hashes into the numbers of commits, and leaves out unknown ones.
-func (h *history) numbers(hashes []storage.Hash) (all []uint32) {
+func (h *history) numbers(hashes []format.Hash) (all []uint32) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	for _, x := range hashes {
@@ -61,7 +61,7 @@ func (h *history) numbers(hashes []storage.Hash) (all []uint32) {
 	return all
 }
 
-func (h *history) hashes(numbers []uint32) (all []storage.Hash) {
+func (h *history) hashes(numbers []uint32) (all []format.Hash) {
 	for _, n := range numbers {
 		all = append(all, h.commits[n].hash)
 	}
@@ -77,14 +77,14 @@ func set(numbers []uint32) map[uint32]bool {
 }
 
 // Follows reports whether a commit is the same as another, or comes after it.
-func (r *Repo) Follows(commit, other storage.Hash) bool {
+func (r *Repo) Follows(commit, other format.Hash) bool {
 	h := r.history()
-	a, b := h.numbers([]storage.Hash{commit}), h.numbers([]storage.Hash{other})
+	a, b := h.numbers([]format.Hash{commit}), h.numbers([]format.Hash{other})
 	return len(a) == 1 && len(b) == 1 && reaches(h.commits, a[0], b)
 }
 
 // Follows is [Repo.Follows] within the change.
-func (c *Change) Follows(commit, other storage.Hash) bool {
+func (c *Change) Follows(commit, other format.Hash) bool {
 	a, found := c.number(commit)
 	b, both := c.number(other)
 	return found && both && reaches(c.commits, a, []uint32{b})

@@ -10,7 +10,7 @@ import (
 
 	"github.com/klauspost/compress/zlib"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // The kinds of deltas in a pack: the base is named by its distance, or by its hash.
@@ -40,7 +40,7 @@ func (p *Pack) Write(to io.Writer, offsets bool) error {
 	if _, err := w.Write(binary.BigEndian.AppendUint32([]byte("PACK\x00\x00\x00\x02"), uint32(len(p.items)))); err != nil {
 		return err
 	}
-	at := make(map[storage.Hash]int64, len(p.items))
+	at := make(map[format.Hash]int64, len(p.items))
 	for i := range p.items {
 		it := &p.items[i]
 		base, inside := at[it.base]
@@ -95,7 +95,7 @@ func (p *Pack) writeEntry(w io.Writer, it *item) error {
 			return err
 		}
 		if it.at.file {
-			return p.writeFile(w, storage.Hash(z), it.size)
+			return p.writeFile(w, format.Hash(z), it.size)
 		}
 	}
 	_, err := w.Write(z)
@@ -103,7 +103,7 @@ func (p *Pack) writeEntry(w io.Writer, it *item) error {
 }
 
 // writeFile writes an uploaded file. It is not compressed, because most of them are already.
-func (p *Pack) writeFile(w io.Writer, commit storage.Hash, size int64) error {
+func (p *Pack) writeFile(w io.Writer, commit format.Hash, size int64) error {
 	f, err := p.r.file(commit)
 	if err != nil {
 		return err

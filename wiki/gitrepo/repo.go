@@ -13,7 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 )
 
@@ -45,7 +45,7 @@ func (k Kind) String() string {
 type Object struct {
 	Kind Kind
 	Data []byte // do not modify
-	File storage.Hash
+	File format.Hash
 	Size int64 // of the file
 }
 
@@ -54,7 +54,7 @@ var ErrNoObject = errors.New("git object is missing")
 
 // Objects finds objects. It returns ErrNoObject for an unknown hash.
 type Objects interface {
-	Object(h storage.Hash) (Object, error)
+	Object(h format.Hash) (Object, error)
 }
 
 // The caches of a repository, in bytes.
@@ -66,35 +66,35 @@ const (
 // Repo is an open repository.
 type Repo struct {
 	db      *table.Table
-	file    func(commit storage.Hash) (io.ReadCloser, error)
-	objects *lru.Cache[storage.Hash, Object]
-	deltas  *lru.Cache[[2]storage.Hash, item] // entries that were computed for a fetch, by object and base
-	writers sync.Pool                         // of *zlib.Writer
-	readers sync.Pool                         // of zlib
+	file    func(commit format.Hash) (io.ReadCloser, error)
+	objects *lru.Cache[format.Hash, Object]
+	deltas  *lru.Cache[[2]format.Hash, item] // entries that were computed for a fetch, by object and base
+	writers sync.Pool                        // of *zlib.Writer
+	readers sync.Pool                        // of zlib
 
 	mu      sync.RWMutex
 	commits []commit
-	numbers map[storage.Hash]uint32
+	numbers map[format.Hash]uint32
 }
 
 // commit is a commit of the branch.
 type commit struct {
-	hash, tree storage.Hash
+	hash, tree format.Hash
 	parents    []uint32
 	time       int64 // of the committer, in seconds
 }
 
 // Open reads the commits of a repository. file opens the content of an uploaded file.
-func Open(db *table.Table, file func(commit storage.Hash) (io.ReadCloser, error)) (*Repo, error) {
+func Open(db *table.Table, file func(commit format.Hash) (io.ReadCloser, error)) (*Repo, error) {
 	r := &Repo{
-		db: db, file: file, objects: lru.New[storage.Hash, Object](objectCache, nil), deltas: lru.New[[2]storage.Hash, item](deltaCache, nil),
-		numbers: make(map[storage.Hash]uint32), writers: sync.Pool{New: func() any { return zlib.NewWriter(nil) }},
+		db: db, file: file, objects: lru.New[format.Hash, Object](objectCache, nil), deltas: lru.New[[2]format.Hash, item](deltaCache, nil),
+		numbers: make(map[format.Hash]uint32), writers: sync.Pool{New: func() any { return zlib.NewWriter(nil) }},
 	}
 	err := db.Scan([]byte{'c'}, []byte{'c' + 1}, func(key, value []byte) error {
 		if len(key) != 5 || binary.BigEndian.Uint32(key[1:]) != uint32(len(r.commits)) || len(value) < 48 || len(value)%4 != 0 {
 			return fmt.Errorf("%w: commit %x", ErrObject, key)
 		}
-		c := commit{hash: storage.Hash(value), tree: storage.Hash(value[20:]), time: int64(binary.BigEndian.Uint64(value[40:]))}
+		c := commit{hash: format.Hash(value), tree: format.Hash(value[20:]), time: int64(binary.BigEndian.Uint64(value[40:]))}
 		for value = value[48:]; len(value) > 0; value = value[4:] {
 			c.parents = append(c.parents, binary.BigEndian.Uint32(value))
 		}
@@ -109,7 +109,7 @@ func Open(db *table.Table, file func(commit storage.Hash) (io.ReadCloser, error)
 }
 
 // Tip returns the newest commit of main and its tree. They are zero in an empty repository.
-func (r *Repo) Tip() (commit, tree storage.Hash) {
+func (r *Repo) Tip() (commit, tree format.Hash) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	if len(r.commits) == 0 {
@@ -120,7 +120,7 @@ func (r *Repo) Tip() (commit, tree storage.Hash) {
 }
 
 // Has reports whether a commit is on the branch.
-func (r *Repo) Has(commit storage.Hash) bool {
+func (r *Repo) Has(commit format.Hash) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	_, found := r.numbers[commit]
@@ -133,9 +133,9 @@ type stored struct {
 	kind          Kind
 	file          bool // the value names a file
 	size          int64
-	base          storage.Hash // zero: the object is whole
-	depth         uint32       // versions of its path since the last whole one
-	earlier       [2]storage.Hash
+	base          format.Hash // zero: the object is whole
+	depth         uint32      // versions of its path since the last whole one
+	earlier       [2]format.Hash
 }
 
 func commitKey(prefix byte, n uint32) []byte {
@@ -146,7 +146,7 @@ func entryKey(commit, index uint32) []byte {
 	return binary.BigEndian.AppendUint32(commitKey('e', commit), index)
 }
 
-func objectKey(h storage.Hash) []byte { return append([]byte{'o'}, h[:]...) }
+func objectKey(h format.Hash) []byte { return append([]byte{'o'}, h[:]...) }
 
 const fileFlag = 0x80
 
@@ -165,22 +165,22 @@ func (s *stored) encode() []byte {
 	return b
 }
 
-func parseStored(b []byte, h storage.Hash) (s stored, err error) {
+func parseStored(b []byte, h format.Hash) (s stored, err error) {
 	if len(b) != 17 && len(b) != 81 {
 		return s, fmt.Errorf("%w: entry of %s", ErrObject, h)
 	}
 	s = stored{
 		commit: binary.BigEndian.Uint32(b), index: binary.BigEndian.Uint32(b[4:]), kind: Kind(b[8] &^ fileFlag), file: b[8]&fileFlag != 0,
-		size: int64(binary.BigEndian.Uint64(b[9:])), earlier: [2]storage.Hash{h, h},
+		size: int64(binary.BigEndian.Uint64(b[9:])), earlier: [2]format.Hash{h, h},
 	}
 	if len(b) > 17 {
-		s.base, s.depth = storage.Hash(b[17:]), binary.BigEndian.Uint32(b[37:])
-		s.earlier = [2]storage.Hash{storage.Hash(b[41:]), storage.Hash(b[61:])}
+		s.base, s.depth = format.Hash(b[17:]), binary.BigEndian.Uint32(b[37:])
+		s.earlier = [2]format.Hash{format.Hash(b[41:]), format.Hash(b[61:])}
 	}
 	return s, nil
 }
 
-func (r *Repo) stored(h storage.Hash) (stored, error) {
+func (r *Repo) stored(h format.Hash) (stored, error) {
 	value, err := r.db.Get(objectKey(h))
 	if errors.Is(err, table.ErrNotFound) {
 		return stored{}, fmt.Errorf("%w: %s", ErrNoObject, h)
@@ -192,7 +192,7 @@ func (r *Repo) stored(h storage.Hash) (stored, error) {
 }
 
 // Object reads an object of the repository.
-func (r *Repo) Object(h storage.Hash) (Object, error) {
+func (r *Repo) Object(h format.Hash) (Object, error) {
 	if h == EmptyTree {
 		return Object{Kind: Tree}, nil
 	}
@@ -209,7 +209,7 @@ func (r *Repo) Object(h storage.Hash) (Object, error) {
 	}
 	o := Object{Kind: s.kind}
 	if s.file {
-		o.File, o.Size = storage.Hash(value), s.size
+		o.File, o.Size = format.Hash(value), s.size
 		return o, nil
 	}
 	if o.Data, err = r.inflate(value, s.size); err == nil && !s.base.IsZero() {

@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 )
 
@@ -30,9 +30,9 @@ func newRepo(t testing.TB, fs vfs.FS) *Repo {
 }
 
 // listFiles returns the blobs of a tree by path.
-func listFiles(t testing.TB, c *Change, tree storage.Hash) map[string]storage.Hash {
+func listFiles(t testing.TB, c *Change, tree format.Hash) map[string]format.Hash {
 	t.Helper()
-	all := make(map[string]storage.Hash)
+	all := make(map[string]format.Hash)
 	err := c.Differences(EmptyTree, tree, func(e Edit) error {
 		all[e.Path] = e.Blob
 		return nil
@@ -50,8 +50,8 @@ func TestRandomChanges(t *testing.T) {
 	fs := vfs.NewMem()
 	r := newRepo(t, fs)
 	names := []string{"a", "a.md", "a b", "b", "B", "ä"}
-	want := make(map[string]storage.Hash)
-	var trees []storage.Hash
+	want := make(map[string]format.Hash)
+	var trees []format.Hash
 	for step := range testsize.Pick(t, 100, 300) {
 		c := r.Begin(nil)
 		tip, tree := c.Tip()

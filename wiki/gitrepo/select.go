@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Pack lists the objects that a client gets.
@@ -19,14 +19,14 @@ type selection struct {
 	fetch *Fetch
 	cut   Cut
 	items []item
-	sent  map[storage.Hash]bool
-	had   map[storage.Hash]bool // objects that the client has, as far as bases and shallow commits tell
-	whole storage.Hash          // a tree that the client has, or gets
+	sent  map[format.Hash]bool
+	had   map[format.Hash]bool // objects that the client has, as far as bases and shallow commits tell
+	whole format.Hash          // a tree that the client has, or gets
 }
 
 // Select chooses the objects for a request.
 func (r *Repo) Select(f *Fetch, k Cut) (*Pack, error) {
-	s := &selection{history: r.history(), fetch: f, cut: k, sent: make(map[storage.Hash]bool), had: make(map[storage.Hash]bool)}
+	s := &selection{history: r.history(), fetch: f, cut: k, sent: make(map[format.Hash]bool), had: make(map[format.Hash]bool)}
 	marks := make(map[uint32]int)
 	for _, n := range s.numbers(f.Wants) {
 		marks[n] |= wanted
@@ -42,7 +42,7 @@ func (r *Repo) Select(f *Fetch, k Cut) (*Pack, error) {
 	if f.Thin && f.Deepens() {
 		for _, n := range s.numbers(slices.Concat(f.Haves[:min(1, len(f.Haves))], k.Removed)) {
 			s.whole = s.commits[n].tree
-			if err := s.below(s.whole, storage.Hash{}, s.had, func(_, _ storage.Hash) error { return nil }); err != nil {
+			if err := s.below(s.whole, format.Hash{}, s.had, func(_, _ format.Hash) error { return nil }); err != nil {
 				return nil, err
 			}
 		}
@@ -92,7 +92,7 @@ func (s *selection) commit(n uint32) error {
 		return s.shallowCommit(n)
 	}
 	for ; len(list) > 0; list = list[40:] {
-		h, before := storage.Hash(list), storage.Hash(list[20:])
+		h, before := format.Hash(list), format.Hash(list[20:])
 		if s.sent[h] || s.had[h] {
 			continue
 		}
@@ -104,7 +104,7 @@ func (s *selection) commit(n uint32) error {
 		// The client has the first parent's whole tree, or gets it in this pack. So before is always
 		// a valid base. Another base is valid only if this pack contains it.
 		if !it.base.IsZero() && !s.sent[it.base] && !s.had[it.base] && (it.base != before || !s.fetch.Thin) {
-			base := storage.Hash{}
+			base := format.Hash{}
 			if s.sent[before] || s.fetch.Thin {
 				base = before
 			}
@@ -120,12 +120,12 @@ func (s *selection) commit(n uint32) error {
 // shallowCommit adds a commit whose parents the client does not get, and its whole tree.
 func (s *selection) shallowCommit(n uint32) error {
 	c := &s.commits[n]
-	it, err := s.packAgain(c.hash, storage.Hash{})
+	it, err := s.packAgain(c.hash, format.Hash{})
 	if err != nil {
 		return err
 	}
 	s.put(it)
-	err = s.below(c.tree, s.whole, s.sent, func(h, old storage.Hash) error {
+	err = s.below(c.tree, s.whole, s.sent, func(h, old format.Hash) error {
 		if s.had[h] {
 			return nil
 		}
@@ -138,8 +138,8 @@ func (s *selection) shallowCommit(n uint32) error {
 }
 
 // packAgain makes an entry that the repository has not stored. It is cached.
-func (r *Repo) packAgain(h, base storage.Hash) (item, error) {
-	key := [2]storage.Hash{h, base}
+func (r *Repo) packAgain(h, base format.Hash) (item, error) {
+	key := [2]format.Hash{h, base}
 	if it, found := r.deltas.Get(key); found {
 		return it, nil
 	}
@@ -153,7 +153,7 @@ func (r *Repo) packAgain(h, base storage.Hash) (item, error) {
 	}
 	if !base.IsZero() { // an uploaded file is no base
 		if old, err := r.Object(base); err != nil || !old.File.IsZero() {
-			base = storage.Hash{}
+			base = format.Hash{}
 		}
 	}
 	it, err := r.pack(h, o, base, r)
@@ -165,7 +165,7 @@ func (r *Repo) packAgain(h, base storage.Hash) (item, error) {
 
 // below calls fn for the objects of a tree that neither seen nor the tree old has, and adds them to
 // seen. fn also gets the object at the same path in old.
-func (s *selection) below(tree, old storage.Hash, seen map[storage.Hash]bool, fn func(h, old storage.Hash) error) error {
+func (s *selection) below(tree, old format.Hash, seen map[format.Hash]bool, fn func(h, old format.Hash) error) error {
 	if tree == old || seen[tree] {
 		return nil
 	}

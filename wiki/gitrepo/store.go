@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // span is how many versions of a path form one run of deltas; see the package comment.
@@ -18,8 +18,8 @@ type builder struct {
 	c      *Change
 	number uint32
 	index  uint32
-	items  [][2]storage.Hash     // object, and the one of the same path before
-	gone   map[storage.Hash]bool // objects of the first parent at changed places
+	items  [][2]format.Hash     // object, and the one of the same path before
+	gone   map[format.Hash]bool // objects of the first parent at changed places
 }
 
 func (b *builder) list() (list []byte) {
@@ -37,7 +37,7 @@ func (b *builder) note(all []difference) {
 	}
 }
 
-func (b *builder) file(path string, d *difference, before storage.Hash) error {
+func (b *builder) file(path string, d *difference, before format.Hash) error {
 	if d.new == nil || d.new.Mode == ModeSubmodule || b.gone[d.new.Hash] {
 		return nil
 	}
@@ -51,17 +51,17 @@ func (b *builder) file(path string, d *difference, before storage.Hash) error {
 	return b.add(d.new.Hash, o, before)
 }
 
-func (b *builder) folder(tree storage.Hash, text []byte, before storage.Hash) error {
+func (b *builder) folder(tree format.Hash, text []byte, before format.Hash) error {
 	return b.add(tree, Object{Kind: Tree, Data: text}, before)
 }
 
 // add lists an object as new, and stores it unless it is stored already.
-func (b *builder) add(h storage.Hash, o Object, before storage.Hash) error {
-	b.items = append(b.items, [2]storage.Hash{h, before})
+func (b *builder) add(h format.Hash, o Object, before format.Hash) error {
+	b.items = append(b.items, [2]format.Hash{h, before})
 	if _, err := b.c.lookUp(h); !errors.Is(err, ErrNoObject) {
 		return err
 	}
-	s := stored{commit: b.number, index: b.index, kind: o.Kind, size: int64(len(o.Data)), earlier: [2]storage.Hash{h, h}}
+	s := stored{commit: b.number, index: b.index, kind: o.Kind, size: int64(len(o.Data)), earlier: [2]format.Hash{h, h}}
 	b.index++
 	var value []byte
 	if !o.File.IsZero() {
@@ -76,7 +76,7 @@ func (b *builder) add(h storage.Hash, o Object, before storage.Hash) error {
 			return err
 		}
 		if s.base, s.size, value = it.base, it.size, it.z; s.base.IsZero() {
-			s.depth, s.earlier = 0, [2]storage.Hash{h, h}
+			s.depth, s.earlier = 0, [2]format.Hash{h, h}
 		}
 	}
 	b.c.stored[h] = s
@@ -85,7 +85,7 @@ func (b *builder) add(h storage.Hash, o Object, before storage.Hash) error {
 	return nil
 }
 
-func (c *Change) lookUp(h storage.Hash) (stored, error) {
+func (c *Change) lookUp(h format.Hash) (stored, error) {
 	if s, found := c.stored[h]; found {
 		return s, nil
 	}
@@ -94,7 +94,7 @@ func (c *Change) lookUp(h storage.Hash) (stored, error) {
 
 // chooseBase chooses the base of a delta among the earlier versions of a path. The result is zero if
 // there is none.
-func (c *Change) chooseBase(s *stored, h, before storage.Hash) (base storage.Hash, err error) {
+func (c *Change) chooseBase(s *stored, h, before format.Hash) (base format.Hash, err error) {
 	if before.IsZero() || before == EmptyTree {
 		return base, nil
 	}
@@ -105,7 +105,7 @@ func (c *Change) chooseBase(s *stored, h, before storage.Hash) (base storage.Has
 	s.depth, s.earlier = old.depth+1, old.earlier
 	switch {
 	case s.depth%(span*span) == 0:
-		base, s.earlier = old.earlier[1], [2]storage.Hash{h, h}
+		base, s.earlier = old.earlier[1], [2]format.Hash{h, h}
 	case s.depth%span == 0:
 		base, s.earlier[0] = old.earlier[0], h
 	default:
@@ -116,8 +116,8 @@ func (c *Change) chooseBase(s *stored, h, before storage.Hash) (base storage.Has
 
 // item is an object as a pack contains it.
 type item struct {
-	hash, base storage.Hash // base is zero for a whole object
-	before     storage.Hash // the object of the same path in the first parent
+	hash, base format.Hash // base is zero for a whole object
+	before     format.Hash // the object of the same path in the first parent
 	kind       Kind
 	size       int64 // before compression
 	z          []byte
@@ -125,7 +125,7 @@ type item struct {
 }
 
 // pack makes the entry of an object: a delta against base, unless that is zero or does not help.
-func (r *Repo) pack(h storage.Hash, o Object, base storage.Hash, from Objects) (item, error) {
+func (r *Repo) pack(h format.Hash, o Object, base format.Hash, from Objects) (item, error) {
 	it := item{hash: h, kind: o.Kind}
 	if !base.IsZero() && len(o.Data) <= maxDelta || o.Kind == Tree && !base.IsZero() {
 		old, err := from.Object(base)

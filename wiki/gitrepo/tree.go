@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // ErrObject means that a git object is malformed.
@@ -24,7 +24,7 @@ const (
 type Entry struct {
 	Mode string
 	Name []byte // a part of the tree
-	Hash storage.Hash
+	Hash format.Hash
 	Size int // of the entry in the tree, in bytes
 }
 
@@ -46,7 +46,7 @@ func ParseEntry(tree []byte) (e Entry, err error) {
 	default:
 		e.Mode = string(tree[:space])
 	}
-	e.Name, e.Hash, e.Size = tree[space+1:zero], storage.Hash(tree[zero+1:zero+21]), zero+21
+	e.Name, e.Hash, e.Size = tree[space+1:zero], format.Hash(tree[zero+1:zero+21]), zero+21
 	return e, nil
 }
 
@@ -76,7 +76,7 @@ func (e *Entry) after(n int) byte {
 	return 0
 }
 
-func appendEntry(b []byte, mode string, name []byte, h storage.Hash) []byte {
+func appendEntry(b []byte, mode string, name []byte, h format.Hash) []byte {
 	b = append(append(b, mode...), ' ')
 	b = append(append(b, name...), 0)
 	return append(b, h[:]...)
@@ -114,14 +114,14 @@ func (d *difference) folder() bool {
 	return d.old.IsFolder()
 }
 
-func (d *difference) oldHash() (h storage.Hash) {
+func (d *difference) oldHash() (h format.Hash) {
 	if d.old != nil {
 		h = d.old.Hash
 	}
 	return h
 }
 
-func (d *difference) newHash() (h storage.Hash) {
+func (d *difference) newHash() (h format.Hash) {
 	if d.new != nil {
 		h = d.new.Hash
 	}
@@ -181,7 +181,7 @@ func compareTrees(old, new []byte) (delta []byte, all []difference, err error) {
 }
 
 // find returns the hash of an entry that is, or is not, a folder. It is zero if there is none.
-func find(tree []byte, name string, folder bool) (h storage.Hash) {
+func find(tree []byte, name string, folder bool) (h format.Hash) {
 	for len(tree) > 0 {
 		e, err := ParseEntry(tree)
 		if err != nil {

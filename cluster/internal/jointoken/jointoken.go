@@ -19,8 +19,8 @@ import (
 
 	"golang.org/x/crypto/argon2"
 
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -44,7 +44,7 @@ func stretch(secret string) string {
 
 // Token lets one node join another.
 type Token struct {
-	Node   storage.NodeID // node that may see the secret; zero means any
+	Node   format.NodeID // node that may see the secret; zero means any
 	Secret string
 }
 
@@ -57,7 +57,7 @@ func Parse(text string) (Token, error) {
 	text = strings.TrimSpace(text)
 	if rest, found := strings.CutPrefix(text, tokenPrefix); found {
 		node, secret, found := strings.Cut(rest, ".")
-		id, err := storage.ParseNodeID(node)
+		id, err := format.ParseNodeID(node)
 		if err != nil || !found || len(secret) < minRandom {
 			return Token{}, errors.New("cluster: damaged join token; copy the whole line that `erwik token` printed")
 		}
@@ -73,21 +73,21 @@ func Parse(text string) (Token, error) {
 }
 
 type issued struct {
-	Secret  string           `json:"secret"`
-	Expires time.Time        `json:"expires"`
-	Uses    int              `json:"uses"` // nodes that may join with it; release 0.1.0 wrote none, which counts as 1
-	Used    []storage.NodeID `json:"used,omitempty"`
+	Secret  string          `json:"secret"`
+	Expires time.Time       `json:"expires"`
+	Uses    int             `json:"uses"` // nodes that may join with it; release 0.1.0 wrote none, which counts as 1
+	Used    []format.NodeID `json:"used,omitempty"`
 }
 
 // admits reports whether a node may join with the token. A node may join again with
 // the same token.
-func (t *issued) admits(node storage.NodeID) bool {
+func (t *issued) admits(node format.NodeID) bool {
 	return len(t.Used) < max(t.Uses, 1) || slices.Contains(t.Used, node)
 }
 
 // Issue creates a token for a number of nodes, and stores it in dir. The running
 // node finds it there.
-func Issue(dir string, node storage.NodeID, ttl time.Duration, uses int, now time.Time) (Token, error) {
+func Issue(dir string, node format.NodeID, ttl time.Duration, uses int, now time.Time) (Token, error) {
 	token := Token{Node: node, Secret: strings.ToLower(rand.Text())}
 	err := changeTokens(dir, func(all []issued) ([]issued, error) {
 		all = slices.DeleteFunc(all, func(t issued) bool { return now.After(t.Expires) })
@@ -99,7 +99,7 @@ func Issue(dir string, node storage.NodeID, ttl time.Duration, uses int, now tim
 
 // Use stores that a node joined with a token. Concurrent joins cannot use the
 // token twice.
-func Use(dir, secret string, node storage.NodeID, admit func() error) error {
+func Use(dir, secret string, node format.NodeID, admit func() error) error {
 	return changeTokens(dir, func(all []issued) ([]issued, error) {
 		i := slices.IndexFunc(all, func(t issued) bool { return t.Secret == secret })
 		if i < 0 || !all[i].admits(node) {
@@ -167,7 +167,7 @@ var (
 
 // Match returns the secret that a node has proved to know: the shared one, which may be empty, or that of
 // a token in dir which admits it.
-func Match(dir, shared string, from storage.NodeID, log *slog.Logger, isProved func(secret string) bool) (string, error) {
+func Match(dir, shared string, from format.NodeID, log *slog.Logger, isProved func(secret string) bool) (string, error) {
 	result := errNoSecret
 	if shared != "" {
 		if isProved(shared) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // TestTokensMadeAtOnceAreAllKept: concurrent calls lose no token.
@@ -14,7 +14,7 @@ func TestTokensMadeAtOnceAreAllKept(t *testing.T) {
 	var wg sync.WaitGroup
 	for range 20 {
 		wg.Go(func() {
-			if _, err := Issue(dir, storage.NodeID{1}, time.Hour, 1, now); err != nil {
+			if _, err := Issue(dir, format.NodeID{1}, time.Hour, 1, now); err != nil {
 				t.Error(err)
 			}
 		})

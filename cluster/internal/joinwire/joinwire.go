@@ -16,7 +16,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -72,9 +72,9 @@ type Standing struct {
 // Introduction holds the nodes and entries of a mesh. A node sends it only to a far end that has
 // proved that it knows the secret, or is a member.
 type Introduction struct {
-	Known     []storage.NodeID `json:"known,omitempty"`
-	Entries   [][]byte         `json:"entries,omitempty"`
-	Admission []byte           `json:"admission,omitempty"` // signature that admits the other side
+	Known     []format.NodeID `json:"known,omitempty"`
+	Entries   [][]byte        `json:"entries,omitempty"`
+	Admission []byte          `json:"admission,omitempty"` // signature that admits the other side
 }
 
 // Without leaves out the entries that the far end has sent itself. A slow line would carry them twice.

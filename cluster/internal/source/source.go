@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/bandwidth"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // What a link is taken to carry, in bytes a second, until a transfer has filled it.
@@ -18,7 +18,7 @@ const (
 
 // Link is the link to a neighbor, as transfers see it.
 type Link struct {
-	Node      storage.NodeID
+	Node      format.NodeID
 	RoundTrip time.Duration // without queues
 	In, Out   bandwidth.Rate
 	Slow      bool // by its cost, which a long delay raises as much as a low rate

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -40,13 +40,13 @@ const (
 
 // Entry is a file as an export has written it.
 type Entry struct {
-	Path   string         `json:"path"` // in the folder, with slashes
-	Name   string         `json:"name"` // in the wiki
-	Kind   Kind           `json:"kind"`
-	SHA256 string         `json:"sha256"`
-	Author string         `json:"author,omitempty"`
-	Time   time.Time      `json:"time,omitzero"`
-	Heads  []storage.Hash `json:"heads,omitempty"`
+	Path   string        `json:"path"` // in the folder, with slashes
+	Name   string        `json:"name"` // in the wiki
+	Kind   Kind          `json:"kind"`
+	SHA256 string        `json:"sha256"`
+	Author string        `json:"author,omitempty"`
+	Time   time.Time     `json:"time,omitzero"`
+	Heads  []format.Hash `json:"heads,omitempty"`
 	// Gone says that the wiki has since deleted or renamed it.
 	Gone bool `json:"gone,omitempty"`
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -45,20 +45,20 @@ func statement(p api.KeyProof, host string) []byte {
 // Keys issues and verifies the tokens of keys. It is safe for concurrent use.
 type Keys struct {
 	nodeKey  ed25519.PrivateKey
-	isMember func(storage.NodeID) bool
+	isMember func(format.NodeID) bool
 	verified *lru.Cache[string, claims]
 }
 
 type claims struct {
-	Node    storage.NodeID `json:"n"`
-	Party   api.Party      `json:"p"`
-	ID      string         `json:"i"`
-	Spend   int64          `json:"s,omitempty"`
-	Expires int64          `json:"e"`
+	Node    format.NodeID `json:"n"`
+	Party   api.Party     `json:"p"`
+	ID      string        `json:"i"`
+	Spend   int64         `json:"s,omitempty"`
+	Expires int64         `json:"e"`
 }
 
 // NewKeys returns the issuer of the node with a key.
-func NewKeys(nodeKey ed25519.PrivateKey, isMember func(storage.NodeID) bool) *Keys {
+func NewKeys(nodeKey ed25519.PrivateKey, isMember func(format.NodeID) bool) *Keys {
 	return &Keys{nodeKey, isMember, lru.New[string, claims](cachedTokens, nil)}
 }
 
@@ -79,7 +79,7 @@ func (k *Keys) Issue(p api.KeyProof, host string, now time.Time) (token api.KeyT
 	}
 	id, expires := sha256.Sum256(append(signed, key...)), at.Add(tokenLife).UTC()
 	c := claims{
-		Node: storage.NodeID(k.nodeKey.Public().(ed25519.PublicKey)), Party: api.KeyParty.Of(hex.EncodeToString(key)),
+		Node: format.NodeID(k.nodeKey.Public().(ed25519.PublicKey)), Party: api.KeyParty.Of(hex.EncodeToString(key)),
 		ID: hex.EncodeToString(id[:12]), Spend: p.Spend, Expires: expires.Unix(),
 	}
 	body, err := json.Marshal(c)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func keyOf(seed byte) ed25519.PrivateKey {
@@ -15,7 +15,7 @@ func keyOf(seed byte) ed25519.PrivateKey {
 
 func TestLifeOfAToken(t *testing.T) {
 	now, member := time.Now(), true
-	issuer, other := NewKeys(keyOf(1), nil), NewKeys(keyOf(2), func(storage.NodeID) bool { return member })
+	issuer, other := NewKeys(keyOf(1), nil), NewKeys(keyOf(2), func(format.NodeID) bool { return member })
 	proof := Prove(keyOf(3), "wiki.example", now, 5)
 	token, _ := issuer.Issue(proof, "wiki.example", now)
 	first, err := other.verify(token.Token, now)
@@ -46,7 +46,7 @@ func TestLifeOfAToken(t *testing.T) {
 }
 
 func FuzzToken(f *testing.F) {
-	now, keys := time.Unix(2e9, 0), NewKeys(keyOf(1), func(storage.NodeID) bool { return true })
+	now, keys := time.Unix(2e9, 0), NewKeys(keyOf(1), func(format.NodeID) bool { return true })
 	token, _ := keys.Issue(Prove(keyOf(2), "host", now, 1), "host", now)
 	f.Add(token.Token)
 	f.Add(token.Token[:40])

@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -32,7 +32,7 @@ const (
 
 // Peer is a reachable node that serves [Stream].
 type Peer struct {
-	Node storage.NodeID
+	Node format.NodeID
 	Name string
 	Run  uint64 // changes when it starts again
 	Near bool   // a fast path leads there
@@ -41,7 +41,7 @@ type Peer struct {
 // Config configures a [Watch].
 type Config struct {
 	Peers func() []Peer
-	Open  func(ctx context.Context, node storage.NodeID, stream string) (net.Conn, error)
+	Open  func(ctx context.Context, node format.NodeID, stream string) (net.Conn, error)
 	Now   func() time.Time
 }
 
@@ -65,19 +65,19 @@ type Watch struct {
 	asking *task.Group
 
 	mu   sync.Mutex
-	last map[storage.NodeID]*comparison
+	last map[format.NodeID]*comparison
 }
 
 // New returns a watch, which the caller must Close.
 func New(cfg Config) *Watch {
-	return &Watch{cfg: cfg, asking: task.NewGroup(context.Background()), last: map[storage.NodeID]*comparison{}}
+	return &Watch{cfg: cfg, asking: task.NewGroup(context.Background()), last: map[format.NodeID]*comparison{}}
 }
 
 // Close ends the comparisons that are running.
 func (w *Watch) Close() error { return w.asking.Close() }
 
 // Serve responds to another node, and closes the stream.
-func (w *Watch) Serve(_ storage.NodeID, stream net.Conn) {
+func (w *Watch) Serve(_ format.NodeID, stream net.Conn) {
 	defer stream.Close()
 	stream.SetDeadline(time.Now().Add(exchangeTime))
 	conn := jsonline.New(stream)
@@ -127,7 +127,7 @@ func (w *Watch) begin(peer Peer) *comparison {
 }
 
 // compare returns the least difference that the time of the round trip allows.
-func (w *Watch) compare(ctx context.Context, node storage.NodeID) (ahead time.Duration, err error) {
+func (w *Watch) compare(ctx context.Context, node format.NodeID) (ahead time.Duration, err error) {
 	stream, err := w.cfg.Open(ctx, node, Stream)
 	if err != nil {
 		return 0, err
@@ -146,7 +146,7 @@ func (w *Watch) compare(ctx context.Context, node storage.NodeID) (ahead time.Du
 }
 
 // Ahead returns how far a node's clock was ahead at least, or behind if negative.
-func (w *Watch) Ahead(node storage.NodeID) (ahead time.Duration, known bool) {
+func (w *Watch) Ahead(node format.NodeID) (ahead time.Duration, known bool) {
 	w.mu.Lock()
 	c := w.last[node]
 	w.mu.Unlock()

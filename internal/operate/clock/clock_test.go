@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // findingsAt compares clocks that are off by some time each, over links with a delay.
@@ -17,19 +17,19 @@ func findingsAt(t *testing.T, self int, delay time.Duration, off []time.Duration
 	var peers []Peer
 	for i := range off {
 		if i != self {
-			peers = append(peers, Peer{Node: storage.NodeID{byte(i)}, Name: fmt.Sprint("e", i), Near: true})
+			peers = append(peers, Peer{Node: format.NodeID{byte(i)}, Name: fmt.Sprint("e", i), Near: true})
 		}
 	}
 	w := New(Config{
 		Peers: func() []Peer { return peers },
 		Now:   func() time.Time { return time.Now().Add(off[self]) },
-		Open: func(_ context.Context, node storage.NodeID, _ string) (net.Conn, error) {
+		Open: func(_ context.Context, node format.NodeID, _ string) (net.Conn, error) {
 			near, far := net.Pipe()
 			other := &Watch{cfg: Config{Now: func() time.Time {
 				time.Sleep(delay)
 				return time.Now().Add(off[node[0]])
 			}}}
-			go other.Serve(storage.NodeID{}, far)
+			go other.Serve(format.NodeID{}, far)
 			return near, nil
 		},
 	})

@@ -8,12 +8,12 @@ import (
 	"encoding/json"
 	"sync"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Entry is a fact as the mesh carries it.
 type Entry struct {
-	Owner storage.NodeID
+	Owner format.NodeID
 	Key   string
 	Value []byte
 }
@@ -30,7 +30,7 @@ type Kind interface {
 
 // Fact is a decoded entry. Its value is shared with other readers, and must not be changed.
 type Fact[V any] struct {
-	Owner storage.NodeID
+	Owner format.NodeID
 	Key   string
 	Value V
 }
@@ -50,7 +50,7 @@ type Table[V any] struct {
 }
 
 type name struct {
-	owner storage.NodeID
+	owner format.NodeID
 	key   string
 }
 

@@ -7,10 +7,10 @@ import (
 
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/fact/facttest"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
-var one, two = storage.NodeID{1}, storage.NodeID{2}
+var one, two = format.NodeID{1}, format.NodeID{2}
 
 func must(t *testing.T, err error) {
 	t.Helper()

@@ -13,7 +13,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // docs/reference/limits.md lists these limits.
@@ -25,12 +25,12 @@ const (
 
 // Task is an unticked box whose words mention somebody.
 type Task struct {
-	Path   string       `json:"path"`
-	Title  string       `json:"title"` // of the page
-	Text   string       `json:"text"`  // without markup
-	ID     string       `json:"id"`    // unique in the page
-	Commit storage.Hash `json:"commit"`
-	Offset int          `json:"offset"` // of the box in the page's text, in bytes
+	Path   string      `json:"path"`
+	Title  string      `json:"title"` // of the page
+	Text   string      `json:"text"`  // without markup
+	ID     string      `json:"id"`    // unique in the page
+	Commit format.Hash `json:"commit"`
+	Offset int         `json:"offset"` // of the box in the page's text, in bytes
 }
 
 // Query asks for tasks.
@@ -43,7 +43,7 @@ type Query struct {
 
 // Tick closes a task, or opens it again.
 type Tick struct {
-	Commit storage.Hash // of the page, whatever its name and text are by now
+	Commit format.Hash // of the page, whatever its name and text are by now
 	ID     string
 	Done   bool
 }
@@ -151,7 +151,7 @@ func (o Overview) tick(c route.Call) error {
 	if err != nil {
 		return err
 	}
-	commit, err := storage.ParseHash(form.Get("commit"))
+	commit, err := format.ParseHash(form.Get("commit"))
 	if err != nil {
 		return route.BadRequest("commit", "%v", err)
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/filesys"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // PrintWarnings writes each of warnings to standard error, on a line that begins with "warning:".
@@ -45,7 +45,7 @@ func (env *Env) PrintJSON(v any) error {
 func Abbreviate(hash string) string { return hash[:min(len(hash), 10)] }
 
 // ShortHash returns the first ten hexadecimal digits of commit, or "" if commit is nil.
-func ShortHash(commit *storage.Hash) string {
+func ShortHash(commit *format.Hash) string {
 	if commit == nil {
 		return ""
 	}

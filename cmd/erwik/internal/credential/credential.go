@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/node/operator"
+	"github.com/erwik/erwik/cmd/erwik/internal/operatorkey"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -161,7 +161,7 @@ func (c Call) operatorKey() (Credential, error) {
 	if !c.DataTyped && c.Getenv(dataVariable) == "" && !IsHere(c.Node) {
 		return Credential{}, fmt.Errorf("read operator key: %s is on another machine", c.Node)
 	}
-	key, err := operator.ReadKey(c.Data)
+	key, err := operatorkey.Read(c.Data)
 	if err != nil {
 		return Credential{}, err
 	}

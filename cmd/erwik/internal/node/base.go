@@ -10,7 +10,7 @@ import (
 	"syscall"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/cmd/erwik/internal/node/operator"
+	"github.com/erwik/erwik/cmd/erwik/internal/operatorkey"
 	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/state/capability"
@@ -88,7 +88,7 @@ func (n *Node) openStore() (err error) {
 	if n.announced, err = capability.Announced(n.store, s.capabilities); err != nil {
 		return err
 	}
-	n.operatorKey, err = operator.Key(s.Data)
+	n.operatorKey, err = operatorkey.ReadOrCreate(s.Data)
 	return err
 }
 

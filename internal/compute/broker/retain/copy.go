@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -58,7 +58,7 @@ func (a copyAck) refusal() error {
 // copier is the state of a journal's copy. Whoever has the turn sends the messages of all who wait for it.
 type copier struct {
 	turn   chan struct{}
-	node   storage.NodeID
+	node   format.NodeID
 	conn   *jsonline.Conn // nil: not connected
 	reader *journal.Reader
 	copied uint64
@@ -193,7 +193,7 @@ func (s *Store) connect(ctx context.Context, h *held) (err error) {
 }
 
 // ServeCopy stores what a neighbor sends on a [CopyStream], until that ends.
-func (s *Store) ServeCopy(from storage.NodeID, conn *jsonline.Conn) {
+func (s *Store) ServeCopy(from format.NodeID, conn *jsonline.Conn) {
 	o, err := jsonline.Receive[copyOffer](conn)
 	if err != nil {
 		return
@@ -223,7 +223,7 @@ func (s *Store) receive(h *held, conn *jsonline.Conn) error {
 	return err
 }
 
-func (s *Store) copyOf(from storage.NodeID, o origin) (*held, error) {
+func (s *Store) copyOf(from format.NodeID, o origin) (*held, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch h := s.byID[o.ID]; {

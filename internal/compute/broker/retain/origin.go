@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // The description of an origin stands in two files, because its journal is useless without it.
@@ -21,9 +21,9 @@ const (
 
 // origin describes a journal and all its copies.
 type origin struct {
-	ID      string         `json:"id"`
-	Node    storage.NodeID `json:"node"`
-	Created time.Time      `json:"created"`
+	ID      string        `json:"id"`
+	Node    format.NodeID `json:"node"`
+	Created time.Time     `json:"created"`
 	Rule
 }
 

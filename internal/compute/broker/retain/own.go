@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/compute/broker/journal"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Own is a journal of messages that this node has received, or that it answers for because their node is gone.
@@ -24,7 +24,7 @@ func (s *Store) Own() (all []Own) {
 }
 
 // Orphans returns this node's copies of the origins of nodes that are no members, the oldest first.
-func (s *Store) Orphans(members []storage.NodeID) (all []Own) {
+func (s *Store) Orphans(members []format.NodeID) (all []Own) {
 	for _, h := range s.all() {
 		if h.Node != s.cfg.Self && !slices.Contains(members, h.Node) {
 			all = append(all, Own{h.ID, h.Pattern, h.Journal})

@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/memnet"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // distantNeighbor lies behind a line.
@@ -18,9 +18,9 @@ type distantNeighbor struct {
 	line *memnet.Line
 }
 
-func (n distantNeighbor) Dial(context.Context, storage.NodeID, string) (*jsonline.Conn, error) {
+func (n distantNeighbor) Dial(context.Context, format.NodeID, string) (*jsonline.Conn, error) {
 	near, far := n.line.Pipe()
-	go n.store.ServeCopy(storage.NodeID{1}, jsonline.New(far)) // until near closes
+	go n.store.ServeCopy(format.NodeID{1}, jsonline.New(far)) // until near closes
 	return jsonline.New(near), nil
 }
 

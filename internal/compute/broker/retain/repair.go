@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/broker/journal"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -32,11 +32,11 @@ type repairs struct {
 	turn chan struct{} // held during a repair
 
 	mu       sync.Mutex
-	cutAt    uint64                    // where its end was unreadable at the start, so that a copy may be longer; or 0
-	wanted   []journal.Gap             // what the nodes in answers were asked for
-	answers  map[storage.NodeID]answer // since wanted has changed
-	restored uint64                    // messages that have come back since the start
-	failure  error                     // of the last attempt to write them
+	cutAt    uint64                   // where its end was unreadable at the start, so that a copy may be longer; or 0
+	wanted   []journal.Gap            // what the nodes in answers were asked for
+	answers  map[format.NodeID]answer // since wanted has changed
+	restored uint64                   // messages that have come back since the start
+	failure  error                    // of the last attempt to write them
 }
 
 type answer struct {
@@ -86,7 +86,7 @@ func (r *repairs) take(ctx context.Context, limit time.Duration) bool {
 
 func (r *repairs) release() { <-r.turn }
 
-func (s *Store) repair(ctx context.Context, h *held, nodes []storage.NodeID) {
+func (s *Store) repair(ctx context.Context, h *held, nodes []format.NodeID) {
 	if len(h.Gaps())+len(h.wanted()) > 0 && h.repairs.take(ctx, fetchTime) {
 		defer h.repairs.release()
 		s.ask(ctx, h, nodes)
@@ -94,7 +94,7 @@ func (s *Store) repair(ctx context.Context, h *held, nodes []storage.NodeID) {
 }
 
 // ask fills the gaps of a journal from those of the nodes that have not answered lately. The caller has the turn.
-func (s *Store) ask(ctx context.Context, h *held, nodes []storage.NodeID) {
+func (s *Store) ask(ctx context.Context, h *held, nodes []format.NodeID) {
 	if slices.ContainsFunc(h.Gaps(), func(g journal.Gap) bool { return g.Missing() == 0 || g.Open && g.First <= h.Stats().Last }) {
 		s.putBack(h, nil)
 	}
@@ -140,11 +140,11 @@ func (h *held) wanted() []journal.Gap {
 	return gaps
 }
 
-func (r *repairs) due(node storage.NodeID, wanted []journal.Gap) bool {
+func (r *repairs) due(node format.NodeID, wanted []journal.Gap) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !sameGaps(wanted, r.wanted) {
-		r.wanted, r.answers = wanted, map[storage.NodeID]answer{}
+		r.wanted, r.answers = wanted, map[format.NodeID]answer{}
 	}
 	return r.answers[node].outdated()
 }
@@ -153,14 +153,14 @@ func sameGaps(a, b []journal.Gap) bool {
 	return slices.EqualFunc(a, b, func(a, b journal.Gap) bool { return a.First == b.First && a.Last == b.Last })
 }
 
-func (r *repairs) answered(node storage.NodeID, err error) {
+func (r *repairs) answered(node format.NodeID, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.answers[node] = answer{time.Now(), err != nil}
 }
 
 // fetchGaps returns the entries of a node's copy that fall into gaps, in order.
-func (s *Store) fetchGaps(ctx context.Context, node storage.NodeID, h *held, gaps []journal.Gap) ([]journal.Entry, error) {
+func (s *Store) fetchGaps(ctx context.Context, node format.NodeID, h *held, gaps []journal.Gap) ([]journal.Entry, error) {
 	limit := slowFetchTime
 	if slices.Contains(s.cfg.Mesh.Neighbors(), node) {
 		limit = fetchTime
@@ -230,7 +230,7 @@ func (s *Store) putBack(h *held, found []journal.Entry) error {
 }
 
 // lacks reports whether a node has answered that it cannot fill the gaps.
-func (r *repairs) lacks(node storage.NodeID, wanted []journal.Gap) bool {
+func (r *repairs) lacks(node format.NodeID, wanted []journal.Gap) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	a, asked := r.answers[node]

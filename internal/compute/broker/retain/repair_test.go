@@ -15,7 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func must(t *testing.T, err error) {
@@ -39,19 +39,19 @@ type side struct {
 	self, other byte
 }
 
-func (s side) Neighbors() []storage.NodeID { return s.Peers() }
-func (s side) Peers() []storage.NodeID {
+func (s side) Neighbors() []format.NodeID { return s.Peers() }
+func (s side) Peers() []format.NodeID {
 	if s.cut {
 		return nil
 	}
-	return []storage.NodeID{{s.other}}
+	return []format.NodeID{{s.other}}
 }
-func (side) NameOf(node storage.NodeID) string { return fmt.Sprint("e", node[0]) }
+func (side) NameOf(node format.NodeID) string { return fmt.Sprint("e", node[0]) }
 
-func (s side) Dial(_ context.Context, _ storage.NodeID, protocol string) (*jsonline.Conn, error) {
+func (s side) Dial(_ context.Context, _ format.NodeID, protocol string) (*jsonline.Conn, error) {
 	near, far := net.Pipe()
 	if other := s.stores[s.other]; protocol == CopyStream { // each ends when near closes
-		go other.ServeCopy(storage.NodeID{s.self}, jsonline.New(far))
+		go other.ServeCopy(format.NodeID{s.self}, jsonline.New(far))
 	} else {
 		go other.ServeReplay(s.t.Context(), jsonline.New(far))
 	}
@@ -76,7 +76,7 @@ func newPair(t *testing.T, messages int) *pair {
 
 func (p *pair) start(node byte, dir string) {
 	p.stores[node] = open(p.t, node, dir, side{p, node, 3 - node})
-	p.stores[node].cfg.Keepers = func() []storage.NodeID { return []storage.NodeID{{1}, {2}} }
+	p.stores[node].cfg.Keepers = func() []format.NodeID { return []format.NodeID{{1}, {2}} }
 }
 
 const firstSegment = "00000000000000000001.log"

@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/message"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // headStart is how long a replay waits for one node to catch up before it asks the next one as well. Asking in turn
@@ -41,7 +41,7 @@ const (
 // arrival is a part from a node, or the end of its stream.
 type arrival struct {
 	part
-	from  storage.NodeID
+	from  format.NodeID
 	ended bool
 }
 
@@ -52,7 +52,7 @@ type replay struct {
 	sink      Sink
 	arrivals  chan arrival
 	sources   sync.WaitGroup
-	states    map[storage.NodeID]sourceState
+	states    map[format.NodeID]sourceState
 	unreached []string
 	live      bool
 }
@@ -60,7 +60,7 @@ type replay struct {
 // Replay delivers the kept messages after a cursor, and new ones, until ctx ends. Nodes that are unreachable are
 // named, and asked when they return.
 func (s *Store) Replay(ctx context.Context, pattern string, after Cursor, sink Sink) error {
-	r := &replay{Store: s, query: query{Pattern: pattern, After: after}, sink: sink, arrivals: make(chan arrival), states: map[storage.NodeID]sourceState{}}
+	r := &replay{Store: s, query: query{Pattern: pattern, After: after}, sink: sink, arrivals: make(chan arrival), states: map[format.NodeID]sourceState{}}
 	defer r.sources.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -142,7 +142,7 @@ func (r *replay) report() error {
 	return r.sink.Live(message.Notice{Unreached: unreached})
 }
 
-func (r *replay) ask(ctx context.Context, node storage.NodeID, state sourceState) {
+func (r *replay) ask(ctx context.Context, node format.NodeID, state sourceState) {
 	r.states[node] = state
 	q := query{Pattern: r.Pattern, After: maps.Clone(r.After)}
 	arrive := func(a arrival) error {
@@ -161,7 +161,7 @@ func (r *replay) ask(ctx context.Context, node storage.NodeID, state sourceState
 }
 
 // fetch runs follow on a node.
-func (s *Store) fetch(ctx context.Context, node storage.NodeID, q query, deliver func(part) error) error {
+func (s *Store) fetch(ctx context.Context, node format.NodeID, q query, deliver func(part) error) error {
 	if node == s.cfg.Self {
 		return s.follow(ctx, q, deliver)
 	}

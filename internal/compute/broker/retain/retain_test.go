@@ -14,7 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/lib/jsonline"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // neighbor is a mesh that leads from node 1 to one store.
@@ -23,17 +23,17 @@ type neighbor struct {
 	store *Store
 }
 
-func (n *neighbor) Neighbors() []storage.NodeID { return []storage.NodeID{n.store.cfg.Self} }
-func (*neighbor) NameOf(storage.NodeID) string  { return "neighbor" }
+func (n *neighbor) Neighbors() []format.NodeID { return []format.NodeID{n.store.cfg.Self} }
+func (*neighbor) NameOf(format.NodeID) string  { return "neighbor" }
 
-func (n *neighbor) Dial(context.Context, storage.NodeID, string) (*jsonline.Conn, error) {
+func (n *neighbor) Dial(context.Context, format.NodeID, string) (*jsonline.Conn, error) {
 	near, far := net.Pipe()
-	go n.store.ServeCopy(storage.NodeID{1}, jsonline.New(far)) // until near closes
+	go n.store.ServeCopy(format.NodeID{1}, jsonline.New(far)) // until near closes
 	return jsonline.New(near), nil
 }
 
 func open(t *testing.T, node byte, dir string, mesh Mesh) *Store {
-	s, err := Open(Config{Dir: dir, Self: storage.NodeID{node}, Mesh: mesh, DiskFull: func() bool { return false }, Logger: slog.Default()})
+	s, err := Open(Config{Dir: dir, Self: format.NodeID{node}, Mesh: mesh, DiskFull: func() bool { return false }, Logger: slog.Default()})
 	if err != nil {
 		t.Fatal(err)
 	}

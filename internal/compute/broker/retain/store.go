@@ -24,8 +24,8 @@ import (
 
 	"github.com/erwik/erwik/internal/compute/broker/journal"
 	"github.com/erwik/erwik/internal/lib/jsonline"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -47,21 +47,21 @@ var ErrDiskFull = errors.New("the node's disk is nearly full")
 // Mesh leads to the stores of other nodes.
 type Mesh interface {
 	// Peers returns the reachable nodes with a broker, the nearest first.
-	Peers() []storage.NodeID
+	Peers() []format.NodeID
 	// Neighbors returns the peers to which a fast link leads.
-	Neighbors() []storage.NodeID
+	Neighbors() []format.NodeID
 	// Dial opens a stream, which ends when the peer is lost. ctx bounds only the opening.
-	Dial(ctx context.Context, node storage.NodeID, protocol string) (*jsonline.Conn, error)
-	NameOf(node storage.NodeID) string
+	Dial(ctx context.Context, node format.NodeID, protocol string) (*jsonline.Conn, error)
+	NameOf(node format.NodeID) string
 }
 
 // Config configures a [Store].
 type Config struct {
 	Dir  string
-	Self storage.NodeID
+	Self format.NodeID
 	Mesh Mesh
 	// Keepers returns the members that may have origins, reachable or not.
-	Keepers  func() []storage.NodeID
+	Keepers  func() []format.NodeID
 	DiskFull func() bool
 	Logger   *slog.Logger
 }

@@ -16,7 +16,7 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -42,13 +42,13 @@ var (
 
 // Letter is what a file holds.
 type Letter struct {
-	Writer       storage.NodeID
+	Writer       format.NodeID
 	Header, Body []byte
 }
 
 // preamble follows the magic and the version.
 type preamble struct {
-	Writer     storage.NodeID
+	Writer     format.NodeID
 	Signature  [ed25519.SignatureSize]byte
 	BodySum    [sha256.Size]byte
 	HeaderSize uint32
@@ -59,7 +59,7 @@ func (p *preamble) signed(header []byte) []byte {
 }
 
 // Seal returns a file that the holders of some keys can open.
-func Seal(key ed25519.PrivateKey, to []storage.NodeID, header, body []byte) ([]byte, error) {
+func Seal(key ed25519.PrivateKey, to []format.NodeID, header, body []byte) ([]byte, error) {
 	if len(to) > MaxRecipients || len(header) > maxHeader {
 		return nil, fmt.Errorf("a file for %d nodes, with a header of %d bytes; the limits are %d and %d", len(to), len(header), MaxRecipients, maxHeader)
 	}
@@ -76,7 +76,7 @@ func Seal(key ed25519.PrivateKey, to []storage.NodeID, header, body []byte) ([]b
 	return file, err
 }
 
-func encrypt(to []storage.NodeID, pieces ...[]byte) ([]byte, error) {
+func encrypt(to []format.NodeID, pieces ...[]byte) ([]byte, error) {
 	var file bytes.Buffer
 	w, err := age.Encrypt(&file, recipients(to))
 	if err != nil {
@@ -160,7 +160,7 @@ func readHeader(plain io.Reader) (letter Letter, bodySum [sha256.Size]byte, err 
 		return letter, bodySum, ErrDamaged
 	}
 	header := make([]byte, p.HeaderSize)
-	if _, err := io.ReadFull(plain, header); err != nil || !storage.SignedBy(p.Writer, p.signed(header), &p.Signature) {
+	if _, err := io.ReadFull(plain, header); err != nil || !format.SignedBy(p.Writer, p.signed(header), &p.Signature) {
 		return letter, bodySum, ErrDamaged
 	}
 	return Letter{Writer: p.Writer, Header: header}, p.BodySum, nil

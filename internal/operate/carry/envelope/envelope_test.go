@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func keyOf(n byte) ed25519.PrivateKey {
@@ -24,7 +24,7 @@ func must[T any](value T, err error) T {
 
 // sample is from the key 1 to the key 2, and to an ID that is no key.
 func sample() []byte {
-	return must(Seal(keyOf(1), []storage.NodeID{{}, PublicKey(keyOf(2))}, []byte("header"), []byte("body")))
+	return must(Seal(keyOf(1), []format.NodeID{{}, PublicKey(keyOf(2))}, []byte("header"), []byte("body")))
 }
 
 func TestOnlyRecipientsOpen(t *testing.T) {
@@ -41,7 +41,7 @@ func TestOnlyRecipientsOpen(t *testing.T) {
 }
 
 func TestLargestHeaderIsAtTheStart(t *testing.T) {
-	to := slices.Repeat([]storage.NodeID{PublicKey(keyOf(2))}, MaxRecipients)
+	to := slices.Repeat([]format.NodeID{PublicKey(keyOf(2))}, MaxRecipients)
 	file := must(Seal(keyOf(1), to, make([]byte, maxHeader), make([]byte, StartSize)))
 	if letter, err := must(NewOpener(keyOf(2))).Header(file[:StartSize]); err != nil || len(letter.Header) != maxHeader {
 		t.Errorf("%d bytes: %v", len(letter.Header), err)
@@ -58,7 +58,7 @@ func TestEveryChangeIsNoticed(t *testing.T) {
 		if i == len(magic) {
 			want = ErrNewer
 		}
-		if _, err := opener.Open(must(encrypt([]storage.NodeID{PublicKey(keyOf(2))}, changed))); !errors.Is(err, want) {
+		if _, err := opener.Open(must(encrypt([]format.NodeID{PublicKey(keyOf(2))}, changed))); !errors.Is(err, want) {
 			t.Errorf("byte %d: %v", i, err)
 		}
 	}

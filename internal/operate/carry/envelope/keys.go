@@ -8,7 +8,7 @@ import (
 	"filippo.io/age/agessh"
 	"golang.org/x/crypto/ssh"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // A node's ID is its public key, and age can encrypt to such a key. So a stick can be written for any member, even if
@@ -18,12 +18,12 @@ import (
 const blankTag = "AAAAAA"
 
 // PublicKey returns the ID of the holder of a key.
-func PublicKey(key ed25519.PrivateKey) storage.NodeID {
-	return storage.NodeID(key.Public().(ed25519.PublicKey))
+func PublicKey(key ed25519.PrivateKey) format.NodeID {
+	return format.NodeID(key.Public().(ed25519.PublicKey))
 }
 
 // wrap returns the stanza that gives the key of a file to one recipient. Its first argument is the hint.
-func wrap(to storage.NodeID, fileKey []byte) (*age.Stanza, error) {
+func wrap(to format.NodeID, fileKey []byte) (*age.Stanza, error) {
 	public, err := ssh.NewPublicKey(ed25519.PublicKey(to[:]))
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func wrap(to storage.NodeID, fileKey []byte) (*age.Stanza, error) {
 	return stanzas[0], nil
 }
 
-type recipients []storage.NodeID
+type recipients []format.NodeID
 
 // Wrap implements [age.Recipient]. It skips IDs that are no keys: a member can admit those, but nobody can be one.
 func (r recipients) Wrap(fileKey []byte) (stanzas []*age.Stanza, _ error) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func TestFolderTouchesOnlyItsOwnFiles(t *testing.T) {
@@ -17,7 +17,7 @@ func TestFolderTouchesOnlyItsOwnFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	name, link := NewName(storage.NodeID{1}), NewName(storage.NodeID{1})
+	name, link := NewName(format.NodeID{1}), NewName(format.NodeID{1})
 	at := func(name string) string { return filepath.Join(dir, Subfolder, name) }
 	err = errors.Join(
 		f.Write(name, []byte("whole")), f.Sync(), os.WriteFile(outside, []byte("secret"), 0o600), os.Symlink(outside, at(link)),
@@ -44,8 +44,8 @@ func TestFolderTouchesOnlyItsOwnFiles(t *testing.T) {
 }
 
 func TestNames(t *testing.T) {
-	name := NewName(storage.NodeID{1})
-	if !IsNamedBy(name, storage.NodeID{1}) || IsNamedBy(name, storage.NodeID{2}) || IsNamedBy("ab", storage.NodeID{1}) {
+	name := NewName(format.NodeID{1})
+	if !IsNamedBy(name, format.NodeID{1}) || IsNamedBy(name, format.NodeID{2}) || IsNamedBy("ab", format.NodeID{1}) {
 		t.Errorf("%s has the wrong writer", name)
 	}
 }

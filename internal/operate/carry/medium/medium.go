@@ -11,7 +11,7 @@ import (
 	"encoding/hex"
 	"errors"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // MaxFiles bounds the files of a medium. A folder of FAT32 holds 16,383 with such names.
@@ -36,20 +36,20 @@ type Medium interface {
 const saltSize = 8
 
 // NewName returns a name that looks random to all who do not know the ID of its writer.
-func NewName(writer storage.NodeID) string {
+func NewName(writer format.NodeID) string {
 	salt := make([]byte, saltSize)
 	rand.Read(salt) // it never fails
 	return nameOf(writer, salt)
 }
 
-func nameOf(writer storage.NodeID, salt []byte) string {
+func nameOf(writer format.NodeID, salt []byte) string {
 	mac := hmac.New(sha256.New, writer[:])
 	mac.Write(salt)
 	return hex.EncodeToString(salt) + hex.EncodeToString(mac.Sum(nil)[:saltSize])
 }
 
 // IsNamedBy tells a damaged file of a member from one of another wiki. It proves nothing.
-func IsNamedBy(name string, writer storage.NodeID) bool {
+func IsNamedBy(name string, writer format.NodeID) bool {
 	raw, _ := hex.DecodeString(name)
 	return isName(name) && name == nameOf(writer, raw[:saltSize])
 }

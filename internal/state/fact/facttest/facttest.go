@@ -9,7 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/state/fact"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Map is safe for concurrent use. The zero value is empty.
@@ -18,20 +18,20 @@ type Map struct {
 
 	mu      sync.Mutex
 	entries []fact.Entry
-	hidden  map[storage.NodeID]bool
+	hidden  map[format.NodeID]bool
 	sets    int
 }
 
 // At returns the map as a node sees it.
-func (m *Map) At(node storage.NodeID) fact.Kind { return view{m, node} }
+func (m *Map) At(node format.NodeID) fact.Kind { return view{m, node} }
 
 // Hide makes a node unreachable for the others, or reachable again.
-func (m *Map) Hide(node storage.NodeID, hidden bool) {
+func (m *Map) Hide(node format.NodeID, hidden bool) {
 	defer m.changed.Notify()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.hidden == nil {
-		m.hidden = map[storage.NodeID]bool{}
+		m.hidden = map[format.NodeID]bool{}
 	}
 	m.hidden[node] = hidden
 }
@@ -45,7 +45,7 @@ func (m *Map) Sets() int {
 
 type view struct {
 	*Map
-	self storage.NodeID
+	self format.NodeID
 }
 
 func (v view) Changed() <-chan struct{} { return v.changed.Changed() }

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/jsonline"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Stream names the protocol: the node that is asked sends one line, a JSON array of [Copy].
@@ -40,14 +40,14 @@ func Folder(dir, prefix string) Copy { return Copy{fmt.Sprintf("the synced folde
 
 // Mesh leads to the other members.
 type Mesh interface {
-	CountedMembers() []storage.NodeID
-	NameOf(node storage.NodeID) string
-	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
+	CountedMembers() []format.NodeID
+	NameOf(node format.NodeID) string
+	OpenStream(ctx context.Context, node format.NodeID, name string) (net.Conn, error)
 }
 
 // Survey knows this node's copies, and asks for those of others.
 type Survey struct {
-	Self storage.NodeID
+	Self format.NodeID
 	Own  []Copy
 	Mesh Mesh
 	// IsEmpty reports whether no page has a name or lies below it.
@@ -55,7 +55,7 @@ type Survey struct {
 }
 
 // Serve responds to another node, and closes the stream.
-func (s Survey) Serve(_ storage.NodeID, conn net.Conn) {
+func (s Survey) Serve(_ format.NodeID, conn net.Conn) {
 	defer conn.Close()
 	if conn.SetDeadline(time.Now().Add(responseTime)) == nil {
 		_ = jsonline.Send(jsonline.New(conn), s.Own) // the asking node reports a failure
@@ -64,7 +64,7 @@ func (s Survey) Serve(_ storage.NodeID, conn net.Conn) {
 
 // Warnings says where a new rule for a folder has no effect. It waits at most three seconds.
 func (s Survey) Warnings(ctx context.Context, folder string) []string {
-	warnings := s.fromEach(func(node storage.NodeID) []string { return s.warningsAbout(ctx, node, folder) })
+	warnings := s.fromEach(func(node format.NodeID) []string { return s.warningsAbout(ctx, node, folder) })
 	if folder != "" && s.IsEmpty(folder) {
 		warnings = append(warnings, fmt.Sprintf("there is no page in %s yet; capitals count", folder))
 	}
@@ -73,7 +73,7 @@ func (s Survey) Warnings(ctx context.Context, folder string) []string {
 
 // All describes the copies of the members that respond within three seconds.
 func (s Survey) All(ctx context.Context) []string {
-	return s.fromEach(func(node storage.NodeID) (described []string) {
+	return s.fromEach(func(node format.NodeID) (described []string) {
 		all, _ := s.ask(ctx, node)
 		for _, c := range all {
 			described = append(described, fmt.Sprintf("%s (%s)", c.What, s.Mesh.NameOf(node)))
@@ -83,7 +83,7 @@ func (s Survey) All(ctx context.Context) []string {
 }
 
 // fromEach asks all members at once.
-func (s Survey) fromEach(ask func(storage.NodeID) []string) []string {
+func (s Survey) fromEach(ask func(format.NodeID) []string) []string {
 	members := s.Mesh.CountedMembers()
 	byMember := make([][]string, len(members))
 	var asking sync.WaitGroup
@@ -94,7 +94,7 @@ func (s Survey) fromEach(ask func(storage.NodeID) []string) []string {
 	return slices.Concat(byMember...)
 }
 
-func (s Survey) warningsAbout(ctx context.Context, node storage.NodeID, folder string) (warnings []string) {
+func (s Survey) warningsAbout(ctx context.Context, node format.NodeID, folder string) (warnings []string) {
 	name := cmp.Or(s.Mesh.NameOf(node), node.Short())
 	all, err := s.ask(ctx, node)
 	if err != nil {
@@ -108,7 +108,7 @@ func (s Survey) warningsAbout(ctx context.Context, node storage.NodeID, folder s
 	return warnings
 }
 
-func (s Survey) ask(ctx context.Context, node storage.NodeID) ([]Copy, error) {
+func (s Survey) ask(ctx context.Context, node format.NodeID) ([]Copy, error) {
 	if node == s.Self {
 		return s.Own, nil
 	}

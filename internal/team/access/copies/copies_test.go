@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // peer is the other end of a stream. A nil peer is unreachable.
@@ -20,16 +20,16 @@ type peer func(net.Conn)
 // fakeMesh has this node, "a", and its peers "b", "c" and so on.
 type fakeMesh []peer
 
-func (m fakeMesh) CountedMembers() (all []storage.NodeID) {
+func (m fakeMesh) CountedMembers() (all []format.NodeID) {
 	for i := range len(m) + 1 {
-		all = append(all, storage.NodeID{byte(i)})
+		all = append(all, format.NodeID{byte(i)})
 	}
 	return all
 }
 
-func (fakeMesh) NameOf(node storage.NodeID) string { return string(rune('a' + node[0])) }
+func (fakeMesh) NameOf(node format.NodeID) string { return string(rune('a' + node[0])) }
 
-func (m fakeMesh) OpenStream(_ context.Context, node storage.NodeID, name string) (net.Conn, error) {
+func (m fakeMesh) OpenStream(_ context.Context, node format.NodeID, name string) (net.Conn, error) {
 	serve := m[node[0]-1]
 	if serve == nil || name != "erwik-copies" {
 		return nil, errors.New("unreachable")
@@ -58,7 +58,7 @@ func TestBytesOnTheWire(t *testing.T) {
 	own := []Copy{Mirror("https://ann:p@ss@git.example/wiki.git"), Folder("/srv/hr", "HR")}
 	for want, s := range map[string]Survey{onTheWire: {Own: own}, "null\n": {}} {
 		near, far := net.Pipe()
-		go s.Serve(storage.NodeID{}, far)
+		go s.Serve(format.NodeID{}, far)
 		got, err := io.ReadAll(near)
 		if err != nil || string(got) != want {
 			t.Errorf("got %q, %v, want %q", got, err, want)
@@ -111,7 +111,7 @@ func TestFailingPeersAreNamedWithinThreeSeconds(t *testing.T) {
 func TestServeGivesUpOnAPeerThatDoesNotRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		near, far := net.Pipe()
-		Survey{}.Serve(storage.NodeID{}, far)
+		Survey{}.Serve(format.NodeID{}, far)
 		if _, err := near.Read(make([]byte, 1)); err != io.EOF {
 			t.Error(err)
 		}

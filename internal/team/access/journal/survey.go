@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/jsonline"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Stream names the protocol: one line of JSON with a request, and one with the response.
@@ -36,14 +36,14 @@ type response struct {
 
 // Mesh leads to the other members.
 type Mesh interface {
-	CountedMembers() []storage.NodeID
-	NameOf(node storage.NodeID) string
-	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
+	CountedMembers() []format.NodeID
+	NameOf(node format.NodeID) string
+	OpenStream(ctx context.Context, node format.NodeID, name string) (net.Conn, error)
 }
 
 // Survey asks the journals of all members. Each of its calls waits at most three seconds.
 type Survey struct {
-	Self storage.NodeID
+	Self format.NodeID
 	Own  *Journal
 	Mesh Mesh
 }
@@ -61,7 +61,7 @@ type Found struct {
 }
 
 // Serve responds to another node, and closes the stream. That node reports a failure.
-func (s Survey) Serve(_ storage.NodeID, conn net.Conn) {
+func (s Survey) Serve(_ format.NodeID, conn net.Conn) {
 	defer conn.Close()
 	if err := conn.SetDeadline(time.Now().Add(responseTime)); err != nil {
 		return
@@ -121,7 +121,7 @@ func report(replies []reply) (r Report) {
 }
 
 func (s Survey) askAll(ctx context.Context, r request) []reply {
-	others := slices.DeleteFunc(s.Mesh.CountedMembers(), func(node storage.NodeID) bool { return node == s.Self })
+	others := slices.DeleteFunc(s.Mesh.CountedMembers(), func(node format.NodeID) bool { return node == s.Self })
 	replies := make([]reply, len(others))
 	own := reply{response: s.respond(r), node: s.nameOf(s.Self)}
 	var asking sync.WaitGroup
@@ -135,9 +135,9 @@ func (s Survey) askAll(ctx context.Context, r request) []reply {
 	return append(replies, own)
 }
 
-func (s Survey) nameOf(node storage.NodeID) string { return cmp.Or(s.Mesh.NameOf(node), node.Short()) }
+func (s Survey) nameOf(node format.NodeID) string { return cmp.Or(s.Mesh.NameOf(node), node.Short()) }
 
-func (s Survey) ask(ctx context.Context, node storage.NodeID, r request) (response, error) {
+func (s Survey) ask(ctx context.Context, node format.NodeID, r request) (response, error) {
 	ctx, cancel := context.WithTimeout(ctx, responseTime)
 	defer cancel()
 	conn, err := s.Mesh.OpenStream(ctx, node, Stream)

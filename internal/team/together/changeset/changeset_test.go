@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func applied(t *testing.T, text string, sets ...Set) string {
@@ -62,7 +62,7 @@ func TestRefusesWhatSavingWouldAlter(t *testing.T) {
 		"beyond the end":      {{From: 4, To: 4, Insert: "x"}},
 		"out of order":        {{From: 1, To: 1, Insert: "x"}, {Insert: "y"}},
 		"negative":            {{From: -1}},
-		"too long":            {{Insert: strings.Repeat("x", storage.MaxContent)}},
+		"too long":            {{Insert: strings.Repeat("x", format.MaxContent)}},
 	} {
 		if err := NewText("a😀").Check(s); !errors.Is(err, ErrInvalid) {
 			t.Errorf("%s: %v", title, err)

@@ -8,7 +8,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // maxChanges bounds the changes of a set, and so the work of transforming it.
@@ -40,7 +40,7 @@ func (s Set) CheckOrder() error {
 	}
 	end := 0
 	for _, c := range s {
-		if c.From < end || c.To < c.From || c.To > storage.MaxContent {
+		if c.From < end || c.To < c.From || c.To > format.MaxContent {
 			return fmt.Errorf("%w: the range from %d to %d is out of order", ErrInvalid, c.From, c.To)
 		}
 		end = c.To
@@ -67,8 +67,8 @@ func (t *Text) Check(s Set) error {
 		}
 		bytes += len(c.Insert) - t.bytesOf(c.From, c.To)
 	}
-	if bytes > storage.MaxContent {
-		return fmt.Errorf("%w: the page would have %d bytes, and may have %d", ErrInvalid, bytes, storage.MaxContent)
+	if bytes > format.MaxContent {
+		return fmt.Errorf("%w: the page would have %d bytes, and may have %d", ErrInvalid, bytes, format.MaxContent)
 	}
 	return nil
 }

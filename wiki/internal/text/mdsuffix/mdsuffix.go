@@ -5,19 +5,19 @@ package mdsuffix
 import (
 	"strings"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Has reports whether a name has the ending of a page's file, in any capitals.
 func Has(name string) bool {
-	at := len(name) - len(storage.PageSuffix)
-	return at > 0 && strings.EqualFold(name[at:], storage.PageSuffix)
+	at := len(name) - len(format.PageSuffix)
+	return at > 0 && strings.EqualFold(name[at:], format.PageSuffix)
 }
 
 // Trim returns a name without that ending.
 func Trim(name string) string {
 	if Has(name) {
-		return name[:len(name)-len(storage.PageSuffix)]
+		return name[:len(name)-len(format.PageSuffix)]
 	}
 	return name
 }

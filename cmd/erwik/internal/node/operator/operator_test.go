@@ -2,35 +2,11 @@ package operator
 
 import (
 	"net/http"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
-	"github.com/erwik/erwik/storage/datadir"
 )
-
-func TestKeyIsMadeOnce(t *testing.T) {
-	dir := t.TempDir()
-	made, err := Key(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	again, err := Key(dir)
-	if err != nil || again != made {
-		t.Errorf("the second start has the key %q, the first %q: %v", again, made, err)
-	}
-
-	err = os.WriteFile(filepath.Join(dir, datadir.OperatorKeyName), []byte("short\n"), 0o600)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, err = Key(dir)
-	if err == nil {
-		t.Error("a damaged key is accepted or replaced")
-	}
-}
 
 func TestVisitorsAreRefused(t *testing.T) {
 	routes := new(Node).Routes()

@@ -1,4 +1,6 @@
-package operator
+// Package operatorkey reads and creates the operator key of a data directory. Every command may need that key, so
+// this package imports neither the wiki nor the store.
+package operatorkey
 
 import (
 	"crypto/rand"
@@ -11,9 +13,9 @@ import (
 	"github.com/erwik/erwik/storage/datadir"
 )
 
-// Key reads the operator key, or creates it.
-func Key(dir string) (string, error) {
-	key, err := ReadKey(dir)
+// ReadOrCreate reads the operator key, or creates it.
+func ReadOrCreate(dir string) (string, error) {
+	key, err := Read(dir)
 	if !errors.Is(err, os.ErrNotExist) {
 		return key, err
 	}
@@ -24,8 +26,8 @@ func Key(dir string) (string, error) {
 	return key, nil
 }
 
-// ReadKey returns the operator key of the node with this data directory.
-func ReadKey(dir string) (string, error) {
+// Read returns the operator key of the node with this data directory.
+func Read(dir string) (string, error) {
 	path := filepath.Join(dir, datadir.OperatorKeyName)
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -1,0 +1,30 @@
+package operatorkey
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/erwik/erwik/storage/datadir"
+)
+
+func TestKeyIsMadeOnce(t *testing.T) {
+	dir := t.TempDir()
+	made, err := ReadOrCreate(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, err := ReadOrCreate(dir)
+	if err != nil || again != made {
+		t.Errorf("the second start has the key %q, the first %q: %v", again, made, err)
+	}
+
+	err = os.WriteFile(filepath.Join(dir, datadir.OperatorKeyName), []byte("short\n"), 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = ReadOrCreate(dir)
+	if err == nil {
+		t.Error("a damaged key is accepted or replaced")
+	}
+}
