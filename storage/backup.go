@@ -119,7 +119,7 @@ func (s *Store) BackupWith(ctx context.Context, w io.Writer, supplement Suppleme
 func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFunc) error {
 	about := description{Backup: Backup{Node: s.self, Time: s.cfg.Clock().UTC().Truncate(time.Second), Members: len(s.Members())}}
 	s.mu.Lock()
-	snapshot, c := s.db.NewSnapshot(), s.mu.counters
+	snapshot, c := pebbleOf(s.db).NewSnapshot(), s.mu.counters
 	about.Incomplete = s.files.incomplete
 	s.mu.Unlock()
 	defer snapshot.Close()
@@ -136,7 +136,7 @@ func (s *Store) backup(ctx context.Context, w io.Writer, supplement SupplementFu
 	if err != nil {
 		return err
 	}
-	chunks, err := s.backupDatabase(ctx, out, snapshot)
+	chunks, err := backupDatabase(ctx, s, out, snapshot)
 	if err != nil {
 		return err
 	}
@@ -233,7 +233,7 @@ func (s *Store) backupFile(out *archive.Writer, name string) error {
 }
 
 // backupDatabase adds all keys, and returns the chunks that the commits name, each with the arrival of one.
-func (s *Store) backupDatabase(ctx context.Context, out *archive.Writer, snapshot *pebble.Snapshot) (map[ChunkID]uint64, error) {
+func backupDatabase(ctx context.Context, s *Store, out *archive.Writer, snapshot *pebble.Snapshot) (map[ChunkID]uint64, error) {
 	it, err := snapshot.NewIter(nil)
 	if err != nil {
 		return nil, s.db.wrapError(err)

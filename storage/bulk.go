@@ -213,7 +213,7 @@ func (s *Store) ingestRun(ctx context.Context, tables *runTables) error {
 	if err := tables.writeBatch(t.batch); err != nil {
 		return fmt.Errorf("%w: %w", errNoTables, err)
 	}
-	return t.applyWith(func() error { return s.db.Ingest(context.WithoutCancel(ctx), tables.paths) })
+	return t.applyWith(func() error { return pebbleOf(s.db).Ingest(context.WithoutCancel(ctx), tables.paths) })
 }
 
 // addRegular adds a verified commit, if it is regular. Otherwise the tx must be dropped.

@@ -113,7 +113,7 @@ func mustBulk(t testing.TB, s *Store, deltas []Delta, want int) {
 func allKeys(t testing.TB, s *Store) map[string]string {
 	t.Helper()
 	keys := map[string]string{}
-	it, err := s.db.NewIter(nil)
+	it, err := pebbleOf(s.db).NewIter(nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -109,8 +109,8 @@ func (t *runTables) refuse(index int) {
 	t.irregular = append(t.irregular, index)
 }
 
-// create begins a table. Closing the writer syncs it.
-func (t *runTables) create() (*sstable.Writer, error) {
+// createTable begins a table. Closing the writer syncs it.
+func createTable(t *runTables) (*sstable.Writer, error) {
 	dir := filepath.Join(t.s.cfg.Dir, incomingName)
 	if err := t.s.fs.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -123,7 +123,7 @@ func (t *runTables) create() (*sstable.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sstable.NewWriter(objstorageprovider.NewFileWritable(f), t.s.db.tableOptions), nil
+	return sstable.NewWriter(objstorageprovider.NewFileWritable(f), tableOptionsOf(t.s.db)), nil
 }
 
 // change is what a batch does to a key.
@@ -135,7 +135,7 @@ type change struct {
 
 // writeBatch writes the last change of each key of a batch. The keys before those of pages need a table of their
 // own, because tables must not overlap.
-func (t *runTables) writeBatch(batch *pebble.Batch) error {
+func (t *runTables) writeBatch(batch pebbleBatch) error {
 	changes := make([]change, 0, batch.Count())
 	for reader := batch.Reader(); ; {
 		kind, key, value, ok, err := reader.Next()
@@ -165,7 +165,7 @@ func (t *runTables) writeBatch(batch *pebble.Batch) error {
 }
 
 func (t *runTables) writeChanges(changes []change) error {
-	table, err := t.create()
+	table, err := createTable(t)
 	if err != nil {
 		return err
 	}
@@ -193,7 +193,7 @@ type pageWriter struct {
 
 func (w *pageWriter) writeTable(ctx context.Context, pages [][]int) (err error) {
 	if !w.tables.overtaken() {
-		if w.table, err = w.tables.create(); err != nil {
+		if w.table, err = createTable(w.tables); err != nil {
 			return err
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	cockroach "github.com/cockroachdb/errors"
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/lib/errno"
@@ -32,12 +31,12 @@ const (
 // It applies no rule: it returns invalid, revoked and hidden commits as they are stored.
 //
 // Invariants:
-//  1. DB is replaced only before the store is shared between goroutines. Reads need no lock of the store.
-//  2. A call from outside the package uses DB only between beginCall and endCall, because a closed Pebble panics.
+//  1. handle is replaced only before the store is shared between goroutines. Reads need no lock of the store.
+//  2. A call from outside the package uses handle only between beginCall and endCall, because a closed Pebble panics.
 //  3. Corruption that Pebble reports is recorded in damage, so that it leads to a repair.
 //  4. Only putState and awaitSync take the write lock, and only to record a failed write.
 type database struct {
-	*pebble.DB
+	handle any // see pebbleOf
 
 	dir    *directory
 	write  *writeLock
@@ -46,11 +45,11 @@ type database struct {
 	calls  callCounter
 	damage damageLog
 
-	// open replaces these fields, together with DB.
+	// open replaces these fields, together with handle.
 	heads        *headsCache
 	paced        *engine.PacedFS
-	tableOptions sstable.WriterOptions // for tables that the database ingests
-	fileNames    string                // of Pebble's own files, for errors
+	tableOptions any    // see tableOptionsOf
+	fileNames    string // of Pebble's own files, for errors
 }
 
 // newDatabase returns an unopened database in dir. cfg supplies the logger and the callbacks for failure and damage.
@@ -126,7 +125,7 @@ func (db *database) open(name string) error {
 		}
 		return fmt.Errorf("%w (%s)", err, files)
 	}
-	db.DB, db.fileNames, db.heads = opened, files, newHeadsCache()
+	db.handle, db.fileNames, db.heads = opened, files, newHeadsCache()
 	db.paced = paced
 	opts.EnsureDefaults()
 	db.tableOptions = opts.MakeWriterOptions(0, opened.TableFormat())

@@ -25,7 +25,7 @@ func (db *database) get(key []byte) ([]byte, error) {
 // scan calls fn for each key that begins with prefix, in ascending order. fn gets the key without the prefix; key and
 // value are valid only until fn returns. An error of fn ends the scan, and is returned.
 func (db *database) scan(prefix []byte, fn func(key, value []byte) error) error {
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
+	it, err := newIterator(db, prefix, keyAfter(prefix))
 	if err != nil {
 		return db.wrapError(err)
 	}

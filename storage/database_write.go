@@ -40,7 +40,7 @@ func (db *database) create() error {
 
 // commitUnsynced applies batch without waiting for the disk, so a crash may lose it. It is for changes that can be
 // computed again, or that the caller flushes later. An empty batch writes nothing. The caller closes batch.
-func (db *database) commitUnsynced(batch *pebble.Batch) error {
+func (db *database) commitUnsynced(batch pebbleBatch) error {
 	if batch.Empty() {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (db *database) commitUnsynced(batch *pebble.Batch) error {
 
 // awaitSync waits until batch, which was applied with ApplyNoSyncWait, is on the disk. If the sync fails, it ends all
 // writing and returns ErrPoisoned. The caller must not hold the write lock.
-func (db *database) awaitSync(batch *pebble.Batch) error {
+func (db *database) awaitSync(batch pebbleBatch) error {
 	err := batch.SyncWait()
 	if err == nil {
 		return nil

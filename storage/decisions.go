@@ -8,8 +8,6 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -219,7 +217,7 @@ func (s *Store) Folders(path string) (names []string, err error) {
 	}
 	defer s.db.endCall()
 	from := pathKey(nil, keyPage, path)
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: keyAfter(from)})
+	it, err := newIterator(s.db, from, keyAfter(from))
 	if err != nil {
 		return nil, s.db.wrapError(err)
 	}

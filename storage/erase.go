@@ -31,7 +31,7 @@ func stubOf(c *Commit) *Commit {
 // stubbing is one call of [Store.Erase].
 type stubbing struct {
 	s      *Store
-	batch  *pebble.Batch
+	batch  pebbleBatch
 	stubs  []*Commit
 	files  map[uint64]bool  // the arrivals of those that name chunks
 	chunks map[ChunkID]bool // which those name

@@ -83,7 +83,7 @@ func wantErased(t testing.TB, s *Store, commits ...Hash) {
 }
 
 func TestPurgeLeavesNoByte(t *testing.T) {
-	sink := func(s *Store) error { return s.db.Compact(t.Context(), []byte{0}, []byte{0xff}, false) }
+	sink := func(s *Store) error { return pebbleOf(s.db).Compact(t.Context(), []byte{0}, []byte{0xff}, false) }
 	for name, erase := range map[string]func(*Store, []Hash) error{
 		"in a log":   func(s *Store, all []Hash) error { return s.Erase(t.Context(), all) },
 		"in a table": func(s *Store, all []Hash) error { return errors.Join(sink(s), s.Erase(t.Context(), all)) },
@@ -91,7 +91,7 @@ func TestPurgeLeavesNoByte(t *testing.T) {
 			return errors.Join(s.db.Flush(), s.db.Flush(), s.db.Flush(), s.Erase(t.Context(), all))
 		},
 		"in the last level with its deletion": func(s *Store, all []Hash) error {
-			snapshot := s.db.NewSnapshot()
+			snapshot := pebbleOf(s.db).NewSnapshot()
 			return errors.Join(s.Erase(t.Context(), all), sink(s), snapshot.Close())
 		},
 	} {

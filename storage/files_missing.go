@@ -69,7 +69,7 @@ func (f *fileStore) missingChunks(after MissingChunk, limit int) ([]MissingChunk
 		return nil, ErrClosed
 	}
 	defer f.db.endCall()
-	it, err := f.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keyMissingChunk}, UpperBound: []byte{keyMissingChunk + 1}})
+	it, err := newIterator(f.db, []byte{keyMissingChunk}, []byte{keyMissingChunk + 1})
 	if err != nil {
 		return nil, f.db.wrapError(err)
 	}
@@ -188,7 +188,7 @@ func (f *fileStore) countIncomplete() error {
 
 // deleteMissing adds to batch the deletion of both keys that list m as missing: the key by commit, and the key by
 // chunk.
-func deleteMissing(batch *pebble.Batch, m MissingChunk) error {
+func deleteMissing(batch pebbleBatch, m MissingChunk) error {
 	return errors.Join(
 		batch.Delete(missingChunkKey(nil, m.Arrival, m.Index), nil),
 		batch.Delete(missingByChunkKey(nil, m.ID, m.Arrival, m.Index), nil))
@@ -289,7 +289,7 @@ func lostContentKey(h Hash) []byte {
 // writeMissingChunks finds the chunks in the manifest m that are not on the disk, and returns their number. For each
 // one it adds keys to batch that queue the chunk for fetching. arrival is the local serial number of the file's commit.
 // The caller holds the write lock, and updates the count of incomplete files.
-func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival uint64) (missing int, err error) {
+func (f *fileStore) writeMissingChunks(batch pebbleBatch, m *Manifest, arrival uint64) (missing int, err error) {
 	var key [64]byte
 	var value [len(ChunkID{}) + 4]byte
 	for i, id := range m.Chunks {
@@ -309,7 +309,7 @@ func (f *fileStore) writeMissingChunks(batch *pebble.Batch, m *Manifest, arrival
 // dropMissingChunks ends the fetching of files that are being erased; arrivals has the local serial numbers of their
 // commits. It adds to batch the deletion of all entries for their missing chunks, and returns how many of the files had
 // any. The caller holds the write lock.
-func (f *fileStore) dropMissingChunks(batch *pebble.Batch, arrivals map[uint64]bool) (int, error) {
+func (f *fileStore) dropMissingChunks(batch pebbleBatch, arrivals map[uint64]bool) (int, error) {
 	incomplete := map[uint64]bool{}
 	for arrival := range arrivals {
 		prefix := missingChunkKey(nil, arrival, 0)[:9]

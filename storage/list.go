@@ -32,7 +32,7 @@ func (s *Store) revisions(path string, before uint64, limit int, revoked bool) (
 	if before == 0 {
 		before = ^uint64(0)
 	}
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: pageKey(nil, path, partEntry, 0), UpperBound: pageKey(nil, path, partEntry, before)})
+	it, err := newIterator(s.db, pageKey(nil, path, partEntry, 0), pageKey(nil, path, partEntry, before))
 	if err != nil {
 		return nil, s.db.wrapError(err)
 	}
@@ -78,7 +78,7 @@ func (s *Store) Recent(before uint64, limit int) ([]Revision, error) {
 	if before != 0 {
 		upper = arrivalKey(nil, before)
 	}
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: arrivalKey(nil, 0), UpperBound: upper})
+	it, err := newIterator(s.db, arrivalKey(nil, 0), upper)
 	if err != nil {
 		return nil, s.db.wrapError(err)
 	}
@@ -127,7 +127,7 @@ func (s *Store) listPaths(prefix byte, below, after string, limit int) ([]PathHe
 	if after >= below && after != "" {
 		lower = append(pathKey(nil, prefix, after), 0)
 	}
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := newIterator(s.db, lower, upper)
 	if err != nil {
 		return nil, s.db.wrapError(err)
 	}
@@ -173,7 +173,7 @@ func (s *Store) NewestPaths(prefix string, before uint64, fn func(PathHeads) (mo
 	if before != 0 {
 		upper = arrivalKey(nil, before)
 	}
-	now := s.db.NewSnapshot()
+	now := pebbleOf(s.db).NewSnapshot()
 	defer now.Close()
 	it, err := now.NewIter(&pebble.IterOptions{LowerBound: arrivalKey(nil, 0), UpperBound: upper})
 	if err != nil {
@@ -247,7 +247,7 @@ func (s *Store) Arrivals(after uint64, limit int) (all []Arrival, next uint64, e
 	if after >= last {
 		return nil, after, nil
 	}
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: arrivalKey(nil, after+1), UpperBound: arrivalKey(nil, last+1)})
+	it, err := newIterator(s.db, arrivalKey(nil, after+1), arrivalKey(nil, last+1))
 	if err != nil {
 		return nil, 0, s.db.wrapError(err)
 	}

@@ -8,8 +8,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -154,7 +152,7 @@ func (t *tx) recheckCommit(at logIndex, revoked bool, paths map[string]bool) err
 // descendant. For example, in the history A, B, C, hiding B and C makes A the head, but hiding only B leaves C the only
 // head.
 func (t *tx) recomputeHeads(path string) (err error) {
-	it, err := t.s.db.NewIter(&pebble.IterOptions{LowerBound: pageKey(nil, path, partEntry, 0), UpperBound: pageKey(nil, path, partEntry, ^uint64(0))})
+	it, err := newIterator(t.s.db, pageKey(nil, path, partEntry, 0), pageKey(nil, path, partEntry, ^uint64(0)))
 	if err != nil {
 		return t.s.db.wrapError(err)
 	}

@@ -87,7 +87,7 @@ func (s *Store) purgeCopies(context.Context) error {
 }
 
 func (s *Store) purgeTables(ctx context.Context) error {
-	err := awaitReaders(ctx, func() (bool, error) { return s.db.Metrics().Snapshots.Count == 0, nil })
+	err := awaitReaders(ctx, func() (bool, error) { return pebbleOf(s.db).Metrics().Snapshots.Count == 0, nil })
 	if err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (s *Store) purgeTables(ctx context.Context) error {
 		return err
 	}
 	for _, r := range ranges {
-		if err := s.db.Compact(ctx, r.Start, r.End, false); err != nil {
+		if err := pebbleOf(s.db).Compact(ctx, r.Start, r.End, false); err != nil {
 			return s.db.wrapError(err)
 		}
 	}
@@ -150,7 +150,7 @@ func (db *database) awaitOldTables(ctx context.Context) error {
 		return err
 	}
 	return awaitReaders(ctx, func() (bool, error) {
-		levels, err := db.SSTables()
+		levels, err := pebbleOf(db).SSTables()
 		if err != nil {
 			return false, db.wrapError(err)
 		}
@@ -180,7 +180,7 @@ func (db *database) purgeLogs(ctx context.Context) error {
 // awaitFlush makes Pebble write its memtable to a table, which also begins a new write-ahead log. It waits until that
 // is done, or returns the error of ctx.
 func (db *database) awaitFlush(ctx context.Context) error {
-	flushed, err := db.AsyncFlush()
+	flushed, err := pebbleOf(db).AsyncFlush()
 	if err != nil {
 		return db.wrapError(err)
 	}

@@ -174,7 +174,7 @@ func (s *Store) eachArrival(spans []Span, fn func(arrival uint64) (more bool)) (
 		if !found || span.After >= span.UpTo {
 			continue
 		}
-		entries, err := s.db.NewIter(&pebble.IterOptions{LowerBound: logKey(nil, l.number, span.After+1), UpperBound: logKey(nil, l.number, span.UpTo+1)})
+		entries, err := newIterator(s.db, logKey(nil, l.number, span.After+1), logKey(nil, l.number, span.UpTo+1))
 		if err != nil {
 			return s.db.wrapError(err)
 		}

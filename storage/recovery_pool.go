@@ -11,8 +11,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -173,7 +171,7 @@ func (c *membersCopy) save() {
 // restoreMembersCopy completes a repair from the spare copy in the file "pool" in dir. It adds to the repair's findings
 // which nodes were members, and which never were. Values that other packages had stored go to batch, unless the damaged
 // database still had them. A missing or damaged file is no error; a damaged one is mentioned in the report.
-func (f *repairResult) restoreMembersCopy(dir *directory, batch *pebble.Batch) error {
+func (f *repairResult) restoreMembersCopy(dir *directory, batch pebbleBatch) error {
 	b, err := datadir.ReadUpTo(dir.fs, filepath.Join(dir.path, membersCopyName), maxMembersCopy)
 	if err != nil {
 		return nil // there may be no such file

@@ -127,7 +127,7 @@ func TestRepairAfterBackup(t *testing.T) {
 	fs := vfs.NewMem()
 	s := openTest(t, fs, "a")
 	first := mustSave(t, s, page("P.md", "one"))[0]
-	snapshot := s.db.NewSnapshot()
+	snapshot := pebbleOf(s.db).NewSnapshot()
 	mustSave(t, s, page("P.md", "two", first.Hash))
 	noError(t, s.db.Flush())
 	noError(t, snapshot.Close())

@@ -302,7 +302,7 @@ func (sc *scrubber) checkIndex(p *scrubPosition) {
 	if p.key != "" {
 		lower = []byte(p.key)
 	}
-	it, err := sc.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: []byte{0xff}})
+	it, err := newIterator(sc.db, lower, []byte{0xff})
 	if err == nil {
 		keys, size, ok := 0, 0, it.First()
 		for ; ok && keys < scrubKeys && size < scrubBytes; keys++ {

@@ -187,7 +187,7 @@ func TestScrubReadsTheManifest(t *testing.T) {
 	if what := s.Damage().What; !strings.Contains(what, about.ManifestFilename) {
 		t.Errorf("the reported damage is %q", what)
 	}
-	if n := s.db.Metrics().Levels[0].TablesCount + s.db.Metrics().Levels[6].TablesCount; n == 0 {
+	if n := pebbleOf(s.db).Metrics().Levels[0].TablesCount + pebbleOf(s.db).Metrics().Levels[6].TablesCount; n == 0 {
 		t.Error("nothing was made a table")
 	}
 	want := s.Stats()

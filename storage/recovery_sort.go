@@ -61,7 +61,7 @@ func (db *database) sortEntries(dir string, found *repairResult) error {
 // which fills a temporary database that sorts them. f keeps the length of each commit log, the admissions of nodes to
 // the mesh, and the newest version of local data such as [State] values. Everything else is dropped, because the repair
 // rebuilds it.
-func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
+func (f *repairResult) collect(batch pebbleBatch, e recovery.Entry) error {
 	if len(e.Key) == 0 {
 		return nil
 	}
@@ -96,7 +96,7 @@ func (f *repairResult) collect(batch *pebble.Batch, e recovery.Entry) error {
 // repair's temporary database. A header also gets a key that sorts in the order in which this node got the commits. The
 // header of an erased commit is kept under a separate key, so that an older version from an obsolete file cannot
 // overwrite it and bring the content back. Deleted keys are ignored.
-func collectCommit(batch *pebble.Batch, e recovery.Entry) error {
+func collectCommit(batch pebbleBatch, e recovery.Entry) error {
 	rest := e.Key[1:]
 	if len(rest) < 10 || e.Deleted {
 		return nil

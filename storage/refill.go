@@ -55,7 +55,7 @@ func (s *Store) completeStubs(contents map[Hash][]byte) (records []Record, size 
 }
 
 // applyRefill writes the batch without waiting for the disk.
-func (s *Store) applyRefill(batch *pebble.Batch, records []Record) error {
+func (s *Store) applyRefill(batch pebbleBatch, records []Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t := s.beginIn(batch, 0)

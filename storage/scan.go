@@ -20,7 +20,7 @@ func (s *Store) Scan(ctx context.Context, want func(*Commit) bool, fn func(r Rev
 		return ErrClosed
 	}
 	defer s.db.endCall()
-	entries, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keyPage}, UpperBound: []byte{keyPage + 1}})
+	entries, err := newIterator(s.db, []byte{keyPage}, []byte{keyPage + 1})
 	if err != nil {
 		return s.db.wrapError(err)
 	}
@@ -41,7 +41,7 @@ func (s *Store) Scan(ctx context.Context, want func(*Commit) bool, fn func(r Rev
 		}
 		c, err := format.ParseEntry(entries.Value())
 		if err == nil && want(c) {
-			err = s.visit(c, binary.BigEndian.Uint64(key[len(key)-8:]), contents, fn)
+			err = visitEntry(s, c, binary.BigEndian.Uint64(key[len(key)-8:]), contents, fn)
 		}
 		if err != nil {
 			return err
@@ -51,8 +51,8 @@ func (s *Store) Scan(ctx context.Context, want func(*Commit) bool, fn func(r Rev
 	return ctx.Err()
 }
 
-// visit completes a log entry for Scan.
-func (s *Store) visit(c *Commit, arrival uint64, contents *pebble.Iterator, fn func(Revision, []byte) error) error {
+// visitEntry completes a log entry for Scan.
+func visitEntry(s *Store, c *Commit, arrival uint64, contents *pebble.Iterator, fn func(Revision, []byte) error) error {
 	value, err := s.db.get(arrivalKey(nil, arrival))
 	if err != nil {
 		return fmt.Errorf("read arrival %d: %w", arrival, err)

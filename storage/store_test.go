@@ -427,14 +427,16 @@ func TestTablesAreCached(t *testing.T) {
 		c := mustSave(t, s, page(fmt.Sprintf("P%d.md", i), hex.EncodeToString(randomBytes(uint64(i), 30_000))))
 		first = append(first, c[0].Hash)
 	}
-	timing.Until(t, "the first memtables are tables", func() bool { return s.db.Metrics().Flush.Count > 0 && s.db.Metrics().Total().TablesCount > 0 })
+	timing.Until(t, "the first memtables are tables", func() bool {
+		return pebbleOf(s.db).Metrics().Flush.Count > 0 && pebbleOf(s.db).Metrics().Total().TablesCount > 0
+	})
 	misses := func() int64 {
 		for _, h := range first[:20] {
 			if _, err := s.Record(h); err != nil {
 				t.Fatal(err)
 			}
 		}
-		return s.db.Metrics().BlockCache.Misses
+		return pebbleOf(s.db).Metrics().BlockCache.Misses
 	}
 	// A compaction in between reads blocks too, and makes new tables.
 	timing.Eventually(t, "a second read needs no block from the disk", func() error {

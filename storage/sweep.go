@@ -128,7 +128,7 @@ func (w *window) content(h Hash) ([]byte, bool) {
 func (w *window) readAhead() (more bool, err error) {
 	w.buffer = w.buffer[:0]
 	w.parts = append(w.parts[:0], make([][2]int, len(w.arrivals))...)
-	entries, err := w.s.db.NewIter(nil)
+	entries, err := pebbleOf(w.s.db).NewIter(nil)
 	if err != nil {
 		return false, w.s.db.wrapError(err)
 	}

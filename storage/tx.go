@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -16,7 +14,7 @@ import (
 // be dropped. It is used under Store.mu.
 type tx struct {
 	s              *Store
-	batch          *pebble.Batch
+	batch          pebbleBatch
 	counters       counters
 	lognum         uint32
 	logs           map[LogID]logState
@@ -78,7 +76,7 @@ func (s *Store) beginMany(records []Record) *tx {
 	return t
 }
 
-func (s *Store) beginIn(batch *pebble.Batch, commits int) *tx {
+func (s *Store) beginIn(batch pebbleBatch, commits int) *tx {
 	return &tx{
 		s: s, batch: batch, counters: s.mu.counters, lognum: s.logs.lastNumber, committed: make([]Committed, 0, commits),
 		logs: make(map[LogID]logState, 1), heads: make(map[string][]Head, commits), added: make(map[Hash]commitInfo, commits),

@@ -8,7 +8,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // maxConnect bounds the CONNECT line of a dialer.
@@ -16,10 +16,10 @@ const maxConnect = 4 << 10
 
 // Accept connects conn to the embedded server, and returns when the link is down. The
 // caller has verified that peer is at the far end.
-func (h *Hub) Accept(peer storage.NodeID, conn net.Conn) error {
+func (h *Hub) Accept(peer format.NodeID, conn net.Conn) error {
 	l := newLink(h, peer, conn, true)
 	in := bufio.NewReaderSize(l.conn, maxConnect)
-	pipe, err := h.server.InProcessConn()
+	pipe, err := serverOf(h).InProcessConn()
 	if err != nil {
 		conn.Close()
 		return fmt.Errorf("connect to link server: %w", err)

@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // TestSecondConnectGivesNoRights: the password of the first CONNECT is not valid for
 // a second one.
 func TestSecondConnectGivesNoRights(t *testing.T) {
-	b, evil := newEnd(t, 2), storage.NodeID(bytes.Repeat([]byte{9}, 32))
+	b, evil := newEnd(t, 2), format.NodeID(bytes.Repeat([]byte{9}, 32))
 	victim := newEnd(t, 1)
 	connect(t, victim, b)
 	near, far := tcpPair(t)
@@ -37,7 +37,7 @@ func TestSecondConnectGivesNoRights(t *testing.T) {
 
 // TestSubscriptionsAreBounded: a neighbor cannot fill the memory with subscriptions.
 func TestSubscriptionsAreBounded(t *testing.T) {
-	b, evil := newEnd(t, 2), storage.NodeID(bytes.Repeat([]byte{9}, 32))
+	b, evil := newEnd(t, 2), format.NodeID(bytes.Repeat([]byte{9}, 32))
 	near, far := tcpPair(t)
 	go b.hub.Accept(evil, far)
 	fmt.Fprint(near, "CONNECT {}\r\n")
@@ -46,7 +46,7 @@ func TestSubscriptionsAreBounded(t *testing.T) {
 	}
 	fmt.Fprintf(near, "PUB e.%s 0\r\n\r\n", token(evil))
 	within(t, b.ups, "up of the neighbor")
-	if got := b.hub.server.NumSubscriptions(); got > 20 {
+	if got := serverOf(b.hub).NumSubscriptions(); got > 20 {
 		t.Errorf("the server holds %d subscriptions", got)
 	}
 }
@@ -57,7 +57,7 @@ func TestDialToASilentNeighborEnds(t *testing.T) {
 	near, _ := tcpPair(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- a.hub.Dial(ctx, storage.NodeID{2}, near) }()
+	go func() { ended <- a.hub.Dial(ctx, format.NodeID{2}, near) }()
 	cancel()
 	if err := within(t, ended, "end of the dial"); err == nil {
 		t.Error("there is a link")

@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const (
@@ -45,35 +45,35 @@ var ErrClosed = errors.New("link: closed")
 // Handler receives the events of links. Calls for one link are in order and do not
 // overlap.
 type Handler interface {
-	Up(peer storage.NodeID, rtt time.Duration, remote string)
-	Frame(peer storage.NodeID, frame []byte) // the handler owns the slice
-	Down(peer storage.NodeID, reason error)
+	Up(peer format.NodeID, rtt time.Duration, remote string)
+	Frame(peer format.NodeID, frame []byte) // the handler owns the slice
+	Down(peer format.NodeID, reason error)
 }
 
 // Hub holds the links of this node.
 type Hub struct {
-	self    storage.NodeID
+	self    format.NodeID
 	handler Handler
 	log     *slog.Logger
-	server  *server.Server
+	server  any // see serverOf
 	local   *nats.Conn
 
 	mu     sync.Mutex
-	links  map[storage.NodeID]*Link
-	tokens map[string]storage.NodeID // tokens of accepted links
-	passes map[string]string         // password → user; for a single CONNECT
+	links  map[format.NodeID]*Link
+	tokens map[string]format.NodeID // tokens of accepted links
+	passes map[string]string        // password → user; for a single CONNECT
 	closed bool
 	wg     sync.WaitGroup
 }
 
 // token returns the part of the NATS subjects that identifies the dialer.
-func token(id storage.NodeID) string { return id.String()[:tokenSize] }
+func token(id format.NodeID) string { return id.String()[:tokenSize] }
 
 // Open starts the embedded server.
-func Open(self storage.NodeID, handler Handler, log *slog.Logger) (*Hub, error) {
+func Open(self format.NodeID, handler Handler, log *slog.Logger) (*Hub, error) {
 	h := &Hub{
 		self: self, handler: handler, log: log,
-		links: make(map[storage.NodeID]*Link), tokens: make(map[string]storage.NodeID), passes: make(map[string]string),
+		links: make(map[format.NodeID]*Link), tokens: make(map[string]format.NodeID), passes: make(map[string]string),
 	}
 	srv, err := server.NewServer(&server.Options{
 		ServerName: "erwik", DontListen: true, NoSigs: true, NoLog: true, NoSystemAccount: true,
@@ -200,14 +200,14 @@ func (h *Hub) remove(l *Link) {
 
 // Send sends a frame to peer, or drops it without a link. The caller must not change
 // the frame afterwards. Calls must not overlap.
-func (h *Hub) Send(peer storage.NodeID, frame []byte) {
+func (h *Hub) Send(peer format.NodeID, frame []byte) {
 	if l := h.link(peer); l != nil {
 		l.send(frame)
 	}
 }
 
 // UpSince returns when the current link to peer was started.
-func (h *Hub) UpSince(peer storage.NodeID) (at time.Time, ok bool) {
+func (h *Hub) UpSince(peer format.NodeID) (at time.Time, ok bool) {
 	l := h.link(peer)
 	if l == nil {
 		return at, false
@@ -216,7 +216,7 @@ func (h *Hub) UpSince(peer storage.NodeID) (at time.Time, ok bool) {
 }
 
 // Drop closes the link to peer.
-func (h *Hub) Drop(peer storage.NodeID, reason string) {
+func (h *Hub) Drop(peer format.NodeID, reason string) {
 	if l := h.link(peer); l != nil {
 		l.fail(errors.New(reason))
 	}
@@ -224,7 +224,7 @@ func (h *Hub) Drop(peer storage.NodeID, reason string) {
 
 // Dial makes conn a link to peer. The caller has verified that peer is at the far
 // end. If ctx ends before the link is up, conn is closed.
-func (h *Hub) Dial(ctx context.Context, peer storage.NodeID, conn net.Conn) error {
+func (h *Hub) Dial(ctx context.Context, peer format.NodeID, conn net.Conn) error {
 	l := newLink(h, peer, conn, false)
 	defer context.AfterFunc(ctx, l.conn.abort)()
 	down := make(chan struct{})
@@ -286,11 +286,15 @@ func (h *Hub) Close() {
 	}
 	h.wg.Wait()
 	h.local.Close()
-	h.server.Shutdown()
-	h.server.WaitForShutdown()
+	serverOf(h).Shutdown()
+	serverOf(h).WaitForShutdown()
 }
 
 // onlyDialer passes an existing connection to nats.go.
 type onlyDialer struct{ conn net.Conn }
 
 func (d onlyDialer) Dial(string, string) (net.Conn, error) { return d.conn, nil }
+
+// serverOf returns the NATS server. If a field or method named its type, each package that uses a Hub would compile
+// the generic types of NATS again.
+func serverOf(h *Hub) *server.Server { return h.server.(*server.Server) }

@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Link is the connection to one neighbor.
 type Link struct {
 	hub      *Hub
-	peer     storage.NodeID
+	peer     format.NodeID
 	conn     *watchedConn
 	accepted bool
 	born     time.Time
@@ -36,7 +36,7 @@ type Link struct {
 	reason error
 }
 
-func newLink(h *Hub, peer storage.NodeID, conn net.Conn, accepted bool) *Link {
+func newLink(h *Hub, peer format.NodeID, conn net.Conn, accepted bool) *Link {
 	l := &Link{
 		hub: h, peer: peer, accepted: accepted, born: time.Now(), signals: make(chan []byte, queueLength),
 		queue: make(chan []byte, queueLength), failed: make(chan struct{}), done: make(chan struct{}),
@@ -46,7 +46,7 @@ func newLink(h *Hub, peer storage.NodeID, conn net.Conn, accepted bool) *Link {
 }
 
 // dialer returns the node that opened the connection.
-func (l *Link) dialer() storage.NodeID {
+func (l *Link) dialer() format.NodeID {
 	if l.accepted {
 		return l.peer
 	}

@@ -14,26 +14,26 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // recorder is a Handler that stores all calls.
 type recorder struct {
-	ups, downs chan storage.NodeID
+	ups, downs chan format.NodeID
 	rtts       chan time.Duration
 	frames     chan []byte
 }
 
 func newRecorder() *recorder {
-	return &recorder{make(chan storage.NodeID, 16), make(chan storage.NodeID, 16), make(chan time.Duration, 16), make(chan []byte, 4096)}
+	return &recorder{make(chan format.NodeID, 16), make(chan format.NodeID, 16), make(chan time.Duration, 16), make(chan []byte, 4096)}
 }
 
-func (r *recorder) Up(peer storage.NodeID, rtt time.Duration, _ string) {
+func (r *recorder) Up(peer format.NodeID, rtt time.Duration, _ string) {
 	r.rtts <- rtt
 	r.ups <- peer
 }
-func (r *recorder) Down(peer storage.NodeID, _ error)    { r.downs <- peer }
-func (r *recorder) Frame(_ storage.NodeID, frame []byte) { r.frames <- frame }
+func (r *recorder) Down(peer format.NodeID, _ error)    { r.downs <- peer }
+func (r *recorder) Frame(_ format.NodeID, frame []byte) { r.frames <- frame }
 
 func within[T any](t testing.TB, c <-chan T, what string) (v T) {
 	t.Helper()
@@ -48,7 +48,7 @@ func within[T any](t testing.TB, c <-chan T, what string) (v T) {
 type end struct {
 	*recorder
 	hub *Hub
-	id  storage.NodeID
+	id  format.NodeID
 }
 
 func newEnd(t testing.TB, n byte) end {
@@ -60,7 +60,7 @@ func newEnd(t testing.TB, n byte) end {
 // newEndWith opens a hub whose handler passes its calls on to r.
 func newEndWith(t testing.TB, n byte, r *recorder, handler Handler) end {
 	t.Helper()
-	id := storage.NodeID(bytes.Repeat([]byte{n}, 32))
+	id := format.NodeID(bytes.Repeat([]byte{n}, 32))
 	h, err := Open(id, handler, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
@@ -181,7 +181,7 @@ type slowDown struct {
 	release chan struct{}
 }
 
-func (s slowDown) Down(peer storage.NodeID, reason error) {
+func (s slowDown) Down(peer format.NodeID, reason error) {
 	s.recorder.Down(peer, reason)
 	<-s.release
 }
@@ -233,7 +233,7 @@ func TestNewerLinkReplacesTheOlder(t *testing.T) {
 // TestNeighborCannotPoseAsAnother: the identity in a dialer's CONNECT and subjects
 // is ignored.
 func TestNeighborCannotPoseAsAnother(t *testing.T) {
-	b, evil := newEnd(t, 2), storage.NodeID(bytes.Repeat([]byte{9}, 32))
+	b, evil := newEnd(t, 2), format.NodeID(bytes.Repeat([]byte{9}, 32))
 	victim := newEnd(t, 1)
 	connect(t, victim, b)
 	near, far := tcpPair(t)
@@ -264,7 +264,7 @@ func TestGarbageEndsTheConnection(t *testing.T) {
 	for _, garbage := range []string{"GET / HTTP/1.1\r\n\r\n", strings.Repeat("x", maxConnect+1), "CONNECT {}\r\nPUB e.x 4294967295\r\n"} {
 		near, far := tcpPair(t)
 		ended := make(chan error, 1)
-		go func() { ended <- b.hub.Accept(storage.NodeID{9}, far) }()
+		go func() { ended <- b.hub.Accept(format.NodeID{9}, far) }()
 		near.Write([]byte(garbage))
 		within(t, ended, "end of the connection")
 		near.Close()

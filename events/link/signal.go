@@ -6,7 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Subjects of signals, before the dialer's token.
@@ -19,7 +19,7 @@ const (
 // between two neighbors, which travel beside the frames and in no order with them.
 type SignalHandler interface {
 	// Signal must not block. It owns the slice.
-	Signal(peer storage.NodeID, message []byte)
+	Signal(peer format.NodeID, message []byte)
 }
 
 // Info describes a link.
@@ -31,21 +31,21 @@ type Info struct {
 
 // Info describes the link to peer, and reports whether there is one. A dialer learns one round
 // trip after Up that its neighbor reads no signals.
-func (h *Hub) Info(peer storage.NodeID) (Info, bool) {
+func (h *Hub) Info(peer format.NodeID) (Info, bool) {
 	l := h.link(peer)
 	if l == nil {
 		return Info{}, false
 	}
 	info := Info{Accepted: l.accepted, Signals: !l.signalsRefused.Load(), Handshake: l.took}
 	if l.accepted {
-		info.Signals = h.server.GlobalAccount().SubscriptionInterest(signalToDialer + token(peer))
+		info.Signals = serverOf(h).GlobalAccount().SubscriptionInterest(signalToDialer + token(peer))
 	}
 	return info, true
 }
 
 // Signal queues a signal for peer without waiting. It is lost if the link fails. The caller must
 // not change the message afterwards.
-func (h *Hub) Signal(peer storage.NodeID, message []byte) error {
+func (h *Hub) Signal(peer format.NodeID, message []byte) error {
 	l := h.link(peer)
 	if l == nil {
 		return ErrClosed
@@ -59,7 +59,7 @@ func (h *Hub) Signal(peer storage.NodeID, message []byte) error {
 }
 
 // link returns the working link to peer, or nil. A failed link stays in h.links until it is closed.
-func (h *Hub) link(peer storage.NodeID) *Link {
+func (h *Hub) link(peer format.NodeID) *Link {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if l := h.links[peer]; l != nil && l.working() {
@@ -78,7 +78,7 @@ func (h *Hub) signalFromDialer(m *nats.Msg) {
 	}
 }
 
-func (h *Hub) deliverSignal(peer storage.NodeID, message []byte) {
+func (h *Hub) deliverSignal(peer format.NodeID, message []byte) {
 	if handler, ok := h.handler.(SignalHandler); ok {
 		handler.Signal(peer, message)
 	}

@@ -25,7 +25,7 @@ const (
 // Writer writes an archive.
 type Writer struct {
 	to   io.Writer
-	zip  *zstd.Encoder
+	zip  compressor
 	tar  *tar.Writer
 	sum  hash.Hash
 	time time.Time
@@ -89,4 +89,10 @@ func addTo(sum hash.Hash, name string, content []byte) {
 	io.WriteString(sum, name) // a hash returns no error
 	sum.Write(binary.BigEndian.AppendUint64(nil, uint64(len(content))))
 	sum.Write(content)
+}
+
+// compressor is a [zstd.Encoder]. As an interface, it spares the users of a Writer the compiling of zstd's generic types.
+type compressor interface {
+	io.WriteCloser
+	Reset(io.Writer)
 }

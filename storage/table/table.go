@@ -54,7 +54,7 @@ const (
 
 // Table is an open table.
 type Table struct {
-	db     *pebble.DB
+	db     any          // see pebbleOf
 	mu     sync.RWMutex // held for reading by each call, because a closed Pebble must not be called
 	closed bool
 
@@ -138,7 +138,7 @@ func (t *Table) Close() error {
 		return nil
 	}
 	t.closed = true
-	return t.db.Close()
+	return pebbleOf(t).Close()
 }
 
 // Get returns a copy of the value of a key, or ErrNotFound.
@@ -147,7 +147,7 @@ func (t *Table) Get(key []byte) ([]byte, error) {
 		return nil, err
 	}
 	defer t.mu.RUnlock()
-	value, closer, err := t.db.Get(key)
+	value, closer, err := pebbleOf(t).Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, ErrNotFound
 	}
@@ -165,7 +165,7 @@ func (t *Table) Scan(from, to []byte, fn func(key, value []byte) error) (err err
 		return err
 	}
 	defer t.mu.RUnlock()
-	it, err := t.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
+	it, err := pebbleOf(t).NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
 	if err != nil {
 		return fmt.Errorf("table: scan: %w", err)
 	}
@@ -184,7 +184,7 @@ func (t *Table) Last(from, to []byte) (key []byte, err error) {
 		return nil, err
 	}
 	defer t.mu.RUnlock()
-	it, err := t.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
+	it, err := pebbleOf(t).NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
 	if err != nil {
 		return nil, fmt.Errorf("table: scan: %w", err)
 	}
@@ -198,22 +198,22 @@ func (t *Table) Last(from, to []byte) (key []byte, err error) {
 // Batch collects changes. Its methods return no error; Commit does.
 type Batch struct {
 	t   *Table
-	b   *pebble.Batch
+	b   any // see batchOf
 	err error
 }
 
 // NewBatch returns an empty batch. Call Commit or Drop in the end.
-func (t *Table) NewBatch() *Batch { return &Batch{t: t, b: t.db.NewBatch()} }
+func (t *Table) NewBatch() *Batch { return &Batch{t: t, b: pebbleOf(t).NewBatch()} }
 
 // Set sets the value of a key.
-func (b *Batch) Set(key, value []byte) { b.err = errors.Join(b.err, b.b.Set(key, value, nil)) }
+func (b *Batch) Set(key, value []byte) { b.err = errors.Join(b.err, batchOf(b).Set(key, value, nil)) }
 
 // Delete deletes a key.
-func (b *Batch) Delete(key []byte) { b.err = errors.Join(b.err, b.b.Delete(key, nil)) }
+func (b *Batch) Delete(key []byte) { b.err = errors.Join(b.err, batchOf(b).Delete(key, nil)) }
 
 // DeleteRange deletes all keys from one up to, but without, another.
 func (b *Batch) DeleteRange(from, to []byte) {
-	b.err = errors.Join(b.err, b.b.DeleteRange(from, to, nil))
+	b.err = errors.Join(b.err, batchOf(b).DeleteRange(from, to, nil))
 }
 
 // Commit writes the batch. The batch must not be used afterwards.
@@ -228,16 +228,16 @@ func (b *Batch) Commit(d Durability) error {
 		if d == Synced {
 			sync = pebble.Sync
 		}
-		err = b.b.Commit(sync)
+		err = batchOf(b).Commit(sync)
 	}
-	if err = errors.Join(err, b.b.Close()); err != nil {
+	if err = errors.Join(err, batchOf(b).Close()); err != nil {
 		return fmt.Errorf("table: write: %w", err)
 	}
 	return nil
 }
 
 // Drop forgets the batch.
-func (b *Batch) Drop() { _ = b.b.Close() } // nothing was written
+func (b *Batch) Drop() { _ = batchOf(b).Close() } // nothing was written
 
 // quiet passes only errors of Pebble to the log.
 type quiet struct{ log *slog.Logger }
@@ -258,3 +258,10 @@ func (q quiet) Fatalf(format string, args ...any) {
 	}
 	panic(fmt.Sprintf(format, args...))
 }
+
+// pebbleOf returns the table's database. If a field or method named its type, each package that uses a Table would
+// compile the generic types of Pebble again.
+func pebbleOf(t *Table) *pebble.DB { return t.db.(*pebble.DB) }
+
+// batchOf returns Pebble's batch, which is hidden for the same reason.
+func batchOf(b *Batch) *pebble.Batch { return b.b.(*pebble.Batch) }

@@ -8,8 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/google/btree"
-
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
@@ -54,8 +52,8 @@ type entries struct {
 	unsaved int           // how many pages were parsed since the snapshot
 	index
 	graph
-	ordered *btree.BTreeG[*entry]
-	menu    *btree.BTreeG[menuItem]
+	ordered *sortedSet[*entry]
+	menu    *sortedSet[menuItem]
 	tags    map[string]*tag
 	folders map[string]int // how many pages lie below
 	// weighted has the pages whose weights count in each folder, by name.
@@ -110,8 +108,8 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 		whole: c, markdown: renderer, loaded: make(chan struct{}), news: make(chan struct{}),
 		contexts: lru.New[linkID, string](contextBytes, nil), stamps: stamp.NewTable(),
 		index: newIndex(), graph: newGraph(), assigned: newTaskIndex(),
-		ordered: btree.NewG(32, func(a, b *entry) bool { return a.key < b.key }),
-		menu:    btree.NewG(32, menuItem.before),
+		ordered: newSortedSet(func(a, b *entry) bool { return a.key < b.key }),
+		menu:    newSortedSet(menuItem.before),
 		tags:    make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
 	}
 	c.rules.Store(&knownRules{})

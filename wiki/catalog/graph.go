@@ -7,8 +7,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/google/btree"
-
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/internal/stamp"
 	"github.com/erwik/erwik/wiki/page"
@@ -20,8 +18,8 @@ import (
 type graph struct {
 	linking   map[string][]*entry // pages with links, by what the links can mean; see linkKeys
 	linked    map[string][]*entry // pages that link to a name, ordered by name
-	wanted    *btree.BTreeG[listed]
-	orphans   *btree.BTreeG[listed]
+	wanted    *sortedSet[listed]
+	orphans   *sortedSet[listed]
 	contested map[*entry]bool // pages with an embed that other rules could lead elsewhere; none without rules
 	stale     map[*entry]bool // pages whose links must be looked up again
 	staleKeys map[string]bool // all pages with such links are stale
@@ -47,7 +45,7 @@ func mostLinks(a, b listed) bool { return a.links > b.links || a.links == b.link
 func newGraph() graph {
 	return graph{
 		linking: make(map[string][]*entry), linked: make(map[string][]*entry),
-		wanted: btree.NewG(32, mostLinks), orphans: btree.NewG(32, mostLinks),
+		wanted: newSortedSet(mostLinks), orphans: newSortedSet(mostLinks),
 		stale: make(map[*entry]bool), staleKeys: make(map[string]bool), contested: make(map[*entry]bool),
 	}
 }
@@ -184,7 +182,7 @@ func (c *Catalog) relist(name string, change func()) {
 }
 
 // listOf returns the list in which a page stands, or nil.
-func (c *Catalog) listOf(name string) (*btree.BTreeG[listed], listed) {
+func (c *Catalog) listOf(name string) (*sortedSet[listed], listed) {
 	item := listed{len(c.linked[name]), name}
 	switch exists := c.byName[name] != nil; {
 	case strings.HasPrefix(name, page.FilesFolder):

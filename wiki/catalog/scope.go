@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/btree"
-
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
@@ -56,11 +54,11 @@ func (c *Catalog) linkers(name string) []*entry {
 }
 
 // visibleWanted returns the wanted pages, counting only visible links. The caller holds the lock.
-func (c *Catalog) visibleWanted() *btree.BTreeG[listed] {
+func (c *Catalog) visibleWanted() *sortedSet[listed] {
 	if c.reads == nil {
 		return c.wanted
 	}
-	wanted := btree.NewG(32, mostLinks)
+	wanted := newSortedSet(mostLinks)
 	c.wanted.Ascend(func(item listed) bool {
 		if item.links = len(c.linkers(item.name)); item.links > 0 {
 			wanted.ReplaceOrInsert(item)
@@ -71,11 +69,11 @@ func (c *Catalog) visibleWanted() *btree.BTreeG[listed] {
 }
 
 // visibleOrphans returns the visible pages to which no visible page links. The caller holds the lock.
-func (c *Catalog) visibleOrphans() *btree.BTreeG[listed] {
+func (c *Catalog) visibleOrphans() *sortedSet[listed] {
 	if c.reads == nil {
 		return c.orphans
 	}
-	orphans := btree.NewG(32, mostLinks)
+	orphans := newSortedSet(mostLinks)
 	c.ordered.Ascend(func(e *entry) bool {
 		if !c.hides(e) && e.name != string(starter.Home) && len(c.linkers(e.name)) == 0 {
 			orphans.ReplaceOrInsert(listed{name: e.name})

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/google/btree"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/wiki/markdown"
@@ -45,11 +44,11 @@ func assignedTasks(all []markdown.Task) (kept []markdown.Task) {
 type mention struct{ key, page string }
 
 // taskIndex allows concurrent calls only of [taskIndex.Pages].
-type taskIndex struct{ postings *btree.BTreeG[mention] }
+type taskIndex struct{ postings *sortedSet[mention] }
 
 // newTaskIndex returns an empty index.
 func newTaskIndex() taskIndex {
-	return taskIndex{btree.NewG(32, func(a, b mention) bool { return a.key < b.key || a.key == b.key && a.page < b.page })}
+	return taskIndex{newSortedSet(func(a, b mention) bool { return a.key < b.key || a.key == b.key && a.page < b.page })}
 }
 
 // Add enters all tasks of a page.

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 )
@@ -23,13 +22,13 @@ type Change struct {
 
 	r       *Repo
 	staged  Objects
-	own     map[storage.Hash]Object // objects that this change makes
-	later   map[storage.Hash]func() ([]byte, error)
+	own     map[format.Hash]Object // objects that this change makes
+	later   map[format.Hash]func() ([]byte, error)
 	kept    int      // bytes of PutLater in own
 	commits []commit // of the repository, then the new ones
 	first   int      // the first new commit
-	numbers map[storage.Hash]uint32
-	stored  map[storage.Hash]stored
+	numbers map[format.Hash]uint32
+	stored  map[format.Hash]stored
 	putting sync.Mutex // orders concurrent calls of PutLater
 }
 
@@ -39,8 +38,8 @@ func (r *Repo) Begin(staged Objects) *Change {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return &Change{
-		Batch: r.db.NewBatch(), r: r, staged: staged, own: make(map[storage.Hash]Object), later: make(map[storage.Hash]func() ([]byte, error)), commits: r.commits[:len(r.commits):len(r.commits)],
-		first: len(r.commits), numbers: make(map[storage.Hash]uint32), stored: make(map[storage.Hash]stored),
+		Batch: r.db.NewBatch(), r: r, staged: staged, own: make(map[format.Hash]Object), later: make(map[format.Hash]func() ([]byte, error)), commits: r.commits[:len(r.commits):len(r.commits)],
+		first: len(r.commits), numbers: make(map[format.Hash]uint32), stored: make(map[format.Hash]stored),
 	}
 }
 
@@ -71,7 +70,7 @@ func (c *Change) Commit() error {
 }
 
 // Put stages an object, and returns its hash.
-func (c *Change) Put(kind Kind, data []byte) storage.Hash {
+func (c *Change) Put(kind Kind, data []byte) format.Hash {
 	h := format.HashObject(kind.String(), data)
 	c.own[h] = Object{Kind: kind, Data: data}
 	return h
@@ -82,7 +81,7 @@ const maxKept = 32 << 20
 
 // PutLater stages a blob. Once a change holds 32 MiB of these, it drops the data, and calls read when it needs it.
 // Several goroutines may call it at once, while no other method runs.
-func (c *Change) PutLater(data []byte, read func() ([]byte, error)) storage.Hash {
+func (c *Change) PutLater(data []byte, read func() ([]byte, error)) format.Hash {
 	h := format.HashObject(Blob.String(), data)
 	c.putting.Lock()
 	defer c.putting.Unlock()
@@ -96,12 +95,12 @@ func (c *Change) PutLater(data []byte, read func() ([]byte, error)) storage.Hash
 }
 
 // PutFile stages the content of an uploaded file, which has a known hash.
-func (c *Change) PutFile(h, commit storage.Hash, size int64) {
+func (c *Change) PutFile(h, commit format.Hash, size int64) {
 	c.own[h] = Object{Kind: Blob, File: commit, Size: size}
 }
 
 // Object returns an object of the repository, or one that is staged.
-func (c *Change) Object(h storage.Hash) (Object, error) {
+func (c *Change) Object(h format.Hash) (Object, error) {
 	if o, found := c.own[h]; found {
 		return o, nil
 	}
@@ -116,7 +115,7 @@ func (c *Change) Object(h storage.Hash) (Object, error) {
 	return c.staged.Object(h)
 }
 
-func (c *Change) read(h storage.Hash, kind Kind) ([]byte, error) {
+func (c *Change) read(h format.Hash, kind Kind) ([]byte, error) {
 	if h.IsZero() {
 		return nil, nil
 	}
@@ -127,7 +126,7 @@ func (c *Change) read(h storage.Hash, kind Kind) ([]byte, error) {
 	return o.Data, err
 }
 
-func (c *Change) number(h storage.Hash) (uint32, bool) {
+func (c *Change) number(h format.Hash) (uint32, bool) {
 	if n, found := c.numbers[h]; found {
 		return n, true
 	}
@@ -138,7 +137,7 @@ func (c *Change) number(h storage.Hash) (uint32, bool) {
 }
 
 // Tip returns the newest commit and its tree.
-func (c *Change) Tip() (commit, tree storage.Hash) {
+func (c *Change) Tip() (commit, tree format.Hash) {
 	if len(c.commits) == 0 {
 		return commit, EmptyTree
 	}
@@ -147,7 +146,7 @@ func (c *Change) Tip() (commit, tree storage.Hash) {
 }
 
 // TreeOf returns the tree of a commit, or EmptyTree for an unknown one.
-func (c *Change) TreeOf(commit storage.Hash) storage.Hash {
+func (c *Change) TreeOf(commit format.Hash) format.Hash {
 	if n, found := c.number(commit); found {
 		return c.commits[n].tree
 	}
@@ -155,7 +154,7 @@ func (c *Change) TreeOf(commit storage.Hash) storage.Hash {
 }
 
 // BlobAt returns the blob of a file in a tree, or zero.
-func (c *Change) BlobAt(tree storage.Hash, path string) (storage.Hash, error) {
+func (c *Change) BlobAt(tree format.Hash, path string) (format.Hash, error) {
 	for {
 		text, err := c.read(tree, Tree)
 		if err != nil {
@@ -170,7 +169,7 @@ func (c *Change) BlobAt(tree storage.Hash, path string) (storage.Hash, error) {
 }
 
 // File returns the content of a file in a tree. It is nil if there is no such file.
-func (c *Change) File(tree storage.Hash, path string) ([]byte, error) {
+func (c *Change) File(tree format.Hash, path string) ([]byte, error) {
 	blob, err := c.BlobAt(tree, path)
 	if err != nil || blob.IsZero() {
 		return nil, err
@@ -179,7 +178,7 @@ func (c *Change) File(tree storage.Hash, path string) ([]byte, error) {
 }
 
 // Content returns the content of a blob, also of an uploaded file.
-func (c *Change) Content(blob storage.Hash) ([]byte, error) {
+func (c *Change) Content(blob format.Hash) ([]byte, error) {
 	o, err := c.Object(blob)
 	if err != nil || o.File.IsZero() {
 		return o.Data, err

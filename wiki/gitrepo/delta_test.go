@@ -10,7 +10,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -52,7 +51,7 @@ func TestUploadedFileIsNoBase(t *testing.T) {
 	old := bytes.Repeat([]byte("both a page and a file\n"), 20)
 	shared := format.HashObject("blob", old)
 	c := r.Begin(nil)
-	c.PutFile(shared, storage.Hash{1}, int64(len(old)))
+	c.PutFile(shared, format.Hash{1}, int64(len(old)))
 	commitFiles(t, c, File{Path: "a.md", Blob: shared}, File{Path: "a.txt", Blob: shared})
 
 	edited := fmt.Appendf(nil, "%smore\n", old)

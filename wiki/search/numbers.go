@@ -23,7 +23,7 @@ func (s *scorer) addAfterLetters(found scores, p part) {
 	}
 	for _, f := range scoredFields {
 		var spellings []variant
-		dict, err := s.snapshot.FieldDictRegexp(f.name, lettersBefore+number)
+		dict, err := snapshotOf(s.reader).FieldDictRegexp(f.name, lettersBefore+number)
 		for _, word := range s.terms(f.name, dict, err) {
 			terms := append([]string{word}, rest...)
 			spellings = append(spellings, variant{terms: terms, weight: partWeight})

@@ -29,7 +29,7 @@ func (r *reader) postings(field string, terms ...string) iter.Seq[posting] {
 		if len(terms) == 0 || !r.ok(r.ctx.Err()) {
 			return
 		}
-		cursors, segments, first := r.cursorsFor(terms), r.snapshot.Segments(), 0
+		cursors, segments, first := r.cursorsFor(terms), snapshotOf(r).Segments(), 0
 		for i, dictionary := range r.dictionariesOf(field) {
 			if r.start(cursors, terms, dictionary) {
 				deleted := segments[i].Deleted()
@@ -67,7 +67,7 @@ func (r *reader) dictionariesOf(field string) []segment.TermDictionary {
 		return known
 	}
 	var all []segment.TermDictionary
-	for _, s := range r.snapshot.Segments() {
+	for _, s := range snapshotOf(r).Segments() {
 		dictionary, err := s.Segment().Dictionary(field)
 		if !r.ok(err) {
 			return nil

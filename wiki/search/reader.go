@@ -13,7 +13,7 @@ import (
 // reader reads one snapshot of the index. It keeps its first error for close, and yields nothing after it.
 type reader struct {
 	ctx      context.Context
-	snapshot *scorch.IndexSnapshot
+	snapshot any // see snapshotOf
 	pages    int
 	slots    int // all document numbers are below it
 	documents
@@ -33,9 +33,9 @@ func newReader(ctx context.Context, x *engine, names *nameCache) (*reader, error
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{ctx: ctx, snapshot: snapshot.(*scorch.IndexSnapshot)}
+	r := &reader{ctx: ctx, snapshot: snapshot}
 	r.dictionaries = make(map[string][]segment.TermDictionary)
-	for _, s := range r.snapshot.Segments() {
+	for _, s := range snapshotOf(r).Segments() {
 		r.pages += int(s.Count())
 		r.slots += int(s.FullSize())
 	}
@@ -43,7 +43,7 @@ func newReader(ctx context.Context, x *engine, names *nameCache) (*reader, error
 	return r, nil
 }
 
-func (r *reader) close() error { return errors.Join(r.err, r.snapshot.Close()) }
+func (r *reader) close() error { return errors.Join(r.err, snapshotOf(r).Close()) }
 
 func (r *reader) ok(err error) bool {
 	if err != nil && r.err == nil {
@@ -77,7 +77,7 @@ func (r *reader) withPrefix(field, prefix string) (all []string) {
 		}
 	}
 	if len(all) == maxVariants {
-		dict, err := r.snapshot.FieldDictPrefix(field, from)
+		dict, err := snapshotOf(r).FieldDictPrefix(field, from)
 		return r.terms(field, dict, err)
 	}
 	slices.Sort(all)
@@ -85,7 +85,7 @@ func (r *reader) withPrefix(field, prefix string) (all []string) {
 }
 
 func (r *reader) similar(field, term string, distance int) []string {
-	dict, err := r.snapshot.FieldDictFuzzy(field, term, distance, "")
+	dict, err := snapshotOf(r).FieldDictFuzzy(field, term, distance, "")
 	return r.terms(field, dict, err)
 }
 
@@ -110,7 +110,7 @@ func (r *reader) terms(field string, dict index.FieldDict, err error) (all []str
 
 // segmentOf returns the index of the segment that has doc, and the document's number there.
 func (r *reader) segmentOf(doc int) (at int, number uint64) {
-	segments := r.snapshot.Segments()
+	segments := snapshotOf(r).Segments()
 	for doc >= int(segments[at].FullSize()) {
 		doc -= int(segments[at].FullSize())
 		at++
@@ -121,7 +121,7 @@ func (r *reader) segmentOf(doc int) (at int, number uint64) {
 // packedShown returns the field Shown of a document.
 func (r *reader) packedShown(doc int) (packed []byte) {
 	at, number := r.segmentOf(doc)
-	r.ok(r.snapshot.Segments()[at].VisitDocument(number, func(field string, _ byte, value []byte, _ []uint64) bool {
+	r.ok(snapshotOf(r).Segments()[at].VisitDocument(number, func(field string, _ byte, value []byte, _ []uint64) bool {
 		if field == fieldShown {
 			packed = slices.Clone(value)
 		}
@@ -129,3 +129,7 @@ func (r *reader) packedShown(doc int) (packed []byte) {
 	}))
 	return packed
 }
+
+// snapshotOf returns the snapshot that r reads. If a field or method named its type, each package that uses an Index
+// would compile the generic types of bleve again.
+func snapshotOf(r *reader) *scorch.IndexSnapshot { return r.snapshot.(*scorch.IndexSnapshot) }

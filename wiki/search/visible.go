@@ -27,7 +27,7 @@ type nameCache struct {
 func (c *nameCache) of(r *reader) documents {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	segments := r.snapshot.Segments()
+	segments := snapshotOf(r).Segments()
 	if slices.EqualFunc(c.segments, segments, func(id uint64, s *scorch.SegmentSnapshot) bool { return id == s.Id() }) {
 		return c.documents
 	}
@@ -40,7 +40,7 @@ func (c *nameCache) of(r *reader) documents {
 			writtenIn = append(writtenIn, c.languages[c.starts[at]:][:s.FullSize()]...)
 			continue
 		}
-		writtenIn = append(writtenIn, r.readLanguages(s)...)
+		writtenIn = append(writtenIn, readLanguages(r, s)...)
 		for doc := range uint64(s.FullSize()) {
 			name, err := s.DocID(doc)
 			r.ok(err)
@@ -58,7 +58,7 @@ func (c *nameCache) of(r *reader) documents {
 }
 
 // readLanguages returns those of each document in a segment. Deleted ones count, since an older snapshot may have them.
-func (r *reader) readLanguages(s *scorch.SegmentSnapshot) []languages {
+func readLanguages(r *reader, s *scorch.SegmentSnapshot) []languages {
 	all := make([]languages, s.FullSize())
 	dictionary, err := s.Segment().Dictionary(fieldLanguages)
 	if !r.ok(err) {

@@ -39,9 +39,19 @@ var ErrMalformed = errors.New("cluster: malformed records")
 // Packer compresses and unpacks batches of records.
 type Packer struct {
 	once sync.Once
-	enc  *zstd.Encoder
-	dec  *zstd.Decoder
+	enc  encoder
+	dec  decoder
 	err  error
+}
+
+// encoder is a [zstd.Encoder]. As an interface, it spares the users of a Packer the compiling of zstd's generic types.
+type encoder interface {
+	EncodeAll(src, dst []byte) []byte
+}
+
+// decoder is a [zstd.Decoder], for the same reason.
+type decoder interface {
+	DecodeAll(src, dst []byte) ([]byte, error)
 }
 
 func (p *Packer) init() error {

@@ -59,7 +59,7 @@ type Config struct {
 // Bus is a running server.
 type Bus struct {
 	cfg     Config
-	server  *server.Server
+	server  any    // see serverOf
 	secret  string // admits the node's own connections and routes
 	clients clients
 	open    chan struct{} // closed by Admit
@@ -77,7 +77,7 @@ func Start(cfg Config) (*Bus, error) {
 	b.open = make(chan struct{})
 	b.upstream.downSince = time.Now()
 	b.Admit = sync.OnceFunc(func() { close(b.open) })
-	options, err := b.options()
+	options, err := optionsOf(b)
 	if err != nil {
 		return nil, err
 	}
@@ -85,12 +85,12 @@ func Start(cfg Config) (*Bus, error) {
 		return nil, err
 	}
 	log := serverLog{b, make(chan error, 1)}
-	b.server.SetLogger(log, false, false)
-	b.server.Start()
+	serverOf(b).SetLogger(log, false, false)
+	serverOf(b).Start()
 	select {
 	case err = <-log.fatal:
 	default:
-		if b.server.ReadyForConnections(startTime) {
+		if serverOf(b).ReadyForConnections(startTime) {
 			return b, nil
 		}
 		err = errors.New("the NATS server did not start")
@@ -99,7 +99,7 @@ func Start(cfg Config) (*Bus, error) {
 	return nil, err
 }
 
-func (b *Bus) options() (*server.Options, error) {
+func optionsOf(b *Bus) (*server.Options, error) {
 	// A server without a client port accepts no routes.
 	address, err := net.ResolveTCPAddr("tcp", cmp.Or(b.cfg.Listen, "127.0.0.1:0"))
 	if err != nil {
@@ -152,20 +152,20 @@ func ParseUpstream(text string) (urls []*url.URL, err error) {
 // Close ends all connections.
 func (b *Bus) Close() {
 	b.Admit()
-	b.server.Shutdown()
-	b.server.WaitForShutdown()
+	serverOf(b).Shutdown()
+	serverOf(b).WaitForShutdown()
 	b.status.close()
 }
 
 // Connect returns a connection with all rights, which never receives what it publishes.
 func (b *Bus) Connect() (*nats.Conn, error) {
-	return nats.Connect("", nats.InProcessServer(b.server), nats.Token(b.secret), nats.NoEcho(), nats.Timeout(startTime),
+	return nats.Connect("", nats.InProcessServer(serverOf(b)), nats.Token(b.secret), nats.NoEcho(), nats.Timeout(startTime),
 		nats.MaxReconnects(-1), nats.ReconnectWait(10*time.Millisecond),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { b.Drop(err.Error()) }))
 }
 
 // Subscribers counts the subscriptions that a subject matches. Those of another node count once.
-func (b *Bus) Subscribers(s string) int { return b.server.GlobalAccount().Interest(s) }
+func (b *Bus) Subscribers(s string) int { return serverOf(b).GlobalAccount().Interest(s) }
 
 // Drop counts a lost message, and logs the reason unless that happens too often.
 func (b *Bus) Drop(reason string) {
@@ -188,7 +188,7 @@ type Stats struct {
 
 // Stats returns the present state.
 func (b *Bus) Stats() Stats {
-	s := b.server
+	s := serverOf(b)
 	return Stats{
 		fmt.Sprint(s.Addr()), s.NumRoutes(), s.NumLeafNodes(), int(s.NumSubscriptions()), int(s.NumSlowConsumers()), b.dropped.Load(),
 	}
@@ -220,3 +220,7 @@ func (l serverLog) Fatalf(format string, args ...any) {
 	default:
 	}
 }
+
+// serverOf returns the NATS server. If a field or method named its type, each package that uses a Bus would compile
+// the generic types of NATS again.
+func serverOf(b *Bus) *server.Server { return b.server.(*server.Server) }

@@ -46,14 +46,14 @@ func (b authenticator) Check(c server.ClientAuthentication) bool {
 	}
 	<-b.open
 	p := b.cfg.Identify(token)
-	if !b.clients.admit(c, token, p) {
+	if !admit(&b.clients, c, token, p) {
 		return false
 	}
 	c.RegisterUser(&server.User{Username: p.Name, Permissions: permissions(p)})
 	return true
 }
 
-func (cs *clients) admit(c server.ClientAuthentication, token string, p route.Principal) bool {
+func admit(cs *clients, c server.ClientAuthentication, token string, p route.Principal) bool {
 	id := c.GetID()
 	if token != "" && !strings.HasPrefix(token, route.TokenPrefix) && !p.Can(route.Operate) { // others are too long to guess
 		who := guess.Client(fmt.Sprint(c.RemoteAddress()))
@@ -95,9 +95,9 @@ func (b *Bus) Review() {
 	b.clients.mu.Unlock()
 	for id, a := range admitted {
 		if p := b.cfg.Identify(a.token); !p.Can(route.Edit) || p.Can(route.ReadAll) != a.readAll {
-			b.server.DisconnectClientByID(id)
+			serverOf(b).DisconnectClientByID(id)
 		}
-		if b.server.GetClient(id) == nil {
+		if serverOf(b).GetClient(id) == nil {
 			b.clients.mu.Lock()
 			delete(b.clients.admitted, id)
 			b.clients.mu.Unlock()
@@ -109,7 +109,7 @@ func (b *Bus) Review() {
 }
 
 func (b *Bus) shed() {
-	list, err := b.server.Connz(&server.ConnzOptions{Sort: server.ByPending, Limit: maxConnections})
+	list, err := serverOf(b).Connz(&server.ConnzOptions{Sort: server.ByPending, Limit: maxConnections})
 	if err != nil {
 		b.warn("list the clients: %v", err)
 		return
@@ -118,7 +118,7 @@ func (b *Bus) shed() {
 	for _, c := range slices.Backward(list.Conns) {
 		if pending += c.Pending; pending > maxPendingInAll || c.NumSubs > maxSubscriptions {
 			b.warn("disconnected %s, which has %d unread bytes and %d subscriptions", c.IP, c.Pending, c.NumSubs)
-			b.server.DisconnectClientByID(c.Cid)
+			serverOf(b).DisconnectClientByID(c.Cid)
 		}
 	}
 }

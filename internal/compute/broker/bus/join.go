@@ -31,7 +31,7 @@ const (
 // reports true, messages that would queue up are dropped, so that they hold up no publisher.
 func (b *Bus) Join(ctx context.Context, stream net.Conn, slow func() bool) error {
 	defer stream.Close()
-	local, err := new(net.Dialer).DialContext(ctx, "tcp", b.server.ClusterAddr().String())
+	local, err := new(net.Dialer).DialContext(ctx, "tcp", serverOf(b).ClusterAddr().String())
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ func (b *Bus) HasListeners(except uint64) bool {
 	if b.cfg.Upstream != "" {
 		return true
 	}
-	list, err := b.server.Subsz(&server.SubszOptions{Subscriptions: true, Account: server.DEFAULT_GLOBAL_ACCOUNT})
+	list, err := serverOf(b).Subsz(&server.SubszOptions{Subscriptions: true, Account: server.DEFAULT_GLOBAL_ACCOUNT})
 	if err != nil || list.Total > len(list.Subs) {
 		return true
 	}

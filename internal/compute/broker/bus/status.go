@@ -37,7 +37,7 @@ func (b *Bus) connectStatus() error {
 	if s.conn != nil {
 		return nil
 	}
-	conn, err := b.server.InProcessConn()
+	conn, err := serverOf(b).InProcessConn()
 	if err != nil {
 		return err
 	}

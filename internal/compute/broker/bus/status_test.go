@@ -15,7 +15,7 @@ func TestNoRespondersHasItsStatusInTheFirstLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer b.Close()
-	conn, err := b.server.InProcessConn()
+	conn, err := serverOf(b).InProcessConn()
 	if err != nil {
 		t.Fatal(err)
 	}

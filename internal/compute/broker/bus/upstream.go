@@ -43,7 +43,7 @@ func (b *Bus) ReviewUpstream() {
 		return
 	}
 	connection := uint64(0)
-	if leaves, err := b.server.Leafz(nil); err == nil && len(leaves.Leafs) > 0 {
+	if leaves, err := serverOf(b).Leafz(nil); err == nil && len(leaves.Leafs) > 0 {
 		connection = leaves.Leafs[0].ID
 	}
 	u := &b.upstream
