@@ -160,8 +160,8 @@ func TestLists(t *testing.T) {
 		}
 		for _, n := range []*testNode{a, b} {
 			n.SetList("Services/echo", "")
-			n.awaitSet("own=passing")
 		}
+		a.awaitSet("own=passing")
 	})
 }
 

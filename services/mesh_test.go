@@ -241,8 +241,17 @@ func (n *testNode) register(id, address, more string) {
 	}
 }
 
-// await waits until the instances of echo have these states, as id=state, in the order of the nodes.
+// await waits until the instances of echo have these states, as id=state, in the order of the nodes. It waits at all
+// nodes that are not lost, because each makes its own view, and a call may depend on that of the instance's node.
 func (n *testNode) await(want ...string) {
+	n.t.Helper()
+	for _, node := range n.withOthers() {
+		node.awaitStates(func([]string) {}, want)
+	}
+}
+
+// awaitHere is await for a state that other nodes need not share.
+func (n *testNode) awaitHere(want ...string) {
 	n.t.Helper()
 	n.awaitStates(func([]string) {}, want)
 }
@@ -251,7 +260,22 @@ func (n *testNode) await(want ...string) {
 func (n *testNode) awaitSet(want ...string) {
 	n.t.Helper()
 	slices.Sort(want)
-	n.awaitStates(slices.Sort, want)
+	for _, node := range n.withOthers() {
+		node.awaitStates(slices.Sort, want)
+	}
+}
+
+// withOthers returns n, and then the other nodes that run and are not lost.
+func (n *testNode) withOthers() []*testNode {
+	n.mesh.mu.Lock()
+	defer n.mesh.mu.Unlock()
+	all := []*testNode{n}
+	for id, other := range n.mesh.nodes {
+		if other != n && !n.mesh.lost[id] && other.ctx.Err() == nil {
+			all = append(all, other)
+		}
+	}
+	return all
 }
 
 func (n *testNode) awaitStates(order func([]string), want []string) {

@@ -113,7 +113,7 @@ func TestListedInstanceKeepsItsShare(t *testing.T) {
 	address := here.listener(guestProgram("listed"))
 	here.SetList("Page", "echo "+address)
 	far.program("far", steadyCheck, guestProgram("far"))
-	here.await(address+"=passing", "far=passing")
+	here.awaitHere(address+"=passing", "far=passing") // only this node has the list
 	here.wantServed("one is listed", map[string]int{"listed": 5, "far": 5})
 }
 
