@@ -15,6 +15,7 @@ dpkg --path-include '/usr/share/*' --install erwik_*.deb
 grep -q '^==== github.com/hashicorp/raft@' /usr/share/doc/erwik/NOTICES
 test -s /usr/share/doc/erwik/operate/access.md
 grep -q 'PDFium Authors' /usr/share/doc/erwik/NOTICES
+grep -q 'The FreeType Project LICENSE' /usr/share/doc/erwik/NOTICES
 grep -q '^==== npm:mermaid' /usr/share/doc/erwik/NOTICES
 grep -q 'venn.js' /usr/share/doc/erwik/NOTICES # only in a file THIRD_PARTY_NOTICES
 grep -q '^Its source code.* github.com/hashicorp/raft@' /usr/share/doc/erwik/NOTICES
