@@ -11,8 +11,8 @@ import (
 
 // lastRelease is the one with which guards compare, and rows that have no peer and no limit.
 const (
-	lastRelease       = "0.6.0"
-	lastReleaseCommit = "f3909b2e"
+	lastRelease       = "0.7.0"
+	lastReleaseCommit = "df45e76c"
 )
 
 // baseline is the release against which some targets were set. They keep it, so that they neither rise nor fall with

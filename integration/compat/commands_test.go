@@ -23,15 +23,7 @@ import (
 var mustDiffer = map[string]struct {
 	reason     string
 	complaints []string
-}{
-	"TestScripts/confluence": {filesBelowPages, []string{"stdout and client.md differ"}},
-	"TestScripts/federated":  {filesBelowPages, []string{"no match for `^!\\[inline"}},
-	"TestScripts/mediawiki":  {filesBelowPages, []string{"no match for `^!\\[Gull.png"}},
-	"TestScripts/pictures":   {filesBelowPages, []string{"no match for ` img/web.png$`"}},
-	"TestScripts/word":       {filesBelowPages, []string{"to create it: erwik file put Plan.docx"}},
-}
-
-const filesBelowPages = "an import stores the files of a converted page below that page"
+}{}
 
 // coreScripts are those that CI has the time for.
 var coreScripts = []string{"access", "backup", "doctor", "mesh", "page", "token"}

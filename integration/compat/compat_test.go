@@ -133,12 +133,14 @@ func TestCompatVersionMismatch(t *testing.T) {
 func TestCompatGoAPI(t *testing.T) {
 	t.Parallel()
 	const module = "github.com/erwik/erwik"
-	apidiff, now := tool(t, "../..", "go", "tool", "-n", "apidiff"), filepath.Join(t.TempDir(), "api")
+	apidiff, now := filepath.Join(t.TempDir(), "apidiff"), filepath.Join(t.TempDir(), "api")
+	// `go tool` would ignore our flags, and compile Go's library again.
+	tool(t, "../..", "go", "build", "-o", apidiff, "golang.org/x/exp/cmd/apidiff")
 	tool(t, "../..", apidiff, "-m", "-w", now, module)
 	for _, commit := range releasesSince(t, secondRelease) {
 		old := buildRelease(t, commit)
-		// The file's format belongs to the version of apidiff, whose path in the build cache is its hash.
-		name := fmt.Sprintf("%s-api-%.8x", commit, sha256.Sum256([]byte(apidiff)))
+		// The file's format belongs to the version of apidiff.
+		name := fmt.Sprintf("%s-api-%.8x", commit, sha256.Sum256(harness.ContentOf(t, apidiff)))
 		then := cached(t, name, func(path string) { tool(t, old.source, apidiff, "-m", "-w", path, module) })
 		if changes := tool(t, "../..", apidiff, "-m", "-incompatible", then, now); changes != "" {
 			t.Errorf("incompatible with %s:\n%s", commit, changes)

@@ -29,6 +29,9 @@ type featureOptions struct {
 
 	Spared        bool // each erasure of a text spares a longer word, and a folder
 	NewerServices bool // one service speaks h2c, and the mount of another is a real folder
+
+	LargeFile bool // an attachment has more than 64 MiB
+	Layout    bool // a service has a stored layout that no node would guess
 }
 
 // notebook keeps what is posted in its volume, and responds with all of it.
@@ -68,6 +71,12 @@ func (f *features) beginOptions(n *harness.Node) {
 	}
 	if f.Options.NewerServices {
 		deployNewerServices(n)
+	}
+	if f.Options.LargeFile {
+		uploadLargeFile(n)
+	}
+	if f.Options.Layout {
+		deployWithLayout(n)
 	}
 	if f.Options.Erasures {
 		f.eraseEachKind(n)

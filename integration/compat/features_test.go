@@ -139,6 +139,7 @@ func (f *features) want(nodes ...*harness.Node) {
 			{"kept messages", f.checkMessages}, {"the service", f.callService},
 			{"the order", f.checkOrder}, {"the login rules", f.checkLoginRules}, {"the app", f.checkApp},
 			{"the erasures", f.checkErasures}, {"the shared saves", f.checkTogether}, {"the newer services", f.checkNewerServices},
+			{"the large file", f.checkLargeFile}, {"the stored layout", f.checkLayout},
 		} {
 			timing.Eventually(n.T, n.Name+" has "+feature.name, func() error { return feature.check(n) })
 		}

@@ -4,6 +4,7 @@ package compat
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/erwik/erwik/integration/internal/harness"
 )
@@ -40,4 +41,17 @@ func (f *features) checkNewerServices(n *harness.Node) error {
 		harness.Holds(instances, `"protocol":"h2c"`),
 		harness.Holds(instances, `"state":"passing"`),
 	)
+}
+
+// deployWithLayout deploys a service that runs only if its mount is a link. Nothing in its source asks for that.
+func deployWithLayout(n *harness.Node) {
+	source := harness.SourceDir(n.T, "Procfile", strings.Replace(folderProcfile, "! -L", "-L", 1))
+	n.AsOperator("run", source, "--name", "linked", "--driver", "process", "--mount", "data", "--layout", "data-dir", "--prefer", "node=e1", "--yes")
+}
+
+func (f *features) checkLayout(n *harness.Node) error {
+	if !f.Options.Layout {
+		return nil
+	}
+	return harness.Same(n.Exchange(f.Ann, "GET", "/-/call/linked/data/note", ""), "200 once\n")
 }

@@ -10,9 +10,10 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
+//suite:long
 func TestCompatLargeFiles(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkLargeFiles, lastRelease)
+	withReleases(t, checkLargeFiles, sixthRelease)
 }
 
 // checkLargeFiles: a wiki that the old release has founded takes a large file only when all nodes are upgraded, and an

@@ -8,9 +8,10 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
+//suite:long
 func TestCompatStoredLayouts(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkStoredLayouts, lastRelease)
+	withReleases(t, checkStoredLayouts, sixthRelease)
 }
 
 // checkStoredLayouts: a service keeps the layout that the old release has guessed from its README. That release can

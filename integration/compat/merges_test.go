@@ -63,11 +63,13 @@ func checkMerges(t *testing.T, old release) {
 	wantNoAlarms(t, a, b)
 }
 
-// TestCompatAutomaticMerges: two offices reconnect, of which one runs the last release. The wiki has accounts, and
-// meanwhile a node was banned, a text erased, and a session begun.
+// TestCompatAutomaticMerges: two offices reconnect, of which one runs 0.6.0, which makes no such merges. The wiki
+// has accounts, and meanwhile a node was banned, a text erased, and a session begun.
+//
+//suite:long
 func TestCompatAutomaticMerges(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkAutomaticMerges, releasesSince(t, lastRelease)...)
+	withReleases(t, checkAutomaticMerges, sixthRelease)
 }
 
 func checkAutomaticMerges(t *testing.T, r release) {

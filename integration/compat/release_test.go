@@ -21,13 +21,14 @@ const (
 	thirdRelease  = "f1db717"  // 0.3.0
 	fourthRelease = "924e44bb" // 0.4.0
 	fifthRelease  = "85bb5bed" // 0.5.0
-	lastRelease   = "f3909b2e" // 0.6.0
+	sixthRelease  = "f3909b2e" // 0.6.0
+	lastRelease   = "df45e76c" // 0.7.0
 )
 
 // releasesSince returns a release and all later ones at the full size, and otherwise only the last. A test that is only
 // about older releases belongs to the suite long instead.
 func releasesSince(t *testing.T, oldest string) []string {
-	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease, lastRelease}
+	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease, sixthRelease, lastRelease}
 	return testsize.Pick(t, []string{lastRelease}, all[slices.Index(all, oldest):])
 }
 

@@ -11,7 +11,7 @@ import (
 
 func TestCompatBackupAndEraseDeleted(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkBackupAndEraseDeleted, lastRelease)
+	withReleases(t, checkBackupAndEraseDeleted, releasesSince(t, sixthRelease)...)
 }
 
 // checkBackupAndEraseDeleted: the old release restores a new backup. It also carries out an erasure of all deleted

@@ -42,14 +42,14 @@ func TestStoredFeaturesBackup(t *testing.T) {
 
 func TestStoredSideFiles(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"85bb5bed", "f3909b2e"} {
+	for _, release := range []string{"85bb5bed", "f3909b2e", "df45e76c"} {
 		t.Run(release, func(t *testing.T) { checkSideFiles(t, unpackStored(t, release+"-side")) })
 	}
 }
 
 func TestStoredLosses(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"f3909b2e"} {
+	for _, release := range []string{"f3909b2e", "df45e76c"} {
 		t.Run(release, func(t *testing.T) { checkLosses(t, unpackStored(t, release+"-losses")) })
 	}
 }
@@ -66,7 +66,7 @@ func TestSurface(t *testing.T) {
 	n.AwaitCall("echo", "e1")
 
 	admins := map[*harness.Node]string{}
-	for _, release := range []string{"924e44bb", "85bb5bed", "f3909b2e"} { // their apps show different fields
+	for _, release := range []string{"924e44bb", "85bb5bed", "f3909b2e", "df45e76c"} { // their apps show different fields
 		w, dir := storedNetwork(t), unpackStored(t, fullestSample(release).name())
 		f := readFeatures(t, dir)
 		e1 := featureNode(w, dir, "e1").Start().AwaitReady()

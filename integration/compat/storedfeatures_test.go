@@ -35,6 +35,10 @@ var featureSamples = []featureSample{
 		Order: true, BackupMessages: true, LoginRules: true, App: true, Mount: true, Erasures: true, Together: true,
 		Spared: true, NewerServices: true,
 	}},
+	{"df45e76c", "large", 9, 10, featureOptions{
+		Order: true, BackupMessages: true, LoginRules: true, App: true, Mount: true, Erasures: true, Together: true,
+		Spared: true, NewerServices: true, LargeFile: true, Layout: true,
+	}},
 }
 
 func (s featureSample) name() string { return s.commit + "-" + s.label }

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// baselineFile lists what release f3909b2e exports. It never grows.
-	baselineFile = "testdata/exports-f3909b2e.txt"
+	// baselineFile lists what release df45e76c exports. It never grows.
+	baselineFile = "testdata/exports-df45e76c.txt"
 	// additionsFile lists what has been exported since, with the reasons.
 	additionsFile = "testdata/exports-added.txt"
 )
