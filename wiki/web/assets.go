@@ -67,7 +67,7 @@ func (w *Writer) addAssets() error {
 	if err != nil {
 		return err
 	}
-	catalogues, err := scriptCatalogues()
+	version, err := i18n.ScriptsVersion()
 	if err != nil {
 		return err
 	}
@@ -81,28 +81,15 @@ func (w *Writer) addAssets() error {
 			file, source = "frame.html", fmt.Appendf(nil, "<!doctype html><title>Diagrams</title><body><script>%s</script>", source)
 		}
 		if !slices.Contains(partsOf(file), "messages.js") {
-			w.addresses[file] = w.addAsset(file, nil, source)
+			w.addresses[file] = w.addAsset(file, source)
 			continue
 		}
-		for lang, catalogue := range catalogues {
-			w.addresses[translatedFile(lang, file)] = w.addAsset(file, catalogue, source)
+		for _, lang := range append(i18n.Languages(), i18n.Pseudo) {
+			w.addresses[translatedFile(lang, file)] = w.addTranslatedScript(file, source, lang, version)
 		}
 		w.addresses[file] = w.addresses[translatedFile(i18n.English, file)]
 	}
 	return nil
-}
-
-// scriptCatalogues returns the statement that messages.js needs before it, in each language.
-func scriptCatalogues() (map[i18n.Language][]byte, error) {
-	catalogues := make(map[i18n.Language][]byte)
-	for _, lang := range append(i18n.Languages(), i18n.Pseudo) {
-		messages, err := lang.ScriptMessages()
-		if err != nil {
-			return nil, err
-		}
-		catalogues[lang] = fmt.Appendf(nil, "'use strict';\nconst catalogue = %s;\n", messages) // the directive counts only at the top
-	}
-	return catalogues, nil
 }
 
 // translatedFile is the key among the addresses of a script that has the messages of a language.
@@ -119,12 +106,27 @@ func readParts(file string) (source []byte, err error) {
 	return source, nil
 }
 
-func (w *Writer) addAsset(file string, prefix, source []byte) (address string) {
+func (w *Writer) addAsset(file string, source []byte) (address string) {
+	name := fmt.Sprintf("%.6x/%s", sha256.Sum256(source), file)
+	w.assets[name] = sync.OnceValues(func() (*assetBody, error) { return prepareAsset(file, source) })
+	return Static + name
+}
+
+// addTranslatedScript is addAsset for a script that needs the catalogue of lang before it. That is read at the first
+// request, because reading all would delay each start. So in the address, the version of the catalogues stands for it.
+func (w *Writer) addTranslatedScript(file string, source []byte, lang i18n.Language, version string) (address string) {
+	const layout = "'use strict';\nconst catalogue = %s;\n%s" // the directive counts only at the top
 	sum := sha256.New()
-	sum.Write(prefix)
+	fmt.Fprintln(sum, layout, lang, version)
 	sum.Write(source)
 	name := fmt.Sprintf("%.6x/%s", sum.Sum(nil), file)
-	w.assets[name] = sync.OnceValues(func() (*assetBody, error) { return prepareAsset(file, slices.Concat(prefix, source)) })
+	w.assets[name] = sync.OnceValues(func() (*assetBody, error) {
+		messages, err := lang.ScriptMessages()
+		if err != nil {
+			return nil, err
+		}
+		return prepareAsset(file, fmt.Appendf(nil, layout, messages, source))
+	})
 	return Static + name
 }
 

@@ -41,7 +41,7 @@ func (w *Writer) addLibraries() {
 			return
 		}
 		_, _ = file.(io.Seeker).Seek(-8, io.SeekEnd) // gzip ends in a checksum and the length
-		_, _ = io.Copy(sum, file)
+		_, _ = io.CopyN(sum, file, 8)
 	}
 	for _, name := range names {
 		w.addresses[name] = fmt.Sprintf("%s%.6x/%s", Static, sum.Sum(nil), name)

@@ -1,6 +1,7 @@
 package i18n
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"sync"
@@ -48,7 +49,7 @@ func (l Language) Messages(domain Domain) (map[string]Translation, error) {
 	if l == Pseudo {
 		return pseudoMessages(domain)
 	}
-	name := fmt.Sprintf("%s/%s.json", l.Tag(), domain)
+	name := l.catalogueName(domain)
 	data, err := files.Read(name)
 	if err != nil {
 		return nil, err
@@ -58,6 +59,23 @@ func (l Language) Messages(domain Domain) (map[string]Translation, error) {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
 	return messages, nil
+}
+
+// ScriptsVersion returns a text that changes with any catalogue of the domain [Scripts]. It parses none of them.
+func ScriptsVersion() (string, error) {
+	sum := sha256.New()
+	for _, l := range Languages() {
+		data, err := files.Read(l.catalogueName(Scripts))
+		if err != nil {
+			return "", err
+		}
+		sum.Write(data)
+	}
+	return fmt.Sprintf("%x", sum.Sum(nil)), nil
+}
+
+func (l Language) catalogueName(domain Domain) string {
+	return fmt.Sprintf("%s/%s.json", l.Tag(), domain)
 }
 
 // ScriptMessages returns the catalogue of the domain [Scripts] as JSON.
