@@ -133,7 +133,7 @@ var importers = map[string][]string{
 	"github.com/emersion/go-smtp":        {"cmd/erwik"}, // the mail server of tests
 	"golang.org/x/oauth2":                {"internal/team/access"},
 	"golang.org/x/term":                  {"cmd/erwik"},
-	"golang.org/x/tools":                 {"integration/internal/typecheck"},
+	"golang.org/x/tools":                 {"integration/internal/typecheck", "integration/source"},
 	"go.yaml.in/yaml":                    {"cmd", "integration", "wiki"}, // mkdocs.yml; alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki", "integration/network"},
 	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime", "internal/lib/filesys"},

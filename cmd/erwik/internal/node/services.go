@@ -82,8 +82,8 @@ func (e serviceEvent) JSON() []byte { return e.json }
 func (e serviceEvent) Erlang() []byte { return e.erlang }
 
 // gossip returns how this node talks to programs outside the mesh.
-func (s *Config) gossip(n *Node) services.Gossip {
-	return services.Gossip{Peers: s.RegistryPeers, Every: s.GossipInterval, FanOut: s.GossipFanOut, Own: func() string {
+func (n *Node) gossip() services.Gossip {
+	return services.Gossip{Peers: n.cfg.RegistryPeers, Every: n.cfg.GossipInterval, FanOut: n.cfg.GossipFanOut, Own: func() string {
 		for _, address := range n.member.AddressesOf(n.store.Node()) {
 			return address
 		}
@@ -100,7 +100,7 @@ func (n *Node) openServices() error {
 	}
 	n.services, err = services.Open(services.Config{
 		Store: n.store, Mesh: serviceMesh{n.member}, FactsHash: n.member.ListHash, FactsChanged: n.member.ListChanged,
-		Nets: nets, Gossip: s.gossip(n), Logger: n.log, RoundTripTo: n.member.Topology().RoundTripTo,
+		Nets: nets, Gossip: n.gossip(), Logger: n.log, RoundTripTo: n.member.Topology().RoundTripTo,
 		Publish: func(st services.Status) { n.feed.Publish(newServiceEvent(st)) },
 	})
 	if err != nil {
