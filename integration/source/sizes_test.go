@@ -50,7 +50,7 @@ func TestSuitesChooseTheSize(t *testing.T) {
 			skipped = "heavy"
 			all := len(full.packages)
 			// The script searches the text, so a word in a comment may keep a package in.
-			full.packages = slices.DeleteFunc(full.packages, func(p string) bool { return !concurrent[p] && !slices.Contains(small.packages, p) })
+			full.packages = slices.DeleteFunc(slices.Clone(full.packages), func(p string) bool { return !concurrent[p] && !slices.Contains(small.packages, p) })
 			if len(full.packages) == all {
 				t.Errorf("at the small size, the lane race runs all %d packages, want only those with concurrency", all)
 			}
@@ -69,7 +69,10 @@ func concurrentPackages(t *testing.T) map[string]bool {
 	found := map[string]bool{}
 	for _, s := range sources(t) {
 		for node := range ast.Preorder(s.file) {
-			found[s.pkg()] = found[s.pkg()] || isConcurrent(node)
+			if isConcurrent(node) {
+				found[s.pkg()] = true
+				break
+			}
 		}
 	}
 	return found
@@ -110,15 +113,17 @@ func TestSuitesExist(t *testing.T) {
 type testFunc struct {
 	path, name string
 	suites     []string
+	tagged     bool // comments precede the package clause of its file
 }
 
 func testFuncs(t *testing.T) (all []testFunc) {
 	isTest := regexp.MustCompile(`^(Test|Fuzz|Example)`)
 	for _, s := range sources(t) {
+		tagged := len(s.file.Comments) > 0 && s.file.Comments[0].Pos() < s.file.Package
 		for _, d := range s.file.Decls {
 			f, isFunc := d.(*ast.FuncDecl)
 			if isFunc && s.isTest() && f.Recv == nil && isTest.MatchString(f.Name.Name) && f.Name.Name != "TestMain" {
-				all = append(all, testFunc{s.path, f.Name.Name, suitesOf(f)})
+				all = append(all, testFunc{s.path, f.Name.Name, suitesOf(f), tagged})
 			}
 		}
 	}
@@ -139,6 +144,9 @@ func suitesOf(f *ast.FuncDecl) (suites []string) {
 
 // compiles reports whether Linux has the test under some build tags.
 func (f testFunc) compiles(t *testing.T, tags []string) bool {
+	if !f.tagged && !strings.Contains(strings.TrimSuffix(path.Base(f.path), "_test.go"), "_") {
+		return true // neither a comment nor its name can exclude the file, so it need not be read again
+	}
 	linux := build.Default
 	linux.GOOS, linux.BuildTags = "linux", tags
 	matches, err := linux.MatchFile(path.Split("../../" + f.path))
@@ -154,9 +162,15 @@ type selection struct {
 	run, skip      *regexp.Regexp
 }
 
-// selectionOf asks the script that runs a lane, as on a machine that lacks no program.
+// selections has the results of selectionOf, by lane and size, since each costs a call of `go list`.
+var selections = map[[2]string]selection{}
+
+// selectionOf asks the script that runs a lane, as on a machine that lacks no program. It is not for parallel tests.
 func selectionOf(t *testing.T, lane, size string) selection {
 	t.Helper()
+	if s, found := selections[[2]string{lane, size}]; found {
+		return s
+	}
 	readTop(t, ".ci/lane") // the result cache does not see what a child reads
 	readTop(t, ".ci/suite")
 	cmd := exec.Command("bash", ".ci/lane", "arguments", lane)
@@ -173,6 +187,7 @@ func selectionOf(t *testing.T, lane, size string) selection {
 			s.tags = append(s.tags, strings.Split(value, ",")...)
 		case "-race":
 			s.tags = append(s.tags, "race")
+		case "-ldflags":
 		case "-run":
 			s.run = regexp.MustCompile(value)
 		case "-skip":
@@ -181,6 +196,7 @@ func selectionOf(t *testing.T, lane, size string) selection {
 			s.packages = append(s.packages, path.Clean(strings.TrimPrefix(argument, module)))
 		}
 	}
+	selections[[2]string{lane, size}] = s
 	return s
 }
 

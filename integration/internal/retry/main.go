@@ -1,4 +1,4 @@
-// Command retry gives the verdict on runs of integration tests. It runs each failed test once more, alone, and
+// Command retry gives the verdict on runs of integration tests. It runs each failed test once more by itself, and
 // prints one that then passes as FLAKY, with its first output. A test binary that did not come to its end, as after
 // a panic or a timeout, is a failure without a second try.
 //

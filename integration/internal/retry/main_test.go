@@ -18,8 +18,12 @@ func sampleCommand(t *testing.T) []string {
 	if out, err := exec.Command("go", "test", "-c", "-vet=off", "-o", binary, "./testdata/sample").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	const script = `exec go tool test2json "$0" -test.v=test2json -test.paniconexit0 -test.timeout=$SAMPLE_TIMEOUT -test.run="$2"`
-	return []string{"sh", "-c", script, binary}
+	converter := filepath.Join(t.TempDir(), "test2json") // `go tool` would ignore our flags, and compile Go's library again
+	if out, err := exec.Command("go", "build", "-o", converter, "cmd/test2json").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	const script = `exec "$0" "$1" -test.v=test2json -test.paniconexit0 -test.timeout=$SAMPLE_TIMEOUT -test.run="$3"`
+	return []string{"sh", "-c", script, converter, binary}
 }
 
 func TestJudge(t *testing.T) {

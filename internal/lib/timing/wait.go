@@ -50,5 +50,5 @@ func Within(t testing.TB, limit time.Duration, what string, check func() error) 
 // It grows further for a check that takes long, as one that starts a program does.
 func pollInterval(waited, check time.Duration) time.Duration {
 	longest := min(250*time.Millisecond+8*check, time.Second)
-	return min(2*time.Millisecond+waited/8, longest)
+	return min(2*time.Millisecond+waited/8+2*check, longest)
 }

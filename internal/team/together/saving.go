@@ -41,7 +41,7 @@ func (r *room) tend(ctx context.Context) time.Duration {
 		r.setProblem(r.problemOf(r.writeJournal(0)))
 	}
 	if r.isIdle() {
-		return max(tick, keepFor-time.Since(r.emptySince))
+		return max(tick, r.cfg.KeepFor-time.Since(r.emptySince))
 	}
 	if r.isHolding() {
 		return tick
@@ -69,7 +69,7 @@ func (r *room) isAbandoned() bool {
 		return len(r.tabs) == 0 && time.Since(r.emptySince) > returnTime
 	}
 	mustSave := len(r.log.Unsaved()) > 0 && !r.problem.needsCommand() && r.problem != problemRights
-	return len(r.writers) == 0 && time.Since(r.emptySince) >= keepFor && !mustSave
+	return len(r.writers) == 0 && time.Since(r.emptySince) >= r.cfg.KeepFor && !mustSave
 }
 
 func (r *room) catchUpIfBehind(ctx context.Context) {

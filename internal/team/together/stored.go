@@ -42,7 +42,7 @@ func (s *Service) loadJournal(id string) {
 		return
 	}
 	loaded, err := journal.Load(path)
-	if err != nil && loaded.Log == nil && loaded.File != nil && time.Since(loaded.Modified) > keepFor {
+	if err != nil && loaded.Log == nil && loaded.File != nil && time.Since(loaded.Modified) > s.cfg.KeepFor {
 		_ = loaded.File.Remove() // else the next start does
 		return
 	}

@@ -6,6 +6,7 @@
 package together
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"log/slog"
@@ -85,6 +86,8 @@ type Config struct {
 	Logger   *slog.Logger
 	// SubscribeChanges collects the wiki's server-sent events for a request, until cancel. drain returns the new ones.
 	SubscribeChanges func(*http.Request) (drain func() []byte, cancel func())
+	// KeepFor is how long a session without writers lasts; 0 means a day.
+	KeepFor time.Duration
 }
 
 // Service is safe for concurrent use.
@@ -104,6 +107,7 @@ type Service struct {
 
 // Open reads the journals. It starts nothing before [Service.Start].
 func Open(cfg Config) (*Service, error) {
+	cfg.KeepFor = cmp.Or(cfg.KeepFor, keepFor)
 	s := &Service{
 		cfg: cfg, board: newBoard(cfg), tickets: newSealer(cfg.Secret), running: task.NewGroup(context.Background()),
 		ending: make(chan struct{}), rooms: map[string]*room{}, damaged: map[string]error{},

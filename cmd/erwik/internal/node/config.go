@@ -88,6 +88,7 @@ type Config struct {
 	hosting      hosting
 	capabilities []string      // for tests of other releases; nil means those of this one
 	clockError   time.Duration // for tests: what the node adds when it compares clocks
+	keepSessions time.Duration // for tests: how long an editing session without writers lasts; 0 means a day
 }
 
 // Check refuses invalid settings.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -16,6 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/canary"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/coedit/coedittest"
+	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/team/together"
 	"github.com/erwik/erwik/storage"
@@ -446,7 +448,8 @@ func TestBothHalvesOfASplitWrite(t *testing.T) {
 // TestSessionEnds: closed tabs say no goodbye. Their text is saved, and a day later nothing is left of the session.
 func TestSessionEnds(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		operator := startAsOperator(t, Config{})
+		keep := testsize.Pick(t, 20*time.Minute, 0) // a node ticks through a simulated day for seconds
+		operator := startAsOperator(t, Config{keepSessions: keep})
 		operator.enableTogether()
 		operator.create("Notes", "one")
 		first := operator.begin("Notes")
@@ -465,7 +468,7 @@ func TestSessionEnds(t *testing.T) {
 		if files := journalsOf(operator); len(files) != 1 {
 			t.Fatalf("the journals are %v", files)
 		}
-		timing.Pause(24 * time.Hour)
+		timing.Pause(cmp.Or(keep, 24*time.Hour))
 		if files := journalsOf(operator); len(files) != 0 {
 			t.Fatalf("the journals are %v", files)
 		}
