@@ -2,7 +2,6 @@ package source
 
 import (
 	"maps"
-	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -10,48 +9,44 @@ import (
 	"testing"
 )
 
-// TestDesignNamesEveryPackage: under the heading Packages, each subheading is a folder, and the first cell of each
-// row has packages below that folder.
+// TestDesignNamesEveryPackage: the table under the heading Packages has each package in exactly one group.
 func TestDesignNamesEveryPackage(t *testing.T) {
-	text, err := os.ReadFile("../../docs/internals/design.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(text), "\n## Packages\n")
+	const design = "docs/internals/design.md"
+	_, section, _ := strings.Cut(readTop(t, design), "\n## Packages\n")
 	section, _, _ = strings.Cut(section, "\n## ")
-	named := packagesIn(section)
 
-	existing := map[string]bool{}
+	mentions := map[string]int{}
 	for _, s := range sources(t) {
-		existing[s.pkg()] = true
+		mentions[s.pkg()] = 0
 	}
-	for _, pkg := range slices.Sorted(maps.Keys(existing)) {
-		if !named[pkg] {
-			t.Errorf("docs/internals/design.md lacks the package %s", pkg)
+	for _, pattern := range packagePatternsIn(section) {
+		folder, withAllBelow := strings.CutSuffix(pattern, "/...")
+		found := false
+		for pkg := range mentions {
+			if pkg == folder || withAllBelow && within(pkg, folder) {
+				mentions[pkg]++
+				found = true
+			}
+		}
+		if !found {
+			t.Errorf("%s names %s, which matches no package", design, pattern)
 		}
 	}
-	for _, pkg := range slices.Sorted(maps.Keys(named)) {
-		if !existing[pkg] {
-			t.Errorf("docs/internals/design.md names the package %s, which does not exist", pkg)
+	for _, pkg := range slices.Sorted(maps.Keys(mentions)) {
+		if mentions[pkg] != 1 {
+			t.Errorf("%s has the package %s in %d groups, want 1", design, pkg, mentions[pkg])
 		}
 	}
 }
 
-func packagesIn(section string) map[string]bool {
+// packagePatternsIn reads a table whose first column has a folder, and whose second has patterns below that folder.
+func packagePatternsIn(section string) (patterns []string) {
+	row := regexp.MustCompile("(?m)^\\| `([^`]+)` \\|([^|]+)")
 	code := regexp.MustCompile("`([^`]+)`")
-	named, folder := map[string]bool{}, ""
-	for line := range strings.Lines(section) {
-		if strings.HasPrefix(line, "### ") {
-			folder = strings.Trim(code.FindString(line), "`")
-		}
-		row, isRow := strings.CutPrefix(line, "| ")
-		if !isRow {
-			continue
-		}
-		cell, _, _ := strings.Cut(row, "|")
-		for _, name := range code.FindAllStringSubmatch(cell, -1) {
-			named[path.Join(folder, name[1])] = true
+	for _, cells := range row.FindAllStringSubmatch(section, -1) {
+		for _, name := range code.FindAllStringSubmatch(cells[2], -1) {
+			patterns = append(patterns, path.Join(cells[1], name[1]))
 		}
 	}
-	return named
+	return patterns
 }
