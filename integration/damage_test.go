@@ -50,7 +50,8 @@ func TestCorruptionOfEveryFile(t *testing.T) {
 	rounds := max(1, testsize.Setting(t, "ERWIK_DAMAGE_ROUNDS", 1))
 	for _, file := range testsize.Sample(t, 5, filesWithContent(t, intact.Dir)) {
 		content := harness.ContentOf(t, filepath.Join(intact.Dir, file))
-		for seed := range rounds {
+		for round := range rounds {
+			seed := testsize.FirstSeed(t, 0) + round
 			t.Run(fmt.Sprint(file, ",", seed), func(t *testing.T) {
 				t.Parallel()
 				n := harness.NewNode(t, "e1", intact.Args...)

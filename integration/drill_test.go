@@ -23,7 +23,7 @@ import (
 //suite:drill
 func TestDrill(t *testing.T) {
 	t.Parallel()
-	first := testsize.Setting(t, "ERWIK_DRILL_SEED", 0)
+	first := testsize.FirstSeed(t, testsize.Setting(t, "ERWIK_DRILL_SEED", 0))
 	for i := range testsize.Setting(t, "ERWIK_DRILL_SEEDS", testsize.Pick(t, 1, 4)) {
 		t.Run(strconv.Itoa(first+i), func(t *testing.T) {
 			t.Parallel()

@@ -22,7 +22,8 @@ func TestKillNine(t *testing.T) {
 	t.Parallel()
 	const perMesh = 100 // each start reads all pages, so a mesh that kept growing would mostly be starting
 	for left := testsize.Setting(t, "ERWIK_KILLS", testsize.Pick(t, 6, 60)); left > 0; left -= perMesh {
-		t.Run(fmt.Sprint(left), func(t *testing.T) { killNine(t, uint64(left), min(left, perMesh)) })
+		seed := testsize.FirstSeed(t, 0) + left
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { killNine(t, uint64(seed), min(left, perMesh)) })
 	}
 }
 

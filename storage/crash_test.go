@@ -322,7 +322,7 @@ func (c cloneable) ReuseForWrite(from, to string, category vfs.DiskWriteCategory
 //
 //suite:sim
 func TestCrashSeeds(t *testing.T) {
-	first := uint64(1)
+	first := testsize.FirstSeed[uint64](t, 1)
 	seeds := uint64(testsize.Setting(t, "ERWIK_SEEDS", testsize.Pick(t, 5, 250)))
 	if v, err := strconv.ParseUint(os.Getenv("ERWIK_SEED"), 10, 64); err == nil {
 		first, seeds = v, 1

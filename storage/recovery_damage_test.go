@@ -231,6 +231,7 @@ func TestCorruption(t *testing.T) {
 	// The small size damages each kind of file once in a closed store, and once in an open one.
 	cases := uint64(testsize.Setting(t, "ERWIK_CORRUPTIONS", testsize.Pick(t, 2*len(kinds), 250)))
 	first, _ := strconv.ParseUint(os.Getenv("ERWIK_CORRUPTION"), 10, 64)
+	first = testsize.FirstSeed(t, first)
 	outcomes := map[string]int{}
 	for i := first; i < first+cases; i++ {
 		rng := rand.New(rand.NewPCG(i, 7))

@@ -41,7 +41,8 @@ func eachShapeOf(t *testing.T, build func(uint64, ...int) (*world, [][]*simNode)
 	for _, shape := range shapes {
 		t.Run(fmt.Sprint(shape), func(t *testing.T) {
 			figures := worst{}
-			for seed := range seedsPerShape(t) {
+			first := testsize.FirstSeed[uint64](t, 0)
+			for seed := first; seed < first+seedsPerShape(t); seed++ {
 				w, bySite := build(seed, shape...)
 				scene(t, seed, figures, w, bySite)
 				if w.failure != "" {

@@ -310,7 +310,8 @@ func runSeeds(t *testing.T, who stating, count int) {
 		return
 	}
 	steps, lines := 0, 0
-	for seed := *firstSeed; seed < *firstSeed+uint64(count); seed++ {
+	first := testsize.FirstSeed(t, *firstSeed)
+	for seed := first; seed < first+uint64(count); seed++ {
 		w := runSeed(seed, prepare)
 		steps += w.steps
 		if w.swarm.line {

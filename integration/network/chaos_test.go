@@ -61,7 +61,9 @@ func TestChaos(t *testing.T) {
 	timing.Within(t, 2*timing.Patience, "all guarantees hold", c.check)
 }
 
-func chaosSeed(t *testing.T) uint64 { return uint64(testsize.Setting(t, "ERWIK_CHAOS_SEED", 1)) }
+func chaosSeed(t *testing.T) uint64 {
+	return uint64(testsize.FirstSeed(t, testsize.Setting(t, "ERWIK_CHAOS_SEED", 1)))
+}
 
 func newChaos(t *testing.T, binary string) *chaos {
 	w := harness.NewNetwork(t, "e1", "e2", "e3", "router", "e5")

@@ -141,13 +141,8 @@ func (s *twoSites) savesPass() {
 		}
 	}
 	rate := float64(s.line.carried()[0]-before[0]) / time.Since(began).Seconds()
-	s.t.Logf("meanwhile the line carried %.0f B/s to the far site", rate)
-	if rate < 60 {
-		s.t.Error("that is too little for a running transfer")
-	}
-	if slowest > 30*time.Second {
-		s.t.Errorf("the slowest save took %v, want at most 30 s", slowest)
-	}
+	timing.Bound(s.t, rate >= 60, fmt.Sprintf("meanwhile the line carried %.0f B/s to the far site (a running transfer: at least 60)", rate))
+	timing.Target(s.t, "the slowest save", slowest, 30*time.Second)
 }
 
 func (s *twoSites) attachmentCrossesOnce() {
@@ -175,15 +170,7 @@ func holdsFile(n *harness.Node, name string) error {
 
 // objectStaysHome measures over the time in which the repair looks for blobs that a node lacks.
 func (s *twoSites) objectStaysHome() {
-	const seconds = 180
 	s.putObject(s.near[1])
 	timing.Pause(20 * time.Second)
-	before := s.line.carried()
-	timing.Pause(seconds * time.Second)
-	after := s.line.carried()
-	idle := max(after[0]-before[0], after[1]-before[1]) / seconds
-	s.t.Logf("idle with an object: %d B/s", idle)
-	if idle > 80 {
-		s.t.Errorf("the idle line carries %d B/s, want at most 80", idle)
-	}
+	s.line.wantIdle("with an object", 3*time.Minute, 80)
 }

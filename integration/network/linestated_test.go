@@ -42,11 +42,7 @@ func (l *line) wantIdle(what string, span time.Duration, most int) {
 	timing.Pause(span)
 	after := l.carried()
 	idle := max(after[0]-before[0], after[1]-before[1]) / int(span.Seconds())
-	report := l.w.T.Logf
-	if idle > most {
-		report = l.w.T.Errorf
-	}
-	report("idle %s: %d B/s (target %d)", what, idle, most)
+	timing.Bound(l.w.T, idle <= most, fmt.Sprintf("idle %s: %d B/s (target %d)", what, idle, most))
 }
 
 // TestStatedLineRates: a line slows down step by step, and stays quiet at each rate.

@@ -144,7 +144,8 @@ func TestPartitions(t *testing.T) {
 	cuts := testsize.Setting(t, "ERWIK_PARTITIONS", testsize.Pick(t, 50, 1000))
 	const each = 50 // cuts in the life of one mesh
 	clean, conflicts, written, inText := 0, 0, 0, 0
-	for seed := range (cuts + each - 1) / each {
+	for mesh := range (cuts + each - 1) / each {
+		seed := testsize.FirstSeed(t, 0) + mesh
 		r := rand.New(rand.NewPCG(uint64(seed), 11))
 		nodes := newSides(t, 4)
 		first := "# Torn\n"

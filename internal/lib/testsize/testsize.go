@@ -51,3 +51,10 @@ func Setting(t testing.TB, variable string, usual int) int {
 	}
 	return value
 }
+
+// FirstSeed returns the seed at which a simulation begins. That is usual, except under `make nightly`, which tries new
+// seeds each day and sets ERWIK_FIRST_SEED for that.
+func FirstSeed[Seed int | uint64](t testing.TB, usual Seed) Seed {
+	t.Helper()
+	return Seed(Setting(t, "ERWIK_FIRST_SEED", int(usual)))
+}

@@ -4,20 +4,28 @@
 package timing
 
 import (
+	"fmt"
 	"os"
 	"testing"
 	"time"
 )
 
 // Target logs a measured duration beside its target. A miss fails the test only if
-// ERWIK_TIMING is set, as `make bench` does for the tests that are marked //suite:timing.
+// ERWIK_TIMING is set, as `make bench` does for the tests that are marked //suite:timing or //suite:lines.
 func Target(t testing.TB, what string, got, target time.Duration) {
 	t.Helper()
-	report := t.Logf
-	if got > target && os.Getenv("ERWIK_TIMING") != "" {
-		report = t.Errorf
+	Bound(t, got <= target, fmt.Sprintf("%s: %v (target %v)", what, got.Round(100*time.Microsecond), target))
+}
+
+// Bound is [Target] for other figures that a busy machine spoils, such as bytes a second. holds says whether the figure
+// is within its bound, and report states both.
+func Bound(t testing.TB, holds bool, report string) {
+	t.Helper()
+	if !holds && os.Getenv("ERWIK_TIMING") != "" {
+		t.Error(report)
+		return
 	}
-	report("%s: %v (target %v)", what, got.Round(100*time.Microsecond), target)
+	t.Log(report)
 }
 
 // Guard is [Target] with a bound that only catches regressions. aim is the former target, which two releases have missed.

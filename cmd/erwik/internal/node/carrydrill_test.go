@@ -21,7 +21,7 @@ import (
 //suite:drill
 //suite:heavy
 func TestCarriedDrill(t *testing.T) {
-	first := testsize.Setting(t, "ERWIK_DRILL_SEED", 0)
+	first := testsize.FirstSeed(t, testsize.Setting(t, "ERWIK_DRILL_SEED", 0))
 	for i := range testsize.Setting(t, "ERWIK_DRILL_SEEDS", testsize.Pick(t, 1, 100)) {
 		t.Run(fmt.Sprint(first+i), func(t *testing.T) {
 			inBubble(t, func(t *testing.T) {

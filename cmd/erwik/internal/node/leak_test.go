@@ -43,10 +43,12 @@ func TestNoWordLeaks(t *testing.T) {
 	t.Parallel()
 	t.Run("imports", checkImportsLeakNoWord)
 	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 11))
-	for seed := *modelFirst; seed < *modelFirst+seeds; seed++ {
+	first := testsize.FirstSeed(t, *modelFirst)
+	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			m := newLeakModel(t, seed)
+			defer m.releaseUploads()
 			for range leakSteps {
 				m.takeStep()
 			}
@@ -104,6 +106,7 @@ type leakModel struct {
 	hooks   []*leakHook
 	guests  []*leakGuest
 	exposed map[exposure]bool
+	uploads []*storage.Upload
 }
 
 func newLeakModel(t *testing.T, seed uint64) *leakModel {

@@ -152,12 +152,20 @@ func (s *leakStep) newFileTitle() string {
 	return fmt.Sprintf("f%d.%s", len(s.secrets), endings[len(s.secrets)%len(endings)])
 }
 
+// releaseUploads is for a defer. Package testing keeps the cleanups of parallel tests until all of them have ended,
+// and one that reached an upload would so keep the nodes of every seed in memory.
+func (m *leakModel) releaseUploads() {
+	for _, upload := range m.uploads {
+		m.must(upload.Release())
+	}
+}
+
 func (s *leakStep) upload(p *leakPage, name string) {
 	word := s.newWord(p, false)
 	for _, at := range s.sites { // the model hands on only commits
 		upload, err := at.store.Upload(s.t.Context(), strings.NewReader(word), storage.MaxFile)
 		s.must(err)
-		s.t.Cleanup(func() { s.must(upload.Release()) })
+		s.uploads = append(s.uploads, upload)
 	}
 	if w := s.send("PUT", "/-/files/"+name, word); w.Code != http.StatusCreated {
 		s.fail("%s", w.Body)

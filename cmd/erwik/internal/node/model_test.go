@@ -32,7 +32,8 @@ var (
 func TestModel(t *testing.T) {
 	t.Parallel()
 	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 6))
-	for seed := *modelFirst; seed < *modelFirst+seeds; seed++ {
+	first := testsize.FirstSeed(t, *modelFirst)
+	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, seed)

@@ -25,7 +25,8 @@ import (
 func TestMeeting(t *testing.T) {
 	t.Parallel()
 	count, seen := cmp.Or(*seedCount, testsize.Pick(t, 50, 500)), map[string]int{}
-	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
+	first := testsize.FirstSeed(t, *firstSeed)
+	for seed := first; seed < first+count; seed++ {
 		if err := newMeeting(t.Context(), seed, seen).play(); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}

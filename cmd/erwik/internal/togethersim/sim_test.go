@@ -91,7 +91,8 @@ func TestTogether(t *testing.T) {
 		count = testsize.Pick(t, 50, 500)
 	}
 	seen := map[string]int{}
-	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
+	first := testsize.FirstSeed(t, *firstSeed)
+	for seed := first; seed < first+count; seed++ {
 		s := setup{seed: seed, events: storm(random(seed))}
 		w := s.play()
 		if wrong := w.verdict(); wrong != "" && !t.Failed() {
