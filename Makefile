@@ -13,8 +13,8 @@ override GOFLAGS := $(filter-out $(SHARED_FLAGS),$(or $(GOFLAGS),$(shell $(GO) e
 export GOFLAGS
 export BUILD_GOGC := $(or $(GOGC),400)
 export CGO_ENABLED := 0
-# How many seeds and rounds the tests run: small or full. Unless it is set, `make test` is small, and other targets are full.
-test: export ERWIK_TEST_SIZE := $(or $(ERWIK_TEST_SIZE),small)
+# How many seeds and rounds the tests run: small or full. Unless it is set, `make test` and `make flakes` are small, and other targets are full.
+test flakes: export ERWIK_TEST_SIZE := $(or $(ERWIK_TEST_SIZE),small)
 export ERWIK_TEST_SIZE ?= full
 # The seed of the property tests: 0 picks a random one.
 export RAPID_SEED ?= 1
@@ -82,6 +82,8 @@ lint-scripts: $(NPM) ## ESLint and tsc find nothing to change
 	node_modules/.bin/tsc --project internal/compute/runtime/js
 test-scripts: $(NPM) ## run the unit tests of the editor's scripts
 	node --test $$(find wiki/web/visual wiki/web/together -name '*.test.mjs')
+flakes: ## repeat tests beside two busy processes, 100 times or for 20 MINUTES: those changed since BASE=COMMIT, or all unit tests
+	@.ci/flakes
 race: ## run the unit tests and whole nodes with the race detector
 	@.ci/test race
 compat: test-deps ## check the Go API, commands, rolling upgrades and rollbacks against the releases, built from history
@@ -101,12 +103,12 @@ mutants: ## build each planted mistake into the mesh, and print what finds it an
 scale: ## count what a save costs as the simulated mesh grows, into bin/scale.md: make scale SIZES=10,30,100
 	mkdir -p bin && .ci/suite scale $(if $(SIZES),-scale $(SIZES)) -scale-out '$(CURDIR)/bin/scale.md'
 fuzz: ## run each fuzz target for 20 s (FUZZTIME), two at a time
-	@set -o pipefail; git grep -oE '^func Fuzz[[:alnum:]_]*' -- '*_test.go' | sed -E 's|(.*)/[^/]*:func |./\1:|' | xargs -P 2 -I{} .ci/fuzz {} $(or $(FUZZTIME),20s)
+	@set -o pipefail; .ci/fuzz --list | xargs -P 2 -I{} .ci/fuzz {} $(or $(FUZZTIME),20s)
 fuzz-decoders: ## run the fuzz targets of what comes from outside for 10 s each, two at a time
 	@set -o pipefail; .ci/suite decoders --list | xargs -P 2 -I{} .ci/fuzz {} 10s
 
-NIGHTLY := $(addprefix nightly-,chaos drill mesh disk idle lines nodes kills apps deploy kubernetes arm memory race fuzz vet)
-nightly: test-deps build ## faults in the whole product, mutants, 10,000 seeds, damaged disks, idle links, fifty nodes, ARM under qemu, live fuzzing
+NIGHTLY := $(addprefix nightly-,chaos drill mesh together mutants scale disk model idle sites lines nodes kills apps deploy kubernetes arm memory race flakes fuzz vet)
+nightly: test-deps build ## faults in the whole product, mutants, new seeds, damaged disks, idle links, fifty nodes, ARM under qemu, live fuzzing; each part within 45 minutes
 	$(MAKE) -j1 --keep-going $(NIGHTLY)
 $(NIGHTLY): nightly-%:
 	@.ci/nightly $*
@@ -118,7 +120,7 @@ bench: bench-deps build ## run the benchmarks, write docs/internals/bench.md, an
 bench-quick: build ## compare views, saves, search and idle memory with another commit, in a minute: make bench-quick BASE=HEAD~1
 	@.ci/bench-quick '$(or $(BASE),HEAD)' $(BUILDFLAGS)
 bench-timing: test-deps
-	ERWIK_TIMING=1 .ci/suite timing -parallel 1
+	ERWIK_TIMING=1 .ci/suite timing -parallel 1; status=$$?; ERWIK_TIMING=1 .ci/suite lines -parallel 10 && exit $$status
 bench-deps: test-deps ## install the peers of the benchmarks (Debian, as root)
 	@.ci/needs require bench
 

@@ -9,18 +9,25 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 )
 
 // standIns replace what `make test` would install, build and run. A lane notes its name and size, and fails if
-// FAILING names it. If SLOW names it, it lasts until minute 40.
+// FAILING names it. If SLOW names it, it lasts beyond the deadline, and has logged the Action EVENT for a test by then.
 var standIns = map[string]string{
 	".ci/lane": `echo "$1:$ERWIK_TEST_SIZE" >>ran
 		[ "$1" != second-try ] || printf 'retried-%s\n' "$@" >>ran
-		[ "$1" != "$SLOW" ] || touch late
+		if [ "$*" = "$SLOW" ]; then
+			echo "{\"Action\":\"$EVENT\"}" >"bin/tests/$1.json"
+			echo >deadline
+			command -p sleep 600
+		fi
 		[ "$1" != "$FAILING" ] || { echo "the output of $1"; exit 1; }`,
 	".ci/needs": `[ "$1 $2" != "missing $LACKING" ] || echo a program; [ "$*" != "require $LACKING" ]`,
-	"date":      `if [ -e late ]; then echo 2400; else echo 0; fi`,
+	"sleep":     `[ "$1" = 4500 ] && read line <deadline`,
+	".ci/suite": `echo "$ERWIK_FIRST_SEED" >>ran; [ "$ERWIK_FIRST_SEED" != "$FAILING" ]`,
+	"date":      `if [ "$1" = +%s ]; then touch ran; echo $(($(wc -l <ran) * 360)); else echo 270103; fi`, // a suite takes 6 minutes
 	"git":       `echo "$COMMITS"`,
 	"make":      `[ -n "$MAKELEVEL" ] || exec "$REAL_MAKE" "$@"`, // the calls within the scripts do nothing
 }
@@ -30,6 +37,7 @@ func runWithStandIns(t *testing.T, commandLine string) (ran []string, output str
 	t.Helper()
 	dir := t.TempDir()
 	realMake, err := exec.LookPath("make")
+	syscall.ForkLock.RLock() // a child of a parallel test would inherit an open script, which then could not be executed
 	err = errors.Join(
 		err,
 		os.CopyFS(filepath.Join(dir, ".ci"), os.DirFS("../../.ci")),
@@ -38,10 +46,11 @@ func runWithStandIns(t *testing.T, commandLine string) (ran []string, output str
 	for name, script := range standIns {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o755))
 	}
+	syscall.ForkLock.RUnlock()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("sh", "-c", commandLine)
+	cmd := exec.Command("sh", "-c", "mkfifo deadline && "+commandLine)
 	cmd.Dir = dir
 	cmd.Env = []string{"PATH=" + dir + ":" + os.Getenv("PATH"), "VERSION=test", "GO=true", "REAL_MAKE=" + realMake}
 	printed, err := cmd.CombinedOutput()
@@ -67,13 +76,13 @@ func TestMakeRunsItsLanes(t *testing.T) {
 		"test FAILING=units":              {never: "loopback:small", says: "FAILED: units.", fails: true},
 		"-k test FAILING=units":           {inOrder: "loopback:small", says: "FAILED: units.", fails: true},
 		"test FAILING=dependencies":       {never: "units:small", says: "the output of dependencies", fails: true},
-		"test FAILING=second-try":         {says: "FAILED: second-try.", fails: true},
+		"test FAILING=second-try":         {says: "FAILED: second-try-main-paths.", fails: true},
 		"test LANES=all FAILING=race":     {says: "FAILED: race.", fails: true},
 		"test FAILING=loopback":           {never: "retried-loopback", says: "FAILED: loopback.", fails: true},
 		"test LANES=all FAILING=network":  {never: "retried-network", says: "FAILED: network.", fails: true},
 		"test LANES=all FAILING=compat":   {never: "retried-compat", says: "FAILED: compat.", fails: true},
 		"test FAILING=main-paths":         {inOrder: "retried-main-paths"},
-		"test LANES=all FAILING=foreign":  {inOrder: "retried-foreign"},
+		"test LANES=all FAILING=foreign":  {inOrder: "retried-foreign loopback:small"},
 		"test LANES=unit":                 {says: "There is no lane unit.", fails: true},
 		"test ERWIK_TEST_SIZE=everything": {says: "It must be small or full.", fails: true},
 	} {
@@ -89,35 +98,79 @@ func TestMakeRunsItsLanes(t *testing.T) {
 	}
 }
 
-// TestCIEndsInTime: each lane of CI either runs, or stands in the last lines with its command.
+// TestCIEndsInTime: each lane of CI either ends, or stands in the last lines with its command.
 func TestCIEndsInTime(t *testing.T) {
+	const afterUnits = "loopback samples main-paths triangle"
+	const later = " network foreign browser compat race"
 	lanes := append(wordsAfter(t, ".ci/test", `all='`), "main-paths", "triangle")
-	for settings, c := range map[string]struct{ leftOut, failed string }{
-		"COMMITS=0":                 {},
-		"COMMITS=2 FAILING=browser": {},
-		"COMMITS=0 SLOW=lint":       {leftOut: "network foreign browser compat race"},
-		"COMMITS=10 SLOW=race":      {},
-		"COMMITS=11 SLOW=race":      {leftOut: "network"},
-		"COMMITS=14 SLOW=race":      {leftOut: "network foreign browser compat"},
-		"COMMITS=3 SLOW=compat":     {leftOut: "race network foreign browser"},
-		"COMMITS=0 FAILING=network": {failed: "network"},
-		"COMMITS=0 LACKING=foreign": {leftOut: "foreign", failed: "install-foreign"},
-		"COMMITS=0 FAILING=units":   {leftOut: "loopback samples main-paths triangle network foreign browser compat race", failed: "units"},
+	for settings, c := range map[string]struct{ stopped, leftOut, failed string }{
+		"COMMITS=0":                             {},
+		"COMMITS=2 FAILING=browser":             {},
+		"COMMITS=0 SLOW=lint":                   {stopped: "lint", leftOut: "scripts units " + afterUnits + later, failed: "lint scripts units " + afterUnits},
+		"COMMITS=0 SLOW=units":                  {stopped: "units", leftOut: afterUnits + later, failed: "units " + afterUnits},
+		"COMMITS=10 SLOW=race EVENT=pass":       {stopped: "race"},
+		"COMMITS=10 SLOW=race EVENT=fail":       {stopped: "race", failed: "race"},
+		"COMMITS=10 SLOW=race EVENT=build-fail": {stopped: "race", failed: "race"},
+		"COMMITS=11 SLOW=race":                  {stopped: "race", leftOut: "network"},
+		"COMMITS=14 SLOW=race":                  {stopped: "race", leftOut: "network foreign browser compat"},
+		"COMMITS=3 SLOW=compat":                 {stopped: "compat", leftOut: "race network foreign browser"},
+		"COMMITS=0 FAILING=network":             {failed: "network"},
+		"COMMITS=0 LACKING=foreign":             {leftOut: "foreign", failed: "install-foreign"},
+		"COMMITS=0 FAILING=units":               {leftOut: afterUnits + later, failed: "units"},
+
+		"COMMITS=0 FAILING=browser SLOW=race": {stopped: "race"}, // the second try has not waited for the end
 	} {
-		ran, output, err := runWithStandIns(t, settings+" .ci/run")
-		leftOut := strings.Fields(c.leftOut)
-		for _, lane := range lanes {
-			if got, want := slices.Contains(ran, lane+":small"), !slices.Contains(leftOut, lane); got != want {
-				t.Errorf("%s: %s has run: %v, want %v", settings, lane, got, want)
+		t.Run(settings, func(t *testing.T) {
+			t.Parallel()
+			ran, output, err := runWithStandIns(t, settings+" .ci/run")
+			leftOut := strings.Fields(c.leftOut)
+			for _, lane := range lanes {
+				if got, want := slices.Contains(ran, lane+":small"), !slices.Contains(leftOut, lane); got != want {
+					t.Errorf("%s has run: %v, want %v", lane, got, want)
+				}
 			}
+			wantEnd := "For this lane: make test-all\n"
+			if c.failed == "units" {
+				wantEnd = ""
+			}
+			if c.stopped != "" {
+				wantEnd += "Stopped: " + c.stopped + ". For this lane: make test LANES=" + c.stopped + "\n"
+			}
+			for _, lane := range leftOut {
+				wantEnd += "Not run: " + lane + ". For this lane: make test LANES=" + lane + "\n"
+			}
+			beforeVerdict, _, failed := strings.Cut(output, "FAILED: "+c.failed+".")
+			if !strings.HasSuffix(beforeVerdict, wantEnd) || failed != (c.failed != "") || failed != (err != nil) {
+				t.Errorf("got %v, want a failure of %q, and the last lines\n%sin:\n%s", err, c.failed, wantEnd, output)
+			}
+		})
+	}
+}
+
+func TestStoppedSecondTryIsNoPass(t *testing.T) {
+	_, output, err := runWithStandIns(t, "FAILING=browser SLOW='second-try browser' make test LATER=browser STOP_MINUTE=75")
+	if err == nil || !strings.Contains(output, "FAILED: browser.") {
+		t.Errorf("got %v, want a failure of the lane browser:\n%s", err, output)
+	}
+}
+
+// TestNightlyEndsInTime: a simulation goes on with new seeds while another round fits, and says how far it came.
+func TestNightlyEndsInTime(t *testing.T) {
+	for settings, c := range map[string]struct {
+		seeds, says string
+		fails       bool
+	}{
+		"":                  {seeds: "27010300000 27010300010 27010300020", says: "Rounds passed: 3. To go on: make nightly-model SEED=27010300030"},
+		"SEED=7 MINUTES=0":  {seeds: "7", says: "Rounds passed: 1."},
+		"SEED=7 FAILING=17": {seeds: "7 17", says: "To repeat it: make nightly-model SEED=17 MINUTES=0", fails: true},
+		"SEED=seven":        {says: "whole number", fails: true},
+	} {
+		ran, output, err := runWithStandIns(t, "make nightly-model "+settings)
+		if got := strings.Join(ran, " "); got != c.seeds {
+			t.Errorf("with %q, rounds began at the seeds %q, want %q", settings, got, c.seeds)
 		}
-		wantEnd := ""
-		for _, lane := range leftOut {
-			wantEnd += "Not run: " + lane + ". For this lane: make test LANES=" + lane + "\n"
-		}
-		beforeVerdict, _, failed := strings.Cut(output, "FAILED: "+c.failed+".")
-		if !strings.HasSuffix(beforeVerdict, wantEnd) || failed != (c.failed != "") || failed != (err != nil) {
-			t.Errorf("%s: got %v, want a failure of %q, and the last lines\n%sin:\n%s", settings, err, c.failed, wantEnd, output)
+		if (err != nil) != c.fails || !strings.Contains(output, c.says) {
+			t.Errorf("with %q: got %v, want a failure: %v, and %q in:\n%s", settings, err, c.fails, c.says, output)
 		}
 	}
 }
