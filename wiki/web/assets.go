@@ -117,7 +117,7 @@ func (w *Writer) addAsset(file string, source []byte) (address string) {
 func (w *Writer) addTranslatedScript(file string, source []byte, lang i18n.Language, version string) (address string) {
 	const layout = "'use strict';\nconst catalogue = %s;\n%s" // the directive counts only at the top
 	sum := sha256.New()
-	fmt.Fprintln(sum, layout, lang, version)
+	fmt.Fprintf(sum, "%q %q %q", layout, lang, version)
 	sum.Write(source)
 	name := fmt.Sprintf("%.6x/%s", sum.Sum(nil), file)
 	w.assets[name] = sync.OnceValues(func() (*assetBody, error) {
