@@ -82,6 +82,7 @@ lint-scripts: $(NPM) ## ESLint and tsc find nothing to change
 	node_modules/.bin/tsc --project internal/compute/runtime/js
 test-scripts: $(NPM) ## run the unit tests of the editor's scripts
 	node --test $$(find wiki/web/visual wiki/web/together -name '*.test.mjs')
+flakes: override export RUN := $(value RUN)
 flakes: ## repeat tests beside two busy processes, 100 times or for 20 MINUTES: those changed since BASE=COMMIT, or all unit tests
 	@.ci/flakes
 race: ## run the unit tests and whole nodes with the race detector

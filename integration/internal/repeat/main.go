@@ -1,7 +1,7 @@
 // Command repeat runs tests over and over for a limited time, and reports those that fail. It is behind `make flakes`,
 // and the nightly run with the race detector. It runs at the top of the module.
 //
-//	repeat [-base COMMIT] [-run PATTERN] [-minutes 20] [-count 100] [-seed 1] LANE...
+//	repeat [-base COMMIT] [-run PATTERN] [-minutes 20] [-count 100] [-seed 1] [-timeout 15m] LANE...
 //
 // Each LANE is one argument, with the packages and flags that `.ci/lane arguments` prints.
 package main
@@ -24,6 +24,7 @@ type options struct {
 	base, run      string
 	minutes, count int
 	seed           uint64
+	timeout        time.Duration
 	lanes          []string
 }
 
@@ -34,13 +35,14 @@ func main() {
 	flag.IntVar(&o.minutes, "minutes", 20, "begin no test after this time")
 	flag.IntVar(&o.count, "count", 100, "run no test more often")
 	flag.Uint64Var(&o.seed, "seed", 1, "chooses the order of the tests")
+	flag.DurationVar(&o.timeout, "timeout", 15*time.Minute, "fail a test whose first run takes longer; with 0, the end of the time stops it")
 	flag.Parse()
 	o.lanes = flag.Args()
 	if o.minutes < 1 || o.count < 1 || len(o.lanes) == 0 {
 		fmt.Fprintln(os.Stderr, "repeat needs at least one minute, a count of at least 1, and a lane")
 		os.Exit(2)
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	err := repeat(ctx, os.Stdout, o)
 	stop()
 	if err != nil {
@@ -59,9 +61,10 @@ func repeat(ctx context.Context, out io.Writer, o options) error {
 		fmt.Fprintf(out, "These lanes have no test that is new or changed since %s.\n", o.base)
 		return nil
 	}
-	fmt.Fprintf(out, "Running %d tests up to %d times each, for up to %d minutes, with SEED=%d.\n", len(tests), o.count, o.minutes, o.seed)
+	fmt.Fprintf(out, "Tests to repeat: %d, with COUNT=%d MINUTES=%d SEED=%d.\n", len(tests), o.count, o.minutes, o.seed)
 	shuffle(tests, o.seed)
-	s := &schedule{out: out, tests: tests, count: o.count, deadline: time.Now().Add(time.Duration(o.minutes) * time.Minute)}
+	deadline := time.Now().Add(time.Duration(o.minutes) * time.Minute)
+	s := &schedule{out: out, tests: tests, count: o.count, timeout: o.timeout, deadline: deadline}
 	if err := s.runAll(ctx); err != nil {
 		return err
 	}

@@ -73,10 +73,21 @@ func TestFindsATestThatFailsOnce(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "go test ./a -run '^TestSeventh$'") {
 		t.Errorf("got %v, want the command for TestSeventh", err)
 	}
-	for _, want := range []string{"bad luck", "1 of 2 tests passed, between 20 and 20 times"} {
+	for _, want := range []string{"bad luck", "1 of 2 tests passed. Runs of each: fewest 20, median 20, most 20."} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("want %q in:\n%s", want, &out)
 		}
+	}
+}
+
+func TestHungFirstRunFails(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "go.mod", "module example.org/m\n")
+	write(t, "a/a_test.go", `package a; import "testing"; func TestHangs(t *testing.T) { select {} }`)
+	var out strings.Builder
+	err := repeat(t.Context(), &out, options{minutes: 10, count: 1, timeout: time.Millisecond, lanes: []string{"./a"}})
+	if err == nil || !strings.Contains(err.Error(), "FAILED TestHangs") || !strings.Contains(out.String(), "test timed out") {
+		t.Errorf("got %v, want a timeout of TestHangs:\n%s", err, &out)
 	}
 }
 

@@ -19,7 +19,7 @@ func report(out io.Writer, tests []*test) error {
 	for _, t := range tests {
 		switch {
 		case t.state == failed:
-			failures = append(failures, fmt.Errorf("FAILED %s after at least %d passes. To repeat it: %s", t.name, t.passes, t.commandLine()))
+			failures = append(failures, fmt.Errorf("FAILED %s. To repeat it: %s", t.name, t.commandLine()))
 			continue
 		case t.state == stopped:
 			fmt.Fprintf(out, "Stopped without a verdict: %s, after %v in all. For this test: %s\n", t.name, t.spent.Round(time.Second), t.commandLine())
@@ -37,8 +37,8 @@ func report(out io.Writer, tests []*test) error {
 		return errors.Join(append(failures, errors.New("no test has passed"))...)
 	}
 	slices.Sort(passes)
-	fmt.Fprintf(out, "%d of %d tests passed, between %d and %d times; the median is %d.\n",
-		len(passes), len(tests), passes[0], passes[len(passes)-1], passes[len(passes)/2])
+	fmt.Fprintf(out, "%d of %d tests passed. Runs of each: fewest %d, median %d, most %d.\n",
+		len(passes), len(tests), passes[0], passes[len(passes)/2], passes[len(passes)-1])
 	return errors.Join(failures...)
 }
 

@@ -16,9 +16,9 @@ const (
 	workers = 4
 	// turnTime is about how long one process repeats a quick test, so that few processes have to start.
 	turnTime = 500 * time.Millisecond
-	// grace is how long a test may go on after the deadline. It is longer than a test waits for a condition.
+	// grace is how long a test may go on after the deadline and its timeout. It is longer than a test waits for a condition.
 	grace = 3 * time.Minute
-	// hangTime is how much longer than usual a test may take before it counts as hung. A first run has no such limit.
+	// hangTime is how much longer than usual a test may take before it counts as hung.
 	hangTime = 150 * time.Second
 )
 
@@ -45,6 +45,7 @@ type test struct {
 // any runs again, and slow tests do not keep quick ones from being repeated.
 type schedule struct {
 	count    int
+	timeout  time.Duration // of the first run of a test; 0 means none
 	deadline time.Time
 
 	mu    sync.Mutex // guards the fields below, and the results of the tests
@@ -71,7 +72,7 @@ func (s *schedule) runAll(ctx context.Context) error {
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	ctx, cancel := context.WithDeadline(ctx, s.deadline.Add(grace))
+	ctx, cancel := context.WithDeadline(ctx, s.deadline.Add(s.timeout+grace))
 	defer cancel()
 	problems := make([]error, workers)
 	var group sync.WaitGroup
@@ -127,7 +128,7 @@ func (s *schedule) take(integration bool) *test {
 
 // giveTurn runs a test that the caller has taken, and notes the result.
 func (s *schedule) giveTurn(ctx context.Context, t *test) {
-	count, timeout := 1, time.Duration(0)
+	count, timeout := 1, s.timeout
 	if t.passes > 0 {
 		usual := t.spent / time.Duration(t.passes)
 		count = min(1+int(turnTime/(usual+1)), s.count-t.passes)
