@@ -187,7 +187,6 @@ func selectionOf(t *testing.T, lane, size string) selection {
 			s.tags = append(s.tags, strings.Split(value, ",")...)
 		case "-race":
 			s.tags = append(s.tags, "race")
-		case "-ldflags":
 		case "-run":
 			s.run = regexp.MustCompile(value)
 		case "-skip":
