@@ -448,7 +448,7 @@ func TestFileIsReadThrough(t *testing.T) {
 		t.Errorf("item %v", item)
 	}
 	w.put("Uses", "[[a.txt]]")
-	wantBody(t, w.get("/-/export/Uses"), "have not reached this node", `href="/-/files/a.txt"`)
+	wantBody(t, w.get("/-/export/Uses"), "are missing at this node", `href="/-/files/a.txt"`)
 	wantPaths(t, w.get("/-/export/Uses?partial=1"), "Uses.md")
 	answer := w.get("/-/files/a.txt", "Accept", "application/json")
 	if wantStatus(t, answer, 503); answer.Header().Get("Retry-After") == "" || decode(t, answer)["code"] != "file_missing" {

@@ -23,7 +23,7 @@ func (h *Handler) searchNotices(f *page.File) ([]web.Notice, error) {
 		return nil, err
 	}
 	if state.Absent && h.NodeInfo.Shortage() != nil {
-		return []web.Notice{{Text: h.Lang.T("This node has no room for all files. To find the text of this one, search at another node.")}}, nil
+		return []web.Notice{{Text: h.Lang.T("This file is missing at this node, which has no room for all files. To find its text, search at another node.")}}, nil
 	}
 	return []web.Notice{{Text: whyUnsearched(h.Lang, state)}}, nil
 }
@@ -45,7 +45,7 @@ func whyUnsearched(lang i18n.Language, state filesearch.State) string {
 	}
 	switch {
 	case state.Absent:
-		return lang.T("Search will read this file once all of it is at this node.")
+		return lang.T("This file is missing at this node. Search will read it when it arrives.")
 	case state.Truncated:
 		return lang.T("Search finds only some of the text of this file: it is too long, or partly damaged.")
 	}

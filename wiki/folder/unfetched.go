@@ -17,7 +17,7 @@ const (
 	unfetchedPauseEach = time.Millisecond
 )
 
-var errUnfetched = errors.New("folder: the node lacks the attachment for a long time")
+var errUnfetched = errors.New("folder: the file is missing at this node for a long time")
 
 // awaitChunk returns why the attachment of size bytes at git cannot be written while the node lacks the chunk id. Its
 // baseline stays as it is, so the gap in the folder never counts as a deletion.

@@ -14,7 +14,7 @@ import (
 )
 
 // errIncomplete means that a decision names commits or files that have not reached this node.
-var errIncomplete = errors.New("commits or files are still missing")
+var errIncomplete = errors.New("commits or files are missing at this node")
 
 // applyNext applies the next decision, if there is one.
 func (b *builder) applyNext() (applied bool, err error) {

@@ -158,7 +158,7 @@ func (m *Main) awaitLeader(ctx context.Context, limit time.Duration, what string
 		}
 		report("Waiting for " + what + " …")
 		if missing.AnySmall(m.cfg.Store) {
-			report("Files are still being copied, and main may need them first. 'erwik status' says how long that takes.")
+			report("Files are missing at this node, and main may need them first. 'erwik status' says how long that takes.")
 		}
 	}
 	return fmt.Errorf("gave up waiting for %s. Run 'git pull' to see whether the wiki has them; "+

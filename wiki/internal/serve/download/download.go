@@ -165,7 +165,7 @@ func (r request) ask(lacks gaps) error {
 		warn(lang.T("The export has only one version of what is in conflict:"), lacks.conflicts)
 	}
 	if len(lacks.absent) > 0 {
-		warn(lang.T("The export lacks the files that have not reached this node yet:"), lacks.absent)
+		warn(lang.T("The export lacks these files, which are missing at this node:"), lacks.absent)
 		if r.view.NodeInfo.Shortage() != nil {
 			warn(lang.T("This node has no room for all files. For a complete export, use another node."), nil)
 		}

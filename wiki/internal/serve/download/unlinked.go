@@ -85,7 +85,7 @@ func (o omissions) note(lang i18n.Language) string {
 			sections = append(sections, reason+"\n"+strings.Join(names, "\n")+"\n")
 		}
 	}
-	add(lang.T("The export lacks the files that have not reached this node yet:"), o.absent)
+	add(lang.T("The export lacks these files, which are missing at this node:"), o.absent)
 	add(lang.T("The export lacks these files, which are in conflict:"), o.conflicts)
 	add(lang.T("The export lacks these files, which would make it too large:"), o.excess)
 	if o.hasMore {

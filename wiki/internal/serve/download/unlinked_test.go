@@ -25,7 +25,7 @@ func TestUnlinkedFilesAreAddedOrNamed(t *testing.T) {
 		"at the limits":  {maxFiles - 2, file("other", maxFileBytes-1), 2, ""},
 		"too many bytes": {1, file("other", maxFileBytes), 0, tooLarge},
 		"too many files": {maxFiles - 1, file("other", 1), 0, tooLarge},
-		"absent":         {1, absent, 1, "The export lacks the files that have not reached this node yet:\nabsent\n"},
+		"absent":         {1, absent, 1, "The export lacks these files, which are missing at this node:\nabsent\n"},
 		"conflict":       {1, forked, 1, "The export lacks these files, which are in conflict:\nforked\n"},
 	} {
 		c := &contents{files: make([]*page.File, test.linked)}

@@ -15,8 +15,8 @@ import (
 // The errors of package server that callers compare. Logs show them with the name of the package.
 var (
 	ErrFileTooLarge   = errors.New("wiki: the file is too large")
-	ErrFileElsewhere  = errors.New("wiki: this node has no room for this file, and no neighbor that has it can be reached")
-	ErrFileAbsent     = errors.New("wiki: the bytes of this file are not on this node yet, and no node that has them answers in time")
+	ErrFileElsewhere  = errors.New("wiki: this file is missing at this node, which has no room for it, and no neighbor that has it can be reached")
+	ErrFileAbsent     = errors.New("wiki: this file is missing at this node, and no node that has it answers in time")
 	ErrTooManyReaders = errors.New("wiki: too many live readers")
 	ErrNoToken        = errors.New("wiki: the edit token is missing or wrong")
 	ErrNotOperator    = errors.New("wiki: the operator key is missing or wrong")
