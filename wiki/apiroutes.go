@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/wiki/internal/change/ingest"
 	"github.com/erwik/erwik/wiki/internal/change/takeback"
 	"github.com/erwik/erwik/wiki/internal/rename"
+	"github.com/erwik/erwik/wiki/internal/serve/deletedfiles"
 	"github.com/erwik/erwik/wiki/internal/serve/proposal"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -63,11 +64,11 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.api(inAPI.ListOrphans), route.Of[api.List[api.Orphan]]()), Query: []route.Param{paramLimit, paramCursor}},
 		{Method: "POST", Path: route.V1 + "move", Permission: route.EditSome, Summary: "Renames a page or a folder, and changes the links to it.",
 			Handler: responds(h.api(inAPI.Move), route.Of[api.Moved]()).Accepts(route.Of[api.MoveRequest]())},
-		{Method: "POST", Path: route.V1 + "revert", Permission: route.EditSome, Summary: "Restores a revision of a page.",
+		{Method: "POST", Path: route.V1 + "revert", Permission: route.EditSome, Summary: "Restores a revision of a page or file.",
 			Handler: responds(h.api(inAPI.Revert), route.Of[api.Saved]()).Accepts(route.Of[api.RevertRequest]())},
 		{Method: "POST", Path: route.V1 + "undo", Permission: route.EditSome, Summary: "Takes back the edits of one author, and keeps all others.",
 			Handler: route.JSON(h.undo)},
-		{Method: "POST", Path: route.V1 + "restore", Permission: route.EditSome, Summary: "Restores a deleted page.",
+		{Method: "POST", Path: route.V1 + "restore", Permission: route.EditSome, Summary: "Restores a deleted page or file.",
 			Handler: responds(h.api(inAPI.Restore), route.Of[api.Saved]()).Accepts(route.Of[api.RestoreRequest]())},
 		{Method: "POST", Path: route.V1 + "preview", Permission: route.EditSome, Summary: "Renders a text.",
 			Handler: responds(h.html(inHTML.Preview), route.Of[api.Preview]()).Accepts(route.Of[api.PreviewRequest]())},
@@ -77,7 +78,7 @@ func (h *Handler) apiRoutes() []route.Route {
 			Handler: responds(h.api(inAPI.Merge), route.Of[api.Merged]()).Accepts(route.Of[api.MergeRequest]())},
 		{Method: "GET", Path: route.V1 + "history/{path:(?s:.+)}", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists the revisions of a page or file.",
 			Handler: responds(h.api(inAPI.GetHistory), route.Of[api.List[api.Revision]]()),
-			Query:   []route.Param{paramLimit, paramCursor, route.String("follow", "1 lists the page of this name, under all its names.")}},
+			Query:   []route.Param{paramLimit, paramCursor, route.String("follow", "1 lists the page or file of this name, under all its names.")}},
 		{Method: "GET", Path: route.V1 + "diff/{path:(?s:.+)}", Permission: route.ReadSome, Limit: route.Costly, Summary: "Compares two revisions of a page.",
 			Handler: responds(h.api(inAPI.GetDiff), route.Of[api.Diff]()),
 			Query:   []route.Param{route.String("from", "The older commit."), route.String("to", "The newer commit.")}},
@@ -110,6 +111,8 @@ func (h *Handler) apiRoutes() []route.Route {
 			Query:   []route.Param{route.String("address", "Replaces the body.")}},
 		{Method: "GET", Path: route.V1 + "files", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists files by name.",
 			Handler: responds(h.files(inFiles.List), route.Of[api.List[api.File]]()), Query: []route.Param{paramLimit, paramCursor, paramPrefix}},
+		{Method: "GET", Path: route.V1 + "files/deleted", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists deleted files by name.",
+			Handler: responds(h.listDeletedFiles, route.Of[api.List[api.DeletedFile]]()), Query: []route.Param{paramLimit, paramCursor, paramPrefix}},
 		{Method: "GET", Path: route.V1 + "backup", Permission: route.Operate, Limit: route.Unlimited, Summary: "Sends a backup of the whole node, for the operator.",
 			Handler: responds(h.api(inAPI.GetBackup), route.Media("application/zstd")),
 			Query: []route.Param{
@@ -157,6 +160,19 @@ func (h *Handler) undo(c route.Call, request api.UndoRequest) (list api.List[api
 	}
 	all, err := takeback.Run(c.Context(), view.Store, view.Pages, request, mayMove)
 	return api.ListOf(all, ""), err
+}
+
+func (h *Handler) listDeletedFiles(c route.Call) error {
+	limit, err := server.LimitOf(c.R)
+	if err != nil {
+		return err
+	}
+	query := c.R.URL.Query()
+	all, next, err := deletedfiles.List(h.For(c.Principal()), query.Get("prefix"), query.Get("cursor"), limit)
+	if err != nil {
+		return err
+	}
+	return server.AnswerJSON(c.W, c.R, http.StatusOK, api.ListOf(all, next))
 }
 
 func (h *Handler) listProposals(c route.Call) error {

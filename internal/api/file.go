@@ -28,8 +28,28 @@ type File struct {
 	Heads    []format.Hash `json:"heads"`
 	Time     time.Time     `json:"time"`
 	Author   string        `json:"author"`
-	Missing  int64         `json:"missing"` // bytes that are not on this node yet
+	Missing  int64         `json:"missing"` // bytes that are missing at this node
 	Conflict bool          `json:"conflict"`
+}
+
+// DeletedFile is an item of GET files/deleted. Commit, Time and Author are those of the deletion, and the rest describes
+// the version that a restore brings back.
+type DeletedFile struct {
+	Path    string      `json:"path"`
+	Commit  format.Hash `json:"commit"`
+	Time    time.Time   `json:"time"`
+	Author  string      `json:"author"`
+	Size    int64       `json:"size"`
+	SHA256  string      `json:"sha256"`
+	Missing int64       `json:"missing"` // as in [File]
+}
+
+// FileContent describes what one revision of a file holds.
+type FileContent struct {
+	Size    int64  `json:"size"`
+	SHA256  string `json:"sha256"`
+	Missing int64  `json:"missing"` // as in [File]
+	Current bool   `json:"current"` // it is a head; a file in conflict has several
 }
 
 // FileLimit says how large an upload to a node may be.

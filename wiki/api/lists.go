@@ -99,40 +99,33 @@ func (h *Handler) GetHistory(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// fileHistory lists the revisions of a file.
-func (h *Handler) fileHistory(w http.ResponseWriter, r *http.Request, raw string) error {
-	name, err := page.ParseFileName(raw)
-	if err != nil {
-		return err
-	}
-	return h.revisionList(w, r, func(before uint64, limit int) ([]storage.Revision, error) {
-		revisions, err := h.Pages.FileHistory(name, before, limit)
-		if err == nil && len(revisions) == 0 && before == 0 {
-			return nil, page.ErrNoFile
-		}
-		return revisions, err
-	})
-}
-
 func (h *Handler) ListRecent(w http.ResponseWriter, r *http.Request) error {
 	return h.revisionList(w, r, h.Pages.Recent)
 }
 
 func (h *Handler) revisionList(w http.ResponseWriter, r *http.Request, list func(uint64, int) ([]storage.Revision, error)) error {
-	limit, err := server.LimitOf(r)
+	revisions, next, err := readRevisions(r, list)
 	if err != nil {
 		return err
+	}
+	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(h.revisionEntries(revisions), next))
+}
+
+// readRevisions returns the part of a list that the limit and cursor of r ask for.
+func readRevisions(r *http.Request, list func(uint64, int) ([]storage.Revision, error)) (revisions []storage.Revision, next string, err error) {
+	limit, err := server.LimitOf(r)
+	if err != nil {
+		return nil, "", err
 	}
 	before, err := server.ArrivalOf(r)
 	if err != nil {
-		return err
+		return nil, "", err
 	}
-	revisions, err := list(before, limit+1)
-	if err != nil {
-		return err
+	if revisions, err = list(before, limit+1); err != nil {
+		return nil, "", err
 	}
-	revisions, next := server.CutList(limit, revisions)
-	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(h.revisionEntries(revisions), next))
+	revisions, next = server.CutList(limit, revisions)
+	return revisions, next, nil
 }
 
 func (h *Handler) GetDiff(w http.ResponseWriter, r *http.Request) error {

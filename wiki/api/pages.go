@@ -323,7 +323,7 @@ func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
-	name, err := page.ParseName(body.Path)
+	name, err := parsePageOrFile(body.Path)
 	if err != nil {
 		return err
 	}
@@ -340,7 +340,7 @@ func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return server.AnswerJSON(w, r, http.StatusOK, h.saveAnswerOf(saved))
+	return h.answerRestored(w, r, saved)
 }
 
 func (h *Handler) Restore(w http.ResponseWriter, r *http.Request) error {
@@ -348,7 +348,7 @@ func (h *Handler) Restore(w http.ResponseWriter, r *http.Request) error {
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
-	name, err := page.ParseName(body.Path)
+	name, err := parsePageOrFile(body.Path)
 	if err != nil {
 		return err
 	}
@@ -358,7 +358,7 @@ func (h *Handler) Restore(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return server.AnswerJSON(w, r, http.StatusOK, h.saveAnswerOf(saved))
+	return h.answerRestored(w, r, saved)
 }
 
 // Operator serves an action that only the operator may ask for.

@@ -11,14 +11,15 @@ import (
 
 // Lineage is [Service.History] for the page that has a name, or had it last: it lists the revisions under all of
 // that page's names, and none of other pages. Of a rename, it lists the commit under the new name. Revisions
-// under a name that the caller may not read are left out.
+// under a name that the caller may not read are left out. The name of a file begins with [FilesFolder].
 func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revision, error) {
-	heads, err := s.store.Heads(pathOf(string(name)))
+	path := pathOf(string(name))
+	heads, err := s.store.Heads(path)
 	if err != nil || len(heads) == 0 {
 		return nil, err
 	}
 	isErased := s.areErased(heads) && !hasText(heads)
-	extents, err := s.caches().lineage.Extents(name.Path())
+	extents, err := s.caches().lineage.Extents(path)
 	if err != nil {
 		return nil, err
 	}
@@ -28,7 +29,7 @@ func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revisi
 		if len(all) == limit && at.Last < all[limit-1].Arrival {
 			break
 		}
-		if isErased && at.Path != name.Path() { // its earlier names are gone with it
+		if isErased && at.Path != path { // its earlier names are gone with it
 			continue
 		}
 		found, err := s.revisionsOf(at, before, limit)

@@ -80,13 +80,13 @@ func (s *Service) renamed(old Name) []Name {
 	return place.shown()
 }
 
-// MovedBy returns where a page went that the commit h deleted, or "". A deletion that only settles a
+// MovedBy returns where a page or file went that the commit h deleted, or "". A deletion that only settles a
 // conflict with a move leads to the same place.
 func (s *Service) MovedBy(h storage.Hash) (Name, error) {
 	moves, err := s.renamesBy(h)
 	for _, r := range moves {
-		if name, _ := NameOfPath(r.Arrival.Path); !s.filtered || s.Holds(name) {
-			return name, nil
+		if name, _ := ShownPath(r.Arrival.Path); !s.filtered || s.Holds(Name(name)) {
+			return Name(name), nil
 		}
 	}
 	return "", err

@@ -15,8 +15,14 @@ import (
 // versions are back, and so is the conflict. e.Text and e.Base are ignored. A page that was
 // renamed and then deleted comes back under its last name.
 //
+// The name of a file begins with [FilesFolder]. Only the version that readers got comes back, and a name that the file
+// has left is refused.
+//
 // Errors: those of [Service.Save], and [ErrPageExists] if the page is not deleted, or has moved out of sight.
 func (s *Service) Restore(ctx context.Context, e Edit) (Saved, error) {
+	if file, isFile := fileOf(e.Name); isFile {
+		return s.restoreFile(ctx, file, e)
+	}
 	if err := e.check(); err != nil {
 		return Saved{}, err
 	}
@@ -93,8 +99,11 @@ func (s *Service) restore(ctx context.Context, e *Edit, gone, last *View) (Saved
 
 // Revert saves the text of an old revision as a new edit on e.Base, or on the current
 // heads with e.OnTop. It ignores e.Text. The edit goes to the page of that revision, under its present
-// name, and never to another page that has taken e.Name.
+// name, and never to another page that has taken e.Name. For a file, e.Name is its present name below [FilesFolder].
 func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, error) {
+	if file, isFile := fileOf(e.Name); isFile {
+		return s.revertFile(ctx, file, e, to)
+	}
 	c, text, err := s.Revision(e.Name, to)
 	if err != nil {
 		return Saved{}, err

@@ -160,6 +160,9 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "POST", "proposals/accept", `{"pages": [{"path": "A", "heads": ["`+rev+`"]}]}`)
 	c.do(200, "POST", "convert", `{"html": "<b>a</b>"}`)
 	c.do(201, "PUT", "/-/files/a.txt?author=ann", "a")
+	c.do(200, "DELETE", "/-/files/a.txt?base=current", "")
+	c.do(200, "GET", "files/deleted", "")
+	c.do(200, "POST", "restore", `{"path": "-/files/a.txt"}`)
 	c.do(200, "POST", "import/readers", `{"pairs": [{"from": "A", "to": "B"}]}`)
 	c.do(200, "POST", "import/items", `{"source": "s", "items": [{"path": "D", "text": "d"}]}`)
 	c.do(200, "PUT", fmt.Sprintf("import/files/b.txt?source=s&sha256=%x", sha256.Sum256([]byte("b"))), "b")
@@ -168,7 +171,7 @@ func TestOpenAPI(t *testing.T) {
 	c.do(200, "POST", "/register/register_instance", `{"address": "`+address+`", "app_name": "old"}`)
 	c.do(200, "POST", "/registry/register_all", `{"`+address+`": {"app_name": "old", "last_update": 1.5}}`)
 	for path := range strings.FieldsSeq(`pages?limit=1 pages?order=name&prefix=A pages?tag=tag pages/A pages/Home pages/A?rev=` + rev + `
-		tree backlinks/B search?q=one suggest?q=a tags wanted orphans history/B diff/A blame/A blame/Home conflicts proposals merges recent files
+		tree backlinks/B search?q=one suggest?q=a tags wanted orphans history/B diff/A blame/A blame/Home conflicts proposals merges recent files history/-%2Ffiles%2Fa.txt?follow=1
 		status doctor commits/` + rev + `?nodes=all network/nodes network/links network/routes network/graph network/pending
 		network/sites network/services services services/echo?index=0&wait=0s round/echo?all=1 /registry/list /registry/get_ip /registry/perform_update
 		backup backup?messages=true import/secrets /system/sitemap.json /welcome-visitors.json /A /A.md /-/files/a.txt /-/nodes /-/services/echo /-/recent.atom /-/metrics /-/healthz`) {

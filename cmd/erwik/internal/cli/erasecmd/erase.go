@@ -36,7 +36,7 @@ With --yes it takes them all, unless a flag leaves them out.`,
 	revision := a.eraser(api.EraseRevision, &cobra.Command{
 		Use: "revision PAGE REV...", Short: "Erase some revisions of a page", Args: cobra.MinimumNArgs(2),
 		Long: `Erase some revisions of a page, as erwik page log lists them. If one is the current revision, the page goes
-back to the one before. For a file, PAGE is /-/files/PATH.`,
+back to the one before. For a file, PAGE is /-/files/PATH, and erwik file log lists its revisions.`,
 	})
 	page := a.eraser(api.ErasePage, &cobra.Command{
 		Use: "page PAGE", Short: "Erase all revisions of a page, also under earlier names, and its comments", Args: cobra.ExactArgs(1),

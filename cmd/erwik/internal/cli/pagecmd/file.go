@@ -27,7 +27,7 @@ import (
 
 func (a app) fileCommand() *cobra.Command {
 	c := cli.Parent(&cobra.Command{Use: "file", Short: "Upload and download attachments"})
-	c.AddCommand(a.filePut(), a.fileGet(), a.fileMove(), a.fileRemove(), a.fileList(), a.fileAllowLarge())
+	c.AddCommand(a.filePut(), a.fileGet(), a.fileMove(), a.fileRemove(), a.fileList(), a.fileLog(), a.fileRestore(), a.fileAllowLarge())
 	return c
 }
 
@@ -185,7 +185,11 @@ func (a app) fileGet() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			query := url.Values{}
 			if rev != "" {
-				query.Set("rev", rev)
+				full, err := a.fullHash(c, page.FilesFolder+args[0], rev)
+				if err != nil {
+					return err
+				}
+				query.Set("rev", full)
 			}
 			response, err := a.API().Open(c.Context(), apiclient.Request{Path: cli.FilePath(args[0]), Query: query})
 			if err != nil {
@@ -194,7 +198,7 @@ func (a app) fileGet() *cobra.Command {
 			defer response.Body.Close()
 			if out == "" && !a.JSON {
 				if _, err = io.Copy(cli.Verbatim(a.Stdout), response.Body); err != nil {
-					err = fmt.Errorf("read %s: %w", args[0], err)
+					err = a.explainBreak(c.Context(), args[0], query.Get("rev"), fmt.Errorf("read %s: %w", args[0], err))
 				}
 				return err
 			}
@@ -207,7 +211,7 @@ func (a app) fileGet() *cobra.Command {
 				bar.Finish()
 			}
 			if err != nil {
-				return fmt.Errorf("write %s: %w", args[0], err)
+				return a.explainBreak(c.Context(), args[0], query.Get("rev"), fmt.Errorf("write %s: %w", args[0], err))
 			}
 			if a.JSON {
 				return a.PrintJSON(downloadOutput{Path: args[0], Size: n, Type: response.Header.Get("Content-Type"), File: out})
@@ -215,9 +219,24 @@ func (a app) fileGet() *cobra.Command {
 			return nil
 		},
 	})
-	c.Flags().StringVar(&rev, "rev", "", "commit hash of an old revision")
+	c.Flags().StringVar(&rev, "rev", "", "commit hash of an old revision; the first digits are enough")
 	c.Flags().StringVarP(&out, "output", "o", "", "write to this file (default: standard output)")
 	return c
+}
+
+// explainBreak returns err, with which the download of the revision rev of a file has ended; "" is the current one. A
+// response that has begun cannot say that a later part is missing, so this asks the node.
+func (a app) explainBreak(ctx context.Context, name, rev string, err error) error {
+	if !errors.Is(err, io.ErrUnexpectedEOF) {
+		return err
+	}
+	history, _, _ := a.readHistory(ctx, page.FilesFolder+name, page.MaxList, false) // without it, err is all that is known
+	for _, r := range history.Items {
+		if r.File != nil && r.File.Missing > 0 && (r.Commit.String() == rev || rev == "" && r.File.Current) {
+			return fmt.Errorf("%w\n  %s is missing at this node; try again later, or read it from another node", err, name)
+		}
+	}
+	return err
 }
 
 func (a app) fileRemove() *cobra.Command {
@@ -244,9 +263,13 @@ func (a app) eachFile(ctx context.Context, prefix string, fn func(f api.File, ra
 }
 
 func (a app) fileList() *cobra.Command {
-	return a.AsClient(&cobra.Command{
+	var deleted bool
+	c := a.AsClient(&cobra.Command{
 		Use: "ls [PREFIX]", Short: "List files", Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			if deleted {
+				return a.listDeletedFiles(c.Context(), strings.Join(args, ""))
+			}
 			all := []json.RawMessage{}
 			w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
 			err := a.eachFile(c.Context(), strings.Join(args, ""), func(f api.File, raw json.RawMessage) error {
@@ -258,9 +281,7 @@ func (a app) fileList() *cobra.Command {
 				if f.Conflict {
 					note = "  several versions"
 				}
-				if f.Missing > 0 {
-					note += fmt.Sprintf("  not on this node yet: %s", words.Count(f.Missing, "byte"))
-				}
+				note += missingNote(f.Missing)
 				_, err := fmt.Fprintf(w, "%d\t%s\t%s\t%s%s\n", f.Size, cli.LocalTime(f.Time), f.Author, f.Path, note)
 				return err
 			})
@@ -273,6 +294,8 @@ func (a app) fileList() *cobra.Command {
 			return w.Flush()
 		},
 	})
+	c.Flags().BoolVar(&deleted, "deleted", false, "list the deleted files that can be restored, and who deleted them when")
+	return c
 }
 
 // downloadOutput is what "erwik file get --json" prints.

@@ -1,6 +1,7 @@
 package pagecmd
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 func (a app) pageBlame() *cobra.Command {
@@ -95,8 +97,8 @@ func (a app) pageRestore() *cobra.Command {
 	return c
 }
 
-// fullHash expands an abbreviated commit hash of the named page to the full hash. It searches the history of that name,
-// and then the page's earlier names. It fails unless exactly one revision matches. A whole hash is returned unchecked.
+// fullHash expands an abbreviated commit hash of the named page or file to the full hash. It searches the history of that
+// name, and then the earlier names. It fails unless exactly one revision matches. A whole hash is returned unchecked.
 func (a app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 	if len(begin) == 40 {
 		return begin, nil
@@ -116,7 +118,11 @@ func (a app) fullHash(c *cobra.Command, name, begin string) (string, error) {
 		return "", err
 	}
 	if len(found) != 1 {
-		return "", fmt.Errorf("%s of %s begin with %q; see: erwik page log %s", words.Count(len(found), "revision"), name, begin, words.Quote(name))
+		subject := "page"
+		if file, isFile := strings.CutPrefix(name, page.FilesFolder); isFile {
+			subject, name = "file", file
+		}
+		return "", fmt.Errorf("%s of %s begin with %q; see: erwik %s log %s", words.Count(len(found), "revision"), name, begin, subject, words.Quote(name))
 	}
 	return found[0], nil
 }
@@ -137,16 +143,35 @@ func (a app) fullHashes(c *cobra.Command, name string, base []string) ([]string,
 	return full, nil
 }
 
+// readHistory returns the newest revisions of the named page or file. With follow, those under its earlier names count.
+func (a app) readHistory(ctx context.Context, name string, limit int, follow bool) (api.List[api.Revision], json.RawMessage, error) {
+	query := url.Values{"limit": {fmt.Sprint(limit)}}
+	if follow {
+		query.Set("follow", "1")
+	}
+	return apiclient.Get[api.List[api.Revision]](ctx, a.API(), "history/"+cli.PagePath(name), query)
+}
+
+// whatOf says in one line what a revision has done.
+func whatOf(r api.Revision) string {
+	what, _, _ := strings.Cut(r.Summary, "\n")
+	if r.ErasedBy != "" {
+		what = "(erased by " + r.ErasedBy + ")"
+	} else if r.Erased {
+		what = "(erased)"
+	}
+	if r.Kind == "delete" {
+		what = strings.TrimSpace("(deleted) " + what)
+	}
+	return what
+}
+
 func (a app) pageLog() *cobra.Command {
 	limit, follow := 0, false
 	c := a.AsClient(&cobra.Command{
 		Use: "log PATH", Short: "List the revisions of a page, newest first", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			query := url.Values{"limit": {fmt.Sprint(limit)}}
-			if follow {
-				query.Set("follow", "1")
-			}
-			list, raw, err := apiclient.Get[api.List[api.Revision]](c.Context(), a.API(), "history/"+cli.PagePath(args[0]), query)
+			list, raw, err := a.readHistory(c.Context(), args[0], limit, follow)
 			if err != nil {
 				return err
 			}
@@ -155,15 +180,7 @@ func (a app) pageLog() *cobra.Command {
 			}
 			w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
 			for _, r := range list.Items {
-				what, _, _ := strings.Cut(r.Summary, "\n")
-				if r.ErasedBy != "" {
-					what = "(erased by " + r.ErasedBy + ")"
-				} else if r.Erased {
-					what = "(erased)"
-				}
-				if r.Kind == "delete" {
-					what = strings.TrimSpace("(deleted) " + what)
-				}
+				what := whatOf(r)
 				if follow {
 					what = r.Path + "\t" + what
 				}
