@@ -49,7 +49,7 @@ func describeOutcome(item api.ErasedItem) string {
 		selection.Kept:     "stays as it is",
 		selection.Cleaned:  "loses only the text",
 		selection.Reverted: "goes back to the revision before",
-		selection.Deleted:  "is deleted",
+		selection.Deleted:  "will be deleted",
 	}[item.Current]
 }
 

@@ -30,10 +30,17 @@ type Files struct {
 
 	checking sync.Mutex
 	position uint64 // the last arrival that was checked
+	begun    begunFile
 
 	mu      sync.Mutex
 	broken  map[storage.MissingChunk]string // chunks that were here, and the names of their files
 	failure error
+}
+
+// begunFile is the revision in which a check has stopped.
+type begunFile struct {
+	arrival uint64
+	chunks  int // that are checked
 }
 
 // Check continues the verification until ctx ends. It does nothing while another check runs.
@@ -49,29 +56,31 @@ func (f *Files) Check(ctx context.Context) {
 	broken := slices.Collect(maps.Keys(f.broken))
 	f.mu.Unlock()
 	for _, chunk := range broken {
-		if len(f.Store.Members()) > 1 && !f.Store.HasChunk(chunk.ID) {
+		if ctx.Err() == nil && len(f.Store.Members()) > 1 && !f.Store.HasChunk(chunk.ID) {
 			f.Fetch(ctx, chunk) // Findings reports what is still missing
 		}
 	}
 }
 
 func (f *Files) verify(ctx context.Context) error {
-	last, read := f.Store.LastArrival(), int64(0)
+	last, left := f.Store.LastArrival(), int64(checkedBytes)
 	for end := min(last, f.position+checkedCommits); f.position < end; {
 		arrivals, next, err := f.Store.Arrivals(f.position, arrivalsAtOnce)
 		if err != nil {
 			return err
 		}
 		for _, arrival := range arrivals {
-			if read >= checkedBytes || ctx.Err() != nil {
+			if left <= 0 || ctx.Err() != nil {
 				return nil
 			}
-			f.position = arrival.Number
-			size, err := f.verifyRevision(arrival)
+			finished, err := f.verifyRevision(ctx, arrival, &left)
+			if !finished && err == nil {
+				return nil
+			}
+			f.position, f.begun = arrival.Number, begunFile{} // also after an error, or it would hide all later files
 			if err != nil {
 				return err
 			}
-			read += size
 		}
 		f.position = next
 	}
@@ -81,47 +90,60 @@ func (f *Files) verify(ctx context.Context) error {
 	return nil
 }
 
-func (f *Files) verifyRevision(arrival storage.Arrival) (read int64, err error) {
-	name, isFile := page.FileOfPath(arrival.Path)
-	if !isFile {
-		return 0, nil
+// verifyRevision reads the chunks of a file from where the last check has stopped, and takes their sizes from left. It
+// stops when nothing is left, or ctx ends.
+func (f *Files) verifyRevision(ctx context.Context, arrival storage.Arrival, left *int64) (finished bool, err error) {
+	commit, manifest, err := f.manifestOf(arrival)
+	if err != nil || manifest == nil {
+		return true, err
 	}
-	revisions, err := f.Store.History(arrival.Path, arrival.Number+1, 1)
-	if err != nil || len(revisions) == 0 || revisions[0].Kind != storage.KindFile {
-		return 0, err
-	}
-	if awaited, err := f.Store.MissingBytes(arrival.Number); awaited > 0 || err != nil { // other findings have it
-		return 0, err
-	}
-	text, err := f.Store.Content(revisions[0].Hash)
-	if errors.Is(err, storage.ErrErased) {
-		return 0, nil
-	}
-	if err != nil {
-		return 0, err
-	}
-	manifest, err := storage.ParseManifest(text)
-	if err != nil {
-		return 0, err
+	if f.begun.arrival != arrival.Number {
+		if awaited, err := f.Store.MissingBytes(arrival.Number); awaited > 0 || err != nil { // other findings have it
+			return true, err
+		}
+		f.begun = begunFile{arrival: arrival.Number}
 	}
 	whole := true
-	for i, id := range manifest.Chunks {
-		chunk, err := f.Store.OpenChunk(id)
+	for ; f.begun.chunks < len(manifest.Chunks) && *left > 0 && ctx.Err() == nil; f.begun.chunks++ {
+		i := f.begun.chunks
+		m := storage.MissingChunk{ID: manifest.Chunks[i], Size: manifest.ChunkSize(i), Arrival: arrival.Number, Index: i}
+		*left -= int64(m.Size)
+		chunk, err := f.Store.OpenChunk(m.ID)
 		switch {
 		case err == nil:
 			chunk.Close()
 		case errors.Is(err, storage.ErrNotFound):
 			whole = false
-			size := min(storage.MaxChunk, manifest.Size-int64(i)*storage.MaxChunk)
-			f.noteBroken(storage.MissingChunk{ID: id, Size: int(size), Arrival: arrival.Number, Index: i}, string(name))
+			f.noteBroken(m, arrival.Path)
 		default:
-			return 0, err
+			return true, err
 		}
 	}
 	if !whole && !f.Store.DiskFull() {
-		_, err = f.Store.RecheckChunks(revisions[0].Hash)
+		_, err = f.Store.RecheckChunks(commit)
 	}
-	return manifest.Size, err
+	return f.begun.chunks == len(manifest.Chunks), err
+}
+
+// manifestOf returns the commit of an arrival and its manifest, which is nil unless it is an attachment with content.
+func (f *Files) manifestOf(arrival storage.Arrival) (commit storage.Hash, manifest *storage.Manifest, err error) {
+	if _, isFile := page.FileOfPath(arrival.Path); !isFile {
+		return commit, nil, nil
+	}
+	revisions, err := f.Store.History(arrival.Path, arrival.Number+1, 1)
+	if err != nil || len(revisions) == 0 || revisions[0].Kind != storage.KindFile {
+		return commit, nil, err
+	}
+	commit = revisions[0].Hash
+	text, err := f.Store.Content(commit)
+	if errors.Is(err, storage.ErrErased) {
+		return commit, nil, nil
+	}
+	if err != nil {
+		return commit, nil, err
+	}
+	manifest, err = storage.ParseManifest(text)
+	return commit, manifest, err
 }
 
 // isErased reports whether the revision that lacks a chunk no longer needs it.
@@ -141,7 +163,7 @@ func (f *Files) noteBroken(chunk storage.MissingChunk, name string) {
 	}
 }
 
-// Findings names the attachments that checks have found damaged or gone since the start. backup is [Node.Backup].
+// Findings names the attachments that checks have found damaged or lost since the start. backup is [Node.Backup].
 func (f *Files) Findings(backup string) (all []api.Finding) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -157,12 +179,13 @@ func (f *Files) Findings(backup string) (all []api.Finding) {
 			lacking = append(lacking, name)
 		}
 	}
-	if len(lacking) > 0 {
-		all = append(all, advise(api.LevelAct, "files", "damaged or gone on this disk, and no neighbor has sent them: "+listed(lacking),
-			lostFileAdvice(slices.Min(lacking), backup)))
+	if len(lacking) > 0 { // whether to give them up is for incompleteFinding to say, which knows the transfers
+		names := slices.Compact(slices.Sorted(slices.Values(lacking)))
+		text := areMissing(len(names), names) + "; the disk has damaged or lost the content, and no neighbor has sent it"
+		all = append(all, explained(helpMissing, advise(api.LevelAct, "files", text, "check the disk. Then "+recoveryAdvice(backup))))
 	}
 	if len(back) > 0 {
-		all = append(all, advise(api.LevelNote, "files", "damaged or gone on this disk, and replaced since: "+listed(back), "check the disk"))
+		all = append(all, advise(api.LevelNote, "files", "damaged or lost by the disk, and replaced since: "+listed(back), "check the disk"))
 	}
 	return all
 }
@@ -176,15 +199,11 @@ func incompleteNames(store *storage.Store) []string {
 	return incompleteWhere(store, func(storage.Arrival) bool { return true })
 }
 
+// incompleteWhere is incompleteNames for the revisions with wanted arrivals.
 func incompleteWhere(store *storage.Store, wanted func(storage.Arrival) bool) (names []string) {
-	missing, _ := store.MissingChunks(storage.MissingChunk{}, maxBroken) // the count stands without names
-	for _, chunk := range slices.CompactFunc(missing, func(a, b storage.MissingChunk) bool { return a.Arrival == b.Arrival }) {
-		arrivals, _, _ := store.Arrivals(chunk.Arrival-1, 1)
-		if len(arrivals) == 0 || arrivals[0].Number != chunk.Arrival {
-			continue
-		}
-		if name, isFile := page.FileOfPath(arrivals[0].Path); isFile && wanted(arrivals[0]) {
-			names = append(names, string(name))
+	for _, r := range missingRevisions(store) {
+		if wanted(storage.Arrival{Number: r.Arrival, Path: r.Path}) {
+			names = append(names, r.Path)
 		}
 	}
 	return names

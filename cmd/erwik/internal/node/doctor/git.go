@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/room/missing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -56,13 +57,27 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth, sites api.Sites) (all []a
 	case n.isBlocked():
 		return append(all, explained(helpLost, n.blockedFinding()))
 	case s.Leader != "" && n.Main.Stalled() > stallTolerance && !n.Quorum.Slow():
-		return append(all, advise(api.LevelAct, "git", "clones have got no new edits for "+words.Duration(n.Main.Stalled())+", although "+s.Leader+" leads",
-			"run  erwik doctor  on "+strings.Join(s.Voters, ", ")+", and look for full disks and incomplete files"))
+		return append(all, n.stalledMainFinding())
 	}
 	short := n.Member.Topology().LackingRoom()
 	cannotVote := func(id storage.NodeID) bool { return n.Member.IsCarried(id) || slices.Contains(short, id) }
 	eligible := slices.DeleteFunc(n.Member.CountedMembers(), cannotVote)
 	return append(all, soleVoterFindings(s.Voters, len(eligible))...)
+}
+
+// stalledMainFinding reports a main that stands still under a leader. While the files that it needs are arriving,
+// there is nothing to do.
+func (n *Node) stalledMainFinding() api.Finding {
+	text := "clones have got no new edits for " + words.Duration(n.Main.Stalled())
+	if !missing.AnySmall(n.Store) {
+		return advise(api.LevelAct, "git", text+", although "+n.Git.Leader+" leads",
+			"run  erwik doctor  on "+strings.Join(n.Git.Voters, ", ")+", and look for full disks and missing files")
+	}
+	text += ", and files are missing at this node"
+	if n.isAlone() || n.filesStandStill() {
+		return explained(helpMissing, advise(api.LevelAct, "git", text, "see the findings about files"))
+	}
+	return explained(helpMissing, advise(api.LevelNote, "git", text, "wait; git goes on when they have arrived"))
 }
 
 // soleVoterFindings notes that git stops with one node, although the mesh has enough of them to outlive it.

@@ -3,7 +3,6 @@ package doctor
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -53,33 +52,6 @@ func removedFindings(data string) []api.Finding {
 	}
 	return []api.Finding{advise(api.LevelAct, "disk", "pebble/ is gone from the data directory, so the pages may be lost when this node stops",
 		"at once, run  erwik backup FILE --data DIR  Then restart the node, and run doctor again")}
-}
-
-// lostFileAdvice is the remedy for an attachment without its content.
-func lostFileAdvice(name, backup string) string {
-	return fmt.Sprintf("start a node that has them, upload the same content again (erwik file put), or take them from a backup:  %s  "+
-		"If one is lost for good, erase all its revisions, and git goes on:  erwik erase file %s --data DIR", repairCommand(backup), words.Quote(name))
-}
-
-// incompleteFinding reports attachments that lack chunks. Without other nodes, waiting brings none.
-func (n *Node) incompleteFinding(count int) api.Finding {
-	names := incompleteNames(n.Store)
-	text := fmt.Sprintf("incomplete: %s (%s)", words.Count(count, "file revision"), listed(names))
-	switch {
-	case len(names) == 0: // the packs of pushes
-		return advise(api.LevelNote, "files", text, "wait; if they stay incomplete, start the nodes that have them, or:  "+repairCommand(n.Backup))
-	case n.isAlone():
-		return advise(api.LevelAct, "files", text+"; git waits for them", lostFileAdvice(names[0], n.Backup))
-	}
-	if lost := n.lostFiles(); len(lost) > 0 {
-		return advise(api.LevelAct, "files", text+"; whole here once, and lost since: "+listed(lost),
-			"take a stick there and back. If that does not bring them, "+lostFileAdvice(lost[0], n.Backup))
-	}
-	do := "wait"
-	if n.Member.HasCarried() {
-		do += ". Those of a carried member come with the next round trip of a stick"
-	}
-	return advise(api.LevelNote, "files", text, do+"; if files stay incomplete, "+lostFileAdvice(names[0], n.Backup))
 }
 
 // blockedFinding reports a main that waits for commits which no node has sent.

@@ -23,10 +23,10 @@ const stuckEffects = "saves are refused, also those of other nodes, and closed p
 func stallFindings(h *cluster.Health) (all []api.Finding) {
 	switch stalled := h.FilesStalled >= lagTolerance; {
 	case stalled && len(h.Carried) > 0:
-		all = append(all, advise(api.LevelNote, "files", "parts of files are missing, and may have to come by stick",
+		all = append(all, advise(api.LevelNote, "files", "files are missing at this node, and may have to come by stick",
 			carryAdvice+";  erwik file ls  names them"))
 	case stalled:
-		all = append(all, advise(api.LevelAct, "files", "parts of files are missing, and none has arrived for "+words.Duration(h.FilesStalled),
+		all = append(all, advise(api.LevelAct, "files", "files are missing at this node, and nothing of them has arrived for "+words.Duration(h.FilesStalled),
 			"start the node on which they were uploaded, or upload them again;  erwik file ls  names them"))
 	}
 	if s := h.Stranger; !s.At.IsZero() && time.Since(s.At) < lagTolerance {
