@@ -1,4 +1,5 @@
-// Package deletedfiles lists the files that are deleted, and can be restored.
+// Package deletedfiles lists the files that are deleted, and can be restored. It reads only through the view of the
+// caller, so it names no file that they may not read, and none that has moved to where they cannot read it.
 package deletedfiles
 
 import (
