@@ -20,9 +20,10 @@ import (
 
 // fakeNode has the attachments of one commit, in states that a real node is hard to hold in.
 type fakeNode struct {
-	status           api.Status
-	files            []string
-	outdated, cutOff bool
+	status   api.Status
+	files    []string
+	outdated bool
+	cutOff   string // the last segment of the file whose download breaks off
 }
 
 func newFakeNode(files ...string) *fakeNode {
@@ -44,7 +45,7 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case storage.Hash{1}.String():
 		out.Encode(api.Story{Sequence: 1})
 	default:
-		if n.cutOff {
+		if path.Base(r.URL.Path) == n.cutOff {
 			w.Header().Set("Content-Length", "100")
 			return
 		}
@@ -98,12 +99,24 @@ func TestOnlyACompleteExportPrunes(t *testing.T) {
 func TestCutDownloadKeepsTheOldFile(t *testing.T) {
 	dir, check := goodCopy(t)
 	n := newFakeNode("docs/a.txt")
-	n.cutOff = true
-	_, err := n.prune(t, dir)
-	if left, _ := os.ReadDir(filepath.Join(dir, "docs")); err == nil || len(left) != 1 {
-		t.Errorf("got %v, and %v is left", err, left)
+	n.cutOff = "a.txt"
+	r, err := n.prune(t, dir)
+	if left, _ := os.ReadDir(filepath.Join(dir, "docs")); err != nil || len(r.Failed) != 1 || len(left) != 1 {
+		t.Errorf("got %+v, %v, and %v is left", r, err, left)
 	}
 	check()
+}
+
+func TestExportGoesOnAfterACutDownload(t *testing.T) {
+	n, dir := newFakeNode("film.mp4", "photo.jpg"), t.TempDir()
+	n.cutOff = "film.mp4"
+	r, err := n.prune(t, dir)
+	if err != nil || r.Files != 1 || r.Incomplete == "" || len(r.Failed) != 1 || !strings.Contains(r.Failed[0].Error(), "film.mp4") {
+		t.Errorf("got %+v, %v; want the film named, and the photo exported", r, err)
+	}
+	if written, _ := filepath.Glob(filepath.Join(dir, "[fp]*")); !slices.Equal(written, []string{filepath.Join(dir, "photo.jpg")}) {
+		t.Errorf("got the files %q, want only the photo", written)
+	}
 }
 
 // TestRenameToTheSameFile: the link stands for a file system that ignores case.

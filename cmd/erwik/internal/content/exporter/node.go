@@ -110,8 +110,34 @@ func (e *export) copyFile(ctx context.Context, f api.File) error {
 	}
 	defer response.Body.Close()
 	e.noteConflict(f.Path, f.Conflict)
-	return e.write(ctx, entry, response.Body, &e.Files)
+	err = e.write(ctx, entry, download{response.Body}, &e.Files)
+	broken, isBroken := errors.AsType[brokenDownload](err)
+	if !isBroken || ctx.Err() != nil {
+		return err
+	}
+	// A node learns only during its answer that no neighbor has the rest. If it has stopped, the next request fails.
+	if f.Missing > 0 {
+		e.fail(entry, fmt.Errorf("part of it is missing at this node, and %w", broken))
+	} else {
+		e.fail(entry, broken)
+	}
+	return nil
 }
+
+// download marks the errors of a response's body, to tell them from those of the folder.
+type download struct{ body io.Reader }
+
+func (d download) Read(b []byte) (int, error) {
+	n, err := d.body.Read(b)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = brokenDownload{err}
+	}
+	return n, err
+}
+
+type brokenDownload struct{ cause error }
+
+func (b brokenDownload) Error() string { return "the download broke off: " + b.cause.Error() }
 
 func (e *export) noteConflict(name string, conflict bool) {
 	if conflict {
