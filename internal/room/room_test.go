@@ -25,3 +25,37 @@ func TestSpareLeavesHeadroomAboveTheReserve(t *testing.T) {
 		}
 	}
 }
+
+func TestSmallWorkMayUseTheHeadroom(t *testing.T) {
+	const mib = 1 << 20
+	tight := storage.Disk{Size: 1 << 40, Free: 756 * mib, Reserve: 256 * mib}
+	for _, c := range []struct {
+		name          string
+		disk          storage.Disk
+		need, lacking int64
+	}{
+		{"a fiftieth", tight, 10 * mib, 0},
+		{"a byte more", tight, 10*mib + 1, 50},
+		{"spare room is nearer", tight, 100 * mib, 624 * mib},
+		{"more than any disk", tight, Unlimited, Unlimited + 524*mib},
+		{"at the reserve", storage.Disk{Size: 96 * mib, Free: 16 * mib, Reserve: 16 * mib}, 1, 50},
+		{"unknown size", storage.Disk{}, mib, mib - Unlimited},
+	} {
+		if got := Lacking(c.disk, c.need); got != c.lacking || Fits(c.disk, c.need) != (got <= 0) {
+			t.Errorf("%s: got %d lacking bytes, want %d", c.name, got, c.lacking)
+		}
+	}
+}
+
+func TestStepsCountAsOneNeed(t *testing.T) {
+	const mib = 1 << 20
+	disk := storage.Disk{Size: 1 << 40, Free: 756 * mib, Reserve: 256 * mib}
+	want, written := Small(disk), int64(0)
+	for FitsFurther(disk, written, mib) {
+		written += mib
+		disk.Free -= mib
+	}
+	if written != want {
+		t.Errorf("%d bytes were written, want %d", written, want)
+	}
+}

@@ -38,7 +38,7 @@ func (f *Folder) checkSize(size int64) error {
 		}
 		return nil
 	}
-	if filesize.IsLarge(size) && size > room.Spare(f.cfg.Store.Disk()) {
+	if filesize.IsLarge(size) && !room.Fits(f.cfg.Store.Disk(), size) {
 		return lacksRoom("node", size)
 	}
 	err := f.cfg.CheckSize(size)
@@ -87,7 +87,7 @@ func (f *Folder) checkWritable(c *compared) error {
 	if !filesize.IsLarge(m.Size) {
 		return nil
 	}
-	if m.Size > room.Spare(datadir.NewSpace(nil, f.cfg.Dir).Usage()) { // the node may be on the same disk
+	if !room.Fits(datadir.NewSpace(nil, f.cfg.Dir).Usage(), m.Size) { // the node may be on the same disk
 		return lacksRoom("folder", m.Size)
 	}
 	return f.large.begin(c.shown.git)

@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/carry/envelope"
 	"github.com/erwik/erwik/internal/room"
+	"github.com/erwik/erwik/internal/room/missing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -225,10 +226,14 @@ var errNoRoom = errors.New("this node has no room for further files")
 
 func (v *visit) takeChunks() error {
 	parts := v.trusted(kindChunks)
+	need, err := v.missingBytes(parts)
+	if err != nil {
+		return err
+	}
 	for i, f := range parts {
 		v.progress(api.CarryProgress{Stage: "reading files", Done: i, Total: len(parts)})
 		if !v.hasAll(f.Chunks) {
-			err := v.takeChunksOf(f)
+			err := v.takeChunksOf(f, need-v.report.Came.FileBytes)
 			if errors.Is(err, errNoRoom) {
 				v.warn("%v; they stay on the stick", err)
 				return nil
@@ -246,7 +251,28 @@ func (v *visit) hasAll(chunks chunkList) bool {
 	return !slices.ContainsFunc(chunks, func(id storage.ChunkID) bool { return !v.cfg.Store.HasChunk(id) })
 }
 
-func (v *visit) takeChunksOf(f *file) error {
+// missingBytes adds up the chunks in parts that are missing at this node.
+func (v *visit) missingBytes(parts []*file) (bytes int64, err error) {
+	offered := map[storage.ChunkID]bool{}
+	for _, f := range parts {
+		for _, id := range f.Chunks {
+			offered[id] = true
+		}
+	}
+	err = missing.Each(v.cfg.Store, func(file missing.File) (bool, error) {
+		for _, m := range file {
+			if offered[m.ID] {
+				delete(offered, m.ID)
+				bytes += int64(m.Size)
+			}
+		}
+		return len(offered) > 0, nil
+	})
+	return bytes, err
+}
+
+// takeChunksOf stores the chunks of one part. need is the bytes that the whole stick has yet to bring.
+func (v *visit) takeChunksOf(f *file, need int64) error {
 	items, ok := parseBody(v.stick, f, parseItems)
 	if !ok {
 		return nil
@@ -255,9 +281,10 @@ func (v *visit) takeChunksOf(f *file) error {
 		f.err = envelope.ErrDamaged
 		return nil
 	}
-	spare := room.Spare(v.cfg.Store.Disk())
+	disk := v.cfg.Store.Disk()
+	spare, allFit := room.Spare(disk), room.Fits(disk, need)
 	for i, id := range f.Chunks {
-		if int64(len(items[i])) > spare {
+		if !allFit && int64(len(items[i])) > spare {
 			return errNoRoom
 		}
 		stored, err := v.cfg.Store.PutMissingChunk(v.ctx, id, items[i])

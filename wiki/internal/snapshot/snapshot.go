@@ -129,7 +129,7 @@ func (f *File) Write(entries iter.Seq[*Entry]) error {
 	if err != nil {
 		return err
 	}
-	if room.Spare(f.Disk()) < int64(len(content)) {
+	if !room.Fits(f.Disk(), int64(len(content))) {
 		return storage.ErrDiskFull
 	}
 	if err := os.MkdirAll(f.Dir, 0o700); err != nil {

@@ -85,11 +85,19 @@ func TestWhatDoesNotFitIsLeftOut(t *testing.T) {
 
 func TestAFullDiskKeepsTheOldOne(t *testing.T) {
 	f := written(t)
-	f.Disk = func() storage.Disk { return storage.Disk{Size: 1 << 30, Free: 50 << 20, Reserve: 40 << 20} }
+	f.Disk = func() storage.Disk { return storage.Disk{Size: 1 << 30, Free: 40<<20 + 1000, Reserve: 40 << 20} }
 	if err := f.Write(slices.Values(both[:1])); !errors.Is(err, storage.ErrDiskFull) {
 		t.Errorf("near the reserve: %v", err)
 	}
 	wantBoth(t, f)
+}
+
+func TestASmallSnapshotNeedsNoSpareRoom(t *testing.T) {
+	f := written(t)
+	f.Disk = func() storage.Disk { return storage.Disk{Size: 1 << 30, Free: 50 << 20, Reserve: 40 << 20} }
+	if err := f.Write(slices.Values(both)); err != nil {
+		t.Error(err)
+	}
 }
 
 func TestAFailedWriteLeavesNothing(t *testing.T) {

@@ -126,8 +126,13 @@ func (f *Folder) sweep() error {
 	return nil
 }
 
+// hasRoom counts all archives as one need, or an album would use up the room of saves picture by picture.
 func (f *Folder) hasRoom(size int64) bool {
-	return f.cfg.Dir != "" && room.Spare(f.cfg.Disk()) >= size
+	if f.cfg.Dir == "" {
+		return false
+	}
+	_, used := f.archives.Cost()
+	return room.FitsFurther(f.cfg.Disk(), int64(used)*blockBytes, size)
 }
 
 // put stores the copies that were made of a commit's file. It returns false if the caller should keep them itself. It

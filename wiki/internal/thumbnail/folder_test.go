@@ -132,12 +132,20 @@ func TestFolderStaysWithinItsShare(t *testing.T) {
 }
 
 func TestCopiesAreServedWithoutRoom(t *testing.T) {
-	node, file := &machine{dir: t.TempDir(), disk: storage.Disk{Size: 1 << 30, Free: 1 << 20}}, strip(20)
+	node, file := &machine{dir: t.TempDir(), disk: storage.Disk{Size: 1 << 30, Free: 1 << 20, Reserve: 1 << 20}}, strip(20)
 	m := node.start()
 	wantCopy(t, m, file, bytes.NewReader(file), 1600)
 	wantCopy(t, m, file, unread(), 1600)
 	wantCopy(t, m, file, unread(), 400)
 	node.wantArchives(t, 0)
+}
+
+func TestFewCopiesNeedNoSpareRoom(t *testing.T) {
+	node := &machine{dir: t.TempDir(), disk: storage.Disk{Size: 1 << 30, Free: 75 * blockBytes}}
+	for height := 1; height <= 4; height++ {
+		wantCopy(t, node.start(), strip(height), bytes.NewReader(strip(height)), 200)
+	}
+	node.wantArchives(t, 2)
 }
 
 func TestMissingBytesHoldUpNoOtherPicture(t *testing.T) {

@@ -25,7 +25,7 @@ func (n *Node) newDocuments() filesearch.Finder {
 	reader := extract.New(extract.Config{CodeDir: n.documentsDir(), Spare: spare})
 	n.onClose(reader.Close)
 	n.documents = docsearch.New(docsearch.Config{
-		Dir: n.documentsDir(), Store: n.store, Reader: reader, Spare: spare, Logger: n.log,
+		Dir: n.documentsDir(), Store: n.store, Reader: reader, Disk: n.store.Disk, Logger: n.log,
 		PagesLag: func() bool { return n.wiki.SearchLags() },
 	})
 	return n.documents

@@ -40,8 +40,8 @@ type Config struct {
 	Dir    string
 	Store  *storage.Store
 	Reader Reader
-	// Spare returns how many more bytes background work may write.
-	Spare func() int64
+	// Disk returns the space of the file system that holds Dir.
+	Disk func() storage.Disk
 	// PagesLag reports whether many pages wait for their own index. They come first.
 	PagesLag func() bool
 	Logger   *slog.Logger

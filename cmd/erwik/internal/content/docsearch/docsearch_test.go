@@ -130,17 +130,25 @@ func TestOnlyPassingFailuresAreTriedAgain(t *testing.T) {
 
 func TestSmallNodeWaitsForRoomAndLeavesOutPDFs(t *testing.T) {
 	inWorld(t, func(w *world) {
-		w.spare.Store(0)
+		w.free.Store(0)
 		w.put("a.txt", "snow")
 		w.put("a.pdf", "snow")
 		w.wantReads(0)
 		w.wantFinding("no room")
 		w.isSmall.Store(true)
-		w.spare.Store(room.Unlimited)
+		w.free.Store(room.Unlimited)
 		timing.Pause(longPause)
 		w.wantHits("snow", "a.txt")
 		w.wantState("a.pdf", filesearch.State{Waiting: true, Failure: doctext.PDFsLeftOut})
 		w.wantFinding("too little memory")
+	})
+}
+
+func TestFewDocumentsNeedNoSpareRoom(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.free.Store(50 * documentRoom)
+		w.put("a.txt", "snow")
+		w.wantHits("snow", "a.txt")
 	})
 }
 

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api/filesearch"
+	"github.com/erwik/erwik/internal/lib/doctext"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/room"
 )
 
 const (
@@ -15,6 +17,8 @@ const (
 	batchDocuments = 200
 	// minRoom is the spare room that work needs: for a text and its index.
 	minRoom = 16 << 20
+	// documentRoom is what a waiting document is taken to need. Its size says little, since most are packed.
+	documentRoom = doctext.MaxText
 	// keepFormer is how long the text of a former document may stay. The two halves of a rename can arrive apart, and
 	// a deletion is often undone.
 	keepFormer = time.Hour
@@ -61,7 +65,15 @@ func (s *Service) Run(ctx context.Context) {
 	}
 }
 
-func (s *Service) hasRoom() bool { return s.cfg.Spare() >= minRoom }
+// hasRoom reports whether there is spare room for the next document, or all that wait are small work.
+func (s *Service) hasRoom() bool {
+	disk := s.cfg.Disk()
+	if room.Spare(disk) >= minRoom {
+		return true
+	}
+	waiting := s.list.countUnsettled(func(*document) bool { return true })
+	return int64(waiting)*documentRoom <= room.Small(disk)
+}
 
 // work does all that can be done now. It returns when to look again without being woken; zero means never.
 func (w *worker) work(ctx context.Context) (pause time.Duration, err error) {

@@ -35,8 +35,8 @@ type world struct {
 	stop    func()
 	proceed chan struct{}
 
-	reads, spare atomic.Int64
-	isSmall      atomic.Bool
+	reads, free atomic.Int64
+	isSmall     atomic.Bool
 }
 
 func inWorld(t *testing.T, test func(w *world)) {
@@ -54,7 +54,7 @@ func newWorld(t *testing.T) *world {
 	w.must(err)
 	t.Cleanup(func() { w.must(store.Close()) })
 	w.store, w.pages = store, page.NewService(page.Config{Store: store})
-	w.spare.Store(room.Unlimited)
+	w.free.Store(room.Unlimited)
 	return w
 }
 
@@ -65,9 +65,11 @@ func (w *world) must(err error) {
 	}
 }
 
+func (w *world) disk() storage.Disk { return storage.Disk{Size: 1 << 40, Free: uint64(w.free.Load())} }
+
 func (w *world) start() {
 	w.Service = New(Config{
-		Dir: w.dir, Store: w.store, Reader: w, Spare: w.spare.Load, PagesLag: func() bool { return false },
+		Dir: w.dir, Store: w.store, Reader: w, Disk: w.disk, PagesLag: func() bool { return false },
 		Logger: slog.New(slog.DiscardHandler),
 	})
 	w.Follow(w.pages)
