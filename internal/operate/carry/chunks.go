@@ -41,7 +41,7 @@ func (d *delivery) noteFile(r storage.Record) {
 
 // wantedChunks returns those that are here and that a receiver lacks, with their sizes: those of new small files,
 // those that it has asked for, and those of new large files. The newest files come first. The list may
-// repeat one, or have one without a size.
+// repeat one, or have one without a size. Those that are missing here, too, are noted in d.absent.
 func (d *delivery) wantedChunks(n need) (order chunkList, sizes map[storage.ChunkID]int64) {
 	store, held := d.cfg.Store, n.held()
 	newestFirst := func(a, b attachment) int {
@@ -62,6 +62,8 @@ func (d *delivery) wantedChunks(n need) (order chunkList, sizes map[storage.Chun
 	for _, id := range order {
 		if _, size, err := store.ReadChunkAt(id, storage.MaxChunk, nil); err == nil { // at the end, nothing is read
 			sizes[id] = size
+		} else {
+			d.absent[id] = true
 		}
 	}
 	erased := store.Erased()
@@ -72,6 +74,7 @@ func (d *delivery) wantedChunks(n need) (order chunkList, sizes map[storage.Chun
 		if r, err := store.Record(commit); err == nil {
 			for _, id := range chunksOf(r) {
 				delete(sizes, id)
+				delete(d.absent, id)
 			}
 		}
 	}

@@ -31,6 +31,7 @@ type delivery struct {
 	frameSize int64
 	files     map[storage.Hash]attachment // among the commits
 	wanted    map[storage.ChunkID]int64   // the sizes of the chunks that any receiver is known to lack
+	absent    map[storage.ChunkID]bool    // further such chunks, which are missing at this node
 
 	// What is on the stick so far:
 	frames        map[[sha256.Size]byte]int // with the number of commits in each
@@ -50,12 +51,14 @@ func (v *visit) deliver(p *plan) error {
 	d := &delivery{
 		visit: v, plan: p, out: out, frameSize: min(frameSize, limit/8), files: map[storage.Hash]attachment{}, wanted: map[storage.ChunkID]int64{},
 		frames: map[[sha256.Size]byte]int{}, contents: map[storage.Hash]bool{}, chunks: map[storage.ChunkID]bool{},
+		absent: map[storage.ChunkID]bool{},
 	}
 	if err := d.writeStates(old.states); err != nil {
 		return err
 	}
 	err := runAll(d.writeRules, d.serveAll)
 	d.count()
+	d.warnOfMissingFiles()
 	switch {
 	case isOutOfRoom(err) && d.bringsRules() && !d.hasAllCommits:
 		v.warn("%v, so %s will not admit this node: %s", err, v.joining.SponsorName, needsWholeWiki)

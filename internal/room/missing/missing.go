@@ -3,6 +3,8 @@
 package missing
 
 import (
+	"slices"
+
 	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/storage"
 )
@@ -20,6 +22,19 @@ type File []storage.MissingChunk
 // IsLarge reports whether f lacks a chunk that only a large file has. That spares reading the manifest. A large file
 // that lacks only some of its beginning counts as small, and is no more work than one.
 func (f File) IsLarge() bool { return f[len(f)-1].Index >= smallChunks }
+
+// Lookup returns the path of f, and whether readers get this revision now, perhaps as one side of a conflict. The path
+// is empty for the pack of a git push, and for a commit that a ban has revoked.
+func (f File) Lookup(store *storage.Store) (path string, isCurrent bool, err error) {
+	arrival := f[0].Arrival
+	found, _, err := store.Arrivals(arrival-1, 1)
+	if err != nil || len(found) == 0 || found[0].Number != arrival {
+		return "", false, err
+	}
+	heads, err := store.Heads(found[0].Path)
+	isCurrent = slices.ContainsFunc(heads, func(h storage.Head) bool { return h.Arrival == arrival })
+	return found[0].Path, isCurrent, err
+}
 
 // Each calls visit with each incomplete file of store, the newest first, until it returns false or an error. The file
 // is valid only during that call.

@@ -129,7 +129,7 @@ func carriedText(r api.CarryReport) string {
 	}
 	line("Came", carriedAmount(r.Came)+listAfter(", from ", r.From))
 	if r.Lacks != (api.CarryAmount{}) {
-		line("Still lacks", carriedAmount(r.Lacks))
+		line("Missing", carriedAmount(r.Lacks)+", at this node")
 	}
 	line("Went", fmt.Sprintf("%s%s (%s on the stick)", carriedAmount(r.Went), listAfter(", for ", r.For), carriedSize(r.Bytes)))
 	if r.Left != (api.CarryAmount{}) {
