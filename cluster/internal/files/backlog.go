@@ -69,6 +69,7 @@ type backlog struct {
 	shortage *api.Shortage // nil if all missing chunks fit; replaced, never changed
 	needed   int64         // see plan
 	effort   int           // see plan
+	absent   chunkSet      // that no neighbor had at the last claim; replaced, never changed
 	// postponed means that the list was made during a first copy, and is not fetched. Pages get their room first, and
 	// only the last commit tells which files are current.
 	postponed bool
@@ -147,16 +148,18 @@ func (f *Fetcher) nextPlan() (plan, *api.Shortage, error) {
 	if files == 0 {
 		return plan{}, nil, nil
 	}
+	p, room := f.newPlanner()
+	if err := p.measure(); err != nil {
+		return plan{}, nil, err
+	}
+	room.goal = room.written + p.plan.missing
+	next, err := p.planFor(room.free())
 	f.mu.Lock()
-	room := f.allowance
-	stored := make(map[storage.ChunkID]int)
-	for _, c := range f.backlog.list {
-		if c.stored > 0 && !c.isPassing() && !c.isDone() {
-			stored[c.ID] = c.stored
-		}
+	f.allowance.goal = room.goal
+	if !next.short {
+		f.backlog.absent = nil
 	}
 	f.mu.Unlock()
-	next, err := makePlan(f.store, room.free(), stored)
 	if err != nil || !next.short {
 		return next, nil, err
 	}
@@ -167,6 +170,19 @@ func (f *Fetcher) nextPlan() (plan, *api.Shortage, error) {
 		ByChoice:  next.missing > room.chosen.bytes-room.written,
 		OnlyLarge: next.smallFit,
 	}, nil
+}
+
+// newPlanner returns a planner, and the allowance of the same moment.
+func (f *Fetcher) newPlanner() (*planner, allowance) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	stored := make(map[storage.ChunkID]int)
+	for _, c := range f.backlog.list {
+		if c.stored > 0 && !c.isPassing() && !c.isDone() {
+			stored[c.ID] = c.stored
+		}
+	}
+	return &planner{store: f.store, stored: stored, absent: f.backlog.absent}, f.allowance
 }
 
 // announce tells the log and the other nodes that a shortage has begun or changed, or that it has ended if it is nil.

@@ -6,7 +6,7 @@
 // A chunk is stored only if its hash is correct.
 //
 // A node fetches ahead only what it has room for (room.go, plan.go). Other chunks pass through its memory (transit.go)
-// when a reader asks for them (readers.go).
+// when a reader asks for them (readers.go). It claims the room of old backups for files that it could get (claim.go).
 //
 // One goroutine lists what is missing (backlog.go), and decides whom to ask (schedule.go). Each request has a goroutine
 // that waits for its piece, and stores it (fetch.go).
@@ -23,6 +23,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -43,6 +44,8 @@ type Node interface {
 	FileRoom() int64
 	// AnnounceShortage tells the other nodes for which files this one lacks room. It gets nil if all fit.
 	AnnounceShortage(*api.Shortage) error
+	// OfferClaim lets the node's backups find out how much of their room files need. It must not wait.
+	OfferClaim(room.Claim)
 	// InFirstCopy reports whether the commits of the node's first copy are arriving.
 	InFirstCopy() bool
 	// NoteRate reports the rate at which a neighbor delivers.
@@ -103,6 +106,7 @@ func (f *Fetcher) Start(spawn func(func())) {
 	f.measureRoom(now)
 	f.listMissing(now)
 	spawn(f.run)
+	f.node.OfferClaim(f.claim)
 }
 
 // WakeUp makes the fetcher look for missing chunks at once. It never waits.

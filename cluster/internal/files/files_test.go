@@ -20,7 +20,12 @@ import (
 
 func openStore(t *testing.T, name string) *storage.Store {
 	t.Helper()
-	s, err := storage.Open(storage.Config{Dir: "/data", FS: vfs.NewMem(), Name: name})
+	return openStoreOn(t, vfs.NewMem(), name)
+}
+
+func openStoreOn(t *testing.T, disk vfs.FS, name string) *storage.Store {
+	t.Helper()
+	s, err := storage.Open(storage.Config{Dir: "/data", FS: disk, Name: name})
 	if err != nil {
 		t.Fatal(err)
 	}

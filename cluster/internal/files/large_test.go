@@ -41,7 +41,7 @@ func TestPlanPutsLargeFilesLast(t *testing.T) {
 			storage.MaxChunk + 1999: {2, 2, true, true}, // git needs the old revision
 			storage.MaxChunk + 2000: {2, 67, true, false},
 		} {
-			p, err := makePlan(s.store, free, nil)
+			p, err := makePlan(s.store, free)
 			if got := (result{p.small, len(p.chunks), p.smallFit, p.short}); got != want || err != nil {
 				t.Errorf("room for %d bytes: got %+v, %v; want %+v", free, got, err, want)
 			}

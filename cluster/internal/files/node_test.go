@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
 	"github.com/erwik/erwik/cluster/internal/source"
@@ -21,6 +23,7 @@ import (
 // testNode has a fetcher, and the neighbors that a test gives it.
 type testNode struct {
 	*pullconntest.Node
+	disk    *testDisk
 	store   *storage.Store
 	fetcher *Fetcher
 	older   bool // its neighbors announce no pipeline
@@ -36,8 +39,28 @@ type testNode struct {
 	failures []error
 }
 
+// testDisk reports no size until a test sets its free bytes. Writes do not change them.
+type testDisk struct {
+	vfs.FS
+	free atomic.Uint64
+}
+
+func (d *testDisk) GetDiskUsage(dir string) (vfs.DiskUsage, error) {
+	if d.free.Load() == 0 {
+		return d.FS.GetDiskUsage(dir)
+	}
+	return vfs.DiskUsage{AvailBytes: d.free.Load(), TotalBytes: 1 << 40}, nil
+}
+
+// leave lets so many bytes be free above the reserve.
+func (n *testNode) leave(bytes int64) {
+	n.disk.free.Store(1)
+	n.disk.free.Store(n.store.Disk().Reserve + uint64(bytes))
+}
+
 func newTestNode(t *testing.T) *testNode {
-	n := &testNode{store: openStore(t, "victim"), dials: map[storage.NodeID]func() *pullconn.Conn{}, pulls: map[storage.NodeID]*pullconn.Conn{}}
+	disk := &testDisk{FS: vfs.NewMem()}
+	n := &testNode{disk: disk, store: openStoreOn(t, disk, "victim"), dials: map[storage.NodeID]func() *pullconn.Conn{}, pulls: map[storage.NodeID]*pullconn.Conn{}}
 	n.fileRoom = func() int64 { return room.Unlimited }
 	n.Node = pullconntest.NewNode(t)
 	n.fetcher = NewFetcher(t.Context(), n.store, n, slog.New(failureLog{slog.DiscardHandler, n}))
@@ -59,6 +82,8 @@ func (n *testNode) addNeighbor(link source.Link, dial func() *pullconn.Conn) sto
 
 func (n *testNode) FileRoom() int64   { return n.fileRoom() }
 func (n *testNode) InFirstCopy() bool { return n.copying.Load() }
+
+func (n *testNode) OfferClaim(room.Claim) {}
 
 func (n *testNode) AnnounceShortage(shortage *api.Shortage) error {
 	n.short.Store(shortage != nil)

@@ -14,6 +14,9 @@ import (
 // fits, its current files come first, and then its old and deleted revisions. Otherwise the plan has only its current
 // files, each whole or not at all: nothing is ever evicted, so an old revision would take the room of the next upload
 // for good. Beyond that, the newest files come first.
+//
+// Files that no neighbor had at the last claim are a third group, and the last. They must not hold the room that
+// backups have given up for others.
 type plan struct {
 	chunks    []storage.MissingChunk // about maxListed at most; one that files share may be repeated
 	small     int                    // how many of them, at the front, are of small files
@@ -26,56 +29,82 @@ type plan struct {
 	effort   int   // the chunks that were read, and the equivalent of the other work
 }
 
-// group is the missing chunks of either the small or the large files.
+// rank is the place of a group in the plan.
+type rank int
+
+const (
+	smallFiles rank = iota
+	largeFiles
+	absentFiles // of any size
+	ranks
+)
+
+// group is the missing chunks of the files of one rank.
 type group struct {
-	isLarge bool
-	chunks  chunkSet
-	bytes   int64
+	rank   rank
+	chunks chunkSet
+	bytes  int64
 }
 
-// planner makes one plan.
+// planner makes one plan: measure comes first, and then planFor.
 type planner struct {
 	store  *storage.Store
-	free   int64                   // bytes
 	stored map[storage.ChunkID]int // bytes of the chunks that are fetched in part
-	plan   plan
+	absent chunkSet                // chunks that no neighbor had
+
+	groups     [ranks]group
+	smallBytes int64 // of small files, absent or not
+	free       int64 // bytes
+	plan       plan
 }
 
-// makePlan returns the plan for free bytes of room. stored has the bytes that are on the disk already, by chunk.
-func makePlan(store *storage.Store, free int64, stored map[storage.ChunkID]int) (plan, error) {
-	p := planner{store: store, free: max(free, 0), stored: stored}
-	small, large, err := p.measure()
-	if err != nil {
-		return plan{}, err
+// measure adds up the groups. A chunk that is in several counts in each.
+func (p *planner) measure() error {
+	for r := range ranks {
+		p.groups[r] = group{rank: r, chunks: chunkSet{}}
 	}
-	p.plan.missing = small.bytes + large.bytes
-	p.plan.needed = p.plan.missing
-	p.plan.short = p.plan.missing > p.free
-	p.plan.smallFit = small.bytes <= p.free
-	if err := p.take(small, p.plan.smallFit); err != nil {
-		return plan{}, err
-	}
-	p.plan.small = len(p.plan.chunks)
-	err = p.take(large, !p.plan.short)
-	p.plan.truncated = len(p.plan.chunks) >= maxListed
-	return p.plan, err
-}
-
-// measure adds up the two groups. A chunk that is in both counts twice.
-func (p *planner) measure() (small, large group, err error) {
-	small = group{chunks: chunkSet{}}
-	large = group{chunks: chunkSet{}, isLarge: true}
-	err = missing.Each(p.store, func(file missing.File) (bool, error) {
-		g := &small
-		if file.IsLarge() {
-			g = &large
-		}
-		p.plan.effort += len(file)
-		g.bytes += p.bytesOf(file, g.chunks)
+	return missing.Each(p.store, func(file missing.File) (bool, error) {
+		g := &p.groups[p.rankOf(file)]
+		bytes := p.bytesOf(file, g.chunks)
+		g.bytes += bytes
 		g.chunks.add(file)
+		if !file.IsLarge() {
+			p.smallBytes += bytes
+		}
+		p.plan.missing += bytes
+		p.plan.effort += len(file)
 		return true, nil
 	})
-	return small, large, err
+}
+
+func (p *planner) rankOf(file missing.File) rank {
+	switch {
+	case slices.ContainsFunc(file, func(m storage.MissingChunk) bool { return p.absent[keyOf(m.ID)] }):
+		return absentFiles
+	case file.IsLarge():
+		return largeFiles
+	}
+	return smallFiles
+}
+
+// planFor returns the plan for free bytes of room.
+func (p *planner) planFor(free int64) (plan, error) {
+	p.free = max(free, 0)
+	p.plan.needed = p.plan.missing
+	p.plan.short = p.plan.missing > p.free
+	p.plan.smallFit = p.smallBytes <= p.free
+	allFit := true
+	for _, g := range p.groups {
+		allFit = allFit && g.bytes <= p.free
+		if err := p.take(g, allFit); err != nil {
+			return plan{}, err
+		}
+		if g.rank == smallFiles {
+			p.plan.small = len(p.plan.chunks)
+		}
+	}
+	p.plan.truncated = len(p.plan.chunks) >= maxListed
+	return p.plan, nil
 }
 
 // take plans the group g. fits says whether there is room for all of it.
@@ -94,7 +123,7 @@ func (p *planner) takeAll(g group) error {
 	first := p.plan.chunks
 	var last []storage.MissingChunk
 	err := p.eachFile(g, func(file missing.File) (bool, error) {
-		kind, err := p.classify(file[0].Arrival)
+		kind, err := p.classify(file)
 		if kind != oldRevision {
 			first = append(first, file...)
 		} else if len(last) < maxListed {
@@ -118,7 +147,7 @@ func (p *planner) takeWhatFits(g group) error {
 			p.plan.needed = min(p.plan.needed, bytes)
 			return true, nil
 		}
-		kind, err := p.classify(file[0].Arrival)
+		kind, err := p.classify(file)
 		if kind == currentFile {
 			p.free -= bytes
 			taken.add(file)
@@ -145,7 +174,7 @@ func (p *planner) bytesOf(file []storage.MissingChunk, counted chunkSet) (bytes 
 func (p *planner) eachFile(g group, visit func(missing.File) (more bool, err error)) error {
 	return missing.Each(p.store, func(file missing.File) (bool, error) {
 		p.plan.effort += len(file)
-		if file.IsLarge() != g.isLarge {
+		if p.rankOf(file) != g.rank {
 			return true, nil
 		}
 		return visit(file)
@@ -164,15 +193,13 @@ const (
 // classifyEffort is how many missing chunks can be read in the time of one call of classify.
 const classifyEffort = 5
 
-// classify returns the kind of the commit with the serial number arrival.
-func (p *planner) classify(arrival uint64) (contentKind, error) {
+func (p *planner) classify(file missing.File) (contentKind, error) {
 	p.plan.effort += classifyEffort
-	found, _, err := p.store.Arrivals(arrival-1, 1)
-	if err != nil || len(found) == 0 || found[0].Number != arrival {
+	path, isCurrent, err := file.Lookup(p.store)
+	switch {
+	case path == "":
 		return unlisted, err
-	}
-	heads, err := p.store.Heads(found[0].Path)
-	if slices.ContainsFunc(heads, func(h storage.Head) bool { return h.Arrival == arrival }) {
+	case isCurrent:
 		return currentFile, err
 	}
 	return oldRevision, err

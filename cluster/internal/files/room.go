@@ -18,17 +18,28 @@ type allowance struct {
 	disk     limit // what the disk can spare
 	chosen   limit // what the operator allows
 	written  int64 // since the start
+	goal     int64 // what written is going to be when nothing is missing
 	promised int64 // to running transfers
 }
 
 // limit is a bound on allowance.written. Only the fetcher's goroutine changes it.
 type limit struct {
 	bytes     int64
+	small     int64 // takes the place of bytes if it is higher, and the whole goal is within it; see [room.Small]
 	measureAt time.Time
 }
 
 // free returns the bytes that may be written, including those of running transfers.
-func (a *allowance) free() int64 { return min(a.disk.bytes, a.chosen.bytes) - a.written }
+func (a *allowance) free() int64 {
+	disk := a.disk.bytes
+	if a.isSmall() {
+		disk = max(disk, a.disk.small)
+	}
+	return min(disk, a.chosen.bytes) - a.written
+}
+
+// isSmall reports whether all that the node may fetch is so little that it needs no spare room.
+func (a *allowance) isSmall() bool { return min(a.goal, a.chosen.bytes) <= a.disk.small }
 
 // fits reports whether a further transfer may write so many bytes.
 func (a *allowance) fits(bytes int) bool { return int64(bytes) <= a.free()-a.promised }
@@ -41,13 +52,16 @@ func (a *allowance) promise(t *transfer, bytes int) {
 
 // measureRoom brings the allowance up to date, if that is due.
 func (f *Fetcher) measureRoom(now time.Time) {
-	f.measure(now, &f.allowance.disk, func() int64 { return room.Spare(f.store.Disk()) })
-	f.measure(now, &f.allowance.chosen, f.node.FileRoom)
+	f.measure(now, &f.allowance.disk, func() (int64, int64) {
+		disk := f.store.Disk()
+		return room.Spare(disk), room.Small(disk)
+	})
+	f.measure(now, &f.allowance.chosen, func() (int64, int64) { return f.node.FileRoom(), 0 })
 }
 
 // measure sets l from free, which returns the bytes that may be written now. Bytes that arrive during that call may
 // count twice, so an error is on the safe side.
-func (f *Fetcher) measure(now time.Time, l *limit, free func() int64) {
+func (f *Fetcher) measure(now time.Time, l *limit, free func() (bytes, small int64)) {
 	if now.Before(l.measureAt) {
 		return
 	}
@@ -56,12 +70,12 @@ func (f *Fetcher) measure(now time.Time, l *limit, free func() int64) {
 	f.mu.Unlock()
 
 	began := time.Now()
-	bytes := free()
+	bytes, small := free()
 	pause := min(measureEvery+measureShare*time.Since(began), time.Minute)
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	*l = limit{bytes: written + bytes, measureAt: now.Add(pause)}
+	*l = limit{bytes: written + bytes, small: written + small, measureAt: now.Add(pause)}
 }
 
 // hasPlace reports whether a transfer of c could keep its bytes: in the place of an earlier transfer, or on the disk.

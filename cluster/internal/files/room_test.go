@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -69,13 +70,21 @@ func (s *scene) inTransit() int {
 	return s.fetcher.transit.bytes
 }
 
+func makePlan(store *storage.Store, free int64) (plan, error) {
+	p := planner{store: store}
+	if err := p.measure(); err != nil {
+		return plan{}, err
+	}
+	return p.planFor(free)
+}
+
 func TestPlanPutsCurrentFilesFirst(t *testing.T) {
 	inScene(t, 4, 1000, func(t *testing.T, s *scene) {
 		files := s.missing()
 		s.remove(files[0])
 		s.remove(files[2])
 		for free, want := range map[int64][]int{-5: nil, 999: nil, 1999: {1}, 3999: {1, 3}, 4000: {1, 3, 0, 2}} {
-			p, err := makePlan(s.store, free, nil)
+			p, err := makePlan(s.store, free)
 			got := api.Map(p.chunks, func(m storage.MissingChunk) int { return slices.Index(files, m) })
 			if err != nil || !slices.Equal(got, want) || p.short != (free < 4000) {
 				t.Errorf("room for %d bytes: got files %v, short %v, %v; want %v", free, got, p.short, err, want)
@@ -112,6 +121,31 @@ func TestSmallNodeBecomesWholeWhenItGetsRoom(t *testing.T) {
 			t.Error("the shortage has not ended")
 		}
 	})
+}
+
+func TestFewBytesNeedNoSpareRoom(t *testing.T) {
+	const size = 100_000
+	for name, c := range map[string]struct {
+		above, fileSpace int64
+		missing          int
+	}{
+		"all are a fiftieth":         {50 * 3 * size, room.Unlimited, 0},
+		"only each of them is":       {50*3*size - 1, room.Unlimited, 3},
+		"all that it may fetch, too": {50 * size, size, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inScene(t, 3, size, func(t *testing.T, s *scene) {
+				s.leave(c.above)
+				s.bound(c.fileSpace)
+				s.link(tested(city), 50*mbit)
+				s.start()
+				timing.Pause(time.Minute)
+				if got := len(s.missing()); got != c.missing || s.short.Load() != (got > 0) {
+					t.Errorf("got %d missing files and the shortage %+v, want %d", got, s.fetcher.Shortage(), c.missing)
+				}
+			})
+		})
+	}
 }
 
 func TestFilesWaitForTheFirstCopy(t *testing.T) {

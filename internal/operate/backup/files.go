@@ -97,7 +97,7 @@ func (s *Schedule) fill(ctx context.Context, file *os.File) (lacking int, err er
 	if err := filesys.Restrict(file.Name()); err != nil {
 		return 0, err
 	}
-	if err := s.cfg.Write(ctx, boundedWriter{to: file, spare: s.spare}); err != nil {
+	if err := s.cfg.Write(ctx, &boundedWriter{to: file, disk: s.disk}); err != nil {
 		return 0, err
 	}
 	if err := file.Sync(); err != nil {

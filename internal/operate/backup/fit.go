@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/room"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -28,26 +29,44 @@ type measurement struct {
 	at    time.Time
 }
 
-// spare returns how many more bytes the backups may take on their disk. It may be negative.
-func (s *Schedule) spare() int64 {
-	if s.cfg.Spare != nil {
-		return s.cfg.Spare()
+func (s *Schedule) disk() storage.Disk {
+	if s.cfg.Disk != nil {
+		return s.cfg.Disk()
 	}
-	return room.Spare(datadir.NewSpace(nil, s.cfg.Dir).Usage())
+	return datadir.NewSpace(nil, s.cfg.Dir).Usage()
+}
+
+// spare returns how many more bytes any background work may take on the disk of the backups. It may be negative.
+func (s *Schedule) spare() int64 { return room.Spare(s.disk()) }
+
+// nextSize returns the size of the next backup, as far as it is known without measuring.
+func (s *Schedule) nextSize(status *Status) int64 { return max(s.needed.bytes, s.sizeOf(status.Last)) }
+
+// measure notes the size of the next backup. It reads the whole wiki.
+func (s *Schedule) measure(ctx context.Context) error {
+	size, err := s.cfg.Measure(ctx)
+	if err != nil {
+		return err
+	}
+	s.needed = measurement{bytes: size + size/growthShare, at: time.Now()}
+	return nil
 }
 
 // boundedWriter asks for room before each write, because others fill the same disk meanwhile.
 type boundedWriter struct {
-	to    io.Writer
-	spare func() int64
+	to      io.Writer
+	disk    func() storage.Disk
+	written int64
 }
 
 // Write returns errNoRoom, and writes nothing, if b does not fit.
-func (w boundedWriter) Write(b []byte) (int, error) {
-	if int64(len(b)) > w.spare() {
+func (w *boundedWriter) Write(b []byte) (int, error) {
+	if !room.FitsFurther(w.disk(), w.written, int64(len(b))) {
 		return 0, errNoRoom
 	}
-	return w.to.Write(b)
+	n, err := w.to.Write(b)
+	w.written += int64(n)
+	return n, err
 }
 
 // sizeOf adds up the files of some backups. One that has vanished counts as empty.
@@ -64,7 +83,7 @@ func (s *Schedule) sizeOf(backups ...Entry) (bytes int64) {
 // status. If even that would not be enough, it removes none, and returns errNoRoom.
 func (s *Schedule) writeFitting(ctx context.Context, status *Status) (Entry, error) {
 	os.Remove(s.partialFile()) // a crash may have left it
-	if max(s.needed.bytes, s.sizeOf(status.Last)) <= s.spare() {
+	if room.Fits(s.disk(), s.nextSize(status)) {
 		written, err := s.write(ctx)
 		if !errors.Is(err, errNoRoom) {
 			return written, err
@@ -83,34 +102,37 @@ func (s *Schedule) makeRoom(ctx context.Context, status *Status) error {
 	if _, err := s.inTheWay(status.All); err != nil && !mayHaveShrunk {
 		return err
 	}
-	size, err := s.cfg.Measure(ctx)
-	if err != nil {
+	if err := s.measure(ctx); err != nil {
 		return err
 	}
-	s.needed = measurement{bytes: size + size/growthShare, at: time.Now()}
 	going, err := s.inTheWay(status.All)
 	if err != nil || len(going) == 0 {
 		return err
 	}
-	return s.removeEarly(going, status)
+	return s.removeEarly(going, status, "the next backup")
 }
 
 // inTheWay returns the oldest of all backups that must go for the measured one to fit, or else errNoRoom.
-func (s *Schedule) inTheWay(all []Entry) (going []Entry, err error) {
-	lacking := s.needed.bytes - s.spare()
-	for i, e := range all {
-		if lacking > 0 && s.mayGoEarly(e, all[i+1:]) {
-			going = append(going, e)
-			lacking -= s.sizeOf(e)
-		}
-	}
+func (s *Schedule) inTheWay(all []Entry) ([]Entry, error) {
+	going, lacking := s.oldestFor(room.Lacking(s.disk(), s.needed.bytes), all)
 	if lacking > 0 {
 		return nil, fmt.Errorf("%w: it takes %s, and needs %s more room", errNoRoom, words.Size(uint64(s.needed.bytes)), words.Size(uint64(lacking)))
 	}
 	return going, nil
 }
 
-// mayGoEarly reports whether the backup e, which is followed by those in later, may give its room to the next one.
+// oldestFor returns as few of the backups that may go early as free some bytes, and how many are lacking even so.
+func (s *Schedule) oldestFor(bytes int64, all []Entry) (going []Entry, lacking int64) {
+	for i, e := range all {
+		if bytes > 0 && s.mayGoEarly(e, all[i+1:]) {
+			going = append(going, e)
+			bytes -= s.sizeOf(e)
+		}
+	}
+	return going, bytes
+}
+
+// mayGoEarly reports whether the backup e, which is followed by those in later, may give up its room.
 func (s *Schedule) mayGoEarly(e Entry, later []Entry) bool {
 	isNewest := len(later) == 0
 	mayHaveLostSaves := s.hasLost() && e.Time.Before(s.began)
@@ -133,13 +155,13 @@ func (s *Schedule) isWithinRotation(at time.Time) bool {
 
 // removeEarly removes the backups in going from the disk and from status. A snapshot or a hard link may keep their room
 // taken. Then no others go until a backup has been written, or each retry would cost some more.
-func (s *Schedule) removeEarly(going []Entry, status *Status) error {
+func (s *Schedule) removeEarly(going []Entry, status *Status, forWhat string) error {
 	expected := s.spare() + s.sizeOf(going...)/2
 	for _, e := range going {
 		if err := os.Remove(s.file(e)); err != nil {
 			return err
 		}
-		s.cfg.Logger.Warn("an old backup was removed early, to make room for the next", "file", s.file(e))
+		s.cfg.Logger.Warn("an old backup was removed early, to make room for "+forWhat, "file", s.file(e))
 		status.All = slices.DeleteFunc(slices.Clone(status.All), func(other Entry) bool { return other == e })
 		status.removedEarly = time.Now()
 	}

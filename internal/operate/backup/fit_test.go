@@ -9,13 +9,20 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 )
+
+// sparing returns a disk with so many spare bytes, and no headroom.
+func sparing(bytes int64) storage.Disk {
+	const reserve = 1 << 20
+	return storage.Disk{Size: 1, Free: uint64(reserve + bytes), Reserve: reserve}
+}
 
 // sized returns cfg with backups of size bytes, on a disk that has the given room for all of them.
 func sized(cfg Config, size, room int64) Config {
 	cfg.Keep = 7
-	cfg.Spare = func() int64 { return room - datadir.Size(cfg.Dir) }
+	cfg.Disk = func() storage.Disk { return sparing(room - datadir.Size(cfg.Dir)) }
 	cfg.Measure = func(context.Context) (int64, error) { return size, nil }
 	cfg.Write = func(_ context.Context, w io.Writer) (err error) {
 		for i := int64(0); i < size && err == nil; i++ {
@@ -45,7 +52,7 @@ func TestOldBackupsGoOnlyIfTheNextFits(t *testing.T) {
 		"saves are lost":   {10, func(c *Config) { c.Lost = func() bool { return true } }, api.LevelAct, all},
 		"after an erasure": {10, func(c *Config) { c.Outdated = time.Now().After }, api.LevelAct, all},
 		"a snapshot keeps the room": {10, func(c *Config) {
-			c.Spare = func() int64 { return 5 }
+			c.Disk = func() storage.Disk { return sparing(5) }
 			c.Write = func(_ context.Context, w io.Writer) error { _, err := w.Write(make([]byte, 10)); return err }
 		}, api.LevelAct, "010000Z 020000Z"},
 	} {
@@ -97,4 +104,19 @@ func TestErasureProtectsForOneRotation(t *testing.T) {
 		run(t, cfg, time.Hour, api.LevelOK, "removed early")
 		wantBackups(t, cfg, "053000Z 063000Z 073000Z")
 	})
+}
+
+func TestSmallBackupsNeedNoSpareRoom(t *testing.T) {
+	for size, want := range map[int64]string{100: "000000Z", 101: ""} {
+		synctest.Test(t, func(t *testing.T) {
+			cfg := sized(hourly(t), size, 0)
+			cfg.Disk = func() storage.Disk {
+				return storage.Disk{Size: 1 << 30, Free: uint64(5000 - datadir.Size(cfg.Dir))}
+			}
+			s := Start(cfg)
+			defer s.Close()
+			synctest.Wait()
+			wantBackups(t, cfg, want)
+		})
+	}
 }

@@ -15,8 +15,11 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/room"
+	"github.com/erwik/erwik/storage"
 )
 
 const (
@@ -51,8 +54,8 @@ type Config struct {
 	SetupMemory SetupMemory
 	// BoundsFiles says that the node fetches only some files, by its operator's choice.
 	BoundsFiles bool
-	// Spare returns how many more bytes backups may take. Nil means what package room grants on the disk of Dir.
-	Spare func() int64
+	// Disk returns the space of the file system that holds Dir. Nil means that the machine is asked.
+	Disk func() storage.Disk
 	// Measure returns how many bytes Write would write now.
 	Measure func(context.Context) (int64, error)
 	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
@@ -78,7 +81,7 @@ type Status struct {
 
 	remade       bool      // the directory had vanished; see vanished.go
 	emptied      time.Time // when its backups were found missing, or zero
-	removedEarly time.Time // when a backup last gave its room to the next, or zero
+	removedEarly time.Time // when a backup last gave its room to the next or to files, or zero
 }
 
 // Schedule makes backups until it is closed.
@@ -92,9 +95,11 @@ type Schedule struct {
 	warned        bool        // of the backups of unknown nodes
 	needed        measurement // by the backup that is due
 	removedInVain bool        // see removeEarly
+	claimAgain    time.Time   // see yieldToFiles
 
 	shrunk    atomic.Bool // an erasure has followed that measurement
 	lastBegun atomic.Pointer[time.Time]
+	claim     atomic.Pointer[room.Claim]
 
 	mu         sync.Mutex
 	status     Status
@@ -157,7 +162,12 @@ func (s *Schedule) step(ctx context.Context) time.Duration {
 	if err == nil && len(earlier) == 0 && s.tooEarly() {
 		return time.Second
 	}
-	if now := time.Now().Truncate(time.Second); err == nil && !now.Before(s.dueAfter(earlier)) {
+	isDue := !time.Now().Truncate(time.Second).Before(s.dueAfter(earlier))
+	if err == nil {
+		s.yieldToFiles(ctx, &status, isDue)
+		earlier = status.All
+	}
+	if err == nil && isDue {
 		var written Entry
 		if written, err = s.writeFitting(ctx, &status); err == nil {
 			s.cfg.Logger.Info("backup written", "file", s.file(written))
@@ -189,12 +199,11 @@ func (s *Schedule) tooEarly() bool {
 
 // sharesDisk reports whether the directory, or the place where it will be made, is on the file system of the data.
 func (s *Schedule) sharesDisk() bool {
-	own, err := volumeOf(s.cfg.Dir)
+	same, err := filesys.SameVolume(s.cfg.Dir, s.cfg.Data)
 	if err != nil {
-		own, err = volumeOf(filepath.Dir(s.cfg.Dir))
+		same, err = filesys.SameVolume(filepath.Dir(s.cfg.Dir), s.cfg.Data)
 	}
-	data, dataErr := volumeOf(s.cfg.Data)
-	return err == nil && dataErr == nil && own == data
+	return err == nil && same
 }
 
 func (s *Schedule) copying() bool { return s.cfg.Copying != nil && s.cfg.Copying() }

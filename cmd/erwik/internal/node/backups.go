@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/backup"
+	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
@@ -71,13 +72,18 @@ func (n *Node) switchBackups(on bool) error {
 
 // backupFindings describes the schedule, or notes that a node which no other could replace has none.
 func (n *Node) backupFindings() []api.Finding {
-	off := n.backups.Status().Off
-	if off && len(n.member.CountedMembers()) == 1 {
+	status := n.backups.Status()
+	isAlone := len(n.member.CountedMembers()) == 1
+	if status.Off && isAlone {
 		return []api.Finding{doctor.OnlyCopyFinding()}
 	}
 	all := append(n.backups.Findings(), n.leftBackupFindings()...)
-	if off && n.hasOnlyWholeCopy() {
+	switch {
+	case isAlone || !n.hasOnlyWholeCopy():
+	case status.Off:
 		all = append(all, doctor.OnlyWholeCopyFinding())
+	case status.SharesDisk:
+		all = append(all, doctor.OnlyWholeDiskFinding())
 	}
 	return all
 }
@@ -131,6 +137,20 @@ func (n *Node) startBackups() error {
 		return nil
 	})
 	return nil
+}
+
+var _ room.Yielder = greeter{}
+
+// YieldTo implements [room.Yielder]. In a farm, files wait for the wiki's quota, which backups do not use.
+func (g greeter) YieldTo(ctx context.Context, claim room.Claim) {
+	select {
+	case <-g.opened:
+	case <-ctx.Done():
+		return
+	}
+	if g.backups != nil && !g.cfg.hosted() {
+		g.backups.YieldTo(claim)
+	}
 }
 
 // ruleRecords begins the paths of access rules.

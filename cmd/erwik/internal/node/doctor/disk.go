@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
@@ -41,6 +42,7 @@ func (n *Node) storeFindings() []api.Finding {
 		all = append(all, advise(api.LevelAct, "saves", "saves are refused, because a write failed: "+err.Error(), "check the disk, then restart the node"))
 	}
 	all = append(all, removedFindings(n.DataDir)...)
+	all = append(all, secondDiskFindings(n.DataDir)...)
 	all = append(all, n.lossFindings()...)
 	all = append(all, n.gapFindings()...)
 	all = append(all, damageFindings(n.Store.Damage(), n.Store.Losses().Now())...)
@@ -57,6 +59,18 @@ func (n *Node) storeFindings() []api.Finding {
 		all = append(all, n.incompleteFinding(s.Incomplete))
 	}
 	return all
+}
+
+// secondDiskFindings notes a disk that is mounted or linked at the folder of attachments. Room is measured only on the
+// disk of the data directory.
+func secondDiskFindings(data string) []api.Finding {
+	chunks := filepath.Join(data, "chunks")
+	if same, err := filesys.SameVolume(data, chunks); same || err != nil {
+		return nil
+	}
+	return []api.Finding{advise(api.LevelNote, "disk",
+		chunks+" is on another file system than the rest of the data directory; the node does not measure the room there",
+		"stop the node, and move the whole data directory to one disk")}
 }
 
 // damageFindings reports damage of the database.
@@ -112,4 +126,10 @@ func OnlyCopyFinding() api.Finding {
 func OnlyWholeCopyFinding() api.Finding {
 	return advise(api.LevelNote, "copies", "only this node has room for all files, and it has no schedule for backups",
 		"start it with --backup-dir, or switch on daily backups under Administration; or add a node with enough room")
+}
+
+// OnlyWholeDiskFinding is for such a node whose backups would be lost with its data.
+func OnlyWholeDiskFinding() api.Finding {
+	return advise(api.LevelNote, "copies", "only this node has room for all files, and its backups are on the same disk",
+		"put --backup-dir on another disk, or add a node with enough room")
 }

@@ -1,6 +1,6 @@
 //go:build !unix
 
-package backup
+package filesys
 
 import (
 	"path/filepath"
