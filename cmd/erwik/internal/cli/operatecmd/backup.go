@@ -53,7 +53,7 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 				return err
 			}
 			defer from.Close()
-			return a.writeBackup(from, args[0], options.Messages, strict)
+			return a.writeBackup(from, args[0], data, options.Messages, strict)
 		},
 	})
 	c.Flags().BoolVar(&options.Messages, "messages", false, "include the kept messages that the node holds")
@@ -136,8 +136,8 @@ func (s *stopped) Close() error {
 // writeBackup copies a backup stream to the named file, or to standard output for "-", and prints a summary. The stream
 // is verified on the way, and the file appears only if it is complete. messages says that the user asked to include
 // stored publish/subscribe messages. If the node is too old to do so, the backup is kept, but an error is returned.
-// With strict, the same holds for an incomplete backup.
-func (a app) writeBackup(from io.Reader, file string, messages, strict bool) error {
+// With strict, the same holds for an incomplete backup. data is the node's directory.
+func (a app) writeBackup(from io.Reader, file, data string, messages, strict bool) error {
 	begin := time.Now()
 	bar := a.ByteProgress(-1, "copying")
 	reader, writer := io.Pipe()
@@ -154,7 +154,10 @@ func (a app) writeBackup(from io.Reader, file string, messages, strict bool) err
 		report, place = a.Stderr, "standard output"
 		size, err = io.Copy(a.Stdout, reader)
 	} else {
-		size, err = cli.WriteAtomically(file, 0o600, reader)
+		size, err = cli.WriteAtomically(file, 0o600, watchRoom(reader, file, data, func(warning string) {
+			_ = bar.Clear() // it draws itself again
+			a.PrintNotes([]string{warning})
+		}))
 	}
 	reader.Close()
 	bar.Finish()
