@@ -1,12 +1,9 @@
 package node
 
 import (
-	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/memnet"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -89,49 +86,37 @@ func TestAdviceWaitsUntilNoNeighborSendsTheFile(t *testing.T) {
 	})
 }
 
-// tricklingConn reads 100 kB a second.
-type tricklingConn struct{ net.Conn }
-
-func (c tricklingConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p[:min(len(p), 4000)])
-	timing.Pause(time.Duration(n) * 10 * time.Microsecond)
-	return n, err
-}
-
 func TestHealthyTransferFailsNoCheck(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		secret := cluster.NewSecret()
-		refuse := func(context.Context, string) (net.Conn, error) { return nil, net.ErrClosed }
-		trickle := func(ctx context.Context, address string) (net.Conn, error) {
-			conn, err := bubbleNetwork.Dial(ctx, address)
-			if err != nil {
-				return nil, err
-			}
-			return tricklingConn{conn}, nil
-		}
-		holder := startAsOperator(t, Config{Secret: secret, Dial: refuse})
-		receiver := startAsOperator(t, Config{Name: "e2", Secret: secret, Dial: trickle, Join: []string{holder.node.Addr().String()}})
-		awaitSameLogs(holder, receiver)
-		film := make([]byte, 16<<20)
+		line := memnet.NewLine(10*time.Millisecond, 6e6)
+		all := startAcross(t, line)
+		wantDecision(t, all)
+		nodes := api.Map(all, func(n *Node) caller { return n.bearer(t, n.operatorKey) })
+		holder := nodes[slices.IndexFunc(all, func(n *Node) bool { return n.cfg.Name == n.gitStatus().Leader })]
+		line.Set(10*time.Millisecond, 100e3)
+		film := make([]byte, 8<<20)
 		rand.NewChaCha8([32]byte{}).Read(film)
 		holder.putRevisions("film.mp4", string(film))
-		holder.create("Later", "text")
-		awaitSameLogs(holder, receiver)
-		begin := time.Now()
-		timing.Within(t, 20*time.Minute, "the film arrives", func() error {
-			timing.Pause(10 * time.Second)
-			for _, f := range slices.Concat(holder.aboutMissingFiles(), receiver.aboutMissingFiles()) {
-				if f.Level == api.LevelAct || strings.Contains(f.Do, "erase") {
-					t.Fatalf("after %s: %+v", time.Since(begin), f)
+		awaitSameLogs(nodes...)
+		lacksFiles := func(n *Node) bool { return n.store.Stats().Incomplete > 0 }
+		gitWaited := false
+		for slices.ContainsFunc(all, lacksFiles) {
+			for _, c := range nodes {
+				findings := c.aboutMissingFiles() // time passes meanwhile
+				if !lacksFiles(c.node) {
+					continue
+				}
+				for _, f := range findings {
+					if f.Level == api.LevelAct || strings.Contains(f.Do, "erase") {
+						t.Fatalf("%s finds %+v", c.node.cfg.Name, f)
+					}
+					gitWaited = gitWaited || f.About == "git" && strings.Contains(f.Text, "missing at this node")
 				}
 			}
-			if receiver.node.store.Stats().Incomplete > 0 {
-				return errors.New("it is missing")
-			}
-			return nil
-		})
-		if took := time.Since(begin); took < 2*time.Minute {
-			t.Errorf("a transfer of %s tests no tolerance", took)
+			timing.Pause(10 * time.Second)
+		}
+		if !gitWaited {
+			t.Error("the transfer was too short to hold git up")
 		}
 	})
 }
