@@ -30,6 +30,9 @@ func (t Topology) LackingRoom() (nodes []storage.NodeID) {
 	return nodes
 }
 
+// RoomClaim returns the question by which backups learn how much of their room the missing files need.
+func (t Topology) RoomClaim() room.Claim { return t.node.files.Claim }
+
 func (h host) FileRoom() int64 {
 	if h.n.cfg.FileRoom == nil {
 		return room.Unlimited

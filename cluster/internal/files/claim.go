@@ -21,8 +21,8 @@ type claimant struct {
 	absent  chunkSet        // a chunk of each other file that was asked for
 }
 
-// claim is a [room.Claim].
-func (f *Fetcher) claim(ctx context.Context, free, atMost int64) int64 {
+// Claim is a [room.Claim].
+func (f *Fetcher) Claim(ctx context.Context, free, atMost int64) int64 {
 	if f.store.Stats().Incomplete == 0 || f.node.InFirstCopy() {
 		return 0
 	}

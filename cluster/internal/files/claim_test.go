@@ -63,7 +63,7 @@ func TestClaimIsForFilesThatTheNodeWouldGet(t *testing.T) {
 				c.prepare(s)
 				s.start()
 				timing.Pause(time.Second)
-				if got := s.fetcher.claim(t.Context(), c.free, c.atMost); got != c.want {
+				if got := s.fetcher.Claim(t.Context(), c.free, c.atMost); got != c.want {
 					t.Errorf("got a claim of %d bytes, want %d", got, c.want)
 				}
 			})
@@ -80,7 +80,7 @@ func TestLostFileDoesNotHoldTheClaimedRoom(t *testing.T) {
 		s.linkWithout(newest[0], tested(city))
 		s.start()
 		timing.Pause(time.Second)
-		if got := s.fetcher.claim(t.Context(), 0, size); got != size {
+		if got := s.fetcher.Claim(t.Context(), 0, size); got != size {
 			t.Fatalf("got a claim of %d bytes, want the older file of %d", got, size)
 		}
 		s.leave(50 * size)

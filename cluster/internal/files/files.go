@@ -23,7 +23,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -44,8 +43,6 @@ type Node interface {
 	FileRoom() int64
 	// AnnounceShortage tells the other nodes for which files this one lacks room. It gets nil if all fit.
 	AnnounceShortage(*api.Shortage) error
-	// OfferClaim lets the node's backups find out how much of their room files need. It must not wait.
-	OfferClaim(room.Claim)
 	// InFirstCopy reports whether the commits of the node's first copy are arriving.
 	InFirstCopy() bool
 	// NoteRate reports the rate at which a neighbor delivers.
@@ -106,7 +103,6 @@ func (f *Fetcher) Start(spawn func(func())) {
 	f.measureRoom(now)
 	f.listMissing(now)
 	spawn(f.run)
-	f.node.OfferClaim(f.claim)
 }
 
 // WakeUp makes the fetcher look for missing chunks at once. It never waits.

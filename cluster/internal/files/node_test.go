@@ -83,8 +83,6 @@ func (n *testNode) addNeighbor(link source.Link, dial func() *pullconn.Conn) sto
 func (n *testNode) FileRoom() int64   { return n.fileRoom() }
 func (n *testNode) InFirstCopy() bool { return n.copying.Load() }
 
-func (n *testNode) OfferClaim(room.Claim) {}
-
 func (n *testNode) AnnounceShortage(shortage *api.Shortage) error {
 	n.short.Store(shortage != nil)
 	return nil

@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/operate/backup"
-	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
@@ -131,26 +130,15 @@ func (n *Node) startBackups() error {
 		},
 	})
 	n.onClose(n.backups.Close)
+	if !n.cfg.hosted() { // in a farm, files wait for the wiki's quota, which backups do not use
+		n.backups.YieldTo(n.member.Topology().RoomClaim())
+	}
 	unwatch := n.store.Watch(n.noteSetup)
 	n.onClose(func() error {
 		unwatch()
 		return nil
 	})
 	return nil
-}
-
-var _ room.Yielder = greeter{}
-
-// YieldTo implements [room.Yielder]. In a farm, files wait for the wiki's quota, which backups do not use.
-func (g greeter) YieldTo(ctx context.Context, claim room.Claim) {
-	select {
-	case <-g.opened:
-	case <-ctx.Done():
-		return
-	}
-	if g.backups != nil && !g.cfg.hosted() {
-		g.backups.YieldTo(claim)
-	}
 }
 
 // ruleRecords begins the paths of access rules.
