@@ -192,15 +192,6 @@ func (n *Node) nodeName(c *mesh.Core, id storage.NodeID) string {
 	return c.NodeName(id)
 }
 
-// describeNode adds to a carried member what it lacks.
-func (n *Node) describeNode(info mesh.NodeInfo) api.Node {
-	node := apiNode(info)
-	if info.State == mesh.StateCarried {
-		node.Carried = n.carried.Members()[info.ID].Describe(n.cfg.Store.Vector())
-	}
-	return node
-}
-
 // spread is [mesh.Core.Spread] with the carried members. The caller holds coreMu.
 func (n *Node) spread(log storage.LogID, sequence uint64) (have, of int) {
 	have, of = n.core.Spread(log, sequence)

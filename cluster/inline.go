@@ -133,7 +133,10 @@ func (n *Node) announce(core *mesh.Core, now mesh.Time, commits []storage.Commit
 			entries[i].Split = &mesh.Split{Kept: head(s.Log, s.Kept), Into: head(s.Branch, s.Moved)}
 		}
 		membership = membership || c.MembersChanged
-		file = file || c.Kind.HasChunks() // also an own one, which may rename a missing file
+		if c.Kind.HasChunks() { // also an own one, which may rename a missing file
+			file = true
+			n.noteFile(core, now, c)
+		}
 	}
 	if last := commits[len(commits)-1]; !last.Own {
 		n.health.saw(last.Log.Node, last.Committer.When(), time.Now())

@@ -109,12 +109,13 @@ type Node struct {
 	state    state
 	health   health
 
-	lacking atomic.Uint64 // commits that neighbors have and this node misses
-	behind  atomic.Bool   // see Behind
-	copy    copyState
-	loans   loans
-	carried *carried.Table
-	remover *remover
+	lacking   atomic.Uint64 // commits that neighbors have and this node misses
+	behind    atomic.Bool   // see Behind
+	copy      copyState
+	fileState fileState
+	loans     loans
+	carried   *carried.Table
+	remover   *remover
 
 	protocols    protocols
 	capabilities capabilities
@@ -174,6 +175,7 @@ func Open(cfg Config) (*Node, error) {
 	n.wg.Go(n.loop)
 	n.wg.Go(n.followCarried)
 	n.files.Start(n.wg.Go)
+	n.wg.Go(func() { n.followFiles(n.ctx) })
 	for _, address := range cfg.Join {
 		n.spawn(func() { n.joiner.Run(address, jointoken.Token(cfg.Token)) })
 	}
@@ -221,6 +223,7 @@ func (n *Node) openCore() error {
 	unwatchErased := n.cfg.Store.WatchErased(func() {
 		n.files.ForgetPassed()
 		n.files.WakeUp() // a file that is whole again lacks its chunks
+		n.fileState.wake.Notify()
 	})
 	n.unwatch = func() {
 		unwatch()
@@ -242,6 +245,9 @@ func (n *Node) openCore() error {
 		n.state.addresses = []string{n.cfg.Listen}
 	}
 	if err := n.setSelf(core, n.now()); err != nil {
+		return err
+	}
+	if err := n.openFileState(vector); err != nil {
 		return err
 	}
 	if err := stateSite(core, n.now(), n.cfg.Site); err != nil || len(n.cfg.Capabilities) == 0 {

@@ -26,8 +26,28 @@ func apiNode(n mesh.NodeInfo) api.Node {
 func apiLink(l mesh.LinkRow) api.Link { return api.Link(l) }
 
 // Nodes lists all nodes by name.
-func (t Topology) Nodes() []api.Node {
-	return api.Map(readCore(t.node, t.node.nodes), t.node.describeNode)
+func (t Topology) Nodes() []api.Node { return t.node.describeNodes(readCore(t.node, t.node.nodes)) }
+
+// describeNodes adds to each node what it lacks.
+func (n *Node) describeNodes(infos []mesh.NodeInfo) []api.Node {
+	nodes := api.Map(infos, apiNode)
+	for i, info := range infos {
+		if info.State == mesh.StateCarried {
+			nodes[i].Carried = n.carried.Members()[info.ID].Describe(n.cfg.Store.Vector())
+		}
+	}
+	n.coreMu.Lock()
+	defer n.coreMu.Unlock()
+	for i, info := range infos {
+		node := &nodes[i]
+		if node.Carried != nil {
+			node.FileState = n.carriedFileState(node.Carried)
+			continue
+		}
+		node.FileState = n.fileStateOf(n.core, info.ID)
+		node.Copying = n.isCopying(n.core, info.ID)
+	}
+	return nodes
 }
 
 // Links lists both directions of all links.
@@ -36,7 +56,7 @@ func (t Topology) Links() []api.Link { return api.Map(readCore(t.node, (*mesh.Co
 // Graph returns the nodes and links of one moment.
 func (t Topology) Graph() api.Graph {
 	g := readCore(t.node, t.node.graph)
-	return api.Graph{Nodes: api.Map(g.Nodes, t.node.describeNode), Links: api.Map(g.Links, apiLink)}
+	return api.Graph{Nodes: t.node.describeNodes(g.Nodes), Links: api.Map(g.Links, apiLink)}
 }
 
 // Routes lists the route to each other node.
@@ -44,15 +64,21 @@ func (t Topology) Routes() []api.Route {
 	return api.Map(readCore(t.node, (*mesh.Core).Routes), func(r mesh.RouteInfo) api.Route { return api.Route(r) })
 }
 
-// Pending lists the messages and pulls that wait.
+// Pending lists the messages, pulls and files that wait.
 func (t Topology) Pending() []api.Pending {
-	return api.Map(readCore(t.node, (*mesh.Core).Pending), func(p mesh.PendingInfo) api.Pending { return api.Pending(p) })
+	all := api.Map(readCore(t.node, (*mesh.Core).Pending), func(p mesh.PendingInfo) api.Pending { return api.Pending(p) })
+	return append(all, t.pendingFiles()...)
 }
 
 // Neighbors lists the nodes with a direct link.
 func (t Topology) Neighbors() []api.Neighbor {
-	return api.Map(readCore(t.node, (*mesh.Core).Neighbors), func(n mesh.NeighborInfo) api.Neighbor {
-		return api.Neighbor{ID: n.ID.String(), Name: n.Name, State: n.State, RTT: n.RTT, Speed: n.Speed, Behind: n.Behind, BehindFor: n.BehindFor}
+	return readCore(t.node, func(c *mesh.Core) []api.Neighbor {
+		return api.Map(c.Neighbors(), func(n mesh.NeighborInfo) api.Neighbor {
+			return api.Neighbor{
+				ID: n.ID.String(), Name: n.Name, State: n.State, RTT: n.RTT, Speed: n.Speed, Behind: n.Behind, BehindFor: n.BehindFor,
+				FileState: t.node.fileStateOf(c, n.ID),
+			}
+		})
 	})
 }
 

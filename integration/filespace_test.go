@@ -22,11 +22,11 @@ func TestFounderWithoutFileSpace(t *testing.T) {
 	film := harness.RandomBytes(2_500_000)
 	server.PutFile("film.bin", film)
 	server.PutFile("Staff/pay.bin", []byte("secret"))
-	laptop.AwaitFinding("note +files: this node lacks 2 file revisions .* --file-space")
+	laptop.AwaitFinding("note +files: missing at this node: 2 file revisions .* --file-space")
 	laptop.AwaitFinding("note .*missing or outdated in the folder.*2 attachments")
 	laptop.AwaitWell()
 	server.AwaitFinding("note +copies: only this node has room for all files")
-	laptop.AwaitOutput("this node lacks 2 file revisions", "status")
+	laptop.AwaitOutput("missing at this node: 2 file revisions", "status")
 
 	server.PushPage("Pushed", "text\n")
 	laptop.AwaitBody("/Pushed.md", "text")
@@ -45,7 +45,7 @@ func TestFounderWithoutFileSpace(t *testing.T) {
 
 	server.Stop()
 	laptop.AwaitHTTP(http.StatusServiceUnavailable, "no neighbor that has it", http.MethodGet, "/-/files/Staff/pay.bin", "", nil)
-	laptop.AwaitFinding("note .*it is not known whether these have: server")
+	laptop.AwaitFinding("note .*these may have room for them: server")
 	laptop.WantRefusal("no node with all files can be reached", "file", "mv", "Tour/film.bin", "film.bin")
 	laptop.PutFile("note.bin", []byte("only on the laptop"))
 	server.Start("--file-space", "0").AwaitReady()

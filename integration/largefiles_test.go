@@ -53,7 +53,7 @@ func TestLargeFileInAMesh(t *testing.T) {
 		}
 	}
 
-	small.AwaitFinding(`note +files: this node lacks 1 file revision`)
+	small.AwaitFinding(`note +files: missing at this node: 1 file revision`)
 	small.PushPage("Pushed", "at a node without the film\n")
 	harness.AwaitSameMain(t, time.Minute, map[string]string{"Pushed": "at a node without the film\n"}, a, bounded, small)
 	small.AwaitGitFile("note.txt", "small")

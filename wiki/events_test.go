@@ -184,9 +184,9 @@ type growing struct {
 }
 
 func (g *growing) Network(string) (any, error) {
-	nodes := []fields{{"id": "a", "state": "self"}}
+	nodes := []fields{{"id": "a", "state": "self", "file_state": "all"}}
 	if g.grown.Load() {
-		nodes = append(nodes, fields{"id": "b", "state": "alive"})
+		nodes = append(nodes, fields{"id": "b", "state": "alive", "file_state": "all"})
 	}
 	return nodes, nil
 }

@@ -485,7 +485,11 @@ func (triangle) Network(what string) (any, error) {
 		return []fields{{"from": "e1", "to": "e2", "state": "up", "cost_ms": 1.2}, {"from": "e2", "to": "e1", "state": "up", "cost_ms": 1.5},
 			{"from": "e1", "to": "e3", "state": "up", "cost_ms": 9000}, {"from": "e2", "to": "e3", "state": "half", "cost_ms": 2}}, nil
 	}
-	return []fields{{"id": "1", "name": "e1", "state": "self"}, {"id": "2", "name": "e2", "state": "alive", "address": "<host>:1"}, {"id": "3", "name": "e3", "state": "alive", "via": "e2", "merge_rules": 2}}, nil
+	return []fields{
+		{"id": "1", "name": "e1", "state": "self", "file_state": "all"},
+		{"id": "2", "name": "e2", "state": "alive", "address": "<host>:1", "file_state": "all"},
+		{"id": "3", "name": "e3", "state": "alive", "via": "e2", "merge_rules": 2, "file_state": "all"},
+	}, nil
 }
 
 func (triangle) Stories(_ context.Context, hashes []storage.Hash) []any {

@@ -25,7 +25,7 @@ func (m *shiftingMesh) Spread(storage.Hash) (have, of int, took time.Duration) {
 }
 
 func (m *shiftingMesh) Network(string) (any, error) {
-	return slices.Repeat([]fields{{"name": "e", "state": "alive"}}, 1+int(m.nodes.Load())), nil
+	return slices.Repeat([]fields{{"name": "e", "state": "alive", "file_state": "all"}}, 1+int(m.nodes.Load())), nil
 }
 
 // hidingAuthority hides the folder that the header Hide names.

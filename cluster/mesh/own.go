@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/events"
+	"github.com/erwik/erwik/storage/format"
 )
 
 // own is the state of this node's entries.
@@ -88,6 +89,15 @@ func (c *Core) List(kind replicated.Kind) (all []*replicated.Entry) {
 		}
 	}
 	return slices.DeleteFunc(all, func(e *replicated.Entry) bool { return e.Value == nil })
+}
+
+// Stated returns the value of a node's entry with the empty key, or nil. Unlike [Core.List], it also has the last word
+// of a node that cannot be reached.
+func (c *Core) Stated(node format.NodeID, kind replicated.Kind) []byte {
+	if e := c.table.entries.Get(replicated.Ref{Owner: node, Kind: kind}); e != nil {
+		return e.Value
+	}
+	return nil
 }
 
 // lists reports whether a path leads to a node. The shell asks after each record that arrives, and all nodes sign

@@ -54,6 +54,7 @@ const (
 	KindTogether     Kind = 23 // a session that the owner hosts, in which people write together; or an invitation to one
 	KindRates        Kind = 24 // the round trips and rates of the owner's links; its key is empty
 	KindShortage     Kind = 25 // the owner has no room for all files; its key is empty
+	KindFiles        Kind = 26 // whether the owner has the content of all files that it knows of; its key is empty
 )
 
 // Entry is a fact that its owner has signed.

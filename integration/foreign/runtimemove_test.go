@@ -178,3 +178,17 @@ func TestRuntimeDatabaseAsSidecar(t *testing.T) {
 		})
 	}
 }
+
+// TestVolumeKeepsANode: a move frees the old host, though it leaves a spare there.
+func TestVolumeKeepsANode(t *testing.T) {
+	t.Parallel()
+	all := harness.HostMesh(t, "process", "process")
+	e1, e2 := all[0], all[1]
+	e1.MustOperate(runNotepad(harness.SourceDir(t, "app.py", notepad), "--mount", "notes.db", "--prefer", "node=e1")...)
+	e1.WantCall("pad/db?a", 200, "[a]")
+	e1.WantOutput(1, "volume: pad has its only current copy here\n +do: .*erwik volume move pad HOST", "network", "safe-to-remove")
+	e1.MustOperate("volume", "move", "pad", "e2")
+	e1.WantOutput(0, "This relies on e2", "network", "safe-to-remove", "--wait", "2m")
+	e2.Stop()
+	e1.WantOutput(1, "e2 has not confirmed that it has the volume", "network", "safe-to-remove")
+}

@@ -27,7 +27,7 @@ func TestNodeWithATenthOfTheRoom(t *testing.T) {
 	disk := onSmallDisk(t, small)
 	disk.leave(keptFree + 2_400_000)
 	small.Start().AwaitReady()
-	small.AwaitFinding("ACT +files: this node lacks .* its disk has no room")
+	small.AwaitFinding("ACT +files: missing at this node: .* its disk has no room")
 
 	for name, want := range files {
 		status, got, err := small.Do(http.MethodGet, "/-/files/"+name, nil, nil)

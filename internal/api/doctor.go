@@ -31,15 +31,16 @@ type NeighborReport struct {
 	// Lacks is the highest number of commits that the node may miss. Has is the
 	// lowest number that this node misses. AsOf is the age of these numbers in
 	// seconds.
-	Lacks       uint64  `json:"lacks_commits"`
-	LacksFor    float64 `json:"lacks_s"`
-	Has         uint64  `json:"has_commits"`
-	HasFor      float64 `json:"has_s"`
-	AsOf        float64 `json:"as_of_s"`
-	LastError   string  `json:"last_error,omitempty"`
-	ErrorAge    float64 `json:"last_error_s,omitempty"`
-	Clock       float64 `json:"clock_ahead_s"` // seconds, at least; 0 means not ahead
-	ClockBehind float64 `json:"clock_behind_s,omitempty"`
+	Lacks       uint64    `json:"lacks_commits"`
+	LacksFor    float64   `json:"lacks_s"`
+	Has         uint64    `json:"has_commits"`
+	HasFor      float64   `json:"has_s"`
+	AsOf        float64   `json:"as_of_s"`
+	LastError   string    `json:"last_error,omitempty"`
+	ErrorAge    float64   `json:"last_error_s,omitempty"`
+	Clock       float64   `json:"clock_ahead_s"` // seconds, at least; 0 means not ahead
+	ClockBehind float64   `json:"clock_behind_s,omitempty"`
+	FileState   FileState `json:"file_state"`
 	// Carried is set if only sticks reach the node. Link is "carried" then.
 	Carried *Carried `json:"carried,omitempty"`
 }
@@ -52,6 +53,7 @@ type Report struct {
 	OK        bool             `json:"ok"` // nothing has level ACT
 	Findings  []Finding        `json:"findings"`
 	Neighbors []NeighborReport `json:"neighbors"`
+	Copies    Copies           `json:"copies"`
 }
 
 // Seconds converts the value of a field that ends in _s.

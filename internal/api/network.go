@@ -18,6 +18,9 @@ type Node struct {
 	RTT        float64 `json:"rtt_ms"`             // of the own link; 0 without one
 	Via        string  `json:"via"`                // the first node on the path, if there is no own link
 	Backbone   bool    `json:"backbone,omitempty"` // others find it dialable, fast and reliable
+	// Copying means that the node is in its first copy of the wiki, or far behind.
+	Copying   bool      `json:"copying,omitempty"`
+	FileState FileState `json:"file_state"`
 	// Carried is set in the state "carried".
 	Carried *Carried `json:"carried,omitempty"`
 }
@@ -31,7 +34,8 @@ type Neighbor struct {
 	Speed  int64   `json:"bytes_per_s"` // as transfers measured it; 0 = unknown
 	Behind uint64  `json:"behind_commits"`
 	// BehindFor is for how many seconds it has lacked commits that are here.
-	BehindFor float64 `json:"behind_s"`
+	BehindFor float64   `json:"behind_s"`
+	FileState FileState `json:"file_state"`
 }
 
 // Link is an item of GET network/links: one direction of a link, as From measures it.

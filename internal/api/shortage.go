@@ -21,7 +21,7 @@ func (s *Shortage) StopsGit() bool { return s != nil && !s.OnlyLarge }
 
 // Describe says for people what the node lacks, and why.
 func (s *Shortage) Describe() string {
-	text := "this node lacks " + words.Count(s.Files, "file revision")
+	text := "missing at this node: " + words.Count(s.Files, "file revision")
 	if s.Bytes > 0 {
 		text += " (" + words.Size(uint64(s.Bytes)) + ")"
 	}

@@ -31,6 +31,9 @@ type Status struct {
 	Folders      []Folder                `json:"folders,omitempty"`
 	// Copying is set while the node lacks commits, in a first copy or after an absence.
 	Copying *Copy `json:"copying,omitempty"`
+	// FileState is that of this node, and Copies sums up those of all.
+	FileState FileState `json:"file_state"`
+	Copies    Copies    `json:"copies"`
 	// Backlog is what the node has yet to fetch from its neighbors.
 	Backlog *Backlog `json:"backlog,omitempty"`
 	// Shortage is set while the node has no room for all files.

@@ -166,17 +166,25 @@ func (s *Service) Findings() (all []api.Finding) {
 	return all
 }
 
-// Supplement says what a backup lacks of the journals in a folder. It also works while the node is stopped.
-func Supplement(extra *storage.Supplement, dir string) error {
+// UnsavedPages names the pages for which the journals in a folder have more than is saved.
+func UnsavedPages(dir string) (pages []string, err error) {
 	files, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
+		return nil, err
 	}
-	var pages []string
 	for _, file := range files {
 		if page := journal.UnsavedPage(filepath.Join(dir, file.Name())); page != "" {
 			pages = append(pages, page)
 		}
+	}
+	return pages, nil
+}
+
+// Supplement says what a backup lacks of the journals in a folder. It also works while the node is stopped.
+func Supplement(extra *storage.Supplement, dir string) error {
+	pages, err := UnsavedPages(dir)
+	if err != nil {
+		return err
 	}
 	if len(pages) > 0 {
 		const why = "people are writing together, and have not saved yet"

@@ -4,6 +4,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/operate/clock"
+	"github.com/erwik/erwik/internal/operate/leave"
 	"github.com/erwik/erwik/internal/operate/uploadlimit"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
@@ -21,6 +22,7 @@ func supported() []string {
 		quorum.WideVotesCapability,
 		capability.LargeFiles,
 		capability.Layouts,
+		leave.Capability,
 	}
 }
 

@@ -49,7 +49,7 @@ func (n *Node) startDocuments() error {
 }
 
 func (n *Node) documentsPart() part {
-	p := part{name: "documents", entries: []string{documentsName}}
+	p := part{name: "documents", entries: []string{documentsName}, expendable: derived}
 	if n.documents == nil {
 		p.forget = func(context.Context) error { return os.RemoveAll(n.documentsDir()) }
 		return p

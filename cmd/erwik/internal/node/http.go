@@ -61,9 +61,10 @@ func (n *Node) operatorRoutes() []route.Route {
 	operated := &operator.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Folders: n.folders,
 		ShutOutVisitors: n.access.Rules.ShutOutVisitors, CarriedHolders: n.carrier.service.HoldersOfLost,
-		EarlierBackups: func() ([]string, error) { return earlierBackups(n.backups) },
-		AdmittedName:   func(id storage.NodeID) string { return carry.AdmittedName(n.store, id) },
-		Restrictions:   n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
+		EarlierBackups:      func() ([]string, error) { return earlierBackups(n.backups) },
+		AdmittedName:        func(id storage.NodeID) string { return carry.AdmittedName(n.store, id) },
+		MissingFilesWarning: n.missingFilesWarning,
+		Restrictions:        n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
 	}
 	return operated.Routes()
 }

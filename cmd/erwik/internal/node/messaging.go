@@ -163,7 +163,7 @@ func (g guestMessaging) CallLater(w http.ResponseWriter, r *http.Request, caller
 }
 
 func (n *Node) forgetWarning(node storage.NodeID) string {
-	warnings := []string{n.runtime.Volumes.ForgetWarning(node), broker.ForgetWarning(n.store, node)}
+	warnings := []string{n.missingFilesWarning(), n.runtime.Volumes.ForgetWarning(node), broker.ForgetWarning(n.store, node)}
 	return strings.Join(slices.DeleteFunc(warnings, func(text string) bool { return text == "" }), ". Also, ")
 }
 

@@ -27,6 +27,7 @@ import (
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/operate/clock"
 	"github.com/erwik/erwik/internal/operate/https"
+	"github.com/erwik/erwik/internal/operate/leave"
 	"github.com/erwik/erwik/internal/operate/publicurl"
 	"github.com/erwik/erwik/internal/operate/uploadlimit"
 	"github.com/erwik/erwik/internal/secret"
@@ -85,6 +86,7 @@ type Node struct {
 	endPauses    context.CancelFunc // of blob transfers
 	pacer        *pace.Pacer
 	clocks       *clock.Watch
+	leaving      *leave.Service
 	audit        *secret.Audit
 	files        *doctor.Files
 	proxies      *doctor.Proxies
@@ -177,6 +179,7 @@ func (n *Node) steps() []func() error {
 	}
 	steps = append(steps,
 		n.openClocks,
+		n.openLeaving,
 		n.openAudit,
 		n.openServices,
 		n.openBrand,

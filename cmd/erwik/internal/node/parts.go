@@ -23,7 +23,6 @@ import (
 	"github.com/erwik/erwik/internal/team/access/journal"
 	"github.com/erwik/erwik/internal/team/notify"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/folder"
 )
 
 // checkTime is how long doctor waits for the checks of the parts. Those that take longer say so in their findings.
@@ -55,30 +54,42 @@ type part struct {
 	forget func(ctx context.Context) error
 	// noContent says what it stores in place of the content of pages, files and comments.
 	noContent string
+	// leaving says what would be lost with the node's machine, beyond its commits, files and kept messages. current are
+	// the nodes that hold all its commits. A part with entries has either this or expendable.
+	leaving func(ctx context.Context, current []storage.NodeID) (api.Reliance, error)
+	// expendable says why the part has nothing to add to that.
+	expendable string
 }
 
 const ofPrograms = "the data of programs"
+
+// The usual values of part.expendable.
+const (
+	derived    = "each node derives its own"
+	ofThisNode = "only this node needs it"
+)
 
 // parts lists all parts, also those that are switched off: their data may still be there.
 func (n *Node) parts() []part {
 	return []part{
 		// Package doctor examines the store, the mesh, git and the folders, and package storage backs up the store.
 		{
-			name:    "store",
-			entries: []string{"format", "lock", "node.key", "operator.key", "pebble", "pebble.sort", "incoming", "chunks", "mark", "vector", "pool", "repair", "damaged"},
-			forget:  n.store.Purge,
+			name:       "store",
+			entries:    []string{"format", "lock", "node.key", "operator.key", "pebble", "pebble.sort", "incoming", "chunks", "mark", "vector", "pool", "repair", "damaged"},
+			forget:     n.store.Purge,
+			expendable: "package leave asks for the commits and chunks",
 		},
-		{name: "mesh", entries: []string{addressfile.AddressName, addressfile.ListenName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens"},
+		{name: "mesh", entries: []string{addressfile.AddressName, addressfile.ListenName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens", expendable: ofThisNode},
 		n.membersPart(),
 		{name: "vouchers", findings: n.voucherFindings},
 		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
-		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget},
-		{name: "caches", entries: []string{"search", catalogName, thumbnailsName}, forget: func(ctx context.Context) error { return n.wiki.Forget(ctx) }},
-		{name: "git", entries: []string{"git", "git.merge", "git.erased"}, forget: n.main.Forget},
-		{name: "quorum", entries: []string{"quorum"}, noContent: "hashes"},
+		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget, expendable: "whoever imports has the source"},
+		{name: "caches", entries: []string{"search", catalogName, thumbnailsName}, forget: func(ctx context.Context) error { return n.wiki.Forget(ctx) }, expendable: derived},
+		{name: "git", entries: []string{"git", "git.merge", "git.erased"}, forget: n.main.Forget, expendable: derived},
+		{name: "quorum", entries: []string{"quorum"}, noContent: "hashes", leaving: n.quorumLeaving},
 		{name: "erasures", findings: n.erasures.service.Findings},
 		{name: "carrying", findings: n.carrier.service.Findings, noContent: "the states of other nodes"},
-		foldersPart(n.folders),
+		n.foldersPart(),
 		n.documentsPart(),
 
 		{
@@ -86,11 +97,12 @@ func (n *Node) parts() []part {
 			check:    func(ctx context.Context) { n.files.Check(ctx) },
 			findings: func() []api.Finding { return n.files.Findings(bestBackup(n.backups)) },
 		}, {
-			name:      "access",
-			entries:   []string{journal.FileName},
-			findings:  func() []api.Finding { return append(n.access.Findings(), n.accessWeb.Personal.Findings()...) },
-			backup:    fromStore(n.store, directory.Supplement),
-			noContent: "accounts and logins",
+			name:       "access",
+			entries:    []string{journal.FileName},
+			findings:   func() []api.Finding { return append(n.access.Findings(), n.accessWeb.Personal.Findings()...) },
+			backup:     fromStore(n.store, directory.Supplement),
+			noContent:  "accounts and logins",
+			expendable: "accounts and rules are commits",
 		}, {
 			name:     "provider",
 			check:    func(ctx context.Context) { n.accessWeb.Check(ctx) },
@@ -112,6 +124,7 @@ func (n *Node) parts() []part {
 			check:     func(ctx context.Context) { n.blobs.Check(ctx) },
 			findings:  func() []api.Finding { return n.blobs.Findings() },
 			backup:    n.backupBlobs,
+			leaving:   n.blobsLeaving,
 			noContent: ofPrograms,
 		}, {
 			name:      "services",
@@ -119,6 +132,7 @@ func (n *Node) parts() []part {
 			check:     func(ctx context.Context) { n.runtime.Volumes.Check(ctx) },
 			findings:  func() []api.Finding { return append(n.runtime.Findings(), volume.In(n.cfg.Data).Findings()...) },
 			backup:    func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
+			leaving:   n.volumesLeaving,
 			noContent: ofPrograms,
 		},
 		n.messagesPart(),
@@ -132,11 +146,12 @@ func (n *Node) parts() []part {
 			name:     "policy",
 			findings: func() []api.Finding { return n.toll.PolicyFindings() },
 		}, {
-			name:     "notifications",
-			entries:  []string{admin.MailPasswordName},
-			findings: func() []api.Finding { return n.team.sender.Findings() },
-			backup:   fromStore(n.store, notify.Supplement),
-			forget:   n.team.sender.Forget,
+			name:       "notifications",
+			entries:    []string{admin.MailPasswordName},
+			findings:   func() []api.Finding { return n.team.sender.Findings() },
+			backup:     fromStore(n.store, notify.Supplement),
+			forget:     n.team.sender.Forget,
+			expendable: "the password of the mail server is a setting of this node",
 		},
 		n.togetherPart(),
 		certificatePart(n.certificate, n.serviceCertificates),
@@ -164,6 +179,7 @@ func (n *Node) messagesPart() part {
 		noContent: ofPrograms + ", and the names of changed pages",
 		entries:   []string{topicsName, topicsName + retain.IndexSuffix},
 		findings:  func() []api.Finding { return broker.Unattended(dir) },
+		leaving:   n.flowsLeaving,
 		backup: func(_ context.Context, b *backupPlan) error {
 			return broker.Supplement(&b.Supplement, n.store, dir, b.messages)
 		},
@@ -183,7 +199,7 @@ func upstreamPart(b *broker.Broker) part {
 }
 
 func certificatePart(own *https.Keeper, ofServices *https.Services) part {
-	p := part{name: "certificate", entries: []string{"acme"}, noContent: "keys"}
+	p := part{name: "certificate", entries: []string{"acme"}, noContent: "keys", expendable: ofThisNode}
 	if own != nil {
 		p.findings = func() []api.Finding {
 			all := []api.Finding{own.Finding()}
@@ -197,16 +213,16 @@ func certificatePart(own *https.Keeper, ofServices *https.Services) part {
 }
 
 func (n *Node) schedulePart() part {
-	p := part{name: "backups", entries: []string{backupsName}, forget: func(ctx context.Context) error { return n.backups.Forget(ctx) }}
+	p := part{name: "backups", entries: []string{backupsName}, forget: func(ctx context.Context) error { return n.backups.Forget(ctx) }, expendable: "they are copies"}
 	if n.backups != nil {
 		p.findings = n.backupFindings
 	}
 	return p
 }
 
-func foldersPart(folders []*folder.Folder) part {
-	return part{name: "folders", forget: func(ctx context.Context) (err error) {
-		for _, f := range folders {
+func (n *Node) foldersPart() part {
+	return part{name: "folders", leaving: n.foldersLeaving, forget: func(ctx context.Context) (err error) {
+		for _, f := range n.folders {
 			err = errors.Join(err, f.Forget(ctx))
 		}
 		return err

@@ -53,6 +53,15 @@ func TestEveryPartForgets(t *testing.T) {
 	}
 }
 
+// TestEveryPartAnswersForLeaving: safe-to-remove must not overlook what a new part stores.
+func TestEveryPartAnswersForLeaving(t *testing.T) {
+	for _, p := range new(Node).parts() {
+		if len(p.entries) > 0 && (p.leaving == nil) == (p.expendable == "") {
+			t.Errorf("the part %s needs either leaving or expendable", p.name)
+		}
+	}
+}
+
 func TestOnlyFailedPartsForgetAgain(t *testing.T) {
 	var asked []string
 	failing := "folders"

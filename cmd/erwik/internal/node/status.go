@@ -28,7 +28,7 @@ func (n *Node) statusRoutes() []route.Route {
 		Permission: route.Read, Limit: route.Costly, Handler: route.Returns(func(c route.Call) (api.Sites, error) {
 			return n.member.Topology().Sites(c.Context()), nil
 		}),
-	}}
+	}, n.leavingRoute()}
 }
 
 // networkHandler serves all lists from one route, because they share a label in the metrics.

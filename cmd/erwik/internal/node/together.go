@@ -48,6 +48,7 @@ func (n *Node) togetherPart() part {
 		entries:  []string{together.FolderName},
 		findings: func() []api.Finding { return n.together.Findings() },
 		forget:   func(ctx context.Context) error { return n.together.Forget(ctx) },
+		leaving:  n.togetherLeaving,
 		backup: func(_ context.Context, b *backupPlan) error {
 			return together.Supplement(&b.Supplement, filepath.Join(n.cfg.Data, together.FolderName))
 		},

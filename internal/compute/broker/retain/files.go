@@ -9,11 +9,14 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/compute/broker/journal"
+	"github.com/erwik/erwik/storage/format"
 )
 
-// Journal describes the files of an origin or a copy, for a backup.
+// Journal describes the files of an origin or a copy.
 type Journal struct {
-	Pattern string // empty if its description is damaged
+	ID      string
+	Node    format.NodeID // that has received the messages; zero if the description is damaged
+	Pattern string        // empty if its description is damaged
 	// The files are relative to the store's folder, with slashes. They lack the mark that lets a node continue
 	// the journal, because a restored one would use sequence numbers twice.
 	journal.Census
@@ -45,7 +48,7 @@ func Journals(dir string) (all []Journal, err error) {
 			census.Files[i] = path.Join(id, name)
 		}
 		o, _, _ := readOrigin(filepath.Join(dir, id))
-		all = append(all, Journal{o.Pattern, census})
+		all = append(all, Journal{ID: id, Node: o.Node, Pattern: o.Pattern, Census: census})
 	}
 	return all, nil
 }

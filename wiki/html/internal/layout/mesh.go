@@ -87,6 +87,7 @@ func (m Mesh) ReadState() (MeshState, []MeshNode) {
 			if n.Behind == 0 {
 				state.synced++
 			}
+			state.countFiles(n.FileState)
 		}
 	}
 	return state, nodes
@@ -147,10 +148,31 @@ type MeshState struct {
 	all     int  // nodes on the network, including the local node
 	reached int  // nodes that are reachable
 	synced  int  // reachable nodes that are not known to lack commits
+	files   int  // reachable nodes that are known to have all files
+	unsure  bool // it is not known of some reachable node whether it has them
 	Carried int  // nodes that only a carried stick reaches; all does not count them
 	Copying bool // the local node is copying the wiki; the counts are then 0
 	waiting bool // the copy has yet to begin
 	percent int  // how much of the copy is done
+}
+
+func (s *MeshState) countFiles(state api.FileState) {
+	switch state {
+	case api.FilesAll:
+		s.files++
+	case api.FilesFetching, api.FilesSmall:
+	default:
+		s.unsure = true
+	}
+}
+
+// DescribeCopies returns such as "Pages on 2 nodes, files on 1", in the language lang. unsure means that further nodes
+// may have the files.
+func DescribeCopies(lang i18n.Language, pages, files int, unsure bool) string {
+	if unsure {
+		return lang.T("Pages on %d nodes, files on at least %d", pages, files)
+	}
+	return lang.T("Pages on %d nodes, files on %d", pages, files)
 }
 
 // Words returns the header's text for s in the language lang, such as "2 of 3 nodes in reach", with the CSS class that
@@ -163,6 +185,8 @@ func (s MeshState) Words(lang i18n.Language) web.State {
 		return web.State{Class: "warn", Text: lang.T("Copying the wiki: %d %%", s.percent)}
 	case s.all == 0: // the mesh could not be read
 		return web.State{Class: "off", Text: lang.T("Nodes")}
+	case s.all > 1 && s.synced == s.all && s.files < s.all:
+		return web.State{Class: "off", Text: DescribeCopies(lang, s.all, s.files, s.unsure)}
 	case s.Carried > 0 && s.synced == s.all:
 		return web.State{Text: lang.T("Nodes: %d here, %d by stick", s.all, s.Carried)}
 	case s.all == 1:

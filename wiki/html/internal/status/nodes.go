@@ -179,6 +179,7 @@ func (h *Nodes) describeFolder(f folder.Status, data string) web.DiskFolder {
 // The screen also names networked nodes whose merge rules differ from the local node's. show.Sites must already be set.
 func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 	var away, late, others, carried []string
+	var networked []api.Node
 	own := slices.IndexFunc(nodes, func(n layout.MeshNode) bool { return n.State == "self" })
 	for _, n := range nodes {
 		row := web.MeshNode{Name: n.Name, Address: n.Address}
@@ -198,6 +199,8 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 			late = append(late, n.Name)
 		case show.Sites.Beyond(n.Name):
 			row.Text = h.lang.T("At another site")
+		case n.FileState != api.FilesAll || own >= 0 && nodes[own].FileState != api.FilesAll:
+			row.Text = h.lang.T("Has all pages")
 		default:
 			row.Text = h.lang.T("In sync")
 		}
@@ -206,6 +209,12 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 		}
 		if n.Via != "" {
 			row.Text = h.lang.T("%s, through %s", row.Text, n.Via)
+		}
+		if n.Reached() && len(nodes) > 1 && n.FileState != api.FilesAll {
+			row.Text += " · " + h.describeFiles(n.FileState)
+		}
+		if !n.IsCarried() {
+			networked = append(networked, n.Node)
 		}
 		if own >= 0 && !n.IsCarried() && n.MergeRules != nodes[own].MergeRules {
 			others = append(others, n.Name)
@@ -219,7 +228,10 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 		show.Help = "/-/help/troubleshooting#a-node-is-gone"
 	}
 	pages := h.lang.T("%d pages", h.catalog.Count(""))
-	switch all := len(nodes) - len(carried); {
+	copies := api.CountCopies(networked)
+	switch all := len(networked); {
+	case all > 1 && len(away)+len(late) == 0 && !copies.FilesEverywhere():
+		h.describeCopies(show, copies)
 	case len(carried) > 0 && len(away)+len(late) == 0:
 		show.Text, show.Detail = h.lang.T("All is well"), h.lang.T("Edits travel to and from %s on a stick.", h.words.People(carried))
 	case all <= 1:
@@ -238,6 +250,33 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 			all, len(show.Sites.Sites))
 	default:
 		show.Text, show.Detail = h.lang.T("All is well"), h.lang.T("All %d nodes answer, and each has all %s.", all, pages)
+	}
+}
+
+// describeFiles returns the words in the row of a node that is not known to have all files.
+func (h *Nodes) describeFiles(state api.FileState) string {
+	switch state {
+	case api.FilesFetching:
+		return h.lang.T("Files are still missing")
+	case api.FilesSmall:
+		return h.lang.T("Small node: files are missing")
+	}
+	return h.lang.T("Files: not known")
+}
+
+// describeCopies sets the verdict of a mesh whose nodes all answer and have all pages, but may not all have the files.
+func (h *Nodes) describeCopies(show *web.Mesh, c api.Copies) {
+	show.Text = layout.DescribeCopies(h.lang, c.Pages, c.Files, len(c.Unknown) > 0)
+	switch {
+	case len(c.Fetching) > 0:
+		show.Detail = h.lang.T("Files are still missing at %s. Keep all nodes running until they have arrived.", h.words.People(c.Fetching))
+	case len(c.Unknown) > 0:
+		show.Detail = h.lang.T("It is not known whether all files are at %s. An older release does not tell.", h.words.People(c.Unknown))
+	default:
+		show.Detail = h.lang.T("There is no room for all files at %s.", h.words.People(c.Small))
+	}
+	if c.Files == 0 && len(c.Fetching)+len(c.Unknown) == 0 { // no node could rebuild the wiki
+		show.Class, show.Help = "warn", "/-/help/mesh#a-small-node"
 	}
 }
 

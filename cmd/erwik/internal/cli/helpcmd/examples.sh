@@ -119,6 +119,7 @@ erwik token secret > secret.txt
 
 erwik network nodes --data wiki
 erwik network graph --data wiki
+erwik network safe-to-remove --wait 1h --data wiki
 erwik network forget e2 --data wiki
 erwik network links --data wiki
 erwik network routes --data wiki

@@ -27,9 +27,9 @@ func (a app) networkCommand() *cobra.Command {
 		networkList(a, "graph", "Draw the nodes and their links", printGraph),
 		networkList(a, "sites", "List the sites, their slow lines, and what waits for those", printSites),
 		networkList(a, "services", "List the instances of all services", printInstances),
-		networkList(a, "pending", "List messages and pulls that wait, and why", printPending),
+		a.networkPending(),
 		networkList(a, "bans", "List banned nodes", printBans),
-		a.networkEvents(), a.networkForget(), a.networkBan(), a.networkUnban(), a.networkRecover(),
+		a.networkEvents(), a.networkForget(), a.networkBan(), a.networkUnban(), a.networkRecover(), a.networkSafeToRemove(),
 	)
 	return c
 }
@@ -54,6 +54,23 @@ func networkList[List any](a app, what, about string, show func(io.Writer, List)
 	})
 }
 
+// networkPending adds to the list what it cannot show: no file waits for a node that is small, and an older one does
+// not tell.
+func (a app) networkPending() *cobra.Command {
+	c := networkList(a, "pending", "List messages, pulls and files that wait, and why", printPending)
+	c.PostRunE = func(c *cobra.Command, _ []string) error {
+		if a.JSON {
+			return nil
+		}
+		nodes, _, err := apiclient.Get[[]api.Node](c.Context(), a.API(), "network/nodes", nil)
+		if copies := api.CountCopies(nodes); len(nodes) > 1 && !copies.FilesEverywhere() {
+			fmt.Fprintln(a.Stdout, copies.Describe())
+		}
+		return err
+	}
+	return c
+}
+
 func printNodes(w io.Writer, rows []api.Node) {
 	fmt.Fprintln(w, "NAME\tID\tADDRESS\tSTATE\tRTT\tVIA\tVERSION")
 	for _, n := range rows {
@@ -63,6 +80,9 @@ func printNodes(w io.Writer, rows []api.Node) {
 		}
 		if n.Carried != nil {
 			n.Version += "  " + n.Carried.Describe(time.Now())
+		}
+		if n.Carried == nil && (n.FileState == api.FilesFetching || n.FileState == api.FilesSmall) {
+			n.Version += "  " + string(n.FileState) + ": files are missing"
 		}
 		if n.Backbone {
 			n.Version += "  backbone"

@@ -39,6 +39,7 @@ func (a app) networkForget() *cobra.Command {
 		return "forgotten " + node + "\n"
 	}
 	return operatorCall(a, "forget", "Remove a node that will not come back", `Remove a node, by name or id, from the lists of all nodes. Its pages stay.
+Before that, "erwik network safe-to-remove" at that node says whether anything would be lost.
 Stop the node first: one that runs, or starts again, becomes a member again.
 Jobs of flows that it has not done stay undone; see "erwik topic resend --orphans".
 If several nodes have the same name, use the longer names of "erwik network nodes".

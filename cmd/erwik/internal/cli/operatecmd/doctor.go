@@ -24,7 +24,10 @@ func (a app) doctorCommand() *cobra.Command {
 running: doctor asks it, and does not check the files of a stopped node.
 
 Each finding begins with ok, note or ACT. ACT means that you must do something; then
-the exit status is 1. A node on another machine needs an admin's token, or its edit token.`,
+the exit status is 1. A node on another machine needs an admin's token, or its edit token.
+
+The last line also says if some node does not have all files. Before you wipe a machine,
+ask "erwik network safe-to-remove".`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			ctx, cancel := context.WithTimeout(c.Context(), cli.AnswerTime)
 			defer cancel()
@@ -96,7 +99,7 @@ func printReport(w io.Writer, r *api.Report) error {
 	}
 	switch acts {
 	case 0:
-		b.WriteString("all is well\n")
+		fmt.Fprintln(&b, verdict(r.Copies))
 	case 1:
 		b.WriteString("1 problem: see ACT\n")
 	default:
@@ -104,4 +107,18 @@ func printReport(w io.Writer, r *api.Report) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// verdict is the last line of a report without problems. Operators wait for a plain "all is well" before they trust a
+// new node, so that needs all pages and files everywhere.
+func verdict(c api.Copies) string {
+	switch {
+	case len(c.Fetching) > 0:
+		return "no problems, but files are still missing at " + words.List(c.Fetching) + ". " + c.Describe()
+	case len(c.Copying) > 0:
+		return "all is well so far, but the wiki is still being copied to " + words.List(c.Copying)
+	case !c.FilesEverywhere():
+		return "all is well. " + c.Describe()
+	}
+	return "all is well"
 }

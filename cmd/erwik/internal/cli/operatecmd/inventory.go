@@ -66,7 +66,7 @@ func lacks(b storage.Backup) (sentences []string) {
 	}
 	if files > 0 {
 		sentences = append(sentences, words.Count(files, "file")+
-			" incomplete in the backup, because this node has not received all of their content yet, or it is damaged")
+			" incomplete in the backup, because their content is missing at this node, or damaged")
 	}
 	return sentences
 }

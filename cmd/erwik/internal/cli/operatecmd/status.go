@@ -36,6 +36,19 @@ func folderState(s api.Folder) string {
 	return "equal to the wiki, last change " + cli.LocalTime(s.Changed)
 }
 
+// neighborState returns the words with which "erwik status" compares the neighbor n with the node whose status is s.
+func neighborState(s *api.Status, n api.Neighbor) string {
+	switch {
+	case n.Behind > 0:
+		return fmt.Sprintf("behind %s (%.1fs)", words.Count(n.Behind, "commit"), n.BehindFor)
+	case s.Copying != nil && n.FileState == api.FilesAll:
+		return "has all that is here"
+	case s.Copying != nil:
+		return "has all pages that are here; " + n.FileState.Describe()
+	}
+	return api.DescribeEqualPages(s.FileState, n.FileState)
+}
+
 func (a app) statusCommand() *cobra.Command {
 	return a.AsClient(&cobra.Command{
 		Use: "status", Short: "Show the state of the node; exit status 1 if it is not ready", Args: cobra.NoArgs,
@@ -58,10 +71,13 @@ func (a app) statusCommand() *cobra.Command {
 					fmt.Fprintln(a.Stdout, cli.CopyLine(s.Copying))
 				}
 				if s.Backlog != nil {
-					fmt.Fprintln(a.Stdout, "to fetch:", s.Backlog.Describe())
+					fmt.Fprintln(a.Stdout, "missing at this node:", s.Backlog.Describe())
 				}
 				if s.Shortage != nil {
 					fmt.Fprintln(a.Stdout, s.Shortage.Describe()+"; readers get them through its neighbors")
+				}
+				if len(s.Neighbors) > 0 && !s.Copies.FilesEverywhere() {
+					fmt.Fprintln(a.Stdout, s.Copies.Describe())
 				}
 				if s.Partial {
 					fmt.Fprintln(a.Stdout, "pages that access rules hide from you are not counted")
@@ -74,14 +90,7 @@ func (a app) statusCommand() *cobra.Command {
 				}
 				w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
 				for _, n := range s.Neighbors {
-					behind := "in sync"
-					if s.Copying != nil {
-						behind = "has all that is here"
-					}
-					if n.Behind > 0 {
-						behind = fmt.Sprintf("behind %s (%.1fs)", words.Count(n.Behind, "commit"), n.BehindFor)
-					}
-					fmt.Fprintf(w, "  %s\t%s\t%.1fms\t%s\n", n.Name, n.State, n.RTT, behind)
+					fmt.Fprintf(w, "  %s\t%s\t%.1fms\t%s\n", n.Name, n.State, n.RTT, neighborState(&s, n))
 				}
 				for _, f := range s.Folders {
 					fmt.Fprintf(w, "  folder %s\t%s\t%s\n", f.Name, words.Count(f.Files, "file"), folderState(f))

@@ -12,7 +12,7 @@ import (
 
 func TestStatusOfCopyingNodeIsNotInSync(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		io.WriteString(w, `{"ready":true,"copying":{"held":4,"missing":96},"neighbors":[{"name":"e1","state":"up"}]}`)
+		io.WriteString(w, `{"ready":true,"copying":{"held":4,"missing":96},"neighbors":[{"name":"e1","state":"up","file_state":"all"}]}`)
 	}))
 	defer node.Close()
 	var stdout strings.Builder

@@ -37,6 +37,7 @@ type health struct {
 	Problems, Notes, Fine []api.Finding
 	Thorough              bool
 	Nodes                 int
+	Copies                api.Copies
 	Away, Behind          []string // the names of nodes whose copies may be old
 }
 
@@ -50,7 +51,7 @@ func (s *Screens) health(ctx context.Context, thorough bool) health {
 		ctx = quick
 	}
 	report := s.Diagnose(ctx, thorough)
-	h := health{Thorough: thorough, Nodes: 1 + len(report.Neighbors)}
+	h := health{Thorough: thorough, Nodes: 1 + len(report.Neighbors), Copies: report.Copies}
 	findings := slices.Clone(report.Findings)
 	for _, n := range report.Neighbors {
 		findings = append(findings, n.Finding)

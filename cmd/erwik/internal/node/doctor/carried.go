@@ -16,7 +16,7 @@ const carryAdvice = "run  erwik carry FOLDER --data DIR  at both sites"
 // carriedReport describes a member that only sticks reach. It never needs the operator: nobody knows when the next trip is.
 func carriedReport(node api.Node, now time.Time) api.NeighborReport {
 	c := node.Carried
-	r := api.NeighborReport{ID: node.ID, Name: node.Name, Link: node.State, Addresses: []string{}, Lacks: c.Lacks, Carried: c}
+	r := api.NeighborReport{ID: node.ID, Name: node.Name, Link: node.State, Addresses: []string{}, Lacks: c.Lacks, Carried: c, FileState: node.FileState}
 	r.AsOf = c.Age(now).Seconds()
 	r.Finding = api.Finding{Level: api.LevelOK, About: "node " + node.Name, Text: c.Describe(now)}
 	if c.Age(now) > carryTolerance {

@@ -95,6 +95,8 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	allowForLines(&h, sites)
 	d := &Diagnosis{Problems: map[string]int{}}
 	d.Report = api.Report{Node: n.Store.Node().String(), Name: n.Store.Name(), Version: n.Version, OK: true, Neighbors: []api.NeighborReport{}}
+	nodes := n.Member.Topology().Nodes()
+	d.Report.Copies = api.CountCopies(nodes)
 	d.Add("mesh", n.joinFinding(&h))
 	d.Add("store", explained("/-/help/operating#a-full-disk", n.diskFinding()))
 	d.Add("store", n.storeFindings()...)
@@ -119,7 +121,7 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 		d.Add("binary", BinaryFindings()...)
 	}
 	for _, p := range h.Peers {
-		report := n.neighborReport(&p, placeOf(p.Name, sites))
+		report := n.neighborReport(&p, placeOf(p.Name, sites), filesOf(p.ID, nodes))
 		noteReplaced(&report, n.successorOf(&p, &h))
 		if mayBeLost := !report.Reachable && !p.Outdated && report.Level == api.LevelAct; mayBeLost {
 			if warning := n.ForgetWarning(p.ID); warning != "" {
@@ -148,13 +150,13 @@ func FailureFinding(f task.Failure) api.Finding {
 }
 
 // neighborReport prefers a measured clock to the estimate from the node's last save, which may be outdated.
-func (n *Node) neighborReport(p *cluster.PeerHealth, at place) api.NeighborReport {
+func (n *Node) neighborReport(p *cluster.PeerHealth, at place, files fileStates) api.NeighborReport {
 	ahead, measured := n.ClockAhead(p.ID)
 	if !measured {
-		return neighborFinding(p, at)
+		return neighborFinding(p, at, files)
 	}
 	p.ClockAhead = 0
-	r := neighborFinding(p, at)
+	r := neighborFinding(p, at, files)
 	r.Clock, r.ClockBehind = max(0, ahead).Seconds(), max(0, -ahead).Seconds()
 	return r
 }

@@ -35,20 +35,20 @@ func TestStallsNeedAction(t *testing.T) {
 		{mesh.Health{State: mesh.StateUnreachable, GoneFor: 60}, api.LevelAct, "unreachable for 1m0s"},
 		{mesh.Health{State: mesh.StateUnreachable, Outdated: true}, api.LevelAct, "version mismatch"},
 	} {
-		if got := neighborFinding(&cluster.PeerHealth{Health: c.peer}, atThisSite); got.Level != c.level || !strings.Contains(got.Text, c.text) {
+		if got := neighborFinding(&cluster.PeerHealth{Health: c.peer}, atThisSite, fileStates{}); got.Level != c.level || !strings.Contains(got.Text, c.text) {
 			t.Errorf("got %+v, want %s and %q", got.Finding, c.level, c.text)
 		}
 	}
 	lost := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateAlive}, LostAdmission: cluster.Incident{What: "refused", At: time.Now()}}
-	if got := neighborFinding(&lost, atThisSite); got.Level != api.LevelAct || !strings.Contains(got.Text, "lost its admission") || !strings.HasSuffix(got.Text, ": refused") {
+	if got := neighborFinding(&lost, atThisSite, fileStates{}); got.Level != api.LevelAct || !strings.Contains(got.Text, "lost its admission") || !strings.HasSuffix(got.Text, ": refused") {
 		t.Errorf("lost admission: %+v", got.Finding)
 	}
 	refusing := cluster.PeerHealth{Health: mesh.Health{State: mesh.StateUnreachable}, Trouble: cluster.Incident{Err: cause.ErrTurnedAway, At: time.Now()}}
-	if got := neighborFinding(&refusing, atThisSite); !strings.Contains(got.Do, "erwik network bans") {
+	if got := neighborFinding(&refusing, atThisSite, fileStates{}); !strings.Contains(got.Do, "erwik network bans") {
 		t.Errorf("a neighbor that has just begun to refuse this node: %+v", got.Finding)
 	}
 	refusing.Trouble.Err = cause.ErrOtherKey
-	if got := neighborFinding(&refusing, atThisSite); got.Level != api.LevelAct || !strings.Contains(got.Do, "erwik token") {
+	if got := neighborFinding(&refusing, atThisSite, fileStates{}); got.Level != api.LevelAct || !strings.Contains(got.Do, "erwik token") {
 		t.Errorf("another key at a neighbor's address: %+v", got.Finding)
 	}
 	if got := stallFindings(&cluster.Health{FilesStalled: time.Minute}); len(got) != 1 || got[0].Level != api.LevelAct {
@@ -65,7 +65,7 @@ func TestReachableNodeIsNotExplainedAsGone(t *testing.T) {
 		"#behind-nat-or-a-firewall": {State: mesh.StateAlive, Link: "down", Via: "e2"},
 		"#a-node-is-gone":           {State: mesh.StateUnreachable, GoneFor: 60},
 	} {
-		got := withHelp("neighbors", neighborFinding(&cluster.PeerHealth{Health: peer}, atThisSite).Finding)
+		got := withHelp("neighbors", neighborFinding(&cluster.PeerHealth{Health: peer}, atThisSite, fileStates{}).Finding)
 		if !strings.HasSuffix(got.Help, section) {
 			t.Errorf("got %+v, want %s", got, section)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/storage"
 )
 
 // meshFindings reports a node without neighbors, unless it still has to join them.
@@ -132,9 +133,10 @@ func alarmFinding(a cluster.Alarm) api.Finding {
 }
 
 // neighborFinding reports the state of another node.
-func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
+func neighborFinding(p *cluster.PeerHealth, at place, files fileStates) api.NeighborReport {
 	r := api.NeighborReport{ID: p.ID.String(), Name: p.Name, Link: p.Link, Addresses: p.Addresses, Reachable: p.State == mesh.StateAlive,
-		Lacks: p.Lacks, LacksFor: p.LacksFor, Has: p.Leads, HasFor: p.LeadsFor, AsOf: p.GoneFor, Clock: p.ClockAhead.Seconds()}
+		Lacks: p.Lacks, LacksFor: p.LacksFor, Has: p.Leads, HasFor: p.LeadsFor, AsOf: p.GoneFor, Clock: p.ClockAhead.Seconds(),
+		FileState: files.other}
 	r.Finding = api.Finding{Level: api.LevelOK, About: "node " + p.Name}
 	var failure error
 	if p.Link != "up" && p.Link != "slow" && !p.Trouble.At.IsZero() {
@@ -143,12 +145,12 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 	}
 	switch {
 	case p.State == mesh.StateAlive && at == behindSlowLine:
-		describeBeyond(&r, p)
+		describeBeyond(&r, p, files.own)
 	case p.State == mesh.StateAlive && p.Via == "":
-		r.Text = fmt.Sprintf("reachable, link %s, %.1f ms; %s", p.Link, 1000*p.RTT, balance(&r))
+		r.Text = fmt.Sprintf("reachable, link %s, %.1f ms; %s", p.Link, 1000*p.RTT, balance(&r, files.own))
 	case p.State == mesh.StateAlive && (p.Link == "up" || p.Link == "slow"):
 		r.Level = api.LevelNote
-		r.Text = fmt.Sprintf("reachable, link %s, but faster via %s; %s", p.Link, p.Via, balance(&r))
+		r.Text = fmt.Sprintf("reachable, link %s, but faster via %s; %s", p.Link, p.Via, balance(&r, files.own))
 		r.Do, r.Help = "see  erwik network links", helpLinks
 	case p.State == mesh.StateAlive && at == atOtherSite: // it needs no link of its own
 		r.LastError, r.ErrorAge = "", 0
@@ -168,6 +170,9 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 				r.Do = dialAdvice(failure)
 			}
 		}
+	}
+	if r.Reachable && p.Link != "up" && p.Link != "slow" && files.other != api.FilesAll { // balance has it for neighbors
+		r.Text += "; " + files.other.Describe()
 	}
 	lags := api.Seconds(max(p.LacksFor, p.LeadsFor)) > lagTolerance
 	if r.Reachable && r.Level == api.LevelOK && lags && at == atThisSite {
@@ -190,10 +195,27 @@ func neighborFinding(p *cluster.PeerHealth, at place) api.NeighborReport {
 	return r
 }
 
-// balance describes the commits that this node and a reachable one are missing.
-func balance(r *api.NeighborReport) string {
-	if r.Lacks == 0 && r.Has == 0 {
-		return "in sync"
+// fileStates are those of this node and of another.
+type fileStates struct{ own, other api.FileState }
+
+func filesOf(other storage.NodeID, nodes []api.Node) fileStates {
+	states := fileStates{own: api.OwnFileState(nodes), other: api.FilesUnknown}
+	for _, node := range nodes {
+		if node.ID == other.String() {
+			states.other = node.FileState
+		}
 	}
-	return fmt.Sprintf("it misses %s (for %s), this node misses %d", words.Count(r.Lacks, "commit"), words.Duration(api.Seconds(r.LacksFor)), r.Has)
+	return states
+}
+
+// balance describes what this node and a reachable one are missing. own is the state of this node's files.
+func balance(r *api.NeighborReport, own api.FileState) string {
+	if r.Lacks == 0 && r.Has == 0 {
+		return api.DescribeEqualPages(own, r.FileState)
+	}
+	text := fmt.Sprintf("it misses %s (for %s), this node misses %d", words.Count(r.Lacks, "commit"), words.Duration(api.Seconds(r.LacksFor)), r.Has)
+	if r.FileState != api.FilesAll {
+		text += "; " + r.FileState.Describe()
+	}
+	return text
 }

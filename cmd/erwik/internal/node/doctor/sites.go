@@ -160,10 +160,10 @@ func placeOf(node string, sites api.Sites) place {
 }
 
 // describeBeyond is the report about a reachable node behind a line. It needs no link of its own.
-func describeBeyond(r *api.NeighborReport, p *cluster.PeerHealth) {
+func describeBeyond(r *api.NeighborReport, p *cluster.PeerHealth, own api.FileState) {
 	r.LastError, r.ErrorAge = "", 0
 	r.Text = "reachable behind a slow line, via " + p.Via
 	if p.Via == "" {
-		r.Text = "reachable at the other end of a slow line; " + balance(r)
+		r.Text = "reachable at the other end of a slow line; " + balance(r, own)
 	}
 }

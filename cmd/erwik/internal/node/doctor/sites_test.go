@@ -47,7 +47,7 @@ func TestLineIsNoFault(t *testing.T) {
 	h := health(time.Hour)
 	allowForLines(h, twoSites(api.Backlog{FilesMoving: true}))
 	for _, p := range h.Peers {
-		if got := neighborFinding(&p, behindSlowLine); got.Level != api.LevelOK || got.Do != "" || got.LastError != "" {
+		if got := neighborFinding(&p, behindSlowLine, fileStates{}); got.Level != api.LevelOK || got.Do != "" || got.LastError != "" {
 			t.Errorf("%+v", got)
 		}
 	}
@@ -57,7 +57,7 @@ func TestLineIsNoFault(t *testing.T) {
 
 	h = health(3 * time.Hour)
 	allowForLines(h, twoSites(api.Backlog{}))
-	if len(stallFindings(h)) != 1 || neighborFinding(&h.Peers[0], behindSlowLine).Level != api.LevelAct {
+	if len(stallFindings(h)) != 1 || neighborFinding(&h.Peers[0], behindSlowLine, fileStates{}).Level != api.LevelAct {
 		t.Errorf("the line excuses a standstill of hours: %+v", h)
 	}
 }
@@ -83,7 +83,7 @@ func TestFastLineNeedsNoLinkAndExcusesNoStall(t *testing.T) {
 	sites := twoSites(api.Backlog{})
 	sites.Sites[0].Name, sites.Sites[1].Name, sites.Sites[1].Slow = "town", "village", false
 	relayed := cluster.PeerHealth{Health: mesh.Health{Name: "e4", State: mesh.StateAlive, Link: "down", Via: "e3"}}
-	if got := neighborFinding(&relayed, placeOf("e4", sites)); got.Level != api.LevelOK || got.Do != "" {
+	if got := neighborFinding(&relayed, placeOf("e4", sites), fileStates{}); got.Level != api.LevelOK || got.Do != "" {
 		t.Errorf("%+v", got)
 	}
 	h := &cluster.Health{FilesStalled: 10 * time.Minute}

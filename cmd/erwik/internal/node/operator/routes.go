@@ -45,6 +45,8 @@ type Node struct {
 	AdmittedName func(storage.NodeID) string
 	// ForgetWarning says what is lost with a node, or is empty.
 	ForgetWarning func(storage.NodeID) string
+	// MissingFilesWarning is the part of that which also holds for a ban.
+	MissingFilesWarning func() string
 }
 
 // Routes returns the calls. Each needs the permission [route.Operate].
@@ -107,7 +109,8 @@ func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, e
 	if err != nil {
 		return api.Banned(banned), err
 	}
-	banned.Warning = strings.TrimSpace(n.banWarning(banned.Node) + "\n" + doctor.RevokedTextWarning(n.Store))
+	warnings := []string{n.banWarning(banned.Node), doctor.RevokedTextWarning(n.Store), n.MissingFilesWarning()}
+	banned.Warning = strings.Join(slices.DeleteFunc(warnings, func(text string) bool { return text == "" }), "\n")
 	revoked, err := n.RevokeErasures(ctx)
 	if len(revoked) > 0 {
 		banned.Warning = strings.TrimSpace(banned.Warning + "\nthese erasures are revoked, and what they hid is shown again: " + words.List(revoked))
