@@ -44,6 +44,8 @@ func withReleases(t *testing.T, check func(*testing.T, release), commits ...stri
 }
 
 // TestCompatBuilds builds the releases before any other test starts a node.
+//
+//suite:releases
 func TestCompatBuilds(t *testing.T) {
 	for _, commit := range releasesSince(t, firstRelease) {
 		r := buildRelease(t, commit)
