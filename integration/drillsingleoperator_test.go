@@ -74,7 +74,8 @@ func (d *singleDrill) follow(findings []finding) error {
 				continue
 			}
 			d.note("%s", f)
-			name, erases := strings.CutPrefix(strings.TrimSuffix(command, " --data DIR"), "erwik erase file ")
+			subject, erases := strings.CutPrefix(command, "erwik erase revision /-/files/")
+			name, _, _ := strings.Cut(subject, " ")
 			answer := ""
 			if erases {
 				answer = " --yes"

@@ -114,7 +114,7 @@ func (s *Store) checkUnfetched(drafts []Draft) error {
 		if s.cfg.OthersHaveFiles != nil && s.cfg.OthersHaveFiles() {
 			return nil
 		}
-		return fmt.Errorf("%w: %.200q is not on this node, and no node with all files can be reached", ErrMissingChunk, drafts[i].Path)
+		return fmt.Errorf("%w: %.200q is missing at this node, and no node with all files can be reached", ErrMissingChunk, drafts[i].Path)
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ import (
 var clientCalls = [][]string{{
 	"page get P", "page put P", "page rm P", "page mv P Q", "page log P", "page diff P", "page blame P", "page ls",
 	"page revert P 1", "page restore P", "page undo --by ann --since 1h", "file put f", "file get f", "file mv f g",
+	"file log f", "file restore f",
 	"file rm f", "file ls", "search q", "task ls", "conflicts", "conflicts accept", "export out", "status", "mcp",
 	"network events", "id token --key key.pem", "robin z --service s --dry-run", "service register s --address :1",
 	"service ls", "service describe s", "service rm s 1", "service watch s", "ps",

@@ -23,7 +23,12 @@ import (
 var mustDiffer = map[string]struct {
 	reason     string
 	complaints []string
-}{}
+}{
+	"TestRemedyForDamagedAttachment": {
+		reason:     `doctor calls a damaged file "missing at this node", like any other that lacks bytes`,
+		complaints: []string{"海报.png is missing at this node"},
+	},
+}
 
 // coreScripts are those that CI has the time for.
 var coreScripts = []string{"access", "backup", "doctor", "mesh", "page", "token"}

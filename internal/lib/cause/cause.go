@@ -14,7 +14,7 @@ var (
 	ErrBanned           = errors.New("this node is banned")
 	ErrPeerFull         = errors.New("the disk of the other node is full")
 	ErrMerging          = errors.New("two histories of the git branch are being merged")
-	ErrIncomplete       = errors.New("commits or files are not on this node")
+	ErrIncomplete       = errors.New("commits or files are missing at this node")
 	ErrDecidedElsewhere = errors.New("the decisions about git come by stick")
 )
 

@@ -204,7 +204,7 @@ func (s *Service) remains(r selection.Remains) (all []i18n.Message) {
 		all = append(all, i18n.Format("the text stays in these names, until you erase the page or file: %s", list(r.Names)))
 	}
 	if len(r.Unread) > 0 {
-		all = append(all, i18n.Format("these files have not fully arrived here, and were not searched: %s", list(r.Unread)))
+		all = append(all, i18n.Format("these files are missing at this node, and were not searched: %s", list(r.Unread)))
 		all = append(all, i18n.Phrase("the text may stay in those files on every node; repeat the erasure at a node that has all files"))
 	}
 	if len(r.Authors) > 0 {

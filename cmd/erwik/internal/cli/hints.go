@@ -22,7 +22,7 @@ func (env *Env) hint(p *api.Problem, method, path string) string {
 		return "see: erwik file ls"
 	case "no_revision":
 		if isFile {
-			return fmt.Sprintf("see: %s%s?history", strings.TrimSuffix(env.Node, "/"), path)
+			return "see: erwik file log PATH"
 		}
 		return "see: erwik page log PATH"
 	case "confirm":

@@ -23,6 +23,8 @@ erwik file get img/net.png -o copy.png
 erwik file ls img/
 erwik file mv img/net.png img/network.png
 erwik file rm img/network.png
+erwik file log img/network.png --follow
+erwik file restore img/network.png
 erwik file allow-large --data wiki
 
 erwik search flat tyre

@@ -84,7 +84,7 @@ func repairFrom(call cli.Call, name string) error {
 		return fmt.Errorf("still missing: up to %s. Try another backup, or go on without them:  erwik repair --accept-loss --data DIR",
 			words.Count(done.Missing, "commit"))
 	case done.Incomplete > 0:
-		return fmt.Errorf("still incomplete: %s. Try another backup, or see:  erwik doctor --data DIR", words.Count(done.Incomplete, "file revision"))
+		return fmt.Errorf("still missing at this node: %s. Try another backup, or see:  erwik doctor --data DIR", words.Count(done.Incomplete, "file revision"))
 	case done.Left > 0 && done.Commits == 0 && done.FileBytes == 0:
 		return errors.New("nothing in this backup fits this node. Try another backup")
 	}
