@@ -103,7 +103,7 @@ func TestHealthyTransferFailsNoCheck(t *testing.T) {
 		for slices.ContainsFunc(all, lacksFiles) {
 			for _, c := range nodes {
 				findings := c.aboutMissingFiles() // time passes meanwhile
-				if !lacksFiles(c.node) {
+				if !slices.ContainsFunc(all, lacksFiles) {
 					continue
 				}
 				for _, f := range findings {

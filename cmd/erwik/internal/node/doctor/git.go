@@ -70,6 +70,10 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth, sites api.Sites) (all []a
 func (n *Node) stalledMainFinding() api.Finding {
 	text := "clones have got no new edits for " + words.Duration(n.Main.Stalled())
 	if !missing.AnySmall(n.Store) {
+		if voters := n.fetchingVoters(); len(voters) > 0 { // if their transfer stalls, their own doctor fails
+			return explained(helpMissing, advise(api.LevelNote, "git", text+", and files are missing at these voters: "+listed(voters),
+				"wait; git goes on when they have arrived. If this lasts, run  erwik doctor  there"))
+		}
 		return advise(api.LevelAct, "git", text+", although "+n.Git.Leader+" leads",
 			"run  erwik doctor  on "+strings.Join(n.Git.Voters, ", ")+", and look for full disks and missing files")
 	}
@@ -78,6 +82,18 @@ func (n *Node) stalledMainFinding() api.Finding {
 		return explained(helpMissing, advise(api.LevelAct, "git", text, "see the findings about files"))
 	}
 	return explained(helpMissing, advise(api.LevelNote, "git", text, "wait; git goes on when they have arrived"))
+}
+
+// fetchingVoters names the other voters that can be reached, and are still fetching files.
+func (n *Node) fetchingVoters() (names []string) {
+	voters := api.Map(n.Quorum.Status().Voters, storage.NodeID.String)
+	for _, node := range n.Member.Topology().Nodes() {
+		isOtherVoter := slices.Contains(voters, node.ID) && node.ID != n.Store.Node().String()
+		if isOtherVoter && node.State == "alive" && node.FileState == api.FilesFetching {
+			names = append(names, node.Name)
+		}
+	}
+	return names
 }
 
 // soleVoterFindings notes that git stops with one node, although the mesh has enough of them to outlive it.
