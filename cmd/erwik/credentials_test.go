@@ -30,7 +30,7 @@ var clientCalls = [][]string{{
 	"network nodes", "network links", "network routes", "network graph", "network sites", "network services",
 	"network pending", "network bans",
 }, {
-	"doctor",
+	"doctor", "network safe-to-remove",
 }, {
 	"id", "trust show n", "credit balance", "credit rate", "policy show", "policy explain s",
 }, {

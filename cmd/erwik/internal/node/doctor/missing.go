@@ -33,14 +33,11 @@ func missingRevisions(store *storage.Store) (revisions []storage.Revision) {
 	_ = missing.Each(store, func(file missing.File) (bool, error) { // the count stands without names
 		looked++
 		number := file[0].Arrival
-		arrivals, _, err := store.Arrivals(number-1, 1)
-		if err != nil || len(arrivals) == 0 || arrivals[0].Number != number {
+		path, _, err := file.Lookup(store)
+		if _, isFile := page.FileOfPath(path); err != nil || !isFile {
 			return looked < maxMissing, err
 		}
-		if _, isFile := page.FileOfPath(arrivals[0].Path); !isFile {
-			return looked < maxMissing, nil
-		}
-		found, err := store.History(arrivals[0].Path, number+1, 1)
+		found, err := store.History(path, number+1, 1)
 		if len(found) == 1 && found[0].Arrival == number && !found[0].Erased {
 			revisions = append(revisions, found[0])
 		}
