@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -184,17 +185,22 @@ func (n *Node) judgeAllFiles(c *mesh.Core, id storage.NodeID) api.FileState {
 	if hasHeardOfAll {
 		return api.FilesAll
 	}
-	switch path := c.PathTo(id); {
-	case path.Next.IsZero():
+	switch {
+	case c.PathTo(id).Next.IsZero():
 		return api.FilesUnknown
-	case path.Linked || n.isCopying(c, id):
+	case isBehind(c, id) || isCopying(c, id):
 		return api.FilesFetching
 	}
 	return api.FilesAll
 }
 
-// isCopying reports whether a node is in its first copy, or far behind. The caller holds coreMu.
-func (n *Node) isCopying(c *mesh.Core, id storage.NodeID) bool {
+// isBehind reports whether a node is a neighbor that has yet to get commits of this one.
+func isBehind(c *mesh.Core, id storage.NodeID) bool {
+	return slices.ContainsFunc(c.Neighbors(), func(n mesh.NeighborInfo) bool { return n.ID == id && n.Behind > 0 })
+}
+
+// isCopying reports whether a node is in its first copy, or far behind.
+func isCopying(c *mesh.Core, id storage.NodeID) bool {
 	return c.Stated(id, replicated.KindCopy) != nil
 }
 

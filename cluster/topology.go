@@ -45,7 +45,7 @@ func (n *Node) describeNodes(infos []mesh.NodeInfo) []api.Node {
 			continue
 		}
 		node.FileState = n.fileStateOf(n.core, info.ID)
-		node.Copying = n.isCopying(n.core, info.ID)
+		node.Copying = isCopying(n.core, info.ID)
 	}
 	return nodes
 }

@@ -95,7 +95,7 @@ func isConcurrent(node ast.Node) bool {
 
 // TestSuitesExist: a mistyped comment would leave its test in another size, unnoticed.
 func TestSuitesExist(t *testing.T) {
-	scripts := readTop(t, "Makefile") + readTop(t, ".ci/nightly") + readTop(t, ".ci/lane")
+	scripts := readTop(t, "Makefile") + readTop(t, ".ci/nightly") + readTop(t, ".ci/lane") + readTop(t, ".ci/flakes")
 	known := map[string]bool{}
 	for _, use := range regexp.MustCompile(`(?:\.ci/suite|\(members|\(skip_if_small) ([a-z-]+)`).FindAllStringSubmatch(scripts, -1) {
 		known[use[1]] = true
