@@ -172,7 +172,7 @@ func TestRemedyForDamagedAttachment(t *testing.T) {
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
 	n.PutFile("海报.png", []byte("a poster"))
 	flipBit(n, "chunks/??/*")
-	harness.WantText(t, n.AwaitFinding(`ACT +files: 海报.png is missing at this node; the disk has damaged`), "erwik file put")
+	harness.WantText(t, n.AwaitFinding(`ACT +files: the disk has damaged or lost a revision of 海报.png`), "erwik file put")
 	n.PutFile("again.png", []byte("a poster"))
 	n.AwaitWell()
 	n.AwaitFile("海报.png", []byte("a poster"))

@@ -25,6 +25,7 @@ const (
 	OnlyHereObjects  = "objects"
 	OnlyHereMessages = "kept messages"
 	OnlyHereVolume   = "volume"
+	OnlyHereUploads  = "uploads"
 	OnlyHereUnsaved  = "unsaved text"
 )
 
@@ -39,6 +40,8 @@ type OnlyHere struct {
 	Names []string `json:"names,omitempty"` // of some
 	Text  string   `json:"text"`
 	Do    string   `json:"do"`
+	// Passes means that waiting is enough, unless something is broken.
+	Passes bool `json:"passes"`
 }
 
 // Unheard is a member that has not said what it holds.

@@ -8,6 +8,7 @@ package nodeinfo
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/filesearch"
@@ -35,6 +36,8 @@ type Source struct {
 	AwaitsChunk func(storage.ChunkID) bool
 	// Uploads bounds the sizes of uploads. If it is nil, a file may have 64 MiB.
 	Uploads UploadLimit
+	// Uploading counts the uploads whose bytes are arriving. It may be nil.
+	Uploading *atomic.Int64
 	// PublicURLs returns, by node ID, the addresses that the nodes have announced for browsers.
 	PublicURLs func() map[string][]string
 	// ThumbnailDir is the folder for the smaller copies of pictures. If it is empty, they are kept only in memory.

@@ -86,20 +86,14 @@ func countLacks(store *storage.Store, ends []logEnd) ([]uint64, error) {
 }
 
 // recheckChunks has the store list as missing the chunks that have vanished from the disk unnoticed, as with a folder
-// that is no longer mounted. It reads no chunk: each was verified when it arrived, and the store's scrub does so daily.
+// that is no longer mounted, or were cut short, as by a copy that broke off. It hashes no other chunk: each was verified
+// when it arrived, and the store's scrub does so daily.
 func recheckChunks(ctx context.Context, store *storage.Store) error {
-	hasVanished := func(id storage.ChunkID) bool {
-		if store.HasChunk(id) {
-			return false
-		}
-		_, err := store.FindMissingChunk(id)
-		return err != nil
-	}
 	var affected []storage.Hash
 	hasChunks := func(c *storage.Commit) bool { return c.Kind.HasChunks() }
 	err := store.Scan(ctx, hasChunks, func(r storage.Revision, content []byte) error {
 		manifest, err := storage.ParseManifest(content)
-		if err == nil && slices.ContainsFunc(manifest.Chunks, hasVanished) { // an erased commit has no manifest
+		if err == nil && hasLostChunks(store, manifest) { // an erased commit has no manifest
 			affected = append(affected, r.Hash)
 		}
 		return nil
@@ -113,6 +107,24 @@ func recheckChunks(ctx context.Context, store *storage.Store) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// hasLostChunks reports whether a chunk of a file is neither on the disk nor listed as missing. It has the store put
+// those of a wrong size aside.
+func hasLostChunks(store *storage.Store, manifest *storage.Manifest) (lost bool) {
+	for i, id := range manifest.Chunks {
+		_, size, err := store.ReadChunkAt(id, storage.MaxChunk, nil) // behind its end, so this reads nothing
+		if err == nil && size == int64(manifest.ChunkSize(i)) {
+			continue
+		}
+		if chunk, err := store.OpenChunk(id); err == nil { // the manifest is wrong
+			chunk.Close()
+			continue
+		}
+		_, err = store.FindMissingChunk(id)
+		lost = lost || err != nil
+	}
+	return lost
 }
 
 // listMissing returns the missing chunks, the newest first, as far as they fit into about room bytes.

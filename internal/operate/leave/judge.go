@@ -13,12 +13,14 @@ import (
 
 // This file compares the commits and chunks of this node with the answers.
 
-// Wait is the next step for whatever reaches another node by itself.
-const Wait = "keep the nodes running, and wait:  erwik network safe-to-remove --wait 1h --data DIR"
+// The next steps for whatever reaches another node by itself. WaitOrCheck is for what a fault can hold up.
+const (
+	Wait        = "keep the nodes running, and wait:  erwik network safe-to-remove --wait 1h --data DIR"
+	WaitOrCheck = "if nothing moves, run  erwik doctor  on both nodes. Otherwise " + Wait
+)
 
 const (
-	ifStalled = "  If nothing moves, run  erwik doctor  there"
-	findNode  = "start or add a node that has room for all files, and that this one reaches over the network. Then " + Wait
+	findNode = "start or add a node that has room for all files, and that this one reaches over the network. Then " + Wait
 	// maxRead bounds the commits of one log that are read for their names.
 	maxRead = 1000
 )
@@ -150,11 +152,11 @@ func (s *Service) lackedSaves(own stock, r reply) (api.OnlyHere, error) {
 	if len(names) > 0 {
 		text += ", with saves of " + words.List(names)
 	}
-	return api.OnlyHere{Kind: api.OnlyHereSaves, Count: r.lackedCommits(), Names: api.SomeNames(names), Text: text, Do: Wait + ifStalled}, nil
+	return api.OnlyHere{Kind: api.OnlyHereSaves, Count: r.lackedCommits(), Names: api.SomeNames(names), Text: text, Do: WaitOrCheck, Passes: true}, nil
 }
 
 func lackedFiles(o owed, r reply) api.OnlyHere {
-	line := api.OnlyHere{Kind: api.OnlyHereFiles, Count: o.revisions, Bytes: o.bytes, Names: api.SomeNames(o.names), Do: Wait + ifStalled}
+	line := api.OnlyHere{Kind: api.OnlyHereFiles, Count: o.revisions, Bytes: o.bytes, Names: api.SomeNames(o.names), Do: WaitOrCheck, Passes: !r.Small}
 	amount := words.Count(o.revisions, "file revision")
 	if o.bytes >= 1<<20 { // less could read as 0.0 MiB
 		amount += " (" + words.Size(uint64(o.bytes)) + ")"
@@ -172,7 +174,7 @@ func lackedFiles(o owed, r reply) api.OnlyHere {
 	}
 	if r.Small {
 		line.Text += "; it is a small node, and cannot stand in for this one"
-		line.Do = "give " + r.peer.Name + " more room, or " + findNode
+		line.Do = "start a node that has room for all files, or give " + r.peer.Name + " more room. Then " + Wait
 	}
 	return line
 }

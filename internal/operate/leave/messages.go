@@ -11,6 +11,7 @@ import (
 // prefix of the original.
 type Journal struct {
 	ID       string
+	Dir      string // within the data directory
 	Pattern  string
 	Own      bool   // this node has received them, and so copies them to a neighbor
 	Last     uint64 // the number of the last message
@@ -20,13 +21,8 @@ type Journal struct {
 
 // judgeMessages lists the journals whose last messages no other node has.
 func judgeMessages(journals []Journal, answers []reply) (result api.Reliance) {
-	own := api.OnlyHere{
-		Do: "run a broker (--nats or --runtime) here and on a node with a fast link to this one. Then " + Wait,
-	}
-	copies := api.OnlyHere{
-		Do: "start the node that has received them. If that is gone, no other node takes them over: " +
-			"let them expire, or save them with  erwik backup FILE --messages --data DIR",
-	}
+	var own, copies api.OnlyHere
+	var copyDirs []string
 	for _, j := range journals {
 		holder := slices.IndexFunc(answers, func(r reply) bool { return r.Journals[j.ID] >= j.Last })
 		if holder >= 0 {
@@ -37,13 +33,17 @@ func judgeMessages(journals []Journal, answers []reply) (result api.Reliance) {
 		for _, r := range answers {
 			copied = max(copied, r.Journals[j.ID])
 		}
-		line := &copies
-		if j.Own {
-			line = &own
+		line := &own
+		if !j.Own {
+			line = &copies
+			copyDirs = append(copyDirs, j.Dir)
 		}
 		line.Count += min(j.Messages, j.Last-copied)
 		line.Names = append(line.Names, j.Pattern)
 	}
+	own.Do = "run a broker (--nats or --runtime) here and on a node with a fast link to this one; then, " + WaitOrCheck
+	copies.Do = "start the node that has received them. If that is gone, stop another node, and copy these folders to the same place " +
+		"in its data directory: " + words.List(copyDirs) // a node sends only the messages that it has received
 	for _, line := range []api.OnlyHere{own, copies} {
 		if len(line.Names) == 0 {
 			continue

@@ -44,10 +44,10 @@ func (s *Store) Reliance(ctx context.Context, current []Node, wait string) (resu
 	line := api.OnlyHere{
 		Kind: api.OnlyHereObjects, Count: uint64(len(left)), Names: api.SomeNames(names),
 		Text: "no other node has confirmed " + words.List(names),
-		Do:   wait + "  If nothing moves, see  erwik doctor",
+		Do:   wait, Passes: true,
 	}
 	if len(peers) > 0 && len(nearOnes(peers)) == 0 {
-		line.Do = "no object crosses a slow line unasked; " + copyRemedy
+		line.Do, line.Passes = "no object crosses a slow line unasked; "+copyRemedy, false
 	}
 	result.OnlyHere = append(result.OnlyHere, line)
 	return result, nil

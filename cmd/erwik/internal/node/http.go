@@ -92,6 +92,7 @@ func (n *Node) openWiki() (err error) {
 			PublicURLs:  n.urls.All,
 			Shortage:    n.member.Topology().Shortage,
 			Uploads:     n.uploadLimit,
+			Uploading:   &n.uploading,
 			Disk:        n.store.Disk,
 			Brand:       n.brand.Current,
 			AwaitsChunk: n.awaitsChunk,

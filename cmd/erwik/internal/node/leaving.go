@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/operate/leave"
@@ -53,7 +52,7 @@ func (n *Node) keptJournals() ([]leave.Journal, error) {
 	journals, err := retain.Journals(filepath.Join(n.cfg.Data, topicsName))
 	return api.Map(journals, func(j retain.Journal) leave.Journal {
 		return leave.Journal{
-			ID: j.ID, Pattern: j.Pattern, Own: j.Node == n.store.Node(),
+			ID: j.ID, Dir: filepath.Join(topicsName, j.ID), Pattern: j.Pattern, Own: j.Node == n.store.Node(),
 			Last: j.Last, Messages: j.Entries, Damaged: j.Damaged > 0 || j.Pattern == "",
 		}
 	}), err
@@ -74,11 +73,12 @@ func (n *Node) leavingRoute() route.Route {
 
 // checkLeaving asks the other nodes for the commits, files and messages, and then each part for the rest.
 func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
+	all := n.runningUploads() // first, since one that ends is a commit by the time that the logs are read
 	result, err := n.leaving.Check(ctx)
 	if err != nil {
 		return api.Leaving{}, err
 	}
-	all := result.Reliance
+	all.Add(result.Reliance)
 	for _, p := range n.parts() {
 		if p.leaving == nil {
 			continue
@@ -92,7 +92,7 @@ func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
 	verdict := api.Leaving{
 		Node: n.store.Node(), Name: n.describedName(n.store.Node()), Safe: len(all.OnlyHere) == 0, ReliesOn: []string{},
 		OnlyHere: append([]api.OnlyHere{}, all.OnlyHere...),
-		Unheard:  append(n.unaskedMembers(), result.Unheard...),
+		Unheard:  n.unheardMembers(result.Unheard),
 		Notes:    append([]api.Finding{}, all.Notes...),
 	}
 	if verdict.Safe {
@@ -101,8 +101,18 @@ func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
 	return verdict, nil
 }
 
-// unaskedMembers returns those that cannot be asked what they hold.
-func (n *Node) unaskedMembers() []api.Unheard {
+func (n *Node) runningUploads() api.Reliance {
+	count := n.uploading.Load()
+	if count == 0 {
+		return api.Reliance{}
+	}
+	return api.Reliance{OnlyHere: []api.OnlyHere{{
+		Kind: api.OnlyHereUploads, Count: uint64(count), Text: "this node is receiving " + words.Count(count, "file"), Do: leave.Wait, Passes: true,
+	}}}
+}
+
+// unheardMembers returns those that cannot be asked what they hold, and the rest of those that were asked in vain.
+func (n *Node) unheardMembers(inVain []api.Unheard) []api.Unheard {
 	all := []api.Unheard{}
 	reachable, peers := n.member.Reachable(), peersWith(n.member, leave.Capability)
 	for _, id := range n.member.CountedMembers() {
@@ -117,12 +127,13 @@ func (n *Node) unaskedMembers() []api.Unheard {
 		}
 		all = append(all, api.Unheard{Name: n.describedName(id), Why: why})
 	}
-	slices.SortFunc(all, func(a, b api.Unheard) int { return strings.Compare(a.Name, b.Name) })
-	return all
+	all = append(all, inVain...)
+	slices.SortStableFunc(all, func(a, b api.Unheard) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(all, func(a, b api.Unheard) bool { return a.Name == b.Name })
 }
 
 func (n *Node) blobsLeaving(ctx context.Context, current []storage.NodeID) (api.Reliance, error) {
-	return n.blobs.Reliance(ctx, current, leave.Wait)
+	return n.blobs.Reliance(ctx, current, leave.WaitOrCheck)
 }
 
 func (n *Node) volumesLeaving(ctx context.Context, _ []storage.NodeID) (api.Reliance, error) {
@@ -142,22 +153,13 @@ func (n *Node) quorumLeaving(context.Context, []storage.NodeID) (api.Reliance, e
 	note := api.Finding{
 		Level: api.LevelNote, About: "git",
 		Text: "this node has the only vote, so clones get no new edits after its stop. Pages are not affected",
-		Do:   "once it is stopped and forgotten, run on one node with all files:  erwik network recover --data DIR",
+		Do:   "stop it and forget it, and a node with all files takes over. If  erwik doctor  there still advises it, run  erwik network recover --data DIR",
 	}
 	if len(status.Voters) > 1 {
 		note.Text = "most voters would be away without this node, so clones get no new edits after its stop. Pages are not affected"
-		note.Do = "start the other voters. If they are gone, then " + note.Do
+		note.Do = "start the other voters. If they are gone, forget them. Then " + note.Do
 	}
 	return api.Reliance{Notes: []api.Finding{note}}, nil
-}
-
-// flowsLeaving has only a note, since the messages of the jobs are among the kept ones.
-func (n *Node) flowsLeaving(context.Context, []storage.NodeID) (api.Reliance, error) {
-	warning := broker.ForgetWarning(n.store, n.store.Node())
-	if warning == "" {
-		return api.Reliance{}, nil
-	}
-	return api.Reliance{Notes: []api.Finding{{Level: api.LevelNote, About: "flows", Text: warning}}}, nil
 }
 
 // foldersLeaving has only notes, because a synced folder is not the wiki's data, and may stay on the machine.
@@ -180,7 +182,7 @@ func (n *Node) togetherLeaving(context.Context, []storage.NodeID) (api.Reliance,
 	}
 	return api.Reliance{OnlyHere: []api.OnlyHere{{
 		Kind: api.OnlyHereUnsaved, Count: uint64(len(pages)), Names: api.SomeNames(pages),
-		Text: "people are writing together in " + words.List(pages), Do: "let them finish. Then " + leave.Wait,
+		Text: "people are writing together in " + words.List(pages), Do: "let them finish. Then " + leave.Wait, Passes: true,
 	}}}, err
 }
 

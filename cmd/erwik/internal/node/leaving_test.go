@@ -1,11 +1,15 @@
 package node
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -121,11 +125,11 @@ func TestVanishedChunksAreNoYes(t *testing.T) {
 		if err != nil || len(chunks) != 2 {
 			t.Fatalf("got the chunks %q, %v; want two", chunks, err)
 		}
-		if err := os.Remove(chunks[0]); err != nil {
+		if err := errors.Join(os.Remove(chunks[0]), os.Truncate(chunks[1], 0)); err != nil {
 			t.Fatal(err)
 		}
-		if verdict := old.askLeaving(); verdict.Safe || verdict.OnlyHere[0].Count != 1 {
-			t.Errorf("got %+v, want one revision", verdict)
+		if verdict := old.askLeaving(); verdict.Safe || verdict.OnlyHere[0].Count != 2 {
+			t.Errorf("got %+v, want both revisions", verdict)
 		}
 		old.awaitLeaving("Safe:true") // it is fetched again
 	})
@@ -144,11 +148,42 @@ func TestLostFileKeepsNobody(t *testing.T) {
 		m.setCut(laptop, true)
 		laptop.stop()
 
+		awaitDiagnosis(t, first.node, "talk.mp4 is missing at this node; they may be on laptop", true)
+		if advised := first.advisedErasures(); len(advised) > 0 {
+			t.Errorf("doctor advises to erase what a member may have: %s", advised)
+		}
+
 		const warning = "only copy of files that are missing at this node: talk.mp4"
 		first.want(200, "POST", "network/forget", `{"node": "laptop"}`, warning)
 		first.want(200, "POST", "network/ban", fmt.Sprintf(`{"node": "%s"}`, laptop.node.store.Node()), warning)
+		awaitDiagnosis(t, first.node, "erwik erase revision /-/files/talk.mp4", true)
 		second.awaitLeaving("Safe:true ReliesOn:[first]")
 		second.await(headerPath, "Pages on 2 nodes, files on 0")
+	})
+}
+
+func TestRunningUploadKeepsANode(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := newThinMesh(t)
+		laptop := m.start(Config{Name: "laptop"})
+		m.start(Config{Name: "server"}, laptop)
+		laptop.awaitLeaving("Safe:true")
+
+		body, sender := io.Pipe()
+		request := httptest.NewRequest("PUT", "http://localhost/-/files/slow.bin", body)
+		request.RemoteAddr, request.Header = "127.0.0.1:1", laptop.header.Clone()
+		var uploading sync.WaitGroup
+		uploading.Go(func() { laptop.node.wiki.ServeHTTP(httptest.NewRecorder(), request) })
+		if _, err := io.WriteString(sender, "the beginning"); err != nil {
+			t.Error(err)
+		}
+		if verdict := laptop.askLeaving(); verdict.Safe || verdict.OnlyHere[0].Kind != api.OnlyHereUploads {
+			t.Errorf("got %+v, want a no because of the upload", verdict)
+		}
+		sender.Close()
+		uploading.Wait()
+		laptop.want(200, "GET", "/-/files/slow.bin", "", "the beginning")
+		laptop.awaitLeaving("Safe:true")
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
@@ -73,7 +74,8 @@ type Node struct {
 	port         *cluster.Port
 	capabilities *capability.Tracker
 	uploadLimit  *uploadlimit.Limit
-	announced    []string // by this node
+	uploading    atomic.Int64 // how many uploads are arriving
+	announced    []string     // by this node
 	access       *access.Control
 	behind       *behind.Mark
 	restore      restoreDoubt

@@ -175,11 +175,11 @@ func fromStore(store *storage.Store, supplement func(*storage.Supplement, *stora
 func (n *Node) messagesPart() part {
 	dir := filepath.Join(n.cfg.Data, topicsName)
 	p := part{
-		name:      "messages",
-		noContent: ofPrograms + ", and the names of changed pages",
-		entries:   []string{topicsName, topicsName + retain.IndexSuffix},
-		findings:  func() []api.Finding { return broker.Unattended(dir) },
-		leaving:   n.flowsLeaving,
+		name:       "messages",
+		noContent:  ofPrograms + ", and the names of changed pages",
+		entries:    []string{topicsName, topicsName + retain.IndexSuffix},
+		findings:   func() []api.Finding { return broker.Unattended(dir) },
+		expendable: "package leave asks for them",
 		backup: func(_ context.Context, b *backupPlan) error {
 			return broker.Supplement(&b.Supplement, n.store, dir, b.messages)
 		},

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/lib/filesize"
@@ -25,11 +26,14 @@ type Receiver struct {
 	Disk   func() storage.Disk
 	Limit  nodeinfo.UploadLimit // nil: only small files
 	Sender route.Principal
+	// Running counts the calls of Receive. It may be nil.
+	Running *atomic.Int64
 }
 
 // To returns the receiver for the principal of view.
 func To(view *server.Server) Receiver {
-	return Receiver{Store: view.Store, Disk: view.NodeInfo.Disk, Limit: view.NodeInfo.Uploads, Sender: view.Principal}
+	info := &view.NodeInfo
+	return Receiver{Store: view.Store, Disk: info.Disk, Limit: info.Uploads, Sender: view.Principal, Running: info.Uploading}
 }
 
 // SenderNow returns the rights that the sender of r has after its upload, which may have taken an hour. view has those
@@ -100,6 +104,10 @@ func (r Receiver) checkRoom(size int64) error {
 // Receive stores content. The caller saves a commit with the result's manifest, and then releases the result. After an
 // error, nothing is left of the file.
 func (r Receiver) Receive(ctx context.Context, content io.Reader) (*storage.Upload, error) {
+	if r.Running != nil {
+		r.Running.Add(1)
+		defer r.Running.Add(-1)
+	}
 	most := r.Most()
 	upload, err := r.Store.Upload(purpose.LargeFile.Mark(ctx), content, most)
 	if errors.Is(err, storage.ErrTooLarge) {

@@ -21,11 +21,12 @@ import (
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// Between two questions of --wait lies a pause of askShare times the duration of the last one, within these bounds.
-// So the questions take little from the transfer that they wait for.
+// Between two questions of --wait lies a pause of askShare times the duration of one, within these bounds. So they take
+// little from the transfer that they wait for. The quickest of the last timedAsks counts, since a node may have hung.
 const (
 	askShare           = 5
-	minPause, maxPause = time.Second, 5 * time.Minute
+	timedAsks          = 3
+	minPause, maxPause = time.Second, 2 * time.Minute
 )
 
 func (a app) networkSafeToRemove() *cobra.Command {
@@ -35,8 +36,8 @@ func (a app) networkSafeToRemove() *cobra.Command {
 		Long: `Ask the other nodes whether they have all that this one has: saves, files, objects, kept
 messages and volumes. Run it at the node that is to leave, while that runs. It changes nothing.
 
-The exit status is 0 only if other nodes have confirmed all of it just now. A node that is
-away, small or older than 0.8.0 does not count for that, and neither does a backup.
+The exit status is 0 only if other nodes have confirmed all of it just now. A backup does
+not count, nor does a node that is away or older than 0.8.0, nor a small one for files.
 A yes names the nodes that it relies on, and does not cover later saves: stop the writers first.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if wait < 0 {
@@ -59,29 +60,40 @@ A yes names the nodes that it relies on, and does not cover later saves: stop th
 	return c
 }
 
-// awaitLeaving asks until the answer is yes, or wait has passed. It lets the last question end.
+// awaitLeaving asks until the answer is yes, or wait has passed. It lets the last question end. Once the node has
+// answered, it may be away for a while, as in a restart.
 func (a app) awaitLeaving(ctx context.Context, wait time.Duration) (api.Leaving, json.RawMessage, error) {
 	progress := leavingProgress{bar: a.NewStageBar()}
 	defer progress.bar.Finish()
-	for end, first := time.Now().Add(wait), true; ; first = false {
+	durations := make([]time.Duration, timedAsks)
+	end := time.Now().Add(wait)
+	for asked := 0; ; asked++ {
 		began := time.Now()
-		verdict, raw, err := apiclient.Get[api.Leaving](ctx, a.API(), "network/safe-to-remove", nil)
-		if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
-			err = fmt.Errorf("%w\n  A node older than 0.8.0 cannot tell; upgrade it first", err)
-		}
-		if err != nil || verdict.Safe || !time.Now().Before(end) {
+		verdict, raw, err := a.askLeaving(ctx)
+		p, isRefused := errors.AsType[*api.Problem](err)
+		isAway := err != nil && asked > 0 && (!isRefused || p.Status >= http.StatusInternalServerError)
+		if err != nil && !isAway || verdict.Safe || !time.Now().Before(end) {
 			return verdict, raw, err
 		}
-		if first && !a.JSON { // a wait does not end all of it
+		if asked == 0 && !a.JSON {
 			fmt.Fprintln(a.Stderr, "waiting for:")
-			printOnlyHere(a.Stderr, verdict)
+			printOnlyHere(a.Stderr, verdict, true)
 		}
 		progress.show(verdict.OnlyHere)
-		pause := min(max(minPause, askShare*time.Since(began)), maxPause, time.Until(end))
+		durations[asked%timedAsks] = time.Since(began)
+		pause := min(max(minPause, askShare*slices.Min(durations)), maxPause, time.Until(end))
 		if !task.Sleep(ctx, pause) {
 			return verdict, raw, ctx.Err()
 		}
 	}
+}
+
+func (a app) askLeaving(ctx context.Context) (api.Leaving, json.RawMessage, error) {
+	verdict, raw, err := apiclient.Get[api.Leaving](ctx, a.API(), "network/safe-to-remove", nil)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
+		err = fmt.Errorf("%w\n  A node older than 0.8.0 cannot tell; upgrade it first", err)
+	}
+	return verdict, raw, err
 }
 
 // leavingProgress shows how much of the first kind of data that is only here has gone elsewhere.
@@ -99,7 +111,7 @@ func (p *leavingProgress) show(lines []api.OnlyHere) {
 	line := lines[max(0, slices.IndexFunc(lines, func(l api.OnlyHere) bool { return l.Bytes > 0 }))]
 	label, left := line.Kind, int(line.Count)
 	if line.Bytes > 0 {
-		label, left = "MiB of "+line.Kind, int(line.Bytes>>20)
+		label, left = line.Kind+", in MiB", int(line.Bytes>>20)
 	}
 	left = max(left, 1) // a full bar would vanish
 	if label != p.kind || left > p.most {
@@ -113,7 +125,7 @@ func describeLeaving(v api.Leaving) string {
 	var b strings.Builder
 	if !v.Safe {
 		fmt.Fprintf(&b, "no: do not wipe %s. It may have the only copy of:\n", v.Name)
-		printOnlyHere(&b, v)
+		printOnlyHere(&b, v, false)
 		printNotes(&b, v.Notes)
 		return b.String()
 	}
@@ -125,9 +137,13 @@ func describeLeaving(v api.Leaving) string {
 	return b.String()
 }
 
-func printOnlyHere(w io.Writer, v api.Leaving) {
+// printOnlyHere does not tell an operator who is waiting to wait.
+func printOnlyHere(w io.Writer, v api.Leaving, isWaiting bool) {
 	for _, line := range v.OnlyHere {
-		fmt.Fprintf(w, "  %s: %s\n    do: %s\n", line.Kind, line.Text, line.Do)
+		fmt.Fprintf(w, "  %s: %s\n", line.Kind, line.Text)
+		if !isWaiting || !line.Passes {
+			fmt.Fprintf(w, "    do: %s\n", line.Do)
+		}
 	}
 	for _, node := range v.Unheard {
 		fmt.Fprintf(w, "no answer from %s: %s\n", node.Name, node.Why)

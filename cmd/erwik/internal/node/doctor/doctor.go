@@ -93,6 +93,9 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	h := n.Member.Health()
 	sites := n.Member.Topology().Sites(ctx)
 	allowForLines(&h, sites)
+	if h.FilesStalled >= lagTolerance && n.namesMissingFiles() {
+		h.FilesStalled = 0 // one finding is enough
+	}
 	d := &Diagnosis{Problems: map[string]int{}}
 	d.Report = api.Report{Node: n.Store.Node().String(), Name: n.Store.Name(), Version: n.Version, OK: true, Neighbors: []api.NeighborReport{}}
 	nodes := n.Member.Topology().Nodes()

@@ -180,8 +180,7 @@ func (f *Files) Findings(backup string) (all []api.Finding) {
 		}
 	}
 	if len(lacking) > 0 { // whether to give them up is for incompleteFinding to say, which knows the transfers
-		names := slices.Compact(slices.Sorted(slices.Values(lacking)))
-		text := areMissing(len(names), names) + "; the disk has damaged or lost the content, and no neighbor has sent it"
+		text := "the disk has damaged or lost a revision of " + listed(lacking) + ", and no neighbor has sent it"
 		all = append(all, explained(helpMissing, advise(api.LevelAct, "files", text, "check the disk. Then "+recoveryAdvice(backup))))
 	}
 	if len(back) > 0 {

@@ -68,6 +68,10 @@ func (n *Node) incompleteFinding(count int) api.Finding {
 		return advise(api.LevelNote, "files", text, "wait; if they stay missing, start the nodes that have them, or:  "+repairCommand(n.Backup))
 	}
 	giveUp := func(why, first string, lost []storage.Revision) api.Finding {
+		if away := n.awayMembers(); len(away) > 0 { // an erasure would destroy their copies, too
+			return explained(helpMissing, advise(api.LevelAct, "files", text+"; they may be on "+listed(away)+", which cannot be reached",
+				"start that node. If it is gone for good, forget it, and run doctor again:  erwik network forget "+words.Quote(away[0])+" --data DIR"))
+		}
 		return explained(helpMissing, advise(api.LevelAct, "files", text+"; "+why, first+recoveryAdvice(n.Backup)+"  "+eraseAdvice(lost)))
 	}
 	if n.isAlone() {
@@ -88,6 +92,21 @@ func (n *Node) incompleteFinding(count int) api.Finding {
 		return giveUp("each carried member lacks files, too", oneMoreTrip, overdue)
 	}
 	return explained(helpMissing, advise(api.LevelNote, "files", text, "wait. Those of a carried member come with the next round trip of a stick"))
+}
+
+// awayMembers names those that the network should reach, and does not.
+func (n *Node) awayMembers() []string {
+	reachable := n.Member.Reachable()
+	away := slices.DeleteFunc(n.Member.CountedMembers(), func(id storage.NodeID) bool {
+		return id == n.Store.Node() || slices.Contains(reachable, id) || n.Member.IsCarried(id)
+	})
+	return slices.Sorted(slices.Values(api.Map(away, n.NameOf)))
+}
+
+// namesMissingFiles reports whether the findings about the store name missing files, and say if they stand still.
+func (n *Node) namesMissingFiles() bool {
+	paths, _ := missing.Paths(n.Store, 1) // those findings stand without names
+	return len(paths) > 0 && n.Member.Topology().Shortage() == nil && !n.Member.HasCarried()
 }
 
 func where(revisions []storage.Revision, wanted func(storage.Revision) bool) []storage.Revision {
@@ -162,7 +181,8 @@ func eraseAdvice(lost []storage.Revision) string {
 		commands = append(commands, "erwik erase revision "+address+" "+strings.Join(hashes, " ")+" --data DIR")
 		named += len(oldest)
 	}
-	text := "If no node or backup has them, give up the missing revisions, and git goes on. Unlike erase file, this keeps all others:  " +
+	text := "If no node or backup has them, give up the missing revisions, and git goes on. That destroys them on all nodes, also on a " +
+		"forgotten or banned one that returns. Unlike erase file, it keeps all others:  " +
 		strings.Join(commands, "  and  ")
 	if named < len(lost) {
 		text += "  Then doctor names the next"
