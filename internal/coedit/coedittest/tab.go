@@ -5,6 +5,7 @@ package coedittest
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -112,6 +113,7 @@ type Tab struct {
 	mu          sync.Mutex
 	state       State
 	text        []uint16
+	broken      error  // why its last stream has ended, or could not be opened
 	sent, heard uint64 // the sequence numbers of its last change, and of the last that is confirmed
 }
 
@@ -126,6 +128,9 @@ func (t *Tab) listen(ctx context.Context) {
 			t.read(body)
 			body.Close()
 		}
+		t.mu.Lock()
+		t.broken = cmp.Or(err, io.EOF)
+		t.mu.Unlock()
 		task.Sleep(ctx, time.Second)
 	}
 }
@@ -189,7 +194,10 @@ func (t *Tab) Await(ctx context.Context, holds func() bool) error {
 		case <-changed:
 		case <-ctx.Done():
 			s := t.State()
-			return fmt.Errorf("%w; the tab has the problem %q, the end %q and the text %.300q", ctx.Err(), s.Problem, s.End, t.Text())
+			t.mu.Lock()
+			broken := t.broken
+			t.mu.Unlock()
+			return fmt.Errorf("%w; the tab has the problem %q, the end %q and the text %.300q; its last stream: %v", ctx.Err(), s.Problem, s.End, t.Text(), broken)
 		}
 	}
 	return nil
