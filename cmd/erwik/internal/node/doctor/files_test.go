@@ -50,7 +50,7 @@ func TestCheckContinuesInsideALargeFile(t *testing.T) {
 	}
 	files.Check(t.Context())
 	got := files.Findings("")
-	if len(got) != 1 || !strings.HasPrefix(got[0].Text, "talk.mp4 is missing at this node") || strings.Contains(got[0].Do, "erase") {
+	if len(got) != 1 || !strings.Contains(got[0].Text, "lost a revision of talk.mp4") || strings.Contains(got[0].Do, "erase") {
 		t.Errorf("the second check finds %+v", got)
 	}
 }
