@@ -42,13 +42,15 @@ func TestNameOfFileIsNotInSync(t *testing.T) {
 		server := m.start(Config{Name: "server"}, laptop)
 		laptop.await(headerPath, "2 of 2 nodes in sync")
 
-		laptop.putRevisions("talk.mp4", noise(1, 5*storage.MaxChunk))
+		laptop.putRevisions("talk.mp4", noise(1, 10*storage.MaxChunk))
 		for range 500 { // from the upload until long after the commit has arrived
 			laptop.wantWithout(headerPath, "in sync")
 			timing.Pause(2 * time.Millisecond)
 		}
+		timing.Until(t, "git has decided", func() bool { return laptop.node.gitStatus().Decisions > 0 })
+		timing.Pause(3 * time.Second) // that commit queues behind the file
 		for _, c := range []caller{laptop, server} {
-			c.want(200, "GET", headerPath, "", "Pages on 2 nodes, files on 1")
+			c.await(headerPath, "Pages on 2 nodes, files on 1")
 			c.want(200, "GET", "/-/nodes", "", "Files are still missing at server.")
 			c.want(200, "GET", "/-/admin", "", "Pages on 2 nodes, files on 1")
 			c.want(200, "GET", "status", "", `"copies":{"pages":2,"files":1,"fetching":["server"]}`)
