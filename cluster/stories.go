@@ -35,7 +35,7 @@ func (n *Node) gatherStories(ctx context.Context, hashes []storage.Hash) []api.S
 	defer cancel()
 	out := make([]api.Story, len(hashes))
 	for i, h := range hashes {
-		out[i], _ = n.story(h)
+		out[i], _ = n.tracedStory(h)
 	}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -60,6 +60,15 @@ func (n *Node) gatherStories(ctx context.Context, hashes []storage.Hash) []api.S
 		slices.SortStableFunc(out[i].Hops, func(a, b api.Hop) int { return a.At.Compare(b.At) })
 	}
 	return out
+}
+
+// tracedStory adds this node's notices and sources to its story. Neighbors get the story without them, as they always have.
+func (n *Node) tracedStory(h storage.Hash) (api.Story, bool) {
+	s, found := n.story(h)
+	if found {
+		n.do(func(c *mesh.Core, _ mesh.Time) { s.Notices, s.Sources = c.Trace(h) })
+	}
+	return s, found
 }
 
 // quick returns the neighbors on healthy links.

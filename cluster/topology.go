@@ -90,8 +90,8 @@ func (t Topology) Holds(node storage.NodeID, log storage.LogID, sequence uint64)
 	return readCore(t.node, func(c *mesh.Core) bool { return c.Holds(node, log, sequence) })
 }
 
-// Story is [Node.Story].
-func (t Topology) Story(h storage.Hash) (api.Story, bool) { return t.node.story(h) }
+// Story is [Node.Story], with the notices and the sources of this node.
+func (t Topology) Story(h storage.Hash) (api.Story, bool) { return t.node.tracedStory(h) }
 
 // Stories is [Node.Stories].
 func (t Topology) Stories(ctx context.Context, hashes []storage.Hash) []api.Story {

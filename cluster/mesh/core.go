@@ -90,6 +90,7 @@ type Core struct {
 	vector  vector
 	pulls   pulls
 	stories stories
+	traces  traces
 	site    site
 	home    home
 	probes  probes

@@ -24,6 +24,10 @@ const (
 	maxBytes  = 8 << 20
 	maxUnseen = 16 // nodes with one sponsor to which no path has led yet
 	maxFaults = 8  // of one neighbor in a minute, before an alarm names it
+
+	maxTraces        = 128 // commits whose notices and sources are remembered
+	maxTracedNotices = 64  // of one commit
+	maxTracedSources = 8   // of one pull
 )
 
 // The times of the mesh.

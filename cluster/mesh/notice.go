@@ -34,6 +34,7 @@ func (c *Core) receiveNotice(from *link, item *noticeItem) {
 		return
 	}
 	from.node.holdsUpTo(l, at)
+	c.traceNotice(from.node, c.self(), item, at <= l.held)
 	open := c.openIn(item, from)
 	if at <= l.held {
 		c.drop(from.node, DropLate)

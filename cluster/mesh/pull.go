@@ -150,6 +150,7 @@ func (c *Core) dispatch() {
 			made = append(made, &pull{id: p.nextID, from: from, began: c.now, progress: c.now})
 			p.open = append(p.open, made[i])
 		}
+		c.tracePull(l, from)
 		o := made[i]
 		o.logs, l.pull = append(o.logs, l), o.id
 		o.ranges = append(o.ranges, Range{Log: l.id, After: l.held, Upto: from.holding(l)})

@@ -214,6 +214,7 @@ func (b *builder) addNotices() {
 				break
 			}
 			b.notices = append(b.notices, w)
+			b.core.traceNotice(b.core.self(), b.link.node, item, false)
 		}
 		q.notices = q.notices[1:]
 	}

@@ -17,8 +17,9 @@ type Story struct {
 type story struct {
 	hash          format.Hash
 	heard, pulled *node
-	own           bool
-	at, whole     Time // whole: when all nodes were known to have it
+	own, byPull   bool
+	announcer     format.Hash // of a later commit of its log, if only the notice of that one has told of it
+	at, whole     Time        // whole: when all nodes were known to have it
 	late          map[*node]int
 }
 

@@ -197,6 +197,7 @@ func (c *Core) stored(l *log, e *Entry) {
 	s := story{hash: e.Hash, own: e.Own, at: c.now}
 	if !e.Own {
 		s.pulled = c.pulls.source(l)
+		s.byPull = s.pulled != nil
 	}
 	shown := events.NewCommit(e.Log, e.Sequence, e.Hash, e.Page)
 	known := l.next.Commit.Sequence == e.Sequence && l.next.Commit.Hash == e.Hash
@@ -205,6 +206,9 @@ func (c *Core) stored(l *log, e *Entry) {
 	}
 	if !e.Own && l.next.Commit.Sequence >= e.Sequence { // perhaps a notice of a later commit came before this one was stored
 		s.heard = l.heard
+		if c.traces.byHash[e.Hash] == nil {
+			s.announcer = l.next.Commit.Hash
+		}
 		if s.pulled == nil {
 			s.pulled = cmp.Or(l.carrier, l.heard)
 		}

@@ -113,4 +113,24 @@ type Story struct {
 	Sequence  uint64         `json:"sequence"`
 	Hops      []Hop          `json:"hops"`
 	Discarded map[string]int `json:"discarded_notices"`
+	// Notices and Sources are those of the answering node, which keeps them only for its newest commits.
+	Notices []CommitNotice `json:"notices,omitempty"`
+	Sources []PullSource   `json:"sources,omitempty"` // the chosen one first; none unless it was pulled after a notice
+}
+
+// CommitNotice is one notice of a commit that a node has sent or received.
+type CommitNotice struct {
+	From      string   `json:"from"`
+	To        string   `json:"to"`
+	Checksum  string   `json:"checksum"`  // of the event
+	Exclude   []string `json:"exclude"`   // names of the nodes that To need not notify
+	Inline    bool     `json:"inline"`    // the commit travelled inside it
+	Discarded bool     `json:"discarded"` // To had the commit already; only To knows that
+	After     float64  `json:"after_ms"`  // since the node has the commit; negative for an earlier notice
+}
+
+// PullSource is a neighbor from which a node could have pulled a commit.
+type PullSource struct {
+	Node      string  `json:"node"`
+	Predicted float64 `json:"predicted_ms"` // how long the pull was expected to take
 }
