@@ -498,7 +498,10 @@ func (triangle) Stories(_ context.Context, hashes []storage.Hash) []any {
 		out[i] = fields{"hops": []fields{
 			{"node": "e1", "at": "2026-01-01T00:00:00Z"},
 			{"node": "e2", "heard_from": "e1", "pulled_from": "e1", "at": "2026-01-01T00:00:00.038Z"},
-		}, "discarded_notices": map[string]int{"e1": 2}}
+		}, "discarded_notices": map[string]int{"e1": 2}, "notices": []fields{
+			{"from": "e1", "to": "e2", "exclude": []string{"e1", "<e2>"}},
+			{"from": "e3", "to": "e1", "exclude": []string{"e1", "e3"}, "discarded": true},
+		}}
 	}
 	return out
 }
@@ -509,6 +512,7 @@ func TestMeshPage(t *testing.T) {
 	wantBody(t, w.get("/-/nodes"), "e2 is catching up", `<circle`, `class="edge slow"`, "e1 to e3: slow, 9.0 s", "&lt;host&gt;:1",
 		"Still needs 12 edits", "1.5 ms", "In sync, through e2", "4.0 s",
 		"<strong>e2</strong> got it from e1, after a notice from e1, 38 ms", "notices that came late: 2 of e1", `data-live="change`, "e3 runs another version of erwik")
+	wantBody(t, w.get("/-/nodes"), "Notice from e1 to e2. Exclusion list: e1, &lt;e2&gt;", "Late notice from e3 to e1, discarded. Exclusion list: e1, e3")
 	wantBody(t, w.get("/Page"), `<span data-spread="whole">on all 3 nodes</span>`, "1 node catching up")
 	if nodes := decode(t, w.get(api+"pages/Page"))["nodes"].(fields); nodes["ms"] != 38.0 {
 		t.Errorf("nodes %v", nodes)

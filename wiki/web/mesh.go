@@ -65,8 +65,9 @@ func (l *MeshLink) isWorse(other MeshLink) bool {
 // MeshSave is a save, and how it reached the nodes.
 type MeshSave struct {
 	Revision
-	Hops []MeshHop
-	Late string
+	Hops    []MeshHop
+	Notices []string // a sentence for each that this node has sent or received
+	Late    string
 }
 
 // MeshHop is one node's part in a save.

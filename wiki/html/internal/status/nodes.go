@@ -355,6 +355,7 @@ func (h *Nodes) meshSaves(r *http.Request, show *web.Mesh) error {
 			}
 			e.Hops = append(e.Hops, shown)
 		}
+		e.Notices = api.Map(stories[i].Notices, h.describeNotice)
 		var late []string
 		for _, from := range slices.Sorted(maps.Keys(stories[i].Discarded)) {
 			late = append(late, h.lang.T("%d of %s", stories[i].Discarded[from], from))
@@ -363,4 +364,13 @@ func (h *Nodes) meshSaves(r *http.Request, show *web.Mesh) error {
 		show.Events = append(show.Events, e)
 	}
 	return nil
+}
+
+// describeNotice returns the sentence about one notice of a commit, with its exclusion list.
+func (h *Nodes) describeNotice(n api.CommitNotice) string {
+	excluded := strings.Join(n.Exclude, ", ")
+	if n.Discarded {
+		return h.lang.T("Late notice from %s to %s, discarded. Exclusion list: %s", n.From, n.To, excluded)
+	}
+	return h.lang.T("Notice from %s to %s. Exclusion list: %s", n.From, n.To, excluded)
 }
