@@ -129,6 +129,7 @@ erwik network sites --data wiki
 erwik network pending --data wiki
 erwik network services --data wiki
 erwik network events
+erwik network events --format text
 erwik network ban e2 --data wiki
 erwik network bans --data wiki
 erwik network unban e2 --data wiki

@@ -1,10 +1,8 @@
 package meshcmd
 
 import (
-	"bufio"
 	"fmt"
 	"io"
-	"net/url"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -155,39 +153,6 @@ func printSites(w io.Writer, sites api.Sites) {
 		fmt.Fprintf(w, "%s → %s\t%s\t%s\n", l.From, l.To, "-", l.Out.Describe()) // only the receiver measures
 		fmt.Fprintf(w, "%s → %s\t%s\t%s\n", l.To, l.From, l.Rate(), l.In.Describe())
 	}
-}
-
-func (a app) networkEvents() *cobra.Command {
-	format := ""
-	c := a.AsClient(&cobra.Command{
-		Use: "events", Short: "Print events as they arrive, until Ctrl-C", Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			query := url.Values{}
-			if format != "" {
-				query.Set("format", format)
-			}
-			response, err := a.API().Open(c.Context(), apiclient.Request{Path: "/-/api/v1/events", Query: query})
-			if err != nil {
-				return err
-			}
-			defer response.Body.Close()
-			lines := bufio.NewScanner(response.Body)
-			lines.Buffer(nil, 1<<20)
-			for lines.Scan() {
-				if data, found := strings.CutPrefix(lines.Text(), "data: "); found {
-					fmt.Fprintln(a.Stdout, data)
-				} else if comment, found := strings.CutPrefix(lines.Text(), ": "); found && strings.Contains(comment, "dropped") {
-					fmt.Fprintln(a.Stderr, "erwik:", comment)
-				}
-			}
-			if err := lines.Err(); err != nil {
-				return fmt.Errorf("events of %s: %w", a.Node, err)
-			}
-			return fmt.Errorf("events of %s: stream ended", a.Node)
-		},
-	})
-	c.Flags().StringVar(&format, "format", "", "output format: json or erlang")
-	return c
 }
 
 func printInstances(w io.Writer, rows []api.InstanceStatus) {
