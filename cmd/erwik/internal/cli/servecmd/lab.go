@@ -21,10 +21,13 @@ func (a app) labCommand() *cobra.Command {
 	logLevel := ""
 	c := &cobra.Command{
 		Use: "lab", Short: "Run a mesh of nodes in one process and watch edits travel",
-		Long: `Start a mesh of nodes in one process, save pages on e1, and show how each save
-travels. --throttle slows down a link, or a line that all links between two groups of
-nodes share. --delay adds a round trip, half of it in each direction, and leaves the
-speed as it is. The lab needs no root, and leaves no files.
+		Long: `Start a mesh of nodes in one process, and save pages on e1. The lab prints the nodes
+as they join, the routing table of e1, and each notice and pull of the first save. From
+the third save on, it prints only a way that has changed.
+
+--throttle slows down a link, or a line that all links between two groups of nodes
+share. --delay adds a round trip, half of it in each direction, and leaves the speed as
+it is. The lab needs no root, and leaves no files.
 
 With --keep, the nodes run until Ctrl-C. Control them from another terminal:
 erwik lab cut e1-e3, mend e1-e3, kill e2, start e2, list.`,
@@ -87,7 +90,7 @@ func (a app) labControls() []*cobra.Command {
 	return []*cobra.Command{
 		control("cut", "LINK", "Cut a link of the running lab"),
 		control("mend", "LINK", "Mend a link that was cut"),
-		control("kill", "NODE", "Kill a node"),
+		control("kill", "NODE", "Kill a node, and show dead_neighbor and the new routes"),
 		control("start", "NODE", "Start a node that was killed"),
 		list,
 	}

@@ -59,7 +59,9 @@ func (l *lab) command(w http.ResponseWriter, r *http.Request) {
 			wire.setCut(verb == "cut")
 		}
 	case "kill":
-		err = l.kill(what)
+		if err = l.killAndShow(r.Context(), flushed{w}, what); err == nil {
+			return
+		}
 	case "start":
 		err = l.start(what)
 	case "list":
@@ -78,9 +80,20 @@ func (l *lab) command(w http.ResponseWriter, r *http.Request) {
 	l.list(w)
 }
 
+// flushed sends each write at once, so that the other terminal shows what a command waits for.
+type flushed struct{ w http.ResponseWriter }
+
+func (f flushed) Write(p []byte) (int, error) {
+	n, err := f.w.Write(p)
+	if err != nil {
+		return n, err
+	}
+	return n, http.NewResponseController(f.w).Flush()
+}
+
 // Ask sends a command to the running lab, and prints the answer.
 func Ask(ctx context.Context, out io.Writer, verb, what string) error {
-	client := &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{
+	client := &http.Client{Timeout: deathPatience + 30*time.Second, Transport: &http.Transport{
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 			return (&net.Dialer{}).DialContext(ctx, "unix", labSocket())
 		},
@@ -96,13 +109,14 @@ func Ask(ctx context.Context, out io.Writer, verb, what string) error {
 		return fmt.Errorf("no lab is running (%w). Start one: erwik lab --keep", err)
 	}
 	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, 1<<20))
+	body := io.LimitReader(answer.Body, 1<<20)
+	if answer.StatusCode == http.StatusOK {
+		_, err = io.Copy(out, body)
+		return err
+	}
+	text, err := io.ReadAll(body)
 	if err != nil {
 		return fmt.Errorf("read answer of the lab: %w", err)
 	}
-	if answer.StatusCode != http.StatusOK {
-		return errors.New(strings.TrimSpace(string(text)))
-	}
-	_, err = out.Write(text)
-	return err
+	return errors.New(strings.TrimSpace(string(text)))
 }

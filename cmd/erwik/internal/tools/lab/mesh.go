@@ -160,9 +160,53 @@ func (l *lab) close() error {
 	return errors.Join(err, os.RemoveAll(l.dir))
 }
 
+// story returns how a commit has reached the node. A node that was killed is nil.
 func (n *labNode) story(h storage.Hash) (s api.Story, found bool) {
+	if n == nil {
+		return s, false
+	}
 	s, found = n.Member().Topology().Story(h)
 	return s, found && len(s.Hops) > 0
+}
+
+// quietTime is longer than a node waits before it answers, or sends what it has gathered.
+const quietTime = 300 * time.Millisecond
+
+// isQuiet reports whether all throttled links are idle.
+func (l *lab) isQuiet() bool {
+	for _, w := range l.wires {
+		if !w.idleFor(quietTime) {
+			return false
+		}
+	}
+	return true
+}
+
+// allHave reports whether all running nodes have a commit.
+func (l *lab) allHave(h storage.Hash) bool {
+	return !slices.ContainsFunc(l.running(), func(name string) bool {
+		_, found := l.get(name).story(h)
+		return !found
+	})
+}
+
+// allNoticesArrived reports whether the first node has no notice left to send, and those of a commit have arrived.
+func (l *lab) allNoticesArrived(h storage.Hash) bool {
+	origin := l.get(l.names[0])
+	if origin == nil {
+		return true
+	}
+	if slices.ContainsFunc(origin.Member().Topology().Pending(), func(p api.Pending) bool { return strings.HasPrefix(p.What, "notice of ") }) {
+		return false
+	}
+	story, _ := origin.story(h)
+	for _, sent := range story.Notices {
+		theirs, found := l.get(sent.To).story(h)
+		if found && !slices.ContainsFunc(theirs.Notices, func(n api.CommitNotice) bool { return n.From == sent.From }) {
+			return false
+		}
+	}
+	return true
 }
 
 // missing names a node or link that is not up yet. It returns "" if all are up.

@@ -2,6 +2,7 @@ package lab
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -16,27 +18,14 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// labReport saves pages, and prints the route of each.
+// labReport saves pages. It prints all that happens to the first, and of later ones what differs.
 type labReport struct {
-	o     *Options
-	lab   *lab
-	saves []labSave
-	took  map[string][]time.Duration // node → time from the save to the copy
-}
-
-type labSave struct {
-	Page   string       `json:"page"`
-	Commit storage.Hash `json:"commit"`
-	Saved  time.Time    `json:"saved"`
-	Nodes  []labArrival `json:"nodes"`
-}
-
-// labArrival is the arrival of a save at one node.
-type labArrival struct {
-	Node       string  `json:"node"`
-	HeardFrom  string  `json:"heard_from,omitempty"`
-	PulledFrom string  `json:"pulled_from,omitempty"`
-	After      float64 `json:"ms"`
+	o      *Options
+	lab    *lab
+	events []labEvent // of the start
+	saves  []storage.Hash
+	took   map[string][]time.Duration // node → time from the save to the copy
+	ways   map[string]string          // node → how the previous save came
 }
 
 const (
@@ -46,92 +35,145 @@ const (
 	linePatience = 45 * time.Second
 	// patientRoundTrips of the longest delay are added to both: a first pull needs a connection and its handshake.
 	patientRoundTrips = 10
-	// labLate bounds the wait for late notices at the end.
+	// labLate bounds the wait for late notices, after the first save and at the end.
 	labLate = 15 * time.Second
+	// labIdle bounds the wait for idle links before the first save.
+	labIdle = 30 * time.Second
+	// slowRoute is the cost in milliseconds from which a pull would outlast the patience.
+	slowRoute = 500
+	// briefAfter is how many saves are printed whatever their way.
+	briefAfter = 2
 )
 
-func (r *labReport) run(ctx context.Context, o *Options) error {
-	r.took = make(map[string][]time.Duration)
+func (r *labReport) run(ctx context.Context) error {
+	r.took, r.ways = map[string][]time.Duration{}, map[string]string{}
+	if r.o.Saves > 0 && !r.lab.isQuiet() {
+		// A new link is busy with records and tests. A notice would wait behind them until nobody needs it, and never leave.
+		r.o.printf("waiting until the slow link is idle …\n")
+		poll(ctx, labIdle, r.lab.isQuiet)
+	}
 	tick := time.NewTimer(0)
 	defer tick.Stop()
-	for i := range o.Saves {
+	for i := range r.o.Saves {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
 			return nil
 		}
-		tick.Reset(o.Every)
-		if r.lab.get(r.lab.names[0]) == nil {
-			return fmt.Errorf("save on %s: the node was killed", r.lab.names[0])
+		tick.Reset(r.o.Every)
+		if i == briefAfter {
+			r.o.printf("%s, shown only where the way changes …\n", words.Count(r.o.Saves-i, "more save"))
 		}
-		path := fmt.Sprintf("Scene-%d", i+1)
-		begin := time.Now()
-		h, err := saveOn(ctx, r.lab.address(r.lab.names[0]), path, fmt.Sprintf("# Scene %d\n\nSaved on e1 at %s.\n", i+1, begin.UTC().Format(time.RFC3339)))
-		if err != nil {
+		if err := r.save(ctx, i+1); err != nil {
 			return err
 		}
-		r.watch(ctx, labSave{Page: path, Commit: h, Saved: begin}, time.Since(begin))
 	}
 	r.sum(ctx)
 	return nil
 }
 
-// watch waits until all nodes have a save, and prints its route.
-func (r *labReport) watch(ctx context.Context, s labSave, answered time.Duration) {
-	arrived := map[string]labArrival{}
-	poll := time.NewTicker(2 * time.Millisecond)
-	defer poll.Stop()
-	var origin time.Time
+// save saves the page of a scene on the first node, waits until all nodes have it, and prints its way.
+func (r *labReport) save(ctx context.Context, scene int) error {
+	name := r.lab.names[0]
+	origin := r.lab.get(name)
+	if origin == nil {
+		return fmt.Errorf("save on %s: the node was killed", name)
+	}
+	s := labSave{Page: fmt.Sprintf("Scene-%d", scene), Saved: time.Now()}
+	text := fmt.Sprintf("# Scene %d\n\nSaved on %s at %s.\n", scene, name, s.Saved.UTC().Format(time.RFC3339))
+	if scene == 1 {
+		s.Events, s.Routes = r.events, origin.Member().Topology().Routes()
+		if !slices.ContainsFunc(s.Routes, func(r api.Route) bool { return r.Cost >= slowRoute }) {
+			text += ballast()
+		}
+	}
+	var err error
+	if s.Commit, err = saveOn(ctx, r.lab.address(name), s.Page, text); err != nil {
+		return err
+	}
+	answered := time.Since(s.Saved)
+	poll(ctx, r.patience(), func() bool { return r.lab.allHave(s.Commit) })
+	if scene == 1 {
+		poll(ctx, labLate, func() bool { return r.lab.allNoticesArrived(s.Commit) })
+	}
+	r.collect(&s, origin)
+	r.print(&s, scene, answered)
+	return nil
+}
+
+// ballast returns text that does not fit into a notice, even if it is compressed. So the nodes must pull.
+func ballast() string {
+	var text strings.Builder
+	text.WriteString("\nThese random lines make the page too long to travel inside its notice.\n\n")
+	for text.Len() < 3*mesh.MaxContent {
+		text.WriteString("    " + rand.Text() + "\n")
+	}
+	return text.String()
+}
+
+// patience bounds the wait for one save.
+func (r *labReport) patience() time.Duration {
 	patience := labPatience
 	if len(r.lab.lines) > 0 {
 		patience = linePatience
 	}
-	patience += patientRoundTrips * r.lab.longestDelay()
-	for end := time.Now().Add(patience); ; {
-		running := r.lab.running()
-		for _, name := range running {
-			n := r.lab.get(name)
-			if _, done := arrived[name]; done || n == nil {
-				continue
-			}
-			story, found := n.story(s.Commit)
-			if !found {
-				continue
-			}
-			hop := story.Hops[0]
-			if name == r.lab.names[0] {
-				origin = hop.At
-			}
-			arrived[name] = labArrival{Node: name, HeardFrom: hop.HeardFrom, PulledFrom: hop.PulledFrom, After: float64(hop.At.Sub(origin).Microseconds()) / 1000}
+	return patience + patientRoundTrips*r.lab.longestDelay()
+}
+
+// poll waits until done reports true, for at most a limit.
+func poll(ctx context.Context, limit time.Duration, done func() bool) {
+	end := time.Now().Add(limit)
+	for !done() && time.Now().Before(end) {
+		if !task.Sleep(ctx, 10*time.Millisecond) {
+			return
 		}
-		if len(arrived) >= len(running) || time.Now().After(end) || ctx.Err() != nil {
-			break
-		}
-		<-poll.C
+	}
+}
+
+// collect asks the nodes how a save has reached them.
+func (r *labReport) collect(s *labSave, origin *labNode) {
+	stored := s.Saved
+	if story, found := origin.story(s.Commit); found {
+		stored = story.Hops[0].At
 	}
 	for _, name := range r.lab.names[1:] {
-		if t, found := arrived[name]; found {
-			r.took[name] = append(r.took[name], time.Duration(t.After*float64(time.Millisecond)))
-			s.Nodes = append(s.Nodes, t)
+		if story, found := r.lab.get(name).story(s.Commit); found {
+			s.add(story, stored)
 		}
 	}
-	r.saves = append(r.saves, s)
+	for _, a := range s.Nodes {
+		r.took[a.Node] = append(r.took[a.Node], duration(a.After))
+	}
+	r.saves = append(r.saves, s.Commit)
+}
+
+func (r *labReport) print(s *labSave, scene int, answered time.Duration) {
 	if r.o.JSON {
-		text, err := json.Marshal(s)
-		if err == nil {
+		if text, err := json.Marshal(s); err == nil {
 			fmt.Fprintf(r.o.Out, "%s\n", text)
 		}
 		return
 	}
-	slices.SortStableFunc(s.Nodes, func(a, b labArrival) int { return int(1000 * (a.After - b.After)) })
-	r.o.printf("%-9s saved on %s, answered after %.1f ms\n", s.Page, r.lab.names[0], float64(answered.Microseconds())/1000)
-	for _, t := range s.Nodes {
-		r.o.printf("          %s  %6.1f ms  notified by %s, pulled from %s\n", t.Node, t.After, words.OrDash(t.HeardFrom), words.OrDash(t.PulledFrom))
-	}
-	for _, name := range r.lab.names[1:] {
-		if _, found := arrived[name]; !found {
-			r.o.printf("          %s  missing after %s\n", name, patience)
+	var steps []step
+	for _, a := range s.Nodes {
+		if scene <= briefAfter || a.way() != r.ways[a.Node] {
+			steps = append(steps, step{a.Node, a.After, a.way()})
 		}
+		r.ways[a.Node] = a.way()
+	}
+	if scene == 1 {
+		steps = s.steps(r.lab.names)
+		r.o.printf("\n")
+	}
+	lines := api.Map(byTime(steps), step.String)
+	for _, name := range r.lab.names[1:] {
+		if !slices.ContainsFunc(s.Nodes, func(a labArrival) bool { return a.Node == name }) {
+			lines = append(lines, fmt.Sprintf("  %s  missing after %s", name, r.patience()))
+			delete(r.ways, name)
+		}
+	}
+	if len(lines) > 0 {
+		r.o.printf("%s saved on %s, answered after %.1f ms\n%s\n", s.Page, r.lab.names[0], millis(answered), strings.Join(lines, "\n"))
 	}
 }
 
@@ -143,8 +185,8 @@ func (r *labReport) sum(ctx context.Context) {
 	discarded := func() (lines []string, total int) {
 		for _, name := range r.lab.running() {
 			from := map[string]int{}
-			for _, s := range r.saves {
-				story, _ := r.lab.get(name).story(s.Commit)
+			for _, commit := range r.saves {
+				story, _ := r.lab.get(name).story(commit)
 				for sender, times := range story.Discarded {
 					from[sender] += times
 					total += times
@@ -152,7 +194,7 @@ func (r *labReport) sum(ctx context.Context) {
 			}
 			senders := make([]string, 0, len(from))
 			for sender, times := range from {
-				senders = append(senders, fmt.Sprintf("%d of %s", times, sender))
+				senders = append(senders, words.Count(times, "late notice")+" of "+sender)
 			}
 			slices.Sort(senders)
 			if len(senders) > 0 {
@@ -166,7 +208,7 @@ func (r *labReport) sum(ctx context.Context) {
 		slow = slow || w.speed() > 0 && !w.isCut()
 	}
 	if slow {
-		r.o.printf("\nwaiting for late notices on the slow link …\n")
+		r.o.printf("waiting for late notices on the slow link …\n")
 	}
 	task.Sleep(ctx, r.lab.longestDelay()) // notices may be under way
 	_, last := discarded()
@@ -186,7 +228,7 @@ func (r *labReport) sum(ctx context.Context) {
 			r.o.printf("  %s has none of them\n", name)
 			continue
 		}
-		r.o.printf("  %s has %d, median %.1f ms, slowest %.1f ms\n", name, len(took), float64(mid.Microseconds())/1000, float64(took[len(took)-1].Microseconds())/1000)
+		r.o.printf("  %s has %d, median %.1f ms, slowest %.1f ms\n", name, len(took), millis(mid), millis(took[len(took)-1]))
 	}
 	for _, line := range lines {
 		r.o.printf("  %s\n", line)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/events"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -75,53 +76,92 @@ func Run(ctx context.Context, o *Options) (err error) {
 	} else {
 		defer closeControl()
 	}
-	if err := o.labUp(ctx, l); err != nil {
+	joins, err := o.labUp(ctx, l)
+	if err != nil {
 		return err
 	}
-	story := &labReport{o: o, lab: l}
-	if err := story.run(ctx, o); err != nil {
+	if !o.JSON {
+		l.printRoutes(o.Out, l.names[0])
+	}
+	report := &labReport{o: o, lab: l, events: joins}
+	if err := report.run(ctx); err != nil {
 		return err
 	}
-	if o.Keep {
-		o.printf("\nThe nodes keep running until Ctrl-C. From another terminal: erwik lab cut e1-e2, mend e1-e2, kill e2, start e2, list.\n")
-		o.printf("To deploy a service: erwik run SOURCE --data %s\n", words.Quote(filepath.Join(dir, l.names[0])))
-		if !o.JSON {
-			l.list(o.Out)
-		}
-		<-ctx.Done()
+	if !o.Keep {
+		o.printf("To see dead_neighbor and new routes, add --keep, and run in another terminal: erwik lab kill e2\n")
+		return nil
 	}
+	o.printf("\nThe nodes keep running until Ctrl-C. From another terminal: erwik lab cut e1-e2, mend e1-e2, kill e2, start e2, list.\n")
+	o.printf("To follow the events: erwik network events --format text --node http://%s\n", l.address(l.names[0]))
+	o.printf("To deploy a service: erwik run SOURCE --data %s\n", words.Quote(filepath.Join(dir, l.names[0])))
+	if !o.JSON {
+		l.list(o.Out)
+	}
+	<-ctx.Done()
 	return nil
 }
 
 // labUpTime bounds each wait at the start of the mesh. The handshake of a slow link takes 13 s.
 const labUpTime = 2 * time.Minute
 
-// labUp starts all nodes, and waits for all links.
-func (o *Options) labUp(ctx context.Context, l *lab) error {
+// labUp starts all nodes, and waits for all links. It returns the events in which the first node has reported the others.
+func (o *Options) labUp(ctx context.Context, l *lab) (joins []labEvent, err error) {
 	begin := time.Now()
-	for i, name := range l.names {
-		if i > 0 && l.hasSites() { // else the nodes of a far site would found a wiki of their own
-			if err := awaitNothingMissing(ctx, l.get(l.sponsor(i)).missingJoin); err != nil {
-				return err
-			}
+	if err := o.start(ctx, l, 0); err != nil {
+		return nil, err
+	}
+	seen, stop, err := l.watchNeighbors(ctx, l.names[0], events.TypeNewNeighbor)
+	if err != nil {
+		return nil, err
+	}
+	defer stop()
+	showJoins := func() {
+		for range len(seen) {
+			e := <-seen
+			joins = append(joins, e)
+			o.printf("%s\n", e)
 		}
-		if err := l.start(name); err != nil {
-			return err
+	}
+	for i := 1; i < len(l.names); i++ {
+		if err := o.start(ctx, l, i); err != nil {
+			return nil, err
 		}
-		o.printf("%s serves http://%s\n", name, l.address(name))
 	}
 	if len(o.Throttle) > 0 || len(o.Delay) > 0 {
 		o.printf("waiting for the links; a slow one needs some seconds …\n")
 	}
-	if err := awaitNothingMissing(ctx, l.missing); err != nil {
-		return err
+	err = awaitNothingMissing(ctx, func() string {
+		showJoins()
+		return l.missing()
+	})
+	if err != nil {
+		return nil, err
 	}
 	took := time.Since(begin).Round(10 * time.Millisecond)
+	poll(ctx, labPatience, func() bool { // the last event may still be on its way here
+		showJoins()
+		return len(joins) >= len(l.names)-1
+	})
 	if l.hasSites() {
-		o.printf("all nodes reach each other after %s\n\n", took)
+		o.printf("all nodes reach each other after %s\n", took)
 	} else {
-		o.printf("all links are up after %s\n\n", took)
+		o.printf("all links are up after %s\n", took)
 	}
+	return joins, nil
+}
+
+// start starts node i, and prints its address.
+func (o *Options) start(ctx context.Context, l *lab, i int) error {
+	if i > 0 && l.hasSites() { // else the nodes of a far site would found a wiki of their own
+		if err := awaitNothingMissing(ctx, l.get(l.sponsor(i)).missingJoin); err != nil {
+			return err
+		}
+	}
+	name := l.names[i]
+	if err := l.start(name); err != nil {
+		return err
+	}
+	o.printf("%s serves http://%s\n", name, l.address(name))
 	return nil
 }
 

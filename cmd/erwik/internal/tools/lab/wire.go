@@ -126,6 +126,14 @@ func (w *wire) reserve(node, n int) time.Duration {
 	return w.idle[node].Sub(now)
 }
 
+// idleFor reports whether a throttled wire has carried nothing for a while. Other wires, and those of a line, keep no
+// account of that, and always count as idle.
+func (w *wire) idleFor(d time.Duration) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return time.Since(w.idle[0]) >= d && time.Since(w.idle[1]) >= d
+}
+
 // wireConn is a connection through a wire.
 type wireConn struct {
 	net.Conn
