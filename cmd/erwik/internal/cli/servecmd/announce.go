@@ -12,7 +12,6 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
 	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 )
@@ -20,20 +19,52 @@ import (
 // copyLineEvery is how often a terminal is shown the progress of a node that copies the wiki from its neighbors.
 const copyLineEvery = 2 * time.Second
 
-// showCopies keeps one line of the terminal up to date while the node copies the wiki from its neighbors. The copying
-// callback returns the progress, or nil while no copy runs. showCopies returns when ctx ends.
-func (a app) showCopies(ctx context.Context, copying func() *api.Copy) {
+// showCopies keeps one line of the terminal up to date while the node n copies the wiki from its neighbors. If joins is
+// set, it also says once through whom the node has joined. showCopies returns when ctx ends.
+func (a app) showCopies(ctx context.Context, n *node.Node, joins bool) {
 	const clearLine = "\r\x1b[K"
+	show := func(line, end string) {
+		fmt.Fprint(cli.Verbatim(a.Stdout), clearLine, strings.Map(cli.Visible, line), end)
+	}
 	shown := false
 	for task.Sleep(ctx, copyLineEvery) {
-		c := copying()
-		if c != nil {
-			fmt.Fprint(cli.Verbatim(a.Stdout), clearLine, strings.Map(cli.Visible, cli.CopyLine(c)), "\r") // a log line overwrites it
-		} else if shown {
-			fmt.Fprintln(cli.Verbatim(a.Stdout), clearLine+"the copy is complete")
+		c := n.Member().Copying()
+		joined := ""
+		if joins && c == nil {
+			joined = joinedLine(n)
+		}
+		switch {
+		case c != nil:
+			show(cli.CopyLine(c), "\r") // a log line overwrites it
+		case joined != "":
+			show(joined, "\n")
+			joins = false
+		case shown:
+			show("the copy is complete", "\n")
 		}
 		shown = c != nil
 	}
+}
+
+// joinedLine says through whom the node n has joined, and what it has. It returns "" until the node has caught up with
+// its neighbors, and for a node that nobody has admitted.
+func joinedLine(n *node.Node) string {
+	sponsor := n.Store().Sponsor(n.Store().Node())
+	if sponsor.IsZero() || !n.Member().CaughtUp() {
+		return ""
+	}
+	name := sponsor.Short()
+	for _, other := range n.Member().Topology().Nodes() {
+		if other.ID == sponsor.String() {
+			name = other.Name
+		}
+	}
+	stats := n.Store().Stats()
+	line := fmt.Sprintf("Joined:      through %s, with a copy of %s and %s", name, words.Count(stats.Pages, "page"), words.Count(stats.Files, "file"))
+	if stats.Incomplete > 0 {
+		line += "; the content of some files is still missing"
+	}
+	return line
 }
 
 // logLacks writes to log which optional parts this binary was built without, such as the visual editor, and how to get

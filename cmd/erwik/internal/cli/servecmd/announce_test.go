@@ -2,10 +2,15 @@ package servecmd
 
 import (
 	"net"
+	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestSummary: on a terminal, serve prints the URL, the data directory and who can edit.
@@ -40,5 +45,40 @@ func TestServesOthers(t *testing.T) {
 		if !servesOthers(&settings{Config: cfg}, loopback) {
 			t.Errorf("a node with %s serves no others", flag)
 		}
+	}
+}
+
+// TestJoinedLine: a node that has joined names its sponsor, and counts what it has copied. The founder says nothing.
+func TestJoinedLine(t *testing.T) {
+	secret := cluster.NewSecret()
+	start := func(name string, join ...string) *node.Node {
+		n, err := node.Start(node.Config{Listen: "127.0.0.1:0", Data: t.TempDir(), Name: name, Secret: secret, Join: join})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() {
+			if err := n.Close(); err != nil {
+				t.Error(err)
+			}
+		})
+		return n
+	}
+	founder := start("elm")
+	text := "Hello\n"
+	client := &apiclient.Client{URL: "http://" + founder.Addr().String()}
+	if _, _, err := apiclient.Send[api.Saved](t.Context(), client, http.MethodPut, "pages/Hello", api.SaveRequest{Text: &text}); err != nil {
+		t.Fatal(err)
+	}
+	joined := start("oak", founder.Addr().String())
+	line := ""
+	timing.Until(t, "the join", func() bool {
+		line = joinedLine(joined)
+		return line != ""
+	})
+	if want := "Joined:      through elm, with a copy of 1 page and 0 files"; line != want {
+		t.Errorf("got %q, want %q", line, want)
+	}
+	if line := joinedLine(founder); line != "" {
+		t.Errorf("the founder says %q", line)
 	}
 }

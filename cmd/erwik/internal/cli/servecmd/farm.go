@@ -43,7 +43,7 @@ func (a app) farmAdd() *cobra.Command {
 	quota := f.String("quota", "1GiB", "limit of its data directory")
 	f.StringVar(&s.Owner, "owner", "", "account that pays for it at the farm's --ledger")
 	f.StringVar(&s.MeshListen, "mesh-listen", "", "address of its own, on which it listens for other nodes")
-	f.StringVar(&s.Join, "join", "", "HOST:PORT of a node that it joins")
+	f.StringVar(&s.Join, "join", "", "HOST:PORT of a node that it joins; HOST alone means port 8000")
 	f.StringVar(&s.Token, "token", "", "join token of that node")
 	return a.onFarm(c, func(dir farm.Dir, host string) error {
 		if s.Host, s.Quota = host, words.ParseSize(*quota); s.Quota == 0 {

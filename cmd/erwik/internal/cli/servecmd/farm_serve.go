@@ -23,6 +23,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/cmd/erwik/internal/tools/farm"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
@@ -121,7 +122,8 @@ func wikiSettings(job farm.Job) *settings {
 	s.flags(pflag.NewFlagSet("", pflag.ContinueOnError))
 	s.Name, _, _ = strings.Cut(job.Host, ".")
 	s.Data, s.Listen = job.Data, cmp.Or(job.MeshListen, "127.0.0.1:0")
-	s.Join, s.Token, s.logLevel, s.logHost = strings.Fields(job.Join), job.Token, "warn", job.Host
+	s.Join = api.Map(strings.Fields(job.Join), withDefaultPort)
+	s.Token, s.logLevel, s.logHost = job.Token, "warn", job.Host
 	s.SearchDocuments = job.SearchDocuments
 	s.InFarm(job.Host, job.Secret, uint64(job.Quota))
 	return s

@@ -162,7 +162,7 @@ func (a app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, signa
 	ready := make(chan struct{})
 	if onTerminal {
 		progress := task.NewGroup(ctx)
-		progress.Go(func(ctx context.Context) { a.showCopies(ctx, n.Member().Copying) })
+		progress.Go(func(ctx context.Context) { a.showCopies(ctx, n, starts == 0 && len(s.Join) > 0) })
 		defer progress.Close()
 	} else {
 		go a.announce(n, ready, readyOnce)

@@ -2,6 +2,8 @@ package servecmd
 
 import (
 	"fmt"
+	"net"
+	"net/netip"
 	"os/user"
 	"strings"
 
@@ -11,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/cli"
 	"github.com/erwik/erwik/cmd/erwik/internal/node"
+	"github.com/erwik/erwik/internal/api"
 )
 
 // settings holds all that "erwik serve" is told: the configuration of the node, the files from which settings and
@@ -80,10 +83,26 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 			return cli.Usage(fmt.Errorf("--%s needs --backup-dir", name))
 		}
 	}
+	s.Join = api.Map(s.Join, withDefaultPort)
 	if err := s.Check(); err != nil {
 		return cli.Usage(err)
 	}
 	s.SecretFiles = s.secretFiles()
 	s.Launch = s.launch(c.Flags(), getenv)
 	return s.secrets(getenv, file)
+}
+
+// defaultPort is where a node listens without --listen.
+const defaultPort = "8000"
+
+// withDefaultPort completes an address of --join that is only a host. Anything else stays as it was typed, also a lone
+// number, which is meant as a port.
+func withDefaultPort(address string) string {
+	if ip, err := netip.ParseAddr(strings.Trim(address, "[]")); err == nil {
+		return net.JoinHostPort(ip.String(), defaultPort)
+	}
+	if strings.ContainsAny(address, ":/[] ") || strings.Trim(address, "0123456789") == "" {
+		return address
+	}
+	return net.JoinHostPort(address, defaultPort)
 }

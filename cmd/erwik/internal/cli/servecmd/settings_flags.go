@@ -61,7 +61,7 @@ func (s *settings) backupFlags(f *pflag.FlagSet) {
 
 func (s *settings) meshFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.Name, "name", "", "name of this node in the mesh (default: name of the machine)")
-	f.StringArrayVar(&s.Join, "join", nil, "HOST:PORT of a node whose mesh this one joins; repeatable; harmless after the join")
+	f.StringArrayVar(&s.Join, "join", nil, "HOST:PORT of a node whose mesh this one joins; HOST alone means port 8000; repeatable; harmless after the join")
 	f.StringVar(&s.Token, "token", "", "join token that \"erwik token\" printed on the node of --join")
 	f.StringVar(&s.tokenFile, "token-file", "", "file with the join token, or the code for --join-carried; keeps it out of the process list")
 	f.StringVar(&s.secretFile, "secret-file", "", "file with a secret that all nodes share, so that they need no join tokens (or set ERWIK_SECRET)")

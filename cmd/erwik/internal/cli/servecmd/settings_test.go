@@ -34,3 +34,14 @@ func TestValuesInFile(t *testing.T) {
 		}
 	}
 }
+
+func TestWithDefaultPort(t *testing.T) {
+	for typed, want := range map[string]string{
+		"e1": "e1:8000", "wiki.example": "wiki.example:8000", "10.0.0.1": "10.0.0.1:8000", "::1": "[::1]:8000", "[::1]": "[::1]:8000",
+		"e1:8001": "e1:8001", "[::1]:8001": "[::1]:8001", "": "", "8001": "8001", "e1:": "e1:", "http://e1": "http://e1", "a b": "a b",
+	} {
+		if got := withDefaultPort(typed); got != want {
+			t.Errorf("%q becomes %q, want %q", typed, got, want)
+		}
+	}
+}
