@@ -196,7 +196,7 @@ func TestWrongUse(t *testing.T) {
 		`--listen ":99999"`:               serve("--listen", ":99999"),
 		`--advertise "e1:0"`:              serve("--advertise", "e1:0"),
 		`--join "http://127.0.0.1:19001"`: serve("--join", "http://127.0.0.1:19001"),
-		`--join "127.0.0.1"`:              serve("--join", "127.0.0.1"),
+		`--join "8000"`:                   serve("--join", "8000"),
 		`--join ""`:                       serve("--join", ""),
 		"--tls-cert needs --tls-key":      serve("--tls-cert", "cert.pem"),
 		"--acme needs --url":              serve("--acme", "--url", "http://wiki.test"),
