@@ -25,6 +25,8 @@ type node struct {
 	pages *page.Service
 	// mergesOtherwise makes it stand for another release, whose merges order the ends of lists in their own way.
 	mergesOtherwise bool
+	// carriesFor are the other nodes whose edits it carries after a rename. No real node does that.
+	carriesFor []*node
 }
 
 func check(t *testing.T, err error) {
@@ -145,7 +147,9 @@ func (n *node) rename() {
 func (n *node) reconcile() (commits int) {
 	before := n.LastArrival()
 	for _, name := range []page.Name{"P", "Q"} {
-		check(n.t, n.pages.CarryEdits(n.t.Context(), name, n.Node()))
+		for _, writer := range append([]*node{n}, n.carriesFor...) {
+			check(n.t, n.pages.CarryEdits(n.t.Context(), name, writer.Node()))
+		}
 		_, err := n.pages.MergeHeads(n.t.Context(), name)
 		check(n.t, err)
 	}

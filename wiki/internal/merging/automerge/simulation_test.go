@@ -26,6 +26,7 @@ type scenario struct {
 	nodes, pages int
 	unequal      bool // neighboring nodes merge differently
 	renames      bool // in the middle of the busy rounds
+	allCarry     bool // each node carries all edits that have missed the rename
 	deletes      bool // after them, while the other nodes merge
 	rightPercent int  // of the reads, at least
 	wrongReads   int  // without a warning, at most; docs/internals/merge.md admits them
@@ -57,7 +58,26 @@ func TestSimulatedMeetings(t *testing.T) {
 	}
 }
 
-type tally struct{ edits, commits, reads, right, conflicts, warned, wrong, endsRight int }
+// TestSimulatedCarriers keeps the reason why an edit that has missed a rename waits for its own node. If it fails, any
+// node may carry.
+//
+//suite:heavy
+func TestSimulatedCarriers(t *testing.T) {
+	doubled := func(allCarry bool) int {
+		var got tally
+		s := scenario{nodes: 3, pages: testsize.Pick(t, 8, 100), unequal: true, renames: true, allCarry: allCarry}
+		for seed := range s.pages {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) { newWorld(t, s, seed, &got).run() })
+		}
+		t.Logf("all carry: %v; %d pages: %+v", allCarry, s.pages, got)
+		return got.doubled
+	}
+	if own, all := doubled(false), doubled(true); all <= own {
+		t.Errorf("%d reads have a doubled item if all nodes carry, and %d if only the writer's does; want more", all, own)
+	}
+}
+
+type tally struct{ edits, commits, reads, right, conflicts, warned, wrong, doubled, endsRight int }
 
 type field int
 
@@ -139,6 +159,9 @@ func newWorld(t *testing.T, s scenario, seed int, got *tally) *world {
 	w.mesh = newMesh(t, s.nodes, first.text(""))
 	for _, n := range w.mesh {
 		n.mergesOtherwise = s.unequal
+		if s.allCarry {
+			n.carriesFor = w.mesh
+		}
 		w.facts = append(w.facts, maps.Clone(first))
 	}
 	return w
@@ -228,6 +251,9 @@ func (w *world) meet(nodes ...*node) {
 
 func (w *world) judge(n *node) {
 	w.tally.reads++
+	if w.doublesAnItem(current(n)) {
+		w.tally.doubled++
+	}
 	switch p := current(n); {
 	case w.facts[n.id].agreeWith(p):
 		w.tally.right++
@@ -239,6 +265,15 @@ func (w *world) judge(n *node) {
 		w.tally.wrong++
 		w.t.Logf("%s shows %d heads without a warning as\n%s\nwant\n%s", n.Name(), len(p.Heads), p.Text, w.facts[n.id].text(string(p.Text)))
 	}
+}
+
+func (w *world) doublesAnItem(p *page.Page) bool {
+	for item := range w.items {
+		if p.Clean() && strings.Count(string(p.Text), "buy "+nameOf(item)+",") > 1 {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *world) judgeEnd(n *node) {
