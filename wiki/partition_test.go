@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -159,4 +160,36 @@ func TestUploadsOfOneNameBothSurvive(t *testing.T) {
 			return fmt.Sprint(state, ", conflicts ", w.values("conflicts", "path"))
 		})
 	}
+}
+
+// TestEditWaitsAtTheOldName: its node does not hear of the rename, so both names say so until somebody resolves it.
+func TestEditWaitsAtTheOldName(t *testing.T) {
+	const lacks = "lacks an edit that was made under its old name"
+	town, village := twoWorlds(t)
+	town.write("Order", "beans\n")
+	village.pullFrom(town)
+	town.rename("Order", "Seeds")
+	wantStatus(t, town.get("/Seeds"), 200) // so that the view is cached
+	village.write("Order", "beans\n\nmillet\n")
+	town.pullFrom(village)
+	town.awaitBody("/Seeds", lacks)
+	town.rename("Seeds", "Seed")
+	town.awaitBody("/Seed", lacks)
+	wantBody(t, town.get("/Order"), "This page is now “Seed”. An edit has missed the rename.")
+	for _, name := range []string{"Order", "Seed"} {
+		if got := town.get(api + "pages/" + name).Header().Get("Erwik-Warning"); !strings.Contains(got, "Seed waits at its old name Order") {
+			t.Errorf("%s has the warning %q", name, got)
+		}
+	}
+
+	editor := town.get("/Order?edit")
+	wantBody(t, editor, "Saving merges the text below into it.")
+	base := regexp.MustCompile(`name="base" value="([^"]*)"`).FindStringSubmatch(editor.Body.String())[1]
+	saved := town.form("/Order", "text", "beans\n\nmillet\n", "base", base)
+	if to := saved.Header().Get("Location"); !strings.HasPrefix(to, "/Seed?") {
+		t.Errorf("the save leads to %q, want Seed", to)
+	}
+	heal(town, village, "to Seed, beans\n\nmillet\n, false", func(w *world) string {
+		return fmt.Sprint(w.stateOf("Order"), ", ", w.stateOf("Seed"), ", ", strings.Contains(w.get("/Seed").Body.String(), lacks))
+	})
 }

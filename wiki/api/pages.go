@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -78,6 +79,9 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if err := h.readText(r.Context(), a, p.Text); err != nil {
 		return err
 	}
+	if err := h.warnOfWaitingEdits(w, p.Page); err != nil {
+		return err
+	}
 	a.Through, a.Outdated = p.From, p.Outdated
 	if p.Outdated { // a later 304 would keep the field
 		w.Header().Set("Cache-Control", "no-store")
@@ -90,6 +94,19 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		a.Text, a.Versions = "", nil
 	}
 	return server.AnswerJSON(w, r, http.StatusOK, a)
+}
+
+// warnOfWaitingEdits says at both names of a renamed page that an edit has yet to follow it.
+func (h *Handler) warnOfWaitingEdits(w http.ResponseWriter, p *page.Page) error {
+	const warning = "an edit of %s waits at its old name %s, until the node that saved it hears of the rename"
+	for _, old := range h.WaitingEdits(p.Name) {
+		api.AddWarning(w.Header(), fmt.Sprintf(warning, p.Name, old))
+	}
+	to, err := h.Pages.WaitsFor(p)
+	if to != "" {
+		api.AddWarning(w.Header(), fmt.Sprintf(warning, to, p.Name))
+	}
+	return err
 }
 
 func (h *Handler) describePage(p *page.Page) *api.Page {

@@ -2,6 +2,7 @@ package folder
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
@@ -22,7 +23,7 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 		return nil, err
 	}
 	from := old.git
-	step, heads, err := f.planMove(ctx, from, c.shown.git)
+	step, heads, err := f.planMove(ctx, old, c.shown.git)
 	if step == nil && err == nil && f.showsErased(old.baseline) {
 		return nil, errMayBeErased
 	}
@@ -44,9 +45,10 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	return moved, nil
 }
 
-// planMove returns the move of a page or file and its heads. The step is nil if it can't move;
-// then the file becomes a new page.
-func (f *Folder) planMove(ctx context.Context, from, to string) (page.Step, []storage.Hash, error) {
+// planMove returns the move of a page or file, and the heads whose content its first commit has. The step is nil if it
+// can't move; then the file becomes a new page.
+func (f *Folder) planMove(ctx context.Context, origin filed, to string) (page.Step, []storage.Hash, error) {
+	from := origin.git
 	if (&shown{git: from}).isPage() {
 		before, _ := page.NameOfPath(from)
 		after, _ := page.NameOfPath(to)
@@ -55,6 +57,9 @@ func (f *Folder) planMove(ctx context.Context, from, to string) (page.Step, []st
 			return nil, nil, err
 		}
 		next, err := f.cfg.Pages.Page(ctx, after)
+		if err == nil && old.Conflict {
+			return f.planMoveOfConflict(old, next, origin.Heads)
+		}
 		if err != nil || page.CheckMove(old, next) != nil {
 			return nil, nil, err
 		}
@@ -71,4 +76,22 @@ func (f *Folder) planMove(ctx context.Context, from, to string) (page.Step, []st
 		return nil, nil, err
 	}
 	return page.MoveFileStep(old, next), old.Heads, nil
+}
+
+// planMoveOfConflict is planMove for a page in conflict, which its file does not show. All versions move. The rename
+// itself takes the one that the file has, so that the next edit of the file follows it.
+func (f *Folder) planMoveOfConflict(old, next *page.Page, inFile []storage.Hash) (page.Step, []storage.Hash, error) {
+	isInFile := func(h storage.Hash) bool { return slices.Contains(inFile, h) }
+	i := slices.IndexFunc(old.Versions, func(v page.Version) bool { return !v.Deleted && slices.ContainsFunc(v.Heads, isInFile) })
+	heads := inFile
+	if i < 0 { // the file is older than all of them
+		i, heads = slices.IndexFunc(old.Versions, func(v page.Version) bool { return !v.Deleted }), nil
+	}
+	version := old.Versions[i]
+	moving := &page.Page{Name: old.Name, View: &page.View{Heads: old.Heads, Live: true, Latest: version.Commit}}
+	others, err := f.cfg.Pages.OtherVersions(old, version.Commit.Hash, next.Name)
+	if errors.Is(err, page.ErrInConflict) || page.CheckMove(moving, next) != nil {
+		return nil, nil, nil
+	}
+	return append(page.MoveStep(moving, next, version.Text), others...), heads, err
 }

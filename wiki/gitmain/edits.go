@@ -27,6 +27,7 @@ type edit struct {
 	from       string            // the old path, if this renames a page
 	tied       bool              // it may rename a page, but which one is unclear
 	beside     []string          // the paths of all that its commit changes
+	others     []storage.Hash    // the other versions that this deletion of a rename takes along
 }
 
 // planEdits turns the commits after base into edits, parents first. Only pages have one for each
@@ -232,6 +233,9 @@ func (l *leader) saveEdits(c *gitrepo.Change, edits []edit) error {
 	if err != nil {
 		return err
 	}
+	if err := l.moveOtherVersions(edits); err != nil {
+		return err
+	}
 	pages := sent.NewImporter()
 	previous := make(map[string]string) // path → commit of the last edit
 	for i, e := range edits {
@@ -267,19 +271,13 @@ func (l *leader) saveEdits(c *gitrepo.Change, edits []edit) error {
 		if before := previous[e.path]; before != "" {
 			r.Parents, r.Follows = []string{before}, nil
 		}
+		r.Follows = append(r.Follows, e.others...)
 		if r.Delete && len(r.Parents)+len(r.Follows) == 0 {
 			continue
 		}
 		if e.from != "" {
-			old, err := l.builder.headsOf(e.from)
-			if err != nil {
+			if r.From, err = l.originOf(edits[i+1], previous[e.from]); err != nil {
 				return err
-			}
-			name, _ := page.NameOfPath(e.from)
-			if source := previous[e.from]; source != "" {
-				r.From = &page.Origin{Name: name, Source: source}
-			} else if len(old) == 1 {
-				r.From = &page.Origin{Name: name, Commit: old[0].Hash}
 			}
 		}
 		previous[e.path] = r.Source

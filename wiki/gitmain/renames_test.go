@@ -62,3 +62,63 @@ func TestTieKeepsTheEditsOfAPush(t *testing.T) {
 		}
 	}
 }
+
+// TestPushRenamesAllVersions: a clone has one text of a page with several heads.
+func TestPushRenamesAllVersions(t *testing.T) {
+	t.Parallel()
+	const rest = "\nThe hall is booked for the whole day.\n\n"
+	for name, c := range map[string]struct {
+		second         string
+		edits, resolve bool
+		names          []string
+		versions       int
+	}{
+		"a conflict":       {second: "Sunday\n" + rest + "End\n", names: []string{"Final"}, versions: 2},
+		"edited before":    {second: "Sunday\n" + rest + "End\n", edits: true, names: []string{"Final"}, versions: 2},
+		"renamed twice":    {second: "Sunday\n" + rest + "End\n", names: []string{"Draft", "Final"}, versions: 2},
+		"resolved at once": {second: "Sunday\n" + rest + "End\n", resolve: true, names: []string{"Final"}, versions: 1},
+		"a merge":          {second: "Monday\n" + rest + "Stop\n", names: []string{"Final"}, versions: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWiki(t)
+			w.save("Plan", "Monday\n"+rest+"End\n")
+			base, err := w.pages.Page(t.Context(), "Plan")
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, text := range []string{"Friday\n" + rest + "End\n", c.second} {
+				if _, err := w.pages.Save(t.Context(), page.Edit{Name: "Plan", Text: []byte(text), Base: base.Heads, Beside: true}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			a := w.clone("a")
+			if c.edits {
+				w.write(a, "Plan.md", w.read(a, "Plan.md")+"More\n")
+			}
+			if c.resolve {
+				w.git(a, "rm", "-q", conflictsPath)
+			}
+			file := "Plan.md"
+			for _, next := range c.names {
+				w.git(a, "commit", "-qam", "go on", "--allow-empty")
+				w.git(a, "mv", file, next+".md")
+				file = next + ".md"
+			}
+			if out, ok := w.push(a, "rename"); !ok {
+				t.Fatal(out)
+			}
+			p, err := w.pages.Page(t.Context(), "Final")
+			if err != nil {
+				t.Fatal(err)
+			}
+			if to := w.pages.RenamedTo("Plan"); p.Distinct != c.versions || p.Conflict != (c.versions > 1) || to != "Final" {
+				t.Errorf("Final has %d versions, want %d; Plan leads to %q", p.Distinct, c.versions, to)
+			}
+			list := w.read(w.clone("b"), conflictsPath)
+			if strings.Contains(list, "\nPlan.md") || strings.Contains(list, "\nFinal.md") != p.Conflict {
+				t.Errorf("main lists the conflicts %q", list)
+			}
+		})
+	}
+}

@@ -34,7 +34,8 @@ type blamedEdit struct {
 }
 
 // Blame returns the lines of a page after a number of lines, at most limit, and whether more
-// follow. Lines of a renamed or restored page keep their authors. Missing pages are [ErrNoPage].
+// follow. Lines of a renamed or restored page keep their authors, and so do those of edits that have followed a rename.
+// Missing pages are [ErrNoPage].
 func (s *Service) Blame(ctx context.Context, name Name, after, limit int) (lines []BlamedLine, more bool, err error) {
 	p, err := s.Page(ctx, name)
 	if err != nil {
@@ -61,6 +62,9 @@ func (s *Service) Blame(ctx context.Context, name Name, after, limit int) (lines
 		first.lines[i] = traced{i, after + i}
 	}
 	b := blamer{s: s, budget: maxBlameSteps, lines: lines, open: make(map[storage.Hash]blamedEdit)}
+	if b.copies, err = s.copiesIn(name); err != nil {
+		return nil, false, fmt.Errorf("blame %q: %w", name, err)
+	}
 	if p.TextCommit() != nil {
 		err = b.traceEdit(ctx, first, p.Text)
 	} else {
@@ -88,15 +92,20 @@ type blamer struct {
 	budget int // steps left
 	lines  []BlamedLine
 	open   map[storage.Hash]blamedEdit // edits whose texts were not compared yet
+	copies *copies
 }
 
-// traceEdit is trace for the revisions of the same page that an edit was made on.
+// traceEdit is trace for the revisions of the same page that an edit was made on, and then for those that it is a copy of.
 func (b *blamer) traceEdit(ctx context.Context, e blamedEdit, text []byte) error {
 	parents, err := b.s.caches().lineage.Predecessors(e.Commit)
 	if err != nil {
 		return err
 	}
-	return b.trace(ctx, e, text, parents)
+	originals, err := b.copies.originalsOf(e.Commit)
+	if err != nil {
+		return err
+	}
+	return b.trace(ctx, e, text, slices.Concat(parents, originals))
 }
 
 // trace gives the lines of an edit to the first of its parents that has them, and the rest to the

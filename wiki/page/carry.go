@@ -15,7 +15,7 @@ import (
 // CarryEdits moves edits that were made on a page while another node renamed it to the new name. They
 // are merged there, or stay beside its text as a conflict. Edits that cannot follow their page stay as a conflict
 // under the old name: they never become part of another page that has taken it. Only edits of the node self are
-// carried, so that nodes do not repeat one another. It returns [storage.ErrHeadsMoved] if a save came between.
+// carried: two nodes that carry one new line may double it. It returns [storage.ErrHeadsMoved] if a save came between.
 func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID) error {
 	p, err := s.Page(ctx, name)
 	if err != nil || len(p.Heads) > MaxShown {
@@ -196,12 +196,19 @@ func isBaseOfHeads(g Graph, c *storage.Commit, name Name, base string, heads []s
 // conflictingDrafts returns the versions of a view as commits without ancestors, which conflict with every other.
 func conflictingDrafts(to Name, edited *View) (drafts []storage.Draft) {
 	if edited.Clean() {
-		return []storage.Draft{copyOf(edited.Latest, to, edited.Text)}
+		return []storage.Draft{apartCopyOf(edited.Latest, to, edited.Text)}
 	}
 	for _, v := range edited.Versions {
-		drafts = append(drafts, copyOf(v.Commit, to, v.Text))
+		drafts = append(drafts, apartCopyOf(v.Commit, to, v.Text))
 	}
 	return drafts
+}
+
+// apartCopyOf is copyOf for a version that must not be merged, even if it equals the first revision of the page.
+func apartCopyOf(by *storage.Commit, to Name, text []byte) storage.Draft {
+	d := copyOf(by, to, text)
+	editkind.MarkApart(&d, by)
+	return d
 }
 
 // copyOf returns a text under a name, in the name of whoever made a commit.

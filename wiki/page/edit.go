@@ -63,7 +63,8 @@ type Saved struct {
 	Unchanged bool // no commit was made
 	WasErased bool // exactly this content had been erased here
 	SameLine  bool // the edit and newer ones changed the same line, and it merged
-	// Warnings say why the merge with newer edits may have changed the meaning.
+	// Warnings say why the merge with newer edits may have changed the meaning. If the edit has ended a conflict, they
+	// name the versions whose changes it lacks.
 	Warnings []string
 }
 

@@ -22,6 +22,28 @@ func MoveStep(from, to *Page, text []byte) Step {
 	}, {Kind: storage.KindDelete, Path: from.Name.Path(), Parents: from.Heads}}
 }
 
+// OtherVersions returns what a page in conflict needs to take all its versions to another name, if a rename takes the one
+// with the head moved: copies of the others, which are in conflict there. The deletion of that rename must follow all
+// heads, and the copies must be saved no later.
+//
+// It returns [ErrInConflict] if a version is erased or too long to be shown, or has missed another rename.
+func (s *Service) OtherVersions(p *Page, moved storage.Hash, to Name) (Step, error) {
+	var copies Step
+	for _, v := range p.Versions {
+		missed, err := s.caches().lineage.RenamesAfter(v.Commit)
+		if err != nil {
+			return nil, err
+		}
+		if len(missed) > 0 || v.Commit.Erased || p.Omitted() > 0 || len(p.Heads) > storage.MaxParents {
+			return nil, fmt.Errorf("move %q: %w", p.Name, ErrInConflict)
+		}
+		if !v.Deleted && !slices.Contains(v.Heads, moved) {
+			copies = append(copies, apartCopyOf(v.Commit, to, v.Text))
+		}
+	}
+	return copies, nil
+}
+
 // MoveFileStep gives a file another name.
 func MoveFileStep(from, to *File) Step {
 	return Step{{
@@ -75,7 +97,9 @@ func (s *Service) Move(ctx context.Context, author, summary string, steps []Step
 		end, size := done, 0
 		for ; end < len(steps) && end < done+most && size < maxStepBytes; end++ {
 			for _, d := range steps[end] {
-				d.CheckHeads, d.IfHeads, d.Author, d.Message = true, d.Parents, s.author(check.Author), cmp.Or(d.Message, check.Summary)
+				if !isVersionCopy(d) {
+					d.CheckHeads, d.IfHeads, d.Author, d.Message = true, d.Parents, s.author(check.Author), cmp.Or(d.Message, check.Summary)
+				}
 				if d.CommitterEmail == "" {
 					editkind.Mark(&d, kind)
 				}
@@ -105,6 +129,11 @@ func (s *Service) Move(ctx context.Context, author, summary string, steps []Step
 		return nil, fmt.Errorf("move pages: %w", ErrNoPage)
 	}
 	return first, nil
+}
+
+// isVersionCopy reports whether a draft is from [Service.OtherVersions]. It keeps its author, and joins the heads.
+func isVersionCopy(d storage.Draft) bool {
+	return d.Author != storage.Ident{} && d.From == nil && len(d.Parents) == 0
 }
 
 // replan plans those steps again whose pages were edited.

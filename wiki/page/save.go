@@ -31,12 +31,12 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 			saved = p.saved
 			return nil
 		}
-		kind := editkind.FromContext(ctx, editkind.Edit)
-		if kind == editkind.KeptApart && len(p.saved.Heads) == 0 { // it stands beside no other version
-			kind = editkind.Edit
-		}
-		editkind.Mark(&p.draft, kind)
+		editkind.Mark(&p.draft, p.kind(editkind.FromContext(ctx, editkind.Edit)))
 		wasErased, err := s.erasures.Recognises(p.draft.Kind, p.draft.Path, p.draft.Content)
+		if err != nil {
+			return fmt.Errorf("save %q: %w", e.Name, err)
+		}
+		dropped, err := s.droppedBy(p)
 		if err != nil {
 			return fmt.Errorf("save %q: %w", e.Name, err)
 		}
@@ -46,9 +46,14 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 		}
 		saved = p.saved
 		saved.Commit, saved.WasErased = commits[0], wasErased
+		saved.Warnings = append(dropped, saved.Warnings...)
 		saved.Heads = append(saved.Heads, commits[0].Hash)
 		slices.SortFunc(saved.Heads, storage.Hash.Compare)
-		if e.Beside && len(saved.Heads) > 1 {
+		if p.follows != "" {
+			if err := s.carrySaved(ctx, &saved, p.draft.Content, p.follows); err != nil {
+				s.log.Debug("carry an edit to its renamed page", "page", string(e.Name), "err", err)
+			}
+		} else if e.Beside && len(saved.Heads) > 1 {
 			s.mergeBeside(ctx, &saved)
 		}
 		return nil
@@ -123,7 +128,24 @@ var errMustMerge = errors.New("wiki: the edit must be merged")
 type plannedCommit struct {
 	draft storage.Draft
 	saved Saved // all but the new commit
+	on    *View // what readers see before it
+	// follows is the new name of a renamed page to which the commit must be carried, or "".
+	follows Name
 }
+
+// kind returns the mark of the commit, whose caller has asked for one.
+func (p *plannedCommit) kind(asked editkind.Kind) editkind.Kind {
+	switch {
+	case asked == editkind.KeptApart && p.joinsAll():
+		return editkind.Edit
+	case asked == editkind.Edit && !p.joinsAll() && len(p.draft.Parents) == 0:
+		return editkind.KeptApart // the page has begun already, and a return to its first text is a change
+	}
+	return asked
+}
+
+// joinsAll reports whether the commit leaves no other version beside it.
+func (p *plannedCommit) joinsAll() bool { return len(p.saved.Heads) == 0 || p.follows != "" }
 
 // planCommit plans the commit of an edit on a page with these heads. It returns ErrHeadsMoved
 // if it had to wait, because the heads may have changed. If the edit must be merged and
@@ -172,6 +194,9 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 	if len(newer) == 0 && !e.onErased {
 		p := s.draftOf(e, e.Text, cur, false)
 		p.draft.Sum = sum
+		if cur.Conflict && !e.Delete && !e.OnTop && e.oldPath == "" {
+			return p, s.redirectResolution(e.Name, p)
+		}
 		return p, nil
 	}
 	if e.Beside && e.oldPath == "" && !e.outOfSight && !e.onErased {
@@ -274,6 +299,7 @@ func (s *Service) draftOf(e *Edit, text []byte, cur *View, merged bool) *planned
 			Author: s.author(e.Author), Message: e.Summary,
 		},
 		saved: Saved{Heads: left, Created: !cur.Live, Merged: merged},
+		on:    cur,
 	}
 }
 

@@ -50,8 +50,11 @@ func (r *reconciler) note(p *page.Page) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.current = false
-	if len(p.Heads) > 1 {
+	if len(p.Heads) > 1 || r.waiting.has(p.Name) {
 		r.due[p.Name] = true
+	}
+	for _, old := range r.waiting.at(p.Name) { // it may have been renamed again, or deleted
+		r.due[old] = true
 	}
 	if len(p.Heads) > 1 && !p.File && p.Latest != nil {
 		r.merges.add(p.Name, p.Latest.Log.Node == r.Node)
@@ -92,7 +95,7 @@ func (r *reconciler) run(ctx context.Context) {
 		if file, ok := strings.CutPrefix(string(name), page.FilesFolder); ok {
 			err = r.Catalog.SplitUploads(ctx, page.FileName(file), r.Store.Node())
 		} else {
-			err = r.Pages.CarryEdits(ctx, name, r.Store.Node())
+			err = r.carry(ctx, name)
 		}
 		if ctx.Err() != nil {
 			return
@@ -104,4 +107,18 @@ func (r *reconciler) run(ctx context.Context) {
 			r.Log.Warn("concurrent saves are left as they are", "page", name, "err", err)
 		}
 	}
+}
+
+// carry carries this node's edits that have missed a rename, and notes whether those of others wait.
+func (r *reconciler) carry(ctx context.Context, name page.Name) error {
+	if err := r.Pages.CarryEdits(ctx, name, r.Store.Node()); err != nil {
+		return err
+	}
+	p, err := r.Pages.Page(ctx, name)
+	if err != nil {
+		return err
+	}
+	to, err := r.Pages.WaitsFor(p)
+	r.waiting.set(name, to)
+	return err
 }

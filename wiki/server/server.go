@@ -99,6 +99,7 @@ type shared struct {
 	dataDir     string
 	front       *front
 	conflicts   *conflictCount
+	waiting     *waitingEdits
 	trusted     func(host string) bool // nil: no client is
 	bodyBytes   atomic.Int64           // bytes of bodies whose answers have not begun
 	answerBytes atomic.Int64           // bytes of unsent large answers and of conflicts
@@ -129,6 +130,7 @@ func New(cfg Config) (*Server, error) {
 	s.shared = &shared{
 		whole: s, dataDir: cfg.DataDir, trusted: cfg.Trusted,
 		conflicts: &conflictCount{found: make(map[page.Name]bool)}, lists: serviceLists{byPage: map[string]string{}},
+		waiting: newWaitingEdits(),
 	}
 	s.Services, s.Private = cfg.Services, cfg.Private
 	s.NodeName = cmp.Or(cfg.NodeName, s.Node.Short())

@@ -50,6 +50,29 @@ func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 	return h.lang.T("Not saved yet: %s changed the same lines. %s", h.words.People(others), h.howToChoose(c.Marked))
 }
 
+// offerVersions prepares the editor for the page p, which is in conflict: it gets all versions as one text, and a
+// notice that says what has happened, and what saving does.
+func (h *Handler) offerVersions(r *http.Request, show *web.Edit, p *page.Page) error {
+	marked, err := h.wiki.Pages.Marked(r.Context(), p)
+	if err != nil {
+		return err
+	}
+	to, err := h.wiki.Pages.WaitsFor(p)
+	if err != nil {
+		return err
+	}
+	notice := h.words.ConflictCause(p) + " " + h.howToChoose(marked)
+	if to != "" && h.layout.MayWrite(r, to) {
+		notice = h.lang.T("This page is now “%s”. Saving merges the text below into it.", to)
+		if marked.Marker > 0 {
+			notice += " " + h.howToChoose(marked)
+		}
+	}
+	show.Text, show.Marker = marked.Text, marked.Marker
+	show.Notices = []web.Notice{{Class: "warn", Text: notice}}
+	return nil
+}
+
 // howToChoose returns the instruction for an editor that holds m, the combined text of several versions: to choose
 // between the versions if m has conflict markers, and otherwise just to check the text. It also says how many versions
 // were too long to be included.

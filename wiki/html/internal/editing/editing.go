@@ -85,12 +85,9 @@ func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) e
 		}
 	}
 	if p.Conflict {
-		marked, err := h.wiki.Pages.Marked(r.Context(), p)
-		if err != nil {
+		if err := h.offerVersions(r, show, p); err != nil {
 			return err
 		}
-		show.Text, show.Marker = marked.Text, marked.Marker
-		show.Notices = []web.Notice{{Class: "warn", Text: h.words.ConflictCause(p) + " " + h.howToChoose(marked)}}
 	}
 	if rev := r.URL.Query().Get("rev"); rev != "" {
 		if err := h.fillOld(r, show, name, rev); err != nil {

@@ -76,6 +76,18 @@ func (n Notices) AboutCopy(p through.Reading) []web.Notice {
 	return nil
 }
 
+// AboutWaiting returns a notice for each old name of a page at which an edit waits that the page still lacks.
+func (n Notices) AboutWaiting(oldNames []page.Name) (notices []web.Notice) {
+	for _, old := range oldNames {
+		notices = append(notices, web.Notice{
+			Class: "warn",
+			Text:  n.lang.T("This page lacks an edit that was made under its old name “%s”.", old),
+			Links: []web.Link{{URL: server.PageURL(old), Text: n.lang.T("See the edits")}},
+		})
+	}
+	return notices
+}
+
 // RestoreLink returns the link "Restore the folder", which leads to the screen that offers to undo the deletion of
 // folder. Such a deletion has one commit for each page and file; c may be any of them.
 func (n Notices) RestoreLink(folder page.Name, c *storage.Commit) web.Link {

@@ -45,13 +45,15 @@ func NewArticles(wiki *server.Server, frame layout.Layout, renderer render.Rende
 
 // withoutBody returns the data of the screen for the page p, except for the body, which the caller inserts. It takes
 // the heading and the table of contents from doc, the page's rendered text, and adds the last edit, how many nodes hold
-// that edit, and any warnings about a merge. chrome, the data for header, sidebar and footer, is modified and included.
+// that edit, and any notices about a merge or a missing edit. chrome, the data for header, sidebar and footer, is
+// modified and included.
 func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
 	show := &web.Page{Chrome: chrome, Base: layout.JoinBase(p.Heads)}
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.layout.MayWrite(r, p.Name)
 	show.Chrome.Contents, show.Lang = contentsOf(doc), property.Language(p.Text)
 	setHeading(show, doc)
 	h.showWarnings(r, show, p)
+	show.Notices = append(show.Notices, h.layout.Notices().AboutWaiting(h.wiki.WaitingEdits(p.Name))...)
 	if p.Latest != nil {
 		show.Chrome.Revision = new(h.layout.Words().Revision(p.Latest))
 		if p.Latest.Import != "" && p.Latest.Author.Name == layout.Anonymous {

@@ -65,10 +65,11 @@ type frameInputs struct {
 	text *render.Text
 
 	// These are compared at each view.
-	site   layout.SiteState
-	rules  <-chan struct{}
-	latest storage.Hash
-	spread spread
+	site    layout.SiteState
+	rules   <-chan struct{}
+	latest  storage.Hash
+	spread  spread
+	waiting []page.Name
 
 	// These are compared, with the heads and the text, after a stamp says that one was touched.
 	stamps    *stamp.Inputs
@@ -115,6 +116,9 @@ func (h *Articles) isFrameCurrent(ctx context.Context, name page.Name, f *frameI
 		return false
 	}
 	if f.rules != h.wiki.RightsChanged() || f.text.LineBreaks != h.wiki.LineBreaks() || f.text.Erasures != h.wiki.Pages.Erasures().Now().Serial {
+		return false
+	}
+	if !slices.Equal(f.waiting, h.wiki.WaitingEdits(name)) {
 		return false
 	}
 	now := h.wiki.Catalog.Stamps().Now()
@@ -164,7 +168,7 @@ func (h *Articles) serveAndCache(w http.ResponseWriter, r *http.Request, p *page
 func (h *Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*cachedFrame, error) {
 	f := frameInputs{
 		text: text, site: h.layout.SiteState(), rules: h.wiki.RightsChanged(),
-		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash),
+		latest: p.Latest.Hash, spread: h.spreadOf(p.Latest.Hash), waiting: h.wiki.WaitingEdits(p.Name),
 	}
 	var err error
 	f.backlinks, err = h.backlinks(r.Context(), p.Name)

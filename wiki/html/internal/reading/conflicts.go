@@ -69,7 +69,10 @@ func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page
 	if w.Header().Get(through.OutdatedHeader) != "" {
 		show.Why += " " + h.notices.StillCopying(h.lang.T("This page may be outdated."))
 	}
-	show.Chrome.Asks, show.Notices = true, h.keptNotices(p)
+	show.Chrome.Asks, show.Notices = true, append(h.keptNotices(p), h.notices.AboutWaiting(h.wiki.WaitingEdits(p.Name))...)
+	if err := h.explainWait(r, show, p); err != nil {
+		return err
+	}
 	left := maxSideBySide
 	for _, v := range p.Versions {
 		version := web.Version{Revision: h.words.Revision(v.Commit)}
@@ -112,6 +115,21 @@ func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page
 		return err
 	}
 	return h.layout.Respond(w, r, http.StatusOK, screen)
+}
+
+// explainWait says why the page p is in conflict, if that is only because its edits have yet to follow a rename.
+func (h *Conflicts) explainWait(r *http.Request, show *web.Conflict, p *page.Page) error {
+	to, err := h.wiki.Pages.WaitsFor(p)
+	if err != nil || to == "" {
+		return err
+	}
+	show.Why = h.lang.T("This page is now “%s”. An edit has missed the rename.", to)
+	text := h.lang.T("The edit follows when the node that saved it hears of the rename.")
+	if h.layout.MayWrite(r, p.Name) && h.layout.MayWrite(r, to) {
+		text += " " + h.lang.T("To bring it there now, resolve the conflict.")
+	}
+	show.Notices = append(show.Notices, web.Notice{Text: text, Links: []web.Link{{URL: server.PageURL(to), Text: string(to)}}})
+	return nil
 }
 
 // keptNotices explains a conflict that has arisen because the page p was renamed while somebody edited it under the old

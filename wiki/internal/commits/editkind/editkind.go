@@ -38,12 +38,31 @@ const (
 	Merge Kind = api.MergerAddress
 )
 
-// KeptApart marks an [Edit] whose author has asked for a second version beside the current one.
+// KeptApart marks an [Edit] that is meant to be a second version beside the current one. Its author has asked for that,
+// or the node could not merge it.
 const KeptApart Kind = "keep-both@erwik.invalid"
 
 // IsKeptApart reports whether a commit has that mark.
 func IsKeptApart(c *storage.Commit) bool {
 	return c.Import == "" && Kind(c.Committer.Email) == KeptApart
+}
+
+// MarkApart makes sure that a draft without parents, which [MarkCopy] has marked, is no [IsBeginning]. Only a plain edit
+// needs another mark for that. The others keep theirs, which name a sender or a session, or hide names in the summary.
+func MarkApart(d *storage.Draft, original *storage.Commit) {
+	kind := Of(original)
+	if (kind == Edit || kind == Merge) && !coedit.IsMarked(original) {
+		Mark(d, KeptApart)
+	}
+}
+
+// IsBeginning reports whether a commit that follows no text has begun a page under its name: somebody has written or
+// imported it, or renamed a page. Otherwise it was set beside a page on purpose.
+func IsBeginning(c *storage.Commit) bool {
+	if c.From != nil || c.Import != "" {
+		return true
+	}
+	return Of(c) == Edit && !IsKeptApart(c) && !coedit.MarkOf(c).Copy
 }
 
 // FolderDeletion marks an [Edit] that deletes a page or file along with its folder. The node has written its summary.

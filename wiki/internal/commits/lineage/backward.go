@@ -15,6 +15,7 @@ type Extent struct {
 	Path        string
 	First, Last uint64 // their lowest and highest arrival number; commits of other pages may lie between
 	begin       storage.Hash
+	taken       []Taken
 }
 
 // Extents returns the whole lineage of the page that has a path, or had it last. The segment with the newest commit
@@ -33,7 +34,7 @@ func (x *Index) Extents(path string) ([]Extent, error) {
 				continue
 			}
 			seen[s.begin] = true
-			extents = append(extents, Extent{path, s.first, s.last, s.begin})
+			extents = append(extents, Extent{path, s.first, s.last, s.begin, slices.Clone(s.taken)})
 			if s.from != nil {
 				origins = append(origins, origin{s.from, s.begin})
 			}

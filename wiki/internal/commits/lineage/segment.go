@@ -49,6 +49,7 @@ type segment struct {
 	ends        []segmentEnd    // several if nodes have ended it concurrently
 	first, last uint64          // the lowest and highest arrival number of its commits
 	deleted     uint64          // the highest generation of its plain deletions
+	taken       []Taken         // its heads that may have copies under a later path
 }
 
 // segmentEnd is a commit that ends a segment.

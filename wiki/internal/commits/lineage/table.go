@@ -19,6 +19,7 @@ type table struct {
 	exceptions map[storage.Hash]membership // concurrent commits that differ from the run of their generation
 	departures map[storage.Hash]departure  // by the hash of the arrival under another path
 	missing    []storage.Hash              // commits that it needed, and that this node has lost
+	taken      int                         // entries of that field in all segments
 }
 
 // run gives the membership of the commits from a generation on.
@@ -35,7 +36,7 @@ type departure struct {
 
 // size estimates the bytes of the table.
 func (t *table) size() int {
-	return 400 + 200*(len(t.runs)+len(t.exceptions)) + 1200*len(t.departures)
+	return 400 + 200*(len(t.runs)+len(t.exceptions)+t.taken) + 1200*len(t.departures)
 }
 
 // of returns the membership of a commit that the table covers.
@@ -67,6 +68,9 @@ func (t *table) advance(store Store, heads []storage.Hash) error {
 	for _, r := range slices.Backward(newer.Revisions) {
 		m, err := t.applyRules(store, r.Commit)
 		if err != nil {
+			return err
+		}
+		if err := t.noteTaken(store, r.Commit, m); err != nil {
 			return err
 		}
 		t.add(r, m)

@@ -129,6 +129,9 @@ func (h *History) Two(ctx context.Context, a, b Version) (Result, error) {
 // corrected that, or the other has built on it. Then both readings must give the same.
 func (h *History) step(ctx context.Context, a, b Version) (old string, out outcome, err error) {
 	fork, bases, err := h.basesOf(a.Heads, b.Heads)
+	if errors.Is(err, ErrNoBase) {
+		bases, err = h.equalBeginning(fork)
+	}
 	if err != nil {
 		return "", out, err
 	}

@@ -1,0 +1,162 @@
+package page_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// saveAs saves a text on all heads, as a program does.
+func saveAs(t *testing.T, s *page.Service, author string, name page.Name, text string) page.Saved {
+	t.Helper()
+	saved, err := s.Save(t.Context(), page.Edit{Name: name, Text: []byte(text), Base: read(t, s, name).Heads, Author: author})
+	must(t, err)
+	return saved
+}
+
+// missRename returns two nodes. The first has renamed A to B and saved a text there, and holds a late edit of the second.
+func missRename(t *testing.T, renamed, late string) []*side {
+	sides := newSides(t, 2)
+	save(t, sides[0].pages, "A", "Monday\n\nhall\n")
+	play(t, sides, "meet; 1 mv A B")
+	save(t, sides[0].pages, "B", renamed)
+	save(t, sides[1].pages, "A", late)
+	give(t, sides[1], sides[0])
+	return sides
+}
+
+func TestResolutionFollowsTheRename(t *testing.T) {
+	for name, c := range map[string]struct {
+		renamed, resolved, want string
+		warnings                int
+	}{
+		"as it is":  {"Monday\n\nhall\n", "Monday\n\nhall\n\npaint\n", "Monday hall paint", 0},
+		"with more": {"Friday\n\nhall\n", "Monday\n\nhall\n\npaint\n\nbrush\n", "Friday hall paint brush", 0},
+		"a clash":   {"Friday\n\nhall\n", "Sunday\n\nhall\n\npaint\n", "Friday hall | Sunday hall paint", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sides := missRename(t, c.renamed, "Monday\n\nhall\n\npaint\n")
+			town := sides[0].pages
+			if to, err := town.WaitsFor(read(t, town, "A")); to != "B" || err != nil {
+				t.Errorf("the edit waits for %q, %v; want B", to, err)
+			}
+			if saved := saveAs(t, town, "ann", "A", c.resolved); saved.Name != "B" || len(saved.Warnings) != c.warnings {
+				t.Errorf("saved at %s with the warnings %q, want B and %d", saved.Name, saved.Warnings, c.warnings)
+			}
+			play(t, sides, "meet")
+			for _, s := range sides {
+				must(t, s.pages.CarryEdits(t.Context(), "A", s.store.Node()))
+				if got := wordsAt(t, s.pages, "B"); got != c.want || s.pages.RenamedTo("A") != "B" {
+					t.Errorf("B has %q, want %q; A leads to %q", got, c.want, s.pages.RenamedTo("A"))
+				}
+			}
+		})
+	}
+}
+
+func TestResolutionThatMayNotFollow(t *testing.T) {
+	refused := errors.New("refused")
+	for name, serve := range map[string]func(*side) *page.Service{
+		"wider readers": func(s *side) *page.Service {
+			return page.NewService(page.Config{Store: s.store, CheckReaders: func(_, _ string) error { return refused }})
+		},
+		"its author may not write there": func(s *side) *page.Service {
+			return page.NewService(page.Config{Store: s.store, MayCarry: func(c *storage.Commit, _ string) bool { return c.Author.Name == "ann" }})
+		},
+		"the caller may not": func(s *side) *page.Service {
+			return s.pages.Through(s.store, nil, func(name string) error { return map[string]error{"B": refused}[name] })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := serve(missRename(t, "Monday\n\nhall\n", "secret\n")[0])
+			saved := saveAs(t, s, "ann", "A", "secret\n")
+			if old, next := wordsAt(t, s, "A"), wordsAt(t, s, "B"); saved.Name != "A" || old != "secret" || next != "Monday hall" {
+				t.Errorf("saved at %s; A has %q, and B %q", saved.Name, old, next)
+			}
+		})
+	}
+}
+
+// clash returns a node whose page A has a version by ben and one by cleo.
+func clash(t *testing.T) *page.Service {
+	sides := newSides(t, 2)
+	saveAs(t, sides[0].pages, "ann", "A", "Monday\n\nhall\n\nkeys\n")
+	play(t, sides, "meet")
+	saveAs(t, sides[0].pages, "ben", "A", "Friday\n\nhall\n\nkeys\n\npaint\n")
+	saveAs(t, sides[1].pages, "cleo", "A", "Sunday\n\nhall\n")
+	play(t, sides, "meet")
+	return sides[0].pages
+}
+
+func TestSaveSaysWhatItDrops(t *testing.T) {
+	for text, want := range map[string]string{
+		"Friday\n\nhall\n\nkeys\n\npaint\n\nmore\n": "cleo",
+		"Sunday\n\nhall\n\nmore\n":                  "ben",
+		"Friday\nSunday\n\nhall\n\nkeys\n\npaint\n": "cleo", // who has removed the keys
+		"Friday\nSunday\n\nbarn\n\npaint\n":         "",
+	} {
+		s := clash(t)
+		warnings := saveAs(t, s, "cron", "A", text).Warnings
+		if len(warnings) != len(strings.Fields(want)) || !strings.Contains(strings.Join(warnings, ""), want) {
+			t.Errorf("%q has the warnings %q, want one about %q", text, warnings, want)
+		}
+		if again := saveAs(t, s, "cron", "A", "other\n").Warnings; len(again) > 0 {
+			t.Errorf("a save without a conflict has the warnings %q", again)
+		}
+	}
+}
+
+// authorsOf returns the lines of a page that are not blank, each with its author.
+func authorsOf(t *testing.T, s *page.Service, name page.Name) string {
+	t.Helper()
+	lines, _, err := s.Blame(t.Context(), name, 0, page.MaxBlame)
+	must(t, err)
+	var all []string
+	for _, l := range lines {
+		if l.Text != "" {
+			all = append(all, l.By.Author.Name+":"+l.Text)
+		}
+	}
+	return strings.Join(all, " ")
+}
+
+func TestBlameFollowsCarriedEdits(t *testing.T) {
+	for name, day := range map[string]string{"merged": "Monday", "set apart": "Sunday"} {
+		t.Run(name, func(t *testing.T) {
+			sides := newSides(t, 2)
+			town, village := sides[0].pages, sides[1].pages
+			saveAs(t, town, "ann", "A", "Monday\n\nhall\n")
+			play(t, sides, "meet; 1 mv A B")
+			saveAs(t, town, "eli", "B", "Friday\n\nhall\n")
+			saveAs(t, village, "ben", "A", day+"\n\nhall\n\npaint\n")
+			saveAs(t, village, "cleo", "A", day+"\n\nhall\n\npaint\n\nbrush\n")
+			play(t, sides, "meet")
+			must(t, village.CarryEdits(t.Context(), "A", sides[1].store.Node()))
+			saveAs(t, village, "dev", "B", "Friday\n\nhall\n\npaint\n\nbrush\n\nend\n")
+			play(t, sides, "2 mv B C; 2 mv C A; meet")
+			if got, want := authorsOf(t, town, "A"), "eli:Friday ann:hall ben:paint cleo:brush dev:end"; got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestBlameFollowsMovedVersions(t *testing.T) {
+	s := clash(t)
+	for _, names := range [][2]page.Name{{"A", "B"}, {"B", "C"}} {
+		old := read(t, s, names[0])
+		shown := old.TextCommit()
+		others, err := s.OtherVersions(old, shown.Hash, names[1])
+		must(t, err)
+		moving := &page.Page{Name: old.Name, View: &page.View{Heads: old.Heads, Latest: shown}}
+		_, err = s.Move(t.Context(), "eli", "", []page.Step{append(page.MoveStep(moving, read(t, s, names[1]), old.Text), others...)}, nil)
+		must(t, err)
+	}
+	saveAs(t, s, "dev", "C", "Friday\nSunday\n\nhall\n\npaint\n")
+	if got, want := authorsOf(t, s, "C"), "ben:Friday cleo:Sunday ann:hall ben:paint"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
