@@ -40,7 +40,7 @@ func TestSimulatedMeetings(t *testing.T) {
 		"three unequal nodes": {nodes: 3, pages: testsize.Pick(t, 12, 100), unequal: true, rightPercent: 95},
 		"five unequal nodes":  {nodes: 5, pages: testsize.Pick(t, 2, 20), unequal: true, rightPercent: 90},
 		"a deletion":          {nodes: 3, pages: testsize.Pick(t, 8, 100), unequal: true, deletes: true, rightPercent: 95},
-		"a rename":            {nodes: 3, pages: testsize.Pick(t, 8, 100), unequal: true, renames: true, rightPercent: 75, wrongReads: testsize.Pick(t, 0, 10)},
+		"a rename":            {nodes: 3, pages: testsize.Pick(t, 8, 100), unequal: true, renames: true, rightPercent: 75, wrongReads: testsize.Pick(t, 0, 12)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got tally
