@@ -47,8 +47,8 @@ const (
 	// extendedBackup says in its description whether it is guarded; see [Store.MarkExtended].
 	extendedBackup = 5
 	// The formats up to newestBackup differ from that in their numbers; see formatExtensions. From 7 on, they may hold
-	// stubs, and from 10 on, large files.
-	newestBackup = 10
+	// stubs, from 10 on, large files, and from 11 on, marked bans.
+	newestBackup = 11
 	unreadEntry  = "database/unread."
 	aboutEntry   = "about"
 	databasePart = "database/"

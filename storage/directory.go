@@ -138,7 +138,7 @@ func (d *directory) markGuarded() error {
 func formatExtensions() []string {
 	return []string{
 		datadir.ExtendedText, datadir.MountsText, datadir.ErasedText, datadir.SessionsText, datadir.ChoicesText,
-		datadir.LargeFilesText,
+		datadir.LargeFilesText, datadir.MarkedBansText,
 	}
 }
 
@@ -179,6 +179,14 @@ func (d *directory) writeFormat(base string) error {
 func (d *directory) isGuarded() bool {
 	base, _, err := d.readFormat()
 	return err == nil && base == datadir.GuardedText
+}
+
+// hasMarkedBans reports whether the file "format" says that the wiki may have marked bans; see [MarkBans]. It returns
+// false if the file cannot be read.
+func (d *directory) hasMarkedBans() bool {
+	_, extension, _ := d.readFormat()
+	order := formatExtensions()
+	return slices.Index(order, extension) >= slices.Index(order, datadir.MarkedBansText)
 }
 
 // removeIncoming deletes the temporary folder in which [Store.ReceiveBulk] builds SSTables for Pebble to ingest. It

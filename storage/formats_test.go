@@ -29,6 +29,7 @@ func TestMarksAreIndependent(t *testing.T) {
 		{[]func(*Store) error{erase, (*Store).MarkSessions, guard, erase}, datadir.SessionsText + datadir.GuardedText, 8},
 		{[]func(*Store) error{erase, MarkChoices, guard, (*Store).MarkSessions}, datadir.ChoicesText + datadir.GuardedText, 9},
 		{[]func(*Store) error{erase, MarkLargeFiles, restrict, MarkChoices}, datadir.LargeFilesText + datadir.RestrictedText, 10},
+		{[]func(*Store) error{erase, MarkBans, restrict, MarkLargeFiles}, datadir.MarkedBansText + datadir.RestrictedText, 11},
 		{[]func(*Store) error{mount, erase, guard, mount, extend}, datadir.ErasedText + datadir.GuardedText, 7},
 	} {
 		fs := vfs.NewMem()

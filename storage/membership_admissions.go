@@ -3,6 +3,7 @@ package storage
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/erwik/erwik/storage/format"
 )
@@ -56,8 +57,8 @@ func (g *admissionGraph) hasAdmission(sponsor, node NodeID) bool {
 }
 
 // sponsorChain returns the node that invited the given node into the mesh, then the node that invited that one, and so
-// on up to the founder. The founder's own chain is empty. The chain determines seniority: a node cannot ban anyone in
-// its chain, and bans by nodes with shorter chains take precedence.
+// on up to the founder. The founder's own chain is empty. The chain decides whose bans take precedence; see
+// membership_judge.go.
 func (g *admissionGraph) sponsorChain(node NodeID) (chain []NodeID) {
 	for open := []NodeID{node}; len(open) > 0; open = open[1:] {
 		for _, next := range g.sponsors[open[0]] {
@@ -101,7 +102,7 @@ func (g *admissionGraph) accept(node NodeID) {
 // If the store accepts the signer's commits, it accepts the other node's too, starting with the rest of this batch.
 //
 // Admission is mutual: the inviter admits the newcomer, and the newcomer admits the inviter. The entry has a flag for
-// the second case, because a node must never ban its inviter. Admitting the same node again does not clear that flag.
+// the second case, because the order of bans depends on it. Admitting the same node again does not clear that flag.
 func (t *tx) indexAdmission(c *Commit, content []byte) error {
 	parsed, err := format.ParseAdmission(c, content)
 	if err != nil {
@@ -152,4 +153,51 @@ func (m *membership) sponsorOf(node NodeID) (sponsor NodeID) {
 		}
 	}
 	return sponsor
+}
+
+// admissionCommit returns a commit by which sponsor has admitted node, without its hash.
+func (m *membership) admissionCommit(sponsor, node NodeID) (*Commit, error) {
+	value, err := m.db.get(admissionKey(nil, sponsor, node))
+	if err != nil {
+		return nil, fmt.Errorf("read the admission of %s: %w", node, err)
+	}
+	if len(value) < len(Hash{}) {
+		return nil, fmt.Errorf("%w: admission of %d bytes", ErrCorrupt, len(value))
+	}
+	where, err := m.db.readLocation(Hash(value))
+	if err != nil {
+		return nil, fmt.Errorf("read the admission of %s: %w", node, err)
+	}
+	return m.db.readEntry(where)
+}
+
+// broughtAlong returns the members that have come in with newcomer, if this node has admitted that since the given
+// time. A node that had admitted others before it joined brings them all, and those that they have admitted.
+func (m *membership) broughtAlong(newcomer NodeID, since time.Time) ([]NodeID, error) {
+	isSponsor := slices.Contains(m.graph.sponsors[m.self], newcomer)
+	if isSponsor || len(m.graph.admissions[newcomer]) < 2 || !m.graph.hasAdmission(newcomer, m.self) {
+		return nil, nil
+	}
+	ours, err := m.admissionCommit(m.self, newcomer)
+	if err != nil || ours.Committer.When().Before(since) {
+		return nil, err
+	}
+	join, err := m.admissionCommit(newcomer, m.self)
+	if err != nil {
+		return nil, err
+	}
+	brought := m.admittedThrough(newcomer)
+	for _, node := range brought {
+		if !m.graph.hasAdmission(newcomer, node) {
+			continue
+		}
+		c, err := m.admissionCommit(newcomer, node)
+		if err != nil {
+			return nil, err
+		}
+		if c.Log == join.Log && c.Sequence < join.Sequence || c.Log != join.Log && c.Committer.Time <= join.Committer.Time {
+			return brought, nil
+		}
+	}
+	return nil, nil
 }

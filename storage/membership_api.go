@@ -3,9 +3,9 @@ package storage
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -17,8 +17,8 @@ func (s *Store) Admit(ctx context.Context, node NodeID, name string) error {
 }
 
 // AdmitSponsor is like [Store.Admit], but is called by a newcomer for the node that invited it. Admission is mutual,
-// because each side must accept the other's commits. The saved commit also identifies the node as the inviter, which
-// the newcomer can then never ban.
+// because each side must accept the other's commits. The saved commit also identifies the node as the inviter, whose
+// bans the newcomer then believes before those of other nodes.
 func (s *Store) AdmitSponsor(ctx context.Context, node NodeID, name string) error {
 	return s.admit(ctx, format.Admission{Node: node, Name: name, Sponsor: true})
 }
@@ -102,62 +102,87 @@ func (s *Store) Distance(node NodeID) int {
 	return len(s.members.graph.sponsorChain(node))
 }
 
+// Sponsors returns the node through which this one has joined, then the node through which that has joined, and so on
+// up to the founder. Banned nodes are included.
+func (s *Store) Sponsors() []NodeID {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.members.graph.sponsorChain(s.self)
+}
+
+// BroughtAlong returns, for each node that this one has admitted since the given time, the members that it has brought
+// along from an earlier mesh. Nodes that have brought none are left out.
+func BroughtAlong(s *Store, since time.Time) (map[NodeID][]NodeID, error) {
+	if !s.db.beginCall() {
+		return nil, ErrClosed
+	}
+	defer s.db.endCall()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := make(map[NodeID][]NodeID)
+	for _, newcomer := range s.members.graph.admissions[s.self] {
+		brought, err := s.members.broughtAlong(newcomer, since)
+		if err != nil {
+			return nil, err
+		}
+		if len(brought) > 0 {
+			all[newcomer] = brought
+		}
+	}
+	return all, nil
+}
+
 // Ban removes the given node from the mesh by saving a ban; name is its display name. The node's commits that are in
 // this store now stay valid. Any later ones are hidden on every node that applies the ban.
 //
-// Ban does nothing if a stored ban of the node is in force. It returns ErrInvalid for the local node, and for its
-// direct or indirect inviters.
+// Ban does nothing if a stored ban of the node is in force. It returns ErrInvalid for the local node. The ban of a
+// direct or indirect inviter is marked, which shuts out releases up to 0.7.0; see [MarkBans].
 func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
-	s.mu.Lock()
-	text := format.Ban{Node: node, Name: name, Ends: s.logs.logEnds(node)}
-	s.mu.Unlock()
-	return s.saveBan(ctx, text)
+	return s.saveBan(ctx, s.withPresentEnds([]banning.Target{{Node: node, Name: name}})[0])
 }
 
-// saveBan saves the given ban as a commit. The ban names a node and the last of its commits that stay valid. saveBan
-// returns ErrInvalid if the local node may not ban that node. It does nothing if a stored ban of the node is in force,
-// because a second one could only hide more commits.
-func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
-	node := text.Node
+// HasMarkedBan reports whether the store holds a ban that releases up to 0.7.0 would misjudge.
+func HasMarkedBan(s *Store) bool {
 	s.mu.Lock()
-	obstacle, banned := s.members.banObstacle(s.self, node), s.members.revocations[node].banned
-	s.mu.Unlock()
-	if obstacle != "" {
-		return fmt.Errorf("ban node %s: %w: %s", node, ErrInvalid, obstacle)
-	}
-	if banned {
-		return nil // a second ban can only revoke more
-	}
-	_, err := s.Save(ctx, Draft{
-		Kind: KindBan, Path: format.BanPath(node), Content: text.Encode(),
-		Author: Ident{Name: s.cfg.Name}, Message: "ban " + node.String() + "\n",
-	})
-	if err != nil {
-		return fmt.Errorf("ban node %s: %w", node, err)
-	}
-	return nil
+	defer s.mu.Unlock()
+	return s.members.hasMarkedBan()
 }
 
-// Unban lifts all bans in force against the given node, so that the commits they hid are shown again. The local node
-// may lift a ban if it signed the ban, or if it has a smaller [Store.Distance] from the mesh's founder than the signer.
-// If it may not lift them all, or there are none, Unban saves nothing and returns ErrInvalid.
+// Unban lifts the bans in force against the given node, so that the commits they hid are shown again. The local node
+// may lift a ban if it signed the ban, or if the ban is unmarked and its signer has a greater [Store.Distance]. Unban
+// also settles bans that have fallen with their signers.
+//
+// It returns ErrInvalid if there are none, or if some stay in force. It has then lifted those that it may, because
+// each of several signers may be the only one that can lift its own.
 func (s *Store) Unban(ctx context.Context, node NodeID) error {
-	s.mu.Lock()
-	bans, obstacle := s.members.bansToTakeBack(node)
-	s.mu.Unlock()
-	if len(bans) == 0 {
-		return fmt.Errorf("unban node %s: %w: %s", node, ErrInvalid, obstacle)
+	hashes, others, err := s.bansToTakeBack(node)
+	if err == nil && len(hashes) > 0 {
+		_, err = s.Save(ctx, Draft{
+			Kind: KindUnban, Path: format.BanPath(node), Content: format.Unban{Node: node, Bans: hashes}.Encode(),
+			Author: Ident{Name: s.cfg.Name}, Message: "unban " + node.String() + "\n",
+		})
 	}
-	slices.SortFunc(bans, Hash.Compare)
-	text := format.Unban{Node: node, Bans: bans}
-	_, err := s.Save(ctx, Draft{
-		Kind: KindUnban, Path: format.BanPath(node), Content: text.Encode(),
-		Author: Ident{Name: s.cfg.Name}, Message: "unban " + node.String() + "\n",
-	})
-	if err != nil {
+	switch {
+	case err != nil:
 		return fmt.Errorf("unban node %s: %w", node, err)
+	case len(others) > 0 && len(hashes) > 0:
+		return fmt.Errorf("unban node %s: %w: this node has lifted its ban, but node %s banned it too; run this there as well", node, ErrInvalid, others[0])
+	case len(others) > 0:
+		return fmt.Errorf("unban node %s: %w: node %s banned it; run this there", node, ErrInvalid, others[0])
+	case len(hashes) == 0:
+		return fmt.Errorf("unban node %s: %w: it is not banned", node, ErrInvalid)
 	}
 	return nil
+}
+
+func (s *Store) bansToTakeBack(node NodeID) (hashes []Hash, others []NodeID, err error) {
+	if !s.db.beginCall() {
+		return nil, nil, ErrClosed
+	}
+	defer s.db.endCall()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.members.bansToTakeBack(node)
 }
 
 // Ban describes a stored ban for people: who has banned which node and when, and why the ban has no effect if it has
@@ -171,7 +196,7 @@ type Ban struct {
 }
 
 // Bans returns all stored bans, also those without effect. They are in the order in which they take effect, which
-// begins with the bans whose signers are closest to the founder.
+// begins with the marked ones, and goes on with those whose signers are closest to the founder.
 func (s *Store) Bans() []Ban {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -15,11 +15,28 @@ const keyBan = 0x12 // commit hash of a ban or unban → nothing
 // effect; membership.void lists those that have none.
 type ban struct {
 	format.Ban
-	commit *Commit
+	commit   *Commit
+	isMarked bool // see membership_judge.go
+}
+
+func (b ban) signer() NodeID { return b.commit.Log.Node }
+
+// banMessage returns the message of a ban's commit, which has the mark. In the content, a mark would make releases up
+// to 0.7.0 store the commit as invalid for good; this way they only misjudge it until their upgrade.
+func banMessage(node NodeID, isMarked bool) string {
+	message := "ban " + node.String() + "\n"
+	if isMarked {
+		message += "\nOrder: own\n"
+	}
+	return message
+}
+
+func filterBans(all []ban, wanted func(ban) bool) []ban {
+	return slices.DeleteFunc(slices.Clone(all), func(b ban) bool { return !wanted(b) })
 }
 
 // unban is the parsed content of a stored commit that takes bans back, with that commit. Its signer need not have the
-// right to do so; membership.takenBack decides that.
+// right to do so; membership.mayLift decides that.
 type unban struct {
 	format.Unban
 	commit *Commit
@@ -34,7 +51,7 @@ func parseBan(c *Commit, content []byte, bans *[]ban, unbans *[]unban) error {
 		return err
 	}
 	b, err := format.ParseBan(c, content)
-	*bans = append(*bans, ban{b, c})
+	*bans = append(*bans, ban{b, c, c.Message == banMessage(b.Node, true)})
 	return err
 }
 
@@ -44,45 +61,55 @@ func (t *tx) indexBan(c *Commit, content []byte) error {
 	if err := parseBan(c, content, &t.bans, &t.unbans); err != nil {
 		return err
 	}
+	if c.Kind == KindBan && t.bans[len(t.bans)-1].isMarked {
+		if err := MarkBans(t.s); err != nil {
+			return err
+		}
+	}
 	return t.batch.Set(append([]byte{keyBan}, c.Hash[:]...), nil, nil)
 }
 
-// bansToTakeBack returns the hashes of all valid bans of node, for an unban that this node is about to sign. If there
-// is no such ban, or if this node may not take back one of them, it returns no hashes, and obstacle gives the reason in
-// words for the operator.
-func (m *membership) bansToTakeBack(node NodeID) (bans []Hash, obstacle string) {
-	for _, b := range m.bans {
-		if b.Node != node || m.void[b.commit.Hash] != "" {
-			continue
-		}
-		if !m.mayUnban(m.self, b.commit.Log.Node) {
-			return nil, "node " + b.commit.Log.Node.String() + " banned it; run this there, or on a node that is closer to the founder of the mesh"
-		}
-		bans = append(bans, b.commit.Hash)
+// bansToTakeBack returns the bans of node for an unban that this node is about to sign: those in force that it may
+// lift, and the fallen ones. others are the signers of the bans that stay in force.
+func (m *membership) bansToTakeBack(node NodeID) (hashes []Hash, others []NodeID, err error) {
+	fallen, err := m.fallenBans()
+	if err != nil {
+		return nil, nil, err
 	}
-	if len(bans) == 0 {
-		return nil, "it is not banned"
+	namesNode := func(b ban) bool { return b.Node == node }
+	for _, b := range filterBans(fallen, namesNode) {
+		hashes = append(hashes, b.commit.Hash)
 	}
-	return bans, ""
+	for _, b := range filterBans(m.bansInForce(), namesNode) {
+		if m.mayLift(m.self, b) {
+			hashes = append(hashes, b.commit.Hash)
+		} else if !slices.Contains(others, b.signer()) {
+			others = append(others, b.signer())
+		}
+	}
+	slices.SortFunc(hashes, Hash.Compare)
+	return hashes, others, nil
 }
 
-// mayUnban reports whether the first node may lift bans signed by the second. A node may lift its own bans, and those
-// of any node that is more invitations away from the founder of the mesh than itself.
-func (m *membership) mayUnban(by, author NodeID) bool {
-	return by == author || len(m.graph.sponsorChain(by)) < len(m.graph.sponsorChain(author))
+// mayLift reports whether a node may take the ban b back. Its signer may. Unless b is marked, so may each node that is
+// fewer invitations away from the founder of the mesh.
+func (m *membership) mayLift(by NodeID, b ban) bool {
+	isSenior := len(m.graph.sponsorChain(by)) < len(m.graph.sponsorChain(b.signer()))
+	return by == b.signer() || isSenior && !b.isMarked
 }
 
-// banObstacle checks whether the first node may ban the second. It returns "" if so, and otherwise an explanation for
-// the operator. A node can ban neither itself nor its direct or indirect inviters, so that a stolen key cannot lock out
-// the nodes that let it in.
-func (m *membership) banObstacle(by, node NodeID) string {
-	switch {
-	case by == node:
-		return "a node can't ban itself"
-	case slices.Contains(m.graph.sponsorChain(by), node):
-		return "node " + by.String() + " joined through node " + node.String() + " and can't ban it"
-	}
-	return ""
+// lacksMark reports whether b names a direct or indirect inviter of its signer, which only a marked ban may.
+func (m *membership) lacksMark(b ban) bool {
+	return !b.isMarked && slices.Contains(m.graph.sponsorChain(b.signer()), b.Node)
+}
+
+func (m *membership) bansInForce() []ban {
+	return filterBans(m.bans, func(b ban) bool { return m.void[b.commit.Hash] == "" })
+}
+
+// hasMarkedBan reports whether any stored ban is marked, with or without effect.
+func (m *membership) hasMarkedBan() bool {
+	return slices.ContainsFunc(m.bans, func(b ban) bool { return b.isMarked })
 }
 
 // allBans describes every stored ban for [Store.Bans], in the order in which bans take effect. A ban without effect is

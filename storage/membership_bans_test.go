@@ -105,8 +105,8 @@ func TestBanHidesWhatCameAfter(t *testing.T) {
 	}
 }
 
-// A node can't ban its sponsor. Of two nodes that ban one another, the sponsor wins.
-func TestBanOfASponsor(t *testing.T) {
+// A node can't ban itself. Of two nodes that ban one another, the one that the founder has banned loses.
+func TestMutualBans(t *testing.T) {
 	a, b, c := openTest(t, vfs.NewMem(), "a"), openTest(t, vfs.NewMem(), "b"), openTest(t, vfs.NewMem(), "c")
 	mustAdmit(t, a, b, c)
 	for _, s := range []*Store{b, c} {
@@ -118,8 +118,8 @@ func TestBanOfASponsor(t *testing.T) {
 	exchange(t, a, c)
 	exchange(t, b, a)
 	exchange(t, c, a)
-	if err := b.Ban(context.Background(), a.Node(), "a"); !errors.Is(err, ErrInvalid) {
-		t.Fatalf("b bans a, through which it joined: %v", err)
+	if err := b.Ban(context.Background(), b.Node(), "b"); !errors.Is(err, ErrInvalid) {
+		t.Fatalf("b bans itself: %v", err)
 	}
 	mustBan(t, b, c.Node())
 	mustBan(t, c, b.Node()) // neither joined through the other

@@ -21,6 +21,9 @@ func (s *Store) loadRevocations() error {
 	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.recovery.reissues.exist() {
 		return nil
 	}
+	if s.members.hasMarkedBan() && !s.dir.hasMarkedBans() {
+		return s.catchUpWithMarkedBans()
+	}
 	_, err := s.db.get([]byte{keyMeta, metaRecheck})
 	if err == ErrNotFound {
 		_, err = s.members.recompute()
@@ -33,6 +36,18 @@ func (s *Store) loadRevocations() error {
 		return s.dir.needsSpace("a ban that a crash has interrupted")
 	}
 	return s.recheckAllCommits() // a crash interrupted this after the ban was stored
+}
+
+// catchUpWithMarkedBans corrects the flags that an older release has stored, which took marked bans for unmarked ones.
+// It raises the format last, so that the next start repeats this after a crash.
+func (s *Store) catchUpWithMarkedBans() error {
+	if s.dir.readOnly {
+		return s.dir.needsSpace("a ban that an older release has misjudged")
+	}
+	if err := s.recheckAllCommits(); err != nil {
+		return err
+	}
+	return MarkBans(s)
 }
 
 // recheckAllCommits decides anew for every commit whether it has to be hidden, as after the ban of its signer, corrects

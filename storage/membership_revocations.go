@@ -1,9 +1,7 @@
 package storage
 
 import (
-	"cmp"
 	"maps"
-	"slices"
 
 	"github.com/erwik/erwik/storage/format"
 )
@@ -74,105 +72,28 @@ func (m *membership) needsRecheck(node NodeID, old map[NodeID]revocation, all bo
 	return all || revoked != revokedBefore || !was.equal(is)
 }
 
-// computeRevocations evaluates all bans and unbans. For each node with commits to hide, it returns the cut-offs after
-// which they are hidden. It also sorts m.bans, and records in m.void why some bans have no effect.
-//
-// All nodes except the banned one must reach the same result, so bans are applied in a fixed order: by the signer's
-// distance from the founder of the mesh, then by the signer's id, then by hash. If two nodes ban each other, the first
-// ban wins. A ban has no effect if:
-//   - it bans the local node, which continues alone;
-//   - it bans its signer, or a direct or indirect inviter of its signer;
-//   - its signer is banned earlier in the order, or is not a member;
-//   - a valid unban lifts it.
-//
-// Bans decide who is a member, yet only members may ban. So the computation is repeated without the bans and unbans of
-// non-members until the result is stable. Finally, applyVouchers adds cut-offs for history restored from backups.
+// computeRevocations evaluates all bans and unbans; see membership_judge.go. For each node with commits to hide, it
+// returns the cut-offs after which they are hidden. It also sorts m.bans, and records in m.void why some have no effect.
 func (m *membership) computeRevocations() (map[NodeID]revocation, error) {
-	rank := make(map[NodeID]int)
-	for _, b := range m.bans {
-		rank[b.commit.Log.Node] = len(m.graph.sponsorChain(b.commit.Log.Node))
+	j := m.judgeAs(m.self, m.bans)
+	v, err := j.decide()
+	if err != nil {
+		return nil, err
 	}
-	slices.SortFunc(m.bans, func(a, b ban) int {
-		x, y := a.commit.Log.Node, b.commit.Log.Node
-		return cmp.Or(cmp.Compare(rank[x], rank[y]), x.Compare(y), a.commit.Hash.Compare(b.commit.Hash))
-	})
-	void := make(map[Hash]string)
-	for {
-		found := make(map[NodeID]revocation)
-		for _, b := range m.bans {
-			by, hash := b.commit.Log.Node, b.commit.Hash
-			if why := void[hash]; why == voidNotMember {
-				continue
-			}
-			delete(void, hash)
-			if b.Node == m.self {
-				void[hash] = "a node ignores bans of itself"
-				continue
-			}
-			if why := m.banObstacle(by, b.Node); why != "" {
-				void[hash] = why
-				continue
-			}
-			if found[by].banned {
-				void[hash] = "the banning node is banned itself"
-				continue
-			}
-			if u := m.takenBack(b, found, void); u != nil {
-				void[hash] = "node " + u.commit.Log.Node.String() + " took it back"
-				continue
-			}
-			ends, err := m.banReach(b)
-			if err != nil {
-				return nil, err
-			}
-			if v, twice := found[b.Node]; twice {
-				ends = lowerEnds(ends, v.upTo)
-			}
-			found[b.Node] = revocation{ends, true}
-		}
-		members, err := m.validMembers(found)
-		if err != nil {
-			return nil, err
-		}
-		again := false
-		for _, b := range m.bans {
-			if !members[b.commit.Log.Node] && void[b.commit.Hash] == "" {
-				void[b.commit.Hash], again = voidNotMember, true
-			}
-		}
-		for _, u := range m.unbans {
-			if !members[u.commit.Log.Node] && void[u.commit.Hash] == "" {
-				void[u.commit.Hash], again = voidNotMember, true
-			}
-		}
-		if again {
-			continue // this ends, because each round has fewer authors
-		}
-		for node := range m.graph.accepted {
-			if !members[node] {
-				found[node] = revocation{banned: found[node].banned}
-			}
-		}
-		m.void = void
-		return found, m.applyVouchers(found, members)
-	}
+	m.bans, m.void, m.review = j.sorted, v.void, nil
+	return m.revocationsOf(v)
 }
 
-// takenBack returns an unban that lifts the ban b, or nil. The unban must name b, and its signer must be entitled to
-// lift b. Two kinds of unban are ignored: those in the map void, which are known to have no effect, and those whose
-// signer is banned according to the map found, which reflects the bans evaluated before b.
-func (m *membership) takenBack(b ban, found map[NodeID]revocation, void map[Hash]string) *unban {
-	for i := range m.unbans {
-		u := &m.unbans[i]
-		by := u.commit.Log.Node
-		if slices.Contains(u.Bans, b.commit.Hash) && void[u.commit.Hash] == "" && !found[by].banned && m.mayUnban(by, b.commit.Log.Node) {
-			return u
+// revocationsOf adds to the cut-offs of a verdict those of the nodes that it does not reach, and of restored history.
+func (m *membership) revocationsOf(v verdict) (map[NodeID]revocation, error) {
+	found := maps.Clone(v.found)
+	for node := range m.graph.accepted {
+		if !v.reached[node] {
+			found[node] = revocation{banned: found[node].banned}
 		}
 	}
-	return nil
+	return found, m.applyVouchers(found, v.reached)
 }
-
-const voidNotMember = "the banning node is not a member"
 
 // lowerEnds combines two restrictions on a node's commits, such as two bans, so that a commit stays valid only if both
 // allow it. a and b map each of the node's commit logs to its last valid sequence number, and the result has the
@@ -187,12 +108,12 @@ func lowerEnds(a, b map[LogID]uint64) map[LogID]uint64 {
 	return both
 }
 
-// validMembers returns the local node and all nodes that it has admitted to the mesh, directly or indirectly. It does
-// not follow admissions that a node signed after being banned; the argument says where each ban takes effect. A banned
-// node is itself still in the result if its own admission is valid.
-func (m *membership) validMembers(found map[NodeID]revocation) (map[NodeID]bool, error) {
-	members := map[NodeID]bool{m.self: true}
-	for open := []NodeID{m.self}; len(open) > 0; {
+// validMembers returns the node viewer and all nodes that it has admitted to the mesh, directly or indirectly. It does
+// not follow admissions that a node signed after being banned; found says where each ban takes effect. A banned node is
+// itself still in the result if its own admission is valid.
+func (m *membership) validMembers(viewer NodeID, found map[NodeID]revocation) (map[NodeID]bool, error) {
+	members := map[NodeID]bool{viewer: true}
+	for open := []NodeID{viewer}; len(open) > 0; {
 		sponsor := open[0]
 		open = open[1:]
 		for _, node := range m.graph.admissions[sponsor] {

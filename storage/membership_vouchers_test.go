@@ -312,7 +312,7 @@ func TestVoucherFallsWithItsSigner(t *testing.T) {
 	join(t, signer, founder)
 	wantPages(t, "Old Own", founder, signer)
 
-	mustBan(t, founder, signer.Node())
+	mustSignBan(t, founder, signer.Node(), false)
 	founder = reopen(t, founder)
 	empty := newStore(t, "empty")
 	join(t, empty, founder)
@@ -333,7 +333,7 @@ func TestBannedSignerHidesNothing(t *testing.T) {
 	_, member, _, unaware := bannedMesh(t)
 	signer := restoredAsNew(t, member)
 	join(t, signer, unaware)
-	mustBan(t, unaware, signer.Node())
+	mustSignBan(t, unaware, signer.Node(), false)
 	wantPages(t, "Guest Kept Late", unaware)
 	if v := mustVouched(t, unaware); !slices.Equal(v.BannedSigners, []NodeID{signer.Node()}) {
 		t.Errorf("%+v", v)
@@ -369,7 +369,7 @@ func TestBanThatAnOlderReleaseStoredTakesEffect(t *testing.T) {
 	signer := restoredAsNew(t, old)
 	join(t, signer, founder)
 	withoutVouchers(founder)
-	mustBan(t, founder, signer.Node())
+	mustSignBan(t, founder, signer.Node(), false)
 	wantPages(t, "Old", founder)
 	founder = reopen(t, founder)
 	wantPages(t, "", founder)

@@ -42,16 +42,25 @@ func (s *Store) vouch() error {
 // nodes accept it despite its unknown signers. tips lists the last commits that the statement covers. A long list is
 // split over several commits, which are saved atomically.
 func (s *Store) saveVouchers(tips []voucher.Tip) error {
-	records, err := voucher.Encode(tips)
+	drafts, err := s.voucherDrafts(tips)
 	if err != nil {
 		return err
+	}
+	_, err = s.Save(context.Background(), drafts...)
+	return err
+}
+
+// voucherDrafts returns the records that vouch for tips. Without tips there are none.
+func (s *Store) voucherDrafts(tips []voucher.Tip) ([]Draft, error) {
+	records, err := voucher.Encode(tips)
+	if err != nil {
+		return nil, err
 	}
 	drafts := make([]Draft, len(records))
 	for i, r := range records {
 		drafts[i] = Draft{Kind: KindRecord, Path: r.Path, Content: r.Content, Author: Ident{Name: s.cfg.Name}, Message: "vouch for restored history\n"}
 	}
-	_, err = s.Save(context.Background(), drafts...)
-	return err
+	return drafts, nil
 }
 
 // unvouchedTips returns what this node has to approve after restoring a backup under a new key. Other nodes refuse
@@ -65,9 +74,21 @@ func (m *membership) unvouchedTips(isReissued func(Hash) bool) ([]voucher.Tip, e
 	if len(strangers) == 0 {
 		return nil, nil
 	}
+	tips, err := m.tipsOf(strangers, isReissued)
+	isUnvouched := func(tip voucher.Tip) bool {
+		return !m.vouchers.covers(&Commit{Log: tip.Log, Sequence: tip.Sequence})
+	}
+	if err != nil || !slices.ContainsFunc(tips, isUnvouched) {
+		return nil, err
+	}
+	return tips, nil
+}
+
+// tipsOf returns the tips that say which stored commits of the given nodes count here now.
+func (m *membership) tipsOf(owners map[NodeID]bool, isReissued func(Hash) bool) ([]voucher.Tip, error) {
 	var tips []voucher.Tip
 	for _, id := range slices.SortedFunc(maps.Keys(m.logs.ends), LogID.Compare) {
-		if !strangers[id.Node] {
+		if !owners[id.Node] {
 			continue
 		}
 		own, err := m.logs.tipsOfLog(id)
@@ -76,18 +97,8 @@ func (m *membership) unvouchedTips(isReissued func(Hash) bool) ([]voucher.Tip, e
 		}
 		tips = append(tips, own...)
 	}
-	detached, err := m.detachedTips(strangers, isReissued)
-	if err != nil {
-		return nil, err
-	}
-	tips = append(tips, detached...)
-	isUnvouched := func(tip voucher.Tip) bool {
-		return !m.vouchers.covers(&Commit{Log: tip.Log, Sequence: tip.Sequence})
-	}
-	if !slices.ContainsFunc(tips, isUnvouched) {
-		return nil, nil
-	}
-	return tips, nil
+	detached, err := m.detachedTips(owners, isReissued)
+	return append(tips, detached...), err
 }
 
 // strangers returns the nodes that have commits in this store although no chain of admissions leads to them from this

@@ -228,7 +228,7 @@ func (s *Store) load() error {
 	s.pub.init(s.mu.counters, s.logs)
 	s.recovery.losses = &Losses{
 		dir: s.dir, db: s.db, write: &s.mu.writeLock, pub: &s.pub, logs: s.logs, members: s.members,
-		pool: s.recovery.pool, log: s.log, saveBan: s.saveBan,
+		pool: s.recovery.pool, log: s.log, saveBan: s.repeatLostBan,
 	}
 	return s.recovery.losses.open(s.recovery.repaired)
 }

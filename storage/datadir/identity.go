@@ -35,6 +35,8 @@ const (
 	ChoicesText = "erwik data directory, format 8\n"
 	// LargeFilesText replaces any of those once a file may have more than 64 MiB.
 	LargeFilesText = "erwik data directory, format 9\n"
+	// MarkedBansText replaces any of those once the wiki has a ban that each node judges in its own order.
+	MarkedBansText = "erwik data directory, format 10\n"
 	// UnfinishedText is the content of FormatName while a backup is restored.
 	UnfinishedText  = "erwik data directory, unfinished restore\n"
 	KeyName         = "node.key"
@@ -62,7 +64,7 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
 	case namesNewerFormat(string(b)):
-		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 9. Use a newer erwik. Nothing was changed. "+
+		return false, fmt.Errorf("%w: %s has %q, this program reads formats 1 to 10. Use a newer erwik. Nothing was changed. "+
 			"If no newer one has used the directory, this file is damaged: delete it", ErrFormat, path, strings.TrimSpace(string(b)))
 	}
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
@@ -70,7 +72,7 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 
 // SplitFormat divides the content of FormatName into the line of a format from 4 on, if it has one, and the rest.
 func SplitFormat(text string) (extension, base string) {
-	for _, line := range []string{ExtendedText, MountsText, ErasedText, SessionsText, ChoicesText, LargeFilesText} {
+	for _, line := range []string{ExtendedText, MountsText, ErasedText, SessionsText, ChoicesText, LargeFilesText, MarkedBansText} {
 		if rest, found := strings.CutPrefix(text, line); found {
 			return line, rest
 		}
