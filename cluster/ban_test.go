@@ -42,8 +42,8 @@ func TestBan(t *testing.T) {
 			}
 			return nil
 		})
-		if _, err := c.Ban(t.Context(), "a", false); err == nil || !strings.Contains(err.Error(), "joined through") {
-			t.Errorf("c bans the node through which it joined: %v", err)
+		if _, err := c.Ban(t.Context(), "c", false); err == nil || !strings.Contains(err.Error(), "can't ban itself") {
+			t.Errorf("c bans itself: %v", err)
 		}
 		if _, err := b.Ban(t.Context(), "c", false); err != nil {
 			t.Fatal(err)

@@ -1,10 +1,8 @@
 package cluster
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -175,77 +173,6 @@ func notOne(node string, found []mesh.NodeInfo) error {
 		names = append(names, info.Name)
 	}
 	return fmt.Errorf("node %q: %d nodes have this name; use one of %s, or an id; see: erwik network nodes", node, len(found), strings.Join(names, ", "))
-}
-
-func (n *Node) bans() []api.Ban {
-	all := []api.Ban{}
-	bans := n.cfg.Store.Bans()
-	n.do(func(c *mesh.Core, _ mesh.Time) {
-		for _, b := range bans {
-			all = append(all, api.Ban{Node: b.Node, Name: b.Name, By: n.nodeName(c, b.By), At: b.At, Void: b.Void})
-		}
-	})
-	return all
-}
-
-// Banned is the answer to a ban.
-type Banned api.Banned
-
-// Ban bans a node, by its id or name, and on request also those that it admitted. See
-// [storage.Store.Ban]. An unknown node can be banned by its id.
-func (n *Node) Ban(ctx context.Context, node string, withAdmitted bool) (b Banned, err error) {
-	var found []mesh.NodeInfo
-	n.do(func(c *mesh.Core, _ mesh.Time) { found = n.named(c, node) })
-	if len(found) == 0 {
-		found = n.banned(node)
-	}
-	if len(found) == 0 {
-		found = n.membersByID(node)
-	}
-	if id, err := storage.ParseNodeID(node); err == nil && len(found) == 0 && n.cfg.Store.Accepts(id) {
-		found = append(found, mesh.NodeInfo{ID: id, Name: node})
-	}
-	if len(found) != 1 {
-		return b, notOne(node, found)
-	}
-	b = Banned{Node: found[0].ID, Admitted: []string{}, WithAdmitted: withAdmitted}
-	admitted := n.cfg.Store.AdmittedThrough(b.Node)
-	var names []string
-	n.do(func(c *mesh.Core, _ mesh.Time) {
-		for _, id := range admitted {
-			names = append(names, n.nodeName(c, id))
-		}
-	})
-	b.Admitted = append(b.Admitted, names...)
-	if err := n.cfg.Store.Ban(ctx, b.Node, found[0].Name); err != nil {
-		return b, err
-	}
-	for i, id := range admitted {
-		if withAdmitted {
-			err = errors.Join(err, n.cfg.Store.Ban(ctx, id, names[i]))
-		}
-	}
-	return b, err
-}
-
-// Unban takes back the bans of a node, by its id or its name when it was banned.
-func (n *Node) Unban(ctx context.Context, node string) (storage.NodeID, error) {
-	found := n.banned(node)
-	if len(found) != 1 {
-		return storage.NodeID{}, notOne(node, found)
-	}
-	return found[0].ID, n.cfg.Store.Unban(ctx, found[0].ID)
-}
-
-// banned returns the banned nodes with an id or a name.
-func (n *Node) banned(node string) (found []mesh.NodeInfo) {
-	for _, b := range n.cfg.Store.Bans() {
-		same := func(i mesh.NodeInfo) bool { return i.ID == b.Node }
-		if b.Void == "" && (b.Name == node || b.Node.String() == node) && !slices.ContainsFunc(found, same) {
-			found = append(found, mesh.NodeInfo{ID: b.Node, Name: b.Name})
-		}
-	}
-	return found
 }
 
 // Counters returns the totals of the mesh protocol since the start.

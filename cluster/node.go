@@ -170,6 +170,7 @@ func Open(cfg Config) (*Node, error) {
 	if n.hub, err = link.Open(n.self, linkHandler{n}, n.log); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
+	n.requireMarkedBans()
 	_ = n.remover.obey() // before anybody counts the members; followCarried reports a failure
 	n.observeCopy()
 	n.wg.Go(n.loop)
@@ -400,6 +401,7 @@ func (n *Node) updateMembers() {
 			delete(n.members, id)
 		}
 	})
+	n.requireMarkedBans()
 	n.updateVouched()
 	n.syncCarried()
 	n.admissions.Notify()

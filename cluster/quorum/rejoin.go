@@ -54,7 +54,8 @@ func (q *Quorum) Leaderless() time.Duration {
 }
 
 // mustTakeOver reports whether the other nodes confirm that no leader can be elected, because too many voters have
-// lost their logs or are suspended. A node that does not respond confirms nothing: it may be behind a partition.
+// lost their logs, are suspended or are banned. A node that does not respond confirms nothing: it may be behind a
+// partition.
 func (q *Quorum) mustTakeOver(v *voter) bool {
 	lastVoters := q.Status().Voters // Status remembers them only if it is called while there is a leader
 	waited := q.Leaderless()
@@ -94,7 +95,7 @@ func (q *Quorum) mustTakeOver(v *voter) bool {
 	}
 	voters, lost := voterIDs(v.members()), 0
 	for _, name := range voters {
-		if id, err := storage.ParseNodeID(name); err == nil && abstains(id) {
+		if id, err := storage.ParseNodeID(name); err == nil && (q.cfg.Store.IsBanned(id) || abstains(id)) {
 			lost++
 		}
 	}

@@ -25,17 +25,39 @@ type Empty struct{}
 
 // BanRequest is the body of POST network/ban.
 type BanRequest struct {
-	Node         string `json:"node" jsonschema:"required"` // name or ID
-	WithAdmitted bool   `json:"with_admitted"`
+	Node         string   `json:"node" jsonschema:"required"` // name or ID
+	Others       []string `json:"others,omitempty"`           // further nodes to ban
+	WithAdmitted bool     `json:"with_admitted"`
+	Confirm      bool     `json:"confirm,omitempty"`
+	DryRun       bool     `json:"dry_run,omitempty"` // saves nothing; releases up to 0.7.0 ignore it
 }
 
 // Banned is the response of POST network/ban.
 type Banned struct {
-	Node format.NodeID `json:"node"`
+	Node  format.NodeID   `json:"node"`
+	Nodes []format.NodeID `json:"nodes,omitempty"` // all that the request has named
+	// Sponsor says that this node has joined through one of them, directly or not.
+	Sponsor bool `json:"sponsor,omitempty"`
 	// Admitted are the names of the members that only this node let in, and those they let in.
 	Admitted     []string `json:"admitted" jsonschema:"nullable"`
 	WithAdmitted bool     `json:"with_admitted"` // they are banned, too
-	Warning      string   `json:"warning,omitempty"`
+	// Readmitted are members again, because a node that is now banned had banned them.
+	Readmitted []NamedNode `json:"readmitted,omitempty"`
+	Renew      []Renewal   `json:"renew,omitempty"`
+	DryRun     bool        `json:"dry_run,omitempty"`
+	Warning    string      `json:"warning,omitempty"`
+}
+
+// NamedNode is a node with a name for people.
+type NamedNode struct {
+	Node format.NodeID `json:"node"`
+	Name string        `json:"name"`
+}
+
+// Renewal is a secret or a right that the thief of a node could still use after its ban.
+type Renewal struct {
+	What    string `json:"what"`
+	Command string `json:"command"` // that ends or replaces it; capitals stand for what the operator fills in
 }
 
 // Repaired is the response of POST repair.

@@ -326,16 +326,13 @@ func (a *Audit) findingAbout(node storage.NodeID, leaks []leak) api.Finding {
 func (a *Audit) newKeySteps(node storage.NodeID, name string) string {
 	const commands = "  erwik backup FILE --data DIR  and  erwik restore FILE --data NEW --as-new --end-logins.  "
 	members := a.cfg.CountedMembers()
-	senior := slices.MinFunc(members, func(x, y storage.NodeID) int { return a.cfg.Store.Distance(x) - a.cfg.Store.Distance(y) })
-	ban := fmt.Sprintf("run  erwik network ban %s --data DIR  on %s", node, a.cfg.NameOf(senior))
-	switch {
-	case len(members) == 1 && senior == node:
+	others := slices.DeleteFunc(slices.Clone(members), func(id storage.NodeID) bool { return id == node })
+	if len(others) == 0 {
 		return "Stop " + name + ", and run:" + commands + "Start it with NEW"
-	case a.cfg.Store.Distance(senior) >= a.cfg.Store.Distance(node): // a ban by the stolen key could win
-		return "No node is closer than " + name + " to the founder of the mesh, so none can ban it safely: found a new one. " +
-			"Stop all nodes, and run on each:" + commands + "Start one with NEW, and let the others join it with theirs. " +
-			"If they share a secret, give them a new one, or an old node that returns brings the leaked key back"
-	case !slices.Contains(members, node):
+	}
+	senior := slices.MinFunc(others, func(x, y storage.NodeID) int { return a.cfg.Store.Distance(x) - a.cfg.Store.Distance(y) })
+	ban := fmt.Sprintf("run  erwik network ban %s --data DIR  on %s", node, a.cfg.NameOf(senior))
+	if !slices.Contains(members, node) {
 		return "That node is forgotten, but its key could return, so " + ban
 	}
 	return fmt.Sprintf("Stop %s, and run there:%sStart it with NEW, and let it join %s. Then %s", name, commands, a.cfg.NameOf(senior), ban)

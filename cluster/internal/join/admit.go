@@ -68,7 +68,10 @@ var errOwnAddress = errors.New("the address leads to this node")
 // errSpentToken means that a join token is used up or expired.
 var errSpentToken = errors.New("spent token")
 
-var errBanned = errors.New("this node is banned from the mesh. Export its pages, then join again with a new data directory")
+var errBanned = errors.New("this node is banned from the mesh")
+
+// formerlyBanned is how releases up to 0.7.0 say that, without a code.
+const formerlyBanned = "this node is banned from the mesh. Export its pages, then join again with a new data directory"
 
 var errPeerFull = errors.New("the disk of that node is too full to admit another")
 
@@ -79,6 +82,8 @@ func refusal(err error) joinwire.Message {
 		err = errPeerFull
 	case errors.Is(err, errNoWikiYet):
 		return joinwire.Message{Error: err.Error(), Code: joinwire.CodeNoWikiYet}
+	case errors.Is(err, errBanned):
+		return joinwire.Message{Error: err.Error(), Code: joinwire.CodeBanned}
 	case errors.Is(err, errForeignAccounts):
 		return joinwire.Message{Error: err.Error(), Code: joinwire.CodeForeignAccounts}
 	}

@@ -169,7 +169,7 @@ func refusalOf(answer joinwire.Message) error {
 		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts)
 	case answer.Error == jointoken.ErrExpired.Error(), answer.Error == jointoken.ErrUsed.Error():
 		return fmt.Errorf("%w: %w: %s", errRefused, errSpentToken, answer.Error)
-	case answer.Error == errBanned.Error():
+	case answer.Code == joinwire.CodeBanned, answer.Error == formerlyBanned:
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errBanned, cause.ErrBanned))
 	case answer.Error == errPeerFull.Error():
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errPeerFull, cause.ErrPeerFull))

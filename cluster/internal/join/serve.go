@@ -7,11 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -77,6 +79,7 @@ func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	if err != nil {
 		return err
 	}
+	j.logBroughtMembers(asked.Name, from, answer.Known, theirs.Known)
 	switch {
 	case answer.Follows:
 		j.noteUnion(answer, members, nil)
@@ -92,6 +95,19 @@ func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	}
 	j.joined() // nodes that wait for one another have now founded a mesh
 	return nil
+}
+
+// logBroughtMembers says which nodes a dialer knows from an earlier mesh. Their admissions arrive with its log.
+func (j *Joiner) logBroughtMembers(name string, dialer storage.NodeID, ours, theirs []storage.NodeID) {
+	var brought []string
+	for _, id := range theirs {
+		if id != dialer && id != j.self && !slices.Contains(ours, id) && !j.cfg.Store.Accepts(id) {
+			brought = append(brought, id.Short())
+		}
+	}
+	if len(brought) > 0 {
+		j.cfg.Logger.Info("the node brings the members of its earlier mesh along; erwik doctor names them", "node", name, "members", words.List(brought))
+	}
 }
 
 // isProofOf returns a function that reports whether a dialer's proof is that of a secret. It takes constant time.

@@ -10,12 +10,12 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// A node cannot ban its sponsor, and the git history of a sponsor's wiki goes first. Usually the listener of a join is
+// The bans of a sponsor, and the git history of its wiki, go first. Usually the listener of a join is
 // the sponsor. This file has the exceptions, which keep a node that has lost its disk from becoming the sponsor of
 // the wiki that it has lost.
 
 // youngFor is how long a node that has a mesh of its own still takes a dialer as its sponsor. Without this limit,
-// whoever has the secret could become unbannable in an established wiki.
+// whoever has the secret could outrank all others in an established wiki.
 const youngFor = 24 * time.Hour
 
 func (j *Joiner) standing() joinwire.Standing {
@@ -59,8 +59,8 @@ func (j *Joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinwire.Mess
 	return !j.hasMesh() || asked.Since < ours.Since && time.Since(time.Unix(ours.Since, 0)) < youngFor
 }
 
-// isSponsored reports whether the dialer takes the listener as its sponsor. If neither side takes one, each can ban
-// the other. A younger member has come in through somebody else, so the dialer does not join through it.
+// isSponsored reports whether the dialer takes the listener as its sponsor. A younger member has come in through
+// somebody else, so the dialer does not join through it.
 func isSponsored(request, answer joinwire.Message, member bool) bool {
 	return !request.Rejoins && !answer.Follows && (!member || answer.Since <= request.Since)
 }

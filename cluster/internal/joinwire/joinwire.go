@@ -56,6 +56,7 @@ type Message struct {
 const (
 	CodeNoWikiYet       = "no_wiki_yet"
 	CodeForeignAccounts = "foreign_accounts"
+	CodeBanned          = "banned"
 )
 
 // Standing is what both sides of a join say about themselves, to agree on the sponsor.

@@ -76,7 +76,7 @@ func (g capabilityGate) foundedCapable(ctx context.Context, e extension) bool {
 	ctx, cancel := context.WithTimeout(ctx, founderTime)
 	defer cancel()
 	founder := g.store.Node()
-	for _, member := range g.store.Members() {
+	for _, member := range append(g.store.Members(), g.store.Sponsors()...) { // the founder may be banned
 		if g.store.Distance(member) < g.store.Distance(founder) {
 			founder = member
 		}

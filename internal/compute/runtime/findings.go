@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -29,6 +30,22 @@ func (r *Runtime) Findings() (all []api.Finding) {
 		all = append(all, api.Finding{Level: api.LevelOK, About: "services", Text: text})
 	}
 	return all
+}
+
+// Renewals lists the variables of deployed services. Every node holds them, and they are often secrets.
+func (r *Runtime) Renewals() (all []api.Renewal, err error) {
+	deployments, err := r.deployments()
+	for _, name := range slices.Sorted(maps.Keys(deployments)) {
+		variables := slices.Sorted(maps.Keys(deployments[name].Current.Spec.Env))
+		if len(variables) == 0 {
+			continue
+		}
+		all = append(all, api.Renewal{
+			What:    fmt.Sprintf("any secret among the variables of the service %s (%s)", name, strings.Join(variables, ", ")),
+			Command: "erwik redeploy " + words.Quote(name) + " --env KEY=VALUE --data DIR",
+		})
+	}
+	return all, err
 }
 
 func (r *Runtime) deploymentFindings(d deployment, hosts hostViews) (all []api.Finding) {

@@ -130,9 +130,11 @@ func (v *visit) run(m medium.Medium) error {
 		return err
 	}
 	v.report.NewStick = len(v.stick.files) == 0
+	began := time.Now().Truncate(time.Second) // as the time of a commit
 	if err := v.takeIn(); err != nil {
 		return fmt.Errorf("take in: %w", err)
 	}
+	v.warnOfBroughtMembers(began)
 	if err := v.cfg.MergeHeads(v.ctx); err != nil {
 		v.warn("some concurrent edits are not merged yet (%v); the node does that while it runs", err)
 	}
@@ -160,7 +162,7 @@ func (v *visit) countUnresolved() {
 func (v *visit) open(m medium.Medium) (err error) {
 	store := v.cfg.Store
 	if !store.IsMember(v.self) {
-		return errors.New("this node is banned from the mesh. Export its pages, then join again with a new data directory")
+		return errors.New("this node is banned from the mesh")
 	}
 	if v.states, err = loadStates(store); err != nil {
 		return err

@@ -3,6 +3,8 @@ package carry
 import (
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/operate/carry/envelope"
 	"github.com/erwik/erwik/storage"
@@ -59,5 +61,14 @@ func (v *visit) warnOfStrangers() {
 			advice = "Take this stick there and back"
 		}
 		v.warn("%q, with the ID %s…, wrote to the stick, and its admission has not arrived here. %s", v.nameOf(node), node.Short(), advice)
+	}
+}
+
+// warnOfBroughtMembers names the members that have come in with a node which this visit has admitted.
+func (v *visit) warnOfBroughtMembers(since time.Time) {
+	brought, _ := storage.BroughtAlong(v.cfg.Store, since) // doctor reports the error
+	for _, newcomer := range slices.SortedFunc(maps.Keys(brought), storage.NodeID.Compare) {
+		v.warn("%s has joined with a history, and brings these members along, which get all pages: %s. To shut one out: erwik network ban NODE",
+			v.nameOf(newcomer), strings.Join(v.namesOf(brought[newcomer]), ", "))
 	}
 }

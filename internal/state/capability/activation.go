@@ -47,6 +47,28 @@ func Check(g Gate, capability string, confirmed bool) error {
 	return &route.Error{Status: http.StatusConflict, Code: Unconfirmed, Detail: rowOf(capability).warning(), Next: next}
 }
 
+// CheckWithout is [Check] for a use that shuts some members out, so that they cannot hold it back, and that activates
+// the capability by itself. warning is empty unless it ends rollbacks.
+func (t *Tracker) CheckWithout(capability string, confirmed bool, leaving []storage.NodeID) (warning string, err error) {
+	if err := Check(without{t, leaving}, capability, confirmed); err != nil {
+		return "", err
+	}
+	if t.Active(capability) || t.IsBornWith(capability) {
+		return "", nil
+	}
+	return rowOf(capability).warning().String(), nil
+}
+
+// without is a [Gate] that does not wait for some members.
+type without struct {
+	*Tracker
+	leaving []storage.NodeID
+}
+
+func (w without) Lacking(capability string) (lacking, unheard []string, err error) {
+	return w.lackingExcept(capability, w.leaving)
+}
+
 func heldBack(format string, nodes []string) error {
 	next := i18n.Format("start them with this version of erwik, or do without them: erwik network forget %s", words.Quote(nodes[0]))
 	return &route.Error{Status: http.StatusConflict, Code: HeldBack, Detail: i18n.Format(format, words.List(nodes)), Next: next}
@@ -95,11 +117,12 @@ func (t *Tracker) Enforce(capability string) error {
 
 // BirthMarks returns the names of the stored values that tell which release has created a node. They are announced
 // like capabilities. A release that adds rows to the table adds a mark.
-func BirthMarks() []string { return []string{bornSince6, bornSince7} }
+func BirthMarks() []string { return []string{bornSince6, bornSince7, bornSince8} }
 
 const (
 	bornSince6 = "born-6" // covers the rows up to release 0.6.0
 	bornSince7 = "born-7"
+	bornSince8 = "born-8"
 )
 
 // Announced returns what a node announces. It must be called before the node's first commit.
@@ -129,16 +152,19 @@ func (t *Tracker) IsNewWiki() bool { return t.founderHas(bornSince6) }
 // IsBornWith reports whether the release that founded the wiki is known to have had capability, so that its activation
 // ends no rollback.
 func (t *Tracker) IsBornWith(capability string) bool {
-	if rowOf(capability).since == "0.7.0" {
+	switch rowOf(capability).since {
+	case "0.7.0":
 		return t.founderHas(bornSince7)
+	case "0.8.0":
+		return t.founderHas(bornSince8)
 	}
 	return t.founderHas(bornSince6)
 }
 
 // founderHas reports whether the founder has announced one of the [BirthMarks]. While admissions are still arriving,
-// several members seem to be the founder, and all of those must have it.
+// several members seem to be the founder, and all of those must have it. A banned founder counts too.
 func (t *Tracker) founderHas(mark string) bool {
-	members := append(t.store.Members(), t.mesh.CountedMembers()...)
+	members := slices.Concat(t.store.Members(), t.mesh.CountedMembers(), t.store.Sponsors())
 	nearest := t.store.Distance(t.store.Node())
 	for _, id := range members {
 		nearest = min(nearest, t.store.Distance(id))

@@ -104,6 +104,10 @@ func (t *Tracker) enforceAll() error {
 // Lacking returns the sorted names of the members that hold a capability back: those whose last announcement lacks it,
 // and those from which this node has not heard one.
 func (t *Tracker) Lacking(capability string) (lacking, unheard []string, err error) {
+	return t.lackingExcept(capability, nil)
+}
+
+func (t *Tracker) lackingExcept(capability string, excepted []storage.NodeID) (lacking, unheard []string, err error) {
 	if err := t.noteAnnouncements(); err != nil {
 		return nil, nil, fmt.Errorf("store capabilities: %w", err)
 	}
@@ -112,6 +116,7 @@ func (t *Tracker) Lacking(capability string) (lacking, unheard []string, err err
 	for _, id := range t.mesh.CountedMembers() {
 		announced, heard := t.announced[statePrefix+id.String()]
 		switch {
+		case slices.Contains(excepted, id):
 		case !heard:
 			unheard = append(unheard, t.mesh.NameOf(id))
 		case !slices.Contains(announced, capability):

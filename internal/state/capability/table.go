@@ -1,6 +1,7 @@
 package capability
 
 import (
+	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 )
@@ -51,6 +52,8 @@ func rowOf(capability string) row {
 		return row{"0.7.0", storage.MarkLargeFiles, "these nodes have not announced that they take files above 64 MiB: %s"}
 	case Layouts:
 		return row{"0.7.0", storage.MarkLargeFiles, lackedBy}
+	case banning.Capability:
+		return row{"0.8.0", storage.MarkBans, lackedBy}
 	default: // Sharing
 		return row{"0.3.0", nil, lackedBy}
 	}

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -19,6 +20,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -80,6 +82,21 @@ func (s *Sender) storedHooks() (map[string]webhook, error) {
 		}
 	}
 	return hooks, errors.Join(plainErr, chatErr, filteredErr)
+}
+
+// Renewals lists the webhooks whose addresses and keys banned nodes hold.
+func (s *Sender) Renewals(e banning.Exposure) (all []api.Renewal, err error) {
+	hooks, err := s.storedHooks()
+	for _, id := range slices.Sorted(maps.Keys(hooks)) {
+		if hooks[id].Since.Truncate(time.Second).After(e.Until) {
+			continue
+		}
+		all = append(all, api.Renewal{
+			What:    "the webhook to " + hooks[id].host() + "; replace its address or key at the receiver, and add it anew",
+			Command: "erwik webhook rm " + id + " --data DIR",
+		})
+	}
+	return all, err
 }
 
 // checkAddress refuses link-local addresses, at which clouds hand out the machine's credentials.

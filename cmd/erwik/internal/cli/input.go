@@ -15,11 +15,14 @@ import (
 
 // Confirm prints warning, asks whether to go ahead, and reports whether the user has said yes. If standard input is no
 // terminal, it prints nothing and returns false, so that a script never waits for an answer.
-func (env *Env) Confirm(warning string) bool {
+func (env *Env) Confirm(warning string) bool { return env.Ask(warning, "Go ahead?") }
+
+// Ask is [Env.Confirm] with a question of its own.
+func (env *Env) Ask(warning, question string) bool {
 	if env.Keyboard() == nil {
 		return false
 	}
-	fmt.Fprintf(env.Stderr, "warning: %s\nGo ahead? [y/N] ", warning)
+	fmt.Fprintf(env.Stderr, "warning: %s\n%s [y/N] ", warning, question)
 	answer, _ := bufio.NewReader(env.Stdin).ReadString('\n')
 	return strings.HasPrefix(strings.ToLower(answer), "y")
 }

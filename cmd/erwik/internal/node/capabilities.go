@@ -3,6 +3,7 @@ package node
 import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/operate/clock"
 	"github.com/erwik/erwik/internal/operate/leave"
 	"github.com/erwik/erwik/internal/operate/uploadlimit"
@@ -23,6 +24,7 @@ func supported() []string {
 		capability.LargeFiles,
 		capability.Layouts,
 		leave.Capability,
+		banning.Capability,
 	}
 }
 

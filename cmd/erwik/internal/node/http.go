@@ -64,7 +64,8 @@ func (n *Node) operatorRoutes() []route.Route {
 		EarlierBackups:      func() ([]string, error) { return earlierBackups(n.backups) },
 		AdmittedName:        func(id storage.NodeID) string { return carry.AdmittedName(n.store, id) },
 		MissingFilesWarning: n.missingFilesWarning,
-		Restrictions:        n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
+		Capabilities:        n.capabilities, Renewals: n.renewals, ListedName: uniqueNames{n.member}.NameOf, DescribedName: n.describedName,
+		Restrictions: n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
 	}
 	return operated.Routes()
 }

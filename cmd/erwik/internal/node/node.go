@@ -177,7 +177,7 @@ func (n *Node) steps() []func() error {
 		n.openAccess,
 	}
 	if !n.cfg.DryRun {
-		steps = append(steps, n.endLogins, n.restore.begin)
+		steps = append(steps, n.endLogins, n.restore.begin, n.noteSecret)
 	}
 	steps = append(steps,
 		n.openClocks,

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/node/admin"
 	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/commons/credit"
 	"github.com/erwik/erwik/internal/compute/broker"
 	"github.com/erwik/erwik/internal/compute/broker/retain"
@@ -59,6 +60,8 @@ type part struct {
 	leaving func(ctx context.Context, current []storage.NodeID) (api.Reliance, error)
 	// expendable says why the part has nothing to add to that.
 	expendable string
+	// renewals lists its secrets and rights that the thief of a node could use despite a ban.
+	renewals func(banning.Exposure) ([]api.Renewal, error)
 }
 
 const ofPrograms = "the data of programs"
@@ -81,6 +84,7 @@ func (n *Node) parts() []part {
 		},
 		{name: "mesh", entries: []string{addressfile.AddressName, addressfile.ListenName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens", expendable: ofThisNode},
 		n.membersPart(),
+		n.bansPart(),
 		{name: "vouchers", findings: n.voucherFindings},
 		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
 		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget, expendable: "whoever imports has the source"},
@@ -103,6 +107,10 @@ func (n *Node) parts() []part {
 			backup:     fromStore(n.store, directory.Supplement),
 			noContent:  "accounts and logins",
 			expendable: "accounts and rules are commits",
+			renewals:   func(e banning.Exposure) ([]api.Renewal, error) { return n.access.Directory.Renewals(e) },
+		}, {
+			name:     "guests",
+			renewals: func(e banning.Exposure) ([]api.Renewal, error) { return n.guests.Renewals(e) },
 		}, {
 			name:     "provider",
 			check:    func(ctx context.Context) { n.accessWeb.Check(ctx) },
@@ -133,6 +141,7 @@ func (n *Node) parts() []part {
 			findings:  func() []api.Finding { return append(n.runtime.Findings(), volume.In(n.cfg.Data).Findings()...) },
 			backup:    func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
 			leaving:   n.volumesLeaving,
+			renewals:  func(banning.Exposure) ([]api.Renewal, error) { return n.runtime.Renewals() },
 			noContent: ofPrograms,
 		},
 		n.messagesPart(),
@@ -151,6 +160,7 @@ func (n *Node) parts() []part {
 			findings:   func() []api.Finding { return n.team.sender.Findings() },
 			backup:     fromStore(n.store, notify.Supplement),
 			forget:     n.team.sender.Forget,
+			renewals:   n.team.sender.Renewals,
 			expendable: "the password of the mail server is a setting of this node",
 		},
 		n.togetherPart(),

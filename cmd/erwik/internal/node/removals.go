@@ -19,7 +19,7 @@ func (n *Node) openRemovals() removals {
 	return n.removals
 }
 
-// membersPart reports forgotten nodes that have returned.
+// membersPart reports forgotten nodes that have returned, and members that a newcomer has brought along.
 func (n *Node) membersPart() part {
 	returns := doctor.Returns{Store: n.store, Removals: n.removals.All, Members: n.member.CountedMembers, NameOf: n.describedName}
 	return part{
@@ -29,7 +29,9 @@ func (n *Node) membersPart() part {
 				n.log.Warn("store that a forgotten node has returned", "err", err)
 			}
 		},
-		findings: func() []api.Finding { return returns.Findings(time.Now()) },
+		findings: func() []api.Finding {
+			return append(returns.Findings(time.Now()), doctor.BroughtFindings(n.store, n.describedName, time.Now())...)
+		},
 	}
 }
 

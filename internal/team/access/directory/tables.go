@@ -42,12 +42,20 @@ type tables struct {
 	version  uint64 // of indexed
 }
 
+// The types of the records whose history is read too.
+const (
+	userType     = "access-user"
+	passwordType = "access-password"
+	tokenType    = "access-token"
+	factorType   = "access-factor"
+)
+
 func openTables(store *storage.Store) *tables {
 	t := &tables{store: store, barriers: record.Open[barrier](store, "access-barrier"), removed: &sync.Map{}}
-	t.users = addView(t, "access-user", User{})
+	t.users = addView(t, userType, User{})
 	t.groups = addView(t, "access-group", Group{})
-	t.passwords = addView(t, "access-password", Password{})
-	t.tokens = addView(t, "access-token", Token{})
+	t.passwords = addView(t, passwordType, Password{})
+	t.tokens = addView(t, tokenType, Token{})
 	t.removals = addView(t, "access-removal", removal{}) // after all that can be removed
 	t.removals.onChange = t.noteRemoval
 	t.epochs = addView(t, "access-epoch", removal{})
@@ -55,7 +63,7 @@ func openTables(store *storage.Store) *tables {
 	t.activations = addView(t, "access-activation", activation{})
 	t.settings = addView(t, "access-settings", damagedSettings)
 	t.standings = addView(t, "access-standing", Standing{Suspended: true})
-	t.factors = addView(t, "access-factor", SecondFactor{Void: true})
+	t.factors = addView(t, factorType, SecondFactor{Void: true})
 	t.displays = addView(t, "access-display", Display{})
 	t.languages = addView(t, "access-language", Language{})
 	t.sharing = addView(t, "access-sharing", Sharing{NoGuests: true})

@@ -3,12 +3,15 @@ package guests
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
+	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/internal/team/access/rules"
@@ -96,6 +99,36 @@ func (svc *Service) list(by route.Principal, folder string, wanted func(s *direc
 	}
 	slices.SortFunc(links, func(a, b api.GuestLink) int { return cmp.Or(b.Created.Compare(a.Created), cmp.Compare(a.ID, b.ID)) })
 	return links, nil
+}
+
+// Renewals lists the links that banned nodes have made, and whose keys they may therefore know.
+func (svc *Service) Renewals(e banning.Exposure) (renewals []api.Renewal, err error) {
+	s, err := svc.dir.Current()
+	if err != nil {
+		return nil, err
+	}
+	all, err := svc.all(s)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range slices.Sorted(maps.Keys(all)) {
+		isTheirs, err := record.WrittenBy(svc.cfg.Store, svc.table.Type(), id, e.Nodes)
+		if err != nil {
+			return nil, err
+		}
+		if !isTheirs {
+			continue
+		}
+		page := all[id].Page
+		if svc.isErased(all[id]) {
+			page = format.ErasedMark
+		}
+		renewals = append(renewals, api.Renewal{
+			What:    "a guest link to " + page + ", which was made there",
+			Command: "erwik access link rm " + id + " --data DIR",
+		})
+	}
+	return renewals, nil
 }
 
 // makerOf returns "" for a removed user.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -63,41 +62,12 @@ func printBans(w io.Writer, rows []api.Ban) {
 	}
 }
 
-func (a app) networkBan() *cobra.Command {
-	with := false
-	request := func(node string) api.BanRequest { return api.BanRequest{Node: node, WithAdmitted: with} }
-	c := operatorCall(a, "ban", "Ban a node from the mesh", `Ban a node, by name or id, from the mesh.
-
-All nodes close their links with it, and refuse it even with a new join token. Its
-saves that this node already has stay; later ones are not shown. Bans that the node
-issued itself no longer count. The nodes that it admitted stay members, unless you add
---with-admitted. A node can't ban its own sponsor, through which it joined. This needs
-the operator key, so run it on the machine of the node. "erwik network bans" lists all
-bans, and "erwik network unban" takes them back.
-
-A node that has not heard of the ban yet may merge or edit a later save, whose text then
-stays. "erwik doctor" lists such pages, and so does this command if you repeat it.
-
-The ban also revokes those of its erasures that wait here for "erwik erase confirm".`, request, func(node string, b api.Banned) string {
-		if b.Warning != "" {
-			fmt.Fprintf(a.Stderr, "warning: %s: %s\n", node, b.Warning)
-		}
-		text := "banned " + node + "\n"
-		if len(b.Admitted) > 0 && b.WithAdmitted {
-			text += "banned with it, because it admitted them: " + strings.Join(b.Admitted, ", ") + "\n"
-		} else if len(b.Admitted) > 0 {
-			text += "It admitted these nodes, which stay members: " + strings.Join(b.Admitted, ", ") + "\nTo ban them as well:  erwik network ban " + node + " --with-admitted\n"
-		}
-		return text
-	})
-	c.Flags().BoolVar(&with, "with-admitted", false, "also ban the nodes that it admitted, and those that they admitted")
-	return c
-}
-
 func (a app) networkUnban() *cobra.Command {
 	return operatorCall(a, "unban", "Take back the bans of a node", `Take back the bans of a node, by its id or the name that "erwik network bans" shows.
 
-The node is a member again, and its hidden saves are shown. Run this on the node that
-issued the ban, or on one that is closer to the founder of the mesh, because it needs
-the operator key.`, nodeRequest, doneText("no longer banned:"))
+The node is a member again, and its hidden saves are shown. Run this on each node that
+has issued a ban of it, with the operator key. A node that is closer to the founder of
+the mesh can lift most bans too, but not that of a sponsor, nor one from a duel.
+
+It also accepts a node that is a member again because the node that banned it is banned.`, nodeRequest, doneText("no longer banned:"))
 }

@@ -27,7 +27,9 @@ func joinAdvice(err error) string {
 	case errors.Is(err, cluster.ErrVersion):
 		return upgradeAdvice
 	case errors.Is(err, cause.ErrBanned):
-		return "export the pages with  erwik export,  then join again with a new data directory"
+		return "ask the operators of the other nodes why. The pages that are here stay readable"
+	case errors.Is(err, storage.ErrBanned):
+		return "that node is banned, so start this one without its address in --join"
 	case errors.Is(err, cause.ErrPeerFull):
 		return "free some space on the other node; this one keeps trying"
 	case errors.Is(err, storage.ErrDiskFull):

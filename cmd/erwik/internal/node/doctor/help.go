@@ -16,6 +16,7 @@ const (
 	helpLinks   = "/-/help/mesh#speed-between-cities"
 	helpClock   = "/-/help/troubleshooting#a-clock-is-wrong"
 	helpNAT     = "/-/help/mesh#behind-nat-or-a-firewall"
+	helpStolen  = "/-/help/security#a-node-is-stolen"
 	helpQuorum  = "/-/help/troubleshooting#git-stands-still"
 )
 
@@ -24,6 +25,7 @@ var helpByPart = map[string]string{
 	"access":        "/-/help/access",
 	"background":    "/-/help/operating#messages-that-need-attention",
 	"backups":       "/-/help/backup#scheduled-backups",
+	"bans":          helpStolen,
 	"binary":        "/-/help/install#with-go-install",
 	"blobs":         "/-/help/broker#damage-and-failures",
 	"carrying":      "/-/help/carry#when-something-goes-wrong-at-a-place",
@@ -56,7 +58,7 @@ var helpByPart = map[string]string{
 // helpBySubject has the findings, by [api.Finding.About], for which another section fits better. It is never written.
 var helpBySubject = map[string]string{
 	"address":          "/-/help/mesh#across-the-internet",
-	"bans":             "/-/help/security#bans",
+	"bans":             helpStolen,
 	"capabilities":     helpUpgrade,
 	"clock":            helpClock,
 	"saves":            helpLost,

@@ -24,22 +24,6 @@ const (
 	returnState = "returned/"
 )
 
-// ShutOutAdvice says how to keep the member node out of the mesh for good. nameOf returns the name of a member.
-func ShutOutAdvice(store *storage.Store, node storage.NodeID, nameOf func(storage.NodeID) string) string {
-	const newKeys = "give all nodes that stay new keys. Stop them, and run on each:  erwik backup FILE --data DIR  and  " +
-		"erwik restore FILE --data NEW --as-new --end-logins.  Start one with NEW, and without its old --join, token or secret. " +
-		"Start each other one with its NEW, --join and a new  erwik token  of the first. Remove the account of whoever has left:  " +
-		"erwik user rm NAME --data NEW.  This ends all logins, tokens and guest links. See \"When the first node must go\" in  erwik help mesh.md"
-	if store.Distance(node) == 0 {
-		return "it has founded the mesh, so no node can ban it. Instead, " + newKeys
-	}
-	ban := "run  erwik network ban " + node.String() + " --data DIR"
-	if store.Distance(store.Node()) <= store.Distance(node) {
-		return ban
-	}
-	return ban + "  on " + nameOf(store.Sponsor(node)) + ", which has admitted it. If that node is gone, " + newKeys
-}
-
 // Returns finds the nodes that an operator has forgotten, and that are members again because they have started again.
 type Returns struct {
 	Store    *storage.Store
@@ -101,7 +85,7 @@ func (r Returns) Findings(now time.Time) (findings []api.Finding) {
 		if back.found.IsZero() || now.Sub(back.found) < leavingShownFor {
 			findings = append(findings, advise(api.LevelNote, "members",
 				r.NameOf(back.node)+" was forgotten, and has returned: it gets all pages, also closed ones, and its operator can add admins",
-				"nothing if it is welcome; this note ends after 30 days. To shut it out: "+ShutOutAdvice(r.Store, back.node, r.NameOf)))
+				"nothing if it is welcome; this note ends after 30 days. To shut it out:  "+banCommand(back.node)))
 		}
 	}
 	return findings

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -128,4 +129,20 @@ func recentUnions(store *storage.Store, now time.Time) (map[storage.NodeID]int64
 		}
 	}
 	return joined, err
+}
+
+// BroughtFindings names the members that have come in with a node which had a mesh before, for unionShownFor. One of
+// them may be a machine that its earlier mesh has lost.
+func BroughtFindings(store *storage.Store, nameOf func(storage.NodeID) string, now time.Time) (all []api.Finding) {
+	brought, err := storage.BroughtAlong(store, now.Add(-unionShownFor))
+	if err != nil {
+		return []api.Finding{advise(api.LevelNote, "members", "the members that nodes have brought cannot be listed: "+err.Error(), "see the findings about the store")}
+	}
+	for _, newcomer := range slices.SortedFunc(maps.Keys(brought), storage.NodeID.Compare) {
+		names := strings.Join(api.Map(brought[newcomer], nameOf), ", ")
+		all = append(all, advise(api.LevelNote, "members",
+			nameOf(newcomer)+" has joined with a history, and has brought these members along, which get all pages: "+names,
+			"nothing if they are welcome; this note ends after a week. To shut one out:  erwik network ban ID --data DIR"))
+	}
+	return all
 }

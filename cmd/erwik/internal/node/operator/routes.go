@@ -13,10 +13,10 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
-	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -28,11 +28,17 @@ type Node struct {
 	// RevokeErasures follows a ban, and returns the erasures that no longer count.
 	RevokeErasures func(context.Context) ([]string, error)
 
-	Store   *storage.Store
-	Member  *cluster.Node
-	Quorum  *quorum.Quorum
-	Main    *gitmain.Main
-	Folders []*folder.Folder
+	// Renewals lists what the thief of some nodes could use despite their ban.
+	Renewals func(banning.Exposure) ([]api.Renewal, error)
+	// ListedName returns the name that commands take. DescribedName also names a node that is in no list.
+	ListedName, DescribedName func(storage.NodeID) string
+
+	Capabilities *capability.Tracker
+	Store        *storage.Store
+	Member       *cluster.Node
+	Quorum       *quorum.Quorum
+	Main         *gitmain.Main
+	Folders      []*folder.Folder
 	// Restrictions returns the access rules that restrict reading.
 	Restrictions func() ([]route.Restriction, error)
 	// ShutOutVisitors closes all folders that visitors can read, and returns them.
@@ -57,7 +63,7 @@ func (n *Node) Routes() []route.Route {
 		operatorRoute("folder/adopt", "Syncs a folder although its marker names another wiki, or rules that are not here.", route.JSON(n.onAdopt)),
 		operatorRoute("folder/confirm", "Deletes the pages of files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Confirm))),
 		operatorRoute("folder/restore", "Rewrites the files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Restore))),
-		operatorRoute("network/ban", "Bans a node from the mesh.", aboutNode(n.onBan)),
+		operatorRoute("network/ban", "Bans nodes from the mesh.", aboutNode(n.onBan)),
 		operatorRoute("network/unban", "Revokes the bans of a node.", onNode(n.Member.Unban)),
 		operatorRoute("network/forget", "Removes a node that will not come back.", aboutNode(n.onForget)),
 		operatorRoute("network/recover", "Starts a new quorum after most voters were lost.", route.Returns(n.onRecover)),
@@ -94,28 +100,6 @@ func aboutNode[Request, Response any](serve func(context.Context, Request) (Resp
 		}
 		return serve(c.Context(), request)
 	}).Accepts(route.Of[Request]())
-}
-
-func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, error) {
-	if request.Node == "" {
-		return api.Banned{}, errNoNode
-	}
-	banned, err := n.Member.Ban(ctx, request.Node, request.WithAdmitted)
-	isSenior := n.Store.Distance(banned.Node) < n.Store.Distance(n.Store.Node())
-	if errors.Is(err, storage.ErrInvalid) && isSenior && !n.Store.IsBanned(banned.Node) {
-		next := doctor.ShutOutAdvice(n.Store, banned.Node, n.Member.NameOf)
-		err = refuse(next, "this node joined through %s, and can't ban it", request.Node)
-	}
-	if err != nil {
-		return api.Banned(banned), err
-	}
-	warnings := []string{n.banWarning(banned.Node), doctor.RevokedTextWarning(n.Store), n.MissingFilesWarning()}
-	banned.Warning = strings.Join(slices.DeleteFunc(warnings, func(text string) bool { return text == "" }), "\n")
-	revoked, err := n.RevokeErasures(ctx)
-	if len(revoked) > 0 {
-		banned.Warning = strings.TrimSpace(banned.Warning + "\nthese erasures are revoked, and what they hid is shown again: " + words.List(revoked))
-	}
-	return api.Banned(banned), err
 }
 
 // onNode returns the handler of an operator's call about one node.
@@ -171,13 +155,4 @@ func (n *Node) onRecover(c route.Call) (api.Empty, error) {
 // instead.
 func refuse(next, format string, args ...any) error {
 	return route.Refuse(http.StatusBadRequest, "bad_request", next, format, args...)
-}
-
-// banWarning says if a ban has changed more than the later saves of its node.
-func (n *Node) banWarning(id storage.NodeID) string {
-	vouched, err := n.Store.Vouched()
-	if err != nil || !slices.Contains(vouched.BannedSigners, id) { // doctor reports the error
-		return ""
-	}
-	return doctor.VoucherHasFallen + ". To take that back:  erwik network unban " + id.String()
 }
