@@ -39,8 +39,8 @@ func TestBan(t *testing.T) {
 	}
 	harness.AwaitEqual(t, e1, e2, e3)
 	url := "http://" + e2.Address
-	if out, err := harness.Run("network", "ban", "e1", "--node", url, "--data", e2.Dir); harness.ExitStatus(err) != 1 || !strings.Contains(out, "joined through") {
-		t.Errorf("e2 bans the node through which it joined: %v %s", err, out)
+	if out, err := harness.Run("network", "ban", "e2", "--node", url, "--data", e2.Dir); harness.ExitStatus(err) != 1 || !strings.Contains(out, "can't ban itself") {
+		t.Errorf("e2 bans itself: %v %s", err, out)
 	}
 	if out, err := harness.Run("network", "ban", "e9", "--node", url, "--data", e2.Dir); harness.ExitStatus(err) != 1 || !strings.Contains(out, "network nodes") {
 		t.Errorf("a node that is not there: %v %s", err, out)

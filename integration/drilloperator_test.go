@@ -289,24 +289,6 @@ func (d *drill) lacksVoters(f finding) string {
 // replaceKeys carries out the remedy for a leaked key.
 func (d *drill) replaceKeys(f finding) error {
 	commands := commandsIn(f.Do)
-	if strings.Contains(f.Do, "Stop all nodes, and run on each") {
-		for _, m := range d.machines {
-			d.shutDown(m)
-		}
-		if d.secret != "" && strings.Contains(f.Do, "give them a new one") {
-			d.secret = newSecret(d.t)
-			for _, m := range d.machines {
-				m.Env = []string{"ERWIK_SECRET=" + d.secret}
-			}
-		}
-		first := d.machines[0]
-		d.serveAsPrinted(first, d.copyAsNew(first, commands), "As a wiki of its own:")
-		timing.Eventually(d.t, "the first node of the new mesh", func() error { return d.checkPages(first) })
-		for _, m := range d.others(first) {
-			d.serveAsPrinted(m, d.copyAsNew(m, commands), "To join the wiki again:")
-		}
-		return nil
-	}
 	names := regexp.MustCompile(`Stop (\w+), and run there:.*let it join (\w+)\. Then run .* on (\w+)`).FindStringSubmatch(f.Do)
 	if names == nil {
 		d.t.Fatalf("the operator cannot carry out this remedy:\n%s", f)

@@ -1,70 +1,181 @@
 package integration
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
+	"os"
+	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// TestFounderLeaves follows "When the first node must go" in docs/operate/mesh.md.
-func TestFounderLeaves(t *testing.T) {
-	t.Parallel()
-	laptop, server, office := harness.NewNode(t, "laptop"), harness.NewNode(t, "server"), harness.NewNode(t, "office")
-	laptop.Env, server.Env, office.Env = nil, nil, nil // no shared secret
-	join := func(n, through *harness.Node) {
-		n.Start("--join", through.Address, "--token", through.Administer("token")).AwaitReady()
+// joinByToken starts a node that shares no secret.
+func joinByToken(t *testing.T, name string, through *harness.Node) *harness.Node {
+	n := harness.NewNode(t, name, "--join", through.Address, "--token", through.Administer("token"))
+	n.Env = nil
+	return n.Start().AwaitReady()
+}
+
+// runPrinted runs the command of the first line of a text that has a part.
+func runPrinted(n *harness.Node, text, part string) {
+	n.T.Helper()
+	command := regexp.MustCompile(regexp.QuoteMeta(part) + `.*?  erwik (.*?) --data DIR`).FindStringSubmatch(text)
+	if command == nil {
+		n.T.Fatalf("no command after %q:\n%s", part, text)
 	}
+	n.MustOperate(strings.Fields(command[1])...)
+}
+
+// TestFounderIsStolen follows "A node is stolen" in docs/operate/security.md.
+func TestFounderIsStolen(t *testing.T) {
+	t.Parallel()
+	laptop := harness.NewNode(t, "laptop")
+	laptop.Env = nil
 	laptop.Start().AwaitReady()
-	founder, bob := laptop.AddUser("founder", "admin"), laptop.AddUser("bob", "admin")
+	founder := laptop.AddUser("founder", "admin")
+	laptop.MustOperate("user", "passwd", "founder", "--password-file", harness.SecretFile(t, "correct horse battery"))
 	laptop.Restrict("/", "users", "users")
 	laptop.Send(founder, "PUT", "pages/History", `{"text": "written on the laptop"}`)
-	join(server, laptop)
-	join(office, server)
+	laptop.MustOperate("access", "link", "add", "History")
+	laptop.MustOperate("webhook", "add", "http://127.0.0.1:"+harness.FreePort(t)+"/hook", "--folder", "Unused")
+	server := joinByToken(t, "server", laptop)
+	office := joinByToken(t, "office", laptop)
+	server.AwaitStatus(http.StatusOK, "/History.md", founder)
+	bob := server.AddUser("bob", "admin")
+	laptop.AwaitStatus(http.StatusOK, "/History.md", bob)
 	office.AwaitStatus(http.StatusOK, "/History.md", bob)
+	server.AwaitOutput("office", "network", "nodes")
 
 	laptop.Stop()
-	office.WantRefusal("erwik network ban .* on laptop", "network", "ban", "server")
-	server.WantRefusal("erwik backup FILE.*--as-new --end-logins.*When the first node must go", "network", "ban", "laptop")
 	server.MustOperate("network", "forget", "laptop")
 	laptop.Start().AwaitReady()
-	if remedy := server.AwaitFinding("note +members.*laptop was forgotten, and has returned"); !strings.Contains(remedy, "--as-new") {
-		t.Errorf("the remedy is %q, want new keys", remedy)
-	}
-
-	server.Stop()
-	office.Send(bob, "PUT", "pages/Last", `{"text": "only at the office"}`)
-	office.Stop()
-	for _, n := range []*harness.Node{server, office} {
-		file := filepath.Join(t.TempDir(), "wiki.backup")
-		n.Administer("backup", file)
-		n.Dir += "-new"
-		n.Administer("restore", file, "--as-new", "--end-logins")
-	}
-	server.Start().AwaitReady()
-	join(office, server)
-	server.AwaitOperator("user", "rm", "founder")
-
-	office.AwaitStatus(http.StatusUnauthorized, "/-/api/v1/pages/History", bob)
-	bob = office.Administer("user", "token", "bob")
-	office.Send(bob, "PUT", "pages/Plans", `{"text": "written after she left"}`)
-	intruder := laptop.AddUser("intruder", "admin")
+	remedy := server.AwaitFinding("note +members.*laptop was forgotten, and has returned")
+	harness.WantText(t, remedy, "erwik network ban "+laptop.MustStatus().Node)
 	laptop.Stop()
-	laptop.Start("--join", server.Address)
-	laptop.AwaitOutput("another key answers", "doctor")
-	for _, n := range []*harness.Node{server, office} {
-		for _, name := range []string{"History", "Last", "Plans"} {
-			n.AwaitStatus(http.StatusOK, "/"+name+".md", bob)
+
+	server.WantRefusal("would be banned too: office.*add --yes", "network", "ban", "laptop", "--with-admitted")
+	printed := server.MustOperate("network", "ban", "laptop")
+	for _, absent := range []string{"bob", "secret", "second factor", "service", "--with-admitted", "warning"} {
+		if strings.Contains(printed, absent) {
+			t.Errorf("the ban speaks of %q:\n%s", absent, printed)
 		}
-		for _, token := range []string{founder, intruder} {
-			n.AwaitStatus(http.StatusUnauthorized, "/-/api/v1/pages/Plans", token)
-		}
+	}
+	office.AwaitStatus(http.StatusOK, "/History.md", founder)
+	for _, what := range []string{"founder's token", "a guest link to History", "the webhook to", "founder's password", "the admin founder"} {
+		runPrinted(server, printed, what)
+	}
+	if again := server.MustOperate("network", "ban", "laptop"); strings.Contains(again, "renew") {
+		t.Errorf("all is renewed, but the ban says:\n%s", again)
+	}
+
+	office.Stop()
+	office.Start().AwaitReady() // with the laptop's address in --join
+	laptop.Start()
+	laptop.Send(founder, "PUT", "pages/Loot", `{"text": "by the thief"}`)
+	office.AwaitStatus(http.StatusOK, "/History.md", bob)
+	office.Send(bob, "PUT", "pages/Plans", `{"text": "written after the theft"}`)
+	newcomer := joinByToken(t, "newcomer", office)
+	for _, n := range []*harness.Node{server, office, newcomer} {
+		n.AwaitStatus(http.StatusOK, "/History.md", bob)
+		n.AwaitStatus(http.StatusOK, "/Plans.md", bob)
+		n.AwaitStatus(http.StatusNotFound, "/Loot.md", bob)
+		n.AwaitStatus(http.StatusUnauthorized, "/-/api/v1/pages/Plans", founder)
 		n.AwaitWell()
 	}
 	laptop.AwaitStatus(http.StatusNotFound, "/Plans.md", founder)
+}
+
+// TestDuelEnds: a thief bans the server first, and the others follow the laptop until the command has run there.
+func TestDuelEnds(t *testing.T) {
+	t.Parallel()
+	laptop := harness.NewNode(t, "laptop")
+	laptop.Env = nil
+	laptop.Start().AwaitReady().MustPut("History", "old\n")
+	server, office, village := joinByToken(t, "server", laptop), joinByToken(t, "office", laptop), joinByToken(t, "village", laptop)
+	team := []*harness.Node{server, office, village}
+	texts := map[string]string{"History": "old\n"}
+	harness.AwaitSameMain(t, timing.Patience, texts, laptop, server, office, village)
+	for _, n := range team {
+		n.AwaitNodes(4)
+	}
+	write := func(n *harness.Node) {
+		texts["At "+n.Name] = "ours\n"
+		n.MustPut("At "+n.Name, "ours\n")
+	}
+
+	server.Stop()
+	office.Stop()
+	laptop.MustOperate("network", "ban", "server")
+	laptop.MustPut("Loot", "by the thief\n")
+	write(village)
+	harness.AwaitEqual(t, laptop, village)
+	laptop.Stop()
+	village.Stop()
+	server.Start().AwaitReady()
+	office.Start().AwaitReady()
+	server.MustOperate("network", "ban", "laptop")
+	office.AwaitOutput("laptop", "network", "bans")
+	write(server)
+	write(office)
+	village.Start().AwaitReady()
+	laptop.Start()
+
+	for _, n := range []*harness.Node{office, village} {
+		runPrinted(n, n.AwaitFinding("ACT +bans: .* is banned here, but has itself banned"), "is laptop")
+	}
+	harness.AwaitEqual(t, team...)
+	timing.Eventually(t, "git has a leader, if need be as doctor says", func() error {
+		out, err := server.Operate("doctor")
+		if strings.Contains(out, "network recover") {
+			_, _ = server.Operate("network", "recover") // refused if a leader has come meanwhile
+		}
+		return harness.GitError(out, err)
+	})
+	harness.AwaitSameMain(t, 3*timing.Patience, texts, team...)
+	for _, n := range team {
+		n.AwaitStatus(http.StatusNotFound, "/Loot.md", "")
+		n.AwaitWell()
+	}
+}
+
+// TestSecondBan: the server has banned a Pi, and is banned itself.
+func TestSecondBan(t *testing.T) {
+	t.Parallel()
+	all := harness.Mesh(t, "main", "server", "pi", "kiosk", "tablet")
+	main, server := all[0], all[1]
+	for _, n := range all[2:] {
+		n.Stop()
+	}
+	harness.WantText(t, server.MustOperate("network", "ban", "pi", "kiosk", "tablet"), "banned pi, kiosk, tablet", "erwik token secret")
+	main.AwaitOutput("tablet", "network", "bans")
+	server.Stop()
+
+	// On a terminal, the command asks about each. This answers yes only to the first.
+	line := fmt.Sprintf("%s network ban server --data %s", harness.Binary(), main.Dir)
+	terminal := exec.CommandContext(t.Context(), "script", "--quiet", "--return", "--command", line, os.DevNull)
+	terminal.Stdin = strings.NewReader("y\nn\nn\n")
+	out, err := terminal.CombinedOutput()
+	harness.NoError(t, harness.GitError(string(out), err))
+	asked := regexp.MustCompile(`Keep (\w+) .*? banned\?`).FindAllStringSubmatch(string(out), -1)
+	if len(asked) != 3 || strings.Count(string(out), "is now a member again") != 2 {
+		t.Fatalf("want three questions and two warnings:\n%s", out)
+	}
+	runPrinted(main, main.AwaitFinding("ACT +bans: "+asked[1][1]+" .*is a member again"), "To keep it out")
+	runPrinted(main, main.AwaitFinding("ACT +bans: "+asked[2][1]+" .*is a member again"), "To accept it")
+	main.MustOperate("network", "ban", asked[2][1])
+
+	main.AwaitFinding("note +bans: this node still takes the shared secret")
+	main.Stop()
+	main.Env = []string{"ERWIK_SECRET=" + main.Command("token", "secret")}
+	main.Start().AwaitReady().AwaitWell()
+	if report := main.MustOperate("doctor"); strings.Contains(report, "bans:") {
+		t.Errorf("the secret is new, and all bans are settled:\n%s", report)
+	}
 }
 
 func TestJoinAtAProxy(t *testing.T) {

@@ -189,17 +189,19 @@ func TestRemedyForFoundersBackup(t *testing.T) {
 	harness.NoError(t, err)
 	all[1].PutFile("e1.bin", content)
 	all[1].PutFile("op.txt", key)
-	harness.WantText(t, all[1].AwaitFinding(`ACT +secrets: .*a backup of e1`), "found a new one")
+	remedy := all[1].AwaitFinding(`ACT +secrets: .*a backup of e1`)
+	harness.WantText(t, remedy, "Stop e1", "let it join e2")
 	harness.WantText(t, all[1].AwaitFinding(`ACT +secrets: .*this node's operator key: op.txt`), "delete operator.key")
 	all[0].AwaitFile("op.txt", key)
-	for _, n := range all {
-		n.Stop()
-		backup, _, _ := n.BackUp()
-		restoreFrom(n, backup, "--as-new", "--end-logins")
-	}
-	for _, n := range all {
-		n.Start().AwaitReady()
-	}
+	all[0].Stop()
+	backup, _, _ = all[0].BackUp()
+	restoreFrom(all[0], backup, "--as-new", "--end-logins")
+	all[0].Start("--join", all[1].Address).AwaitReady()
+	harness.AwaitEqual(t, all...)
+	runPrinted(all[1], remedy, "Then run")
+	all[1].Stop()
+	harness.NoError(t, os.Remove(filepath.Join(all[1].Dir, "operator.key")))
+	all[1].Start().AwaitReady()
 	for _, n := range all {
 		n.AwaitNodes(2)
 		n.AwaitResponse("/Plan.md", "kept")

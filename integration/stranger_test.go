@@ -42,10 +42,16 @@ func TestStrangerAtTheJoinAddress(t *testing.T) {
 			if restarts {
 				member.AwaitFinding("note +join: .* edits of 1 page: Brought")
 			}
-			stranger.WantRefusal("joined through", "network", "ban", "e2")
+			wantSponsor(stranger, "e2")
 			member.MustOperate("network", "ban", stranger.MustStatus().Node)
 		})
 	}
+}
+
+// wantSponsor demands that a node has joined through another one.
+func wantSponsor(n *harness.Node, sponsor string) {
+	n.T.Helper()
+	n.AwaitHTTP(http.StatusOK, `"sponsor":true`, "POST", "/-/api/v1/network/ban", `{"node": "`+sponsor+`", "dry_run": true}`, n.OperatorHeader())
 }
 
 func TestStrangerWithAccountsStaysOut(t *testing.T) {
@@ -126,7 +132,7 @@ func TestStrangersThatFoundedAWiki(t *testing.T) {
 	for _, id := range lost {
 		member.MustOperate("network", "forget", id)
 	}
-	all[0].WantRefusal("joined through", "network", "ban", "wiki-2")
+	wantSponsor(all[0], "wiki-2")
 	timing.Eventually(t, "git works, if need be as doctor says", func() error {
 		out, err := member.Operate("doctor")
 		if strings.Contains(out, "network recover") {

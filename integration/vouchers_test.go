@@ -93,24 +93,28 @@ func TestRestoredWikiJoinsItsOldMesh(t *testing.T) {
 	restored.Stop()
 	restored.Start("--join", old.Address).AwaitReady()
 	empty.AwaitNodes(3)
+	old.AwaitFinding("note +members: restored has joined with a history, and has brought these members along.*: empty")
 	old.MustPut("Latest", "after the join\n")
 	harness.AwaitEqual(t, old, restored, empty)
 	empty.AwaitWell()
 }
 
-func TestBanOfARestoredNodeNamesWhatItHides(t *testing.T) {
+func TestBanOfARestoredFounderKeepsItsHistory(t *testing.T) {
 	t.Parallel()
-	old, founder := harness.NewNode(t, "old").Start().AwaitReady(), harness.NewNode(t, "founder").Start().AwaitReady()
-	old.MustPut("Archive", "from another wiki\n")
-	restored := restoredAsNew(old, "restored", "--join", founder.Address)
-	harness.AwaitEqual(t, founder, restored)
-	founder.AwaitNodes(2)
+	old := harness.NewNode(t, "old").Start().AwaitReady()
+	old.MustPut("Archive", "from before the restore\n")
+	founder := restoredAsNew(old, "founder")
+	server := joinedByEmptyNode(founder, "server")
+	harness.AwaitEqual(t, founder, server)
+	server.AwaitNodes(2)
 
-	harness.WantText(t, founder.MustOperate("network", "ban", "restored"), "warning", "vouched")
-	founder.AwaitStatus(http.StatusNotFound, "/Archive.md", "")
-	harness.WantText(t, founder.AwaitFinding(`note +restored history: .*restored`), "erwik network unban")
-	founder.MustOperate("network", "unban", "restored")
-	founder.AwaitResponse("/Archive.md", "from another wiki")
+	server.MustOperate("network", "ban", "founder", "--yes")
+	empty := joinedByEmptyNode(server, "empty")
+	harness.AwaitSameMain(t, timing.Patience, map[string]string{"Archive": "from before the restore\n"}, server, empty)
+	for _, n := range []*harness.Node{server, empty} {
+		n.AwaitResponse("/Archive.md", "from before the restore")
+		n.AwaitWell()
+	}
 }
 
 // The rules are among the edits that only the banned node has vouched for. They must outlast its word.

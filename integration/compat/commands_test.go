@@ -24,6 +24,10 @@ var mustDiffer = map[string]struct {
 	reason     string
 	complaints []string
 }{
+	"TestScripts/usage": {
+		reason:     "--join takes a host without a port, and then asks for the token",
+		complaints: []string{"no match for `--join \"127.0.0.1\": want HOST:PORT`"},
+	},
 	"TestRemedyForDamagedAttachment": {
 		reason:     `doctor calls a damaged file "missing at this node", like any other that lacks bytes`,
 		complaints: []string{"海报.png is missing at this node"},

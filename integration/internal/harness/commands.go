@@ -161,7 +161,7 @@ func (n *Node) RestartAsUpgraded() {
 	n.Stop()
 	store, err := storage.Open(storage.Config{Dir: n.Dir, Name: n.Name})
 	NoError(n.T, err)
-	NoError(n.T, store.PutState(storage.State{Name: "born-6"}, storage.State{Name: "born-7"}))
+	NoError(n.T, store.PutState(storage.State{Name: "born-6"}, storage.State{Name: "born-7"}, storage.State{Name: "born-8"}))
 	NoError(n.T, store.Close())
 	n.Start().AwaitReady()
 }
