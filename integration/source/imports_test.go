@@ -27,6 +27,7 @@ var layers = [][]string{
 	{"internal/state"},
 	contracts,
 	{"storage"},
+	{"internal/banning"}, // types of the store that are no promise
 	{"internal/lib", "docs"},
 }
 
@@ -59,6 +60,8 @@ func brokenRule(from, to string) string {
 		return "integration tests run the binary"
 	case fromLayer < 0 || toLayer < 0:
 		return "each package belongs to a layer; see docs/internals/design.md"
+	case from == "internal/banning" && to == "storage/format":
+		return ""
 	case within(from, "internal/lib") && !within(to, from):
 		return "a package of lib imports nothing of ours but its own parts"
 	case within(to, features...) && within(from, features...):
@@ -117,6 +120,7 @@ func TestImportRuleRefuses(t *testing.T) {
 		{"client", "wiki/page"},
 		{"events", "cluster"},
 		{"storage", "internal/api"},
+		{"internal/banning", "storage"},
 		{"integration", "wiki"},
 	} {
 		if brokenRule(c[0], c[1]) == "" {
