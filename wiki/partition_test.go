@@ -189,6 +189,9 @@ func TestEditWaitsAtTheOldName(t *testing.T) {
 	if to := saved.Header().Get("Location"); !strings.HasPrefix(to, "/Seed?") {
 		t.Errorf("the save leads to %q, want Seed", to)
 	}
+	if strings.Contains(town.get("/Seed").Body.String(), lacks) {
+		t.Error("right after the save, the page says that it lacks the edit")
+	}
 	heal(town, village, "to Seed, beans\n\nmillet\n, false", func(w *world) string {
 		return fmt.Sprint(w.stateOf("Order"), ", ", w.stateOf("Seed"), ", ", strings.Contains(w.get("/Seed").Body.String(), lacks))
 	})

@@ -15,11 +15,15 @@ import (
 // CarryEdits moves edits that were made on a page while another node renamed it to the new name. They
 // are merged there, or stay beside its text as a conflict. Edits that cannot follow their page stay as a conflict
 // under the old name: they never become part of another page that has taken it. Only edits of the node self are
-// carried: two nodes that carry one new line may double it. It returns [storage.ErrHeadsMoved] if a save came between.
+// carried: two nodes that carry one new line may double it. If that has overruled a resolution of the node self, the
+// renamed page becomes a conflict. It returns [storage.ErrHeadsMoved] if a save came between.
 func (s *Service) CarryEdits(ctx context.Context, name Name, self storage.NodeID) error {
 	p, err := s.Page(ctx, name)
 	if err != nil || len(p.Heads) > MaxShown {
 		return err
+	}
+	if !p.Live && len(p.Heads) > 1 {
+		return s.defendResolutions(ctx, p, self)
 	}
 	present, late, err := s.sortHeads(p)
 	if err != nil || len(late) == 0 {

@@ -64,7 +64,7 @@ type Saved struct {
 	WasErased bool // exactly this content had been erased here
 	SameLine  bool // the edit and newer ones changed the same line, and it merged
 	// Warnings say why the merge with newer edits may have changed the meaning. If the edit has ended a conflict, they
-	// name the versions whose changes it lacks.
+	// name the versions whose changes it lacks. They also say if an edit with OnTop has followed a rename.
 	Warnings []string
 }
 

@@ -194,8 +194,8 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 	if len(newer) == 0 && !e.onErased {
 		p := s.draftOf(e, e.Text, cur, false)
 		p.draft.Sum = sum
-		if cur.Conflict && !e.Delete && !e.OnTop && e.oldPath == "" {
-			return p, s.redirectResolution(e.Name, p)
+		if cur.Conflict && !e.Delete && e.oldPath == "" {
+			return p, s.redirectResolution(e, p)
 		}
 		return p, nil
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
@@ -49,10 +50,15 @@ func (s *Service) waitingEdits(p *Page) (Name, []storage.Hash, error) {
 
 // redirectResolution changes a commit on all heads that would bring a renamed page back under its old name. It then
 // follows only the edits that wait there.
-func (s *Service) redirectResolution(name Name, p *plannedCommit) error {
-	to, edits, err := s.byName.waitingEdits(&Page{Name: name, View: p.on})
+func (s *Service) redirectResolution(e *Edit, p *plannedCommit) error {
+	to, edits, err := s.byName.waitingEdits(&Page{Name: e.Name, View: p.on})
 	if err != nil || to == "" || s.checkWrite(string(to)) != nil {
 		return err
+	}
+	if e.OnTop { // its sender may never have read the page, and may mean to begin another
+		const warning = "%[1]s was renamed to %[2]s, and an edit waited at the old name, so this text goes to %[2]s; " +
+			"if you meant a new page, revert %[2]s and save again"
+		p.saved.Warnings = append(p.saved.Warnings, fmt.Sprintf(warning, e.Name, to))
 	}
 	p.follows, p.draft.Parents = to, edits
 	p.saved.Heads = slices.DeleteFunc(slices.Clone(p.on.Heads), func(h storage.Hash) bool { return slices.Contains(edits, h) })

@@ -57,6 +57,88 @@ func TestResolutionFollowsTheRename(t *testing.T) {
 	}
 }
 
+func TestSaveOnTopFollowsTheRename(t *testing.T) {
+	for name, c := range map[string]struct {
+		text, want string
+		warnings   int
+	}{
+		"appended":     {"Monday\n\nhall\n\npaint\n\nbrush\n", "Friday hall paint brush", 1},
+		"another page": {"recipes\n", "Friday hall | recipes", 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			town := missRename(t, "Friday\n\nhall\n", "Monday\n\nhall\n\npaint\n")[0].pages
+			saved, err := town.Save(t.Context(), page.Edit{Name: "A", Text: []byte(c.text), OnTop: true})
+			must(t, err)
+			if saved.Name != "B" || len(saved.Warnings) != c.warnings || !strings.Contains(strings.Join(saved.Warnings, ""), "goes to B") {
+				t.Errorf("saved at %s with the warnings %q, want B and %d", saved.Name, saved.Warnings, c.warnings)
+			}
+			if got := wordsAt(t, town, "B"); got != c.want || town.RenamedTo("A") != "B" {
+				t.Errorf("B has %q, want %q; A leads to %q", got, c.want, town.RenamedTo("A"))
+			}
+		})
+	}
+}
+
+// settle lets nodes meet, carry and merge until none of them commits anything.
+func settle(t *testing.T, sides []*side) {
+	t.Helper()
+	for range 5 {
+		play(t, sides, "meet")
+		quiet := true
+		for _, s := range sides {
+			before := s.store.LastArrival()
+			must(t, s.pages.CarryEdits(t.Context(), "A", s.store.Node()))
+			_, err := s.pages.MergeHeads(t.Context(), "B")
+			must(t, err)
+			quiet = quiet && s.store.LastArrival() == before
+		}
+		if quiet {
+			return
+		}
+	}
+	t.Fatal("the nodes do not come to rest")
+}
+
+// TestResolutionIsNotOverruled: the first node resolves a late edit, while the second one carries it.
+func TestResolutionIsNotOverruled(t *testing.T) {
+	const list = "Monday\n\n- hall\n"
+	for name, c := range map[string]struct{ resolved, town, village, want string }{
+		"kept":              {resolved: list + "- pay 100\n", want: "Monday - hall - pay 100"},
+		"changed elsewhere": {resolved: "Friday\n\n- hall\n- pay 100\n", want: "Friday - hall - pay 100"},
+		"corrected":         {resolved: list + "- pay 120\n", want: "Monday - hall - pay 100 - pay 120 | Monday - hall - pay 120"},
+		"removed":           {resolved: list, want: "Monday - hall | Monday - hall - pay 100"},
+		"edited since":      {resolved: list, town: "Friday\n\n- hall\n", want: "Friday - hall | Friday - hall - pay 100"},
+		"removed by both":   {resolved: list, village: "Friday\n\n- hall\n", want: "Friday - hall"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sides := newSides(t, 2)
+			town, village := sides[0].pages, sides[1].pages
+			save(t, town, "A", list)
+			play(t, sides, "meet; 1 mv A B")
+			save(t, village, "A", list+"- pay 100\n")
+			play(t, sides, "meet")
+			saveAs(t, town, "ann", "A", c.resolved)
+			must(t, village.CarryEdits(t.Context(), "A", sides[1].store.Node()))
+			for s, text := range map[*page.Service]string{town: c.town, village: c.village} {
+				if text != "" {
+					save(t, s, "B", text)
+				}
+			}
+			settle(t, sides)
+			for _, s := range sides {
+				if got := wordsAt(t, s.pages, "B"); got != c.want || s.pages.RenamedTo("A") != "B" {
+					t.Errorf("B has %q, want %q; A leads to %q", got, c.want, s.pages.RenamedTo("A"))
+				}
+			}
+			saveAs(t, village, "ben", "B", list+"- pay 100\n")
+			settle(t, sides)
+			if got := wordsAt(t, town, "B"); got != "Monday - hall - pay 100" {
+				t.Errorf("after a later choice, B has %q", got)
+			}
+		})
+	}
+}
+
 func TestResolutionThatMayNotFollow(t *testing.T) {
 	refused := errors.New("refused")
 	for name, serve := range map[string]func(*side) *page.Service{
