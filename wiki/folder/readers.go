@@ -34,7 +34,7 @@ func (f *Folder) checkReaders(ctx context.Context, c *compared, old filed) error
 		held := *old.baseline
 		held.HeldAt = c.shown.git
 		f.baselines.set(old.git, &held)
-		return &unfitError{why: change.Error(), advice: "move the file back, or confirm it:  " + change.Command()}
+		return &unfitError{why: change.Error(), advice: "move the file back, or confirm it:  " + change.Steps(ctx, f.cfg.Pages)}
 	}
 	if err != nil {
 		return err

@@ -52,7 +52,7 @@ func (m *Main) checkReaders(ctx context.Context, c *gitrepo.Change, old storage.
 		err = rename.Check(plan, rename.Change{Pairs: slices.DeleteFunc(moves, isKnown)})
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
-		return fmt.Errorf("%w. If that is intended, do it in the wiki and pull: %s", change, change.Command())
+		return fmt.Errorf("%w. If that is intended, do it in the wiki and pull: %s", change, change.Steps(ctx, m.cfg.Pages))
 	}
 	if err != nil {
 		return err

@@ -280,6 +280,14 @@ func (e *ChangeError) Problem() (status int, code, next string) {
 
 func shown(name string) string { return strings.TrimPrefix(name, page.FilesFolder) }
 
+// Steps returns [ChangeError.Command], preceded by what must be done before it can succeed.
+func (e *ChangeError) Steps(ctx context.Context, pages *page.Service) string {
+	if p, err := pages.Page(ctx, page.Name(e.From)); err == nil && !p.File && p.Conflict {
+		return "first resolve the conflict of " + words.Quote(e.From) + ", then run:  " + e.Command()
+	}
+	return e.Command()
+}
+
 // Command returns the command that confirms a rename.
 func (e *ChangeError) Command() string {
 	if strings.HasPrefix(e.From, page.FilesFolder) {
