@@ -28,7 +28,7 @@ func runPrinted(n *harness.Node, text, part string) {
 	if command == nil {
 		n.T.Fatalf("no command after %q:\n%s", part, text)
 	}
-	n.MustOperate(strings.Fields(command[1])...)
+	n.AwaitOperator(strings.Fields(command[1])...) // a ban asks while its node is catching up
 }
 
 // TestFounderIsStolen follows "A node is stolen" in docs/operate/security.md.
@@ -59,6 +59,7 @@ func TestFounderIsStolen(t *testing.T) {
 	laptop.Stop()
 
 	server.WantRefusal("would be banned too: office.*add --yes", "network", "ban", "laptop", "--with-admitted")
+	server.AwaitCommand("^banned laptop", "network", "ban", "laptop") // it asks nothing once the server's copy is complete
 	printed := server.MustOperate("network", "ban", "laptop")
 	for _, absent := range []string{"bob", "secret", "second factor", "service", "--with-admitted", "warning"} {
 		if strings.Contains(printed, absent) {
@@ -66,9 +67,11 @@ func TestFounderIsStolen(t *testing.T) {
 		}
 	}
 	office.AwaitStatus(http.StatusOK, "/History.md", founder)
-	for _, what := range []string{"founder's token", "a guest link to History", "the webhook to", "founder's password", "the admin founder"} {
+	for _, what := range []string{"founder's token", "a guest link to History", "the webhook to", "founder's password"} {
 		runPrinted(server, printed, what)
 	}
+	harness.WantText(t, printed, "who were made one there (founder):  erwik user rm NAME")
+	server.MustOperate("user", "rm", "founder")
 	if again := server.MustOperate("network", "ban", "laptop"); strings.Contains(again, "renew") {
 		t.Errorf("all is renewed, but the ban says:\n%s", again)
 	}
@@ -118,7 +121,7 @@ func TestDuelEnds(t *testing.T) {
 	village.Stop()
 	server.Start().AwaitReady()
 	office.Start().AwaitReady()
-	server.MustOperate("network", "ban", "laptop")
+	server.MustOperate("network", "ban", "laptop", "--yes")
 	office.AwaitOutput("laptop", "network", "bans")
 	write(server)
 	write(office)
@@ -143,6 +146,60 @@ func TestDuelEnds(t *testing.T) {
 	}
 }
 
+// TestPushOutlastsItsLeader: the laptop has saved the edits of a push to the office, and the server bans it without them.
+func TestPushOutlastsItsLeader(t *testing.T) {
+	t.Parallel()
+	all := harness.Mesh(t, "laptop", "server", "office")
+	laptop, server, office := all[0], all[1], all[2]
+	laptop.MustPut("Plan", "first\n")
+	harness.AwaitSameMain(t, timing.Patience, map[string]string{"Plan": "first\n"}, all...)
+	harness.AwaitVoters(t, office, 3)
+	server.Stop()
+	office.PushPage("Plan", "second\n")
+	office.PushPage("Plan", "third\n")
+	office.PushPage("New", "pushed\n")
+	laptop.PushPage("Loot", "by the thief\n")
+	harness.AwaitEqual(t, laptop, office)
+	laptop.Stop()
+	office.Stop()
+
+	server.Start().AwaitReady().MustOperate("network", "ban", "laptop", "--yes")
+	office.Start().AwaitReady()
+	for _, n := range []*harness.Node{server, office} {
+		n.AwaitResponse("/Plan.md", "third")
+		n.AwaitResponse("/New.md", "pushed")
+		n.AwaitStatus(http.StatusNotFound, "/Loot.md", "")
+	}
+	harness.AwaitSameMain(t, 3*timing.Patience, map[string]string{"Plan": "third\n", "New": "pushed\n"}, server, office)
+}
+
+// TestStrandedVillage: only the laptop knew that it had admitted the village.
+func TestStrandedVillage(t *testing.T) {
+	t.Parallel()
+	all := harness.Mesh(t, "laptop", "server")
+	laptop, server := all[0], all[1]
+	harness.AwaitEqual(t, all...)
+	server.Stop()
+	village := harness.NewNode(t, "village", "--join", laptop.Address).Start().AwaitReady()
+	village.MustPut("Harvest", "good\n")
+	harness.AwaitEqual(t, laptop, village)
+	laptop.Stop()
+	village.Stop()
+	stick := t.TempDir()
+	village.MustOperate("carry", stick, "--all")
+
+	server.Start().AwaitReady().MustOperate("network", "ban", "laptop", "--yes")
+	for range 2 { // before and after the server has the revoked admission
+		report, _ := server.Operate("carry", stick)
+		harness.WantText(t, report, "erwik network unban")
+	}
+	runPrinted(server, server.AwaitFinding("note +bans: village .*is no member"), "If it is yours")
+	server.MustOperate("carry", stick)
+	server.AwaitResponse("/Harvest.md", "good")
+	_, _ = village.Operate("carry", stick) // its status says whether a node was refused
+	village.Start().AwaitReady().AwaitOutput("laptop", "network", "bans")
+}
+
 // TestSecondBan: the server has banned a Pi, and is banned itself.
 func TestSecondBan(t *testing.T) {
 	t.Parallel()
@@ -165,8 +222,8 @@ func TestSecondBan(t *testing.T) {
 	if len(asked) != 3 || strings.Count(string(out), "is now a member again") != 2 {
 		t.Fatalf("want three questions and two warnings:\n%s", out)
 	}
-	runPrinted(main, main.AwaitFinding("ACT +bans: "+asked[1][1]+" .*is a member again"), "To keep it out")
-	runPrinted(main, main.AwaitFinding("ACT +bans: "+asked[2][1]+" .*is a member again"), "To accept it")
+	runPrinted(main, main.AwaitFinding("ACT +bans: "+asked[1][1]+" .*is a member again"), "repeat it")
+	runPrinted(main, main.AwaitFinding("ACT +bans: "+asked[2][1]+" .*is a member again"), "it is outdated")
 	main.MustOperate("network", "ban", asked[2][1])
 
 	main.AwaitFinding("note +bans: this node still takes the shared secret")

@@ -99,6 +99,9 @@ type Main struct {
 	mirrors  sync.Map      // address → error of the last push
 	mirrored sync.Map      // address → its tip, or zero if that is not known
 
+	notingPush     sync.Mutex    // see notePushed
+	membersChanged chan struct{} // wakes keepPushed
+
 	// mu guards these.
 	failed   error         // why git is not served
 	changed  chan struct{} // closed after each step
@@ -115,6 +118,7 @@ type Main struct {
 // newMain returns a branch without a table and without goroutines. Bans and quorums may have come while it was closed.
 func newMain(cfg Config, log *slog.Logger) *Main {
 	m := &Main{wake: make(chan struct{}, 1), checking: make(chan struct{}, 1), changed: make(chan struct{})}
+	m.membersChanged = make(chan struct{}, 1)
 	m.env = env{cfg: cfg, log: log, decisions: decisionStore{store: cfg.Store}, maxStep: stepSize}
 	if cfg.Shortage == nil {
 		m.cfg.Shortage = func() error { return nil }
@@ -151,6 +155,7 @@ func Open(cfg Config) (*Main, error) {
 	cfg.Quorum.Notify(m.wakeUp)
 	m.wg.Go(m.run)
 	m.wg.Go(m.reconcile)
+	m.wg.Go(m.keepPushed)
 	return m, nil
 }
 
@@ -215,6 +220,12 @@ func (m *Main) committed(all []storage.Committed) {
 	urgent := false
 	for i := range all {
 		c := &all[i]
+		if c.MembersChanged {
+			select {
+			case m.membersChanged <- struct{}{}:
+			default:
+			}
+		}
 		switch {
 		case c.Kind == storage.KindDecision:
 			urgent = true

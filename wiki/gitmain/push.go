@@ -69,6 +69,9 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 		report("Your commits are accepted. The pages follow soon.")
 		return nil
 	}
+	if err := m.notePushed(edits); err != nil {
+		m.log.Warn("a ban of the leader could hide the edits of this push", "err", err)
+	}
 	m.reportConflicts(ctx, edits, report)
 	return nil
 }
