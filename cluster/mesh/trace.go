@@ -24,6 +24,7 @@ type tracedNotice struct {
 	excluded     events.Set
 	at           Time
 	inline, late bool
+	ofLater      bool // set only by behind
 }
 
 type tracedSource struct {
@@ -101,7 +102,7 @@ func (c *Core) Trace(hash format.Hash) (notices []api.CommitNotice, sources []ap
 		pulledAnyway := n.to == c.self() && arrival.byPull
 		notices = append(notices, api.CommitNotice{
 			From: c.nameOf(n.from), To: c.nameOf(n.to), Checksum: hex.EncodeToString(n.checksum[:]), Exclude: c.namesOf(n.excluded),
-			Inline: n.inline && !pulledAnyway, Discarded: n.late, After: millis(n.at.Sub(arrival.at)),
+			Inline: n.inline && !pulledAnyway, Discarded: n.late, Later: n.ofLater, After: millis(n.at.Sub(arrival.at)),
 		})
 	}
 	if !arrival.byPull || len(t.sources) == 0 || t.sources[0].node != arrival.pulled { // it came another way than planned
@@ -118,6 +119,9 @@ func (c *Core) Trace(hash format.Hash) (notices []api.CommitNotice, sources []ap
 func (s *traces) behind(arrival *story) (t trace) {
 	if later := s.byHash[arrival.announcer]; later != nil && arrival.announcer != arrival.hash {
 		t = trace{slices.Clone(later.notices), later.sources}
+		for i := range t.notices {
+			t.notices[i].ofLater = true
+		}
 	}
 	if own := s.byHash[arrival.hash]; own != nil {
 		t.notices = append(t.notices, own.notices...)

@@ -49,7 +49,7 @@ func TestTraceOfReplacedNotice(t *testing.T) {
 	w.run(10 * time.Second)
 	notices, sources := e3.core.Trace(commits[1].hash)
 	newest, _ := e3.core.Trace(commits[2].hash)
-	if len(notices) == 0 || notices[0].From != "e2" || notices[0].Checksum != newest[0].Checksum || notices[0].Inline {
+	if len(notices) == 0 || notices[0].From != "e2" || notices[0].Checksum != newest[0].Checksum || notices[0].Inline || !notices[0].Later {
 		t.Errorf("notices %+v, want those of the next commit: %+v", notices, newest)
 	}
 	if len(sources) != 2 || sources[0].Node != "e2" || sources[1].Node != "e1" || sources[1].Predicted < 100*sources[0].Predicted {

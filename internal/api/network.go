@@ -122,11 +122,12 @@ type Story struct {
 type CommitNotice struct {
 	From      string   `json:"from"`
 	To        string   `json:"to"`
-	Checksum  string   `json:"checksum"`  // of the event
-	Exclude   []string `json:"exclude"`   // names of the nodes that To need not notify
-	Inline    bool     `json:"inline"`    // the commit travelled inside it
-	Discarded bool     `json:"discarded"` // To had the commit already; only To knows that
-	After     float64  `json:"after_ms"`  // since the node has the commit; negative for an earlier notice
+	Checksum  string   `json:"checksum"`        // of the event
+	Exclude   []string `json:"exclude"`         // names of the nodes that To need not notify
+	Inline    bool     `json:"inline"`          // the commit travelled inside it
+	Discarded bool     `json:"discarded"`       // To had the commit already; only To knows that
+	Later     bool     `json:"later,omitempty"` // it announces a later commit of the same log, and so this one too
+	After     float64  `json:"after_ms"`        // since the node has the commit; negative for an earlier notice
 }
 
 // PullSource is a neighbor from which a node could have pulled a commit.

@@ -30,6 +30,7 @@ func (l *lab) printRoutes(out io.Writer, name string) {
 		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%s\n", r.To, path, shownCost(r.Cost), shownCost(direct), r.State)
 	}
 	w.Flush()
+	fmt.Fprintln(out, "  A cost is how long a typical edit takes, as the nodes have measured their links.")
 }
 
 // linkCost returns the cost of a link in milliseconds, or 0 if it is not up. Of its two ends, the higher cost counts.

@@ -74,6 +74,9 @@ func (s *labSave) steps(names []string) (steps []step) {
 			text += ", which leaves " + words.List(open) + " to " + n.To
 		}
 		steps = append(steps, step{n.To, n.After, text})
+		if n.Later {
+			steps = append(steps, step{n.To, n.After, "that notice is of a later commit, hence its checksum; it covers this one too"})
+		}
 		if n.Discarded {
 			steps = append(steps, step{n.To, n.After, "discarded that late notice, because it already had the commit"})
 		}
