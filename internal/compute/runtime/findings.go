@@ -60,6 +60,9 @@ func (r *Runtime) deploymentFindings(d deployment, hosts hostViews) (all []api.F
 	case v.Home != nil && v.Home.Node == r.self && len(r.cfg.Drivers) == 0:
 		add(api.LevelAct, "it is down: its volume is on this node, "+v.Home.Name+", which runs without --runtime",
 			"restart this node with  --runtime "+v.Plan.Driver)
+	case v.Home != nil && r.cfg.Store.IsBanned(v.Home.Node):
+		add(api.LevelAct, "it is down: its volume is on "+v.Home.Name+", which is banned", fmt.Sprintf(
+			"restore the volume's backup on another host, and run  erwik volume rebind %s NODE.  If it is not needed:  erwik stop %[1]s", name))
 	case hosts.lackHome(v):
 		add(api.LevelAct, "it is down: "+hosts.obstacles(v), fmt.Sprintf(
 			"start %s with  --runtime %s,  or restore its backup on another host, and run  erwik volume rebind %s NODE",

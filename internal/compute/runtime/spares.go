@@ -110,6 +110,8 @@ func (v *VolumeReport) findings(hosts hostViews) (all []api.Finding) {
 			f.Do = fmt.Sprintf("copy volumes/%s there from a restored backup, or rebind it to a spare.  To start empty:  erwik stop %[1]s;  erwik volume rm %[1]s", one.Service)
 		case one.State == volumeSpare:
 			f.Text, f.Do = v.describeSpare(one)
+		case v.isOnBannedNode(one): // deploymentFindings says so
+			continue
 		case one.NodeID != v.r.self.String():
 			v.describeBackup(one, &f)
 		default:
@@ -118,6 +120,11 @@ func (v *VolumeReport) findings(hosts hostViews) (all []api.Finding) {
 		all = append(all, f)
 	}
 	return all
+}
+
+func (v *VolumeReport) isOnBannedNode(one api.Volume) bool {
+	id, err := storage.ParseNodeID(one.NodeID)
+	return err == nil && v.r.cfg.Store.IsBanned(id)
 }
 
 func (v *VolumeReport) describeBackup(one api.Volume, f *api.Finding) {

@@ -204,6 +204,9 @@ func (v *visit) nameOf(node storage.NodeID) string {
 // AdmittedName returns the name under which a node has joined, or "".
 func AdmittedName(store *storage.Store, node storage.NodeID) string {
 	found, err := store.History(format.AdmissionPath(node), 0, 1)
+	if err == nil && len(found) == 0 { // a ban may have revoked its admission
+		found, err = store.Revisions(format.AdmissionPath(node))
+	}
 	if err != nil || len(found) == 0 {
 		return ""
 	}

@@ -57,8 +57,12 @@ func (v *visit) checkWriters() error {
 	store := v.cfg.Store
 	former := store.FormerMembers()
 	for _, f := range v.stick.files {
-		if slices.Contains(former, f.writer) {
+		switch {
+		case !slices.Contains(former, f.writer):
+		case store.IsBanned(f.writer):
 			v.refuse(f.writer, v.nameOf(f.writer), "it is banned")
+		default:
+			v.refuse(f.writer, v.nameOf(f.writer), "it is no member. "+strandedAdvice(f.writer))
 		}
 	}
 	checked := map[storage.NodeID]bool{}

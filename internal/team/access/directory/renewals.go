@@ -57,7 +57,8 @@ func (d *Directory) exposedTokens(s *State, e banning.Exposure) (all []api.Renew
 	return all, nil
 }
 
-func (d *Directory) exposedAdmins(s *State, e banning.Exposure) (all []api.Renewal, err error) {
+func (d *Directory) exposedAdmins(s *State, e banning.Exposure) ([]api.Renewal, error) {
+	var names []string
 	for _, id := range s.usersByName() {
 		if s.users[id].Role != api.RoleAdmin {
 			continue
@@ -67,14 +68,15 @@ func (d *Directory) exposedAdmins(s *State, e banning.Exposure) (all []api.Renew
 			return nil, err
 		}
 		if promotion, found := lastPromotion(versions); found && slices.Contains(e.Nodes, promotion.By) {
-			name := s.UserName(id)
-			all = append(all, api.Renewal{
-				What:    "the admin " + name + ", who was made one there, unless you know that to be right",
-				Command: "erwik user rm " + words.Quote(name) + " --data DIR",
-			})
+			names = append(names, s.UserName(id))
 		}
 	}
-	return all, nil
+	if len(names) == 0 {
+		return nil, nil
+	}
+	// The command names nobody, because the wiki's only admin is usually among them.
+	what := "each admin that you do not know, of those who were made one there (" + strings.Join(names, ", ") + ")"
+	return []api.Renewal{{What: what, Command: "erwik user rm NAME --data DIR"}}, nil
 }
 
 // lastPromotion returns the version since which a user has been an admin.
@@ -94,7 +96,7 @@ func lastPromotion(versions []record.Written) (promotion record.Written, found b
 
 func (d *Directory) exposedPasswords(s *State, e banning.Exposure) ([]api.Renewal, error) {
 	names, err := d.unchangedSince(s, e, passwordType, func(user string) bool { return s.passwords[user].Hash != "" })
-	return userRenewals(names, "password", "invite"), err
+	return userRenewals(names, "password, which works until a new one is set", "invite"), err
 }
 
 func (d *Directory) exposedFactors(s *State, e banning.Exposure) ([]api.Renewal, error) {
@@ -130,7 +132,7 @@ func isRenewed(versions []record.Written, e banning.Exposure) bool {
 
 func userRenewals(names []string, secret, verb string) (all []api.Renewal) {
 	if len(names) > maxUserRenewals {
-		what := fmt.Sprintf("the %s of each of these users: %s", secret, words.List(names))
+		what := fmt.Sprintf("each user's %s (%s)", secret, words.List(names))
 		return []api.Renewal{{What: what, Command: "erwik user " + verb + " NAME --data DIR"}}
 	}
 	for _, name := range names {

@@ -115,10 +115,10 @@ func (b *banCall) admittedText() string {
 	case b.response.WithAdmitted:
 		return "banned with it, because it admitted them: " + admitted + "\n"
 	}
-	text := "It admitted these nodes, which stay members: " + admitted + "\n"
-	if b.response.Sponsor { // they are most likely the rest of the team
-		return text + "If one of them is not yours:  erwik network ban NODE\n"
+	if b.response.Sponsor { // they are most likely the rest of the team, and may include its own sponsor
+		return "This node knows these through it, and they stay members: " + admitted + "\nIf one of them is not yours:  erwik network ban NODE\n"
 	}
+	text := "It admitted these nodes, which stay members: " + admitted + "\n"
 	return text + "To ban them as well:  erwik network ban " + strings.Join(api.Map(b.Args, words.Quote), " ") + " --with-admitted\n"
 }
 

@@ -69,5 +69,6 @@ The node is a member again, and its hidden saves are shown. Run this on each nod
 has issued a ban of it, with the operator key. A node that is closer to the founder of
 the mesh can lift most bans too, but not that of a sponsor, nor one from a duel.
 
-It also accepts a node that is a member again because the node that banned it is banned.`, nodeRequest, doneText("no longer banned:"))
+It also accepts a node that is a member again because the node that banned it is banned,
+and admits one that is out only because the node that admitted it is banned.`, nodeRequest, doneText("no longer banned:"))
 }

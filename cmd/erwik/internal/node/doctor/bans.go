@@ -43,12 +43,35 @@ func (b Bans) Findings() (all []api.Finding) {
 			all = append(all, b.dissentFinding(dissent))
 		}
 	}
-	return append(all, b.secretFindings()...)
+	return slices.Concat(all, b.strandedFindings(time.Now()), b.secretFindings())
+}
+
+// Stranded returns the nodes that are not banned, but whose only admissions a ban has revoked.
+func Stranded(store *storage.Store) []storage.NodeID {
+	return slices.DeleteFunc(store.FormerMembers(), store.IsBanned)
+}
+
+// strandedFindings names those while a ban is recent. Either the thief has added them, or the banning node had not heard
+// of their join.
+func (b Bans) strandedFindings(now time.Time) (all []api.Finding) {
+	if !hasRecentBan(b.Store, now) {
+		return nil
+	}
+	for _, node := range Stranded(b.Store) {
+		text := b.NameOf(node) + " is no member, and its saves are hidden: a banned node has admitted it, but the node that issued the ban had not heard of that"
+		do := fmt.Sprintf("nothing if a thief has added it; this note ends 30 days after the ban. If it is yours:  erwik network unban %s --data DIR", node)
+		all = append(all, advise(api.LevelNote, "bans", text, do))
+	}
+	return all
+}
+
+func hasRecentBan(store *storage.Store, now time.Time) bool {
+	return slices.ContainsFunc(store.Bans(), func(b storage.Ban) bool { return b.Void == "" && now.Sub(b.At) < leavingShownFor })
 }
 
 // FallenBanAdvice says what to do about a node that is a member again because the signer of its ban is banned.
 func FallenBanAdvice(node storage.NodeID) string {
-	return fmt.Sprintf("To keep it out:  %s  To accept it:  erwik network unban %s --data DIR", banCommand(node), node)
+	return fmt.Sprintf("If that ban was right, repeat it:  %s  If a thief issued it, or it is outdated:  erwik network unban %s --data DIR", banCommand(node), node)
 }
 
 func banCommand(nodes ...storage.NodeID) string {

@@ -94,8 +94,7 @@ func (r Returns) Findings(now time.Time) (findings []api.Finding) {
 // revokedTextFindings names the pages of [RevokedTextWarning] while a ban is recent. They cannot be known at the time
 // of the ban, which revokes just the saves that its node has not seen.
 func revokedTextFindings(store *storage.Store, now time.Time) []api.Finding {
-	isRecent := func(b storage.Ban) bool { return b.Void == "" && now.Sub(b.At) < leavingShownFor }
-	if !slices.ContainsFunc(store.Bans(), isRecent) {
+	if !hasRecentBan(store, now) {
 		return nil
 	}
 	warning := RevokedTextWarning(store)

@@ -129,7 +129,7 @@ func (b *ban) confirmRisks() error {
 	}
 	var risks []string
 	if b.request.WithAdmitted && len(b.admitted) > 0 {
-		risks = append(risks, "this node joined through that one, and so did these, which would be banned too: "+strings.Join(namesOf(b.admitted), ", "))
+		risks = append(risks, "this node joined through that one, and knows these through it, which would be banned too: "+strings.Join(namesOf(b.admitted), ", "))
 	}
 	if b.Member.Copying() != nil && !b.Store.IsBanned(b.named[0].Node) {
 		risks = append(risks, "this node is still copying commits of other nodes, and all nodes would hide the saves of the banned node that it lacks")
@@ -194,4 +194,21 @@ func (b *ban) warnOfEffects(ctx context.Context, readmitted []api.NamedNode) err
 		b.warn("these erasures are revoked, and what they hid is shown again: " + words.List(revoked))
 	}
 	return err
+}
+
+// unban also admits a node that is out only because the ban of its sponsor has revoked its admission. A site behind a
+// stick has no other way back.
+func (n *Node) unban(ctx context.Context, node string) (storage.NodeID, error) {
+	found := slices.DeleteFunc(doctor.Stranded(n.Store), func(id storage.NodeID) bool {
+		isPrefix := len(node) >= len(id.Short()) && strings.HasPrefix(id.String(), node)
+		return !isPrefix && n.AdmittedName(id) != node
+	})
+	id, err := n.Member.Unban(ctx, node)
+	switch {
+	case err == nil, len(found) == 0, !id.IsZero() && id != found[0]: // a thief can give its node the name of a banned one
+		return id, err
+	case len(found) > 1:
+		return id, refuse("use its ID, which erwik doctor prints", "%d nodes have the name %q", len(found), node)
+	}
+	return found[0], n.Store.Admit(ctx, found[0], n.AdmittedName(found[0]))
 }

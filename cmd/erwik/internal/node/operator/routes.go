@@ -64,7 +64,7 @@ func (n *Node) Routes() []route.Route {
 		operatorRoute("folder/confirm", "Deletes the pages of files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Confirm))),
 		operatorRoute("folder/restore", "Rewrites the files that vanished from a folder.", route.Returns(n.onFolders((*folder.Folder).Restore))),
 		operatorRoute("network/ban", "Bans nodes from the mesh.", aboutNode(n.onBan)),
-		operatorRoute("network/unban", "Revokes the bans of a node.", onNode(n.Member.Unban)),
+		operatorRoute("network/unban", "Revokes the bans of a node.", onNode(n.unban)),
 		operatorRoute("network/forget", "Removes a node that will not come back.", aboutNode(n.onForget)),
 		operatorRoute("network/recover", "Starts a new quorum after most voters were lost.", route.Returns(n.onRecover)),
 		operatorRoute("repair", "Takes lost saves and attachments from a backup.", route.Returns(n.onRepair).Accepts(route.Media("application/octet-stream"))),
