@@ -28,6 +28,14 @@ var mustDiffer = map[string]struct {
 		reason:     "--join takes a host without a port, and then asks for the token",
 		complaints: []string{"no match for `--join \"127.0.0.1\": want HOST:PORT`"},
 	},
+	"TestBan": {
+		reason:     "a node may ban its sponsor, which then hears of no further ban",
+		complaints: []string{"e2 bans the node through which it joined: <nil> banned e1", "e3 is gone from e1"},
+	},
+	"TestRemedyForFoundersBackup": {
+		reason:     "the founder's old key is banned, where all nodes needed new keys",
+		complaints: []string{`no "found a new one" in`},
+	},
 	"TestRemedyForDamagedAttachment": {
 		reason:     `doctor calls a damaged file "missing at this node", like any other that lacks bytes`,
 		complaints: []string{"海报.png is missing at this node"},

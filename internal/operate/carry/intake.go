@@ -58,11 +58,11 @@ func (v *visit) checkWriters() error {
 	former := store.FormerMembers()
 	for _, f := range v.stick.files {
 		switch {
-		case !slices.Contains(former, f.writer):
-		case store.IsBanned(f.writer):
+		case v.isStranded(f.writer):
+			v.refuse(f.writer, v.nameOf(f.writer), "only a banned node has admitted it. If it is yours, run  erwik network unban "+
+				f.writer.String()+"  and read the stick again")
+		case slices.Contains(former, f.writer):
 			v.refuse(f.writer, v.nameOf(f.writer), "it is banned")
-		default:
-			v.refuse(f.writer, v.nameOf(f.writer), "it is no member. "+strandedAdvice(f.writer))
 		}
 	}
 	checked := map[storage.NodeID]bool{}

@@ -25,6 +25,7 @@ func (v *visit) sortOut(p *plan) (l leftovers) {
 		switch {
 		case f.err != nil:
 			unusable = append(unusable, f)
+		case v.isStranded(f.writer) && (f.Kind == kindStates || f.Erased == p.Erased): // the operator may yet admit it
 		case v.refused[f.writer], f.Kind != kindStates && f.Erased != p.Erased: // it may hold erased text
 			l.useless = append(l.useless, f)
 		case f.writer != v.self && v.mayServeOthers(f):

@@ -60,16 +60,14 @@ func (v *visit) warnOfStrangers() {
 		if slices.Contains(v.attested, node) {
 			advice = "Take this stick there and back"
 		}
-		if v.cfg.Store.Accepts(node) && !v.cfg.Store.IsBanned(node) { // this visit has brought its revoked admission
-			advice = strandedAdvice(node)
-		}
 		v.warn("%q, with the ID %s…, wrote to the stick, and its admission has not arrived here. %s", v.nameOf(node), node.Short(), advice)
 	}
 }
 
-// strandedAdvice is for a writer whose only admission a ban has revoked.
-func strandedAdvice(node storage.NodeID) string {
-	return "If it is yours, run  erwik network unban " + node.String() + "  and read the stick again; only a banned node has admitted it"
+// isStranded reports whether a node is out only because a ban has revoked its admission.
+func (v *visit) isStranded(node storage.NodeID) bool {
+	store := v.cfg.Store
+	return store.Accepts(node) && !store.IsMember(node) && !store.IsBanned(node)
 }
 
 // warnOfBroughtMembers names the members that have come in with a node which this visit has admitted.
