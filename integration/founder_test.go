@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -171,6 +172,29 @@ func TestPushOutlastsItsLeader(t *testing.T) {
 		n.AwaitStatus(http.StatusNotFound, "/Loot.md", "")
 	}
 	harness.AwaitSameMain(t, 3*timing.Patience, map[string]string{"Plan": "third\n", "New": "pushed\n"}, server, office)
+}
+
+// TestGitOutlastsBannedVoters: two of three voters are banned at once, and the third goes on without a command.
+func TestGitOutlastsBannedVoters(t *testing.T) {
+	t.Parallel()
+	all := harness.Mesh(t, "laptop", "pi", "server", "office")
+	all[0].MustPut("Before", "the ban\n")
+	harness.AwaitVoters(t, all[0], 3)
+	harness.AwaitSameMain(t, timing.Patience, map[string]string{"Before": "the ban\n"}, all...)
+	var status struct{ Voters []string }
+	harness.NoError(t, all[0].Get("status", &status))
+	banned := status.Voters[:2]
+	var rest []*harness.Node
+	for _, n := range all {
+		if slices.Contains(banned, n.Name) {
+			n.Stop()
+		} else {
+			rest = append(rest, n)
+		}
+	}
+	rest[0].AwaitOperator("network", "ban", banned[0], banned[1], "--yes")
+	rest[1].MustPut("After", "the ban\n")
+	harness.AwaitSameMain(t, timing.Patience, map[string]string{"After": "the ban\n"}, rest...)
 }
 
 // TestStrandedVillage: only the laptop knew that it had admitted the village.

@@ -2,6 +2,7 @@ package runtime
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -137,4 +138,20 @@ func TestFirstDeploymentWaitsForThePreferredHost(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestBanOfTheHome(t *testing.T) {
+	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
+		d := boundTo("a", "v1", 1)
+		d.Current.Spec.Env = map[string]string{"TOKEN": "hunter2", "MODE": "live"}
+		must(t, m.table.Put(t.Context(), "web", d))
+		must(t, m.cfg.Store.Ban(t.Context(), idOf("a"), "a"))
+		renewals, err := m.Renewals()
+		must(t, err)
+		wantText(t, renewals, "the service web (MODE, TOKEN)")
+		wantText(t, m.Findings(), "its volume is on a, which is banned")
+		if said := fmt.Sprint(renewals, m.Findings()); strings.Contains(said, "hunter2") || strings.Contains(said, "back up a") {
+			t.Error(said)
+		}
+	})
 }

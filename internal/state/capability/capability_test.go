@@ -199,3 +199,47 @@ func codeOf(err error) string {
 	}
 	return ""
 }
+
+func TestLeavingMemberHoldsNothingBack(t *testing.T) {
+	withStore(t, func(t *testing.T, store *storage.Store) {
+		mesh := new(fakeMesh)
+		tracker := open(t, store, mesh)
+		mesh.reach('a', "x")
+		if _, err := tracker.CheckWithout("x", true, []storage.NodeID{{'a'}}); codeOf(err) != HeldBack {
+			t.Errorf("b stays, and was not heard: %v", err)
+		}
+		if warning, err := tracker.CheckWithout("x", true, []storage.NodeID{{'b'}}); err != nil || !strings.Contains(warning, "ends rollbacks") {
+			t.Errorf("without b: %q, %v", warning, err)
+		}
+	})
+}
+
+// bornMesh has the members of a store, of which only that node itself was created by this release.
+type bornMesh struct {
+	*fakeMesh
+	store *storage.Store
+}
+
+func (m bornMesh) CountedMembers() []storage.NodeID { return m.store.Members() }
+
+func (m bornMesh) Announcements() map[storage.NodeID][]string {
+	return map[storage.NodeID][]string{m.store.Node(): BirthMarks()}
+}
+
+func TestBannedFounderStillTellsTheAgeOfTheWiki(t *testing.T) {
+	withStore(t, func(t *testing.T, store *storage.Store) {
+		founder := storage.NodeID{'f'}
+		if err := errors.Join(store.AdmitSponsor(t.Context(), founder, "f"), store.Ban(t.Context(), founder, "f")); err != nil {
+			t.Fatal(err)
+		}
+		tracker, err := Open(store, bornMesh{new(fakeMesh), store}, slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer tracker.Close()
+		synctest.Wait()
+		if tracker.IsNewWiki() {
+			t.Error("the ban of its founder has made the wiki a new one")
+		}
+	})
+}
