@@ -131,6 +131,12 @@ type Activity struct {
 	WrittenAt []string `json:"-"`
 	// Arrival is the number of its commit on this node, or 0. Unlike Time, it depends on no clock.
 	Arrival uint64 `json:"-"`
+	// CoAuthors have written a change together with its author.
+	CoAuthors []Writer `json:"-"`
+	// Quiet marks a save between the first and the last of people who write together. Nobody is notified of it.
+	Quiet bool `json:"-"`
+	// Relinked marks a change that only rewrites links to a renamed page. Webhooks get it, but watchers do not.
+	Relinked bool `json:"-"`
 }
 
 // Moment is when something happened, by its writer's clock and by the order in which commits have come to this node.
@@ -197,12 +203,6 @@ func (a Activity) HeadlineIn(lang i18n.Language, user string) string {
 		return lang.T("%s deleted %s", who, page)
 	}
 	return lang.T("%s changed %s", who, page)
-}
-
-// InboxItem is an activity that concerns a user.
-type InboxItem struct {
-	Activity
-	Read bool `json:"read"`
 }
 
 // ReadRequest marks items of the inbox as read.

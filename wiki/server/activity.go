@@ -17,27 +17,10 @@ import (
 // maxActivity is how many of the last commits [Server.RecentActivity] covers.
 const maxActivity = 10_000
 
-// loggedChange is an activity of a page.
-type loggedChange struct {
-	api.Activity
-	coAuthors []coedit.Writer
-	isQuiet   bool // watchers are not told
-}
-
-// announced returns the changes of which watchers are told.
-func announced(changes []loggedChange) (activities []api.Activity) {
-	for _, c := range changes {
-		if !c.isQuiet {
-			activities = append(activities, c.Activity)
-		}
-	}
-	return activities
-}
-
 // activityLog keeps the last changes in memory, from its first use on.
 type activityLog struct {
 	mu       sync.Mutex
-	changes  []loggedChange
+	changes  []api.Activity
 	position uint64
 	erasures uint64 // the state of the erasures when it was read
 	readAt   uint64 // the last arrival when it was last read from its beginning; later bans make it outdated
@@ -45,21 +28,21 @@ type activityLog struct {
 
 // RecentActivity returns the wanted ones of the last changes, the newest first. It checks no rights.
 func (s *Server) RecentActivity(wanted func(api.Activity) bool) (found []api.Activity, err error) {
-	return s.findActivity(func(c loggedChange) bool { return !c.isQuiet && wanted(c.Activity) })
+	return s.findActivity(func(a api.Activity) bool { return !a.Quiet && wanted(a) })
 }
 
 // RecentEdits is [Server.RecentActivity] with all saves of people who write together. wanted gets each once for each
 // of its writers, as if that one were the author.
 func (s *Server) RecentEdits(wanted func(api.Activity) bool) ([]api.Activity, error) {
-	return s.findActivity(func(c loggedChange) bool {
-		return wanted(c.Activity) || slices.ContainsFunc(c.coAuthors, func(w coedit.Writer) bool {
-			c.Author, c.User = w.Name, w.User
-			return wanted(c.Activity)
+	return s.findActivity(func(a api.Activity) bool {
+		return wanted(a) || slices.ContainsFunc(a.CoAuthors, func(w api.Writer) bool {
+			a.Author, a.User = w.Name, w.User
+			return wanted(a)
 		})
 	})
 }
 
-func (s *Server) findActivity(wanted func(loggedChange) bool) (found []api.Activity, err error) {
+func (s *Server) findActivity(wanted func(api.Activity) bool) (found []api.Activity, err error) {
 	log := &s.activity
 	log.mu.Lock()
 	defer log.mu.Unlock()
@@ -68,7 +51,7 @@ func (s *Server) findActivity(wanted func(loggedChange) bool) (found []api.Activ
 	}
 	for _, a := range slices.Backward(log.changes) {
 		if wanted(a) {
-			found = append(found, a.Activity)
+			found = append(found, a)
 		}
 	}
 	return found, nil
@@ -107,11 +90,11 @@ func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64,
 		return nil, after, err
 	}
 	all, err := s.activityOf(arrivals, after, next, true)
-	return announced(all), next, err
+	return slices.DeleteFunc(all, func(a api.Activity) bool { return a.Quiet }), next, err
 }
 
 // activityOf describes the arrivals after position, up to next.
-func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, own bool) (changes []loggedChange, err error) {
+func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, own bool) (changes []api.Activity, err error) {
 	// Asked for more than have arrived, Recent would search all older commits, most of which may be records.
 	arrivals = slices.DeleteFunc(arrivals, func(a storage.Arrival) bool { return a.Ban })
 	revisions, err := s.whole.Store.Recent(next+1, len(arrivals))
@@ -127,7 +110,11 @@ func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, o
 			a.Kind = api.PageDeleted
 		}
 		mark := coedit.MarkOf(r.Commit)
-		changes = append(changes, loggedChange{Activity: a, coAuthors: mark.CoAuthors, isQuiet: mark.Quiet})
+		for _, w := range mark.CoAuthors {
+			a.CoAuthors = append(a.CoAuthors, api.Writer{Name: w.Name, User: w.User})
+		}
+		a.Quiet, a.Relinked = mark.Quiet, editkind.IsRelink(r.Commit)
+		changes = append(changes, a)
 	}
 	return changes, err
 }

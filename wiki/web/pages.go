@@ -20,6 +20,7 @@ type Page struct {
 	Heading template.HTML // an h1 element
 	Spread  *State        // how many nodes have the revision; its class is whole or partial
 	Body    template.HTML // made safe by package markdown
+	Onward  template.HTML // the links to its subpages, and to the previous and the next page
 	Base    string        // hashes of the heads, separated by blanks
 	Lang    string        // that the page declares, or empty
 	Tasks   bool          // the body has task items that the reader may tick
@@ -183,6 +184,7 @@ type Diff struct {
 	Left     int        // lines that are not shown
 	Revert   []Revision // the compared revisions to which the page can be reverted
 	Base     string
+	Conflict bool // the page has versions that the comparison may not show
 }
 
 // MaxDiffLines is how many lines of a diff are shown; of a longer one, the

@@ -139,7 +139,11 @@ func (s *Sender) compose(lang i18n.Language, user string, activities []api.Activ
 		for line := range strings.Lines(a.Text) {
 			fmt.Fprintln(&body, ">", strings.TrimSpace(line))
 		}
-		fmt.Fprintf(&body, "%s%s\n\n", s.URL, a.Path())
+		item := api.InboxItem{Activity: a}
+		if a.Kind == api.PageChanged {
+			item.Since = a.ID // with the saves before it of which nobody was notified
+		}
+		fmt.Fprintf(&body, "%s%s\n\n", s.URL, item.Path())
 	}
 	fmt.Fprintln(&body, lang.T("Change what you watch: %s", s.URL+"/-/inbox"))
 	fmt.Fprintln(&body, lang.T("To get no mail, remove your address: %s", s.URL+"/-/profile"))

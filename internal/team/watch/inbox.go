@@ -14,6 +14,7 @@ type inbox struct {
 	api.Watches
 	User    string
 	Entries []api.InboxItem
+	ends    []string // the marks of the last changes that were read before the unread entries
 }
 
 func (l *Lists) inbox(by route.Principal) (inbox, error) {
@@ -21,40 +22,64 @@ func (l *Lists) inbox(by route.Principal) (inbox, error) {
 	if err != nil {
 		return inbox{}, err
 	}
-	box := inbox{User: by.User, Watches: api.Watches{Items: []string{}}}
-	for _, name := range interest.names() {
-		if name == "" || by.CanRead(name) {
-			box.Items = append(box.Items, cmp.Or(name, "/"))
-		}
+	items, all, err := l.items(by, interest)
+	if err != nil {
+		return inbox{}, err
 	}
-	box.Entries, err = l.items(by, interest)
-	for _, item := range box.Entries {
-		if !item.Read {
-			box.Unread++
-		}
-	}
+	box := inbox{Watches: overview(by, interest, items), User: by.User, Entries: items}
+	box.ends, err = l.addEarlier(by, interest, all, items)
 	return box, err
 }
 
-func (l *Lists) items(by route.Principal, i interest) (items []api.InboxItem, err error) {
-	activities, err := l.newest(by, i)
+// watchList is a cheaper [Lists.inbox] for the count that each page shows.
+func (l *Lists) watchList(by route.Principal) (api.Watches, error) {
+	interest, err := l.interestOf(by.User)
 	if err != nil {
-		return nil, err
+		return api.Watches{}, err
+	}
+	items, _, err := l.items(by, interest)
+	return overview(by, interest, items), err
+}
+
+func overview(by route.Principal, i interest, items []api.InboxItem) api.Watches {
+	watches := api.Watches{Items: []string{}}
+	for _, name := range i.names() {
+		if name == "" || by.CanRead(name) {
+			watches.Items = append(watches.Items, cmp.Or(name, "/"))
+		}
+	}
+	for _, item := range items {
+		if !item.Read {
+			watches.Unread++
+		}
+	}
+	return watches
+}
+
+// items returns the items of an inbox, and all activities from which it has chosen them.
+func (l *Lists) items(by route.Principal, i interest) (items []api.InboxItem, all []api.Activity, err error) {
+	all, err = l.candidates(by, i)
+	if err != nil {
+		return nil, nil, err
+	}
+	activities, err := l.newest(by, i, all)
+	if err != nil {
+		return nil, nil, err
 	}
 	read, err := l.marks.read(by.User, api.Map(activities, func(a api.Activity) string { return markOf(a.ID) }))
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	for _, a := range activities {
 		a.DisplayName = l.wiki.DisplayName(a.User)
 		items = append(items, api.InboxItem{Activity: a, Read: read[markOf(a.ID)]})
 	}
-	return items, nil
+	return items, all, nil
 }
 
 // mentions returns those of the inbox that the user would have without watches, so busy pages displace none.
 func (l *Lists) mentions(by route.Principal) ([]api.InboxItem, error) {
-	items, err := l.items(by, interest{user: by.User})
+	items, _, err := l.items(by, interest{user: by.User})
 	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return !slices.Contains(item.Mentioned, by.User) }), err
 }
 
@@ -74,9 +99,9 @@ func (l *Lists) Unread(by route.Principal) ([]api.InboxItem, error) {
 	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return item.Read }), err
 }
 
-// newest returns the activities of an inbox. They go by arrival, because a clock may be wrong. Of the changes of a
-// page, only the last one is among them.
-func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
+// candidates returns the activities that may concern a user, the newest first. They go by arrival, because a clock
+// may be wrong.
+func (l *Lists) candidates(by route.Principal, i interest) ([]api.Activity, error) {
 	isHidden := func(name string) bool { return !by.CanRead(name) }
 	all, err := l.wiki.Activities(api.ActivityQuery{
 		User: by.User, Folders: i.since, Most: inboxLength,
@@ -88,7 +113,14 @@ func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
 		return nil, err
 	}
 	slices.SortStableFunc(all, func(a, b api.Activity) int { return cmp.Or(cmp.Compare(b.Arrival, a.Arrival), b.Time.Compare(a.Time)) })
-	kept, changed := all[:0], map[string]bool{}
+	return all, nil
+}
+
+func isChange(a api.Activity) bool { return !a.IsComment() && !a.IsMention() }
+
+// newest chooses the activities of an inbox. Of the changes of a page, only the last one is among them.
+func (l *Lists) newest(by route.Principal, i interest, all []api.Activity) (kept []api.Activity, err error) {
+	changed := map[string]bool{}
 	for _, a := range all {
 		if len(kept) == inboxLength {
 			break
@@ -96,11 +128,10 @@ func (l *Lists) newest(by route.Principal, i interest) ([]api.Activity, error) {
 		if a.Page, err = l.concerning(i, a, by.CanRead); err != nil {
 			return nil, err
 		}
-		isChange := !a.IsComment() && !a.IsMention()
-		if a.Page == "" || isChange && changed[a.Page] {
+		if a.Page == "" || a.Quiet || isChange(a) && changed[a.Page] {
 			continue
 		}
-		changed[a.Page] = changed[a.Page] || isChange
+		changed[a.Page] = changed[a.Page] || isChange(a)
 		kept = append(kept, a)
 	}
 	return kept, nil
@@ -120,6 +151,9 @@ func (l *Lists) markRead(ctx context.Context, by route.Principal, ids []string) 
 	}
 	var fresh []string
 	needed := map[string]bool{}
+	for _, mark := range box.ends {
+		needed[mark] = true
+	}
 	for _, item := range slices.Concat(box.Entries, mentions) {
 		if needed[markOf(item.ID)] {
 			continue

@@ -123,7 +123,7 @@ func watched(since map[string]api.Moment, name string, a api.Activity) bool {
 // under the present name of their page.
 func (i interest) mayConcern(a api.Activity) bool {
 	switch {
-	case a.User == i.user:
+	case a.User == i.user, a.Relinked:
 		return false
 	case a.IsMention():
 		return slices.Contains(a.Mentioned, i.user)

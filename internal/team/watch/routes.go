@@ -36,14 +36,8 @@ func (p inboxPage) Title(name string) string {
 // Picker chooses what to watch.
 func (inboxPage) Picker() route.Picker { return route.Picker{Form: "/-/inbox", Field: "watch"} }
 
-// Titled returns an activity whose headline has the title of its page, and one name for its author.
-func (p inboxPage) Titled(a api.Activity) api.Activity {
-	if a.Kind != api.PageDeleted { // another page may have its name by now
-		a.Page = p.Title(a.Page)
-	}
-	a.Author, a.DisplayName = cmp.Or(p.wiki.Byline(a.User), a.Author), ""
-	return a
-}
+// Byline returns what the page calls a user.
+func (p inboxPage) Byline(user string) string { return p.wiki.Byline(user) }
 
 // Routes returns the inbox and the watch list of the calling user.
 func (l *Lists) Routes() []route.Route {
@@ -56,8 +50,7 @@ func (l *Lists) Routes() []route.Route {
 	})
 	return []route.Route{
 		row("GET", route.V1+"watches", "Lists what the user watches.", route.Returns(func(c route.Call) (api.Watches, error) {
-			box, err := l.inbox(c.Principal())
-			return box.Watches, err
+			return l.watchList(c.Principal())
 		})),
 		row("PUT", route.V1+"watches", "Watches a page or folder.", set, page),
 		row("DELETE", route.V1+"watches", "Stops watching a page or folder.", set, page),

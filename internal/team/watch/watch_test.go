@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
@@ -259,4 +260,36 @@ func TestInboxGoesByArrival(t *testing.T) {
 	change("Plan", 0)
 	change("Harvest", -year)
 	l.want(user("ann"), "Harvest* Plan*")
+}
+
+func TestItemReachesBackToTheLastMark(t *testing.T) {
+	l, wiki, _ := watchingAll(t)
+	l.mark(wiki.change("Plan"))
+	first := wiki.happen(api.Activity{Kind: api.PageChanged, Page: "Plan", Author: "cy", User: "cy"})
+	wiki.happen(api.Activity{Kind: api.PageChanged, Page: "Plan", Author: "di", Quiet: true, CoAuthors: []api.Writer{{Name: "me", User: "ann"}, {Name: "ed"}}})
+	last := wiki.happen(api.Activity{Kind: api.PageChanged, Page: "Plan", Author: "cy2", User: "cy"})
+	wiki.happen(api.Activity{Kind: api.PageChanged, Page: "Plan", Author: "mover", Relinked: true})
+	for range 2 * slots { // each takes the oldest slot that is not needed
+		l.mark(wiki.change("Busy"))
+	}
+	item := l.box(user("ann")).Entries[1]
+	if item.ID != last || item.Since != first || item.Read || fmt.Sprint(item.Writers) != "[{cy2 cy} {di } {ed }]" {
+		t.Errorf("got %+v, want the changes from %s to %s", item, first, last)
+	}
+	l.mark(last)
+	next := wiki.change("Plan")
+	if item := l.box(user("ann")).Entries[0]; item.Since != next {
+		t.Errorf("after reading, the item begins at %s, want %s", item.Since, next)
+	}
+}
+
+func TestItemCountsFurtherWriters(t *testing.T) {
+	l, wiki, _ := watchingAll(t)
+	for i := range 2 * (maxWriters + 2) {
+		wiki.happen(api.Activity{Kind: api.PageChanged, Page: "Plan", Author: fmt.Sprint("writer", i/2)})
+	}
+	says := l.box(user("ann")).Entries[0].Says(i18n.English, "ann", wiki)
+	if !strings.HasPrefix(says, "writer21, writer20, ") || !strings.HasSuffix(says, " writer2 and 2 others changed Plan") {
+		t.Errorf("got %q", says)
+	}
 }

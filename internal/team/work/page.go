@@ -26,7 +26,7 @@ type view struct {
 }
 
 type notification struct {
-	api.Activity
+	api.InboxItem
 	Says string
 }
 
@@ -64,11 +64,6 @@ func (o Overview) unread(c route.Call) ([]notification, error) {
 	}
 	unread, err := o.Wiki.Unread(by)
 	return api.Map(unread, func(item api.InboxItem) notification {
-		titled := item.Activity
-		titled.Author, titled.DisplayName = cmp.Or(o.Wiki.Byline(item.User), item.Author), ""
-		if item.Kind != api.PageDeleted { // another page may have its name by now
-			titled.Page = o.Wiki.Title(item.Page)
-		}
-		return notification{item.Activity, titled.HeadlineIn(c.Language(), by.User)}
+		return notification{item, item.Says(c.Language(), by.User, o.Wiki)}
 	}), err
 }

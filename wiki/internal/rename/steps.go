@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/wiki/internal/commits/editkind"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -36,7 +37,9 @@ func (p *plan) planDrafts(ctx context.Context, name string) (page.Step, error) {
 			return nil, err
 		}
 		p.noteWarnings(from, from.Name)
-		return page.EditStep(from, text), nil
+		step := page.EditStep(from, text)
+		editkind.Mark(&step[0], editkind.Move) // also after a new title, which is an edit only of its own page
+		return step, nil
 	}
 	if renamed == name {
 		return p.planTitle(ctx, from)

@@ -203,6 +203,14 @@ func TestHourOfFiveWriters(t *testing.T) {
 		if len(inbox) != 2 || len(inbox[0].Mentioned)+len(inbox[1].Mentioned) != 1 {
 			t.Errorf("the inbox has %+v", inbox)
 		}
+		for _, item := range inbox {
+			if item.Kind == api.PageChanged && len(item.Writers) != len(all)+1 { // and whoever has created the page
+				t.Errorf("the inbox names %v", item.Writers)
+			}
+		}
+		// The mail about the last save leads to all since the first, since those between are not mailed.
+		last := revisions[0].Commit.String()
+		watcher.want(200, "GET", "/Team/Notes?diff=.."+last+"&since="+last, "", fmt.Sprint(len(revisions)-2, " edits by"))
 	})
 }
 

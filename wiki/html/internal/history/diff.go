@@ -15,22 +15,10 @@ import (
 
 // Diff serves GET /{page}?diff=A..B, the difference between the commits A and B of the named page. Without A it
 // compares with the first parent of B, and without B with the current text. The history's form sends ?diff&from=A&to=B
-// instead. The screen offers to restore an old version, and to undo the change if it is a single edit.
+// instead, and notifications send ?diff=..B&since=C for all changes from C on. The screen offers to restore an old
+// version, and to undo the change if it is a single edit.
 func (h *Handler) Diff(w http.ResponseWriter, r *http.Request, name page.Name) error {
-	query := r.URL.Query()
-	first, second, _ := strings.Cut(query.Get("diff"), "..")
-	if query.Has("from") || query.Has("to") {
-		first, second = query.Get("from"), query.Get("to")
-	}
-	from, err := server.RevisionOf("diff", first)
-	if err != nil {
-		return err
-	}
-	to, err := server.RevisionOf("diff", second)
-	if err != nil {
-		return err
-	}
-	d, err := h.pages.Diff(r.Context(), name, from, to)
+	d, err := h.difference(r, name)
 	if err != nil {
 		return err
 	}
@@ -66,9 +54,35 @@ func (h *Handler) Diff(w http.ResponseWriter, r *http.Request, name page.Name) e
 	if d.From != nil {
 		show.From = new(h.words.Revision(d.From))
 	}
+	show.Conflict = p.Conflict
 	screen, err := h.renderer.Diff(r.Context(), d, show)
 	if err != nil {
 		return err
 	}
 	return h.layout.Respond(w, r, http.StatusOK, screen)
+}
+
+// difference returns the two versions of the named page that the query of r asks for.
+func (h *Handler) difference(r *http.Request, name page.Name) (*page.Difference, error) {
+	query := r.URL.Query()
+	first, second, _ := strings.Cut(query.Get("diff"), "..")
+	if query.Has("from") || query.Has("to") {
+		first, second = query.Get("from"), query.Get("to")
+	}
+	from, err := server.RevisionOf("diff", first)
+	if err != nil {
+		return nil, err
+	}
+	to, err := server.RevisionOf("diff", second)
+	if err != nil {
+		return nil, err
+	}
+	since, err := server.RevisionOf("since", query.Get("since"))
+	if err != nil {
+		return nil, err
+	}
+	if from.IsZero() && !since.IsZero() {
+		return h.pages.DiffSince(r.Context(), name, since, to)
+	}
+	return h.pages.Diff(r.Context(), name, from, to)
 }

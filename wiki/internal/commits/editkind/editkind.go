@@ -98,6 +98,11 @@ func Of(c *storage.Commit) Kind {
 	return guess(c)
 }
 
+// IsRelink reports whether a commit only rewrites the links of a page, because what they lead to was renamed.
+func IsRelink(c *storage.Commit) bool {
+	return c.Kind == storage.KindPage && c.From == nil && len(c.Parents) > 0 && Of(c) == Move
+}
+
 // Mark gives a draft a kind.
 func Mark(d *storage.Draft, kind Kind) { d.CommitterEmail = string(kind) }
 
