@@ -84,7 +84,22 @@ func (m menuView) ascend(folder, from string, yield func(Child) bool) {
 	if from != "" {
 		first = m.item(prefix + from)
 	}
-	m.menu.AscendGreaterOrEqual(first, func(item menuItem) bool {
+	m.menu.AscendGreaterOrEqual(first, m.childrenIn(prefix, yield))
+}
+
+// descend is ascend in the other direction. It begins at the end if from is empty.
+func (m menuView) descend(folder, from string, yield func(Child) bool) {
+	prefix := strings.TrimPrefix(folder+"/", "/")
+	last := menuItem{path: prefix + "\x00", folder: int32(len(prefix) + 1)} // just behind all items of the folder
+	if from != "" {
+		last = m.item(prefix + from)
+	}
+	m.menu.DescendLessOrEqual(last, m.childrenIn(prefix, yield))
+}
+
+// childrenIn returns a visitor of items that gives yield what the reader sees, until it leaves the folder with a prefix.
+func (m menuView) childrenIn(prefix string, yield func(Child) bool) func(menuItem) bool {
+	return func(item menuItem) bool {
 		if item.path[:item.folder] != prefix {
 			return false
 		}
@@ -93,5 +108,5 @@ func (m menuView) ascend(folder, from string, yield func(Child) bool) {
 			return true
 		}
 		return yield(child)
-	})
+	}
 }

@@ -13,6 +13,7 @@ type sortedSet[T any] struct {
 	Len                  func() int
 	Ascend               func(visit btree.ItemIteratorG[T])
 	AscendGreaterOrEqual func(from T, visit btree.ItemIteratorG[T])
+	DescendLessOrEqual   func(from T, visit btree.ItemIteratorG[T])
 }
 
 // newSortedSet returns an empty set. Inlining it would show the tree's type to other packages.
@@ -26,5 +27,6 @@ func newSortedSet[T any](less func(a, b T) bool) *sortedSet[T] {
 		Len:                  tree.Len,
 		Ascend:               tree.Ascend,
 		AscendGreaterOrEqual: tree.AscendGreaterOrEqual,
+		DescendLessOrEqual:   tree.DescendLessOrEqual,
 	}
 }

@@ -61,6 +61,8 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return h.history().Versions(w, r, name)
 	case query.Has("diff"):
 		return h.history().Diff(w, r, name)
+	case query.Has("print"):
+		return h.reading().Section(w, r, name)
 	case query.Has("macros"):
 		return h.reading().Macros(w, r, name)
 	}

@@ -131,7 +131,7 @@ func isCostly(r *http.Request) bool {
 		return false
 	}
 	query := r.URL.Query()
-	return query.Has("history") || query.Has("diff") || query.Has("blame") || query.Has("rev")
+	return query.Has("history") || query.Has("diff") || query.Has("blame") || query.Has("rev") || query.Has("print")
 }
 
 // variable is a part of a route with its pattern.

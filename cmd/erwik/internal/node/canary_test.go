@@ -91,7 +91,7 @@ func probes(c caller, commit string) (all []probe) {
 func readProbes(path, name, commit string, op *openapi3.Operation) []probe {
 	queries := []string{"", "?q=walrus", "?in=Vault", "?page=" + canaryPage, "?name=" + strings.ToLower(canaryPage)}
 	if !strings.HasPrefix(path, "/-/") || strings.HasPrefix(path, "/-/files/") {
-		queries = []string{"", "?history", "?blame", "?edit", "?move", "?rename", "?delete", "?diff=", "?diff=.." + commit, "?edit&rev=" + commit}
+		queries = []string{"", "?history", "?blame", "?edit", "?move", "?rename", "?delete", "?diff=", "?diff=.." + commit, "?edit&rev=" + commit, "?print", "?diff=&since=" + commit}
 	}
 	for _, p := range cmp.Or(op, &openapi3.Operation{}).Parameters {
 		if p.Value.In == "query" && p.Value.Schema.Value.Type.Is("string") {

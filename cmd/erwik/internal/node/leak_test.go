@@ -34,6 +34,7 @@ import (
 //   - What is typed in a session reaches nobody who has lost its page.
 //   - A node that keeps a lost right is named.
 //   - A search lists and counts exactly the documents that its reader can open now.
+//   - A page leads on only to what its reader can open, and a printed section has no other words.
 //   - An import puts the files of a page under its rule, or names them.
 //
 // More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100
@@ -219,6 +220,8 @@ func (m *leakModel) overviews() []string {
 	all := []string{"recent", "search?q=secret", "inbox", "/-/recent.atom", "/-/comments"}
 	for _, p := range m.pages {
 		all = append(all, "/"+p.name, "history/"+p.name, "blame/"+p.name)
+		top, _, _ := strings.Cut(p.name, "/")
+		all = append(all, "/"+top+"?print")
 	}
 	return all
 }
@@ -232,6 +235,7 @@ func (s *leakStep) checkExposures(at *site) {
 	at.as["root"].awaitDocuments()
 	for _, who := range leakPeople {
 		s.checkDocuments(at, who)
+		s.checkOnward(at, who)
 		got := map[string]bool{}
 		for address, place := range addresses {
 			for _, word := range wordsAt(at.as[who], address) {
@@ -276,6 +280,21 @@ func (m *leakModel) checkDocuments(at *site, who string) {
 	slices.Sort(want)
 	if !slices.Equal(got, want) || response.Code == 200 && decoded[api.SearchResponse](m.t, response.Body.String()).Files.Total != len(want) {
 		m.fail("%s finds %s, want the documents with %s", who, response.Body, want)
+	}
+}
+
+var onwardLink = regexp.MustCompile(`<a (?:class="t"|rel="prev"|rel="next") href="([^"]*)"`)
+
+// checkOnward follows the links to the subpages of each page, and to the pages before and after it.
+func (m *leakModel) checkOnward(at *site, who string) {
+	m.must(at.wiki.Catalog.WithLinks().Links.Await(m.t.Context()))
+	for _, p := range m.pages {
+		_, below, _ := strings.Cut(at.as[who].send("GET", "/"+p.name, "").Body.String(), "</article>")
+		for _, link := range onwardLink.FindAllStringSubmatch(below, -1) {
+			if status := at.as[who].send("GET", link[1], "").Code; status >= 400 {
+				m.fail("%s leads %s to %s, which answers %d", p.name, who, link[1], status)
+			}
+		}
 	}
 }
 

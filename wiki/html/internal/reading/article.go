@@ -44,37 +44,45 @@ func NewArticles(wiki *server.Server, frame layout.Layout, renderer render.Rende
 }
 
 // withoutBody returns the data of the screen for the page p, except for the body, which the caller inserts. It takes
-// the heading and the table of contents from doc, the page's rendered text, and adds the last edit, how many nodes hold
-// that edit, and any notices about a merge or a missing edit. chrome, the data for header, sidebar and footer, is
-// modified and included.
-func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) *web.Page {
+// the heading and the table of contents from doc, the page's rendered text, and adds who last changed its words, how
+// many nodes hold its last commit, and any notices about a merge or a missing edit. chrome, the data for header, sidebar
+// and footer, is modified and included.
+func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page, doc *markdown.Document) (*web.Page, error) {
 	show := &web.Page{Chrome: chrome, Base: layout.JoinBase(p.Heads)}
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.layout.MayWrite(r, p.Name)
 	show.Chrome.Contents, show.Lang = contentsOf(doc), property.Language(p.Text)
 	setHeading(show, doc)
 	h.showWarnings(r, show, p)
 	show.Notices = append(show.Notices, h.layout.Notices().AboutWaiting(h.wiki.WaitingEdits(p.Name))...)
-	if p.Latest != nil {
-		show.Chrome.Revision = new(h.layout.Words().Revision(p.Latest))
-		if p.Latest.Import != "" && p.Latest.Author.Name == layout.Anonymous {
-			show.Chrome.Revision.Author = h.importedBy(p.Latest)
-		}
-		if c := p.TextCommit(); c != nil {
-			show.Chrome.Commit = c.Hash.String()
-		}
-		show.Spread = h.spreadOf(p.Latest.Hash).state(h.lang)
+	if p.Latest == nil {
+		return show, nil
 	}
-	return show
+	written, err := h.wiki.Pages.LastWritten(p)
+	if err != nil {
+		return nil, err
+	}
+	show.Chrome.Revision = new(h.layout.Words().Revision(written))
+	if written.Import != "" && written.Author.Name == layout.Anonymous {
+		show.Chrome.Revision.Author = h.importedBy(written)
+	}
+	if c := p.TextCommit(); c != nil {
+		show.Chrome.Commit = c.Hash.String()
+	}
+	show.Spread = h.spreadOf(p.Latest.Hash).state(h.lang)
+	return show, nil
 }
 
-// setHeading sets the main heading of a page view. If the rendered text doc has a title, the title becomes the heading
-// and the title of the browser's tab. Otherwise the heading is the last part of the page's name, as in the tab.
+// setHeading sets the main heading of a page view, and the title of the browser's tab.
 func setHeading(show *web.Page, doc *markdown.Document) {
+	show.Chrome.Title, show.Heading = headingOf(doc, show.Chrome.Title)
+}
+
+// headingOf returns the title of the rendered text doc, and its h1 element. If doc has no title, name takes its place.
+func headingOf(doc *markdown.Document, name string) (title string, heading template.HTML) {
 	if doc.Title != "" {
-		show.Chrome.Title, show.Heading = doc.Title, template.HTML(doc.HeadingHTML)
-	} else {
-		show.Heading = template.HTML("<h1>" + template.HTMLEscapeString(show.Chrome.Title) + "</h1>")
+		return doc.Title, template.HTML(doc.HeadingHTML)
 	}
+	return name, template.HTML("<h1>" + template.HTMLEscapeString(name) + "</h1>")
 }
 
 // minContents is how many headings a page needs for a table of contents.

@@ -180,8 +180,11 @@ func (h *Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*
 	h.layout.DescribePage(chrome, r, p.Name, "")
 	f.site.Fill(chrome, h.lang)
 	chrome.Pages, chrome.Tree, chrome.Backlinks = -1, viewcache.Gap, f.backlinks
-	show := h.withoutBody(r, chrome, p, text.Doc)
-	show.Body = viewcache.Gap
+	show, err := h.withoutBody(r, chrome, p, text.Doc)
+	if err != nil {
+		return nil, err
+	}
+	show.Body, show.Onward = viewcache.Gap, viewcache.Gap
 	f.closed, f.folders = chrome.Closed, chrome.Folders
 	html := bytes.NewBuffer(make([]byte, 0, usualFrameBytes))
 	err = h.layout.Write(html, screens.Page(show))
@@ -221,9 +224,9 @@ func (h *Articles) inputsOf(name page.Name, f *frameInputs) *stamp.Inputs {
 	return inputs
 }
 
-// cacheView completes frame, a page's HTML with placeholders for the menu and the search form, by inserting the present
-// ones. They are kept apart because they change with every new page. It caches the finished response under key, and
-// returns it.
+// cacheView completes frame, a page's HTML with placeholders for the menu, the search form and the links to other pages
+// of the tree, by inserting the present ones. They are kept apart because they change with every new page. It caches the
+// finished response under key, and returns it.
 func (h *Articles) cacheView(key viewKey, frame *cachedFrame) (*cachedView, error) {
 	state := h.layout.Menu().State() // before the names are looked at
 	menu := h.layout.Menu().HTML(string(key.name))
@@ -231,7 +234,9 @@ func (h *Articles) cacheView(key viewKey, frame *cachedFrame) (*cachedView, erro
 	if err != nil {
 		return nil, err
 	}
-	return h.cache.views.Put(key, frame, viewcache.Navigation[layout.MenuState]{State: state, SearchForm: form, Menu: string(menu)}), nil
+	onward := h.layout.Menu().Onward(key.name)
+	navigation := viewcache.Navigation[layout.MenuState]{State: state, SearchForm: form, Menu: string(menu), Onward: string(onward)}
+	return h.cache.views.Put(key, frame, navigation), nil
 }
 
 // keptForms is how many search forms are cached. There are several, because the form mentions the number of pages,

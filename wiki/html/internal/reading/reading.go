@@ -168,8 +168,12 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 	if err != nil {
 		return nil, err
 	}
-	show := h.articles.withoutBody(r, h.layout.PageChrome(r, p.Name, ""), p, doc)
+	show, err := h.articles.withoutBody(r, h.layout.PageChrome(r, p.Name, ""), p, doc)
+	if err != nil {
+		return nil, err
+	}
 	show.Body = template.HTML(body)
+	show.Onward = h.layout.Menu().Onward(p.Name)
 	return show, nil
 }
 

@@ -65,7 +65,7 @@ func (r Renderer) Page(ctx context.Context, p *page.Page, erasures uint64) (*Tex
 	if e, ok := r.cache.rendered.Get(textKey{p.Name, r.principal.Reads.Key(), r.lang}); ok && e.Erasures == erasures && slices.Equal(e.Heads, p.Heads) && r.IsCurrent(e) {
 		return e, nil
 	}
-	r.awaitCatalog(ctx)
+	r.AwaitCatalog(ctx)
 	stamps := r.catalog.Stamps()
 	now := stamps.Now() // like the settings, before the links are looked at
 	e := &Text{

@@ -83,21 +83,21 @@ func (r Renderer) withFiles(render renderFunc, inputs *media.Inputs) renderFunc 
 // Whole renders text as the main content of a screen, and resolves its links as if text stood on the named page. The
 // result is not cached, which suits texts that are seldom read, such as old versions.
 func (r Renderer) Whole(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
-	r.awaitCatalog(ctx)
+	r.AwaitCatalog(ctx)
 	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.withFiles(r.markdown.Render, nil))
 }
 
 // Part renders text as one of several texts on a screen, such as one version in a conflict. Its elements get no HTML
 // ids, since ids could repeat. Links are resolved as if text stood on the named page. The result is not cached.
 func (r Renderer) Part(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
-	r.awaitCatalog(ctx)
+	r.AwaitCatalog(ctx)
 	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.withFiles(r.markdown.RenderPart, nil))
 }
 
 // Preview renders text, an unsaved draft of the named page. Previews have their own concurrency limiter, with a quota
 // for each client, so that they cannot hold up ordinary page views. Preview fails if the limiter refuses the call.
 func (r Renderer) Preview(ctx context.Context, client string, name page.Name, text string) (template.HTML, error) {
-	r.awaitCatalog(ctx)
+	r.AwaitCatalog(ctx)
 	leave, err := r.previews.Enter(ctx, client)
 	if err != nil {
 		return "", fmt.Errorf("preview %q: %w", name, err)
@@ -114,9 +114,9 @@ func (r Renderer) Preview(ctx context.Context, client string, name page.Name, te
 // them, short links look as if their pages were missing.
 const catalogWait = 500 * time.Millisecond
 
-// awaitCatalog waits until the catalog knows the names of all pages, but no longer than catalogWait or until ctx ends.
+// AwaitCatalog waits until the catalog knows the names of all pages, but no longer than catalogWait or until ctx ends.
 // It blocks only just after the node's start, when a short link such as [[Plan]] would otherwise be shown as missing.
-func (r Renderer) awaitCatalog(ctx context.Context) {
+func (r Renderer) AwaitCatalog(ctx context.Context) {
 	select {
 	case <-r.catalog.Loaded():
 	case <-time.After(catalogWait):

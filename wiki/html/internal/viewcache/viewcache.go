@@ -31,13 +31,13 @@ const Gap = "\x00"
 // Frame is the HTML of a page without its navigation. Inputs is what that was made of.
 type Frame[Inputs any] struct {
 	Inputs Inputs
-	parts  [4][]byte
+	parts  [5][]byte
 	text   []byte
 	sum    [sha256.Size]byte // of parts and text
 }
 
-// NewFrame takes HTML with a [Gap] each for the search form, the menu and the text, in this order. It copies the
-// HTML, and shares the text.
+// NewFrame takes HTML with a [Gap] each for the search form, the menu, the text and the links that lead on from it, in
+// this order. It copies the HTML, and shares the text.
 func NewFrame[Inputs any](html, text []byte, inputs Inputs) (*Frame[Inputs], error) {
 	f := &Frame[Inputs]{Inputs: inputs, text: text}
 	parts := bytes.Split(bytes.Clone(html), []byte(Gap))
@@ -54,8 +54,8 @@ func NewFrame[Inputs any](html, text []byte, inputs Inputs) (*Frame[Inputs], err
 
 // Navigation is what changes in every view when a page comes or goes. State is what that was made of.
 type Navigation[State comparable] struct {
-	State            State
-	SearchForm, Menu string
+	State                    State
+	SearchForm, Menu, Onward string
 }
 
 // View is a whole response.
@@ -90,9 +90,9 @@ func (c *Cache[Key, Inputs, State]) Clear() { c.views.Clear() }
 
 // Put fills the gaps of a frame, and keeps the result if there is room.
 func (c *Cache[Key, Inputs, State]) Put(key Key, frame *Frame[Inputs], navigation Navigation[State]) *View[Inputs, State] {
-	etag := etagOf(frame.sum, navigation.SearchForm, navigation.Menu)
+	etag := etagOf(frame.sum, navigation.SearchForm, navigation.Menu, navigation.Onward)
 	v := &View[Inputs, State]{Frame: frame, Navigation: navigation, etag: []string{etag}}
-	size := len(navigation.Menu) + len(frame.text)
+	size := len(navigation.Menu) + len(navigation.Onward) + len(frame.text)
 	for _, part := range frame.parts {
 		size += len(part)
 	}
@@ -102,9 +102,11 @@ func (c *Cache[Key, Inputs, State]) Put(key Key, frame *Frame[Inputs], navigatio
 
 // etagOf returns the entity tag of a view. Each new page has all menus hashed again, so they get a quick hash.
 // A collision of that would only leave an old menu in a browser.
-func etagOf(frame [sha256.Size]byte, searchForm, menu string) string {
-	sums := binary.BigEndian.AppendUint64(frame[:], xxhash.Sum64String(searchForm))
-	sums = binary.BigEndian.AppendUint64(sums, xxhash.Sum64String(menu))
+func etagOf(frame [sha256.Size]byte, navigation ...string) string {
+	sums := frame[:]
+	for _, part := range navigation {
+		sums = binary.BigEndian.AppendUint64(sums, xxhash.Sum64String(part))
+	}
 	sum := sha256.Sum256(sums)
 	return `"` + hex.EncodeToString(sum[:12]) + `"`
 }
@@ -147,6 +149,8 @@ func (v *View[Inputs, State]) writeTo(out *bytes.Buffer) {
 	out.Write(v.parts[2])
 	out.Write(v.text)
 	out.Write(v.parts[3])
+	out.WriteString(v.Onward)
+	out.Write(v.parts[4])
 }
 
 func (v *View[Inputs, State]) compressed() []byte {

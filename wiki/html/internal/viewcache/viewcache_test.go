@@ -12,11 +12,11 @@ type cache = Cache[string, struct{}, int]
 
 func put(t *testing.T, c *cache, text, menu string) {
 	t.Helper()
-	frame, err := NewFrame([]byte("<a>"+Gap+"<b>"+Gap+"<c>"+Gap+"<d>"), []byte(text), struct{}{})
+	frame, err := NewFrame([]byte("<a>"+Gap+"<b>"+Gap+"<c>"+Gap+"<d>"+Gap+"<e>"), []byte(text), struct{}{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Put("Home", frame, Navigation[int]{SearchForm: "form", Menu: menu})
+	c.Put("Home", frame, Navigation[int]{SearchForm: "form", Menu: menu, Onward: "next"})
 }
 
 func get(t *testing.T, c *cache, header http.Header) *httptest.ResponseRecorder {
@@ -33,7 +33,7 @@ func get(t *testing.T, c *cache, header http.Header) *httptest.ResponseRecorder 
 func TestGapsAreFilled(t *testing.T) {
 	c := New[string, struct{}, int](1 << 20)
 	put(t, c, "text", "menu")
-	const want = "<a>form<b>menu<c>text<d>"
+	const want = "<a>form<b>menu<c>text<d>next<e>"
 	if got := get(t, c, nil).Body.String(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

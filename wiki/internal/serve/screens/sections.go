@@ -1,0 +1,38 @@
+package screens
+
+import (
+	"html/template"
+
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Onward is the part of a page's view that leads to its subpages, and to the pages before and after it.
+type Onward struct {
+	*web.Chrome    // empty, because this is no whole screen
+	Subpages       []web.Branch
+	MoreURL        string // lists all subpages; empty if none is left out
+	Previous, Next *web.Link
+}
+
+func (Onward) templateName() string { return "onward" }
+
+// Section is a page with all that lies below it, for printing.
+type Section struct {
+	*web.Chrome
+	Pages []SectionPage
+	Total int // of which Pages may be only the first
+	// MaxPages and MaxMegabytes are the limits that leave pages out.
+	MaxPages, MaxMegabytes int
+}
+
+// SectionPage is one page of a [Section].
+type SectionPage struct {
+	web.Link
+	Depth    int           // 0 at the top of the section
+	Heading  template.HTML // an h1 element
+	Body     template.HTML // made safe by package markdown
+	Lang     string        // that the page declares, or empty
+	Conflict bool          // Body is only one of its versions
+}
+
+func (Section) templateName() string { return "section" }
