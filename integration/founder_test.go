@@ -172,6 +172,24 @@ func TestPushOutlastsItsLeader(t *testing.T) {
 		n.AwaitStatus(http.StatusNotFound, "/Loot.md", "")
 	}
 	harness.AwaitSameMain(t, 3*timing.Patience, map[string]string{"Plan": "third\n", "New": "pushed\n"}, server, office)
+	// Of two pushes to one page, only the last is saved again, so doctor cannot tell the first from a thief's.
+	if report, _ := server.Operate("doctor"); !strings.Contains(report, "before it heard of the ban: Plan\n") {
+		t.Errorf("want no doubt about New:\n%s", report)
+	}
+}
+
+// TestBanAsksForSecretsOfOthers: the office has joined by a token, and the server takes the secret that the thief has.
+func TestBanAsksForSecretsOfOthers(t *testing.T) {
+	t.Parallel()
+	all := harness.Mesh(t, "server", "laptop")
+	server, laptop := all[0], all[1]
+	office := harness.NewNode(t, "office", "--join", server.Address, "--token", server.Administer("token"))
+	office.Env = nil
+	office.Start().AwaitReady()
+	harness.AwaitEqual(t, server, laptop, office)
+	laptop.Stop()
+	harness.WantText(t, office.MustOperate("network", "ban", "laptop", "--yes"), "the shared secret of any other node")
+	server.AwaitFinding("note +bans: this node still takes the shared secret")
 }
 
 // TestGitOutlastsBannedVoters: two of three voters are banned at once, and the third goes on without a command.

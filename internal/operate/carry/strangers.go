@@ -57,6 +57,9 @@ func (v *visit) warnOfStrangers() {
 			continue
 		}
 		advice := "If it has just joined by a stick, go to the node that invited it first. Otherwise run erwik carry --all there"
+		if len(v.cfg.Store.Banned()) > 0 {
+			advice += ". If a banned node has invited it, invite it again with erwik carry --invite; it keeps its pages"
+		}
 		if slices.Contains(v.attested, node) {
 			advice = "Take this stick there and back"
 		}

@@ -158,8 +158,12 @@ func (b Bans) secretFindings() []api.Finding {
 	return []api.Finding{advise(api.LevelNote, "bans", text, "make a new one with  erwik token secret,  and restart every node with that")}
 }
 
-// Renewals has the shared secret, if the banned nodes can know it.
+// Renewals has the shared secret, if the banned nodes can know it. A node that takes none cannot tell whether others do.
 func (b Bans) Renewals(e banning.Exposure) []api.Renewal {
+	isOther := func(id storage.NodeID) bool { return id != b.Store.Node() && !slices.Contains(e.Nodes, id) }
+	if b.Secret == "" && slices.ContainsFunc(b.Members(), isOther) {
+		return []api.Renewal{{What: "the shared secret of any other node that takes one, which this node cannot see. Ask at each", Command: "erwik doctor --data DIR"}}
+	}
 	if !slices.ContainsFunc(b.knowSecret(), func(id storage.NodeID) bool { return slices.Contains(e.Nodes, id) }) {
 		return nil
 	}

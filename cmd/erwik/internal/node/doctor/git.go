@@ -23,6 +23,9 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth, sites api.Sites) (all []a
 		if strings.HasPrefix(where, "ssh://") {
 			do = "SSH needs an agent with the key (SSH_AUTH_SOCK) and the host in ~/.ssh/known_hosts; or use an https:// address with a token"
 		}
+		if hasRecentBan(n.Store, time.Now()) {
+			do += ". If it has followed a banned node, run  git push --force MIRROR main  once in a new clone of this wiki"
+		}
 		all = append(all, explained("/-/help/git#mirrors", advise(api.LevelAct, "git", "the mirror "+where+" gets no changes: "+err.Error(), do)))
 	}
 	all = append(all, rebuiltFindings(n.DataDir)...)

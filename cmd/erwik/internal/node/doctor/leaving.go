@@ -101,7 +101,8 @@ func revokedTextFindings(store *storage.Store, now time.Time) []api.Finding {
 	if warning == "" {
 		return nil
 	}
-	return []api.Finding{advise(api.LevelNote, "bans", warning, "read them, and remove what should go. This note ends 30 days after the ban")}
+	do := "read them, and remove what should go. If that node led git, such text can also be a push to another node. This note ends 30 days after the ban"
+	return []api.Finding{advise(api.LevelNote, "bans", warning, do)}
 }
 
 // RevokedTextWarning names the pages in which an automatic merge or an edit was built on a save that a ban has revoked.
@@ -129,9 +130,8 @@ func pagesOnRevoked(store *storage.Store) (pages []string, isComplete bool, err 
 		if err != nil {
 			return nil, false, err
 		}
-		isRevoked := func(h storage.Hash) bool { return revoked[path][h] }
 		buildsOn := func(r storage.Revision) bool {
-			return r.Kind == storage.KindPage && !r.Revoked && slices.ContainsFunc(r.Parents, isRevoked)
+			return r.Kind == storage.KindPage && !r.Revoked && hasRevokedText(r.Commit, revoked[path])
 		}
 		if name, isPage := page.NameOfPath(path); isPage && slices.ContainsFunc(history, buildsOn) {
 			pages = append(pages, string(name))
@@ -140,13 +140,25 @@ func pagesOnRevoked(store *storage.Store) (pages []string, isComplete bool, err 
 	return pages, isComplete, nil
 }
 
+// hasRevokedText reports whether a commit was made on one of some revoked texts. One that repeats a push is different:
+// git's leader had only saved that for the honest node which took it, so what counts is the text on which the push was made.
+func hasRevokedText(c *storage.Commit, revoked map[storage.Hash]*storage.Commit) bool {
+	return slices.ContainsFunc(c.Parents, func(h storage.Hash) bool {
+		parent := revoked[h]
+		if parent != nil && c.Import != "" && c.Import == parent.Import {
+			return hasRevokedText(parent, revoked)
+		}
+		return parent != nil
+	})
+}
+
 // revokedEdits returns the revoked texts of pages by their paths.
-func revokedEdits(store *storage.Store) (byPath map[string]map[storage.Hash]bool, isComplete bool, err error) {
+func revokedEdits(store *storage.Store) (byPath map[string]map[storage.Hash]*storage.Commit, isComplete bool, err error) {
 	counted, err := store.CountedVector()
 	if err != nil {
 		return nil, false, err
 	}
-	byPath = map[string]map[storage.Hash]bool{}
+	byPath = map[string]map[storage.Hash]*storage.Commit{}
 	left, enough := maxRevoked, errors.New("enough")
 	for log, end := range store.Vector() {
 		err := store.Between(storage.Span{Log: log, After: counted[log].Sequence, UpTo: end}, func(_ uint64, r storage.Revision) error {
@@ -156,9 +168,9 @@ func revokedEdits(store *storage.Store) (byPath map[string]map[storage.Hash]bool
 			}
 			if r.Revoked && r.Kind == storage.KindPage {
 				if byPath[r.Path] == nil {
-					byPath[r.Path] = map[storage.Hash]bool{}
+					byPath[r.Path] = map[storage.Hash]*storage.Commit{}
 				}
-				byPath[r.Path][r.Hash] = true
+				byPath[r.Path][r.Hash] = r.Commit
 			}
 			return nil
 		})
