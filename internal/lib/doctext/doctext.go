@@ -20,7 +20,7 @@ import (
 
 // Version numbers the rules of extraction. Raise it when the same document
 // gives another result, so that stored results are made again.
-const Version = 1
+const Version = 2
 
 // MaxText is the most bytes in the parts of a [Text] together, and MaxHidden
 // the most in its hidden text. A printed page has about 3,000.

@@ -31,6 +31,24 @@ func pdfOf(trailer string, contents ...string) string {
 		%s trailer <</Root 1 0 R/Info 3 0 R%s>>`, kids, len(contents), objects, trailer)
 }
 
+// filledForm has a field of each kind, and a text that was typed onto its page.
+const filledForm = `%PDF-1.4
+	1 0 obj <</Type/Catalog/Pages 2 0 R/AcroForm<</Fields[10 0 R 11 0 R 13 0 R 14 0 R 15 0 R 16 0 R 17 0 R 18 0 R]>>>> endobj
+	2 0 obj <</Type/Pages/Kids[3 0 R]/Count 1>> endobj
+	3 0 obj <</Type/Page/Parent 2 0 R/MediaBox[0 0 600 800]/Annots[10 0 R 12 0 R 13 0 R 14 0 R 15 0 R 16 0 R 17 0 R 18 0 R
+		<</Subtype/Widget/FT/Tx/T(j)/V(stray)>> <</Subtype/Widget/FT/Tx/T(k)/V(dotted)/Ff 8192>>
+		<</Subtype/FreeText/Contents(typed)>> <</Subtype/FreeText/Contents(unseen)/F 32>>]>> endobj
+	10 0 obj <</Subtype/Widget/FT/Tx/T(a)/V(dishwasher)/F 4>> endobj
+	11 0 obj <</FT/Tx/T(b)/V(inherited)/Kids[12 0 R]>> endobj
+	12 0 obj <</Subtype/Widget/Parent 11 0 R>> endobj
+	13 0 obj <</Subtype/Widget/FT/Ch/Ff 131072/T(c)/V(KI)/Opt[[(WO)(workshop)][(KI)(kitchen)]]>> endobj
+	14 0 obj <</Subtype/Widget/FT/Btn/T(d)/V/Off>> endobj
+	15 0 obj <</Subtype/Widget/FT/Tx/T(e)/V(concealed)/F 2>> endobj
+	16 0 obj <</Subtype/Widget/FT/Tx/T(f)/V(password)/Ff 8192>> endobj
+	17 0 obj <</Subtype/Widget/FT/Tx/T(g)>> endobj
+	18 0 obj <</Subtype/Widget/FT/Ch/Ff 393216/T(h)/V(other)>> endobj
+	trailer <</Root 1 0 R>>`
+
 // TestPDF has all that needs PDFium, because compiling it takes seconds.
 func TestPDF(t *testing.T) {
 	r := newReader(t)
@@ -49,6 +67,18 @@ func TestPDF(t *testing.T) {
 	t.Run("pages beyond one instance", func(t *testing.T) {
 		heavy := "(heavy) Tj %" + strings.Repeat("x", 12<<20) + "\n"
 		check(t, pdfOf("", "(first) Tj", heavy, heavy, heavy, "(last) Tj"), "first", "heavy", "heavy", "heavy", "last")
+	})
+	t.Run("filled form", func(t *testing.T) {
+		got, err := extractString(t, r, doctext.PDF, filledForm)
+		want := []string{"dishwasher\ninherited\nkitchen\nother\nstray\ntyped"}
+		if err != nil || got.Truncated || !slices.Equal(got.Parts, want) {
+			t.Errorf("got %#v, %v, want all of %q", got, err, want)
+		}
+		for _, word := range []string{"KI", "concealed", "password", "dotted", "unseen"} {
+			if !strings.Contains(got.Hidden, word) {
+				t.Errorf("got the hidden text %q, want %q in it", got.Hidden, word)
+			}
+		}
 	})
 	t.Run("no properties", func(t *testing.T) {
 		content := strings.Replace(pdfOf("", "(a) Tj"), "/Info 3 0 R", "", 1)

@@ -94,7 +94,7 @@ var samples = []struct {
 			<row><c s="1"><v>45292</v></c><c s="2"><v>0.07</v></c><c s="3"><v>0.375</v></c><c s="4"><v>1067</v></c></row>
 			<headerFooter><oddHeader>&amp;C&amp;"Arial"&amp;12header</oddHeader></headerFooter></worksheet>`,
 		"2.xml": `<row><c t="s"><v>1</v></c></row>`,
-	}, "caretaker a_x 19.99\n2024-01-01 7% 9:00 01067\nheader", []string{"salary", "unused", "SUM(A1)", "777", "folded"}},
+	}, "caretaker a_x 19.99 777\nfolded\n2024-01-01 7% 9:00 01067\nheader", []string{"salary", "unused", "SUM(A1)"}},
 	{"PowerPoint", parts{
 		"_rels/.rels":         relations("officeDocument show.xml"),
 		"_rels/show.xml.rels": relations("slide 1.xml", "slide 2.xml", "slide 3.xml"),
@@ -118,10 +118,11 @@ var samples = []struct {
 			<style name="P"><drawing-page-properties visibility="hidden"/></style>
 			<table><table-column number-columns-repeated="2"/><table-column visibility="collapse"/>
 			<table-row><table-cell formula="SUM" number-columns-repeated="2"><p>12</p></table-cell>
-			<table-cell><p>column</p></table-cell><table-cell><p>13</p></table-cell></table-row>
+			<table-cell><p>column</p></table-cell><table-cell><p>13</p></table-cell>
+			<covered-table-cell><p>covered</p></covered-table-cell></table-row>
 			<table-row visibility="filter"><p>folded</p></table-row></table>
 			<table style-name="T"><p>salary</p></table><page style-name="P"><p>skipped</p></page></c>`,
-	}, "12 13", []string{"SUM", "column", "folded", "salary", "skipped"}},
+	}, "12 column 13\nfolded", []string{"SUM", "covered", "salary", "skipped"}},
 }
 
 func TestShownAndHiddenText(t *testing.T) {

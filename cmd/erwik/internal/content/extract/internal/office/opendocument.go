@@ -17,11 +17,6 @@ type openDocument struct {
 	style      *style // that is being defined
 	isText     bool
 	paragraphs int // that are open
-
-	// These describe the current table. Only spreadsheets hide columns, and their
-	// tables do not nest.
-	hiddenColumns columns
-	column        int
 }
 
 func readOpenDocument(d *document) {
@@ -75,9 +70,10 @@ func (o *openDocument) defineStyle(e *element) {
 
 func displayOf(e *element) string { return cmp.Or(e.attr("display"), e.attr("visibility")) }
 
+// isInvisible passes "collapse" and "filter", which only rows and columns have: see [sheet].
 func isInvisible(e *element) bool {
 	switch displayOf(e) {
-	case "none", "false", "hidden", "collapse", "filter":
+	case "none", "false", "hidden":
 		return true
 	}
 	return isTrue(e.attr("is-hidden"))
@@ -86,7 +82,6 @@ func isInvisible(e *element) bool {
 func (o *openDocument) start(e *element) {
 	o.defineStyle(e)
 	e.hideIf(isInvisible(e) || o.styles.hides(e.attr("style-name")))
-	o.followColumns(e)
 	for _, name := range []string{"href", "formula", "string-value", "current-value"} {
 		o.out.Note(e.attr(name))
 	}
@@ -100,7 +95,9 @@ func (o *openDocument) start(e *element) {
 		o.write(e, " ")
 	case "line-break":
 		o.write(e, "\n")
-	case "tracked-changes", "annotation", "ruby-text", "content-validations", "desc":
+	case "table":
+		o.out.Note(e.attr("name"))
+	case "tracked-changes", "annotation", "ruby-text", "content-validations", "desc", "covered-table-cell":
 		e.hideIf(true)
 	case "title": // of a picture, unless it is a field in the text
 		e.hideIf(e.parent.name != "p" && e.parent.name != "h" && e.parent.name != "span")
@@ -108,28 +105,6 @@ func (o *openDocument) start(e *element) {
 		e.parent.hideIf(isInvisible(e))
 	case "note-citation", "binary-data", "page-number", "page-count":
 		e.visibility = ignored
-	}
-}
-
-// followColumns counts the columns of a table, and hides e if it is a cell in a
-// hidden one, or lies under a merged cell.
-func (o *openDocument) followColumns(e *element) {
-	switch e.name {
-	case "table":
-		o.out.Note(e.attr("name"))
-		o.hiddenColumns = nil
-		o.column = 0
-	case "table-row":
-		o.column = 0
-	case "table-column":
-		first := o.column
-		o.column += e.number("number-columns-repeated", 1)
-		if isInvisible(e) {
-			o.hiddenColumns = append(o.hiddenColumns, columnRange{first, o.column - 1})
-		}
-	case "table-cell", "covered-table-cell":
-		e.hideIf(e.name == "covered-table-cell" || o.hiddenColumns.hides(o.column))
-		o.column += e.number("number-columns-repeated", 1)
 	}
 }
 

@@ -1,7 +1,6 @@
 package office
 
 import (
-	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -85,41 +84,11 @@ func unescapeCell(text string) string {
 	}
 }
 
-// sheet reads a worksheet, with a line for each row.
-type sheet struct {
-	*markup
-	hiddenColumns columns
-	column        int // of the current cell, from 1
-}
+// sheet reads a worksheet, with a line for each row. Filtered and hidden rows and columns
+// count as shown: they are one way to look at the table, which a click changes.
+type sheet struct{ *markup }
 
 func (s *sheet) visitor() visitor { return visitor{start: s.start, end: s.end, text: s.text} }
-
-func (s *sheet) start(e *element) {
-	switch e.name {
-	case "col":
-		if isTrue(e.attr("hidden")) {
-			s.hiddenColumns = append(s.hiddenColumns, columnRange{e.number("min", 0), e.number("max", 0)})
-		}
-	case "row":
-		s.column = 0
-		e.hideIf(isTrue(e.attr("hidden")))
-	case "c":
-		s.column = cmp.Or(columnOf(e.attr("r")), s.column+1)
-		e.hideIf(s.hiddenColumns.hides(s.column))
-	default:
-		s.markup.start(e)
-	}
-}
-
-// columnOf returns 28 for the reference "AB7", and 0 for "".
-func columnOf(reference string) (column int) {
-	for _, r := range reference {
-		if r >= 'A' && r <= 'Z' {
-			column = column*26 + int(r-'A') + 1
-		}
-	}
-	return column
-}
 
 func (s *sheet) text(e *element, text string) {
 	switch {

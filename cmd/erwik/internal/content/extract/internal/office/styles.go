@@ -1,10 +1,5 @@
 package office
 
-import (
-	"cmp"
-	"slices"
-)
-
 // maxAncestors ends the search through styles that inherit in a circle.
 const maxAncestors = 16
 
@@ -30,14 +25,4 @@ func (all styles) hides(name string) bool {
 		name = s.parent
 	}
 	return false
-}
-
-// columns holds the ranges of hidden columns in a table, in ascending order.
-type columns []columnRange
-
-type columnRange struct{ first, last int }
-
-func (c columns) hides(column int) bool {
-	at, _ := slices.BinarySearchFunc(c, column, func(r columnRange, column int) int { return cmp.Compare(r.last, column) })
-	return at < len(c) && c[at].first <= column
 }

@@ -32,6 +32,7 @@ type document struct {
 	out    *collect.Text
 	handle references.FPDF_DOCUMENT
 	kept   []references.FPDF_PAGE
+	form   references.FPDF_FORMHANDLE // empty until a page has a field
 }
 
 // readFrom reads the pages of file from the index first on. Unless it is done,
@@ -46,6 +47,7 @@ func (d *document) readFrom(first int, file *io.SectionReader) (next int, done b
 		d.out.Lose(doctext.Damaged)
 		return 0, true
 	}
+	defer d.closeForm()
 	d.noteProperties()
 	var startSize uint64
 	for index := first; index < pages && !d.heap.exhausted; index++ {
@@ -98,7 +100,7 @@ func (d *document) readPage(index int) error {
 		return err
 	}
 	d.out.Show(joinLines(placeAccents(text)))
-	return d.noteAnnotations(page)
+	return d.readAnnotations(page)
 }
 
 // textOf returns all text that page draws, also the invisible layer of a scan.

@@ -17,8 +17,8 @@ func (d *document) noteProperties() {
 	}
 }
 
-// noteAnnotations adds the comments, form values and links of page to the hidden text.
-func (d *document) noteAnnotations(page requests.Page) error {
+// readAnnotations shows what was entered on page, and adds its comments and links to the hidden text.
+func (d *document) readAnnotations(page requests.Page) error {
 	all, err := d.pdfium.FPDFPage_GetAnnotCount(&requests.FPDFPage_GetAnnotCount{Page: page})
 	if err != nil {
 		return err
@@ -28,15 +28,15 @@ func (d *document) noteAnnotations(page requests.Page) error {
 		if err != nil {
 			continue // editors leave null in the place of a removed one
 		}
-		if err := d.noteAnnotation(found.Annotation); err != nil {
+		if err := d.readAnnotation(found.Annotation); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// noteAnnotation reads annotation, and closes it.
-func (d *document) noteAnnotation(annotation references.FPDF_ANNOTATION) error {
+// readAnnotation reads annotation, and closes it.
+func (d *document) readAnnotation(annotation references.FPDF_ANNOTATION) error {
 	defer d.pdfium.FPDFPage_CloseAnnot(&requests.FPDFPage_CloseAnnot{Annotation: annotation})
 	kind, err := d.pdfium.FPDFAnnot_GetSubtype(&requests.FPDFAnnot_GetSubtype{Annotation: annotation})
 	if err != nil {
@@ -45,14 +45,34 @@ func (d *document) noteAnnotation(annotation references.FPDF_ANNOTATION) error {
 	if kind.Subtype == enums.FPDF_ANNOT_SUBTYPE_LINK {
 		return d.noteLink(annotation)
 	}
+	entered, isShown, err := d.enteredText(annotation, kind.Subtype)
+	if err != nil {
+		return err
+	}
+	if isShown {
+		d.out.Show("\n" + entered + "\n")
+	} else {
+		d.out.Note(entered)
+	}
 	for _, key := range []string{"Contents", "T", "V"} { // text, author or name, value
-		text, err := d.pdfium.FPDFAnnot_GetStringValue(&requests.FPDFAnnot_GetStringValue{Annotation: annotation, Key: key})
+		text, err := d.stringOf(annotation, key)
 		if err != nil {
 			return err
 		}
-		d.out.Note(text.Value)
+		if text != entered {
+			d.out.Note(text)
+		}
 	}
 	return nil
+}
+
+// stringOf returns the string or name that annotation has under key, or "".
+func (d *document) stringOf(annotation references.FPDF_ANNOTATION, key string) (string, error) {
+	text, err := d.pdfium.FPDFAnnot_GetStringValue(&requests.FPDFAnnot_GetStringValue{Annotation: annotation, Key: key})
+	if err != nil {
+		return "", err
+	}
+	return text.Value, nil
 }
 
 func (d *document) noteLink(annotation references.FPDF_ANNOTATION) error {
