@@ -82,15 +82,39 @@ type Orphan struct {
 
 // SearchHit is a page that a search found.
 type SearchHit struct {
-	Path    string `json:"path"`
-	Title   string `json:"title"`
-	Snippet string `json:"snippet"` // escaped HTML, with <mark>
+	Path    string   `json:"path"`
+	Title   string   `json:"title"`
+	Snippet string   `json:"snippet"`         // escaped HTML, with <mark>
+	URL     string   `json:"url"`             // opens the page at the passage of the snippet
+	Lacks   []string `json:"lacks,omitempty"` // the words of the query that it does not have; then it is a guess
+}
+
+// SearchGuesses describes those results of a search that lack a word of the query. Its words are about those in Items.
+type SearchGuesses struct {
+	Total   int           `json:"total"` // they are part of the search's total
+	Changed []ChangedWord `json:"changed,omitempty"`
+	Dropped []string      `json:"dropped,omitempty"` // words for which some results have nothing
+}
+
+// Count returns the number of guesses. g may be nil.
+func (g *SearchGuesses) Count() int {
+	if g == nil {
+		return 0
+	}
+	return g.Total
+}
+
+// ChangedWord is a word of a query in whose place some results have a similar one.
+type ChangedWord struct {
+	Word string   `json:"word"`
+	To   []string `json:"to"` // the first three, as the results spell them
 }
 
 // SearchResponse is the response of GET search.
 type SearchResponse struct {
 	List[SearchHit]
-	Total int `json:"total"`
+	Total   int            `json:"total"`
+	Guesses *SearchGuesses `json:"guesses,omitempty"`
 	// Files is missing if only pages were asked for, or if the node does not search inside documents.
 	Files *FileHits `json:"files,omitempty"`
 }
@@ -104,15 +128,18 @@ const (
 // FileHits lists the attached documents that a search found.
 type FileHits struct {
 	List[FileHit]
-	Total  int `json:"total"`
-	Unread int `json:"unread"` // documents of this reader that the node has yet to read, and so has not searched
+	Total     int            `json:"total"`
+	Unread    int            `json:"unread"`    // documents of this reader that the node has yet to read, and so has not searched
+	Truncated int            `json:"truncated"` // documents of this reader of which only a part was searched
+	Guesses   *SearchGuesses `json:"guesses,omitempty"`
 }
 
 // FileHit is an attached document that a search found.
 type FileHit struct {
-	Path    string `json:"path"`
-	URL     string `json:"url"`                // opens a PDF at the page of the snippet
-	Page    string `json:"page,omitempty"`     // the nearest wiki page above the file that the reader may read
-	PDFPage int    `json:"pdf_page,omitempty"` // counted from 1
-	Snippet string `json:"snippet"`            // escaped HTML, with <mark>
+	Path    string   `json:"path"`
+	URL     string   `json:"url"`                // opens a PDF at the page of the snippet
+	Page    string   `json:"page,omitempty"`     // the nearest wiki page above the file that the reader may read
+	PDFPage int      `json:"pdf_page,omitempty"` // counted from 1
+	Snippet string   `json:"snippet"`            // escaped HTML, with <mark>
+	Lacks   []string `json:"lacks,omitempty"`    // as for a page
 }

@@ -147,16 +147,9 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) findPages(ctx context.Context, q filesearch.Query) (api.SearchResponse, error) {
-	results, total, err := h.Find(ctx, q.Text, q.Skip, q.Limit)
-	if err != nil {
-		return api.SearchResponse{}, err
+	found, err := h.FindHits(ctx, q.Text, q.Skip, q.Limit)
+	if q.Skip+q.Limit < min(found.Total, search.MaxFound) {
+		found.List = api.ListOf(found.Items, strconv.Itoa(q.Skip+q.Limit))
 	}
-	next := ""
-	if q.Skip+q.Limit < min(total, search.MaxFound) {
-		next = strconv.Itoa(q.Skip + q.Limit)
-	}
-	hits := api.Map(results, func(r search.Result) api.SearchHit {
-		return api.SearchHit{Path: string(r.Name), Title: r.Title, Snippet: r.Snippet}
-	})
-	return api.SearchResponse{List: api.ListOf(hits, next), Total: total}, nil
+	return found, err
 }

@@ -75,24 +75,25 @@ func newAttachment(from filesearch.Document) *document.Document {
 	return d
 }
 
-func (x *attachmentIndex) Search(
-	ctx context.Context, asked filesearch.Query, from filesearch.Source,
-) (matches []filesearch.Match, total int, err error) {
+func (x *attachmentIndex) Search(ctx context.Context, asked filesearch.Query, from filesearch.Source) (found filesearch.Found, err error) {
 	q, err := parse(asked.Text)
 	if err != nil || len(q.parts) == 0 || asked.Skip >= MaxFound {
-		return nil, 0, err
+		return found, err
 	}
 	err = x.read(ctx, func(r *reader) error {
 		s := x.newScorer(r, from.Shows)
 		s.strict = true
 		hits := s.find(q)
-		total = len(hits)
+		guessed := s.guessesAmong(q, hits)
+		found.Total, found.Guesses = len(hits), guessed.report
 		marker := newMarker(q, s.marks, s.phrases...)
 		for _, h := range r.best(hits, asked.Skip, asked.Limit) {
-			matches = append(matches, r.matchOf(int(h.doc), marker, from))
+			match := r.matchOf(int(h.doc), marker, from)
+			match.Lacks = guessed.explain(h)
+			found.Matches = append(found.Matches, match)
 		}
 		x.scratches.Put(s.scratch)
 		return nil
 	})
-	return matches, total, err
+	return found, err
 }

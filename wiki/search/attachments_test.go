@@ -55,13 +55,14 @@ func TestExcerptReadsOnlyItsPassage(t *testing.T) {
 		{"haltestelle", "<mark>Straßenbahnhaltestelle</mark>", 10, 12},
 	} {
 		from := &countingSource{passages: passages}
-		got, total, err := x.Search(t.Context(), filesearch.Query{Text: c.query, Limit: 5}, from)
-		if err != nil || total != 1 || got[0].Passage != c.passage || !strings.Contains(got[0].Snippet, c.snippet) || from.reads != c.reads {
+		found, err := x.Search(t.Context(), filesearch.Query{Text: c.query, Limit: 5}, from)
+		got := found.Matches
+		if err != nil || found.Total != 1 || got[0].Passage != c.passage || !strings.Contains(got[0].Snippet, c.snippet) || from.reads != c.reads {
 			t.Errorf("got %+v, %v after %d reads; want %+v", got, err, from.reads, c)
 		}
 	}
 	for _, query := range []string{"know", "snow zebra", "snow -last", "snow in:Shop", "snow by:bob", `"snow caretaker"`} {
-		if got, total, err := x.Search(t.Context(), filesearch.Query{Text: query, Limit: 5}, &countingSource{passages: passages}); err != nil || total > 0 {
+		if got, err := x.Search(t.Context(), filesearch.Query{Text: query, Limit: 5}, &countingSource{passages: passages}); err != nil || got.Total > 0 {
 			t.Errorf("%s: got %+v, %v; want nothing", query, got, err)
 		}
 	}

@@ -41,5 +41,5 @@
 // In Thai and its kin, triples take the place of pairs.
 //
 // If no page has all words, words that differ in one or two letters count too. If there is
-// still none, pages with one of the words are found.
+// still none, pages with one of the words are found. [Index.Find] names such results as guesses.
 package search

@@ -55,11 +55,11 @@ func (r *reader) matchOf(doc int, m marker, from filesearch.Source) filesearch.M
 		number = r.scanPassages(key, len(ends), m, from)
 	}
 	text := from.Passage(key, number)
-	snippet, found := m.snippet(text)
-	if isKnown && !found && number+1 < len(ends) { // a phrase goes on in the next passage
-		snippet, _ = m.snippet(text + "\n" + from.Passage(key, number+1))
+	best := m.snippet(text)
+	if isKnown && !best.found() && number+1 < len(ends) { // a phrase goes on in the next passage
+		best = m.snippet(text + "\n" + from.Passage(key, number+1))
 	}
-	return filesearch.Match{Key: key, Passage: number, Snippet: leaders.ReplaceAllString(snippet, "… ")}
+	return filesearch.Match{Key: key, Passage: number, Snippet: leaders.ReplaceAllString(best.html, "… ")}
 }
 
 // evidence is what a passage has of a query.

@@ -98,5 +98,8 @@ func (s *scorer) tallyPieces(tallies []tally, p part) {
 		}
 		t.score += share*c.score + weight*exact[doc]
 		t.words += share
+		if share < 1 {
+			t.lacks |= 1 << s.part
+		}
 	}
 }

@@ -21,7 +21,7 @@ func FuzzQuery(f *testing.F) {
 				marks[term], marks[stemPrefix(term, stem(term))+"x"] = i, i
 			}
 		}
-		if snippet, _ := newMarker(q, marks).snippet(text); strings.Count(snippet, "<") != 2*strings.Count(snippet, "<mark>") {
+		if snippet := newMarker(q, marks).snippet(text).html; strings.Count(snippet, "<") != 2*strings.Count(snippet, "<mark>") {
 			t.Errorf("snippet %q", snippet)
 		}
 	})

@@ -54,9 +54,10 @@ type scorer struct {
 	*reader
 	*scratch
 	usualText float32
-	typos     bool           // similar words count
-	marks     map[string]int // words of the index that have matched, with the number of their part
-	phrases   []run          // hyphenated words that have matched
+	typos     bool              // similar words count
+	marks     map[string]int    // words of the index that have matched, with the number of their part
+	phrases   []run             // hyphenated words that have matched
+	spellings map[spelling]bool // similar words that have counted
 	part      int
 	// typed counts the fields that have the current part as it was typed, and typedInEnglish those of English pages.
 	typed, typedInEnglish int
@@ -206,13 +207,7 @@ func (s *scorer) addWord(found scores, forms forms) {
 	if s.strict || letters < 4 || !s.typos && found.matches() > 0 {
 		return
 	}
-	for _, f := range scoredFields {
-		var similar []variant
-		for _, term := range s.similar(f.name, word, min(2, letters-3)) {
-			similar = append(similar, variant{terms: []string{term}, weight: typoWeight})
-		}
-		s.addField(found, f, similar...)
-	}
+	s.addSimilar(found, word, min(2, letters-3))
 }
 
 // addCompounds finds Urlaubsanträge for Antrag.

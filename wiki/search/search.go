@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -36,16 +37,31 @@ func (x *Index) Search(ctx context.Context, text string, skip, limit int) (resul
 func (x *Index) SearchVisible(
 	ctx context.Context, text string, skip, limit int, visible func(path string) bool,
 ) (results []Result, total int, err error) {
+	found, err := x.Find(ctx, text, skip, limit, visible)
+	results = slices.Grow(results, len(found.Items))
+	for _, hit := range found.Items {
+		results = append(results, Result{page.Name(hit.Path), hit.Title, hit.Snippet})
+	}
+	return results, found.Total, err
+}
+
+// Find is [Index.SearchVisible] that also tells which results are guesses, and where in its page each was found.
+// The type of the result is internal, and may change in any release.
+func (x *Index) Find(ctx context.Context, text string, skip, limit int, visible func(path string) bool) (api.SearchResponse, error) {
+	found := api.SearchResponse{List: api.ListOf([]api.SearchHit{}, "")}
 	q, err := parse(text)
 	if err != nil || len(q.parts) == 0 || skip >= MaxFound {
-		return nil, 0, err
+		return found, err
 	}
 	err = x.read(ctx, func(r *reader) error {
 		s := x.newScorer(r, visible)
 		hits := s.find(q)
-		total = len(hits)
+		guessed := s.guessesAmong(q, hits)
+		found.Total, found.Guesses = len(hits), guessed.report
 		marker := newMarker(q, s.marks, s.phrases...)
-		for _, h := range r.best(hits, skip, limit) {
+		listed := r.best(hits, skip, limit)
+		found.Items = slices.Grow(found.Items, len(listed))
+		for _, h := range listed {
 			p, err := x.pages.Page(ctx, page.Name(r.names[h.doc]))
 			if err != nil {
 				return err
@@ -57,15 +73,19 @@ func (x *Index) SearchVisible(
 			if err != nil {
 				return err
 			}
-			results = append(results, Result{p.Name, now.title, marker.excerpt(p.Name, now)})
+			snippet, address := marker.excerpt(p.Name, now)
+			found.Items = append(found.Items, api.SearchHit{
+				Path: string(p.Name), Title: now.title, Snippet: snippet,
+				URL: address, Lacks: guessed.explain(h, p.Name.Title(), now.title, now.text),
+			})
 		}
 		x.scratches.Put(s.scratch)
 		return nil
 	})
 	if err != nil {
-		return nil, 0, fmt.Errorf("search %.80q: %w", text, err)
+		return api.SearchResponse{}, fmt.Errorf("search %.80q: %w", text, err)
 	}
-	return results, total, nil
+	return found, nil
 }
 
 // HasPhrase reports whether the search for a phrase would find it in a page with some source. It needs no index.
@@ -102,9 +122,10 @@ func (x *core) usualText(r *reader) float32 {
 
 // hit is a document that passes the filters, phrases and exclusions of a query.
 type hit struct {
+	lacks    uint64 // see tally
 	doc      int32
 	score    float32
-	complete bool  // it has all words of the query
+	complete bool  // it has all words of the query, or similar ones
 	exact    uint8 // how many of the words it has as they were typed, if it is complete
 }
 
@@ -117,11 +138,11 @@ func (s *scorer) find(q query) []hit {
 			return nil
 		}
 		s.typos = true // a typo may be a word of another page
-		hits = slices.Clone(hits)
-		similar, _ := s.gather(q)
-		complete = countComplete(similar)
-		if complete > 0 {
-			hits = similar
+		partial, spellings := slices.Clone(hits), s.spellings
+		hits, _ = s.gather(q)
+		complete = countComplete(hits)
+		if complete == 0 {
+			hits, s.spellings = partial, spellings
 		}
 	}
 	if complete == 0 {
@@ -164,6 +185,7 @@ func (s *scorer) preferLiteral(q query, hits []hit) (quoted bool) {
 
 // tally is what the parts of a query have found in a document.
 type tally struct {
+	lacks uint64 // a bit for each word that it has in none of its forms, though it may have a similar one
 	score float32
 	words float32 // how many words it has; one of which it has some pieces counts partly
 	exact uint8
@@ -173,6 +195,7 @@ type tally struct {
 // gather returns the pages with at least one word of a query, and how many words it has. It overwrites the last hits.
 func (s *scorer) gather(q query) (hits []hit, words int) {
 	tallies := s.newTallies()
+	s.spellings = nil
 	for i, p := range q.parts {
 		s.part = i
 		if p.isWord() && !p.filler {
@@ -199,7 +222,7 @@ func (s *scorer) gather(q query) (hits []hit, words int) {
 			continue
 		}
 		coverage := (1 + t.words) / float32(1+words)
-		h := hit{doc: int32(doc), score: t.score * coverage, complete: t.words >= float32(words)}
+		h := hit{doc: int32(doc), lacks: t.lacks, score: t.score * coverage, complete: t.words >= float32(words)}
 		if h.complete {
 			h.exact = t.exact
 		}
@@ -216,14 +239,15 @@ func (s *scorer) tallyPart(tallies []tally, p part) {
 	if p.filler {
 		weight *= fillerWeight
 	}
-	counts := float32(0)
+	counts, bit := float32(0), uint64(0)
 	if isWord && !p.filler {
-		counts = 1
+		counts, bit = 1, 1<<s.part
 	}
 	tallies = tallies[:len(found)]
 	for doc, score := range found { // without a branch that the processor could not predict
 		tallies[doc].score += weight * score
 		tallies[doc].words += counts * float32(isPositive(score))
+		tallies[doc].lacks |= bit * uint64(1-isPositive(score))
 	}
 	if isWord {
 		return

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -187,31 +188,52 @@ func (m *marker) bestStart(text string) (start int, found bool) {
 
 // excerpt returns what a result shows of a page, as HTML. That is a part of its text. A line of a diagram, a property or
 // the address of a link takes its place only if nothing else explains why the page was found.
-func (m marker) excerpt(name page.Name, s shown) string {
+//
+// address opens the page at that part, or at its top if the title has as much of the query: then the whole page is meant.
+func (m marker) excerpt(name page.Name, s shown) (snippet, address string) {
 	text, unseen, _ := strings.Cut(s.text, endOfWords)
-	snippet, found := m.snippet(text)
-	if found || m.wanted == 0 {
-		return snippet
+	best, address := m.snippet(text), markdown.URL(string(name))
+	if best.parts&^m.partsIn(name.Title(), s.title) != 0 {
+		return best.html, withTextFragment(address, text, best.first)
 	}
-	if _, found := m.snippet(name.Title() + "\n" + s.title); found {
-		return snippet
+	if best.found() || m.wanted == 0 || m.snippet(name.Title()+"\n"+s.title).found() {
+		return best.html, address
 	}
-	most := 0
+	snippet, most := best.html, 0
 	for line := range strings.Lines(unseen) {
-		other, _ := m.snippet(line)
+		other := m.snippet(line).html
 		if marks := strings.Count(other, "<mark>"); marks > most {
 			snippet, most = other, marks
 		}
 	}
-	return snippet
+	return snippet, address
 }
 
-// snippet returns the best stretch of a text as HTML, and whether it has a word of the query.
-func (m marker) snippet(text string) (snippet string, found bool) {
+// partsIn returns the bits of the parts and pieces that short texts have.
+func (m *marker) partsIn(texts ...string) (parts uint64) {
+	for _, text := range texts {
+		for w := range m.words(text) {
+			parts |= w.parts
+		}
+	}
+	return parts
+}
+
+// stretch is a piece of a text that a result shows.
+type stretch struct {
+	html  string
+	parts uint64 // the bits of the wanted parts and pieces that it has
+	first span   // the first word with one of them, in the whole text
+}
+
+func (s stretch) found() bool { return s.parts != 0 }
+
+// snippet returns the best stretch of a text.
+func (m marker) snippet(text string) (best stretch) {
 	start, found := m.bestStart(text)
 	if !found && m.wanted != 0 {
 		m.inLonger = true
-		start, found = m.bestStart(text)
+		start, _ = m.bestStart(text)
 	}
 	var b strings.Builder
 	if text = text[start:]; start > 0 {
@@ -223,6 +245,10 @@ func (m marker) snippet(text string) (snippet string, found bool) {
 		if shown > widthShown {
 			break
 		}
+		if !best.found() {
+			best.first = span{start + w.from, start + w.to}
+		}
+		best.parts |= w.parts & m.wanted
 		if isOpen && (!w.marked || w.from > last) {
 			b.WriteString("</mark>")
 			isOpen = false
@@ -243,7 +269,8 @@ func (m marker) snippet(text string) (snippet string, found bool) {
 	} else {
 		b.WriteString(clipped(text[last:]))
 	}
-	return strings.Join(strings.Fields(b.String()), " "), found
+	best.html = strings.Join(strings.Fields(b.String()), " ")
+	return best
 }
 
 // clipped returns the HTML of a word or of a gap between words, shortened if it is very long.

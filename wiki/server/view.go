@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
@@ -114,6 +115,15 @@ func (s *Server) Find(ctx context.Context, query string, skip, limit int) (resul
 		return s.whole.Search.Search(ctx, query, skip, limit)
 	}
 	return s.whole.Search.SearchVisible(ctx, query, skip, limit, s.Principal.Reads.Has)
+}
+
+// FindHits is [Server.Find] with all that [search.Index.Find] tells. The type of the result is internal, and may change
+// in any release.
+func (s *Server) FindHits(ctx context.Context, query string, skip, limit int) (api.SearchResponse, error) {
+	if s.Principal.Reads == nil {
+		return s.whole.Search.Find(ctx, query, skip, limit, nil)
+	}
+	return s.whole.Search.Find(ctx, query, skip, limit, s.Principal.Reads.Has)
 }
 
 // Audience returns a text that is equal for names with the same readers, and empty if everybody may read.

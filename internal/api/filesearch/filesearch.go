@@ -39,8 +39,8 @@ type Index interface {
 	Keys(ctx context.Context) ([]string, error)
 	// Apply adds documents, and removes others by their keys. The words of those may stay in the index's files.
 	Apply(add []Document, remove []string) error
-	// Search returns the best matches among the documents that from shows, and how many there are in all.
-	Search(ctx context.Context, q Query, from Source) (matches []Match, total int, err error)
+	// Search returns the best matches among the documents that from shows.
+	Search(ctx context.Context, q Query, from Source) (Found, error)
 	Close() error
 }
 
@@ -60,9 +60,17 @@ type Source interface {
 	Passage(key string, number int) string
 }
 
+// Found is the answer of an [Index] to a [Query].
+type Found struct {
+	Matches []Match
+	Total   int                // also those that were not asked for
+	Guesses *api.SearchGuesses // among Total, or nil
+}
+
 // Match is a document that an [Index] has found.
 type Match struct {
 	Key     string
-	Passage int    // the index of the passage that Snippet is from
-	Snippet string // escaped HTML, with <mark>
+	Passage int      // the index of the passage that Snippet is from
+	Snippet string   // escaped HTML, with <mark>
+	Lacks   []string // words of the query
 }

@@ -86,7 +86,8 @@ type tools struct {
 
 func newTools(node *apiclient.Client, blocks mdblock.Reader, version string, schemas *mcp.SchemaCache) tools {
 	t := tools{mcp.NewServer(&mcp.Implementation{Name: "erwik", Version: version}, &mcp.ServerOptions{Instructions: instructions, SchemaCache: schemas}), node, blocks}
-	const finds = "Finds pages by their words, the best first. The field files lists attached documents that have them, with excerpts."
+	const finds = "Finds pages by their words, the best first. The field files lists attached documents that have them, with excerpts. " +
+		"A result with the field lacks is a guess: it does not have those words."
 	reading(t, "search", finds, func(in searchInput) (string, url.Values) {
 		return "search", in.query("q", in.Query, "limit", "20")
 	})

@@ -1,4 +1,4 @@
-// The search field of the header, or on phones that of the page, shows pages while the reader types. Without this script
+// The search field of the header, or on phones that of the page, shows pages and documents while the reader types. Without this script
 // the form leads to a page with the results.
 "use strict";
 
@@ -13,7 +13,7 @@
   list.id = "ui:found";
   list.hidden = true;
   list.setAttribute("role", "listbox");
-  list.setAttribute("aria-label", tr("Pages"));
+  list.setAttribute("aria-label", tr("Pages and files"));
   form.append(list);
   for (const [name, value] of Object.entries({ role: "combobox", "aria-expanded": "false", "aria-controls": list.id, "aria-autocomplete": "list" })) {
     field.setAttribute(name, value);
@@ -57,6 +57,14 @@
     field.setAttribute("aria-expanded", "false");
   }
 
+  // ranked returns the pages of a search, with a few documents that have all words before the first guess.
+  function ranked({ items, files }) {
+    const documents = (files?.items ?? []).filter((file) => !file.lacks).slice(0, 3);
+    const firstGuess = items.findIndex((hit) => hit.lacks);
+    const at = firstGuess < 0 ? items.length : firstGuess;
+    return [...items.slice(0, at), ...documents, ...items.slice(at)];
+  }
+
   // show asks for page names and for words in the texts, and lists the names first.
   async function show() {
     const words = field.value.trim();
@@ -71,23 +79,27 @@
     };
     let names, texts;
     try {
-      [names, texts] = await Promise.all([get("suggest?limit=5&q="), get("search?only=pages&limit=8&q=")]);
+      [names, texts] = await Promise.all([get("suggest?limit=5&q="), get("search?limit=8&q=")]);
     } catch (_) { return; } // a newer question, or no answer
     const snippets = new Map(texts.items.map((t) => [t.path, t.snippet]));
     const named = new Set(names.items.map((n) => n.path));
-    const escape = document.createElement("p");
-    const folder = (path) => { escape.textContent = path.includes("/") ? path.slice(0, path.lastIndexOf("/")) + " · " : ""; return escape.innerHTML; };
+    const hits = ranked(texts), escape = document.createElement("p");
+    const label = (text) => { escape.textContent = text && text + " · "; return escape.innerHTML; };
+    const folder = (path) => label(path.split("/").slice(0, -1).join("/"));
     list.replaceChildren();
     for (const n of names.items) entry(address(n.path), n.title, folder(n.path) + (snippets.get(n.path) || ""));
-    for (const t of texts.items) if (!named.has(t.path)) entry(address(t.path), t.title, folder(t.path) + t.snippet);
-    if (texts.total > texts.items.length) entry("/-/search?q=" + encodeURIComponent(words), tr("All %d results", texts.total));
+    for (const hit of hits.filter(({ path }) => !named.has(path))) {
+      const guess = hit.lacks ? label(tr("A guess, without “%s”", hit.lacks.join(" "))) : "";
+      entry(hit.url, hit.title ?? hit.path.split("/").at(-1), guess + folder(hit.path) + hit.snippet);
+    }
+    if (texts.total > texts.items.length && !texts.guesses) entry("/-/search?q=" + encodeURIComponent(words), tr("All %d results", texts.total));
     else if (!loggedOut) entry("/-/search?q=" + encodeURIComponent(words), tr("Search pages and files"));
     if (loggedOut) entry("/-/search?q=" + encodeURIComponent(words), tr("Your login has ended. Log in to search"));
     else if (!/[:"]/.test(words) && !names.items.some((n) => [n.path, n.title].some((name) => name.toLowerCase() === words.toLowerCase()))) entry("/-/new?name=" + encodeURIComponent(words), tr("Create “%s”", words));
     list.hidden = false;
     shown = words;
     field.setAttribute("aria-expanded", "true");
-    choose(names.items.length + texts.items.length > 0 ? 0 : -1); // a page is never created by a slip
+    choose(names.items.length + hits.length > 0 ? 0 : -1); // a page is never created by a slip
   }
 
   field.addEventListener("input", () => { clearTimeout(timer); timer = setTimeout(show, 100); });

@@ -85,6 +85,32 @@ func TestSearchInsideDocuments(t *testing.T) {
 	}
 }
 
+func TestResultsSayWhatTheSearchDid(t *testing.T) {
+	t.Parallel()
+	operator := startAsOperator(t, Config{SearchDocuments: true})
+	operator.create("Desk", "Report each incident at this location.")
+	operator.want(201, "PUT", "/-/files/plan.txt", "The incident commander leads. "+manyNumbers())
+	operator.awaitDocuments()
+	operator.await("search?q=incident", `"path":"Desk"`)
+	for query, inOrder := range map[string][]string{
+		"incident&only=pages":             {`class="refine" open>`, "/Desk#"},
+		"incident":                        {"1 page for “incident”", `class="refine">`, `href="/Desk#:~:text=each-,incident,-at&amp;text=incident"`, "plan.txt", "only in part: 1"},
+		"vacation":                        {"Only guesses for", "guesses: 1. In place of “vacation”, search took “location”.", "/Desk#", "A guess, without “vacation”"},
+		"incident+commander":              {"Only files for", "plan.txt", "<h2>Guesses", "Search also tried without “commander”.", "/Desk#"},
+		"incident+commander+%3Cb%3Ezebra": {"Only guesses for", "/Desk#", "Documents that lack a word", "plan.txt", "A guess, without “&lt;b&gt;zebra”"},
+	} {
+		body := operator.want(200, "GET", "/-/search?q="+query, "")
+		_, rest, _ := strings.Cut(body, "<h1>")
+		for _, want := range inOrder {
+			var isThere bool
+			if _, rest, isThere = strings.Cut(rest, want); !isThere {
+				t.Errorf("%s: got %s, want %q in this order", query, body, inOrder)
+				break
+			}
+		}
+	}
+}
+
 func TestErasureOfTextInDocuments(t *testing.T) {
 	t.Parallel()
 	operator := startAsOperator(t, Config{SearchDocuments: true})

@@ -42,6 +42,7 @@ import (
 //suite:model
 func TestNoWordLeaks(t *testing.T) {
 	t.Parallel()
+	t.Run("guesses", checkGuessesLeakNoWord)
 	t.Run("imports", checkImportsLeakNoWord)
 	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 11))
 	first := testsize.FirstSeed(t, *modelFirst)
@@ -217,7 +218,7 @@ func (m *leakModel) addresses(s *site) map[string]string {
 
 // overviews show words of several names. They must add none to what those names give.
 func (m *leakModel) overviews() []string {
-	all := []string{"recent", "search?q=secret", "inbox", "/-/recent.atom", "/-/comments"}
+	all := []string{"recent", "search?q=secret", "search?q=wordx", "inbox", "/-/recent.atom", "/-/comments"}
 	for _, p := range m.pages {
 		all = append(all, "/"+p.name, "history/"+p.name, "blame/"+p.name)
 		top, _, _ := strings.Cut(p.name, "/")

@@ -17,7 +17,6 @@ import (
 	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/search"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -94,7 +93,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 		SearchData: show, In: asked.folder, By: asked.author, Only: asked.only, ReadsDocuments: h.wiki.NodeInfo.Documents != nil,
 	}
 	if asked.only != api.OnlyFiles {
-		if err := h.findPages(r.Context(), asked, show); err != nil {
+		if err := h.findPages(r.Context(), asked, &screen); err != nil {
 			return err
 		}
 	}
@@ -107,31 +106,76 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
+	putGuessesLast(&screen)
 	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
-// findPages adds the matching pages to show. If the query could be the name of a new page, it offers to create that.
-func (h *Handler) findPages(ctx context.Context, asked searchRequest, show *web.Search) error {
+// findPages adds the matching pages to screen. If the query could be the name of a new page, it offers to create that.
+func (h *Handler) findPages(ctx context.Context, asked searchRequest, screen *screens.SearchWithFiles) error {
 	query := asked.query()
-	results, total, err := h.wiki.Find(ctx, query, asked.skip, foundPerScreen)
+	found, err := h.wiki.FindHits(ctx, query, asked.skip, foundPerScreen)
 	if err != nil {
 		return err
 	}
-	show.Total = total
-	for _, found := range results {
-		show.Items = append(show.Items, web.ListItem{
-			Link: web.Link{URL: server.PageURL(found.Name), Text: found.Title}, Badge: found.Name.Folder(),
-			Snippet: template.HTML(found.Snippet), // made by package search
-		})
+	screen.Pages = api.Map(found.Items, h.foundPage)
+	screen.Total, screen.Guesses = found.Total, found.Guesses.Count()
+	screen.Exact = screen.Total - screen.Guesses
+	screen.GuessNotes = h.guessNotes(found.Guesses)
+	if next := asked.skip + foundPerScreen; next < found.Total {
+		screen.NextURL = asked.address(asked.only, next)
 	}
-	if next := asked.skip + foundPerScreen; next < total {
-		show.NextURL = asked.address(asked.only, next)
-	}
-	isTitle := slices.ContainsFunc(results, func(found search.Result) bool { return strings.EqualFold(found.Title, query) })
+	isTitle := slices.ContainsFunc(found.Items, func(hit api.SearchHit) bool { return strings.EqualFold(hit.Title, query) })
 	if name, err := page.ParseName(query); err == nil && !isTitle && !isFiltered(query) && !h.wiki.Pages.IsLive(name) {
-		show.Create = &web.Link{URL: h.layout.CreateURL(name), Text: string(name)}
+		screen.Create = &web.Link{URL: h.layout.CreateURL(name), Text: string(name)}
 	}
 	return nil
+}
+
+func (h *Handler) foundPage(hit api.SearchHit) screens.FoundPage {
+	return screens.FoundPage{
+		Link: web.Link{URL: hit.URL, Text: hit.Title}, Folder: page.Name(hit.Path).Folder(), Lacks: h.quoted(hit.Lacks),
+		Snippet: template.HTML(hit.Snippet), // made by package search
+	}
+}
+
+// guessNotes says which words were changed or dropped to find the guesses, which may be nil.
+func (h *Handler) guessNotes(guesses *api.SearchGuesses) (notes []string) {
+	if guesses == nil {
+		return nil
+	}
+	for _, changed := range guesses.Changed {
+		notes = append(notes, h.lang.T("In place of “%s”, search took %s.", changed.Word, h.quoted(changed.To)))
+	}
+	if len(guesses.Dropped) > 0 {
+		notes = append(notes, h.lang.T("Search also tried without %s.", h.quoted(guesses.Dropped)))
+	}
+	return notes
+}
+
+// quoted returns words as a list for a sentence, or "" if there are none.
+func (h *Handler) quoted(words []string) string {
+	if len(words) == 0 {
+		return ""
+	}
+	return h.lang.List(api.Map(words, func(word string) string { return h.lang.T("“%s”", word) }))
+}
+
+// putGuessesLast moves the pages that are guesses below the files, if one of those has all words. Otherwise the pages
+// keep their rank, since the best answer to a question often lacks one of its words.
+func putGuessesLast(screen *screens.SearchWithFiles) {
+	isExact := func(d screens.FoundDocument) bool { return d.Lacks == "" }
+	if len(screen.Files) == 0 && !slices.ContainsFunc(screen.Documents, isExact) {
+		return
+	}
+	ranked := screen.Pages
+	screen.Pages = nil
+	for _, found := range ranked {
+		if found.Lacks == "" {
+			screen.Pages = append(screen.Pages, found)
+		} else {
+			screen.LaterPages = append(screen.LaterPages, found)
+		}
+	}
 }
 
 // findDocuments adds to screen the files whose texts match.
@@ -144,18 +188,19 @@ func (h *Handler) findDocuments(ctx context.Context, asked searchRequest, screen
 	if err != nil || found == nil {
 		return err
 	}
-	screen.Documents = api.Map(found.Items, foundDocument)
-	screen.DocumentTotal, screen.Unread = found.Total, found.Unread
+	screen.Documents = api.Map(found.Items, h.foundDocument)
+	screen.DocumentTotal, screen.DocumentGuesses = found.Total, found.Guesses.Count()
+	screen.Unread, screen.Truncated = found.Unread, found.Truncated
 	if asked.skip+limit < found.Total {
 		screen.MoreDocuments = asked.address(api.OnlyFiles, next)
 	}
 	return nil
 }
 
-func foundDocument(hit api.FileHit) screens.FoundDocument {
+func (h *Handler) foundDocument(hit api.FileHit) screens.FoundDocument {
 	row := screens.FoundDocument{
 		Link: web.Link{URL: hit.URL, Text: page.FileName(hit.Path).Title()}, PDFPage: hit.PDFPage,
-		Folder:  page.Name(hit.Path).Folder(),
+		Folder: page.Name(hit.Path).Folder(), Lacks: h.quoted(hit.Lacks),
 		Snippet: template.HTML(hit.Snippet), // made by package search
 	}
 	if hit.Page != "" {

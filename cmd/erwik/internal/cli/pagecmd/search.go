@@ -50,11 +50,15 @@ func (a app) printPageHits(found api.SearchResponse) error {
 			return err
 		}
 	}
-	err := a.printUnlisted("page", found.Total, len(found.Items))
-	if err == nil && found.Files != nil && found.Files.Total > 0 {
-		_, err = fmt.Fprintf(a.Stderr, "documents with these words: %d; see them with --files\n", found.Files.Total)
+	notes := append(guessNotes("page", found.Total, found.Guesses), unlistedNotes("page", found.Total, len(found.Items))...)
+	if files := found.Files; files != nil {
+		if exact := files.Total - files.Guesses.Count(); exact > 0 {
+			notes = append(notes, fmt.Sprintf("documents with these words: %d; see them with --files", exact))
+		} else if files.Total > 0 {
+			notes = append(notes, fmt.Sprintf("documents with some of these words: %d; see them with --files", files.Total))
+		}
 	}
-	return err
+	return a.printNotes(notes)
 }
 
 func (a app) printFileHits(found *api.FileHits) error {
@@ -67,11 +71,14 @@ func (a app) printFileHits(found *api.FileHits) error {
 			return err
 		}
 	}
-	err := a.printUnlisted("document", found.Total, len(found.Items))
-	if err == nil && found.Unread > 0 {
-		_, err = fmt.Fprintf(a.Stderr, "documents that this node has yet to read: %d\n", found.Unread)
+	notes := append(guessNotes("document", found.Total, found.Guesses), unlistedNotes("document", found.Total, len(found.Items))...)
+	if found.Unread > 0 {
+		notes = append(notes, fmt.Sprintf("documents that this node has yet to read: %d", found.Unread))
 	}
-	return err
+	if found.Truncated > 0 {
+		notes = append(notes, fmt.Sprintf("documents that were searched only in part: %d", found.Truncated))
+	}
+	return a.printNotes(notes)
 }
 
 func (a app) printHit(path, snippet string) error {
@@ -79,14 +86,39 @@ func (a app) printHit(path, snippet string) error {
 	return err
 }
 
-// printUnlisted says so if a search for things of a kind has found none, or more than it has listed.
-func (a app) printUnlisted(kind string, total, listed int) (err error) {
-	if total == 0 {
-		_, err = fmt.Fprintf(a.Stderr, "no %s has these words\n", kind)
-	} else if total > listed {
-		_, err = fmt.Fprintf(a.Stderr, "%d more; see them with --limit\n", total-listed)
+func (a app) printNotes(notes []string) error {
+	for _, note := range notes {
+		if _, err := fmt.Fprintln(a.Stderr, note); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
+}
+
+// unlistedNotes says so if a search for things of a kind has found none, or more than it has listed.
+func unlistedNotes(kind string, total, listed int) []string {
+	switch {
+	case total == 0:
+		return []string{fmt.Sprintf("no %s has these words", kind)}
+	case total > listed:
+		return []string{fmt.Sprintf("%d more; see them with --limit", total-listed)}
+	}
+	return nil
+}
+
+// guessNotes says how many of total results are guesses, and what became of the words that they lack.
+func guessNotes(kind string, total int, guesses *api.SearchGuesses) []string {
+	if guesses == nil {
+		return nil
+	}
+	notes := []string{fmt.Sprintf("guesses among these %ss: %d of %d", kind, guesses.Total, total)}
+	for _, changed := range guesses.Changed {
+		notes = append(notes, fmt.Sprintf("  in place of %q: %s", changed.Word, strings.Join(changed.To, ", ")))
+	}
+	for _, word := range guesses.Dropped {
+		notes = append(notes, fmt.Sprintf("  left out: %q", word))
+	}
+	return notes
 }
 
 // plainSnippet turns the HTML snippet of a search result into plain text: it drops the <mark> tags around the matches,

@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 // persistTime is more than the index needs to reach the disk.
@@ -47,6 +48,28 @@ func TestRightsComeBeforeCountsAndPaging(t *testing.T) {
 		if len(got.Items) != 1 || got.Items[0].Path != "Open/b.pdf" || got.Total != 2 || got.Unread != 0 {
 			w.t.Errorf("got %+v, want the second of two, and nothing unread", got)
 		}
+	})
+}
+
+func TestTruncatedDocumentsAreCounted(t *testing.T) {
+	inWorld(t, func(w *world) {
+		wantCount := func(when string, want int) {
+			if got := w.find(filesearch.Query{Text: "zebra", Limit: 1}); got.Truncated != want || got.Unread != 0 {
+				w.t.Errorf("%s: got %+v, want %d truncated", when, got, want)
+			}
+		}
+		for name, content := range map[page.FileName]string{"a.txt": "snow…", "b.txt": "rain…", "c.txt": "hail", "Closed/d.txt": "fog…"} {
+			w.put(name, content)
+		}
+		wantCount("at first", 2)
+		timing.Pause(persistTime)
+		w.stop()
+		w.start()
+		wantCount("after a restart", 2)
+		w.put("a.txt", "snow")
+		wantCount("after a shorter version", 1)
+		w.put("b.txt", "")
+		wantCount("after a deletion", 0)
 	})
 }
 

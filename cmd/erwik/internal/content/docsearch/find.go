@@ -21,12 +21,15 @@ func (s *Service) Find(ctx context.Context, q filesearch.Query, mayRead func(nam
 	}
 	from := &source{Service: s, mayRead: mayRead}
 	defer from.close()
-	found := api.FileHits{List: api.ListOf([]api.FileHit{}, ""), Unread: s.list.countUnsettled(from.isReadable)}
+	found := api.FileHits{
+		List:   api.ListOf([]api.FileHit{}, ""),
+		Unread: s.list.countUnsettled(from.isReadable), Truncated: s.list.countTruncated(from.isReadable),
+	}
 	index := s.index.Load()
 	if index == nil {
 		return found, nil
 	}
-	matches, total, err := index.Search(ctx, q, from)
+	answer, err := index.Search(ctx, q, from)
 	if err != nil && (ctx.Err() != nil || errors.Is(err, search.ErrTooLong)) {
 		return api.FileHits{}, err
 	}
@@ -36,16 +39,16 @@ func (s *Service) Find(ctx context.Context, q filesearch.Query, mayRead func(nam
 		return found, nil
 	}
 	var hits []api.FileHit
-	for _, m := range matches {
+	for _, m := range answer.Matches {
 		if d := s.list.withKey(m.Key); d != nil {
 			hits = append(hits, from.hitOf(d, m))
 		}
 	}
 	next := ""
-	if q.Skip+q.Limit < min(total, search.MaxFound) {
+	if q.Skip+q.Limit < min(answer.Total, search.MaxFound) {
 		next = strconv.Itoa(q.Skip + q.Limit)
 	}
-	found.List, found.Total = api.ListOf(hits, next), total
+	found.List, found.Total, found.Guesses = api.ListOf(hits, next), answer.Total, answer.Guesses
 	return found, nil
 }
 
@@ -113,7 +116,7 @@ func (s *source) close() {
 }
 
 func (s *source) hitOf(d *document, m filesearch.Match) api.FileHit {
-	hit := api.FileHit{Path: string(d.name), URL: markdown.URL(d.name.Shown()), Snippet: m.Snippet}
+	hit := api.FileHit{Path: string(d.name), URL: markdown.URL(d.name.Shown()), Snippet: m.Snippet, Lacks: m.Lacks}
 	if d.format == doctext.PDF && s.open(d) && m.Passage < len(s.result.Parts) {
 		hit.PDFPage = s.result.Parts[m.Passage] + 1
 		hit.URL += "#page=" + strconv.Itoa(hit.PDFPage)

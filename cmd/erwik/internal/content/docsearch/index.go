@@ -76,10 +76,18 @@ func (s *Service) openIndex(ctx context.Context) error {
 	for _, key := range keys {
 		index.keys[key] = true
 		if d := s.list.withKey(key); d != nil {
-			s.list.settle(d)
+			s.settleIndexed(d)
 		}
 	}
 	return s.pruneIndex()
+}
+
+// settleIndexed settles d, which the index has. If the shelf has lost its text, it stays due, and is read again.
+func (s *Service) settleIndexed(d *document) {
+	if read, err := s.shelf.open(d.content); err == nil {
+		s.list.settle(d, read.summary)
+		read.close()
+	}
 }
 
 // pruneIndex removes the versions that are no longer current.

@@ -49,6 +49,7 @@ type list struct {
 	current   map[string]*document // by path
 	unsettled map[*document]bool   // neither in the index, nor known to have no text
 	due       map[*document]bool   // those of them that the worker has yet to take
+	truncated map[*document]bool   // only a part of their text is searched
 	hasLosses bool                 // a document has left since takeLosses
 }
 
@@ -57,6 +58,7 @@ func newList(store *storage.Store, pages *page.Service, wake func()) *list {
 	return &list{
 		store: store, pages: pages, news: watch(store, wake),
 		current: map[string]*document{}, unsettled: map[*document]bool{}, due: map[*document]bool{},
+		truncated: map[*document]bool{},
 	}
 }
 
@@ -140,6 +142,7 @@ func (l *list) replace(path string, now *document) {
 		delete(l.current, path)
 		delete(l.unsettled, old)
 		delete(l.due, old)
+		delete(l.truncated, old)
 		l.hasLosses = true
 	}
 	if now != nil {
@@ -194,6 +197,18 @@ func (l *list) countUnsettled(counts func(*document) bool) (n int) {
 	return n
 }
 
+// countTruncated is countUnsettled for the settled documents of which only a part is searched.
+func (l *list) countTruncated(counts func(*document) bool) (n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for d := range l.truncated {
+		if !l.unsettled[d] && counts(d) {
+			n++
+		}
+	}
+	return n
+}
+
 func (l *list) hasDue() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -220,13 +235,16 @@ func (l *list) takeLosses() bool {
 	return had
 }
 
-// settle notes that d needs no more work.
-func (l *list) settle(d *document) {
+// settle notes that d needs no more work, and what reading it has given.
+func (l *list) settle(d *document, read summary) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	delete(l.unsettled, d)
 	delete(l.due, d)
 	d.obstacle = filesearch.State{}
+	if read.Truncated && read.Failure == "" && l.current[d.name.Path()] == d {
+		l.truncated[d] = true
+	}
 }
 
 // hinder notes why d cannot be read now.

@@ -134,7 +134,7 @@ func (w *worker) tidy(ctx context.Context) error {
 
 // indexBatch gives some due documents their turn.
 func (w *worker) indexBatch(ctx context.Context) error {
-	var taken []*document
+	taken := map[*document]summary{}
 	var batch []filesearch.Document
 	for size, turns := 0, 0; size < batchBytes && turns < batchDocuments; turns++ {
 		d := w.list.takeDue()
@@ -146,16 +146,16 @@ func (w *worker) indexBatch(ctx context.Context) error {
 			w.unread[d] = true
 			continue
 		}
-		taken = append(taken, d)
+		taken[d] = text.summary
 		if len(text.passages) > 0 {
 			batch = append(batch, filesearch.Document{Key: d.key, Path: string(d.name), Author: d.author, Passages: text.passages})
 			size += lengthOf(text.passages)
 		}
 	}
 	err := w.addToIndex(ctx, batch)
-	for _, d := range taken {
+	for d, read := range taken {
 		if err == nil {
-			w.list.settle(d)
+			w.list.settle(d, read)
 		} else {
 			w.list.reopen(d)
 		}

@@ -1,0 +1,44 @@
+//go:build browser
+
+package browser
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+)
+
+// TestBrowserHitOpensAtItsPassage: the word is far down, in a folded callout, and also in the name of a page in the menu.
+func TestBrowserHitOpensAtItsPassage(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.MustPut("Phishing", "See elsewhere.\n")
+	n.MustPut("Policy", strings.Repeat("Be careful with devices.\n\n", 80)+"> [!note]- Mail\n> Report *phishing* quickly.\n")
+	n.AwaitResponse("/-/api/v1/search?q=quickly", "Policy")
+	b := newBrowser(t)
+	b.do(chromedp.Navigate("http://" + n.Address + "/"))
+	b.find("phishing quickly")
+	b.await(`document.querySelector(".found a")?.textContent.includes("Policy") && document.querySelector(".found").textContent.includes("phishing quickly”")`)
+	b.do(chromedp.KeyEvent("\r"))
+	b.await(`(() => {
+		const box = document.querySelector(".text details[open] em")?.getBoundingClientRect();
+		return scrollY > 0 && box?.top > 0 && box.bottom < innerHeight;
+	})()`)
+}
+
+func TestBrowserQuickSearchPutsDocumentsAboveGuesses(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.MustPut("Desk", "Report each incident.\n")
+	n.PutFile("plan.txt", []byte("The incident commander leads."))
+	n.AwaitResponse("/-/api/v1/search?q=commander", "plan.txt")
+	n.AwaitResponse("/-/api/v1/search?q=report", "Desk")
+	b := newBrowser(t)
+	b.do(chromedp.Navigate("http://" + n.Address + "/"))
+	b.find("incident commander")
+	b.await(`(([first, second]) => first?.pathname === "/-/files/plan.txt" && second.textContent.startsWith("DeskA guess, without “commander”"))(
+		document.querySelectorAll(".found a"))`)
+}
