@@ -80,7 +80,11 @@ func TestUncheckedUploadWarns(t *testing.T) {
 		warns           bool
 	}{
 		{"a.mp4", video, "remove", true},
-		{"b.mp4", video, "ask", false},
+		{"b.mp4", video, "ask", true},
+		{"c.MOV", video, "ask", true},
+		{"d.mp4", video, "keep", false},
+		{"e.mp4", video, "", false},
+		{"f.txt", "words", "ask", false},
 		{"damaged.jxl", "\x00\x00\x00\x0cJXL \r\n\x87\n\x00\x00\x00\x20brobExif", "remove", true},
 		{"bare.jxl", "\xff\x0a and its pixels", "remove", false},
 	} {
@@ -113,5 +117,26 @@ func TestFormAsksAboutAPosition(t *testing.T) {
 	wantStatus(t, send(field(t, asked, "base"), "remove"), http.StatusSeeOther)
 	if got := w.get("/-/files/a.jpg").Body.String(); len(got) != len(geotagged) || strings.Contains(got, position) {
 		t.Errorf("saved %q", got)
+	}
+}
+
+func TestFormWarnsOfAVideo(t *testing.T) {
+	w := newWorld(t, nil)
+	for _, c := range []struct {
+		name, gps string
+		warns     bool
+	}{{"a.mp4", "ask", true}, {"b.mp4", "remove", true}, {"c.mp4", "keep", false}, {"d.txt", "ask", false}} {
+		var body strings.Builder // it takes everything
+		form := multipart.NewWriter(&body)
+		_ = form.WriteField("gps", c.gps)
+		file, _ := form.CreateFormFile("file", c.name)
+		_, _ = file.Write([]byte("bytes"))
+		_ = form.Close()
+		response := w.do("POST", "/-/files/", body.String(), "Content-Type", form.FormDataContentType())
+		wantStatus(t, response, http.StatusSeeOther)
+		screen := w.get(response.Header().Get("Location")).Body.String()
+		if got := strings.Contains(screen, "does not check videos"); got != c.warns {
+			t.Errorf("%s with gps=%s: warned %v, want %v", c.name, c.gps, got, c.warns)
+		}
 	}
 }

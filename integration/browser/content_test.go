@@ -105,7 +105,7 @@ func TestBrowserAsksAboutAPosition(t *testing.T) {
 		document.querySelector("textarea").dispatchEvent(new DragEvent("drop", { dataTransfer: files, cancelable: true }));`)
 	for _, answer := range [][2]string{{"removed", "1"}, {"kept", "2"}, {"cancelled", "3"}} {
 		b.awaitText(answer[0] + ".jpg has a GPS position")
-		b.script(`document.querySelector("[data-position] button:nth-of-type(` + answer[1] + `)").click()`) // it scrolls away from a pointer
+		b.script(`document.querySelector("[data-file-question] button:nth-of-type(` + answer[1] + `)").click()`) // it scrolls away from a pointer
 	}
 	b.click(saveButton)
 	b.await(pageSaved)

@@ -43,6 +43,13 @@ func TestDrawingWaitsForDroppedPictures(t *testing.T) {
 	draw(t, n, "dropAndSave", "")
 }
 
+func TestDrawingWarnsOfCropping(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "elm").Start().AwaitReady()
+	draw(t, n, "makeInMarkdown", "Start")
+	draw(t, n, "crop", "")
+}
+
 func TestDrawingAtDisconnectedNodes(t *testing.T) {
 	t.Parallel()
 	nodes := harness.Mesh(t, "elm", "oak")

@@ -40,6 +40,7 @@ func TestBrowserLongUploadInEditor(t *testing.T) {
 	drop(`"unwanted.bin", 40`)
 	b.awaitText("The upload of unwanted.bin was cancelled.")
 	drop(`"film.bin", 2`)
+	b.answerAboutFile("Keep both")
 	b.awaitText("Uploaded Trip/film-2.bin.")
 	b.await(`begun === 2 && document.querySelector("[data-transfer]").textContent.includes("100%")`)
 	b.click(saveButton)

@@ -13,8 +13,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/chromedp/cdproto/cdp"
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
@@ -117,21 +115,6 @@ func TestBrowserVisualLoadsLate(t *testing.T) {
 	b.click(saveButton)
 	b.await(pageSaved)
 	wantPageText(n, "Page", "early and late\n")
-}
-
-// TestBrowserEditorOnPhone: a touch device gets the textarea, and all its tools fit the screen.
-func TestBrowserEditorOnPhone(t *testing.T) {
-	t.Parallel()
-	n, b := harness.NewNode(t, "e1").Start().AwaitReady(), newDefaultBrowser(t)
-	b.do(chromedp.EmulateViewport(360, 740), chromedp.Func(func(ctx context.Context, target *chromedp.Target) error {
-		_, err := cdp.Call(ctx, target, emulation.SetTouchEmulationEnabled, emulation.SetTouchEmulationEnabledParams{Enabled: true})
-		return err
-	}))
-	b.visit(n, "/Page?edit", "Visual")
-	b.await(showsMarkdown + ` && !document.querySelector("[popovertarget='ui:menu']")`)
-	b.await(`((box) => box.right <= innerWidth && box.height < 30)(document.querySelector("[data-tools] .end").getBoundingClientRect())`)
-	b.inspectShown("editor-touch")
-	b.use("visual")
 }
 
 // TestBrowserVisualObjects: a page that the visual editor cannot take opens as Markdown, with the reason. The choice stays.

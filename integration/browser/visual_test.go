@@ -93,7 +93,7 @@ func TestVisualEditorIsSmall(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if bundle.Size() > 170_000 {
+	if bundle.Size() > 172_000 {
 		t.Errorf("the bundle has %d bytes after gzip", bundle.Size())
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/geotag"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/internal/erased"
 	"github.com/erwik/erwik/wiki/internal/serve/upload"
@@ -223,13 +224,17 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkUpload(r.Context(), e, r.ContentLength); err != nil {
 		return err
 	}
-	saved, err := h.saveFile(w, r, &e, r.Body, choices{gps: query.Get("gps"), followsPage: query.Get("follow") == "true"})
+	gps := query.Get("gps")
+	saved, err := h.saveFile(w, r, &e, r.Body, choices{gps: gps, followsPage: query.Get("follow") == "true"})
 	if err != nil {
 		return err
 	}
 	name, m := e.Name, e.Manifest
 	if saved.WasErased {
 		api.AddWarning(w.Header(), erased.Warning)
+	}
+	if gps == "ask" && geotag.IsVideo(string(name)) { // after "remove", each unchecked file has a warning already
+		api.AddWarning(w.Header(), videoWarning)
 	}
 	status := http.StatusOK
 	var redirects api.Redirects

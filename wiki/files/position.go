@@ -12,7 +12,9 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
+	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/web"
 )
 
 // This file deals with the GPS position of a photo before it is saved, because history keeps every version.
@@ -94,4 +96,18 @@ func (h *Handler) positionQuestion(err error) string {
 		return h.Lang.T("Not uploaded yet: erwik cannot remove the GPS position from this file. Use another program for that, or choose to keep it.")
 	}
 	return ""
+}
+
+// videoWarning is for a client that has sent a video with gps=ask, and so expects to hear of a position.
+const videoWarning = "a video cannot be checked for a GPS position, and keeps any that it has"
+
+// isUncheckedVideo reports whether a file is a video whose sender cares about its position. choice is as for screenPosition.
+func isUncheckedVideo(name page.FileName, choice string) bool {
+	return (choice == "ask" || choice == "remove") && geotag.IsVideo(string(name))
+}
+
+// videoNotice is videoWarning for the screen that follows the upload form.
+func (h *Handler) videoNotice() web.Notice {
+	text := h.Lang.T("erwik does not check videos for a GPS position. This one may tell its readers where it was taken.")
+	return web.Notice{Class: "warn", Text: text}
 }

@@ -17,8 +17,16 @@ const (
 )
 
 // WriterOf returns the ID of the user who has written what a commit adds to a page. It is empty without a login,
-// and for commits that only move or repeat text: imports, renames, reverts and undos.
+// and for commits that only move or repeat text: imports, renames, duplicates, reverts and undos.
 func (*Server) WriterOf(c *storage.Commit) string {
+	if editkind.IsDuplicate(c) {
+		return ""
+	}
+	return authorOf(c)
+}
+
+// authorOf is WriterOf, except that whoever duplicates a page is the author of the copy.
+func authorOf(c *storage.Commit) string {
 	if c.Kind != storage.KindPage || editkind.Of(c) != editkind.Edit {
 		return ""
 	}
@@ -29,7 +37,7 @@ func (*Server) WriterOf(c *storage.Commit) string {
 func (s *Server) AuthorsOf(name page.Name) (users []string, err error) {
 	revisions, err := s.whole.Pages.Lineage(name, 0, maxAuthorRevisions)
 	for _, r := range revisions {
-		writers := []string{s.WriterOf(r.Commit)}
+		writers := []string{authorOf(r.Commit)}
 		for _, w := range coedit.MarkOf(r.Commit).CoAuthors {
 			writers = append(writers, w.User)
 		}

@@ -35,7 +35,7 @@ const (
 // Texts is what mentions in pages need of the wiki.
 type Texts interface {
 	// WriterOf returns the ID of the user who has written what a commit adds. It is empty for visitors, and for
-	// imports, renames and reverts.
+	// imports, renames, duplicates and reverts.
 	WriterOf(*storage.Commit) string
 	// Prose returns the words of a page, without code and links, a line for each block.
 	Prose(ctx context.Context, text []byte) (string, error)

@@ -89,6 +89,16 @@ function whenLoaded(pictures, patience) {
     card.append(toggle);
   }
 
+  /** checkVideo says if a player has failed. One that lacks the codec, such as HEVC, plays the sound without an error. @param {Event} event */
+  function checkVideo({ target: video }) {
+    if (!(video instanceof HTMLVideoElement)) return;
+    const card = video.closest(".attached");
+    card?.querySelector(".unshown")?.remove();
+    if (video.videoWidth > 0 && !video.error) return;
+    const link = element("a", { href: video.src, download: "" }, tr("Download"));
+    card?.append(element("small", { className: "unshown", role: "alert" }, tr("This browser could not show the video."), link));
+  }
+
   /** loadPictures also loads those to which the reader has not scrolled. */
   function loadPictures() {
     for (const picture of document.images) picture.loading = "eager";
@@ -108,6 +118,7 @@ function whenLoaded(pictures, patience) {
     control.append(picture);
   }
 
+  for (const type of ["loadedmetadata", "error"]) document.addEventListener(type, checkVideo, true); // they do not bubble
   const printAll = () => loadPictures().then(() => print());
   addEventListener("beforeprint", loadPictures); // too late for a browser that does not wait, so the key is taken as well
   addEventListener("keydown", (event) => {

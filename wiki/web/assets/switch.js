@@ -21,10 +21,7 @@
 
 // editorChoice is what this browser remembers of the switch.
 const editorChoice = {
-  isVisual() {
-    const stored = editorChoice.read("erwik editor");
-    return stored ? stored === "visual" : !matchMedia("(pointer: coarse)").matches;
-  },
+  isVisual: () => editorChoice.read("erwik editor") !== "markdown",
   /** @param {string} name */
   read(name) {
     try {

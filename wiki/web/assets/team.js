@@ -48,9 +48,9 @@
   }
 
   async function showWatches() {
-    const watches = await read("watches"), inbox = document.querySelector("[data-unread]"), place = document.querySelector("[data-watch]");
+    const watches = await read("watches"), place = document.querySelector("[data-watch]");
     if (!watches) return;
-    if (inbox) inbox.textContent = watches.unread || "";
+    for (const count of document.querySelectorAll("[data-unread]")) count.textContent = watches.unread || "";
     if (!place) return;
     const name = place.dataset.watch, watching = watches.items.includes(name);
     const button = place.querySelector("button") ?? element("button", { className: "link" });

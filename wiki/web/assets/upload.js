@@ -4,7 +4,7 @@
 /* global sendChange, sendLong, showBar, showError, whyFailed */
 "use strict";
 
-/** @typedef {{path: string, link: string}} Uploaded */
+/** @typedef {{path: string, link: string, commit: string, replaces: boolean}} Uploaded */
 
 /**
  * @typedef {object} Uploads
@@ -42,24 +42,40 @@ function acceptFiles(form, editor, mark, fail) {
   }
 
   /**
-   * askAboutPosition resolves to what becomes of a photo's GPS position, or to "" if the photo is not to be uploaded.
-   * @param {File} file
-   * @param {boolean} canRemove
+   * ask resolves to the value of the button that the writer presses, or to "" if the file is not to be uploaded.
+   * @param {string} words
+   * @param {string[][]} choices are values with their labels.
    * @returns {Promise<string>}
    */
-  async function askAboutPosition(file, canRemove) {
-    const words = canRemove ? tr("%s has a GPS position, which tells its readers where it was taken.", file.name) :
-      tr("%s has a GPS position, which erwik cannot remove from this file.", file.name);
-    const choices = [["keep", tr("Keep the position")], ["", tr("Cancel")]];
-    if (canRemove) choices.unshift(["remove", tr("Remove the position")]);
+  async function ask(words, choices) {
     say(form, words);
     const choice = await new Promise((chosen) => {
-      showBar(form, "position", words, ...choices.map(([value, label]) => button(label, () => chosen(value))));
-      partOf(form, "position").scrollIntoView({ block: "nearest" });
+      const buttons = [...choices, ["", tr("Cancel")]].map(([value, label]) => button(label, () => chosen(value)));
+      showBar(form, "file-question", words, ...buttons);
+      partOf(form, "file-question").scrollIntoView({ block: "nearest" });
     });
-    showBar(form, "position", "");
+    showBar(form, "file-question", "");
     say(form, "");
     return choice;
+  }
+
+  /** askAboutPosition resolves to what becomes of a photo's GPS position. @param {File} file @param {boolean} canRemove */
+  function askAboutPosition(file, canRemove) {
+    const keep = ["keep", tr("Keep the position")], remove = ["remove", tr("Remove the position")];
+    if (canRemove) return ask(tr("%s has a GPS position, which tells its readers where it was taken.", file.name), [remove, keep]);
+    return ask(tr("%s has a GPS position, which erwik cannot remove from this file.", file.name), [keep]);
+  }
+
+  /** @param {string} path */
+  function askToReplace(path) {
+    const words = tr("%s exists already. If you replace it, readers get the new version at once. Its history keeps the old one.", path);
+    return ask(words, [["replace", tr("Replace")], ["both", tr("Keep both")]]);
+  }
+
+  /** warnOfVideo does not wait for the node's warning: the writer can still cancel, and may have saved and left by then. @param {File} file */
+  function warnOfVideo(file) {
+    const words = tr("erwik does not check videos for a GPS position. %s may tell its readers where it was taken.", file.name);
+    showBar(form, "file-warning", words, button(tr("Close"), () => showBar(form, "file-warning", "")));
   }
 
   /** fixName resolves to the folder for the files of a new page, whose name then stays. It is "" while the title gives none. */
@@ -70,37 +86,53 @@ function acceptFiles(form, editor, mark, fail) {
   }
 
   /**
-   * upload sends a file. If there is another one of its name, it gets a new name.
+   * upload sends a file. If there is another one of its name, it gets a new name, unless the writer has it replace that.
    * @param {File} file
-   * @param {boolean} isPasted
-   * @param {string} gps says what becomes of a photo's position.
+   * @param {boolean} isPasted means that nobody has chosen its name, so it replaces nothing.
    * @returns {Promise<Uploaded | null>}
    */
-  async function upload(file, isPasted, gps = "ask") {
+  async function upload(file, isPasted) {
     const [name, ending] = nameOf(file, isPasted);
-    for (let tries = 1; ; tries++) {
+    let gps = "ask", base = "", tries = 1;
+    for (;;) {
       const folder = await presentFolder();
       if (folder === "" && namingOf(form)) return refuse(file, tr("the page needs a title of its own first."));
       if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
+      if (file.type.startsWith("video/")) warnOfVideo(file);
       const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
-      const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value, gps, follow: "true" });
+      const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value, gps, base, follow: "true" });
       say(form, tr("Uploading %s …", path));
       const { response, isCancelled } = await put(file, path, query);
       if (isCancelled) return cancelled(file);
       const about = await response?.json().catch(() => null);
-      if (response?.status === 409 && tries < mostTries) continue;
-      if (about?.code === "gps_position" || about?.code === "gps_stays") {
-        const choice = await askAboutPosition(file, about.code === "gps_position");
-        return choice ? upload(file, isPasted, choice) : null;
+      if (response?.status === 409 && tries < mostTries) {
+        const choice = tries === 1 && !isPasted && about?.heads ? await askToReplace(path) : "both";
+        if (!choice) return null;
+        base = choice === "replace" ? about.heads.join() : "";
+        if (choice === "both") tries++;
+      } else if (about?.code === "gps_position" || about?.code === "gps_stays") {
+        gps = await askAboutPosition(file, about.code === "gps_position");
+        if (!gps) return null;
+      } else if (response?.ok && about) {
+        sayUploaded(about, response.headers.get("Erwik-Warning"));
+        return { ...about, replaces: base !== "" };
+      } else {
+        return refuse(file, whyFailed(response?.ok ? null : response, hasTransfers ? reasonOf(about) : about?.detail));
       }
-      if (!response?.ok || !about) return refuse(file, whyFailed(response?.ok ? null : response, hasTransfers ? reasonOf(about) : about?.detail));
-      const redirected = about.redirects?.pages?.join(", ");
-      const warning = response.headers.get("Erwik-Warning");
-      if (warning) say(form, tr("Uploaded %s.", about.path) + " (" + decodeURIComponent(warning) + ")");
-      else if (redirected) say(form, tr("Uploaded %s. It takes the place of another file in: %s", about.path, redirected));
-      else say(form, tr("Uploaded %s.", about.path));
-      return about;
     }
+  }
+
+  /** @param {{path: string, redirects?: {pages?: string[]}}} saved @param {string | null} warning */
+  function sayUploaded({ path, redirects }, warning) {
+    const redirected = redirects?.pages?.join(", ");
+    if (warning) say(form, tr("Uploaded %s.", path) + " (" + decodeURIComponent(warning) + ")");
+    else if (redirected) say(form, tr("Uploaded %s. It takes the place of another file in: %s", path, redirected));
+    else say(form, tr("Uploaded %s.", path));
+  }
+
+  /** isNamed reports whether the text has a link to a file or embeds it, also by its short name. @param {Uploaded} file */
+  function isNamed({ link }) {
+    return [link, link.slice(link.lastIndexOf("/") + 1)].some((name) => editor.text().includes("[[" + name));
   }
 
   /**
@@ -158,6 +190,8 @@ function acceptFiles(form, editor, mark, fail) {
       inTurn(async () => {
         const uploaded = await upload(file, isPasted);
         if (!uploaded) return;
+        if (uploaded.replaces) document.dispatchEvent(new CustomEvent("wiki:replaced", { detail: uploaded }));
+        if (uploaded.replaces && isNamed(uploaded)) return;
         place.put(space + "![[" + uploaded.link + "]]");
         space = editor.isVisual() ? " " : "";
       });

@@ -1,11 +1,12 @@
 // Runs Excalidraw in a sandboxed frame, which has no origin and can load nothing. Only here is an uploaded drawing parsed.
-// The page (assets/draw.js) sends requests, and hears "changed" and "save".
+// The page (assets/draw.js) sends requests, and hears "changed", "save", "cropped" and "uncropped".
 import { CaptureUpdateAction, Excalidraw, exportToSvg, FONT_FAMILY, hashElementsVersion, MainMenu, serializeAsJSON } from "@excalidraw/excalidraw";
 import { createElement } from "react";
 import { createRoot } from "react-dom/client";
 import { followArrivals } from "./arrival.js";
 import { readScene, sideBySide } from "./scene.js";
 
+/** @import { ExcalidrawElement } from "@excalidraw/excalidraw/element/types" */
 /** @import { ExcalidrawImperativeAPI } from "@excalidraw/excalidraw/types" */
 
 /** @type {Record<string, string>} Excalidraw's names for the languages of erwik */
@@ -18,6 +19,8 @@ let board;
 let awaitPictures;
 /** The fingerprint of the scene that the page knows of. */
 let reported = "";
+/** Whether the page has heard that a picture is cropped. */
+let hadCrop = false;
 
 /** @param {string} [background] */
 function fingerprint(background = board.getAppState().viewBackgroundColor) {
@@ -28,6 +31,13 @@ function reportChange() {
   if (reported === "" || reported === fingerprint()) return;
   reported = fingerprint();
   parent.postMessage("changed", "*");
+}
+
+/** Excalidraw saves the whole picture, and only lays a mask over it. @param {readonly ExcalidrawElement[]} elements */
+function reportCrop(elements) {
+  const hasCrop = elements.some((part) => part.type === "image" && part.crop && !part.isDeleted);
+  if (hasCrop !== hadCrop) parent.postMessage(hasCrop ? "cropped" : "uncropped", "*");
+  hadCrop = hasCrop;
 }
 
 /** Shows an empty board, and resolves once it takes a scene. @param {string} language @returns {Promise<string>} */
@@ -49,8 +59,9 @@ function start(language) {
       validateEmbeddable: false,
       handleKeyboardGlobally: true,
       onLinkOpen: (_, event) => event.preventDefault(),
-      onChange() {
+      onChange(elements) {
         ready("");
+        reportCrop(elements);
         reportChange();
       },
     }, menu));

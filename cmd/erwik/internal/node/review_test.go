@@ -67,6 +67,19 @@ func TestMentionsInPages(t *testing.T) {
 	cy.wantWithout("inbox", "Pay", "earns")
 }
 
+func TestDuplicateMentionsNobodyAgain(t *testing.T) {
+	t.Parallel()
+	operator, ann, bob := annAndBob(t)
+	cy := operator.addUser("cy", api.RoleEditor)
+	ann.saveText("Plan", "Ask @bob.\n")
+	ann.want(303, "POST", "/Plan", "action=duplicate&to=Copy")
+	ann.want(204, "DELETE", "watches?page=Copy", "")
+	bob.want(200, "POST", "comments/Copy", `{"text": "why?"}`, `"told":[{"name":"ann"}]`) // she is its author all the same
+	ann.saveText("Copy", "Ask @bob.\n\nAnd @cy.\n")
+	cy.await("inbox", "Copy") // edits are looked at in order
+	bob.wantMentions(1)
+}
+
 func TestCompletionNamesOnlyReaders(t *testing.T) {
 	t.Parallel()
 	operator, ann, bob := annAndBob(t)

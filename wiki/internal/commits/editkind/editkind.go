@@ -73,6 +73,14 @@ func DeletesFolder(c *storage.Commit) bool {
 	return c.Import == "" && Kind(c.Committer.Email) == FolderDeletion
 }
 
+// Duplicate marks an [Edit] that begins a page or file as the copy of another.
+const Duplicate Kind = "duplicate@erwik.invalid"
+
+// IsDuplicate reports whether a commit has that mark.
+func IsDuplicate(c *storage.Commit) bool {
+	return c.Import == "" && Kind(c.Committer.Email) == Duplicate
+}
+
 // namedMove marks a [Move] whose summary the node has written, with [MoveSummary].
 const namedMove = "named-move@erwik.invalid"
 
@@ -92,7 +100,7 @@ func Of(c *storage.Commit) Kind {
 		return mark
 	case namedMove:
 		return Move
-	case FolderDeletion, KeptApart, coedit.CommitterAddress:
+	case Duplicate, FolderDeletion, KeptApart, coedit.CommitterAddress:
 		return Edit
 	}
 	return guess(c)

@@ -102,7 +102,7 @@ func (v visit) readmit() (route.GuestPass, error) {
 }
 
 func (v visit) showPage() error {
-	presenter := media.Presenter{Files: withoutOldNames{v.view.Pages}, Shapes: v.view.Thumbnails, Lang: v.view.Lang}
+	presenter := media.Presenter{Files: withoutOldNames{v.view.Pages}, Shapes: v.view.Thumbnails, Lang: v.view.Lang, ForGuest: true}
 	show, _, err := v.readPage(&presenter)
 	if err != nil {
 		return err

@@ -19,8 +19,8 @@ const embeddedFile = "file"
 // maxEnding is the length of the longest ending that is taken for the kind of a file, with its dot.
 const maxEnding = 8
 
-// card returns the HTML around the link to an embedded file: its kind, its size, and the player for audio or video.
-// All of it may stand within a sentence. The page's script lets the card of a PDF unfold.
+// card returns the HTML around the link to an embedded file: its icon, kind and size, a link to its versions, and the
+// player for audio or video. All of it may stand within a sentence. The page's script lets the card of a PDF unfold.
 func (w *writer) card(link html.Token) (before, after string) {
 	address := get(link, "href")
 	v := w.fileAt(address)
@@ -37,8 +37,19 @@ func (w *writer) card(link html.Token) (before, after string) {
 		before += fmt.Sprintf(`<%s src="%s" controls preload="none" aria-label="%s"%s></%[1]s>`,
 			kind, html.EscapeString(address), html.EscapeString(path.Base(v.Path)), size)
 	}
-	facts := label + " · " + Size(w.Lang, v.Manifest.Size)
-	return before, " <small>" + html.EscapeString(facts) + "</small></span>"
+	facts := html.EscapeString(label + " · " + Size(w.Lang, v.Manifest.Size))
+	if !w.ForGuest {
+		facts += w.versionsLink(address)
+	}
+	return before + iconOf(kind, v.Path), " <small>" + facts + "</small></span>"
+}
+
+// versionsLink returns the HTML of the link to the screen of the file at an address.
+func (w *writer) versionsLink(address string) string {
+	if end := strings.IndexAny(address, "?#"); end >= 0 {
+		address = address[:end]
+	}
+	return fmt.Sprintf(` <a href="%s?history" rel="nofollow">%s</a>`, html.EscapeString(address), html.EscapeString(w.Lang.T("Versions")))
 }
 
 // kindOf returns the kind of a file by its name: a word for styles and scripts, and a label for the reader.

@@ -43,6 +43,8 @@ type Presenter struct {
 	// ForComparison makes the HTML of a file independent of its place in the text, and adds no words to it. Otherwise a
 	// comparison of two versions would show changes that nobody has made.
 	ForComparison bool
+	// ForGuest leaves out the links to the versions of files, which a guest link does not open.
+	ForGuest bool
 }
 
 // Present rewrites the HTML of doc, and returns what a cache of the result must watch.

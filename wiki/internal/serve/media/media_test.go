@@ -64,13 +64,25 @@ func TestPresent(t *testing.T) {
 		`<p><img src="@a.jpg"> or <img src="@a.jpg"></p>`:        `<p><img`,
 		`<p><img src="@a.jpg"> <img src="@a.jpg" width="9"></p>`: `<p><img`,
 
-		`<a href="@x%22y.mp4" class="file">v</a>`:    `<video src="@x%22y.mp4" controls preload="none" aria-label="x&#34;y.mp4"></video><a `,
-		`<a href="@a.pdf#page=3" class="file">a</a>`: `data-file="pdf"><a href="@a.pdf#page=3" class="file">a</a> <small>PDF file · 5 bytes</small></span>`,
+		`<a href="@x%22y.mp4" class="file">v</a>`: `<video src="@x%22y.mp4" controls preload="none" aria-label="x&#34;y.mp4"></video><svg `,
+		`<a href="@a.pdf#page=3" class="file">a</a>`: `data-file="pdf"><svg class="i" viewBox="0 0 24 24" aria-hidden="true"><path d="` + textIcon + `"></path></svg>` +
+			`<a href="@a.pdf#page=3" class="file">a</a> <small>PDF file · 5 bytes <a href="@a.pdf?history" rel="nofollow">Versions</a></small></span>`,
 		`(<a href="@a.pdf">a</a>)`:                   `(<a href="@a.pdf">a</a>)`,
 		`(<a href="@unseen.pdf" class="file">a</a>)`: `(<a href="@unseen.pdf" class="file">a</a>)`,
 	} {
 		if got, _ := files.present(text); !strings.Contains(got, want) {
 			t.Errorf("%s:\n got %s\nwant %s", text, got, want)
+		}
+	}
+}
+
+func TestIconsOfCards(t *testing.T) {
+	for name, want := range map[string]string{
+		"a.mov": videoIcon, "a.mp3": audioIcon, "a.DOCX": textIcon, "a.xlsx": tableIcon, "a.odp": slidesIcon, "a.tar.gz": archiveIcon,
+		"a.heic": pictureIcon, "a.bin": blankIcon, "a": blankIcon,
+	} {
+		if got, _ := (library{name: {size: 5}}).present(`<a href="@` + name + `" class="file">a</a>`); !strings.Contains(got, `d="`+want+`"`) {
+			t.Errorf("%s: got %s, want the outline %s", name, got, want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import { isEmpty } from "../markdown/write.js";
 import { blocksIn, checked, commit, endOf, excerptAround, refuse, selectionIn, sizeOf, startOf } from "./excerpt.js";
 import { marksAt } from "./format.js";
 import { layout } from "./layout.js";
+import { wikilink } from "./link.js";
 import { isInSource, openSource, replaceSource } from "./source.js";
 import { continueItem } from "./structure.js";
 import { fillCells } from "./table.js";
@@ -144,6 +145,25 @@ export function insertMarkdown(state, range, markdown, entersLast = false) {
 }
 
 /**
+ * Returns a refusal if no block can stand at the cursor, or else null.
+ * @type {Action}
+ */
+export function refuseBlock(state) {
+  const { kind } = selectionIn(state).start.block;
+  return kind === "cell" || kind === "code" || isInSource(state) ? refuse(tr("A block cannot stand inside a cell, code or a formula.")) : null;
+}
+
+/**
+ * Embeds a page as a block. The cursor goes behind it.
+ * @param {string} page
+ * @returns {Action}
+ */
+export const insertEmbed = (page) => (state) => {
+  const { to } = state.selection.main;
+  return refuseBlock(state) ?? insertMarkdown(state, { from: to, to }, "\n!" + wikilink(page, []).source);
+};
+
+/**
  * Inserts a block from the menu. The cursor goes into it, at the given words if there are some.
  * @param {string} markdown
  * @param {string} [words]
@@ -151,8 +171,8 @@ export function insertMarkdown(state, range, markdown, entersLast = false) {
  */
 export const insertBlock = (markdown, words) => (state) => {
   const { main } = state.selection;
-  const { kind } = selectionIn(state).start.block;
-  if (kind === "cell" || kind === "code" || isInSource(state)) return refuse(tr("A block cannot stand inside a cell, code or a formula."));
+  const refusal = refuseBlock(state);
+  if (refusal) return refusal;
   const done = insertMarkdown(state, { from: main.to, to: main.to }, "\n" + markdown, markdown !== divider);
   const next = state.update(done).state;
   const source = next.selection.main;

@@ -226,7 +226,36 @@ async function dropAndSave() {
   }
 }
 
+// crop cuts the left part off a picture. The dialog warns while the drawing has such a picture, also when it is opened again.
+async function crop() {
+  const tab = await openTab("/Plan"), { mouse } = tab.page, note = ".board iframe + .bar";
+  await edit(tab);
+  const board = await tab.page.$(".board iframe"), frame = await board.contentFrame(), { y: top } = await board.boundingBox();
+  await frame.evaluate(async () => {
+    const photo = new OffscreenCanvas(200, 100), dataTransfer = new DataTransfer();
+    photo.getContext("2d").fillRect(0, 0, 200, 100);
+    dataTransfer.items.add(new File([await photo.convertToBlob()], "a.png", { type: "image/png" }));
+    document.querySelector("canvas.interactive").dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, clientX: 700, clientY: 200 }));
+  });
+  await tab.page.waitForFunction(async () => (await drafts.of()).some((draft) => draft.text.includes("data:image/png")), { polling: 100 });
+  await frame.locator("button[aria-label='Crop image']").click();
+  await frame.waitForSelector(".HintViewer ::-p-text(finish cropping)");
+  assert(await tab.page.$eval(note, (bar) => bar.hidden), "a whole picture has the warning");
+  await mouse.move(598, top + 200);
+  await mouse.down();
+  await mouse.move(680, top + 200, { steps: 3 });
+  await mouse.up();
+  await tab.page.waitForSelector(note + " ::-p-text(Cropping removes nothing)", { visible: true });
+  await save(tab);
+  await edit(tab);
+  await tab.page.waitForSelector(note, { visible: true });
+  await mouse.click(1000, top + 600);
+  await tab.press("@Control+a", "@Delete");
+  await tab.page.waitForSelector(note, { hidden: true });
+}
+
 const scenarios = {
+  crop,
   editElsewhere,
   dropAndSave,
   async life() {

@@ -4,7 +4,9 @@ import { blocks } from "../view/choices.js";
 import { Writer } from "./writer.mjs";
 
 // A dialog needs a browser, so these stand for what it inserts.
-const ofDialogs = { link: "[[Page|words]] and [more](https://example.org/)", file: "![[a.png|40]]", drawing: "![[a.excalidraw.svg]]", emoji: "⛵" };
+const ofDialogs = {
+  link: "[[Page|words]] and [more](https://example.org/)", embed: "![[Page]]", file: "![[a.png|40]]", drawing: "![[a.excalidraw.svg]]", emoji: "⛵",
+};
 
 function written({ label, does }) {
   if (typeof does === "string") {

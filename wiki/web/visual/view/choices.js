@@ -11,7 +11,7 @@ import { isMac } from "./dom.js";
 /**
  * An Offer runs an action, or opens one of the editor's dialogs. The menu behind / also finds it by its other words,
  * which include its English label.
- * @typedef {{label: string, does: Action | "link" | "file" | "drawing" | "emoji", keys?: string, words?: string}} Offer
+ * @typedef {{label: string, does: Action | "link" | "embed" | "file" | "drawing" | "emoji", keys?: string, words?: string}} Offer
  */
 
 const mod = isMac ? "⌘" : tr("Ctrl");
@@ -53,7 +53,7 @@ export const blocks = [
   { label: tr("Code block"), does: toggleCode, words: "code block" },
   { label: tr("Diagram"), does: insertBlock("```mermaid\ngraph LR\n  Idea --> Plan\n```", "Idea --> Plan"), words: "diagram mermaid chart" },
   { label: tr("Formula"), does: insertBlock("$$\nx^2\n$$", "x^2"), words: "formula math equation latex" },
-  { label: tr("Another page, embedded"), does: insertBlock("![[Page]]", "Page"), words: "another page embedded include" },
+  { label: tr("Another page, embedded"), does: "embed", words: "another page embedded include" },
   { label: tr("Divider"), does: insertBlock(divider), words: "divider line rule" },
   ...inline,
   styles[0],

@@ -45,4 +45,4 @@ export const isMac = /Mac|iP(hone|ad)/.test(globalThis.navigator?.platform);
  * Reports whether a click is for a player, or for the button that unfolds a PDF or edits a drawing. Those work as they do in the page.
  * @param {Event} event
  */
-export const isForFile = ({ target }) => target instanceof Element && target.matches(".attached :is(video, audio, button), .drawing > button");
+export const isForFile = ({ target }) => target instanceof Element && target.matches(".attached :is(video, audio, button, [download]), .drawing > button");

@@ -31,6 +31,19 @@ function formulaElement(source) {
   return formula;
 }
 
+/**
+ * Returns the name of the wiki's file that an address leads to, or "".
+ * @param {string} address
+ */
+function fileAt(address) {
+  const folder = location.origin + "/-/files/";
+  try {
+    return address.startsWith(folder) ? decodeURIComponent(address.slice(folder.length).split(/[?#]/)[0]) : "";
+  } catch {
+    return ""; // somebody has written a wrong escape
+  }
+}
+
 /** Figures asks the node for one rendering at a time, so that a page full of them stays within its limits. */
 export class Figures {
   /** @param {string} page */
@@ -43,6 +56,8 @@ export class Figures {
     this.isAnnounced = false;
     /** @type {{file: string, image: Element | null} | null} */
     this.lastPicture = null;
+    /** @type {WeakMap<Element, {source: string, isBlock: boolean}>} what each host was filled with */
+    this.sources = new WeakMap();
   }
 
   /**
@@ -70,6 +85,27 @@ export class Figures {
     return answer;
   }
 
+  /**
+   * Shows the new version of a file wherever the editor shows that file.
+   * @param {HTMLElement} text
+   * @param {{path: string, commit: string}} file
+   */
+  async showReplaced(text, { path, commit }) {
+    const isOfFile = (/** @type {string} */ address) => fileAt(address) === path;
+    this.answers.clear();
+    this.lastPicture = null;
+    for (const host of text.querySelectorAll(".v-figure")) {
+      const shown = this.sources.get(host);
+      const addresses = [...Array.from(host.querySelectorAll("img"), ({ src }) => src), ...Array.from(host.querySelectorAll("a"), ({ href }) => href)];
+      if (!shown || !addresses.some(isOfFile)) continue;
+      host.replaceChildren();
+      await this.fill(/** @type {HTMLElement} */ (host), shown.source, shown.isBlock);
+      for (const picture of host.querySelectorAll("img")) { // the browser would show what it has loaded from that address
+        if (isOfFile(picture.src)) Object.assign(picture, { srcset: "", src: new URL("?rev=" + commit, picture.src).href });
+      }
+    }
+  }
+
   /** Has figures.js set the formulas and diagrams, once they are in the document. */
   announce() {
     if (this.isAnnounced) return;
@@ -87,6 +123,7 @@ export class Figures {
    * @param {boolean} isBlock
    */
   async fill(host, source, isBlock) {
+    this.sources.set(host, { source, isBlock });
     const file = isBlock ? null : readPicture(source);
     const earlier = file && this.lastPicture?.file === file.open + file.close && this.lastPicture.image; // while its description is typed
     host.append(earlier ? earlier.cloneNode() : element("span", { className: "v-hidden" }, source));

@@ -1,5 +1,6 @@
 // A list to pick from. The focus stays in the field that opened it, which hands it the keys.
 import { element } from "./dom.js";
+import { seenPart } from "./keyboard.js";
 
 /** @typedef {{label: string, hint?: string, pick: () => void}} Choice */
 
@@ -36,7 +37,8 @@ export class Menu {
       element("li", { id: `${this.list.id}-${i}`, role: "option", onclick: () => this.pick(i) }, label, hint ? element("small", {}, hint) : "")
     )));
     this.list.hidden = false;
-    const [below, above] = [innerHeight - anchor.bottom - 12, anchor.top - 12];
+    const seen = seenPart();
+    const [below, above] = [seen.bottom - anchor.bottom - 12, anchor.top - seen.top - 12];
     const isAbove = below < Math.min(this.list.scrollHeight, 240) && above > below;
     this.list.style.maxHeight = Math.min(isAbove ? above : below, 420) + "px";
     this.list.style.left = Math.max(8, Math.min(anchor.left, innerWidth - this.list.offsetWidth - 8)) + "px";

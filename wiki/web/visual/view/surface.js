@@ -14,8 +14,9 @@ import { Figures, rendering } from "./figures.js";
 import { FindBar, matchMarks } from "./find.js";
 import { Handle } from "./handle.js";
 import { inputOf } from "./input.js";
+import { followKeyboard } from "./keyboard.js";
 import { keysOf } from "./keymap.js";
-import { editLink } from "./link-dialog.js";
+import { editLink, embedPage } from "./link-dialog.js";
 import { mentionNames } from "./mentions.js";
 import { Menu } from "./menu.js";
 import { passageMarks, Passages } from "./passages.js";
@@ -63,6 +64,7 @@ export class Surface {
     this.handle = new Handle(this);
     this.showTitle(title);
     this.listen();
+    followKeyboard(this);
     this.view.dispatch({ selection: { anchor: firstTextPlace(state) } });
   }
 
@@ -92,6 +94,9 @@ export class Surface {
     document.addEventListener("wiki:figures", measure, { signal });
     document.addEventListener("wiki:text", measure, { signal });
     document.addEventListener("wiki:mentions", () => view.dispatch({}), { signal });
+    document.addEventListener("wiki:replaced", (event) => {
+      view.state.facet(rendering).figures.showReplaced(text, /** @type {CustomEvent} */ (event).detail);
+    }, { signal });
     text.addEventListener("load", measure, true);
     text.addEventListener("mousedown", (event) => this.clickBelow(event), true);
     text.addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
@@ -177,6 +182,7 @@ export class Surface {
   /** @param {Pick<Offer, "does">} offer */
   perform({ does }) {
     if (does === "link") editLink(this.view, () => this.focus());
+    else if (does === "embed") embedPage(this.view, () => this.focus());
     else if (does === "file") this.options.chooseFile();
     else if (does === "drawing") this.options.draw();
     else if (does === "emoji") this.completion.offerEmoji();

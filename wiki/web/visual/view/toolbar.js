@@ -2,7 +2,7 @@
 import { selectionIn } from "../edit/excerpt.js";
 import { formatsAt, toggleFormat } from "../edit/format.js";
 import { redo, undo } from "../edit/history.js";
-import { reshaping, structureAt, toggleList, toggleQuote } from "../edit/structure.js";
+import { reshaping, shiftItems, structureAt, toggleList, toggleQuote } from "../edit/structure.js";
 import * as choices from "./choices.js";
 import { element, icon, isMac } from "./dom.js";
 
@@ -36,6 +36,15 @@ export const groups = [
   [{ label: tr("Insert a picture or file"), icon: "image", does: "file" }],
 ];
 
+/**
+ * A keyboard on a screen has no Tab key.
+ * @type {Tool[]}
+ */
+const shifting = [
+  { label: tr("Outdent"), icon: "outdent", does: shiftItems(false) },
+  { label: tr("Indent"), icon: "indent", does: shiftItems(true) },
+];
+
 export class Toolbar {
   /**
    * @param {Surface} surface
@@ -50,15 +59,23 @@ export class Toolbar {
     const separator = () => element("span", { className: "sep" });
     this.style = this.menuButton(tr("Text"), () => choices.styles);
     this.style.classList.add("v-style");
-    this.forBlocks = lists;
+    const shifts = shifting.map((tool) => this.toolButton(tool));
+    this.forBlocks = [...lists, ...shifts];
     this.forTables = [this.menuButton(tr("Row"), () => choices.rows), this.menuButton(tr("Column"), () => choices.columns), this.menuButton(tr("Table"), () => choices.wholeTable)];
     const insert = this.menuButton(tr("Insert"), () => this.style.disabled ? choices.inCell : choices.blocks);
     const back = this.button({ ariaLabel: tr("Undo"), title: `${tr("Undo")} (${mod} Z)` }, () => undo(surface.view), icon(icons, "undo"));
     const forth = this.button({ ariaLabel: tr("Redo"), title: `${tr("Redo")} (${mod} Y)`, className: "btn v-redo" }, () => redo(surface.view), icon(icons, "undo"));
     const find = this.button({ ariaLabel: tr("Find and replace"), title: `${tr("Find and replace")} (${mod} F)` }, () => surface.find.open(), icon(icons, "search"));
     const help = element("a", { className: "end", href: "/-/help/editor", target: "_blank", rel: "noopener", tabIndex: -1 }, tr("Help"));
-    this.dom = element("div", { className: "tools", role: "toolbar", ariaLabel: tr("Formatting") },
-      this.style, separator(), ...formats, separator(), ...lists, ...this.forTables, ...files, insert, separator(), back, forth, find, help);
+    this.dom = element("div", { className: "tools", role: "toolbar", ariaLabel: tr("Formatting") });
+    if (matchMedia("(pointer: coarse)").matches) { // a phone shows about nine buttons, so the rare ones come last
+      const [bold, italic, ...rareFormats] = formats, [bullets, numbers, tasks, ...rareBlocks] = lists;
+      this.dom.append(this.style, bold, italic, bullets, numbers, tasks, ...shifts, ...this.forTables, ...files, insert, back, forth);
+      this.dom.append(separator(), ...rareFormats, ...rareBlocks, find, help);
+    } else {
+      this.dom.append(this.style, separator(), ...formats, separator(), ...lists, ...this.forTables, ...files, insert);
+      this.dom.append(separator(), back, forth, find, help);
+    }
     this.dom.addEventListener("keydown", (event) => this.moveFocus(event));
     formats[0].tabIndex = 0;
   }

@@ -114,6 +114,9 @@ func (a app) filePut() *cobra.Command {
 			if hasPosition {
 				a.PrintWarnings([]string{s.Path + " has a GPS position, which its history keeps. To upload a JPEG, PNG or WebP without it, add --remove-gps"})
 			}
+			if geotag.IsVideo(s.Path) {
+				a.PrintWarnings([]string{s.Path + " was not checked for a GPS position. A video keeps any that it has; look with a program such as ExifTool"})
+			}
 			a.warnOfRedirects(s.Path, s.Redirects)
 			return a.Print(raw, "saved %s %s, %s\n", s.Path, cli.ShortHash(&s.Commit), words.Count(s.Size, "byte"))
 		},
