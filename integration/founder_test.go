@@ -62,7 +62,7 @@ func TestFounderIsStolen(t *testing.T) {
 	server.WantRefusal("would be banned too: office.*add --yes", "network", "ban", "laptop", "--with-admitted")
 	server.AwaitCommand("^banned laptop", "network", "ban", "laptop") // it asks nothing once the server's copy is complete
 	printed := server.MustOperate("network", "ban", "laptop")
-	for _, absent := range []string{"bob", "secret", "second factor", "service", "--with-admitted", "warning"} {
+	for _, absent := range []string{"bob", "- the shared secret", "second factor", "service", "--with-admitted", "warning"} {
 		if strings.Contains(printed, absent) {
 			t.Errorf("the ban speaks of %q:\n%s", absent, printed)
 		}
@@ -188,7 +188,7 @@ func TestBanAsksForSecretsOfOthers(t *testing.T) {
 	office.Start().AwaitReady()
 	harness.AwaitEqual(t, server, laptop, office)
 	laptop.Stop()
-	harness.WantText(t, office.MustOperate("network", "ban", "laptop", "--yes"), "the shared secret of any other node")
+	harness.WantText(t, office.MustOperate("network", "ban", "laptop", "--yes"), "takes no shared secret, and cannot see whether others do")
 	server.AwaitFinding("note +bans: this node still takes the shared secret")
 }
 

@@ -44,8 +44,10 @@ type Banned struct {
 	// Readmitted are members again, because a node that is now banned had banned them.
 	Readmitted []NamedNode `json:"readmitted,omitempty"`
 	Renew      []Renewal   `json:"renew,omitempty"`
-	DryRun     bool        `json:"dry_run,omitempty"`
-	Warning    string      `json:"warning,omitempty"`
+	// SecretUnknown says that this node takes no shared secret, and cannot tell whether the other nodes do.
+	SecretUnknown bool   `json:"secret_unknown,omitempty"`
+	DryRun        bool   `json:"dry_run,omitempty"`
+	Warning       string `json:"warning,omitempty"`
 }
 
 // NamedNode is a node with a name for people.

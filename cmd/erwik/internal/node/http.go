@@ -20,6 +20,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/node/remotesave"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
+	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/words"
@@ -65,7 +66,8 @@ func (n *Node) operatorRoutes() []route.Route {
 		AdmittedName:        func(id storage.NodeID) string { return carry.AdmittedName(n.store, id) },
 		MissingFilesWarning: n.missingFilesWarning,
 		Capabilities:        n.capabilities, Renewals: n.renewals, ListedName: uniqueNames{n.member}.NameOf, DescribedName: n.describedName,
-		Restrictions: n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
+		IsSecretUnknown: func(e banning.Exposure) bool { return n.bans().IsSecretUnknown(e) },
+		Restrictions:    n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
 	}
 	return operated.Routes()
 }

@@ -80,7 +80,11 @@ func (b *banCall) run() error {
 		fmt.Fprintf(b.Stderr, "warning: %s: %s\n", strings.Join(b.Args, ", "), strings.TrimSpace(warning))
 	}
 	banned := "banned " + strings.Join(b.names, ", ") + "\n"
-	return b.Print(b.raw, "%s", banned+b.admittedText()+readmittedText(b.response.Readmitted)+renewalText(b.response.Renew))
+	text := banned + b.admittedText() + readmittedText(b.response.Readmitted) + renewalText(b.response.Renew)
+	if b.response.SecretUnknown {
+		text += "This node takes no shared secret, and cannot see whether others do. Ask at each:  erwik doctor --data DIR\n"
+	}
+	return b.Print(b.raw, "%s", text)
 }
 
 func (b *banCall) send(request api.BanRequest) (err error) {

@@ -158,12 +158,14 @@ func (b Bans) secretFindings() []api.Finding {
 	return []api.Finding{advise(api.LevelNote, "bans", text, "make a new one with  erwik token secret,  and restart every node with that")}
 }
 
-// Renewals has the shared secret, if the banned nodes can know it. A node that takes none cannot tell whether others do.
-func (b Bans) Renewals(e banning.Exposure) []api.Renewal {
+// IsSecretUnknown reports whether other nodes may take a shared secret although this one takes none. No node tells.
+func (b Bans) IsSecretUnknown(e banning.Exposure) bool {
 	isOther := func(id storage.NodeID) bool { return id != b.Store.Node() && !slices.Contains(e.Nodes, id) }
-	if b.Secret == "" && slices.ContainsFunc(b.Members(), isOther) {
-		return []api.Renewal{{What: "the shared secret of any other node that takes one, which this node cannot see. Ask at each", Command: "erwik doctor --data DIR"}}
-	}
+	return b.Secret == "" && slices.ContainsFunc(b.Members(), isOther)
+}
+
+// Renewals has the shared secret, if the banned nodes can know it.
+func (b Bans) Renewals(e banning.Exposure) []api.Renewal {
 	if !slices.ContainsFunc(b.knowSecret(), func(id storage.NodeID) bool { return slices.Contains(e.Nodes, id) }) {
 		return nil
 	}

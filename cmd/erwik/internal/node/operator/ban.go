@@ -51,7 +51,9 @@ func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, e
 	}
 	// Without a mark, a ban that was to fall may have stayed.
 	response.Readmitted = slices.DeleteFunc(response.Readmitted, func(r api.NamedNode) bool { return !n.Store.IsMember(r.Node) })
-	if response.Renew, err = n.Renewals(b.exposure()); err != nil {
+	exposure := b.exposure()
+	response.SecretUnknown = n.IsSecretUnknown(exposure)
+	if response.Renew, err = n.Renewals(exposure); err != nil {
 		b.warn("what has to be renewed cannot be listed; repeat this command: " + err.Error())
 	}
 	err = b.warnOfEffects(ctx, response.Readmitted)

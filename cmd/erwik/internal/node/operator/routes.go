@@ -30,6 +30,8 @@ type Node struct {
 
 	// Renewals lists what the thief of some nodes could use despite their ban.
 	Renewals func(banning.Exposure) ([]api.Renewal, error)
+	// IsSecretUnknown reports whether this node cannot tell if that thief has a shared secret which others take.
+	IsSecretUnknown func(banning.Exposure) bool
 	// ListedName returns the name that commands take. DescribedName also names a node that is in no list.
 	ListedName, DescribedName func(storage.NodeID) string
 
