@@ -23,7 +23,7 @@ func (s *Service) DiffSince(ctx context.Context, name Name, first, last storage.
 	if err != nil {
 		return nil, err
 	}
-	if first != last && p.Live && !p.Conflict {
+	if first != last && p.Live && !p.Conflict || p.Live && s.isFormerNameGivenUp(name, last) {
 		last = storage.Hash{}
 	}
 	before, err := s.lastAnnouncedBefore(first)
@@ -42,6 +42,12 @@ func (s *Service) DiffSince(ctx context.Context, name Name, first, last storage.
 	}
 	d.From, d.Before = nil, nil
 	return d, nil
+}
+
+// isFormerNameGivenUp reports whether h is the deletion that a rename has left under another name. It has no text to compare.
+func (s *Service) isFormerNameGivenUp(name Name, h storage.Hash) bool {
+	c, err := s.store.Commit(h)
+	return err == nil && c.Kind == storage.KindDelete && c.Path != name.Path()
 }
 
 // lastAnnouncedBefore returns the commit on which h was made, under whatever name. It steps over erased commits, and

@@ -16,16 +16,15 @@ const maxBetween = 1000
 // Between returns the edits that a difference spans, the latest first, at most maxBetween.
 // They are the ancestors of its newer text that its older one lacks.
 func (s *Service) Between(d *Difference) ([]*storage.Commit, error) {
-	if d.From != nil && len(d.heads) > 0 {
+	if d.From == nil {
+		return s.acrossNames(d)
+	}
+	if len(d.heads) > 0 {
 		if newer, err := s.store.Commit(d.heads[0]); err == nil && newer.Path != d.From.Path {
 			return s.acrossNames(d)
 		}
 	}
-	var older []storage.Hash
-	if d.From != nil {
-		older = []storage.Hash{d.From.Hash}
-	}
-	between, err := ancestry.Between(s.byName.store, d.heads, older, maxBetween)
+	between, err := ancestry.Between(s.byName.store, d.heads, []storage.Hash{d.From.Hash}, maxBetween)
 	if err != nil || s.byName == s {
 		return between, err
 	}
@@ -43,9 +42,13 @@ func (s *Service) Between(d *Difference) ([]*storage.Commit, error) {
 	return shown, nil
 }
 
-// acrossNames is Between for revisions under different names, whose generations cannot be compared.
+// acrossNames is Between for revisions under different names, whose generations cannot be compared. Without an older
+// text, it ends at the page's beginning, and so leaves out an earlier page of the same name.
 func (s *Service) acrossNames(d *Difference) (edits []*storage.Commit, err error) {
-	seen := map[storage.Hash]bool{d.From.Hash: true}
+	seen := map[storage.Hash]bool{}
+	if d.From != nil {
+		seen[d.From.Hash] = true
+	}
 	for queue := slices.Clone(d.heads); len(queue) > 0 && len(edits) < maxBetween; queue = queue[1:] {
 		c, err := s.store.Commit(queue[0])
 		if errors.Is(err, storage.ErrNotFound) || seen[queue[0]] { // its name may be hidden
@@ -55,7 +58,7 @@ func (s *Service) acrossNames(d *Difference) (edits []*storage.Commit, err error
 			return nil, err
 		}
 		seen[c.Hash] = true
-		if c.Path == d.From.Path && c.Generation < d.From.Generation {
+		if d.From != nil && c.Path == d.From.Path && c.Generation < d.From.Generation {
 			continue
 		}
 		before, err := s.caches().lineage.Predecessors(c)

@@ -125,8 +125,12 @@ func (l *Lists) newest(by route.Principal, i interest, all []api.Activity) (kept
 		if len(kept) == inboxLength {
 			break
 		}
+		madeUnder := a.Page
 		if a.Page, err = l.concerning(i, a, by.CanRead); err != nil {
 			return nil, err
+		}
+		if a.Kind == api.PageDeleted && a.Page != madeUnder { // it has only left a watched folder
+			a.Kind = api.PageChanged
 		}
 		if a.Page == "" || a.Quiet || isChange(a) && changed[a.Page] {
 			continue

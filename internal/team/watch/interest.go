@@ -135,7 +135,7 @@ func (i interest) mayConcern(a api.Activity) bool {
 }
 
 // concerning returns the name under which an activity concerns a user, or "". A change comes under the present name
-// of its page. If the page has left a watched folder, or is out of sight, it keeps the name that it was made under.
+// of its page, unless that has left the watched folders: see [interest.departed].
 func (l *Lists) concerning(i interest, a api.Activity, canRead func(name string) bool) (string, error) {
 	if !i.mayConcern(a) {
 		return "", nil
@@ -163,12 +163,36 @@ func (l *Lists) concerning(i interest, a api.Activity, canRead func(name string)
 		}
 		return name, nil
 	}
-	for folder := range route.Folders(a.Page) {
-		if folder != a.Page && watched(i.since, folder, a) {
-			return a.Page, nil
+	return i.departed(a, place, canRead), nil
+}
+
+// departed is [Lists.concerning] for a change whose page has left the watched folders since. Its changes there follow it,
+// and so does the deletion of its last name there. If the page is out of sight, that deletion stands for them all.
+func (i interest) departed(a api.Activity, place pageref.Place, canRead func(name string) bool) string {
+	if !i.watchesFolderOf(a.Page, a) {
+		return ""
+	}
+	wasRenamedWithin := slices.ContainsFunc(place.Via, func(later string) bool {
+		return later != a.Page && i.watchesFolderOf(later, a) && canRead(later)
+	})
+	present := slices.IndexFunc(place.Names, canRead)
+	switch {
+	case wasRenamedWithin && (present < 0 || a.Kind == api.PageDeleted):
+		return ""
+	case present < 0:
+		return a.Page
+	}
+	return place.Names[present]
+}
+
+// watchesFolderOf is [watched] for the folders above a name only.
+func (i interest) watchesFolderOf(name string, a api.Activity) bool {
+	for folder := range route.Folders(name) {
+		if folder != name && watched(i.since, folder, a) {
+			return true
 		}
 	}
-	return "", nil
+	return false
 }
 
 // Distribute returns the activities that concern each user, by ID. They keep the names that they were made under.

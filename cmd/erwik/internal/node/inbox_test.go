@@ -102,3 +102,46 @@ func TestInboxComparesNoClosedRevision(t *testing.T) {
 	eve.wantNews("hana changed Notes", "+two")
 	eve.lacks("/Notes?diff=&since="+closed, oldWord)
 }
+
+func TestInboxKeepsTheChangesOfAPageThatLeaves(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, Config{})
+	eve := o.operator.addUser("eve", api.RoleEditor)
+	o.hana.create("Rules/Stay", "x")
+	eve.want(204, "PUT", "watches?page=Rules", "")
+	for _, name := range []string{"Rules/Leave", "Rules/Pay", "Rules/Forms"} {
+		o.hana.create(name+"-draft", "38\n")
+		o.hana.move(name+"-draft", name)
+	}
+	eve.readInbox()
+
+	o.hana.overwrite("Rules/Leave", "35\n")
+	o.hana.move("Rules/Leave", "Archive/Leave")
+	eve.wantNews("hana changed Archive/Leave", "-38", "+35")
+	o.hana.move("Rules/Pay", "HR/Pay")
+	o.hana.move("Rules/Forms", "Archive/Forms")
+	eve.wantNews("hana changed Archive/Forms")
+	var unread []string
+	for _, item := range decoded[api.List[api.InboxItem]](t, eve.want(200, "GET", "inbox", "")).Items {
+		if !item.Read {
+			unread = append(unread, item.Kind+" "+item.Page)
+		}
+	}
+	want := []string{api.PageChanged + " Archive/Forms", api.PageDeleted + " Rules/Pay", api.PageChanged + " Archive/Leave"}
+	if !slices.Equal(unread, want) {
+		t.Errorf("got %q, want %q", unread, want)
+	}
+}
+
+func TestInboxCreditsNoEarlierPageOfAName(t *testing.T) {
+	t.Parallel()
+	operator, ann, bob := annAndBob(t)
+	eve := operator.addUser("eve", api.RoleEditor)
+	eve.want(204, "PUT", "watches?page=/", "")
+	ann.create("Leave", "old\n")
+	ann.move("Leave", "Holiday")
+	eve.readInbox()
+	bob.want(201, "PUT", "pages/Leave", `{"text": "new", "base": ["current"]}`)
+	item := decoded[api.List[api.InboxItem]](t, eve.want(200, "GET", "inbox", "")).Items[0]
+	eve.want(200, "GET", item.Path(), "", "What bob changed in Leave")
+}
