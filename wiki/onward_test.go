@@ -50,6 +50,7 @@ func TestSectionIsPrintedInOrder(t *testing.T) {
 	if !inOrder.MatchString(body) || strings.Contains(body, "omega") || strings.Contains(body, "only the first") {
 		t.Errorf("the section reads:\n%s", body)
 	}
+	wantBody(t, w.get("/Book?print"), `href="/Book/B#fn:1"`)
 	wantStatus(t, w.get("/Missing?print"), 404)
 }
 

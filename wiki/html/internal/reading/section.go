@@ -2,6 +2,7 @@ package reading
 
 import (
 	"fmt"
+	"html"
 	"html/template"
 	"net/http"
 	"strings"
@@ -67,11 +68,13 @@ func (h *Handler) sectionPage(r *http.Request, p *page.Page) (screens.SectionPag
 	if err != nil {
 		return screens.SectionPage{}, err
 	}
+	address := server.PageURL(p.Name)
+	linked := strings.ReplaceAll(string(body), ` href="#`, ` href="`+html.EscapeString(address)+"#") // a part has no ids
 	title, heading := headingOf(doc, page.Name(h.wiki.Catalog.StandsFor(p.Name)).Title())
 	return screens.SectionPage{
-		Link:     web.Link{URL: server.PageURL(p.Name), Text: title},
+		Link:     web.Link{URL: address, Text: title},
 		Heading:  heading,
-		Body:     template.HTML(body),
+		Body:     template.HTML(linked),
 		Lang:     property.Language(p.Text),
 		Conflict: p.Conflict,
 	}, nil
