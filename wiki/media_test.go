@@ -32,7 +32,7 @@ func TestPageFollowsItsFiles(t *testing.T) {
 		wantBody(t, w.get("/Trip"), texts...)
 		wantBody(t, w.get("/All"), texts...)
 	}
-	want(`width="900" height="60"`, ">Claim.txt</a> <small>TXT file · 4 bytes<")
+	want(`width="900" height="60"`, ">Claim.txt</a> <small>TXT file · 4 bytes <")
 	w.putFile("Trip/a.jpg", heavyPhoto(900, 70), http.StatusOK, "?base=current")
 	want(`width="900" height="70"`)
 	w.putFile("Trip/Claim.txt", "a form", http.StatusOK, "?base=current")

@@ -98,7 +98,7 @@ func TestBrowserOffersToReplaceAFile(t *testing.T) {
 		harness.NoError(t, err)
 		b.answerAboutFile("Replace")
 		b.answerAboutFile("Replace") // the first answer was about another version
-		n.AwaitFile("Plan/a.txt", []byte("second"))
+		n.AwaitBody("/-/files/Plan/a.txt", "second")
 
 		b.dropFile("a.txt", "text/plain", `"beside it"`)
 		b.answerAboutFile("Keep both")
@@ -110,6 +110,28 @@ func TestBrowserOffersToReplaceAFile(t *testing.T) {
 		}
 		n.AwaitFile("Plan/a.txt", []byte("second"))
 	})
+}
+
+func TestBrowserOffersToReplaceAnImportedFile(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
+	n.PutFile("Notes/files/a b.txt", []byte("first"))
+	n.MustPut("Notes/Plan", "![[Notes/files/a b.txt]]\n")
+	b.editor(n, "Notes/Plan")
+	b.dropFile("a b.txt", "text/plain", `"second"`)
+	b.awaitText("Notes/files/a b.txt exists already.")
+	b.answerAboutFile("Replace")
+	n.AwaitBody("/-/files/Notes/files/a%20b.txt", "second")
+
+	b.dropFile("a b.txt", "text/plain", `"of this page"`)
+	b.answerAboutFile("Keep both")
+	n.AwaitBody("/-/files/Notes/Plan/a%20b.txt", "of this page")
+	b.click(saveButton)
+	b.await(pageSaved)
+	if text := n.RawText("Notes/Plan"); strings.Count(text, "a b.txt]]") != 2 {
+		t.Errorf("got %q, want each file once", text)
+	}
+	n.AwaitBody("/-/files/Notes/files/a%20b.txt", "second")
 }
 
 func TestBrowserShowsAReplacedPicture(t *testing.T) {
@@ -142,5 +164,5 @@ func TestBrowserEmbedsWithThePicker(t *testing.T) {
 	b.keys("After")
 	b.click(saveButton)
 	b.await(pageSaved)
-	wantPageText(n, "Plan", "Before\n\n![[Hours]]\n\nAfter\n")
+	wantPageText(n, "Plan", "Before\n\n![[Shop/Hours]]\n\nAfter\n")
 }

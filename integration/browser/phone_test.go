@@ -125,10 +125,11 @@ func TestBrowserToolbarRestsOnKeyboard(t *testing.T) {
 func TestBrowserMenuButtonCountsUnread(t *testing.T) {
 	t.Parallel()
 	const count = `document.querySelector(".top [popovertarget='ui:menu'] .badge")`
-	n, b := harness.NewNode(t, "e1").Start().AwaitReady(), newPhone(t, 390)
+	n, b := harness.NewNode(t, "e1").Start().AwaitReady(), newDefaultBrowser(t)
 	n.MustPut("Plan", "Words")
 	bob := map[string]string{"Authorization": "Bearer " + n.AddUser("bob", "admin"), "Content-Type": "application/json"}
 	b.signUp(n, "ann")
+	b.do(chromedp.EmulateViewport(390, 740, chromedp.EmulateTouch))
 	b.visit(n, "/Plan", "Words")
 	b.await(`document.querySelector("[data-watch] button") && !` + count + `.checkVisibility()`)
 	_, _, err := n.Do("POST", "/-/api/v1/comments/Plan", bob, strings.NewReader(`{"text": "Look, @ann"}`))

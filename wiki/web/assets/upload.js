@@ -1,10 +1,10 @@
 // Files that people drop on a text, paste or choose. They are uploaded below the name of the
 // page, so that its rule covers them, and the text names them.
 /* global askForName, button, checkUpload, drawings, editedPage, element, fieldOf, isLongUpload, namingOf, pagePath, partOf, reasonOf, say */
-/* global sendChange, sendLong, showBar, showError, whyFailed */
+/* global post, sendChange, sendLong, showBar, showError, whyFailed */
 "use strict";
 
-/** @typedef {{path: string, link: string, commit: string, replaces: boolean}} Uploaded */
+/** @typedef {{path: string, link: string, commit: string, replaces: boolean, isShown: boolean}} Uploaded */
 
 /**
  * @typedef {object} Uploads
@@ -23,7 +23,7 @@
  * @returns {Uploads}
  */
 function acceptFiles(form, editor, mark, fail) {
-  const mostTries = 6;
+  const mostTries = 6, patience = 10000;
   const hasTransfers = typeof sendLong === "function"; // the offline editor, which every reader fetches, does without
   /** @type {Promise<unknown>} */
   let last = Promise.resolve();
@@ -68,8 +68,25 @@ function acceptFiles(form, editor, mark, fail) {
 
   /** @param {string} path */
   function askToReplace(path) {
-    const words = tr("%s exists already. If you replace it, readers get the new version at once. Its history keeps the old one.", path);
+    const words = tr("%s exists already. If you replace it, all who may read that file get the new version at once, on every page that shows it. Its history keeps the old one.", path);
     return ask(words, [["replace", tr("Replace")], ["both", tr("Keep both")]]);
+  }
+
+  /**
+   * shownElsewhere resolves to the one file of a name that the text shows, if that is not below the page. Imported pages have such files.
+   * @param {string} name
+   */
+  async function shownElsewhere(name) {
+    const text = editor.text(), files = "/-/files/";
+    if (![name, encodeURI(name)].some((spelling) => text.includes(spelling))) return "";
+    const { body } = await post("preview", { path: editedPage(), text }, AbortSignal.timeout(patience));
+    const preview = new DOMParser().parseFromString(body?.html ?? "", "text/html"), paths = new Set();
+    for (const shown of preview.querySelectorAll(`img[src^="${files}"], .attached > [href^="${files}"]`)) {
+      const [address] = (shown.getAttribute("src") ?? shown.getAttribute("href") ?? "").split(/[?#]/);
+      const path = decodeURIComponent(address.slice(files.length));
+      if (path.split("/").at(-1) === name) paths.add(path);
+    }
+    return paths.size === 1 && !paths.has(form.dataset.uploads + name) ? String([...paths][0]) : "";
   }
 
   /** warnOfVideo does not wait for the node's warning: the writer can still cancel, and may have saved and left by then. @param {File} file */
@@ -93,19 +110,23 @@ function acceptFiles(form, editor, mark, fail) {
    */
   async function upload(file, isPasted) {
     const [name, ending] = nameOf(file, isPasted);
-    let gps = "ask", base = "", tries = 1;
+    const shown = isPasted ? "" : await shownElsewhere(name + ending);
+    const aboutShown = shown ? await askToReplace(shown) : "both";
+    if (!aboutShown) return null;
+    let gps = "ask", base = aboutShown === "replace" ? "current" : "", tries = 1;
     for (;;) {
       const folder = await presentFolder();
       if (folder === "" && namingOf(form)) return refuse(file, tr("the page needs a title of its own first."));
       if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
       if (file.type.startsWith("video/")) warnOfVideo(file);
       const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
-      const path = folder + name + suffix + ending, query = new URLSearchParams({ author: fieldOf(form, "author").value, gps, base, follow: "true" });
+      const isShown = base === "current", path = isShown ? shown : folder + name + suffix + ending;
+      const query = new URLSearchParams({ author: fieldOf(form, "author").value, gps, base, follow: "true" });
       say(form, tr("Uploading %s …", path));
       const { response, isCancelled } = await put(file, path, query);
       if (isCancelled) return cancelled(file);
       const about = await response?.json().catch(() => null);
-      if (response?.status === 409 && tries < mostTries) {
+      if (response?.status === 409 && tries < mostTries && !isShown) {
         const choice = tries === 1 && !isPasted && about?.heads ? await askToReplace(path) : "both";
         if (!choice) return null;
         base = choice === "replace" ? about.heads.join() : "";
@@ -115,7 +136,7 @@ function acceptFiles(form, editor, mark, fail) {
         if (!gps) return null;
       } else if (response?.ok && about) {
         sayUploaded(about, response.headers.get("Erwik-Warning"));
-        return { ...about, replaces: base !== "" };
+        return { ...about, replaces: base !== "", isShown };
       } else {
         return refuse(file, whyFailed(response?.ok ? null : response, hasTransfers ? reasonOf(about) : about?.detail));
       }
@@ -191,7 +212,7 @@ function acceptFiles(form, editor, mark, fail) {
         const uploaded = await upload(file, isPasted);
         if (!uploaded) return;
         if (uploaded.replaces) document.dispatchEvent(new CustomEvent("wiki:replaced", { detail: uploaded }));
-        if (uploaded.replaces && isNamed(uploaded)) return;
+        if (uploaded.isShown || uploaded.replaces && isNamed(uploaded)) return;
         place.put(space + "![[" + uploaded.link + "]]");
         space = editor.isVisual() ? " " : "";
       });

@@ -6,6 +6,8 @@ import { EditorView } from "@codemirror/view";
 
 /** Less than so many pixels are a bar of the browser, and no keyboard. */
 const lowestKeyboard = 120;
+/** So many pixels stay between the cursor and the toolbar, which leaves its whole line in sight. */
+const cursorMargin = 16;
 
 /** Returns the edges of the part of the window that the writer sees. */
 export function seenPart() {
@@ -32,7 +34,8 @@ export function followKeyboard(surface) {
 
   function showCursor() {
     const { active } = surface;
-    if (isKeyboardOpen() && active.hasFocus) active.dispatch({ effects: EditorView.scrollIntoView(active.state.selection.main.head) });
+    if (!isKeyboardOpen() || !active.hasFocus) return;
+    active.dispatch({ effects: EditorView.scrollIntoView(active.state.selection.main.head, { yMargin: cursorMargin }) });
   }
 
   visualViewport?.addEventListener("scroll", fit, { signal });

@@ -2,7 +2,7 @@
 import { Compartment, EditorState, Transaction } from "@codemirror/state";
 import { EditorView } from "@codemirror/view";
 import { notice } from "../edit/excerpt.js";
-import { editing } from "../edit/guard.js";
+import { editing, settleComposition } from "../edit/guard.js";
 import { history } from "../edit/history.js";
 import { blocksAtCursor, firstTextPlace, leaveBlock } from "../edit/motion.js";
 import { CellEditor } from "./cell.js";
@@ -177,6 +177,17 @@ export class Surface {
 
   focus() {
     this.active.focus();
+  }
+
+  /**
+   * Ends the word that an input method is composing, as a phone's keyboard does for every word. Otherwise it would go on to
+   * replace that word after a button has moved it. Only a loss of the focus makes a browser end it.
+   */
+  finishComposition() {
+    if (!this.active.compositionStarted) return;
+    this.active.contentDOM.blur();
+    this.focus();
+    run(this.view, settleComposition);
   }
 
   /** @param {Pick<Offer, "does">} offer */

@@ -89,6 +89,7 @@ export class Toolbar {
     const button = element("button", { type: "button", className: "btn", tabIndex: -1, ...properties }, ...children);
     button.addEventListener("mousedown", (event) => event.preventDefault());
     button.addEventListener("click", () => {
+      this.surface.finishComposition();
       this.surface.focus();
       press(button);
     });
