@@ -158,7 +158,7 @@ func TestBrowserEmbedsWithThePicker(t *testing.T) {
 	b.await(`document.activeElement.matches(".v-dialog input")`)
 	b.inspectWithAxe("embed")
 	b.keys("open")
-	b.await(`document.querySelector(".v-dialog [aria-selected=true]")?.textContent.includes("Opening times")`)
+	b.await(`document.querySelector(".v-dialog .v-menu:not([hidden]) [aria-selected=true]")?.textContent.includes("Opening times")`)
 	b.keys("\r")
 	b.await(`document.querySelector(".v-figure .embed")?.textContent.includes("From nine on.")`)
 	b.keys("After")
