@@ -228,6 +228,9 @@ type stretch struct {
 
 func (s stretch) found() bool { return s.parts != 0 }
 
+// usualSnippet is enough bytes for most snippets, so that their buffer does not grow in steps.
+const usualSnippet = 512
+
 // snippet returns the best stretch of a text.
 func (m marker) snippet(text string) (best stretch) {
 	start, found := m.bestStart(text)
@@ -236,6 +239,7 @@ func (m marker) snippet(text string) (best stretch) {
 		start, _ = m.bestStart(text)
 	}
 	var b strings.Builder
+	b.Grow(usualSnippet)
 	if text = text[start:]; start > 0 {
 		b.WriteString("… ")
 	}
