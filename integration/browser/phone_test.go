@@ -15,6 +15,9 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
+// cursorInList holds once the editor has read a tap into a list, which is later than the browser moves its selection.
+const cursorInList = `document.querySelector(".v-editor [aria-label=List]").ariaPressed === "true"`
+
 // newPhone returns a browser with a narrow touch screen, which has never chosen an editor.
 func newPhone(t *testing.T, width int64) *browser {
 	b := newDefaultBrowser(t)
@@ -80,6 +83,7 @@ func TestBrowserWritesOnPhone(t *testing.T) {
 	b.visit(n, "/List?edit", "fruit")
 	b.await(showsVisual)
 	b.tap(".v-item")
+	b.await(cursorInList)
 	b.keys("\r")
 	b.composeWord("pear")
 	b.tap("[aria-label=Indent]")
@@ -107,7 +111,7 @@ func TestBrowserToolbarRestsOnKeyboard(t *testing.T) {
 	b.visit(n, "/Long?edit", "last")
 	b.await(showsVisual)
 	b.tap(".v-item")
-	b.await(`getSelection().focusNode?.textContent === "last"`)
+	b.await(cursorInList)
 	for _, seen := range []struct{ top, height int }{{0, 400}, {200, 360}} { // iOS also pushes the page up
 		b.seeOnly(seen.top, seen.height)
 		b.await(fmt.Sprintf(`Math.round(`+box+`.bottom) === %d && `+box+`.top >= %d`, toolbar, seen.top+seen.height, saveButton, seen.top))
