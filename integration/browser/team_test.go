@@ -79,6 +79,7 @@ func TestBrowserFirstView(t *testing.T) {
 	t.Parallel()
 	n, b, bytes := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t), new(atomic.Int64)
 	n.MustPut("Hours", shop[0][1])
+	n.AwaitBody("/Hours", "Search 5 pages") // until its menu is complete, the page changes, and the worker would load it again
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: n.Address})
 	proxy.ErrorLog = log.New(io.Discard, "", 0)
 	proxy.ModifyResponse = func(r *http.Response) error {
