@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/internal/change/titling"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
@@ -96,7 +97,7 @@ func (h *Handler) askForTitle(w http.ResponseWriter, r *http.Request, n Naming, 
 // zoneOf returns the time zone for the dates in a template: the offset in minutes that the browser sends in ?zone= of
 // r, or else the node's local zone.
 func zoneOf(r *http.Request) *time.Location {
-	return layout.ParseZone(r.URL.Query().Get("zone"), time.Local)
+	return route.ParseZone(r.URL.Query().Get("zone"), time.Local)
 }
 
 // withLinksFrom rewrites the relative links in a template's Markdown, so that they keep their targets when the text is

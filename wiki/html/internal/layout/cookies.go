@@ -3,9 +3,9 @@ package layout
 import (
 	"net/http"
 	"net/url"
-	"strconv"
 	"time"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -48,26 +48,6 @@ func TypedName(r *http.Request) string {
 	return name
 }
 
-// zoneCookie names the cookie with the browser's offset from UTC in minutes. The script of each page sets the cookie.
-const zoneCookie = "erwik_zone"
-
 // ReaderZone returns the time zone that the browser reports in a cookie of r, or UTC if there is no valid one. Lists of
 // changes need the zone to begin each day at the reader's midnight.
-func ReaderZone(r *http.Request) *time.Location {
-	cookie, err := r.Cookie(zoneCookie)
-	if err != nil {
-		return time.UTC
-	}
-	return ParseZone(cookie.Value, time.UTC)
-}
-
-// ParseZone parses an offset from UTC in minutes, such as "60" for UTC+1, and returns that time zone. It returns the
-// given fallback if the offset is not an integer, or exceeds 14 hours either way.
-func ParseZone(east string, otherwise *time.Location) *time.Location {
-	const farthest = 14 * 60
-	minutes, err := strconv.Atoi(east)
-	if err != nil || minutes < -farthest || minutes > farthest {
-		return otherwise
-	}
-	return time.FixedZone("", minutes*60)
-}
+func ReaderZone(r *http.Request) *time.Location { return route.Zone(r, time.UTC) }
