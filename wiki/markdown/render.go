@@ -162,6 +162,8 @@ func newPolicy(ids string) *bluemonday.Policy {
 	p.AllowAttrs("aria-label").Matching(regexp.MustCompile(`^Done$`)).OnElements("input")
 	p.AllowAttrs("value").Matching(regexp.MustCompile(`^[0-9]{1,7}$`)).OnElements("input")
 	p.AllowAttrs("checked", "disabled").Matching(regexp.MustCompile(`^$`)).OnElements("input")
+	p.AllowAttrs("datetime").Matching(regexp.MustCompile(`^[0-9]{4}-[0-9]{2}-[0-9]{2}$`)).OnElements("time")
+	p.AllowAttrs("data-due").Matching(regexp.MustCompile(`^$`)).OnElements("time")
 	p.AllowAttrs("href").OnElements("a")
 	p.AllowAttrs("data-width").Matching(pixelWidth).OnElements("a")
 	p.AllowURLSchemes(linkSchemes...)

@@ -14,11 +14,12 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
-// tasks adds task items whose boxes name their place in the text.
+// tasks adds task items whose boxes name their place in the text, and their due dates.
 type tasks struct{}
 
 func (tasks) Extend(m goldmark.Markdown) {
 	m.Parser().AddOptions(parser.WithInlineParsers(util.Prioritized(taskParser{extension.NewTaskCheckBoxParser()}, 0)))
+	m.Parser().AddOptions(parser.WithASTTransformers(util.Prioritized(dueTransformer{}, 350)))
 	m.Renderer().AddOptions(renderer.WithNodeRenderers(util.Prioritized(tasks{}, 500)))
 }
 
@@ -36,6 +37,7 @@ func (p taskParser) Parse(parent ast.Node, block text.Reader, pc parser.Context)
 // RegisterFuncs implements renderer.NodeRenderer.
 func (t tasks) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 	r.Register(extast.KindTaskCheckBox, t.render)
+	r.Register(kindDueDate, renderDueDate)
 }
 
 func (tasks) render(w util.BufWriter, _ []byte, n ast.Node, entering bool) (ast.WalkStatus, error) {

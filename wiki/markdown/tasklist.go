@@ -19,6 +19,7 @@ type Task struct {
 	Done  bool
 	Text  string // without markup, on one line
 	Prose string // see [Outline.Prose]
+	Due   string // the earliest date behind a 📅 in its words, as 2027-01-15, or empty
 }
 
 // Tasks returns the tasks in the order of the text.
@@ -59,29 +60,30 @@ func (o *Outline) Tasks() (all []Task) {
 func (o *Outline) taskOf(box *extast.TaskCheckBox) Task {
 	var prose strings.Builder
 	struck := map[ast.Node]bool{}
-	o.findStruck(box.Parent(), struck)
+	findStruck(box.Parent(), o.source, struck)
 	o.writeProse(&prose, box.Parent(), struck)
 	words := strings.Fields(wordsOf(box.Parent(), o.source, nil, struck))
 	at, _ := box.AttributeString("task")
-	return Task{At: at.(int), Done: box.IsChecked, Text: strings.Join(words, " "), Prose: prose.String()}
+	due := earliestDue(box.Parent())
+	return Task{At: at.(int), Done: box.IsChecked, Text: strings.Join(words, " "), Prose: prose.String(), Due: due.String()}
 }
 
 // strikeTag matches the tags of HTML around struck words, and captures the slash of one that closes.
 var strikeTag = regexp.MustCompile(`(?i)^<(/?)(?:s|del|strike)[\s>]`)
 
 // findStruck notes which nodes below parent are struck through.
-func (o *Outline) findStruck(parent ast.Node, struck map[ast.Node]bool) {
+func findStruck(parent ast.Node, source []byte, struck map[ast.Node]bool) {
 	inTag := false
 	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
 		if raw, isHTML := n.(*ast.RawHTML); isHTML {
-			if tag := strikeTag.FindSubmatch(raw.Segments.Value(o.source)); tag != nil {
+			if tag := strikeTag.FindSubmatch(raw.Segments.Value(source)); tag != nil {
 				inTag = len(tag[1]) == 0
 			}
 		}
 		if inTag || n.Kind() == extast.KindStrikethrough {
 			struck[n] = true
 		} else {
-			o.findStruck(n, struck)
+			findStruck(n, source, struck)
 		}
 	}
 }

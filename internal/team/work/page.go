@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -20,6 +21,7 @@ type view struct {
 	By         route.Principal
 	For        string // empty for a user's own tasks
 	IsComplete bool
+	Today      calendar.Date
 	Tasks      api.List[Task]
 	Unread     []notification
 	Edited     []Edited
@@ -36,14 +38,18 @@ func (view) Address(name string) string { return route.PagePath(name) }
 // Folder tells pages with equal titles apart.
 func (view) Folder(name string) string { return name[:max(0, strings.LastIndexByte(name, '/'))] }
 
+// IsPast reports whether there is a date, as in ISO 8601, and it is overdue.
+func (v view) IsPast(due string) bool { return due != "" && due < v.Today.String() }
+
 func (o Overview) page(c route.Call) (page route.Page, err error) {
 	v := view{By: c.Principal(), For: nameIn(c.Query("for")), IsComplete: o.Wiki.AwaitIndex(c.Context())}
+	v.Today = route.Today(c.R)
 	typed := o.Wiki.TypedName(c.R)
 	if v.By.User == "" {
 		firstName, _, _ := strings.Cut(typed, " ") // a mention is one word
 		v.For = cmp.Or(v.For, firstName)
 	}
-	if v.Tasks, err = o.tasks(v.By, v.For, c.Query("cursor"), listLength); err != nil {
+	if v.Tasks, err = o.tasksByDue(v.By, Query{For: v.For, SkipsArchived: true}, c.Query("cursor"), listLength); err != nil {
 		return page, err
 	}
 	if v.Unread, err = o.unread(c); err != nil {

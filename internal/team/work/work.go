@@ -7,8 +7,6 @@ import (
 	"iter"
 	"net/http"
 	"net/url"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -31,6 +29,10 @@ type Task struct {
 	ID     string      `json:"id"`    // unique in the page
 	Commit format.Hash `json:"commit"`
 	Offset int         `json:"offset"` // of the box in the page's text, in bytes
+	// Due is the earliest date behind a 📅 in its words, as 2027-01-15.
+	Due string `json:"due,omitempty"`
+	// Archived says that the page is. Then the task reminds nobody.
+	Archived bool `json:"archived,omitempty"`
 }
 
 // Query asks for tasks.
@@ -39,6 +41,8 @@ type Query struct {
 	For string
 	// From leaves out the pages whose names sort before it.
 	From string
+	// SkipsArchived leaves out archived pages.
+	SkipsArchived bool
 }
 
 // Tick closes a task, or opens it again.
@@ -81,9 +85,12 @@ func (o Overview) Routes() []route.Route {
 	whose := route.String("for", "The name that the tasks mention. Default: the user and their groups.")
 	cursor := route.String("cursor", "The value next of the previous response.")
 	return []route.Route{{
-		Method: "GET", Path: route.V1 + "tasks", Summary: "Lists open tasks, by page.",
+		Method: "GET", Path: route.V1 + "tasks", Summary: "Lists open tasks, by page or by date.",
 		Permission: route.ReadSome, Limit: route.Costly, Handler: route.Returns(o.list),
-		Query: []route.Param{whose, cursor, route.Int("limit", "The most tasks in the response.")},
+		Query: []route.Param{
+			whose, cursor, route.Int("limit", "The most tasks in the response."),
+			route.String("order", "page, which is the default, or due: the earliest first, and those without a date last."),
+		},
 	}, {
 		Method: "GET", Path: pagePath, Summary: "Shows the caller's tasks, mentions and recent pages.",
 		Permission: route.ReadSome, Limit: route.Costly, Handler: route.HTML(o.page), Query: []route.Param{whose, cursor},
@@ -91,59 +98,6 @@ func (o Overview) Routes() []route.Route {
 		Method: "POST", Path: pagePath, Summary: "Ticks a task.",
 		Permission: route.EditSome, Handler: route.Handler{Serve: o.tick, Request: route.FormBody()},
 	}}
-}
-
-func (o Overview) list(c route.Call) (list api.List[Task], err error) {
-	limit := listLength
-	if text := c.Query("limit"); text != "" {
-		limit, err = strconv.Atoi(text)
-		if err != nil || limit < 1 {
-			return list, route.BadRequest("limit", "%.40q is not a number above 0", text)
-		}
-	}
-	if !o.Wiki.AwaitIndex(c.Context()) {
-		c.Warn("the node is still reading pages, so tasks may be missing")
-	}
-	c.NoStore()
-	return o.tasks(c.Principal(), nameIn(c.Query("for")), c.Query("cursor"), min(limit, maxList))
-}
-
-// nameIn returns a name without the "@" that people may type before it.
-func nameIn(text string) string { return strings.TrimPrefix(strings.TrimSpace(text), "@") }
-
-// tasks returns one part of the list. A cursor is the place of its first task, which ticks do not move.
-func (o Overview) tasks(by route.Principal, name, cursor string, limit int) (list api.List[Task], err error) {
-	first, err := parseCursor(cursor)
-	if err != nil {
-		return list, err
-	}
-	all, err := o.Wiki.Tasks(by, Query{For: name, From: first.Path})
-	if err != nil {
-		return list, err
-	}
-	var items []Task
-	for task := range all {
-		if task.Path == first.Path && task.Offset < first.Offset {
-			continue
-		}
-		if len(items) == limit {
-			return api.ListOf(items, strconv.Itoa(task.Offset)+":"+task.Path), nil
-		}
-		items = append(items, task)
-	}
-	return api.ListOf(items, ""), nil
-}
-
-func parseCursor(cursor string) (Task, error) {
-	if cursor == "" {
-		return Task{}, nil
-	}
-	digits, path, _ := strings.Cut(cursor, ":")
-	offset, err := strconv.Atoi(digits)
-	if err != nil || path == "" {
-		return Task{}, route.BadRequest("cursor", "%.40q is none that this list has given", cursor)
-	}
-	return Task{Path: path, Offset: offset}, nil
 }
 
 func (o Overview) tick(c route.Call) error {

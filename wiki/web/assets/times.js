@@ -18,6 +18,14 @@ function agoOf(at) {
   return words.format(Math.round(minutes / 1440), "day");
 }
 
+/** tellDate rewrites a day without a time, and marks it if an open task was due then. @param {HTMLTimeElement} time */
+function tellDate(time) {
+  const end = new Date(time.dateTime + "T23:59:59"), words = end.toLocaleDateString(localeOfPage(), { dateStyle: "medium" });
+  if (time.textContent !== words) time.textContent = words; // a selection stays
+  const isOpen = time.closest("li")?.querySelector("input")?.checked === false && !time.closest("[data-archived]");
+  if ("due" in time.dataset) time.dataset.due = isOpen && end < new Date() ? tr("Overdue") : "";
+}
+
 /**
  * tellTimes rewrites the elements time. Those with data-clock, data-moment or data-day keep that form.
  * @param {ParentNode} root
@@ -27,7 +35,8 @@ function tellTimes(root, forPaper) {
   const locale = localeOfPage();
   for (const time of root.querySelectorAll("time")) {
     const at = new Date(time.dateTime), isToday = at.toDateString() === new Date().toDateString() && !forPaper;
-    if (!time.dateTime) continue;
+    if (time.dateTime.length === 10) tellDate(time);
+    if (time.dateTime.length <= 10) continue;
     time.title = at.toLocaleString(locale, { dateStyle: "full", timeStyle: "short" });
     if ("clock" in time.dataset) time.textContent = at.toLocaleTimeString(locale, { timeStyle: "short" });
     else if ("day" in time.dataset) time.textContent = at.toLocaleDateString(locale, { dateStyle: "full" });
@@ -39,6 +48,7 @@ function tellTimes(root, forPaper) {
 // Lists of changes are divided into days by the node, which needs the reader's distance from UTC for that.
 document.cookie = "erwik_zone=" + -new Date().getTimezoneOffset() + "; path=/; max-age=31536000; samesite=lax";
 document.addEventListener("wiki:times", () => tellTimes(document));
+document.addEventListener("change", () => tellTimes(document)); // a task may be ticked
 addEventListener("beforeprint", () => tellTimes(document, true));
 addEventListener("afterprint", () => tellTimes(document));
 setInterval(() => tellTimes(document), 60000);

@@ -48,7 +48,7 @@ func (w workWiki) Tasks(by route.Principal, q work.Query) (_ iter.Seq[work.Task]
 			}
 			title := cmp.Or(w.wiki.Catalog.Heading(page.Name(p.Page)), page.Name(p.Page).Title())
 			for _, t := range p.Tasks {
-				task := work.Task{Path: p.Page, Title: title, Text: t.Text, ID: t.ID, Commit: p.Commit, Offset: t.At}
+				task := work.Task{Path: p.Page, Title: title, Text: t.Text, ID: t.ID, Commit: p.Commit, Offset: t.At, Due: t.Due}
 				if whom.IsIn(t.Prose) && !yield(task) {
 					return
 				}
