@@ -35,7 +35,17 @@ func (h *Handler) apiRoutes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: route.V1 + "pages", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists pages, the last changed first.",
 			Handler: responds(h.api(inAPI.ListPages), route.Of[api.List[api.PageItem]]()),
-			Query:   []route.Param{paramLimit, paramCursor, paramPrefix, route.String("tag", "Only pages with this tag."), route.String("order", "newest or name.")}},
+			Query: []route.Param{
+				paramLimit, paramCursor, paramPrefix, route.String("tag", "Only pages with this tag."), route.String("order", "newest or name."),
+				route.String("in", "Only pages below this folder. With in, where, show or sort, items have properties, and come by name."),
+				route.String("where", "A condition on a property, such as review < today; repeatable."),
+				route.String("show", "A property to return; repeatable. The default is all."),
+				route.String("sort", "The property to sort by, perhaps followed by desc."),
+			}},
+		{Method: "GET", Path: route.V1 + "properties", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists the properties that pages use, with their commonest values.",
+			Handler: route.Returns(h.listProperties), Query: []route.Param{route.String("in", "Only of pages below this folder.")}},
+		{Method: "POST", Path: route.V1 + "properties", Permission: route.EditSome, Summary: "Reads and changes the properties in a text, and saves nothing.",
+			Handler: route.JSON(h.changeProperties)},
 		{Method: "GET", Path: route.V1 + "pages/{path:(?s:.*)}", Permission: route.ReadSome, Summary: "Reads a page.",
 			Handler: responds(h.api(inAPI.GetPage), route.Of[api.Page]()),
 			Query:   []route.Param{paramRev, route.String("fields", "nodes omits the text.")}},

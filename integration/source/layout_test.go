@@ -101,7 +101,7 @@ var importers = map[string][]string{
 	"github.com/blevesearch":             {"wiki", "internal/canary"},
 	"github.com/cespare/xxhash":          {"wiki/html/internal/viewcache"},
 	"github.com/google/btree":            {"wiki"},
-	"golang.org/x/text":                  {"internal/lib/filesys", "internal/lib/i18n", "internal/operate/erase/pattern", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
+	"golang.org/x/text":                  {"internal/lib/calendar", "internal/lib/filesys", "internal/lib/i18n", "internal/operate/erase/pattern", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
 	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},
 	"github.com/dop251/goja":             {"internal/compute/runtime"},
 	"github.com/nlnwa/whatwg-url":        {"internal/compute/runtime"},
@@ -121,7 +121,7 @@ var importers = map[string][]string{
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd/erwik"},
 	"github.com/schollz/progressbar":     {"cmd/erwik"},
-	"github.com/BurntSushi/toml":         {"cmd/erwik", "internal/compute/runtime"},
+	"github.com/BurntSushi/toml":         {"cmd/erwik", "internal/compute/runtime", "wiki/internal/text/property"},
 	"github.com/vishvananda/netlink":     {"cmd/erwik-shape"},
 	"github.com/coreos/go-systemd":       {"cmd/erwik"},
 	"github.com/coreos/go-oidc":          {"internal/team/access"},

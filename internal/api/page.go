@@ -57,6 +57,8 @@ type PageItem struct {
 	Path  string        `json:"path"`
 	Title string        `json:"title"`
 	Heads []format.Hash `json:"heads"`
+	// Properties is present, if only empty, whenever the node has applied a filter. Older nodes ignore those.
+	Properties map[string][]string `json:"properties,omitzero"`
 }
 
 // Conflict is an item of GET conflicts.

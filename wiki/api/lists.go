@@ -20,6 +20,9 @@ func (h *Handler) ListPages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if hasFilter(r.URL.Query()) {
+		return h.listFiltered(w, r, limit)
+	}
 	pages, next, err := h.listPages(w, r, limit)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/snapshot"
 	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/internal/text/natural"
 	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -59,6 +60,7 @@ type entries struct {
 	// weighted has the pages whose weights count in each folder, by name.
 	weighted map[string][]*entry
 	assigned taskIndex
+	reviews  *sortedSet[*entry] // the pages that await one, by its date
 }
 
 // maxTitle is how much of a title is kept, in bytes.
@@ -79,11 +81,13 @@ type entry struct {
 	links   []link
 	tasks   *PageTasks // nil without any
 	leads   []lead     // where the links lead, each name once and in their order
+
+	properties property.Summary
 }
 
 // newEntry returns the entry of a page that has not been parsed.
 func newEntry(name page.Name) *entry {
-	return &entry{name: string(name), key: orderOf(string(name)), title: name.Title()}
+	return &entry{name: string(name), key: natural.Key(string(name)), title: name.Title()}
 }
 
 // link is what the catalog keeps of a [markdown.Reference], in less than half of its size.
@@ -110,6 +114,7 @@ func New(pages *page.Service, renderer *markdown.Renderer) *Catalog {
 		index: newIndex(), graph: newGraph(), assigned: newTaskIndex(),
 		ordered: newSortedSet(func(a, b *entry) bool { return a.key < b.key }),
 		menu:    newSortedSet(menuItem.before),
+		reviews: newSortedSet(dueEarlier),
 		tags:    make(map[string]*tag), folders: make(map[string]int), weighted: make(map[string][]*entry),
 	}
 	c.rules.Store(&knownRules{})
@@ -178,6 +183,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 	}
 	e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
 	e.tasks = tasksOf(p, outline)
+	e.properties = outline.FrontMatter().Summary()
 	e.bars = outline.EscapedBars
 	e.weight.value, e.weight.isSet = property.Weight(p.Text)
 	e.links = make([]link, len(outline.Links))
@@ -203,7 +209,7 @@ func (c *Catalog) put(e *entry) {
 	}
 	c.unlink(old)
 	old.head, old.tags, old.links = e.head, e.tags, e.links
-	old.tasks, old.bars = e.tasks, e.bars
+	old.tasks, old.bars, old.properties = e.tasks, e.bars, e.properties
 	c.link(old)
 }
 
@@ -276,8 +282,11 @@ func (c *Catalog) count(name string, n int) {
 	c.folders[""] += n
 }
 
-// link enters the tasks, tags and links of a page.
+// link enters the review, tasks, tags and links of a page.
 func (c *Catalog) link(e *entry) {
+	if e.awaitsReview() {
+		c.reviews.ReplaceOrInsert(e)
+	}
 	if e.tasks != nil {
 		c.assigned.Add(e.name, e.tasks.Tasks)
 	}
@@ -298,8 +307,11 @@ func (c *Catalog) link(e *entry) {
 	}
 }
 
-// unlink forgets the tasks, tags and links of a page.
+// unlink forgets the review, tasks, tags and links of a page.
 func (c *Catalog) unlink(e *entry) {
+	if e.awaitsReview() {
+		c.reviews.Delete(e)
+	}
 	if e.tasks != nil {
 		c.assigned.Remove(e.name, e.tasks.Tasks)
 	}

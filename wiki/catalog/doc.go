@@ -1,4 +1,4 @@
-// Package catalog knows the names, titles, tags and links of all pages.
+// Package catalog knows the names, titles, tags, properties and links of all pages.
 //
 // It answers where a link leads, which pages link to a page, and what a folder holds. A
 // [Catalog] is in memory. It follows the change feed, so it may be some milliseconds

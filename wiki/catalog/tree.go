@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/wiki/internal/text/natural"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -34,9 +35,9 @@ func (c *Catalog) children(folder, after, behind string, limit int) (all []Child
 	}
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	from := &entry{key: orderOf(prefix)}
+	from := &entry{key: natural.Key(prefix)}
 	if after != "" {
-		from.key = orderOf(prefix+after) + behind
+		from.key = natural.Key(prefix+after) + behind
 	}
 	for len(all) <= limit {
 		var found *entry
@@ -45,7 +46,7 @@ func (c *Catalog) children(folder, after, behind string, limit int) (all []Child
 			return all, ""
 		}
 		name, _, below := strings.Cut(found.name[len(prefix):], "/")
-		from = &entry{key: orderOf(prefix+name) + "\x01"}
+		from = &entry{key: natural.Key(prefix+name) + "\x01"}
 		child := Child{Name: name, Path: prefix + name, Page: !below && !c.hides(found), Pages: c.pagesBelow(prefix + name)}
 		if !child.Page && child.Pages == 0 {
 			continue

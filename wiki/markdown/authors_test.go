@@ -30,24 +30,29 @@ func checkRender(t *testing.T, tests []struct{ name, source, want string }) {
 
 func TestProperties(t *testing.T) {
 	const begin, end = `<details class="properties"><summary>Properties</summary>` + "\n", "\n</details>"
-	const raw, rawEnd = begin + "<pre><code>", "</code></pre>" + end
 	whole := func(html string) string { return strings.Replace(html, `"properties"`, `"properties" open=""`, 1) }
-	list := func(items string) string { return begin + "<dl>\n" + items + "\n</dl>" + end }
-	plan := list("<dt>title</dt><dd>Plan</dd>")
+	folded := func(items string) string { return begin + "<dl>\n" + items + "\n</dl>" + end }
+	strip := func(items ...string) string {
+		return "<dl class=\"properties\">\n<div>" + strings.Join(items, "</div>\n<div>") + "</div>\n</dl>"
+	}
+	plan := folded("<dt>title</dt><dd>Plan</dd>")
 	checkRender(t, []struct{ name, source, want string }{
 		{"yaml", "---\ntitle: Plan\n---\nText", "<p>Text</p>\n" + plan},
 		{"windows", "\uFEFF---\r\ntitle: Plan\r\n---\r\nText", "<p>Text</p>\n" + plan},
-		{"ended by dots", "---\ntags: [a,\n  b/c]\n...\nText", "<p>Text</p>\n" + list(`<dt>tags</dt><dd><a href="/-/tags?tag=a" class="tag">#a</a> <a href="/-/tags?tag=b%2Fc" class="tag">#b/c</a></dd>`)},
-		{"lists and comments", "---\n# c\ncast:\n- a\n- b\nnone:\n\ntext: |\n  <b>\n---\n", whole(list("<dt>cast</dt><dd>a, b</dd>\n<dt>text</dt><dd>&lt;b&gt;</dd>"))},
-		{"links", "---\nby: \"[[Home]]\"\nsee: [\"a [[No|b]]\", \"[[a b.pdf]]\"]\nurl: https://a.example/?b=c&d\n---\n", whole(list(`<dt>by</dt><dd><a href="/Home" class="wikilink">Home</a></dd>` + "\n" +
-			`<dt>see</dt><dd>a <a href="/No" class="wikilink missing">b</a>, <a href="/-/files/a%20b.pdf" class="wikilink">a b.pdf</a></dd>` + "\n" +
-			`<dt>url</dt><dd><a href="https://a.example/?b=c&amp;d" rel="nofollow noreferrer">https://a.example/?b=c&amp;d</a></dd>`))},
-		{"link without quotes", "---\nup: [[Home]]\n---\n", whole(list(`<dt>up</dt><dd><a href="/Home" class="wikilink">Home</a></dd>`))},
-		{"nested", "---\na:\n  b: 1\n  c: [2, 3]\n---\n", whole(list("<dt>a</dt><dd>b: 1, c: 2, 3</dd>"))},
+		{"ended by dots", "---\ntags: [a,\n  b/c]\n...\nText", strip(`<dt>tags</dt><dd><a href="/-/tags?tag=a" class="tag">#a</a> <a href="/-/tags?tag=b%2Fc" class="tag">#b/c</a></dd>`) + "\n<p>Text</p>"},
+		{"lists and comments", "---\n# c\ncast:\n- a\n- b\nnone:\n\ntext: |\n  <b>\n---\n", strip("<dt>cast</dt><dd>a, b</dd>", "<dt>text</dt><dd>&lt;b&gt;</dd>")},
+		{"links", "---\nby: \"[[Home]]\"\nsee: [\"a [[No|b]]\", \"[[a b.pdf]]\"]\nsite: https://a.example/?b=c&d\n---\n", strip(`<dt>by</dt><dd><a href="/Home" class="wikilink">Home</a></dd>`,
+			`<dt>see</dt><dd>a <a href="/No" class="wikilink missing">b</a>, <a href="/-/files/a%20b.pdf" class="wikilink">a b.pdf</a></dd>`,
+			`<dt>site</dt><dd><a href="https://a.example/?b=c&amp;d" rel="nofollow noreferrer">https://a.example/?b=c&amp;d</a></dd>`)},
+		{"link without quotes", "---\nup: [[Home]]\n---\n", strip(`<dt>up</dt><dd><a href="/Home" class="wikilink">Home</a></dd>`)},
+		{"nested", "---\na:\n  b: 1\n  c: [2, 3]\n---\n", whole(folded("<dt>a</dt><dd>b: 1, c: 2, 3</dd>"))},
 		{"without values", "---\na:\nb: []\n---\nText", "<p>Text</p>"},
-		{"not quite yaml", "---\ntitle: Plan: the second\nwhen: @now\n---\nText", "<p>Text</p>\n" + raw + "title: Plan: the second\nwhen: @now" + rawEnd},
-		{"toml", "+++\ntitle = \"Plan\"\n[a]\nb = 1\n+++\nText", "<p>Text</p>\n" + raw + "title = &#34;Plan&#34;\n[a]\nb = 1" + rawEnd},
-		{"script", "---\na: <script>b</script>\nhref: javascript:alert(1)\n---\n", whole(list("<dt>a</dt><dd>&lt;script&gt;b&lt;/script&gt;</dd>\n<dt>href</dt><dd>javascript:alert(1)</dd>"))},
+		{"of a site generator", "---\nlayout: page\nseen: 2027-01-15T09:30:00.000Z\n---\nText",
+			strip("<dt>seen</dt><dd>2027-01-15 09:30 UTC</dd>") + "\n<p>Text</p>\n" + folded("<dt>layout</dt><dd>page</dd>")},
+		{"not quite yaml", "---\ntitle: Plan: the second\nwhen: @now\n---\nText", strip("<dt>when</dt><dd>@now</dd>") + "\n<p>Text</p>\n" + folded("<dt>title</dt><dd>Plan: the second</dd>")},
+		{"toml", "+++\nowner = \"Ann\"\n[a]\nb = 1\n+++\nText", strip("<dt>owner</dt><dd>Ann</dd>") + "\n<p>Text</p>\n" + folded("<dt>[a]</dt><dd>b = 1</dd>")},
+		{"only a comment", "---\n# c\n---\nText", "<p>Text</p>\n" + begin + "<pre><code># c</code></pre>" + end},
+		{"script", "---\na: <script>b</script>\nhref: javascript:alert(1)\n---\n", strip("<dt>a</dt><dd>&lt;script&gt;b&lt;/script&gt;</dd>", "<dt>href</dt><dd>javascript:alert(1)</dd>")},
 		{"empty", "---\n---\nText", "<p>Text</p>"},
 		{"a rule", "---\n\nnote: text\n\n---", "<hr>\n<p>note: text</p>\n<hr>"},
 		{"a rule and text", "---\nSome text\n---", "<hr>\n<h2 id=\"some-text\">Some text</h2>"},

@@ -2,6 +2,7 @@ package markdown
 
 import (
 	"bytes"
+	"net/url"
 	"regexp"
 	"strings"
 
@@ -50,6 +51,9 @@ func (codeBlocks) render(w util.BufWriter, source []byte, node ast.Node, enterin
 		}
 		begin = `<pre data-language="` + title + `"><code class="language-` + name + `">`
 	}
+	if page, isEmbedded := n.AttributeString("page"); isEmbedded {
+		begin = strings.Replace(begin, ">", ` data-page="`+url.QueryEscape(page.(string))+`">`, 1)
+	}
 	_, _ = w.WriteString(begin) // an error stays in w
 	if coloured, ok := n.AttributeString("coloured"); ok {
 		_, _ = w.Write(coloured.([]byte))
@@ -58,6 +62,16 @@ func (codeBlocks) render(w util.BufWriter, source []byte, node ast.Node, enterin
 	}
 	_, err := w.WriteString("</code></pre>\n")
 	return ast.WalkContinue, err
+}
+
+// pagesLanguage is that of a block which views replace with a table of pages.
+const pagesLanguage = "pages"
+
+// notePage lets such a block in an embedded page say whose it is, because its folder may be relative.
+func (s *renderState) notePage(n *ast.FencedCodeBlock, source []byte) {
+	if s.around != nil && string(n.Language(source)) == pagesLanguage {
+		n.SetAttributeString("page", s.links.Page())
+	}
 }
 
 // colour gives a block of code its colours.

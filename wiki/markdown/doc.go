@@ -13,7 +13,8 @@
 // It also reads the admonitions and attribute lists of MkDocs and Docusaurus, [[label|Page]] and
 // :emoji: of GitHub's wikis, and the "key:: value" properties of Logseq.
 //
-// YAML or TOML at the very start is shown apart, as properties. Raw HTML is allowed as far
+// YAML or TOML at the very start is shown as properties: below the title, or folded at the end
+// if they are technical. Raw HTML is allowed as far
 // as it is harmless; other tags are shown as text. Its links and images get the same addresses
 // as those of Markdown.
 //

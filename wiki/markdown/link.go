@@ -110,6 +110,7 @@ func (s *renderState) resolve(n ast.Node, source []byte) {
 			s.resolveImage(child, source)
 		case *ast.FencedCodeBlock:
 			s.colour(child, source)
+			s.notePage(child, source)
 		case *ast.AutoLink:
 			s.resolveAddress(child, source)
 		case *ast.RawHTML:

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/wiki/internal/text/property"
 )
 
 // Outline holds the title, properties and links of a text.
@@ -33,6 +34,7 @@ type Outline struct {
 	source []byte   // behind the properties
 	root   ast.Node
 
+	frontMatter     property.FrontMatter
 	hasTitleHeading bool // otherwise a title is a property
 
 	placing sync.Once
@@ -63,7 +65,8 @@ type Reference struct {
 func (r *Renderer) Outline(ctx context.Context, source []byte) (*Outline, error) {
 	parts := frontmatter.Cut(source)
 	properties, body := parts.Data, parts.Body
-	o := &Outline{Properties: parseProperties(properties), source: body}
+	o := &Outline{frontMatter: property.Read(source), source: body}
+	o.Properties = propertiesOf(o.frontMatter)
 	o.Properties.addPageFields(body)
 	for _, at := range propertyLink.FindAllSubmatchIndex(properties, maxValues) {
 		if at[2] >= 0 && len(o.Properties.All) > 0 { // a wikilink; TOML has [[tables]]
@@ -311,7 +314,7 @@ func (o *Outline) isFigure(block ast.Node) bool {
 	if code, isCode := block.(*ast.FencedCodeBlock); isCode {
 		language := string(code.Language(o.source))
 		_, isFormula := code.AttributeString("math")
-		return isFormula || language == "mermaid" || language == "math"
+		return isFormula || language == "mermaid" || language == "math" || language == pagesLanguage
 	}
 	return block.ChildCount() == 1 && block.FirstChild().Kind() == kindMath
 }

@@ -2,12 +2,15 @@ package markdown
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"html"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/wiki/internal/text/property"
 )
 
 // WithoutProperties returns the text of a page behind its properties.
@@ -15,55 +18,100 @@ func WithoutProperties(source []byte) []byte {
 	return frontmatter.Cut(source).Body
 }
 
-// showProperties writes the properties of a page, as they stand below its text. Those that
-// cannot be read are shown as they were written.
-func (s *renderState) showProperties(out *bytes.Buffer, text []byte) error {
-	if text = bytes.TrimSpace(text); len(text) == 0 {
-		return nil
+// showProperties returns the HTML of the properties of a page: a strip for those that readers care about, and the
+// technical ones folded. Either may be empty. hasText says whether the page has more than properties.
+func (s *renderState) showProperties(source []byte, hasText bool) (strip, folded []byte, err error) {
+	data := bytes.TrimSpace(frontmatter.Cut(source).Data)
+	if len(data) == 0 {
+		return nil, nil, nil
 	}
-	properties := parseProperties(text)
-	s.doc.Tags = distinct(properties.Tags)
-	list, err := s.propertyList(properties)
-	if errors.Is(err, errTooComplex) || len(properties.All) == 0 {
-		list, err = "<pre><code>"+html.EscapeString(string(text))+"</code></pre>", nil
+	all := property.Read(source)
+	s.doc.Tags = distinct(propertiesOf(all).Tags)
+	shown, technical, err := s.propertyLists(all)
+	if errors.Is(err, errTooComplex) || len(all.All) == 0 {
+		shown, technical, err = "", "<pre><code>"+html.EscapeString(string(data))+"</code></pre>", nil
+	} else if technical != "" {
+		technical = "<dl>\n" + technical + "</dl>"
 	}
-	if err != nil || list == "" {
-		return err
+	if err != nil {
+		return nil, nil, err
 	}
-	open := ""
-	if out.Len() == 0 { // the page has no text
-		open = " open=\"\""
+	if shown != "" {
+		strip = s.policy.SanitizeBytes([]byte("<dl class=\"properties\">\n" + shown + "</dl>\n"))
 	}
-	s.inserts = nil
-	return s.sanitize(out, []byte("<details class=\"properties\""+open+"><summary>Properties</summary>\n"+list+"\n</details>\n"))
+	if technical != "" {
+		open := ""
+		if !hasText && shown == "" {
+			open = " open=\"\""
+		}
+		folded = s.policy.SanitizeBytes([]byte("<details class=\"properties\"" + open + "><summary>Properties</summary>\n" + technical + "\n</details>\n"))
+	}
+	return strip, folded, nil
 }
 
-// propertyList returns the properties that have values as a list of definitions.
-func (s *renderState) propertyList(properties Properties) (list string, err error) {
+// maxStrip is how many properties stand below the title. Further ones are folded.
+const maxStrip = 20
+
+// propertyLists returns the properties that have values as the items of two lists of definitions.
+func (s *renderState) propertyLists(all property.FrontMatter) (shown, technical string, err error) {
 	defer recoverAbort(&err)
-	var b strings.Builder
-	for _, p := range properties.All {
-		var shown []string
-		for _, value := range p.Values {
-			if strings.TrimSpace(value) != "" {
-				shown = append(shown, s.propertyValue(value))
-			}
+	var strip, folded strings.Builder
+	inStrip := 0
+	for _, p := range all.All {
+		values := s.propertyValues(p, all.IsYAML)
+		if values == "" {
+			continue
 		}
-		separator := ", "
-		if isTags(p.Name) {
-			shown, separator = nil, " "
-			for _, tag := range distinct(splitTags(strings.Join(p.Values, ","))) {
-				shown = append(shown, `<a href="`+html.EscapeString(TagURL(tag))+`" class="tag">#`+html.EscapeString(tag)+"</a>")
-			}
+		item := "<dt>" + html.EscapeString(p.Name) + "</dt><dd>" + values + "</dd>"
+		if p.IsTechnical() || inStrip == maxStrip {
+			folded.WriteString(item + "\n")
+			continue
 		}
-		if len(shown) > 0 {
-			b.WriteString("<dt>" + html.EscapeString(p.Name) + "</dt><dd>" + strings.Join(shown, separator) + "</dd>\n")
+		strip.WriteString("<div>" + item + "</div>\n")
+		inStrip++
+	}
+	return strip.String(), folded.String(), nil
+}
+
+// propertyValues returns the HTML of all values of a property. Tags lead to their lists, if those have the page.
+func (s *renderState) propertyValues(p property.Property, isIndexed bool) string {
+	var shown []string
+	if isIndexed && isTags(p.Name) {
+		for _, tag := range distinct(splitTags(strings.Join(p.Values, ","))) {
+			shown = append(shown, `<a href="`+html.EscapeString(TagURL(tag))+`" class="tag">#`+html.EscapeString(tag)+"</a>")
+		}
+		return strings.Join(shown, " ")
+	}
+	for _, value := range p.Values {
+		if value = strings.TrimSpace(value); value != "" {
+			shown = append(shown, s.propertyValue(value))
 		}
 	}
-	if b.Len() == 0 {
-		return "", nil
+	return strings.Join(shown, ", ")
+}
+
+// PropertyHTML returns the value of a property as its page shows it, as safe HTML. links resolves the links of that page.
+func (r *Renderer) PropertyHTML(ctx context.Context, value string, links Links) (_ string, err error) {
+	if !strings.Contains(value, "[[") && !strings.Contains(value, "://") {
+		return html.EscapeString(readableTime(value)), nil
 	}
-	return "<dl>\n" + b.String() + "</dl>", nil
+	defer recoverAbort(&err)
+	return r.part.Sanitize(newState(ctx, links).propertyValue(value)), nil
+}
+
+// timestamp captures the day, the minute and the zone of a time as programs write it.
+var timestamp = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)T(\d\d:\d\d)(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\d\d)?$`)
+
+// readableTime writes 2027-01-15T09:30:00.000Z as 2027-01-15 09:30 UTC. Any other value stays.
+func readableTime(value string) string {
+	if len(value) <= len(time.DateOnly) || value[len(time.DateOnly)] != 'T' {
+		return value
+	}
+	found := timestamp.FindStringSubmatch(value)
+	if found == nil {
+		return value
+	}
+	return strings.TrimSpace(found[1] + " " + found[2] + " " + strings.Replace(found[3], "Z", "UTC", 1))
 }
 
 // propertyLink matches the links in a value: wikilinks and addresses.
@@ -71,6 +119,7 @@ var propertyLink = regexp.MustCompile(`\[\[([^\[\]|]+)(?:\|([^\[\]]+))?\]\]|http
 
 // propertyValue returns the HTML of a value.
 func (s *renderState) propertyValue(value string) string {
+	value = readableTime(value)
 	var b strings.Builder
 	last := 0
 	for _, at := range propertyLink.FindAllStringSubmatchIndex(value, -1) {

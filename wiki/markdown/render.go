@@ -150,6 +150,7 @@ func newPolicy(ids string) *bluemonday.Policy {
 	p.AllowAttrs("class").Matching(regexp.MustCompile(
 		`^(callout( good| warn| bad)?|embed|file|wikilink( from)?|properties|math|tag|wikilink missing|missing|external-image|k|s|m|c|gi|gd|footnotes|footnote-ref|footnote-backref|task-list-item|contains-task-list|language-[A-Za-z0-9_+#.\-]{1,40})$`)).Globally()
 	p.AllowAttrs("data-language").Matching(regexp.MustCompile(`^[A-Za-z0-9_+#. \-]{1,40}$`)).OnElements("pre")
+	p.AllowAttrs("data-page").OnElements("pre")
 	p.AllowAttrs("role").Matching(regexp.MustCompile(`^doc-(noteref|backlink|endnotes)$`)).Globally()
 	p.AllowAttrs("lang").Matching(regexp.MustCompile(`^[A-Za-z0-9\-]{1,35}$`)).Globally()
 	p.AllowAttrs("dir").Matching(regexp.MustCompile(`^(ltr|rtl|auto)$`)).Globally()
@@ -189,8 +190,7 @@ func (r *Renderer) RenderPart(ctx context.Context, source []byte, links Links) (
 }
 
 func (r *Renderer) render(ctx context.Context, source []byte, links Links, policy *bluemonday.Policy) (*Document, error) {
-	parts := frontmatter.Cut(source)
-	properties, body := parts.Data, parts.Body
+	body := frontmatter.Cut(source).Body
 	state := newState(ctx, links)
 	state.offset, state.policy = len(source)-len(body), policy
 	collect(source)
@@ -211,13 +211,18 @@ func (r *Renderer) render(ctx context.Context, source []byte, links Links, polic
 	if state.embedded.tags {
 		out = bytes.NewBuffer(balance(out.Bytes()))
 	}
-	if err := state.showProperties(out, properties); err != nil {
+	strip, folded, err := state.showProperties(source, out.Len() > 0)
+	if err != nil {
 		return nil, err
 	}
+	out.Write(folded)
 	state.doc.HTML = out.Bytes()
 	if end := bytes.Index(state.doc.HTML, []byte("</h1>")); state.doc.Title != "" && end >= 0 {
 		end += len("</h1>")
 		state.doc.HeadingHTML, state.doc.HTML = state.doc.HTML[:end:end], state.doc.HTML[end:]
+	}
+	if strip != nil {
+		state.doc.HTML = slices.Concat(strip, state.doc.HTML)
 	}
 	state.doc.takeTitleProperty(source)
 	return state.doc, nil

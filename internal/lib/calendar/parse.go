@@ -36,17 +36,23 @@ var (
 // The order of day and month is never guessed, since the writer's country is unknown. Dots put the day first, as all
 // countries that use them do. The error is [ErrNoDate] or [ErrUnclear].
 func Parse(text string) (Date, error) {
+	_, last, err := ParseSpan(text)
+	return last, err
+}
+
+// ParseSpan is [Parse], but also returns the first day of a month without a day. For any other date, both are equal.
+func ParseSpan(text string) (first, last Date, err error) {
 	if len(text) == len(time.DateOnly) { // what forms write is read without a pattern
 		if t, err := time.Parse(time.DateOnly, text); err == nil {
 			return checked(Of(t))
 		}
 	}
 	if len(text) > maxText {
-		return 0, ErrNoDate
+		return 0, 0, ErrNoDate
 	}
 	text = norm.NFKC.String(text)
 	if !strings.ContainsAny(text, "0123456789") {
-		return 0, ErrNoDate
+		return 0, 0, ErrNoDate
 	}
 	text, _, _ = strings.Cut(strings.ToLower(text), "→")
 	text = strings.Join(strings.Fields(text), " ")
@@ -60,11 +66,20 @@ func Parse(text string) (Date, error) {
 	return parseNamed(token.FindAllString(text, -1))
 }
 
-func checked(d Date) (Date, error) {
+// checked returns the span of one day, if there is such a day.
+func checked(d Date) (first, last Date, err error) {
 	if d == 0 {
-		return 0, ErrUnclear
+		return 0, 0, ErrUnclear
 	}
-	return d, nil
+	return d, d, nil
+}
+
+func wholeMonth(year, month int) (first, last Date, err error) {
+	first, last = New(year, month, 1), New(year, month, daysIn(year, month))
+	if first == 0 {
+		return 0, 0, ErrUnclear
+	}
+	return first, last, nil
 }
 
 // number reads digits that a pattern has matched.
@@ -73,25 +88,25 @@ func number(digits string) int {
 	return n
 }
 
-func parseYearFirst(text string, found []string) (Date, error) {
+func parseYearFirst(text string, found []string) (first, last Date, err error) {
 	year, month := number(found[1]), number(found[2])
 	if found[3] != "" {
 		return checked(New(year, month, number(found[3])))
 	}
 	if strings.Contains(text, ".") || month > 12 { // an amount, or a season such as 2026/27
-		return 0, ErrNoDate
+		return 0, 0, ErrNoDate
 	}
-	return checked(New(year, month, daysIn(year, month)))
+	return wholeMonth(year, month)
 }
 
-func parseYearLast(found []string) (Date, error) {
+func parseYearLast(found []string) (_, _ Date, err error) {
 	first, mark, second, year := number(found[1]), found[2], number(found[3]), number(found[4])
 	if len(found[4]) == 2 {
 		switch {
 		case mark != ".": // the year may stand first
-			return 0, ErrUnclear
+			return 0, 0, ErrUnclear
 		case len(found[1]) == 1 || len(found[3]) == 1: // a version, such as 1.2.27
-			return 0, ErrNoDate
+			return 0, 0, ErrNoDate
 		case year < 69: // as in POSIX
 			year += 2000
 		default:
@@ -104,11 +119,11 @@ func parseYearLast(found []string) (Date, error) {
 	case second > 12:
 		return checked(New(year, first, second))
 	}
-	return 0, ErrUnclear
+	return 0, 0, ErrUnclear
 }
 
 // parseNamed reads the words and numbers of a date whose month has a name. Any other word makes it prose.
-func parseNamed(tokens []string) (Date, error) {
+func parseNamed(tokens []string) (first, last Date, err error) {
 	var year, month, day int
 	for _, word := range tokens {
 		isNumber := word[0] >= '0' && word[0] <= '9'
@@ -120,16 +135,16 @@ func parseNamed(tokens []string) (Date, error) {
 		case monthOf(word) != 0 && month == 0:
 			month = monthOf(word)
 		case !slices.Contains(fillers, word):
-			return 0, ErrNoDate
+			return 0, 0, ErrNoDate
 		}
 	}
 	switch {
 	case month == 0:
-		return 0, ErrNoDate
+		return 0, 0, ErrNoDate
 	case year == 0:
-		return 0, ErrUnclear
+		return 0, 0, ErrUnclear
 	case day == 0:
-		day = daysIn(year, month)
+		return wholeMonth(year, month)
 	}
 	return checked(New(year, month, day))
 }

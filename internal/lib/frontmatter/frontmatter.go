@@ -66,6 +66,17 @@ func Cut(text []byte) Parts {
 // Length returns the number of bytes before the body of a text.
 func Length(text []byte) int { return len(text) - len(Cut(text).Body) }
 
+// KeyLength returns the length of the name with which a line of Data begins, up to and with its colon or equals sign.
+// It is 0 if the line sets no property.
+func (p Parts) KeyLength(line []byte) int {
+	for _, s := range syntaxes {
+		if s.notation == p.Notation {
+			return len(bytes.TrimRight(s.property.Find(line), " \t\r\n\f"))
+		}
+	}
+	return 0
+}
+
 func (s *syntax) cut(text []byte) (parts Parts, found bool) {
 	start, at := 0, 0 // of the data, and of the line
 	hasProperty := false

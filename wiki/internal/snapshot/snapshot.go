@@ -22,6 +22,7 @@ import (
 	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -42,6 +43,7 @@ type Entry struct {
 	EscapedBars   bool
 	Links         []Link
 	Tasks         []markdown.Task
+	Properties    property.Summary
 }
 
 // Link is a link of a page.

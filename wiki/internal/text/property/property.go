@@ -1,5 +1,5 @@
-// Package property reads the front matter by which a page asks for its place in the tree and names its language.
-// It understands single values at the top level, in YAML and in TOML.
+// Package property reads and changes the properties of a page, which are its front matter in YAML or TOML, and knows
+// the names that have a meaning: for the place in the tree, the language, reviews and the archive.
 package property
 
 import (

@@ -23,7 +23,7 @@ export function readPage(text) {
 // rendered reads the HTML of a node, which is well-formed. Footnotes and properties are left out, since the node moves them.
 function rendered(html) {
   const open = [];
-  const text = html.replace(/<sup id="fnref.*?<\/sup>|<div class="footnotes"[^]*|<details class="properties"[^]*?<\/details>/g, "");
+  const text = html.replace(/<sup id="fnref.*?<\/sup>|<div class="footnotes"[^]*|<details class="properties"[^]*?<\/details>|<dl class="properties"[^]*?<\/dl>/g, "");
   return Array.from(text.matchAll(/<(\/?)(\w+)([^>]*)>|([^<]+)/g)).flatMap(([, closes, name, attributes, words]) => {
     if (words) return lettersOf(words.replace(/&(#?)(\w+);/g, (all, number, code) => number ? String.fromCodePoint(Number("0" + code)) : entities[code] ?? all), lookOf(open));
     if (name === "br") return [{ char: "⏎", look: null }];

@@ -1,4 +1,5 @@
-package catalog
+// Package natural orders names as readers expect them.
+package natural
 
 import (
 	"strings"
@@ -6,10 +7,10 @@ import (
 	"github.com/erwik/erwik/wiki/internal/text/accents"
 )
 
-// orderOf returns a key that puts pages in the order of their folders. Names that differ in
+// Key returns a key that puts pages in the order of their folders. Names that differ in
 // capitals or accents are beside each other, and numbers are in the order of their values. No two names
 // have the same key.
-func orderOf(name string) string {
+func Key(name string) string {
 	var b strings.Builder
 	for part := range strings.SplitSeq(name, "/") {
 		if b.Len() > 0 {
@@ -29,13 +30,13 @@ func orderOf(name string) string {
 // at the start of a number, and reports whether there were any.
 func writeNumbered(b *strings.Builder, text string) (zeros bool) {
 	for i := 0; i < len(text); {
-		if !isDigit(text[i]) {
+		if !IsDigit(text[i]) {
 			b.WriteByte(text[i])
 			i++
 			continue
 		}
 		from := i
-		for i < len(text) && isDigit(text[i]) {
+		for i < len(text) && IsDigit(text[i]) {
 			i++
 		}
 		number := strings.TrimLeft(text[from:i-1], "0") + text[i-1:i] // of 000, one zero stays
@@ -50,4 +51,5 @@ func writeNumbered(b *strings.Builder, text string) (zeros bool) {
 	return zeros
 }
 
-func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+// IsDigit reports whether a byte is one of the digits that [Key] reads as numbers.
+func IsDigit(c byte) bool { return '0' <= c && c <= '9' }

@@ -1,0 +1,150 @@
+package property
+
+import (
+	"bytes"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/erwik/erwik/internal/lib/frontmatter"
+)
+
+// maxValues is how many values are read, of all properties together.
+const maxValues = 1000
+
+// Property is a property at the top level of front matter.
+type Property struct {
+	Name   string
+	Values []string // as they were written, without quotes
+	IsList bool
+	// IsNested is set for a value with parts of its own, such as a map. Its Values are only fit to be shown.
+	IsNested bool
+	source   span
+}
+
+// span is the place of a property in the data between the fences.
+type span struct {
+	start int // of its first line
+	value int // behind the colon or the equals sign
+	end   int // behind its last line; comments and blank lines that follow are not its own
+}
+
+// FrontMatter holds the properties of a page, in their order.
+type FrontMatter struct {
+	All []Property
+	// IsYAML is set if all of it is valid YAML.
+	IsYAML bool
+	// IsCut is set if it is too long to be read whole.
+	IsCut bool
+}
+
+// Read returns the properties of a page. A mistake in one of them does not cost the others: its value is taken as
+// it stands.
+func Read(text []byte) FrontMatter {
+	parts := frontmatter.Cut(text)
+	switch {
+	case len(parts.Data) == 0:
+		return FrontMatter{}
+	case len(parts.Data) > maxBytes:
+		return FrontMatter{IsCut: true}
+	case parts.Notation == frontmatter.TOML:
+		return readTOML(parts)
+	}
+	return readYAML(parts)
+}
+
+// spansOf finds the properties in data, which is that of parts or its start, by the lines on which they begin.
+func spansOf(parts frontmatter.Parts, data []byte) (all []span) {
+	at := 0
+	for line := range bytes.Lines(data) {
+		words := bytes.TrimSpace(line)
+		if length := parts.KeyLength(line); length > 0 {
+			all = append(all, span{at, at + length, at + len(line)})
+		} else if len(all) > 0 && len(words) > 0 && line[0] != '#' {
+			all[len(all)-1].end = at + len(line)
+		}
+		at += len(line)
+	}
+	return all
+}
+
+// asTyped returns a property that its notation refuses, such as "owner: @ann", with the value that its author sees.
+func asTyped(data []byte, s span) Property {
+	name := strings.Trim(string(data[s.start:s.value-1]), " \t\"'")
+	value := strings.TrimSpace(string(data[s.value:s.end]))
+	p := Property{Name: name, Values: []string{value}, source: s}
+	var items []string
+	if inner, isFlow := strings.CutPrefix(value, "["); isFlow && strings.HasSuffix(inner, "]") && !strings.HasPrefix(inner, "[") {
+		items = strings.Split(strings.TrimSuffix(inner, "]"), ",")
+	} else if strings.HasPrefix(value, "- ") {
+		for line := range strings.Lines(value) {
+			items = append(items, strings.TrimPrefix(strings.TrimSpace(line), "- "))
+		}
+	}
+	if items != nil {
+		p.Values, p.IsList = nil, true
+		for _, item := range items[:min(len(items), maxValues)] {
+			p.Values = append(p.Values, strings.Trim(item, " \t\r\n\"'"))
+		}
+	}
+	return p
+}
+
+// Find returns the property of a name, or else one that [SameName] takes for it. It is nil if there is none.
+func (f FrontMatter) Find(name string) *Property {
+	var similar *Property
+	for i := range f.All {
+		p := &f.All[i]
+		if p.Name == name {
+			return p
+		}
+		if similar == nil && SameName(p.Name, name) {
+			similar = p
+		}
+	}
+	return similar
+}
+
+// SameName reports whether two names differ only in capitals, or in how their words are joined: "Review date" is
+// review_date.
+func SameName(a, b string) bool {
+	for a != "" && b != "" {
+		x, xSize := utf8.DecodeRuneInString(a)
+		y, ySize := utf8.DecodeRuneInString(b)
+		if x != y && foldRune(x) != foldRune(y) {
+			return false
+		}
+		a, b = a[xSize:], b[ySize:]
+	}
+	return a == b
+}
+
+// FoldName returns the same text for all names that [SameName] takes for one.
+func FoldName(name string) string { return strings.Map(foldRune, name) }
+
+func foldRune(r rune) rune {
+	if r == ' ' || r == '-' {
+		return '_'
+	}
+	return unicode.ToLower(r)
+}
+
+// first returns the first value, or "". A missing property has none.
+func (p *Property) first() string {
+	if p == nil || len(p.Values) == 0 {
+		return ""
+	}
+	return p.Values[0]
+}
+
+// Plain returns a value without the marks of a mention, a tag or a link: ann for @ann, Plan for [[Plan|the plan]].
+func Plain(value string) string {
+	value = strings.TrimSpace(value)
+	if inner, isLink := strings.CutPrefix(value, "[["); isLink && strings.Index(inner, "]]") == len(inner)-len("]]") {
+		value, _, _ = strings.Cut(strings.TrimSuffix(inner, "]]"), "|")
+	}
+	if len(value) > 1 && (value[0] == '@' || value[0] == '#') {
+		return value[1:]
+	}
+	return value
+}
