@@ -106,6 +106,10 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *editing.For
 		return h.saver().Accept(w, r, e)
 	case "task":
 		return h.saver().Tick(w, r, e, f)
+	case "review":
+		return h.organize().Review(w, r, e, f.Values.Get("next"))
+	case "archive", "unarchive":
+		return h.organize().Archive(w, r, e, action == "archive")
 	case "delete":
 		return h.organize().Delete(w, r, e)
 	case "duplicate":

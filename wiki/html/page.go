@@ -57,6 +57,8 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return h.organize().OfferRestore(w, r, name, query.Get("deleted-folder"))
 	case query.Has("move"), query.Has("rename"):
 		return h.organize().AskToMove(w, r, name)
+	case query.Has("review"):
+		return h.organize().AskToReview(w, r, name)
 	case query.Has("history"):
 		return h.history().Versions(w, r, name)
 	case query.Has("diff"):

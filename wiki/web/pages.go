@@ -3,6 +3,7 @@ package web
 import (
 	"html/template"
 
+	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/merge"
 )
 
@@ -17,13 +18,15 @@ type Page struct {
 	*Chrome
 	Notices []Notice
 	Saved   *Saved
-	Heading template.HTML // an h1 element
-	Spread  *State        // how many nodes have the revision; its class is whole or partial
-	Body    template.HTML // made safe by package markdown
-	Onward  template.HTML // the links to its subpages, and to the previous and the next page
-	Base    string        // hashes of the heads, separated by blanks
-	Lang    string        // that the page declares, or empty
-	Tasks   bool          // the body has task items that the reader may tick
+	Heading template.HTML   // an h1 element
+	Spread  *State          // how many nodes have the revision; its class is whole or partial
+	Body    template.HTML   // made safe by package markdown
+	Onward  template.HTML   // the links to its subpages, and to the previous and the next page
+	Base    string          // hashes of the heads, separated by blanks
+	Lang    string          // that the page declares, or empty
+	Tasks   bool            // the body has task items that the reader may tick
+	Review  property.Review // zero for an archived page
+	Overdue bool            // that review, by the reader's day
 }
 
 // Missing is the answer where no page is.

@@ -81,6 +81,7 @@ type Chrome struct {
 	Account   Account
 	Team      bool // the node has comments, watching and who is editing
 	Closed    bool // some readers of the wiki may not read the page
+	Archived  bool // the page says so; only its view knows
 	Locked    bool // the reader may not change the page
 	Arranges  bool // the reader may put pages in order
 	Node      string

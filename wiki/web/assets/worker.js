@@ -120,9 +120,10 @@ async function copyPage(name) {
   const [html, json] = [await ask(pagePath(name)), await ask(apiPath(name))];
   if (!html.ok || !json.ok) return evict(name);
   const { title, heads } = await json.clone().json(), { folders } = await ownState();
+  const hasTables = (await html.clone().text()).includes('<div class="register"'); // of other pages, so its version says too little
   return store(pagePath(name), html, [[apiPath(name), json]], (state, parts) => {
     let visited = 0;
-    state.pages = [{ name, title, version: heads.join(), parts, kept: Date.now() }, ...state.pages.filter((page) => page.name !== name)]
+    state.pages = [{ name, title, version: heads.join(), hasTables, parts, kept: Date.now() }, ...state.pages.filter((page) => page.name !== name)]
       .filter((page) => folders.some((folder) => inFolder(page.name, folder)) || visited++ < limits.visited);
   });
 }
@@ -151,7 +152,8 @@ function refresh() {
     const { folders, pages, again = [] } = await ownState(), wanted = await listFolders(folders);
     const have = new Map(pages.filter((page) => folders.some((folder) => inFolder(page.name, folder))).map((page) => [page.name, page.version]));
     const outdated = [...have.keys(), ...wanted.keys()].filter((name) => have.get(name) !== wanted.get(name));
-    for (const name of new Set([...again, ...outdated])) await keep(name);
+    const withTables = pages.filter((page) => page.hasTables).map((page) => page.name);
+    for (const name of new Set([...again, ...outdated, ...withTables])) await keep(name);
     await update((state) => {
       const sameReader = state.reader === response.headers.get("Erwik-Reader"); // else a login has dropped the copies
       if (sameReader) Object.assign(state, { again: [], refreshed: Date.now() });

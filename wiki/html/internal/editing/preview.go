@@ -1,9 +1,11 @@
 package editing
 
 import (
+	"html/template"
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/wiki/html/internal/tables"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -23,7 +25,7 @@ func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 	if len(body.Text) > page.MaxText {
 		return server.ErrBodyTooLarge
 	}
-	html, err := h.renderer.Preview(r.Context(), h.wiki.ClientOf(r), name, body.Text)
+	html, err := h.preview(r, name, body.Text)
 	if err != nil {
 		return err
 	}
@@ -43,9 +45,21 @@ func (h *Handler) PreviewForm(w http.ResponseWriter, r *http.Request, f *Form) e
 	}
 	show := h.editor(r, p)
 	h.fillIn(r, show, f)
-	if show.Preview, err = h.renderer.Preview(r.Context(), h.wiki.ClientOf(r), f.Name, f.Text); err != nil {
+	if show.Preview, err = h.preview(r, f.Name, f.Text); err != nil {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
+}
+
+// preview returns the HTML of an unsaved text of the named page, with its tables of pages.
+func (h *Handler) preview(r *http.Request, name page.Name, text string) (template.HTML, error) {
+	html, err := h.renderer.Preview(r.Context(), h.wiki.ClientOf(r), name, text)
+	if err != nil {
+		return "", err
+	}
+	ofPages := tables.New(h.wiki, h.layout, h.renderer, r)
+	ofPages.ForEditor = true
+	body, err := ofPages.Expand(name, []byte(html))
+	return template.HTML(body), err
 }

@@ -1,5 +1,5 @@
-// Package organize serves the screens that rename, move, duplicate, delete and restore pages and folders, and that take
-// back earlier changes.
+// Package organize serves the screens that rename, move, duplicate, review, archive, delete and restore pages and folders,
+// and that take back earlier changes.
 //
 // Most actions have two steps: a GET shows a question with the consequences, and a POST acts. If the action would
 // change who can read a text, or if what is to be deleted has changed since the question, the POST asks again. Package

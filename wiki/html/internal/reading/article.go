@@ -8,8 +8,11 @@ import (
 	"html/template"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/html/internal/editing"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/html/internal/render"
 	"github.com/erwik/erwik/wiki/internal/scoped"
@@ -52,6 +55,7 @@ func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page
 	show.Tasks = bytes.Contains(doc.HTML, []byte(`type="checkbox"`)) && h.layout.MayWrite(r, p.Name)
 	show.Chrome.Contents, show.Lang = contentsOf(doc), property.Language(p.Text)
 	setHeading(show, doc)
+	showReview(r, show, p)
 	h.showWarnings(r, show, p)
 	show.Notices = append(show.Notices, h.layout.Notices().AboutWaiting(h.wiki.WaitingEdits(p.Name))...)
 	if p.Latest == nil {
@@ -70,6 +74,22 @@ func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page
 	}
 	show.Spread = h.spreadOf(p.Latest.Hash).state(h.lang)
 	return show, nil
+}
+
+// showReview tells the view of the page p whether that is archived, and else what its properties say about its review.
+func showReview(r *http.Request, show *web.Page, p *page.Page) {
+	properties := property.Read(p.Text)
+	show.Chrome.Archived = properties.IsArchived()
+	if show.Chrome.Archived || editing.IsTemplate(string(p.Name)) {
+		return
+	}
+	show.Review = properties.Review()
+	show.Overdue = isOverdue(r, show.Review.Due)
+}
+
+// isOverdue reports whether a review has become due before the day of the sender of r. Without a date, it asks no clock.
+func isOverdue(r *http.Request, due calendar.Date) bool {
+	return due != 0 && due.IsPast(route.Today(r))
 }
 
 // setHeading sets the main heading of a page view, and the title of the browser's tab.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
@@ -70,6 +71,8 @@ type frameInputs struct {
 	latest  storage.Hash
 	spread  spread
 	waiting []page.Name
+	review  calendar.Date // zero if the page has none
+	overdue bool
 
 	// These are compared, with the heads and the text, after a stamp says that one was touched.
 	stamps    *stamp.Inputs
@@ -90,7 +93,7 @@ func (h *Articles) viewKey(r *http.Request, name page.Name) viewKey {
 func (h *Articles) ServeCached(w http.ResponseWriter, r *http.Request, name page.Name) bool {
 	key := h.viewKey(r, name)
 	v, found := h.cache.views.Get(key)
-	if !found || !h.isFrameCurrent(r.Context(), name, &v.Inputs) {
+	if !found || v.Inputs.overdue != isOverdue(r, v.Inputs.review) || !h.isFrameCurrent(r.Context(), name, &v.Inputs) {
 		return false
 	}
 	if v.State != h.layout.Menu().State() {
@@ -186,6 +189,7 @@ func (h *Articles) newFrame(r *http.Request, p *page.Page, text *render.Text) (*
 	}
 	show.Body, show.Onward = viewcache.Gap, viewcache.Gap
 	f.closed, f.folders = chrome.Closed, chrome.Folders
+	f.review, f.overdue = show.Review.Due, show.Overdue
 	html := bytes.NewBuffer(make([]byte, 0, usualFrameBytes))
 	err = h.layout.Write(html, screens.Page(show))
 	if err != nil {

@@ -17,6 +17,8 @@ import (
 	"github.com/erwik/erwik/wiki/html/internal/listing"
 	"github.com/erwik/erwik/wiki/html/internal/render"
 	"github.com/erwik/erwik/wiki/html/internal/status"
+	"github.com/erwik/erwik/wiki/html/internal/tables"
+	"github.com/erwik/erwik/wiki/internal/register"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/internal/text/preamble"
@@ -131,14 +133,15 @@ func (h *Handler) RawText(w http.ResponseWriter, r *http.Request, raw string) er
 // when an admin erases content; it keeps the caches from serving erased text.
 //
 // The response to a plain request is cached. It is built anew each time if the request has a query, which may ask for a
-// notice such as "Saved", if the page has a table of services, whose states change, if the page is a built-in one
+// notice such as "Saved", if the page has a table of services or of pages, which change, if the page is a built-in one
 // without a commit, or if the reader has no access to the wiki.
 func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page, erasures uint64) error {
 	text, err := h.renderer.Page(r.Context(), p, erasures)
 	if err != nil {
 		return err
 	}
-	if r.URL.RawQuery == "" && !p.Starter && !h.layout.Reader(r).Account.Outside && !status.HasServiceLists(text.Doc.HTML) {
+	hasLiveTables := status.HasServiceLists(text.Doc.HTML) || register.HasBlocks(text.Doc.HTML)
+	if r.URL.RawQuery == "" && !p.Starter && !h.layout.Reader(r).Account.Outside && !hasLiveTables {
 		return h.articles.serveAndCache(w, r, p, text)
 	}
 	show, err := h.article(r, p, text.Doc)
@@ -162,9 +165,9 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page,
 }
 
 // article returns the data of an uncached screen that shows the page p, whose rendered text is doc. The data includes
-// header, menu and footer, and the text's lists of services are replaced with tables of their present states.
+// header, menu and footer, and the text's tables of services and of pages.
 func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document) (*web.Page, error) {
-	body, err := h.services.ExpandLists(r, doc.HTML)
+	body, err := h.withTables(r, tables.New(h.wiki, h.layout, h.renderer, r), p.Name, doc.HTML)
 	if err != nil {
 		return nil, err
 	}
@@ -175,6 +178,15 @@ func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document)
 	show.Body = template.HTML(body)
 	show.Onward = h.layout.Menu().Onward(p.Name)
 	return show, nil
+}
+
+// withTables returns body, the HTML of the named page, with the present state of its tables of services and of pages.
+func (h *Handler) withTables(r *http.Request, ofPages *tables.Expander, name page.Name, body []byte) ([]byte, error) {
+	body, err := h.services.ExpandLists(r, body)
+	if err != nil {
+		return nil, err
+	}
+	return ofPages.Expand(name, body)
 }
 
 // oldPage shows the named page as it was at the commit whose hash is rev. A notice warns that the version is old, and

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/wiki/html/internal/tables"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/page"
@@ -34,7 +35,7 @@ func (h *Handler) Section(w http.ResponseWriter, r *http.Request, name page.Name
 		MaxPages: maxSectionPages, MaxMegabytes: maxSectionMegabytes,
 	}
 	show.Chrome.Title, show.Chrome.Missing = h.titles.Of(place), true // it offers no edit
-	size := 0
+	size, ofPages := 0, tables.New(h.wiki, h.layout, h.renderer, r)
 	for _, below := range names {
 		if size > maxSectionMegabytes<<20 {
 			break
@@ -47,7 +48,7 @@ func (h *Handler) Section(w http.ResponseWriter, r *http.Request, name page.Name
 			show.Total--
 			continue
 		}
-		printed, err := h.sectionPage(r, p)
+		printed, err := h.sectionPage(r, p, ofPages)
 		if err != nil {
 			return err
 		}
@@ -59,12 +60,12 @@ func (h *Handler) Section(w http.ResponseWriter, r *http.Request, name page.Name
 }
 
 // sectionPage renders p as one of several pages on a screen.
-func (h *Handler) sectionPage(r *http.Request, p *page.Page) (screens.SectionPage, error) {
+func (h *Handler) sectionPage(r *http.Request, p *page.Page, ofPages *tables.Expander) (screens.SectionPage, error) {
 	doc, err := h.renderer.Part(r.Context(), p.Name, p.Text)
 	if err != nil {
 		return screens.SectionPage{}, err
 	}
-	body, err := h.services.ExpandLists(r, doc.HTML)
+	body, err := h.withTables(r, ofPages, p.Name, doc.HTML)
 	if err != nil {
 		return screens.SectionPage{}, err
 	}
@@ -77,5 +78,6 @@ func (h *Handler) sectionPage(r *http.Request, p *page.Page) (screens.SectionPag
 		Body:     template.HTML(linked),
 		Lang:     property.Language(p.Text),
 		Conflict: p.Conflict,
+		Archived: property.Read(p.Text).IsArchived(),
 	}, nil
 }

@@ -124,16 +124,24 @@ func (r Renderer) AwaitCatalog(ctx context.Context) {
 	}
 }
 
-// renderLimited converts Markdown text to HTML with the given render function and link resolver. It first waits for a
-// semaphore that limits concurrent renderings, so that expensive pages cannot occupy all processors. It fails if ctx
-// ends while it waits.
-func (r Renderer) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
+// Enter waits for a semaphore that limits concurrent renderings, so that expensive pages cannot occupy all processors.
+// It fails if ctx ends while it waits. Call leave after the work, and render nothing else before that.
+func (r Renderer) Enter(ctx context.Context) (leave func(), err error) {
 	select {
 	case r.cache.renders <- struct{}{}:
-		defer func() { <-r.cache.renders }()
+		return func() { <-r.cache.renders }, nil
 	case <-ctx.Done():
-		return nil, fmt.Errorf("render %q: %w", links.Page(), ctx.Err())
+		return nil, ctx.Err()
 	}
+}
+
+// renderLimited converts Markdown text to HTML with the given render function and link resolver, after [Renderer.Enter].
+func (r Renderer) renderLimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
+	leave, err := r.Enter(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("render %q: %w", links.Page(), err)
+	}
+	defer leave()
 	return r.renderUnlimited(ctx, text, links, render)
 }
 

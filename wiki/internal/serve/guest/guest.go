@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/files"
 	"github.com/erwik/erwik/wiki/html"
+	"github.com/erwik/erwik/wiki/internal/register"
 	"github.com/erwik/erwik/wiki/internal/serve/media"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/internal/text/property"
@@ -144,7 +145,7 @@ func (v visit) readPage(presenter *media.Presenter) (show screens.Guest, named m
 	return show, addresses.files, nil
 }
 
-// render leaves out the properties, which arrange the page within the wiki.
+// render leaves out the properties, which arrange the page within the wiki, and the tables of other pages.
 func (v visit) render(ctx context.Context, p *page.Page) (*markdown.Document, error) {
 	select {
 	case <-v.view.Catalog.Loaded(): // before that, short names find no pictures
@@ -154,7 +155,12 @@ func (v visit) render(ctx context.Context, p *page.Page) (*markdown.Document, er
 	if v.view.LineBreaks() {
 		ctx = markdown.WithLineBreaks(ctx)
 	}
-	return v.view.Markdown.Render(ctx, markdown.WithoutProperties(p.Text), onlyFiles{v.view.Catalog.LinksOf(p.Name), v.pass})
+	doc, err := v.view.Markdown.Render(ctx, markdown.WithoutProperties(p.Text), onlyFiles{v.view.Catalog.LinksOf(p.Name), v.pass})
+	if err != nil {
+		return nil, err
+	}
+	doc.HTML = register.WithoutBlocks(doc.HTML)
+	return doc, nil
 }
 
 // sendFile sends only what the page leads to. A rename can put the page above files that were never meant for it.

@@ -33,6 +33,7 @@ type SectionPage struct {
 	Body     template.HTML // made safe by package markdown
 	Lang     string        // that the page declares, or empty
 	Conflict bool          // Body is only one of its versions
+	Archived bool
 }
 
 func (Section) templateName() string { return "section" }

@@ -1,0 +1,54 @@
+package tables
+
+import (
+	"html"
+	"html/template"
+	"strings"
+
+	"github.com/erwik/erwik/wiki/internal/text/property"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// rows returns the HTML of the rows for pages, as far as there is room, and how many those are. A template would take
+// several times as long for their cells.
+func (e *Expander) rows(pages []property.Page, columns []string) (rows template.HTML, count int, err error) {
+	var b strings.Builder
+	for ; count < len(pages) && e.bytes+b.Len() < maxBytes; count++ {
+		if err := e.writeRow(&b, &pages[count], columns); err != nil {
+			return "", 0, err
+		}
+	}
+	e.bytes += b.Len()
+	return template.HTML(b.String()), count, nil
+}
+
+func (e *Expander) writeRow(b *strings.Builder, p *property.Page, columns []string) error {
+	name := page.Name(p.Name)
+	b.WriteString(`<tr><td dir="auto"><a href="` + html.EscapeString(server.PageURL(name)) + `" class="wikilink">`)
+	b.WriteString(html.EscapeString(p.Title) + "</a>")
+	switch {
+	case p.Archived:
+		b.WriteString(` <span class="badge">` + html.EscapeString(e.lang.T("Archived")) + "</span>")
+	case p.Review.IsPast(e.today):
+		b.WriteString(` <span class="badge late">` + html.EscapeString(e.lang.T("Review overdue")) + "</span>")
+	}
+	b.WriteString("</td>")
+	links := e.wiki.Catalog.LinksOf(name)
+	for _, column := range columns {
+		b.WriteString(`<td dir="auto">`)
+		for i, value := range p.Values(column) {
+			shown, err := e.wiki.Markdown.PropertyHTML(e.r.Context(), value, links)
+			if err != nil {
+				return err
+			}
+			if i > 0 {
+				b.WriteString(", ")
+			}
+			b.WriteString(shown)
+		}
+		b.WriteString("</td>")
+	}
+	b.WriteString("</tr>\n")
+	return nil
+}
