@@ -39,6 +39,9 @@ type ImportItem struct {
 	Last  string `json:"last,omitempty"`
 	// Deleted asks, in a dry run, about a history whose last revision deletes the page.
 	Deleted bool `json:"deleted,omitempty"`
+	// Reworded says that the page resembles its revision from a related origin in another form, which an earlier release
+	// wrote. Then Text need not resemble that.
+	Reworded bool `json:"reworded,omitempty"`
 }
 
 // ImportOutcome is what an import does with an item.

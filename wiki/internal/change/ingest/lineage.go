@@ -118,7 +118,7 @@ func (b *Batch) infer(ctx context.Context, in *incoming, history []*revision) (l
 		return l, err
 	}
 	trusted := slices.Contains(b.Options.Related, l.witness.origin())
-	if in.isFile() {
+	if in.isFile() || in.Reworded {
 		trusted = trusted && l.witness.isMarked()
 	} else {
 		trusted = (trusted || similar.Extends(in.content, base.content)) && similar.Score(base.content, in.content) >= similar.Threshold

@@ -69,7 +69,10 @@ func (im *Import) probeChoices(ctx context.Context, node Node, exists map[invent
 			probes = append(probes, &entry{Item: inventory.Item{Name: c.Name, File: s.File, Sum: s.Sum}})
 		}
 	}
-	return probes, im.submit(ctx, node, probes, true)
+	if err := im.submit(ctx, node, probes, true); err != nil {
+		return nil, err
+	}
+	return probes, im.compareFormer(ctx, node, probes)
 }
 
 // keepBest gives each name to the file that resembles its page most. It reports whether a name has changed.

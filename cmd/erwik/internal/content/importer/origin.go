@@ -16,6 +16,8 @@ const (
 // resemblance returns the percentage of words that an entry shares with an earlier import under its name.
 func (e *entry) resemblance() int {
 	switch {
+	case e.result.Resemblance != nil && e.former != nil:
+		return max(*e.result.Resemblance, e.former.resemblance())
 	case e.result.Resemblance != nil:
 		return *e.result.Resemblance
 	case e.result.Outcome == api.ImportUnchanged: // earlier releases say no more

@@ -33,6 +33,9 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	if err := im.submit(ctx, node, im.entries, true); err != nil {
 		return nil, err
 	}
+	if err := im.compareFormer(ctx, node, im.entries); err != nil {
+		return nil, err
+	}
 	if err := im.continueHistories(ctx, node); err != nil {
 		return nil, err
 	}
@@ -41,7 +44,7 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 	}
 	if im.request.Related = relatedOrigins(im.entries); len(im.request.Related) > 0 {
 		conflicts := filter(im.entries, func(e *entry) bool { return e.result.Outcome == api.ImportConflict })
-		if err := im.submit(ctx, node, conflicts, true); err != nil {
+		if err := im.predictRelated(ctx, node, conflicts); err != nil {
 			return nil, err
 		}
 	}
@@ -97,11 +100,11 @@ func relatedOrigins(entries []*entry) (related []string) {
 		if e.result.OtherSource {
 			needed[e.result.Origin] = 1
 		}
-		switch e.result.Outcome {
+		switch result := e.likeness(); result.Outcome {
 		case api.ImportUnchanged:
-			lead[e.result.Origin]++
+			lead[result.Origin]++
 		case api.ImportConflict:
-			lead[e.result.Origin]--
+			lead[result.Origin]--
 		}
 	}
 	for origin, n := range lead {

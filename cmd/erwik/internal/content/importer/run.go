@@ -17,11 +17,14 @@ import (
 // entry is a page or file on its way to the node.
 type entry struct {
 	inventory.Item
-	tip      *api.ImportItem // set for a page that is not read from a file
-	read     *api.ImportItem // set for a page that need not be read again
-	result   api.ImportResult
-	telling  bool // see isTelling
-	streamed bool // its history was sent instead
+	tip        *api.ImportItem      // set for a page that is not read from a file
+	read       *api.ImportItem      // set for a page that need not be read again
+	reader     inventory.PageReader // set for a page that is not read as the source gives it today
+	former     *entry               // see compareFormer; may be nil
+	result     api.ImportResult
+	telling    bool // see isTelling
+	isReworded bool // see [api.ImportItem.Reworded]
+	streamed   bool // its history was sent instead
 }
 
 func (e *entry) writes() bool {
@@ -89,8 +92,11 @@ func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err 
 	case e.Sum != "":
 		item = api.ImportItem{Path: e.Name, SHA256: e.Sum}
 		im.source.Credit(&item, e.Item)
+	case e.reader != nil:
+		item, err = e.reader(ctx, e.Item)
 	default:
 		item, err = im.source.ReadPage(ctx, e.Item)
+		item.Reworded = e.isReworded
 		e.telling = isTelling(item.Text)
 	}
 	item.Author = cmp.Or(item.Author, im.options.Author)

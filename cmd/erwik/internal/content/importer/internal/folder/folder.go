@@ -146,7 +146,7 @@ func (f *Source) convert(ctx context.Context, p inventory.Item) (api.ImportItem,
 	case f.Export.Has(p.File):
 		return f.Export.ReadPage(ctx, p)
 	case website.IsHTML(p.File):
-		return f.site.Convert(ctx, p, f.notion.Find)
+		return f.site.ConvertEdited(ctx, p, f.notion.Find, f.notion.EditHTML)
 	case f.notion.Has(p.File):
 		return f.notion.ReadPage(ctx, p)
 	}
@@ -158,6 +158,17 @@ func (f *Source) convert(ctx context.Context, p inventory.Item) (api.ImportItem,
 		err = f.Inventory.CountShownHTML(ctx, p.File, item.Text)
 	}
 	return item, err
+}
+
+// HasFormer reports whether earlier releases may have made quite another text of a file.
+func (f *Source) HasFormer(file string) bool { return f.notion.Has(file) }
+
+// ReadFormer returns that text: a database of Notion as a fixed table, and the properties of a row as a list.
+func (f *Source) ReadFormer(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
+	if website.IsHTML(p.File) {
+		return f.site.Convert(ctx, p, f.notion.Find)
+	}
+	return f.notion.ReadFixed(ctx, p)
 }
 
 // Credit takes the author of an attachment from the manifest.

@@ -50,15 +50,15 @@ func (n *Export) addDatabases() error {
 			return err
 		}
 		if other != nil {
-			if other.columns != nil {
+			if other.schema != nil {
 				n.byFile[s.File] = other
 				n.views.Add(s.File)
 				continue
 			}
-			other.columns = rows[0]
+			other.schema = schemaOf(s.File, rows)
 			title += " (table)"
 		}
-		n.add(s.File, id, title).columns = rows[0]
+		n.add(s.File, id, title).schema = schemaOf(s.File, rows)
 		n.inv.Pages = append(n.inv.Pages, inventory.Item{Name: strings.TrimSuffix(s.Name, ".csv"), File: s.File})
 	}
 	n.inv.Files = slices.DeleteFunc(n.inv.Files, func(s inventory.Item) bool { return n.byFile[s.File] != nil })
@@ -96,17 +96,51 @@ func separatorOf(header string) rune {
 	return best
 }
 
-// convertDatabase returns the page of a database. The titles of its rows lead to their pages, as long as the
-// page has room for that.
-func (n *Export) convertDatabase(ctx context.Context, file string) (string, error) {
+// findRows finds the pages of the rows in each CSV file.
+func (n *Export) findRows() error {
+	for _, p := range n.pages {
+		if !isCSV(p.file) {
+			continue
+		}
+		rows, err := n.readRows(p.file)
+		if err != nil {
+			return err
+		}
+		p.rows, p.rest = n.matchRows(n.byID[p.id], rows[1:])
+	}
+	return nil
+}
+
+// convertDatabase returns the page of a database: a pages block, and a fixed table of the rows that have no pages. Those
+// get none, since a view of another database has only such rows, and their pages lie elsewhere.
+func (n *Export) convertDatabase(ctx context.Context, item inventory.Item) (string, error) {
+	p := n.byFile[item.File]
+	folder := n.folderOfRows(p.rows)
+	if folder == "" {
+		return n.convertWholeTable(ctx, p.file)
+	}
+	block := "```pages\n" + blockOf(item.Name, folder, p.schema.columns[1:], len(p.rows)) + "```\n"
+	if len(p.rest) == 0 {
+		return block, nil
+	}
+	return n.convertTable(ctx, p.file, block+"\n", slices.Concat([][]string{p.schema.columns}, p.rest))
+}
+
+func (n *Export) convertWholeTable(ctx context.Context, file string) (string, error) {
 	rows, err := n.readRows(file)
 	if err != nil {
 		return "", err
 	}
+	return n.convertTable(ctx, file, "", rows)
+}
+
+// convertTable returns a fixed table behind some text. The titles of its rows lead to their pages, as long as the page
+// has room for that.
+func (n *Export) convertTable(ctx context.Context, file, above string, rows [][]string) (string, error) {
 	database := n.byID[n.byFile[file].id]
-	text := n.tableOf(rows, n.children[database])
+	text := above + n.tableOf(rows, n.children[database])
 	if len(text) > page.MaxText {
-		text = n.tableOf(rows, nil)
+		text = above + n.tableOf(rows, nil)
 	}
 	if len(text) > page.MaxText {
 		return "", report.NewRefusal(file, fmt.Errorf("its table has more than %d bytes; split it", page.MaxText))

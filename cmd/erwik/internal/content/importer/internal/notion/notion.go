@@ -1,7 +1,8 @@
 // Package notion recognizes an export of Notion among the files of an import, and converts it.
 //
-// Pages lie below their parents, under their titles and without their IDs. Databases become tables, and callouts,
-// properties and links take the wiki's form. Package website converts the pages of an export in HTML.
+// Pages lie below their parents, under their titles and without their IDs. The rows of a database become pages with
+// properties, which a pages block lists. Callouts and links take the wiki's form.
+// Package website converts the pages of an export in HTML.
 package notion
 
 import (
@@ -34,8 +35,12 @@ var (
 type exportPage struct {
 	file, id string
 	title    string   // as the last part of a name
-	columns  []string // of a database
 	subpages []string // their files, in the order of the links to them
+
+	schema *schema       // of a database with a CSV file
+	rows   []*exportPage // that its pages blocks list, in their order
+	rest   [][]string    // the rows in its CSV file that have no pages
+	cells  []string      // of a row, in that file; nil unless its title tells which they are
 }
 
 // Export has the pages of Notion in a source.
@@ -118,6 +123,9 @@ func (n *Export) findPages(htmlTitle func(file string) string) error {
 		return strings.Count(a.file, "/") - strings.Count(b.file, "/")
 	})
 	n.findFolders()
+	if err := n.findRows(); err != nil {
+		return err
+	}
 	for _, s := range n.inv.Items() {
 		n.plain[s.File] = s.Name
 		n.files[decodeName(s.File)] = norm.NFC.String(s.File)

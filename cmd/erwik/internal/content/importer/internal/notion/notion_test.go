@@ -29,8 +29,8 @@ func TestExportLosesItsIDs(t *testing.T) {
 	export.Relink(names)
 	inventorytest.Want(t, inv, export.ReadPage, map[string]string{
 		"Home":             "[next](/Home/Tasks/Paint)",
-		"Home/Tasks":       "| [Paint](/Home/Tasks/Paint) | open |",
-		"Home/Tasks/Paint": "- **State:** open",
+		"Home/Tasks":       "```pages\nin: ./*\nshow: [State]\n```",
+		"Home/Tasks/Paint": "---\nState: open\n---\n# Paint",
 	})
 	if export.Views().Files != 1 {
 		t.Errorf("views: %+v", export.Views())

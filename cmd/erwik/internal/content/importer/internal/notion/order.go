@@ -31,9 +31,12 @@ func (n *Export) NoteOrder(ctx context.Context, file, text string) error {
 	return err
 }
 
-// Sequence returns the files of the subpages that NoteOrder has found.
+// Sequence returns the files of the rows of databases, and of the subpages that NoteOrder has found.
 func (n *Export) Sequence() (files []string) {
 	for _, p := range n.pages {
+		for _, row := range p.rows {
+			files = append(files, row.file)
+		}
 		files = append(files, p.subpages...)
 	}
 	return files

@@ -9,6 +9,8 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/internal/content/importer/internal/inventory"
 	"github.com/erwik/erwik/cmd/erwik/internal/content/importer/internal/mdtext"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/wiki/page"
 )
 
 var (
@@ -27,22 +29,62 @@ var (
 // ReadPage returns a Markdown page or a database of the export as the wiki gets it.
 func (n *Export) ReadPage(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
 	if isCSV(p.File) {
-		text, err := n.convertDatabase(ctx, p.File)
+		text, err := n.convertDatabase(ctx, p)
+		return api.ImportItem{Path: p.Name, Text: text}, err
+	}
+	database := n.parent(p.File)
+	if database == nil || database.schema == nil {
+		return n.ReadFixed(ctx, p)
+	}
+	source, err := n.inv.ReadText(p.File)
+	if err != nil {
+		return api.ImportItem{}, err
+	}
+	row := n.byFile[p.File]
+	cells, _ := database.schema.cutCells(source)
+	frontMatter, fits := frontMatterOf(n.complete(row, n.fieldsOf(row, database.schema, cells)))
+	if !fits || len(frontMatter)+len(source) > page.MaxText || frontmatter.Length([]byte(source)) > 0 {
+		return n.ReadFixed(ctx, p)
+	}
+	text, err := n.inv.ReadMarkdown(ctx, p, n.Find)
+	if err != nil {
+		return api.ImportItem{}, err
+	}
+	_, text = database.schema.cutCells(text)
+	text, err = n.convertPage(ctx, p, text, nil)
+	return api.ImportItem{Path: p.Name, Text: frontMatter + text}, err
+}
+
+// ReadFixed is ReadPage with a fixed table for a database, and a list in the text for the properties of a row. Release
+// 0.7.0 wrote all pages so, and they are recognized by it.
+func (n *Export) ReadFixed(ctx context.Context, p inventory.Item) (api.ImportItem, error) {
+	if isCSV(p.File) {
+		text, err := n.convertWholeTable(ctx, p.File)
 		return api.ImportItem{Path: p.Name, Text: text}, err
 	}
 	text, err := n.inv.ReadMarkdown(ctx, p, n.Find)
 	if err != nil {
 		return api.ImportItem{}, err
 	}
-	converted, err := n.keepTitle(ctx, p, n.convertMarkdown(p, text))
-	if err != nil {
-		return api.ImportItem{}, err
+	var listed []string
+	if database := n.parent(p.File); database != nil && database.schema != nil {
+		listed = database.schema.columns
 	}
-	return api.ImportItem{Path: p.Name, Text: converted}, n.inv.MeasureRewrite(ctx, p.File, unshown.ReplaceAllString(text, " "), converted)
+	text, err = n.convertPage(ctx, p, text, listed)
+	return api.ImportItem{Path: p.Name, Text: text}, err
+}
+
+// convertPage converts the text of a page, and reports the words that get lost. The values of columns become a list.
+func (n *Export) convertPage(ctx context.Context, p inventory.Item, text string, columns []string) (string, error) {
+	converted, err := n.keepTitle(ctx, p, n.convertMarkdown(p, text, columns))
+	if err != nil {
+		return "", err
+	}
+	return converted, n.inv.MeasureRewrite(ctx, p.File, unshown.ReplaceAllString(text, " "), converted)
 }
 
 // convertMarkdown rewrites the links to pages, the callouts and the properties in a Markdown page of Notion.
-func (n *Export) convertMarkdown(p inventory.Item, text string) string {
+func (n *Export) convertMarkdown(p inventory.Item, text string, columns []string) string {
 	text = mdtext.MapProse(text, func(line string) string {
 		return notionLink.ReplaceAllStringFunc(line, func(link string) string {
 			target := n.byID[notionLink.FindStringSubmatch(link)[1]]
@@ -52,9 +94,7 @@ func (n *Export) convertMarkdown(p inventory.Item, text string) string {
 			return "](" + mdtext.Address(n.inv.NameOf(target.file)) + ")"
 		})
 	})
-	if database := n.parent(p.File); database != nil {
-		text = n.listProperties(text, database.columns)
-	}
+	text = n.listProperties(text, columns)
 	return convertCallouts(n.mendStars(p.File, text))
 }
 

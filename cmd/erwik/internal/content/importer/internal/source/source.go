@@ -50,6 +50,12 @@ type Arranged interface {
 	Ordered
 }
 
+// Reworded is a [Source] whose pages earlier releases wrote in other words. Package folder documents the methods.
+type Reworded interface {
+	HasFormer(file string) bool
+	ReadFormer(ctx context.Context, p inventory.Item) (api.ImportItem, error)
+}
+
 // Resumable is a [Source] that converts only the revisions that the wiki lacks. Package engine documents the methods.
 type Resumable interface {
 	Text(name string) (string, error)

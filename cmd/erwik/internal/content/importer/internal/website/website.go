@@ -251,6 +251,14 @@ func (w *Site) fileBeyond(from, address string, find inventory.Finder) string {
 
 // readHTML reads an HTML file. The error is a *report.Refusal if it cannot become a page.
 func (w *Site) readHTML(name string) (*fromhtml.Document, error) {
+	source, err := w.readSource(name)
+	if err != nil {
+		return nil, err
+	}
+	return documentOf(name, source)
+}
+
+func (w *Site) readSource(name string) ([]byte, error) {
 	file, size, err := w.inv.Open(name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
@@ -263,16 +271,33 @@ func (w *Site) readHTML(name string) (*fromhtml.Document, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
-	d, err := fromhtml.Read(page.PlainText(text))
+	return page.PlainText(text), nil
+}
+
+func documentOf(name string, source []byte) (*fromhtml.Document, error) {
+	d, err := fromhtml.Read(source)
 	if err != nil {
 		return nil, report.NewRefusal(name, err)
 	}
 	return d, nil
 }
 
+// Editor changes the HTML of a file before it becomes the page with a name, and may give that front matter.
+type Editor func(file, name string, source []byte) (edited []byte, frontMatter string)
+
 // Convert returns the Markdown of a page. Its links lead to the names in the wiki.
-func (w *Site) Convert(ctx context.Context, p inventory.Item, find inventory.Finder) (item api.ImportItem, err error) {
-	d, err := w.readHTML(p.File)
+func (w *Site) Convert(ctx context.Context, p inventory.Item, find inventory.Finder) (api.ImportItem, error) {
+	return w.ConvertEdited(ctx, p, find, func(_, _ string, source []byte) ([]byte, string) { return source, "" })
+}
+
+// ConvertEdited is Convert for a page that edit changes first.
+func (w *Site) ConvertEdited(ctx context.Context, p inventory.Item, find inventory.Finder, edit Editor) (item api.ImportItem, err error) {
+	source, err := w.readSource(p.File)
+	if err != nil {
+		return item, err
+	}
+	source, frontMatter := edit(p.File, p.Name, source)
+	d, err := documentOf(p.File, source)
 	if err != nil {
 		return item, err
 	}
@@ -290,7 +315,7 @@ func (w *Site) Convert(ctx context.Context, p inventory.Item, find inventory.Fin
 		}
 		return w.inv.LinkName(file)
 	})
-	if err == nil && len(text) > page.MaxText {
+	if err == nil && len(frontMatter)+len(text) > page.MaxText {
 		err = fromhtml.ErrTooLarge
 	}
 	if err != nil {
@@ -302,7 +327,7 @@ func (w *Site) Convert(ctx context.Context, p inventory.Item, find inventory.Fin
 	for reason, n := range d.Dropped {
 		w.inv.Report.Drop(reason, p.File, n)
 	}
-	item = api.ImportItem{Path: p.Name, Text: text}
+	item = api.ImportItem{Path: p.Name, Text: frontMatter + text}
 	if _, err := page.ParseAuthor(d.Author); err == nil && len(d.Byline) <= page.MaxSummary {
 		item.Author, item.Summary = d.Author, d.Byline
 	}
