@@ -18,16 +18,17 @@ import (
 
 // Query parameters that several routes share.
 var (
-	paramLimit   = route.Int("limit", "The maximum number of items.")
-	paramCursor  = route.String("cursor", "The field next of the previous response.")
-	paramPrefix  = route.String("prefix", "Only names that begin with it.")
-	paramRev     = route.String("rev", "The commit of an old revision.")
-	paramQ       = route.String("q", "What to search for.")
-	paramOnly    = route.String("only", "What to search: pages or files. The default is both.")
-	paramFormat  = route.String("format", "json or erlang.")
-	paramBase    = route.String("base", "The commits that the change is based on.")
-	paramAuthor  = route.String("author", "The name in the history.")
-	paramSummary = route.String("summary", "Describes the change.")
+	paramLimit    = route.Int("limit", "The maximum number of items.")
+	paramCursor   = route.String("cursor", "The field next of the previous response.")
+	paramPrefix   = route.String("prefix", "Only names that begin with it.")
+	paramRev      = route.String("rev", "The commit of an old revision.")
+	paramQ        = route.String("q", "What to search for.")
+	paramOnly     = route.String("only", "What to search: pages or files. The default is both.")
+	paramFormat   = route.String("format", "json or erlang.")
+	paramArchived = route.String("archived", "last puts archived pages behind the others, and marks them.")
+	paramBase     = route.String("base", "The commits that the change is based on.")
+	paramAuthor   = route.String("author", "The name in the history.")
+	paramSummary  = route.String("summary", "Describes the change.")
 )
 
 // apiRoutes returns the JSON API of the wiki.
@@ -63,9 +64,9 @@ func (h *Handler) apiRoutes() []route.Route {
 		{Method: "GET", Path: route.V1 + "backlinks/{path:(?s:.+)}", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists the pages that link to a page or file.",
 			Handler: responds(h.api(inAPI.GetBacklinks), route.Of[api.List[catalog.Backlink]]()), Query: []route.Param{paramLimit, paramCursor}},
 		{Method: "GET", Path: route.V1 + "search", Permission: route.ReadSome, Limit: route.Costly, Summary: "Finds pages by their words.",
-			Handler: responds(h.api(inAPI.Search), route.Of[api.SearchResponse]()), Query: []route.Param{paramQ, paramOnly, paramLimit, paramCursor}},
+			Handler: responds(h.api(inAPI.Search), route.Of[api.SearchResponse]()), Query: []route.Param{paramQ, paramOnly, paramLimit, paramCursor, paramArchived}},
 		{Method: "GET", Path: route.V1 + "suggest", Permission: route.ReadSome, Summary: "Completes the name of a page.",
-			Handler: responds(h.api(inAPI.GetSuggestions), route.Of[api.List[catalog.Suggestion]]()), Query: []route.Param{paramQ, paramLimit}},
+			Handler: responds(h.api(inAPI.GetSuggestions), route.Of[api.List[api.Suggestion]]()), Query: []route.Param{paramQ, paramLimit, paramArchived}},
 		{Method: "GET", Path: route.V1 + "tags", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists all tags.",
 			Handler: responds(h.api(inAPI.ListTags), route.Of[api.List[catalog.Tag]]()), Query: []route.Param{paramLimit, paramCursor}},
 		{Method: "GET", Path: route.V1 + "wanted", Permission: route.ReadSome, Limit: route.Costly, Summary: "Lists missing pages to which others link.",

@@ -89,6 +89,19 @@ type SearchHit struct {
 	Snippet string   `json:"snippet"`         // escaped HTML, with <mark>
 	URL     string   `json:"url"`             // opens the page at the passage of the snippet
 	Lacks   []string `json:"lacks,omitempty"` // the words of the query that it does not have; then it is a guess
+	// Archived is set only for a search that asks for archived pages last.
+	Archived bool `json:"archived,omitempty"`
+}
+
+// ArchivedLast is the value of the parameter archived by which search and suggest list such pages last, and mark them.
+const ArchivedLast = "last"
+
+// Suggestion is an item of GET suggest. Archived is set only with [ArchivedLast].
+type Suggestion struct {
+	Path     string `json:"path"`
+	Title    string `json:"title"`
+	Link     string `json:"link"` // what stands in a wikilink: [[Link]]
+	Archived bool   `json:"archived,omitempty"`
 }
 
 // SearchGuesses describes those results of a search that lack a word of the query. Its words are about those in Items.

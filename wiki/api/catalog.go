@@ -50,6 +50,9 @@ func (h *Handler) GetSuggestions(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if wantsArchivedLast(r) {
+		return answerList(w, r, h.Catalog.SuggestCurrentFirst(r.URL.Query().Get("q"), limit), "")
+	}
 	return answerList(w, r, h.Catalog.Suggest(r.URL.Query().Get("q"), limit), "")
 }
 
@@ -134,7 +137,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	asked, only := filesearch.Query{Text: query.Get("q"), Skip: skip, Limit: limit}, query.Get("only")
 	found := api.SearchResponse{List: api.ListOf([]api.SearchHit{}, "")}
 	if only != api.OnlyFiles {
-		if found, err = h.findPages(r.Context(), asked); err != nil {
+		if found, err = h.findPages(r.Context(), asked, wantsArchivedLast(r)); err != nil {
 			return err
 		}
 	}
@@ -146,8 +149,16 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerJSON(w, r, http.StatusOK, found)
 }
 
-func (h *Handler) findPages(ctx context.Context, q filesearch.Query) (api.SearchResponse, error) {
-	found, err := h.FindHits(ctx, q.Text, q.Skip, q.Limit)
+func wantsArchivedLast(r *http.Request) bool {
+	return r.URL.Query().Get("archived") == api.ArchivedLast
+}
+
+func (h *Handler) findPages(ctx context.Context, q filesearch.Query, archivedLast bool) (api.SearchResponse, error) {
+	find := h.FindHits
+	if archivedLast {
+		find = h.FindCurrentFirst
+	}
+	found, err := find(ctx, q.Text, q.Skip, q.Limit)
 	if q.Skip+q.Limit < min(found.Total, search.MaxFound) {
 		found.List = api.ListOf(found.Items, strconv.Itoa(q.Skip+q.Limit))
 	}

@@ -61,6 +61,7 @@ type entries struct {
 	weighted map[string][]*entry
 	assigned taskIndex
 	reviews  *sortedSet[*entry] // the pages that await one, by its date
+	archived int                // how many pages are
 }
 
 // maxTitle is how much of a title is kept, in bytes.
@@ -287,6 +288,9 @@ func (c *Catalog) link(e *entry) {
 	if e.awaitsReview() {
 		c.reviews.ReplaceOrInsert(e)
 	}
+	if e.properties.Archived {
+		c.archived++
+	}
 	if e.tasks != nil {
 		c.assigned.Add(e.name, e.tasks.Tasks)
 	}
@@ -311,6 +315,9 @@ func (c *Catalog) link(e *entry) {
 func (c *Catalog) unlink(e *entry) {
 	if e.awaitsReview() {
 		c.reviews.Delete(e)
+	}
+	if e.properties.Archived {
+		c.archived--
 	}
 	if e.tasks != nil {
 		c.assigned.Remove(e.name, e.tasks.Tasks)

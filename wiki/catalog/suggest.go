@@ -29,6 +29,10 @@ const (
 // Suggest returns the pages whose names, titles or aliases match the words of a query,
 // the best first. An empty query matches nothing.
 func (c *Catalog) Suggest(query string, limit int) []Suggestion {
+	return c.suggest(query, limit, false)
+}
+
+func (c *Catalog) suggest(query string, limit int, archivedLast bool) []Suggestion {
 	words := strings.Fields(strings.ToLower(query))
 	if len(words) == 0 || limit <= 0 {
 		return nil
@@ -43,6 +47,9 @@ func (c *Catalog) Suggest(query string, limit int) []Suggestion {
 	c.ordered.Ascend(func(e *entry) bool {
 		if r := e.rank(strings.Join(words, " "), words); r < noMatch && !c.hides(e) {
 			m := match{r, e}
+			if archivedLast && e.properties.Archived {
+				m.rank += noMatch
+			}
 			at, _ := slices.BinarySearchFunc(best, m, func(a, b match) int {
 				return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(len(a.name), len(b.name)), cmp.Compare(a.key, b.key))
 			})

@@ -48,6 +48,13 @@ func (x *Index) SearchVisible(
 // Find is [Index.SearchVisible] that also tells which results are guesses, and where in its page each was found.
 // The type of the result is internal, and may change in any release.
 func (x *Index) Find(ctx context.Context, text string, skip, limit int, visible func(path string) bool) (api.SearchResponse, error) {
+	return x.FindCurrentFirst(ctx, text, skip, limit, visible, nil)
+}
+
+// FindCurrentFirst is [Index.Find] with the archived pages behind all others, and marked. archived may be nil.
+func (x *Index) FindCurrentFirst(
+	ctx context.Context, text string, skip, limit int, visible, archived func(path string) bool,
+) (api.SearchResponse, error) {
 	found := api.SearchResponse{List: api.ListOf([]api.SearchHit{}, "")}
 	q, err := parse(text)
 	if err != nil || len(q.parts) == 0 || skip >= MaxFound {
@@ -59,6 +66,9 @@ func (x *Index) Find(ctx context.Context, text string, skip, limit int, visible 
 		guessed := s.guessesAmong(q, hits)
 		found.Total, found.Guesses = len(hits), guessed.report
 		marker := newMarker(q, s.marks, s.phrases...)
+		for i := 0; archived != nil && i < len(hits); i++ {
+			hits[i].archived = archived(r.names[hits[i].doc])
+		}
 		listed := r.best(hits, skip, limit)
 		found.Items = slices.Grow(found.Items, len(listed))
 		for _, h := range listed {
@@ -76,7 +86,7 @@ func (x *Index) Find(ctx context.Context, text string, skip, limit int, visible 
 			snippet, address := marker.excerpt(p.Name, now)
 			found.Items = append(found.Items, api.SearchHit{
 				Path: string(p.Name), Title: now.title, Snippet: snippet,
-				URL: address, Lacks: guessed.explain(h, p.Name.Title(), now.title, now.text),
+				URL: address, Lacks: guessed.explain(h, p.Name.Title(), now.title, now.text), Archived: h.archived,
 			})
 		}
 		x.scratches.Put(s.scratch)
@@ -127,6 +137,7 @@ type hit struct {
 	score    float32
 	complete bool  // it has all words of the query, or similar ones
 	exact    uint8 // how many of the words it has as they were typed, if it is complete
+	archived bool
 }
 
 // find returns the pages that match a query, in no order.
@@ -259,13 +270,19 @@ func (s *scorer) tallyPart(tallies []tally, p part) {
 	}
 }
 
-// best returns one page of hits: the exact ones first, then by score, then by name. It overwrites hits.
+// best returns one page of hits: archived ones last, the exact ones first, then by score, then by name. It overwrites hits.
 func (r *reader) best(hits []hit, skip, limit int) []hit {
 	end := min(skip+limit, len(hits))
 	if skip >= end {
 		return nil
 	}
 	order := func(a, b hit) int {
+		if a.archived != b.archived {
+			if a.archived {
+				return 1
+			}
+			return -1
+		}
 		if a.exact != b.exact {
 			return cmp.Compare(b.exact, a.exact)
 		}

@@ -126,6 +126,15 @@ func (s *Server) FindHits(ctx context.Context, query string, skip, limit int) (a
 	return s.whole.Search.Find(ctx, query, skip, limit, s.Principal.Reads.Has)
 }
 
+// FindCurrentFirst is [Server.FindHits] with the archived pages behind all others, and marked.
+func (s *Server) FindCurrentFirst(ctx context.Context, query string, skip, limit int) (api.SearchResponse, error) {
+	var visible func(string) bool
+	if s.Principal.Reads != nil {
+		visible = s.Principal.Reads.Has
+	}
+	return s.whole.Search.FindCurrentFirst(ctx, query, skip, limit, visible, s.Catalog.Archived())
+}
+
 // Audience returns a text that is equal for names with the same readers, and empty if everybody may read.
 func (s *Server) Audience(name string) string {
 	if s.Guard.authority == nil {

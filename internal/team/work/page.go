@@ -23,6 +23,7 @@ type view struct {
 	IsComplete bool
 	Today      calendar.Date
 	Tasks      api.List[Task]
+	Reviews    reviews
 	Unread     []notification
 	Edited     []Edited
 }
@@ -50,6 +51,9 @@ func (o Overview) page(c route.Call) (page route.Page, err error) {
 		v.For = cmp.Or(v.For, firstName)
 	}
 	if v.Tasks, err = o.tasksByDue(v.By, Query{For: v.For, SkipsArchived: true}, c.Query("cursor"), listLength); err != nil {
+		return page, err
+	}
+	if v.Reviews, err = o.reviewsOf(v.By, v.For, typed, v.Today); err != nil {
 		return page, err
 	}
 	if v.Unread, err = o.unread(c); err != nil {

@@ -1,5 +1,5 @@
-// Package work shows people what waits for them: open tasks, unread mentions, and the pages that they have lately
-// edited. It stores nothing. The browser adds its drafts.
+// Package work shows people what waits for them: open tasks, pages to review, unread mentions, and the pages that they
+// have lately edited. It stores nothing. The browser adds its drafts.
 package work
 
 import (
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -66,6 +67,9 @@ type Wiki interface {
 	Tasks(route.Principal, Query) (iter.Seq[Task], error)
 	// Tick reports false if the task is no longer there as it was.
 	Tick(route.Call, Tick) (found bool, err error)
+	// Reviews returns the pages whose review is due until a day, the earliest first: those of some owners, or else of
+	// the user, or else of anybody.
+	Reviews(by route.Principal, owners []string, until calendar.Date) ([]api.ReviewedPage, error)
 	// Edited returns the last pages of a user, or else of a typed name, or else of anybody.
 	Edited(by route.Principal, typed string, most int) ([]Edited, error)
 	Unread(route.Principal) ([]api.InboxItem, error)

@@ -65,7 +65,7 @@
     return [...items.slice(0, at), ...documents, ...items.slice(at)];
   }
 
-  // show asks for page names and for words in the texts, and lists the names first.
+  // show asks for page names and for words in the texts, and lists the names first, and archived pages last.
   async function show() {
     const words = field.value.trim();
     if (asked) asked.abort();
@@ -79,7 +79,7 @@
     };
     let names, texts;
     try {
-      [names, texts] = await Promise.all([get("suggest?limit=5&q="), get("search?limit=8&q=")]);
+      [names, texts] = await Promise.all([get("suggest?archived=last&limit=5&q="), get("search?archived=last&limit=8&q=")]);
     } catch (_) { return; } // a newer question, or no answer
     const snippets = new Map(texts.items.map((t) => [t.path, t.snippet]));
     const named = new Set(names.items.map((n) => n.path));
@@ -87,10 +87,11 @@
     const label = (text) => { escape.textContent = text && text + " · "; return escape.innerHTML; };
     const folder = (path) => label(path.split("/").slice(0, -1).join("/"));
     list.replaceChildren();
-    for (const n of names.items) entry(address(n.path), n.title, folder(n.path) + (snippets.get(n.path) || ""));
-    for (const hit of hits.filter(({ path }) => !named.has(path))) {
+    const all = [...names.items, ...hits.filter(({ path }) => !named.has(path))];
+    for (const hit of all.sort((a, b) => !b.archived - !a.archived)) {
       const guess = hit.lacks ? label(tr("A guess, without “%s”", hit.lacks.join(" "))) : "";
-      entry(hit.url, hit.title ?? hit.path.split("/").at(-1), guess + folder(hit.path) + hit.snippet);
+      const note = label(hit.archived ? tr("Archived") : "") + guess + folder(hit.path) + (hit.snippet ?? snippets.get(hit.path) ?? "");
+      entry(hit.url ?? address(hit.path), hit.title ?? hit.path.split("/").at(-1), note);
     }
     if (texts.total > texts.items.length && !texts.guesses) entry("/-/search?q=" + encodeURIComponent(words), tr("All %d results", texts.total));
     else if (!loggedOut) entry("/-/search?q=" + encodeURIComponent(words), tr("Search pages and files"));

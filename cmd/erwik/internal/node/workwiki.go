@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/comment/mention"
 	"github.com/erwik/erwik/internal/team/work"
@@ -46,15 +47,33 @@ func (w workWiki) Tasks(by route.Principal, q work.Query) (_ iter.Seq[work.Task]
 			if p.Page < q.From {
 				continue
 			}
+			archived := w.wiki.Catalog.IsArchived(page.Name(p.Page))
+			if archived && q.SkipsArchived {
+				continue
+			}
 			title := cmp.Or(w.wiki.Catalog.Heading(page.Name(p.Page)), page.Name(p.Page).Title())
 			for _, t := range p.Tasks {
-				task := work.Task{Path: p.Page, Title: title, Text: t.Text, ID: t.ID, Commit: p.Commit, Offset: t.At, Due: t.Due}
+				task := work.Task{Path: p.Page, Title: title, Text: t.Text, ID: t.ID, Commit: p.Commit, Offset: t.At, Due: t.Due, Archived: archived}
 				if whom.IsIn(t.Prose) && !yield(task) {
 					return
 				}
 			}
 		}
 	}, nil
+}
+
+func (w workWiki) Reviews(by route.Principal, owners []string, until calendar.Date) (due []api.ReviewedPage, err error) {
+	due = w.wiki.For(by).Catalog.DueForReview(until)
+	if len(due) == 0 || len(owners) == 0 && by.User == "" {
+		return due, nil
+	}
+	owner := mention.OwnerNamed(owners...)
+	if len(owners) == 0 {
+		if owner, err = mention.OwnerOf(peopleOf(w.access), by.User); err != nil {
+			return nil, err
+		}
+	}
+	return slices.DeleteFunc(due, func(p api.ReviewedPage) bool { return !owner.IsAmong(p.Owners) }), nil
 }
 
 func (w workWiki) Tick(c route.Call, tick work.Tick) (found bool, err error) {

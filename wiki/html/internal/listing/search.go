@@ -113,7 +113,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 // findPages adds the matching pages to screen. If the query could be the name of a new page, it offers to create that.
 func (h *Handler) findPages(ctx context.Context, asked searchRequest, screen *screens.SearchWithFiles) error {
 	query := asked.query()
-	found, err := h.wiki.FindHits(ctx, query, asked.skip, foundPerScreen)
+	found, err := h.wiki.FindCurrentFirst(ctx, query, asked.skip, foundPerScreen)
 	if err != nil {
 		return err
 	}
@@ -134,7 +134,8 @@ func (h *Handler) findPages(ctx context.Context, asked searchRequest, screen *sc
 func (h *Handler) foundPage(hit api.SearchHit) screens.FoundPage {
 	return screens.FoundPage{
 		Link: web.Link{URL: hit.URL, Text: hit.Title}, Folder: page.Name(hit.Path).Folder(), Lacks: h.quoted(hit.Lacks),
-		Snippet: template.HTML(hit.Snippet), // made by package search
+		Snippet:    template.HTML(hit.Snippet), // made by package search
+		IsArchived: hit.Archived,
 	}
 }
 

@@ -35,6 +35,8 @@ type FoundPage struct {
 	Folder  string
 	Snippet template.HTML
 	Lacks   string // the words that a guess does not have
+
+	IsArchived bool
 }
 
 // FoundDocument is a file whose text has the words.
