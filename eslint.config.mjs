@@ -13,6 +13,6 @@ export default [
   { files: [assets + "*.js"], ignores: [assets + "{messages,worker}.js"], languageOptions: { globals: { tr: "readonly", trParts: "readonly" } } },
   { files: ["wiki/web/{visual,together,drawing}/**/*.js"], languageOptions: { sourceType: "module", globals: { ...globals.browser, tr: "readonly" } } },
   { files: [assets + "worker.js"], languageOptions: { globals: globals.serviceworker } },
-  { files: [assets + "{draw,share,sort}.js"], languageOptions: { sourceType: "module" } },
+  { files: [assets + "{draw,propertyform,share,sort,tableform}.js"], languageOptions: { sourceType: "module" } },
   { ignores: [assets + "{search,tools,wiki}.js", "integration/browser/contrast.js"] }, // older than this file
 ];

@@ -36,7 +36,10 @@ type assetBody struct{ plain, packed []byte } // packed by gzip
 func partsOf(file string) []string {
 	switch file {
 	case "writing.js":
-		return []string{"form.js", "places.js", "source.js", "switch.js", "keep.js", "upload.js", "clipboard.js", "paste.js", file}
+		return []string{
+			"form.js", "places.js", "source.js", "switch.js", "keep.js", "upload.js", "clipboard.js", "paste.js", "dialog.js", "due.js",
+			"openforms.js", file,
+		}
 	case "wiki.js":
 		return []string{
 			"messages.js", "drafts.js", "dom.js", "times.js", "controls.js", "stream.js", file, "search.js", "offline.js", "tree.js",
@@ -49,14 +52,16 @@ func partsOf(file string) []string {
 		return append(partsOf("style.css"), file)
 	case "draw.js":
 		return []string{"drawfile.js", "drawcopy.js", file}
+	case "propertyform.js", "tableform.js":
+		return []string{"formparts.js", file}
 	case "fileform.js":
 		return []string{"transfer.js", file}
 	case "forms.js":
 		return []string{"progress.js", "picker.js", file}
 	case "editor.js":
 		return append(partsOf("writing.js"),
-			"complete.js", "tools.js", "blocks.js", "preview.js", "save.js", "news.js", "choose.js", "naming.js", "threads.js",
-			"join.js", "transfer.js", file)
+			"complete.js", "offers.js", "tools.js", "blocks.js", "preview.js", "save.js", "news.js", "choose.js", "naming.js",
+			"threads.js", "join.js", "transfer.js", file)
 	}
 	return []string{file}
 }

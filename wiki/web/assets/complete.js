@@ -2,19 +2,24 @@
 /* global element, pagePath */
 "use strict";
 
-/** @typedef {{label: string, hint?: string, words: string}} Offered words take the place of what was typed. */
+/** @typedef {{label: string, hint?: string, words?: string, pick?: () => void}} Offered words replace what was typed, or pick does. */
 /**
- * @typedef {{typed: string, offers: Offered[], closer?: string, isGuess?: boolean}} Offers closer follows the words, unless
- *   it is there. Enter takes a guess only once the writer has chosen it.
+ * @typedef {{typed: string, offers: Offered[], closer?: string, first?: number}} Offers closer follows the words, unless
+ *   it is there. first is what Enter takes until the writer chooses; -1 is nothing.
  */
 /** @typedef {(before: string, signal: AbortSignal) => Promise<Offers | null>} Completer gets the text before the cursor. */
+
+/** typedMention returns the beginning of the name that a text ends with. @param {string} before */
+function typedMention(before) {
+  // No letter precedes the "@", except in scripts that have no spaces.
+  return /(?:^|[^\p{L}\p{N}\\`/]|[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}])@([\p{L}\p{N}\p{M}._+-]{0,64})$/u
+    .exec(before.slice(-100))?.[1];
+}
 
 /** completePeople offers users and groups to those who are logged in. @type {Completer} */
 async function completePeople(before, signal) {
   const { page, user } = document.body.dataset;
-  // No letter precedes the "@", except in scripts that have no spaces.
-  const typed = /(?:^|[^\p{L}\p{N}\\`/]|[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}])@([\p{L}\p{N}\p{M}._+-]{0,64})$/u
-    .exec(before.slice(-100))?.[1];
+  const typed = typedMention(before);
   if (typed === undefined) return null;
   if (!page || !user) return { typed, offers: [] };
   const response = await fetch("/-/api/v1/mentionable" + pagePath(page) + "?" + new URLSearchParams({ q: typed }), { signal });
@@ -76,6 +81,7 @@ function completeIn(field, ...completers) {
     const { offers, closer = "" } = offered, isClosed = field.value.startsWith(closer, field.selectionEnd);
     const words = offers[index].words + closer, end = field.selectionEnd + (isClosed ? closer.length : 0);
     close();
+    if (offers[index].pick) return offers[index].pick();
     field.setSelectionRange(begin, end);
     if (document.execCommand("insertText", false, words)) return; // which the writer can undo
     field.setRangeText(words, begin, end, "end");
@@ -105,7 +111,7 @@ function completeIn(field, ...completers) {
     place();
     chosen = -1;
     field.removeAttribute("aria-activedescendant");
-    if (!found.isGuess) choose(0);
+    if (found.first !== -1) choose(found.first ?? 0);
   }
 
   list.addEventListener("mousedown", (event) => event.preventDefault()); // the field keeps the focus

@@ -1,5 +1,5 @@
 // Starts the editor of a page from its parts. Without scripts the form works too.
-/* global askChoices, followNews, followThreads, followTitle, followWithPreview, namingOf, newSaver, offerTogether, partOf, startWriting */
+/* global askChoices, followNews, followThreads, followTitle, followWithPreview, namingOf, newSaver, offerTogether, offerWhileTyping, partOf, startWriting */
 "use strict";
 
 /** @typedef {(main: HTMLElement) => Writing} Reopen replaces the editor by one with which the node has answered. */
@@ -80,6 +80,7 @@
     offerTogether(form, writing, saver, reopen, closed);
     followThreads(writing.editor, closed);
     askChoices(form, writing.editor);
+    offerWhileTyping(form, writing.editor);
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       if (event.submitter?.getAttribute("value") === "preview") showPreview();

@@ -80,17 +80,26 @@ function textareaEditor(field, host) {
   function replace(range, markdown) {
     const change = { ...range, insert: setApart(range, markdown) };
     if (change.insert === "" && range.from === range.to) return;
+    edit([change]);
+  }
+
+  /** edit replaces all from the first change to the last at once, which is one step for Undo. @param {Change[]} changes */
+  function edit(changes) {
+    if (changes.length === 0) return;
     const { from, to } = selection(), top = field.scrollTop, focused = document.activeElement;
-    const grown = change.insert.length - (range.to - range.from);
-    const moved = (/** @type {number} */ cursor) => cursor < range.from ? cursor : Math.max(cursor, range.to) + grown;
+    const range = { from: changes[0].from, to: changes[changes.length - 1].to };
+    const words = changes.map((change, i) => change.insert + field.value.slice(change.to, changes[i + 1]?.from ?? change.to)).join("");
+    const moved = (/** @type {number} */ cursor) => changes.reduceRight((place, change) => (
+      cursor < change.from ? place : Math.max(place, change.to) + change.insert.length - (change.to - change.from)
+    ), cursor);
     isReplacing = true;
-    replaceText(field, change.insert, range.from, range.to);
+    replaceText(field, words, range.from, range.to);
     isReplacing = false;
     known = field.value;
     field.setSelectionRange(moved(from), moved(to));
     if (to < range.from || from > range.to) field.scrollTop = top;
     if (focused instanceof HTMLElement && focused !== document.body) focused.focus();
-    host.onChange([change]);
+    host.onChange(changes);
   }
 
   /** apply sets the whole value, after which the browser has nothing to undo. @param {Change[]} changes @param {TextRange} [moved] */
@@ -166,6 +175,7 @@ function textareaEditor(field, host) {
     selection,
     select,
     replace,
+    edit,
     apply,
     show,
     lock: (locked) => { field.readOnly = locked; },

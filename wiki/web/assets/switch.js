@@ -73,6 +73,8 @@ function openEditor(form, closed) {
     onDrop: (event, at) => receiver?.onDrop(event, at) ?? false,
     chooseFile: () => receiver?.chooseFile(),
     draw: () => receiver?.draw(),
+    openForm: (name, figure) => receiver?.openForm(name, figure) ?? false,
+    offerDates: (words) => receiver?.offerDates(words) ?? [],
   };
   const source = textareaEditor(field, host);
   const shown = () => visual ?? source;
@@ -208,6 +210,7 @@ function openEditor(form, closed) {
     selection: () => shown().selection(),
     select: (range) => shown().select(range),
     replace: (range, markdown) => shown().replace(range, markdown),
+    edit: (changes) => shown().edit(changes),
     apply: (changes, moved) => shown().apply(changes, moved),
     focus: () => shown().focus(),
     lock(locked) {

@@ -1,5 +1,4 @@
-// The toolbar of the textarea, its keys, and the lists of pages after [[ and of people after @. The editor
-// works without it.
+// The toolbar of the textarea, and its keys. The editor works without it.
 "use strict";
 
 (function () {
@@ -31,7 +30,6 @@
         continueList(text, e);
       }
     });
-    completeIn(text, completePages, completeMentions);
   }
 
   function isAddress(words) { return /^https?:\/\/[^\s()]+$/.test(words); }
@@ -84,30 +82,5 @@
     }
     const mark = item[3] ? Number(item[3]) + 1 + item[4] + " " : item[2];
     replaceText(text, "\n" + item[1] + mark + (item[5] ? "[ ] " : ""), at, at);
-  }
-
-  // completeMentions offers the people that match the word after @, and below them links to pages.
-  async function completeMentions(before, signal) {
-    const people = await completePeople(before, signal);
-    if (!people) return null;
-    const typed = "@" + people.typed;
-    const pages = await completePages(before.slice(0, -typed.length) + " [[" + people.typed, signal).catch(() => null);
-    const names = people.offers.map((offer) => ({ ...offer, words: "@" + offer.words }));
-    const links = (pages?.offers ?? []).map((offer) => ({ ...offer, words: "[[" + offer.words + "]]" }));
-    return { typed, offers: [...names, ...links], closer: " ", isGuess: names.length === 0 };
-  }
-
-  // completePages offers the pages that match the words after [[.
-  async function completePages(before, signal) {
-    const typed = /\[\[([^\[\]|#\n]*)$/.exec(before)?.[1];
-    if (!typed?.trim()) return null;
-    const { items } = await (await fetch("/-/api/v1/suggest?limit=6&q=" + encodeURIComponent(typed), { signal })).json();
-    const bar = /(^|\n)[> ]*\|.*$/.test(before) ? "\\|" : "|"; // a bare one would end the cell of a table
-    const isEmbed = before.endsWith("![[" + typed);
-    const offers = items.map((page) => {
-      const label = isEmbed ? "" : labelOf(page);
-      return { ...offerOf(page), words: label ? page.link + bar + label : page.link };
-    });
-    return { typed, closer: "]]", offers };
   }
 })();

@@ -3,6 +3,7 @@
 //   markdown/  reads source as blocks and tokens, writes them back, and checks that the result reads as it was meant
 //   edit/      what keys and buttons do, as transactions; like markdown/, it needs no browser
 //   view/      shows the source as the page, and takes input
+import { isolateHistory } from "@codemirror/commands";
 import { ChangeSet, EditorState, Text, Transaction } from "@codemirror/state";
 import { isComposing, settleComposition } from "./edit/guard.js";
 import { insertMarkdown } from "./edit/insert.js";
@@ -44,7 +45,9 @@ export function createVisualEditor(options) {
   function onChange(changes) {
     if (!isApplying) title.report(changes, view.state.doc);
   }
-  const surface = new Surface({ ...options, text: title.take(options.text), onChange }, title.field);
+  /** @type {VisualOptions["openForm"]} */
+  const openForm = (name, figure) => options.openForm(name, figure && title.inPage(figure));
+  const surface = new Surface({ ...options, text: title.take(options.text), onChange, openForm }, title.field);
   const { view } = surface;
   /** @type {(range: Range) => Range} */
   const clipped = ({ from, to }) => ({ from: Math.min(title.inBody(from), view.state.doc.length), to: Math.min(title.inBody(to), view.state.doc.length) });
@@ -62,6 +65,11 @@ export function createVisualEditor(options) {
       const spec = insertMarkdown(view.state, { from, to }, markdown);
       const takesCursor = main.from >= from && main.to <= to;
       view.dispatch({ ...spec, ...!takesCursor && { selection: undefined, scrollIntoView: false }, filter: false });
+    },
+    edit(changes) {
+      const inBody = view.state.changes(changes.map((change) => ({ ...change, ...clipped(change) })));
+      const selection = view.state.selection.map(inBody, 1);
+      view.dispatch({ changes: inBody, selection, annotations: isolateHistory.of("full"), filter: false });
     },
     apply(changes, moved) {
       const old = Text.of(text().split("\n"));

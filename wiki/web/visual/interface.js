@@ -18,6 +18,7 @@
  * @property {(range: Range) => void} select also scrolls to the range.
  * @property {(range: Range, markdown: string) => void} replace puts Markdown, such as pasted text or a picture, in place of
  *   a range, so that it shows as it would alone. Undo takes it back. A cursor in the range goes behind it; any other stays.
+ * @property {(changes: Change[]) => void} edit changes the source for the writer, byte for byte, as one step for Undo.
  * @property {(changes: Change[], moved?: Range) => void} apply makes changes that are not the writer's, such as a merge.
  *   Undo never takes them back. The selection stays at its words, or goes to `moved`, and keeps its height on the screen.
  * @property {(locked: boolean) => void} lock keeps the writer from changing the text.
@@ -39,6 +40,10 @@
  * @property {number} scrolled
  */
 
+/** @typedef {"properties" | "pages"} FormName */
+
+/** @typedef {{label: string, hint?: string, pick: () => void, isNamed: boolean}} DateOffer is named if all of a name was typed. */
+
 /**
  * What the visual editor needs from the page around it.
  * @typedef {object} VisualOptions
@@ -55,6 +60,9 @@
  * @property {(event: DragEvent, at: number) => boolean} onDrop reports whether it has taken files.
  * @property {() => void} chooseFile asks for files to upload at the cursor.
  * @property {() => void} draw makes a drawing at the cursor.
+ * @property {(name: FormName, figure?: number) => boolean} openForm opens a form for the figure at a place, or else for
+ *   the cursor. It reports whether the page has such forms.
+ * @property {(words: string) => DateOffer[]} offerDates returns the due dates for the words behind "@" at the cursor.
  * @property {(why: string) => void} onTooSlow is called once if typing lags on this page.
  */
 

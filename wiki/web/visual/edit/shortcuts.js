@@ -101,7 +101,7 @@ export function openFence(state) {
   if (!/^```[\w+#.-]{0,40}$/.test(head)) return null;
   splice(block, 0, index, []);
   continueItem(excerpt.blocks, block);
-  const isDrawn = /^```(mermaid|math)$/i.test(head);
+  const isDrawn = /^```(mermaid|math|pages)$/i.test(head);
   const code = isDrawn ? newBlock("figure", block.parent, { body: head + "\n\n```" }) : newBlock("code", block.parent, { head });
   excerpt.blocks.splice(excerpt.blocks.indexOf(block), 1, code);
   const done = commit(excerpt, startOf(code));

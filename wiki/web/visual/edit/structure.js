@@ -328,7 +328,7 @@ export const setLanguage = (place, language) => (state) => {
   if (!/^[\w+#.-]{0,40}$/.test(language)) return refuse(tr("The name of a language has only letters, digits and + # . - _"));
   splice(block, 0, 0, []);
   block.head = block.head.replace(/^(\s*(?:`+|~+) *)\S*/, (_, fence) => fence + language);
-  if (/^(mermaid|math)$/i.test(language)) block.body = `${block.head}\n${wordsOf(tokensOf(block))}${block.tail}`;
+  if (/^(mermaid|math|pages)$/i.test(language)) block.body = `${block.head}\n${wordsOf(tokensOf(block))}${block.tail}`;
   if (block.body) Object.assign(block, { kind: "figure", origin: null });
   return commit(excerpt, startOf(block));
 };

@@ -63,7 +63,7 @@ export const filler = "&nbsp;";
 
 const calloutStart = /^(?:\[![^[\]|\n]{1,40}(?:\|[^[\]\n]{0,100})?\][+-]?[ \t]*|\*\*(?:note|info|tip|success|warning|danger|error)\*\*[ \t]+|\*\*(?:Note|Important|Warning)\*\*[ \t]*(?=\n|$))/;
 const property = /^[ \t>]*\p{L}[\p{L}\p{N}_.-]{0,60}::(\s|$)/mu;
-const drawn = /^(`{3,}|~{3,}) ?((mermaid|math)\s*$|ad-)/i;
+const drawn = /^(`{3,}|~{3,}) ?((mermaid|math|pages)\s*$|ad-)/i;
 
 /** @type {(source: string, at: number) => number} */
 export const lineStart = (source, at) => at === 0 ? 0 : source.lastIndexOf("\n", at - 1) + 1;

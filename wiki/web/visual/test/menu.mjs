@@ -6,6 +6,7 @@ import { Writer } from "./writer.mjs";
 // A dialog needs a browser, so these stand for what it inserts.
 const ofDialogs = {
   link: "[[Page|words]] and [more](https://example.org/)", embed: "![[Page]]", file: "![[a.png|40]]", drawing: "![[a.excalidraw.svg]]", emoji: "⛵",
+  pages: "```pages\nshow: [owner]\n```",
 };
 
 function written({ label, does }) {

@@ -11,7 +11,7 @@ import { isMac } from "./dom.js";
 /**
  * An Offer runs an action, or opens one of the editor's dialogs. The menu behind / also finds it by its other words,
  * which include its English label.
- * @typedef {{label: string, does: Action | "link" | "embed" | "file" | "drawing" | "emoji", keys?: string, words?: string}} Offer
+ * @typedef {{label: string, does: Action | "link" | "embed" | "file" | "drawing" | "emoji" | "pages", keys?: string, words?: string}} Offer
  */
 
 const mod = isMac ? "⌘" : tr("Ctrl");
@@ -46,6 +46,7 @@ export const blocks = [
   { label: tr("Numbered list"), does: reshaping(toggleList("number")), keys: mod + " Shift 7", words: "numbered list" },
   { label: tr("Tasks"), does: reshaping(toggleList("task")), keys: mod + " Shift 9", words: "tasks todo checklist checkbox" },
   { label: tr("Table"), does: newTable, words: "table" },
+  { label: tr("Table of pages"), does: "pages", words: "table of pages register database properties" },
   { label: tr("Quote"), does: reshaping(toggleQuote), words: "quote" },
   ...Object.entries({ note: tr("Note box"), tip: tr("Tip box"), warning: tr("Warning box"), danger: tr("Danger box") })
     .map(([kind, label]) => ({ label, does: reshaping(setCallout(kind)), words: kind + " box callout panel info" })),

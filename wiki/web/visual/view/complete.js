@@ -1,5 +1,5 @@
-// The menus that open while typing: blocks behind a slash, pages behind [[, people and pages behind @, and emoji behind a colon.
-/* global labelOf */
+// The menus that open while typing: blocks behind a slash, pages behind [[, dates, people and pages behind @, and emoji behind a colon.
+/* global firstMention, labelOf */
 import { commit, selectionIn } from "../edit/excerpt.js";
 import { labelledLink, wikilink } from "../edit/link.js";
 import { isInSource } from "../edit/source.js";
@@ -147,8 +147,15 @@ export class Completion {
     const names = (people ?? []).map(({ name, display_name: called, group }) => ({
       label: called ?? name, hint: group ? tr("Group") : called && "@" + name, pick: () => run(surface.view, completeName(name)),
     }));
-    surface.openMenu([...names, ...pages], null);
-    if (names.length === 0) surface.menu.choose(-1); // Enter must not turn an unknown name into a link
+    const dates = surface.options.offerDates(words).map((date) => ({
+      ...date,
+      pick() {
+        surface.finishComposition();
+        date.pick();
+      },
+    }));
+    surface.openMenu([...dates, ...names, ...pages], null);
+    if (surface.menu.isOpen) surface.menu.choose(firstMention(dates, names.length)); // Enter must not turn an unknown name into a link
   }
 
   /** Drops the answers that are still to come. */

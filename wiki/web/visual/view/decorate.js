@@ -2,13 +2,14 @@
 import { StateField } from "@codemirror/state";
 import { Decoration, EditorView } from "@codemirror/view";
 import { layout, readAround } from "../edit/layout.js";
+import { hasProperties } from "../edit/motion.js";
 import { openedSource } from "../edit/source.js";
 import { setLanguage } from "../edit/structure.js";
 import { bodyOf, lineEnd } from "../markdown/blocks.js";
 import { chainOf, isItem } from "../markdown/container.js";
 import { inlineOf } from "../markdown/tokens.js";
 import { element, isForFile, run } from "./dom.js";
-import { rendering } from "./figures.js";
+import { isTableOfPages, rendering } from "./figures.js";
 import { bulletElement, bulletOf, calloutKind, calloutsOf, framed, frameOf } from "./frame.js";
 import { Grid } from "./grid.js";
 import { decorateInline, hidden } from "./inline.js";
@@ -39,6 +40,17 @@ function languageField(language, view) {
     view.focus();
   });
   return field;
+}
+
+/**
+ * Returns the form that edits a figure, or null. A table of pages with a mistake has only its source.
+ * @param {HTMLElement} host
+ * @param {string} source
+ * @param {boolean} isFrontMatter
+ */
+function formOf(host, source, isFrontMatter) {
+  if (isFrontMatter) return "properties";
+  return isTableOfPages(source) && host.querySelector("[data-filter]") ? "pages" : null;
 }
 
 /** A Painter collects the decorations of the units around a range. */
@@ -101,7 +113,7 @@ class Painter {
   figure = (block, frame) => {
     const { origin } = block;
     const [body, bullet, length] = [bodyOf(block), bulletOf(block), origin.to - origin.from];
-    const { figures } = this.how;
+    const { figures, openForm } = this.how;
     /** @param {EditorView} view */
     function make(view) {
       const host = framed(element("div", {}, bullet && bulletElement(bullet, view), figures.block(body)), "v-drawn", frame);
@@ -110,6 +122,8 @@ class Painter {
         if (isForFile(event)) return;
         event.preventDefault();
         const from = view.posAtDOM(host);
+        const form = event.button === 0 ? formOf(host, body, from === 0 && hasProperties(view.state)) : null;
+        if (form && openForm(form, view.state.doc.lineAt(from).to + 1)) return;
         const words = event.target instanceof HTMLElement && event.target.childElementCount === 0 ? event.target.textContent.trim() : "";
         const found = words ? view.state.sliceDoc(from, from + length).lastIndexOf(words) : -1;
         view.dispatch({ selection: { anchor: from + (found < 0 ? length : found + words.length) } });

@@ -19,6 +19,9 @@ export function standAlone(source, isBlock) {
   return (isBlock ? "" : ". ") + source + Array.from(notes, (note) => `\n\n${note}: .`).join("");
 }
 
+/** @param {string} source of a figure. */
+export const isTableOfPages = (source) => /^\s*(`{3,}|~{3,}) ?pages\s*\n/i.test(source);
+
 /**
  * Returns a formula for the page's script to set. If it is put into a cell, \| stands for a bar.
  * @param {string} source
@@ -177,7 +180,7 @@ export class Figures {
   }
 }
 
-/** @typedef {{figures: Figures, lineBreaks: boolean, mentions?: import("../interface.js").Mentions}} Rendering */
+/** @typedef {{figures: Figures} & Pick<import("../interface.js").VisualOptions, "lineBreaks" | "mentions" | "openForm">} Rendering */
 
 /**
  * How a page is shown.

@@ -4,13 +4,16 @@ import { EditorView } from "@codemirror/view";
 import { notice } from "../edit/excerpt.js";
 import { editing, settleComposition } from "../edit/guard.js";
 import { history } from "../edit/history.js";
+import { insertBlock, refuseBlock } from "../edit/insert.js";
 import { blocksAtCursor, firstTextPlace, leaveBlock } from "../edit/motion.js";
+import { isInSource } from "../edit/source.js";
+import { bodyOf } from "../markdown/blocks.js";
 import { CellEditor } from "./cell.js";
 import { Completion } from "./complete.js";
 import { otherCursors } from "./cursors.js";
 import { decorations } from "./decorate.js";
 import { element, run } from "./dom.js";
-import { Figures, rendering } from "./figures.js";
+import { Figures, isTableOfPages, rendering } from "./figures.js";
 import { FindBar, matchMarks } from "./find.js";
 import { Handle } from "./handle.js";
 import { inputOf } from "./input.js";
@@ -39,14 +42,14 @@ export class Surface {
    * @param {HTMLTextAreaElement} title
    */
   constructor(options, title) {
-    const { parent, text, page, lineBreaks, mentions } = options;
+    const { parent, text, page, lineBreaks, mentions, openForm } = options;
     const input = [keysOf(this), inputOf(this, options.onPaste)];
     const label = EditorView.contentAttributes.of({ "aria-label": tr("Text of the page"), "tabindex": "0" });
     this.options = options;
     this.lock = new Compartment();
     this.ended = new AbortController();
     this.slowKeys = 0;
-    const how = rendering.of({ figures: new Figures(page), lineBreaks, mentions });
+    const how = rendering.of({ figures: new Figures(page), lineBreaks, mentions, openForm });
     const marks = [mentionNames, otherCursors, matchMarks.field, passageMarks.field, EditorView.updateListener.of((update) => this.passages.update(update))];
     const state = EditorState.create({ doc: text, extensions: [how, editing, decorations, marks, history, input, label, this.lock.of([])] });
     this.text = element("div", { className: "text v-text" });
@@ -197,7 +200,16 @@ export class Surface {
     else if (does === "file") this.options.chooseFile();
     else if (does === "drawing") this.options.draw();
     else if (does === "emoji") this.completion.offerEmoji();
+    else if (does === "pages") this.editTableOfPages();
     else run(this.view, does);
+  }
+
+  /** Opens the form for the pages block at the cursor, or for a new one. Without forms, the writer gets the source. */
+  editTableOfPages() {
+    const { view } = this, { state } = view;
+    const isInBlock = isInSource(state) && isTableOfPages(bodyOf(blocksAtCursor(state, true).block));
+    if (!isInBlock && run(view, refuseBlock)) return;
+    if (!this.options.openForm("pages")) run(view, insertBlock("```pages\nshow: [owner, review]\n```", "owner, review"));
   }
 
   /**

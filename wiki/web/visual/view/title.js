@@ -142,15 +142,34 @@ export class Title {
     const growth = changes.reduce((sum, { from, to, insert }) => sum + insert.length - (to - from), 0);
     const getsFirstText = body.length - growth === this.at && changes[0].from === this.at;
     if (getsFirstText && this.original) this.endHeading("\n\n"); // it has ended the page so far
-    const outer = changes.map(({ from, to, insert }) => ({ from: this.inPage(from), to: this.inPage(to), insert }));
+    const at = changes[0].from <= this.at ? titlePlace(body.toString()) : this.at;
+    const outer = this.changesOfPage(changes, at);
     const hadProperties = this.at > 0;
-    if (changes[0].from <= this.at) this.at = titlePlace(body.toString());
+    this.at = at;
     this.properties = body.sliceString(0, this.at || fieldsLength);
     if (this.isInText && !this.heading && document.activeElement !== this.field) this.field.value = this.wordsOf("");
     this.onChange(outer);
     if (this.sharesBlank && hadProperties !== this.at > 0) { // the blank line goes with them, and Undo brings it back
       this.endHeading(body.sliceString(this.at, this.at + 1) === "\n" ? "\n" : "\n\n");
     }
+  }
+
+  /**
+   * Returns changes of the body in the places of the page. One that reaches the heading is cut in two there, as when
+   * properties come or go.
+   * @param {Change[]} changes
+   * @param {number} at is where the heading stands after them.
+   */
+  changesOfPage(changes, at) {
+    let growth = 0;
+    return changes.flatMap(({ from, to, insert }) => {
+      const cut = Math.max(0, at - from - growth);
+      growth += insert.length - (to - from);
+      if (!this.heading || from > this.at || to < this.at) return [{ from: this.inPage(from), to: this.inPage(to), insert }];
+      const above = { from, to: this.at, insert: insert.slice(0, cut) };
+      const below = { from: this.inPage(this.at), to: this.inPage(to), insert: insert.slice(cut) };
+      return [above, below].filter((part) => part.from < part.to || part.insert);
+    });
   }
 
   /** @param {string} body */

@@ -1,0 +1,105 @@
+//go:build browser
+
+package browser
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/erwik/erwik/integration/internal/harness"
+)
+
+const tableButton = "[data-form=pages]"
+
+func nodeWithPolicies(t *testing.T) *harness.Node {
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.MustPut("Policies/Leave", "---\nstatus: in force\nowner: ann\nreview: 2020-03-01\n---\nWords\n")
+	n.MustPut("Policies/Travel", "---\nstatus: old, retired\nowner: bob\nreview: 2021-03-01\n---\nWords\n")
+	return n
+}
+
+// awaitListed waits for the pages in the table that the editor or its preview shows.
+func (b *browser) awaitListed(titles string) {
+	b.t.Helper()
+	b.await(fmt.Sprintf(`[...document.querySelectorAll(".register tbody tr")].map((row) => row.querySelector("a").text).join() === %q`, titles))
+}
+
+// TestBrowserTableForm writes a block that the node reads, and fills the form from it again.
+func TestBrowserTableForm(t *testing.T) {
+	t.Parallel()
+	inBothEditors(t, func(t *testing.T, b *browser) {
+		n := nodeWithPolicies(t)
+		n.MustPut("Overview", "# Overview\n\nWords\n")
+		b.editor(n, "Overview")
+		b.typeAfter("Words", "\r")
+		if b.choice == "visual" {
+			b.keys("/table of")
+			b.awaitOffers("Table of pages")
+			b.keys("\r")
+		} else {
+			b.click(tableButton)
+		}
+		b.awaitSuggestion("[name=in]", "Policies")
+		b.keys("Policies")
+		b.click("dialog .ticks [value=status]")
+		b.click("dialog .ticks [value=owner]")
+		b.pressInDialog("Add a condition")
+		b.keys("status\tis not\t")
+		b.awaitSuggestion("[aria-label=Value]", "old, retired")
+		b.keys("old, retired")
+		b.pressInDialog("Add a condition")
+		b.keys("owner")
+		b.fillIn(".condition + .condition select", `!= ""`)
+		b.fillIn("[name=sort]", "review")
+		b.fillIn("[name=direction]", "down")
+		b.fillIn("[name=limit]", "50")
+		b.inspectShown("table-of-pages-" + b.choice)
+		b.click(dialogButton)
+		const block = "```pages\nin: %s\nwhere: [%sowner != \"\"]\nshow: [status, owner]\nsort: review desc\nlimit: 50\n```"
+		first := fmt.Sprintf(block, "Policies", `status != "old, retired", `)
+		b.awaitWrittenPart(first)
+		b.awaitListed("Leave")
+
+		if b.choice == "visual" {
+			b.click(".v-drawn table")
+		} else {
+			b.typeAfter("limit: 5", "")
+			b.click(tableButton)
+		}
+		b.await(`document.querySelector("dialog [aria-label=Value]").value === "old, retired"`)
+		b.pressInDialog("Remove the condition")
+		b.click("dialog .body > .tick")
+		b.click(dialogButton)
+		b.awaitWrittenPart(fmt.Sprintf(block, "Policies/*", ""))
+		b.awaitListed("Travel,Leave")
+		b.undo()
+		b.awaitWrittenPart(first)
+	})
+}
+
+// TestBrowserTableFormKeepsSource: a block in a list keeps its margin, an untouched one its bytes, and a wrong one shows its source.
+func TestBrowserTableFormKeepsSource(t *testing.T) {
+	t.Parallel()
+	const text = "Words\n\n- Step\n\n  ```pages\n  sort:   review\n  ```\n\n```pages\ncolour: red\n```\n"
+	n, b := nodeWithPolicies(t), newDefaultBrowser(t)
+	n.MustPut("Policies", text)
+	b.editor(n, "Policies")
+	b.awaitListed("Leave,Travel")
+	b.click(".v-drawn table")
+	b.await(`document.querySelector("dialog .ticks [value=status]") && document.querySelector("dialog [name=sort]").value === "review"`)
+	b.click(dialogButton)
+	b.await(dialogIsClosed)
+	b.typeAfter("Words", "!")
+	b.awaitWritten("Words!" + text[len("Words"):])
+
+	b.click(".v-drawn table")
+	b.click("dialog .ticks [value=status]")
+	b.click(dialogButton)
+	b.awaitWrittenPart("- Step\n\n  ```pages\n  show: [status]\n  sort: review\n  ```\n")
+
+	b.await(`!document.querySelector(".v-drawn .v-hidden")`)
+	b.do(chromedp.Click(chromedp.CSS(".v-drawn:not(:has(table))")))
+	b.await(dialogIsClosed + ` && [...document.querySelectorAll(".v-source")].some((line) => line.textContent === "colour: red")`)
+}
