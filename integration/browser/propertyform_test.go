@@ -77,7 +77,7 @@ func TestBrowserFirstProperties(t *testing.T) {
 	b.do(chromedp.Navigate("http://" + n.Address + "/-/new"))
 	b.awaitEditor()
 	b.do(chromedp.Focus(chromedp.CSS("[name=title]")))
-	b.keys("Travel: 2027?\rWords")
+	b.keys("Q3/Q4\rWords")
 	b.click(propertiesButton)
 	b.pressInDialog("+ review")
 	b.fillIn("[aria-label=review][type=date]", "2027-02-03")
@@ -92,7 +92,7 @@ func TestBrowserFirstProperties(t *testing.T) {
 	b.click(saveButton)
 	b.await(pageSaved)
 	name := evaluate[string](b, `location.pathname.slice(1)`)
-	if got := n.RawText(name); strings.ReplaceAll(got, "\n\n", "\n") != "---\nreview: 2027-02-03\nstatus: draft\n---\n# Travel: 2027?\nWords and more\n" {
+	if got := n.RawText(name); strings.ReplaceAll(got, "\n\n", "\n") != "---\nreview: 2027-02-03\nstatus: draft\n---\n# Q3/Q4\nWords and more\n" {
 		t.Errorf("saved %q", got)
 	}
 }
