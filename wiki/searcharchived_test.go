@@ -42,7 +42,7 @@ func TestSearchListsArchivedPagesLast(t *testing.T) {
 		}
 	}
 
-	const labeled = `>Tyre</a> <i class="soft">Archived</i>`
+	const labeled = `>Tyre</a></span><small><b>Archived</b>`
 	if body := w.get("/-/search?q=tyre").Body.String(); strings.Contains(body, "Archived") {
 		t.Errorf("the first results have the archived page: %s", body)
 	}

@@ -42,3 +42,17 @@ func TestBrowserQuickSearchPutsDocumentsAboveGuesses(t *testing.T) {
 	b.await(`(([first, second]) => first?.pathname === "/-/files/plan.txt" && second.textContent.startsWith("DeskA guess, without “commander”"))(
 		document.querySelectorAll(".found a"))`)
 }
+
+func TestBrowserQuickSearchListsArchivedPagesLast(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.MustPut("Regatta", "---\narchived: true\n---\nIn 2001.\n")
+	n.MustPut("Club", "We hold a regatta.\n")
+	n.AwaitResponse("/-/api/v1/search?q=regatta", "Club")
+	n.AwaitResponse("/-/api/v1/search?q=regatta&archived=last", `"archived"`)
+	b := newBrowser(t)
+	b.do(chromedp.Navigate("http://" + n.Address + "/"))
+	b.find("regatta")
+	b.await(`(([first, second]) => first?.pathname === "/Club" && second.textContent.startsWith("RegattaArchived"))(
+		document.querySelectorAll(".found a"))`)
+}

@@ -96,7 +96,6 @@ func (im *Import) item(ctx context.Context, e *entry) (item api.ImportItem, err 
 		item, err = e.reader(ctx, e.Item)
 	default:
 		item, err = im.source.ReadPage(ctx, e.Item)
-		item.Reworded = e.isReworded
 		e.telling = isTelling(item.Text)
 	}
 	item.Author = cmp.Or(item.Author, im.options.Author)
@@ -135,6 +134,7 @@ func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRu
 		if item.Text, err = im.placement.Relink(ctx, item.Path, item.Text); err != nil {
 			return err
 		}
+		item.Reworded = e.isReworded
 		n := len(item.Text) + len(item.Path) + len(item.Author) + len(item.Summary)
 		if len(request.Items) == api.MaxImportItems || size+n > page.MaxText {
 			if err := flush(); err != nil {
