@@ -72,7 +72,8 @@ func messagesInGo(code []source) uses {
 // shownInPages lists the packages whose refusals people meet in the web interface.
 var shownInPages = []string{
 	"internal/route", "internal/team/access", "internal/team/comment", "internal/team/watch", "internal/team/favourite",
-	"wiki/html", "wiki/files", "wiki/internal/serve/mount", "wiki/internal/scoped", "internal/team/order",
+	"wiki/html", "wiki/files", "wiki/internal/serve/mount", "wiki/internal/scoped", "wiki/internal/register", "wiki/internal/text/property",
+	"internal/team/order",
 	"cmd/erwik/internal/content/webimport", "internal/state/capability", "internal/team/brand", "cmd/erwik/internal/node/admin",
 }
 

@@ -1,5 +1,10 @@
 package api
 
+import (
+	"errors"
+	"net/url"
+)
+
 // Property is a property of a page.
 type Property struct {
 	Name   string   `json:"name"`
@@ -63,3 +68,25 @@ type ReviewedPage struct {
 	Owners      []string // as typed, without an @ or the brackets of a link
 	Due         string   // as in ISO 8601
 }
+
+// PageQuery holds the parameters of GET pages that filter by properties, as they are typed.
+type PageQuery struct {
+	In    string   `json:"in,omitempty" jsonschema:"only the pages below this folder"`
+	Where []string `json:"where,omitempty" jsonschema:"conditions on properties that must all hold, such as: status != retired; review < today"`
+	Show  []string `json:"show,omitempty" jsonschema:"the properties to return; with a filter, the default is all"`
+	Sort  string   `json:"sort,omitempty" jsonschema:"a property to sort by, perhaps followed by desc"`
+}
+
+// AddTo adds the parameters to a query, and reports whether there are any.
+func (q PageQuery) AddTo(query url.Values) bool {
+	if q.In == "" && q.Sort == "" && len(q.Where) == 0 && len(q.Show) == 0 {
+		return false
+	}
+	query.Set("in", q.In)
+	query.Set("sort", q.Sort)
+	query["where"], query["show"] = q.Where, q.Show
+	return true
+}
+
+// ErrFilterIgnored is what a client says if it has sent a [PageQuery], and gets an item without properties.
+var ErrFilterIgnored = errors.New("the node is too old to filter pages by their properties; upgrade it")

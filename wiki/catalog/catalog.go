@@ -75,6 +75,7 @@ type entry struct {
 	head    storage.Hash // what was parsed; zero if the page stays out of snapshots
 	depth   int32        // how many folders the name has; index.add sets it
 	bars    bool         // see [markdown.Outline.EscapedBars]
+	builtIn bool         // see [page.View.Starter]
 	title   string
 	weight  weight
 	aliases []string
@@ -185,7 +186,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 	e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
 	e.tasks = tasksOf(p, outline)
 	e.properties = outline.FrontMatter().Summary()
-	e.bars = outline.EscapedBars
+	e.bars, e.builtIn = outline.EscapedBars, p.Starter
 	e.weight.value, e.weight.isSet = property.Weight(p.Text)
 	e.links = make([]link, len(outline.Links))
 	for i, l := range outline.Links {
@@ -210,7 +211,8 @@ func (c *Catalog) put(e *entry) {
 	}
 	c.unlink(old)
 	old.head, old.tags, old.links = e.head, e.tags, e.links
-	old.tasks, old.bars, old.properties = e.tasks, e.bars, e.properties
+	old.tasks, old.properties = e.tasks, e.properties
+	old.bars, old.builtIn = e.bars, e.builtIn
 	c.link(old)
 }
 

@@ -14,7 +14,8 @@ import (
 // PropertiesIn returns the visible pages below a folder with their properties, in the order of their names, and whether
 // there are more than most. The empty folder is the root. With onlyChildren, it leaves out what lies deeper.
 //
-// An index page stands for its folder, so it is not one of that folder's pages. Templates are no pages of the root.
+// An index page stands for its folder, so it is not one of that folder's pages. Templates are no pages of the root,
+// and built-in pages are left out until somebody saves them.
 func (c *Catalog) PropertiesIn(folder string, onlyChildren bool, most int) (all []property.Page, hasMore bool) {
 	prefix := strings.TrimPrefix(folder+"/", "/")
 	c.mu.RLock()
@@ -25,7 +26,7 @@ func (c *Catalog) PropertiesIn(folder string, onlyChildren bool, most int) (all 
 		if !strings.HasPrefix(e.name, prefix) {
 			return false
 		}
-		if c.hides(e) || folder == "" && e.isTemplate() {
+		if c.hides(e) || e.builtIn || folder == "" && e.isTemplate() {
 			return true
 		}
 		place := e.name

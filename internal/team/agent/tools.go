@@ -9,6 +9,7 @@ import (
 	"errors"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -49,6 +50,7 @@ type (
 	}
 	listInput struct {
 		Prefix string `json:"prefix,omitempty" jsonschema:"only names that begin with it, such as Guides/"`
+		api.PageQuery
 		paging
 	}
 	readInput struct {
@@ -91,9 +93,7 @@ func newTools(node *apiclient.Client, blocks mdblock.Reader, version string, sch
 	reading(t, "search", finds, func(in searchInput) (string, url.Values) {
 		return "search", in.query("q", in.Query, "limit", "20")
 	})
-	reading(t, "list", "Lists pages by name.", func(in listInput) (string, url.Values) {
-		return "pages", in.query("prefix", in.Prefix, "order", "name")
-	})
+	add(t, "list", "Lists pages by name, or filters and sorts them by the properties in their front matter.", true, t.listPages)
 	add(t, "read", "Returns the text and the heads of a page, or only a section or a range of lines. "+
 		"To change a part that you have read, use edit with replace.", true, t.read)
 	for list, description := range map[string]string{
@@ -128,14 +128,38 @@ func reading[Input any](t tools, name, description string, request func(Input) (
 	})
 }
 
-// list reads a list. If the node is catching up, the field warning says so, since an agent sees no headers.
-func (t tools) list(ctx context.Context, path string, query url.Values) (json.RawMessage, error) {
-	node, outdated := *t.node, false
-	node.Outdated = func(string) { outdated = true }
-	fields, response, err := apiclient.Get[map[string]json.RawMessage](ctx, &node, path, query)
-	if err != nil || !outdated || fields == nil {
+func (t tools) listPages(ctx context.Context, in listInput) (json.RawMessage, error) {
+	query := in.query("prefix", in.Prefix, "order", "name")
+	isFiltered := in.AddTo(query)
+	response, err := t.list(ctx, "pages", query)
+	if err != nil || !isFiltered {
 		return response, err
 	}
-	fields["warning"] = json.RawMessage(`"the node is catching up, so this may be incomplete; try again later"`)
+	var list api.List[api.PageItem]
+	if err := json.Unmarshal(response, &list); err != nil {
+		return nil, err
+	}
+	if len(list.Items) > 0 && list.Items[0].Properties == nil {
+		return nil, api.ErrFilterIgnored
+	}
+	return response, nil
+}
+
+// list reads a list. If the node is catching up, or warns of something else, the field warning says so, since an agent
+// sees no headers.
+func (t tools) list(ctx context.Context, path string, query url.Values) (json.RawMessage, error) {
+	node := *t.node
+	var warnings []string
+	node.Outdated = func(string) {
+		warnings = slices.Insert(warnings, 0, "the node is catching up, so this may be incomplete; try again later")
+	}
+	node.Warn = func(more []string) { warnings = append(warnings, more...) }
+	fields, response, err := apiclient.Get[map[string]json.RawMessage](ctx, &node, path, query)
+	if err != nil || len(warnings) == 0 || fields == nil {
+		return response, err
+	}
+	if fields["warning"], err = json.Marshal(strings.Join(warnings, "; ")); err != nil {
+		return nil, err
+	}
 	return json.Marshal(fields)
 }

@@ -26,10 +26,10 @@ const (
 
 // plantCanary fills the folder Vault, ties it to open pages in every way, and returns a commit in it.
 func plantCanary(c caller) (commit string) {
-	text := "---\naliases: [Nickname]\n---\n# Plan " + canaryText + "\n\n#" + canaryText + " walrus " + canaryText +
+	text := "---\naliases: [Nickname]\n" + canaryText + ": " + canaryText + "\nreview: 2001-01-01\n---\n# Plan " + canaryText + "\n\n#" + canaryText + " walrus " + canaryText +
 		" [[Open]] [[" + canaryText + " wanted]]\n\n```services\n" + canaryText + " http://127.0.0.1:1\n```\n"
 	commit = c.create(canaryPage, text)
-	c.create("Open", "walrus #open [[Nickname]] [[Before]]\n\n![[Nickname]]\n")
+	c.create("Open", "walrus #open [[Nickname]] [[Before]]\n\n![[Nickname]]\n\n```pages\nin: /\n```\n")
 	c.want(201, "PUT", "/-/files/"+canaryPage+".txt", canaryText)
 	c.want(204, "PUT", "editors/"+canaryPage+"?tab=1&name="+canaryText, "")
 	c.create("Before", "goes into hiding")
@@ -91,7 +91,7 @@ func probes(c caller, commit string) (all []probe) {
 func readProbes(path, name, commit string, op *openapi3.Operation) []probe {
 	queries := []string{"", "?q=walrus", "?in=Vault", "?page=" + canaryPage, "?name=" + strings.ToLower(canaryPage)}
 	if !strings.HasPrefix(path, "/-/") || strings.HasPrefix(path, "/-/files/") {
-		queries = []string{"", "?history", "?blame", "?edit", "?move", "?rename", "?delete", "?diff=", "?diff=.." + commit, "?edit&rev=" + commit, "?print", "?diff=&since=" + commit}
+		queries = []string{"", "?history", "?blame", "?edit", "?move", "?rename", "?delete", "?diff=", "?diff=.." + commit, "?edit&rev=" + commit, "?print", "?review", "?diff=&since=" + commit}
 	}
 	for _, p := range cmp.Or(op, &openapi3.Operation{}).Parameters {
 		if p.Value.In == "query" && p.Value.Schema.Value.Type.Is("string") {
@@ -110,7 +110,7 @@ func writeProbes(method, path, name, commit string, op *openapi3.Operation) (all
 			return []probe{{method, path, "{" + strings.Join(fields, ",") + "}"}}
 		}
 	}
-	for _, action := range []string{"save", "preview", "delete", "restore", "revert", "undo", "move", "task"} {
+	for _, action := range []string{"save", "preview", "delete", "restore", "revert", "undo", "move", "task", "review", "archive"} {
 		all = append(all, probe{method, path, "text=x&task=0&to=Stolen&page=" + name + "&rev=" + commit + "&base=" + commit + "&action=" + action})
 	}
 	return all

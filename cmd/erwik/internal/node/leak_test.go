@@ -35,6 +35,7 @@ import (
 //   - A node that keeps a lost right is named.
 //   - A search lists and counts exactly the documents that its reader can open now.
 //   - A page leads on only to what its reader can open, and a printed section has no other words.
+//   - A table of pages lists and counts exactly the pages that its reader can open, and so do suggestions.
 //   - An import puts the files of a page under its rule, or names them.
 //
 // More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100
@@ -64,6 +65,9 @@ const leakSteps = 60
 
 // Only the top of the wiki is for dan, so a page is closed if he cannot read it.
 var leakPeople = []string{"ann", "bob", "cat", "dan", "visitors"}
+
+// leakRegister is a page with a table of all others.
+const leakRegister = "Register"
 
 var leakWord = regexp.MustCompile(`word\d+x`)
 
@@ -135,6 +139,7 @@ func newLeakModel(t *testing.T, seed uint64) *leakModel {
 	}
 	first.restrict("/", top, top)
 	first.restrict("Dc", "@crew", "@crew")
+	first.create(leakRegister, "```pages\nin: /\nshow: note\n```\n")
 	first.enableTogether()
 	m.must(first.node.store.Admit(t.Context(), second.node.store.Node(), "e2"))
 	m.must(second.node.store.Admit(t.Context(), first.node.store.Node(), "e1"))
@@ -219,6 +224,7 @@ func (m *leakModel) addresses(s *site) map[string]string {
 // overviews show words of several names. They must add none to what those names give.
 func (m *leakModel) overviews() []string {
 	all := []string{"recent", "search?q=secret", "search?q=wordx", "inbox", "/-/recent.atom", "/-/comments"}
+	all = append(all, "/"+leakRegister, "/"+leakRegister+"?print", "pages?in=", "properties")
 	for _, p := range m.pages {
 		all = append(all, "/"+p.name, "history/"+p.name, "blame/"+p.name)
 		top, _, _ := strings.Cut(p.name, "/")
@@ -237,6 +243,7 @@ func (s *leakStep) checkExposures(at *site) {
 	for _, who := range leakPeople {
 		s.checkDocuments(at, who)
 		s.checkOnward(at, who)
+		s.checkTable(at, who)
 		got := map[string]bool{}
 		for address, place := range addresses {
 			for _, word := range wordsAt(at.as[who], address) {
@@ -296,6 +303,25 @@ func (m *leakModel) checkOnward(at *site, who string) {
 				m.fail("%s leads %s to %s, which answers %d", p.name, who, link[1], status)
 			}
 		}
+	}
+}
+
+var tableLink = regexp.MustCompile(`<tr><td dir="auto"><a href="/([^"]*)"`)
+
+// checkTable compares the rows of a table, and their count, with the readers of the pages.
+func (m *leakModel) checkTable(at *site, who string) {
+	response := at.as[who].send("GET", "/"+leakRegister, "")
+	if response.Code != 200 {
+		return
+	}
+	listed := api.Map(tableLink.FindAllStringSubmatch(response.Body.String(), -1), func(link []string) string { return link[1] })
+	for _, p := range m.pages {
+		if slices.Contains(listed, p.name) != slices.Contains(p.readers, who) && !strings.HasPrefix(p.name, "Templates/") {
+			m.fail("the table of %s has %v, but %s has the readers %v", who, listed, p.name, p.readers)
+		}
+	}
+	if !strings.Contains(response.Body.String(), fmt.Sprintf("<span>%d page", len(listed))) {
+		m.fail("the table of %s does not count its %d rows", who, len(listed))
 	}
 }
 

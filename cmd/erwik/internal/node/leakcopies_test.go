@@ -77,7 +77,7 @@ func (s *leakStep) renameInSession() {
 	}
 	word := s.newWord(p, false)
 	s.log = append(s.log, "\troot types "+word+" beside "+who)
-	s.must(host.Replace(ctx, strings.Index(host.Text(), p.word), len(p.word), word))
+	s.must(host.Replace(ctx, strings.LastIndex(host.Text(), p.word), len(p.word), word))
 	problem, err := host.Command(ctx, "save")
 	s.log = append(s.log, "\tand saves: "+problem)
 	s.must(err)

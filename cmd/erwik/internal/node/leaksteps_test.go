@@ -134,7 +134,7 @@ func (s *leakStep) create() {
 	p := &leakPage{name: s.freeName(), readers: leakPeople}
 	p.word = s.newWord(p, false)
 	s.pages, s.choseThePlace = append(s.pages, p), true
-	s.mustCall("PUT", "pages/"+p.name, fields{"text": "secret " + p.word + "\n", "summary": p.word, "base": []string{"current"}})
+	s.mustCall("PUT", "pages/"+p.name, fields{"text": "---\nnote: " + p.word + "\n---\nsecret " + p.word + "\n", "summary": p.word, "base": []string{"current"}})
 }
 
 // rewrite gives a page a new word, and appends a text.

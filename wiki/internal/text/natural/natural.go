@@ -1,4 +1,5 @@
-// Package natural orders names as readers expect them.
+// Package natural orders names and words as readers expect them: capitals and accents make little difference, and
+// "page 9" comes before "page 10". The order is the same in every language.
 package natural
 
 import (

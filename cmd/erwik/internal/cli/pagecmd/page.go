@@ -1,7 +1,6 @@
 package pagecmd
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -128,26 +127,4 @@ func (a app) pageMove() *cobra.Command {
 	c.Flags().BoolVar(&withRule, "with-rule", false, "take the access rule along that the page has of its own")
 	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins, and owners of personal folders)")
 	return c
-}
-
-func (a app) pageList() *cobra.Command {
-	return a.AsClient(&cobra.Command{
-		Use: "ls [PREFIX]", Short: "List pages", Args: cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			all := []json.RawMessage{}
-			query := url.Values{"order": {"name"}, "prefix": {strings.Join(args, "")}}
-			err := apiclient.Each(c.Context(), a.API(), "pages", query, func(p api.PageItem, raw json.RawMessage) error {
-				if a.JSON {
-					all = append(all, raw)
-					return nil
-				}
-				_, err := fmt.Fprintln(a.Stdout, p.Path)
-				return err
-			})
-			if err == nil && a.JSON {
-				err = a.PrintJSON(all)
-			}
-			return err
-		},
-	})
 }
