@@ -34,7 +34,7 @@ func TestTableOfPagesFollowsItsPages(t *testing.T) {
 	w.put("Policies/IT/README", "+++\nowner = \"<i>Bob\"\nlast_reviewed_on = 2020-01-31\nreview_in = \"1 month\"\n+++\n")
 	w.put("Policies/Old", "---\nstatus: retired\n---\n")
 	w.put("Policies-2/Other", "---\nowner: Cy\n---\n")
-	rows := []string{"IT Review overdue|&lt;i&gt;Bob|2020-02-29", "Leave|Ann|2999-03-01"}
+	rows := []string{"IT Review overdue|&lt;i&gt;Bob|2020-02-29", "Leave &lt;b&gt;|Ann|2999-03-01"}
 	w.wantRows("/Policies/index", rows...)
 	wantBody(t, w.get("/Policies/index"), `href="/Ann" class="wikilink missing"`, `href="/-/new?in=Policies"`, "2 pages")
 
@@ -46,7 +46,7 @@ func TestTableOfPagesFollowsItsPages(t *testing.T) {
 		w.wantRows(address, rows...)
 	}
 	wantBody(t, w.get("/Elsewhere"), `href="/-/new?in=Policies&amp;use=Policies"`)
-	wantBody(t, w.json("POST", api+"preview", fields{"path": "Policies", "text": block("limit: 1")}), `data-filter=`, "The first 1 of 4 pages")
+	wantBody(t, w.json("POST", api+"preview", fields{"path": "Policies", "text": block("limit: 1")}), `data-filter=`, "The first 1 of 3 pages")
 }
 
 func TestTableFindsItsFolder(t *testing.T) {
@@ -73,7 +73,7 @@ func TestTableSaysWhatItLacks(t *testing.T) {
 	got := w.get("/A")
 	wantBody(t, got, "1 page is left out", `href="/A/Unclear"`, "1 page has more properties", "has a value for: ownr",
 		"The line &#34;wher: &lt;b&gt;&#34; is not understood.", "<td dir=\"auto\">3/4/2020</td>", "A page can have 10 of them.")
-	if tables := strings.Count(got.Body.String(), "<table>"); tables != 9 {
+	if tables := strings.Count(got.Body.String(), "<tr><th>Page</th>"); tables != 9 {
 		t.Errorf("%d tables are shown, want 9 beside the mistake", tables)
 	}
 	wantBody(t, w.get("/A/Unclear"), "Review date unclear")

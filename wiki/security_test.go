@@ -48,6 +48,7 @@ var changing = map[string]struct{ body, contentType string }{
 	"PUT /-/files/Page":                  {"bytes", ""},
 	"DELETE /-/files/Page":               {"", ""},
 	"POST /-/api/v1/preview":             {`{"path":"Page","text":"x"}`, "application/json"}, // it takes time from others
+	"POST /-/api/v1/properties":          {`{"text":"x"}`, "application/json"},               // so does this
 	"POST /-/api/v1/merge":               {`{"path":"Page","text":"x"}`, "application/json"}, // the same
 	"POST /-/api/v1/convert":             {`{"html":"<b>x</b>"}`, "application/json"},        // the same
 	"POST /-/api/v1/import/readers":      {`{}`, "application/json"},                         // only imports need it
