@@ -24,6 +24,7 @@ func TestBrowserPastesEveryBlock(t *testing.T) {
 	if err := json.Unmarshal([]byte(runVisual(t, "menu.mjs")), &blocks); err != nil || len(blocks) < 20 {
 		t.Fatalf("the menu has %v: %v", blocks, err)
 	}
+	delete(blocks, "Table of pages") // see TestBrowserPastesTableOfPages
 	blocks["Table that readers can sort"] = "| a | b |\n| :-- | --: |\n| c | 1 |\n| d | 2 |\n| e | 3 |"
 	var parts []string
 	for _, label := range slices.Sorted(maps.Keys(blocks)) {

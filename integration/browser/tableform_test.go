@@ -103,3 +103,17 @@ func TestBrowserTableFormKeepsSource(t *testing.T) {
 	b.do(chromedp.Click(chromedp.CSS(".v-drawn:not(:has(table))")))
 	b.await(dialogIsClosed + ` && [...document.querySelectorAll(".v-source")].some((line) => line.textContent === "colour: red")`)
 }
+
+// TestBrowserPastesTableOfPages: a copy has the rows of the moment, without the buttons below them.
+func TestBrowserPastesTableOfPages(t *testing.T) {
+	t.Parallel()
+	n, b := nodeWithPolicies(t), newDefaultBrowser(t)
+	n.MustPut("Policies", "Words\n\n```pages\nshow: [owner]\n```\n\nThe end\n")
+	b.visit(n, "/Policies", "2 pages")
+	b.script(`getSelection().selectAllChildren(document.querySelector("article .text"))`)
+	b.command("copy")
+	b.editor(n, "Copy")
+	b.do(chromedp.Focus(".cm-content"))
+	b.command("paste")
+	b.awaitWrittenPart("| bob |\n\nThe end")
+}

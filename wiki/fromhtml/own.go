@@ -15,13 +15,14 @@ import (
 
 // This file reads back what was copied from a page of the wiki itself.
 
-// removePageControls removes what a page's scripts add to its text: links to headings, and buttons that copy or sort.
+// removePageControls removes what the wiki adds to the text of a page: links to headings, and buttons that copy or sort.
 func removePageControls(root *html.Node) {
 	for _, n := range slices.Collect(root.Descendants()) {
 		isAnchor := n.DataAtom == atom.A && hasClass(n, "anchor") && textOf(n) == "#"
 		copies := hasClass(n, "copy") && hasClass(n.Parent, "code")
+		endsTable := hasClass(n, "meta") && hasClass(n.Parent, "register") // the count and the buttons of a table of pages
 		sorts := hasClass(n, "sort") && n.FirstChild == nil
-		if isAnchor || n.DataAtom == atom.Button && (copies || sorts) {
+		if isAnchor || endsTable || n.DataAtom == atom.Button && (copies || sorts) {
 			n.Parent.RemoveChild(n)
 		}
 	}

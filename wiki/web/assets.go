@@ -36,10 +36,7 @@ type assetBody struct{ plain, packed []byte } // packed by gzip
 func partsOf(file string) []string {
 	switch file {
 	case "writing.js":
-		return []string{
-			"form.js", "places.js", "source.js", "switch.js", "keep.js", "upload.js", "clipboard.js", "paste.js", "dialog.js", "due.js",
-			"openforms.js", file,
-		}
+		return []string{"form.js", "places.js", "source.js", "switch.js", "keep.js", "upload.js", "clipboard.js", "paste.js", file}
 	case "wiki.js":
 		return []string{
 			"messages.js", "drafts.js", "dom.js", "times.js", "controls.js", "stream.js", file, "search.js", "offline.js", "tree.js",
@@ -61,7 +58,7 @@ func partsOf(file string) []string {
 	case "editor.js":
 		return append(partsOf("writing.js"),
 			"complete.js", "offers.js", "tools.js", "blocks.js", "preview.js", "save.js", "news.js", "choose.js", "naming.js",
-			"threads.js", "join.js", "transfer.js", file)
+			"threads.js", "dialog.js", "due.js", "openforms.js", "join.js", "transfer.js", file)
 	}
 	return []string{file}
 }

@@ -93,13 +93,3 @@ function dueDateOffers(editor, words) {
     return names.some((name) => name.startsWith(wanted)) ? [{ ...offer, isNamed: names.includes(wanted) }] : [];
   });
 }
-
-/**
- * firstMention returns which choice behind "@" Enter takes, or -1. The dates stand before the people, but a person comes
- * first, and a date only if it is spelt out: "@tom" may be somebody without an account.
- * @param {DateOffer[]} dates
- * @param {number} people
- */
-function firstMention(dates, people) {
-  return people > 0 ? dates.length : dates.findIndex((date) => date.isNamed);
-}

@@ -1,5 +1,6 @@
 // Starts the editor of a page from its parts. Without scripts the form works too.
-/* global askChoices, followNews, followThreads, followTitle, followWithPreview, namingOf, newSaver, offerTogether, offerWhileTyping, partOf, startWriting */
+/* global askChoices, dueDateOffers, followNews, followThreads, followTitle, followWithPreview, namingOf, newSaver, offerForms,
+  offerTogether, offerWhileTyping, partOf, startWriting */
 "use strict";
 
 /** @typedef {(main: HTMLElement) => Writing} Reopen replaces the editor by one with which the node has answered. */
@@ -81,6 +82,8 @@
     followThreads(writing.editor, closed);
     askChoices(form, writing.editor);
     offerWhileTyping(form, writing.editor);
+    writing.editor.forms.open = offerForms(form, writing.editor);
+    writing.editor.forms.offerDates = (words) => dueDateOffers(writing.editor, words);
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       if (event.submitter?.getAttribute("value") === "preview") showPreview();

@@ -7,7 +7,7 @@
 /** @typedef {import("../visual/interface.js").Range} TextRange */
 /** @typedef {import("../visual/interface.js").VisualOptions} VisualOptions */
 /** @typedef {import("../visual/interface.js").VisualEditor} VisualEditor */
-/** @typedef {Pick<VisualOptions, "onPaste" | "onDrop" | "chooseFile" | "draw" | "openForm" | "offerDates">} Receiver brings what is not typed. */
+/** @typedef {Pick<VisualOptions, "onPaste" | "onDrop" | "chooseFile" | "draw">} Receiver takes what the writer brings from elsewhere. */
 
 /** editedPage returns the name of the page that is being edited. */
 function editedPage() { return document.body.dataset.page ?? ""; }

@@ -1,5 +1,5 @@
 // What the textarea offers while one types: pages after [[, and dates, people and pages after @.
-/* global completeIn, completePeople, dueDateOffers, firstMention, labelOf, offerOf, typedMention */
+/* global completeIn, completePeople, dueDateOffers, labelOf, offerOf, typedMention */
 "use strict";
 
 /** completePages offers the pages that match the words after [[. @type {Completer} */
@@ -29,7 +29,8 @@ function offerWhileTyping(form, editor) {
     const dates = dueDateOffers(editor, words);
     const names = (people?.offers ?? []).map((offer) => ({ ...offer, words: "@" + offer.words }));
     const links = (pages?.offers ?? []).map((offer) => ({ ...offer, words: "[[" + offer.words + "]]" }));
-    return { typed, offers: [...dates, ...names, ...links], closer: " ", first: firstMention(dates, names.length) };
+    const first = names.length > 0 ? dates.length : dates.findIndex((date) => date.isNamed); // "@tom" may have no account
+    return { typed, offers: [...dates, ...names, ...links], closer: " ", first };
   }
 
   completeIn(/** @type {HTMLTextAreaElement} */ (form.elements.namedItem("text")), completePages, completeMentions);

@@ -9,14 +9,12 @@
  */
 
 /**
- * offerForms makes the buttons of the forms work. The offline editor has none, since the node reads and writes for them.
+ * offerForms makes the buttons of the forms work, and returns the function that opens one.
  * @param {HTMLFormElement} form
  * @param {PageEditor} editor
- * @returns {VisualOptions["openForm"]}
  */
 function offerForms(form, editor) {
   const openerOf = (/** @type {FormName} */ name) => partOf(form, "form=" + name);
-  if (!openerOf("properties")) return () => false;
   let isOpening = false, failedLoads = 0;
 
   /** @param {FormName} name @param {number} at */
@@ -45,8 +43,5 @@ function offerForms(form, editor) {
     openerOf(name).hidden = false;
     openerOf(name).addEventListener("click", () => open(name));
   }
-  return (name, figure) => {
-    open(name, figure);
-    return true;
-  };
+  return open;
 }

@@ -9,6 +9,7 @@
  * @property {(listener: () => void) => void} onPause runs shortly after the last change.
  * @property {(listener: () => void) => void} onSwitch
  * @property {(receiver: Receiver) => void} receiveWith
+ * @property {VisualOptions["forms"]} forms is filled by the editor that has them. The offline one has none.
  * @property {() => boolean} isVisual is also true while the visual editor loads.
  * @property {VisualEditor["followPassages"]} followPassages holds until the next switch, and does nothing in the textarea.
  * @property {VisualEditor["showCursors"]} showCursors does nothing in the textarea.
@@ -52,6 +53,8 @@ function openEditor(form, closed) {
   const choices = { visual: partOf(form, "use=visual"), markdown: partOf(form, "use=markdown") };
   /** @type {{change: ((changes: Change[]) => void)[], pause: (() => void)[], switch: (() => void)[]}} */
   const listeners = { change: [], pause: [], switch: [] };
+  /** @type {VisualOptions["forms"]} */
+  const forms = {};
   /** @type {Receiver | undefined} */
   let receiver;
   /** @type {VisualModule | undefined} */
@@ -73,8 +76,6 @@ function openEditor(form, closed) {
     onDrop: (event, at) => receiver?.onDrop(event, at) ?? false,
     chooseFile: () => receiver?.chooseFile(),
     draw: () => receiver?.draw(),
-    openForm: (name, figure) => receiver?.openForm(name, figure) ?? false,
-    offerDates: (words) => receiver?.offerDates(words) ?? [],
   };
   const source = textareaEditor(field, host);
   const shown = () => visual ?? source;
@@ -127,7 +128,7 @@ function openEditor(form, closed) {
       const onTooSlow = (/** @type {string} */ why) => queueMicrotask(() => giveUp(why)); // once it has done with the key
       visual = createVisualEditor({
         ...host, parent, text, icons, titleField, onTooSlow, page: editedPage(), lineBreaks: "lineBreaks" in parent.dataset,
-        mentions,
+        mentions, forms,
       });
     } catch (error) {
       reportError(error);
@@ -219,6 +220,7 @@ function openEditor(form, closed) {
       visual?.lock(locked);
     },
     load,
+    forms,
     onChange: (listener) => listeners.change.push(listener),
     onPause: (listener) => listeners.pause.push(listener),
     onSwitch: (listener) => listeners.switch.push(listener),

@@ -1,6 +1,6 @@
 // What the editor and the offline editor share: the text with its switch, its draft, and what is pasted or dropped.
 // The node serves it together with the scripts that it needs; see scripts.go.
-/* global acceptFiles, acceptPaste, button, drafts, dueDateOffers, followPlaces, keepDraft, offerForms, openEditor, partOf, showBar */
+/* global acceptFiles, acceptPaste, button, drafts, followPlaces, keepDraft, openEditor, partOf, showBar */
 "use strict";
 
 /**
@@ -85,8 +85,6 @@ function startWriting(form, before, closed) {
     onDrop: (event, at) => uploads.insert(Array.from(event.dataTransfer?.files ?? []), at),
     chooseFile: uploads.choose,
     draw: uploads.draw,
-    openForm: offerForms(form, editor),
-    offerDates: (words) => dueDateOffers(editor, words),
   });
   form.addEventListener("formdata", (event) => event.formData.set("text", textToSave()));
   for (const link of links) {

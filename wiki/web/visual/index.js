@@ -17,6 +17,7 @@ import { Surface } from "./view/surface.js";
 import { Title } from "./view/title.js";
 
 /** @import { Change, Range, VisualEditor, VisualOptions } from "./interface.js" */
+/** @import { OpenForm } from "./view/figures.js" */
 
 /** In characters, and in containers around one block. */
 const most = { page: 600000, line: 50000, depth: 40 };
@@ -45,8 +46,11 @@ export function createVisualEditor(options) {
   function onChange(changes) {
     if (!isApplying) title.report(changes, view.state.doc);
   }
-  /** @type {VisualOptions["openForm"]} */
-  const openForm = (name, figure) => options.openForm(name, figure && title.inPage(figure));
+  /** @type {OpenForm} */
+  function openForm(name, figure) {
+    options.forms.open?.(name, figure && title.inPage(figure));
+    return Boolean(options.forms.open);
+  }
   const surface = new Surface({ ...options, text: title.take(options.text), onChange, openForm }, title.field);
   const { view } = surface;
   /** @type {(range: Range) => Range} */

@@ -45,6 +45,12 @@
 /** @typedef {{label: string, hint?: string, pick: () => void, isNamed: boolean}} DateOffer is named if all of a name was typed. */
 
 /**
+ * @typedef {object} Forms
+ * @property {(name: FormName, figure?: number) => void} [open] opens a form for the figure at a place, or else for the cursor.
+ * @property {(words: string) => DateOffer[]} [offerDates] returns the due dates for the words behind "@" at the cursor.
+ */
+
+/**
  * What the visual editor needs from the page around it.
  * @typedef {object} VisualOptions
  * @property {HTMLElement} parent gets the toolbar and the text.
@@ -60,9 +66,7 @@
  * @property {(event: DragEvent, at: number) => boolean} onDrop reports whether it has taken files.
  * @property {() => void} chooseFile asks for files to upload at the cursor.
  * @property {() => void} draw makes a drawing at the cursor.
- * @property {(name: FormName, figure?: number) => boolean} openForm opens a form for the figure at a place, or else for
- *   the cursor. It reports whether the page has such forms.
- * @property {(words: string) => DateOffer[]} offerDates returns the due dates for the words behind "@" at the cursor.
+ * @property {Forms} forms
  * @property {(why: string) => void} onTooSlow is called once if typing lags on this page.
  */
 

@@ -1,5 +1,5 @@
 // The menus that open while typing: blocks behind a slash, pages behind [[, dates, people and pages behind @, and emoji behind a colon.
-/* global firstMention, labelOf */
+/* global labelOf */
 import { commit, selectionIn } from "../edit/excerpt.js";
 import { labelledLink, wikilink } from "../edit/link.js";
 import { isInSource } from "../edit/source.js";
@@ -147,7 +147,7 @@ export class Completion {
     const names = (people ?? []).map(({ name, display_name: called, group }) => ({
       label: called ?? name, hint: group ? tr("Group") : called && "@" + name, pick: () => run(surface.view, completeName(name)),
     }));
-    const dates = surface.options.offerDates(words).map((date) => ({
+    const dates = (surface.options.forms.offerDates?.(words) ?? []).map((date) => ({
       ...date,
       pick() {
         surface.finishComposition();
@@ -155,7 +155,8 @@ export class Completion {
       },
     }));
     surface.openMenu([...dates, ...names, ...pages], null);
-    if (surface.menu.isOpen) surface.menu.choose(firstMention(dates, names.length)); // Enter must not turn an unknown name into a link
+    // Enter takes a person, or a day that is spelt out. It must not turn an unknown name into a date or a link.
+    if (surface.menu.isOpen) surface.menu.choose(names.length > 0 ? dates.length : dates.findIndex((date) => date.isNamed));
   }
 
   /** Drops the answers that are still to come. */

@@ -180,7 +180,8 @@ export class Figures {
   }
 }
 
-/** @typedef {{figures: Figures} & Pick<import("../interface.js").VisualOptions, "lineBreaks" | "mentions" | "openForm">} Rendering */
+/** @typedef {(name: import("../interface.js").FormName, figure?: number) => boolean} OpenForm reports whether there are forms. */
+/** @typedef {{figures: Figures, lineBreaks: boolean, mentions?: import("../interface.js").Mentions, openForm: OpenForm}} Rendering */
 
 /**
  * How a page is shown.

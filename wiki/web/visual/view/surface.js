@@ -29,6 +29,7 @@ import { Toolbar } from "./toolbar.js";
 
 /** @import { Change, VisualOptions } from "../interface.js" */
 /** @import { Offer } from "./choices.js" */
+/** @import { OpenForm } from "./figures.js" */
 /** @import { Choice } from "./menu.js" */
 
 /** The editor gives up after so many keys in a row have each taken so many milliseconds. */
@@ -38,7 +39,7 @@ const overrulesTitle = tr("A Heading 1 in the text overrules the title. Use Head
 
 export class Surface {
   /**
-   * @param {VisualOptions} options
+   * @param {VisualOptions & {openForm: OpenForm}} options
    * @param {HTMLTextAreaElement} title
    */
   constructor(options, title) {

@@ -140,9 +140,9 @@ export class Title {
    */
   report(changes, body) {
     const growth = changes.reduce((sum, { from, to, insert }) => sum + insert.length - (to - from), 0);
-    const getsFirstText = body.length - growth === this.at && changes[0].from === this.at;
-    if (getsFirstText && this.original) this.endHeading("\n\n"); // it has ended the page so far
     const at = changes[0].from <= this.at ? titlePlace(body.toString()) : this.at;
+    const getsFirstText = body.length - growth === this.at && changes[0].from === this.at && body.length > at;
+    if (getsFirstText && this.original) this.endHeading("\n\n"); // it has ended the page so far
     const outer = this.changesOfPage(changes, at);
     const hadProperties = this.at > 0;
     this.at = at;
