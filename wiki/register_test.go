@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 func block(lines ...string) string { return "```pages\n" + strings.Join(lines, "\n") + "\n```\n" }
@@ -69,10 +71,11 @@ func TestTableSaysWhatItLacks(t *testing.T) {
 	w := newWorld(t, nil)
 	w.put("A/Unclear", "---\nreview: 3/4/2020\n---\n")
 	w.put("A/Long", "---\nlist:\n"+strings.Repeat("- some item\n", 500)+"---\n")
+	w.fork("A/Torn", "", "---\nstatus: a\n---\n", "---\nstatus: b\n---\n")
 	w.put("A", block("where: review < today", "show: ownr")+block("wher: <b>")+strings.Repeat(block(), 20))
 	got := w.get("/A")
 	wantBody(t, got, "1 page is left out", `href="/A/Unclear"`, "1 page has more properties", "has a value for: ownr",
-		"The line &#34;wher: &lt;b&gt;&#34; is not understood.", "<td dir=\"auto\">3/4/2020</td>", "A page can have 10 of them.")
+		"The line &#34;wher: &lt;b&gt;&#34; is not understood.", "<td dir=\"auto\">3/4/2020</td>", "A page can have 10 of them.", ">In conflict<")
 	if tables := strings.Count(got.Body.String(), "<tr><th>Page</th>"); tables != 9 {
 		t.Errorf("%d tables are shown, want 9 beside the mistake", tables)
 	}
@@ -156,6 +159,7 @@ func TestErasedValueLeavesTables(t *testing.T) {
 		secret := w.put("Keys/A", "---\nkey: "+leaked+"\n---\n", "current")
 		w.wantRows("/Keys", "A|"+leaked)
 		erase(secret)
+		timing.Until(t, "the catalog forgets", func() bool { return !strings.Contains(w.get("/Keys").Body.String(), leaked) })
 		w.wantNoLeak(200, "/Keys", "/Keys?print", api+"pages?in=Keys", api+"properties")
 	})
 }

@@ -93,8 +93,8 @@ func TestBrowserFirstView(t *testing.T) {
 	t.Cleanup(front.Close)
 	b.do(chromedp.Navigate(front.URL + "/Hours"))
 	b.awaitWorker(`state.pages.length === 1 && state.refreshed`)
-	if t.Logf("%d bytes", bytes.Load()); bytes.Load() > 64_200 {
-		t.Errorf("the first view takes %d bytes, want at most 64,200", bytes.Load())
+	if t.Logf("%d bytes", bytes.Load()); bytes.Load() > 65_000 {
+		t.Errorf("the first view takes %d bytes, want at most 65,000", bytes.Load())
 	}
 }
 

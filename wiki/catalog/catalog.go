@@ -69,20 +69,21 @@ const maxTitle = 200
 
 // entry is a page, or a file with its name below [page.FilesFolder].
 type entry struct {
-	name    string
-	folded  string       // the name in lower case; index.add sets it
-	key     string       // the order of pages
-	head    storage.Hash // what was parsed; zero if the page stays out of snapshots
-	depth   int32        // how many folders the name has; index.add sets it
-	bars    bool         // see [markdown.Outline.EscapedBars]
-	builtIn bool         // see [page.View.Starter]
-	title   string
-	weight  weight
-	aliases []string
-	tags    []string
-	links   []link
-	tasks   *PageTasks // nil without any
-	leads   []lead     // where the links lead, each name once and in their order
+	name     string
+	folded   string       // the name in lower case; index.add sets it
+	key      string       // the order of pages
+	head     storage.Hash // what was parsed; zero if the page stays out of snapshots
+	depth    int32        // how many folders the name has; index.add sets it
+	bars     bool         // see [markdown.Outline.EscapedBars]
+	builtIn  bool         // see [page.View.Starter]
+	conflict bool         // only one of its versions was parsed
+	title    string
+	weight   weight
+	aliases  []string
+	tags     []string
+	links    []link
+	tasks    *PageTasks // nil without any
+	leads    []lead     // where the links lead, each name once and in their order
 
 	properties property.Summary
 }
@@ -186,7 +187,7 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 	e.aliases, e.tags = outline.Properties.Aliases, outline.Tags()
 	e.tasks = tasksOf(p, outline)
 	e.properties = outline.FrontMatter().Summary()
-	e.bars, e.builtIn = outline.EscapedBars, p.Starter
+	e.bars, e.builtIn, e.conflict = outline.EscapedBars, p.Starter, p.Conflict
 	e.weight.value, e.weight.isSet = property.Weight(p.Text)
 	e.links = make([]link, len(outline.Links))
 	for i, l := range outline.Links {
@@ -212,7 +213,7 @@ func (c *Catalog) put(e *entry) {
 	c.unlink(old)
 	old.head, old.tags, old.links = e.head, e.tags, e.links
 	old.tasks, old.properties = e.tasks, e.properties
-	old.bars, old.builtIn = e.bars, e.builtIn
+	old.bars, old.builtIn, old.conflict = e.bars, e.builtIn, e.conflict
 	c.link(old)
 }
 

@@ -39,7 +39,7 @@ func (c *Catalog) PropertiesIn(folder string, onlyChildren bool, most int) (all 
 		if hasMore = len(all) == most; hasMore {
 			return false
 		}
-		all = append(all, property.Page{Name: e.name, Title: e.titleAt(place), Tags: e.tags, Summary: e.properties})
+		all = append(all, property.Page{Name: e.name, Title: e.titleAt(place), Tags: e.tags, InConflict: e.conflict, Summary: e.properties})
 		return true
 	})
 	return all, hasMore

@@ -151,7 +151,7 @@ func sortKeyOf(p *property.Page, name string, decimalMark byte) sortKey {
 	if !property.SameName(name, property.TitleName) { // titles that begin with a number stay among the others
 		day, err := calendar.Parse(value)
 		if err == nil {
-			return sortKey{page: p, kind: aDate, amount: float64(day)}
+			return sortKey{page: p, kind: aDate, amount: float64(day), text: value} // the text orders the times of one day
 		}
 		if n, isNumber := parseNumber(value, decimalMark); isNumber && errors.Is(err, calendar.ErrNoDate) {
 			return sortKey{page: p, kind: aNumber, amount: n.amount}

@@ -28,6 +28,8 @@ func (e *Expander) writeRow(b *strings.Builder, p *property.Page, columns []stri
 	b.WriteString(`<tr><td dir="auto"><a href="` + html.EscapeString(server.PageURL(name)) + `" class="wikilink">`)
 	b.WriteString(html.EscapeString(p.Title) + "</a>")
 	switch {
+	case p.InConflict:
+		b.WriteString(` <span class="badge late">` + html.EscapeString(e.lang.T("In conflict")) + "</span>")
 	case p.Archived:
 		b.WriteString(` <span class="badge">` + html.EscapeString(e.lang.T("Archived")) + "</span>")
 	case p.Review.IsPast(e.today):

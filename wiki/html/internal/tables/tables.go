@@ -122,7 +122,7 @@ func (e *Expander) fill(show *screens.Register, text string, holder page.Name) e
 	if shown < len(result.Pages) {
 		show.Count = e.lang.T("The first %d of %d pages", shown, len(result.Pages))
 	}
-	show.Notes = e.notes(folder, result)
+	show.Notes, show.Unused = e.notes(folder, result), e.lang.List(result.Unused)
 	if !e.ForEditor {
 		e.offerNew(show, folder.Name)
 		return nil
@@ -166,9 +166,6 @@ func (e *Expander) notes(folder register.Folder, result register.Result) (all []
 	}
 	if n := len(result.Cut); n > 0 {
 		note(e.lang.T("%d pages have more properties than a table can use:", n), result.Cut)
-	}
-	if len(result.Unused) > 0 {
-		note(e.lang.T("No page here has a value for: %s", e.lang.List(result.Unused)), nil)
 	}
 	return all
 }

@@ -115,6 +115,7 @@ func (s Summary) Owners() (all []string) {
 type Page struct {
 	Name, Title string
 	Tags        []string // also those in its text
+	InConflict  bool     // the properties are those of one of its versions
 	Summary
 }
 
