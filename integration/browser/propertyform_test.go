@@ -115,6 +115,20 @@ func TestBrowserPropertyFormOutlivesNode(t *testing.T) {
 	b.awaitText("Not loaded: no answer from this node")
 }
 
+func TestBrowserPropertyFormOutlivesLogin(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "e1").Start().AwaitReady(), newBrowser(t)
+	b.signUp(n, "ann")
+	n.MustPut("Page", "---\nowner: ann\n---\nWords\n")
+	b.editor(n, "Page")
+	b.click(propertiesButton)
+	b.fillIn("[aria-label=owner]", "bob")
+	n.Administer("user", "passwd", "ann", "--password-file", harness.SecretFile(t, harness.Password))
+	b.click(dialogButton)
+	b.awaitText("Not changed: your login has ended")
+	b.await(`document.querySelector("dialog[open] [aria-label=owner]").value === "bob"`)
+}
+
 // holdAnswer keeps back the next answer about properties, until the page calls release.
 const holdAnswer = `const plain = fetch;
 	window.fetch = async (address, options) => {
