@@ -75,7 +75,7 @@ func TestTableSaysWhatItLacks(t *testing.T) {
 	w.put("A", block("where: review < today", "show: ownr")+block("wher: <b>")+strings.Repeat(block(), 20))
 	got := w.get("/A")
 	wantBody(t, got, "1 page is left out", `href="/A/Unclear"`, "1 page has more properties", "has a value for: ownr",
-		"The line &#34;wher: &lt;b&gt;&#34; is not understood.", "<td dir=\"auto\">3/4/2020</td>", "A page can have 10 of them.", ">In conflict<")
+		"The line &#34;wher: &lt;b&gt;&#34; is not understood.", ">3/4/2020</td>", "A page can have 10 of them.", ">In conflict<")
 	if tables := strings.Count(got.Body.String(), "<tr><th>Page</th>"); tables != 9 {
 		t.Errorf("%d tables are shown, want 9 beside the mistake", tables)
 	}

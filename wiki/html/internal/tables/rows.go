@@ -10,6 +10,9 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
+// maxUnbroken is the length of the longest value that stays on one line, such as a date or an amount.
+const maxUnbroken = 12
+
 // rows returns the HTML of the rows for pages, as far as there is room, and how many those are. A template would take
 // several times as long for their cells.
 func (e *Expander) rows(pages []property.Page, columns []string) (rows template.HTML, count int, err error) {
@@ -38,8 +41,12 @@ func (e *Expander) writeRow(b *strings.Builder, p *property.Page, columns []stri
 	b.WriteString("</td>")
 	links := e.wiki.Catalog.LinksOf(name)
 	for _, column := range columns {
-		b.WriteString(`<td dir="auto">`)
-		for i, value := range p.Values(column) {
+		values, cell := p.Values(column), `<td dir="auto">`
+		if len(values) == 1 && len(values[0]) <= maxUnbroken {
+			cell = `<td dir="auto" class="short">`
+		}
+		b.WriteString(cell)
+		for i, value := range values {
 			shown, err := e.wiki.Markdown.PropertyHTML(e.r.Context(), value, links)
 			if err != nil {
 				return err

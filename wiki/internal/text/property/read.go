@@ -19,7 +19,7 @@ type Property struct {
 	IsList bool
 	// IsNested is set for a value with parts of its own, such as a map. Its Values are only fit to be shown.
 	IsNested bool
-	source   span
+	source   span // zero if unknown
 }
 
 // span is the place of a property in the data between the fences.

@@ -29,14 +29,14 @@ type Summary struct {
 	IsCut    bool // some property or value is missing; one that is only shortened ends in "…"
 }
 
-// Summary returns the properties that have values, as far as they fit. Technical ones are the first to be left out.
+// Summary returns the properties that have plain values, as far as they fit. Technical ones are the first to be left out.
 func (f FrontMatter) Summary() Summary {
 	s := Summary{Review: f.Review().Due, Archived: f.IsArchived(), IsCut: f.IsCut}
 	var packed []byte
 	kept := 0
 	for _, technical := range []bool{false, true} {
 		for _, p := range f.All {
-			if p.IsTechnical() != technical {
+			if p.IsNested || p.IsTechnical() != technical {
 				continue
 			}
 			values, isWhole := packValues(p.Values, maxKeptBytes-len(packed)-len(p.Name))

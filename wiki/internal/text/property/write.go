@@ -39,7 +39,7 @@ func Set(text []byte, name string, values ...string) ([]byte, error) {
 	d := open(text)
 	var data []byte
 	switch {
-	case before.IsCut || old != nil && old.IsNested:
+	case before.IsCut || old != nil && (old.IsNested || old.source == span{}):
 		return nil, onlyInSource(name)
 	case old == nil:
 		data = d.added(name, values)

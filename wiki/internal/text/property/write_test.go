@@ -58,7 +58,7 @@ func TestSetChangesOnlyTheValue(t *testing.T) {
 
 func TestSetRefusesWhatItWouldDamage(t *testing.T) {
 	for name, page := range map[string]string{
-		"menu": "menu:\n  a: 1\n", "a": "a: &x 1\nb: *x\n", "": "a: 1\n", "b\nc": "a: 1\n", "long": "a: " + strings.Repeat("x", maxBytes) + "\n",
+		"menu": "menu:\n  a: 1\n", "a": "a: &x 1\nb: *x\n", "": "a: 1\n", "c": "a: \"x\nb: y\"\nc: 1\n", "b\nc": "a: 1\n", "long": "a: " + strings.Repeat("x", maxBytes) + "\n",
 	} {
 		if got, err := Set(fenced(page), name, "2"); err == nil {
 			t.Errorf("%q: got %.100q", name, got)

@@ -17,10 +17,8 @@ func readYAML(parts frontmatter.Parts) FrontMatter {
 	if isValid {
 		for i := 0; i+1 < len(fields) && left > 0; i += 2 {
 			p := yamlProperty(fields[i], fields[i+1], &left)
-			if 2*len(spans) == len(fields) {
+			if 2*len(spans) == len(fields) { // otherwise a line only looks like a property, and their places are unknown
 				p.source = spans[i/2]
-			} else {
-				p.IsNested = true // a line only looks like a property, so their places are unknown
 			}
 			f.All = append(f.All, p)
 		}
