@@ -108,7 +108,7 @@ func (s *Sender) testMail(c route.Call, request api.MailTestRequest) (delivery a
 }
 
 // visibleTo returns activities under the present names of their pages. The reader needs the right to read that
-// name, and the one that the activity was made under.
+// name, and the one that the activity was made under. As in the inbox, a page that has moved out of sight counts as deleted.
 func (s *Sender) visibleTo(reader route.Principal, activities []api.Activity) (visible []api.Activity, err error) {
 	for _, a := range activities {
 		names, err := s.Wiki.PagesOf(a)
@@ -116,11 +116,13 @@ func (s *Sender) visibleTo(reader route.Principal, activities []api.Activity) (v
 			return nil, err
 		}
 		at := slices.IndexFunc(names, reader.CanRead)
-		if !reader.CanRead(a.Page) || at < 0 {
+		switch isDeletion := a.Kind == api.PageDeleted; {
+		case !reader.CanRead(a.Page), at < 0 && !isDeletion:
 			continue
-		}
-		if a.Kind != api.PageDeleted {
+		case !isDeletion:
 			a.Page = names[at]
+		case at >= 0 && !slices.Contains(names, a.Page): // it has only left a watched folder
+			a.Kind, a.Page = api.PageChanged, names[at]
 		}
 		a.DisplayName = s.Wiki.DisplayName(a.User)
 		visible = append(visible, a)

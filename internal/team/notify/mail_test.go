@@ -311,3 +311,22 @@ func TestMailSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestMailTellsAMoveFromADeletion(t *testing.T) {
+	inMailWorld(t, func(t *testing.T, w *world, o *office) {
+		w.locked(func() {
+			w.ann.Reads = route.NewScope(map[string]bool{"HR": false})
+			w.renamed = map[string]string{"Rules/Leave": "Archive/Leave", "Rules/Pay": "HR/Pay", "HR/Old": "Archive/Old"}
+			for _, page := range []string{"Rules/Leave", "Rules/Pay", "Rules/Gone", "HR/Old"} {
+				w.edits = append(w.edits, api.Activity{Kind: api.PageDeleted, ID: "id", Page: page, Author: "bob", Time: time.Now()})
+			}
+		})
+		pass(pollEvery)
+		text := o.want(1)[0]
+		wantParts(t, text, "Subject: [Club] bob changed Archive/Leave, and 2 more\n", "https://club.example/Archive/Leave?diff",
+			"bob deleted Rules/Pay", "bob deleted Rules/Gone")
+		if strings.Contains(text, "HR/") || strings.Contains(text, "Old") {
+			t.Error(text)
+		}
+	})
+}
