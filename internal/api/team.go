@@ -137,6 +137,11 @@ type Activity struct {
 	Quiet bool `json:"-"`
 	// Relinked marks a change that only rewrites links to a renamed page. Webhooks get it, but watchers do not.
 	Relinked bool `json:"-"`
+	// Log names the log of a change. All nodes get the changes of one log in the same order.
+	Log string `json:"-"`
+	// Fork is 0 if a change descends from all changes of its page that came to this node before it. Otherwise, that is
+	// sure only for those whose Arrival is below Fork.
+	Fork uint64 `json:"-"`
 }
 
 // Moment is when something happened, by its writer's clock and by the order in which commits have come to this node.

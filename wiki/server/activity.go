@@ -21,9 +21,15 @@ const maxActivity = 10_000
 type activityLog struct {
 	mu       sync.Mutex
 	changes  []api.Activity
+	forks    forks
 	position uint64
 	erasures uint64 // the state of the erasures when it was read
 	readAt   uint64 // the last arrival when it was last read from its beginning; later bans make it outdated
+}
+
+func (log *activityLog) restart(position, readAt uint64) {
+	log.changes, log.forks = nil, newForks()
+	log.position, log.readAt = position, readAt
 }
 
 // RecentActivity returns the wanted ones of the last changes, the newest first. It checks no rights.
@@ -62,7 +68,7 @@ func (s *Server) updateActivity(log *activityLog) error {
 	first := last - min(last, maxActivity)
 	if erasures := s.Pages.Erasures().Now().Serial; log.position <= first || log.erasures != erasures {
 		log.erasures = erasures
-		log.changes, log.position, log.readAt = nil, first, last
+		log.restart(first, last)
 	}
 	for log.position < last {
 		arrivals, next, err := s.Store.Arrivals(log.position, page.MaxList)
@@ -70,15 +76,24 @@ func (s *Server) updateActivity(log *activityLog) error {
 			return err
 		}
 		if slices.ContainsFunc(arrivals, func(a storage.Arrival) bool { return a.Ban && a.Number > log.readAt }) {
-			log.changes, log.position, log.readAt = nil, first, next // it has hidden older commits, or shown them again
+			log.restart(first, next) // it has hidden older commits, or shown them again
 			continue
 		}
-		changes, err := s.activityOf(arrivals, log.position, next, false)
+		revisions, err := s.revisionsOf(arrivals, log.position, next)
 		if err != nil {
 			return err
 		}
-		surplus := max(0, len(log.changes)+len(changes)-maxActivity)
-		log.changes, log.position = append(log.changes[surplus:], changes...), next
+		for _, r := range revisions {
+			fork := log.forks.add(r)
+			if api.IsAutomaticMerge(r.Commit) {
+				continue
+			}
+			a := activityOf(r)
+			a.Fork = fork
+			log.changes = append(log.changes, a)
+		}
+		surplus := max(0, len(log.changes)-maxActivity)
+		log.changes, log.position = log.changes[surplus:], next
 	}
 	return nil
 }
@@ -89,34 +104,39 @@ func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64,
 	if err != nil {
 		return nil, after, err
 	}
-	all, err := s.activityOf(arrivals, after, next, true)
-	return slices.DeleteFunc(all, func(a api.Activity) bool { return a.Quiet }), next, err
+	revisions, err := s.revisionsOf(arrivals, after, next)
+	for _, r := range revisions {
+		if r.Log.Node == s.Node && !api.IsAutomaticMerge(r.Commit) {
+			changes = append(changes, activityOf(r))
+		}
+	}
+	return slices.DeleteFunc(changes, func(a api.Activity) bool { return a.Quiet }), next, err
 }
 
-// activityOf describes the arrivals after position, up to next.
-func (s *Server) activityOf(arrivals []storage.Arrival, position, next uint64, own bool) (changes []api.Activity, err error) {
+// revisionsOf returns the commits of pages and files among the arrivals after position, up to next, the oldest first.
+func (s *Server) revisionsOf(arrivals []storage.Arrival, position, next uint64) ([]storage.Revision, error) {
 	// Asked for more than have arrived, Recent would search all older commits, most of which may be records.
 	arrivals = slices.DeleteFunc(arrivals, func(a storage.Arrival) bool { return a.Ban })
 	revisions, err := s.whole.Store.Recent(next+1, len(arrivals))
-	for _, r := range slices.Backward(revisions) {
-		if r.Arrival <= position || own && r.Log.Node != s.Node || api.IsAutomaticMerge(r.Commit) {
-			continue
-		}
-		a := api.Activity{
-			Kind: api.PageChanged, ID: r.Hash.String(), Page: ShownPath(r.Path), Author: r.Author.Name, User: scoped.UserOf(r.Commit),
-			Arrival: r.Arrival, Time: r.Committer.When().UTC(), Text: fmt.Sprintf("%.500s", editkind.WithoutMovedNames(r.Commit)),
-		}
-		if r.Kind == storage.KindDelete {
-			a.Kind = api.PageDeleted
-		}
-		mark := coedit.MarkOf(r.Commit)
-		for _, w := range mark.CoAuthors {
-			a.CoAuthors = append(a.CoAuthors, api.Writer{Name: w.Name, User: w.User})
-		}
-		a.Quiet, a.Relinked = mark.Quiet, editkind.IsRelink(r.Commit)
-		changes = append(changes, a)
+	slices.Reverse(revisions)
+	return slices.DeleteFunc(revisions, func(r storage.Revision) bool { return r.Arrival <= position }), err
+}
+
+func activityOf(r storage.Revision) api.Activity {
+	a := api.Activity{
+		Kind: api.PageChanged, ID: r.Hash.String(), Page: ShownPath(r.Path), Author: r.Author.Name, User: scoped.UserOf(r.Commit),
+		Arrival: r.Arrival, Time: r.Committer.When().UTC(), Text: fmt.Sprintf("%.500s", editkind.WithoutMovedNames(r.Commit)),
+		Log: r.Log.String(),
 	}
-	return changes, err
+	if r.Kind == storage.KindDelete {
+		a.Kind = api.PageDeleted
+	}
+	mark := coedit.MarkOf(r.Commit)
+	for _, w := range mark.CoAuthors {
+		a.CoAuthors = append(a.CoAuthors, api.Writer{Name: w.Name, User: w.User})
+	}
+	a.Quiet, a.Relinked = mark.Quiet, editkind.IsRelink(r.Commit)
+	return a
 }
 
 // Announce tells the open browsers of those who may read some pages that something about them has changed.

@@ -14,10 +14,23 @@ const maxWriters = 20
 type summary struct {
 	item    *api.InboxItem
 	writers map[api.Writer]bool
+	read    cover // by marks
+	shown   cover // by the marks that the item has, or gets when it is read
+}
+
+// summarize returns an empty summary for each wanted change among items, by page.
+func summarize(items []api.InboxItem, wanted func(api.InboxItem) bool) map[string]*summary {
+	open := map[string]*summary{}
+	for at, item := range items {
+		if isChange(item.Activity) && wanted(item) {
+			open[item.Page] = &summary{item: &items[at], writers: map[api.Writer]bool{}}
+		}
+	}
+	return open
 }
 
 // add takes the next older change.
-func (s summary) add(a api.Activity, reader string) {
+func (s *summary) add(a api.Activity, reader string) {
 	s.item.Since = a.ID
 	for _, w := range slices.Concat([]api.Writer{{Name: a.Author, User: a.User}}, a.CoAuthors) {
 		key := w
@@ -36,51 +49,57 @@ func (s summary) add(a api.Activity, reader string) {
 	}
 }
 
-// addEarlier makes each change among items stand for the earlier ones of its page, back to the last that the user has
-// marked as read. all are the activities from which the items were chosen.
-//
-// It returns the marks at which unread items end. Without those, the items would reach back to what has been read.
-func (l *Lists) addEarlier(by route.Principal, i interest, all []api.Activity, items []api.InboxItem) (ends []string, err error) {
-	read, err := l.marks.read(by.User, api.Map(all, func(a api.Activity) string { return markOf(a.ID) }))
+// walkBack gives each open summary the changes of its page, the newest first, until it is done.
+func (l *Lists) walkBack(by route.Principal, i interest, all []api.Activity, open map[string]*summary,
+	take func(s *summary, a api.Activity, isMarked bool) (isDone bool),
+) error {
+	if len(open) == 0 {
+		return nil
+	}
+	marked, err := l.marks.read(by.User, api.Map(all, func(a api.Activity) string { return markOf(a.ID) }))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	pending := map[string]*api.InboxItem{} // by ID, until the walk reaches them
-	for at := range items {
-		if isChange(items[at].Activity) {
-			pending[items[at].ID] = &items[at]
-		}
-	}
-	open := map[string]summary{} // by page
 	for _, a := range all {
-		if len(pending)+len(open) == 0 {
+		if len(open) == 0 {
 			break
 		}
 		if !isChange(a) {
 			continue
 		}
-		if item, found := pending[a.ID]; found {
-			delete(pending, a.ID)
-			open[item.Page] = summary{item, map[api.Writer]bool{}}
-			open[item.Page].add(a, by.User)
-			continue
-		}
 		page, err := l.concerning(i, a, by.CanRead)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		s, found := open[page]
-		if !found {
-			continue
-		}
-		if !read[markOf(a.ID)] {
-			s.add(a, by.User)
-			continue
-		}
-		delete(open, page)
-		if !s.item.Read {
-			ends = append(ends, markOf(a.ID))
+		if s, found := open[page]; found && take(s, a, marked[markOf(a.ID)]) {
+			delete(open, page)
 		}
 	}
-	return ends, nil
+	return nil
+}
+
+// addEarlier makes each change in an inbox stand for the earlier ones of its page that no other mark covers. all are
+// the activities from which the items were chosen.
+func (l *Lists) addEarlier(by route.Principal, i interest, all []api.Activity, box *inbox) error {
+	open := summarize(box.Entries, func(api.InboxItem) bool { return true })
+	return l.walkBack(by, i, all, open, func(s *summary, a api.Activity, isMarked bool) (isDone bool) {
+		switch {
+		case a.ID == s.item.ID:
+			s.add(a, by.User)
+		case isMarked || s.read.has(a):
+			if isMarked && (!s.item.Read || !s.shown.has(a)) {
+				box.ends = append(box.ends, markOf(a.ID))
+			}
+			s.read.add(a)
+		case s.item.Since == "": // a quiet save after the item
+			return false
+		default:
+			if !s.shown.has(a) {
+				box.rivals[s.item.ID] = append(box.rivals[s.item.ID], markOf(a.ID))
+			}
+			s.add(a, by.User)
+		}
+		s.shown.add(a)
+		return s.item.Since != "" && s.read.hasAllBefore(a)
+	})
 }

@@ -14,7 +14,10 @@ type inbox struct {
 	api.Watches
 	User    string
 	Entries []api.InboxItem
-	ends    []string // the marks of the last changes that were read before the unread entries
+	// ends are the other marks without which entries would be unread, or reach back to what has been read.
+	ends []string
+	// rivals has the marks of the changes that an entry stands for, but that its own mark would not cover, by its ID.
+	rivals map[string][]string
 }
 
 func (l *Lists) inbox(by route.Principal) (inbox, error) {
@@ -26,8 +29,8 @@ func (l *Lists) inbox(by route.Principal) (inbox, error) {
 	if err != nil {
 		return inbox{}, err
 	}
-	box := inbox{Watches: overview(by, interest, items), User: by.User, Entries: items}
-	box.ends, err = l.addEarlier(by, interest, all, items)
+	box := inbox{Watches: overview(by, interest, items), User: by.User, Entries: items, rivals: map[string][]string{}}
+	err = l.addEarlier(by, interest, all, &box)
 	return box, err
 }
 
@@ -71,8 +74,13 @@ func (l *Lists) items(by route.Principal, i interest) (items []api.InboxItem, al
 		return nil, nil, err
 	}
 	for _, a := range activities {
-		a.DisplayName = l.wiki.DisplayName(a.User)
 		items = append(items, api.InboxItem{Activity: a, Read: read[markOf(a.ID)]})
+	}
+	if err := l.showMissed(by, i, all, items); err != nil {
+		return nil, nil, err
+	}
+	for at, item := range items {
+		items[at].DisplayName = l.wiki.DisplayName(item.User)
 	}
 	return items, all, nil
 }
@@ -118,6 +126,15 @@ func (l *Lists) candidates(by route.Principal, i interest) ([]api.Activity, erro
 
 func isChange(a api.Activity) bool { return !a.IsComment() && !a.IsMention() }
 
+// under returns an activity under the name by which it concerns a user.
+func under(page string, a api.Activity) api.Activity {
+	if a.Kind == api.PageDeleted && page != a.Page { // it has only left a watched folder
+		a.Kind = api.PageChanged
+	}
+	a.Page = page
+	return a
+}
+
 // newest chooses the activities of an inbox. Of the changes of a page, only the last one is among them.
 func (l *Lists) newest(by route.Principal, i interest, all []api.Activity) (kept []api.Activity, err error) {
 	changed := map[string]bool{}
@@ -125,13 +142,11 @@ func (l *Lists) newest(by route.Principal, i interest, all []api.Activity) (kept
 		if len(kept) == inboxLength {
 			break
 		}
-		madeUnder := a.Page
-		if a.Page, err = l.concerning(i, a, by.CanRead); err != nil {
+		page, err := l.concerning(i, a, by.CanRead)
+		if err != nil {
 			return nil, err
 		}
-		if a.Kind == api.PageDeleted && a.Page != madeUnder { // it has only left a watched folder
-			a.Kind = api.PageChanged
-		}
+		a = under(page, a)
 		if a.Page == "" || a.Quiet || isChange(a) && changed[a.Page] {
 			continue
 		}
@@ -165,6 +180,7 @@ func (l *Lists) markRead(ctx context.Context, by route.Principal, ids []string) 
 		needed[markOf(item.ID)] = true
 		if !item.Read && slices.Contains(ids, item.ID) {
 			fresh = append(fresh, markOf(item.ID))
+			fresh = append(fresh, box.rivals[item.ID]...)
 		}
 	}
 	if len(fresh) == 0 {

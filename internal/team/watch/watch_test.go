@@ -293,3 +293,37 @@ func TestItemCountsFurtherWriters(t *testing.T) {
 		t.Errorf("got %q", says)
 	}
 }
+
+// TestMarkCoversNoRival has the inbox of the node "here", which gets the changes of "there" after its own.
+func TestMarkCoversNoRival(t *testing.T) {
+	l, wiki, _ := watchingAll(t)
+	arrive := func(log string, fork uint64) string {
+		arrival := uint64(len(wiki.activities) + 1)
+		return wiki.happen(api.Activity{Kind: api.PageChanged, Page: "Plan", Author: log, Log: log, Fork: fork, Arrival: arrival})
+	}
+	arrive("third", 0) // both nodes have it
+	first := arrive("here", 0)
+	last := arrive("here", 0)
+	arrive("there", 2)
+	must(t, l.marks.add(t.Context(), "ann", []string{markOf(arrive("there", 2))}, nil))
+	box := l.box(user("ann"))
+	if item := box.Entries[0]; item.ID != last || item.Since != first || box.Unread != 1 || fmt.Sprint(item.Writers) != "[{here }]" {
+		t.Errorf("got %+v, want the changes from %s to %s", box, first, last)
+	}
+	l.mark(last)
+	for range slots + 1 { // each takes the oldest slot that is not needed
+		l.mark(wiki.change("Busy"))
+	}
+	l.want(user("ann"), "Plan Busy")
+}
+
+func TestReadingMarksTheRivalsThatAnItemShows(t *testing.T) {
+	l, wiki, _ := watchingAll(t)
+	first := wiki.happen(api.Activity{Kind: api.PageChanged, Page: "Plan", Log: "here", Arrival: 1})
+	last := wiki.happen(api.Activity{Kind: api.PageChanged, Page: "Plan", Log: "there", Arrival: 2, Fork: 1})
+	if item := l.box(user("ann")).Entries[0]; item.ID != last || item.Since != first {
+		t.Errorf("got %+v, want the changes from %s to %s", item, first, last)
+	}
+	l.mark(last)
+	l.want(user("ann"), "Plan")
+}
