@@ -89,6 +89,7 @@ func TestBrowserOffersToReplaceAFile(t *testing.T) {
 		b.editor(n, "Plan")
 		b.dropFile("a.txt", "text/plain", `"unwanted"`)
 		b.awaitText("Plan/a.txt exists already.")
+		b.await(`document.body.innerText.split("exists already.").length === 2`)
 		b.inspectWithAxe("replace-" + b.choice)
 		b.answerAboutFile("Cancel")
 
@@ -165,4 +166,26 @@ func TestBrowserEmbedsWithThePicker(t *testing.T) {
 	b.click(saveButton)
 	b.await(pageSaved)
 	wantPageText(n, "Plan", "Before\n\n![[Shop/Hours]]\n\nAfter\n")
+}
+
+func TestBrowserFileQuestionAndPickerFitAPhone(t *testing.T) {
+	t.Parallel()
+	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowserWith(t, "visual")
+	n.PutFile("Plan/a.txt", []byte("first"))
+	for i := range 9 {
+		n.MustPut(fmt.Sprint("Shop", i), "Open\n")
+	}
+	n.AwaitBody("/-/api/v1/suggest?q=shop8", "Shop8")
+	b.do(chromedp.EmulateViewport(390, 780))
+	b.editor(n, "Plan")
+	b.dropFile("a.txt", "text/plain", `"second"`)
+	b.awaitText("Plan/a.txt exists already.")
+	b.await(`new Set([...document.querySelectorAll("[data-file-question] button")].map((button) => button.offsetTop)).size === 1`)
+	b.answerAboutFile("Cancel")
+
+	b.typeText("/embed\n")
+	b.await(`document.activeElement.matches(".v-dialog input")`)
+	b.keys("shop")
+	b.await(`document.querySelectorAll(".v-dialog .v-menu:not([hidden]) li").length > 4`)
+	b.await(`document.querySelector(".v-dialog .v-menu").getBoundingClientRect().bottom <= document.querySelector(".v-dialog footer").getBoundingClientRect().top`)
 }

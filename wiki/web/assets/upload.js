@@ -48,14 +48,13 @@ function acceptFiles(form, editor, mark, fail) {
    * @returns {Promise<string>}
    */
   async function ask(words, choices) {
-    say(form, words);
+    say(form, "");
     const choice = await new Promise((chosen) => {
       const buttons = [...choices, ["", tr("Cancel")]].map(([value, label]) => button(label, () => chosen(value)));
       showBar(form, "file-question", words, ...buttons);
       partOf(form, "file-question").scrollIntoView({ block: "nearest" });
     });
     showBar(form, "file-question", "");
-    say(form, "");
     return choice;
   }
 

@@ -17,7 +17,7 @@ import { choiceOf, PageFinder } from "./pages.js";
  * @param {HTMLInputElement} [label] of a link gets the title of the page that is picked, unless it has words.
  */
 function completePages(field, dialog, label) {
-  const menu = new Menu(dialog, "ui:pages");
+  const menu = new Menu(dialog, "ui:pages", dialog.querySelector(".v-embed footer"));
   const finder = new PageFinder();
   function close() {
     finder.cancel();
@@ -119,5 +119,6 @@ export function embedPage(view, focus) {
     go: tr("Insert"),
     submit: () => run(view, insertEmbed(target.value.trim())),
   }, focus);
+  dialog.classList.add("v-embed");
   completePages(target, dialog);
 }

@@ -8,8 +8,10 @@ export class Menu {
   /**
    * @param {HTMLElement} parent
    * @param {string} id
+   * @param {Element | null} floor is what the list must not cover.
    */
-  constructor(parent, id) {
+  constructor(parent, id, floor = null) {
+    this.floor = floor;
     this.list = parent.appendChild(element("ul", { id, className: "v-menu", role: "listbox", ariaLabel: tr("Choices"), tabIndex: 0, hidden: true }));
     this.list.addEventListener("mousedown", (event) => event.preventDefault());
     /** @type {Choice[]} */
@@ -38,7 +40,8 @@ export class Menu {
     )));
     this.list.hidden = false;
     const seen = seenPart();
-    const [below, above] = [seen.bottom - anchor.bottom - 12, anchor.top - seen.top - 12];
+    const bottom = Math.min(seen.bottom, this.floor?.getBoundingClientRect().top ?? Infinity);
+    const [below, above] = [bottom - anchor.bottom - 12, anchor.top - seen.top - 12];
     const isAbove = below < Math.min(this.list.scrollHeight, 240) && above > below;
     this.list.style.maxHeight = Math.min(isAbove ? above : below, 420) + "px";
     this.list.style.left = Math.max(8, Math.min(anchor.left, innerWidth - this.list.offsetWidth - 8)) + "px";
