@@ -56,5 +56,5 @@ func (h *Handler) changeProperties(c route.Call, request api.PropertiesRequest) 
 
 func describeProperty(p property.Property) api.Property {
 	values := append([]string{}, p.Values...)
-	return api.Property{Name: p.Name, Values: values, List: p.IsList, Technical: p.IsTechnical(), Nested: p.IsNested}
+	return api.Property{Name: p.Name, Values: values, List: p.IsList || len(values) > 1, Technical: p.IsTechnical(), Nested: p.IsNested}
 }

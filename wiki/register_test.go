@@ -38,7 +38,7 @@ func TestTableOfPagesFollowsItsPages(t *testing.T) {
 	w.put("Policies-2/Other", "---\nowner: Cy\n---\n")
 	rows := []string{"IT Review overdue|&lt;i&gt;Bob|2020-02-29", "Leave &lt;b&gt;|Ann|2999-03-01"}
 	w.wantRows("/Policies/index", rows...)
-	wantBody(t, w.get("/Policies/index"), `href="/Ann" class="wikilink missing"`, `href="/-/new?in=Policies"`, "2 pages")
+	wantBody(t, w.get("/Policies/index"), `href="/Ann" class="wikilink missing"`, `href="/-/new?in=Policies&amp;property=owner&amp;property=review"`, "2 pages")
 
 	w.put("Policies/Old", "---\narchived: true\nreview: 2001-01-01\n---\n", "current")
 	rows = append([]string{"Old Archived||2001-01-01"}, rows...)
@@ -49,6 +49,27 @@ func TestTableOfPagesFollowsItsPages(t *testing.T) {
 	}
 	wantBody(t, w.get("/Elsewhere"), `href="/-/new?in=Policies&amp;use=Policies"`)
 	wantBody(t, w.json("POST", api+"preview", fields{"path": "Policies", "text": block("limit: 1")}), `data-filter=`, "The first 1 of 3 pages")
+}
+
+func TestFolderHasItsOwnTemplate(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put("Plans", block("show: [status, Due date]", "where: review < today"))
+	const columns = "property=status&property=Due+date"
+	wantBody(t, w.get("/Plans"), "no pages below “Plans” yet", `href="/Plans/_Template?edit&amp;property=status&amp;property=Due&#43;date"`)
+	for _, editor := range []string{"/Plans/_Template?edit&" + columns, "/-/new?in=Plans&" + columns} {
+		wantBody(t, w.get(editor), "\n---\nstatus:\nDue date:\n---\n</textarea>")
+	}
+	w.put("Plans/_Template", "---\nstatus: new\nreview: 2001-01-01\n---\n")
+	w.put("Plans/A", "---\nreview: 2001-01-01\nstatus: a\nstatus: b\n---\n")
+	w.put("Plans/B", "text")
+	wantStatus(t, w.json("POST", api+"move", fields{"from": "Plans/", "to": "Aims"}), 201)
+	w.wantRows("/Aims", "A Review overdue|a, b|")
+	wantBody(t, w.get("/Aims"), "1 page has no value for: review", `href="/-/new?in=Aims&amp;use=%2FAims%2F_Template"`)
+	editor := w.get("/-/new?in=Aims&use=/Aims/_Template&title=C").Header().Get("Location")
+	if got := textarea(t, w.get(editor)); !strings.HasPrefix(got, "---\nstatus: new\n") {
+		t.Errorf("%s begins with %q", editor, got)
+	}
+	wantStatus(t, w.get("/Aims/C?edit&template=/Aims/A"), 400)
 }
 
 func TestTableFindsItsFolder(t *testing.T) {

@@ -3,7 +3,10 @@
 package browser
 
 import (
+	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 
 	"github.com/erwik/erwik/integration/internal/harness"
 )
@@ -27,6 +30,25 @@ func TestBrowserReviewsAndArchives(t *testing.T) {
 	b.click("[data-more] summary")
 	b.click("button[value=archive]")
 	b.awaitText("This page is archived")
+}
+
+func TestBrowserAddsRowToRegister(t *testing.T) {
+	t.Parallel()
+	inBothEditors(t, func(t *testing.T, b *browser) {
+		n := harness.NewNode(t, "elm").Start().AwaitReady()
+		n.MustPut("Policies", policiesTable)
+		b.visit(n, "/Policies", "no pages below")
+		b.click(".register .btn")
+		b.await(`document.activeElement?.name === "title"`)
+		b.do(chromedp.KeyEvent("Leave: the rules"))
+		b.await(`document.body.dataset.page.endsWith("rules")`)
+		name := evaluate[string](b, "document.body.dataset.page")
+		b.click(".top button[value=save]")
+		n.AwaitBody("/Policies", "Leave: the rules</a>")
+		if text := n.RawText(name); !strings.HasPrefix(text, "---\nowner:\nreview:\n---\n") {
+			t.Errorf("the new page reads %q", text)
+		}
+	})
 }
 
 // TestBrowserRenewsOfflineTables: the page of a table stays the same while its rows change.

@@ -119,6 +119,9 @@ func warnAbout(header http.Header, folder register.Folder, result register.Resul
 	if n := len(result.Cut); n > 0 {
 		api.AddWarning(header, fmt.Sprintf("pages with more properties than lists can use: %d, such as %q", n, result.Cut[0].Name))
 	}
+	for _, lack := range result.Lacking {
+		api.AddWarning(header, fmt.Sprintf("pages that have no value for %.100q: %d", lack.Name, lack.Pages))
+	}
 	for _, name := range result.Unused {
 		api.AddWarning(header, fmt.Sprintf("no page here has the property %.100q", name))
 	}

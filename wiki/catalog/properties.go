@@ -7,6 +7,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/wiki/internal/text/natural"
+	"github.com/erwik/erwik/wiki/internal/text/pagetemplate"
 	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -14,8 +15,8 @@ import (
 // PropertiesIn returns the visible pages below a folder with their properties, in the order of their names, and whether
 // there are more than most. The empty folder is the root. With onlyChildren, it leaves out what lies deeper.
 //
-// An index page stands for its folder, so it is not one of that folder's pages. Templates are no pages of the root,
-// and built-in pages are left out until somebody saves them.
+// An index page stands for its folder, so it is not one of that folder's pages. Templates are left out unless their
+// folder is asked for, and built-in pages until somebody saves them.
 func (c *Catalog) PropertiesIn(folder string, onlyChildren bool, most int) (all []property.Page, hasMore bool) {
 	prefix := strings.TrimPrefix(folder+"/", "/")
 	c.mu.RLock()
@@ -26,7 +27,7 @@ func (c *Catalog) PropertiesIn(folder string, onlyChildren bool, most int) (all 
 		if !strings.HasPrefix(e.name, prefix) {
 			return false
 		}
-		if c.hides(e) || e.builtIn || folder == "" && e.isTemplate() {
+		if c.hides(e) || e.builtIn || pagetemplate.Is(e.name) && !pagetemplate.Is(prefix) {
 			return true
 		}
 		place := e.name
@@ -53,11 +54,9 @@ func (e *entry) titleAt(place string) string {
 	return e.title
 }
 
-func (e *entry) isTemplate() bool { return strings.HasPrefix(e.name, templates) }
-
 // awaitsReview reports whether a page can become overdue.
 func (e *entry) awaitsReview() bool {
-	return e.properties.Review != 0 && !e.properties.Archived && !e.isTemplate()
+	return e.properties.Review != 0 && !e.properties.Archived && !pagetemplate.Is(e.name)
 }
 
 func dueEarlier(a, b *entry) bool {

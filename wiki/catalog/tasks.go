@@ -3,9 +3,9 @@ package catalog
 import (
 	"bytes"
 	"cmp"
-	"strings"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/internal/text/pagetemplate"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -17,12 +17,9 @@ type PageTasks struct {
 	Tasks  []markdown.Task
 }
 
-// templates is the folder whose tasks are nobody's yet. A tick there would show in each new page.
-const templates = "Templates/"
-
-// tasksOf returns nil for a page without such tasks.
+// tasksOf returns nil for a page without such tasks, and for a template, where a tick would show in each new page.
 func tasksOf(p *page.Page, outline *markdown.Outline) *PageTasks {
-	if p.Latest == nil || bytes.IndexByte(p.Text, '@') < 0 || strings.HasPrefix(string(p.Name), templates) {
+	if p.Latest == nil || bytes.IndexByte(p.Text, '@') < 0 || pagetemplate.Is(string(p.Name)) {
 		return nil
 	}
 	tasks := assignedTasks(outline.Tasks())

@@ -47,7 +47,7 @@ func newTest(c api.Condition, today calendar.Date) (t test, err error) {
 	switch {
 	case isNumber:
 		t.kind = aNumber
-	case c.Operator != "=" && c.Operator != "!=":
+	case isOrder(c.Operator):
 		return t, route.Refuse(badRequest, code, "compare words with = or !=", "%.100q is neither a number nor a date", c.Value)
 	case c.Value == "":
 		t.kind = nothing
@@ -56,6 +56,9 @@ func newTest(c api.Condition, today calendar.Date) (t test, err error) {
 	}
 	return t, nil
 }
+
+// isOrder reports whether an operator asks for less or greater.
+func isOrder(operator string) bool { return operator != "=" && operator != "!=" }
 
 // foldValue returns the same text for values that differ in capitals, or in the marks of a mention or link.
 func foldValue(value string) string { return strings.ToLower(norm.NFKC.String(property.Plain(value))) }
@@ -104,7 +107,7 @@ func meets(order int, operator string) bool {
 // compare orders the value of a page before, at or behind that of the condition. Words are not equal to a date or a
 // number, but neither less nor greater.
 func (t *test) compare(value string) (order int, isKnown bool) {
-	asksForOrder := t.Operator != "=" && t.Operator != "!="
+	asksForOrder := isOrder(t.Operator)
 	switch t.kind {
 	case aDate:
 		day, err := calendar.Parse(property.Plain(value))

@@ -138,6 +138,12 @@ var fromToday = regexp.MustCompile(`(?i)^today(?:\s*([-+−])\s*(.*))?$`)
 // daysOf returns the first and the last day that the value of a condition means. The error is [calendar.ErrNoDate], or a
 // refusal for the user.
 func daysOf(value string, today calendar.Date) (first, last calendar.Date, err error) {
+	switch strings.ToLower(value) {
+	case "tomorrow":
+		value = "today + 1 day"
+	case "yesterday":
+		value = "today - 1 day"
+	}
 	found := fromToday.FindStringSubmatch(value)
 	if found == nil {
 		first, last, err = calendar.ParseSpan(property.Plain(value))

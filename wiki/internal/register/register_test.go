@@ -74,6 +74,7 @@ func TestSelect(t *testing.T) {
 		{dates, "where: x >= today", "2027-01-04; 5 Jan 2027", "3/4/2026; soon"},
 		{dates, "where: x != today", "3.1.2027; 5 Jan 2027; soon; ", "3/4/2026"},
 		{dates, "where: x = today + 1 day", "5 Jan 2027", "3/4/2026"},
+		{dates, "where: [x > yesterday, x < Tomorrow]", "2027-01-04", "3/4/2026; soon"},
 		{dates, "where: x = January 2027", "2027-01-04; 3.1.2027; 5 Jan 2027", "3/4/2026"},
 		{dates, "where: x =", "", ""},
 		{dates, "sort: x", "3.1.2027; 2027-01-04; 5 Jan 2027; 3/4/2026; soon; ", ""},

@@ -17,6 +17,15 @@ type Result struct {
 	Cut []property.Page
 	// Unused are the names in the filter for which no page has a value. They may be misspelt.
 	Unused []string
+	// Lacking counts, for each other name that is compared by < or >, the pages without a value. Of those, it is
+	// unknown whether they belong into the list.
+	Lacking []Lack
+}
+
+// Lack is a name, and how many pages have no value for it.
+type Lack struct {
+	Name  string
+	Pages int
 }
 
 // Select applies the conditions and the order of a filter to the pages of its folder. It leaves the limit to the caller.
@@ -53,7 +62,7 @@ func Select(pages []property.Page, f Filter, today calendar.Date) (r Result, err
 	if f.Sort != "" {
 		r.Pages = sorted(r.Pages, f.Sort, f.Descending)
 	}
-	r.Unused = unused(pages, f)
+	r.Unused, r.Lacking = unused(pages, f), lacking(pages, f)
 	return r, nil
 }
 
@@ -72,4 +81,24 @@ func unused(pages []property.Page, f Filter) (names []string) {
 		}
 	}
 	return names
+}
+
+// lacking returns the names that a filter compares by their order, and that some of the pages lack, but not all.
+func lacking(pages []property.Page, f Filter) (all []Lack) {
+	for _, c := range f.Where {
+		isCounted := slices.ContainsFunc(all, func(l Lack) bool { return property.SameName(l.Name, c.Name) })
+		if !isOrder(c.Operator) || isCounted {
+			continue
+		}
+		lack := Lack{Name: c.Name}
+		for i := range pages {
+			if len(pages[i].Values(c.Name)) == 0 {
+				lack.Pages++
+			}
+		}
+		if lack.Pages > 0 && lack.Pages < len(pages) {
+			all = append(all, lack)
+		}
+	}
+	return all
 }

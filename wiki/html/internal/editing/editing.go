@@ -7,6 +7,7 @@
 package editing
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 
@@ -74,6 +75,7 @@ func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) e
 	show.Chrome.From = h.layout.MovedFrom(r, p)
 	show.Text = string(p.Text)
 	if !p.Live {
+		show.Text = cmp.Or(show.Text, emptyProperties(r))
 		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.lang, h.wiki.Catalog.Redirects(string(name)))...)
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err

@@ -71,6 +71,7 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	name, objection := h.nameFor(n)
 	show := h.editor(r, &page.Page{Name: name, View: &page.View{}})
 	h.showUnnamed(r, show, n)
+	show.Text = emptyProperties(r)
 	if objection == nil {
 		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.lang, h.wiki.Catalog.Redirects(string(name)))...)
 		if err := h.offerTemplates(r, show, name); err != nil {

@@ -12,27 +12,48 @@ import (
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/internal/change/titling"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/internal/text/pagetemplate"
+	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
 )
 
 const (
-	templateFolder = "Templates/" // every page in this folder is a template
-	shownTemplates = 30           // the most templates that the editor offers
+	shownTemplates = 30 // the most templates that the editor offers
+	maxPrefilled   = 12 // properties; a table of pages has no more columns
 )
 
-// IsTemplate reports whether a page with this name is a template.
-func IsTemplate(name string) bool { return strings.HasPrefix(name, templateFolder) }
+// templateNamed returns the page that the parameter template means: one in the folder Templates, or, behind a slash,
+// the template of a folder.
+func templateNamed(chosen string) (page.Name, error) {
+	if name, isWhole := strings.CutPrefix(chosen, "/"); isWhole && pagetemplate.IsOfFolder(name) {
+		return page.ParseName(name)
+	}
+	return page.ParseName(pagetemplate.Folder + strings.TrimPrefix(chosen, pagetemplate.Folder))
+}
 
-// offerTemplates lets a new page start from a template, which is a page in the folder Templates. If r names one in
+// emptyProperties returns the text with which a new page begins: the properties that r names in ?property=, without
+// values. So a table of pages hands on its columns.
+func emptyProperties(r *http.Request) string {
+	var text []byte
+	names := r.URL.Query()["property"]
+	for _, name := range names[:min(len(names), maxPrefilled)] {
+		if longer, err := property.Set(text, name); err == nil { // a name that cannot be written is only no help
+			text = longer
+		}
+	}
+	return string(text)
+}
+
+// offerTemplates lets a new page start from a template, which is a page in the folder Templates, or a folder's own. If r names one in
 // ?template=, its text goes into the editor, with fields such as {{date}} filled in and relative links adjusted; a
 // template with fewer readers than the new page needs a confirmation first. Without ?template=, the editor gets links
 // to the first shownTemplates templates.
 func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name) error {
 	title := NamingOf(r.URL.Query()).Title
 	if chosen := r.URL.Query().Get("template"); chosen != "" {
-		from, err := page.ParseName(templateFolder + strings.TrimPrefix(chosen, templateFolder))
+		from, err := templateNamed(chosen)
 		if err != nil {
 			return err
 		}
@@ -56,9 +77,9 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 // listTemplates gives the editor links to the first shownTemplates templates that the reader may see. addressOf returns
 // the target of a link from the template's name without its folder.
 func (h *Handler) listTemplates(show *web.Edit, addressOf func(template string) string) error {
-	all, _, err := h.wiki.Pages.Pages(templateFolder, "", shownTemplates)
+	all, _, err := h.wiki.Pages.Pages(pagetemplate.Folder, "", shownTemplates)
 	for _, t := range all {
-		short := strings.TrimPrefix(string(t.Name), templateFolder)
+		short := strings.TrimPrefix(string(t.Name), pagetemplate.Folder)
 		show.Templates = append(show.Templates, web.Link{URL: addressOf(short), Text: short})
 	}
 	return err
@@ -88,6 +109,7 @@ func (h *Handler) askForTitle(w http.ResponseWriter, r *http.Request, n Naming, 
 		return nil
 	}
 	show := screens.FromTemplate{Chrome: h.layout.Chrome(r, h.lang.T("New page")), Template: template, Folder: n.Folder, NewTitle: n.Title}
+	show.IsOfFolder = pagetemplate.IsOfFolder(template)
 	if n.Title != "" {
 		show.Notices = []web.Notice{*objection}
 	}

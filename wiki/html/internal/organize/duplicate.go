@@ -7,11 +7,11 @@ import (
 	"net/url"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/html/internal/editing"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/internal/serve/through"
+	"github.com/erwik/erwik/wiki/internal/text/pagetemplate"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -27,7 +27,7 @@ func (h *Handler) AskToDuplicate(w http.ResponseWriter, r *http.Request, name pa
 	through.AwaitSaves(r.Context(), h.wiki)
 	first := h.lang.T("%s (copy)", h.titles.Of(name))
 	parent := r.URL.Query().Get("parent")
-	if editing.IsTemplate(parent + "/") {
+	if pagetemplate.Is(parent + "/") {
 		first = h.lang.T("%s (template)", h.titles.Of(name)) // under the same title, it would compete for short links
 	}
 	form := url.Values{"title": {first}, "parent": {parent}}
@@ -52,7 +52,7 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen d
 		return err
 	}
 	show := screens.Duplicate{Chrome: h.layout.QuestionChrome(r, name, "duplicate"), To: to, HasRule: readers.HasRule(string(name))}
-	show.IsTemplate = editing.IsTemplate(to)
+	show.IsTemplate = pagetemplate.Is(to)
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {
 		show.Confirm, show.LeavesRule = errors.Is(last.why, server.ErrReadersChange), !last.form.Has("rule")

@@ -12,11 +12,11 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/html/internal/editing"
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/html/internal/render"
 	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/internal/text/pagetemplate"
 	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -80,7 +80,7 @@ func (h *Articles) withoutBody(r *http.Request, chrome *web.Chrome, p *page.Page
 func showReview(r *http.Request, show *web.Page, p *page.Page) {
 	properties := property.Read(p.Text)
 	show.Chrome.Archived = properties.IsArchived()
-	if show.Chrome.Archived || editing.IsTemplate(string(p.Name)) {
+	if show.Chrome.Archived || pagetemplate.Is(string(p.Name)) {
 		return
 	}
 	show.Review = properties.Review()

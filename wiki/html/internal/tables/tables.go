@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
@@ -19,6 +20,7 @@ import (
 	"github.com/erwik/erwik/wiki/html/internal/render"
 	"github.com/erwik/erwik/wiki/internal/register"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/internal/text/pagetemplate"
 	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -122,7 +124,7 @@ func (e *Expander) fill(show *screens.Register, text string, holder page.Name) e
 	if shown < len(result.Pages) {
 		show.Count = e.lang.T("The first %d of %d pages", shown, len(result.Pages))
 	}
-	show.Notes, show.Unused = e.notes(folder, result), e.lang.List(result.Unused)
+	show.Notes, show.Hints = e.notes(folder, result), e.hints(folder, result)
 	if !e.ForEditor {
 		e.offerNew(show, folder.Name)
 		return nil
@@ -145,6 +147,20 @@ func columnsOf(filter register.Filter, pages []property.Page) (names []string) {
 	}
 	uses := register.Uses(pages)
 	return api.Map(uses[:min(len(uses), guessedColumns)], func(use api.PropertyUse) string { return use.Name })
+}
+
+// hints says why a table may have fewer rows or values than its author expects.
+func (e *Expander) hints(folder register.Folder, result register.Result) (all []string) {
+	if len(folder.Pages) == 0 && folder.Name != "" {
+		all = append(all, e.lang.T("There are no pages below “%s” yet", folder.Name))
+	}
+	if len(result.Unused) > 0 {
+		all = append(all, e.lang.T("No page here has a value for: %s", e.lang.List(result.Unused)))
+	}
+	for _, l := range result.Lacking {
+		all = append(all, e.lang.T("%d pages have no value for: %s", l.Pages, l.Name))
+	}
+	return all
 }
 
 // notes says what a table may lack.
@@ -170,31 +186,44 @@ func (e *Expander) notes(folder register.Folder, result register.Result) (all []
 	return all
 }
 
-// offerNew gives a table the links to a new page in its folder, and to the template for those.
+// offerNew gives a table the links to a new page in its folder, and to the template for those. Without a template,
+// both begin with the table's columns.
 func (e *Expander) offerNew(show *screens.Register, folder string) {
 	if !e.layout.MayWrite(e.r, page.Name(folder)) {
 		return
 	}
-	query := url.Values{"in": {folder}}
+	query := url.Values{"in": {folder}, "property": show.Columns}
 	if folder != "" {
 		template, exists := e.templateOf(page.Name(folder))
+		edit := server.PageURL(template) + "?edit"
 		if exists {
-			query.Set("use", string(template[len(templateFolder):]))
+			query = url.Values{"in": {folder}, "use": {parameterOf(template)}}
+		} else if len(show.Columns) > 0 {
+			edit += "&" + url.Values{"property": show.Columns}.Encode()
 		}
 		if e.layout.MayWrite(e.r, template) {
-			show.TemplateURL, show.HasTemplate = server.PageURL(template)+"?edit", exists
+			show.TemplateURL, show.HasTemplate = edit, exists
 		}
 	}
 	show.NewURL = "/-/new?" + query.Encode()
 }
 
-const templateFolder = "Templates/"
-
-// templateOf returns the template of a folder: the one with its whole name, or else with the last part of that.
+// templateOf returns the template of a folder: its own, or else one in the folder Templates that has its title. If there
+// is none, it returns the name of its own.
 func (e *Expander) templateOf(folder page.Name) (template page.Name, exists bool) {
-	whole, short := templateFolder+folder, page.Name(templateFolder+folder.Title())
-	if e.wiki.Pages.IsLive(whole) {
-		return whole, true
+	own := page.Name(pagetemplate.OfFolder(string(folder)))
+	for _, name := range []page.Name{own, page.Name(pagetemplate.Folder + folder.Title())} {
+		if e.wiki.Pages.IsLive(name) {
+			return name, true
+		}
 	}
-	return short, e.wiki.Pages.IsLive(short)
+	return own, false
+}
+
+// parameterOf returns how the editor of a new page is told of a template.
+func parameterOf(template page.Name) string {
+	if short, isShared := strings.CutPrefix(string(template), pagetemplate.Folder); isShared {
+		return short
+	}
+	return "/" + string(template)
 }

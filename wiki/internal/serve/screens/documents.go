@@ -28,6 +28,7 @@ type FromTemplate struct {
 	*web.Chrome
 	Notices                    []web.Notice
 	Template, Folder, NewTitle string
+	IsOfFolder                 bool // the template is that of the folder, and has no name of its own
 }
 
 func (FromTemplate) templateName() string { return "from-template" }

@@ -16,7 +16,7 @@ type Register struct {
 	Rows    template.HTML // the tr elements
 	Count   string        // how many pages it shows, as a sentence
 	Notes   []web.Notice  // what it may lack
-	Unused  string        // the names for which no page has a value, as a list
+	Hints   []string      // why it may have fewer rows or values than expected
 	// NewURL leads to a new page in its folder, and TemplateURL to the editor of their template. Each is empty if the
 	// reader may not write there.
 	NewURL, TemplateURL string

@@ -70,7 +70,7 @@ func (r Review) IsKept() bool { return r.Next != "" || r.Last != "" }
 func (f FrontMatter) Review() (r Review) {
 	var next, last, every string
 	for _, p := range f.All {
-		value := Plain(p.first())
+		value := p.earliest()
 		switch FoldName(p.Name) {
 		case ReviewName:
 			if r.Next == "" && isDateOrEmpty(value) { // otherwise it is an opinion, or a state
@@ -100,6 +100,18 @@ func (f FrontMatter) Review() (r Review) {
 		r.IsUnclear = r.Due == 0
 	}
 	return r
+}
+
+// earliest returns the value with the earliest date, or else the first, so that no reminder comes too late.
+func (p Property) earliest() string {
+	value := Plain(p.first())
+	for _, other := range p.Values[min(1, len(p.Values)):] {
+		day, _ := calendar.Parse(value) // zero if it is none, which then stays
+		if earlier, err := calendar.Parse(Plain(other)); err == nil && earlier < day {
+			value = Plain(other)
+		}
+	}
+	return value
 }
 
 func isDateOrEmpty(value string) bool {

@@ -2,6 +2,7 @@ package property
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -19,7 +20,8 @@ type Property struct {
 	IsList bool
 	// IsNested is set for a value with parts of its own, such as a map. Its Values are only fit to be shown.
 	IsNested bool
-	source   span // zero if unknown
+	source   span   // zero if unknown
+	repeats  []span // of the further lines with its name
 }
 
 // span is the place of a property in the data between the fences.
@@ -48,9 +50,34 @@ func Read(text []byte) FrontMatter {
 	case len(parts.Data) > maxBytes:
 		return FrontMatter{IsCut: true}
 	case parts.Notation == frontmatter.TOML:
-		return readTOML(parts)
+		return readTOML(parts).withoutRepeats()
 	}
-	return readYAML(parts)
+	return readYAML(parts).withoutRepeats()
+}
+
+// withoutRepeats gives the first property of each name the values of all. A name stands twice after two offices have
+// added it at the same time, and neither value may be passed over.
+func (f FrontMatter) withoutRepeats() FrontMatter {
+	places := make(map[string]int, len(f.All))
+	kept := f.All[:0]
+	for _, p := range f.All {
+		at, isRepeat := places[p.Name]
+		if !isRepeat {
+			places[p.Name] = len(kept)
+			kept = append(kept, p)
+			continue
+		}
+		first := &kept[at]
+		first.IsNested = first.IsNested || p.IsNested
+		first.repeats = append(first.repeats, p.source)
+		for _, value := range p.Values {
+			if !slices.Contains(first.Values, value) {
+				first.Values = append(first.Values, value)
+			}
+		}
+	}
+	f.All = kept
+	return f
 }
 
 // spansOf finds the properties in data, which is that of parts or its start, by the lines on which they begin.

@@ -24,8 +24,8 @@ var (
 )
 
 // Set returns a page in which a property has the given values. Only the bytes of that value differ: its quotes, its
-// comment and the form of a list stay. A new property comes last, and a page without front matter gets some. The error
-// is a refusal for the user.
+// comment and the form of a list stay. A new property comes last, and a page without front matter gets some. A name that
+// stood twice then stands once. The error is a refusal for the user.
 func Set(text []byte, name string, values ...string) ([]byte, error) {
 	name = strings.TrimSpace(name)
 	before := Read(text)
@@ -41,6 +41,12 @@ func Set(text []byte, name string, values ...string) ([]byte, error) {
 	switch {
 	case before.IsCut || old != nil && (old.IsNested || old.source == span{}):
 		return nil, onlyInSource(name)
+	case old != nil && len(old.repeats) > 0:
+		single := d.with(without(d.Data, old.repeats))
+		if after := Read(single); !keepsOthers(before, after, old.Name) || after.Find(old.Name) == nil {
+			return nil, onlyInSource(name)
+		}
+		return Set(single, old.Name, values...)
 	case old == nil:
 		data = d.added(name, values)
 	default:
@@ -62,11 +68,11 @@ func Remove(text []byte, name string) ([]byte, error) {
 	if old == nil && !before.IsCut {
 		return text, nil
 	}
-	if old == nil || old.source == (span{}) {
+	if old == nil || old.source == (span{}) || slices.Contains(old.repeats, span{}) {
 		return nil, onlyInSource(name)
 	}
 	d := open(text)
-	data := slices.Concat(d.Data[:old.source.start], d.Data[old.source.end:])
+	data := without(d.Data, append([]span{old.source}, old.repeats...))
 	for line := range bytes.Lines(data) { // a blank line at its start would make it a rule and prose
 		if len(bytes.TrimSpace(line)) > 0 {
 			break
@@ -81,6 +87,16 @@ func Remove(text []byte, name string) ([]byte, error) {
 		return nil, onlyInSource(name)
 	}
 	return changed, nil
+}
+
+// without returns data without the lines of some properties, which are in their order.
+func without(data []byte, spans []span) (rest []byte) {
+	from := 0
+	for _, s := range spans {
+		rest = append(rest, data[from:s.start]...)
+		from = s.end
+	}
+	return append(rest, data[from:]...)
 }
 
 func onlyInSource(name string) error {

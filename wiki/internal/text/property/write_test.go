@@ -31,6 +31,7 @@ var changes = []struct{ page, name, values, want string }{
 	{"a:\n- x\nb: 1\n", "a", "", "a: []\nb: 1\n"},
 	{"title: A: b\nowner: @ann\n", "owner", "bob", "title: A: b\nowner: bob\n"},
 	{"a: &x 1\nb: *x\nc: 2\n", "c", "3", "a: &x 1\nb: *x\nc: 3\n"},
+	{"a: x # c\nb: 1\na: y\n", "a", "y", "a: y # c\nb: 1\n"},
 	{"a: 1\n", "负责人", "张伟", "a: 1\n负责人: 张伟\n"},
 	{"a: 1\n", "Cost: net", "5", "a: 1\n\"Cost: net\": 5\n"},
 	{"\uFEFF---\r\na: 1\r\n---\r\nText\r\n", "b", "2", "\uFEFF---\r\na: 1\r\nb: 2\r\n---\r\nText\r\n"},
@@ -73,7 +74,8 @@ func TestRemove(t *testing.T) {
 		"\uFEFF---\narchived: true\n---\n# Plan\n":    "\uFEFF# Plan\n",
 		"---\narchived: true\n---\n---\na: b\n---\n":  "---\n---\n---\na: b\n---\n",
 		"+++\na = 1\narchived = true\n+++\n":          "+++\na = 1\n+++\n",
-		"Text\n":                                      "Text\n",
+		"---\narchived: a\nb: 1\narchived: c\n---\n":  "---\nb: 1\n---\n",
+		"Text\n": "Text\n",
 	} {
 		if got, err := Remove([]byte(page), ArchivedName); err != nil || string(got) != want {
 			t.Errorf("%q: got %q, %v; want %q", page, got, err, want)
@@ -89,6 +91,7 @@ func TestReviewUnderTheNamesOfHandbooks(t *testing.T) {
 		"last_reviewed_at: 2023-03-01T10:22:11.000Z\n":        " clear; last_reviewed_at: 2027-01-04\n",
 		"last_reviewed_at: \"\"\n":                            " clear; last_reviewed_at: \"2027-01-04\"\n",
 		"reviewed: 2026-01-01\nnext_review: 2026-07-01\n":     "2026-07-01 clear; reviewed: 2027-01-04\nnext_review: 2028-01-04\n",
+		"review: 2027-06-01\nreview: 2027-01-15\n":            "2027-01-15 clear; review: 2028-01-04\n",
 		"review: 3/4/2027\n":                                  " unclear; review: 2028-01-04\n",
 		"last_reviewed: 2026-01-01\nreview_in: 6\n":           " unclear; last_reviewed: 2027-01-04\nreview_in: 6\n",
 		"review: A fine film\nreviewed: true\n":               " clear; review: A fine film\nreviewed: true\n",
