@@ -28,6 +28,10 @@ var mustDiffer = map[string]struct {
 		reason:     "--join takes a host without a port, and then asks for the token",
 		complaints: []string{"no match for `--join \"127.0.0.1\": want HOST:PORT`"},
 	},
+	"TestScripts/notion": {
+		reason:     "a database becomes pages with properties, and a pages block in place of its table",
+		complaints: []string{"stdout and tasks.md differ"},
+	},
 	"TestBan": {
 		reason:     "a node may ban its sponsor, which then hears of no further ban",
 		complaints: []string{"e2 bans the node through which it joined: <nil> banned e1", "e3 is gone from e1"},
