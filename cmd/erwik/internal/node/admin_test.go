@@ -167,7 +167,7 @@ func TestFormsAboutPeople(t *testing.T) {
 		page := admin.want(200, "POST", "/-/admin/users", url.Values{"people": {people}, "role": {"reader"}}.Encode(), "“ann” was not invited", "Lee, Dan")
 		links := regexp.MustCompile(`aria-label="([^"]*)" data-secret`).FindAllStringSubmatch(page, -1)
 		got := fmt.Sprint(api.Map(links, func(link []string) string { return strings.TrimPrefix(link[1], "The link for ") }))
-		if want := "[bob eva.müller li dan@example.org]"; got != want {
+		if want := "[bob eva.müller li lee.dan &lt;dan@example.org&gt;]"; got != want {
 			t.Errorf("got links for %s, want %s", got, want)
 		}
 		admin.want(200, "GET", "users", "", `"email":"dan@example.org"`)

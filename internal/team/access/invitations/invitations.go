@@ -64,13 +64,6 @@ func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir, c
 
 // Invite returns the code of a link with which a person chooses a password, once. Earlier links of that user end.
 func (svc *Service) Invite(ctx context.Context, by route.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
-	return svc.InviteWithEmail(ctx, by, request, "")
-}
-
-// InviteWithEmail is like [Service.Invite]. If request makes a new user, that gets the address email, which may be empty.
-func (svc *Service) InviteWithEmail(
-	ctx context.Context, by route.Identity, request api.InvitationRequest, email string,
-) (code string, expires time.Time, err error) {
 	ttl, err := directory.ParseTTL(request.TTL)
 	if err != nil {
 		return "", expires, err
@@ -89,7 +82,7 @@ func (svc *Service) InviteWithEmail(
 			return route.BadRequest("display_name", "only a new user with a name and a role is invited with one")
 		case request.Name == "":
 		case request.Role != "":
-			invited := api.UserRequest{Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName, Email: &email}
+			invited := api.UserRequest{Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName}
 			err = svc.cfg.Accounts.Create(ctx, s, by, user, invited, directory.Password{})
 		default:
 			user, err = s.FindUser(request.Name)
@@ -98,9 +91,8 @@ func (svc *Service) InviteWithEmail(
 		if err != nil {
 			return err
 		}
-		t = svc.cfg.Signer.Issue(s, user, ttl)
-		t.Issuer, t.First, t.Role = by.User, request.Name == "", cmp.Or(request.Role, s.User(user).Role)
-		t.Maker = s.Standing(by.User).Stamp
+		t = svc.issue(s, by, user, cmp.Or(request.Role, s.User(user).Role), ttl)
+		t.First = request.Name == ""
 		if t.First { // a wiki without accounts stays without records
 			return nil
 		}
@@ -110,6 +102,13 @@ func (svc *Service) InviteWithEmail(
 		return "", expires, err
 	}
 	return svc.cfg.Signer.Sign(ticket.ForLink, t), unixTime(t.Expires), nil
+}
+
+// issue returns the ticket of a link for the user with an ID. It lasts only while by keeps their standing.
+func (svc *Service) issue(s *directory.State, by route.Identity, user string, role api.Role, ttl time.Duration) ticket.Ticket {
+	t := svc.cfg.Signer.Issue(s, user, ttl)
+	t.Issuer, t.Role, t.Maker = by.User, role, s.Standing(by.User).Stamp
+	return t
 }
 
 // List lists the links that still work, the newest first. Those for a first admin are not among them.

@@ -36,6 +36,32 @@ func TestLinks(t *testing.T) {
 	WantError(t, Failure(a.Invitations.Invited(late)), "expired")
 }
 
+func TestAddressIsNoLogin(t *testing.T) {
+	a := NewReplica(t, "a")
+	a.Add("old@x.org", api.RoleReader)
+	invite := func(p invitations.Person) (invitations.Invitation, error) {
+		return a.Invitations.InvitePerson(t.Context(), ByOperator, p, api.RoleEditor)
+	}
+	for _, step := range []struct{ name, address, want string }{
+		{"Ann Lee", "ann@x.org", "ann.lee"},
+		{"Ann Lee", "lee@y.org", "ann.lee-2"},
+		{"", "Bob@x.org", "bob"},
+		{"Bob", "bob@y.org", "bob-2"},
+		{"", "kate.o'neil@x.org", "kate.o.neil"},
+		{"", "admins@x.org", "admins-2"},
+		{"Eva Roth", "", "eva.roth"},
+	} {
+		made := Got(invite(invitations.Person{DisplayName: step.name, Email: step.address}))
+		if got := Got(a.Invitations.Invited(made.Code)); got != step.want || made.Login != step.want {
+			t.Errorf("%+v: got a link for %s, and the login %s", step, got, made.Login)
+		}
+	}
+	WantError(t, Failure(invite(invitations.Person{DisplayName: "A. Lee", Email: "ANN@x.org"})), "the user ann.lee has this address")
+	WantError(t, Failure(invite(invitations.Person{Email: "old@x.org"})), "the user old@x.org has this address")
+	WantError(t, Failure(invite(invitations.Person{DisplayName: "Eva Roth"})), "already")
+	WantError(t, Failure(invite(invitations.Person{Login: "bob", Email: "third@x.org"})), "already")
+}
+
 func TestSetupLinkWorksOnce(t *testing.T) {
 	a, other := NewReplica(t, "a"), NewReplica(t, "other")
 	earlier, code := Got(a.Invitations.OfferSetup()), Got(a.Invitations.OfferSetup())

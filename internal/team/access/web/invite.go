@@ -45,23 +45,39 @@ func earlierLinks(form url.Values) (links []invitationLink) {
 	return links
 }
 
-// addLink makes the link for request, and adds it to result. A new user gets the address email, which may be empty.
-func (h *Handler) addLink(c route.Call, request api.InvitationRequest, email string, result *invitationResult) error {
-	code, expires, err := h.Invitations.InviteWithEmail(c.Context(), actor(c), request, email)
-	if err != nil {
-		return err
-	}
+// addLink adds the link with code to result.
+func (h *Handler) addLink(c route.Call, invitee, code string, expires time.Time, result *invitationResult) {
 	link := h.linkTo(c.Origin(), code)
 	better := h.Outside.Better(link)
 	link = cmp.Or(better, link)
 	result.UsesHostName, result.IsLocal = better != "", route.IsLoopback(link)
-	result.Links = append(result.Links, invitationLink{request.Name, link, expires})
-	return nil
+	result.Links = append(result.Links, invitationLink{invitee, link, expires})
 }
 
 func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (done outcome, err error) {
-	err = h.addLink(c, request, "", &done.Invited)
-	return done, err
+	code, expires, err := h.Invitations.Invite(c.Context(), actor(c), request)
+	if err != nil {
+		return done, err
+	}
+	h.addLink(c, request.Name, code, expires, &done.Invited)
+	return done, nil
+}
+
+// inviteOne makes a user of an entry, adds their link to result, and returns their login.
+func (h *Handler) inviteOne(c route.Call, person invitee, role api.Role, result *invitationResult) (login string, err error) {
+	if err := person.check(); err != nil {
+		return "", err
+	}
+	made, err := h.Invitations.InvitePerson(c.Context(), actor(c), person.Person, role)
+	if err != nil {
+		return "", err
+	}
+	recipient := made.Login
+	if person.Email != "" { // namesakes differ only in that
+		recipient += " <" + person.Email + ">"
+	}
+	h.addLink(c, recipient, made.Code, made.Expires, result)
+	return made.Login, nil
 }
 
 // inviteAll invites the people in list with role. It goes on after a failure, because an error page would lose the
@@ -76,13 +92,7 @@ func (h *Handler) inviteAll(c route.Call, list string, role api.Role) (outcome, 
 	}
 	result := invitationResult{Role: role}
 	for _, person := range entries {
-		if person.login == "" {
-			why := i18n.Format("it is unclear who is meant; write each person on a line, as %s", "Ann Lee <ann@example.org>")
-			result.Refused = append(result.Refused, refusedInvitee{person.entry, why})
-			continue
-		}
-		request := api.InvitationRequest{Name: person.login, DisplayName: person.displayName, Role: role}
-		err := h.addLink(c, request, person.email(), &result)
+		_, err := h.inviteOne(c, person, role, &result)
 		if problem, refused := errors.AsType[*route.Error](err); refused {
 			result.Refused = append(result.Refused, refusedInvitee{person.entry, problem.Detail})
 		} else if err != nil {

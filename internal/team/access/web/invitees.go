@@ -1,7 +1,7 @@
 package web
 
 import (
-	"cmp"
+	"net/http"
 	"net/mail"
 	"regexp"
 	"slices"
@@ -9,22 +9,29 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 )
 
 // invitee is an entry in a list of people, which was typed, or pasted from a table or a mail program.
 type invitee struct {
-	entry       string // as it was typed
-	login       string // empty if it is unclear who is meant
-	displayName string
+	entry              string // as it was typed
+	invitations.Person        // zero if it is unclear who is meant
+	mayBeTitle         bool
 }
 
-// email returns the login if that is an address, or else "".
-func (p invitee) email() string {
-	if !isAddress(p.login) {
-		return ""
+// check returns why p cannot be invited, or nil.
+func (p invitee) check() error {
+	switch {
+	case p.mayBeTitle:
+		return route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain,
+			"it has no address, unlike other lines, and may be a title; if it is a person, invite them separately")
+	case p.Person == invitations.Person{}:
+		return route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain,
+			"it is unclear who is meant; write each person on a line, as %s", "Ann Lee <ann@example.org>")
 	}
-	return p.login
+	return nil
 }
 
 var (
@@ -37,18 +44,34 @@ var (
 	mailHeading = regexp.MustCompile(`(?i)^"?e-?mail\b[^@]*$`)
 )
 
-// inviteesIn reads list. What it cannot read with certainty becomes an entry without a login.
+// inviteesIn reads list. What it cannot read with certainty becomes an entry that fails [invitee.check].
 func inviteesIn(list string) (all []invitee) {
-	for line := range strings.Lines(list) {
-		line = strings.TrimSpace(line)
-		if isTableRow(line) {
-			all = append(all, readRow(line))
-			continue
+	lines := slices.DeleteFunc(api.Map(strings.Split(list, "\n"), strings.TrimSpace), func(line string) bool { return line == "" })
+	addressed := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !strings.Contains(line, "@") })
+	isTable := slices.ContainsFunc(addressed, isTableRow)
+	for _, line := range lines {
+		people := readLine(line)
+		standsOut := isTable || 2*len(addressed) >= len(lines) && !statesLogins(people)
+		if standsOut && !strings.Contains(line, "@") && len(people) > 0 {
+			people = []invitee{{entry: line, mayBeTitle: true}}
 		}
-		sections := partsOf(line, listSection)
-		for _, section := range sections {
-			all = append(all, readSection(section, len(sections) > 1)...)
-		}
+		all = append(all, people...)
+	}
+	return all
+}
+
+// statesLogins reports whether each of people has a login that no title would be taken for.
+func statesLogins(people []invitee) bool {
+	return !slices.ContainsFunc(people, func(p invitee) bool { return !looksLikeLogin(p.Login) || mailHeading.MatchString(p.entry) })
+}
+
+func readLine(line string) (all []invitee) {
+	if isTableRow(line) {
+		return []invitee{readRow(line)}
+	}
+	sections := partsOf(line, listSection)
+	for _, section := range sections {
+		all = append(all, readSection(section, len(sections) > 1)...)
 	}
 	return all
 }
@@ -81,7 +104,7 @@ func readRow(line string) invitee {
 	if len(cells) > 2 || !isAddress(address) || mayBeTwo {
 		return invitee{entry: line}
 	}
-	return invitee{line, address, name}
+	return invitee{entry: line, Person: invitations.Person{DisplayName: name, Email: address}}
 }
 
 // readSection reads people with commas between them. Outlook also has a comma within one: "Meier, Hans <hans@example.org>".
@@ -94,8 +117,8 @@ func readSection(section string, hasSemicolons bool) (all []invitee) {
 			continue
 		}
 		joined := readPerson(cells[i] + ", " + cells[i+1])
-		isOne := len(strings.Fields(joined.displayName)) == 2 || hasSemicolons && len(cells) == 2
-		if !isOne || joined.email() == "" || looksLikeLogin(cells[i]) || isOnlyAddress(cells[i+1]) {
+		isOne := len(strings.Fields(joined.DisplayName)) == 2 || hasSemicolons && len(cells) == 2
+		if !isOne || joined.Email == "" || looksLikeLogin(cells[i]) || isOnlyAddress(cells[i+1]) {
 			return []invitee{{entry: section}}
 		}
 		all = append(all, joined)
@@ -109,7 +132,7 @@ func mayBeOne(first, second string) bool {
 	if !isOnlyName(first) || isOnlyName(second) {
 		return false
 	}
-	return !looksLikeLogin(first) || readPerson(second).email() != ""
+	return !looksLikeLogin(first) || readPerson(second).Email != ""
 }
 
 // readCell reads one person, or addresses with spaces between them.
@@ -121,20 +144,23 @@ func readCell(cell string) []invitee {
 	return api.Map(words, readPerson)
 }
 
-// readPerson reads the entry of one person. One word is a login. Several are a display name, of which a login is made
-// unless one follows.
+// readPerson reads the entry of one person. One word is a login or an address. Several are a display name, which
+// one of those may follow.
 func readPerson(entry string) invitee {
 	name, login := splitPerson(entry)
 	if isAddress(name) && strings.EqualFold(name, login) { // mail programs repeat an address that has no name
 		name = ""
 	}
-	if strings.ContainsAny(name, "@<>") || strings.Count(login, "@") > 1 {
+	if strings.ContainsAny(name, "@<>") || strings.Contains(login, "@") && !isAddress(login) {
 		return invitee{entry: entry}
 	}
-	return invitee{entry, cmp.Or(login, strings.ToLower(directory.NameLike(name, "."))), name}
+	if isAddress(login) {
+		return invitee{entry: entry, Person: invitations.Person{DisplayName: name, Email: login}}
+	}
+	return invitee{entry: entry, Person: invitations.Person{DisplayName: name, Login: login}}
 }
 
-// splitPerson returns the display name and the login in entry. Either may be empty.
+// splitPerson returns the display name, and the login or address in entry. Either may be empty.
 func splitPerson(entry string) (name, login string) {
 	if parts := withLogin.FindStringSubmatch(entry); parts != nil {
 		if parsed, err := mail.ParseAddress(entry); err == nil {
@@ -171,7 +197,7 @@ func hasNameAndAddress(cell string) bool { return strings.Contains(cell, "@") &&
 
 // isOnlyAddress is also true for a mistyped address, so that the name beside it gets no account of its own.
 func isOnlyAddress(cell string) bool {
-	return strings.Contains(cell, "@") && readPerson(cell).displayName == ""
+	return strings.Contains(cell, "@") && readPerson(cell).DisplayName == ""
 }
 
 // looksLikeLogin reports whether name is one word in lower case.

@@ -7,9 +7,9 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// pastedLists maps a list to its people, each as login=display name, or as "?" if the entry is unclear.
+// pastedLists maps a list to its people, each as login or address=display name, or as "?" if the entry is refused.
 var pastedLists = map[string]string{
-	"bob, ann\r\n\r\nEva Müller":                "bob= | ann= | eva.müller=Eva Müller",
+	"bob, ann\r\n\r\nEva Müller":                "bob= | ann= | =Eva Müller",
 	"bob, Ann Lee (ann); 李明（li）":                "bob= | ann=Ann Lee | li=李明",
 	"Jo Park\tjo@x.org":                         "jo@x.org=Jo Park",
 	"jo@x.org\tjo":                              "jo@x.org=jo",
@@ -31,15 +31,21 @@ var pastedLists = map[string]string{
 	"ann, bob@x.org":                            "?",
 	"Eva Roth, Jo Park <jo@x.org>":              "?",
 	"Jo <jo@x.org> Sam <sam@x.org>":             "?",
+	"jo@x..org":                                 "?",
+	"Staff report\n2026\nstaff\nJo\tjo@x.org":   "? | ? | ? | jo@x.org=Jo",
+	"Staff report\nJo <jo@x.org>":               "? | jo@x.org=Jo",
+	"email\njo@x.org":                           "? | jo@x.org=",
+	"bob\njo@x.org\nAnn Lee (ann)\nl@x.org":     "bob= | jo@x.org= | ann=Ann Lee | l@x.org=",
+	"Eva Roth\nSam Oh\njo@x.org":                "=Eva Roth | =Sam Oh | jo@x.org=",
 	"Jo Park <jo@x.org":                         "?",
 }
 
 func TestPastedLists(t *testing.T) {
 	describe := func(p invitee) string {
-		if p.login == "" {
+		if p.check() != nil {
 			return "?"
 		}
-		return p.login + "=" + p.displayName
+		return p.Login + p.Email + "=" + p.DisplayName
 	}
 	for list, want := range pastedLists {
 		if got := strings.Join(api.Map(inviteesIn(list), describe), " | "); got != want {
@@ -56,8 +62,8 @@ func FuzzPastedLists(f *testing.F) {
 		kept := 0
 		for _, p := range inviteesIn(list) {
 			kept += strings.Count(p.entry, "@")
-			if strings.Contains(p.displayName, "@") || strings.Count(p.login, "@") > 1 {
-				t.Errorf("%q: got %+v, want at most one address, as the login", list, p)
+			if strings.Contains(p.DisplayName+p.Login, "@") {
+				t.Errorf("%q: got %+v, want no address in a public name", list, p)
 			}
 		}
 		if want := strings.Count(list, "@"); kept != want {

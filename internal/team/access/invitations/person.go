@@ -1,0 +1,83 @@
+package invitations
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/record"
+	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/likeness"
+	"github.com/erwik/erwik/internal/team/access/ticket"
+)
+
+// Person is somebody to invite. At least one field is set.
+type Person struct {
+	Login       string // empty to have one made
+	DisplayName string
+	Email       string // stays private, so it never becomes the login, which visitors see
+}
+
+// Invitation is a link that was made.
+type Invitation struct {
+	Login, Code string
+	Expires     time.Time
+}
+
+// InvitePerson adds a user with role, and makes the link with which they choose a password. It refuses an address that
+// a user has.
+func (svc *Service) InvitePerson(ctx context.Context, by route.Identity, p Person, role api.Role) (made Invitation, err error) {
+	err = svc.dir.Change(func(s *directory.State) error {
+		request, err := newUser(s, p, role)
+		if err != nil {
+			return err
+		}
+		id := directory.NewID()
+		if err := svc.cfg.Accounts.Create(ctx, s, by, id, request, directory.Password{}); err != nil {
+			return err
+		}
+		t := svc.issue(s, by, id, role, linkTTL)
+		made = Invitation{request.Name, svc.cfg.Signer.Sign(ticket.ForLink, t), unixTime(t.Expires)}
+		return svc.cfg.Links.Replace(ctx, t, record.Note{})
+	})
+	return made, err
+}
+
+// newUser returns the account that p gets.
+func newUser(s *directory.State, p Person, role api.Role) (api.UserRequest, error) {
+	if owners := ownersOf(s, p.Email); len(owners) > 0 {
+		return api.UserRequest{}, route.Refuse(http.StatusConflict, "exists", "use that account",
+			"the user %s has this address already", slices.Min(owners))
+	}
+	login := cmp.Or(p.Login, loginLike(p.DisplayName))
+	// Without an address, a taken login may mean the same person. With one, it is a namesake.
+	if p.Login == "" && p.Email != "" {
+		local, _, _ := strings.Cut(p.Email, "@")
+		login = s.FreeNameLike(cmp.Or(login, loginLike(local)))
+		if s.PassesForOther(likeness.AllKeys(p.DisplayName), "", login) { // it would not be shown
+			p.DisplayName = ""
+		}
+	}
+	return api.UserRequest{Name: login, Role: role, DisplayName: &p.DisplayName, Email: &p.Email}, nil
+}
+
+func loginLike(name string) string { return strings.ToLower(directory.NameLike(name, ".")) }
+
+// ownersOf returns the logins of the users who are known by address, in any capitals.
+func ownersOf(s *directory.State, address string) (logins []string) {
+	if address == "" {
+		return nil
+	}
+	isAddress := func(known string) bool { return strings.EqualFold(known, address) }
+	for id, u := range s.Users() {
+		if slices.ContainsFunc([]string{u.Email, u.ClaimedEmail, u.Name, u.External.Subject}, isAddress) {
+			logins = append(logins, s.UserName(id))
+		}
+	}
+	return logins
+}
