@@ -35,6 +35,7 @@ func TestCorruptionOfEveryFile(t *testing.T) {
 	harness.AwaitVoters(t, intact.Start().AwaitReady(), 1) // a start turns write-ahead logs into tables
 	intact.MustPut("Farm", "a goat\n")
 	harness.AwaitSameMain(t, timing.Patience, map[string]string{"Farm": "a goat\n"}, intact)
+	intact.AwaitResponse("/-/api/v1/search?q=goat", `"Farm"`) // pages wait for a search
 	timing.Eventually(t, "a segment of the search index", func() error {
 		found, err := filepath.Glob(filepath.Join(intact.Dir, "search/store/*.zap"))
 		root, _ := os.ReadFile(filepath.Join(intact.Dir, "search/store/root.bolt"))

@@ -290,6 +290,7 @@ func TestForgetEmptiesIndexAndSnapshot(t *testing.T) {
 	bad := w.put("A", "# "+leaked)
 	w.put("B", "pelican")
 	w.settle()
+	w.awaitBody(api+"search?q=pelican", `"total":1`) // pages wait for a search
 	timing.Until(t, "the index is on the disk", func() bool { return strings.Contains(found(), "index") })
 	w.handler.Close()
 	if !strings.Contains(found(), "snapshot") {

@@ -2,9 +2,12 @@ package wiki_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
@@ -64,6 +67,35 @@ func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 		}
 	}
 	wantMarks("in the end", false)
+}
+
+// TestOnlySearchWaitsForTheIndex: tables of pages and My work wait for the catalog.
+func TestOnlySearchWaitsForTheIndex(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stuck := make(chan struct{})
+		w := newWorld(t, func(c *server.Config) { c.BeforeIndexing = func() { <-stuck } })
+		synctest.Wait()
+		wantStatus(t, w.json("PUT", api+"pages/Zoo", map[string]any{"text": "quokka #marsupial\n"}), http.StatusCreated)
+		synctest.Wait()
+		wantAnswer := func(target, text string, wait time.Duration, marked bool) {
+			t.Helper()
+			began := time.Now()
+			answer := w.get(target)
+			waited, mark := time.Since(began), answer.Header().Get("Erwik-Outdated")
+			if !strings.Contains(answer.Body.String(), text) || waited != wait || (mark != "") != marked {
+				t.Errorf("%s: after %v, with the mark %q: %.300s", target, waited, mark, answer.Body)
+			}
+		}
+		wantAnswer(api+"search?q=quokka", `"total":0`, 5*time.Second, true)
+		wantAnswer("/-/search?q=quokka", "may be incomplete", 5*time.Second, true)
+		wantAnswer(api+"tags", "marsupial", 0, false)
+		wantAnswer(api+"suggest?q=zo", "Zoo", 0, false)
+		if w.handler.Catalog.Reached() != w.store.LastArrival() || w.handler.Unindexed() > 0 {
+			t.Error("the catalog or main waits for the search")
+		}
+		close(stuck)
+		wantAnswer(api+"search?q=quokka", `"total":1`, 0, false)
+	})
 }
 
 // awaitUnmarked returns the first response that is not marked as outdated.

@@ -132,6 +132,8 @@ type SearchResponse struct {
 	Guesses *SearchGuesses `json:"guesses,omitempty"`
 	// Files is missing if only pages were asked for, or if the node does not search inside documents.
 	Files *FileHits `json:"files,omitempty"`
+	// Outdated means that the search has not waited for all changed pages. Clients get [OutdatedHeader].
+	Outdated bool `json:"-"`
 }
 
 // The values of the parameter "only" of a search.

@@ -132,7 +132,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	through.MarkSearch(h.Server, w)
+	lagged := h.SearchLags() // before the search, since the lag may end during it
 	query := r.URL.Query()
 	asked, only := filesearch.Query{Text: query.Get("q"), Skip: skip, Limit: limit}, query.Get("only")
 	found := api.SearchResponse{List: api.ListOf([]api.SearchHit{}, "")}
@@ -145,6 +145,9 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 		if found.Files, err = filehits.Find(r.Context(), h.Server, asked); err != nil {
 			return err
 		}
+	}
+	if lagged || found.Outdated {
+		w.Header().Set(through.OutdatedHeader, "1")
 	}
 	return server.AnswerJSON(w, r, http.StatusOK, found)
 }

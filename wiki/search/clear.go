@@ -33,6 +33,7 @@ func (x *Index) clear() error {
 		x.log.Warn("drop the search index", "err", err)
 	}
 	x.names, x.starters = nameCache{}, nil
+	x.queue.restart(0) // the pages that wait may have erased text
 	var err error
 	if x.bleve, err = create(x.dir); err != nil {
 		x.damage.Store(new(err))

@@ -5,6 +5,9 @@
 // again from the pages. The library bleve keeps it; rank.go scores its postings by BM25. It holds no copy
 // of the texts: titles and snippets are cut from the current revisions in the store.
 //
+// A few changed pages wait for the next query, or for a minute. A query has them indexed first, and waits for that
+// for five seconds at most.
+//
 // # Words
 //
 // A word is a run of letters and digits. Characters of scripts without spaces, such as

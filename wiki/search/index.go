@@ -32,10 +32,6 @@ const (
 	batchPages = 1000
 	// batchBytes is how much text is indexed together.
 	batchBytes = 3 << 20
-	// batchWait is how long a change waits for others, and busyWait the same soon after
-	// other changes. Each batch makes a file, which is merged with others later.
-	batchWait = 250 * time.Millisecond
-	busyWait  = 500 * time.Millisecond
 	// persistWait is how long batches stay in memory, so that they reach the disk as one file.
 	persistWait = 3 * time.Second
 	// smallFile is in pages. Smaller files of the index are merged first. The default of bleve
@@ -50,11 +46,14 @@ const (
 type Index struct {
 	// BeforeBatch is called before changes are indexed, and may write a file into the folder. Set it before the first Add.
 	BeforeBatch func()
+	// Lags reports whether the index is far behind the store. Pages then wait for no query, and queries for no pages.
+	// It may be nil. Set it before the first Add.
+	Lags func() bool
 
 	pages    *page.Service
 	markdown *markdown.Renderer
 	log      *slog.Logger
-	changes  chan page.Change
+	queue    queue
 	clears   chan chan error
 	stop     context.CancelFunc
 	running  context.Context
@@ -71,10 +70,11 @@ func Open(dir string, pages *page.Service, renderer *markdown.Renderer, log *slo
 	if err != nil {
 		return nil, fmt.Errorf("open search index: %w", err)
 	}
-	x := &Index{pages: pages, markdown: renderer, log: log, core: core{dir: dir, bleve: opened}, changes: make(chan page.Change)}
+	x := &Index{pages: pages, markdown: renderer, log: log, core: core{dir: dir, bleve: opened}}
 	if x.Position() > pages.Position() {
 		x.damage.Store(new(errors.New("it is ahead of the database")))
 	}
+	x.queue.restart(x.Position())
 	x.clears = make(chan chan error)
 	x.running, x.stop = context.WithCancel(context.Background())
 	x.writer.Go(x.write)
@@ -148,12 +148,19 @@ func (x *Index) Position() uint64 {
 	return binary.BigEndian.Uint64(value)
 }
 
-// Add indexes a page that has changed, soon afterwards. It waits while many others do.
-// A change without a position is a starter page.
+// Add indexes a page that has changed: before the next query, and within a minute. It waits while many others do.
+// A change without a position is a starter page. One without a page only says how far the feed has come.
 func (x *Index) Add(c page.Change) {
-	select {
-	case x.changes <- c:
-	case <-x.running.Done():
+	for lags := c.Page != nil && x.lags(); ; {
+		news := x.queue.news.Changed()
+		if x.queue.add(c, lags) {
+			return
+		}
+		select {
+		case <-news:
+		case <-x.running.Done():
+			return
+		}
 	}
 }
 
@@ -167,22 +174,17 @@ func (x *Index) Close() error {
 
 // write indexes the changes in batches, until Close.
 func (x *Index) write() {
-	var last time.Time // of a batch
 	for x.running.Err() == nil {
-		damaged := x.damaged.Changed()
+		damaged, news := x.damaged.Changed(), x.queue.news.Changed()
 		if damage := x.damage.Load(); damage != nil {
 			x.rebuild(*damage)
 		}
 		select {
-		case c := <-x.changes:
-			wait := batchWait
-			if time.Since(last) < busyWait {
-				wait = busyWait
-			}
-			x.writeBatch(c, wait)
-			last = time.Now()
+		case <-x.queue.whenDue():
+			x.writeBatch()
 		case done := <-x.clears:
 			done <- x.clear()
+		case <-news:
 		case <-damaged:
 		case <-x.running.Done():
 		}
@@ -191,9 +193,10 @@ func (x *Index) write() {
 
 // batch collects changes. Of several changes of a page, only the last one counts.
 type batch struct {
-	pages map[page.Name]page.Change
-	size  int    // of the texts
-	last  uint64 // position in the change feed
+	pages    map[page.Name]page.Change
+	starters []page.Change
+	size     int    // of the texts
+	last     uint64 // position in the change feed
 }
 
 func newBatch() *batch { return &batch{pages: make(map[page.Name]page.Change)} }
@@ -201,37 +204,29 @@ func newBatch() *batch { return &batch{pages: make(map[page.Name]page.Change)} }
 func (b *batch) add(c page.Change) {
 	b.size += len(c.Text) - textOf(b.pages[c.Name])
 	b.pages[c.Name], b.last = c, max(b.last, c.Position)
+	if c.Position == 0 {
+		b.starters = append(b.starters, c)
+	}
 }
+
+func (b *batch) isFew() bool { return len(b.pages) < fewPages && b.size < fewBytes }
 
 func (b *batch) isFull() bool { return len(b.pages) >= batchPages || b.size >= batchBytes }
 
-// writeBatch indexes a change and those that come within a time.
-func (x *Index) writeBatch(c page.Change, wait time.Duration) {
-	b := newBatch()
-	for late := time.After(wait); ; {
-		if c.Position == 0 {
-			x.starters = append(x.starters, c)
-		}
-		if b.add(c); b.isFull() {
-			break
-		}
-		select {
-		case c = <-x.changes:
-			continue
-		case <-late:
-		case <-x.running.Done():
-			return
-		}
-		break
-	}
+// writeBatch indexes the changes that wait.
+func (x *Index) writeBatch() {
+	b, done := x.queue.take()
+	x.starters = append(x.starters, b.starters...)
 	if x.BeforeBatch != nil {
 		x.BeforeBatch()
 	}
-	defer pace.Begin(x.pages.Position).Yield(x.running, nil)
+	step := pace.Begin(x.pages.Position)
 	err := x.use(func(index *engine) error { return x.apply(index, b) })
 	if err != nil && x.running.Err() == nil { // later batches would move the position past these pages
 		x.damage.CompareAndSwap(nil, &err)
 	}
+	done()
+	step.Yield(x.running, x.queue.isAwaited)
 }
 
 // apply writes a batch to an index. Much text becomes two segments, which keep two cores busy.

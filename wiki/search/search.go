@@ -60,6 +60,7 @@ func (x *Index) FindCurrentFirst(
 	if err != nil || len(q.parts) == 0 || skip >= MaxFound {
 		return found, err
 	}
+	found.Outdated = !x.catchUp(ctx)
 	err = x.read(ctx, func(r *reader) error {
 		s := x.newScorer(r, visible)
 		hits := s.find(q)

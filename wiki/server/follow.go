@@ -133,12 +133,10 @@ func (s *Server) fillSearch() {
 // index passes a change to the search index.
 func (s *Server) index(c page.Change) {
 	s.searchLag.note(s.Store.LastArrival())
-	if c.Page != nil {
-		if c.Position <= s.searchLag.goal.Load() {
-			s.searchOwes.Store(c.Position)
-		}
-		s.Search.Add(c)
+	if c.Page != nil && c.Position <= s.searchLag.goal.Load() {
+		s.searchOwes.Store(c.Position)
 	}
+	s.Search.Add(c)
 	s.searchLag.reach(c.Position)
 }
 

@@ -186,6 +186,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.Search.BeforeBatch = cfg.BeforeIndexing
+	s.Search.Lags = s.SearchLags
 	s.Federated = fedwiki.NewIndex()
 	s.Federated.Fill = new(s.fillFederated)
 	s.Catalog.Snapshot = s.snapshotIn(cfg.CatalogDir)

@@ -86,16 +86,21 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	}
 	show := &web.Search{Chrome: h.layout.Chrome(r, h.lang.T("Search"))}
 	show.Chrome.Query, show.Chrome.Asks = asked.words, true
-	if through.MarkSearch(h.wiki, w) {
-		show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("The results may be incomplete: the node is still indexing pages.")}}
-	}
+	isOutdated := h.wiki.SearchLags() // before the search, since the lag may end during it
 	screen := screens.SearchWithFiles{
 		SearchData: show, In: asked.folder, By: asked.author, Only: asked.only, ReadsDocuments: h.wiki.NodeInfo.Documents != nil,
 	}
 	if asked.only != api.OnlyFiles {
-		if err := h.findPages(r.Context(), asked, &screen); err != nil {
+		found, err := h.wiki.FindCurrentFirst(r.Context(), asked.query(), asked.skip, foundPerScreen)
+		if err != nil {
 			return err
 		}
+		h.showPages(asked, found, &screen)
+		isOutdated = isOutdated || found.Outdated
+	}
+	if isOutdated {
+		w.Header().Set(through.OutdatedHeader, "1")
+		show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("The results may be incomplete: the node is still indexing pages.")}}
 	}
 	wantsFiles := asked.only == api.OnlyFiles || asked.only != api.OnlyPages && asked.skip == 0
 	if wantsFiles && asked.words != "" {
@@ -110,13 +115,9 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	return h.layout.Respond(w, r, http.StatusOK, screen)
 }
 
-// findPages adds the matching pages to screen. If the query could be the name of a new page, it offers to create that.
-func (h *Handler) findPages(ctx context.Context, asked searchRequest, screen *screens.SearchWithFiles) error {
+// showPages adds the matching pages to screen. If the query could be the name of a new page, it offers to create that.
+func (h *Handler) showPages(asked searchRequest, found api.SearchResponse, screen *screens.SearchWithFiles) {
 	query := asked.query()
-	found, err := h.wiki.FindCurrentFirst(ctx, query, asked.skip, foundPerScreen)
-	if err != nil {
-		return err
-	}
 	screen.Pages = api.Map(found.Items, h.foundPage)
 	screen.Total, screen.Guesses = found.Total, found.Guesses.Count()
 	screen.Exact = screen.Total - screen.Guesses
@@ -128,7 +129,6 @@ func (h *Handler) findPages(ctx context.Context, asked searchRequest, screen *sc
 	if name, err := page.ParseName(query); err == nil && !isTitle && !isFiltered(query) && !h.wiki.Pages.IsLive(name) {
 		screen.Create = &web.Link{URL: h.layout.CreateURL(name), Text: string(name)}
 	}
-	return nil
 }
 
 func (h *Handler) foundPage(hit api.SearchHit) screens.FoundPage {

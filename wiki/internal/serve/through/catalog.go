@@ -35,13 +35,3 @@ func AwaitSaves(ctx context.Context, s *server.Server) bool {
 	defer cancel()
 	return s.Catalog.Await(ctx) == nil
 }
-
-// MarkSearch sets [OutdatedHeader] if the search index is far behind, and reports whether it is. Call it before
-// the search.
-func MarkSearch(s *server.Server, w http.ResponseWriter) bool {
-	if !s.SearchLags() {
-		return false
-	}
-	w.Header().Set(OutdatedHeader, "1")
-	return true
-}
