@@ -102,7 +102,9 @@ func (b albumBench) startAndReadCopies(originalBytes int) (time.Duration, error)
 		return 0, err
 	}
 	defer node.stop()
-	node.rest()
+	if err := node.finish(); err != nil {
+		return 0, err
+	}
 	return node.cpuUntilIdle(func() error {
 		for i := range albumPhotos {
 			for _, query := range []string{"?width=800", "?width=400", "?width=200", "?width=100", "?thumbnail"} {

@@ -44,13 +44,21 @@ func (p *process) rest() {
 	}
 }
 
+// finish waits until the node has done all that it has left for later. A few changed pages wait for a search.
+func (p *process) finish() error {
+	p.rest()
+	_, err := p.countFound("page")
+	p.rest()
+	return err
+}
+
 // cpuUntilIdle returns the CPU time that work costs the process, with all that it leaves for later.
-// The process should be idle before.
+// Call finish before.
 func (p *process) cpuUntilIdle(work func() error) (time.Duration, error) {
 	before := p.processor()
 	if err := work(); err != nil {
 		return 0, err
 	}
-	p.rest()
-	return p.processor() - before, nil
+	err := p.finish()
+	return p.processor() - before, err
 }

@@ -44,19 +44,15 @@ func (b *bench) longHistory() error {
 		clones = append(clones, time.Since(begin))
 	}
 	l := longBench{b, cache, median(clones)}
-	release, err := b.atCommit(baselineCommit)
+	baselineCPU, err := l.cpuOfRelease(baselineCommit)
 	if err != nil {
 		return err
 	}
-	var before time.Duration
-	err = l.join(release, func(j joining) (err error) {
-		before, err = j.cpuUntilIdle()
-		return err
-	})
+	eagerCPU, err := l.cpuOfRelease(eagerCommit)
 	if err != nil {
 		return err
 	}
-	if err := l.join(b, func(j joining) error { return l.withoutGit(j, before) }); err != nil {
+	if err := l.join(b, func(j joining) error { return l.withoutGit(j, baselineCPU, eagerCPU) }); err != nil {
 		return err
 	}
 	return l.join(b, l.withClone)
@@ -97,12 +93,25 @@ func (l longBench) join(build *bench, measure func(joining) error) error {
 	return measure(j)
 }
 
+// cpuOfRelease returns the CPU time of an empty node of a release, until it is idle.
+func (l longBench) cpuOfRelease(commit string) (used time.Duration, err error) {
+	release, err := l.atCommit(commit)
+	if err != nil {
+		return 0, err
+	}
+	err = l.join(release, func(j joining) (err error) {
+		used, err = j.cpuUntilIdle()
+		return err
+	})
+	return used, err
+}
+
 func (l longBench) addTime(work string, j joining, t target) {
 	l.add(row{work, time.Since(j.begin).Seconds(), "s", "git clone --bare", l.cloned.Seconds(), t})
 }
 
-// withoutGit takes the CPU time that the baseline needs for the same.
-func (l longBench) withoutGit(j joining, release time.Duration) error {
+// withoutGit takes the CPU times that two releases need for the same.
+func (l longBench) withoutGit(j joining, baselineCPU, eagerCPU time.Duration) error {
 	peak := j.joined.watchMemory()
 	err := j.awaitCopy()
 	received, most := j.joined.processor(), peak()
@@ -113,11 +122,15 @@ func (l longBench) withoutGit(j joining, release time.Duration) error {
 	if err := j.awaitSearch(); err != nil {
 		return err
 	}
-	l.addTime("until search is usable", j, atMost(5.5).inPlaceOf("≤ 4"))
-	j.joined.rest()
+	l.addTime("until search is usable", j, atMost(5).inPlaceOf("≤ 4"))
+	if err := j.joined.finish(); err != nil {
+		return err
+	}
 	l.add(row{work: "CPU of the sender", figure: (j.source.processor() - j.sourceCPU).Seconds(), unit: "s"})
 	l.add(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
-	l.add(row{"the same, until it is idle, where nobody uses git", j.joined.processor().Seconds(), "s", baseline, release.Seconds(), atMost(0.45)})
+	used := j.joined.processor().Seconds()
+	l.add(row{"the same, until it is idle, where nobody uses git", used, "s", baseline, baselineCPU.Seconds(), atMost(0.45)})
+	l.add(row{"the same, beside a later release", used, "s", eager, eagerCPU.Seconds(), atMost(0.9)})
 	l.bar("its peak anonymous memory during the copy", float64(most)/(1<<20), 300, "MiB", false)
 	return nil
 }
@@ -132,11 +145,13 @@ func (l longBench) withClone(j joining) error {
 	if tip, _, _ := strings.Cut(string(out), "\t"); err != nil || tip != want.Main {
 		return fmt.Errorf("the new node has main at %q, want %s: %v", out, want.Main, err)
 	}
-	l.addTime("until `main` is usable, if a clone waits for it", j, atMost(9).inPlaceOf("≤ 7"))
+	l.addTime("until `main` is usable, if a clone waits for it", j, atMost(7.5).inPlaceOf("≤ 7"))
 	if err := j.awaitSearch(); err != nil {
 		return err
 	}
-	j.joined.rest()
+	if err := j.joined.finish(); err != nil {
+		return err
+	}
 	l.add(row{work: "CPU of that receiver, until it is idle", figure: j.joined.processor().Seconds(), unit: "s"})
 	return nil
 }
@@ -164,8 +179,7 @@ func (j joining) cpuUntilIdle() (time.Duration, error) {
 	if err := j.awaitCopy(); err != nil {
 		return 0, err
 	}
-	err := j.awaitSearch()
-	j.joined.rest()
+	err := errors.Join(j.awaitSearch(), j.joined.finish())
 	return j.joined.processor(), err
 }
 

@@ -52,7 +52,9 @@ func (b mergeBench) cpuOfMerge(node *process, size, times int) (time.Duration, e
 		base = cmp.Or(base, saved.Commit)
 	}
 	request, _ := json.Marshal(api.MergeRequest{Path: name, Text: sectionedPage(sections, false, true), Base: []string{base.String()}})
-	node.rest()
+	if err := node.finish(); err != nil {
+		return 0, err
+	}
 	cpu, err := node.cpuUntilIdle(func() error {
 		var response []byte
 		for range times {

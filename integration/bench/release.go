@@ -22,6 +22,12 @@ const (
 	baselineCommit = "924e44bb"
 )
 
+// eager is the last release that indexed each save at once. The targets for derived data keep it.
+const (
+	eager       = "0.7.0"
+	eagerCommit = "df45e76c"
+)
+
 func (b *bench) released() (*bench, error) { return b.atCommit(lastReleaseCommit) }
 
 // atCommit returns a bench whose nodes run a release, in the same folder. The first call on a machine

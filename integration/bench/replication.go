@@ -99,6 +99,10 @@ func (g group) rest() {
 	})
 }
 
+func (g group) finish() error {
+	return g.each(func(_ int, p *process) error { return p.finish() })
+}
+
 // processor returns the average CPU time of the nodes.
 func (g group) processor() (used time.Duration) {
 	for _, p := range g {
@@ -150,7 +154,9 @@ func replicate(meshes []*replicatingMesh) error {
 		savers = append(savers, m.savers...)
 		receivers = append(receivers, m.receivers...)
 	}
-	slices.Concat(savers, receivers).rest()
+	if err := slices.Concat(savers, receivers).finish(); err != nil {
+		return err
+	}
 	if err := receivers.signal(syscall.SIGSTOP); err != nil {
 		return err
 	}
@@ -159,7 +165,9 @@ func replicate(meshes []*replicatingMesh) error {
 	if err != nil {
 		return err
 	}
-	savers.rest()
+	if err := savers.finish(); err != nil {
+		return err
+	}
 	for _, m := range meshes {
 		if err := m.catchUp(); err != nil {
 			return fmt.Errorf("%s: %w", m.name, err)
@@ -221,7 +229,9 @@ func (m *replicatingMesh) catchUp() error {
 		return err
 	}
 	m.cost.untilEqual = ms(equal-before) / (meshHalf * savesOfEach)
-	m.receivers.rest()
+	if err := m.receivers.finish(); err != nil {
+		return err
+	}
 	time.Sleep(settleTime)
 	m.cost.untilIdle = ms(m.receivers.processor()-before) / (meshHalf * savesOfEach)
 	return nil
@@ -234,7 +244,7 @@ func (m *replicatingMesh) saveOneByOne() error {
 		<-tick
 		return short(client, i, buf)
 	})
-	m.receivers.rest()
+	err = errors.Join(err, m.receivers.finish())
 	m.cost.live = ms(m.receivers.processor()-before) / liveSaves
 	return err
 }

@@ -102,6 +102,7 @@ const reportHead = "# Benchmarks\n\n" +
 - **Hardware:** %d cores (%s), which servers and load generators share; %s/%s, %s.
 - **Method:** all traffic stays on one machine. Rates are medians of %d rounds of %s, in which erwik and its peer alternate.
   CPU times include the work that a node leaves for later, unless the row says otherwise.
+  Each row of CPU until a node is idle ends with one search there, for which a few changed pages wait.
   The ratio is erwik's figure divided by the peer's.
 - **Targets** are fixed bounds. Where there is a ratio, the target applies to it. A rate with a target gets twice the rounds.
   While its ratio is not a tenth above the target, the rounds are repeated, at most twice. All rounds count.

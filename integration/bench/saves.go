@@ -128,7 +128,9 @@ func (b savesBench) savesOfFewPages(node *process) error {
 
 // cpuOfSaves compares a node with one of the last release. Both begin without pages.
 func (b savesBench) cpuOfSaves(node, old *process) error {
-	group{node, old}.rest()
+	if err := (group{node, old}).finish(); err != nil {
+		return err
+	}
 	now := &side[float64]{name: "erwik", measure: node.countingSaves()}
 	before := &side[float64]{name: lastRelease, measure: old.countingSaves()}
 	err := repeatUntilClear(b.rounds, inTurns(now, before), func() bool {

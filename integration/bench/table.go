@@ -36,6 +36,7 @@ func (b *bench) parts() []part {
 		{name: "merge", run: mergeBench{b}.measure, method: mergeMethod},
 		{name: "extraction", run: extractionBench{b}.measure, method: extractionMethod, needs: []string{"go", "gzip", "pdftotext", historyPDFs, refcardPDFs}},
 		{name: "replication", run: b.replication, method: replicationMethod},
+		{name: "lone-saves", run: b.loneSaves, method: loneSavesMethod},
 		{name: "editor", run: b.editor, method: editorMethod, needs: []string{"node", "chromium-headless-shell"}},
 		{name: "browser", run: browserBench{b}.measure, method: browserMethod, needs: []string{"node", "chromium-headless-shell", "nginx", phpFPM(), dokuWikiRoot}},
 		{name: "archive", run: archiveBench{b}.measure, method: archiveMethod},

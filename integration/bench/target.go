@@ -103,3 +103,13 @@ func (r row) guardVerdict() (text string, isMet bool) {
 	}
 	return text, true
 }
+
+// areMet reports whether all rows meet their targets and guards.
+func areMet(rows []row) bool {
+	for _, r := range rows {
+		if _, isMet := r.verdict(); !isMet {
+			return false
+		}
+	}
+	return true
+}
