@@ -86,7 +86,7 @@ type releasedSuite struct{ binary, dir string }
 func (r release) suite(t *testing.T, pkg, added string) releasedSuite {
 	dir := filepath.Join(r.source, pkg)
 	name := fmt.Sprintf("%s-%s-%.8x.test", r.commit, runtime.Version(), sha256.Sum256([]byte(pkg+added)))
-	binary := cached(t, name, func(path string) {
+	binary := harness.KeptForRelease(t, name, func(path string) {
 		files := map[string]string{}
 		if added != "" {
 			files["added_test.go"] = harness.PlainFile(t, added)

@@ -143,7 +143,7 @@ func TestCompatGoAPI(t *testing.T) {
 		old := buildRelease(t, commit)
 		// The file's format belongs to the version of apidiff.
 		name := fmt.Sprintf("%s-api-%.8x", commit, sha256.Sum256(harness.ContentOf(t, apidiff)))
-		then := cached(t, name, func(path string) { tool(t, old.source, apidiff, "-m", "-w", path, module) })
+		then := harness.KeptForRelease(t, name, func(path string) { tool(t, old.source, apidiff, "-m", "-w", path, module) })
 		if changes := tool(t, "../..", apidiff, "-m", "-incompatible", then, now); changes != "" {
 			t.Errorf("incompatible with %s:\n%s", commit, changes)
 		}

@@ -25,17 +25,40 @@ import (
 
 // TestFifty runs fifty processes: they join at once, a save reaches all, they
 // rest, one is killed, and two halves of 25 with 1,000 saves each come together.
-// It asserts outcomes and bytes; its times are targets of `make bench`.
+// It asserts outcomes and bytes. Fifty nodes need more CPU than a small machine has, so `make bench` does not time
+// forming and healing, but sets their CPU time beside that of the last release. TestGrowth times them in the simulator.
 // ERWIK_CROWD sets another number of processes.
 //
 //suite:timing
 //suite:nodes
 func TestFifty(t *testing.T) {
-	t.Run("inferred", func(t *testing.T) { runFifty(t) })
-	t.Run("stated", func(t *testing.T) { runFifty(t, "--mesh-site", "hall") })
+	t.Run("inferred", func(t *testing.T) { compareFifty(t) })
+	t.Run("stated", func(t *testing.T) { compareFifty(t, "--mesh-site", "hall") })
 }
 
-func runFifty(t *testing.T, args ...string) {
+// crowdCost is the CPU time of each node.
+type crowdCost struct{ forming, healing time.Duration }
+
+func compareFifty(t *testing.T, args ...string) {
+	const bound = 1.25 // wider than the guards of the benchmarks, because each build has only one round
+	_, release := harness.BuildRelease(t, harness.LastRelease)
+	var now, before crowdCost
+	t.Run("now", func(t *testing.T) { now = runFifty(t, "", args) })
+	t.Run("released", func(t *testing.T) { before = runFifty(t, release, args) })
+	if now == (crowdCost{}) || before == (crowdCost{}) { // one has failed, or -run has left it out
+		return
+	}
+	guard := func(what string, got, released time.Duration) {
+		ratio := got.Seconds() / released.Seconds()
+		report := fmt.Sprintf("CPU of each node for %s: %v, with the last release %v: %.2f (guard %v)", what, got, released, ratio, bound)
+		timing.Bound(t, ratio <= bound, report)
+	}
+	guard("forming", now.forming, before.forming)
+	guard("healing", now.healing, before.healing)
+}
+
+// runFifty runs a binary; "" is the one under test.
+func runFifty(t *testing.T, binary string, args []string) (cost crowdCost) {
 	crowd := testsize.Setting(t, "ERWIK_CROWD", 50)
 	half := func(i int) (host string) { return []string{"a", "b"}[i*2/crowd] }
 	w := harness.NewNetwork(t, "a", "b")
@@ -47,7 +70,7 @@ func runFifty(t *testing.T, args ...string) {
 		address := fmt.Sprintf("%s:%d", w.IP(half(i)), 8000+i)
 		n := harness.NewNode(t, name, args...)
 		n.Namespace, n.Address = w.Namespace(half(i)), address
-		n.Level = "warn"
+		n.Level, n.Binary = "warn", binary
 		n.Client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4,
 			DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
 				return harness.DialIn(ctx, n.Namespace, address)
@@ -66,13 +89,14 @@ func runFifty(t *testing.T, args ...string) {
 	started.Wait()
 	t.Logf("all ready after %v", time.Since(begin).Round(10*time.Millisecond))
 	gently(t, "a full mesh and equal tables", func() error { return fullMesh(nodes) })
-	timing.Guard(t, "a full mesh and equal tables", time.Since(begin), 80*time.Second, 30*time.Second)
-	t.Logf("forming took %v of CPU per node", cpuPerNode(t, nodes))
+	t.Logf("a full mesh and equal tables after %v", time.Since(begin).Round(10*time.Millisecond))
+	cost.forming = cpuPerNode(t, nodes)
 
 	rest(w, t, nodes)
 	spread(t, nodes)
 	death(w, t, nodes)
-	halves(w, t, nodes)
+	cost.healing = halves(w, t, nodes)
+	return cost
 }
 
 // rest looks at memory and idle traffic.
@@ -181,8 +205,8 @@ func death(w *harness.Network, t *testing.T, nodes []*harness.Node) {
 	t.Logf("back in a full mesh %v after it was killed", time.Since(begin).Round(10*time.Millisecond))
 }
 
-// halves cuts the mesh in two, saves on both sides, and lets them heal.
-func halves(w *harness.Network, t *testing.T, nodes []*harness.Node) {
+// halves cuts the mesh in two, saves on both sides, and lets them heal. It returns the CPU time of each node for that.
+func halves(w *harness.Network, t *testing.T, nodes []*harness.Node) time.Duration {
 	w.Cut("a", "b")
 	crowd, saves := len(nodes), testsize.Setting(t, "ERWIK_CROWD_SAVES", 250)
 	var missing atomic.Int64
@@ -209,10 +233,10 @@ func halves(w *harness.Network, t *testing.T, nodes []*harness.Node) {
 	before, cpuBefore := carried(w), cpuPerNode(t, nodes)
 	w.Heal("a", "b")
 	took := awaitEqualFast(t, nodes)
-	bytes := carried(w) - before
-	timing.Guard(t, "equal digests after healing", took, 45*time.Second, 15*time.Second)
-	t.Logf("healing took %v of CPU per node", cpuPerNode(t, nodes)-cpuBefore)
+	bytes, cpu := carried(w)-before, cpuPerNode(t, nodes)-cpuBefore
+	t.Logf("equal digests %v after healing", took.Round(10*time.Millisecond))
 	t.Logf("two halves with %d saves on each side: texts missing %d bytes, %d of IP (%.2f)", saves, lacking, bytes, float64(bytes)/float64(lacking))
+	return cpu
 }
 
 // awaitEqualFast asks one node of each half until they agree, then all, so that
@@ -309,5 +333,5 @@ func cpuPerNode(t *testing.T, nodes []*harness.Node) time.Duration {
 		}
 		running++
 	}
-	return (sum / running).Round(tick)
+	return (sum / running).Round(time.Millisecond)
 }

@@ -1,0 +1,58 @@
+package harness
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"testing"
+)
+
+// LastRelease is the commit of 0.7.0.
+const LastRelease = "df45e76c"
+
+// KeptForRelease returns the path of a file or folder that is kept between runs. If it is missing, create makes it at
+// another path, from which it moves there whole.
+func KeptForRelease(t testing.TB, name string, create func(path string)) string {
+	t.Helper()
+	dir := Cached(t, "releases")
+	path := filepath.Join(dir, name)
+	if _, err := os.Stat(path); err == nil {
+		return path
+	}
+	NoError(t, os.MkdirAll(dir, 0o755))
+	scratch, err := os.MkdirTemp(dir, "new-")
+	NoError(t, err)
+	defer os.RemoveAll(scratch)
+	create(filepath.Join(scratch, name))
+	moveErr := os.Rename(filepath.Join(scratch, name), path)
+	if _, err := os.Stat(path); err != nil { // otherwise it is ours, or that of a quicker run
+		t.Fatal(moveErr, err)
+	}
+	return path
+}
+
+// BuildRelease builds a commit once for each version of Go. The test's folder must lie directly in integration.
+func BuildRelease(t testing.TB, commit string) (source, binary string) {
+	t.Helper()
+	run := func(dir, program string, args ...string) {
+		cmd := exec.Command(program, args...)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", cmd, err, out)
+		}
+	}
+	source = KeptForRelease(t, commit, func(path string) {
+		if _, err := TryGit("../..", "cat-file", "-e", commit); err != nil {
+			t.Fatalf("commit %s is not in this clone; fetch the whole history: git fetch --unshallow", commit)
+		}
+		archive := filepath.Join(t.TempDir(), "source.tar")
+		NoError(t, os.Mkdir(path, 0o755))
+		run("../..", "git", "archive", "-o", archive, commit)
+		run(path, "tar", "-xf", archive)
+	})
+	binary = KeptForRelease(t, commit+"-"+runtime.Version(), func(path string) {
+		run(source, "go", "build", "-buildvcs=false", "-ldflags", "-X main.version="+commit, "-o", path, "./cmd/erwik")
+	})
+	return source, binary
+}
