@@ -44,7 +44,7 @@ const (
 // The limits of calls.
 const (
 	// connectTime, answerTime and idleTime bound the connection to an instance, the wait for the start of its
-	// answer, and an unused connection.
+	// answer, and an unused connection to a node or with HTTP/2.
 	connectTime = 2 * time.Second
 	slowAnswer  = time.Second     // after it, a call watches the health of its instance
 	frozenTime  = 5 * time.Second // a program that fails its health check for so long will not answer a call

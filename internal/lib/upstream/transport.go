@@ -25,6 +25,9 @@ const (
 	// maxInterim bounds the 1xx responses to one request.
 	maxInterim       = 5
 	defaultMaxHeader = 1 << 20
+	// idleTime is below that of ordinary servers, such as gunicorn's 2 s. A POST that crosses the server's close fails,
+	// and cannot be repeated.
+	idleTime = time.Second
 )
 
 // Pool is a transport that keeps its connections.
@@ -41,8 +44,11 @@ type Transport struct {
 	idle map[string][]*conn // by host; the last one was used last
 }
 
-// New takes the dialer and the limits from general, which needs DialContext, MaxIdleConnsPerHost and IdleConnTimeout.
+// New takes the dialer and the limits from general, which needs DialContext and MaxIdleConnsPerHost.
+// Its IdleConnTimeout does not apply.
 func New(general *http.Transport) *Transport {
+	general = general.Clone()
+	general.IdleConnTimeout = idleTime
 	return &Transport{Transport: general, idle: make(map[string][]*conn)}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -46,11 +47,43 @@ func rawServer(t *testing.T, first string, hangUp bool) (url string, conns *atom
 
 func newTransport(t *testing.T, timeout time.Duration) *Transport {
 	transport := New(&http.Transport{
-		DialContext: new(net.Dialer).DialContext, MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute,
+		DialContext: new(net.Dialer).DialContext, MaxIdleConnsPerHost: 1,
 		MaxResponseHeaderBytes: 1 << 10, ResponseHeaderTimeout: timeout,
 	})
+	transport.IdleConnTimeout = time.Hour // these tests count connections, also on a slow machine
 	t.Cleanup(transport.CloseIdleConnections)
 	return transport
+}
+
+func TestIdleConnectionsEndBeforeTheServersDo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dials := 0
+		dial := func(context.Context, string, string) (net.Conn, error) {
+			dials++
+			client, server := net.Pipe()
+			go func() {
+				for in := bufio.NewReader(server); ; io.WriteString(server, "HTTP/1.1 204 No Content\r\n\r\n") {
+					if _, err := http.ReadRequest(in); err != nil {
+						return
+					}
+				}
+			}()
+			return client, nil
+		}
+		transport := New(&http.Transport{DialContext: dial, IdleConnTimeout: time.Minute})
+		defer transport.CloseIdleConnections()
+		for _, step := range []struct {
+			pause time.Duration
+			dials int
+		}{{0, 1}, {500 * time.Millisecond, 1}, {1900 * time.Millisecond, 2}} {
+			time.Sleep(step.pause)
+			response, err := (&http.Client{Transport: transport}).Post("http://app/", "", nil)
+			if err != nil || dials != step.dials {
+				t.Fatalf("after %s: got %d connections and %v, want %d", step.pause, dials, err, step.dials)
+			}
+			response.Body.Close()
+		}
+	})
 }
 
 // get returns up to 10 bytes of the body, or the error.
