@@ -24,6 +24,9 @@ func wantPaths(t *testing.T, answer *httptest.ResponseRecorder, want ...string) 
 	var got []string
 	for _, file := range archive.File {
 		got = append(got, file.Name)
+		if file.Method == zip.Store {
+			t.Errorf("%s is stored, so a reader of a stream cannot find its end", file.Name)
+		}
 	}
 	if !slices.Equal(got, append(want, ".erwik.export")) {
 		t.Errorf("the zip has %q, want %q", got, want)

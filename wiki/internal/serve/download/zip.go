@@ -3,6 +3,7 @@ package download
 import (
 	"archive/zip"
 	"cmp"
+	"compress/flate"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -16,13 +17,18 @@ import (
 	"github.com/erwik/erwik/wiki/server"
 )
 
+// textLevel is the level of flate that package zip uses by default.
+const textLevel = 5
+
 // archive is a zip that is being written.
 type archive struct {
-	zip      *zip.Writer
-	wiki     *server.Server
-	check    func(name string) error
-	manifest exportformat.Manifest
-	paths    map[string]usedPath // by [filesys.Fold], since the zip may be unpacked on any disk
+	zip         *zip.Writer
+	wiki        *server.Server
+	check       func(name string) error
+	manifest    exportformat.Manifest
+	paths       map[string]usedPath   // by [filesys.Fold], since the zip may be unpacked on any disk
+	level       int                   // of flate, for the next entry
+	compressors map[int]*flate.Writer // by level; one takes too much memory to make it for each entry
 }
 
 type usedPath struct {
@@ -34,6 +40,8 @@ type usedPath struct {
 // asked before each page and file.
 func (c *contents) writeZip(w io.Writer, note string, check func(name string) error) error {
 	a := &archive{zip: zip.NewWriter(w), wiki: c.wiki, check: check, paths: map[string]usedPath{}}
+	a.compressors = map[int]*flate.Writer{}
+	a.zip.RegisterCompressor(zip.Deflate, a.compressor)
 	a.manifest.Order = c.order()
 	for _, p := range c.pages {
 		if err := a.addPage(p); err != nil {
@@ -61,7 +69,7 @@ func (a *archive) addPage(p *page.Page) error {
 	if p.Latest != nil {
 		entry.Author, entry.Time = p.Latest.Author.Name, p.Latest.Author.When().UTC()
 	}
-	return a.add(string(p.Name), entry, zip.Deflate, func(w io.Writer) error {
+	return a.add(string(p.Name), entry, textLevel, func(w io.Writer) error {
 		_, err := w.Write(p.Text)
 		return err
 	})
@@ -73,7 +81,7 @@ func (a *archive) addFile(f *page.File) error {
 		Path: f.Name.Disk(), Name: string(f.Name), Kind: exportformat.Attachment, Heads: f.Heads,
 		Author: f.Shown.Author.Name, Time: f.Shown.Author.When().UTC(),
 	}
-	return a.add(server.ShownPath(f.Shown.Path), entry, zip.Store, func(w io.Writer) error {
+	return a.add(server.ShownPath(f.Shown.Path), entry, flate.NoCompression, func(w io.Writer) error {
 		for index := range f.Shown.Manifest.Chunks {
 			if err := a.copyChunk(w, f.Shown, index); err != nil {
 				return err
@@ -94,12 +102,12 @@ func (a *archive) copyChunk(w io.Writer, v *page.FileVersion, index int) error {
 }
 
 // add writes a page or file, to which the access rules of a name apply.
-func (a *archive) add(name string, entry exportformat.Entry, method uint16, write func(io.Writer) error) error {
+func (a *archive) add(name string, entry exportformat.Entry, level int, write func(io.Writer) error) error {
 	if err := a.check(name); err != nil {
 		return err
 	}
 	entry.Path = a.claimPath(entry.Path)
-	w, err := a.zip.CreateHeader(&zip.FileHeader{Name: entry.Path, Method: method, Modified: cmp.Or(entry.Time, time.Now())})
+	w, err := a.create(entry.Path, level, cmp.Or(entry.Time, time.Now()))
 	if err != nil {
 		return err
 	}
@@ -111,6 +119,24 @@ func (a *archive) add(name string, entry exportformat.Entry, method uint16, writ
 	a.manifest.Entries = append(a.manifest.Entries, entry)
 	a.manifest.Closed = a.manifest.Closed || a.wiki.Audience(name) != ""
 	return nil
+}
+
+// create begins an entry. None has the method Store, because a reader of a stream, such as Java's, cannot find the end
+// of one whose size follows its data.
+func (a *archive) create(file string, level int, modified time.Time) (io.Writer, error) {
+	a.level = level
+	return a.zip.CreateHeader(&zip.FileHeader{Name: file, Method: zip.Deflate, Modified: modified})
+}
+
+// compressor is a [zip.Compressor]. The entry before has been closed by then.
+func (a *archive) compressor(to io.Writer) (io.WriteCloser, error) {
+	if used, found := a.compressors[a.level]; found {
+		used.Reset(to)
+		return used, nil
+	}
+	made, err := flate.NewWriter(to, a.level)
+	a.compressors[a.level] = made
+	return made, err
 }
 
 func (a *archive) claimPath(wanted string) string {
@@ -138,7 +164,7 @@ func (a *archive) addManifest() error {
 
 // addText writes text as a file that describes the zip, and that the manifest does not list.
 func (a *archive) addText(file string, text []byte) error {
-	w, err := a.zip.CreateHeader(&zip.FileHeader{Name: file, Method: zip.Deflate, Modified: time.Now()})
+	w, err := a.create(file, textLevel, time.Now())
 	if err != nil {
 		return err
 	}
