@@ -82,6 +82,7 @@ const tabStream = (function () {
     }
     clearTimeout(timer);
     close();
+    if (response?.type === "opaqueredirect") return 401; // a proxy asks for a login
     return response?.status ?? 0;
   }
 
