@@ -115,8 +115,15 @@ func (p proxied) open(status int, credential, method, path, body string) *http.R
 	return response
 }
 
-// wantWork checks what the defaults of a proxy can break: the largest upload, and live events.
+// wantWork checks what the defaults of a proxy can break: the largest upload, long headers, and live events.
 func (p proxied) wantWork(credential string) {
+	app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Link", strings.Repeat("</app.js>; rel=modulepreload, ", 400))
+	}))
+	defer app.Close()
+	p.AsOperator("service", "register", "shop", "--address", app.Listener.Addr().String(), "--external")
+	p.AwaitStatus(200, "/-/call/shop/", "")
+	p.open(200, credential, "GET", "/-/call/shop/", "")
 	p.open(201, credential, "PUT", "/-/files/large.bin", strings.Repeat("x", 64<<20))
 	stream := p.open(200, credential, "GET", "/-/api/v1/changes", "")
 	if stream.ProtoMajor != 2 {
