@@ -346,6 +346,20 @@ func CheckBackup(r io.Reader) (Backup, error) {
 	return about.Backup, err
 }
 
+// ReadInventory reads only the beginning of a backup. The inventory is empty if the backup has none.
+func ReadInventory(r io.Reader) (Inventory, error) {
+	in, err := archive.NewReader(r)
+	if err != nil {
+		return Inventory{}, err
+	}
+	defer in.Close()
+	about, err := readDescription(in)
+	if err != nil || about.Inventory == nil {
+		return Inventory{}, err
+	}
+	return *about.Inventory, nil
+}
+
 // readBackup calls fn for each entry after the description. Only without an error were all
 // entries right.
 func readBackup(r io.Reader, fn func(name string, content []byte) error) (about description, err error) {
@@ -354,15 +368,10 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 		return about, err
 	}
 	defer in.Close()
-	name, content, err := in.Next()
-	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
-		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
-	}
-	if err == nil && (about.Format < backupFormat || about.Format > newestBackup) {
-		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, newestBackup)
-	}
+	about, err = readDescription(in)
 	for err == nil {
-		if name, content, err = in.Next(); err == nil {
+		name, content, nextErr := in.Next()
+		if err = nextErr; err == nil {
 			err = fn(name, content)
 		}
 		if count, found := strings.CutPrefix(name, unreadEntry); found && err == nil {
@@ -372,6 +381,18 @@ func readBackup(r io.Reader, fn func(name string, content []byte) error) (about 
 	}
 	if errors.Is(err, io.EOF) {
 		err = nil
+	}
+	return about, err
+}
+
+// readDescription reads the first entry of a backup.
+func readDescription(in *archive.Reader) (about description, err error) {
+	name, content, err := in.Next()
+	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
+		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
+	}
+	if err == nil && (about.Format < backupFormat || about.Format > newestBackup) {
+		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, newestBackup)
 	}
 	return about, err
 }

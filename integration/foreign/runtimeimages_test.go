@@ -4,12 +4,15 @@ package foreign
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
+	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 // TestRuntimeOrdinaryImages runs images that know nothing of erwik, on two hosts that share an engine.
@@ -103,4 +106,73 @@ func killWithSupervisors(n *harness.Node) {
 	const script = `kill -s STOP $0; for child in $(pgrep -P $0); do kill -s KILL -- -$child || true; done`
 	harness.NoError(n.T, exec.Command("sh", "-ec", script, pid).Run())
 	n.Kill()
+}
+
+// TestRuntimeImageMeetsItsHost has an image with files in /data, at a node that is root without its capabilities.
+func TestRuntimeImageMeetsItsHost(t *testing.T) {
+	t.Parallel()
+	e := newEngine(t)
+	buildImages(t, e)
+	n := e.node("e1", "8001")
+	n.Namespace, n.Env = e.space, append(n.Env, e.env...)
+	n.Binary = filepath.Join(t.TempDir(), "bounded")
+	script := fmt.Sprintf("#!/bin/sh\nexec setpriv --bounding-set=-all --inh-caps=-all %q \"$@\"\n", harness.Binary())
+	harness.NoError(t, os.WriteFile(n.Binary, []byte(script), 0o700))
+	n.Start("--runtime", "container", "--backup-dir", t.TempDir(), "--backup-every", "2s").AwaitReady()
+	checkHiddenFiles(t, n)
+	checkImagesGoWithVersions(t, e, n)
+
+	out := n.MustOperate("run", "image:web", "--name", "store", "--mount", "/www")
+	harness.WantText(t, out, "lacks the capabilities CAP_CHOWN, CAP_DAC_OVERRIDE, CAP_FOWNER")
+	e.must("install", "-d", "-o", "999", "-m", "700", filepath.Join(n.Dir, "volumes/store/private"))
+	n.AwaitFinding("ACT +backup: .* lacks this host's volume of store .*permission denied")
+}
+
+// imageInData returns the source of an image that serves the page text from /data.
+func imageInData(t *testing.T, text string) string {
+	return harness.SourceDir(t, "Dockerfile", `FROM web
+WORKDIR /data
+RUN mkdir uploads && touch uploads/kept && echo `+text+` >index.html
+EXPOSE 8080
+ENTRYPOINT ["httpd", "-f", "-p", "8080"]`)
+}
+
+func checkHiddenFiles(t *testing.T, n *harness.Node) {
+	source := imageInData(t, "page")
+	n.MustOperate("run", source, "--name", "shop")
+	n.WantRefusal(`(?s)would hide files of the image: /data/index.html\n.*--yes`, "redeploy", "shop", "--mount", "uploads")
+	n.AwaitServed("shop/", "page")
+	n.MustOperate("redeploy", "shop", "--mount", "/data") // as advised
+	n.AwaitServed("shop/", "page")
+
+	n.MustOperate("run", source, "--name", "insisting")
+	const warning = "warning: the volume hides files of the image: /data/index.html;"
+	harness.WantText(t, n.MustOperate("redeploy", "insisting", "--mount", "uploads", "--yes"), warning)
+	harness.WantText(t, n.MustOperate("run", source, "--name", "first", "--mount", "uploads"), warning)
+	for _, service := range []string{"shop", "insisting", "first"} {
+		n.MustOperate("stop", service)
+	}
+}
+
+// checkImagesGoWithVersions leaves alone the build of another node.
+func checkImagesGoWithVersions(t *testing.T, e *engine, n *harness.Node) {
+	e.must("docker", "tag", "web", "erwik-build:foreign")
+	awaitBuilds := func(count int) {
+		t.Helper()
+		timing.Eventually(t, "the images are those of the versions", func() error {
+			tags := strings.Fields(e.must("docker", "image", "ls", "--format", "{{.Tag}}", "erwik-build"))
+			if len(tags) != count+1 || !slices.Contains(tags, "foreign") {
+				return fmt.Errorf("got %q, want foreign and %d more", tags, count)
+			}
+			return nil
+		})
+	}
+	for _, text := range []string{"one", "two", "three"} {
+		n.MustOperate("run", imageInData(t, text), "--name", "site")
+	}
+	awaitBuilds(2)
+	n.MustOperate("service", "rollback", "site")
+	n.AwaitServed("site/", "two")
+	n.MustOperate("stop", "site")
+	awaitBuilds(0)
 }

@@ -84,6 +84,28 @@ kept
 dpkg --purge erwik
 [ ! -e /usr/bin/erwik ]
 [ "$(service ActiveState)" = inactive ]
-dpkg --install erwik_*.deb
+dpkg --path-include '/usr/share/*' --install erwik_*.deb
 systemctl enable --now erwik
 kept
+
+# With the override of the manual, the node backs up a private folder of an image's user, and restores its owner.
+sed -n '/^\[Service\]$/,/^```$/p' /usr/share/doc/erwik/reference/platforms.md | sed '$d' >/run/systemd/system/erwik.service.d/root.conf
+echo 'runtime = ["process"]' >>$config
+systemctl daemon-reload
+systemctl restart erwik
+[ "$(service User)" = root ]
+erwik run server --name store --driver process --volume "${data[@]}"
+private=/var/lib/erwik/volumes/store/private
+install -d -o 999 -g 999 -m 2700 $private
+install -o 999 -g 999 -m 600 /dev/null $private/rows
+systemctl stop erwik
+rm /var/backups/erwik/*.backup
+systemctl start erwik
+await 'ls /var/backups/erwik/*Z.backup'
+erwik doctor "${data[@]}"
+systemctl stop erwik
+mv /var/lib/erwik /var/lib/erwik.root
+erwik restore /var/backups/erwik/*Z.backup "${data[@]}"
+systemctl start erwik
+kept
+[ "$(stat -c '%u %a' $private/rows)" = '999 600' ]

@@ -39,6 +39,18 @@ func adviseOnData(old deployment, v *version, report progress) {
 	if old.Current != nil {
 		warnOfDroppedMounts(old.Current, v, report)
 	}
+	warnOfFileMounts(old, v, report)
+}
+
+// warnOfFileMounts names the new mounts of a container that may be meant as files.
+func warnOfFileMounts(old deployment, v *version, report progress) {
+	for _, mount := range v.Spec.Mounts {
+		isNew := old.Current == nil || !stray.Covered(old.Current.Spec.Mounts, mount)
+		if isNew && v.Plan.Driver == driver.Container && stray.NamesFile(mount) {
+			report.printf("warning: a container's new mount is a folder, unless an instance has written that file; "+
+				"if %s is a file, mount the folder that holds it", mount)
+		}
+	}
 }
 
 func warnOfDroppedMounts(from, to *version, report progress) {

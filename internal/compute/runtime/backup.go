@@ -177,6 +177,25 @@ func (c *VolumeCopies) freeAtStoppedNode(ctx context.Context, service string) er
 	return containers.FreeVolume(ctx, service)
 }
 
+// LackingVolumes returns the volumes that the backup in r should have, and that are bound to the node with store.
+func LackingVolumes(store *storage.Store, r io.Reader) (own []storage.BackupItem, err error) {
+	inventory, err := storage.ReadInventory(r)
+	if err != nil {
+		return nil, err
+	}
+	table := openDeployments(store)
+	defer table.Close()
+	records, err := table.All()
+	for _, r := range records {
+		for _, item := range inventory.Lacks {
+			if item.Kind == BackupKind && !item.Expected && slices.Contains(item.Names, r.Key) && r.Value.isBoundTo(store.Node()) {
+				own = append(own, item)
+			}
+		}
+	}
+	return own, err
+}
+
 // fetchState names the stored time of the last backup that has fetched a volume. No such name begins another.
 func fetchState(service string) string { return "runtime/fetched/" + service + "/" }
 

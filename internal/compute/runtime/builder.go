@@ -93,7 +93,7 @@ func (r *Runtime) buildAndTry(ctx context.Context, q request, report progress) (
 		a.Occupied = true
 	default:
 		i := newInstance(r, &v, new(counters))
-		i.log = log
+		i.log, i.sparesImage = log, q.SparesImage
 		a, err = i.try(ctx, q.Lenient)
 	}
 	if a.Product = v.product; err != nil {
@@ -130,6 +130,9 @@ func (i *instance) try(ctx context.Context, lenient bool) (a reply, err error) {
 	a.Untried = err != nil && i.v.ReleaseID != ""
 	switch refused := clip(i.guard.FirstRefusal(), maxReason); {
 	case err == nil:
+	case errors.Is(err, driver.ErrHidesImage):
+		a.Faulty = true
+		return a, err
 	case refused != "" && ctx.Err() == nil:
 		i.log.note("warning: it goes on, because a trial gets no %s, which it may need to start; the trial has failed: %v", refused, err)
 	case a.Untried && lenient && ctx.Err() == nil:

@@ -86,6 +86,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	}
 	build := planTrial(ctx, r, old, v)
 	build.Lenient = mayFailTrial(old, o)
+	build.SparesImage = old.Current != nil && !old.usesVolume() && !o.confirmed
 	if build.NoTrial {
 		report(untriedNote)
 	}

@@ -38,9 +38,10 @@ type instance struct {
 	client  upstream.Pool
 	checkAs checkName
 
-	onTrial bool
-	after   []*instance // they must be gone before it gets the volume
-	pauses  pauses
+	onTrial     bool
+	sparesImage bool        // see [driver.Program.SparesImage]
+	after       []*instance // they must be gone before it gets the volume
+	pauses      pauses
 
 	guard     *trial.Guard // of a trial
 	departure *departure   // of its volume, which it waits for; may be nil
@@ -155,7 +156,7 @@ func (i *instance) run(use func() error) (err error) {
 	}
 	return i.r.withProgram(i.ctx, i.v, func(p *driver.Program) (err error) {
 		p.Log, p.Calls = i.log, i.hostCalls()
-		p.Trial = i.onTrial
+		p.Trial, p.SparesImage = i.onTrial, i.sparesImage
 		if err := i.mountVolume(p); err != nil {
 			return err
 		}

@@ -47,7 +47,7 @@ func (h *host) sweepOnce(ctx context.Context) error {
 	for _, service := range h.r.containers.Marked() {
 		err = errors.Join(err, h.freeIfUnused(ctx, service))
 	}
-	return err
+	return errors.Join(err, h.r.dropImages(ctx)) // their last container may have ended just now
 }
 
 // newContainerOwner returns that of the node with store and dataDir. It makes leftovers of the files of orphans, as the

@@ -62,6 +62,8 @@ type request struct {
 	Lenient bool     `json:"lenient,omitempty"` // a failed trial is only a warning
 	NoTrial bool     `json:"no_trial,omitempty"`
 	Ports   []int    `json:"ports,omitempty"` // a trial needs them to be free
+	// SparesImage refuses a version whose volume would hide files of its image.
+	SparesImage bool `json:"spares_image,omitempty"`
 
 	// These belong to a move.
 	Binding   int    `json:"binding,omitempty"` // that the request presumes

@@ -1,7 +1,9 @@
 package runtime
 
 import (
+	"context"
 	"errors"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/compute/runtime/volume"
@@ -10,6 +12,9 @@ import (
 )
 
 const recordType = "deployment"
+
+// undeployedImageTime is how long the image of a version that was never deployed stays. The next build uses its layers.
+const undeployedImageTime = time.Hour
 
 // RecordPrefix begins the paths of the commits after which Pins may have another result.
 const RecordPrefix = ".erwik/records/" + recordType + "/"
@@ -43,7 +48,7 @@ func pinsOf(table deploymentTable) (pins []blob.Pin, err error) {
 	return pins, err
 }
 
-// tidy removes old leftovers, and machine code that no version needs.
+// tidy removes old leftovers, and the machine code and images that no version needs.
 func (r *Runtime) tidy() error {
 	expiry := volume.ExpireLeftovers(r.cfg.DataDir, r.cfg.Store.DiskFull())
 	pins, err := r.Pins()
@@ -51,5 +56,25 @@ func (r *Runtime) tidy() error {
 		return err
 	}
 	pinned := api.Map(pins, func(pin blob.Pin) blob.ID { return pin.ID })
-	return errors.Join(expiry, r.scratch.EvictCode(pinned, slowStartTime)) // a younger module may be on trial
+	return errors.Join(expiry, r.dropImages(r.ctx), r.scratch.EvictCode(pinned, slowStartTime)) // a younger module may be on trial
+}
+
+// dropImages removes the images of builds that no current or previous version has. A start would load them again.
+func (r *Runtime) dropImages(ctx context.Context) error {
+	r.dropping.Lock() // with older records than another call, this one would remove a new version's image
+	defer r.dropping.Unlock()
+	records, err := r.table.All()
+	if err != nil {
+		return err
+	}
+	var needed []string
+	for _, record := range records {
+		for _, v := range record.Value.versions() {
+			needed = append(needed, v.Image)
+			for _, sidecar := range v.Spec.Sidecars {
+				needed = append(needed, sidecar.Image)
+			}
+		}
+	}
+	return r.containers.DropBuilt(ctx, needed, undeployedImageTime)
 }

@@ -105,6 +105,7 @@ type Runtime struct {
 
 	recording sync.Mutex // held from reading a deployment to writing it
 	reserving sync.Mutex
+	dropping  sync.Mutex // see dropImages
 	offering  sync.Mutex
 	waking    singleflight.Group
 

@@ -61,6 +61,8 @@ type Config struct {
 	// Write writes a backup, and Verify reads one. It counts what the backup lacks.
 	Write  func(context.Context, io.Writer) error
 	Verify func(io.Reader) (lacking int, err error)
+	// LackingVolumes returns those of this host that a backup lacks. It may be nil.
+	LackingVolumes func(io.Reader) ([]storage.BackupItem, error)
 	// Outdated reports whether a backup may have content that the node has destroyed since. It may be nil.
 	Outdated func(began time.Time) bool
 	// ErasedAt returns when such a backup became outdated. It may be nil.
@@ -79,9 +81,10 @@ type Status struct {
 	Off        bool      // no backups are written or removed
 	SharesDisk bool      // the directory is known to be on the file system of the data
 
-	remade       bool      // the directory had vanished; see vanished.go
-	emptied      time.Time // when its backups were found missing, or zero
-	removedEarly time.Time // when a backup last gave its room to the next or to files, or zero
+	lackingVolumes []storage.BackupItem // of this host, in Last
+	remade         bool                 // the directory had vanished; see vanished.go
+	emptied        time.Time            // when its backups were found missing, or zero
+	removedEarly   time.Time            // when a backup last gave its room to the next or to files, or zero
 }
 
 // Schedule makes backups until it is closed.
@@ -95,6 +98,7 @@ type Schedule struct {
 	warned        bool        // of the backups of unknown nodes
 	needed        measurement // by the backup that is due
 	removedInVain bool        // see removeEarly
+	examined      examination // see lackingVolumes
 	claimAgain    time.Time   // see yieldToFiles
 
 	shrunk    atomic.Bool // an erasure has followed that measurement
@@ -209,7 +213,7 @@ func (s *Schedule) sharesDisk() bool {
 func (s *Schedule) copying() bool { return s.cfg.Copying != nil && s.cfg.Copying() }
 
 func (s *Schedule) report(status Status) {
-	status.Bytes = s.sizeOf(status.All...)
+	status.Bytes, status.lackingVolumes = s.sizeOf(status.All...), s.lackingVolumes(status.Last)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.status = status
@@ -261,6 +265,10 @@ func (s *Schedule) finding() api.Finding {
 		f.Do = "make that directory exist, with free space and writable for this node; it retries within five minutes"
 	case time.Now().After(status.Overdue):
 		f.Level, f.Text, f.Do = api.LevelAct, "overdue: "+f.Text, "check that its disk responds, or raise --backup-every"
+	case len(status.lackingVolumes) > 0:
+		f.Level, f.Text = api.LevelAct, f.Text+", and lacks this host's volume of "+describeVolumes(status.lackingVolumes)
+		f.Do = "remove that cause; for a denied permission, see: erwik help platforms.md. " +
+			"Then run  erwik backup FILE --strict,  since this lasts until the next scheduled backup"
 	case status.Last.Incomplete && s.cfg.BoundsFiles:
 		f.Level, f.Do = api.LevelNote, "also back up a node that has all files"
 		f.Text += ", and is incomplete; this node fetches only the files that --file-space allows"

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 )
 
 func hourly(t *testing.T) Config {
@@ -99,6 +100,23 @@ func TestFailuresKeepOldBackups(t *testing.T) {
 		run(t, incomplete, 150*time.Minute, api.LevelNote, "lacks the content")
 		wantFiles(t, good.Dir, "erwik-a-20000101T000000Z.backup",
 			"erwik-a-20000101T040300Z.incomplete.backup", "erwik-a-20000101T050300Z.incomplete.backup")
+	})
+}
+
+func TestLackOfOwnVolumeFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		good := hourly(t)
+		lacking := good
+		lacking.BoundsFiles = true
+		lacking.Verify = func(io.Reader) (int, error) { return 1, nil }
+		lacking.LackingVolumes = func(io.Reader) ([]storage.BackupItem, error) {
+			return []storage.BackupItem{{Names: []string{"shop"}, Why: "permission denied"}}, nil
+		}
+		for range 2 { // the second start writes no backup
+			run(t, lacking, time.Minute, api.LevelAct, "volume of shop (permission denied)")
+		}
+		lacking.Verify = good.Verify
+		run(t, lacking, time.Hour, api.LevelOK, " old")
 	})
 }
 

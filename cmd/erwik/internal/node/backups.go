@@ -13,6 +13,7 @@ import (
 
 	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/compute/runtime"
 	"github.com/erwik/erwik/internal/operate/backup"
 	"github.com/erwik/erwik/internal/team/access/directory"
 	"github.com/erwik/erwik/storage"
@@ -122,8 +123,9 @@ func (n *Node) startBackups() error {
 		Lost:    func() bool { return n.store.Stats().Regressed }, Memory: backupMemory{n.store},
 		Empty:       func() bool { return n.store.Stats().Commits == 0 },
 		SetupMemory: backupMemory{n.store}, BoundsFiles: n.cfg.boundsFiles(), ErasedAt: n.erasures.ledger.OutdatedSince,
-		Write:   func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, options) },
-		Measure: func(ctx context.Context) (int64, error) { return n.measureBackup(ctx, options) },
+		Write:          func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, options) },
+		Measure:        func(ctx context.Context) (int64, error) { return n.measureBackup(ctx, options) },
+		LackingVolumes: func(r io.Reader) ([]storage.BackupItem, error) { return runtime.LackingVolumes(n.store, r) },
 		Verify: func(r io.Reader) (int, error) {
 			about, err := storage.CheckBackup(r)
 			return about.Incomplete, err

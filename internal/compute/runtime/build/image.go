@@ -34,7 +34,7 @@ func (b *Build) image(ctx context.Context) (name string, err error) {
 	if _, err := b.root.Stat(path.Join(b.Dir, file)); err != nil { // the client would follow a link to anywhere
 		return "", err
 	}
-	name = "erwik-build:" + strings.ToLower(rand.Text())
+	name = engine.BuiltPrefix + strings.ToLower(rand.Text())
 	err = child.Run(ctx, child.Job{Commands: &child.Commands{
 		Dir: b.path(b.Dir), Env: child.DockerEnv(), FileSize: maxFile,
 		Steps: [][]string{{"docker", "build", "--force-rm", "--label=" + engine.Label, "--file=./" + file, "--tag", name, "."}},
@@ -42,12 +42,20 @@ func (b *Build) image(ctx context.Context) (name string, err error) {
 	if err != nil {
 		return "", err
 	}
-	saved, err := os.Create(b.imagePath())
-	if err != nil {
+	if err := b.saveImage(ctx, name); err != nil {
+		engine.RemoveImage(context.WithoutCancel(ctx), name) // no version will have it
 		return "", err
 	}
+	return name, nil
+}
+
+func (b *Build) saveImage(ctx context.Context, name string) error {
+	saved, err := os.Create(b.imagePath())
+	if err != nil {
+		return err
+	}
 	err = engine.Read(ctx, []string{"save", name}, func(archive io.Reader) error { return compressImage(saved, archive, maxFile) })
-	return name, cmp.Or(err, saved.Close())
+	return cmp.Or(err, saved.Close())
 }
 
 func (b *Build) imagePath() string { return filepath.Join(b.Work, "image") }

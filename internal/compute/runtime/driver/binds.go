@@ -28,6 +28,14 @@ func (l layer) volumeFlags(ctx context.Context, p *Program) (flags []string, err
 	if err := shareVolume(p.Volume); err != nil {
 		return nil, err
 	}
+	if lack := lackOfRights(); lack != "" {
+		fmt.Fprintln(p.Log, "erwik: warning:", lack)
+	}
+	if p.Trial {
+		if err := l.checkHidden(ctx, p); err != nil {
+			return nil, err
+		}
+	}
 	binds, err := l.binds(ctx, p)
 	if err != nil {
 		return nil, err
@@ -43,6 +51,18 @@ func (l layer) volumeFlags(ctx context.Context, p *Program) (flags []string, err
 
 // replacesUser reports whether containers run as the node's user, who must be able to back up and delete their files.
 func (p *Program) replacesUser() bool { return p.Volume != "" && os.Geteuid() != 0 }
+
+// lackOfRights says why a node that runs as root cannot keep the files of an image's users, or is empty. Such a node
+// still keeps the image's user, since a service that runs today would not start as another.
+func lackOfRights() string {
+	lacked := volume.LackedByRoot()
+	if len(lacked) == 0 {
+		return ""
+	}
+	return "the node runs as root, but lacks the capabilities " + strings.Join(lacked, ", ") +
+		", so backups and moves fail on the private files of the image's users, and new mounts lose their owners; " +
+		"to grant them, see: erwik help platforms.md"
+}
 
 func csvField(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
 
@@ -179,13 +199,21 @@ func (l layer) imagesFor(target string) []engine.Image {
 	return append(declaring, others...)
 }
 
-// copyFromImage copies from a container that never starts. Its anonymous volume makes the folder exist.
 func (l layer) copyFromImage(ctx context.Context, image engine.Image, target string) (copied string, err error) {
+	err = l.inUnstarted(ctx, image, target, func(container string) (err error) {
+		copied, err = l.copyOut(ctx, container, target)
+		return err
+	})
+	return copied, err
+}
+
+// inUnstarted lends use a container of image that never starts. Its anonymous volume makes the folder target exist.
+func (l layer) inUnstarted(ctx context.Context, image engine.Image, target string, use func(container string) error) error {
 	name := l.claim.Name + "-seed"
 	defer engine.Remove(context.WithoutCancel(ctx), name)
 	create := []string{"create", "--name", name, "--mount=type=volume," + csvField("target="+target)}
 	if _, err := engine.Do(ctx, slices.Concat(create, l.claim.Flags, []string{"--", image.Name, "unused"})...); err != nil {
-		return "", err
+		return err
 	}
-	return l.copyOut(ctx, name, target)
+	return use(name)
 }

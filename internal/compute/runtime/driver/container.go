@@ -38,6 +38,11 @@ func (container) plan(ctx context.Context, p *Program, g *Guest) (job child.Job,
 	if err := os.WriteFile(p.envFile(), []byte(env), 0o600); err != nil {
 		return job, err
 	}
+	if p.Artifact != nil {
+		if err := p.Containers.NoteBuilt(p.Image); err != nil {
+			return job, err
+		}
+	}
 	l := layer{scratch: p.Dir, found: new(lastLook)}
 	if l.images, err = provideImages(ctx, p); err != nil {
 		return job, err

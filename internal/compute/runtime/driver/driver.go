@@ -63,6 +63,8 @@ type Program struct {
 	Volume string   // the lasting directory; may be empty
 	Mounts []string // the paths that lie on it
 	Lock   string   // a file to keep locked while any process may use Volume; may be empty
+	// SparesImage makes a trial fail if Volume would hide files of an image.
+	SparesImage bool
 	// OnVolume puts the working directory of a process on its volume. The caller removes it in the end.
 	OnVolume bool
 	// LiveVolume is that of the service, for which Volume stands in during a trial. It need not exist.

@@ -82,7 +82,7 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Doc, "doc", "", "wiki page or URL that describes it")
 	f.StringVar(&o.Build, "build", "", "shell command that runs once in the source, and whose result is deployed (default: from the source)")
 	f.StringVar(&o.command, "command", "", "shell command that starts a process or container")
-	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out older releases, and a release step after a failed trial")
+	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out older releases, a release step after a failed trial, and a volume that hides an image's files")
 }
 
 // resolve returns the checked settings of the service that is deployed from source. Flags that were typed in f override
