@@ -102,7 +102,7 @@ systemctl stop erwik
 rm /var/backups/erwik/*.backup
 systemctl start erwik
 await 'ls /var/backups/erwik/*Z.backup'
-erwik doctor "${data[@]}"
+await "erwik doctor ${data[*]} | grep '^ok  *backup'"
 systemctl stop erwik
 mv /var/lib/erwik /var/lib/erwik.root
 erwik restore /var/backups/erwik/*Z.backup "${data[@]}"
