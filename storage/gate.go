@@ -63,5 +63,6 @@ func MarkChoices(s *Store) error { return s.dir.extendFormat(datadir.ChoicesText
 func MarkLargeFiles(s *Store) error { return s.dir.extendFormat(datadir.LargeFilesText) }
 
 // MarkBans raises the format of the data directory to 10, and that of its backups to 11, for ever. Releases that would
-// let a node back in whose ban is marked refuse both. The store does this itself before it writes such a ban.
+// let a node back in whose ban is marked, or take an external user for an ordinary one, refuse both. The store does
+// this itself before it writes such a ban.
 func MarkBans(s *Store) error { return s.dir.extendFormat(datadir.MarkedBansText) }

@@ -31,6 +31,8 @@ type User struct {
 
 	SecondFactor bool `json:"second_factor,omitempty"`
 	Suspended    bool `json:"suspended,omitempty"`
+	// IsExternal is set for a reader or editor who does not count among "users" in rules.
+	IsExternal bool `json:"is_external,omitempty"`
 
 	// Warning is only in the response to a request that has set an easy password.
 	Warning string `json:"warning,omitempty"`
@@ -48,6 +50,10 @@ type UserRequest struct {
 	// OIDCSubject or ProxyName binds the user to an identity of single sign-on.
 	OIDCSubject string `json:"oidc_subject,omitempty"`
 	ProxyName   string `json:"proxy_name,omitempty"`
+	// IsExternal sets or removes the mark of [User.IsExternal].
+	IsExternal *bool `json:"is_external,omitempty"`
+	// Confirm accepts that the first external user shuts out older releases. A new wiki does not need it.
+	Confirm bool `json:"confirm,omitempty"`
 }
 
 // InvitationRequest asks for a link with which a person chooses a password.
@@ -57,6 +63,9 @@ type InvitationRequest struct {
 	TTL  string `json:"ttl,omitempty"`  // such as "72h"
 	// DisplayName is for a new user, who can change it.
 	DisplayName string `json:"display_name,omitempty"`
+	// IsExternal and Confirm are for a new user too; see [UserRequest].
+	IsExternal bool `json:"is_external,omitempty"`
+	Confirm    bool `json:"confirm,omitempty"`
 }
 
 // Invitation is a link that works once, on any node.

@@ -30,6 +30,9 @@ type Principal struct {
 	HasKey bool
 	// Personal is whether the caller has a personal folder, or gets one at its first use.
 	Personal bool
+	// IsExternal is whether the caller is a user from outside, who must learn of no colleague beyond those of the pages
+	// that they can read.
+	IsExternal bool
 	// Refusal, if not nil, says why the caller lacks its usual rights, such as a revoked token. At most those
 	// of a visitor are left.
 	Refusal *Error

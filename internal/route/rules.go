@@ -59,8 +59,12 @@ type ReaderChange struct {
 	// From and To are the folders whose rules hold; "/" is the whole wiki.
 	From, To string
 	// Gain and Lose name users, and those who have no name: "visitors", "new users", "new members of @group".
+	// For an external caller, [OtherUsers] stands for all but visitors and the caller.
 	Gain, Lose []string
 }
+
+// OtherUsers stands in a list of people for those whom its reader may not know.
+const OtherUsers = "other users"
 
 // UnconfirmedNote warns that a right which was taken away may still work at some nodes.
 func UnconfirmedNote(nodes []string) i18n.Message {

@@ -18,6 +18,11 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	if raw == "" {
 		raw = string(starter.Home)
 	}
+	if p := &h.Principal; p.IsExternal && r.URL.Path == "/" && !p.CanRead(raw) {
+		w.Header().Set("Cache-Control", "no-store")
+		http.Redirect(w, r, h.startOfExternalUser(), http.StatusTemporaryRedirect)
+		return nil
+	}
 	if r.URL.RawQuery == "" && h.NodeInfo.Copying() == nil {
 		articles := h.articles()
 		if articles.ServeCached(w, r, page.Name(raw)) { // only valid names are cached
@@ -69,6 +74,22 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return h.reading().Macros(w, r, name)
 	}
 	return h.reading().Page(w, r, name, query.Get("rev"))
+}
+
+// startOfExternalUser returns the address of the page or folder that holds all that is shared with the reader.
+func (h *Handler) startOfExternalUser() string {
+	address, folder := "/-/pages", ""
+	for {
+		children, _ := h.Catalog.Children(folder, "", 2)
+		if len(children) != 1 {
+			return address
+		}
+		folder = children[0].Path
+		address = server.PageURL(page.Name(folder))
+		if children[0].Page {
+			return address
+		}
+	}
 }
 
 // redirectTo sends the reader to a page's one address.

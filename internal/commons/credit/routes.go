@@ -67,9 +67,9 @@ func (h Handler) row(method, path, summary string, p route.Permission, handler r
 	}
 }
 
-// seesBalances excludes the visitors of a public wiki, because accounts name users.
+// seesBalances excludes the visitors of a public wiki and external users, because accounts name users.
 func seesBalances(p route.Principal) bool {
-	return p.Can(route.Read) && (p.Can(route.Account) || p.Can(route.Monitor))
+	return p.Can(route.Read) && !p.IsExternal && (p.Can(route.Account) || p.Can(route.Monitor))
 }
 
 // subject returns the account that a request asks about. Unless others is set, it must be the caller's.

@@ -22,6 +22,8 @@ const (
 
 	LargeFiles = "large-files" // it reads files above 64 MiB, and leaves them out of git
 	Layouts    = "layouts"     // it obeys the stored layout of mounts, and a service's own DATA_DIR beside a volume
+
+	ExternalUsers = "external-users" // it does not count them among all users
 )
 
 // row says what the activation of a capability means.
@@ -54,6 +56,8 @@ func rowOf(capability string) row {
 		return row{"0.7.0", storage.MarkLargeFiles, lackedBy}
 	case banning.Capability:
 		return row{"0.8.0", storage.MarkBans, lackedBy}
+	case ExternalUsers:
+		return row{"0.8.0", storage.MarkBans, "these nodes have not announced that they confine external users: %s"}
 	default: // Sharing
 		return row{"0.3.0", nil, lackedBy}
 	}

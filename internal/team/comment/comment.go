@@ -276,9 +276,18 @@ func errLimit(next, format string, limit int) error {
 	return route.Refuse(http.StatusConflict, "limit", next, format, limit)
 }
 
+// roster is [mention.Load] for a caller.
+func (b *Board) roster(by route.Principal, text string, pageNames ...string) (*mention.Roster, error) {
+	all, err := mention.Load(b.people, text, pageNames...)
+	if err != nil {
+		return nil, err
+	}
+	return all.SeenBy(by.User)
+}
+
 // reach returns whom a text notifies. Its readers need the right to read each of some names of its page.
 func (b *Board) reach(by route.Principal, text string, others []string, pageNames ...string) (mention.Reach, error) {
-	roster, err := mention.Load(b.people, text, pageNames...)
+	roster, err := b.roster(by, text, pageNames...)
 	if err != nil {
 		return mention.Reach{}, err
 	}
@@ -300,7 +309,7 @@ func (b *Board) Suggest(by route.Principal, page, words string) ([]api.Mentionab
 	if !by.CanRead(page) {
 		return nil, route.ErrNoPage
 	}
-	roster, err := mention.Load(b.people, "@", page)
+	roster, err := b.roster(by, "@", page)
 	if err != nil {
 		return nil, err
 	}
@@ -312,7 +321,7 @@ func (b *Board) Mentioned(by route.Principal, page, text string) ([]api.Mentiona
 	if !by.CanRead(page) {
 		return nil, route.ErrNoPage
 	}
-	roster, err := mention.Load(b.people, text, page)
+	roster, err := b.roster(by, text, page)
 	if err != nil {
 		return nil, err
 	}

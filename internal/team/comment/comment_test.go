@@ -53,6 +53,8 @@ func (w *testWiki) ReadersComment() bool                        { return w.reade
 func (w *testWiki) ParseAuthor(name string) (string, error)     { return name, nil }
 func (w *testWiki) CarryRules(context.Context, ...string) error { return w.carryErr }
 
+func (w *testWiki) KnownOn(route.Principal, string) ([]string, error) { return w.authors, nil }
+
 type board struct {
 	*Board
 	t     *testing.T

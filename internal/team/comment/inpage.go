@@ -196,7 +196,17 @@ func (m *PageMentions) note(ctx context.Context, writer route.Principal, c *stor
 	if writer.User == "" {
 		return api.Notified{Nobody: names[:min(len(names), maxMentions)], NeedsLogin: true}, nil
 	}
-	reach := roster.Resolve(writer, names[:min(len(names), maxMentions)], nil)
+	resolve := func(by route.Principal) (mention.Reach, error) {
+		seen, err := roster.SeenBy(by.User)
+		if err != nil {
+			return mention.Reach{}, err
+		}
+		return seen.Resolve(by, names[:min(len(names), maxMentions)], nil), nil
+	}
+	reach, err := resolve(writer)
+	if err != nil {
+		return api.Notified{}, err
+	}
 	isWriter := func(name string) bool { return mention.Fold(name) == mention.Fold(writer.Name) }
 	reach.Report.Nobody = slices.DeleteFunc(reach.Report.Nobody, isWriter) // that is how people give themselves a task
 	reach.Report.Omitted += max(0, len(names)-maxMentions)
@@ -204,10 +214,14 @@ func (m *PageMentions) note(ctx context.Context, writer route.Principal, c *stor
 	author, user := c.Author.Name, writer.User
 	for _, w := range coAuthorsOf(c) {
 		author, user = author+", "+w.Name, ""
-		if w.User != "" {
-			coAuthor := route.Principal{Identity: route.Identity{User: w.User}}
-			reach.Users = append(reach.Users, roster.Resolve(coAuthor, names[:min(len(names), maxMentions)], nil).Users...)
+		if w.User == "" {
+			continue
 		}
+		theirs, err := resolve(route.Principal{Identity: route.Identity{User: w.User}})
+		if err != nil {
+			return api.Notified{}, err
+		}
+		reach.Users = append(reach.Users, theirs.Users...)
 	}
 	m.noting.Lock()
 	defer m.noting.Unlock()

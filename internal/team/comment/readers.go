@@ -38,3 +38,15 @@ func (b *Board) noteEdit(c *comment, at pageref.Ref) error {
 	c.addNames(append(names, at.Page)...)
 	return nil
 }
+
+// Commenters returns the IDs of the users whose comments on a page a principal can read, perhaps with repeats.
+func (b *Board) Commenters(by route.Principal, page string) (users []string, err error) {
+	err = b.read(func(x index) {
+		for _, thread := range x.page(page).threads {
+			for _, c := range readable(by, thread) {
+				users = append(users, c.User)
+			}
+		}
+	})
+	return users, err
+}

@@ -47,6 +47,8 @@ type Config struct {
 	Distant func() bool // a node lies behind a slow link
 	// DisplayName returns that of a user, by ID, or "". It may be nil.
 	DisplayName func(user string) string
+	// KnownOn returns the IDs of the users whom an external reader of a page may learn of there.
+	KnownOn func(reader route.Principal, page string) ([]string, error)
 	// Announce tells open browsers the pages whose editors have changed.
 	Announce func(pages []string)
 	Logger   *slog.Logger
@@ -204,7 +206,23 @@ func (t *Tracker) list(c route.Call) (api.List[api.Editor], error) {
 			found = append(found, e.Editor)
 		}
 	}
+	if by.IsExternal && len(found) > 0 {
+		known, err := t.cfg.KnownOn(by, asked[0])
+		if err != nil {
+			return api.List[api.Editor]{}, err
+		}
+		hideStrangers(found, known, c.Language().T("Somebody"))
+	}
 	return api.ListOf(found, ""), nil
+}
+
+// hideStrangers gives a neutral name to the users who are not known, since an open editor is not yet an edit.
+func hideStrangers(editors []api.Editor, known []string, name string) {
+	for i, e := range editors {
+		if e.User != "" && !slices.Contains(known, e.User) {
+			editors[i] = api.Editor{Tab: e.Tab, Name: name}
+		}
+	}
 }
 
 // opened returns the editor that a tab has opened at this node. The caller holds mu.

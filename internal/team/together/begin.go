@@ -44,6 +44,10 @@ func (s *Service) listOffers(c route.Call, q asking) (offers, error) {
 	all := offers{Active: s.isOn(), MayActivate: by.Can(route.Admin), HasAccounts: by.Accounts}
 	all.Session, _ = s.sessionOf(q.Page)
 	all.Invitations = s.invitationsTo(q.Page)
+	strangers := s.strangersTo(c)
+	for i, offer := range all.Invitations {
+		all.Invitations[i].Name = strangers.nameFor(by, q.Page, offer.user, offer.Name)
+	}
 	return all, nil
 }
 

@@ -51,6 +51,8 @@ type shownWriter struct {
 	Own    bool   `json:"own,omitempty"`
 	Anchor int    `json:"anchor"`
 	Head   int    `json:"head"`
+
+	user string // the ID, if logged in
 }
 
 type listening struct {
@@ -86,6 +88,7 @@ func (s *Service) streamEvents(c route.Call) error {
 	c.W.Header().Set("Content-Type", "text/event-stream; charset=utf-8")
 	c.W.Header().Set("X-Accel-Buffering", "no")
 	c.NoStore()
+	strangers := s.strangersTo(c)
 	for c.Context().Err() == nil && !s.isEnding() {
 		changed, rights := r.changed.Changed(), s.cfg.People.RightsChanged()
 		e, host, goesOn := r.nextEvent(&t, present)
@@ -96,8 +99,12 @@ func (s *Service) streamEvents(c route.Call) error {
 			e.Host = s.cfg.Mesh.NameOf(host)
 		}
 		// This follows the reading of the entries, so that none from after a change of rights gets out.
-		if by := c.Host.Principal(c.R); by.User != t.By.User || checkPage(by, t.Page) != nil {
+		by := c.Host.Principal(c.R)
+		if by.User != t.By.User || checkPage(by, t.Page) != nil {
 			e = event{End: endForbidden}
+		}
+		for i, w := range e.Writers {
+			e.Writers[i].Name = strangers.nameFor(by, t.Page, w.user, w.Name)
 		}
 		if writeEvents(c.W, wikiEvents(), e) != nil || e.End != "" {
 			return nil
@@ -189,7 +196,7 @@ func (r *room) addEntries(e *event, t *ticket) error {
 	}
 	e.Page, e.Unsaved = t.Page, len(t.Unsaved) > 0
 	for _, w := range r.writers {
-		e.Writers = append(e.Writers, shownWriter{Tab: w.Tab, Name: r.shownName(w.By), Own: w.Tab == t.Tab, Anchor: w.Anchor, Head: w.Head})
+		e.Writers = append(e.Writers, shownWriter{Tab: w.Tab, Name: r.shownName(w.By), Own: w.Tab == t.Tab, Anchor: w.Anchor, Head: w.Head, user: w.By.User})
 	}
 	slices.SortFunc(e.Writers, func(a, b shownWriter) int { return cmp.Compare(a.Tab, b.Tab) })
 	return nil

@@ -13,13 +13,15 @@ type invitation struct {
 	ID      string `json:"id"`
 	Name    string `json:"name"`
 	Refused bool   `json:"refused"`
+
+	user string // the ID of who invites, if logged in
 }
 
 func (s *Service) invitationsTo(page string) (all []invitation) {
 	refusals := s.board.about(page, refusalKey)
 	for _, f := range s.board.about(page, invitationKey) {
 		isRefused := slices.ContainsFunc(refusals, func(r fact.Fact[notice]) bool { return r.Key == f.Key })
-		all = append(all, invitation{ID: f.Key, Name: s.shownName(f.Value.By), Refused: isRefused})
+		all = append(all, invitation{ID: f.Key, Name: s.shownName(f.Value.By), Refused: isRefused, user: f.Value.By.User})
 	}
 	return all
 }

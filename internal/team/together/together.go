@@ -63,6 +63,8 @@ type People interface {
 	RightsChanged() <-chan struct{}
 	// DisplayName returns that of a user, by ID, or "".
 	DisplayName(user string) string
+	// KnownOn returns the IDs of the users whom an external reader of a page may learn of there.
+	KnownOn(reader route.Principal, page string) ([]string, error)
 	// ParseAuthor checks the name that somebody without a login claims.
 	ParseAuthor(name string) (string, error)
 }

@@ -133,7 +133,7 @@ func (e *ChangeError) KeptIn(lang i18n.Language) string {
 
 // people is list for the parties of rules, of which some are words.
 func people(lang i18n.Language, names []string) string {
-	words := []string{i18n.Mark("everyone"), i18n.Mark("all users"), i18n.Mark("admins"), i18n.Mark("visitors")}
+	words := []string{i18n.Mark("everyone"), i18n.Mark("all users"), i18n.Mark("admins"), i18n.Mark("visitors"), i18n.Mark("other users")}
 	return list(lang, api.Map(names, func(name string) string {
 		if slices.Contains(words, name) {
 			return lang.T(name)

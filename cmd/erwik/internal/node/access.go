@@ -171,12 +171,10 @@ func parseFolder(folder string) (string, error) {
 // people gives other features the accounts together with their rights.
 type people struct {
 	*accounts.Service
-	access *access.Control
+	*teamWiki
 }
 
-func peopleOf(c *access.Control) people { return people{c.Accounts, c} }
-
-func (p people) PrincipalOf(user string) route.Principal { return p.access.PrincipalOf(user) }
+func peopleOf(n *Node) people { return people{n.access.Accounts, &teamWiki{n}} }
 
 // greeter holds joins back until the accounts are open, because the mesh opens first.
 type greeter struct{ *Node }

@@ -25,6 +25,7 @@ func supported() []string {
 		capability.Layouts,
 		leave.Capability,
 		banning.Capability,
+		capability.ExternalUsers,
 	}
 }
 

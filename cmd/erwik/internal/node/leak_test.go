@@ -37,6 +37,7 @@ import (
 //   - A page leads on only to what its reader can open, and a printed section has no other words.
 //   - A table of pages lists and counts exactly the pages that its reader can open, and so do suggestions.
 //   - An import puts the files of a page under its rule, or names them.
+//   - An external user learns of no colleague who has nothing to do with their pages.
 //
 // More seeds: go test ./cmd/erwik/internal/node -run TestNoWordLeaks -model.seeds 100
 //
@@ -45,6 +46,8 @@ func TestNoWordLeaks(t *testing.T) {
 	t.Parallel()
 	t.Run("guesses", checkGuessesLeakNoWord)
 	t.Run("imports", checkImportsLeakNoWord)
+	t.Run("external user in every route", checkRoutesLeakNothingOutside)
+	t.Run("external user and colleagues", checkColleaguesStayUnknown)
 	seeds := cmp.Or(*modelSeeds, testsize.Pick[uint64](t, 1, 11))
 	first := testsize.FirstSeed(t, *modelFirst)
 	for seed := first; seed < first+seeds; seed++ {
@@ -63,8 +66,9 @@ func TestNoWordLeaks(t *testing.T) {
 // leakSteps is small, because each step reads all revisions so far.
 const leakSteps = 60
 
-// Only the top of the wiki is for dan, so a page is closed if he cannot read it.
-var leakPeople = []string{"ann", "bob", "cat", "dan", "visitors"}
+// Only the top of the wiki is for dan, so a page is closed if he cannot read it. No rule names him, and he writes
+// nothing, so the external user eve must never learn of him.
+var leakPeople = []string{"ann", "bob", "cat", "dan", "eve", "visitors"}
 
 // leakRegister is a page with a table of all others.
 const leakRegister = "Register"
@@ -125,6 +129,7 @@ func newLeakModel(t *testing.T, seed uint64) *leakModel {
 	for _, name := range leakPeople[:4] {
 		callers[name] = first.addUser(name, api.RoleEditor)
 	}
+	callers["eve"] = first.addExternal("eve", api.RoleEditor)
 	for i, n := range []*Node{first.node, second.node} {
 		m.sites[i] = &site{Node: n, as: map[string]caller{}}
 		for name, c := range callers {
@@ -259,6 +264,9 @@ func (s *leakStep) checkExposures(at *site) {
 					s.fail("%s gets %s at %s", who, word, address)
 				}
 			}
+		}
+		if who == "eve" {
+			s.checkStranger(at)
 		}
 		for _, p := range s.pages {
 			if slices.Contains(p.readers, who) && !got[p.word] {

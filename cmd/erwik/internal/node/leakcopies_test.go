@@ -63,7 +63,7 @@ func (s *leakStep) browserOf(who string) coedittest.Browser {
 func (s *leakStep) renameInSession() {
 	ctx, cancel := context.WithTimeout(s.t.Context(), timing.Patience)
 	defer cancel()
-	p, to, who := pick(s.model, s.pages), s.freeName(), pick(s.model, leakPeople[:4])
+	p, to, who := pick(s.model, s.pages), s.freeName(), pick(s.model, leakPeople[:5])
 	from := p.name
 	host := s.root.writer(s.browserOf("root").Begin(ctx, from, s.root.head(from)))
 	defer host.Close()

@@ -19,7 +19,7 @@ import (
 var (
 	leakFolders = []string{"Da", "Db", "Dc", "Dd"}
 	leakNames   = []string{"Pa", "Pb", "Pc", "Da/Pa", "Da/Pb", "Db/Pa", "Db/Pb", "Dc/Pa", "Dc/Pb", "Dd/Pa", "Dd/Pb"}
-	leakRules   = []string{"users", "everyone", "@crew", "@crew", "ann", "bob", "ann,bob", "@crew,cat", "admins"}
+	leakRules   = []string{"users", "everyone", "@crew", "@crew", "ann", "bob", "ann,bob", "@crew,cat", "admins", "users,eve", "ann,eve"}
 )
 
 // leakStep is one thing that an admin does at one node.
@@ -272,7 +272,7 @@ func (s *leakStep) setRule() {
 	}
 	s.changesAccess = true
 	s.granted = slices.DeleteFunc(slices.Clone(leakPeople), func(name string) bool {
-		admits := map[string]bool{name: true, "everyone": true, "users": name != "visitors", "@crew": s.crew[name]}
+		admits := map[string]bool{name: true, "everyone": true, "users": name != "visitors" && name != "eve", "@crew": s.crew[name]}
 		return !slices.ContainsFunc(who, func(entry string) bool { return admits[entry] })
 	})
 	if s.sometimes() {
@@ -300,7 +300,7 @@ func (s *leakStep) removeRule() {
 }
 
 func (s *leakStep) changeGroup() {
-	who := pick(s.model, leakPeople[:3])
+	who := pick(s.model, []string{"ann", "bob", "cat", "eve"})
 	s.crew[who] = !s.crew[who]
 	s.changesAccess, s.choseThePlace = true, true
 	if s.crew[who] {

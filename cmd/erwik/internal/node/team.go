@@ -32,13 +32,13 @@ type team struct {
 
 func (n *Node) openTeam() (err error) {
 	pages, t := &teamWiki{Node: n}, &n.team
-	t.comments, t.watches = comment.Open(n.store, pages, peopleOf(n.access)), watch.Open(n.store, pages)
-	t.mentions = comment.OpenPageMentions(n.store, pages, peopleOf(n.access))
+	t.comments, t.watches = comment.Open(n.store, pages, peopleOf(n)), watch.Open(n.store, pages)
+	t.mentions = comment.OpenPageMentions(n.store, pages, peopleOf(n))
 	t.settings = setting.Open(n.store)
 	t.editors = presence.New(presence.Config{
 		Self: n.store.Node(), Wiki: pages, Facts: n.facts(replicated.KindEditors), Distant: n.member.Distant, Logger: n.log,
-		DisplayName: pages.Byline,
-		Announce:    func(pages []string) { n.wiki.Announce("editors", pages) },
+		DisplayName: pages.Byline, KnownOn: pages.KnownOn,
+		Announce: func(pages []string) { n.wiki.Announce("editors", pages) },
 	})
 	n.onClose(func() error {
 		return errors.Join(t.comments.Close(), t.mentions.Close(), t.watches.Close(), t.settings.Close())

@@ -151,3 +151,16 @@ func (w *teamWiki) EmailOf(id string) string {
 	user, _ := w.access.Accounts.UserByID(id) // zero for a removed user
 	return user.Email
 }
+
+// KnownOn returns the IDs of the users whom an external reader of a page may learn of there: its last writers, those
+// who have commented, those whom its rule names by login, and the reader.
+func (w *teamWiki) KnownOn(reader route.Principal, name string) ([]string, error) {
+	if !reader.CanRead(name) {
+		return []string{reader.User}, nil
+	}
+	writers, writersErr := w.AuthorsOf(name)
+	commenters, commentersErr := w.team.comments.Commenters(reader, name)
+	named, namedErr := w.access.Rules.NamedBy(name)
+	known := slices.Concat(writers, commenters, named, []string{reader.User})
+	return known, cmp.Or(writersErr, commentersErr, namedErr)
+}

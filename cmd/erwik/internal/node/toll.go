@@ -15,7 +15,7 @@ func (n *Node) openToll() (err error) {
 	n.toll, err = toll.Open(toll.Config{
 		Store: n.store, Mesh: tollMesh{n.member}, Registry: tollRegistry{n.services}, Logger: n.log,
 		Charges: n.facts(replicated.KindCharges), Opinions: n.facts(replicated.KindOpinions),
-		Capabilities: n.capabilities, Users: peopleOf(n.access), CarryRules: n.access.Directory.CarryRules,
+		Capabilities: n.capabilities, Users: peopleOf(n), CarryRules: n.access.Directory.CarryRules,
 		Evaluate: n.cfg.evaluator(), Script: n.wiki.Script,
 	})
 	if err == nil {

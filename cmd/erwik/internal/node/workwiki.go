@@ -38,7 +38,7 @@ func (w workWiki) AwaitIndex(ctx context.Context) bool {
 func (w workWiki) Tasks(by route.Principal, q work.Query) (_ iter.Seq[work.Task], err error) {
 	whom := mention.OfName(q.For)
 	if q.For == "" && by.User != "" {
-		if whom, err = mention.OfUser(peopleOf(w.access), by.User); err != nil {
+		if whom, err = mention.OfUser(peopleOf(w.Node), by.User); err != nil {
 			return nil, err
 		}
 	}
@@ -69,7 +69,7 @@ func (w workWiki) Reviews(by route.Principal, owners []string, until calendar.Da
 	}
 	owner := mention.OwnerNamed(owners...)
 	if len(owners) == 0 {
-		if owner, err = mention.OwnerOf(peopleOf(w.access), by.User); err != nil {
+		if owner, err = mention.OwnerOf(peopleOf(w.Node), by.User); err != nil {
 			return nil, err
 		}
 	}

@@ -16,6 +16,11 @@ func (r *Replica) Add(name string, role api.Role) {
 	Got(r.Accounts.AddUser(r.T.Context(), ByOperator, api.UserRequest{Name: name, Role: role}))
 }
 
+// AddExternal adds an external editor without a password.
+func (r *Replica) AddExternal(name string) {
+	Got(r.Accounts.AddUser(r.T.Context(), ByOperator, api.UserRequest{Name: name, Role: api.RoleEditor, IsExternal: new(true), Confirm: true}))
+}
+
 // Set changes a user.
 func (r *Replica) Set(name string, request api.UserRequest) {
 	Got(r.Accounts.SetUser(r.T.Context(), ByOperator, name, request))

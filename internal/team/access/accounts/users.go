@@ -47,7 +47,7 @@ func (svc *Service) UserByID(id string) (api.User, error) {
 
 func describeUser(s *directory.State, id string) api.User {
 	u := s.User(id)
-	shown := api.User{ID: id, Name: s.UserName(id), Role: u.Role, Email: u.Email, Login: "none"}
+	shown := api.User{ID: id, Name: s.UserName(id), Role: u.Role, Email: u.Email, Login: "none", IsExternal: u.IsExternal}
 	shown.DisplayName, shown.Language = s.DisplayName(id), s.Language(id).Tag
 	shown.Subject = u.External.Subject
 	shown.SecondFactor, shown.Suspended = s.Factor(id).Enrolled(), s.Standing(id).Suspended
@@ -81,12 +81,15 @@ func (svc *Service) AddUser(ctx context.Context, by route.Identity, request api.
 
 // CheckNew returns the refusal that [Service.Create] would give for the fields of a request. It writes nothing.
 func (svc *Service) CheckNew(s *directory.State, id string, request api.UserRequest) error {
-	_, _, err := svc.edited(s, id, request)
+	u, _, err := svc.edited(s, id, request)
 	if err != nil {
 		return err
 	}
 	_, err = editedProfile(s, id, request.Name, request)
-	return err
+	if err != nil || !u.IsExternal {
+		return err
+	}
+	return svc.dir.CheckExternalUsers(request.Confirm)
 }
 
 // Create is [Service.AddUser] inside a change of the directory, with an ID and a password that may be zero.
@@ -98,15 +101,30 @@ func (svc *Service) Create(
 	if err := cmp.Or(err, profileErr, directory.CheckRoom(directory.FullOfUsers, s.UserCount(), directory.MaxUsers)); err != nil {
 		return err
 	}
+	if err := svc.prepareMark(ctx, s, id, u, request.Confirm); err != nil {
+		return err
+	}
 	if p.Hash != "" { // first, so that a failure leaves no half user
 		if err := svc.dir.PutPassword(ctx, id, p, record.Note{}); err != nil {
 			return err
 		}
 	}
-	if err := s.UpdateUser(ctx, id, u, audit.Note(by, "added the %s %s", audit.Role(u.Role), u.Name)); err != nil {
+	why := audit.Note(by, "added the %s %s", audit.Role(u.Role), u.Name)
+	if u.IsExternal {
+		why = audit.Note(by, "added %s as an external %s", u.Name, audit.Role(u.Role))
+	}
+	if err := s.UpdateUser(ctx, id, u, why); err != nil {
 		return err
 	}
 	return svc.saveProfile(ctx, by, id, u.Name, profile)
+}
+
+// prepareMark shuts out older releases if a user is about to become external.
+func (svc *Service) prepareMark(ctx context.Context, s *directory.State, id string, next directory.User, confirmed bool) error {
+	if !next.IsExternal || s.IsExternal(id) {
+		return nil
+	}
+	return svc.dir.ActivateExternalUsers(ctx, confirmed)
 }
 
 // SetUser changes the fields that are set. A new password ends all logins of the user.
@@ -123,6 +141,9 @@ func (svc *Service) SetUser(ctx context.Context, by route.Identity, name string,
 		u, changes, err := svc.edited(s, id, request)
 		profile, profileErr := editedProfile(s, id, u.Name, request)
 		if err = cmp.Or(err, profileErr); err == nil {
+			err = svc.prepareMark(ctx, s, id, u, request.Confirm)
+		}
+		if err == nil {
 			err = svc.cfg.Links.EndForRole(ctx, s, id, u.Role)
 		}
 		if err == nil && len(changes) > 0 {
@@ -172,7 +193,22 @@ func (svc *Service) edited(s *directory.State, id string, request api.UserReques
 		u.External, u.Claimed = identity, nil
 		change(audit.Change("identity %q", identity.Subject), invalid)
 	}
+	if request.IsExternal != nil && *request.IsExternal != u.IsExternal {
+		u.IsExternal = *request.IsExternal
+		change(describeMark(u.IsExternal), nil)
+	}
+	if u.IsExternal && u.Role == api.RoleAdmin {
+		err = cmp.Or[error](err, route.Refuse(http.StatusBadRequest, "bad_request", "choose the role reader or editor",
+			"an external user cannot be an admin, since admins read everything"))
+	}
 	return u, changes, err
+}
+
+func describeMark(isExternal bool) i18n.Message {
+	if isExternal {
+		return audit.Change("now external")
+	}
+	return audit.Change("no longer external")
 }
 
 func (svc *Service) requestedIdentity(s *directory.State, id string, request api.UserRequest) (identity directory.ExternalID, err error) {

@@ -182,6 +182,9 @@ func (d *Directory) maintain(ctx context.Context) {
 			if s.Guarded {
 				err = errors.Join(err, d.cfg.Capabilities.Enforce(capability.Logins))
 			}
+			if s.HasExternalUsers() {
+				err = errors.Join(err, d.cfg.Capabilities.Enforce(capability.ExternalUsers))
+			}
 			for _, rewrite := range s.revoked {
 				err = cmp.Or(err, rewrite(ctx))
 			}

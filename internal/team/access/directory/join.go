@@ -43,6 +43,9 @@ type greeting struct {
 	Guarded    bool           `json:"guarded,omitempty"`
 	Unguarded  bool           `json:"unguarded,omitempty"` // a member cannot enforce restrictions of logins
 	LostRules  bool           `json:"lost_rules,omitempty"`
+
+	ExternalUsers bool `json:"external_users,omitempty"`
+	Confines      bool `json:"confines,omitempty"` // all members know external users; older releases do not send it
 }
 
 // related reports whether both sides have the same accounts, as a restored backup and its mesh do.
@@ -72,10 +75,15 @@ func (d *Directory) greeting(s *State) (greeting, error) {
 	if err != nil {
 		return greeting{}, err
 	}
+	unconfined, err := d.heldBack(capability.ExternalUsers)
+	if err != nil {
+		return greeting{}, err
+	}
 	g := greeting{
 		Marks: slices.Clone(s.awaited), Accounts: len(s.rules)+len(s.users) > 0, Restricted: s.Restricted,
 		Outdated: !s.Restricted && outdated, Merge: d.cfg.MergeAccounts,
 		Guarded: s.Guarded, Unguarded: !s.Guarded && unguarded, LostRules: d.cfg.Store.Losses().Now().Rules,
+		ExternalUsers: s.HasExternalUsers(), Confines: s.HasExternalUsers() || !unconfined,
 	}
 	logs, seen := map[storage.LogID][]*storage.Commit{}, map[record.ID]bool{}
 	err = d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, content []byte) error {
@@ -116,6 +124,8 @@ func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message jso
 			return errors.New("one wiki has access rules, and the other has nodes that cannot enforce them; upgrade those first")
 		case ours.Guarded && theirs.Unguarded || theirs.Guarded && ours.Unguarded:
 			return errors.New("one wiki restricts logins, and the other has nodes that cannot enforce that; upgrade those first")
+		case ours.ExternalUsers && !theirs.Confines || theirs.ExternalUsers && !ours.Confines:
+			return errors.New("one wiki has external users, and the other has nodes that cannot confine them; upgrade those first")
 		case ours.Accounts && theirs.Accounts && !ours.Merge && !theirs.Merge && !ours.related(theirs):
 			return errors.New("both wikis have accounts, so the admins of each would be admins of both; to confirm, join with --merge-accounts")
 		case !theirs.mustPrecede() || len(d.missing(theirs.Marks)) == 0:

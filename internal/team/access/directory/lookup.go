@@ -16,6 +16,9 @@ func (s *State) HasUser(id string) bool {
 	return found
 }
 
+// WasUser reports whether an ID is that of a removed user.
+func (s *State) WasUser(id string) bool { return s.removedUsers[id] }
+
 // Users yields all users with their IDs, in no order.
 func (s *State) Users() iter.Seq2[string, User] { return maps.All(s.users) }
 

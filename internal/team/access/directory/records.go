@@ -24,6 +24,8 @@ type User struct {
 	// ClaimedAt is when the provider named them at the latest, in Unix seconds; ClaimedEmail is its last address.
 	ClaimedAt    int64  `json:"claimed_at,omitempty"`
 	ClaimedEmail string `json:"claimed_email,omitempty"`
+	// IsExternal keeps the user out of [Users]. It has nothing to do with External.
+	IsExternal bool `json:"is_external,omitempty"`
 }
 
 // ExternalID is an identity of single sign-on.
@@ -37,6 +39,7 @@ const ProxyIssuer = "proxy"
 
 func (u User) narrow(other User, _ bool) User {
 	u.Role = NarrowerRole(u.Role, other.Role)
+	u.IsExternal = u.IsExternal || other.IsExternal
 	u.Claimed = slices.DeleteFunc(slices.Clone(u.Claimed), func(g string) bool { return !slices.Contains(other.Claimed, g) })
 	if u.External != other.External {
 		u.External = ExternalID{}

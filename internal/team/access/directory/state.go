@@ -55,6 +55,9 @@ type State struct {
 	externals             map[ExternalID]string // → user; "" if the user was removed
 	governing             map[string]Rule       // by folder, with what they inherit
 
+	externalUsers map[string]User // also removed ones
+	removedUsers  map[string]bool
+
 	outside    map[string][]string // the groups with an outside name; see claimed.go
 	expired    map[string]bool     // the users whose claimed groups have expired
 	nextExpiry time.Time           // zero if none will
@@ -86,10 +89,13 @@ func (d *Directory) load() (*State, error) {
 }
 
 func (s *State) index() {
+	s.indexExternalUsers()
+	s.removedUsers = map[string]bool{}
 	for id, u := range s.users {
 		s.hadAdmin = s.hadAdmin || u.Role == api.RoleAdmin
 		if s.IsRemoved(id) || !slices.Contains(Roles, u.Role) {
 			delete(s.users, id)
+			s.removedUsers[id] = true
 			id = ""
 		} else {
 			s.userNames.add(u.Name, id)

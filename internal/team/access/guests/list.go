@@ -92,7 +92,7 @@ func (svc *Service) list(by route.Principal, folder string, wanted func(s *direc
 				shown = format.ErasedMark
 			}
 			if wanted(s, l, name) && route.Contains(folder, shown) {
-				links = append(links, api.GuestLink{ID: id, Page: shown, Maker: makerOf(s, l), State: state, Created: l.Created, Expires: l.Expires})
+				links = append(links, api.GuestLink{ID: id, Page: shown, Maker: makerOf(s, by, l), State: state, Created: l.Created, Expires: l.Expires})
 				break
 			}
 		}
@@ -131,8 +131,11 @@ func (svc *Service) Renewals(e banning.Exposure) (renewals []api.Renewal, err er
 	return renewals, nil
 }
 
-// makerOf returns "" for a removed user.
-func makerOf(s *directory.State, l link) string {
+// makerOf returns "" for a removed user, and to an external one.
+func makerOf(s *directory.State, by route.Principal, l link) string {
+	if by.IsExternal {
+		return ""
+	}
 	if l.Maker == "" {
 		return audit.Operator
 	}

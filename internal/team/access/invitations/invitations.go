@@ -80,9 +80,13 @@ func (svc *Service) Invite(ctx context.Context, by route.Identity, request api.I
 			return route.BadRequest("name", "it is missing; only the wiki's first admin is invited without one")
 		case request.DisplayName != "" && (request.Name == "" || request.Role == ""):
 			return route.BadRequest("display_name", "only a new user with a name and a role is invited with one")
+		case request.IsExternal && (request.Name == "" || request.Role == ""):
+			return route.BadRequest("is_external", "only a new user with a name and a role is invited so; to mark another: erwik user set NAME --external")
 		case request.Name == "":
 		case request.Role != "":
-			invited := api.UserRequest{Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName}
+			invited := api.UserRequest{
+				Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName, IsExternal: &request.IsExternal, Confirm: request.Confirm,
+			}
 			err = svc.cfg.Accounts.Create(ctx, s, by, user, invited, directory.Password{})
 		default:
 			user, err = s.FindUser(request.Name)

@@ -40,7 +40,7 @@ func TestAddressIsNoLogin(t *testing.T) {
 	a := NewReplica(t, "a")
 	a.Add("old@x.org", api.RoleReader)
 	invite := func(p invitations.Person) (invitations.Invitation, error) {
-		return a.Invitations.InvitePerson(t.Context(), ByOperator, p, api.RoleEditor)
+		return a.Invitations.InvitePerson(t.Context(), ByOperator, p, invitations.Terms{Role: api.RoleEditor})
 	}
 	for _, step := range []struct{ name, address, want string }{
 		{"Ann Lee", "ann@x.org", "ann.lee"},

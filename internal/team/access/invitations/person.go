@@ -23,17 +23,34 @@ type Person struct {
 	Email       string // stays private, so it never becomes the login, which visitors see
 }
 
+// Terms say what an invited person becomes.
+type Terms struct {
+	Role       api.Role
+	IsExternal bool
+	Confirmed  bool // the first external user may shut out older releases
+}
+
 // Invitation is a link that was made.
 type Invitation struct {
 	Login, Code string
 	Expires     time.Time
 }
 
-// InvitePerson adds a user with role, and makes the link with which they choose a password. It refuses an address that
-// a user has.
-func (svc *Service) InvitePerson(ctx context.Context, by route.Identity, p Person, role api.Role) (made Invitation, err error) {
+// LoginFor returns the login that [Service.InvitePerson] would give now, or its refusal. It writes nothing.
+func (svc *Service) LoginFor(p Person, terms Terms) (string, error) {
+	return directory.Read(svc.dir, func(s *directory.State) (string, error) {
+		request, err := newUser(s, p, terms)
+		if err != nil {
+			return "", err
+		}
+		return request.Name, svc.cfg.Accounts.CheckNew(s, directory.NewID(), request)
+	})
+}
+
+// InvitePerson adds a user, and makes the link with which they choose a password. It refuses an address that a user has.
+func (svc *Service) InvitePerson(ctx context.Context, by route.Identity, p Person, terms Terms) (made Invitation, err error) {
 	err = svc.dir.Change(func(s *directory.State) error {
-		request, err := newUser(s, p, role)
+		request, err := newUser(s, p, terms)
 		if err != nil {
 			return err
 		}
@@ -41,7 +58,7 @@ func (svc *Service) InvitePerson(ctx context.Context, by route.Identity, p Perso
 		if err := svc.cfg.Accounts.Create(ctx, s, by, id, request, directory.Password{}); err != nil {
 			return err
 		}
-		t := svc.issue(s, by, id, role, linkTTL)
+		t := svc.issue(s, by, id, terms.Role, linkTTL)
 		made = Invitation{request.Name, svc.cfg.Signer.Sign(ticket.ForLink, t), unixTime(t.Expires)}
 		return svc.cfg.Links.Replace(ctx, t, record.Note{})
 	})
@@ -49,7 +66,7 @@ func (svc *Service) InvitePerson(ctx context.Context, by route.Identity, p Perso
 }
 
 // newUser returns the account that p gets.
-func newUser(s *directory.State, p Person, role api.Role) (api.UserRequest, error) {
+func newUser(s *directory.State, p Person, terms Terms) (api.UserRequest, error) {
 	if owners := ownersOf(s, p.Email); len(owners) > 0 {
 		return api.UserRequest{}, route.Refuse(http.StatusConflict, "exists", "use that account",
 			"the user %s has this address already", slices.Min(owners))
@@ -63,7 +80,9 @@ func newUser(s *directory.State, p Person, role api.Role) (api.UserRequest, erro
 			p.DisplayName = ""
 		}
 	}
-	return api.UserRequest{Name: login, Role: role, DisplayName: &p.DisplayName, Email: &p.Email}, nil
+	return api.UserRequest{
+		Name: login, DisplayName: &p.DisplayName, Email: &p.Email, Role: terms.Role, IsExternal: &terms.IsExternal, Confirm: terms.Confirmed,
+	}, nil
 }
 
 func loginLike(name string) string { return strings.ToLower(directory.NameLike(name, ".")) }

@@ -34,30 +34,32 @@ var errChanged = route.Refuse(http.StatusConflict, "changed", "check it, and mak
 
 // plan begins every change of a rule that somebody asks for. fill sets the new rule.
 func (svc *Service) plan(by route.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
+	return read(svc, func(s policy) (*Change, error) { return svc.planIn(s, by, name, fill) })
+}
+
+func (svc *Service) planIn(s policy, by route.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
 	folder, err := svc.parseFolder(name)
 	if err != nil {
 		return nil, err
 	}
-	return read(svc, func(s policy) (*Change, error) {
-		if err := checkSharer(s.State, by, folder); err != nil { // first, because other errors tell of the folder
-			return nil, err
-		}
-		c := &Change{Folder: folder, service: svc, by: by}
-		if err := fill(s, c); err != nil {
-			return nil, err
-		}
-		c.keepOwner()
-		if err := s.checkOwnersRule(by, folder, c.rule); err != nil {
-			return nil, err
-		}
-		next := s.withRules(map[string]directory.Rule{folder: c.rule})
-		c.Before, c.After = svc.rulebookOf(s, by), svc.rulebookOf(next, by)
-		_, before := s.RuleOf(folder)
-		_, after := next.RuleOf(folder)
-		c.Gain, c.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
-		c.Opens = opened(s, next)
-		return c, nil
-	})
+	if err := checkSharer(s.State, by, folder); err != nil { // first, because other errors tell of the folder
+		return nil, err
+	}
+	c := &Change{Folder: folder, service: svc, by: by}
+	if err := fill(s, c); err != nil {
+		return nil, err
+	}
+	c.keepOwner(s)
+	if err := s.checkOwnersRule(by, folder, c.rule); err != nil {
+		return nil, err
+	}
+	next := s.withRules(map[string]directory.Rule{folder: c.rule})
+	c.Before, c.After = svc.rulebookOf(s, by), svc.rulebookOf(next, by)
+	_, before := s.RuleOf(folder)
+	_, after := next.RuleOf(folder)
+	c.Gain, c.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
+	c.Opens = opened(s, next)
+	return c, nil
 }
 
 func opened(present, next policy) func(name string) bool {
@@ -79,9 +81,9 @@ func (svc *Service) PlanRule(by route.Principal, request api.RuleRequest) (*Chan
 		readers, readErr := s.parseList("read", request.Read)
 		writers, writeErr := s.parseList("write", request.Write)
 		c.rule = directory.Rule{Read: directory.Condition{readers}, Write: directory.Condition{writers}, Own: true}
-		c.keepOwner() // before the warnings, which it may settle
+		c.keepOwner(s) // before the warnings, which it may settle
 		for _, writer := range writers {
-			if is := append(s.GroupsOf(writer, nil), writer, directory.Users, directory.Everyone); !c.rule.Read.MetBy(is) {
+			if is := entriesOfUser(s.State, writer, nil); !c.rule.Read.MetBy(is) {
 				c.warnings = append(c.warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))
 			}
 		}

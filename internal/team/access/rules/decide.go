@@ -36,15 +36,16 @@ func (s policy) principal(who Caller) route.Principal {
 
 // decide is the only place where rules become rights. Writing needs the right to read as well.
 func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) route.Principal {
-	p, role, is := route.Principal{Accounts: true}, api.RoleReader, []string{directory.Everyone}
+	p, role, is := route.Principal{Accounts: true}, api.RoleReader, visitor()
 	switch {
 	case who.User != "":
 		p.Identity, role = route.Identity{User: who.User, Name: s.UserName(who.User), Token: who.Token}, s.User(who.User).Role
 		p.DisplayName = s.DisplayName(who.User)
 		p.Language, _ = i18n.Parse(s.Language(who.User).Tag) // a later release may know more
-		is = append(s.GroupsOf(who.User, directory.SplitProxyGroups(who.ProxyGroups)), directory.Everyone, directory.Users, who.User)
+		p.IsExternal = s.IsExternal(who.User)
+		is = entriesOfUser(s.State, who.User, directory.SplitProxyGroups(who.ProxyGroups))
 	case who.EditToken:
-		role, is = api.RoleEditor, append(is, directory.Users)
+		role, is = api.RoleEditor, newUser()
 	case who.Unlocked:
 		role = api.RoleEditor
 	}
@@ -65,11 +66,11 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) rout
 	if !edits {
 		writes = map[string]bool{"": false}
 	}
-	p.Personal = s.Sharing.Personal && edits && who.User != ""
+	p.Personal = s.Sharing.Personal && edits && who.User != "" && !p.IsExternal
 	p.Reads, p.Writes = route.NewScope(reads), route.NewScope(writes)
 	p.Grants = p.Grants.If(!p.Reads.Empty(), route.ReadSome).If(p.Reads.Has(""), route.Read).If(p.Reads == nil, route.ReadAll).
 		If(!p.Writes.Empty(), route.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, directory.Users) && p.Reads.Has(""), route.Edit).
-		If(who.User != "", route.Account).If(who.Monitor || who.Token != "", route.Monitor).
+		If(who.User != "", route.Account).If((who.Monitor || who.Token != "") && !p.IsExternal, route.Monitor).
 		If(p.Personal, route.Share).If(role == api.RoleAdmin, route.Share, route.Admin, route.Monitor)
 	return p
 }
@@ -80,7 +81,7 @@ func (svc *Service) Audience(name string) string {
 	if err != nil || s.Awaiting() {
 		return "unknown " + name
 	}
-	if _, r := s.RuleOf(name); !r.Read.MetBy([]string{directory.Everyone}) {
+	if _, r := s.RuleOf(name); !r.Read.MetBy(visitor()) {
 		return fmt.Sprint(r.Read)
 	}
 	return ""

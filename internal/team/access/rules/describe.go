@@ -22,13 +22,12 @@ func (a Audience) String() string {
 // Description is a rule in the English of the API, and as data for pages that translate it.
 type Description struct {
 	api.Rule
-	Readers, Writers Audience
+	Readers, Writers Audience // without the lists that shut out nobody else
 }
 
 func (s policy) describeRule(folder string, r directory.Rule) Description {
-	readers, writers := s.audienceOf(r.Read), s.audienceOf(r.Write)
-	text := api.Rule{Folder: directory.ShownFolder(folder), Read: readers.String(), Write: writers.String()}
-	return Description{Rule: text, Readers: readers, Writers: writers}
+	text := api.Rule{Folder: directory.ShownFolder(folder), Read: s.audienceOf(r.Read).String(), Write: s.audienceOf(r.Write).String()}
+	return Description{Rule: text, Readers: s.audienceOf(s.simplified(r.Read)), Writers: s.audienceOf(s.simplified(r.Write))}
 }
 
 func (s policy) audienceOf(c directory.Condition) Audience {

@@ -21,19 +21,14 @@ const (
 	LevelPartial Level = "partial"
 )
 
-// standsFor returns the entries that admit whomever one entry admits.
-func standsFor(entry string) []string {
-	if entry == directory.Everyone {
-		return []string{entry}
-	}
-	return []string{directory.Everyone, directory.Users, entry}
-}
+// Includes reports whether a level gives at least as much as another, which is read or write.
+func (l Level) Includes(other Level) bool { return l == LevelWrite || l == other }
 
-// levelOf returns what a rule gives to an entry by itself. The rule comes from [editable].
-func levelOf(r directory.Rule, entry string) Level {
-	reads := r.Read.MetBy(standsFor(entry))
+// levelOf returns what a rule gives to an entry by itself. The rule comes from [policy.editable].
+func (s policy) levelOf(r directory.Rule, entry string) Level {
+	reads := r.Read.MetBy(s.standsFor(entry))
 	switch {
-	case reads && r.Write.MetBy(standsFor(entry)):
+	case reads && r.Write.MetBy(s.standsFor(entry)):
 		return LevelWrite
 	case slices.Contains(slices.Concat(r.Write...), entry):
 		return LevelPartial
@@ -45,7 +40,7 @@ func levelOf(r directory.Rule, entry string) Level {
 	return LevelNone
 }
 
-// withLevel returns a rule in which an entry gives a level by itself. The rule comes from [editable].
+// withLevel returns a rule in which an entry gives a level by itself. The rule comes from [policy.editable].
 func withLevel(r directory.Rule, entry string, level Level) directory.Rule {
 	if level != LevelPartial {
 		r.Read = withEntry(r.Read, entry, level != LevelNone)
@@ -68,32 +63,44 @@ func withEntry(c directory.Condition, entry string, has bool) directory.Conditio
 }
 
 // editable returns a rule with the same rights that has as few lists as possible, but at least one for each right.
-func editable(r directory.Rule) directory.Rule {
-	read, write := simplified(r.Read), simplified(r.Write)
-	for _, wide := range []string{directory.Everyone, directory.Users} {
-		if is := standsFor(wide); write.MetBy(is) && !read.MetBy(is) { // then exactly the readers write
-			write = read
+func (s policy) editable(r directory.Rule) directory.Rule {
+	read, write := s.simplified(r.Read), s.simplified(r.Write)
+	for _, is := range [][]string{visitor(), newUser()} {
+		if write.MetBy(is) && !read.MetBy(is) { // then the readers write, except external ones
+			write = s.simplified(s.withoutExternal(read, write).And(write))
+			break
 		}
 	}
 	return directory.Rule{Read: read, Write: write, Own: true}
 }
 
+// withoutExternal returns readers without the external users whom no group could make writers.
+func (s policy) withoutExternal(readers, writers directory.Condition) directory.Condition {
+	groups := slices.DeleteFunc(slices.Concat(writers...), func(entry string) bool { return entry == directory.Users || s.HasUser(entry) })
+	for _, entry := range slices.Concat(readers...) {
+		if s.IsExternal(entry) && !writers.MetBy(append(s.standsFor(entry), groups...)) {
+			readers = withEntry(readers, entry, false)
+		}
+	}
+	return readers
+}
+
 // simplified leaves out each list that admits all whom another admits.
-func simplified(c directory.Condition) directory.Condition {
+func (s policy) simplified(c directory.Condition) directory.Condition {
 	if len(c) == 0 {
 		return directory.Condition{{directory.Everyone}}
 	}
 	var kept directory.Condition
 	for _, list := range c.And(nil) {
-		if slices.ContainsFunc(kept, func(other []string) bool { return admitsAll(list, other) }) {
+		if slices.ContainsFunc(kept, func(other []string) bool { return s.admitsAll(list, other) }) {
 			continue
 		}
-		kept = slices.DeleteFunc(kept, func(other []string) bool { return admitsAll(other, list) })
+		kept = slices.DeleteFunc(kept, func(other []string) bool { return s.admitsAll(other, list) })
 		kept = append(kept, list)
 	}
 	return kept
 }
 
-func admitsAll(list, entries []string) bool {
-	return !slices.ContainsFunc(entries, func(entry string) bool { return !directory.Condition{list}.MetBy(standsFor(entry)) })
+func (s policy) admitsAll(list, entries []string) bool {
+	return !slices.ContainsFunc(entries, func(entry string) bool { return !directory.Condition{list}.MetBy(s.standsFor(entry)) })
 }

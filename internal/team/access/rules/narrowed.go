@@ -27,12 +27,13 @@ func (svc *Service) Narrowed(s *directory.State, earlier directory.Condition, na
 	if reflect.DeepEqual(earlier, r.Read) {
 		return false
 	}
+	present := svc.policyOf(s)
 	// Removing a user or group that was shut out must not undo the answer.
 	for _, entry := range slices.Concat(earlier...) {
-		is := []string{directory.Everyone, directory.Users, entry}
+		is := present.standsFor(entry)
 		if s.IsRemoved(entry) && earlier.MetBy(is) && !r.Read.MetBy(is) {
 			return true
 		}
 	}
-	return len(svc.policyOf(s).gainers(r.Read, earlier)) > 0
+	return len(present.gainers(r.Read, earlier)) > 0
 }

@@ -2,7 +2,9 @@ package rules
 
 import (
 	"net/http"
+	"slices"
 
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
@@ -18,13 +20,13 @@ func MayShare(s *directory.State, by route.Principal, name string) bool {
 		return true
 	}
 	folder, owner := s.OwnerOf(name)
-	if !s.Sharing.Personal || owner == "" || owner != by.User || s.Rule(folder).Removed() {
+	if !s.Sharing.Personal || owner == "" || owner != by.User || by.IsExternal || s.Rule(folder).Removed() {
 		return false
 	}
 	return by.CanWrite(folder) && by.CanWrite(name)
 }
 
-// MayShareOutside is [MayShare] for people without a login: visitors and guests.
+// MayShareOutside is [MayShare] for people who are not among the users: visitors, guests and external users.
 func MayShareOutside(s *directory.State, by route.Principal, name string) bool {
 	return MayShare(s, by, name) && (by.Can(route.Admin) || s.Sharing.Outside)
 }
@@ -49,11 +51,11 @@ func checkSharer(s *directory.State, by route.Principal, name string) error {
 }
 
 // keepOwner adds an owner to the rule that they set, so that they cannot lock themselves out.
-func (c *Change) keepOwner() {
+func (c *Change) keepOwner(s policy) {
 	if c.by.Can(route.Admin) || c.IsRemoval() {
 		return
 	}
-	if !c.rule.Read.And(c.rule.Write).MetBy(standsFor(c.by.User)) {
+	if !c.rule.Read.And(c.rule.Write).MetBy(s.standsFor(c.by.User)) {
 		c.rule = withLevel(c.rule, c.by.User, LevelWrite)
 	}
 }
@@ -66,11 +68,15 @@ func (s policy) checkOwnersRule(by route.Principal, folder string, r directory.R
 	personal, _ := s.OwnerOf(folder)
 	_, before := s.RuleOf(folder)
 	_, after := s.WithRules(map[string]directory.Rule{folder: r}).RuleOf(folder)
+	outsiders := s.externalUsersWho(func(is []string) bool { return opensTo(is, before, after) })
 	switch {
 	case r.Removed() && folder == personal:
 		return route.Refuse(http.StatusConflict, "self", "ask an admin", "this would lock you out")
-	case opensToVisitors(before, after) && !s.Sharing.Outside:
+	case opensTo(visitor(), before, after) && !s.Sharing.Outside:
 		return ErrOutside
+	case len(outsiders) > 0 && !s.Sharing.Outside:
+		return route.Refuse(http.StatusForbidden, "forbidden", "ask an admin to allow it: erwik access personal on --outside",
+			"owners may not share with external users: %s", words.List(outsiders))
 	case r.Removed() || !s.Rule(folder).Removed():
 		return nil
 	}
@@ -85,9 +91,27 @@ func (s policy) checkRoomOfEditors(folder string) error {
 	return s.CheckRoomOfOwners()
 }
 
-// opensToVisitors reports whether they gain the right to read or to write.
-func opensToVisitors(before, after directory.Rule) bool {
-	visitor := standsFor(directory.Everyone)
-	gain := func(before, after directory.Condition) bool { return after.MetBy(visitor) && !before.MetBy(visitor) }
+// opensTo reports whether the person for whom some entries stand gains the right to read or to write.
+func opensTo(is []string, before, after directory.Rule) bool {
+	gain := func(before, after directory.Condition) bool { return after.MetBy(is) && !before.MetBy(is) }
 	return gain(before.Read, after.Read) || gain(before.Read.And(before.Write), after.Read.And(after.Write))
+}
+
+// externalUsersWho is [policy.usersWho] for external users.
+func (s policy) externalUsersWho(test func(is []string) bool) []string {
+	return s.usersWho(func(is []string) bool { return !slices.Contains(is, directory.Users) && test(is) })
+}
+
+// PersonalRulesForExternal returns the rules within personal folders that admit an external user, but no visitor.
+func (svc *Service) PersonalRulesForExternal() ([]string, error) {
+	return read(svc, func(s policy) (open []string, err error) {
+		for _, folder := range s.RulesIn("") {
+			personal, _ := s.OwnerOf(folder)
+			readers := s.EffectiveRule(folder).Read
+			if personal != "" && !readers.MetBy(visitor()) && len(s.externalUsersWho(readers.MetBy)) > 0 {
+				open = append(open, folder)
+			}
+		}
+		return open, nil
+	})
 }

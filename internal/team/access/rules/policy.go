@@ -25,6 +25,7 @@ type cache struct {
 	principals     *lru.Cache[Caller, route.Principal]
 	changes        *lru.Cache[[2]string, route.ReaderChange] // by the folders of two rules
 	entriesOfUsers func() map[string][]string                // see indexEntries
+	mixedGroups    func() map[string]bool                    // see indexMixedGroups
 }
 
 func newCache(s *directory.State) *cache {
@@ -33,6 +34,7 @@ func newCache(s *directory.State) *cache {
 		principals:     lru.New[Caller, route.Principal](cachedCallers, nil),
 		changes:        lru.New[[2]string, route.ReaderChange](cachedNames, nil),
 		entriesOfUsers: sync.OnceValue(func() map[string][]string { return indexEntries(s) }),
+		mixedGroups:    sync.OnceValue(func() map[string]bool { return indexMixedGroups(s) }),
 	}
 }
 
@@ -53,7 +55,7 @@ func (svc *Service) policyOf(s *directory.State) policy {
 func (s policy) withRules(rules map[string]directory.Rule) policy {
 	next := s.WithRules(rules)
 	fresh := newCache(next)
-	fresh.entriesOfUsers = s.entriesOfUsers // no rule changes them
+	fresh.entriesOfUsers, fresh.mixedGroups = s.entriesOfUsers, s.mixedGroups // no rule changes them
 	return policy{next, fresh}
 }
 

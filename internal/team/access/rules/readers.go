@@ -3,11 +3,14 @@ package rules
 import (
 	"slices"
 
-	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/directory"
 )
 
 // This file turns the conditions of rules into the people who meet them.
+
+// visitors stands in a list of people for those without a login.
+const visitors = "visitors"
 
 // gainers names who meets to, but not from. Admins read everything, and never count.
 func (s policy) gainers(from, to directory.Condition) []string {
@@ -16,13 +19,12 @@ func (s policy) gainers(from, to directory.Condition) []string {
 
 // gainersAmong is gainers for the people for whom counts holds. It gets all entries of rules that stand for a person.
 func (s policy) gainersAmong(from, to directory.Condition, counts func(is []string) bool) (names []string) {
-	visitor, newUser := []string{directory.Everyone}, []string{directory.Everyone, directory.Users}
 	gains := func(is []string) bool { return to.MetBy(is) && !from.MetBy(is) && counts(is) }
-	if gains(visitor) {
-		names = append(names, "visitors")
+	if gains(visitor()) {
+		names = append(names, visitors)
 	}
 	names = append(names, s.usersWho(gains)...)
-	if gains(newUser) {
+	if gains(newUser()) {
 		return append(names, "new users")
 	}
 	for _, id := range s.gainingGroups(from, to) {
@@ -38,9 +40,13 @@ func (s policy) gainingGroups(from, to directory.Condition) (ids []string) {
 		others := slices.DeleteFunc(slices.Concat(to...), func(entry string) bool {
 			return !s.HasGroup(entry) || slices.Contains(list, entry)
 		})
-		is := append([]string{directory.Everyone, directory.Users}, others...)
-		if to.MetBy(is) && !from.MetBy(is) {
+		gains := func(is []string) bool { return to.MetBy(is) && !from.MetBy(is) }
+		if gains(entriesFor(false, others...)) {
 			ids = append(ids, others...)
+		}
+		mixed := slices.DeleteFunc(others, func(group string) bool { return !s.admitsOutsiders(group) })
+		if gains(entriesFor(true, mixed...)) && !gains(visitor()) {
+			ids = append(ids, mixed...)
 		}
 	}
 	slices.Sort(ids)
@@ -58,25 +64,40 @@ func (s policy) usersWho(test func(is []string) bool) (names []string) {
 	return names
 }
 
-// indexEntries returns the entries of rules that admit each user who is no admin.
-func indexEntries(s *directory.State) map[string][]string {
-	entries := map[string][]string{}
-	for id, u := range s.Users() {
-		if u.Role != api.RoleAdmin {
-			entries[id] = append(s.GroupsOf(id, nil), directory.Everyone, directory.Users, id)
-		}
-	}
-	return entries
-}
-
 // readersOf names who meets a condition. It is nil for everybody.
 func (s policy) readersOf(c directory.Condition) []string {
 	switch {
-	case c.MetBy([]string{directory.Everyone}):
+	case c.MetBy(visitor()):
 		return nil
-	case c.MetBy([]string{directory.Everyone, directory.Users}):
-		return []string{"all users"}
+	case c.MetBy(newUser()):
+		return append([]string{"all users"}, s.gainers(directory.Condition{{directory.Users}}, c)...)
 	}
 	nobody := directory.Condition{{}}
 	return append([]string{}, s.gainers(nobody, c)...)
+}
+
+// knownTo returns a list of people as a caller may see it. It is empty, or nil, only if people is.
+func knownTo(by route.Principal, people []string) []string {
+	if !by.IsExternal {
+		return people
+	}
+	known := slices.DeleteFunc(slices.Clone(people), func(name string) bool { return name != visitors && name != by.Name })
+	if len(known) < len(people) {
+		known = append(known, route.OtherUsers)
+	}
+	return known
+}
+
+// changeKnownTo is [knownTo] for both lists of a change.
+func changeKnownTo(by route.Principal, change route.ReaderChange) route.ReaderChange {
+	change.Gain, change.Lose = knownTo(by, change.Gain), knownTo(by, change.Lose)
+	return change
+}
+
+// NamedBy returns the IDs of the users whom the rule of a page names by their logins.
+func (svc *Service) NamedBy(page string) ([]string, error) {
+	return read(svc, func(s policy) ([]string, error) {
+		_, r := s.RuleOf(page)
+		return slices.DeleteFunc(r.Entries(), func(entry string) bool { return !s.HasUser(entry) }), nil
+	})
 }

@@ -30,6 +30,9 @@ func (svc *Service) Rights(by route.Principal, name string, unlocked bool) (Righ
 	if !by.CanRead(name) {
 		return Rights{}, route.ErrNoPage
 	}
+	if by.IsExternal {
+		return Rights{}, by.Deny("see who else can read a page")
+	}
 	return read(svc, func(s policy) (Rights, error) {
 		folder, r := s.RuleOf(name)
 		governing := s.describeRule(folder, r)
@@ -55,5 +58,32 @@ func (svc *Service) Rights(by route.Principal, name string, unlocked bool) (Righ
 			rights.Writers = append(rights.Writers, EditTokenHolders)
 		}
 		return Rights{rights, governing}, nil
+	})
+}
+
+// Opening is a folder with a rule that lets somebody in.
+type Opening struct {
+	Folder string // "/" is the whole wiki
+	Level  Level  // read or write
+	// IsPublic is whether visitors may read it, too.
+	IsPublic bool
+}
+
+// OpeningsOf returns the top of the wiki and the folders with a rule, as far as a user may read them.
+func (svc *Service) OpeningsOf(user string) ([]Opening, error) {
+	return read(svc, func(s policy) (all []Opening, err error) {
+		p := s.principal(Caller{User: user})
+		for _, folder := range slices.Compact(append([]string{""}, s.RulesIn("")...)) {
+			if !p.CanRead(folder) {
+				continue
+			}
+			_, r := s.RuleOf(folder)
+			opening := Opening{Folder: directory.ShownFolder(folder), Level: LevelRead, IsPublic: r.Read.MetBy(visitor())}
+			if p.CanWrite(folder) {
+				opening.Level = LevelWrite
+			}
+			all = append(all, opening)
+		}
+		return all, nil
 	})
 }

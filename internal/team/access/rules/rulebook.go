@@ -66,16 +66,16 @@ func (b *rulebook) Compare(from, to string) route.ReaderChange {
 		return change
 	}
 	if known, found := s.changes.Get(folders); found {
-		return known
+		return changeKnownTo(b.by, known)
 	}
 	change.Gain, change.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
 	s.changes.Put(folders, change, 1+len(change.Gain)+len(change.Lose))
-	return change
+	return changeKnownTo(b.by, change)
 }
 
 func (b *rulebook) Readers(name string) []string {
 	_, r := b.future.RuleOf(name)
-	return b.future.readersOf(r.Read)
+	return knownTo(b.by, b.future.readersOf(r.Read))
 }
 
 func (b *rulebook) Folders() []string {

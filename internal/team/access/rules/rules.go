@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
@@ -76,15 +77,14 @@ func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by r
 // ShutOutVisitors gives to users what everyone has, in the whole wiki. It returns the folders whose rules it has changed.
 // It is for a wiki that has had rules, so it activates nothing.
 func (svc *Service) ShutOutVisitors(ctx context.Context, by route.Identity) (closed []string, err error) {
-	visitor := []string{directory.Everyone}
 	err = svc.change(func(s policy) error {
 		for _, folder := range slices.Compact(append([]string{""}, s.RulesIn("")...)) {
 			_, r := s.RuleOf(folder)
-			if !r.Read.MetBy(visitor) {
+			if !r.Read.MetBy(visitor()) {
 				continue
 			}
 			r.Read, r.Own = directory.Condition{{directory.Users}}, true
-			if r.Write.MetBy(visitor) {
+			if r.Write.MetBy(visitor()) {
 				r.Write = r.Read
 			}
 			if err := svc.putRule(ctx, s, by, folder, r); err != nil {
@@ -179,6 +179,22 @@ func (svc *Service) OpenWarnings() []string {
 		return nil
 	}
 	return []string{stillOpen + "; " + howToClose}
+}
+
+// ExternalNotes says that the mark of an external user closes nothing, if visitors may read the top of the wiki.
+func (svc *Service) ExternalNotes(login string) []i18n.Message {
+	s, err := svc.dir.Current()
+	if err != nil || s.Awaiting() { // then the node admits no visitor
+		return nil
+	}
+	_, top := s.RuleOf("")
+	switch {
+	case s.RuleCount() == 0:
+		return []i18n.Message{i18n.Format("this wiki has no access rule, so everything is open to %s, as to every visitor; to close it, let only users read /", login)}
+	case top.Read.MetBy(visitor()):
+		return []i18n.Message{i18n.Format("visitors may read all that no rule closes, and so may %s; to close the wiki, let only users read /", login)}
+	}
+	return nil
 }
 
 // UnusedFindings reports the rules whose folders may be misspelled.

@@ -16,6 +16,7 @@ type Party struct {
 	Name        string // of a group, with "@"
 	DisplayName string
 	Level       Level
+	IsExternal  bool
 }
 
 // Sharing is the rule that governs a folder, as a level for each party. Setting these levels changes no right.
@@ -42,7 +43,7 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 	return read(svc, func(s policy) (Sharing, error) {
 		r := s.editableRule(folder)
 		shown := Sharing{
-			Folder: folder, Users: levelOf(r, directory.Users), Visitors: levelOf(r, directory.Everyone),
+			Folder: folder, Users: s.levelOf(r, directory.Users), Visitors: s.levelOf(r, directory.Everyone),
 			Own: !s.Rule(folder).Removed(), Version: s.versionOf(folder),
 			Below: slices.DeleteFunc(s.RulesIn(folder), func(below string) bool { return below == folder }),
 		}
@@ -54,9 +55,9 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 		}
 		named := r.Entries()
 		for _, id := range slices.Concat(slices.Collect(s.GroupIDs()), slices.Collect(s.UserIDs())) {
-			party := Party{Name: s.describeEntry(id), DisplayName: s.DisplayName(id)}
+			party := Party{Name: s.describeEntry(id), DisplayName: s.DisplayName(id), IsExternal: s.IsExternal(id)}
 			if slices.Contains(named, id) {
-				party.Level = levelOf(r, id)
+				party.Level = s.levelOf(r, id)
 				shown.Parties = append(shown.Parties, party)
 			} else if s.User(id).Role != api.RoleAdmin {
 				shown.Others = append(shown.Others, party)
@@ -83,7 +84,7 @@ func (s policy) editableRule(folder string) directory.Rule {
 			r = withLevel(r, entry, LevelNone)
 		}
 	}
-	return editable(r)
+	return s.editable(r)
 }
 
 // CheckVersion returns a refusal if the rule has changed since a form has shown it.
@@ -97,26 +98,40 @@ func (sharing Sharing) CheckVersion(shown string) error {
 // PlanLevels plans a rule with the levels of Users, Visitors and Parties, of which a later one wins. It changes the
 // rule of that Version, so whatever these do not name stays as it is.
 func (svc *Service) PlanLevels(by route.Principal, folder string, wanted Sharing) (*Change, error) {
-	wide := []Party{{Name: directory.Users, Level: wanted.Users}, {Name: directory.Everyone, Level: wanted.Visitors}}
-	return svc.plan(by, folder, func(s policy, c *Change) error {
-		c.version = s.versionOf(c.Folder)
-		if err := wanted.CheckVersion(c.version); err != nil {
+	return svc.plan(by, folder, wanted.fill)
+}
+
+// PlanInvitation is [Service.PlanLevels] as if there were one more external user, whom wanted may name. The change
+// shows what an invitation would open before that user exists, and must not be saved.
+func (svc *Service) PlanInvitation(by route.Principal, folder string, wanted Sharing, login string, role api.Role) (*Change, error) {
+	s, err := svc.dir.Current()
+	if err != nil {
+		return nil, err
+	}
+	s = s.WithExternalUser(login, role)
+	return svc.planIn(policy{s, newCache(s)}, by, folder, wanted.fill)
+}
+
+// fill gives a change the rule with these levels.
+func (sharing Sharing) fill(s policy, c *Change) error {
+	c.version = s.versionOf(c.Folder)
+	if err := sharing.CheckVersion(c.version); err != nil {
+		return err
+	}
+	r := s.editableRule(c.Folder)
+	wide := []Party{{Name: directory.Users, Level: sharing.Users}, {Name: directory.Everyone, Level: sharing.Visitors}}
+	for _, party := range append(wide, sharing.Parties...) {
+		entries, err := s.parseList("add", []string{party.Name})
+		if err != nil {
 			return err
 		}
-		r := s.editableRule(c.Folder)
-		for _, party := range append(wide, wanted.Parties...) {
-			entries, err := s.parseList("add", []string{party.Name})
-			if err != nil {
-				return err
-			}
-			for _, entry := range entries {
-				r = withLevel(r, entry, party.Level)
-			}
+		for _, entry := range entries {
+			r = withLevel(r, entry, party.Level)
 		}
-		c.rule = editable(r)
-		if slices.ContainsFunc(c.rule.Read, func(list []string) bool { return len(list) > directory.MaxNamed }) {
-			return errListLength("add")
-		}
-		return nil
-	})
+	}
+	c.rule = s.editable(r)
+	if slices.ContainsFunc(c.rule.Read, func(list []string) bool { return len(list) > directory.MaxNamed }) {
+		return errListLength("add")
+	}
+	return nil
 }

@@ -50,7 +50,7 @@ func (b *rulebook) CompareWriters(from, to string) route.ReaderChange {
 	wrote, writes := before.Read.And(before.Write), after.Read.And(after.Write)
 	change.Gain = s.gainersAmong(wrote, writes, s.roleMayEdit)
 	change.Lose = s.gainersAmong(writes, wrote.And(after.Read), s.roleMayEdit)
-	return change
+	return changeKnownTo(b.by, change)
 }
 
 // roleMayEdit reports whether the person for whom the entries in is stand is not a user with the role reader.

@@ -70,6 +70,10 @@ func (svc *Service) create(ctx context.Context, s *directory.State, c Claims) (i
 	if known || rebound || s.IsRemoved(id) {
 		return "", route.Refuse(http.StatusForbidden, "removed", "ask an admin", "the account of the identity %q was removed", c.Subject)
 	}
+	if err := checkNotExternal(s, c); err != nil {
+		svc.cfg.Logger.Warn("single sign-on: a newcomer is refused", "issuer", c.Issuer, "why", err)
+		return "", err
+	}
 	if err := admit(s.Settings.SignUp, c); err != nil {
 		if c.Outage != nil && !s.Settings.SignUp.InvitedOnly { // the missing claims may admit them
 			return "", c.Outage.Refusal

@@ -41,6 +41,23 @@ func admit(limit directory.SignUpLimits, c Claims) error {
 	return &route.Error{Status: http.StatusForbidden, Code: "sign_up", Detail: detail, Next: next}
 }
 
+// checkNotExternal refuses a newcomer who has the address or the login of an external user, even a removed one. That
+// person would get a second account, which counts among all users.
+func checkNotExternal(s *directory.State, c Claims) error {
+	isTheirs := func(known string) bool {
+		return known != "" && slices.ContainsFunc([]string{c.Email, c.Name, c.Subject}, func(given string) bool {
+			return directory.FoldName(given) == directory.FoldName(known)
+		})
+	}
+	for _, u := range s.ExternalUsers() {
+		if slices.ContainsFunc([]string{u.Name, u.Email, u.ClaimedEmail}, isTheirs) {
+			return route.Refuse(http.StatusForbidden, "sign_up", "log in with your password, or ask an admin for a link",
+				"an external user has your name or address, so single sign-on makes no new account (identity %q)", c.Subject)
+		}
+	}
+	return nil
+}
+
 func admitsSome(limit directory.SignUpLimits, groups []string) bool {
 	return slices.ContainsFunc(groups, func(claimed string) bool {
 		return slices.Contains(limit.Groups, claimed) || slices.Contains(limit.Groups, strings.TrimPrefix(claimed, "/"))

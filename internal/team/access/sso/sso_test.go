@@ -289,3 +289,25 @@ func TestDisplayNamesOfSingleSignOn(t *testing.T) {
 		t.Error("the same name is written again")
 	}
 }
+
+func TestExternalUserStaysExternal(t *testing.T) {
+	a, _, _ := ThreeReplicas(t)
+	terms := invitations.Terms{Role: api.RoleEditor, IsExternal: true, Confirmed: true}
+	Got(a.Invitations.InvitePerson(t.Context(), ByOperator, invitations.Person{Email: "eve@example.org"}, terms))
+	for _, groups := range [][]string{nil, {"staff"}} { // the invitation is accepted, and then the claims change
+		if p := a.Browser(Got(arrive(a, person("eve", groups...)))); p.Name != "eve" || !p.IsExternal {
+			t.Errorf("single sign-on gives %+v", p)
+		}
+	}
+
+	// Without an open link, no identity is bound, and none may get an ordinary account instead.
+	a.AddExternal("f.lee")
+	a.Set("f.lee", api.UserRequest{Email: new("Fay@example.org")})
+	WantError(t, Failure(arrive(a, person("fay"))), "an external user has your name or address")
+	if p := a.ViaProxy("f.lee", ""); p.Refusal == nil {
+		t.Errorf("a proxy gives %+v", p)
+	}
+	a.Must(a.Accounts.RemoveUser(t.Context(), ByOperator, "f.lee"))
+	WantError(t, Failure(arrive(a, person("fay"))), "an external user has your name or address")
+	Got(arrive(a, person("gus")))
+}

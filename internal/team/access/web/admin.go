@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/audit"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
@@ -35,12 +36,23 @@ func (h *Handler) adminRoutes() []route.Route {
 type people struct {
 	Users       []api.User
 	Invitations []api.OpenInvitation
+	Openings    map[string][]rules.Opening // of the external users, by ID
 }
 
 func (h *Handler) people(route.Call) (p people, err error) {
 	p.Users, err = h.Accounts.Users()
 	if err != nil {
 		return p, err
+	}
+	p.Openings = map[string][]rules.Opening{}
+	for _, u := range p.Users {
+		if !u.IsExternal {
+			continue
+		}
+		p.Openings[u.ID], err = h.Rules.OpeningsOf(u.ID)
+		if err != nil {
+			return p, err
+		}
 	}
 	p.Invitations, err = h.Invitations.List()
 	return p, err
@@ -52,7 +64,8 @@ func (h *Handler) inviteUser(c route.Call, form url.Values) (outcome, error) {
 		return outcome{Done: i18n.Mark("The link is revoked.")}, err
 	}
 	if form.Has("people") {
-		return h.inviteAll(c, form.Get("people"), api.Role(form.Get("role")))
+		terms := invitations.Terms{Role: api.Role(form.Get("role")), IsExternal: form.Has("external"), Confirmed: form.Has("confirm")}
+		return h.inviteAll(c, form.Get("people"), terms)
 	}
 	return h.showLink(c, api.InvitationRequest{
 		Name: strings.TrimSpace(form.Get("name")), DisplayName: form.Get("display"), Role: api.Role(form.Get("role")),
@@ -74,10 +87,14 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 		if u.ID == me.User && form.Get("email") != u.Email {
 			return outcome{}, route.BadRequest("email", "change your own address under Your account, which asks for your password")
 		}
-		_, err := h.Accounts.SetUser(ctx, me, u.Name, api.UserRequest{
-			Name: form.Get("name"), DisplayName: optional(form, "display"), Role: role, Email: new(form.Get("email")),
-		})
-		return outcome{Done: i18n.Mark("Saved.")}, err
+		request := api.UserRequest{
+			Name: form.Get("name"), DisplayName: optional(form, "display"), Role: role, Email: new(form.Get("email")), Confirm: form.Has("confirm"),
+		}
+		if isExternal := form.Has("external"); isExternal != form.Has("was_external") { // so an old form keeps a newer mark
+			request.IsExternal = &isExternal
+		}
+		_, notes, err := h.setUser(c, u.Name, request)
+		return outcome{Done: i18n.Mark("Saved."), Notes: notes}, err
 	case "link":
 		return h.showLink(c, api.InvitationRequest{Name: u.Name})
 	case "revoke":

@@ -42,7 +42,9 @@ func (h *Handler) userRoutes() []route.Route {
 			return h.Accounts.User(c.Var("user"))
 		})),
 		forAdmins("PATCH", "users/{user}", "Changes a user.", route.JSON(func(c route.Call, r api.UserRequest) (api.User, error) {
-			return h.Accounts.SetUser(c.Context(), actor(c), c.Var("user"), r)
+			user, notes, err := h.setUser(c, c.Var("user"), r)
+			c.Warn(api.Map(notes, i18n.Message.String)...)
+			return user, err
 		})),
 		forAdmins("DELETE", "users/{user}", "Removes a user, with all logins and tokens.", route.NoContent(func(c route.Call) error {
 			return h.Accounts.RemoveUser(c.Context(), actor(c), c.Var("user"))
@@ -83,7 +85,7 @@ func (h *Handler) postUser(c route.Call, request api.UserRequest) (api.User, err
 	if err != nil {
 		return api.User{}, err
 	}
-	c.Warn(h.Rules.OpenWarnings()...)
+	c.Warn(h.newUserWarnings(user.Name, user.IsExternal)...)
 	return user, nil
 }
 
@@ -94,7 +96,7 @@ func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invit
 	}
 	link := h.linkTo(c.Origin(), code)
 	c.Warn(api.Map(h.Outside.Notes(link), i18n.Message.String)...)
-	c.Warn(h.Rules.OpenWarnings()...)
+	c.Warn(h.newUserWarnings(request.Name, request.IsExternal)...)
 	return api.Invitation{URL: link, Expires: expires}, nil
 }
 

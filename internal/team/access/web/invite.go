@@ -5,12 +5,15 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/team/access/invitations"
 )
 
 // maxInvitees bounds the people of one form.
@@ -24,9 +27,9 @@ type invitationLink struct {
 
 // invitationResult has one link for each person who was invited, and a reason for each who was not.
 type invitationResult struct {
-	Links   []invitationLink
-	Refused []refusedInvitee
-	Role    api.Role // that was asked for
+	Links             []invitationLink
+	Refused           []refusedInvitee
+	invitations.Terms // that were asked for
 	// The admin uses the wiki at loopback. The links then have the machine's name, unless no other machine can reach it.
 	UsesHostName, IsLocal bool
 }
@@ -64,11 +67,11 @@ func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (done ou
 }
 
 // inviteOne makes a user of an entry, adds their link to result, and returns their login.
-func (h *Handler) inviteOne(c route.Call, person invitee, role api.Role, result *invitationResult) (login string, err error) {
+func (h *Handler) inviteOne(c route.Call, person invitee, terms invitations.Terms, result *invitationResult) (login string, err error) {
 	if err := person.check(); err != nil {
 		return "", err
 	}
-	made, err := h.Invitations.InvitePerson(c.Context(), actor(c), person.Person, role)
+	made, err := h.Invitations.InvitePerson(c.Context(), actor(c), person.Person, terms)
 	if err != nil {
 		return "", err
 	}
@@ -80,24 +83,35 @@ func (h *Handler) inviteOne(c route.Call, person invitee, role api.Role, result 
 	return made.Login, nil
 }
 
-// inviteAll invites the people in list with role. It goes on after a failure, because an error page would lose the
+// inviteAll invites the people in list. It goes on after a failure, because an error page would lose the
 // links that were made.
-func (h *Handler) inviteAll(c route.Call, list string, role api.Role) (outcome, error) {
+func (h *Handler) inviteAll(c route.Call, list string, terms invitations.Terms) (outcome, error) {
 	entries := inviteesIn(list)
 	if len(entries) == 0 || len(entries) > maxInvitees {
 		return outcome{}, route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain, "name 1 to %d people", maxInvitees)
 	}
-	if err := directory.CheckRole(role); err != nil { // without one, the links would reset the passwords of users
+	if err := directory.CheckRole(terms.Role); err != nil { // without one, the links would reset the passwords of users
 		return outcome{}, err
 	}
-	result := invitationResult{Role: role}
+	result := invitationResult{Terms: terms}
+	var logins []string
 	for _, person := range entries {
-		_, err := h.inviteOne(c, person, role, &result)
-		if problem, refused := errors.AsType[*route.Error](err); refused {
-			result.Refused = append(result.Refused, refusedInvitee{person.entry, problem.Detail})
-		} else if err != nil {
+		login, err := h.inviteOne(c, person, terms, &result)
+		problem, refused := errors.AsType[*route.Error](err)
+		switch {
+		case err == nil:
+			logins = append(logins, login)
+		case !refused:
 			result.Refused = append(result.Refused, refusedInvitee{person.entry, i18n.Format("%v", err)})
+		case len(logins) == 0 && (problem.Code == capability.Unconfirmed || problem.Code == capability.HeldBack): // that holds for all
+			return outcome{}, err
+		default:
+			result.Refused = append(result.Refused, refusedInvitee{person.entry, problem.Detail})
 		}
 	}
-	return outcome{Invited: result}, nil
+	done := outcome{Invited: result}
+	if terms.IsExternal && len(logins) > 0 {
+		done.Notes = h.Rules.ExternalNotes(strings.Join(logins, ", "))
+	}
+	return done, nil
 }

@@ -76,8 +76,15 @@ func (h personalHandler) set(c route.Call, request api.PersonalRequest) (setting
 		settings.Warnings = h.Warnings(c.Context(), settings.Parent)
 	}
 	open, err := h.Personal.OpenToVisitors()
-	if len(open) > 0 && !(settings.Enabled && settings.Outside) {
+	if err != nil || settings.Enabled && settings.Outside {
+		return settings, nil, err
+	}
+	if len(open) > 0 {
 		notes = append(notes, i18n.Format("these rules in personal folders still admit visitors: %s", nameList(open)))
+	}
+	open, err = h.Rules.PersonalRulesForExternal()
+	if len(open) > 0 {
+		notes = append(notes, i18n.Format("these rules in personal folders still admit external users: %s", nameList(open)))
 	}
 	return settings, notes, err
 }

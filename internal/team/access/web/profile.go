@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/logins"
+	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
 const (
@@ -24,6 +25,7 @@ type account struct {
 	Tokens []api.Token
 	// ChosenName is the display name, even while it is withheld.
 	ChosenName string
+	Openings   []rules.Opening // only of an external user
 }
 
 func (h *Handler) profileRoutes() []route.Route {
@@ -45,6 +47,10 @@ func (h *Handler) account(id string) (a account, err error) {
 		return a, err
 	}
 	a.Tokens, err = h.Accounts.Tokens(a.Name)
+	if err != nil || !a.IsExternal {
+		return a, err
+	}
+	a.Openings, err = h.Rules.OpeningsOf(id)
 	return a, err
 }
 

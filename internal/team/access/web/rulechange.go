@@ -85,24 +85,36 @@ func removalNotes(change *rules.Change) (notes []i18n.Message) {
 // takeChange saves what a form has planned, once its sender has seen all that the form itself does not show.
 // guesses say how its words were understood.
 func (h *Handler) takeChange(c route.Call, form url.Values, change *rules.Change, guesses []i18n.Message) (outcome, error) {
+	q, err := h.questionAbout(c, form, change, guesses)
+	if err != nil || q != nil {
+		return outcome{Question: q}, err
+	}
+	return h.applyForm(c, form, change)
+}
+
+// questionAbout returns nil if a change has no surprises, or if the form agrees to them.
+func (h *Handler) questionAbout(c route.Call, form url.Values, change *rules.Change, guesses []i18n.Message) (*question, error) {
 	found, err := h.survey(c, change.Folder, change.Before, change.After)
 	if err != nil {
-		return outcome{}, err
+		return nil, err
 	}
 	revived, err := h.forGuests.revivalNotes(c, change)
 	if err != nil {
-		return outcome{}, err
+		return nil, err
 	}
 	gains, err := h.gainNotes(c, change)
 	if err != nil {
-		return outcome{}, err
+		return nil, err
 	}
 	notes := slices.Concat(guesses, removalNotes(change), gains, revived)
 	if len(notes) > 0 || found.hasNews() || len(change.Lose) > 0 && len(found.webhooks) > 0 {
-		if q := ask(form, notes, found); q != nil {
-			return outcome{Question: q}, nil
-		}
+		return ask(form, notes, found), nil
 	}
+	return nil, nil
+}
+
+// applyForm saves a change with the choices of a form.
+func (h *Handler) applyForm(c route.Call, form url.Values, change *rules.Change) (outcome, error) {
 	rule, left, err := h.apply(c, change, choicesOf(form))
 	if change.IsRemoval() {
 		return outcome{Done: i18n.Mark("The rule is removed."), Notes: left, Warnings: rule.Warnings}, err

@@ -24,6 +24,8 @@ type sharing struct {
 	Removable                        bool           // the caller may remove its rule
 	Guests                           guestSection
 	Survey                           survey
+	MayInvite                        bool        // the caller may invite an external user
+	OwnLevel                         rules.Level // set for an external user, who sees nothing else
 }
 
 // levelField begins the name of the field for a party's level.
@@ -37,6 +39,9 @@ func (h *Handler) sharingRoutes() []route.Route {
 }
 
 func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
+	if c.Principal().IsExternal {
+		return h.sharingForExternal(c)
+	}
 	shown.Rights, err = h.rightsOfPage(c)
 	if err != nil {
 		return shown, err
@@ -52,7 +57,9 @@ func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
 			shown.Admins = append(shown.Admins, u)
 		}
 	}
-	describe := func(name string) api.User { return api.User{Name: name, DisplayName: byName[name].DisplayName} }
+	describe := func(name string) api.User {
+		return api.User{Name: name, DisplayName: byName[name].DisplayName, IsExternal: byName[name].IsExternal}
+	}
 	shown.ReaderNames, shown.WriterNames = api.Map(shown.Readers, describe), api.Map(shown.Writers, describe)
 	folder := strings.Trim(shown.Path, "/")
 	parent, _ := path.Split(folder)
@@ -69,7 +76,7 @@ func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
 	}
 	rule, err := h.Rules.SharingOf(shown.Path)
 	rule.Below = slices.DeleteFunc(rule.Below, func(below string) bool { return !c.Principal().CanRead(below) })
-	shown.Levels = &rule
+	shown.Levels, shown.MayInvite = &rule, c.Principal().Can(route.Admin)
 	shown.Removable = rule.Own && folder != "" && (!rule.IsPersonal || c.Principal().Can(route.Admin))
 	return shown, err
 }
@@ -106,6 +113,8 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 		return h.takeRemedy(c, form, present.Folder)
 	case form.Has("inherit"):
 		return h.takeRemoval(c, form, folder)
+	case form.Has("invite") || strings.TrimSpace(form.Get("external")) != "":
+		return h.takeInvitation(c, form, present)
 	}
 	return h.takeLevels(c, form, folder)
 }
@@ -119,12 +128,7 @@ func (h *Handler) takeRemoval(c route.Call, form url.Values, folder string) (out
 }
 
 func (h *Handler) takeLevels(c route.Call, form url.Values, folder string) (outcome, error) {
-	known, err := h.roster()
-	if err != nil {
-		return outcome{}, err
-	}
-	added, guesses := known.partiesIn(form.Get("add"))
-	wanted, err := levelsOf(form, added)
+	wanted, guesses, err := h.wantedLevels(form)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -133,6 +137,17 @@ func (h *Handler) takeLevels(c route.Call, form url.Values, folder string) (outc
 		return outcome{}, err
 	}
 	return h.takeChange(c, form, change, guesses)
+}
+
+// wantedLevels is [levelsOf] with the people and groups that a form adds. guesses need a confirmation.
+func (h *Handler) wantedLevels(form url.Values) (wanted rules.Sharing, guesses []i18n.Message, err error) {
+	known, err := h.roster()
+	if err != nil {
+		return wanted, nil, err
+	}
+	added, guesses := known.partiesIn(form.Get("add"))
+	wanted, err = levelsOf(form, added)
+	return wanted, guesses, err
 }
 
 // levelsOf reads the levels of a form. That of a party who is added again replaces the listed one. The box "only"
@@ -163,6 +178,11 @@ func levelsOf(form url.Values, added []string) (wanted rules.Sharing, err error)
 
 // hasUnsavedLevels reports whether a button other than Save would drop what was chosen.
 func hasUnsavedLevels(form url.Values, present rules.Sharing) bool {
+	return strings.TrimSpace(form.Get("external")) != "" || hasOtherLevels(form, present)
+}
+
+// hasOtherLevels reports whether a form changes the rule for people who have an account already, or for visitors.
+func hasOtherLevels(form url.Values, present rules.Sharing) bool {
 	differs := func(field string, level rules.Level) bool {
 		return form.Has(field) && rules.Level(form.Get(field)) != level
 	}

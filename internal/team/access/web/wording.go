@@ -8,7 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/team/access/directory"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
@@ -18,7 +18,7 @@ type wording struct{ i18n.Language }
 func (w wording) funcs() template.FuncMap {
 	return template.FuncMap{
 		"join": w.join, "role": w.role, "scope": w.scope, "audience": w.audience, "person": w.person, "people": w.people,
-		"moment": w.moment, "actor": w.actor, "choice": choiceOf, "otherNotes": otherNotes,
+		"moment": w.moment, "actor": w.actor, "mark": w.mark, "pagePath": route.PagePath, "choice": choiceOf, "otherNotes": otherNotes,
 	}
 }
 
@@ -67,14 +67,8 @@ func (w wording) actor(name string) string {
 	return name
 }
 
-// audience translates who meets a rule. All lists must be met, so those that admit every user say nothing beside others.
+// audience translates who meets a rule.
 func (w wording) audience(lists rules.Audience) string {
-	for _, wide := range []string{directory.Everyone, directory.Users} {
-		rest := slices.DeleteFunc(slices.Clone(lists), func(list []string) bool { return slices.Equal(list, []string{wide}) })
-		if len(rest) > 0 {
-			lists = rest
-		}
-	}
 	words := ""
 	for _, list := range lists {
 		names := w.join(api.Map(list, w.actor))
@@ -96,7 +90,15 @@ func (w wording) person(login, displayName string) template.HTML {
 }
 
 func (w wording) people(all []api.User) template.HTML {
-	return template.HTML(w.join(api.Map(all, func(u api.User) string { return string(w.person(u.Name, u.DisplayName)) })))
+	return template.HTML(w.join(api.Map(all, func(u api.User) string { return string(w.person(u.Name, u.DisplayName) + w.mark(u.IsExternal)) })))
+}
+
+// mark follows the name of an external user.
+func (w wording) mark(isExternal bool) template.HTML {
+	if !isExternal {
+		return ""
+	}
+	return template.HTML(` <span class="badge">` + template.HTMLEscapeString(w.T("external")) + "</span>")
 }
 
 // moment is a time with its hour, which the page's script writes in the reader's zone.

@@ -7,15 +7,14 @@ import (
 	"github.com/erwik/erwik/internal/team/access/rules"
 )
 
-func TestAudienceLeavesOutWideLists(t *testing.T) {
+func TestAudienceInWords(t *testing.T) {
 	english := wording{i18n.English}
 	for _, c := range []struct {
 		audience    rules.Audience
 		text, shown string
 	}{
 		{rules.Audience{{"everyone"}}, "everyone", "everyone"},
-		{rules.Audience{{"everyone"}, {"users"}}, "everyone and users", "users"},
-		{rules.Audience{{"@crew", "ann"}, {"users"}}, "@crew,ann and users", "@crew, ann"},
+		{rules.Audience{{"@crew", "ann"}, {"users"}}, "@crew,ann and users", "@crew, ann, if also among users"},
 		{rules.Audience{{"ann", "users"}, {"bob"}}, "ann,users and bob", "ann, users, if also among bob"},
 	} {
 		text, shown := c.audience.String(), english.audience(c.audience)

@@ -66,6 +66,8 @@ func (directory) PrincipalOf(id string) route.Principal {
 	return route.Principal{Identity: route.Identity{User: id}, Grants: route.Grants(0).If(id != "otto", route.ReadSome)}
 }
 
+func (directory) KnownOn(route.Principal, string) ([]string, error) { return []string{"bob"}, nil }
+
 func load(t *testing.T, more ...api.User) *Roster {
 	r, err := Load(append(directory{
 		{ID: "ann", Name: "ann", Groups: []string{"crew", "solo"}},

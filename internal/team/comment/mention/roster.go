@@ -25,6 +25,8 @@ type Directory interface {
 	// UserByID fails for a removed user.
 	UserByID(id string) (api.User, error)
 	PrincipalOf(id string) route.Principal
+	// KnownOn returns the IDs of the users whom an external reader of a page may learn of there.
+	KnownOn(reader route.Principal, page string) ([]string, error)
 }
 
 // Roster is the users and groups at one moment, for one page. It is not safe for concurrent use.
@@ -56,6 +58,30 @@ func Load(directory Directory, text string, names ...string) (*Roster, error) {
 		}
 	}
 	return r, err
+}
+
+// SeenBy returns the roster for a user, by ID. That of an external one has no group, and only the people of the page.
+// So no mention tells them whether anybody else exists.
+func (r *Roster) SeenBy(id string) (*Roster, error) {
+	if id == "" || len(r.users) == 0 {
+		return r, nil
+	}
+	reader := r.directory.PrincipalOf(id)
+	if !reader.IsExternal {
+		return r, nil
+	}
+	var known []string
+	for _, page := range r.names {
+		ids, err := r.directory.KnownOn(reader, page)
+		if err != nil {
+			return nil, err
+		}
+		known = append(known, ids...)
+	}
+	seen := *r
+	seen.users, seen.groups = maps.Clone(r.users), nil
+	maps.DeleteFunc(seen.users, func(_ string, user api.User) bool { return !slices.Contains(known, user.ID) })
+	return &seen, nil
 }
 
 // Fold returns the same text for all spellings of a name.

@@ -2,11 +2,13 @@ package peoplecmd
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -43,6 +45,35 @@ func userFlags(c *cobra.Command, request *api.UserRequest) {
 	})
 	f.StringVar(&request.OIDCSubject, "oidc-subject", "", "the subject by which the OpenID provider knows this user")
 	f.StringVar(&request.ProxyName, "proxy-name", "", "the name by which the trusted proxy knows this user")
+	f.BoolFunc("external", externalUsage+"; --external=false ends that", func(text string) error {
+		isExternal, err := strconv.ParseBool(text)
+		request.IsExternal = &isExternal
+		return err
+	})
+	f.BoolVar(&request.Confirm, "yes", false, confirmExternalUsage)
+}
+
+const (
+	externalUsage        = `do not count the user among "users" in rules`
+	confirmExternalUsage = "accept that the first external user shuts out older releases"
+)
+
+// sendUser adds or changes a user, and asks before that shuts out older releases.
+func sendUser(c cli.Call, method, path string, request api.UserRequest) (user api.User, raw json.RawMessage, err error) {
+	err = c.SendConfirmed(request.Confirm, func(confirmed bool) (err error) {
+		request.Confirm = confirmed
+		user, raw, err = apiclient.Send[api.User](c.Ctx, c.Client, method, path, request)
+		return err
+	})
+	return user, raw, err
+}
+
+// shownRole returns the role of a user as one word.
+func shownRole(u api.User) string {
+	if u.IsExternal {
+		return string(u.Role) + ",external"
+	}
+	return string(u.Role)
 }
 
 func (a app) userAdd() *cobra.Command {
@@ -59,13 +90,16 @@ func (a app) userAdd() *cobra.Command {
 				return err
 			}
 		}
-		user, raw, err := apiclient.Send[api.User](c.Ctx, c.Client, http.MethodPost, "users", request)
+		user, raw, err := sendUser(c, http.MethodPost, "users", request)
 		if err != nil {
 			return err
 		}
 		warnOfPassword(c, user)
 		if user.Login == "none" {
 			defer fmt.Fprintf(a.Stderr, "For a link to choose a password: erwik user invite %s\n", user.Name)
+		}
+		if user.IsExternal {
+			return a.Print(raw, "added the external %s %s\n", user.Role, user.Name)
 		}
 		return a.Print(raw, "added the %s %s\n", user.Role, user.Name)
 	})
@@ -90,7 +124,7 @@ func (a app) userList() *cobra.Command {
 			heading += "\tDISPLAY NAME"
 		}
 		return cli.PrintItems(c, users, heading, func(u api.User) []string {
-			row := []string{u.Name, string(u.Role), shownLogin(u), strings.Join(u.Groups, ","), u.Email}
+			row := []string{u.Name, shownRole(u), shownLogin(u), strings.Join(u.Groups, ","), u.Email}
 			if withSubjects {
 				row = append(row, shownOutside(u.Subject))
 			}
@@ -116,7 +150,7 @@ func (a app) userRemove() *cobra.Command {
 func (a app) userSet() *cobra.Command {
 	var request api.UserRequest
 	c := a.ForAdmin(&cobra.Command{Use: "set NAME", Short: "Change the role, names, language, address or identity of a user", Args: cobra.ExactArgs(1)}, func(c cli.Call) error {
-		if request == (api.UserRequest{}) {
+		if request == (api.UserRequest{Confirm: request.Confirm}) {
 			return cli.Usage(errors.New("name what to change, such as --role editor"))
 		}
 		return patchUser(c, request, "changed")
@@ -127,7 +161,7 @@ func (a app) userSet() *cobra.Command {
 }
 
 func patchUser(c cli.Call, request api.UserRequest, done string) error {
-	user, raw, err := apiclient.Send[api.User](c.Ctx, c.Client, http.MethodPatch, userPath(c.Args[0]), request)
+	user, raw, err := sendUser(c, http.MethodPatch, userPath(c.Args[0]), request)
 	if err != nil {
 		return err
 	}
@@ -147,7 +181,13 @@ With NAME alone, the link resets the password of an existing user.
 A new link for a user makes that user's earlier link invalid.`,
 	}, func(c cli.Call) error {
 		request.Name = cmp.Or(c.Args...)
-		link, raw, err := apiclient.Send[api.Invitation](c.Ctx, c.Client, http.MethodPost, "invitations", request)
+		var link api.Invitation
+		var raw json.RawMessage
+		err := c.SendConfirmed(request.Confirm, func(confirmed bool) (err error) {
+			request.Confirm = confirmed
+			link, raw, err = apiclient.Send[api.Invitation](c.Ctx, c.Client, http.MethodPost, "invitations", request)
+			return err
+		})
 		if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "no_user" {
 			p.Next = "to invite a new user, add --role reader, editor or admin"
 		}
@@ -159,6 +199,8 @@ A new link for a user makes that user's earlier link invalid.`,
 	})
 	c.Flags().StringVar((*string)(&request.Role), "role", "", "add the user as reader, editor or admin")
 	c.Flags().StringVar(&request.DisplayName, "display-name", "", "what people call the new user, in any script")
+	c.Flags().BoolVar(&request.IsExternal, "external", false, externalUsage)
+	c.Flags().BoolVar(&request.Confirm, "yes", false, confirmExternalUsage)
 	c.Flags().StringVar(&request.TTL, "ttl", "72h", "validity of the link")
 	cli.TakeDays(c.Flags(), "ttl")
 	return c
