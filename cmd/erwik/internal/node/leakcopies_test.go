@@ -55,8 +55,13 @@ func (s *leakStep) addCopy(p *leakPage) {
 }
 
 func (s *leakStep) browserOf(who string) coedittest.Browser {
+	return s.site.as[who].browserOnLoopback(who)
+}
+
+// browserOnLoopback is for a test outside a bubble. name is what a visitor has typed.
+func (c caller) browserOnLoopback(name string) coedittest.Browser {
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-	return coedittest.Browser{Client: client, URL: "http://" + s.site.Addr().String(), Header: s.site.as[who].header, Name: who}
+	return coedittest.Browser{Client: client, URL: "http://" + c.node.Addr().String(), Header: c.header, Name: name}
 }
 
 // renameInSession moves a page while it is written together, and goes on typing.

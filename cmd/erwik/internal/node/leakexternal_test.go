@@ -143,8 +143,8 @@ func checkColleaguesStayUnknown(t *testing.T) {
 	eve.wantWithout("/-/comments/Project", "Dr "+canaryText)
 
 	operator.enableTogether()
-	host := colleague.begin("Project")
-	guest := eve.join("Project")
+	host := colleague.writer(colleague.browserOnLoopback("").Begin(t.Context(), "Project", colleague.head("Project")))
+	guest := eve.writer(eve.browserOnLoopback("").Join(t.Context(), "Project"))
 	shows := func(name string) func(coedittest.State) bool {
 		return func(s coedittest.State) bool { return strings.Contains(fmt.Sprint(s.Writers), name) }
 	}
