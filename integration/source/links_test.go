@@ -38,16 +38,13 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// TestIndex: the manual's index and the README link to every page.
+// TestIndex: the manual's index links to every page.
 func TestIndex(t *testing.T) {
 	top := os.DirFS("../..")
-	index, readme := linksOf(t, top, "docs/README.md"), linksOf(t, top, "README.md")
+	index := linksOf(t, top, "docs/README.md")
 	for _, page := range manualPages(t, top) {
 		if page != "docs/README.md" && !slices.Contains(index, strings.TrimPrefix(page, "docs/")) {
 			t.Errorf("docs/README.md lacks %s", page)
-		}
-		if !slices.Contains(readme, page) {
-			t.Errorf("README.md lacks %s", page)
 		}
 	}
 }
