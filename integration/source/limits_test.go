@@ -91,6 +91,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"wiki/search", "changed pages that wait for the next search", "fewPages fewBytes idleWait"},
 	{"wiki/search", "a search's wait for changed pages", "queryWait"},
 	{"wiki/search", "pages that wait while others are indexed", "batchPages batchBytes"},
+	{"wiki/search", "parsed pages that wait for the index after a copy or an import", "maxGistBytes"},
 	{"wiki/server", "services shown on a page", "MaxShownServices"},
 	{"internal/team/access/directory", "users, groups, rules", "MaxUsers MaxGroups MaxRules"},
 	{"internal/team/access/directory", "display name", "MaxDisplayName"},

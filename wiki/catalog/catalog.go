@@ -27,6 +27,8 @@ type Catalog struct {
 	reads, writes *route.Scope // see Within
 	// Watch gets each page that is entered, except from the snapshot. It may only be set before Load.
 	Watch func(*page.Page)
+	// Parsed gets each page that the catalog has parsed. It may be nil, and may only be set before Load.
+	Parsed func(*page.Page, *markdown.Outline)
 	// Snapshot spares Load the parsing of pages. It may be nil, and may only be set before Load.
 	Snapshot *snapshot.File
 	// Readers is asked before a move or a link takes text to another name. It is nil without access rules.
@@ -180,6 +182,9 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 	outline, err := c.markdown.Outline(ctx, p.Text)
 	if err != nil {
 		return nil, err
+	}
+	if c.Parsed != nil {
+		c.Parsed(p, outline)
 	}
 	if outline.Title != "" {
 		e.title = strings.ToValidUTF8(outline.Title[:min(len(outline.Title), maxTitle)], "")

@@ -2,6 +2,8 @@ package markdown
 
 import (
 	"bytes"
+	"slices"
+	"unicode/utf8"
 
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
@@ -30,7 +32,8 @@ type directionTransformer struct{}
 
 func (directionTransformer) Transform(root *ast.Document, reader text.Reader, _ parser.Context) {
 	source := reader.Source()
-	if !bytes.ContainsFunc(source, func(r rune) bool { return r >= firstRightToLeft && strong(r) == "rtl" }) {
+	afterASCII := slices.IndexFunc(source, func(c byte) bool { return c >= utf8.RuneSelf }) // quicker than decoding
+	if afterASCII < 0 || !bytes.ContainsFunc(source[afterASCII:], func(r rune) bool { return r >= firstRightToLeft && strong(r) == "rtl" }) {
 		return
 	}
 	d := directions{}

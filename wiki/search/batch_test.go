@@ -46,7 +46,7 @@ func TestSmallBatchAfterLongPageIsCheap(t *testing.T) {
 		}
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		if err := x.addSegment(x.bleve, []page.Change{{Page: p}}, 0); err != nil {
+		if err := x.apply(x.bleve, &batch{pages: map[page.Name]page.Change{p.Name: {Page: p}}}); err != nil {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&after)

@@ -34,6 +34,7 @@ func (x *Index) clear() error {
 	}
 	x.names, x.starters = nameCache{}, nil
 	x.queue.restart(0) // the pages that wait may have erased text
+	x.gists.drop()
 	var err error
 	if x.bleve, err = create(x.dir); err != nil {
 		x.damage.Store(new(err))

@@ -36,22 +36,12 @@ const (
 )
 
 // newDocument returns a page as the index has it.
-func newDocument(p *page.Page, outline *markdown.Outline) *document.Document {
-	name, text := p.Name.Title(), plainText(outline)
-	titles := strings.Join(outline.Properties.Aliases, "\n")
-	if !strings.EqualFold(outline.Title, name) { // it would count twice
-		titles += "\n" + outline.Title
-	}
-	var headings strings.Builder
-	for _, h := range outline.Headings {
-		if h.Text != outline.Title {
-			headings.WriteString(h.Text + "\n")
-		}
-	}
+func newDocument(p *page.Page, g gist, text string) *document.Document {
+	name, titles := p.Name.Title(), g.titles
 	d := document.NewDocument(string(p.Name))
 	d.AddField(textField(fieldName, folded(name)))
 	d.AddField(textField(fieldTitle, folded(titles)))
-	d.AddField(textField(fieldHeadings, folded(headings.String())))
+	d.AddField(textField(fieldHeadings, folded(g.headings)))
 	foldedText := folded(text)
 	d.AddField(textField(fieldText, everyPage+" "+foldedText))
 	writtenIn := languagesOf(name+titles+text, folded(name+" "+titles)+" "+foldedText)
@@ -64,10 +54,9 @@ func newDocument(p *page.Page, outline *markdown.Outline) *document.Document {
 	written, _, _ := strings.Cut(text, beforeAddresses)
 	parts := slices.AppendSeq(joinedTermsOf(name, titles, written), strings.FieldsSeq(partsOf(name, titles, text)))
 	d.AddField(setField(fieldParts, slices.Values(parts)))
-	d.AddField(setField(fieldTags, slices.Values(tagsOf(outline))))
+	d.AddField(setField(fieldTags, slices.Values(g.tags)))
 	d.AddField(setField(fieldFolders, slices.Values(foldersOf(p.Name))))
-	packed := packShown(p.Text, shown{titleOf(p.Name, outline), text})
-	d.AddField(document.NewTextFieldWithIndexingOptions(fieldShown, nil, packed, index.StoreField))
+	d.AddField(document.NewTextFieldWithIndexingOptions(fieldShown, nil, g.packed, index.StoreField))
 	return d
 }
 

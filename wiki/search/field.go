@@ -31,24 +31,28 @@ func setField(name string, terms iter.Seq[string]) *field {
 	return &field{name: name, options: index.IndexField | index.SkipFreqNorm, terms: terms}
 }
 
-// occurrences are those of one term in a field.
+// occurrences is the memory for one term of a field.
 type occurrences struct {
 	index.TokenFreq
 	location  index.TokenLocation
 	locations [1]*index.TokenLocation
-	last      int // position
+	distances [2]uint64 // enough for most terms
 }
 
-func (o *occurrences) add(position int) {
-	if o.last == 0 {
-		o.location.Position = position
-		o.locations[0] = &o.location
-		o.Locations = o.locations[:]
-	} else {
-		o.location.ArrayPositions = append(o.location.ArrayPositions, uint64(position-o.last))
-	}
-	o.last = position
-	o.SetFrequency(o.Frequency() + 1)
+// begin notes the first position of the term.
+func (o *occurrences) begin(position int) {
+	o.location = index.TokenLocation{Position: position, ArrayPositions: o.distances[:0], End: position}
+	o.locations[0] = &o.location
+	o.Locations = o.locations[:]
+	o.SetFrequency(1)
+}
+
+// addPosition notes a further position of a term. Until Analyze ends, the location's End has the last one.
+func addPosition(term *index.TokenFreq, position int) {
+	l := term.Locations[0]
+	l.ArrayPositions = append(l.ArrayPositions, uint64(position-l.End))
+	l.End = position
+	term.SetFrequency(term.Frequency() + 1)
 }
 
 // appendPositions appends the positions of a term in a text field, in rising order.
@@ -66,26 +70,30 @@ func appendPositions(positions []uint64, p segment.Posting) []uint64 {
 
 // Analyze counts the terms. It and the following methods implement bleve's document.Field.
 func (f *field) Analyze() {
-	found := make(map[string]*occurrences, f.expected)
+	f.frequencies = make(index.TokenFrequencies, f.expected)
+	hasPositions := f.options.IncludeTermVectors()
 	var free []occurrences // allocated together
 	for term := range f.terms {
-		o := found[term]
-		if o == nil {
-			if len(free) == 0 {
-				free = make([]occurrences, min(len(found)+1, 64))
-			}
-			o, free = &free[0], free[1:]
-			o.Term = []byte(term)
-			found[term] = o
-		}
 		f.length++
-		if f.options.IncludeTermVectors() {
-			o.add(f.length)
+		if known := f.frequencies[term]; known != nil {
+			if hasPositions {
+				addPosition(known, f.length)
+			}
+			continue
 		}
+		if len(free) == 0 {
+			free = make([]occurrences, min(len(f.frequencies)+1, 64))
+		}
+		if hasPositions {
+			free[0].begin(f.length)
+		}
+		f.frequencies[term] = &free[0].TokenFreq // bleve reads the term from the key
+		free = free[1:]
 	}
-	f.frequencies = make(index.TokenFrequencies, len(found))
-	for term, o := range found {
-		f.frequencies[term] = &o.TokenFreq
+	for _, term := range f.frequencies {
+		for _, l := range term.Locations {
+			l.End = 0 // it would take room in the index
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -32,6 +33,8 @@ const (
 	batchPages = 1000
 	// batchBytes is how much text is indexed together.
 	batchBytes = 3 << 20
+	// documentWorkers is how many pages of a batch are parsed at once.
+	documentWorkers = 2
 	// persistWait is how long batches stay in memory, so that they reach the disk as one file.
 	persistWait = 3 * time.Second
 	// smallFile is in pages. Smaller files of the index are merged first. The default of bleve
@@ -54,6 +57,7 @@ type Index struct {
 	markdown *markdown.Renderer
 	log      *slog.Logger
 	queue    queue
+	gists    gists
 	clears   chan chan error
 	stop     context.CancelFunc
 	running  context.Context
@@ -226,40 +230,32 @@ func (x *Index) writeBatch() {
 		x.damage.CompareAndSwap(nil, &err)
 	}
 	done()
+	if !x.lags() { // those that are left have come too late
+		x.gists.drop()
+	}
 	step.Yield(x.running, x.queue.isAwaited)
 }
 
-// apply writes a batch to an index. Much text becomes two segments, which keep two cores busy.
+// apply writes a batch to an index, as one segment. Most work on a segment is for each of its terms, so halves would
+// cost much more, to make and to merge.
 func (x *Index) apply(to *engine, b *batch) error {
-	changes := slices.Collect(maps.Values(b.pages))
-	if b.size < batchBytes/2 {
-		return x.addSegment(to, changes, b.last)
-	}
-	var builders errgroup.Group
-	for half := range slices.Chunk(changes, (len(changes)+1)/2) {
-		builders.Go(func() error {
-			return guarded(func() error { return x.addSegment(to, half, 0) })
-		})
-	}
-	if err := builders.Wait(); err != nil {
+	changes := slices.DeleteFunc(slices.Collect(maps.Values(b.pages)), func(c page.Change) bool { return c.File })
+	documents, err := x.documentsOf(changes)
+	if err != nil {
 		return err
 	}
-	return x.addSegment(to, nil, b.last)
-}
-
-// addSegment indexes changes of different pages, and stores a position in the change feed unless it is 0.
-func (x *Index) addSegment(to *engine, changes []page.Change, position uint64) error {
-	documents := index.NewBatch()
-	for _, c := range changes {
-		x.addTo(documents, c)
+	update := index.NewBatch()
+	for i, c := range changes {
+		if c.Live {
+			update.Update(documents[i])
+		} else {
+			update.Delete(string(c.Name))
+		}
 	}
-	if err := x.running.Err(); err != nil { // addTo has left pages out
-		return err
+	if b.last > 0 {
+		update.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, b.last))
 	}
-	if position > 0 {
-		documents.SetInternal([]byte("position"), binary.BigEndian.AppendUint64(nil, position))
-	}
-	return to.Batch(documents)
+	return to.Batch(update)
 }
 
 // textOf returns the length of a page's text.
@@ -270,19 +266,22 @@ func textOf(c page.Change) int {
 	return len(c.Text)
 }
 
-// addTo puts the current state of a page into a batch.
-func (x *Index) addTo(batch *index.Batch, c page.Change) {
-	id := string(c.Name)
-	if c.File {
-		return
+// documentsOf returns a document for each live page, and nil for the others.
+func (x *Index) documentsOf(changes []page.Change) ([]index.Document, error) {
+	documents := make([]index.Document, len(changes))
+	var workers errgroup.Group
+	workers.SetLimit(documentWorkers)
+	for i, c := range changes {
+		build := func() error {
+			g, text, err := x.parse(c.Page)
+			if err == nil {
+				documents[i] = newDocument(c.Page, g, text)
+			}
+			return err
+		}
+		if c.Live && x.running.Err() == nil {
+			workers.Go(func() error { return guarded(build) })
+		}
 	}
-	if !c.Live {
-		batch.Delete(id)
-		return
-	}
-	outline, err := x.markdown.Outline(x.running, c.Text)
-	if err != nil {
-		return // the node stops
-	}
-	batch.Update(newDocument(c.Page, outline))
+	return documents, cmp.Or(workers.Wait(), x.running.Err())
 }

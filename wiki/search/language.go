@@ -67,6 +67,7 @@ func languagesOf(text, foldedText string) languages {
 			set |= 1 << bit
 		}
 	}
+	text = afterASCII(text)
 	if strings.ContainsFunc(text, isAccented) {
 		set |= withAccents
 	}
@@ -92,6 +93,15 @@ func countTelltales(foldedText string) (counts [languageCount]int) {
 		}
 	}
 	return counts
+}
+
+// afterASCII returns a text from its first other character on. That is quicker than decoding it.
+func afterASCII(text string) string {
+	at := 0
+	for at < len(text) && text[at] < utf8.RuneSelf {
+		at++
+	}
+	return text[at:]
 }
 
 func isAccented(r rune) bool {

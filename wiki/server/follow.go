@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
 )
@@ -138,6 +139,14 @@ func (s *Server) index(c page.Change) {
 	}
 	s.Search.Add(c)
 	s.searchLag.reach(c.Position)
+}
+
+// prepareSearch passes on what the catalog has parsed, while the search index has a backlog. It does not ask
+// [Server.SearchLags], which may wait for the index.
+func (s *Server) prepareSearch(p *page.Page, outline *markdown.Outline) {
+	if s.searchLag.isFar(s.Store.LastArrival()) || s.searchOwes.Load() > 0 {
+		s.Search.Prepare(p, outline)
+	}
 }
 
 // conflictCount is the set of pages and files in conflict.

@@ -191,6 +191,7 @@ func New(cfg Config) (*Server, error) {
 	s.Federated.Fill = new(s.fillFederated)
 	s.Catalog.Snapshot = s.snapshotIn(cfg.CatalogDir)
 	s.Catalog.Watch, s.Catalog.Readers = s.enter, s.Readers
+	s.Catalog.Parsed = s.prepareSearch
 	stamps := s.Catalog.Stamps()
 	s.stopWatch = cfg.Store.Watch(func(commits []storage.Committed) {
 		stampCommits(stamps, commits)
