@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
@@ -26,6 +27,7 @@ type builder struct {
 	*env
 	main   *Main
 	eraser *eraser
+	blobs  *lru.Cache[storage.Hash, storage.Hash] // commit → the hash of its text
 
 	// These belong to the goroutine.
 	quorum       format.QuorumID    // of the last decision

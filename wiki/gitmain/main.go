@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
@@ -124,6 +125,7 @@ func newMain(cfg Config, log *slog.Logger) *Main {
 		m.cfg.Shortage = func() error { return nil }
 	}
 	m.builder = builder{env: &m.env, main: m, eraser: &m.eraser, reordered: true, late: make(map[format.QuorumID]uint64)}
+	m.builder.blobs = lru.New[storage.Hash, storage.Hash](maxBlobs, nil)
 	m.leader = leader{env: &m.env, main: m, builder: &m.builder, eraser: &m.eraser, banned: true}
 	m.eraser = eraser{env: &m.env, main: m, builder: &m.builder}
 	return m

@@ -88,7 +88,7 @@ func (t *treeChange) changePaths(e *edits) error {
 // readPath returns the state of a path after some commits. With again, all of its commits are read. Several goroutines
 // may call it at once, so it leaves merges, which need much memory, to show.
 func (t *treeChange) readPath(path string, added []storage.Revision, again bool) (pathState, error) {
-	s, store := pathState{path: path}, t.b.cfg.Store
+	s := pathState{path: path}
 	old, err := t.b.headsOf(path)
 	if err == nil && again {
 		old = nil
@@ -97,15 +97,16 @@ func (t *treeChange) readPath(path string, added []storage.Revision, again bool)
 	if err != nil {
 		return s, err
 	}
-	s.heads, err = headsAfter(store, old, added)
+	s.heads, err = headsAfter(t.b.cfg.Store, old, added)
 	if err != nil || !isOneText(s.heads) {
 		return s, err
 	}
 	if isOneText(old) {
 		// The old text is the base of the delta. The store has it whole, and the repository as a chain of deltas.
-		_, _ = stageText(store, t.c, old[0].Hash) // after an error, that chain serves
+		_, _ = t.b.stageText(t.c, old[0].Hash) // after an error, that chain serves
+		t.b.blobs.Delete(old[0].Hash)
 	}
-	s.text, _ = stageText(store, t.c, s.heads[0].Hash) // show reports the error, if it needs this text
+	s.text, _ = t.b.stageText(t.c, s.heads[0].Hash) // show reports the error, if it needs this text
 	return s, nil
 }
 
@@ -114,14 +115,23 @@ func isOneText(heads []storage.Head) bool {
 	return len(heads) == 1 && heads[0].Kind == storage.KindPage
 }
 
-// stageText stages the text of a commit, and returns its hash.
-func stageText(store *storage.Store, c *gitrepo.Change, commit storage.Hash) (storage.Hash, error) {
-	read := func() ([]byte, error) { return store.Content(commit) }
+// maxBlobs is for how many commits a builder remembers the hash of the text.
+const maxBlobs = 10_000
+
+// stageText stages the text of a commit, and returns its hash. A later decision needs the text again, as the base of a delta.
+func (b *builder) stageText(c *gitrepo.Change, commit storage.Hash) (storage.Hash, error) {
+	read := func() ([]byte, error) { return b.cfg.Store.Content(commit) }
 	text, err := read()
 	if err != nil {
 		return storage.Hash{}, err
 	}
-	return c.PutLater(text, read), nil
+	if blob, found := b.blobs.Get(commit); found {
+		c.PutHashed(blob, text, read)
+		return blob, nil
+	}
+	blob := c.PutLater(text, read)
+	b.blobs.Put(commit, blob, 1)
+	return blob, nil
 }
 
 // show puts what readers see at a path into the tree. Erased heads do not count, since even a name may be secret.
@@ -164,7 +174,7 @@ func (b *builder) blob(c *gitrepo.Change, s pathState) (blob storage.Hash, other
 		return s.text, nil, nil
 	}
 	if isOneText(heads) {
-		blob, err = stageText(b.cfg.Store, c, heads[0].Hash)
+		blob, err = b.stageText(c, heads[0].Hash)
 		return blob, nil, err
 	}
 	hashes := make([]storage.Hash, len(heads))

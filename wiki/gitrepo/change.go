@@ -83,15 +83,20 @@ const maxKept = 32 << 20
 // Several goroutines may call it at once, while no other method runs.
 func (c *Change) PutLater(data []byte, read func() ([]byte, error)) format.Hash {
 	h := format.HashObject(Blob.String(), data)
+	c.PutHashed(h, data, read)
+	return h
+}
+
+// PutHashed is PutLater for a blob whose hash is known.
+func (c *Change) PutHashed(h format.Hash, data []byte, read func() ([]byte, error)) {
 	c.putting.Lock()
 	defer c.putting.Unlock()
 	if c.kept+len(data) > maxKept {
 		c.later[h] = read
-		return h
+		return
 	}
 	c.kept += len(data)
 	c.own[h] = Object{Kind: Blob, Data: data}
-	return h
 }
 
 // PutFile stages the content of an uploaded file, which has a known hash.
