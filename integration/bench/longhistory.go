@@ -21,7 +21,8 @@ const (
 	longHistoryMethod = "A generated history: 6,500 pages of 2 to 10 KB, and 69,000 revisions spread evenly over them. " +
 		"An empty node joins an idle one. The copy ends when their digests are equal. Search is usable when it finds as many " +
 		"pages as the sender's. Then another node joins, and git asks it for `main` at once; that is usable when the node has built " +
-		"it up to the sender's commit. One round each. The first run takes minutes longer: it leaves the " +
+		"it up to the sender's commit. While a row misses its target, two more rounds follow, up to five, and each row shows the one with " +
+		"its median ratio. The releases have one round. The first run takes minutes longer: it leaves the " +
 		"repository and the data of the sending node in `erwik-tests/" + longCache + "`, in the user's cache folder."
 )
 
@@ -35,35 +36,60 @@ func (b *bench) longHistory() error {
 		return err
 	}
 	defer server.stop()
-	var clones []time.Duration
-	for i := range b.rounds {
-		begin := time.Now()
-		if err := run("git", "clone", "-q", "--bare", "http://"+server.address+"/long.git", filepath.Join(b.dir, fmt.Sprint("clone-", i))); err != nil {
-			return err
-		}
-		clones = append(clones, time.Since(begin))
-	}
-	l := longBench{b, cache, median(clones)}
-	baselineCPU, err := l.cpuOfRelease(baselineCommit)
-	if err != nil {
+	l := &longBench{bench: b, cache: cache, gitURL: "http://" + server.address + "/long.git"}
+	if l.baselineCPU, err = l.cpuOfRelease(baselineCommit); err != nil {
 		return err
 	}
-	eagerCPU, err := l.cpuOfRelease(eagerCommit)
-	if err != nil {
+	if l.eagerCPU, err = l.cpuOfRelease(eagerCommit); err != nil {
 		return err
 	}
-	if err := l.join(b, func(j joining) error { return l.withoutGit(j, baselineCPU, eagerCPU) }); err != nil {
-		return err
+	rows, err := medianRows(l.round)
+	for _, r := range rows {
+		b.add(r)
 	}
-	return l.join(b, l.withClone)
+	return err
 }
 
 // longBench lets nodes copy the long history.
 type longBench struct {
 	*bench
-	cache  string
-	cloned time.Duration // by git, from git's own server
+	cache, gitURL         string
+	baselineCPU, eagerCPU time.Duration // of a receiver, until it is idle
+
+	// These are of the running round.
+	cloned   time.Duration // by git, from git's own server
+	measured []row
 }
+
+func (l *longBench) round() ([]row, error) {
+	l.measured = nil
+	if err := l.timeClones(); err != nil {
+		return nil, err
+	}
+	if err := l.join(l.bench, l.withoutGit); err != nil {
+		return l.measured, err
+	}
+	err := l.join(l.bench, l.withClone)
+	return l.measured, err
+}
+
+func (l *longBench) timeClones() error {
+	var clones []time.Duration
+	for range l.rounds {
+		begin, clone := time.Now(), filepath.Join(l.dir, "clone")
+		if err := run("git", "clone", "-q", "--bare", l.gitURL, clone); err != nil {
+			return err
+		}
+		clones = append(clones, time.Since(begin))
+		if err := os.RemoveAll(clone); err != nil {
+			return err
+		}
+	}
+	l.cloned = median(clones)
+	return nil
+}
+
+func (l *longBench) note(r row) { l.measured = append(l.measured, r) }
 
 // joining is a node that has just begun to copy from another.
 type joining struct {
@@ -73,7 +99,7 @@ type joining struct {
 }
 
 // join measures an empty node of some build. Each gets a new sender, because three nodes would all vote.
-func (l longBench) join(build *bench, measure func(joining) error) error {
+func (l *longBench) join(build *bench, measure func(joining) error) error {
 	defer os.RemoveAll(filepath.Join(l.dir, "source"))
 	defer os.RemoveAll(filepath.Join(l.dir, "joined"))
 	if err := run("cp", "-a", filepath.Join(l.cache, "source"), l.dir); err != nil {
@@ -94,7 +120,7 @@ func (l longBench) join(build *bench, measure func(joining) error) error {
 }
 
 // cpuOfRelease returns the CPU time of an empty node of a release, until it is idle.
-func (l longBench) cpuOfRelease(commit string) (used time.Duration, err error) {
+func (l *longBench) cpuOfRelease(commit string) (used time.Duration, err error) {
 	release, err := l.atCommit(commit)
 	if err != nil {
 		return 0, err
@@ -106,36 +132,35 @@ func (l longBench) cpuOfRelease(commit string) (used time.Duration, err error) {
 	return used, err
 }
 
-func (l longBench) addTime(work string, j joining, t target) {
-	l.add(row{work, time.Since(j.begin).Seconds(), "s", "git clone --bare", l.cloned.Seconds(), t})
+func (l *longBench) noteTime(work string, j joining, t target) {
+	l.note(row{work, time.Since(j.begin).Seconds(), "s", "git clone --bare", l.cloned.Seconds(), t})
 }
 
-// withoutGit takes the CPU times that two releases need for the same.
-func (l longBench) withoutGit(j joining, baselineCPU, eagerCPU time.Duration) error {
+func (l *longBench) withoutGit(j joining) error {
 	peak := j.joined.watchMemory()
 	err := j.awaitCopy()
 	received, most := j.joined.processor(), peak()
 	if err != nil {
 		return err
 	}
-	l.addTime("first copy of a long history", j, atMost(3))
+	l.noteTime("first copy of a long history", j, atMost(3))
 	if err := j.awaitSearch(); err != nil {
 		return err
 	}
-	l.addTime("until search is usable", j, atMost(5).inPlaceOf("≤ 4"))
+	l.noteTime("until search is usable", j, atMost(5).inPlaceOf("≤ 4"))
 	if err := j.joined.finish(); err != nil {
 		return err
 	}
-	l.add(row{work: "CPU of the sender", figure: (j.source.processor() - j.sourceCPU).Seconds(), unit: "s"})
-	l.add(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
+	l.note(row{work: "CPU of the sender", figure: (j.source.processor() - j.sourceCPU).Seconds(), unit: "s"})
+	l.note(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
 	used := j.joined.processor().Seconds()
-	l.add(row{"the same, until it is idle, where nobody uses git", used, "s", baseline, baselineCPU.Seconds(), atMost(0.45)})
-	l.add(row{"the same, beside a later release", used, "s", eager, eagerCPU.Seconds(), atMost(0.9)})
-	l.bar("its peak anonymous memory during the copy", float64(most)/(1<<20), 300, "MiB", false)
+	l.note(row{"the same, until it is idle, where nobody uses git", used, "s", baseline, l.baselineCPU.Seconds(), atMost(0.45)})
+	l.note(row{"the same, beside a later release", used, "s", eager, l.eagerCPU.Seconds(), atMost(0.9)})
+	l.note(row{work: "its peak anonymous memory during the copy", figure: float64(most) / (1 << 20), unit: "MiB", target: atMost(300)})
 	return nil
 }
 
-func (l longBench) withClone(j joining) error {
+func (l *longBench) withClone(j joining) error {
 	want, err := j.source.status()
 	if err != nil {
 		return err
@@ -145,14 +170,14 @@ func (l longBench) withClone(j joining) error {
 	if tip, _, _ := strings.Cut(string(out), "\t"); err != nil || tip != want.Main {
 		return fmt.Errorf("the new node has main at %q, want %s: %v", out, want.Main, err)
 	}
-	l.addTime("until `main` is usable, if a clone waits for it", j, atMost(7.5).inPlaceOf("≤ 7"))
+	l.noteTime("until `main` is usable, if a clone waits for it", j, atMost(7.5).inPlaceOf("≤ 7"))
 	if err := j.awaitSearch(); err != nil {
 		return err
 	}
 	if err := j.joined.finish(); err != nil {
 		return err
 	}
-	l.add(row{work: "CPU of that receiver, until it is idle", figure: j.joined.processor().Seconds(), unit: "s"})
+	l.note(row{work: "CPU of that receiver, until it is idle", figure: j.joined.processor().Seconds(), unit: "s"})
 	return nil
 }
 

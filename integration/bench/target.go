@@ -73,18 +73,26 @@ func (r row) verdict() (text string, isMet bool) {
 	return text, isMet
 }
 
+// value returns what a target applies to.
+func (r row) value() float64 {
+	if r.peer != "" {
+		return r.figure / r.peerFigure
+	}
+	return r.figure
+}
+
 func (r row) boundVerdict() (text string, isMet bool) {
 	t := r.target
 	kind, failure := "target", "missed"
 	if t.aim != "" {
 		kind, failure = "guard", "failed"
 	}
-	value, unit := r.figure, r.unit
+	unit := r.unit
 	if r.peer != "" {
-		value, unit = r.figure/r.peerFigure, ""
+		unit = ""
 	}
 	text = fmt.Sprintf("%s: %s %s", kind, t.sign, quantity(t.bound, unit))
-	if !t.accepts(value) {
+	if !t.accepts(r.value()) {
 		return text + ", **" + failure + "**", false
 	}
 	return text, true

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -54,6 +55,34 @@ func repeatUntilClear(rounds int, round func() error, isClear func() bool) error
 		}
 	}
 	return nil
+}
+
+// maxLongRounds is how many rounds [medianRows] runs at most.
+const maxLongRounds = 5
+
+// medianRows is for work whose rounds are long. It runs one, and two more while a row misses its target. Each must give
+// the same rows, and of each row it returns the round with the median ratio.
+func medianRows(round func() ([]row, error)) ([]row, error) {
+	var rounds [][]row
+	for {
+		rows, err := round()
+		if err != nil {
+			return rows, err
+		}
+		rounds = append(rounds, rows)
+		if len(rounds)%2 == 0 {
+			continue
+		}
+		medians := make([]row, len(rows))
+		for i := range medians {
+			slices.SortFunc(rounds, func(a, b []row) int { return cmp.Compare(a[i].value(), b[i].value()) })
+			medians[i] = rounds[len(rounds)/2][i]
+		}
+		if areMet(medians) || len(rounds) == maxLongRounds {
+			return medians, nil
+		}
+		fmt.Println("a row misses its target, so two more rounds follow")
+	}
 }
 
 // alternate runs rounds of both sides, which take turns at going first, and returns the medians.

@@ -72,3 +72,25 @@ func TestFailedRoundNamesItsSide(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestMedianRowsRepeatOnlyWhileOneMisses(t *testing.T) {
+	for _, c := range []struct {
+		figures []float64 // of all rounds that must run
+		want    float64
+	}{
+		{[]float64{9}, 9},
+		{[]float64{12, 8, 9}, 9},
+		{[]float64{12, 11, 7, 8, 10}, 10},
+		{[]float64{12, 11, 7, 13, 14}, 12},
+	} {
+		rounds := 0
+		rows, err := medianRows(func() ([]row, error) {
+			rounds++
+			figure := c.figures[rounds-1]
+			return []row{{figure: figure, target: atMost(10)}, {figure: float64(rounds)}}, nil
+		})
+		if err != nil || rounds != len(c.figures) || rows[0].figure != c.want || rows[1].figure != float64(rounds+1)/2 {
+			t.Errorf("%v: got %v after %d rounds: %v", c.figures, rows, rounds, err)
+		}
+	}
+}
