@@ -40,6 +40,9 @@ func (p *plan) planReaders() (err error) {
 		return err
 	}
 	change.Opened, change.BeyondFolder = p.opened(), p.beyondFolder()
+	if !p.isFile && !p.CloseOld {
+		change.KeepOldName = p.readers.SharedWith(p.from)
+	}
 	change.Writers = writerChangesOf(p.readers, p.pairs())
 	change.Twins = p.readers.Twins(slices.Sorted(maps.Values(p.names))...)
 	p.change = change

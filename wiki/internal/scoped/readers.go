@@ -196,6 +196,14 @@ func (p *Plan) BeyondFolder(name string) []string {
 	return p.Compare(page.Name(name).Folder(), name).Gain
 }
 
+// SharedWith names whom the own rule of a name lets in, beyond the readers of its folder. The rule stays when the page moves.
+func (p *Plan) SharedWith(name string) []string {
+	if !p.HasRule(name) || p.readers.by.Accounts && !p.readers.by.CanRead(name) {
+		return nil
+	}
+	return p.BeyondFolder(name)
+}
+
 // Copies returns the folders that get a rule by [Plan.Follow] and [Plan.Keep].
 func (p *Plan) Copies() []string { return p.copies }
 
@@ -238,6 +246,8 @@ type ChangeError struct {
 	Shared []string
 	// BeyondFolder names who may not read the new folder, and keeps the page by its own rule.
 	BeyondFolder []string
+	// KeepOldName names who would also read a new page at the old name; see [Plan.SharedWith].
+	KeepOldName []string
 	// Opened are the other pages and the files that gain readers.
 	Opened []string
 	// Writers says who gains and loses the right to edit, once for each pair of rules.

@@ -40,7 +40,16 @@ func (e *ChangeError) In(lang i18n.Language) string {
 
 // Warnings says what a rename that goes ahead leaves to others than its readers.
 func (e *ChangeError) Warnings() []string {
-	return append(e.remains(i18n.English), e.sideEffects(i18n.English)...)
+	warnings := append(e.remains(i18n.English), e.sideEffects(i18n.English)...)
+	if len(e.KeepOldName) > 0 {
+		warnings = append(warnings, AboutOldName(i18n.English, e.From, e.KeepOldName))
+	}
+	return warnings
+}
+
+// AboutOldName says that the people of [Plan.SharedWith] keep a name that a page leaves.
+func AboutOldName(lang i18n.Language, name string, sharedWith []string) string {
+	return lang.T("“%s” keeps its rule for the old revisions, so %s can also read a new page of that name", name, people(lang, sharedWith))
 }
 
 // Summary names the folders and the people.

@@ -49,7 +49,7 @@ func TestInviteFromShare(t *testing.T) {
 	admin.want(200, "GET", "users/eve.lee", "", `"role":"editor"`, `"is_external":true`, `"email":"eve@example.org"`)
 	admin.want(200, "GET", "access/rules", "", `"folder":"Projects/Roof","read":"eve.lee,users","write":"eve.lee,users"`)
 	admin.want(200, "GET", "/-/admin/users", "", "external", "Can open: Projects/Roof")
-	admin.sendDialog(409, "Projects/Wall", inviteEve, "the user eve.lee has this address already")
+	admin.sendDialog(409, "Projects/Wall", inviteEve, "the user eve.lee has this address already", "if that is the same person")
 
 	link, err := url.Parse(html.UnescapeString(found(t, `value="(http[^"]*code=[^"]*)"`, done)))
 	if err != nil {
@@ -66,6 +66,26 @@ func TestInviteFromShare(t *testing.T) {
 
 	ann.want(409, "POST", "move", `{"from": "Handbook", "to": "Projects/Roof/Handbook"}`, "eve.lee would gain")
 	eve.want(200, "GET", "/Projects/Roof?edit", "", "eve.lee, other users and admins")
+
+	const oldName = "so eve.lee can also read a new page of that name"
+	admin.want(200, "GET", "/Projects/Roof?move", "", oldName)
+	admin.want(201, "POST", "move", `{"from": "Projects/Roof", "to": "Projects/Tiles", "with_rule": true, "confirm": true}`, oldName)
+}
+
+func TestSharingSaysWhatAnExternalUserGets(t *testing.T) {
+	t.Parallel()
+	operator := startAsOperator(t, Config{})
+	admin := operator.addUser("root", api.RoleAdmin)
+	operator.addExternal("rita", api.RoleReader)
+	operator.restrict("/", "everyone", "users")
+	admin.create("Roof", "text")
+	admin.sendDialog(200, "Roof", "add=rita&level=write", "rita has the role reader, and cannot write")
+	operator.restrict("/", "users", "users", "stay open to visitors: Roof")
+
+	operator.addUser("ann", api.RoleEditor)
+	operator.want(204, "PATCH", "groups/staff", `{"add": ["ann"]}`)
+	operator.restrict("/", "@staff", "@staff", "stay open to all users: Roof")
+	admin.want(200, "POST", "/-/admin/groups", "group=staff&add=rita", "these are external users", `rita <span class="badge">external`)
 }
 
 func TestInvitationToAnOpenWikiSaysSo(t *testing.T) {
@@ -74,8 +94,8 @@ func TestInvitationToAnOpenWikiSaysSo(t *testing.T) {
 	admin := operator.addUser("root", api.RoleAdmin)
 	admin.create("Roof", "text")
 	question := admin.sendDialog(409, "Roof", inviteEve, "everything is open to eve.lee")
-	if done := admin.agree("Roof", question); !strings.Contains(done, "code=") {
-		t.Errorf("there is no link in %s", done)
+	if done := admin.agree("Roof", question); !strings.Contains(done, "code=") || !strings.Contains(done, "add them here again") {
+		t.Errorf("a link or the next step is missing in %s", done)
 	}
 	admin.want(200, "GET", "access/rules", "", `"items":[]`) // or the page would stay public in a closed wiki
 	admin.want(200, "GET", "/-/admin/users", "", "Can open: the whole wiki")

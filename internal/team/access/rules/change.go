@@ -19,6 +19,9 @@ type Change struct {
 	Before, After route.Rulebook
 	// Gain and Lose name who gets and loses the right to read the folder; see [route.ReaderChange].
 	Gain, Lose []string
+	// StillPublic and StillForUsers are the folders below it whose own rules go on admitting visitors, or all users,
+	// although the change shuts those out.
+	StillPublic, StillForUsers []string
 	// Opens reports whether somebody gets the right to read a name. It is not safe for concurrent use.
 	Opens func(name string) bool
 
@@ -59,7 +62,24 @@ func (svc *Service) planIn(s policy, by route.Principal, name string, fill func(
 	_, after := next.RuleOf(folder)
 	c.Gain, c.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
 	c.Opens = opened(s, next)
+	c.noteWiderRules(next, before.Read, after.Read)
 	return c, nil
+}
+
+// noteWiderRules fills StillPublic and StillForUsers. Sharing a page with one person copies the rule above it, and
+// people do not expect that copy to stay behind.
+func (c *Change) noteWiderRules(next policy, before, after directory.Condition) {
+	loses := func(is []string) bool { return before.MetBy(is) && !after.MetBy(is) }
+	for _, folder := range next.RulesIn(c.Folder) {
+		readers := next.EffectiveRule(folder).Read
+		switch {
+		case !c.by.CanRead(folder):
+		case loses(visitor()) && readers.MetBy(visitor()):
+			c.StillPublic = append(c.StillPublic, folder)
+		case loses(newUser()) && readers.MetBy(newUser()):
+			c.StillForUsers = append(c.StillForUsers, folder)
+		}
+	}
 }
 
 func opened(present, next policy) func(name string) bool {

@@ -126,6 +126,9 @@ func (sharing Sharing) fill(s policy, c *Change) error {
 			return err
 		}
 		for _, entry := range entries {
+			if party.Level == LevelWrite && s.User(entry).Role == api.RoleReader && !slices.Contains(slices.Concat(r.Write...), entry) {
+				c.warnings = append(c.warnings, fmt.Sprintf("%s has the role reader, and cannot write until an admin makes them an editor", s.UserName(entry)))
+			}
 			r = withLevel(r, entry, party.Level)
 		}
 	}

@@ -114,7 +114,15 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 // groupList is the groups, and the users who can be put into them.
 type groupList struct {
 	Groups []api.Group
-	Users  []api.User
+	Users  []api.User // by login, whatever the capitals
+}
+
+// IsExternal reports whether the user with a login is external.
+func (l groupList) IsExternal(login string) bool {
+	at, found := slices.BinarySearchFunc(l.Users, strings.ToLower(login), func(u api.User, login string) int {
+		return strings.Compare(strings.ToLower(u.Name), login)
+	})
+	return found && l.Users[at].IsExternal
 }
 
 func (h *Handler) groupList(route.Call) (groupList, error) {

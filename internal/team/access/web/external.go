@@ -1,6 +1,7 @@
 package web
 
 import (
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -32,6 +33,10 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 		terms.Role = api.RoleEditor
 	}
 	person.Login, err = h.Invitations.LoginFor(person.Person, terms)
+	if taken, ok := errors.AsType[*route.Error](err); ok && taken.Code == "exists" {
+		next := i18n.Phrase("if that is the same person, enter their login under “Add people or groups”")
+		return outcome{}, &route.Error{Status: taken.Status, Code: taken.Code, Detail: taken.Detail, Next: next}
+	}
 	if err != nil {
 		return outcome{}, err
 	}
@@ -58,6 +63,8 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 	var done outcome
 	if needsRule {
 		done, err = h.nameInvitee(c, form, folder, wanted)
+	} else {
+		done.Notes = []i18n.Message{i18n.Format("no rule names %s yet; once the wiki is closed, add them here again", person.Login)}
 	}
 	if err != nil { // an error page would lose the link
 		done = outcome{Notes: []i18n.Message{i18n.Format("%s is invited, but the rule is unchanged: %v", person.Login, err)}}

@@ -47,7 +47,15 @@ func (h *Handler) changeMembers(c route.Call, group string, request api.GroupReq
 	if len(gained) == 0 {
 		return nil, nil
 	}
-	return []i18n.Message{i18n.Format("the new members can now read these, with their subpages, files, revisions and comments: %s", nameList(gained))}, nil
+	notes := []i18n.Message{i18n.Format("the new members can now read these, with their subpages, files, revisions and comments: %s", nameList(gained))}
+	external := slices.DeleteFunc(slices.Clone(request.Add), func(login string) bool {
+		user, err := h.Accounts.User(login)
+		return err != nil || !user.IsExternal
+	})
+	if len(external) > 0 {
+		notes = append(notes, i18n.Format("these are external users, and get all that anybody shares with the group: %s", nameList(external)))
+	}
+	return notes, nil
 }
 
 func describeContents(found route.Contents) (parts i18n.List) {

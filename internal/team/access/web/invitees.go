@@ -26,7 +26,7 @@ func (p invitee) check() error {
 	switch {
 	case p.mayBeTitle:
 		return route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain,
-			"it has no address, unlike other lines, and may be a title; if it is a person, invite them separately")
+			"it has no address, and may be a title; if it is a person, invite them separately")
 	case p.Person == invitations.Person{}:
 		return route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain,
 			"it is unclear who is meant; write each person on a line, as %s", "Ann Lee <ann@example.org>")
@@ -42,6 +42,8 @@ var (
 	withLogin = regexp.MustCompile(`^(.*)[(<（](\S+)[)>）]$`)
 	// mailHeading matches the title of a table's column of addresses.
 	mailHeading = regexp.MustCompile(`(?i)^"?e-?mail\b[^@]*$`)
+	// nameHeading matches that of a column of names, in the languages of the interface.
+	nameHeading = regexp.MustCompile(`(?i)^"?((full|user|login) ?)?(names?|logins?|users?|persons?|people|staff|namen|benutzer|nombres?|noms?|姓名|名字|用户名):?"?$`)
 )
 
 // inviteesIn reads list. What it cannot read with certainty becomes an entry that fails [invitee.check].
@@ -49,10 +51,11 @@ func inviteesIn(list string) (all []invitee) {
 	lines := slices.DeleteFunc(api.Map(strings.Split(list, "\n"), strings.TrimSpace), func(line string) bool { return line == "" })
 	addressed := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !strings.Contains(line, "@") })
 	isTable := slices.ContainsFunc(addressed, isTableRow)
-	for _, line := range lines {
+	for i, line := range lines {
 		people := readLine(line)
 		standsOut := isTable || 2*len(addressed) >= len(lines) && !statesLogins(people)
-		if standsOut && !strings.Contains(line, "@") && len(people) > 0 {
+		isHeading := i == 0 && len(lines) > 1 && nameHeading.MatchString(line)
+		if isHeading || standsOut && !strings.Contains(line, "@") && !hasNameAndLogin(line) && len(people) > 0 {
 			people = []invitee{{entry: line, mayBeTitle: true}}
 		}
 		all = append(all, people...)
@@ -63,6 +66,12 @@ func inviteesIn(list string) (all []invitee) {
 // statesLogins reports whether each of people has a login that no title would be taken for.
 func statesLogins(people []invitee) bool {
 	return !slices.ContainsFunc(people, func(p invitee) bool { return !looksLikeLogin(p.Login) || mailHeading.MatchString(p.entry) })
+}
+
+// hasNameAndLogin reports whether text is like "Ann Lee (ann)".
+func hasNameAndLogin(text string) bool {
+	parts := withLogin.FindStringSubmatch(text)
+	return parts != nil && looksLikeLogin(parts[2]) && !strings.Contains(parts[2], "@")
 }
 
 func readLine(line string) (all []invitee) {
@@ -154,6 +163,10 @@ func readPerson(entry string) invitee {
 	if strings.ContainsAny(name, "@<>") || strings.Contains(login, "@") && !isAddress(login) {
 		return invitee{entry: entry}
 	}
+	if isAddress(login) && hasNameAndLogin(name) {
+		name, stated := splitPerson(name)
+		return invitee{entry: entry, Person: invitations.Person{DisplayName: name, Login: stated, Email: login}}
+	}
 	if isAddress(login) {
 		return invitee{entry: entry, Person: invitations.Person{DisplayName: name, Email: login}}
 	}
@@ -163,7 +176,7 @@ func readPerson(entry string) invitee {
 // splitPerson returns the display name, and the login or address in entry. Either may be empty.
 func splitPerson(entry string) (name, login string) {
 	if parts := withLogin.FindStringSubmatch(entry); parts != nil {
-		if parsed, err := mail.ParseAddress(entry); err == nil {
+		if parsed, err := mail.ParseAddress(entry); err == nil && !hasNameAndLogin(strings.TrimSpace(parts[1])) {
 			return unquote(parsed.Name), parsed.Address
 		}
 		return unquote(parts[1]), parts[2]

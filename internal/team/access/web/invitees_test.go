@@ -37,6 +37,9 @@ var pastedLists = map[string]string{
 	"email\njo@x.org":                           "? | jo@x.org=",
 	"bob\njo@x.org\nAnn Lee (ann)\nl@x.org":     "bob= | jo@x.org= | ann=Ann Lee | l@x.org=",
 	"Eva Roth\nSam Oh\njo@x.org":                "=Eva Roth | =Sam Oh | jo@x.org=",
+	"Name\nAl One\nBea Two":                     "? | =Al One | =Bea Two",
+	"Jo Park (jp) <jo@x.org>":                   "jpjo@x.org=Jo Park",
+	"Jo\tjo@x.org\nAnn Lee (ann)":               "jo@x.org=Jo | ann=Ann Lee",
 	"Jo Park <jo@x.org":                         "?",
 }
 

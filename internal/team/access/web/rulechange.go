@@ -82,6 +82,17 @@ func removalNotes(change *rules.Change) (notes []i18n.Message) {
 	return notes
 }
 
+// widerRuleNotes names the folders that a narrower rule does not close.
+func widerRuleNotes(change *rules.Change) (notes []i18n.Message) {
+	if len(change.StillPublic) > 0 {
+		notes = append(notes, i18n.Format("these have rules of their own, and stay open to visitors: %s", nameList(change.StillPublic)))
+	}
+	if len(change.StillForUsers) > 0 {
+		notes = append(notes, i18n.Format("these have rules of their own, and stay open to all users: %s", nameList(change.StillForUsers)))
+	}
+	return notes
+}
+
 // takeChange saves what a form has planned, once its sender has seen all that the form itself does not show.
 // guesses say how its words were understood.
 func (h *Handler) takeChange(c route.Call, form url.Values, change *rules.Change, guesses []i18n.Message) (outcome, error) {
@@ -171,7 +182,7 @@ func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api
 		return rule, nil, err
 	}
 	done, err := h.remedy(c, change.Folder, change.Before, chosen)
-	notes := done.left.belongingNotes()
+	notes := append(widerRuleNotes(change), done.left.belongingNotes()...)
 	if err != nil {
 		notes = append(notes, i18n.Format("the rule is changed, but files and old names may not follow it: %v", err))
 	}

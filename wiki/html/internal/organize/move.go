@@ -80,6 +80,9 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 	}
 	if readers, err := h.wiki.Readers.Plan(); err == nil {
 		show.HasRule = p.Live && readers.HasRule(string(name))
+		if sharedWith := readers.SharedWith(string(name)); len(sharedWith) > 0 {
+			show.OldName = scoped.AboutOldName(h.lang, string(name), sharedWith)
+		}
 	}
 	if last.form != nil {
 		show.LeavesRule, show.LeavesBelow = !last.form.Has("rule"), !last.form.Has("below")

@@ -76,6 +76,8 @@ func Refuse(p route.Principal, lacks route.Permission) error {
 		return server.ErrNotOperator
 	case lacks == route.Account:
 		return p.Deny("use this")
+	case lacks == route.Read && p.IsExternal:
+		return p.Deny("see the nodes and services")
 	case !p.Accounts && p.Refusal == nil:
 		return server.ErrNoToken
 	}
