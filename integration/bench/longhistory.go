@@ -22,7 +22,7 @@ const (
 		"An empty node joins an idle one. The copy ends when their digests are equal. Search is usable when it finds as many " +
 		"pages as the sender's. Then another node joins, and git asks it for `main` at once; that is usable when the node has built " +
 		"it up to the sender's commit. While a row misses its target, two more rounds follow, up to five, and each row shows the one with " +
-		"its median ratio. The releases have one round. The first run takes minutes longer: it leaves the " +
+		"its median ratio. Release " + baseline + " has one round. The first run takes minutes longer: it leaves the " +
 		"repository and the data of the sending node in `erwik-tests/" + longCache + "`, in the user's cache folder."
 )
 
@@ -40,9 +40,6 @@ func (b *bench) longHistory() error {
 	if l.baselineCPU, err = l.cpuOfRelease(baselineCommit); err != nil {
 		return err
 	}
-	if l.eagerCPU, err = l.cpuOfRelease(eagerCommit); err != nil {
-		return err
-	}
 	rows, err := medianRows(l.round)
 	for _, r := range rows {
 		b.add(r)
@@ -53,23 +50,27 @@ func (b *bench) longHistory() error {
 // longBench lets nodes copy the long history.
 type longBench struct {
 	*bench
-	cache, gitURL         string
-	baselineCPU, eagerCPU time.Duration // of a receiver, until it is idle
+	cache, gitURL string
+	baselineCPU   time.Duration // of a receiver, until it is idle
 
 	// These are of the running round.
 	cloned   time.Duration // by git, from git's own server
+	eagerCPU time.Duration
 	measured []row
 }
 
-func (l *longBench) round() ([]row, error) {
+func (l *longBench) round() (_ []row, err error) {
 	l.measured = nil
 	if err := l.timeClones(); err != nil {
+		return nil, err
+	}
+	if l.eagerCPU, err = l.cpuOfRelease(eagerCommit); err != nil { // in each round, because the machine drifts by more than the margin
 		return nil, err
 	}
 	if err := l.join(l.bench, l.withoutGit); err != nil {
 		return l.measured, err
 	}
-	err := l.join(l.bench, l.withClone)
+	err = l.join(l.bench, l.withClone)
 	return l.measured, err
 }
 
