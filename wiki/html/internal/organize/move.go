@@ -81,7 +81,8 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 	if readers, err := h.wiki.Readers.Plan(); err == nil {
 		show.HasRule = p.Live && readers.HasRule(string(name))
 		if sharedWith := readers.SharedWith(string(name)); len(sharedWith) > 0 {
-			show.OldName = scoped.AboutOldName(h.lang, string(name), sharedWith)
+			text := h.lang.T("%s.", scoped.AboutOldName(h.lang, string(name), sharedWith))
+			show.Notices = append(show.Notices, web.Notice{Text: text})
 		}
 	}
 	if last.form != nil {

@@ -57,10 +57,9 @@ type Rename struct {
 	*MoveData
 	NewReaders
 	NameFields
-	OldName      string // says who keeps it; may be empty
-	KeepsName    bool   // only the title changes
-	KeepsRule    bool   // the question is whether the page stays more open than its new folder
-	KeepsReaders bool   // the question is about something else, such as who can edit
+	KeepsName    bool // only the title changes
+	KeepsRule    bool // the question is whether the page stays more open than its new folder
+	KeepsReaders bool // the question is about something else, such as who can edit
 }
 
 func (Rename) templateName() string { return "rename" }
