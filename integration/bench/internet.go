@@ -25,7 +25,7 @@ const internetMethod = "Hosts are network namespaces. Each sends 50 Mbit/s throu
 | a file that passes through a node with no file space, to a client on its host | before the request | the same |
 | photos (ten of 4 MB) and files | before ` + "`erwik import`" + ` of their folder, at one of two linked nodes | when the other's status has all files, and none missing |
 | Syncthing, without discovery and relays | before the request to scan that folder, at one of two connected devices | when the other's folder has all files |
-| an object | before its upload to one node | when a client of the other has read it, which it does once that node has the commit |
+| an object | before its upload to one node | when a client of the other has read it |
 | a join. Two nodes hold the wiki of [history](#history), and its founder sends only 512 kbit/s | before the new node starts | when it has their digest |
 | a save. Up to 20 are made, 250 ms apart, while photos cross in the same direction | before the request | at the other node's event |
 | an import, of files of 30 KB to 3.5 MB. Its limit is ` + "`cp`, `sync`" + ` and SHA-256 | before the command | at its end |

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/integration/internal/wan"
-	"github.com/erwik/erwik/internal/api"
 )
 
 // transfer is what a limit depends on.
@@ -132,34 +131,16 @@ func (b *internetBench) object(path wan.Path) ([]row, error) {
 	}
 	defer remove()
 	content := noise(0, 8*megabyte)
-	return b.contentRows("an object of 8 MB", content, path, targetOn(path, 1.3, 2), func(ctx context.Context) ([]byte, error) {
+	return b.contentRows("an object of 8 MB", content, path, targetOn(path, 1.3, 2), func(ctx context.Context) (got []byte, err error) {
 		if _, err := from.request(ctx, http.MethodPut, url, content); err != nil {
 			return nil, err
 		}
-		// The read of a missing key asks the node that would cache it. For half of all pairs of nodes that is the other
-		// one, and the reader would wait three round trips for its own miss.
-		sent, err := from.status(ctx)
-		if err != nil {
-			return nil, err
-		}
-		if err := poll(ctx, to.reaches(sent)); err != nil {
-			return nil, err
-		}
-		return to.request(ctx, http.MethodGet, url, nil)
+		err = poll(ctx, func(ctx context.Context) (err error) {
+			got, err = to.request(ctx, http.MethodGet, url, nil)
+			return err
+		})
+		return got, err
 	})
-}
-
-// reaches returns a check that the node has all commits of a status. The digest leaves records out.
-func (h *host) reaches(want api.Status) func(context.Context) error {
-	return func(ctx context.Context) error {
-		got, err := h.status(ctx)
-		for log, end := range want.Vector {
-			if err == nil && got.Vector[log] < end {
-				err = fmt.Errorf("%s has %d of %d commits of a log", h.name, got.Vector[log], end)
-			}
-		}
-		return err
-	}
 }
 
 func (b *internetBench) download(path wan.Path) ([]row, error) {

@@ -26,9 +26,13 @@ type bucket struct {
 	pins pinner // the store's pinning guards it
 }
 
+func recordTypeOf(bucket string) string {
+	sum := sha256.Sum256([]byte(bucket))
+	return fmt.Sprintf("kv-%x", sum[:12])
+}
+
 func openBucket(store *storage.Store, name string, quotas *record.Table[api.BucketQuota]) *bucket {
-	sum := sha256.Sum256([]byte(name))
-	table := record.Open[value](store, fmt.Sprintf("kv-%x", sum[:12]))
+	table := record.Open[value](store, recordTypeOf(name))
 	return &bucket{name: name, table: table, quotas: quotas, changes: table.Follow(), pins: pinner{bucket: name, changes: table.Follow()}}
 }
 

@@ -25,6 +25,7 @@ import (
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
 const maxKey = 512
@@ -95,11 +96,37 @@ func (s *Store) get(ctx context.Context, n name) (value, error) {
 	if err != nil || !v.Deleted {
 		return v, err
 	}
-	cached, err := s.cache.askOwner(ctx, request{Op: opGet, name: n})
+	// The first question to another node takes three round trips, in which a durable value may arrive from there.
+	asking, stop := s.untilWritten(ctx, n)
+	cached, err := s.cache.askOwner(asking, request{Op: opGet, name: n})
+	isWritten := asking.Err() != nil && ctx.Err() == nil
+	stop()
+	if isWritten {
+		v, err = s.durable(n)
+		if err != nil || !v.Deleted {
+			return v, err
+		}
+		cached, err = s.cache.askOwner(ctx, request{Op: opGet, name: n})
+	}
 	if !cached.Found {
 		return value{}, cmp.Or(err, n.missing())
 	}
 	return value{Data: cached.Data}, nil
+}
+
+// untilWritten returns a context that ends when a durable value of a key, or its deletion, arrives.
+func (s *Store) untilWritten(ctx context.Context, n name) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	path := format.RecordPath(recordTypeOf(n.Bucket), n.Key)
+	unwatch := s.store.Watch(func(commits []storage.Committed) {
+		if slices.ContainsFunc(commits, func(c storage.Committed) bool { return c.Path == path }) {
+			cancel()
+		}
+	})
+	return ctx, func() {
+		unwatch()
+		cancel()
+	}
 }
 
 // put stores a durable value. announced is its size, or negative if that is unknown.

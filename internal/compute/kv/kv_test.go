@@ -36,6 +36,8 @@ type node struct {
 	dir   string
 	other *node
 	down  bool // the other cannot be reached
+
+	whileDialing func() // runs once
 }
 
 func (*node) Peers() []blob.Peer { return nil }
@@ -47,7 +49,14 @@ func (n *node) Nearby() []storage.NodeID {
 	return []storage.NodeID{n.other.store.Node()}
 }
 
-func (n *node) OpenFastStream(context.Context, storage.NodeID, string) (net.Conn, error) {
+func (n *node) OpenFastStream(ctx context.Context, _ storage.NodeID, _ string) (net.Conn, error) {
+	if meanwhile := n.whileDialing; meanwhile != nil {
+		n.whileDialing = nil
+		meanwhile()
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	if n.down {
 		return nil, errors.New("no path")
 	}
