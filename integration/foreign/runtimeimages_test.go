@@ -149,7 +149,19 @@ func checkHiddenFiles(t *testing.T, n *harness.Node) {
 	const warning = "warning: the volume hides files of the image: /data/index.html;"
 	harness.WantText(t, n.MustOperate("redeploy", "insisting", "--mount", "uploads", "--yes"), warning)
 	harness.WantText(t, n.MustOperate("run", source, "--name", "first", "--mount", "uploads"), warning)
-	for _, service := range []string{"shop", "insisting", "first"} {
+
+	// A wider mount keeps what a narrower one has, and gets the rest from the image.
+	n.MustOperate("run", source, "--name", "wider", "--mount", "/data/uploads")
+	n.AwaitServed("wider/uploads/kept", "")
+	harness.NoError(t, os.WriteFile(filepath.Join(n.Dir, "volumes/wider/data/uploads/photo"), []byte("mine"), 0o644))
+	n.MustOperate("redeploy", "wider", "--mount", "/data")
+	n.AwaitServed("wider/", "page")
+	n.AwaitServed("wider/uploads/photo", "mine")
+
+	// With other files on the volume, it copies nothing, so the warning stays.
+	harness.NoError(t, os.WriteFile(filepath.Join(n.Dir, "volumes/first/app.db"), nil, 0o644))
+	harness.WantText(t, n.MustOperate("redeploy", "first", "--mount", "/data"), "warning: the volume hides files of the image")
+	for _, service := range []string{"shop", "insisting", "first", "wider"} {
 		n.MustOperate("stop", service)
 	}
 }

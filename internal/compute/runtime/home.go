@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/erwik/erwik/internal/compute/runtime/driver"
@@ -171,7 +173,11 @@ func (h *host) removeVolume(ctx context.Context, service string) error {
 	if err != nil {
 		return errors.Join(err, release())
 	}
-	return errors.Join(h.r.volumes.Remove(service), volume.LeftoversOf(h.r.cfg.DataDir, service).Remove(), release())
+	err = h.r.volumes.Remove(service)
+	if lacked := volume.LackedByRoot(); errors.Is(err, fs.ErrPermission) && len(lacked) > 0 {
+		err = fmt.Errorf("%w; the node runs as root without %s, see: erwik help platforms.md", err, strings.Join(lacked, ", "))
+	}
+	return errors.Join(err, volume.LeftoversOf(h.r.cfg.DataDir, service).Remove(), release())
 }
 
 // usersOf is volumeUsers for a caller that does not hold the lock.

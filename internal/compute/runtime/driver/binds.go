@@ -78,13 +78,9 @@ func shareVolume(dir string) error {
 // binds returns the folders of this machine that a container gets, by their paths in it.
 func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error) {
 	dir := volume.Dir(p.Volume)
-	hadData := !dir.IsEmpty()
 	binds := map[string]string{containerData: p.Volume}
-	for _, mount := range p.Mounts {
+	for _, mount := range l.ownMounts(dir, p.Mounts) {
 		target := l.resolve(mount)
-		if stray.Within(containerData, target) && dir.Lacks(mount) && hadData {
-			continue // an earlier version has kept its files there, by --volume alone
-		}
 		err := l.seedFromImages(ctx, p, mount)
 		if err == nil {
 			err = cmp.Or(dir.Provide(mount, false), l.bindDeclared(p, binds, dir.Path(mount), target), p.setLeftoversAside(target))
@@ -95,6 +91,14 @@ func (l layer) binds(ctx context.Context, p *Program) (map[string]string, error)
 		binds[target] = dir.Path(mount)
 	}
 	return binds, nil
+}
+
+// ownMounts returns the mounts that have, or will get, a folder of their own in a volume. A new one in containerData
+// gets none if an earlier version may have kept its files there, by --volume alone.
+func (l layer) ownMounts(dir volume.Dir, mounts []string) []string {
+	return slices.DeleteFunc(slices.Clone(mounts), func(mount string) bool {
+		return stray.Within(containerData, l.resolve(mount)) && dir.Lacks(mount) && dir.HasFilesOutside(mount)
+	})
 }
 
 // bindDeclared adds to binds each VOLUME below target, the path at which the folder source is mounted. The engine would

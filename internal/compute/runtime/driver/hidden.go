@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -25,8 +27,16 @@ const maxHidden = 5
 
 // checkHidden warns of the files that the volume of p hides, or returns [ErrHidesImage].
 func (l layer) checkHidden(ctx context.Context, p *Program) error {
-	const remedy = "--mount " + containerData + " copies them to the volume, once; or keep them elsewhere in the image"
-	targets := api.Map(p.Mounts, l.resolve)
+	remedy, mounts := "keep them elsewhere in the image", p.Mounts
+	_, err := os.Stat(string(p.LiveVolume))
+	isNew := errors.Is(err, fs.ErrNotExist) || p.LiveVolume.IsEmpty()
+	if !isNew {
+		mounts = l.ownMounts(p.LiveVolume, mounts)
+	}
+	if isNew && p.SparesImage { // once the volume has other files, that mount copies nothing
+		remedy += ", or use --mount " + containerData + ", which copies them to the volume once, so later images cannot change them"
+	}
+	targets := api.Map(mounts, l.resolve)
 	for _, image := range l.imagesFor(containerData) {
 		hidden, err := l.hiddenIn(ctx, image, targets)
 		switch {

@@ -108,6 +108,16 @@ func (d Dir) IsEmpty() bool {
 	})
 }
 
+// HasFilesOutside reports whether a volume may hold a file of its program that does not lie in a mount.
+func (d Dir) HasFilesOutside(mount string) bool {
+	return nil != d.walk(context.Background(), func(e entry) error {
+		if !e.IsDir() && !strings.HasPrefix(e.as, OwnPrefix) && !strings.HasPrefix(e.as, placeOf(mount)+"/") {
+			return fs.ErrExist
+		}
+		return nil
+	})
+}
+
 // Usage describes the content of a volume.
 type Usage struct {
 	Bytes   int64     `json:"bytes"`
