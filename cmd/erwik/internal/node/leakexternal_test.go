@@ -144,7 +144,7 @@ func checkColleaguesStayUnknown(t *testing.T) {
 
 	operator.enableTogether()
 	host := colleague.writer(colleague.browserOnLoopback("").Begin(t.Context(), "Project", colleague.head("Project")))
-	guest := eve.writer(eve.browserOnLoopback("").Join(t.Context(), "Project"))
+	guest := eve.joinIn(eve.browserOnLoopback(""), "Project")
 	shows := func(name string) func(coedittest.State) bool {
 		return func(s coedittest.State) bool { return strings.Contains(fmt.Sprint(s.Writers), name) }
 	}

@@ -63,9 +63,15 @@ func (c caller) begin(page string) writer {
 
 func (c caller) join(page string) writer {
 	c.t.Helper()
+	return c.joinIn(c.browser(), page)
+}
+
+// joinIn waits until the node has announced the session.
+func (c caller) joinIn(browser coedittest.Browser, page string) writer {
+	c.t.Helper()
 	var tab *coedittest.Tab
 	timing.Eventually(c.t, "join", func() (err error) {
-		tab, err = c.browser().Join(c.t.Context(), page)
+		tab, err = browser.Join(c.t.Context(), page)
 		return err
 	})
 	return c.writer(tab, nil)
