@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"path/filepath"
+	"time"
 )
 
 // quick compares two builds, which have the same age and take the same turns. Its targets leave room for the noise of a short run.
@@ -59,11 +60,14 @@ func (b *bench) quick() error {
 	return nil
 }
 
-// fill leaves the data of a node that has imported a folder.
+// fill leaves the data of a node that has imported a folder, and has no work left for its next start.
 func (b *bench) fill(name, folder string) error {
 	p, err := b.nodeWith(name, folder)
-	if err == nil {
-		p.stop()
+	if err != nil {
+		return err
 	}
+	defer p.stop()
+	err = p.finish()
+	time.Sleep(settleTime) // the index writes its file after a pause
 	return err
 }
