@@ -41,6 +41,7 @@ func TestManual(t *testing.T) {
 		"operate/backup",
 		"operate/farm",
 		"operate/mesh",
+		"operate/moving",
 		"operate/sharing",
 		"operate/troubleshooting",
 		"services/credits",

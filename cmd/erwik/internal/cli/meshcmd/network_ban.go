@@ -46,7 +46,7 @@ func (a app) networkBan() *cobra.Command {
 		},
 	})
 	c.Flags().BoolVar(&request.WithAdmitted, "with-admitted", false, "also ban the nodes that it admitted, and those that they admitted")
-	c.Flags().BoolVar(&request.Confirm, "yes", false, "ask nothing: repeat none of its bans, and accept that the ban of a sponsor shuts out older releases")
+	c.Flags().BoolVar(&request.Confirm, "yes", false, "ask nothing: repeat none of its bans, and accept that some bans, such as that of a sponsor, shut out older releases")
 	return c
 }
 
