@@ -58,7 +58,7 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	s.Pages.Erasures().OnChange(h.dropContents)
 	s.ShowError = h.showError
 	s.Metrics.Add(h.samples)
-	s.Every(layout.MeshInterval, h.layout().Mesh().Publisher())
+	s.EveryWhileWatched(layout.MeshInterval, h.layout().Mesh().Publisher())
 	return h, nil
 }
 

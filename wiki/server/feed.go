@@ -1,8 +1,11 @@
 package server
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
+
+	"github.com/erwik/erwik/internal/lib/task"
 )
 
 // Event is a message for clients. Its texts hold no newline.
@@ -20,6 +23,7 @@ type Feed struct {
 	closed  bool
 	done    chan struct{} // closed by Close
 	joined  atomic.Uint64
+	joins   task.Signal
 }
 
 // feedReader is a connected client.
@@ -66,6 +70,14 @@ func (f *Feed) Readers() int {
 // Joined counts all readers that ever came.
 func (f *Feed) Joined() uint64 { return f.joined.Load() }
 
+// awaitReader returns once the feed has a reader, or ctx has ended.
+func (f *Feed) awaitReader(ctx context.Context) {
+	joins := f.joins.Changed()
+	if f.Readers() == 0 {
+		task.Wait(ctx, 0, joins)
+	}
+}
+
 // add adds a client. It returns false if the feed is closed or full.
 func (f *Feed) add(r *feedReader) bool {
 	f.mu.Lock()
@@ -75,6 +87,7 @@ func (f *Feed) add(r *feedReader) bool {
 	}
 	f.readers[r] = struct{}{}
 	f.joined.Add(1)
+	f.joins.Notify()
 	return true
 }
 

@@ -78,7 +78,7 @@ func (s *Server) followAll(what string, load func(context.Context) error, fn fun
 // followState keeps the number of conflicts and the catalog current, and then updates open
 // browsers.
 func (s *Server) followState() {
-	reconcile := &reconciler{Server: s, merges: newMergeQueue(s), due: map[page.Name]bool{}}
+	reconcile := newReconciler(s)
 	s.following.Go(func() { reconcile.retry(s.running) })
 	s.following.Go(func() { reconcile.merges.run(s.running) })
 	load := func(ctx context.Context) error {

@@ -25,14 +25,14 @@ const (
 // apart from the change feed, so that the merges after a long partition do not hold up the catalog.
 type mergeQueue struct {
 	server *Server
-	added  chan struct{} // holds one signal that a page is due now
+	added  task.Signal // a page is due now, or is the first that waits
 
 	mu  sync.Mutex
 	due map[page.Name]time.Time
 }
 
 func newMergeQueue(s *Server) *mergeQueue {
-	return &mergeQueue{server: s, added: make(chan struct{}, 1), due: map[page.Name]time.Time{}}
+	return &mergeQueue{server: s, due: map[page.Name]time.Time{}}
 }
 
 // add queues a page. isOwn says that this node has made its latest head.
@@ -42,16 +42,15 @@ func (q *mergeQueue) add(name page.Name, isOwn bool) {
 		return
 	}
 	q.addAfter(name, 0)
-	select {
-	case q.added <- struct{}{}:
-	default:
-	}
 }
 
 // addAfter never postpones a page, or a busy one would wait for ever.
 func (q *mergeQueue) addAfter(name page.Name, delay time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	if delay == 0 || len(q.due) == 0 {
+		q.added.Notify()
+	}
 	at := time.Now().Add(delay)
 	if earlier, isQueued := q.due[name]; !isQueued || at.Before(earlier) {
 		q.due[name] = at
@@ -75,23 +74,22 @@ func (q *mergeQueue) takeDue() (names []page.Name) {
 	return names
 }
 
+func (q *mergeQueue) isEmpty() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.due) == 0
+}
+
 // run merges until ctx ends.
 func (q *mergeQueue) run(ctx context.Context) {
 	attempts := task.NewAttempts("merge concurrent edits", q.server.Log)
 	defer attempts.Note(nil)
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		case <-q.added:
-		}
+	loop := task.Loop{Every: time.Second, Wake: task.On(q.added.Changed)}
+	loop.Run(ctx, func(ctx context.Context) error {
 		for _, name := range q.takeDue() {
 			_, err := q.server.Pages.MergeHeads(ctx, name)
 			if ctx.Err() != nil {
-				return
+				return ctx.Err()
 			}
 			if errors.Is(err, storage.ErrHeadsMoved) { // the change feed brings the page again
 				continue
@@ -101,5 +99,9 @@ func (q *mergeQueue) run(ctx context.Context) {
 				q.addAfter(name, mergeRetry)
 			}
 		}
-	}
+		if q.isEmpty() {
+			return task.ErrIdle
+		}
+		return nil
+	})
 }

@@ -17,11 +17,16 @@ import (
 // functions of the commits.
 type reconciler struct {
 	*Server
-	merges *mergeQueue
+	merges     *mergeQueue
+	unfinished chan struct{} // holds one signal that a run has left something for later
 
 	mu      sync.Mutex
 	current bool               // the catalog has all changes
 	due     map[page.Name]bool // pages and files with several heads
+}
+
+func newReconciler(s *Server) *reconciler {
+	return &reconciler{Server: s, merges: newMergeQueue(s), unfinished: make(chan struct{}, 1), due: map[page.Name]bool{}}
 }
 
 // load finds what was left undone at the last stop.
@@ -79,13 +84,16 @@ func (r *reconciler) caughtUp(ctx context.Context) {
 
 // retry runs until ctx ends. The content of a file arrives after its commit, and is no change.
 func (r *reconciler) retry(ctx context.Context) {
-	for ctx.Err() == nil {
+	for {
+		task.Wait(ctx, 0, r.unfinished)
+		if !task.Sleep(ctx, time.Second) {
+			return
+		}
 		r.mu.Lock()
-		if r.current {
+		if r.current { // or else caughtUp will follow
 			r.run(ctx)
 		}
 		r.mu.Unlock()
-		task.Sleep(ctx, time.Second)
 	}
 }
 
@@ -101,6 +109,10 @@ func (r *reconciler) run(ctx context.Context) {
 			return
 		}
 		if errors.Is(err, storage.ErrHeadsMoved) || errors.Is(err, storage.ErrMissingChunk) {
+			select {
+			case r.unfinished <- struct{}{}:
+			default:
+			}
 			continue
 		}
 		if delete(r.due, name); err != nil {

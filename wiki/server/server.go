@@ -259,6 +259,21 @@ func (s *Server) Every(interval time.Duration, fn func()) {
 	})
 }
 
+// EveryWhileWatched is [Server.Every] for work that only readers of NodeEvents need. Without any, it does not wake the node.
+func (s *Server) EveryWhileWatched(interval time.Duration, fn func()) {
+	s.Background(func() {
+		for {
+			s.NodeEvents.awaitReader(s.running)
+			if !task.Sleep(s.running, interval) {
+				return
+			}
+			if s.NodeEvents.Readers() > 0 {
+				fn()
+			}
+		}
+	})
+}
+
 // Close ends the streams of events and stops following the store. Requests that are being
 // served continue.
 func (s *Server) Close() {

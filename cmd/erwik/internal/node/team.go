@@ -67,11 +67,7 @@ func (n *Node) teamRoutes() []route.Route {
 
 func (n *Node) startTeam() error {
 	n.run(n.team.sender.Run, n.team.editors.Run, func(ctx context.Context) { n.team.mentions.Run(ctx, n.log) })
-	n.wiki.Every(time.Second, func() {
-		if n.wiki.NodeEvents.Readers() > 0 {
-			n.wiki.Announce("comments", n.team.comments.TakeChanged())
-		}
-	})
+	n.wiki.EveryWhileWatched(time.Second, func() { n.wiki.Announce("comments", n.team.comments.TakeChanged()) })
 	return nil
 }
 

@@ -125,15 +125,12 @@ func (m Mesh) CachedState() MeshState {
 
 // Publisher returns a function that keeps the headers of open browser tabs current. Call the function regularly, from
 // one goroutine. It publishes the state of the mesh as an event if the state has changed, or a browser has subscribed,
-// since the last event. While no browser listens, it does not even read the state.
+// since the last event.
 func (m Mesh) Publisher() func() {
 	var sent MeshState
 	joined := uint64(0)
 	return func() {
 		came := m.wiki.NodeEvents.Joined()
-		if m.wiki.NodeEvents.Readers() == 0 {
-			return
-		}
 		if state, _ := m.ReadState(); state != sent || came != joined {
 			m.wiki.NodeEvents.Publish(state)
 			sent, joined = state, came
