@@ -30,9 +30,10 @@ func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 	const imported, notice = 450, "may be incomplete"
 	var held sync.RWMutex
 	w := newWorld(t, func(c *server.Config) { c.Store = pausedFeed{c.Store.(*storage.Store), &held} })
-	wantMarks := func(when string, want bool) {
+	lists := []string{"search?q=quokka", "tags", "orphans"}
+	wantMarks := func(when string, want bool, lists ...string) {
 		t.Helper()
-		for _, list := range []string{"search?q=quokka", "tags", "orphans"} {
+		for _, list := range lists {
 			marked := w.get(api+list).Header().Get("Erwik-Outdated") != ""
 			noticed := strings.Contains(w.get("/-/"+list).Body.String(), notice)
 			if marked != want || noticed != want {
@@ -56,9 +57,9 @@ func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 	<-w.handler.Catalog.Loaded()
 	held.Lock()
 	save(0, 3)
-	wantMarks("after a few saves", false)
+	wantMarks("after a few saves", false, "tags", "orphans") // a search would wait for them
 	save(3, imported)
-	wantMarks("after an import", true)
+	wantMarks("after an import", true, lists...)
 	held.Unlock()
 
 	for list, whole := range map[string]string{"search?q=quokka": `"total":450`, "tags": `"pages":450`} {
@@ -66,7 +67,7 @@ func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 			t.Errorf("%s is not marked, and lacks %s: %.300s", list, whole, body)
 		}
 	}
-	wantMarks("in the end", false)
+	wantMarks("in the end", false, lists...)
 }
 
 // TestOnlySearchWaitsForTheIndex: tables of pages and My work wait for the catalog.
@@ -108,4 +109,38 @@ func (w *world) awaitUnmarked(target string) string {
 		return answer.Header().Get("Erwik-Outdated") == ""
 	})
 	return body
+}
+
+// slowFeed has a change feed that takes a time for each look at the store.
+type slowFeed struct {
+	*storage.Store
+	delay time.Duration
+}
+
+func (s slowFeed) Arrivals(after uint64, limit int) ([]storage.Arrival, uint64, error) {
+	timing.Pause(s.delay)
+	return s.Store.Arrivals(after, limit)
+}
+
+func TestSearchFindsAnAcknowledgedSaveOrIsMarked(t *testing.T) {
+	for delay, want := range map[time.Duration]struct {
+		total  string
+		waited time.Duration
+		marked bool
+	}{
+		time.Second:      {`"total":1`, time.Second, false},
+		10 * time.Second: {`"total":0`, 5 * time.Second, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, func(c *server.Config) { c.Store = slowFeed{c.Store.(*storage.Store), delay} })
+			timing.Pause(time.Minute)
+			wantStatus(t, w.json("PUT", api+"pages/Zoo", map[string]any{"text": "quokka\n"}), http.StatusCreated)
+			began := time.Now()
+			answer := w.get(api + "search?q=quokka")
+			waited, marked := time.Since(began), answer.Header().Get("Erwik-Outdated") != ""
+			if !strings.Contains(answer.Body.String(), want.total) || waited != want.waited || marked != want.marked {
+				t.Errorf("feed of %v: after %v, marked %v: %.300s", delay, waited, marked, answer.Body)
+			}
+		})
+	}
 }

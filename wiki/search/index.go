@@ -50,7 +50,8 @@ type Index struct {
 	// BeforeBatch is called before changes are indexed, and may write a file into the folder. Set it before the first Add.
 	BeforeBatch func()
 	// Lags reports whether the index is far behind the store. Pages then wait for no query, and queries for no pages.
-	// It may be nil. Set it before the first Add.
+	// Whoever sets it must pass the whole change feed to Add, because queries wait for that too. It may be nil.
+	// Set it before the first Add.
 	Lags func() bool
 
 	pages    *page.Service
@@ -233,7 +234,7 @@ func (x *Index) writeBatch() {
 	if !x.lags() { // those that are left have come too late
 		x.gists.drop()
 	}
-	step.Yield(x.running, x.queue.isAwaited)
+	step.Yield(x.running, x.IsAwaited)
 }
 
 // apply writes a batch to an index, as one segment. Most work on a segment is for each of its terms, so halves would

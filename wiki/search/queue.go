@@ -25,7 +25,7 @@ const (
 
 // queue holds the changes that wait for the writer: one batch at most.
 type queue struct {
-	news task.Signal // due or indexed has changed, or the batch has gone
+	news task.Signal // due or indexed has changed, the batch has gone, or furthest has while a query waits
 
 	mu       sync.Mutex
 	batch    *batch    // nil while nothing waits
@@ -43,7 +43,7 @@ func (q *queue) add(c page.Change, lags bool) bool {
 	// After a ban or an erasure, pages come again at an old position. They would not after a restart.
 	isRepeat := c.Position > 0 && c.Position <= q.furthest
 	if c.Page == nil {
-		q.furthest = max(q.furthest, c.Position)
+		q.reach(c.Position)
 		return true
 	}
 	if q.batch == nil {
@@ -54,7 +54,7 @@ func (q *queue) add(c page.Change, lags bool) bool {
 		return false
 	}
 	q.batch.add(c)
-	q.furthest = max(q.furthest, c.Position)
+	q.reach(c.Position)
 	q.added++
 	switch {
 	case q.batch.isFull():
@@ -63,6 +63,14 @@ func (q *queue) add(c page.Change, lags bool) bool {
 		q.hasten(batchWait)
 	}
 	return true
+}
+
+// reach notes how far the change feed has come. The caller holds mu.
+func (q *queue) reach(position uint64) {
+	q.furthest = max(q.furthest, position)
+	if q.queries > 0 {
+		q.news.Notify()
+	}
 }
 
 // hasten lets the batch wait no longer than a time from now. The caller holds mu.
@@ -106,45 +114,48 @@ func (q *queue) restart(position uint64) {
 	q.news.Notify()
 }
 
-// isEmpty reports whether all changes so far are indexed.
-func (q *queue) isEmpty() bool {
+// isCurrent reports whether the change feed has come up to a position, and all its changes are indexed.
+func (q *queue) isCurrent(position uint64) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.indexed == q.added
+	return q.furthest >= position && q.indexed == q.added
 }
 
-// isAwaited reports whether a query waits.
-func (q *queue) isAwaited() bool {
+// flush waits for the change feed to come up to a position, makes the batch due, and waits until all changes so far are
+// indexed. It reports false if ctx ends first.
+func (q *queue) flush(ctx context.Context, position uint64) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queries > 0
-}
-
-// flush makes the batch due, and waits until all changes so far are indexed. It reports false if ctx ends first.
-func (q *queue) flush(ctx context.Context) bool {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.hasten(0)
 	q.queries++
 	defer func() { q.queries-- }()
-	for wanted := q.added; q.indexed < wanted; {
+	isFed := q.await(ctx, func() bool { return q.furthest >= position })
+	q.hasten(0)
+	wanted := q.added
+	return q.await(ctx, func() bool { return q.indexed >= wanted }) && isFed
+}
+
+// await waits until a condition holds, or ctx ends. The caller holds mu, which is released meanwhile.
+func (q *queue) await(ctx context.Context, holds func() bool) bool {
+	for !holds() {
 		if ctx.Err() != nil {
 			return false
 		}
 		news := q.news.Changed()
 		q.mu.Unlock()
-		select {
-		case <-news:
-		case <-ctx.Done():
-		}
+		task.Wait(ctx, 0, news)
 		q.mu.Lock()
 	}
 	return true
 }
 
-// catchUp has the changes so far indexed for a query, and reports whether they are.
+// catchUp has the changes so far indexed for a query, and reports whether they are. A save is acknowledged before the
+// change feed brings it, so those that are still on their way count too.
 func (x *Index) catchUp(ctx context.Context) bool {
-	if x.queue.isEmpty() {
+	var position uint64
+	if x.Lags != nil {
+		position = x.pages.Position()
+	}
+	if x.queue.isCurrent(position) {
 		return true
 	}
 	if x.lags() || x.damage.Load() != nil || x.running.Err() != nil {
@@ -152,7 +163,14 @@ func (x *Index) catchUp(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryWait)
 	defer cancel()
-	return x.queue.flush(ctx)
+	return x.queue.flush(ctx, position)
+}
+
+// IsAwaited reports whether a query waits for changes. Whoever calls [Index.Add] should not pause then.
+func (x *Index) IsAwaited() bool {
+	x.queue.mu.Lock()
+	defer x.queue.mu.Unlock()
+	return x.queue.queries > 0
 }
 
 func (x *Index) lags() bool { return x.Lags != nil && x.Lags() }

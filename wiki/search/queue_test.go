@@ -202,7 +202,7 @@ func TestClearDropsWaitingPages(t *testing.T) {
 		if err := x.Clear(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		x.wantAnswer(answer{})
+		x.wantAnswer(answer{outdated: true, waited: queryWait}) // until the feed brings the page again
 		x.wantBatches(time.Hour, 0)
 		x.Add(c)
 		x.wantAnswer(answer{total: 1})

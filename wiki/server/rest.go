@@ -42,10 +42,10 @@ func (r *followerRest) begin() {
 func (r *followerRest) end(c page.Change) {
 	r.worked += time.Since(r.since)
 	if c.Page != nil {
-		r.brake.Hold(r.ctx, func() bool { return r.s.lastSave.Load() > c.Position || r.s.Catalog.IsAwaited() })
+		r.brake.Hold(r.ctx, func() bool { return r.s.lastSave.Load() > c.Position || r.isAwaited() })
 	}
 	if r.worked >= followBurst {
-		if last := r.s.Store.LastArrival(); last != r.seen && !r.s.Catalog.IsAwaited() {
+		if last := r.s.Store.LastArrival(); last != r.seen && !r.isAwaited() {
 			r.rest()
 			r.seen = last
 		}
@@ -61,5 +61,8 @@ func (r *followerRest) end(c page.Change) {
 func (r *followerRest) rest() {
 	step := pace.Begin(r.s.Store.LastArrival)
 	task.Sleep(r.ctx, min(restFactor*r.worked, maxRest))
-	step.Yield(r.ctx, r.s.Catalog.IsAwaited)
+	step.Yield(r.ctx, r.isAwaited)
 }
+
+// isAwaited reports whether a request waits for a follower.
+func (r *followerRest) isAwaited() bool { return r.s.Catalog.IsAwaited() || r.s.Search.IsAwaited() }
