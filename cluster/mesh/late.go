@@ -9,7 +9,7 @@ import (
 // A busy machine reads answers late, which looks like a slow link. Its ticks are late, too, and give it away.
 
 const (
-	// maxTickPeriod is the longest time between two ticks that a shell may plan.
+	// maxTickPeriod is the longest time between two ticks that a shell may plan, unless the core rests.
 	maxTickPeriod = 5 * TickEvery
 	// lateBy is how much later than usual a tick must be to count.
 	lateBy = TickEvery

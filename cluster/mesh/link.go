@@ -177,13 +177,16 @@ func (c *Core) giveUp(l *link, reason string) {
 	c.linkDown(l)
 }
 
+// silentAt returns when a link is given up, unless the neighbor is heard before.
+func (c *Core) silentAt(l *link) Time { return l.heard.Add(max(l.patience(), c.statedPatience(l))) }
+
 func (c *Core) tickLinks() {
 	for _, n := range c.table.nodes[1:] {
 		l := n.link
 		if l == nil {
 			continue
 		}
-		if c.now.Sub(l.heard) > max(l.patience(), c.statedPatience(l)) {
+		if c.now > c.silentAt(l) {
 			c.fellSilent(l)
 			c.giveUp(l, "no word for "+c.now.Sub(l.heard).Round(time.Second).String())
 			continue

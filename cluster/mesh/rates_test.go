@@ -51,20 +51,23 @@ func TestDelayIsNotBandwidth(t *testing.T) {
 	}
 }
 
+// TestWideLinkSlowsDownAndRecovers lets the link recover at each moment of the pause between two rate tests.
 func TestWideLinkSlowsDownAndRecovers(t *testing.T) {
-	w := apart(t, 2, 600*time.Millisecond, 6e6)
-	a, b := w.nodes[0], w.nodes[1]
-	wide := func() bool { return a.core.PathTo(b.id).Rate >= bandwidth.Wide }
-	w.pair(a, b).rate = 100
-	a.save(zeroID)
-	if !w.until(10*time.Second, time.Second, func() bool { return !wide() }) {
-		t.Error("the link still counts as wide")
-	}
-	w.run(5 * time.Minute)
-	w.pair(a, b).rate = 6e6
-	a.save(zeroID)
-	if !w.until(20*time.Second, time.Second, wide) {
-		t.Error("the link does not count as wide again")
+	for later := time.Duration(0); later < 30*time.Second; later += 3 * time.Second {
+		w := apart(t, 2, 600*time.Millisecond, 6e6)
+		a, b := w.nodes[0], w.nodes[1]
+		wide := func() bool { return a.core.PathTo(b.id).Rate >= bandwidth.Wide }
+		w.pair(a, b).rate = 100
+		a.save(zeroID)
+		if !w.until(10*time.Second, time.Second, func() bool { return !wide() }) {
+			t.Error("the link still counts as wide")
+		}
+		w.run(5*time.Minute + later)
+		w.pair(a, b).rate = 6e6
+		a.save(zeroID)
+		if !w.until(30*time.Second, time.Second, wide) {
+			t.Errorf("after 5 minutes and %v, the link does not count as wide again", later)
+		}
 	}
 }
 

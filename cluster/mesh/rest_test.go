@@ -22,8 +22,8 @@ func (w *world) ticksDuring(length time.Duration) (count int) {
 
 func TestQuietMeshNeedsFewTicks(t *testing.T) {
 	w := restingTrio(t)
-	if got := w.ticksDuring(time.Minute); got < 240 || got > 360 {
-		t.Errorf("%d ticks in a minute, want 4 to 6 a second", got)
+	if got := w.ticksDuring(time.Minute); got < 60 || got > 150 {
+		t.Errorf("%d ticks in a minute, want 60 to 150", got)
 	}
 	if late := w.nodes[0].core.ticks.delays; len(late) > 0 {
 		t.Errorf("rests count as delays: %v", late)
@@ -37,7 +37,7 @@ func TestInputEndsRest(t *testing.T) {
 		c.Tick(c.now.Add(TickEvery))
 	}
 	ticked := c.now
-	if got := c.NextTick().Sub(ticked); got != maxTickPeriod {
+	if got := c.NextTick().Sub(ticked); got != maxRest {
 		t.Errorf("a lone core rests for %v", got)
 	}
 	c.LinkUp(ticked.Add(time.Millisecond), peer, LinkInfo{RTT: time.Millisecond})
@@ -46,5 +46,17 @@ func TestInputEndsRest(t *testing.T) {
 			t.Errorf("the next tick is due after %v", got)
 		}
 		c.Tick(c.NextTick())
+	}
+}
+
+func TestRestEndsWhenALinkFallsSilent(t *testing.T) {
+	w := restingTrio(t)
+	for _, n := range w.nodes {
+		c := n.core
+		l := c.table.nodes[1].link
+		l.heard = c.now.Add(TickEvery - silence*beatEvery)
+		if rest := c.planRest().Sub(c.now); rest > TickEvery {
+			t.Errorf("%s rests for %v, although a link has only %v left", n.name, rest, TickEvery)
+		}
 	}
 }
