@@ -151,7 +151,8 @@ func (d *drill) checkWhole() error {
 			return err
 		}
 		absent := func(n api.Node) bool { return n.State != "alive" && n.State != "self" }
-		if len(nodes) != len(d.machines) || slices.ContainsFunc(nodes, absent) {
+		lacksFiles := func(n api.Node) bool { return n.State == "self" && n.FileState != api.FilesAll }
+		if len(nodes) != len(d.machines) || slices.ContainsFunc(nodes, absent) || slices.ContainsFunc(nodes, lacksFiles) {
 			return fmt.Errorf("%s lists %+v", m.Name, nodes)
 		}
 		var s struct {

@@ -156,6 +156,7 @@ func TestLostFileKeepsNobody(t *testing.T) {
 		}
 
 		const warning = "only copy of files that are missing at this node: talk.mp4"
+		awaitDiagnosis(t, first.node, "  erwik network forget laptop --data DIR  but it may have the "+warning, true)
 		first.want(200, "POST", "network/forget", `{"node": "laptop"}`, warning)
 		first.want(200, "POST", "network/ban", fmt.Sprintf(`{"node": "%s"}`, laptop.node.store.Node()), warning)
 		awaitDiagnosis(t, first.node, "erwik erase revision /-/files/talk.mp4", true)

@@ -128,7 +128,7 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 		noteReplaced(&report, n.successorOf(&p, &h))
 		if mayBeLost := !report.Reachable && !p.Outdated && report.Level == api.LevelAct; mayBeLost {
 			if warning := n.ForgetWarning(p.ID); warning != "" {
-				report.Do += " ; " + warning
+				report.Do += "  but " + warning // two spaces end a command
 			}
 		}
 		if p.Outdated {
