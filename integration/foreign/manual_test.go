@@ -111,8 +111,9 @@ func manualSteps(t *testing.T, file string) (steps []manualStep) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, block := range regexp.MustCompile("(?s)```console(\n.*?)\n```").FindAllStringSubmatch(string(text), -1) {
-		for _, step := range strings.Split(block[1], "\n$ ")[1:] {
+	for _, block := range regexp.MustCompile("(?s)( *)```console(\n.*?)\n *```").FindAllStringSubmatch(string(text), -1) {
+		body := strings.ReplaceAll(block[2], "\n"+block[1], "\n") // a block in a list is indented
+		for _, step := range strings.Split(body, "\n$ ")[1:] {
 			lines := strings.Split(step, "\n")
 			end := 1
 			if strings.HasSuffix(lines[0], "<<'EOF'") {
