@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/blevesearch/bleve/v2/document"
 	index "github.com/blevesearch/bleve_index_api"
@@ -15,18 +16,21 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
+// documentsInMemory is how long batches of documents stay in memory. A fast machine indexes 10 MB of their text a second.
+const documentsInMemory = 500 * time.Millisecond
+
 // attachmentIndex implements [filesearch.Index].
 type attachmentIndex struct{ core }
 
 // OpenAttachments opens an index for the texts of attached documents in dir. It begins an empty one if dir has none
 // that was closed and is intact. The type of the result is internal, and may change in any release.
 func OpenAttachments(dir string, log *slog.Logger) (filesearch.Index, error) {
-	opened, err := openSealed(dir, log)
+	opened, err := openSealed(dir, documentsInMemory, log)
 	if err != nil {
 		log.Warn("the index of documents is damaged, and is rebuilt", "err", err)
 	}
 	if opened == nil {
-		if opened, err = create(dir); err != nil {
+		if opened, err = create(dir, documentsInMemory); err != nil {
 			return nil, fmt.Errorf("open the index of documents: %w", err)
 		}
 	}

@@ -36,7 +36,7 @@ func (x *Index) clear() error {
 	x.queue.restart(0) // the pages that wait may have erased text
 	x.gists.drop()
 	var err error
-	if x.bleve, err = create(x.dir); err != nil {
+	if x.bleve, err = create(x.dir, pagesInMemory); err != nil {
 		x.damage.Store(new(err))
 	}
 	if x.dir == "" {

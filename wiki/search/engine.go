@@ -3,6 +3,7 @@ package search
 import (
 	"path/filepath"
 	"sync"
+	"time"
 
 	"github.com/blevesearch/bleve/v2/index/scorch"
 	index "github.com/blevesearch/bleve_index_api"
@@ -24,11 +25,12 @@ type engine struct {
 // library has this setting only for the whole process.
 var growSegmentsOnDemand = sync.OnceFunc(func() { zap.NewSegmentBufferAvgBytesPerDocFactor = 0 })
 
-// openEngine opens the index in dir, or begins one there. Without a dir, it is in memory.
-func openEngine(dir string) (*engine, error) {
+// openEngine opens the index in dir, or begins one there. Without a dir, it is in memory. Batches stay in memory for
+// persistWait, so that they reach the disk as one file.
+func openEngine(dir string, persistWait time.Duration) (*engine, error) {
 	growSegmentsOnDemand()
 	workers := index.NewAnalysisQueue(analysisWorkers)
-	inner, err := scorch.NewScorch(scorch.Name, engineConfig(dir), workers)
+	inner, err := scorch.NewScorch(scorch.Name, engineConfig(dir, persistWait), workers)
 	if err == nil {
 		err = inner.Open()
 	}
@@ -39,7 +41,7 @@ func openEngine(dir string) (*engine, error) {
 	return &engine{inner, workers}, nil
 }
 
-func engineConfig(dir string) map[string]any {
+func engineConfig(dir string, persistWait time.Duration) map[string]any {
 	if dir == "" {
 		return map[string]any{"path": ""}
 	}

@@ -19,7 +19,7 @@ func TestEngineOpensIndexOfRootPackage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	opened, err := openEngine(dir)
+	opened, err := openEngine(dir, pagesInMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,8 +35,8 @@ const (
 	batchBytes = 3 << 20
 	// documentWorkers is how many pages of a batch are parsed at once.
 	documentWorkers = 2
-	// persistWait is how long batches stay in memory, so that they reach the disk as one file.
-	persistWait = 3 * time.Second
+	// pagesInMemory is how long batches of pages stay in memory.
+	pagesInMemory = 3 * time.Second
 	// smallFile is in pages. Smaller files of the index are merged first. The default of bleve
 	// would merge all files of a small wiki at each save.
 	smallFile = 100
@@ -89,20 +89,20 @@ func Open(dir string, pages *page.Service, renderer *markdown.Renderer, log *slo
 // open opens the index in dir if it is intact and of this format, or else an empty one.
 func open(dir string, log *slog.Logger) (index *engine, err error) {
 	if dir == "" {
-		return create(dir)
+		return create(dir, pagesInMemory)
 	}
-	index, damage := openSealed(dir, log)
+	index, damage := openSealed(dir, pagesInMemory, log)
 	if damage != nil {
 		err = setAside(dir, damage, log)
 	}
 	if err != nil || index != nil {
 		return index, err
 	}
-	return create(dir)
+	return create(dir, pagesInMemory)
 }
 
 // openSealed opens the index in dir. It returns nil if there is none of this format that was closed and is intact.
-func openSealed(dir string, log *slog.Logger) (index *engine, damage error) {
+func openSealed(dir string, persistWait time.Duration, log *slog.Logger) (index *engine, damage error) {
 	damage = guarded(func() error {
 		if sealed, err := unseal(dir); err != nil || !sealed {
 			return err
@@ -111,7 +111,7 @@ func openSealed(dir string, log *slog.Logger) (index *engine, damage error) {
 		if err != nil || string(found) != format { // formats up to 7 lack the file
 			return nil
 		}
-		old, err := openEngine(dir)
+		old, err := openEngine(dir, persistWait)
 		if err != nil { // no damage: its files are as bleve has left them
 			log.Debug("the search index is incomplete", "err", err)
 			return nil
@@ -123,14 +123,14 @@ func openSealed(dir string, log *slog.Logger) (index *engine, damage error) {
 }
 
 // create replaces dir by an empty index.
-func create(dir string) (*engine, error) {
+func create(dir string, persistWait time.Duration) (*engine, error) {
 	if dir == "" {
-		return openEngine(dir)
+		return openEngine(dir, persistWait)
 	}
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(filepath.Dir(dir), 0o700)); err != nil {
 		return nil, err
 	}
-	index, err := openEngine(dir)
+	index, err := openEngine(dir, persistWait)
 	if err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ func (x *Index) rebuild(damage error) {
 	attempts := task.NewAttempts("rebuild the search index", x.log)
 	defer attempts.Note(nil)
 	for x.running.Err() == nil {
-		index, err := create(x.dir)
+		index, err := create(x.dir, pagesInMemory)
 		if err == nil {
 			if err = x.fill(index); err == nil {
 				x.bleve = index
