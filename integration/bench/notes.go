@@ -142,19 +142,31 @@ func labelledQueries() (all []string) {
 
 // searchTimes adds the rows of searches. Only guards need old, the node of the last release.
 func (b *bench) searchTimes(node, old *process, folder, label string, want notesTargets) error {
-	keywords, err1 := timeQueries(keywordQueries(), node.search)
-	sqlite, err2 := timeSQLite(folder, keywordQueries())
-	if err := errors.Join(err1, err2); err != nil {
+	var sqlite result
+	beside := func(work string, took time.Duration, t target) row {
+		return row{label + work, ms(took), "ms", "SQLite FTS5, mean", 1000 / sqlite.rate, t}
+	}
+	rows, err := medianRows(func() ([]row, error) {
+		keywords, err := timeQueries(keywordQueries(), node.search)
+		if err != nil {
+			return nil, err
+		}
+		if sqlite, err = timeSQLite(folder, keywordQueries()); err != nil {
+			return nil, err
+		}
+		return []row{
+			beside("keyword search, median", keywords.p50, want.median),
+			beside("keyword search, 99th percentile", keywords.p99, want.slowest),
+			{label + "keyword searches", keywords.rate, "/s", "SQLite FTS5", sqlite.rate, target{}},
+		}, nil
+	})
+	if err != nil {
 		return err
 	}
-	add := func(work string, took time.Duration, t target) {
-		b.add(row{label + work, ms(took), "ms", "SQLite FTS5, mean", 1000 / sqlite.rate, t})
+	for _, r := range rows {
+		b.add(r)
 	}
-	add("keyword search, median", keywords.p50, want.median)
-	add("keyword search, 99th percentile", keywords.p99, want.slowest)
-	b.add(row{label + "keyword searches", keywords.rate, "/s", "SQLite FTS5", sqlite.rate, target{}})
 	var others, released result
-	var err error
 	if want.guardsOthers {
 		others, released, err = b.guardedQueries(node, old)
 		want.median = costGuard(ms(released.p50)).inPlaceOf("a ratio ≤ 0.29")
@@ -165,8 +177,8 @@ func (b *bench) searchTimes(node, old *process, folder, label string, want notes
 	if err != nil {
 		return err
 	}
-	add("other queries, median", others.p50, want.median)
-	add("other queries, 99th percentile", others.p99, want.slowest)
+	b.add(beside("other queries, median", others.p50, want.median))
+	b.add(beside("other queries, 99th percentile", others.p99, want.slowest))
 	return nil
 }
 

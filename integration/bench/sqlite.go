@@ -22,6 +22,7 @@ SELECT '%s';
 
 // timeSQLite indexes the pages of a folder with FTS5, and times queries. They must not contain apostrophes.
 func timeSQLite(folder string, queries []string) (r result, err error) {
+	defer os.Remove(folder + ".sqlite") // for the next round
 	cmd := exec.Command("sqlite3", "-bail", folder+".sqlite")
 	cmd.Dir, cmd.Stderr = folder, os.Stderr
 	in, inErr := cmd.StdinPipe()
