@@ -129,7 +129,7 @@ func (c *Catalog) lookUpLinks(e *entry) {
 	for i, l := range e.links {
 		to, exists := l.reference().Find(remembered)
 		if !exists && to != "" {
-			to = cmp.Or(string(c.pages.RenamedTo(page.Name(to))), to)
+			to = cmp.Or(c.renamedTo(to), to)
 		}
 		if to != "" && to != e.name {
 			leads = append(leads, lead{to, i})
@@ -140,6 +140,16 @@ func (c *Catalog) lookUpLinks(e *entry) {
 	if !slices.Equal(leads, e.leads) {
 		c.setLeads(e, append([]lead(nil), leads...))
 	}
+}
+
+// renamedTo returns where a link to a missing name leads on to, or "". Such a link is taken for one to a page, unless it
+// names a picture; but a document may have had the name, too.
+func (c *Catalog) renamedTo(missing string) string {
+	to := c.pages.RenamedTo(page.Name(missing))
+	if to == "" && !strings.HasPrefix(missing, page.FilesFolder) {
+		to = c.pages.RenamedTo(page.Name(page.FilesFolder + missing))
+	}
+	return string(to)
 }
 
 // indexedLinks resolves the links of a page by the index alone. Whoever uses it holds the lock.

@@ -92,7 +92,8 @@ func (c *Catalog) relinkUpload(ctx context.Context, relinker *rename.Relinker, n
 	return edit, sure, err
 }
 
-// LinkedFiles returns the files that a page links to, by their names below [page.FilesFolder].
+// LinkedFiles returns the files that a page links to, by their names below [page.FilesFolder]. Some may be missing,
+// since any link that leads nowhere can mean a file that was deleted or renamed.
 func (c *Catalog) LinkedFiles(name page.Name) (files []page.Name) {
 	writers := c.followRules()
 	c.mu.RLock()
@@ -100,8 +101,12 @@ func (c *Catalog) LinkedFiles(name page.Name) (files []page.Name) {
 	if e := c.byName[string(name)]; e != nil {
 		from := c.indexedLinks(e, writers)
 		for _, l := range e.links {
-			if to, _ := l.reference().Find(from); strings.HasPrefix(to, page.FilesFolder) {
+			to, exists := l.reference().Find(from)
+			switch {
+			case strings.HasPrefix(to, page.FilesFolder):
 				files = append(files, page.Name(to))
+			case !exists && to != "":
+				files = append(files, page.Name(page.FilesFolder+to))
 			}
 		}
 	}

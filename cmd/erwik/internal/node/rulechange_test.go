@@ -79,6 +79,22 @@ func TestClosingOffersFilesAndOldNames(t *testing.T) {
 	o.root.sendDialog(200, "Salaries", "level:hana=read") // nothing is new
 }
 
+func TestLinksByOldNamesCountForTheirFiles(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, Config{})
+	o.hana.attach("Old/pay.pdf")
+	o.hana.attach("Old/pay.png")
+	o.hana.attach("Old/terms.pdf")
+	o.hana.create("Old/Index", "text")
+	o.hana.move("Old", "New")
+	o.hana.create("Salaries", "[[Old/pay.pdf#page=2]] ![[Old/pay.png]] ![[Old/terms.pdf]]")
+	o.hana.create("Other", "[[Old/terms.pdf]]")
+
+	o.hana.lacks("/-/wanted", "Old/")
+	o.root.sendDialog(409, "Salaries", "add=hana&users=none",
+		"stay readable for rita, new users: New/pay.pdf, New/pay.png, New/terms.pdf", "concern them too: New/terms.pdf")
+}
+
 func TestAgreementEndsWhenTheFactsChange(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, Config{})

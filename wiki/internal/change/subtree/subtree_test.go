@@ -147,6 +147,16 @@ func TestRestoreUndoesOnlyItsDeletion(t *testing.T) {
 	}
 }
 
+func TestRestoredPageGetsTheDocumentsThatItLinksTo(t *testing.T) {
+	g := newGarden(t)
+	g.put("Garden/Beds", "[[Garden/map.txt]]")
+	g.delete(g.plan())
+	deletion := must(g.store.Heads("Garden/Beds.md"))[0].Hash
+	must(g.Wiki.Pages.Restore(t.Context(), page.Edit{Name: "Garden/Beds", Author: "bob"}))
+	must(g.indexed().RestoreFilesOf(t.Context(), "Garden/Beds", deletion, "bob"))
+	g.wantLive("Garden/Beds -/files/Garden/Beds/plan.txt -/files/Garden/map.txt " + outside)
+}
+
 func TestRestoredPageGetsItsOwnFiles(t *testing.T) {
 	g := newGarden(t)
 	g.delete(g.plan())
