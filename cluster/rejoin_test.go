@@ -13,13 +13,14 @@ import (
 )
 
 // directory leads addresses to nodes, as DNS does.
-type directory struct{ at sync.Map }
+type directory struct{ at, lost sync.Map }
 
 func (d *directory) dial(ctx context.Context, address string) (net.Conn, error) {
 	if to, found := d.at.Load(address); found {
-		return dialLoopback(ctx, to.(string))
+		address = to.(string)
 	}
-	if host, _, _ := net.SplitHostPort(address); host == "127.0.0.1" {
+	_, isLost := d.lost.Load(address)
+	if host, _, _ := net.SplitHostPort(address); host == "127.0.0.1" && !isLost {
 		return dialLoopback(ctx, address)
 	}
 	return nil, errors.New("nobody is there")
@@ -30,6 +31,12 @@ func (d *directory) start(t *testing.T, name string, join ...string) *Node {
 	n := startWith(t, name, func(c *Config) { c.Join, c.Dial = join, d.dial })
 	d.at.Store(name+":1", n.address())
 	return n
+}
+
+// lose ends a node with its machine. The port of a node that is only closed still shows its key.
+func (d *directory) lose(n *Node) {
+	d.lost.Store(n.address(), true)
+	n.Close()
 }
 
 // wantSponsor waits until both nodes know that one has joined through the other, and not the reverse.
@@ -55,7 +62,7 @@ func TestMemberSponsorsTheNodeThatReplacesItsPeer(t *testing.T) {
 				member := d.start(t, "b", "a:1")
 				save(t, lost.cfg.Store, "Old.md", "x")
 				awaitEqual(t, lost, member)
-				lost.Close()
+				d.lose(lost)
 				if forgotten {
 					if _, err := member.Forget("a"); err != nil {
 						t.Fatal(err)
