@@ -64,13 +64,23 @@ func (c caller) browserOnLoopback(name string) coedittest.Browser {
 	return coedittest.Browser{Client: client, URL: "http://" + c.node.Addr().String(), Header: c.header, Name: name}
 }
 
+// beginWithSavedText sends the draft of an editor that was just opened. An empty one would conflict with an earlier
+// session that lags behind the page.
+func (s *leakStep) beginWithSavedText(ctx context.Context, name string) writer {
+	browser := s.browserOf("root")
+	text := s.root.want(200, "GET", "/"+name+".md", "")
+	request := fields{"page": name, "base": []string{s.root.head(name)}, "text": text}
+	seat, err := coedittest.Post[coedittest.Seat](ctx, browser, "sessions", request)
+	return s.root.writer(browser.Sit(ctx, seat, err))
+}
+
 // renameInSession moves a page while it is written together, and goes on typing.
 func (s *leakStep) renameInSession() {
 	ctx, cancel := context.WithTimeout(s.t.Context(), timing.Patience)
 	defer cancel()
 	p, to, who := pick(s.model, s.pages), s.freeName(), pick(s.model, leakPeople[:5])
 	from := p.name
-	host := s.root.writer(s.browserOf("root").Begin(ctx, from, s.root.head(from)))
+	host := s.beginWithSavedText(ctx, from)
 	defer host.Close()
 	s.must(host.Await(ctx, func() bool { return strings.Contains(host.Text(), p.word) })) // an earlier session may lag
 	other, err := s.browserOf(who).Join(ctx, from)
