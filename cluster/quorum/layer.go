@@ -33,8 +33,14 @@ type layer struct {
 	q      *Quorum
 	v      *voter
 	conns  chan net.Conn
-	closed chan struct{}
-	once   sync.Once
+	ctx    context.Context // ends with Close
+	cancel context.CancelFunc
+}
+
+func newLayer(q *Quorum, v *voter) *layer {
+	l := &layer{q: q, v: v, conns: make(chan net.Conn)}
+	l.ctx, l.cancel = context.WithCancel(context.Background())
+	return l
 }
 
 // voterAddress is the address of a voter: its id.
@@ -54,14 +60,14 @@ func (l *layer) Accept() (net.Conn, error) {
 	select {
 	case c := <-l.conns:
 		return c, nil
-	case <-l.closed:
+	case <-l.ctx.Done():
 		return nil, net.ErrClosed
 	}
 }
 
-// Close implements net.Listener.
+// Close implements net.Listener. It also ends Raft's dials, and the connections that they have opened.
 func (l *layer) Close() error {
-	l.once.Do(func() { close(l.closed) })
+	l.cancel()
 	return nil
 }
 
@@ -70,16 +76,29 @@ func (l *layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Con
 	if l.v.catchingUp.Load() {
 		return nil, errCatchingUp
 	}
-	ctx, cancel := context.WithTimeout(l.q.ctx, timeout)
+	ctx, cancel := context.WithTimeout(l.ctx, timeout)
 	defer cancel()
-	conn, err := l.q.dial(ctx, string(address), forRaft)
+	plain, err := l.q.dial(ctx, string(address), forRaft)
 	if err != nil {
 		return nil, err
 	}
+	conn := dialedConn{plain, context.AfterFunc(l.ctx, func() { plain.Close() })}
 	if _, err := io.WriteString(conn, l.v.id.String()+"\n"); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
 	return conn, nil
+}
+
+// dialedConn is a connection that its layer closes, unless Raft does so earlier.
+type dialedConn struct {
+	net.Conn
+	release func() bool
+}
+
+// Close implements net.Conn.
+func (c dialedConn) Close() error {
+	c.release()
+	return c.Conn.Close()
 }
 
 // silence is how long a node is not dialed after it did not answer. Its link may be full.
@@ -200,7 +219,7 @@ func (q *Quorum) Serve(from storage.NodeID, plain net.Conn) {
 		}
 		select {
 		case l.conns <- conn:
-		case <-l.closed:
+		case <-l.ctx.Done():
 			conn.Close()
 		}
 	default:

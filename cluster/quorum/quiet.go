@@ -101,7 +101,7 @@ func (q *Quorum) pace(v *voter) {
 		}
 		holds := q.setPace(v)
 		select {
-		case <-v.layer.closed:
+		case <-v.layer.ctx.Done():
 			return
 		case <-time.After(paceEvery): // in a large mesh, the lists may change all the time
 		}
@@ -109,7 +109,7 @@ func (q *Quorum) pace(v *voter) {
 			continue
 		}
 		select {
-		case <-v.layer.closed:
+		case <-v.layer.ctx.Done():
 			return
 		case <-observed:
 		case <-listed:

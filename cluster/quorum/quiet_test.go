@@ -24,7 +24,7 @@ func (l loop) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) {
 
 func TestQuietTransportSendsAllNews(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		stream := loop{&layer{q: &Quorum{}, conns: make(chan net.Conn), closed: make(chan struct{})}}
+		stream := loop{newLayer(&Quorum{}, nil)}
 		transport := newQuietTransport(&raft.NetworkTransportConfig{Stream: stream, Logger: hclog.NewNullLogger()})
 		defer transport.Close()
 		var arrived, refuses atomic.Bool

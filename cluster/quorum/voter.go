@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -103,8 +102,8 @@ const (
 // start starts Raft. The caller holds mu.
 func (q *Quorum) start(id format.QuorumID, how startMode) (_ *voter, err error) {
 	log := hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Warn, Output: logWriter{q.log}, DisableTime: true})
-	v := &voter{id: id, state: &state{}, layer: &layer{q: q, conns: make(chan net.Conn), closed: make(chan struct{})}}
-	v.layer.v = v
+	v := &voter{id: id, state: &state{}}
+	v.layer = newLayer(q, v)
 	if v.db, err = table.Open(filepath.Join(q.cfg.Dir, "log"), nil, q.log); err != nil {
 		return nil, err
 	}
@@ -178,7 +177,8 @@ func (v *voter) loadRole(how startMode) (err error) {
 	return err
 }
 
-// stopVoting ends Raft. The caller holds mu.
+// stopVoting ends Raft. The caller holds mu, so it must not wait for a silent node. Raft would, before it closes its
+// transport itself.
 func (q *Quorum) stopVoting() error {
 	v := q.voter
 	if v == nil {
@@ -186,7 +186,9 @@ func (q *Quorum) stopVoting() error {
 	}
 	q.voter, q.leads, q.unnamedSince = nil, false, time.Time{}
 	defer v.pacing.Wait()
-	return errors.Join(v.raft.Shutdown().Error(), v.net.Close(), v.layer.Close(), v.db.Close())
+	stopped := v.raft.Shutdown()
+	err := v.net.Close() // and with it the layer
+	return errors.Join(err, stopped.Error(), v.db.Close())
 }
 
 // leave ends Raft for good.
