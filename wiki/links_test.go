@@ -1,6 +1,7 @@
 package wiki_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -87,5 +88,18 @@ func TestFolderShowsItsIndex(t *testing.T) {
 	w.awaitBody(api+"tree", "guide")
 	if response := w.get("/guide"); response.Code != 307 || response.Header().Get("Location") != "/guide/index" {
 		t.Errorf("status %d to %q", response.Code, response.Header().Get("Location"))
+	}
+}
+
+// TestFolderExistsWithItsFirstPage: the catalog, which knows the folders, follows a save only a moment later.
+func TestFolderExistsWithItsFirstPage(t *testing.T) {
+	w := newWorld(t, nil)
+	text := strings.Repeat("A [[link]] takes the catalog a while.\n\n", 500)
+	for i := range 20 {
+		folder := fmt.Sprint("Folder", i)
+		w.put(folder+"/Pump", text)
+		if response := w.get("/" + folder); response.Code != 200 {
+			t.Fatalf("%s has status %d", folder, response.Code)
+		}
 	}
 }

@@ -1,11 +1,13 @@
 package reading
 
 import (
+	"context"
 	"net/http"
 	"net/url"
 
 	"github.com/erwik/erwik/wiki/html/internal/layout"
 	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/internal/serve/through"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -27,7 +29,11 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 		http.Redirect(w, r, layout.WithQuery(to[0], "from", string(p.Name)), http.StatusTemporaryRedirect)
 		return nil
 	}
-	if len(to) == 0 && h.wiki.Catalog.Count(string(p.Name)) > 0 && !r.URL.Query().Has("saved") {
+	isFolder, err := h.isFolder(r.Context(), p.Name)
+	if err != nil {
+		return err
+	}
+	if len(to) == 0 && isFolder && !r.URL.Query().Has("saved") {
 		if index := h.wiki.Catalog.IndexOf(string(p.Name)); index != "" {
 			w.Header()["Cache-Control"] = server.ValueNoCache
 			http.Redirect(w, r, server.PageURL(index), http.StatusTemporaryRedirect)
@@ -84,6 +90,21 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 		return h.layout.Respond(w, r, http.StatusNotFound, screens.MissingWithFolder{MissingData: show, Notices: notices})
 	}
 	return h.layout.Respond(w, r, http.StatusNotFound, screens.Missing(show))
+}
+
+// isFolder reports whether the catalog has pages below a name. It waits a moment for those that only the store has so
+// far, as just after their save or a start.
+func (h *Handler) isFolder(ctx context.Context, name page.Name) (bool, error) {
+	isCurrent := h.wiki.Catalog.Reached() >= h.wiki.Pages.Position()
+	if known := h.wiki.Catalog.Count(string(name)) > 0; known || isCurrent {
+		return known, nil
+	}
+	stored, _, err := h.wiki.Pages.Pages(string(name)+"/", "", 1)
+	if err != nil || len(stored) == 0 {
+		return false, err
+	}
+	through.AwaitSaves(ctx, h.wiki)
+	return h.wiki.Catalog.Count(string(name)) > 0, nil
 }
 
 // followsLink reports whether the Referer of r is another page of this wiki. People who follow a link to a missing page
