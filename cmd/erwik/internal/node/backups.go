@@ -123,8 +123,18 @@ func (n *Node) startBackups() error {
 		Lost:    func() bool { return n.store.Stats().Regressed }, Memory: backupMemory{n.store},
 		Empty:       func() bool { return n.store.Stats().Commits == 0 },
 		SetupMemory: backupMemory{n.store}, BoundsFiles: n.cfg.boundsFiles(), ErasedAt: n.erasures.ledger.OutdatedSince,
-		Write:          func(ctx context.Context, w io.Writer) error { return n.writeBackup(ctx, w, options) },
-		Measure:        func(ctx context.Context) (int64, error) { return n.measureBackup(ctx, options) },
+		Write: func(ctx context.Context, w io.Writer) error {
+			if err := n.awaitStart(ctx); err != nil {
+				return err
+			}
+			return n.writeBackup(ctx, w, options)
+		},
+		Measure: func(ctx context.Context) (int64, error) {
+			if err := n.awaitStart(ctx); err != nil {
+				return 0, err
+			}
+			return n.measureBackup(ctx, options)
+		},
 		LackingVolumes: func(r io.Reader) ([]storage.BackupItem, error) { return runtime.LackingVolumes(n.store, r) },
 		Verify: func(r io.Reader) (int, error) {
 			about, err := storage.CheckBackup(r)
@@ -141,6 +151,16 @@ func (n *Node) startBackups() error {
 		return nil
 	})
 	return nil
+}
+
+// awaitStart holds a scheduled backup back until the node has started, since a backup reads all parts, and the start
+// still sets some. After a failed start, it waits until Close ends ctx.
+func (n *Node) awaitStart(ctx context.Context) error {
+	<-n.opened
+	if !n.running {
+		<-ctx.Done()
+	}
+	return ctx.Err()
 }
 
 // ruleRecords begins the paths of access rules.
