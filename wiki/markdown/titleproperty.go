@@ -110,7 +110,9 @@ func unquote(value string) string {
 // set returns the page with another title in the property. An author who quotes without need keeps the quotes.
 func (p titleProperty) set(source []byte, title string) []byte {
 	hadQuotes := source[p.start] == '"' || source[p.start] == '\''
-	isPlain := p.notation == frontmatter.YAML && !needsQuotes(title) && (!hadQuotes || needsQuotes(p.words))
+	touchesComment := bytes.HasPrefix(source[p.end:], []byte("#")) // which would join words without quotes
+	keepsQuotes := hadQuotes && (touchesComment || !needsQuotes(p.words))
+	isPlain := p.notation == frontmatter.YAML && !needsQuotes(title) && !keepsQuotes
 	if p.notation != frontmatter.None && !isPlain {
 		title = strconv.QuoteToGraphic(title)
 	}

@@ -49,7 +49,8 @@ export function titleProperty(text, end) {
   if (isComment || noWords.test(value)) return null; // a heading takes nothing away
   const space = before.endsWith(":") ? " " : "";
   const old = oneLine(quoted ? unquote(quoted[1]) : value.replace(blockValue, ""));
-  const wantsQuotes = !isYAML || quoted && plainWords.test(old); // quotes that only "No" needed go at "Not"
+  const touchesComment = rest[value.length] === "#"; // which would join words without quotes
+  const wantsQuotes = !isYAML || quoted && (touchesComment || plainWords.test(old)); // quotes that only "No" needed go at "Not"
   return {
     from,
     to: from + value.length,
