@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -104,7 +103,7 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 	limitQueue := func(size string) {
 		w.Sh("ip netns exec %s tc qdisc change dev e0 parent 1:20 handle 20: bfifo limit %s", w.Namespace("e1"), size)
 	}
-	if os.Getenv("ERWIK_TIMING") == "" {
+	if !timing.IsChecked() {
 		limitQueue("48k")
 	}
 	e2 := w.Node("e2", "--join", w.IP("e1")+":8000").Start().AwaitReady()
@@ -158,7 +157,7 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 		t.Errorf("after the copy: %+v, %v", p, err)
 	}
 	t.Logf("%d rounds of samples; %d responses were marked as outdated, and all others were current", samples, marked)
-	if marked > 0 && os.Getenv("ERWIK_TIMING") != "" {
+	if marked > 0 && timing.IsChecked() {
 		t.Error("on an idle machine, all responses must be current")
 	}
 	wantGit(t, "", e1, e2)

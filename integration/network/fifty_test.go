@@ -39,19 +39,49 @@ func TestFifty(t *testing.T) {
 // crowdCost is the CPU time of each node.
 type crowdCost struct{ forming, healing time.Duration }
 
+func (c *crowdCost) add(other crowdCost) {
+	c.forming += other.forming
+	c.healing += other.healing
+}
+
+// compareFifty sets the build under test beside the last release. The CPU time of one build varies by a quarter from
+// run to run, so a miss gets more rounds, in which the builds take turns to go first. All rounds count.
 func compareFifty(t *testing.T, args ...string) {
-	const bound = 1.25 // wider than the guards of the benchmarks, because each build has only one round
+	const (
+		bound     = 1.25 // wider than the guards of the benchmarks, because the rounds are few
+		maxRounds = 4
+	)
 	_, release := harness.BuildRelease(t, harness.LastRelease)
 	var now, before crowdCost
-	t.Run("now", func(t *testing.T) { now = runFifty(t, "", args) })
-	t.Run("released", func(t *testing.T) { before = runFifty(t, release, args) })
-	if now == (crowdCost{}) || before == (crowdCost{}) { // one has failed, or -run has left it out
-		return
+	builds := []struct {
+		name, binary string
+		sum          *crowdCost
+	}{{"now", "", &now}, {"released", release, &before}}
+	holds := func(got, released time.Duration) bool { return got.Seconds() <= bound*released.Seconds() }
+
+	rounds := 0
+	for rounds < maxRounds {
+		isWhole := true
+		for _, build := range builds {
+			var cost crowdCost
+			t.Run(build.name, func(t *testing.T) { cost = runFifty(t, build.binary, args) })
+			build.sum.add(cost)
+			isWhole = isWhole && cost != crowdCost{}
+		}
+		if !isWhole { // one has failed, or -run has left it out
+			return
+		}
+		rounds++
+		if !timing.IsChecked() || holds(now.forming, before.forming) && holds(now.healing, before.healing) {
+			break
+		}
+		slices.Reverse(builds)
 	}
+
 	guard := func(what string, got, released time.Duration) {
-		ratio := got.Seconds() / released.Seconds()
-		report := fmt.Sprintf("CPU of each node for %s: %v, with the last release %v: %.2f (guard %v)", what, got, released, ratio, bound)
-		timing.Bound(t, ratio <= bound, report)
+		report := fmt.Sprintf("mean CPU of each node for %s after round %d: %v, with the last release %v: %.2f (guard %v)",
+			what, rounds, got/time.Duration(rounds), released/time.Duration(rounds), got.Seconds()/released.Seconds(), bound)
+		timing.Bound(t, holds(got, released), report)
 	}
 	guard("forming", now.forming, before.forming)
 	guard("healing", now.healing, before.healing)

@@ -21,12 +21,15 @@ func Target(t testing.TB, what string, got, target time.Duration) {
 // is within its bound, and report states both.
 func Bound(t testing.TB, holds bool, report string) {
 	t.Helper()
-	if !holds && os.Getenv("ERWIK_TIMING") != "" {
+	if !holds && IsChecked() {
 		t.Error(report)
 		return
 	}
 	t.Log(report)
 }
+
+// IsChecked reports whether a missed [Target] fails its test, as in `make bench`.
+func IsChecked() bool { return os.Getenv("ERWIK_TIMING") != "" }
 
 // Guard is [Target] with a bound that only catches regressions. aim is the former target, which two releases have missed.
 func Guard(t testing.TB, what string, got, bound, aim time.Duration) {
