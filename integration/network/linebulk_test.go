@@ -82,7 +82,7 @@ func (s *twoSites) checkStatus(site []*harness.Node, waiting string) {
 			s.t.Errorf("want %q and %q, and no fault", sites, waiting)
 		}
 		_, page, err := n.Do("GET", "/-/nodes", nil, nil)
-		for _, want := range []string{"Pages on 4 nodes, files on 2", "<h2>Sites</h2>", "Line (between sites)"} {
+		for _, want := range []string{"Pages on 4 nodes, files on 2", "<h2>Sites</h2>", "<th>Line<th>Waiting"} {
 			if !bytes.Contains(page, []byte(want)) {
 				s.t.Errorf("%s: the page of nodes lacks %q: %v", n.Name, want, err)
 			}
