@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	segment "github.com/blevesearch/scorch_segment_api/v2"
+	zap "github.com/blevesearch/zapx/v17"
 )
 
 // Postings are read from the segments directly. bleve's own reader opens all dictionaries again for
@@ -58,6 +59,9 @@ func (r *reader) cursorsFor(terms []string) []cursor {
 
 // fieldLength returns the number of words in the field of a posting. Norm would take a square root for each.
 func fieldLength(p segment.Posting) float32 {
+	if usual, ok := p.(*zap.Posting); ok { // much cheaper than the assertion below, which serves older segments
+		return float32(usual.NormUint64())
+	}
 	return float32(p.(interface{ NormUint64() uint64 }).NormUint64())
 }
 

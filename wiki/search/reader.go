@@ -8,6 +8,7 @@ import (
 	"github.com/blevesearch/bleve/v2/index/scorch"
 	index "github.com/blevesearch/bleve_index_api"
 	segment "github.com/blevesearch/scorch_segment_api/v2"
+	zap "github.com/blevesearch/zapx/v17"
 )
 
 // reader reads one snapshot of the index. It keeps its first error for close, and yields nothing after it.
@@ -67,7 +68,7 @@ const maxVariants = 2000
 func (r *reader) withPrefix(field, prefix string) (all []string) {
 	from, to := []byte(prefix), []byte(prefix+"\xff") // UTF-8 lacks this byte
 	for _, dictionary := range r.dictionariesOf(field) {
-		terms := dictionary.AutomatonIterator(nil, from, to)
+		terms := termsBetween(dictionary, from, to)
 		for len(all) < maxVariants {
 			entry, err := terms.Next()
 			if !r.ok(err) || entry == nil {
@@ -82,6 +83,14 @@ func (r *reader) withPrefix(field, prefix string) (all []string) {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// termsBetween iterates over a range of terms, if possible without reading the postings of each to count them.
+func termsBetween(dictionary segment.TermDictionary, from, to []byte) segment.DictionaryIterator {
+	if usual, ok := dictionary.(*zap.Dictionary); ok {
+		return usual.AutomatonIteratorOmitCount(nil, from, to)
+	}
+	return dictionary.AutomatonIterator(nil, from, to)
 }
 
 func (r *reader) similar(field, term string, distance int) []string {

@@ -131,14 +131,33 @@ func (x *core) usualText(r *reader) float32 {
 	return measured.average
 }
 
-// hit is a document that passes the filters, phrases and exclusions of a query.
+// hit is a document that passes the filters, phrases and exclusions of a query. A common word has one for most pages,
+// and the compiler keeps a struct in registers only if it has at most four fields.
 type hit struct {
 	lacks    uint64 // see tally
 	doc      int32
+	complete bool // it has all words of the query, or similar ones
+	rank
+}
+
+// rank is what orders hits.
+type rank struct {
 	score    float32
-	complete bool  // it has all words of the query, or similar ones
 	exact    uint8 // how many of the words it has as they were typed, if it is complete
 	archived bool
+}
+
+// compare is negative if a comes first: archived ones last, the exact ones first, then by score.
+func (a rank) compare(b rank) int {
+	switch {
+	case a.archived && !b.archived:
+		return 1
+	case b.archived && !a.archived:
+		return -1
+	case a.exact != b.exact:
+		return cmp.Compare(b.exact, a.exact)
+	}
+	return cmp.Compare(b.score, a.score)
 }
 
 // find returns the pages that match a query, in no order.
@@ -229,12 +248,14 @@ func (s *scorer) gather(q query) (hits []hit, words int) {
 		}
 	}
 	hits = s.hits[:0]
-	for doc, t := range tallies {
+	for doc := range tallies {
+		t := &tallies[doc]
 		if t.words == 0 || t.out {
 			continue
 		}
 		coverage := (1 + t.words) / float32(1+words)
-		h := hit{doc: int32(doc), lacks: t.lacks, score: t.score * coverage, complete: t.words >= float32(words)}
+		h := hit{doc: int32(doc), lacks: t.lacks, complete: t.words >= float32(words)}
+		h.score = t.score * coverage
 		if h.complete {
 			h.exact = t.exact
 		}
@@ -271,24 +292,15 @@ func (s *scorer) tallyPart(tallies []tally, p part) {
 	}
 }
 
-// best returns one page of hits: archived ones last, the exact ones first, then by score, then by name. It overwrites hits.
+// best returns one page of hits, by their rank and then by name. It overwrites hits.
 func (r *reader) best(hits []hit, skip, limit int) []hit {
 	end := min(skip+limit, len(hits))
 	if skip >= end {
 		return nil
 	}
 	order := func(a, b hit) int {
-		if a.archived != b.archived {
-			if a.archived {
-				return 1
-			}
-			return -1
-		}
-		if a.exact != b.exact {
-			return cmp.Compare(b.exact, a.exact)
-		}
-		if a.score != b.score {
-			return cmp.Compare(b.score, a.score)
+		if byRank := a.compare(b.rank); byRank != 0 {
+			return byRank
 		}
 		return strings.Compare(r.names[a.doc], r.names[b.doc])
 	}
