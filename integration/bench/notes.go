@@ -69,7 +69,7 @@ func (b *bench) notesTimes(copies int, want notesTargets) (recent time.Duration,
 	defer node.stop()
 	b.add(row{work: label + "idle memory after the import", figure: node.idleMemory(), unit: "MiB", target: want.afterImport})
 	imported, diskErr := megabytesIn(data)
-	listed, err := load(node.address, 1, b.length, get("/-/recent"))
+	listed, err := b.timeRecent(node)
 	if err = errors.Join(err, diskErr, b.searchTimes(node, old, folder, label, want)); err != nil {
 		return 0, err
 	}
@@ -96,6 +96,15 @@ func (b *bench) notesTimes(copies int, want notesTargets) (recent time.Duration,
 	}
 	b.add(row{work: label + "other queries, each asked once after the restart, median", figure: ms(first.p50), unit: "ms"})
 	return listed.p50, nil
+}
+
+// timeRecent returns the median round of requests for /-/recent.
+func (b *bench) timeRecent(node *process) (result, error) {
+	list := &side[result]{name: "erwik", measure: func() (result, error) { return load(node.address, 1, b.length, get("/-/recent")) }}
+	if err := repeat(maxLongRounds, inTurns(list)); err != nil {
+		return result{}, err
+	}
+	return medianResult(list.results), nil
 }
 
 // idleMemory returns the anonymous memory in MiB, once the process has been idle for five seconds.
