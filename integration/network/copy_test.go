@@ -128,8 +128,16 @@ func TestFirstCopyShowsCurrentPages(t *testing.T) {
 		_, _, err := e2.Put("Shared", "one 19, on e2\n\ntwo\n\nthree\n", seen.Heads...)
 		return err
 	})
-	limitQueue("256k")
 	const merged = "one 19, on e2\n\ntwo\n\nthree, on e1\n"
+	// If the edit takes over a second to reach e1, that node counts as copying, too, and lends no page.
+	timing.Eventually(t, "e1 has the edit", func() error {
+		p, err := e1.Page("Shared")
+		if err != nil || p.Text != merged || copying(e1) != nil {
+			return fmt.Errorf("%+v, %v", p, err)
+		}
+		return nil
+	})
+	limitQueue("256k")
 
 	samples, marked := 0, 0
 	want := func(path string, status int, text string) {
