@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -160,6 +161,28 @@ func (q *Quorum) Slow() bool { return q.cfg.Mesh.Distant() }
 // Requested reports whether a node that can be reached asks for a push.
 func (q *Quorum) Requested(tip storage.Hash) bool {
 	return slices.ContainsFunc(q.cfg.Mesh.List(replicated.KindPush), func(e *replicated.Entry) bool { return e.Key == tip.String() })
+}
+
+// requestsEvery is the shortest time between two looks at the requests. In a large mesh, the lists may change all the time.
+const requestsEvery = 100 * time.Millisecond
+
+// watchRequests notifies a leader after each change of the lists, if they hold a request. It returns after Close.
+func (q *Quorum) watchRequests() {
+	for {
+		listed := q.listChanged()
+		q.mu.Lock()
+		leads, notify := q.leads, q.notify
+		q.mu.Unlock()
+		if leads && len(q.cfg.Mesh.List(replicated.KindPush)) > 0 {
+			notify()
+		}
+		if !task.Sleep(q.ctx, requestsEvery) {
+			return
+		}
+		if listed != nil {
+			task.Wait(q.ctx, 0, listed)
+		}
+	}
 }
 
 func (v *voter) apply(c command) error {

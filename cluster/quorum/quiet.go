@@ -89,16 +89,21 @@ type listWatcher interface {
 	ListChanged() <-chan struct{}
 }
 
+// listChanged returns a channel that is closed when List may have other results, or nil if the Mesh must be polled.
+func (q *Quorum) listChanged() <-chan struct{} {
+	if mesh, ok := q.cfg.Mesh.(listWatcher); ok {
+		return mesh.ListChanged()
+	}
+	return nil
+}
+
 // pace keeps a leader quiet while all members of Raft support that, and a follower patient while its leader does.
 // It returns when the voter stops.
 func (q *Quorum) pace(v *voter) {
 	observed := make(chan raft.Observation, 1) // Raft reports each change of its state, its leader and its followers
 	v.raft.RegisterObserver(raft.NewObserver(observed, false, nil))
 	for {
-		var listed <-chan struct{}
-		if mesh, ok := q.cfg.Mesh.(listWatcher); ok {
-			listed = mesh.ListChanged()
-		}
+		listed := q.listChanged()
 		holds := q.setPace(v)
 		select {
 		case <-v.layer.ctx.Done():

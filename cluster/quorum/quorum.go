@@ -114,6 +114,7 @@ func Open(cfg Config) (*Quorum, error) {
 	q.lastLed = time.Now()
 	q.checkDisk()
 	q.wg.Go(q.run)
+	q.wg.Go(q.watchRequests)
 	return q, nil
 }
 
@@ -334,7 +335,8 @@ func (q *Quorum) publish(e *entry) error {
 	return err
 }
 
-// Notify calls fn when this node joins Raft, begins or ends to lead, and when it requests a push.
+// Notify calls fn when this node joins Raft, begins or ends to lead, and when it requests a push. While it leads, it
+// also does when another node requests one.
 func (q *Quorum) Notify(fn func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -99,10 +99,7 @@ func (l *leader) lead() time.Duration {
 			return retryEvery
 		}
 		if due := l.due(); due > 0 {
-			if due < time.Minute {
-				due = min(due, wishEvery)
-			}
-			return min(due, waits)
+			return min(due, waits) // Quorum notifies if a git client begins to wait
 		}
 	}
 	if err := l.addLogs(d, pushed); err != nil {

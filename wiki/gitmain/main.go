@@ -41,7 +41,7 @@ type Quorum interface {
 	Requested(tip storage.Hash) bool
 	// Slow reports whether a node can be reached over slow links only.
 	Slow() bool
-	// Notify calls fn when this node begins to lead, or a push is requested.
+	// Notify calls fn when this node begins to lead, or a push is requested, also by another node.
 	Notify(fn func())
 }
 
@@ -282,8 +282,6 @@ const (
 	turnEvery   = 20 * time.Millisecond // after a decision that ended where the author changes
 	decideEvery = 4 * time.Second
 	slowEvery   = 30 * time.Second
-	// wishEvery is how often the leader looks whether a git client waits for a decision.
-	wishEvery = 100 * time.Millisecond
 	// retryEvery is the time after which the goroutine looks again for what it lacks.
 	retryEvery = 100 * time.Millisecond
 )
