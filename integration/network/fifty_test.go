@@ -117,6 +117,7 @@ func runFifty(t *testing.T, binary string, args []string) (cost crowdCost) {
 		started.Go(func() { n.Start().AwaitReady() })
 	}
 	started.Wait()
+	defer logUnlinkedIfFailed(t, nodes)
 	t.Logf("all ready after %v", time.Since(begin).Round(10*time.Millisecond))
 	gently(t, "a full mesh and equal tables", func() error { return fullMesh(nodes) })
 	t.Logf("a full mesh and equal tables after %v", time.Since(begin).Round(10*time.Millisecond))
@@ -128,6 +129,23 @@ func runFifty(t *testing.T, binary string, args []string) (cost crowdCost) {
 	cost.healing = halves(w, t, nodes)
 	return cost
 }
+
+// logUnlinkedIfFailed shows the state of the first node, and of those without a link to it. All fifty would be too much.
+func logUnlinkedIfFailed(t *testing.T, nodes []*harness.Node) {
+	if !t.Failed() {
+		return
+	}
+	first := nodes[0]
+	var links []linkRow
+	if err := first.Get("network/links", &links); err != nil {
+		t.Logf("%s: %v", first.Name, err)
+	}
+	logLinksIfFailed(t, slices.DeleteFunc(slices.Clone(nodes), func(n *harness.Node) bool {
+		return slices.Contains(links, linkRow{From: first.Name, To: n.Name, State: "up"})
+	}))
+}
+
+type linkRow struct{ From, To, State string }
 
 // rest looks at memory and idle traffic.
 func rest(w *harness.Network, t *testing.T, nodes []*harness.Node) {
@@ -290,7 +308,7 @@ func awaitEqualFast(t *testing.T, nodes []*harness.Node) time.Duration {
 // every pair that it is up.
 func fullMesh(nodes []*harness.Node) error {
 	for _, n := range nodes {
-		var rows []struct{ From, To, State string }
+		var rows []linkRow
 		if err := n.Get("network/links", &rows); err != nil {
 			return err
 		}
