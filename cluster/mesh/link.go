@@ -108,6 +108,9 @@ func (c *Core) linkUp(peer format.NodeID, info LinkInfo) {
 		refuse("own key")
 		return
 	}
+	if c.table.admitted[peer] { // it exists, even if its sponsor had too many unseen nodes when it was admitted
+		c.know(peer)
+	}
 	n := c.table.byID[peer]
 	if n == nil || !n.known {
 		refuse("the node is unknown")

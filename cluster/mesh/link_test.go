@@ -44,3 +44,22 @@ func TestLinkCutAtOnce(t *testing.T) {
 		}
 	}
 }
+
+// TestLinkWithMemberBeyondTheUnseen: joins at the same time all pass [Core.Full], so more may be admitted than are known.
+func TestLinkWithMemberBeyondTheUnseen(t *testing.T) {
+	c := loneCore(t, format.NodeID{2})
+	for i := range byte(maxUnseen) {
+		c.Admit(1, Member{Node: format.NodeID{3, i}, Sponsor: c.cfg.Self})
+	}
+	member, banned, stranger := format.NodeID{4}, format.NodeID{5}, format.NodeID{6}
+	c.Admit(1, Member{Node: member, Sponsor: c.cfg.Self})
+	c.Admit(1, Member{Node: banned, Sponsor: c.cfg.Self})
+	c.Ban(1, banned)
+	for peer, want := range map[format.NodeID]bool{member: true, banned: false, stranger: false} {
+		c.LinkUp(2, peer, LinkInfo{})
+		n := c.table.byID[peer]
+		if got := n != nil && n.link != nil; got != want {
+			t.Errorf("link with node %d: %v, want %v", peer[0], got, want)
+		}
+	}
+}

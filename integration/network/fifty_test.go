@@ -63,8 +63,7 @@ func compareFifty(t *testing.T, args ...string) {
 	for rounds < maxRounds {
 		isWhole := true
 		for _, build := range builds {
-			var cost crowdCost
-			t.Run(build.name, func(t *testing.T) { cost = runFifty(t, build.binary, args) })
+			cost := runUntilFormed(t, build.name, build.binary, args)
 			build.sum.add(cost)
 			isWhole = isWhole && cost != crowdCost{}
 		}
@@ -87,8 +86,22 @@ func compareFifty(t *testing.T, args ...string) {
 	guard("healing", now.healing, before.healing)
 }
 
-// runFifty runs a binary; "" is the one under test.
-func runFifty(t *testing.T, binary string, args []string) (cost crowdCost) {
+// runUntilFormed repeats a run in which a release forms no mesh: 0.7.0 may refuse the links of nodes that joined at once.
+func runUntilFormed(t *testing.T, name, binary string, args []string) (cost crowdCost) {
+	const maxTries = 3
+	for range maxTries {
+		isStuck := false
+		t.Run(name, func(t *testing.T) { cost, isStuck = runFifty(t, binary, args) })
+		if !isStuck {
+			return cost
+		}
+	}
+	t.Fatalf("the release has formed no mesh in %d tries", maxTries)
+	return cost
+}
+
+// runFifty runs a binary; "" is the one under test, which must form a mesh.
+func runFifty(t *testing.T, binary string, args []string) (cost crowdCost, isStuck bool) {
 	crowd := testsize.Setting(t, "ERWIK_CROWD", 50)
 	half := func(i int) (host string) { return []string{"a", "b"}[i*2/crowd] }
 	w := harness.NewNetwork(t, "a", "b")
@@ -119,7 +132,12 @@ func runFifty(t *testing.T, binary string, args []string) (cost crowdCost) {
 	started.Wait()
 	defer logUnlinkedIfFailed(t, nodes)
 	t.Logf("all ready after %v", time.Since(begin).Round(10*time.Millisecond))
-	gently(t, "a full mesh and equal tables", func() error { return fullMesh(nodes) })
+	err := pollGently(func() error { return fullMesh(nodes) })
+	if err != nil && binary != "" {
+		t.Logf("the release has formed no mesh: %v", err)
+		return cost, true
+	}
+	harness.NoError(t, err)
 	t.Logf("a full mesh and equal tables after %v", time.Since(begin).Round(10*time.Millisecond))
 	cost.forming = cpuPerNode(t, nodes)
 
@@ -127,7 +145,7 @@ func runFifty(t *testing.T, binary string, args []string) (cost crowdCost) {
 	spread(t, nodes)
 	death(w, t, nodes)
 	cost.healing = halves(w, t, nodes)
-	return cost
+	return cost, false
 }
 
 // logUnlinkedIfFailed shows the state of the first node, and of those without a link to it. All fifty would be too much.
@@ -140,9 +158,12 @@ func logUnlinkedIfFailed(t *testing.T, nodes []*harness.Node) {
 	if err := first.Get("network/links", &links); err != nil {
 		t.Logf("%s: %v", first.Name, err)
 	}
-	logLinksIfFailed(t, slices.DeleteFunc(slices.Clone(nodes), func(n *harness.Node) bool {
-		return slices.Contains(links, linkRow{From: first.Name, To: n.Name, State: "up"})
-	}))
+	for _, n := range nodes {
+		if !slices.Contains(links, linkRow{From: first.Name, To: n.Name, State: "up"}) {
+			out, err := n.Exec(n.Executable(), "network", "nodes", "--node", "http://"+n.Address)
+			t.Logf("%s: %v\n%s\n%s", n.Name, err, out, n.Log)
+		}
+	}
 }
 
 type linkRow struct{ From, To, State string }
@@ -353,15 +374,20 @@ func receive(t *testing.T, arrivals <-chan harness.CommitEvent) func(func(harnes
 func gently(t *testing.T, what string, check func() error) time.Duration {
 	t.Helper()
 	begin := time.Now()
-	var err error
-	for time.Since(begin) < 2*timing.Patience {
-		if err = check(); err == nil {
-			return time.Since(begin)
-		}
-		timing.Pause(250 * time.Millisecond)
+	if err := pollGently(check); err != nil {
+		t.Fatalf("%s: %v", what, err)
 	}
-	t.Fatalf("%s: %v", what, err)
-	return 0
+	return time.Since(begin)
+}
+
+// pollGently returns the last error of a check that never passes.
+func pollGently(check func() error) (err error) {
+	for begin := time.Now(); time.Since(begin) < 2*timing.Patience; timing.Pause(250 * time.Millisecond) {
+		if err = check(); err == nil {
+			break
+		}
+	}
+	return err
 }
 
 // cpuPerNode returns the mean processor time that the running ones of some nodes have used.
