@@ -83,6 +83,8 @@ func TestForgedPushes(t *testing.T) {
 	c := f.commit(good, tip)
 	zero, main := strings.Repeat("0", 40), "refs/heads/main"
 	whole := f.pack(c, good, blob)
+	damaged := []byte(whole)
+	damaged[len(damaged)-1] ^= 1 // the checksum depends on the time, so any fixed byte is sometimes right
 	forbidden := func(entries ...string) string {
 		tree := f.tree(entries...)
 		commit := f.commit(tree, tip)
@@ -97,7 +99,7 @@ func TestForgedPushes(t *testing.T) {
 		"missing blob":         f.send(tip, c, main, f.pack(c, good)),
 		"missing tree":         f.send(tip, c, main, f.pack(c, blob)),
 		"cut pack":             f.send(tip, c, main, whole[:len(whole)-30]),
-		"wrong checksum":       f.send(tip, c, main, whole[:len(whole)-1]+"x"),
+		"wrong checksum":       f.send(tip, c, main, string(damaged)),
 		"wrong old commit":     f.send(c, c, main, whole),
 		"pretends to be new":   f.send(zero, c, main, whole),
 		"no such commit":       f.send(tip, strings.Repeat("ab", 20), main, f.pack(blob)),
