@@ -228,17 +228,6 @@ func guard(secret string, next http.Handler) http.Handler {
 	})
 }
 
-// pickPort gives the guest a loopback port that is free at the moment.
-func (g *Guest) pickPort() (port string, err error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	g.network, g.address = "tcp", listener.Addr().String()
-	_, port, _ = net.SplitHostPort(g.address)
-	return port, listener.Close()
-}
-
 // saveArtifact returns the path of a copy of the artifact.
 func (p *Program) saveArtifact() (string, error) {
 	file, err := os.Create(filepath.Join(p.Dir, "artifact"))

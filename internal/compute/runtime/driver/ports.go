@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/erwik/erwik/internal/compute/runtime/engine"
@@ -53,15 +54,44 @@ func (g *Guest) publish(p *Program, image engine.Image) (flags []string, err err
 	g.promisesPort = slices.Contains(image.Ports(), ContainerPort) || Refers(start, PortVariable) || Refers(p.Env, PortVariable)
 
 	exposed := slices.DeleteFunc(image.Ports(), func(number int) bool { return number == ContainerPort })
-	for _, number := range append([]int{ContainerPort}, exposed[:min(len(exposed), maxExposed)]...) {
+	numbers := append([]int{ContainerPort}, exposed[:min(len(exposed), maxExposed)]...)
+	addresses, err := g.freeAddresses(len(numbers))
+	if err != nil {
+		return nil, err
+	}
+	for i, number := range numbers {
+		g.published = append(g.published, Port{Number: number, address: addresses[i]})
+		flags = append(flags, fmt.Sprintf("--publish=%s:%d", addresses[i], number))
+	}
+	g.UsePort(g.published[0])
+	return flags, nil
+}
+
+// pickPort chooses $PORT for a process.
+func (g *Guest) pickPort() (port string, err error) {
+	addresses, err := g.freeAddresses(1)
+	if err != nil {
+		return "", err
+	}
+	g.network, g.address = "tcp", addresses[0]
+	_, port, err = net.SplitHostPort(g.address)
+	return port, err
+}
+
+// freeAddresses returns different addresses on the loopback interface. The system chooses those that cannot be
+// reserved, which are only free at the moment.
+func (g *Guest) freeAddresses(count int) (addresses []string, err error) {
+	for range count {
+		if port, ok := g.reserveHighPort(); ok {
+			addresses = append(addresses, net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
+			continue
+		}
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			return nil, err
 		}
 		defer listener.Close() // only in the end, so that no address is chosen twice
-		g.published = append(g.published, Port{Number: number, address: listener.Addr().String()})
-		flags = append(flags, fmt.Sprintf("--publish=%s:%d", listener.Addr(), number))
+		addresses = append(addresses, listener.Addr().String())
 	}
-	g.UsePort(g.published[0])
-	return flags, nil
+	return addresses, nil
 }
