@@ -125,16 +125,5 @@ bench-timing: test-deps
 bench-deps: test-deps ## install the peers of the benchmarks (Debian, as root)
 	@.ci/needs require bench
 
-# Other names, which scripts may use. Each runs the lanes that hold its tests.
-
-test-units test-pure test-plain test-volume:
-	@.ci/test units
-test-integration test-waiting test-serial:
-	@.ci/test loopback browser network foreign
-compat-releases compat-source compat-waiting:
-	@.ci/test compat
-test-most: test-units test-integration
-test-rest: race fuzz-decoders
-test-build: build
 race-build result-cache second-try:
 	@.ci/lane $@ $(STAGES)

@@ -9,9 +9,9 @@ import (
 
 // The other pictures are those of the README.
 //
-//go:embed *.md */*.md moved.txt
+//go:embed *.md */*.md
 //go:embed images/comments.png images/conflict.png images/editor.png images/nodes.png images/services.png
 var files embed.FS
 
-// Files returns the guides in Markdown, in their folders, with their pictures and the list of moved sections.
+// Files returns the guides in Markdown, in their folders, with their pictures.
 func Files() fs.FS { return files }

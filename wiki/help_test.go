@@ -108,42 +108,6 @@ func TestScreensLinkToTheManual(t *testing.T) {
 	}
 }
 
-// TestReleasedAddressesOfTheManual opens the topics of all releases, the sections that their binaries print, and all
-// that docs/moved.txt lists.
-//
-//suite:heavy
-func TestReleasedAddressesOfTheManual(t *testing.T) {
-	w := newWorld(t, nil)
-	firstWord := regexp.MustCompile(`(?m)^\w\S*`)
-	bodies := map[string]string{}
-	for _, file := range []string{"testdata/released-help.txt", "../docs/moved.txt"} {
-		list, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, address := range firstWord.FindAllString(string(list), -1) {
-			topic, anchor, _ := strings.Cut(address, "#")
-			if bodies[topic] == "" {
-				response := w.get(manual.Path + "/" + topic)
-				wantStatus(t, response, 200)
-				bodies[topic] = response.Body.String()
-			}
-			if got := strings.Count(bodies[topic], ` id="`+anchor+`"`); anchor != "" && got != 1 {
-				t.Errorf("%s has %d targets in the browser, want 1; see docs/moved.txt", address, got)
-			}
-			if manual.Text(docs.Files(), topic, anchor) == "" {
-				t.Errorf("erwik help %s prints nothing; see docs/moved.txt", address)
-			}
-		}
-	}
-	if len(bodies) < 45 {
-		t.Errorf("the lists have %d topics, want at least 45", len(bodies))
-	}
-	for picture := range strings.FieldsSeq("comments conflict editor nodes services") {
-		wantStatus(t, w.get(manual.Path+"/"+picture+".png"), 200)
-	}
-}
-
 func TestSearchOfTheManual(t *testing.T) {
 	w := newWorld(t, nil)
 	wantBody(t, w.get("/-/help?q=https"), `<a href="/-/help/install#https">Installing: HTTPS</a>`)

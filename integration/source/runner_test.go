@@ -70,7 +70,6 @@ func TestMakeRunsItsLanes(t *testing.T) {
 		"test ERWIK_TEST_SIZE=full":       {inOrder: "units:full"},
 		"test-all":                        {inOrder: "lint:full units:full foreign:full wine:full exfat:full engines:full"},
 		"test LANES=all WITH=exfat":       {inOrder: "compat:small exfat:small", never: "wine:small", says: "Not run: wine."},
-		"test-units":                      {inOrder: "units:full", never: "loopback:full"},
 		"test LACKING=triangle":           {inOrder: "loopback:small", never: "triangle:small", says: "LEFT OUT triangle, which needs: a program"},
 		"test LANES=all FAILING=lint":     {never: "units:small", says: "the output of lint", fails: true},
 		"test FAILING=units":              {never: "loopback:small", says: "FAILED: units.", fails: true},

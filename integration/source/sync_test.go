@@ -2,6 +2,8 @@ package source
 
 import (
 	"go/ast"
+	"go/parser"
+	"go/token"
 	"go/types"
 	"strings"
 	"testing"
@@ -40,4 +42,15 @@ func readOnlySyncs(s source) (lines []int) {
 		return true
 	})
 	return lines
+}
+
+// parsed returns code as the only file of a repository.
+func parsed(t *testing.T, path, code string) []source {
+	t.Helper()
+	set := token.NewFileSet()
+	file, err := parser.ParseFile(set, path, code, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return []source{{path, file, set}}
 }

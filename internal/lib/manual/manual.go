@@ -86,6 +86,16 @@ func Read(files fs.FS, topic string) (guide string, found bool) {
 	}), true
 }
 
+// Text returns the guide about topic in Markdown, or only its section if anchor is not empty. It returns "" for an
+// unknown guide or section.
+func Text(files fs.FS, topic, anchor string) string {
+	guide, _ := Read(files, topic)
+	if anchor == "" {
+		return guide
+	}
+	return Section(guide, anchor)
+}
+
 // Section returns the part of a guide from the heading with an anchor to the next one of its level, or "".
 func Section(guide, anchor string) string {
 	var section strings.Builder

@@ -40,7 +40,6 @@ func smallManual() fstest.MapFS {
 		"README.md":      {Data: []byte("## Use\n| [B](use/b.md) | x |\n| [A](reference/a.md) | x |\n")},
 		"use/b.md":       {Data: []byte("# Upgrading\n## HTTPS\n```sh\n# restic\n```\n## A lost `password`\nReset it.\n")},
 		"reference/a.md": {Data: []byte("# Limits\n## HTTP\n## E-mail\n## Passwords\n" + strings.Repeat("## Row\n", maxMatches+1))},
-		"moved.txt":      {Data: []byte("# A comment\na#old b#a-lost-password\na#gone b\n")},
 	}
 }
 
@@ -86,12 +85,11 @@ func TestSearchPrefersHeadingsWithAllWords(t *testing.T) {
 	}
 }
 
-func TestTextFollowsMovedSections(t *testing.T) {
+func TestText(t *testing.T) {
 	files := smallManual()
 	for anchor, want := range map[string]string{
 		"http":    "## HTTP\n",
-		"old":     "## A lost `password`\nReset it.\n",
-		"gone":    string(files["use/b.md"].Data),
+		"":        string(files["reference/a.md"].Data),
 		"unknown": "",
 	} {
 		if got := Text(files, "a", anchor); got != want {

@@ -65,7 +65,6 @@ func (h handler) serve(c route.Call) error {
 		return err
 	}
 	show.Topic, show.NotFound = topic, !found
-	show.Moved = manual.Moved(docs.Files(), topic)
 	show.Query = c.Query("q")
 	if show.Query != "" {
 		show.Matches, show.MoreMatches = manual.Search(docs.Files(), show.Query)

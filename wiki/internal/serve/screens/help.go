@@ -15,8 +15,7 @@ type Guide struct {
 	Parts         []manual.Part
 	NotFound      bool // the index stands in for an unknown topic
 
-	Moved       map[string]manual.Heading // by former anchor
-	Matches     []manual.Heading          // of the query
+	Matches     []manual.Heading // of the query
 	MoreMatches bool
 }
 
