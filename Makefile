@@ -79,7 +79,7 @@ lint: ## gofmt, vet and staticcheck find nothing to change, and all compiles for
 lint-scripts: $(NPM) ## ESLint and tsc find nothing to change
 	node_modules/.bin/eslint --max-warnings 0
 	node_modules/.bin/tsc
-	node_modules/.bin/tsc --project internal/compute/runtime/js
+	node_modules/.bin/tsc --project services/runtime/js
 test-scripts: $(NPM) ## run the unit tests of the editor's scripts
 	node --test $$(find wiki/web/visual wiki/web/together -name '*.test.mjs')
 flakes: override export RUN := $(value RUN)

@@ -4,16 +4,14 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/join"
-	"github.com/erwik/erwik/cluster/internal/jointoken"
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
 // ErrVersion means that the other side of a join runs a release that cannot talk to this one.
-var ErrVersion = joinwire.ErrVersion
+var ErrVersion = join.ErrVersion
 
 // NewSecret returns a random secret that the nodes of a mesh can share.
-func NewSecret() string { return jointoken.NewSecret() }
+func NewSecret() string { return join.NewSecret() }
 
 // Token lets one node join another.
 type Token struct {
@@ -22,19 +20,19 @@ type Token struct {
 }
 
 // String returns the text that `erwik token` prints.
-func (t Token) String() string { return jointoken.Token(t).String() }
+func (t Token) String() string { return join.Token(t).String() }
 
 // ParseToken reads the text of a token. Any other text is a shared secret, which takes some
 // 50 ms unless [NewSecret] has made it.
 func ParseToken(text string) (Token, error) {
-	token, err := jointoken.Parse(text)
+	token, err := join.ParseToken(text)
 	return Token(token), err
 }
 
 // IssueToken creates a token for a number of nodes, and stores it in dir. The running
 // node finds it there.
 func IssueToken(dir string, node storage.NodeID, ttl time.Duration, uses int, now time.Time) (Token, error) {
-	token, err := jointoken.Issue(dir, node, ttl, uses, now)
+	token, err := join.IssueToken(dir, node, ttl, uses, now)
 	return Token(token), err
 }
 

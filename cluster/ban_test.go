@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/cluster/internal/join"
-	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -71,14 +70,14 @@ func TestBan(t *testing.T) {
 			}
 		}
 		for _, n := range []*Node{a, b} {
-			if err := c.joiner.Try(join.Attempt{Address: n.address(), Token: jointoken.Token{Node: c.self, Secret: testSecret}}); err == nil || !strings.Contains(err.Error(), "Create one on the node that you join") {
+			if err := c.joiner.Try(join.Attempt{Address: n.address(), Token: join.Token{Node: c.self, Secret: testSecret}}); err == nil || !strings.Contains(err.Error(), "Create one on the node that you join") {
 				t.Errorf("a token of another node: %v", err)
 			}
-			if err := c.joiner.Try(join.Attempt{Address: n.address(), Token: jointoken.Token{Secret: testSecret}}); err == nil || !strings.Contains(err.Error(), "banned") {
+			if err := c.joiner.Try(join.Attempt{Address: n.address(), Token: join.Token{Secret: testSecret}}); err == nil || !strings.Contains(err.Error(), "banned") {
 				t.Errorf("it joins again through %s: %v", n.cfg.Name, err)
 			}
 		}
-		if err := a.joiner.Try(join.Attempt{Address: c.address(), Token: jointoken.Token{Secret: testSecret}}); err == nil {
+		if err := a.joiner.Try(join.Attempt{Address: c.address(), Token: join.Token{Secret: testSecret}}); err == nil {
 			t.Error("a member joins the banned one")
 		}
 		save(t, a.cfg.Store, "Goes on.md", "x")

@@ -7,7 +7,6 @@ import (
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -24,7 +23,7 @@ func (n *Node) bans() []api.Ban {
 
 // FindTarget returns the node that an operator means to ban, by its id or name. It also knows nodes that are in no
 // list: those that are or were banned, and by their ids all that were ever admitted.
-func (n *Node) FindTarget(node string) (banning.Target, error) {
+func (n *Node) FindTarget(node string) (storage.BanTarget, error) {
 	found := readCore(n, func(c *mesh.Core) []mesh.NodeInfo { return n.named(c, node) })
 	if len(found) == 0 {
 		found = n.banned(node)
@@ -36,9 +35,9 @@ func (n *Node) FindTarget(node string) (banning.Target, error) {
 		found = append(found, mesh.NodeInfo{ID: id, Name: node})
 	}
 	if len(found) != 1 {
-		return banning.Target{}, notOne(node, found)
+		return storage.BanTarget{}, notOne(node, found)
 	}
-	return banning.Target{Node: found[0].ID, Name: found[0].Name}, nil
+	return storage.BanTarget{Node: found[0].ID, Name: found[0].Name}, nil
 }
 
 // Banned is the answer to a ban.
@@ -97,10 +96,10 @@ func (n *Node) banned(node string) (found []mesh.NodeInfo) {
 // requireMarkedBans refuses the releases that would misjudge a marked ban, once this node holds one. The ban is the
 // activation, so no node can hold one without the other.
 func (n *Node) requireMarkedBans() {
-	if !slices.Contains(n.cfg.Capabilities, banning.Capability) || !storage.HasMarkedBan(n.cfg.Store) {
+	if !slices.Contains(n.cfg.Capabilities, storage.MarkedBansCapability) || !storage.HasMarkedBan(n.cfg.Store) {
 		return
 	}
-	if err := n.Require(banning.Capability); err != nil {
+	if err := n.Require(storage.MarkedBansCapability); err != nil {
 		n.log.Error("refuse the releases that would misjudge a ban", "err", err) // the next start tries again
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"io"
 	"testing"
 
-	"github.com/erwik/erwik/cluster/internal/jointoken"
+	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
@@ -116,7 +116,7 @@ func TestFetchGoesOnWhereItEnded(t *testing.T) {
 		if err := b.cfg.Store.AddPart(t.Context(), id, 0, half); err != nil {
 			t.Fatal(err)
 		}
-		b.spawn(func() { b.joiner.Run(a.address(), jointoken.Token(b.cfg.Token)) })
+		b.spawn(func() { b.joiner.Run(a.address(), join.Token(b.cfg.Token)) })
 		awaitFile(t, b, c.Hash, data)
 		if b.Dropped()["file_bytes"] != 0 {
 			t.Error("the neighbor was blamed for older damage")

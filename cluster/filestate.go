@@ -9,8 +9,8 @@ import (
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/diskspace/missing"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/room/missing"
 	"github.com/erwik/erwik/storage"
 )
 

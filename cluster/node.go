@@ -19,7 +19,6 @@ import (
 	"github.com/erwik/erwik/cluster/internal/carried"
 	"github.com/erwik/erwik/cluster/internal/files"
 	"github.com/erwik/erwik/cluster/internal/join"
-	"github.com/erwik/erwik/cluster/internal/jointoken"
 	"github.com/erwik/erwik/cluster/internal/pull"
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/mesh"
@@ -178,7 +177,7 @@ func Open(cfg Config) (*Node, error) {
 	n.files.Start(n.wg.Go)
 	n.wg.Go(func() { n.followFiles(n.ctx) })
 	for _, address := range cfg.Join {
-		n.spawn(func() { n.joiner.Run(address, jointoken.Token(cfg.Token)) })
+		n.spawn(func() { n.joiner.Run(address, join.Token(cfg.Token)) })
 	}
 	return n, nil
 }

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"testing"
 
-	"github.com/erwik/erwik/cluster/internal/joinwire"
+	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/storage"
@@ -21,17 +21,17 @@ func TestNewcomerNamesGhosts(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	exporter, err := joinwire.Exporter(conn)
+	exporter, err := join.Exporter(conn)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := joinwire.Write(conn, joinwire.Message{Proof: hex.EncodeToString(joinwire.Proof(testSecret, joinwire.RoleDialer, exporter)), Name: "evil"}); err != nil {
+	if err := join.WriteMessage(conn, join.Message{Proof: hex.EncodeToString(join.Proof(testSecret, join.RoleDialer, exporter)), Name: "evil"}); err != nil {
 		t.Fatal(err)
 	}
-	if answer, err := joinwire.Read(conn); err != nil || answer.Error != "" {
+	if answer, err := join.ReadMessage(conn); err != nil || answer.Error != "" {
 		t.Fatalf("join: %v %s", err, answer.Error)
 	}
-	var ghosts joinwire.Introduction
+	var ghosts join.Introduction
 	for range 1000 {
 		public, key, _ := ed25519.GenerateKey(nil)
 		id := storage.NodeID(public)
@@ -41,7 +41,7 @@ func TestNewcomerNamesGhosts(t *testing.T) {
 		copy(e.Sig[:], ed25519.Sign(key, e.SignedBytes(nil)))
 		ghosts.Known, ghosts.Entries = append(ghosts.Known, id), append(ghosts.Entries, e.Append(nil))
 	}
-	if err := joinwire.Write(conn, joinwire.Message{Introduction: ghosts}); err != nil {
+	if err := join.WriteMessage(conn, join.Message{Introduction: ghosts}); err != nil {
 		t.Fatal(err)
 	}
 	conn.Read(make([]byte, 1)) // the far end closes when it has read all

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/source"
 	"github.com/erwik/erwik/cluster/mesh"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -51,16 +51,16 @@ func (t Topology) Backlog() *api.Backlog {
 	return &b
 }
 
-func (h host) Sources() []source.Link { return readCore(h.n, (*mesh.Core).Sources) }
+func (h host) Sources() []routing.Source { return readCore(h.n, (*mesh.Core).Sources) }
 
 // source returns the zero value for a node without a link.
-func (h host) source(peer storage.NodeID) source.Link {
+func (h host) source(peer storage.NodeID) routing.Source {
 	for _, link := range h.Sources() {
 		if link.Node == peer {
 			return link
 		}
 	}
-	return source.Link{}
+	return routing.Source{}
 }
 
 func (h host) RoundTrip(peer storage.NodeID) time.Duration { return h.source(peer).RoundTrip }

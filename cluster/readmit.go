@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/join"
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/storage"
 )
@@ -59,7 +58,7 @@ func (n *Node) askGreeting(ctx context.Context, peer storage.NodeID) (json.RawMe
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	response, err := joinwire.Read(conn)
+	response, err := join.ReadMessage(conn)
 	if err != nil {
 		return nil, err
 	}
@@ -74,11 +73,11 @@ func (n *Node) serveGreeting(from storage.NodeID, conn net.Conn) {
 	ctx, cancel := context.WithTimeout(n.ctx, join.Timeout)
 	defer cancel()
 	greeting, err := n.greeter().Greeting(ctx)
-	response := joinwire.Message{Greeting: greeting}
+	response := join.Message{Greeting: greeting}
 	if err != nil {
 		response.Error = err.Error()
 	}
-	if err := errors.Join(conn.SetDeadline(time.Now().Add(join.Timeout)), joinwire.Write(conn, response)); err != nil {
+	if err := errors.Join(conn.SetDeadline(time.Now().Add(join.Timeout)), join.WriteMessage(conn, response)); err != nil {
 		n.log.Debug("send greeting", "node", from.String(), "err", err)
 	}
 }

@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/erwik/erwik/cluster/internal/source"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/room"
+	"github.com/erwik/erwik/internal/diskspace"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -31,11 +30,11 @@ func (t Topology) LackingRoom() (nodes []storage.NodeID) {
 }
 
 // RoomClaim returns the question by which backups learn how much of their room the missing files need.
-func (t Topology) RoomClaim() room.Claim { return t.node.files.Claim }
+func (t Topology) RoomClaim() diskspace.Claim { return t.node.files.Claim }
 
 func (h host) FileRoom() int64 {
 	if h.n.cfg.FileRoom == nil {
-		return room.Unlimited
+		return diskspace.Unlimited
 	}
 	return h.n.cfg.FileRoom()
 }
@@ -48,8 +47,8 @@ func (h host) InFirstCopy() bool {
 	return h.n.copy.first.Load() && (h.n.lacking.Load() > 0 || h.Pulling())
 }
 
-func (h host) FileSources() []source.Link {
-	return readCore(h.n, func(c *mesh.Core) []source.Link {
+func (h host) FileSources() []routing.Source {
+	return readCore(h.n, func(c *mesh.Core) []routing.Source {
 		links := c.Sources()
 		return append(links, tunnels(c, h.n.self, links)...)
 	})
@@ -57,22 +56,22 @@ func (h host) FileSources() []source.Link {
 
 // tunnels returns a source for each node whose files can reach self only through a neighbor that lacks room. links are
 // those of self.
-func tunnels(c *mesh.Core, self storage.NodeID, links []source.Link) (all []source.Link) {
+func tunnels(c *mesh.Core, self storage.NodeID, links []routing.Source) (all []routing.Source) {
 	short := map[storage.NodeID]bool{}
 	for _, e := range c.List(replicated.KindShortage) {
 		short[e.Owner] = true
 	}
-	if !slices.ContainsFunc(links, func(l source.Link) bool { return short[l.Node] }) {
+	if !slices.ContainsFunc(links, func(l routing.Source) bool { return short[l.Node] }) {
 		return nil
 	}
 	for _, node := range cutOff(c, self, short) {
 		path := c.PathTo(node)
-		relay := slices.IndexFunc(links, func(l source.Link) bool { return l.Node == path.Next })
+		relay := slices.IndexFunc(links, func(l routing.Source) bool { return l.Node == path.Next })
 		if path.Linked || relay < 0 || !short[path.Next] {
 			continue
 		}
 		beyond, wide := c.Between(path.Next, node)
-		tunnel := source.Link{Node: node, Tunnel: true, Slow: path.Distant}
+		tunnel := routing.Source{Node: node, Tunnel: true, Slow: path.Distant}
 		tunnel.RoundTrip = links[relay].RoundTrip + cmp.Or(beyond, path.Cost)
 		if wide {
 			tunnel.In = links[relay].In

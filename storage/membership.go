@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/storage/internal/reach"
 )
 
@@ -37,7 +36,7 @@ type membership struct {
 	// What recompute derives from those commits.
 	revocations map[NodeID]revocation // nodes of which not all commits count
 	void        map[Hash]string       // ban or unban without effect → reason
-	review      *banning.Review       // nil until somebody asks for it
+	review      *BanReview            // nil until somebody asks for it
 
 	lostBans       map[NodeID]reach.Place // banned node → where its lost ban stood; see hasLostBan
 	unsavedVoucher error                  // why Open could not vouch for restored history

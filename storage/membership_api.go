@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -138,7 +137,7 @@ func BroughtAlong(s *Store, since time.Time) (map[NodeID][]NodeID, error) {
 // Ban does nothing if a stored ban of the node is in force. It returns ErrInvalid for the local node. The ban of a
 // direct or indirect inviter is marked, which shuts out releases up to 0.7.0; see [MarkBans].
 func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
-	return s.saveBan(ctx, s.withPresentEnds([]banning.Target{{Node: node, Name: name}})[0])
+	return s.saveBan(ctx, s.withPresentEnds([]BanTarget{{Node: node, Name: name}})[0])
 }
 
 // HasMarkedBan reports whether the store holds a ban that releases up to 0.7.0 would misjudge.

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/internal/voucher"
 )
@@ -15,12 +14,12 @@ import (
 // This file writes bans. membership_judge.go says what they do.
 
 // PlanBans says what [SaveBans] would do if it may mark bans, and saves nothing.
-func PlanBans(s *Store, targets []banning.Target) (banning.Plan, error) {
-	p, err := s.planBans(s.withPresentEnds(targets), banning.MarkUseful)
+func PlanBans(s *Store, targets []BanTarget) (BanPlan, error) {
+	p, err := s.planBans(s.withPresentEnds(targets), MarkUseful)
 	if err != nil {
-		return banning.Plan{}, err
+		return BanPlan{}, err
 	}
-	return p.Plan, nil
+	return p.BanPlan, nil
 }
 
 // SaveBans bans nodes in one batch. It marks each ban that has at least the reason markFrom; the caller must have
@@ -29,12 +28,12 @@ func PlanBans(s *Store, targets []banning.Target) (banning.Plan, error) {
 // It signs a ban even if another node's is in force, so that this node does not depend on that one. Such a ban, and one
 // that repeats a fallen ban, keeps the earlier cut-off. Any other keeps the commits that are in this store now, and the
 // restored history that counts here only by its target's vouchers.
-func SaveBans(ctx context.Context, s *Store, targets []banning.Target, markFrom banning.Mark) error {
+func SaveBans(ctx context.Context, s *Store, targets []BanTarget, markFrom BanMark) error {
 	return s.saveBans(ctx, s.withPresentEnds(targets), markFrom)
 }
 
 // withPresentEnds returns bans that keep all that the store has of the targets.
-func (s *Store) withPresentEnds(targets []banning.Target) (texts []format.Ban) {
+func (s *Store) withPresentEnds(targets []BanTarget) (texts []format.Ban) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, t := range targets {
@@ -43,7 +42,7 @@ func (s *Store) withPresentEnds(targets []banning.Target) (texts []format.Ban) {
 	return texts
 }
 
-func (s *Store) saveBans(ctx context.Context, texts []format.Ban, markFrom banning.Mark) error {
+func (s *Store) saveBans(ctx context.Context, texts []format.Ban, markFrom BanMark) error {
 	p, err := s.planBans(texts, markFrom)
 	if err != nil || len(p.added) == 0 {
 		return err
@@ -72,7 +71,7 @@ func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
 	if isBanned {
 		return nil
 	}
-	return s.saveBans(ctx, []format.Ban{text}, banning.MarkNeeded)
+	return s.saveBans(ctx, []format.Ban{text}, MarkNeeded)
 }
 
 // repeatLostBan is saveBan for a ban that damage has destroyed. Nobody has asked whether the other members support
@@ -86,12 +85,12 @@ func (s *Store) repeatLostBan(ctx context.Context, text format.Ban) error {
 
 // banPlan is what one command saves.
 type banPlan struct {
-	banning.Plan
+	BanPlan
 	tips  []voucher.Tip // to vouch for
 	added []ban         // in the order of saving; their commits only stand in for the real ones
 }
 
-func (s *Store) planBans(texts []format.Ban, markFrom banning.Mark) (*banPlan, error) {
+func (s *Store) planBans(texts []format.Ban, markFrom BanMark) (*banPlan, error) {
 	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
@@ -153,7 +152,7 @@ func (m *membership) keepEarlierEnds(texts []format.Ban) (repeated, fresh []form
 }
 
 // addToPlan adds a ban to p, unless this node has signed one that does the same.
-func (m *membership) addToPlan(p *banPlan, text format.Ban, markFrom banning.Mark) error {
+func (m *membership) addToPlan(p *banPlan, text format.Ban, markFrom BanMark) error {
 	isSame := func(b ban) bool { return b.Node == text.Node && b.signer() == m.self }
 	own := filterBans(slices.Concat(m.bansInForce(), p.added), isSame)
 	if slices.ContainsFunc(own, func(b ban) bool { return b.isMarked }) {
@@ -165,7 +164,7 @@ func (m *membership) addToPlan(p *banPlan, text format.Ban, markFrom banning.Mar
 		return err
 	}
 	p.Mark = max(p.Mark, reason)
-	b.isMarked = reason >= max(markFrom, banning.MarkUseful)
+	b.isMarked = reason >= max(markFrom, MarkUseful)
 	if b.isMarked || len(own) == 0 {
 		p.added = append(p.added, b)
 	}
@@ -174,15 +173,15 @@ func (m *membership) addToPlan(p *banPlan, text format.Ban, markFrom banning.Mar
 
 // reasonToMark tries the unmarked ban b after those in added. It judges impartially, because a ban that counts only
 // thanks to this node ignoring bans of itself would be void on every node that joins through it.
-func (m *membership) reasonToMark(b ban, added []ban) (banning.Mark, error) {
+func (m *membership) reasonToMark(b ban, added []ban) (BanMark, error) {
 	if m.lacksMark(b) {
-		return banning.MarkNeeded, nil
+		return MarkNeeded, nil
 	}
 	j := m.judgeAs(m.self, slices.Concat(m.bans, added, []ban{b}))
 	j.isImpartial = true
 	v, err := j.decide()
 	if err != nil {
-		return banning.MarkUseless, err
+		return MarkUseless, err
 	}
 	inForce := filterBans(j.sorted, v.counts)
 	outlastsSigner := func(theirs ban) bool {
@@ -190,9 +189,9 @@ func (m *membership) reasonToMark(b ban, added []ban) (banning.Mark, error) {
 		return theirs.signer() == b.Node && !slices.ContainsFunc(inForce, isRepeat)
 	}
 	if !v.counts(b) || slices.ContainsFunc(inForce, outlastsSigner) {
-		return banning.MarkUseful, nil
+		return MarkUseful, nil
 	}
-	return banning.MarkUseless, nil
+	return MarkUseless, nil
 }
 
 // unsavedBan returns a ban of this node for a judge. number makes its hash unique.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -16,12 +15,12 @@ import (
 // command bans nodes as the operator's command does.
 func command(t *testing.T, at *Store, nodes ...*Store) {
 	t.Helper()
-	noError(t, SaveBans(t.Context(), at, targetsOf(nodes), banning.MarkUseful))
+	noError(t, SaveBans(t.Context(), at, targetsOf(nodes), MarkUseful))
 }
 
-func targetsOf(nodes []*Store) (targets []banning.Target) {
+func targetsOf(nodes []*Store) (targets []BanTarget) {
 	for _, s := range nodes {
-		targets = append(targets, banning.Target{Node: s.Node(), Name: s.Name()})
+		targets = append(targets, BanTarget{Node: s.Node(), Name: s.Name()})
 	}
 	return targets
 }
@@ -29,12 +28,12 @@ func targetsOf(nodes []*Store) (targets []banning.Target) {
 // mustSignBan saves a ban without any check, and without vouching, as an older release or a thief may.
 func mustSignBan(t *testing.T, s *Store, node NodeID, isMarked bool) Hash {
 	t.Helper()
-	text := s.withPresentEnds([]banning.Target{{Node: node}})[0]
+	text := s.withPresentEnds([]BanTarget{{Node: node}})[0]
 	draft := Draft{Kind: KindBan, Path: format.BanPath(node), Content: text.Encode(), Author: Ident{Name: "n"}, Message: banMessage(node, isMarked)}
 	return mustSave(t, s, draft)[0].Hash
 }
 
-func mustReview(t *testing.T, s *Store) banning.Review {
+func mustReview(t *testing.T, s *Store) BanReview {
 	t.Helper()
 	review, err := ReviewBans(s)
 	noError(t, err)
@@ -52,23 +51,23 @@ func star(t *testing.T) (laptop, server, office *Store) {
 
 func TestBansAreMarkedOnlyForAReason(t *testing.T) {
 	laptop, server, office := star(t)
-	wantMark := func(at, target *Store, want banning.Mark) {
+	wantMark := func(at, target *Store, want BanMark) {
 		t.Helper()
 		if plan, err := PlanBans(at, targetsOf([]*Store{target})); err != nil || plan.Mark != want {
 			t.Errorf("%s bans %s: %+v, %v; want mark %d", at.Name(), target.Name(), plan, err, want)
 		}
 	}
-	wantMark(laptop, server, banning.MarkUseless)
-	wantMark(server, office, banning.MarkUseless)
-	wantMark(server, laptop, banning.MarkNeeded)
+	wantMark(laptop, server, MarkUseless)
+	wantMark(server, office, MarkUseless)
+	wantMark(server, laptop, MarkNeeded)
 
 	junior := newStore(t, "junior")
 	join(t, junior, office)
 	settle(t, junior, server)
-	wantMark(junior, server, banning.MarkUseless)
+	wantMark(junior, server, MarkUseless)
 	command(t, server, junior)
 	exchange(t, junior, server)
-	wantMark(junior, server, banning.MarkUseful) // whoever joins it would believe the server
+	wantMark(junior, server, MarkUseful) // whoever joins it would believe the server
 	if HasMarkedBan(junior) || junior.dir.hasMarkedBans() {
 		t.Error("the format is raised without a marked ban")
 	}
@@ -172,7 +171,7 @@ func TestRepeatedBanKeepsItsCutOff(t *testing.T) {
 	main, server, pi = bannedPi(t)
 	command(t, main, server)
 	wantPages(t, "Kept Loot", main)
-	if got := mustReview(t, main).Fallen; !slices.Equal(got, []banning.Fallen{{Node: pi.Node(), By: server.Node()}}) {
+	if got := mustReview(t, main).Fallen; !slices.Equal(got, []FallenBan{{Node: pi.Node(), By: server.Node()}}) {
 		t.Errorf("fallen: %+v", got)
 	}
 	command(t, main, pi)

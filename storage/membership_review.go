@@ -3,16 +3,14 @@ package storage
 import (
 	"fmt"
 	"slices"
-
-	"github.com/erwik/erwik/internal/banning"
 )
 
 // This file finds the bans about which only an operator can decide.
 
 // ReviewBans returns the fallen bans and the duels. The caller must not change the result.
-func ReviewBans(s *Store) (banning.Review, error) {
+func ReviewBans(s *Store) (BanReview, error) {
 	if !s.db.beginCall() {
-		return banning.Review{}, ErrClosed
+		return BanReview{}, ErrClosed
 	}
 	defer s.db.endCall()
 	s.mu.Lock()
@@ -21,14 +19,14 @@ func ReviewBans(s *Store) (banning.Review, error) {
 	if m.review == nil {
 		review, err := m.reviewBans()
 		if err != nil {
-			return banning.Review{}, fmt.Errorf("review the bans: %w", err)
+			return BanReview{}, fmt.Errorf("review the bans: %w", err)
 		}
 		m.review = &review
 	}
 	return *m.review, nil
 }
 
-func (m *membership) reviewBans() (review banning.Review, err error) {
+func (m *membership) reviewBans() (review BanReview, err error) {
 	if len(m.void) == 0 { // no ban contradicts another
 		return review, nil
 	}
@@ -37,9 +35,9 @@ func (m *membership) reviewBans() (review banning.Review, err error) {
 		return review, err
 	}
 	for _, b := range fallen {
-		isListed := slices.ContainsFunc(review.Fallen, func(f banning.Fallen) bool { return f.Node == b.Node })
+		isListed := slices.ContainsFunc(review.Fallen, func(f FallenBan) bool { return f.Node == b.Node })
 		if !isListed {
-			review.Fallen = append(review.Fallen, banning.Fallen{Node: b.Node, By: b.signer()})
+			review.Fallen = append(review.Fallen, FallenBan{Node: b.Node, By: b.signer()})
 		}
 	}
 	if review.Duels, err = m.duels(); err != nil {
@@ -91,7 +89,7 @@ func (m *membership) isSettled(b ban) (bool, error) {
 // duels returns the banned nodes that, in their own view, have shut out those who banned them. Nothing tells which side
 // is the thief's, so a duel lasts at each node until its own operator has banned one side. A node that has joined since
 // follows its sponsor, and has nothing to decide.
-func (m *membership) duels() (all []banning.Duel, err error) {
+func (m *membership) duels() (all []BanDuel, err error) {
 	joined, err := m.joinTime()
 	if err != nil {
 		return nil, err
@@ -114,7 +112,7 @@ func (m *membership) duels() (all []banning.Duel, err error) {
 			opponents[b.Node] = true
 		}
 		if len(opponents) > 0 && slices.ContainsFunc(against, isShutOut) {
-			all = append(all, banning.Duel{Loser: loser, Opponents: sortedNodes(opponents)})
+			all = append(all, BanDuel{Loser: loser, Opponents: sortedNodes(opponents)})
 		}
 	}
 	return all, nil
@@ -135,7 +133,7 @@ func (m *membership) joinTime() (first int64, err error) {
 }
 
 // dissents judges the bans as each other member does, as far as its commits are here.
-func (m *membership) dissents() (all []banning.Dissent, err error) {
+func (m *membership) dissents() (all []BanDissent, err error) {
 	for _, member := range m.current() {
 		theirs, err := m.judgeAs(member, m.bans).decide()
 		if err != nil {
@@ -143,7 +141,7 @@ func (m *membership) dissents() (all []banning.Dissent, err error) {
 		}
 		keeps := slices.DeleteFunc(m.banned(), func(node NodeID) bool { return !theirs.isMember(node) })
 		if len(keeps) > 0 {
-			all = append(all, banning.Dissent{Member: member, Keeps: keeps})
+			all = append(all, BanDissent{Member: member, Keeps: keeps})
 		}
 	}
 	return all, nil

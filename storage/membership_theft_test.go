@@ -9,7 +9,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/lib/testsize"
 )
 
@@ -114,11 +113,11 @@ func (w *theft) grow(stealsFounder bool) {
 func (w *theft) fight() {
 	w.hostile = []*Store{w.stolen, w.join(w.stolen)}
 	for _, s := range w.hostile {
-		var targets []banning.Target
+		var targets []BanTarget
 		for _, i := range w.rng.Perm(len(w.team))[:1+w.rng.IntN(len(w.team))] {
-			targets = append(targets, banning.Target{Node: w.team[i].Node()})
+			targets = append(targets, BanTarget{Node: w.team[i].Node()})
 		}
-		noError(w.t, SaveBans(w.t.Context(), s, targets, banning.MarkUseful))
+		noError(w.t, SaveBans(w.t.Context(), s, targets, MarkUseful))
 	}
 	for _, node := range w.stolen.Banned() {
 		if !w.isOfTeam(node) {
@@ -146,18 +145,18 @@ func (w *theft) isOfTeam(node NodeID) bool {
 // command bans the stolen node, and each member that is not of the team. Of their bans, it repeats those of other nodes than
 // the team's. Then it checks that the command has set its own node right.
 func (w *theft) command(at *Store) {
-	targets := []banning.Target{{Node: w.stolen.Node()}}
+	targets := []BanTarget{{Node: w.stolen.Node()}}
 	for _, node := range at.Members() {
 		if !w.isOfTeam(node) && node != w.stolen.Node() {
-			targets = append(targets, banning.Target{Node: node})
+			targets = append(targets, BanTarget{Node: node})
 		}
 	}
 	plan, err := PlanBans(at, targets)
 	noError(w.t, err)
 	for _, node := range slices.DeleteFunc(plan.Readmitted, w.isOfTeam) {
-		targets = append(targets, banning.Target{Node: node})
+		targets = append(targets, BanTarget{Node: node})
 	}
-	noError(w.t, SaveBans(w.t.Context(), at, targets, banning.MarkUseful))
+	noError(w.t, SaveBans(w.t.Context(), at, targets, MarkUseful))
 	if w.isWrong(at) {
 		w.t.Errorf("the command has not set its node right: %+v", at.Bans())
 	}

@@ -7,13 +7,13 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
-	"github.com/erwik/erwik/wiki/internal/change/ingest"
-	"github.com/erwik/erwik/wiki/internal/change/takeback"
-	"github.com/erwik/erwik/wiki/internal/rename"
-	"github.com/erwik/erwik/wiki/internal/serve/deletedfiles"
-	"github.com/erwik/erwik/wiki/internal/serve/proposal"
+	"github.com/erwik/erwik/wiki/httpapi"
+	"github.com/erwik/erwik/wiki/ingest"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/proposal"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/undo"
 )
 
 // Query parameters that several routes share.
@@ -169,7 +169,7 @@ func (h *Handler) undo(c route.Call, request api.UndoRequest) (list api.List[api
 		}
 		return nil
 	}
-	all, err := takeback.Run(c.Context(), view.Store, view.Pages, request, mayMove)
+	all, err := undo.Run(c.Context(), view.Store, view.Pages, request, mayMove)
 	return api.ListOf(all, ""), err
 }
 
@@ -179,7 +179,7 @@ func (h *Handler) listDeletedFiles(c route.Call) error {
 		return err
 	}
 	query := c.R.URL.Query()
-	all, next, err := deletedfiles.List(h.For(c.Principal()), query.Get("prefix"), query.Get("cursor"), limit)
+	all, next, err := httpapi.ListDeletedFiles(h.For(c.Principal()), query.Get("prefix"), query.Get("cursor"), limit)
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/gitrepo"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/limit"
+	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 )
 

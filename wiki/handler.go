@@ -11,10 +11,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/githttp"
-	"github.com/erwik/erwik/wiki/html"
-	"github.com/erwik/erwik/wiki/internal/serve/mount"
-	"github.com/erwik/erwik/wiki/internal/serve/through"
+	"github.com/erwik/erwik/wiki/remotepage"
 	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/ui"
 )
 
 // Handler serves a wiki over HTTP. Make one with [NewHandler] and Close it.
@@ -22,12 +21,12 @@ type Handler struct {
 	*server.Server
 	siteName           string
 	cacheBytes         int
-	site               *html.Handler
+	site               *ui.Handler
 	git                *githttp.Handler
 	router, pageRouter *mux.Router
 	background         *task.Group // makes the copies of new photos
 
-	host      *mount.Host
+	host      *server.RouteHost
 	rows      []route.Route
 	intercept route.Interceptor // may be nil
 	loginPage route.Func        // may be nil
@@ -119,12 +118,12 @@ func (h *Handler) Mount(features server.Config) error {
 
 // ServeHTTP implements http.Handler.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if h.intercept != nil && h.intercept(mount.Front{Host: h.host}, w, r) {
+	if h.intercept != nil && h.intercept(server.RouteFront{RouteHost: h.host}, w, r) {
 		return
 	}
 	gitToken(r)
 	if h.NodeInfo.Copying() != nil {
-		w.Header().Set(through.OutdatedHeader, "1")
+		w.Header().Set(remotepage.OutdatedHeader, "1")
 	}
 	if r, ok := h.host.Admit(w, r); ok {
 		h.routerFor(r.URL.Path).ServeHTTP(w, r)

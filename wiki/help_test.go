@@ -17,7 +17,7 @@ func helpLinksInSource(t *testing.T) map[string]string {
 	address := regexp.MustCompile(`/-/help/[a-z]+(#[\w-]+)?|erwik help ([A-Za-z]+)\.md(#[\w-]+)?`)
 	isProgram := regexp.MustCompile(`\.(go|html|js|md)$`)
 	found := map[string]string{}
-	for _, top := range []string{"../cmd", "../internal", "../wiki"} {
+	for _, top := range []string{"../access", "../cmd", "../internal", "../node", "../operate", "../services", "../team", "../wiki"} {
 		err := filepath.WalkDir(top, func(name string, _ fs.DirEntry, err error) error {
 			if err != nil || !isProgram.MatchString(name) || strings.HasSuffix(name, "_test.go") || strings.Contains(name, "testdata") {
 				return err

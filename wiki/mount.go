@@ -13,28 +13,24 @@ import (
 
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/api"
-	"github.com/erwik/erwik/wiki/html"
-	"github.com/erwik/erwik/wiki/internal/serve/download"
-	"github.com/erwik/erwik/wiki/internal/serve/guest"
-	"github.com/erwik/erwik/wiki/internal/serve/help"
-	"github.com/erwik/erwik/wiki/internal/serve/mount"
-	"github.com/erwik/erwik/wiki/internal/serve/picker"
-	"github.com/erwik/erwik/wiki/internal/serve/screens"
+	"github.com/erwik/erwik/wiki/httpapi"
 	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/ui"
+	"github.com/erwik/erwik/wiki/ui/guest"
+	"github.com/erwik/erwik/wiki/ui/screens"
 )
 
 // mount builds the router from the wiki's routes and those of cfg. It neither cleans nor redirects
 // paths, because page.ParseName defines valid names.
 func (h *Handler) mount(cfg *server.Config) error {
-	site, err := html.New(h.Server, h.siteName, h.cacheBytes)
+	site, err := ui.New(h.Server, h.siteName, h.cacheBytes)
 	if err != nil {
 		return err
 	}
 	site.Thumbnails.WorkAhead(h.background, h.Store, h.Pages)
 	h.site, h.loginPage = site, cfg.LoginPage
-	h.host = &mount.Host{Server: h.Server, Layout: h.layout}
-	aroundPages := slices.Concat(guest.Routes(site, h.guests), download.Routes(site), picker.Routes(h.Server), help.Routes(h.Markdown, site.Web))
+	h.host = &server.RouteHost{Server: h.Server, Layout: h.layout}
+	aroundPages := slices.Concat(guest.Routes(site, h.guests), ui.DownloadRoutes(site), ui.PickerRoutes(h.Server), ui.HelpRoutes(h.Markdown, site.Web))
 	h.rows = slices.Concat(h.apiRoutes(), cfg.Routes, h.defaultRoutes(cfg), aroundPages, h.siteRoutes())
 	if err := route.Check(h.rows); err != nil {
 		return err
@@ -86,7 +82,7 @@ func (h *Handler) defaultRoutes(cfg *server.Config) []route.Route {
 	for _, name := range slices.Sorted(maps.Keys(cfg.OperatorCalls)) {
 		rows = append(rows, route.Route{
 			Method: "POST", Path: route.V1 + name, Summary: "Does the same as erwik " + strings.ReplaceAll(name, "/", " ") + ", for the operator.",
-			Permission: route.Operate, Handler: responds(plain((&api.Handler{Server: h.Server}).Operator(cfg.OperatorCalls[name])), untyped),
+			Permission: route.Operate, Handler: responds(plain((&httpapi.Handler{Server: h.Server}).Operator(cfg.OperatorCalls[name])), untyped),
 		})
 	}
 	return slices.DeleteFunc(rows, func(row route.Route) bool {

@@ -3,9 +3,9 @@ package wiki
 import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/register"
-	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/pagequery"
+	"github.com/erwik/erwik/wiki/property"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -16,15 +16,15 @@ const maxPropertyChanges = 100
 
 func (h *Handler) listProperties(c route.Call) (list api.List[api.PropertyUse], err error) {
 	view := h.For(c.Principal())
-	if !register.Await(c.Context(), view) {
-		c.Warn(register.Incomplete)
+	if !pagequery.Await(c.Context(), view) {
+		c.Warn(pagequery.Incomplete)
 	}
-	folder, err := register.Open(view, "/"+c.Query("in"), "", register.MaxSampled)
+	folder, err := pagequery.Open(view, "/"+c.Query("in"), "", pagequery.MaxSampled)
 	if err != nil {
 		return list, err
 	}
 	c.NoStore()
-	return api.ListOf(register.Uses(folder.Pages), ""), nil
+	return api.ListOf(pagequery.Uses(folder.Pages), ""), nil
 }
 
 func (h *Handler) changeProperties(c route.Call, request api.PropertiesRequest) (result api.Properties, err error) {

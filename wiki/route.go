@@ -9,8 +9,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/api"
-	"github.com/erwik/erwik/wiki/internal/serve/mount"
+	"github.com/erwik/erwik/wiki/httpapi"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -33,7 +32,7 @@ func federated(h inHTML, w http.ResponseWriter, r *http.Request) error {
 			return getPage(h, w, r)
 		}
 	}
-	err := (&api.Handler{Server: h.Server}).GetFederated(w, r)
+	err := (&httpapi.Handler{Server: h.Server}).GetFederated(w, r)
 	if errors.Is(err, page.ErrNoPage) {
 		return getPage(h, w, r)
 	}
@@ -54,7 +53,7 @@ func (h *Handler) loginForm(c route.Call) error {
 // statusForMonitors keeps the status of a closed wiki readable on the node's own machine.
 func (h *Handler) statusForMonitors(c route.Call) error {
 	if !c.Principal().Can(route.Monitor) {
-		return mount.Refuse(c.Principal(), route.Read)
+		return server.RefusePermission(c.Principal(), route.Read)
 	}
 	return h.api(inAPI.GetStatus)(c)
 }

@@ -4,18 +4,18 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/api"
 	"github.com/erwik/erwik/wiki/files"
-	"github.com/erwik/erwik/wiki/html"
+	"github.com/erwik/erwik/wiki/httpapi"
 	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/ui"
 )
 
 // Routes reach pages only through the adapters of this file, which hand them the view of their principal.
 
 // Short names for method expressions in the route table.
 type (
-	inAPI   = *api.Handler
-	inHTML  = *html.Handler
+	inAPI   = *httpapi.Handler
+	inHTML  = *ui.Handler
 	inFiles = *files.Handler
 )
 
@@ -23,7 +23,7 @@ type (
 type action[H any] func(H, http.ResponseWriter, *http.Request) error
 
 func (h *Handler) api(serve action[inAPI]) route.Func {
-	return func(c route.Call) error { return serve(&api.Handler{Server: h.For(c.Principal())}, c.W, c.R) }
+	return func(c route.Call) error { return serve(&httpapi.Handler{Server: h.For(c.Principal())}, c.W, c.R) }
 }
 
 func (h *Handler) html(serve action[inHTML]) route.Func {

@@ -21,8 +21,8 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
-	"github.com/erwik/erwik/wiki/html"
 	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/ui"
 )
 
 // TestCachedViewsAreCurrent makes random changes to all that a view depends on. While the catalog lags behind them, it
@@ -123,7 +123,7 @@ type changingWorld struct {
 	mesh       *shiftingMesh
 	rules      *shiftingRules
 	lineBreaks atomic.Bool
-	uncached   *html.Handler
+	uncached   *ui.Handler
 	viewed     []string
 	log        []string // of the changes
 
@@ -143,7 +143,7 @@ func newChangingWorld(t *testing.T, seed uint64) *changingWorld {
 		c.Store = w.feed
 	})
 	var err error
-	w.uncached, err = html.New(w.handler.Server, "", 1)
+	w.uncached, err = ui.New(w.handler.Server, "", 1)
 	w.must(err)
 	w.stranger, err = storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: "e2"})
 	w.must(err)
@@ -301,7 +301,7 @@ func (w *changingWorld) compareWithRestarted() {
 	restarted, err := wiki.Open(w.config)
 	w.must(err)
 	defer restarted.Close()
-	site, err := html.New(restarted.Server, "", 1)
+	site, err := ui.New(restarted.Server, "", 1)
 	w.must(err)
 	(&world{w.t, w.store, restarted}).settle()
 	w.compare(site, "a restart")
@@ -310,7 +310,7 @@ func (w *changingWorld) compareWithRestarted() {
 // nodesPill is the state of the mesh, which is read in the background.
 var nodesPill = regexp.MustCompile(`<a class="sync.*`)
 
-func (w *changingWorld) compare(other *html.Handler, what string) {
+func (w *changingWorld) compare(other *ui.Handler, what string) {
 	for _, name := range w.viewed {
 		for _, reader := range viewReaders {
 			cached := w.get("/"+name, reader...)
@@ -341,7 +341,7 @@ func firstDifference(have, want string) string {
 }
 
 // viewBy asks with a query, for which the whole page is written anew.
-func (w *changingWorld) viewBy(h *html.Handler, name string, header []string) *httptest.ResponseRecorder {
+func (w *changingWorld) viewBy(h *ui.Handler, name string, header []string) *httptest.ResponseRecorder {
 	r := mux.SetURLVars(httptest.NewRequest("GET", "/"+name+"?uncached", nil), map[string]string{"page": name})
 	if header != nil {
 		r.Header.Set(header[0], header[1])

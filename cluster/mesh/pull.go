@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/events"
 )
 
@@ -85,7 +85,7 @@ func (c *Core) best(l *log, except *node) (best *node) {
 		if n.link == nil || n == except || n.holding(l) <= l.held || l.tried.Has(n.place) || l.origin.forked && n.id == l.id.Node || c.busy(n) {
 			continue
 		}
-		if best == nil || source.Compare(c.source(n), rest(n), c.source(best), rest(best)) < 0 {
+		if best == nil || routing.CompareSources(c.source(n), rest(n), c.source(best), rest(best)) < 0 {
 			best = n
 		}
 	}

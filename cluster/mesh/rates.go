@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/storage/format"
@@ -35,7 +35,7 @@ func (g *gauge) recentIn(now Time) bandwidth.Rate {
 }
 
 // Sources describes the links to all neighbors for transfers.
-func (c *Core) Sources() (all []source.Link) {
+func (c *Core) Sources() (all []routing.Source) {
 	for _, n := range c.table.nodes[1:] {
 		if n.link != nil {
 			all = append(all, c.source(n))
@@ -44,9 +44,9 @@ func (c *Core) Sources() (all []source.Link) {
 	return all
 }
 
-func (c *Core) source(n *node) source.Link {
+func (c *Core) source(n *node) routing.Source {
 	g := &n.link.gauge
-	s := source.Link{
+	s := routing.Source{
 		Node:      n.id,
 		RoundTrip: cmp.Or(g.roundTrip(), n.link.rtt),
 		Slow:      n.link.slow(),

@@ -1,5 +1,7 @@
 // Package routing finds the fastest paths in a mesh, and plans who notifies whom. All
 // functions are pure. Nodes are small numbers, see [events.Set].
+//
+// source.go ranks the neighbors from which commits and files could be fetched.
 package routing
 
 import (

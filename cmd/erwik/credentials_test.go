@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/cli/helpcmd"
-	"github.com/erwik/erwik/cmd/erwik/internal/cli/servicecmd"
-	"github.com/erwik/erwik/cmd/erwik/internal/credential"
+	"github.com/erwik/erwik/cmd/erwik/cli/credential"
+	"github.com/erwik/erwik/cmd/erwik/cli/helpcmd"
+	"github.com/erwik/erwik/cmd/erwik/cli/servicecmd"
 )
 
 // clientCalls has a call of each command that asks a node. Each list is a column of the table in TestCredentials.

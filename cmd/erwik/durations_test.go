@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/cli"
+	"github.com/erwik/erwik/cmd/erwik/cli"
 )
 
 func TestEveryDurationTakesDays(t *testing.T) {

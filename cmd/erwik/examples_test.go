@@ -21,7 +21,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/cli"
+	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/cli/helpcmd"
-	"github.com/erwik/erwik/cmd/erwik/internal/cli/servicecmd"
+	"github.com/erwik/erwik/cmd/erwik/cli/helpcmd"
+	"github.com/erwik/erwik/cmd/erwik/cli/servicecmd"
 )
 
 // TestOverview: the help of erwik fits a terminal of 80 by 24, and lists exactly the commands that there are.

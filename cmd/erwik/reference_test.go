@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/cli/helpcmd"
-	"github.com/erwik/erwik/cmd/erwik/internal/cli/servicecmd"
+	"github.com/erwik/erwik/cmd/erwik/cli"
+	"github.com/erwik/erwik/cmd/erwik/cli/helpcmd"
+	"github.com/erwik/erwik/cmd/erwik/cli/servicecmd"
 )
 
 var updateReference = flag.Bool("update", false, "rewrite docs/reference/cli.md")

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/cli"
+	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/events"
 )
 

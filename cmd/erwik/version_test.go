@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/cmd/erwik/internal/cli"
-	"github.com/erwik/erwik/cmd/erwik/internal/node/doctor"
+	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/events"
+	"github.com/erwik/erwik/node/doctor"
 )
 
 func TestModuleVersion(t *testing.T) {

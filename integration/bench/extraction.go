@@ -35,7 +35,7 @@ func (b extractionBench) measure() error {
 		return err
 	}
 	program, code := filepath.Join(b.dir, "readdocs"), filepath.Join(b.dir, "readdocs-code")
-	if _, _, err := outputAndCPU("go", "build", "-o", program, "./cmd/erwik/internal/content/extract/readdocs"); err != nil {
+	if _, _, err := outputAndCPU("go", "build", "-o", program, "./wiki/extract/readdocs"); err != nil {
 		return err
 	}
 	_, compiling, err := outputAndCPU(program, code, files[len(files)-1])

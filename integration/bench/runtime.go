@@ -253,7 +253,7 @@ func (b runtimeBench) buildWithoutEngines() (string, error) {
 	stub, overlay, binary := filepath.Join(b.dir, "stub.go"), filepath.Join(b.dir, "overlay.json"), filepath.Join(b.dir, "erwik")
 	info, err := buildinfo.ReadFile(b.erwik)
 	if err := errors.Join(err, writeFile(stub, "package guest\nfunc Main() int { return 1 }"),
-		writeFile(overlay, fmt.Sprintf(`{"Replace": {"internal/compute/runtime/guest/guest.go": %q}}`, stub))); err != nil {
+		writeFile(overlay, fmt.Sprintf(`{"Replace": {"services/runtime/guest/guest.go": %q}}`, stub))); err != nil {
 		return "", err
 	}
 	trimmed := slices.Contains(info.Settings, debug.BuildSetting{Key: "-trimpath", Value: "true"}) // to reuse its compiled packages

@@ -148,7 +148,7 @@ func (d hinted) follow(n *harness.Node, name, source string) (hints []string, er
 // hintsInSource returns a pattern for each hint of the runtime.
 func hintsInSource(t *testing.T) (patterns []*regexp.Regexp) {
 	verb := regexp.MustCompile(`%[sdw]`)
-	harness.NoError(t, filepath.WalkDir("../../internal/compute/runtime", func(name string, _ fs.DirEntry, err error) error {
+	harness.NoError(t, filepath.WalkDir("../../services/runtime", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
 			return err
 		}

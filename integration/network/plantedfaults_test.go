@@ -15,25 +15,25 @@ type plantedFault struct{ file, right, wrong string }
 // plantedFaults returns the faults of TestCheckerFindsPlantedFaults, by the activity whose guarantee each breaks.
 func plantedFaults() map[string]plantedFault {
 	return map[string]plantedFault{
-		"call": {"internal/commons/credit/ledger.go", "call.Price, 1}", "50 * call.Price, 1}"},
+		"call": {"services/credit/ledger.go", "call.Price, 1}", "50 * call.Price, 1}"},
 		"message": { // one subject is acknowledged, but not kept
-			"internal/compute/broker/retain/store.go", "sequence, err := s.store(h, messages)",
+			"services/broker/retain/store.go", "sequence, err := s.store(h, messages)",
 			`if rule.Pattern == "log" { messages = nil }; sequence, err := s.store(h, messages)`,
 		},
 		"rule": { // the folders of that activity stay open
 			"internal/route/scope.go", "return inside\n", `return inside || len(folder) > 4 && folder[:4] == "rule"` + "\n",
 		},
 		"folder": { // attachments stay behind
-			"wiki/internal/rename/names.go", "p.enter(f.Name.Shown(), page.FilesFolder+to+string(f.Name[len(from):]))", "nil",
+			"wiki/rename/names.go", "p.enter(f.Name.Shown(), page.FilesFolder+to+string(f.Name[len(from):]))", "nil",
 		},
 		"peek": { // rules stay behind
-			"wiki/internal/rename/run.go", "p.readers.Save(ctx)", "error(nil)",
+			"wiki/rename/run.go", "p.readers.Save(ctx)", "error(nil)",
 		},
 		"write": { // a new instance loses the data
-			"internal/compute/runtime/home.go", "p.Volume, p.Lock = ", `os.Remove(volumes.Path(service) + "/entries"); p.Volume, p.Lock = `,
+			"services/runtime/home.go", "p.Volume, p.Lock = ", `os.Remove(volumes.Path(service) + "/entries"); p.Volume, p.Lock = `,
 		},
 		"job": { // what fails is dropped
-			"internal/compute/broker/backlog.go", "f.bury(ctx, m, err)", "nil",
+			"services/broker/backlog.go", "f.bury(ctx, m, err)", "nil",
 		},
 	}
 }

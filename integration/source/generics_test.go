@@ -19,7 +19,7 @@ var sharedTypes = []struct {
 	{"storage/table", "Table", 8},
 	{"wiki/server", "Server", 52},
 	{"cluster", "Node", 45},
-	{"internal/compute/broker/bus", "Bus", 13},
+	{"services/broker/bus", "Bus", 13},
 }
 
 // TestSharedTypesReachFewGenericMethods: Go compiles the methods of a generic type again in each package that can reach

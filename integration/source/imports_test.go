@@ -13,39 +13,46 @@ func within(pkg string, folders ...string) bool {
 	})
 }
 
-var (
-	features  = []string{"internal/team", "internal/compute", "internal/commons", "internal/operate"}
-	contracts = []string{"internal/api", "internal/route", "internal/registry", "internal/apiclient", "internal/secret", "internal/canary", "internal/coedit", "internal/room"}
-)
-
-// layers lists all folders of production code from the top down, as the diagram in docs/internals/design.md does.
+// layers lists all folders of production code from the top down, as the tree in docs/internals/design.md does.
 var layers = [][]string{
 	{"cmd", "examples"},
-	{"wiki", "services", "cluster", "client"},
+	{"node"},
+	{"wiki", "access", "team", "operate", "services", "cluster", "client"},
 	{"events"},
-	features,
 	{"internal/state"},
-	contracts,
+	{"internal"},
 	{"storage"},
-	{"internal/banning"}, // types of the store that are no promise
 	{"internal/lib", "docs"},
 }
 
-// placeOf returns the layer of a package and its folder there, or -1.
+// tollSiblings are the features that services/toll combines.
+var tollSiblings = []string{"services/credit", "services/identity", "services/policy", "services/trust"}
+
+// placeOf returns the layer of a package and its folder there, or -1. The longest folder that has the package counts.
 func placeOf(pkg string) (layer int, folder string) {
-	for layer, folders := range layers {
-		for _, folder := range folders {
-			if within(pkg, folder) {
-				return layer, folder
+	layer = -1
+	for candidate, folders := range layers {
+		for _, name := range folders {
+			if within(pkg, name) && len(name) > len(folder) {
+				layer, folder = candidate, name
 			}
 		}
 	}
-	return -1, ""
+	return layer, folder
 }
 
-// featureOf returns the first three elements of a path, such as internal/team/access.
+// featureOf returns the feature of a package in team, operate or services, such as team/comment, and otherwise "".
+// The package services itself is the feature that has the registry and the gateway.
 func featureOf(pkg string) string {
-	return strings.Join(strings.SplitN(pkg, "/", 4)[:3], "/")
+	if !within(pkg, "team", "operate", "services") {
+		return ""
+	}
+	subject, rest, isBelow := strings.Cut(pkg, "/")
+	if !isBelow {
+		return subject
+	}
+	feature, _, _ := strings.Cut(rest, "/")
+	return subject + "/" + feature
 }
 
 // brokenRule returns the rule that forbids an import between two of our packages, or "".
@@ -54,26 +61,25 @@ func brokenRule(from, to string) string {
 	toLayer, toFolder := placeOf(to)
 	switch {
 	case within(from, "integration"):
-		if within(to, "integration", "client", "internal/state/record", "storage", "internal/lib") || within(to, contracts...) {
+		if within(to, "integration", "client", "internal/state/record", "storage", "internal/lib") || toFolder == "internal" {
 			return ""
 		}
 		return "integration tests run the binary"
 	case fromLayer < 0 || toLayer < 0:
 		return "each package belongs to a layer; see docs/internals/design.md"
-	case from == "internal/banning" && to == "storage/format":
-		return ""
-	case within(from, "internal/lib") && !within(to, from):
+	case fromFolder == "internal/lib" && !within(to, from):
 		return "a package of lib imports nothing of ours but its own parts"
-	case within(to, features...) && within(from, features...):
-		if featureOf(from) == featureOf(to) || within(from, "internal/commons/toll") && fromFolder == toFolder {
-			return ""
-		}
-		return "a feature imports no other feature; only commons/toll combines its siblings"
-	case within(to, features...) && !within(from, "cmd/erwik"):
-		return "only cmd/erwik imports features"
-	case within(to, "internal/state") && !within(from, "cmd/erwik", "internal"):
-		return "state is for features"
-	case fromFolder == toFolder || within(from, contracts...) && within(to, contracts...):
+	case fromFolder == "client" && toFolder != "client" && toFolder != "internal/lib":
+		return "the library for programs imports only lib"
+	case toFolder == "events" && !within(from, "cmd", "node", "cluster", "events"):
+		return "of the subjects, only cluster imports events"
+	case toFolder == "internal/state" && (from == "services" || within(from, "wiki", "cluster", "events")):
+		return "the wiki, the mesh and the registry do not import state"
+	case from == "services/toll" && within(to, tollSiblings...):
+		return ""
+	case fromFolder == toFolder && featureOf(from) != featureOf(to):
+		return "a feature imports no other feature; only services/toll combines its siblings"
+	case fromFolder == toFolder:
 		return ""
 	case toLayer == fromLayer:
 		return "folders of one layer never import one another"
@@ -103,28 +109,38 @@ func TestImportRule(t *testing.T) {
 
 func TestImportRuleRefuses(t *testing.T) {
 	for _, c := range [][2]string{
-		{"internal/team/watch", "internal/team/comment"},
-		{"internal/compute/kv", "internal/team/access"},
-		{"internal/commons/credit", "internal/commons/toll"},
-		{"internal/commons/toll", "internal/team/access"},
-		{"internal/state/blob", "internal/compute/kv"},
+		{"team/watch", "team/comment"},
+		{"operate/carry", "operate/erase/ledger"},
+		{"services/kv", "services"},
+		{"services", "services/runtime"},
+		{"services/kv", "access"},
+		{"services/credit", "services/toll"},
+		{"services/toll", "services/runtime"},
+		{"services/toll", "access"},
+		{"services", "internal/state/record"},
+		{"internal/state/blob", "services/kv"},
 		{"internal/route", "internal/state/record"},
-		{"internal/team/access", "wiki/page"},
-		{"internal/team/access", "events"},
+		{"internal/route", "events"},
+		{"access", "wiki/page"},
+		{"access", "events"},
 		{"internal/lib/task", "internal/lib/words"},
 		{"internal/lib/task", "storage"},
-		{"internal/novel", "storage"},
-		{"wiki/server", "internal/team/access"},
+		{"novel", "storage"},
+		{"wiki/server", "access"},
 		{"wiki/server", "internal/state/record"},
 		{"wiki", "cluster"},
+		{"wiki/importer", "node"},
+		{"cluster", "internal/state/fact"},
+		{"node", "cmd/erwik/cli"},
 		{"client", "wiki/page"},
+		{"client", "storage"},
 		{"events", "cluster"},
 		{"storage", "internal/api"},
-		{"internal/banning", "storage"},
 		{"integration", "wiki"},
+		{"integration", "node"},
 	} {
 		if brokenRule(c[0], c[1]) == "" {
-			t.Errorf("%s may import %s", c[0], c[1])
+			t.Errorf("%s may import %s, want a refusal", c[0], c[1])
 		}
 	}
 }

@@ -78,68 +78,68 @@ func imports(s source) (paths []string) {
 var importers = map[string][]string{
 	"github.com/cockroachdb/pebble":      {"storage", "integration", "internal/canary"}, // integration: the bench's bare Pebble server
 	"github.com/cockroachdb/errors":      {"storage"},
-	"github.com/go-git/go-git":           {"storage", "wiki", "cmd/erwik/internal/content/importer/internal/mkdocs"}, // repositories to import; patterns of drafts
+	"github.com/go-git/go-git":           {"storage", "wiki"}, // repositories to import; patterns of drafts
 	"github.com/go-git/go-billy":         {"storage", "wiki"},
 	"github.com/pjbgf/sha1cd":            {"storage"},
 	"github.com/oasisprotocol":           {"storage"},
 	"github.com/hashicorp":               {"cluster"},
 	"github.com/miekg/dns":               {"services"},
 	"github.com/sony/gobreaker":          {"services"},
-	"github.com/nats-io/nats.go":         {"events", "internal/compute/broker", "integration"},
-	"github.com/nats-io/nats-server":     {"events", "internal/compute/broker", "integration"},
-	"github.com/klauspost/compress":      {"cluster", "internal/operate/carry", "internal/secret", "storage", "wiki", "cmd/erwik/internal/node"}, // tests of the last look into sticks
-	"filippo.io/age":                     {"internal/operate/carry/envelope"},
+	"github.com/nats-io/nats.go":         {"events", "services/broker", "integration"},
+	"github.com/nats-io/nats-server":     {"events", "services/broker", "integration"},
+	"github.com/klauspost/compress":      {"cluster", "operate/carry", "internal/secret", "storage", "wiki", "node"}, // tests of the last look into sticks
+	"filippo.io/age":                     {"operate/carry/envelope"},
 	"github.com/andybalholm/brotli":      {"internal/lib/geotag"},
 	"github.com/mikelolasagasti/xz":      {"internal/secret"},
 	"github.com/invopop/jsonschema":      {"internal/route"},
-	"github.com/getkin/kin-openapi":      {"cmd/erwik/internal/node"}, // tests of the OpenAPI document
+	"github.com/getkin/kin-openapi":      {"node"}, // tests of the OpenAPI document
 	"github.com/gorilla/mux":             {"wiki", "internal/route/routetest"},
 	"github.com/yuin/goldmark-emoji":     {"wiki"},
 	"github.com/yuin/goldmark":           {"wiki"},
 	"github.com/JohannesKaufmann":        {"wiki"}, // HTML to Markdown
 	"github.com/microcosm-cc/bluemonday": {"wiki"},
 	"github.com/blevesearch":             {"wiki", "internal/canary"},
-	"github.com/cespare/xxhash":          {"wiki/html/internal/viewcache"},
+	"github.com/cespare/xxhash":          {"wiki/ui/viewcache"},
 	"github.com/google/btree":            {"wiki"},
-	"golang.org/x/text":                  {"internal/lib/calendar", "internal/lib/filesys", "internal/lib/i18n", "internal/operate/erase/pattern", "internal/operate/https", "internal/team/access", "internal/team/comment", "internal/compute/runtime", "wiki", "cmd/erwik"},
-	"golang.org/x/net":                   {"internal/operate/https", "cmd/erwik", "internal/compute/broker", "wiki", "services", "internal/compute/runtime", "internal/team/notify"},
-	"github.com/dop251/goja":             {"internal/compute/runtime"},
-	"github.com/nlnwa/whatwg-url":        {"internal/compute/runtime"},
-	"github.com/tdewolff/parse":          {"internal/compute/runtime"},
+	"golang.org/x/text":                  {"internal/lib/calendar", "internal/lib/codepage", "internal/lib/collate", "internal/lib/doctext", "internal/lib/filesys", "internal/lib/i18n", "operate/erase/pattern", "operate/https", "access", "team/comment", "services/runtime", "wiki", "cmd/erwik"},
+	"golang.org/x/net":                   {"operate/https", "cmd/erwik", "wiki", "services", "team/notify"},
+	"github.com/dop251/goja":             {"services/runtime"},
+	"github.com/nlnwa/whatwg-url":        {"services/runtime"},
+	"github.com/tdewolff/parse":          {"services/runtime"},
 	"github.com/tdewolff/minify":         {"wiki/web"},
-	"github.com/robfig/cron":             {"internal/compute/runtime"},
-	"github.com/tetratelabs/wazero":      {"internal/compute/runtime", "cmd/erwik/internal/content/extract/internal/pdf"},
-	"github.com/klippa-app/go-pdfium":    {"cmd/erwik/internal/content/extract/internal/pdf"},
-	"github.com/landlock-lsm":            {"internal/compute/runtime"},
-	"golang.org/x/image":                 {"wiki/internal/thumbnail", "internal/team/brand"},
-	"github.com/beevik/etree":            {"cmd/erwik/internal/content/importer/internal/wordml"},
+	"github.com/robfig/cron":             {"services/runtime"},
+	"github.com/tetratelabs/wazero":      {"services/runtime", "wiki/extract/pdf"},
+	"github.com/klippa-app/go-pdfium":    {"wiki/extract/pdf"},
+	"github.com/landlock-lsm":            {"services/runtime"},
+	"golang.org/x/image":                 {"wiki/thumbnail", "team/brand"},
+	"github.com/beevik/etree":            {"wiki/importer/docx"},
 	"github.com/bep/imagemeta":           {"internal/lib/orientation"},
-	"golang.org/x/mod":                   {"internal/compute/runtime"},
-	"golang.org/x/sync":                  {"internal/compute/broker", "internal/compute/runtime", "storage", "wiki/internal/thumbnail", "wiki/search"},
-	"golang.org/x/time":                  {"cluster/internal/files", "internal/secret/guess", "internal/commons/trust", "internal/compute/broker", "internal/compute/runtime", "internal/team/access", "services"},
-	"golang.org/x/crypto":                {"internal/operate/carry/envelope", "internal/operate/https", "internal/team/access", "cluster"},
+	"golang.org/x/mod":                   {"services/runtime"},
+	"golang.org/x/sync":                  {"services/broker", "services/runtime", "storage", "wiki/thumbnail", "wiki/search"},
+	"golang.org/x/time":                  {"cluster/internal/files", "internal/secret/guess", "access", "services"},
+	"golang.org/x/crypto":                {"operate/carry/envelope", "operate/https", "access", "cluster"},
 	"github.com/prometheus":              {"wiki", "integration"}, // integration: the parser of what a node gives
 	"github.com/spf13":                   {"cmd/erwik"},
 	"github.com/schollz/progressbar":     {"cmd/erwik"},
-	"github.com/BurntSushi/toml":         {"cmd/erwik", "internal/compute/runtime", "wiki/internal/text/property"},
+	"github.com/BurntSushi/toml":         {"cmd/erwik", "services/runtime", "wiki/property"},
 	"github.com/vishvananda/netlink":     {"cmd/erwik-shape"},
 	"github.com/coreos/go-systemd":       {"cmd/erwik"},
-	"github.com/coreos/go-oidc":          {"internal/team/access"},
-	"github.com/pquerna/otp":             {"internal/team/access", "cmd/erwik/internal/node", "integration"}, // in tests, a user's app
-	"github.com/ccojocar/zxcvbn-go":      {"internal/team/access/password"},
-	"github.com/mtibben/confusables":     {"internal/team/access/likeness"},
-	"github.com/modelcontextprotocol":    {"internal/team/agent"},
-	"github.com/wneessen/go-mail":        {"internal/team/notify"},
-	"github.com/emersion/go-smtp":        {"cmd/erwik"}, // the mail server of tests
-	"golang.org/x/oauth2":                {"internal/team/access"},
+	"github.com/coreos/go-oidc":          {"access"},
+	"github.com/pquerna/otp":             {"access", "node", "integration"}, // in tests, a user's app
+	"github.com/ccojocar/zxcvbn-go":      {"access/password"},
+	"github.com/mtibben/confusables":     {"access/directory"},
+	"github.com/modelcontextprotocol":    {"team/agent"},
+	"github.com/wneessen/go-mail":        {"team/notify"},
+	"github.com/emersion/go-smtp":        {"cmd/erwik", "node"}, // the mail server of tests
+	"golang.org/x/oauth2":                {"access"},
 	"golang.org/x/term":                  {"cmd/erwik"},
 	"golang.org/x/tools":                 {"integration/internal/typecheck", "integration/source"},
 	"go.yaml.in/yaml":                    {"cmd", "integration", "wiki"}, // mkdocs.yml; alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki", "integration/network"},
-	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "internal/compute/runtime", "internal/lib/filesys"},
-	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki", "internal/team/access"}, // property tests
-	"github.com/chromedp":                {"integration"},                                                  // browser tests
-	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                                                    // scripts of the command line
+	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "services/runtime", "internal/lib/filesys"},
+	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki", "access"}, // property tests
+	"github.com/chromedp":                {"integration"},                                    // browser tests
+	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                                      // scripts of the command line
 }
 
 // TestLibraries keeps each library in few packages, so that it can be replaced.
@@ -153,7 +153,7 @@ func TestLibraries(t *testing.T) {
 			for library, packages := range importers {
 				if p == library || strings.HasPrefix(p, library+"/") {
 					found = true
-					forTests := s.isTest() || s.pkg() == "internal/team/access/accesstest"
+					forTests := s.isTest() || s.pkg() == "access/accesstest"
 					memory := forTests && p == "github.com/cockroachdb/pebble/v2/vfs" // stores in memory
 					if !within(s.pkg(), packages...) && !memory {
 						t.Errorf("%s imports %s; only %v may do so", s.path, p, packages)

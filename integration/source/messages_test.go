@@ -69,12 +69,12 @@ func messagesInGo(code []source) uses {
 	return found
 }
 
-// shownInPages lists the packages whose refusals people meet in the web interface.
+// shownInPages lists the packages and files whose refusals people meet in the web interface.
 var shownInPages = []string{
-	"internal/route", "internal/team/access", "internal/team/comment", "internal/team/watch", "internal/team/favourite",
-	"wiki/html", "wiki/files", "wiki/internal/serve/mount", "wiki/internal/scoped", "wiki/internal/register", "wiki/internal/text/property",
-	"internal/team/order",
-	"cmd/erwik/internal/content/webimport", "internal/state/capability", "internal/team/brand", "cmd/erwik/internal/node/admin",
+	"internal/route", "access", "team/comment", "team/watch", "team/favourite",
+	"wiki/ui", "wiki/files", "wiki/server/mount.go", "wiki/server/bind.go", "wiki/server/enforce.go", "wiki/scoped", "wiki/pagequery", "wiki/property",
+	"team/order",
+	"wiki/importer/webimport", "internal/state/capability", "team/brand", "node/admin",
 }
 
 // keyArguments says, by function, which arguments are keys of the catalogue of errors.
@@ -86,7 +86,7 @@ var keyArguments = map[string][]int{
 // eachErrorKey visits the details and the advice of the refusals in those packages.
 func eachErrorKey(code []source, visit func(key ast.Expr, s source)) {
 	for _, s := range code {
-		if !within(s.pkg(), shownInPages...) || strings.HasSuffix(s.pkg(), "routetest") {
+		if !within(s.path, shownInPages...) || strings.HasSuffix(s.pkg(), "routetest") {
 			continue
 		}
 		ast.Inspect(s.file, func(n ast.Node) bool {
@@ -197,7 +197,7 @@ func nameOf(expr ast.Expr) string {
 func interfaceFiles(t *testing.T, extension string) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
-	for _, root := range []string{"../../wiki/web", "../../wiki/internal/serve/picker", "../../internal", "../../cmd/erwik/internal/content/webimport", "../../cmd/erwik/internal/node/admin"} {
+	for _, root := range []string{"../../wiki/web", "../../wiki/ui", "../../wiki/importer/webimport", "../../access", "../../team", "../../operate", "../../services", "../../node/admin", "../../internal"} {
 		err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 			if err == nil && d.IsDir() && slices.Contains([]string{"testdata", "test", "js"}, d.Name()) {
 				return fs.SkipDir

@@ -1,5 +1,7 @@
 // Package datadir reads and writes the small files of a node's data directory. It also
 // checks the free space of the disk.
+//
+// Commands find a node's addresses and its operator key here, so the package imports neither the wiki nor the store.
 package datadir
 
 import (

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/text/mdsuffix"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -113,14 +112,14 @@ func linkKeys(l markdown.Reference) []string {
 func fillLinkKeys(keys []string, l markdown.Reference) []string {
 	if !l.Wiki {
 		target := path.Base(strings.ToLower(l.Target))
-		return slices.Compact(append(keys, target, mdsuffix.Trim(target)))
+		return slices.Compact(append(keys, target, markdown.TrimMDSuffix(target)))
 	}
 	for _, written := range [...]string{l.Target, l.Label} {
 		target, limit := strings.ToLower(written), len(keys)+maxLinkKeys
 		for at := len(target); at > 0 && len(keys) < limit; at = strings.LastIndexByte(target[:at], '#') {
 			name := strings.Trim(target[:at], " /")
 			key := lastPart(name)
-			keys = append(keys, asNamespace(name), key, mdsuffix.Trim(key), withHyphens(key))
+			keys = append(keys, asNamespace(name), key, markdown.TrimMDSuffix(key), withHyphens(key))
 		}
 	}
 	return slices.Compact(keys)

@@ -2,14 +2,14 @@ package catalog
 
 import (
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/change/belongings"
+	"github.com/erwik/erwik/wiki/rename"
 )
 
 // Belongings returns what finds the files and old names that the rules of their pages do not cover.
 func (c *Catalog) Belongings() route.Belongings { return c.belongingsFinder() }
 
-func (c *Catalog) belongingsFinder() belongings.Finder {
-	return belongings.Finder{Wiki: c.WithLinks(), Names: c.visibleNames}
+func (c *Catalog) belongingsFinder() rename.BelongingsFinder {
+	return rename.BelongingsFinder{Wiki: c.WithLinks(), Names: c.visibleNames}
 }
 
 // visibleNames returns the names of all pages and files that the caller may read.

@@ -8,16 +8,16 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/scoped"
-	"github.com/erwik/erwik/wiki/internal/snapshot"
-	"github.com/erwik/erwik/wiki/internal/stamp"
-	"github.com/erwik/erwik/wiki/internal/text/natural"
-	"github.com/erwik/erwik/wiki/internal/text/property"
+	"github.com/erwik/erwik/wiki/catalog/snapshot"
+	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/property"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // Catalog is the list of all pages and files. Its methods may be called concurrently.
@@ -92,7 +92,7 @@ type entry struct {
 
 // newEntry returns the entry of a page that has not been parsed.
 func newEntry(name page.Name) *entry {
-	return &entry{name: string(name), key: natural.Key(string(name)), title: name.Title()}
+	return &entry{name: string(name), key: collate.Key(string(name)), title: name.Title()}
 }
 
 // link is what the catalog keeps of a [markdown.Reference], in less than half of its size.

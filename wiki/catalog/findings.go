@@ -9,7 +9,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/text/preamble"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -85,7 +84,7 @@ func (c *Catalog) displacements() map[displacement][]string {
 func (c *Catalog) mayBeDisplaced() []*entry {
 	c.readGraph()
 	defer c.mu.RUnlock()
-	if len(c.byEnd[preamble.Name]) > 1 {
+	if len(c.byEnd[page.PreambleName]) > 1 {
 		return slices.DeleteFunc(slices.Collect(maps.Values(c.byName)), (*entry).isFile)
 	}
 	return slices.Collect(maps.Keys(c.contested))
@@ -100,7 +99,7 @@ func (c *Catalog) displacedIn(e *entry, writers route.Writers) (all []displaceme
 		}
 	}
 	name := page.Name(e.name)
-	compare(preamble.Of(name, c.index.exists, writers), preamble.Of(name, c.index.exists, nil))
+	compare(page.PreambleOf(name, c.index.exists, writers), page.PreambleOf(name, c.index.exists, nil))
 	if !c.contested[e] {
 		return all
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/snapshot"
+	"github.com/erwik/erwik/wiki/catalog/snapshot"
 )
 
 func TestFindingsNameEscapedBars(t *testing.T) {

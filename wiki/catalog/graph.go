@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
 )

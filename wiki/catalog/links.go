@@ -9,8 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/stamp"
-	"github.com/erwik/erwik/wiki/internal/text/mdsuffix"
+	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -117,7 +116,7 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 	if len(names) == 0 {
 		return "", false
 	}
-	name, err := page.ParseName(mdsuffix.Trim(names[0]))
+	name, err := page.ParseName(markdown.TrimMDSuffix(names[0]))
 	// The index of links keeps a missing page under the name that was written.
 	if err == nil && l.isShown() && wiki && !strings.ContainsAny(target[:1], "/.") {
 		name = l.catalog.placeOf(l.from, name, l.trace.Targets)
@@ -129,8 +128,8 @@ func (l *links) Resolve(target string, wiki bool) (string, bool) {
 // Markdown begins in the folder of its page, but many notebooks write it from the root.
 func (l *links) readings(target string, wiki bool) (names []string) {
 	add := func(name string) {
-		if names = append(names, name); mdsuffix.Has(name) {
-			names = append(names, mdsuffix.Trim(name))
+		if names = append(names, name); markdown.HasMDSuffix(name) {
+			names = append(names, markdown.TrimMDSuffix(name))
 		}
 	}
 	if wiki {
@@ -160,7 +159,7 @@ func (l *links) readings(target string, wiki bool) (names []string) {
 
 // Rival implements markdown.Ambiguities.
 func (l *links) Rival(target string) string {
-	target = norm.NFC.String(mdsuffix.Trim(target))
+	target = norm.NFC.String(markdown.TrimMDSuffix(target))
 	l.trace.Targets.Add(stamp.Names, lastPart(strings.ToLower(target)))
 	l.catalog.mu.RLock()
 	rival := l.catalog.index.rival(l.lookup(target, false))

@@ -3,7 +3,7 @@ package catalog
 import (
 	"context"
 
-	"github.com/erwik/erwik/wiki/internal/snapshot"
+	"github.com/erwik/erwik/wiki/catalog/snapshot"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
 )

@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/text/natural"
+	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -33,14 +33,14 @@ func newMenuItem(path, order string) menuItem {
 }
 
 func folderItem(path string) menuItem {
-	item := newMenuItem(path, natural.Key(lastPart(path)))
+	item := newMenuItem(path, collate.Key(lastPart(path)))
 	item.isFolder = true
 	return item
 }
 
 func pageItem(e *entry) menuItem {
 	if e.hasOwnTitle() && !e.hasOrderInName() {
-		return newMenuItem(e.name, natural.Key(e.title))
+		return newMenuItem(e.name, collate.Key(e.title))
 	}
 	return newMenuItem(e.name, e.key[strings.LastIndexByte(e.key, 0)+1:])
 }
@@ -50,7 +50,7 @@ func pageItem(e *entry) menuItem {
 func (e *entry) hasOrderInName() bool {
 	name := lastPart(e.name)
 	rest := strings.TrimLeft(name, "0123456789")
-	return rest != name && strings.IndexAny(rest, "-_.") == 0 && !natural.IsDigit(e.title[0])
+	return rest != name && strings.IndexAny(rest, "-_.") == 0 && !collate.IsDigit(e.title[0])
 }
 
 // menuView is the menu of one reader. Whoever uses it holds the lock.

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 )
 
 // Move is a request to give a page or a folder another name.

@@ -4,9 +4,9 @@ import (
 	"path"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/rename"
-	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 )
 
 // PlaceOf returns the name of the page that a link to a missing page creates. That is its target, unless more

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/internal/rename"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // linkIndex is the catalog as a [rename.LinkIndex].

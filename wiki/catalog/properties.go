@@ -6,10 +6,9 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
-	"github.com/erwik/erwik/wiki/internal/text/natural"
-	"github.com/erwik/erwik/wiki/internal/text/pagetemplate"
-	"github.com/erwik/erwik/wiki/internal/text/property"
+	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/property"
 )
 
 // PropertiesIn returns the visible pages below a folder with their properties, in the order of their names, and whether
@@ -23,11 +22,11 @@ func (c *Catalog) PropertiesIn(folder string, onlyChildren bool, most int) (all 
 	defer c.mu.RUnlock()
 	order := readingOrder{menuView: menuView{c}}
 	all = make([]property.Page, 0, min(c.pagesBelow(folder), most))
-	c.ordered.AscendGreaterOrEqual(&entry{key: natural.Key(prefix)}, func(e *entry) bool {
+	c.ordered.AscendGreaterOrEqual(&entry{key: collate.Key(prefix)}, func(e *entry) bool {
 		if !strings.HasPrefix(e.name, prefix) {
 			return false
 		}
-		if c.hides(e) || e.builtIn || pagetemplate.Is(e.name) && !pagetemplate.Is(prefix) {
+		if c.hides(e) || e.builtIn || page.IsTemplate(e.name) && !page.IsTemplate(prefix) {
 			return true
 		}
 		place := e.name
@@ -56,7 +55,7 @@ func (e *entry) titleAt(place string) string {
 
 // awaitsReview reports whether a page can become overdue.
 func (e *entry) awaitsReview() bool {
-	return e.properties.Review != 0 && !e.properties.Archived && !pagetemplate.Is(e.name)
+	return e.properties.Review != 0 && !e.properties.Archived && !page.IsTemplate(e.name)
 }
 
 func dueEarlier(a, b *entry) bool {

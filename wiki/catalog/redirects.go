@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/wiki/internal/text/preamble"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -68,22 +67,22 @@ func (c *Catalog) concernedBy(created *entry) (pages []*entry, isCut bool) {
 		}
 	}
 	isOther := func(e *entry) bool { return e.name != created.name && !c.hides(e) }
-	if created.isPreamble() && slices.ContainsFunc(c.byEnd[preamble.Name], isOther) {
-		folder := strings.TrimSuffix(bare(created.name), preamble.Name)
+	if created.isPreamble() && slices.ContainsFunc(c.byEnd[page.PreambleName], isOther) {
+		folder := strings.TrimSuffix(bare(created.name), page.PreambleName)
 		c.ordered.Ascend(func(e *entry) bool { return !strings.HasPrefix(e.name, folder) || add(e) })
 	}
 	slices.SortFunc(pages, nameOrder)
 	return slices.CompactFunc(pages, func(a, b *entry) bool { return a.name == b.name }), isCut
 }
 
-func (e *entry) isPreamble() bool { return e.isFile() && lastPart(e.name) == preamble.Name }
+func (e *entry) isPreamble() bool { return e.isFile() && lastPart(e.name) == page.PreambleName }
 
 func (p preview) takesMacros(created, from *entry) bool {
 	if !created.isPreamble() {
 		return false
 	}
-	was := preamble.Of(page.Name(from.name), p.before.exists, p.before.writers)
-	return was != "" && was != preamble.Of(page.Name(from.name), p.after.exists, p.after.writers)
+	was := page.PreambleOf(page.Name(from.name), p.before.exists, p.before.writers)
+	return was != "" && was != page.PreambleOf(page.Name(from.name), p.after.exists, p.after.writers)
 }
 
 func (p preview) takesLink(created, from *entry) bool {

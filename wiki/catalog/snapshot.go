@@ -4,7 +4,7 @@ import (
 	"os"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/snapshot"
+	"github.com/erwik/erwik/wiki/catalog/snapshot"
 	"github.com/erwik/erwik/wiki/page"
 )
 

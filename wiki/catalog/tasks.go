@@ -5,7 +5,6 @@ import (
 	"cmp"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/text/pagetemplate"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -19,7 +18,7 @@ type PageTasks struct {
 
 // tasksOf returns nil for a page without such tasks, and for a template, where a tick would show in each new page.
 func tasksOf(p *page.Page, outline *markdown.Outline) *PageTasks {
-	if p.Latest == nil || bytes.IndexByte(p.Text, '@') < 0 || pagetemplate.Is(string(p.Name)) {
+	if p.Latest == nil || bytes.IndexByte(p.Text, '@') < 0 || page.IsTemplate(string(p.Name)) {
 		return nil
 	}
 	tasks := assignedTasks(outline.Tasks())

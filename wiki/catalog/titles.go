@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/erwik/erwik/wiki/internal/stamp"
+	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 

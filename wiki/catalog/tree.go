@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/text/natural"
+	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -35,9 +35,9 @@ func (c *Catalog) children(folder, after, behind string, limit int) (all []Child
 	}
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	from := &entry{key: natural.Key(prefix)}
+	from := &entry{key: collate.Key(prefix)}
 	if after != "" {
-		from.key = natural.Key(prefix+after) + behind
+		from.key = collate.Key(prefix+after) + behind
 	}
 	for len(all) <= limit {
 		var found *entry
@@ -46,7 +46,7 @@ func (c *Catalog) children(folder, after, behind string, limit int) (all []Child
 			return all, ""
 		}
 		name, _, below := strings.Cut(found.name[len(prefix):], "/")
-		from = &entry{key: natural.Key(prefix+name) + "\x01"}
+		from = &entry{key: collate.Key(prefix+name) + "\x01"}
 		child := Child{Name: name, Path: prefix + name, Page: !below && !c.hides(found), Pages: c.pagesBelow(prefix + name)}
 		if !child.Page && child.Pages == 0 {
 			continue

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/rename"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 )
 
 // maxSplitPages bounds the pages whose links to a file are traced to their authors.

@@ -15,7 +15,6 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/lib/mdblock"
-	"github.com/erwik/erwik/wiki/internal/text/codeblock"
 	"github.com/erwik/erwik/wiki/markdown"
 )
 
@@ -136,7 +135,7 @@ func split(text string) (parts []string) {
 func unbroken(text string) []mdblock.Span {
 	blocks := markdown.Blocks(text)
 	spans := slices.Concat(blocks.Hidden, blocks.Boxes)
-	for _, code := range append(codeblock.ServiceLists(text), blocks.Code...) { // a list also counts within HTML
+	for _, code := range append(markdown.ServiceLists(text), blocks.Code...) { // a list also counts within HTML
 		spans = append(spans, code.Span)
 	}
 	slices.SortStableFunc(spans, mdblock.Span.Compare)

@@ -7,14 +7,13 @@ import (
 	"strconv"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/serve/upload"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
 
 // This file refuses an upload before its bytes are sent.
 
-func (h *Handler) receiver() upload.Receiver { return upload.To(h.Server) }
+func (h *Handler) receiver() server.UploadReceiver { return server.UploadTo(h.Server) }
 
 // checkUpload returns why the edit e would be refused for a file of size bytes, as far as that is known without them.
 // size is negative if the sender has not stated it.

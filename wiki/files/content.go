@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -155,7 +154,7 @@ func (c *fileContent) openStored(id storage.ChunkID) error {
 func (c *fileContent) openMissing(m storage.MissingChunk) error {
 	lacksRoom := c.h.NodeInfo.Shortage() != nil
 	if lacksRoom && c.isPrefetch { // the line may be costly
-		return problem.ErrFileElsewhere
+		return server.ErrFileElsewhere
 	}
 	if err := c.hold(waitingBytes); err != nil {
 		return err
@@ -172,7 +171,7 @@ func (c *fileContent) openMissing(m storage.MissingChunk) error {
 	case c.ctx.Err() != nil:
 		return c.ctx.Err()
 	case err != nil && lacksRoom:
-		return problem.ErrFileElsewhere
+		return server.ErrFileElsewhere
 	case err != nil:
 		return fmt.Errorf("%w: %w", server.ErrFileAbsent, err)
 	case passed == nil:

@@ -4,7 +4,7 @@
 // while a reader waits. This package starts no goroutine.
 package files
 
-import "github.com/erwik/erwik/wiki/html"
+import "github.com/erwik/erwik/wiki/ui"
 
 // Handler has an action for each address of files.
-type Handler struct{ *html.Handler }
+type Handler struct{ *ui.Handler }

@@ -16,11 +16,10 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/geotag"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/erased"
-	"github.com/erwik/erwik/wiki/internal/serve/upload"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/erased"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -270,7 +269,7 @@ func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e *page.FileE
 			h.Log.Error("throw away what an upload left", "err", err)
 		}
 	}()
-	sender, err := upload.SenderNow(h.Server, r)
+	sender, err := server.SenderNow(h.Server, r)
 	if err != nil {
 		return page.Saved{}, err
 	}

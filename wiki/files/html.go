@@ -10,12 +10,12 @@ import (
 	"path"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/html"
-	"github.com/erwik/erwik/wiki/internal/serve/media"
-	"github.com/erwik/erwik/wiki/internal/serve/screens"
-	"github.com/erwik/erwik/wiki/internal/thumbnail"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/thumbnail"
+	"github.com/erwik/erwik/wiki/ui"
+	"github.com/erwik/erwik/wiki/ui/media"
+	"github.com/erwik/erwik/wiki/ui/screens"
 	"github.com/erwik/erwik/wiki/web"
 )
 
@@ -79,11 +79,11 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	if err != nil {
 		return err
 	}
-	revisions, err := h.Pages.FileHistory(name, before, html.HistoryLength+1)
+	revisions, err := h.Pages.FileHistory(name, before, ui.HistoryLength+1)
 	if err != nil {
 		return err
 	}
-	revisions, next := server.CutList(html.HistoryLength, revisions)
+	revisions, next := server.CutList(ui.HistoryLength, revisions)
 	f, err := h.Pages.File(name)
 	if err != nil {
 		return err
@@ -94,7 +94,7 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	show := &web.File{Chrome: h.Chrome(r, name.Title()), Name: string(name), URL: fileURL(name), Live: f.Live, Image: f.Live && name.IsImage(), Form: h.fileForm(r)}
 	show.Chrome.NoIndex = true
 	show.EraseURL = screens.EraseURL(h.Guard.Identify(r), name.Shown(), "")
-	show.Form.Action, show.Form.Fixed, show.Form.Base = show.URL, true, html.JoinBase(f.Heads)
+	show.Form.Action, show.Form.Fixed, show.Form.Base = show.URL, true, ui.JoinBase(f.Heads)
 	if f.Conflict {
 		show.Versions = len(f.Versions)
 	}
@@ -108,7 +108,7 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 			return err
 		}
 		row := h.fileRow(v, name, false)
-		row.Current = html.IsHead(f.Heads, c.Hash)
+		row.Current = ui.IsHead(f.Heads, c.Hash)
 		show.Items = append(show.Items, row)
 	}
 	if next != "" {

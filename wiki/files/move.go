@@ -9,9 +9,9 @@ import (
 
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
-	"github.com/erwik/erwik/wiki/internal/scoped"
-	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
+	"github.com/erwik/erwik/wiki/ui/screens"
 	"github.com/erwik/erwik/wiki/web"
 )
 

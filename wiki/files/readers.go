@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/serve/screens"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/ui/screens"
 	"github.com/erwik/erwik/wiki/web"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/thumbnail"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/thumbnail"
 )
 
 // standIn is the thumbnail of a picture that is damaged or too costly. The list cannot know that without reading each file.

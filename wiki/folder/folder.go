@@ -23,8 +23,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // Config configures a Folder. All fields are required, except Prefix, Ready, Secrets, Readers, Rules, Joins and Heard.

@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/diskspace"
 	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage/datadir"
 )
@@ -38,7 +38,7 @@ func (f *Folder) checkSize(size int64) error {
 		}
 		return nil
 	}
-	if filesize.IsLarge(size) && !room.Fits(f.cfg.Store.Disk(), size) {
+	if filesize.IsLarge(size) && !diskspace.Fits(f.cfg.Store.Disk(), size) {
 		return lacksRoom("node", size)
 	}
 	err := f.cfg.CheckSize(size)
@@ -87,7 +87,7 @@ func (f *Folder) checkWritable(c *compared) error {
 	if !filesize.IsLarge(m.Size) {
 		return nil
 	}
-	if !room.Fits(datadir.NewSpace(nil, f.cfg.Dir).Usage(), m.Size) { // the node may be on the same disk
+	if !diskspace.Fits(datadir.NewSpace(nil, f.cfg.Dir).Usage(), m.Size) { // the node may be on the same disk
 		return lacksRoom("folder", m.Size)
 	}
 	return f.large.begin(c.shown.git)

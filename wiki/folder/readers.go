@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/rename"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // Nobody can be asked whether a file that has moved shall get wider readers. So its page stays where it is,

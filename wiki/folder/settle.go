@@ -12,8 +12,8 @@ import (
 	"github.com/erwik/erwik/internal/lib/errno"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/erased"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/erased"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/merging/similar"
+	"github.com/erwik/erwik/wiki/merge/similar"
 	"github.com/erwik/erwik/wiki/page"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"io/fs"
 
-	"github.com/erwik/erwik/internal/lib/straycopy"
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -15,8 +15,8 @@ import (
 // its directory. A page must not follow its file to such a name, since programs make their copies by renaming.
 func (f *Folder) checkStray(c *compared, movedFrom *baseline) error {
 	isPage := func(file string) bool { return f.isOrWasPage(c, file) }
-	what := straycopy.Describe(c.baseline.File, isPage)
-	if what == "" || movedFrom != nil && straycopy.Describe(movedFrom.File, isPage) != "" {
+	what := filesys.DescribeStrayCopy(c.baseline.File, isPage)
+	if what == "" || movedFrom != nil && filesys.DescribeStrayCopy(movedFrom.File, isPage) != "" {
 		return nil
 	}
 	return &unfitError{

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
-	"github.com/erwik/erwik/wiki/fromhtml/internal/mathml"
+	"github.com/erwik/erwik/wiki/fromhtml/mathml"
 )
 
 // The attributes that hold a [mathml.Formula]. No source can have names with spaces.

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
-	"github.com/erwik/erwik/wiki/fromhtml/internal/mathml"
+	"github.com/erwik/erwik/wiki/fromhtml/mathml"
 	"github.com/erwik/erwik/wiki/page"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/table"
 	"github.com/erwik/erwik/wiki/gitrepo"
-	"github.com/erwik/erwik/wiki/internal/pace"
+	"github.com/erwik/erwik/wiki/throttle"
 )
 
 // builder applies decisions to the table and the repository. Its states are an activity and a tableState.
@@ -39,7 +39,7 @@ type builder struct {
 	remade       bool               // main was made again, because this node had computed another commit
 	stored       *storage.ErasedSet // what the table has under erasedKey, if that is known
 	proposed     proposal
-	brake        *pace.Brake
+	brake        *throttle.Brake
 	measured     time.Time // the free space
 
 	// mu guards these.
@@ -82,7 +82,7 @@ func (b *builder) start() {
 	if !b.readOnly {
 		b.activity.CompareAndSwap(idle, applying)
 	}
-	b.brake = pace.NewBrake(b.urgentWork, b.urgentProgress)
+	b.brake = throttle.NewBrake(b.urgentWork, b.urgentProgress)
 }
 
 // Building main reads every version of every page, and most nodes never serve git. So a node without a repository
@@ -185,7 +185,7 @@ func (b *builder) applyAll() (wait time.Duration, done bool) {
 			b.main.settle(false)
 			return time.Second, false
 		}
-		began, work := time.Now(), pace.Begin(b.cfg.Pages.Position)
+		began, work := time.Now(), throttle.Begin(b.cfg.Pages.Position)
 		applied, err := b.applyNext()
 		if b.eraser.view.set != b.cfg.Store.Erased() { // that may be why it has failed
 			continue

@@ -10,8 +10,8 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/gitsource"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // edit is a change of a page or an uploaded file by a pushed commit.

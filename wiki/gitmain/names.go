@@ -5,7 +5,7 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/text/unicode15"
+	"github.com/erwik/erwik/wiki/merge/unicode15"
 	"github.com/erwik/erwik/wiki/page"
 )
 

@@ -9,17 +9,17 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/diskspace/missing"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/room/missing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/gitsource"
-	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
-	"github.com/erwik/erwik/wiki/internal/scoped"
+	"github.com/erwik/erwik/wiki/merge/mergecheck"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // packObjects finds objects in a pack.

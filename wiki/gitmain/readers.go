@@ -12,10 +12,10 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
-	"github.com/erwik/erwik/wiki/internal/merging/match"
-	"github.com/erwik/erwik/wiki/internal/rename"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
+	"github.com/erwik/erwik/wiki/rename/match"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // A push cannot be asked a question, so one that would move text to wider readers is refused.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitrepo"
-	"github.com/erwik/erwik/wiki/internal/merging/match"
+	"github.com/erwik/erwik/wiki/rename/match"
 )
 
 // renameFinder finds the renames in the commits of one push.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"errors"
 
-	"github.com/erwik/erwik/internal/room/missing"
+	"github.com/erwik/erwik/internal/diskspace/missing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/githttp"
 )

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // withheldSummary stands for the message of a commit that also changes something with narrower readers.

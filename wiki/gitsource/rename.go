@@ -5,7 +5,7 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 
-	"github.com/erwik/erwik/wiki/internal/merging/match"
+	"github.com/erwik/erwik/wiki/rename/match"
 )
 
 // maxPairs bounds the comparisons of similar texts in one commit, since a history has many.

@@ -3,7 +3,7 @@ package markdown
 import (
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/text/property"
+	"github.com/erwik/erwik/wiki/property"
 )
 
 // Properties are the front matter of a page. Only YAML is read.

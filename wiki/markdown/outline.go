@@ -14,7 +14,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
-	"github.com/erwik/erwik/wiki/internal/text/property"
+	"github.com/erwik/erwik/wiki/property"
 )
 
 // Outline holds the title, properties and links of a text.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/frontmatter"
-	"github.com/erwik/erwik/wiki/internal/text/property"
+	"github.com/erwik/erwik/wiki/property"
 )
 
 // WithoutProperties returns the text of a page behind its properties.

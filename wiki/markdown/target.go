@@ -3,8 +3,6 @@ package markdown
 import (
 	"regexp"
 	"strings"
-
-	"github.com/erwik/erwik/wiki/internal/text/mdsuffix"
 )
 
 // This file decides between a page and a file, for views and for the index of links. A link leads to a page that
@@ -12,7 +10,7 @@ import (
 
 var fileEnding = regexp.MustCompile(`\.([A-Za-z][A-Za-z0-9]{1,4}|[0-9][A-Za-z]{1,2}|canvas)$`)
 
-func looksLikeFile(name string) bool { return fileEnding.MatchString(name) && !mdsuffix.Has(name) }
+func looksLikeFile(name string) bool { return fileEnding.MatchString(name) && !HasMDSuffix(name) }
 
 // pathTarget returns what the path of a link in Markdown or HTML means. The name is empty if it can mean nothing.
 func pathTarget(links Links, exists func(name string) bool, path string) (name string, found bool) {

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/text/unicode15"
+	"github.com/erwik/erwik/wiki/merge/unicode15"
 )
 
 // join merges two additions of whole lines at one place. If one contains the other, it is

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/erwik/erwik/wiki/internal/text/unicode15"
+	"github.com/erwik/erwik/wiki/merge/unicode15"
 )
 
 // lineSize returns the length of the first line of text with its line break.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/merging/automerge"
+	"github.com/erwik/erwik/wiki/merge/automerge"
 )
 
 // MergeHeads commits the merge by blocks on the heads of a page, if readers now get a conflict or a wrong text, and

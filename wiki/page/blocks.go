@@ -5,9 +5,9 @@ import (
 	"errors"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
-	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/merge/blockmerge"
+	"github.com/erwik/erwik/wiki/merge/mergecheck"
 )
 
 // The merge by blocks is no part of the merge rules. It makes the texts that are committed or offered to a person,

@@ -2,8 +2,8 @@ package page
 
 import (
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/wiki/internal/commits/lineage"
-	"github.com/erwik/erwik/wiki/internal/erased"
+	"github.com/erwik/erwik/wiki/page/erased"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
 // caches hold what was derived from the whole store while one set of commits was erased.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/commits/lineage"
-	"github.com/erwik/erwik/wiki/internal/merging/automerge"
+	"github.com/erwik/erwik/wiki/merge/automerge"
+	"github.com/erwik/erwik/wiki/page/ancestry"
+	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
 // CarryEdits moves edits that were made on a page while another node renamed it to the new name. They

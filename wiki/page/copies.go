@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/commits/lineage"
+	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
 // maxOriginals is among how many heads of earlier names the original of a version is looked for.

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/text/unicode15"
+	"github.com/erwik/erwik/wiki/merge/unicode15"
 )
 
 // File returns the name of the file that an export writes for the page, with

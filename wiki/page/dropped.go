@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
+	"github.com/erwik/erwik/wiki/page/ancestry"
 )
 
 // A save on all heads ends a conflict. A program may do that unawares: it reads the text, which is only one version,

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/erased"
+	"github.com/erwik/erwik/wiki/page/erased"
 )
 
 // AllCommits returns every commit of the page that has a name, or had it when it was deleted: also those under its

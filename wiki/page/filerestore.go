@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
+	"github.com/erwik/erwik/wiki/page/ancestry"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // This file is [Service.Restore] and [Service.Revert] for files. They save no bytes, only a manifest again.

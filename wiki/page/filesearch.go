@@ -3,7 +3,7 @@ package page
 import (
 	"strings"
 
-	"github.com/erwik/erwik/wiki/internal/text/accents"
+	"github.com/erwik/erwik/internal/lib/collate"
 )
 
 // nameQuery is the words that the name of a file must contain, in any order.
@@ -12,13 +12,15 @@ type nameQuery []string
 // nameSeparators are what people put between the words of a file's name, or leave out.
 var nameSeparators = strings.NewReplacer("-", "", "_", "", "\u2010", "", "\u2011", "")
 
-func newNameQuery(text string) nameQuery { return strings.Fields(accents.Strip(strings.ToLower(text))) }
+func newNameQuery(text string) nameQuery {
+	return strings.Fields(collate.StripAccents(strings.ToLower(text)))
+}
 
 func (q nameQuery) matches(name FileName) bool {
 	if len(q) == 0 {
 		return true
 	}
-	folded := accents.Strip(strings.ToLower(string(name)))
+	folded := collate.StripAccents(strings.ToLower(string(name)))
 	joined := nameSeparators.Replace(folded)
 	for _, word := range q {
 		if strings.Contains(folded, word) {

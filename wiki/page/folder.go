@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // A folder has no commits. It is known by its pages, and goes where their renames take it.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/commits/lineage"
+	"github.com/erwik/erwik/wiki/page/ancestry"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
 // shareTypedText reports whether both sides hold a change that their common ancestors lack.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // The size of the batches in which an import is saved.

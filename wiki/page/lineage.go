@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/lineage"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
 // Lineage is [Service.History] for the page that has a name, or had it last: it lists the revisions under all of

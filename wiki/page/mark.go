@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
 	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/merge/blockmerge"
 )
 
 // maxMarked bounds, in bytes, a text with conflict markers.

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
 	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/merge/mergecheck"
+	"github.com/erwik/erwik/wiki/page/ancestry"
 )
 
 const (

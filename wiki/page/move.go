@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // Step is a part of a move that is saved as a whole. An empty Step changes nothing.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/lineage"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
 // This file answers for those who know only an old name: it leads to the page that had it last.

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/text/unicode15"
+	"github.com/erwik/erwik/wiki/merge/unicode15"
 )
 
 // The limits of a name, in bytes.

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/merging/automerge"
 	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/merge/automerge"
+	"github.com/erwik/erwik/wiki/page/ancestry"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // Somebody may resolve an edit that waits at an old name, while its own node carries it. The two copies share no

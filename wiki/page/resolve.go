@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/commits/lineage"
+	"github.com/erwik/erwik/wiki/page/ancestry"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
 // Place is where a page stands now. It follows from the commits alone, so nodes with the same commits agree.

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // Restore saves the text that a deleted page had last. If it was in conflict, all its

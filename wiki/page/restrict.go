@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/merging/automerge"
+	"github.com/erwik/erwik/wiki/merge/automerge"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // Through returns the service for one caller. store must be a filter of the service's own store. checkWrite refuses an

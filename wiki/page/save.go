@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
-	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
+	"github.com/erwik/erwik/wiki/merge/blockmerge"
+	"github.com/erwik/erwik/wiki/merge/mergecheck"
+	"github.com/erwik/erwik/wiki/page/ancestry"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // maxTries bounds the repeated merges of an edit while others save the same page.

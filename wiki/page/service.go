@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/erased"
+	"github.com/erwik/erwik/wiki/page/erased"
 )
 
 // Store is the part of package storage that the service uses; *storage.Store implements it.

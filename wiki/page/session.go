@@ -10,8 +10,8 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/merging/worddiff"
+	"github.com/erwik/erwik/wiki/merge/worddiff"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // unitedSummary is that of the commit with which a session resolves a conflict.

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/coedit"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
-	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
-	"github.com/erwik/erwik/wiki/internal/merging/union"
 	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/merge/blockmerge"
+	"github.com/erwik/erwik/wiki/merge/mergecheck"
+	"github.com/erwik/erwik/wiki/merge/worddiff"
+	"github.com/erwik/erwik/wiki/page/ancestry"
 )
 
 // This file merges the texts of people who write together, and tells the kinds of their conflicts apart.
@@ -79,7 +79,7 @@ func (p sessionPages) conflictOfDraft(ctx context.Context, d coedit.Draft, now s
 	if err != nil {
 		return err
 	}
-	return cmp.Or(checkAdditions(ctx, union.Texts{Base: string(base.Text), A: d.Text, B: string(view.Text)}), coedit.ErrConflict)
+	return cmp.Or(checkAdditions(ctx, worddiff.UnionTexts{Base: string(base.Text), A: d.Text, B: string(view.Text)}), coedit.ErrConflict)
 }
 
 // conflictOfVersions returns the kind of a page's conflict.
@@ -110,12 +110,12 @@ func (p sessionPages) checkVersions(ctx context.Context, a, b Version) error {
 	if err != nil {
 		return err
 	}
-	return checkAdditions(ctx, union.Texts{Base: base, A: string(a.Text), B: string(b.Text)})
+	return checkAdditions(ctx, worddiff.UnionTexts{Base: base, A: string(a.Text), B: string(b.Text)})
 }
 
 // checkAdditions returns [coedit.ErrClash] unless keeping what both sides have added resolves their conflict.
-func checkAdditions(ctx context.Context, texts union.Texts) error {
-	clashes, err := union.Clashes(ctx, texts)
+func checkAdditions(ctx context.Context, texts worddiff.UnionTexts) error {
+	clashes, err := worddiff.UnionClashes(ctx, texts)
 	if clashes {
 		return coedit.ErrClash
 	}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/ancestry"
-	"github.com/erwik/erwik/wiki/internal/merging/union"
+	"github.com/erwik/erwik/wiki/merge/worddiff"
+	"github.com/erwik/erwik/wiki/page/ancestry"
 )
 
 // maxUnited is how many versions [Unite] takes.
@@ -19,7 +19,7 @@ const maxUnited = 24
 func Unite(ctx context.Context, g Graph, v *View) (string, error) {
 	text, steps, err := unite(ctx, g, v)
 	for _, step := range steps {
-		if distorts, err := union.Distorts(ctx, step); distorts || err != nil {
+		if distorts, err := worddiff.UnionDistorts(ctx, step); distorts || err != nil {
 			return "", err
 		}
 	}
@@ -27,7 +27,7 @@ func Unite(ctx context.Context, g Graph, v *View) (string, error) {
 }
 
 // unite is [Unite] for a writer who has asked for the union, and will see it. It returns its steps too.
-func unite(ctx context.Context, g Graph, v *View) (string, []union.Texts, error) {
+func unite(ctx context.Context, g Graph, v *View) (string, []worddiff.UnionTexts, error) {
 	lacksText := slices.ContainsFunc(v.Versions, func(x Version) bool { return x.Deleted || x.Commit.Erased })
 	if !v.Conflict || lacksText || v.Omitted() > 0 || len(v.Versions) > maxUnited {
 		return "", nil, nil
@@ -37,7 +37,7 @@ func unite(ctx context.Context, g Graph, v *View) (string, []union.Texts, error)
 		return "", nil, err
 	}
 	text, heads := string(versions[0].Text), slices.Clone(versions[0].Heads)
-	var steps []union.Texts
+	var steps []worddiff.UnionTexts
 	isOfSession := len(versions) < len(v.Versions)
 	for _, next := range versions[1:] {
 		fork, err := ancestry.ForkOf(g, heads, next.Heads)
@@ -45,7 +45,7 @@ func unite(ctx context.Context, g Graph, v *View) (string, []union.Texts, error)
 			return "", nil, err
 		}
 		isOfSession = isOfSession || slices.ContainsFunc(slices.Concat(fork.OnlyA, fork.OnlyB), coedit.IsMarked)
-		step := union.Texts{B: string(next.Text)}
+		step := worddiff.UnionTexts{B: string(next.Text)}
 		if step.Base, step.Share, err = lastSharedText(ctx, g, fork); err != nil {
 			return "", nil, err
 		}
@@ -57,7 +57,7 @@ func unite(ctx context.Context, g Graph, v *View) (string, []union.Texts, error)
 	}
 	for i := range steps {
 		steps[i].A = text
-		if text, err = union.Of(ctx, steps[i]); err != nil || len(text) > MaxText {
+		if text, err = worddiff.Union(ctx, steps[i]); err != nil || len(text) > MaxText {
 			return "", nil, err
 		}
 	}

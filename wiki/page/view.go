@@ -9,7 +9,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
-	"github.com/erwik/erwik/wiki/internal/merging/mergecheck"
+	"github.com/erwik/erwik/wiki/merge/mergecheck"
 )
 
 // MaxShown is the largest number of versions of a page that are merged. A conflict with more

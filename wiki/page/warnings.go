@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/merging/blockmerge"
 	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/merge/blockmerge"
 )
 
 // WithWarnings lists the pages whose heads merge with [View.Warnings], as [Service.Conflicts] does.

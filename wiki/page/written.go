@@ -9,8 +9,8 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/merging/automerge"
+	"github.com/erwik/erwik/wiki/merge/automerge"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // maxUpkeep is how many renames and rewritten links [Service.LastWritten] looks past.

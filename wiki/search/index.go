@@ -17,9 +17,9 @@ import (
 	index "github.com/blevesearch/bleve_index_api"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/erwik/erwik/wiki/internal/pace"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/throttle"
 )
 
 // format is the number of the index's format. Change it with the fields, the words or the set of valid names.
@@ -225,7 +225,7 @@ func (x *Index) writeBatch() {
 	if x.BeforeBatch != nil {
 		x.BeforeBatch()
 	}
-	step := pace.Begin(x.pages.Position)
+	step := throttle.Begin(x.pages.Position)
 	err := x.use(func(index *engine) error { return x.apply(index, b) })
 	if err != nil && x.running.Err() == nil { // later batches would move the position past these pages
 		x.damage.CompareAndSwap(nil, &err)

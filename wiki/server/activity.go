@@ -9,9 +9,9 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/commits/editkind"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // maxActivity is how many of the last commits [Server.RecentActivity] covers.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -61,7 +60,7 @@ func (s *Server) OldRevision(name page.Name, rev string) (*storage.Commit, []byt
 	}
 	c, text, err := s.Pages.Revision(name, hash)
 	if err == nil && c.Kind == storage.KindDelete {
-		err = problem.ErrDeletes
+		err = ErrDeletes
 	}
 	return c, text, err
 }
@@ -101,10 +100,10 @@ func PageURL(name page.Name) string { return markdown.URL(string(name)) }
 // empty if there is none.
 func CheckMatch(r *http.Request, etag string) error {
 	if match := strings.Join(r.Header.Values("If-Match"), ","); match != "" && (etag == "" || !ETagMatches(match, etag)) {
-		return problem.ErrChanged
+		return ErrChanged
 	}
 	if none := strings.Join(r.Header.Values("If-None-Match"), ","); none != "" && etag != "" && ETagMatches(none, etag) {
-		return problem.ErrExists
+		return ErrExists
 	}
 	return nil
 }

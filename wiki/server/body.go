@@ -15,7 +15,6 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
@@ -77,7 +76,7 @@ func (s *Server) ReadBody(w http.ResponseWriter, r *http.Request, most int64) ([
 func (s *Server) readJSONBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	if declared := r.Header.Get("Content-Type"); declared != "application/json" {
 		if kind, _, err := mime.ParseMediaType(declared); err != nil || kind != "application/json" {
-			return nil, problem.ErrNotJSON
+			return nil, ErrNotJSON
 		}
 	}
 	return s.ReadBody(w, r, MaxJSONBody)

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/snapshot"
-	"github.com/erwik/erwik/wiki/internal/stamp"
-	"github.com/erwik/erwik/wiki/internal/text/codeblock"
+	"github.com/erwik/erwik/wiki/catalog/snapshot"
+	"github.com/erwik/erwik/wiki/catalog/stamp"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -50,5 +50,5 @@ func (s *Server) saveSnapshot() {
 
 // hasServiceList reports whether the registry of services needs the text of a page.
 func hasServiceList(text []byte) bool {
-	return bytes.Contains(text, []byte("services")) && len(codeblock.ServiceLists(string(text))) > 0
+	return bytes.Contains(text, []byte("services")) && len(markdown.ServiceLists(string(text))) > 0
 }

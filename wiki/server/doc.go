@@ -5,4 +5,6 @@
 // HTML page for people. [Server.Save] saves edits, and [Feed] sends events to clients.
 //
 // A [Server] starts goroutines that follow the changes of pages. Close ends them.
+//
+// mount.go runs the routes of features, upload.go takes in files, and routeerror.go converts errors.
 package server

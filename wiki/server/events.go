@@ -4,8 +4,6 @@ import (
 	"net/http"
 	"strconv"
 	"time"
-
-	"github.com/erwik/erwik/wiki/internal/serve/problem"
 )
 
 // keepAliveTime is the time between keep-alive comments, and eventTimeout the time
@@ -71,7 +69,7 @@ func stream(feed, other *Feed, allow func(*http.Request, Event) bool, w http.Res
 			continue
 		}
 		if !f.add(reader) {
-			return problem.ErrTooManyReaders
+			return ErrTooManyReaders
 		}
 		defer f.unsubscribe(reader)
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -39,32 +38,12 @@ func VersionEntries(v *page.View) (list []VersionEntry) {
 	return list
 }
 
-// Errors about files.
-var (
-	ErrFileTooLarge = problem.ErrFileTooLarge
-	ErrFileAbsent   = problem.ErrFileAbsent
-)
-
 // MarkerError is a text that still has conflict markers.
 type MarkerError struct{ Line int }
 
 // Error names the place.
 func (e *MarkerError) Error() string {
 	return fmt.Sprintf("line %d is a conflict marker", e.Line)
-}
-
-// Errors of requests.
-var (
-	ErrNoToken      = problem.ErrNoToken
-	ErrNotOperator  = problem.ErrNotOperator
-	ErrNoRoute      = problem.ErrNoRoute
-	ErrNoCommit     = problem.ErrNoCommit
-	ErrBodyTooLarge = problem.ErrBodyTooLarge
-)
-
-// BadRequest returns the error for an invalid part of a request, and the reason.
-func BadRequest(what, format string, args ...any) error {
-	return problem.BadRequest(what, format, args...)
 }
 
 // errMethod returns the error for a method that an address does not have.
@@ -104,11 +83,11 @@ type conflictTexts struct {
 // ProblemOf returns the answer to a request that failed with err.
 func ProblemOf(err error) *Problem { return newProblem(describe(err), err) }
 
-// describe is [problem.Of] with the error type that this package has released.
+// describe is [RouteErrorOf] with the error type that this package has released.
 func describe(err error) route.Error {
 	marker, ok := errors.AsType[*MarkerError](err)
 	if !ok {
-		return problem.Of(err)
+		return RouteErrorOf(err)
 	}
 	return route.Error{
 		Status: http.StatusConflict, Code: "conflict_marker",

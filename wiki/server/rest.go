@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/wiki/internal/pace"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/throttle"
 )
 
 // After followBurst of work while others save, a follower rests for restFactor times as long. So saves keep most
@@ -21,14 +21,14 @@ const (
 type followerRest struct {
 	ctx    context.Context // of the follower
 	s      *Server
-	brake  *pace.Brake
+	brake  *throttle.Brake
 	seen   uint64 // the last arrival at the last rest
 	worked time.Duration
 	since  time.Time // when the present work began, which includes reading the page; zero while the feed is empty
 }
 
 func (s *Server) newFollowerRest(ctx context.Context) *followerRest {
-	return &followerRest{ctx: ctx, s: s, brake: pace.NewBrake(s.Copying, s.Store.LastArrival), seen: s.Store.LastArrival()}
+	return &followerRest{ctx: ctx, s: s, brake: throttle.NewBrake(s.Copying, s.Store.LastArrival), seen: s.Store.LastArrival()}
 }
 
 // begin is called before a change is handled.
@@ -59,7 +59,7 @@ func (r *followerRest) end(c page.Change) {
 
 // rest pauses, and goes on doing so while commits arrive by the hundreds.
 func (r *followerRest) rest() {
-	step := pace.Begin(r.s.Store.LastArrival)
+	step := throttle.Begin(r.s.Store.LastArrival)
 	task.Sleep(r.ctx, min(restFactor*r.worked, maxRest))
 	step.Yield(r.ctx, r.isAwaited)
 }

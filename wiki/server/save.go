@@ -7,11 +7,10 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/wiki/catalog"
-	"github.com/erwik/erwik/wiki/internal/scoped"
-	"github.com/erwik/erwik/wiki/internal/serve/problem"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // Save saves once the limiter allows it, and counts the result. The texts of a
@@ -39,7 +38,7 @@ func (s *Server) Move(w http.ResponseWriter, r *http.Request, m catalog.Move) (m
 		return page.Saved{Unchanged: m.DryRun}, err
 	})
 	if errors.Is(err, page.ErrNoPage) && s.NodeInfo.Copying() != nil {
-		return nil, problem.ErrNotCopied
+		return nil, ErrNotCopied
 	}
 	return moved, err
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/internal/text/codeblock"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -28,12 +28,12 @@ func (s *Server) Script(ctx context.Context, path, revision string) (script, fou
 		return "", "", err
 	}
 	text := string(source)
-	blocks := codeblock.Find(text, "js", "javascript")
+	blocks := markdown.FindCodeBlocks(text, "js", "javascript")
 	if len(blocks) == 0 {
 		return "", "", fmt.Errorf("the page %s has no code block between ```js and ```", name)
 	}
 	linesAbove := strings.Count(text[:blocks[0].Body.Start], "\n")
-	return strings.Repeat("\n", linesAbove) + codeblock.Text(blocks[0]), found, nil
+	return strings.Repeat("\n", linesAbove) + markdown.CodeBlockText(blocks[0]), found, nil
 }
 
 func (s *Server) scriptRevision(ctx context.Context, name page.Name, prefix string) (string, error) {

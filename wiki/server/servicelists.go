@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/internal/lib/mdblock"
-	"github.com/erwik/erwik/wiki/internal/text/codeblock"
+	"github.com/erwik/erwik/wiki/markdown"
 )
 
 // serviceLists holds the blocks "services" of all pages. The registry is visible to all who may read the
@@ -29,9 +29,9 @@ func (s *Server) setServiceLists(name string, lists []mdblock.Code) {
 	}
 	s.lists.mu.Lock()
 	defer s.lists.mu.Unlock()
-	s.setServiceList(name, codeblock.Text(lists[:firstNested]...))
+	s.setServiceList(name, markdown.CodeBlockText(lists[:firstNested]...))
 	if firstNested < len(lists) || s.lists.byPage[nestedLists+name] != "" {
-		s.setServiceList(nestedLists+name, codeblock.Text(lists[firstNested:]...))
+		s.setServiceList(nestedLists+name, markdown.CodeBlockText(lists[firstNested:]...))
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/mdblock"
-	"github.com/erwik/erwik/wiki/internal/text/codeblock"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -47,7 +47,7 @@ type Services interface {
 // block within another one is an example. Nested blocks are left out, because the marks of their quotation or list
 // would be within the ranges.
 func ServiceLists(text string) (lists [][2]int) {
-	for _, list := range codeblock.ServiceLists(text) {
+	for _, list := range markdown.ServiceLists(text) {
 		if !list.Nested {
 			lists = append(lists, [2]int{list.Body.Start, list.Body.End})
 		}
@@ -73,7 +73,7 @@ func (s *Server) enter(p *page.Page) {
 	if s.Services != nil {
 		var lists []mdblock.Code
 		if p.Live && bytes.Contains(p.Text, []byte("services")) {
-			lists = codeblock.ServiceLists(string(p.Text))
+			lists = markdown.ServiceLists(string(p.Text))
 		}
 		s.setServiceLists(string(p.Name), lists)
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
-	"github.com/erwik/erwik/wiki/internal/scoped"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/search"
 )
 

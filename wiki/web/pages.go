@@ -3,8 +3,8 @@ package web
 import (
 	"html/template"
 
-	"github.com/erwik/erwik/wiki/internal/text/property"
 	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/property"
 )
 
 // Heading is an entry in a table of contents.

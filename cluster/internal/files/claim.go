@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/internal/room"
-	"github.com/erwik/erwik/internal/room/missing"
+	"github.com/erwik/erwik/internal/diskspace"
+	"github.com/erwik/erwik/internal/diskspace/missing"
 )
 
 // claimTime bounds the questions of one claim, because a backup may be waiting. What is confirmed by then counts.
@@ -21,7 +21,7 @@ type claimant struct {
 	absent  chunkSet        // a chunk of each other file that was asked for
 }
 
-// Claim is a [room.Claim].
+// Claim is a [diskspace.Claim].
 func (f *Fetcher) Claim(ctx context.Context, free, atMost int64) int64 {
 	if f.store.Stats().Incomplete == 0 || f.node.InFirstCopy() {
 		return 0
@@ -43,7 +43,7 @@ func (c *claimant) run(ctx context.Context, free int64) (int64, error) {
 	if err != nil || len(files) == 0 || c.planner.plan.missing <= free {
 		return 0, err
 	}
-	if min(c.planner.plan.missing, f.node.FileRoom()) <= room.Small(f.store.Disk()) { // they need no spare room
+	if min(c.planner.plan.missing, f.node.FileRoom()) <= diskspace.Small(f.store.Disk()) { // they need no spare room
 		return 0, nil
 	}
 	neighbors := f.newInquiry()

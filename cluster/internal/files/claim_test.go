@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
 
 // linkWithout adds a neighbor that has all chunks but one.
-func (s *scene) linkWithout(lost storage.MissingChunk, link source.Link) {
+func (s *scene) linkWithout(lost storage.MissingChunk, link routing.Source) {
 	holder, empty := NewServer(s.t.Context(), s.holder), NewServer(s.t.Context(), s.empty)
 	s.linkTo(map[byte]pullconn.Handler{pullconn.FramePiece: func(r *pullconn.Request) ([]byte, error) {
 		if storage.ChunkID(r.Body) == lost.ID {
@@ -46,7 +46,7 @@ func TestClaimIsForFilesThatTheNodeWouldGet(t *testing.T) {
 		"whole files only":        {holder, 0, 2*size - 1, size},
 		"they fit anyway":         {holder, 2 * size, 2 * size, 0},
 		"an older node":           {func(s *scene) { s.older = true; holder(s) }, 0, 2 * size, 2 * size},
-		"a thin line":             {func(s *scene) { s.link(source.Link{Slow: true}, 250) }, 0, 2 * size, 2 * size},
+		"a thin line":             {func(s *scene) { s.link(routing.Source{Slow: true}, 250) }, 0, 2 * size, 2 * size},
 		"--file-space":            {func(s *scene) { s.bound(size); holder(s) }, 0, 2 * size, size},
 		"a first copy":            {func(s *scene) { s.copying.Store(true); holder(s) }, 0, 2 * size, 0},
 		"they need no spare room": {func(s *scene) { s.leave(100 * size); s.link(tested(city), mbit) }, 0, 2 * size, 0},

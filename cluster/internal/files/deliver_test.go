@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/memnet"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
@@ -24,7 +24,7 @@ func TestDeliveryEndsAFetch(t *testing.T) {
 			}
 			return NewServer(t.Context(), holder).ServePiece(r)
 		}
-		n.addNeighbor(source.Link{Slow: true}, func() *pullconn.Conn {
+		n.addNeighbor(routing.Source{Slow: true}, func() *pullconn.Conn {
 			return n.DialServer(t, true, map[byte]pullconn.Handler{pullconn.FramePiece: deliverAndServe})
 		})
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/memnet"
 	"github.com/erwik/erwik/internal/lib/timing"
@@ -45,15 +45,15 @@ func inScene(t *testing.T, files, size int, test func(*testing.T, *scene)) {
 }
 
 // tested returns a link that has passed its rate test.
-func tested(roundTrip time.Duration) source.Link {
-	return source.Link{RoundTrip: roundTrip, Slow: roundTrip >= satellite, In: bandwidth.Rate{Bytes: bandwidth.Wide, AtLeast: true}}
+func tested(roundTrip time.Duration) routing.Source {
+	return routing.Source{RoundTrip: roundTrip, Slow: roundTrip >= satellite, In: bandwidth.Rate{Bytes: bandwidth.Wide, AtLeast: true}}
 }
 
-func (s *scene) link(link source.Link, rate int) *memnet.Line {
+func (s *scene) link(link routing.Source, rate int) *memnet.Line {
 	return s.linkTo(serve(s.t, s.holder), link, rate)
 }
 
-func (s *scene) linkTo(handlers map[byte]pullconn.Handler, link source.Link, rate int) *memnet.Line {
+func (s *scene) linkTo(handlers map[byte]pullconn.Handler, link routing.Source, rate int) *memnet.Line {
 	line := memnet.NewLine(link.RoundTrip, rate)
 	s.addNeighbor(link, func() *pullconn.Conn {
 		near, far := line.Pipe()
@@ -114,15 +114,15 @@ func TestFilesFillTheLine(t *testing.T) {
 
 func TestThinLineGetsNoQueue(t *testing.T) {
 	for name, c := range map[string]struct {
-		link  source.Link
+		link  routing.Source
 		rate  int
 		queue time.Duration
 	}{
 		"1 Mbit/s":                {tested(city), mbit, 300 * time.Millisecond},
 		"1 Mbit/s by satellite":   {tested(satellite), mbit, 500 * time.Millisecond},
-		"64 kbit/s":               {source.Link{RoundTrip: time.Millisecond}, 8000, 700 * time.Millisecond},
-		"128 kbit/s by satellite": {source.Link{RoundTrip: satellite, Slow: true}, 16_000, time.Second},
-		"2 kbit/s":                {source.Link{RoundTrip: time.Millisecond, Slow: true}, 250, 1500 * time.Millisecond},
+		"64 kbit/s":               {routing.Source{RoundTrip: time.Millisecond}, 8000, 700 * time.Millisecond},
+		"128 kbit/s by satellite": {routing.Source{RoundTrip: satellite, Slow: true}, 16_000, time.Second},
+		"2 kbit/s":                {routing.Source{RoundTrip: time.Millisecond, Slow: true}, 250, 1500 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inScene(t, 1, 40*c.rate, func(t *testing.T, s *scene) {

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -38,7 +38,7 @@ const (
 // Node is what a fetcher needs from its node.
 type Node interface {
 	// FileSources returns the links to all neighbors, and tunnels to the nodes behind those that lack room.
-	FileSources() []source.Link
+	FileSources() []routing.Source
 	// FileRoom returns how many more bytes of files the operator lets the node fetch ahead.
 	FileRoom() int64
 	// AnnounceShortage tells the other nodes for which files this one lacks room. It gets nil if all fit.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
@@ -88,7 +88,7 @@ func TestWrongPieces(t *testing.T) {
 			holder, n := openStore(t, "source"), newTestNode(t)
 			commit, missing := saveChunk(t, holder, data)
 			n.receive(t, holder, commit)
-			n.addNeighbor(source.Link{}, func() *pullconn.Conn { return n.DialRaw(t, true, c.answer) })
+			n.addNeighbor(routing.Source{}, func() *pullconn.Conn { return n.DialRaw(t, true, c.answer) })
 			n.start()
 			if _, err := n.fetcher.Read(t.Context(), missing, 0); !errors.Is(err, errUnavailable) {
 				t.Errorf("the reader got %v", err)
@@ -103,7 +103,7 @@ func TestWrongPieces(t *testing.T) {
 				t.Error("something is kept")
 			}
 
-			n.addNeighbor(source.Link{}, func() *pullconn.Conn { return n.DialServer(t, true, serve(t, holder)) })
+			n.addNeighbor(routing.Source{}, func() *pullconn.Conn { return n.DialServer(t, true, serve(t, holder)) })
 			if _, err := n.fetcher.Read(t.Context(), missing, 0); err != nil {
 				t.Fatal(err)
 			}
@@ -171,14 +171,14 @@ func TestPieceLengths(t *testing.T) {
 			w.release(r)
 		}
 	}
-	w := newWindow(source.Link{}, pipelinedRequests)
+	w := newWindow(routing.Source{}, pipelinedRequests)
 	if pass(&w, 100, 0); w.pieceLength() != pullconn.MaxPiece || w.size != maxWindow {
 		t.Errorf("quick ones: %d of %d", w.pieceLength(), w.size)
 	}
 	if pass(&w, 20, 5*time.Second); w.size != minWindow {
 		t.Errorf("long ones: %d", w.size)
 	}
-	w = newWindow(source.Link{Slow: true}, sharedRequests)
+	w = newWindow(routing.Source{Slow: true}, sharedRequests)
 	if pass(&w, 1, 0); w.pieceLength() != 2*minPiece {
 		t.Errorf("slow and quick: %d", w.pieceLength())
 	}

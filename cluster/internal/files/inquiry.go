@@ -8,7 +8,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -23,7 +23,7 @@ type inquiry struct {
 
 // witness is a neighbor that is being asked.
 type witness struct {
-	link     source.Link
+	link     routing.Source
 	requests *rate.Limiter // shared with its transfers
 	atOnce   int
 	conn     *pullconn.Conn

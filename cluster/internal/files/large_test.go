@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
@@ -52,7 +52,7 @@ func TestPlanPutsLargeFilesLast(t *testing.T) {
 func TestSmallFileOvertakesChunkOfLargeOne(t *testing.T) {
 	inScene(t, 1, 10, func(t *testing.T, s *scene) {
 		large := s.addLarge()
-		s.link(source.Link{RoundTrip: city, Slow: true}, mbit/100)
+		s.link(routing.Source{RoundTrip: city, Slow: true}, mbit/100)
 		s.start()
 		timing.Pause(time.Minute)
 		commit, small := saveChunk(t, s.holder, someBytes(8, 5000))

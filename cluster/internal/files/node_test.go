@@ -13,10 +13,10 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/diskspace"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
-	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -33,7 +33,7 @@ type testNode struct {
 	short    atomic.Bool // as it was announced
 
 	mu       sync.Mutex
-	links    []source.Link
+	links    []routing.Source
 	dials    map[storage.NodeID]func() *pullconn.Conn
 	pulls    map[storage.NodeID]*pullconn.Conn
 	failures []error
@@ -61,7 +61,7 @@ func (n *testNode) leave(bytes int64) {
 func newTestNode(t *testing.T) *testNode {
 	disk := &testDisk{FS: vfs.NewMem()}
 	n := &testNode{disk: disk, store: openStoreOn(t, disk, "victim"), dials: map[storage.NodeID]func() *pullconn.Conn{}, pulls: map[storage.NodeID]*pullconn.Conn{}}
-	n.fileRoom = func() int64 { return room.Unlimited }
+	n.fileRoom = func() int64 { return diskspace.Unlimited }
 	n.Node = pullconntest.NewNode(t)
 	n.fetcher = NewFetcher(t.Context(), n.store, n, slog.New(failureLog{slog.DiscardHandler, n}))
 	return n
@@ -70,7 +70,7 @@ func newTestNode(t *testing.T) *testNode {
 func (n *testNode) start() { n.fetcher.Start(n.Spawn) }
 
 // addNeighbor gives the link an ID, and returns that.
-func (n *testNode) addNeighbor(link source.Link, dial func() *pullconn.Conn) storage.NodeID {
+func (n *testNode) addNeighbor(link routing.Source, dial func() *pullconn.Conn) storage.NodeID {
 	n.mu.Lock()
 	link.Node = storage.NodeID{byte(len(n.links) + 1)}
 	n.links = append(n.links, link)
@@ -88,7 +88,7 @@ func (n *testNode) AnnounceShortage(shortage *api.Shortage) error {
 	return nil
 }
 
-func (n *testNode) FileSources() []source.Link {
+func (n *testNode) FileSources() []routing.Source {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return slices.Clone(n.links)

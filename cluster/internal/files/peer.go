@@ -9,7 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
@@ -38,7 +38,7 @@ var (
 
 // peer is a neighbor as a source of files. Fetcher.mu guards it.
 type peer struct {
-	link      source.Link
+	link      routing.Source
 	pipeline  *pipeline
 	requests  *rate.Limiter
 	transfers []*transfer // the oldest first
@@ -117,7 +117,7 @@ func (f *Fetcher) lookAtLinks(now time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, p := range slices.Clone(f.peers) {
-		if !slices.ContainsFunc(links, func(l source.Link) bool { return l.Node == p.link.Node }) {
+		if !slices.ContainsFunc(links, func(l routing.Source) bool { return l.Node == p.link.Node }) {
 			f.removePeer(p.link.Node, errLinkChanged)
 		}
 	}

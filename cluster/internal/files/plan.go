@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/erwik/erwik/internal/room/missing"
+	"github.com/erwik/erwik/internal/diskspace/missing"
 	"github.com/erwik/erwik/storage"
 )
 

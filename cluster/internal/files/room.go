@@ -3,7 +3,7 @@ package files
 import (
 	"time"
 
-	"github.com/erwik/erwik/internal/room"
+	"github.com/erwik/erwik/internal/diskspace"
 )
 
 // Measuring room may mean adding up a folder. So the next measurement comes after measureEvery plus measureShare times
@@ -25,7 +25,7 @@ type allowance struct {
 // limit is a bound on allowance.written. Only the fetcher's goroutine changes it.
 type limit struct {
 	bytes     int64
-	small     int64 // takes the place of bytes if it is higher, and the whole goal is within it; see [room.Small]
+	small     int64 // takes the place of bytes if it is higher, and the whole goal is within it; see [diskspace.Small]
 	measureAt time.Time
 }
 
@@ -54,7 +54,7 @@ func (a *allowance) promise(t *transfer, bytes int) {
 func (f *Fetcher) measureRoom(now time.Time) {
 	f.measure(now, &f.allowance.disk, func() (int64, int64) {
 		disk := f.store.Disk()
-		return room.Spare(disk), room.Small(disk)
+		return diskspace.Spare(disk), diskspace.Small(disk)
 	})
 	f.measure(now, &f.allowance.chosen, func() (int64, int64) { return f.node.FileRoom(), 0 })
 }

@@ -12,11 +12,11 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/cluster/internal/pullconn/pullconntest"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/diskspace"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/internal/room"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -129,8 +129,8 @@ func TestFewBytesNeedNoSpareRoom(t *testing.T) {
 		above, fileSpace int64
 		missing          int
 	}{
-		"all are a fiftieth":         {50 * 3 * size, room.Unlimited, 0},
-		"only each of them is":       {50*3*size - 1, room.Unlimited, 3},
+		"all are a fiftieth":         {50 * 3 * size, diskspace.Unlimited, 0},
+		"only each of them is":       {50*3*size - 1, diskspace.Unlimited, 3},
 		"all that it may fetch, too": {50 * size, size, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -241,7 +241,7 @@ func TestWrongBytesNeverPassThrough(t *testing.T) {
 		s.bound(0)
 		lie := binary.BigEndian.AppendUint32([]byte{pullconn.EndComplete}, splitPiece)
 		lie = append(lie, someBytes(2, splitPiece)...)
-		s.addNeighbor(source.Link{}, func() *pullconn.Conn {
+		s.addNeighbor(routing.Source{}, func() *pullconn.Conn {
 			return s.DialRaw(t, true, func(p pullconntest.Raw, id uint64) { p.Send(pullconn.FrameEnd, id, lie) })
 		})
 		s.start()

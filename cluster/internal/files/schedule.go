@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/storage"
 )
@@ -57,7 +57,7 @@ func comparePeers(a, b *peer) int {
 	aLacks, bLacks := a.lacks.failures > 0, b.lacks.failures > 0
 	switch {
 	case a.link.Far() != b.link.Far() || aLacks == bLacks:
-		return source.Compare(a.link, storage.MaxChunk, b.link, storage.MaxChunk)
+		return routing.CompareSources(a.link, storage.MaxChunk, b.link, storage.MaxChunk)
 	case aLacks:
 		return 1
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/pullconn"
-	"github.com/erwik/erwik/cluster/internal/source"
+	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/lib/bandwidth"
 	"github.com/erwik/erwik/internal/lib/budget"
 )
@@ -94,7 +94,7 @@ type request struct {
 	before delivery
 }
 
-func newWindow(link source.Link, maxRequests int) window {
+func newWindow(link routing.Source, maxRequests int) window {
 	w := window{thin: link.Thin(), size: minPiece, maxRequests: maxRequests, linkTrip: link.RoundTrip}
 	if !w.thin {
 		w.size = min(max(bytesIn(link.In.Bytes, w.span(true)), firstWindow), maxFirstWindow)

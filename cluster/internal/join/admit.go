@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/events"
@@ -25,7 +24,7 @@ const (
 )
 
 // Introduce returns the introduction of this node for another one.
-func (j *Joiner) Introduce(to storage.NodeID) (i joinwire.Introduction) {
+func (j *Joiner) Introduce(to storage.NodeID) (i Introduction) {
 	i.Admission = ed25519.Sign(j.cfg.Store.Key(), mesh.AdmissionBytes(to))
 	j.cfg.Node.WithCore(func(c *mesh.Core, _ mesh.Time) {
 		i.Known = c.Known()
@@ -38,7 +37,7 @@ func (j *Joiner) Introduce(to storage.NodeID) (i joinwire.Introduction) {
 
 // learn takes the introduction of another node. Only a sponsor is trusted to name nodes; a
 // newcomer could fill the mesh with nodes that do not exist.
-func (j *Joiner) learn(i joinwire.Introduction, from storage.NodeID, sponsor bool) error {
+func (j *Joiner) learn(i Introduction, from storage.NodeID, sponsor bool) error {
 	var entries []*replicated.Entry
 	for _, b := range i.Entries {
 		r := wire.NewReader(b)
@@ -76,18 +75,18 @@ const formerlyBanned = "this node is banned from the mesh. Export its pages, the
 var errPeerFull = errors.New("the disk of that node is too full to admit another")
 
 // refusal returns the message that refuses a join. See refusalOf.
-func refusal(err error) joinwire.Message {
+func refusal(err error) Message {
 	switch {
 	case errors.Is(err, storage.ErrDiskFull), errno.IsDiskFull(err):
 		err = errPeerFull
 	case errors.Is(err, errNoWikiYet):
-		return joinwire.Message{Error: err.Error(), Code: joinwire.CodeNoWikiYet}
+		return Message{Error: err.Error(), Code: CodeNoWikiYet}
 	case errors.Is(err, errBanned):
-		return joinwire.Message{Error: err.Error(), Code: joinwire.CodeBanned}
+		return Message{Error: err.Error(), Code: CodeBanned}
 	case errors.Is(err, errForeignAccounts):
-		return joinwire.Message{Error: err.Error(), Code: joinwire.CodeForeignAccounts}
+		return Message{Error: err.Error(), Code: CodeForeignAccounts}
 	}
-	return joinwire.Message{Error: err.Error()}
+	return Message{Error: err.Error()}
 }
 
 // admit makes a node a member by a commit.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -15,8 +14,8 @@ import (
 
 var errNotAdmittedYet = errors.New("the admission of this node has not arrived there. Bring a stick first, or join with a token")
 
-func (j *Joiner) records(to storage.NodeID) joinwire.Introduction {
-	return joinwire.Introduction{Entries: j.Introduce(to).Entries}
+func (j *Joiner) records(to storage.NodeID) Introduction {
+	return Introduction{Entries: j.Introduce(to).Entries}
 }
 
 // askForRecords is the dialer's side.
@@ -25,10 +24,10 @@ func (j *Joiner) askForRecords(conn *tls.Conn, peer storage.NodeID) error {
 	if err := j.cfg.Node.CheckCapabilities(peer, conn.ConnectionState()); err != nil {
 		return err
 	}
-	if err := joinwire.Write(conn, joinwire.Message{Carried: true, Introduction: j.records(peer)}); err != nil {
+	if err := WriteMessage(conn, Message{Carried: true, Introduction: j.records(peer)}); err != nil {
 		return err
 	}
-	answer, err := joinwire.Read(conn)
+	answer, err := ReadMessage(conn)
 	if err := cmp.Or(err, refusalOf(answer)); err != nil {
 		return err
 	}
@@ -36,7 +35,7 @@ func (j *Joiner) askForRecords(conn *tls.Conn, peer storage.NodeID) error {
 }
 
 // serveRecords is the listener's side.
-func (j *Joiner) serveRecords(conn *tls.Conn, from storage.NodeID, asked joinwire.Message, refuse func(error) error) error {
+func (j *Joiner) serveRecords(conn *tls.Conn, from storage.NodeID, asked Message, refuse func(error) error) error {
 	switch {
 	case j.cfg.Store.IsBanned(from):
 		return refuse(errBanned)
@@ -49,5 +48,5 @@ func (j *Joiner) serveRecords(conn *tls.Conn, from storage.NodeID, asked joinwir
 	if err := j.learn(asked.Introduction, from, false); err != nil {
 		return err
 	}
-	return joinwire.Write(conn, joinwire.Message{Introduction: j.records(from).Without(asked.Introduction)})
+	return WriteMessage(conn, Message{Introduction: j.records(from).Without(asked.Introduction)})
 }

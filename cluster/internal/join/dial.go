@@ -11,8 +11,6 @@ import (
 	"io"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/jointoken"
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
@@ -20,7 +18,7 @@ import (
 // Attempt is one attempt to join the node at an address of Config.Join.
 type Attempt struct {
 	Address string
-	Token   jointoken.Token
+	Token   Token
 	// settled says that the address has led to a member in this run, which needs no further join.
 	settled bool
 	// plain asks for an ordinary join, also if the node there has replaced a member.
@@ -124,26 +122,26 @@ func (j *Joiner) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) e
 	if err != nil {
 		return err
 	}
-	return joinwire.Write(conn, joinwire.Message{Introduction: j.Introduce(peer.id).Without(answer.Introduction)})
+	return WriteMessage(conn, Message{Introduction: j.Introduce(peer.id).Without(answer.Introduction)})
 }
 
 // exchangeProofs sends the first message, and returns it with an answer whose proof is valid.
-func (j *Joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer joinwire.Message, err error) {
-	exporter, err := joinwire.Exporter(conn)
+func (j *Joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPeer) (request, answer Message, err error) {
+	exporter, err := Exporter(conn)
 	if err != nil {
 		return request, answer, err
 	}
-	request = joinwire.Message{Proof: hex.EncodeToString(joinwire.Proof(peer.secret, joinwire.RoleDialer, exporter)), Name: j.cfg.Name}
+	request = Message{Proof: hex.EncodeToString(Proof(peer.secret, RoleDialer, exporter)), Name: j.cfg.Name}
 	request.Seeking, request.Standing = j.seeksWiki(), j.standing()
 	request.Rejoins = peer.rejoins
 	request.Greeting, err = j.cfg.Greeter.Greeting(ctx)
 	if err == nil {
-		err = joinwire.Write(conn, request)
+		err = WriteMessage(conn, request)
 	}
 	if err != nil {
 		return request, answer, err
 	}
-	answer, err = joinwire.Read(conn)
+	answer, err = ReadMessage(conn)
 	if errors.Is(err, io.EOF) {
 		err = j.explainHangUp(ctx, peer.address, peer.id, err)
 	}
@@ -152,24 +150,24 @@ func (j *Joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPe
 		return request, answer, err
 	}
 	proof, err := hex.DecodeString(answer.Proof)
-	if err != nil || !hmac.Equal(proof, joinwire.Proof(peer.secret, joinwire.RoleListener, exporter)) {
+	if err != nil || !hmac.Equal(proof, Proof(peer.secret, RoleListener, exporter)) {
 		return request, answer, errors.New("the other node does not know the secret; possibly a man in the middle")
 	}
 	return request, answer, nil
 }
 
 // refusalOf returns the error of an answer, or nil. Refusals that older releases send have no code.
-func refusalOf(answer joinwire.Message) error {
+func refusalOf(answer Message) error {
 	switch {
 	case answer.Error == "":
 		return nil
-	case answer.Code == joinwire.CodeNoWikiYet:
+	case answer.Code == CodeNoWikiYet:
 		return errNoWikiYet
-	case answer.Code == joinwire.CodeForeignAccounts:
+	case answer.Code == CodeForeignAccounts:
 		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts)
-	case answer.Error == jointoken.ErrExpired.Error(), answer.Error == jointoken.ErrUsed.Error():
+	case answer.Error == ErrExpired.Error(), answer.Error == ErrUsed.Error():
 		return fmt.Errorf("%w: %w: %s", errRefused, errSpentToken, answer.Error)
-	case answer.Code == joinwire.CodeBanned, answer.Error == formerlyBanned:
+	case answer.Code == CodeBanned, answer.Error == formerlyBanned:
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errBanned, cause.ErrBanned))
 	case answer.Error == errPeerFull.Error():
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errPeerFull, cause.ErrPeerFull))
@@ -186,10 +184,10 @@ func (j *Joiner) explainHangUp(ctx context.Context, address string, peer storage
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	if err := joinwire.Write(conn, joinwire.Message{Version: 1}); err != nil {
+	if err := WriteMessage(conn, Message{Version: 1}); err != nil {
 		return cause
 	}
-	if _, err := joinwire.Read(conn); errors.Is(err, joinwire.ErrVersion) {
+	if _, err := ReadMessage(conn); errors.Is(err, ErrVersion) {
 		return err
 	}
 	return cause

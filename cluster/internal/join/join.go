@@ -3,6 +3,8 @@
 // Each side proves that it knows a secret, the dialer first. Then they agree on the sponsor, admit each other, and
 // exchange what they know of the mesh. The [Joiner] also repeats failed joins, and keeps empty nodes from founding
 // a new wiki while the one that they were told to join may only be down.
+//
+// jointoken.go has the tokens and the shared secret, and joinwire.go the messages and proofs.
 package join
 
 import (

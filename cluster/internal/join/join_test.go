@@ -8,21 +8,19 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/cluster/internal/jointoken"
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
 // TestTokenWorksOnce: only one node can use a token, but it can do so repeatedly.
 func TestTokenWorksOnce(t *testing.T) {
 	dir, first, second := t.TempDir(), storage.NodeID{2}, storage.NodeID{3}
-	token, err := jointoken.Issue(dir, storage.NodeID{1}, time.Hour, 1, time.Now())
+	token, err := IssueToken(dir, storage.NodeID{1}, time.Hour, 1, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
 	admitted := 0
 	use := func(node storage.NodeID, result error) error {
-		return jointoken.Use(dir, token.Secret, node, func() error { admitted++; return result })
+		return UseToken(dir, token.Secret, node, func() error { admitted++; return result })
 	}
 	failed := errors.New("disk full")
 	if err := use(second, failed); !errors.Is(err, failed) {
@@ -33,13 +31,13 @@ func TestTokenWorksOnce(t *testing.T) {
 			t.Errorf("first node: %v", err)
 		}
 	}
-	if err := use(second, nil); !errors.Is(err, jointoken.ErrUsed) || admitted != 3 {
+	if err := use(second, nil); !errors.Is(err, ErrUsed) || admitted != 3 {
 		t.Errorf("second node: %v, %d admissions", err, admitted)
 	}
 	log := slog.New(slog.DiscardHandler)
 	exporter := []byte("of this connection")
-	for node, want := range map[storage.NodeID]error{first: nil, second: jointoken.ErrUsed} {
-		if _, err := jointoken.Match(dir, "", node, log, isProofOf(joinwire.Proof(token.Secret, joinwire.RoleDialer, exporter), exporter)); !errors.Is(err, want) {
+	for node, want := range map[storage.NodeID]error{first: nil, second: ErrUsed} {
+		if _, err := MatchToken(dir, "", node, log, isProofOf(Proof(token.Secret, RoleDialer, exporter), exporter)); !errors.Is(err, want) {
 			t.Errorf("proof of %v: %v, want %v", node, err, want)
 		}
 	}
@@ -48,28 +46,28 @@ func TestTokenWorksOnce(t *testing.T) {
 func TestTokens(t *testing.T) {
 	dir := t.TempDir()
 	now := time.Now()
-	token, err := jointoken.Issue(dir, storage.NodeID{1}, time.Hour, 1, now)
+	token, err := IssueToken(dir, storage.NodeID{1}, time.Hour, 1, now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if parsed, err := jointoken.Parse(" " + token.String() + "\n"); err != nil || parsed != token {
+	if parsed, err := ParseToken(" " + token.String() + "\n"); err != nil || parsed != token {
 		t.Errorf("got %v, %v", parsed, err)
 	}
 	log := slog.New(slog.DiscardHandler)
 	exporter := []byte("of this connection")
-	for secret, want := range map[string]error{token.Secret: nil, sharedSecret: nil, "a wrong secret of the length": jointoken.ErrWrongSecret} {
-		if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinwire.Proof(secret, joinwire.RoleDialer, exporter), exporter)); !errors.Is(err, want) {
+	for secret, want := range map[string]error{token.Secret: nil, sharedSecret: nil, "a wrong secret of the length": ErrWrongSecret} {
+		if _, err := MatchToken(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(Proof(secret, RoleDialer, exporter), exporter)); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", secret, err, want)
 		}
 	}
-	if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinwire.Proof(sharedSecret, joinwire.RoleListener, exporter), exporter)); err == nil {
+	if _, err := MatchToken(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(Proof(sharedSecret, RoleListener, exporter), exporter)); err == nil {
 		t.Error("the listener's proof passes for the dialer's")
 	}
-	if _, err := jointoken.Match(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(joinwire.Proof(sharedSecret, joinwire.RoleDialer, []byte("of another")), exporter)); err == nil {
+	if _, err := MatchToken(dir, sharedSecret, storage.NodeID{2}, log, isProofOf(Proof(sharedSecret, RoleDialer, []byte("of another")), exporter)); err == nil {
 		t.Error("a proof of another connection passes")
 	}
 	for _, bad := range []string{"", "short", "erw1.x.y", "erw1." + storage.NodeID{}.String() + ".short"} {
-		if _, err := jointoken.Parse(bad); err == nil {
+		if _, err := ParseToken(bad); err == nil {
 			t.Errorf("token %q was accepted", bad)
 		}
 	}
@@ -84,17 +82,17 @@ func TestWhoTakesADialerAsSponsor(t *testing.T) {
 	ago := func(d time.Duration) int64 { return time.Now().Add(-d).Unix() }
 	for name, c := range map[string]struct {
 		listener *Joiner
-		asked    joinwire.Standing
+		asked    Standing
 		since    int64
 		want     bool
 	}{
-		"a lone node":        {alone, joinwire.Standing{Rejoins: true, Since: ago(time.Hour)}, ago(2 * youngFor), true},
-		"an ordinary join":   {alone, joinwire.Standing{Since: 1}, ago(time.Hour), false},
-		"a young mesh":       {meshed, joinwire.Standing{Rejoins: true, Since: 1}, ago(time.Hour), true},
-		"a younger dialer":   {meshed, joinwire.Standing{Rejoins: true, Since: ago(time.Minute)}, ago(time.Hour), false},
-		"an established one": {meshed, joinwire.Standing{Rejoins: true, Since: 1}, ago(2 * youngFor), false},
+		"a lone node":        {alone, Standing{Rejoins: true, Since: ago(time.Hour)}, ago(2 * youngFor), true},
+		"an ordinary join":   {alone, Standing{Since: 1}, ago(time.Hour), false},
+		"a young mesh":       {meshed, Standing{Rejoins: true, Since: 1}, ago(time.Hour), true},
+		"a younger dialer":   {meshed, Standing{Rejoins: true, Since: ago(time.Minute)}, ago(time.Hour), false},
+		"an established one": {meshed, Standing{Rejoins: true, Since: 1}, ago(2 * youngFor), false},
 	} {
-		got := c.listener.takesAsSponsor(storage.NodeID{1}, joinwire.Message{Standing: c.asked}, joinwire.Message{Standing: joinwire.Standing{Since: c.since}})
+		got := c.listener.takesAsSponsor(storage.NodeID{1}, Message{Standing: c.asked}, Message{Standing: Standing{Since: c.since}})
 		if got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}

@@ -8,8 +8,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/jointoken"
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
 )
@@ -28,7 +26,7 @@ const (
 // Run joins the node at an address of Config.Join, and tries until that succeeds. With a shared secret, it goes on
 // for the life of the joiner, and joins again whenever another node has taken that place. It sends nothing while a
 // path leads to the member there.
-func (j *Joiner) Run(address string, token jointoken.Token) {
+func (j *Joiner) Run(address string, token Token) {
 	a := Attempt{Address: address, Token: token}
 	for attempts := 1; j.life.Err() == nil; attempts++ {
 		id, reached := j.reachesAgain(a)
@@ -62,7 +60,7 @@ func (j *Joiner) Run(address string, token jointoken.Token) {
 			return
 		}
 		if err == nil {
-			a.Token, a.settled = jointoken.Token{Secret: j.cfg.Secret}, true
+			a.Token, a.settled = Token{Secret: j.cfg.Secret}, true
 		}
 		if reached {
 			j.awaitLoss(id)
@@ -107,7 +105,7 @@ func (j *Joiner) joinPause(attempts int, took time.Duration, err error) time.Dur
 
 // reportJoin tells the operator of a failed attempt. That a member is down is reported elsewhere.
 func (j *Joiner) reportJoin(a Attempt, err error, pause time.Duration) {
-	refused := errors.Is(err, errRefused) || errors.Is(err, joinwire.ErrVersion)
+	refused := errors.Is(err, errRefused) || errors.Is(err, ErrVersion)
 	if (refused || !a.settled) && !errors.Is(err, errForeignAccounts) {
 		j.setJoinError(fmt.Errorf("join %s: %w", a.Address, err))
 	}

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/jointoken"
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
@@ -31,10 +29,10 @@ func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	refuse := func(err error) error {
 		j.cfg.Node.Count("join_refused", 1)
 		j.cfg.Node.RefusedJoin(conn.RemoteAddr().String(), err)
-		return errors.Join(err, joinwire.Write(conn, refusal(err)))
+		return errors.Join(err, WriteMessage(conn, refusal(err)))
 	}
-	asked, err := joinwire.Read(conn)
-	if errors.Is(err, joinwire.ErrVersion) {
+	asked, err := ReadMessage(conn)
+	if errors.Is(err, ErrVersion) {
 		return refuse(err)
 	}
 	if err != nil {
@@ -43,7 +41,7 @@ func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	if asked.Carried {
 		return j.serveRecords(conn, from, asked, refuse)
 	}
-	exporter, err := joinwire.Exporter(conn)
+	exporter, err := Exporter(conn)
 	if err != nil {
 		return err
 	}
@@ -55,27 +53,27 @@ func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 		return refuse(err)
 	}
 	if j.defersFounding(asked) {
-		return joinwire.Write(conn, refusal(errNoWikiYet))
+		return WriteMessage(conn, refusal(errNoWikiYet))
 	}
 	greeting, err := j.greetDialer(from, asked)
 	if err != nil {
 		return refuse(err)
 	}
-	answer := joinwire.Message{Proof: hex.EncodeToString(joinwire.Proof(secret, joinwire.RoleListener, exporter)), Name: j.cfg.Name, Greeting: greeting}
+	answer := Message{Proof: hex.EncodeToString(Proof(secret, RoleListener, exporter)), Name: j.cfg.Name, Greeting: greeting}
 	answer.Standing = j.standing()
 	answer.Follows = secret == j.cfg.Secret && j.takesAsSponsor(from, asked, answer)
 	members := j.cfg.Store.Members()
 	err = j.admitDialer(from, asked.Name, secret, answer.Follows)
 	if err != nil {
-		return errors.Join(err, joinwire.Write(conn, refusal(fmt.Errorf("store admission: %w", err))))
+		return errors.Join(err, WriteMessage(conn, refusal(fmt.Errorf("store admission: %w", err))))
 	}
 	j.noteFounding(asked)
 	j.cfg.Logger.Info("node joined", "node", asked.Name, "id", from.String(), "address", conn.RemoteAddr().String())
 	answer.Seeking, answer.Introduction = j.seeksWiki(), j.Introduce(from)
-	if err := joinwire.Write(conn, answer); err != nil {
+	if err := WriteMessage(conn, answer); err != nil {
 		return err
 	}
-	theirs, err := joinwire.Read(conn)
+	theirs, err := ReadMessage(conn)
 	if err != nil {
 		return err
 	}
@@ -113,16 +111,16 @@ func (j *Joiner) logBroughtMembers(name string, dialer storage.NodeID, ours, the
 // isProofOf returns a function that reports whether a dialer's proof is that of a secret. It takes constant time.
 func isProofOf(proof, exporter []byte) func(secret string) bool {
 	return func(secret string) bool {
-		return hmac.Equal(proof, joinwire.Proof(secret, joinwire.RoleDialer, exporter))
+		return hmac.Equal(proof, Proof(secret, RoleDialer, exporter))
 	}
 }
 
-func (j *Joiner) checkJoin(exporter []byte, asked joinwire.Message, from storage.NodeID) (secret string, err error) {
+func (j *Joiner) checkJoin(exporter []byte, asked Message, from storage.NodeID) (secret string, err error) {
 	proof, err := hex.DecodeString(asked.Proof)
 	if err != nil {
-		return "", jointoken.ErrWrongSecret
+		return "", ErrWrongSecret
 	}
-	if secret, err = jointoken.Match(j.cfg.Dir, j.cfg.Secret, from, j.cfg.Logger, isProofOf(proof, exporter)); err != nil {
+	if secret, err = MatchToken(j.cfg.Dir, j.cfg.Secret, from, j.cfg.Logger, isProofOf(proof, exporter)); err != nil {
 		return "", err
 	}
 	if j.cfg.Store.IsBanned(from) {
@@ -133,7 +131,7 @@ func (j *Joiner) checkJoin(exporter []byte, asked joinwire.Message, from storage
 }
 
 // greetDialer takes the greeting of the dialer, and returns that of this node.
-func (j *Joiner) greetDialer(from storage.NodeID, asked joinwire.Message) (json.RawMessage, error) {
+func (j *Joiner) greetDialer(from storage.NodeID, asked Message) (json.RawMessage, error) {
 	greeting, err := j.cfg.Greeter.Greeting(j.life)
 	if err != nil {
 		return nil, err
@@ -152,5 +150,5 @@ func (j *Joiner) admitDialer(from storage.NodeID, name, secret string, asSponsor
 	case secret == j.cfg.Secret:
 		return j.admit(j.cfg.Store.Admit, from, name)
 	}
-	return jointoken.Use(j.cfg.Dir, secret, from, func() error { return j.admit(j.cfg.Store.Admit, from, name) })
+	return UseToken(j.cfg.Dir, secret, from, func() error { return j.admit(j.cfg.Store.Admit, from, name) })
 }

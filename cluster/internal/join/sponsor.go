@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -18,8 +17,8 @@ import (
 // whoever has the secret could outrank all others in an established wiki.
 const youngFor = 24 * time.Hour
 
-func (j *Joiner) standing() joinwire.Standing {
-	return joinwire.Standing{Since: j.firstCommitTime(), Empty: j.cfg.Store.Stats().Commits == 0, Surveying: j.surveying()}
+func (j *Joiner) standing() Standing {
+	return Standing{Since: j.firstCommitTime(), Empty: j.cfg.Store.Stats().Commits == 0, Surveying: j.surveying()}
 }
 
 // firstCommitTime returns the value of standing.Since.
@@ -48,7 +47,7 @@ func (j *Joiner) hasMesh() bool {
 }
 
 // takesAsSponsor reports whether this node, as the listener, takes the dialer as its sponsor. ours is its own answer.
-func (j *Joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinwire.Message) bool {
+func (j *Joiner) takesAsSponsor(dialer storage.NodeID, asked, ours Message) bool {
 	if asked.Since == 0 { // an older release takes the listener as its sponsor in any case
 		return false
 	}
@@ -61,12 +60,12 @@ func (j *Joiner) takesAsSponsor(dialer storage.NodeID, asked, ours joinwire.Mess
 
 // isSponsored reports whether the dialer takes the listener as its sponsor. A younger member has come in through
 // somebody else, so the dialer does not join through it.
-func isSponsored(request, answer joinwire.Message, member bool) bool {
+func isSponsored(request, answer Message, member bool) bool {
 	return !request.Rejoins && !answer.Follows && (!member || answer.Since <= request.Since)
 }
 
 // TakeSponsor stores what a sponsor has sent.
-func (j *Joiner) TakeSponsor(id storage.NodeID, i joinwire.Introduction) error {
+func (j *Joiner) TakeSponsor(id storage.NodeID, i Introduction) error {
 	if err := j.learn(i, id, true); err != nil {
 		return err
 	}
@@ -103,7 +102,7 @@ func (j *Joiner) strangers() strangerKeeper {
 }
 
 // noteUnion reports the nodes on a stranger's side of a join, except those that were members already.
-func (j *Joiner) noteUnion(stranger joinwire.Message, nodes, members []storage.NodeID) {
+func (j *Joiner) noteUnion(stranger Message, nodes, members []storage.NodeID) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(id storage.NodeID) bool { return slices.Contains(members, id) })
 	if !stranger.Empty && len(nodes) > 0 {
 		j.strangers().United(nodes)

@@ -9,9 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/erwik/erwik/cluster/internal/jointoken"
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 )
 
 // Before empty nodes found a wiki with one another, each asks all nodes of Config.Join whether they have one. For this
@@ -40,7 +37,7 @@ func (j *Joiner) surveying() bool {
 }
 
 // defersFounding reports whether a join must wait, because neither side has found the wiki, and one still asks for it.
-func (j *Joiner) defersFounding(asked joinwire.Message) bool {
+func (j *Joiner) defersFounding(asked Message) bool {
 	return asked.Seeking && j.seeksWiki() && (asked.Surveying || j.surveying())
 }
 
@@ -83,7 +80,7 @@ func (j *Joiner) addressesBehind(a Attempt) (all []string) {
 }
 
 // askAll joins the first of the nodes that has a wiki. It returns errNoWikiYet if all have answered that they have none.
-func (j *Joiner) askAll(addresses []string, token jointoken.Token) error {
+func (j *Joiner) askAll(addresses []string, token Token) error {
 	var (
 		asking  sync.WaitGroup
 		turn    sync.Mutex // one sponsor is enough, so the joins run one after another

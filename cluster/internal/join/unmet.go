@@ -5,7 +5,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/erwik/erwik/cluster/internal/joinwire"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -44,7 +43,7 @@ func (j *Joiner) awaitsWiki() bool { return !j.isReady() && j.cfg.Store.Stats().
 func (j *Joiner) seeksWiki() bool { return j.awaitsWiki() || len(j.Unmet()) > 0 }
 
 // noteFounding takes the message of the other side of a join, before that join makes this node ready.
-func (j *Joiner) noteFounding(theirs joinwire.Message) {
+func (j *Joiner) noteFounding(theirs Message) {
 	if !theirs.Seeking || !j.awaitsWiki() {
 		return
 	}

@@ -2,7 +2,7 @@
 // extracts it and the code that searches it. It reads no document itself, so
 // that the search does not depend on the parsers.
 //
-// The reader is cmd/erwik/internal/content/extract. It has these methods:
+// The reader is wiki/extract. It has these methods:
 //
 //	Extract(ctx context.Context, format Format, file io.ReaderAt, size int64) (Text, error)
 //	LeavesOutPDFs() bool
@@ -11,6 +11,8 @@
 // Extract returns a [Failure] for a document that gives no text. Any other
 // error says nothing about the document: it is the error of file or of ctx,
 // unchanged, or the reader could not start.
+//
+// A [Collector] keeps the text that the reader of a format finds within the limits.
 package doctext
 
 import (

@@ -1,5 +1,7 @@
 // Package filesys deals with what differs between file systems: which names they take and tell apart, and how they
 // say who may read a file.
+//
+// It also recognises the copies of a file that editors and sync programs leave behind.
 package filesys
 
 import (

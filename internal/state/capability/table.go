@@ -1,7 +1,6 @@
 package capability
 
 import (
-	"github.com/erwik/erwik/internal/banning"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 )
@@ -54,7 +53,7 @@ func rowOf(capability string) row {
 		return row{"0.7.0", storage.MarkLargeFiles, "these nodes have not announced that they take files above 64 MiB: %s"}
 	case Layouts:
 		return row{"0.7.0", storage.MarkLargeFiles, lackedBy}
-	case banning.Capability:
+	case storage.MarkedBansCapability:
 		return row{"0.8.0", storage.MarkBans, lackedBy}
 	case ExternalUsers:
 		return row{"0.8.0", storage.MarkBans, "these nodes have not announced that they confine external users: %s"}

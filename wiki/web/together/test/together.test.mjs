@@ -7,7 +7,7 @@ import { Client } from "../client.js";
 import { Delay } from "../delay.js";
 import { History } from "../undo.js";
 
-const examples = new URL("../../../../internal/team/together/changeset/testdata/codemirror.jsonl", import.meta.url);
+const examples = new URL("../../../../team/together/changeset/testdata/codemirror.jsonl", import.meta.url);
 const letters = ["a", "b", " ", "\n", "é", "中", "😀", "𠀀"];
 
 /** Returns a seeded function for whole numbers below a limit. */

@@ -1,0 +1,126 @@
+package access
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/erwik/erwik/access/accounts"
+	"github.com/erwik/erwik/access/directory"
+	"github.com/erwik/erwik/access/rules"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
+)
+
+// Identify implements [route.Authority]. The operator key works whatever the records say. r may be nil
+// for a token that came by another protocol.
+func (c *Control) Identify(r *http.Request, creds route.Credentials) route.Principal {
+	doubts := c.Directory.Doubts() // before the records are read, because a doubt ends when they arrive
+	p := c.identify(r, creds)
+	anonymous := p.User == "" && !creds.EditToken
+	switch {
+	case creds.Operator || p.Refusal != nil:
+	case doubts.Joining && anonymous:
+		return withoutEdits(p)
+	case doubts.Stuck && p.Accounts && !anonymous:
+		return c.asVisitor(p)
+	}
+	return p
+}
+
+// identify returns the caller by the records that are here.
+func (c *Control) identify(r *http.Request, creds route.Credentials) route.Principal {
+	s, err := c.Directory.Current()
+	open := creds.Principal()
+	isToken := strings.HasPrefix(creds.Bearer, route.TokenPrefix) && !creds.EditToken
+	who := rules.Caller{EditToken: creds.EditToken, Unlocked: creds.Unlocked, Monitor: open.Can(route.Monitor)}
+	switch {
+	case creds.Operator:
+		open.Accounts = err != nil || s.HasAccounts
+		return open
+	case err != nil:
+	case !s.HasAccounts && !isToken:
+		return open
+	case s.Awaiting():
+		err = s.WhyAwaiting()
+	case isToken:
+		who = rules.Caller{}
+		who.User, who.Token, err = accounts.CheckToken(s, creds.Bearer, c.cfg.Clock())
+	case r == nil:
+	case creds.ViaProxy && c.sso.NamesUser(r):
+		who.ProxyGroups = c.sso.ProxyGroups(r)
+		s, who.User, err = c.sso.ProxyUser(r, s)
+	default:
+		who.User = c.Logins.UserOf(s, r)
+	}
+	if err == nil && s.Standing(who.User).Suspended {
+		err = directory.ErrSuspended
+	}
+	if err != nil {
+		return refused(err, creds.Local && !isToken)
+	}
+	return c.Rules.Principal(s, who)
+}
+
+// PrincipalOf returns the present rights of a user, by ID. A removed or suspended user has none.
+func (c *Control) PrincipalOf(user string) route.Principal {
+	doubts := c.Directory.Doubts()
+	s, err := c.Directory.Current()
+	switch {
+	case err != nil:
+		return refused(err, false)
+	case s.Awaiting():
+		return refused(s.WhyAwaiting(), false)
+	case !s.HasUser(user):
+		return refused(directory.ErrRemoved, false)
+	case s.Standing(user).Suspended:
+		return c.refusedUser(s, user, directory.ErrSuspended)
+	case doubts.Stuck:
+		return c.refusedUser(s, user, directory.ErrStuck)
+	}
+	return c.Rules.Principal(s, rules.Caller{User: user})
+}
+
+// refused returns a principal that may read nothing.
+func refused(err error, monitor bool) route.Principal {
+	nothing := route.NewScope(map[string]bool{"": false})
+	return route.Principal{
+		Accounts: true, Refusal: refusalOf(err), Reads: nothing, Writes: nothing, Grants: route.Grants(0).If(monitor, route.Monitor),
+	}
+}
+
+// refusalOf takes an error that is no refusal for a failure of the store.
+func refusalOf(err error) *route.Error {
+	why, known := errors.AsType[*route.Error](err)
+	if known {
+		return why
+	}
+	return &route.Error{Status: http.StatusServiceUnavailable, Code: "store_failed", Detail: i18n.Format("%v", err), Next: i18n.Phrase("use another node")}
+}
+
+// refusedUser is [refused] with the names and the language of a user.
+func (c *Control) refusedUser(s *directory.State, user string, why error) route.Principal {
+	usual := c.Rules.Principal(s, rules.Caller{User: user})
+	p := refused(why, false)
+	p.Name, p.DisplayName, p.Language = usual.Name, usual.DisplayName, usual.Language
+	return p
+}
+
+// withoutEdits returns a visitor of a node that has not joined yet.
+func withoutEdits(p route.Principal) route.Principal {
+	p.Grants = p.Grants.Without(route.EditSome, route.Edit)
+	p.Writes, p.Refusal = route.NewScope(map[string]bool{"": false}), refusalOf(directory.ErrJoining)
+	return p
+}
+
+// asVisitor returns what is left of a principal on a stuck node. It may still monitor the node, so that
+// the full disk raises its alert.
+func (c *Control) asVisitor(p route.Principal) route.Principal {
+	s, err := c.Directory.Current()
+	if err != nil {
+		return refused(err, false)
+	}
+	visitor := c.Rules.Principal(s, rules.Caller{Monitor: p.Can(route.Monitor)})
+	visitor.Refusal, visitor.Language = refusalOf(directory.ErrStuck), p.Language
+	return visitor
+}

@@ -1,0 +1,158 @@
+package rules
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/erwik/erwik/access/audit"
+	"github.com/erwik/erwik/access/directory"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+)
+
+// Change is another rule for one folder, planned but not saved. Its caller checks what it does to readers in between.
+type Change struct {
+	Folder string // "" is the whole wiki
+	// Before and After are the rules without and with the change, as its maker may know them.
+	Before, After route.Rulebook
+	// Gain and Lose name who gets and loses the right to read the folder; see [route.ReaderChange].
+	Gain, Lose []string
+	// StillPublic and StillForUsers are the folders below it whose own rules go on admitting visitors, or all users,
+	// although the change shuts those out.
+	StillPublic, StillForUsers []string
+	// Opens reports whether somebody gets the right to read a name. It is not safe for concurrent use.
+	Opens func(name string) bool
+
+	service  *Service
+	by       route.Principal
+	rule     directory.Rule
+	version  string // of the rule that it was derived from; empty if it replaces any
+	warnings []string
+}
+
+var errChanged = route.Refuse(http.StatusConflict, "changed", "check it, and make your change again",
+	"somebody has changed this rule meanwhile")
+
+// plan begins every change of a rule that somebody asks for. fill sets the new rule.
+func (svc *Service) plan(by route.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
+	return read(svc, func(s policy) (*Change, error) { return svc.planIn(s, by, name, fill) })
+}
+
+func (svc *Service) planIn(s policy, by route.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
+	folder, err := svc.parseFolder(name)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkSharer(s.State, by, folder); err != nil { // first, because other errors tell of the folder
+		return nil, err
+	}
+	c := &Change{Folder: folder, service: svc, by: by}
+	if err := fill(s, c); err != nil {
+		return nil, err
+	}
+	c.keepOwner(s)
+	if err := s.checkOwnersRule(by, folder, c.rule); err != nil {
+		return nil, err
+	}
+	next := s.withRules(map[string]directory.Rule{folder: c.rule})
+	c.Before, c.After = svc.rulebookOf(s, by), svc.rulebookOf(next, by)
+	_, before := s.RuleOf(folder)
+	_, after := next.RuleOf(folder)
+	c.Gain, c.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
+	c.Opens = opened(s, next)
+	c.noteWiderRules(next, before.Read, after.Read)
+	return c, nil
+}
+
+// noteWiderRules fills StillPublic and StillForUsers. Sharing a page with one person copies the rule above it, and
+// people do not expect that copy to stay behind.
+func (c *Change) noteWiderRules(next policy, before, after directory.Condition) {
+	loses := func(is []string) bool { return before.MetBy(is) && !after.MetBy(is) }
+	for _, folder := range next.RulesIn(c.Folder) {
+		readers := next.EffectiveRule(folder).Read
+		switch {
+		case !c.by.CanRead(folder):
+		case loses(visitor()) && readers.MetBy(visitor()):
+			c.StillPublic = append(c.StillPublic, folder)
+		case loses(newUser()) && readers.MetBy(newUser()):
+			c.StillForUsers = append(c.StillForUsers, folder)
+		}
+	}
+}
+
+func opened(present, next policy) func(name string) bool {
+	known := map[[2]string]bool{} // by the folders whose rules hold
+	return func(name string) bool {
+		from, before := present.RuleOf(name)
+		to, after := next.RuleOf(name)
+		folders := [2]string{from, to}
+		if _, found := known[folders]; !found {
+			known[folders] = len(present.gainers(before.Read, after.Read)) > 0
+		}
+		return known[folders]
+	}
+}
+
+// PlanRule plans to replace the rule of a folder.
+func (svc *Service) PlanRule(by route.Principal, request api.RuleRequest) (*Change, error) {
+	return svc.plan(by, request.Folder, func(s policy, c *Change) error {
+		readers, readErr := s.parseList("read", request.Read)
+		writers, writeErr := s.parseList("write", request.Write)
+		c.rule = directory.Rule{Read: directory.Condition{readers}, Write: directory.Condition{writers}, Own: true}
+		c.keepOwner(s) // before the warnings, which it may settle
+		for _, writer := range writers {
+			if is := entriesOfUser(s.State, writer, nil); !c.rule.Read.MetBy(is) {
+				c.warnings = append(c.warnings, fmt.Sprintf("%s may write only with the right to read, too", s.describeEntry(writer)))
+			}
+		}
+		return cmp.Or(readErr, writeErr)
+	})
+}
+
+// PlanRemoval plans that a folder follows its parent again.
+func (svc *Service) PlanRemoval(by route.Principal, folder string) (*Change, error) {
+	return svc.plan(by, folder, func(s policy, c *Change) error {
+		if s.Rule(c.Folder).Removed() {
+			return route.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls",
+				"%s has no rule of its own", directory.ShownFolder(c.Folder))
+		}
+		return nil
+	})
+}
+
+// IsRemoval reports whether the folder will follow its parent.
+func (c *Change) IsRemoval() bool { return c.rule.Removed() }
+
+// Save writes the rule. The first one must be supported by all members, and confirmed if the wiki may have run an
+// older release.
+func (c *Change) Save(ctx context.Context, confirmed bool) (shown api.Rule, err error) {
+	svc := c.service
+	err = svc.change(func(s policy) error {
+		if c.version != "" && c.version != s.versionOf(c.Folder) {
+			return errChanged
+		}
+		if err := s.checkOwnersRule(c.by, c.Folder, c.rule); err != nil { // others may have taken the room since the plan
+			return err
+		}
+		if c.IsRemoval() {
+			why := audit.Note(c.by.Identity, "removed the rule for %s", directory.ShownFolder(c.Folder))
+			return svc.dir.PutRule(ctx, c.Folder, c.rule, why)
+		}
+		if s.Rule(c.Folder).Removed() {
+			if err := directory.CheckRoom(directory.FullOfRules, s.RuleCount(), directory.MaxRules); err != nil {
+				return err
+			}
+		}
+		if !s.Restricted {
+			if err := svc.dir.ActivateRules(ctx, confirmed || !svc.cfg.HasOlderPast()); err != nil {
+				return err
+			}
+		}
+		shown = s.describeRule(c.Folder, c.rule).Rule
+		shown.Warnings = c.warnings
+		return svc.putRule(ctx, s, c.by.Identity, c.Folder, c.rule)
+	})
+	return shown, err
+}

@@ -1,0 +1,229 @@
+// Package rules decides who may read and write each folder, and lets admins set that.
+//
+// It is the only place where rules become rights. It also explains a rule to people, and compares the readers of two
+// names before a page moves.
+package rules
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/erwik/erwik/access/audit"
+	"github.com/erwik/erwik/access/directory"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
+)
+
+// Config configures a [Service].
+type Config struct {
+	// ParseFolder returns a valid name of a folder in its normal form.
+	ParseFolder func(string) (string, error)
+	// EverHeld reports whether a page or file has ever had a name, or lain below it. Nil means always.
+	EverHeld func(folder string) (bool, error)
+	// HasOlderPast reports whether somebody may want to go back to a release that knows no rules.
+	HasOlderPast func() bool
+	// ProxyGroups is whether a proxy names groups, whose members the records then do not all know.
+	ProxyGroups bool
+}
+
+// Service is safe for concurrent use.
+type Service struct {
+	dir   *directory.Directory
+	cfg   Config
+	cache atomic.Pointer[cache] // for the newest state that was used
+}
+
+// New returns a service, which starts no goroutine.
+func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir: dir, cfg: cfg} }
+
+// List returns all rules by folder, for the API.
+func (svc *Service) List() ([]api.Rule, error) {
+	all, err := svc.Describe()
+	return api.Map(all, func(d Description) api.Rule { return d.Rule }), err
+}
+
+// Describe returns all rules by folder.
+func (svc *Service) Describe() ([]Description, error) {
+	return read(svc, func(s policy) ([]Description, error) {
+		var all []Description
+		for _, folder := range s.RulesIn("") {
+			shown := s.describeRule(folder, s.EffectiveRule(folder))
+			if r := s.Rule(folder); !r.Own || len(r.Read) > 1 || len(r.Write) > 1 {
+				copied, err := svc.dir.IsCopiedRule(folder, r)
+				if err != nil {
+					return nil, err
+				}
+				if !copied {
+					shown.Warnings = []string{"the rule for " + shown.Folder +
+						" was changed concurrently or by a banned node, so all its versions hold; set it again"}
+				}
+			}
+			all = append(all, shown)
+		}
+		return all, nil
+	})
+}
+
+// AdmitOnlyUsers sets the rule of the whole wiki, inside a change of the directory. Rules must have been activated.
+func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by route.Identity) error {
+	users := directory.Condition{{directory.Users}}
+	return svc.putRule(ctx, svc.policyOf(s), by, "", directory.Rule{Read: users, Write: users, Own: true})
+}
+
+// ShutOutVisitors gives to users what everyone has, in the whole wiki. It returns the folders whose rules it has changed.
+// It is for a wiki that has had rules, so it activates nothing.
+func (svc *Service) ShutOutVisitors(ctx context.Context, by route.Identity) (closed []string, err error) {
+	err = svc.change(func(s policy) error {
+		for _, folder := range slices.Compact(append([]string{""}, s.RulesIn("")...)) {
+			_, r := s.RuleOf(folder)
+			if !r.Read.MetBy(visitor()) {
+				continue
+			}
+			r.Read, r.Own = directory.Condition{{directory.Users}}, true
+			if r.Write.MetBy(visitor()) {
+				r.Write = r.Read
+			}
+			if err := svc.putRule(ctx, s, by, folder, r); err != nil {
+				return err
+			}
+			closed = append(closed, directory.ShownFolder(folder))
+		}
+		return nil
+	})
+	return closed, err
+}
+
+func (svc *Service) putRule(ctx context.Context, s policy, by route.Identity, folder string, r directory.Rule) error {
+	shown := s.describeRule(folder, r)
+	return svc.dir.PutRule(ctx, folder, r, audit.Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
+}
+
+// parseFolder returns the normal form of a folder's name. That of "/" is "".
+func (svc *Service) parseFolder(folder string) (string, error) {
+	switch bare := strings.Trim(folder, "/"); {
+	case folder == "":
+		return "", route.BadRequest("folder", "it is missing; / is the whole wiki")
+	case bare == "":
+		return "", nil
+	default:
+		return svc.cfg.ParseFolder(bare)
+	}
+}
+
+// parseList turns names into the entries of a condition. Admins need no entry.
+func (s policy) parseList(field string, names []string) (entries []string, err error) {
+	if len(names) == 0 || len(names) > directory.MaxNamed {
+		return nil, errListLength(field)
+	}
+	entries = []string{}
+	for _, name := range names {
+		entry := directory.FoldName(name)
+		if group, isGroup := strings.CutPrefix(entry, "@"); isGroup {
+			entry, err = s.FindGroup(group)
+		} else if entry == directory.Admins {
+			continue
+		} else if entry != directory.Everyone && entry != directory.Users {
+			entry, err = s.FindUser(name)
+		}
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, entry)
+	}
+	slices.Sort(entries)
+	return slices.Compact(entries), nil
+}
+
+func errListLength(field string) error {
+	return route.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", directory.MaxNamed)
+}
+
+// ConflictFindings reports the rules of which several versions hold.
+func (svc *Service) ConflictFindings() (all []api.Finding, err error) {
+	rules, err := svc.List()
+	for _, r := range rules {
+		for _, warning := range r.Warnings {
+			all = append(all, directory.Finding(api.LevelNote, warning, "see: erwik access ls"))
+		}
+	}
+	return all, err
+}
+
+// What an admin is told about a wiki that has accounts, but no rule.
+const (
+	stillOpen  = "this wiki is open, because it has no access rule: visitors can read every page, and edit unless the node has an edit token"
+	howToClose = "to close it:  erwik access set / --read users --write users"
+)
+
+// isStillOpen reports whether the wiki has accounts, but no rule. People expect accounts alone to keep visitors out.
+func (svc *Service) isStillOpen(s *directory.State) bool {
+	return s.HasAccounts && svc.dir.HasNoRule(s)
+}
+
+// OpenFindings reports a wiki that has accounts, but no rule.
+func (svc *Service) OpenFindings(s *directory.State) []api.Finding {
+	if !svc.isStillOpen(s) {
+		return nil
+	}
+	return []api.Finding{directory.Finding(api.LevelNote, stillOpen, howToClose)}
+}
+
+// OpenWarnings says the same as [Service.OpenFindings], for whoever has just added or invited a user.
+func (svc *Service) OpenWarnings() []string {
+	s, err := svc.dir.Current()
+	if err != nil || !svc.isStillOpen(s) { // a node that cannot read its rules admits no visitor
+		return nil
+	}
+	return []string{stillOpen + "; " + howToClose}
+}
+
+// ExternalNotes says that the mark of an external user closes nothing, if visitors may read the top of the wiki.
+func (svc *Service) ExternalNotes(login string) []i18n.Message {
+	s, err := svc.dir.Current()
+	if err != nil || s.Awaiting() { // then the node admits no visitor
+		return nil
+	}
+	_, top := s.RuleOf("")
+	switch {
+	case s.RuleCount() == 0:
+		return []i18n.Message{i18n.Format("this wiki has no access rule, so everything is open to %s, as to every visitor; to close it, let only users read /", login)}
+	case top.Read.MetBy(visitor()):
+		return []i18n.Message{i18n.Format("visitors may read all that no rule closes, and so may %s; to close the wiki, let only users read /", login)}
+	}
+	return nil
+}
+
+// UnusedFindings reports the rules whose folders may be misspelled.
+func (svc *Service) UnusedFindings(s *directory.State) []api.Finding {
+	unused, err := svc.unusedRules(s)
+	if err != nil {
+		return []api.Finding{directory.Finding(api.LevelAct, "look for pages under the rules: "+err.Error(), "restart the node")}
+	}
+	if len(unused) == 0 {
+		return nil
+	}
+	return []api.Finding{directory.Finding(api.LevelNote, "no page has ever stood under the rule for "+words.List(unused),
+		"check the name and its capitals; to remove a rule: erwik access rm "+words.Quote(unused[0]))}
+}
+
+// unusedRules returns the folders with a rule in which no page or file has ever stood.
+func (svc *Service) unusedRules(s *directory.State) (folders []string, err error) {
+	for _, folder := range s.RulesIn("") {
+		personal, _ := s.OwnerOf(folder) // such a folder and its parent begin empty
+		if folder == "" || folder == personal || folder == s.Sharing.Parent || svc.cfg.EverHeld == nil {
+			continue
+		}
+		held, err := svc.cfg.EverHeld(folder)
+		if err != nil {
+			return nil, err
+		}
+		if !held {
+			folders = append(folders, folder)
+		}
+	}
+	return folders, nil
+}

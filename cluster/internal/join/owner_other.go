@@ -1,0 +1,5 @@
+//go:build !unix
+
+package join
+
+func handOver(string) error { return nil }

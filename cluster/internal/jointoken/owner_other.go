@@ -1,5 +1,0 @@
-//go:build !unix
-
-package jointoken
-
-func handOver(string) error { return nil }

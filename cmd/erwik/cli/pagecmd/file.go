@@ -1,0 +1,310 @@
+package pagecmd
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/cmd/erwik/cli"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/geotag"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+func (a app) fileCommand() *cobra.Command {
+	c := cli.Parent(&cobra.Command{Use: "file", Short: "Upload and download attachments"})
+	c.AddCommand(a.filePut(), a.fileGet(), a.fileMove(), a.fileRemove(), a.fileList(), a.fileLog(), a.fileRestore(), a.fileAllowLarge())
+	return c
+}
+
+// sendFile uploads body as the named attachment if method is PUT, and deletes that attachment if it is DELETE. length
+// is the size of body, or -1 if that is unknown. e has the author, summary and base of the change.
+func (a app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, e *editFlags) (s api.SavedFile, raw json.RawMessage, err error) {
+	return apiclient.Do[api.SavedFile](ctx, a.API(), apiclient.Request{Method: method, Path: cli.FilePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
+}
+
+// uploadFile is sendFile for PUT, with a progress bar.
+func (a app) uploadFile(ctx context.Context, name string, body io.Reader, length int64, e *editFlags) (api.SavedFile, json.RawMessage, error) {
+	if length == 0 { // a bar needs something to count
+		return a.sendFile(ctx, http.MethodPut, name, body, length, e)
+	}
+	bar := a.ByteProgress(length, "uploading")
+	defer bar.Finish()
+	saved, raw, err := a.sendFile(ctx, http.MethodPut, name, io.TeeReader(body, bar), length, e)
+	if err != nil && ctx.Err() != nil {
+		err = errors.New("the upload was cancelled; the node keeps nothing of an incomplete file")
+	}
+	return saved, raw, err
+}
+
+func (a app) fileAllowLarge() *cobra.Command {
+	return a.ForAdmin(&cobra.Command{
+		Use: "allow-large", Short: "Allow files above 64 MiB, on all nodes", Args: cobra.NoArgs,
+		Long: `Afterwards a file may have 2 GiB. Git does not carry files above 64 MiB.
+All nodes must run release 0.7.0 or later. This cannot be undone, and no node can go back
+to an older release. A wiki that 0.7.0 or later has founded needs it only for synced folders.`,
+	}, func(call cli.Call) error {
+		limit, raw, err := apiclient.Send[api.FileLimit](call.Ctx, call.Client, http.MethodPut, "large-files", struct{}{})
+		if apiclient.IsUnknownRoute(err) {
+			return errors.New("this node is too old for files above 64 MiB; upgrade it")
+		}
+		if err != nil {
+			return err
+		}
+		return a.Print(raw, "large files are allowed; this node takes uploads of up to %s\n", words.Size(uint64(limit.MaxBytes)))
+	})
+}
+
+func (a app) filePut() *cobra.Command {
+	var e editFlags
+	var allowEmpty, removeGPS bool
+	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
+		Use: "put PATH [FILE]", Short: "Upload a file from disk or standard input", Args: cobra.RangeArgs(1, 2),
+		RunE: func(c *cobra.Command, args []string) error {
+			input := bufio.NewReader(a.Stdin)
+			body, length := io.Reader(input), int64(-1)
+			if len(args) < 2 || args[1] == "-" {
+				if _, err := input.Peek(1); errors.Is(err, io.EOF) && !allowEmpty {
+					return errors.New("nothing was saved, because standard input is empty. To save an empty file, add --allow-empty")
+				}
+			} else {
+				file, err := os.Open(args[1])
+				if err != nil {
+					return fmt.Errorf("upload: %w", err)
+				}
+				defer file.Close()
+				info, err := file.Stat()
+				if err != nil {
+					return fmt.Errorf("upload: %w", err)
+				}
+				if info.IsDir() {
+					return fmt.Errorf("upload: %s is a folder\n  To upload all that it holds: erwik import %s --into %s",
+						args[1], words.Quote(args[1]), words.Quote(args[0]))
+				}
+				if info.Mode().IsRegular() {
+					length = info.Size()
+				}
+				body = file
+			}
+			body, hasPosition, err := screenPhoto(body, removeGPS)
+			if errors.Is(err, geotag.ErrUnchecked) {
+				return fmt.Errorf("nothing was saved: %w\n  Check it with another program, then upload it without --remove-gps", err)
+			}
+			if err != nil {
+				return fmt.Errorf("nothing was saved: %w", err)
+			}
+			s, raw, err := a.uploadFile(c.Context(), args[0], body, length, &e)
+			if err != nil {
+				return err
+			}
+			if hasPosition {
+				a.PrintWarnings([]string{s.Path + " has a GPS position, which its history keeps. To upload a JPEG, PNG or WebP without it, add --remove-gps"})
+			}
+			if geotag.IsVideo(s.Path) {
+				a.PrintWarnings([]string{s.Path + " was not checked for a GPS position. A video keeps any that it has; look with a program such as ExifTool"})
+			}
+			a.warnOfRedirects(s.Path, s.Redirects)
+			return a.Print(raw, "saved %s %s, %s\n", s.Path, cli.ShortHash(&s.Commit), words.Count(s.Size, "byte"))
+		},
+	}))
+	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the file even if standard input is empty")
+	c.Flags().BoolVar(&removeGPS, "remove-gps", false, "upload a photo without its GPS position, or fail if that cannot be removed")
+	return c
+}
+
+// screenPhoto checks a file for a photo's GPS position before an upload. It returns the content to upload, and whether
+// that still has a position. With removeGPS it wipes the position without changing the length, and fails for a file
+// whose format does not allow that. This is done in the client, because an older node would ignore the option and
+// publish the position.
+func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition bool, err error) {
+	in := bufio.NewReader(file)
+	head, err := in.Peek(geotag.HeadSize)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, false, err
+	}
+	if !geotag.IsPhoto(head) {
+		if removeGPS { // a video can have a position, too
+			return nil, false, geotag.Remove(head)
+		}
+		return in, false, nil
+	}
+	photo, err := io.ReadAll(io.LimitReader(in, geotag.MaxBytes))
+	if err == nil && removeGPS {
+		err = geotag.Remove(photo)
+	}
+	return io.MultiReader(bytes.NewReader(photo), in), geotag.Has(photo), err
+}
+
+func isFileName(name string) bool {
+	_, err := page.ParseFileName(name)
+	return err == nil
+}
+
+func (a app) fileMove() *cobra.Command {
+	var e editFlags
+	var yes, closeOld bool
+	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
+		Use: "mv FROM TO", Short: "Rename a file, and change the links to it", Args: cobra.ExactArgs(2),
+		RunE: func(c *cobra.Command, args []string) error {
+			const folder = "-/files/"
+			body := api.MoveRequest{
+				From: folder + args[0], To: folder + args[1], Base: e.base,
+				Author: e.author, Summary: e.summary, Confirm: yes, CloseOld: closeOld,
+			}
+			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.API(), http.MethodPost, "move", body)
+			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "bad_name" && isFileName(args[0]) && isFileName(args[1]) {
+				return errors.New("the node runs a release that cannot rename files; upgrade it") // it took them for names of pages
+			}
+			if err != nil {
+				return err
+			}
+			a.warnOfMove(moved)
+			return a.Print(raw, "moved %s %s\n", strings.TrimPrefix(moved.Path, folder), cli.ShortHash(moved.Commit))
+		},
+	}))
+	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
+	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins, and owners of personal folders)")
+	return c
+}
+
+func (a app) fileGet() *cobra.Command {
+	var rev, out string
+	c := a.AsClient(&cobra.Command{
+		Use: "get PATH", Short: "Download a file", Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			query := url.Values{}
+			if rev != "" {
+				full, err := a.fullHash(c, page.FilesFolder+args[0], rev)
+				if err != nil {
+					return err
+				}
+				query.Set("rev", full)
+			}
+			response, err := a.API().Open(c.Context(), apiclient.Request{Path: cli.FilePath(args[0]), Query: query})
+			if err != nil {
+				return cli.OrCreate(err, "erwik file put", args[0])
+			}
+			defer response.Body.Close()
+			if out == "" && !a.JSON {
+				if _, err = io.Copy(cli.Verbatim(a.Stdout), response.Body); err != nil {
+					err = a.explainBreak(c.Context(), args[0], query.Get("rev"), fmt.Errorf("read %s: %w", args[0], err))
+				}
+				return err
+			}
+			n := int64(0)
+			if out == "" {
+				n, err = io.Copy(io.Discard, response.Body)
+			} else {
+				bar := a.ByteProgress(cmp.Or(response.ContentLength, -1), "downloading")
+				n, err = cli.WriteAtomically(out, 0o644, io.TeeReader(response.Body, bar))
+				bar.Finish()
+			}
+			if err != nil {
+				return a.explainBreak(c.Context(), args[0], query.Get("rev"), fmt.Errorf("write %s: %w", args[0], err))
+			}
+			if a.JSON {
+				return a.PrintJSON(downloadOutput{Path: args[0], Size: n, Type: response.Header.Get("Content-Type"), File: out})
+			}
+			return nil
+		},
+	})
+	c.Flags().StringVar(&rev, "rev", "", "commit hash of an old revision; the first digits are enough")
+	c.Flags().StringVarP(&out, "output", "o", "", "write to this file (default: standard output)")
+	return c
+}
+
+// explainBreak returns err, with which the download of the revision rev of a file has ended; "" is the current one. A
+// response that has begun cannot say that a later part is missing, so this asks the node.
+func (a app) explainBreak(ctx context.Context, name, rev string, err error) error {
+	if !errors.Is(err, io.ErrUnexpectedEOF) {
+		return err
+	}
+	history, _, _ := a.readHistory(ctx, page.FilesFolder+name, page.MaxList, false) // without it, err is all that is known
+	for _, r := range history.Items {
+		if r.File != nil && r.File.Missing > 0 && (r.Commit.String() == rev || rev == "" && r.File.Current) {
+			return fmt.Errorf("%w\n  %s is missing at this node; try again later, or read it from another node", err, name)
+		}
+	}
+	return err
+}
+
+func (a app) fileRemove() *cobra.Command {
+	var e editFlags
+	return a.addEditFlags(&e, a.AsClient(&cobra.Command{
+		Use: "rm PATH", Short: "Delete a file; its history stays, so this frees no space", Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			s, raw, err := a.sendFile(c.Context(), http.MethodDelete, args[0], nil, 0, &e)
+			if err != nil {
+				return err
+			}
+			if !a.JSON {
+				fmt.Fprintln(a.Stderr, "This frees no space, because the history keeps the file. To free it, an admin runs:  erwik erase deleted")
+			}
+			return a.Print(raw, "deleted %s %s\n", s.Path, cli.ShortHash(&s.Commit))
+		},
+	}))
+}
+
+// eachFile lists the wiki's attachments whose names begin with prefix, and calls fn with each, both decoded and as raw
+// JSON. It stops at the first error.
+func (a app) eachFile(ctx context.Context, prefix string, fn func(f api.File, raw json.RawMessage) error) error {
+	return apiclient.Each(ctx, a.API(), "files", url.Values{"prefix": {prefix}}, fn)
+}
+
+func (a app) fileList() *cobra.Command {
+	var deleted bool
+	c := a.AsClient(&cobra.Command{
+		Use: "ls [PREFIX]", Short: "List files", Args: cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if deleted {
+				return a.listDeletedFiles(c.Context(), strings.Join(args, ""))
+			}
+			all := []json.RawMessage{}
+			w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
+			err := a.eachFile(c.Context(), strings.Join(args, ""), func(f api.File, raw json.RawMessage) error {
+				if a.JSON {
+					all = append(all, raw)
+					return nil
+				}
+				note := ""
+				if f.Conflict {
+					note = "  several versions"
+				}
+				note += missingNote(f.Missing)
+				_, err := fmt.Fprintf(w, "%d\t%s\t%s\t%s%s\n", f.Size, cli.LocalTime(f.Time), f.Author, f.Path, note)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if a.JSON {
+				return a.PrintJSON(all)
+			}
+			return w.Flush()
+		},
+	})
+	c.Flags().BoolVar(&deleted, "deleted", false, "list the deleted files that can be restored, and who deleted them when")
+	return c
+}
+
+// downloadOutput is what "erwik file get --json" prints.
+type downloadOutput struct {
+	File string `json:"file"`
+	Path string `json:"path"`
+	Size int64  `json:"size"`
+	Type string `json:"type"`
+}

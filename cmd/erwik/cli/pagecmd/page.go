@@ -1,0 +1,130 @@
+package pagecmd
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/erwik/erwik/cmd/erwik/cli"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/lib/words"
+)
+
+func (a app) pageCommand() *cobra.Command {
+	c := cli.Parent(&cobra.Command{Use: "page", Short: "Read and edit pages"})
+	c.AddCommand(a.pageGet(), a.pagePut(), a.pageRemove(), a.pageMove(), a.pageLog(), a.pageDiff(), a.pageBlame(), a.pageRevert(), a.pageRestore(), a.pageList(), a.pageUndo())
+	return c
+}
+
+func (a app) pageGet() *cobra.Command {
+	var rev string
+	c := a.AsClient(&cobra.Command{
+		Use: "get PATH", Short: "Print the text of a page", Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			query := url.Values{}
+			if rev != "" {
+				full, err := a.fullHash(c, args[0], rev)
+				if err != nil {
+					return err
+				}
+				query.Set("rev", full)
+			}
+			p, raw, err := apiclient.Get[api.Page](c.Context(), a.API(), "pages/"+cli.PagePath(args[0]), query)
+			if err != nil {
+				return cli.OrCreate(err, "erwik page put", args[0])
+			}
+			if p.Conflict && !a.JSON {
+				fmt.Fprintf(a.Stderr, "erwik: %s is in conflict; this is one of its versions. See: erwik page get --json %s, or %s/%s\n", args[0], words.Quote(args[0]), strings.TrimSuffix(a.Node, "/"), cli.PagePath(args[0]))
+			}
+			a.warnOfMerge(args[0], p.Warnings)
+			a.Stdout = cli.Verbatim(a.Stdout)
+			return a.Print(raw, "%s", p.Text)
+		},
+	})
+	c.Flags().StringVar(&rev, "rev", "", "commit hash of an old revision, or its first digits")
+	return c
+}
+
+func (a app) pagePut() *cobra.Command {
+	var e editFlags
+	var allowEmpty, yes bool
+	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
+		Use: "put PATH [FILE]", Short: "Save a page from a file or standard input", Args: cobra.RangeArgs(1, 2),
+		RunE: func(c *cobra.Command, args []string) error {
+			text, err := a.readText(args[1:], allowEmpty)
+			if err != nil {
+				return err
+			}
+			base, err := a.fullHashes(c, args[0], e.base)
+			if err != nil {
+				return err
+			}
+			request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base, Confirm: yes}
+			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.API(), http.MethodPut, "pages/"+cli.PagePath(args[0]), request)
+			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
+				if file := path.Base(args[0]) + ".mine.md"; os.WriteFile(file, text, 0o600) == nil {
+					return fmt.Errorf("%w\n  your text is in %s", err, file)
+				}
+			}
+			return a.printSaved("saved", saved, raw, err)
+		},
+	}))
+	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the page even if the text is empty")
+	c.Flags().BoolVar(&yes, "yes", false, "save it even if the page has moved to wider readers since --base")
+	return c
+}
+
+func (a app) pageRemove() *cobra.Command {
+	var e editFlags
+	return a.addEditFlags(&e, a.AsClient(&cobra.Command{
+		Use: "rm PATH", Short: "Delete a page; its history stays", Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			base, err := a.fullHashes(c, args[0], e.base)
+			if err != nil {
+				return err
+			}
+			query := url.Values{"base": {strings.Join(base, ",")}, "summary": {e.summary}, "author": {e.author}}
+			saved, raw, err := apiclient.Do[api.Saved](c.Context(), a.API(), apiclient.Request{Method: http.MethodDelete, Path: apiclient.Prefix + "pages/" + cli.PagePath(args[0]), Query: query})
+			return a.printSaved("deleted", saved, raw, err)
+		},
+	}))
+}
+
+func (a app) pageMove() *cobra.Command {
+	var e editFlags
+	var yes, attachments, closeOld, withFiles, withRule bool
+	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
+		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
+		RunE: func(c *cobra.Command, args []string) error {
+			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: yes}
+			body.Attachments, body.CloseOld = attachments, closeOld
+			body.WithFiles, body.WithRule = withFiles, withRule
+			if c.Flags().Changed("base") {
+				base, err := a.fullHashes(c, args[0], e.base)
+				if err != nil {
+					return err
+				}
+				body.Base = base
+			}
+			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.API(), http.MethodPost, "move", body)
+			if err != nil {
+				return err
+			}
+			a.warnOfMove(moved)
+			return a.Print(raw, "moved %s %s\n", moved.Path, cli.ShortHash(moved.Commit))
+		},
+	}))
+	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
+	c.Flags().BoolVar(&attachments, "attachments", false, "take its attachments along into a closed folder")
+	c.Flags().BoolVar(&withFiles, "with-files", false, "take the files along that lie directly below the page, as the browser does")
+	c.Flags().BoolVar(&withRule, "with-rule", false, "take the access rule along that the page has of its own")
+	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins, and owners of personal folders)")
+	return c
+}

@@ -1,0 +1,204 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/diskspace/missing"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/operate/leave"
+	"github.com/erwik/erwik/services/broker/retain"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/team/together"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// This file asks all parts whether the node's machine can be wiped.
+
+// maxMissingNames is how many files a warning names.
+const maxMissingNames = 3
+
+// openLeaving lets the node ask others what they hold, and answers them.
+func (n *Node) openLeaving() error {
+	life, stop := context.WithCancel(context.Background())
+	n.onClose(func() error {
+		stop()
+		return nil
+	})
+	n.leaving = leave.New(life, leave.Config{
+		Store: n.store, Open: n.member.OpenFastStream, IsSmall: n.lacksRoom, Journals: n.keptJournals,
+		Peers: func() []leave.Peer {
+			return api.Map(peersWith(n.member, leave.Capability), func(p blob.Peer) leave.Peer {
+				return leave.Peer{Node: p.Node, Name: n.describedName(p.Node), Near: p.Near}
+			})
+		},
+		NameOfPath: func(path string) string {
+			name, _ := page.ShownPath(path) // the store lists only pages and files
+			return name
+		},
+	})
+	return n.member.HandleStream(leave.Stream, n.leaving.Serve)
+}
+
+// keptJournals reads the disk, so that it also works without a broker.
+func (n *Node) keptJournals() ([]leave.Journal, error) {
+	journals, err := retain.Journals(filepath.Join(n.cfg.Data, topicsName))
+	return api.Map(journals, func(j retain.Journal) leave.Journal {
+		return leave.Journal{
+			ID: j.ID, Dir: filepath.Join(topicsName, j.ID), Pattern: j.Pattern, Own: j.Node == n.store.Node(),
+			Last: j.Last, Messages: j.Entries, Damaged: j.Damaged > 0 || j.Pattern == "",
+		}
+	}), err
+}
+
+func (n *Node) leavingRoute() route.Route {
+	return route.Route{
+		Method: http.MethodGet, Path: route.V1 + "network/safe-to-remove", Summary: "Asks the other nodes whether this one can be wiped without loss.",
+		Permission: route.Monitor, Limit: route.Costly, Handler: route.Returns(func(c route.Call) (api.Leaving, error) {
+			if p := c.Principal(); !p.Can(route.ReadAll) { // it names pages and files
+				return api.Leaving{}, p.Deny("read all pages")
+			}
+			c.NoStore()
+			return n.checkLeaving(c.Context())
+		}),
+	}
+}
+
+// checkLeaving asks the other nodes for the commits, files and messages, and then each part for the rest.
+func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
+	all := n.runningUploads() // first, since one that ends is a commit by the time that the logs are read
+	result, err := n.leaving.Check(ctx)
+	if err != nil {
+		return api.Leaving{}, err
+	}
+	all.Add(result.Reliance)
+	for _, p := range n.parts() {
+		if p.leaving == nil {
+			continue
+		}
+		reliance, err := p.leaving(ctx, result.Current)
+		if err != nil {
+			return api.Leaving{}, fmt.Errorf("%s: %w", p.name, err)
+		}
+		all.Add(reliance)
+	}
+	verdict := api.Leaving{
+		Node: n.store.Node(), Name: n.describedName(n.store.Node()), Safe: len(all.OnlyHere) == 0, ReliesOn: []string{},
+		OnlyHere: append([]api.OnlyHere{}, all.OnlyHere...),
+		Unheard:  n.unheardMembers(result.Unheard),
+		Notes:    append([]api.Finding{}, all.Notes...),
+	}
+	if verdict.Safe {
+		verdict.ReliesOn = slices.Compact(slices.Sorted(slices.Values(api.Map(all.On, n.describedName))))
+	}
+	return verdict, nil
+}
+
+func (n *Node) runningUploads() api.Reliance {
+	count := n.uploading.Load()
+	if count == 0 {
+		return api.Reliance{}
+	}
+	return api.Reliance{OnlyHere: []api.OnlyHere{{
+		Kind: api.OnlyHereUploads, Count: uint64(count), Text: "this node is receiving " + words.Count(count, "file"), Do: leave.Wait, Passes: true,
+	}}}
+}
+
+// unheardMembers returns those that cannot be asked what they hold, and the rest of those that were asked in vain.
+func (n *Node) unheardMembers(inVain []api.Unheard) []api.Unheard {
+	all := []api.Unheard{}
+	reachable, peers := n.member.Reachable(), peersWith(n.member, leave.Capability)
+	for _, id := range n.member.CountedMembers() {
+		why := "it cannot be reached"
+		switch {
+		case id == n.store.Node() || slices.ContainsFunc(peers, func(p blob.Peer) bool { return p.Node == id }):
+			continue
+		case n.member.IsCarried(id):
+			why = "only sticks reach it"
+		case slices.Contains(reachable, id):
+			why = "it has not announced that it can tell; upgrade it if its release is older than 0.8.0"
+		}
+		all = append(all, api.Unheard{Name: n.describedName(id), Why: why})
+	}
+	all = append(all, inVain...)
+	slices.SortStableFunc(all, func(a, b api.Unheard) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(all, func(a, b api.Unheard) bool { return a.Name == b.Name })
+}
+
+func (n *Node) blobsLeaving(ctx context.Context, current []storage.NodeID) (api.Reliance, error) {
+	return n.blobs.Reliance(ctx, current, leave.WaitOrCheck)
+}
+
+func (n *Node) volumesLeaving(ctx context.Context, _ []storage.NodeID) (api.Reliance, error) {
+	return n.runtime.Volumes.Reliance(ctx)
+}
+
+// quorumLeaving says what git needs if the voters that stay are no majority. Decisions and pushes are commits, so the
+// node on which the wiki relies has them.
+func (n *Node) quorumLeaving(context.Context, []storage.NodeID) (api.Reliance, error) {
+	status, reachable := n.quorum.Status(), n.member.Reachable()
+	staying := slices.DeleteFunc(slices.Clone(status.Voters), func(id storage.NodeID) bool {
+		return id == n.store.Node() || !slices.Contains(reachable, id)
+	})
+	if !status.Voter || 2*len(staying) > len(status.Voters) {
+		return api.Reliance{}, nil
+	}
+	note := api.Finding{
+		Level: api.LevelNote, About: "git",
+		Text: "this node has the only vote, so clones get no new edits after its stop. Pages are not affected",
+		Do:   "stop it and forget it, and a node with all files takes over. If  erwik doctor  there still advises it, run  erwik network recover --data DIR",
+	}
+	if len(status.Voters) > 1 {
+		note.Text = "most voters would be away without this node, so clones get no new edits after its stop. Pages are not affected"
+		note.Do = "start the other voters. If they are gone, forget them. Then " + note.Do
+	}
+	return api.Reliance{Notes: []api.Finding{note}}, nil
+}
+
+// foldersLeaving has only notes, because a synced folder is not the wiki's data, and may stay on the machine.
+func (n *Node) foldersLeaving(context.Context, []storage.NodeID) (result api.Reliance, err error) {
+	for _, f := range n.folderStatus() {
+		if f.Waiting+f.OneSide > 0 || f.Postponed || f.Held != "" || f.Failure != "" {
+			result.Notes = append(result.Notes, api.Finding{
+				Level: api.LevelNote, About: "folder " + f.Name, Text: "it may have files or changes that are not in the wiki",
+				Do: "see  erwik doctor  and copy the folder before you wipe the machine",
+			})
+		}
+	}
+	return result, nil
+}
+
+func (n *Node) togetherLeaving(context.Context, []storage.NodeID) (api.Reliance, error) {
+	pages, err := together.UnsavedPages(filepath.Join(n.cfg.Data, together.FolderName))
+	if len(pages) == 0 {
+		return api.Reliance{}, err
+	}
+	return api.Reliance{OnlyHere: []api.OnlyHere{{
+		Kind: api.OnlyHereUnsaved, Count: uint64(len(pages)), Names: api.SomeNames(pages),
+		Text: "people are writing together in " + words.List(pages), Do: "let them finish. Then " + leave.Wait, Passes: true,
+	}}}, err
+}
+
+// missingFilesWarning is for an operator who removes another node, or is empty if no file is missing here.
+func (n *Node) missingFilesWarning() string {
+	names, err := missing.Paths(n.store, maxMissingNames+1)
+	if err != nil {
+		return "it is not known whether files are missing at this node: " + err.Error()
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	list := strings.Join(names[:min(len(names), maxMissingNames)], ", ")
+	if len(names) > maxMissingNames {
+		list += " and others"
+	}
+	return "it may have the only copy of files that are missing at this node: " + list +
+		". Keep its disk until another node has them; while it is a member,  erwik network safe-to-remove  tells that there"
+}

@@ -1,0 +1,48 @@
+package node
+
+import (
+	"context"
+	"maps"
+	"runtime/debug"
+	"slices"
+
+	"github.com/erwik/erwik/wiki/metrics"
+)
+
+// samples yields the metrics of all parts but the wiki, which has its own.
+func (n *Node) samples(yield func(metrics.Sample)) {
+	meshSamples(n.member, yield)
+	diskSamples(n.store, yield)
+	n.space.Samples(yield)
+	runtimeSamples(n.runtime.Usage(), yield)
+	if n.broker != nil {
+		brokerSamples(n.broker.Stats(), yield)
+	}
+	serviceSamples(n.services.Working(), yield)
+	if n.backups != nil && !n.backups.Status().Off {
+		backupSamples(n.backups.Status(), yield)
+	}
+	problems := n.diagnose(context.Background(), false).Problems
+	for _, part := range slices.Sorted(maps.Keys(problems)) {
+		yield(metrics.Sample{
+			Name: "erwik_problems", Help: "Findings that need the operator, by part of the node; erwik doctor lists them.",
+			Labels: [][2]string{{"part", part}}, Value: float64(problems[part]),
+		})
+	}
+	if n.certificate != nil {
+		certificateSamples(n.certificate.Expiry(), yield)
+	}
+}
+
+// sourceCommit returns the commit from which the program was built.
+func sourceCommit() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return "unknown"
+	}
+	at := slices.IndexFunc(info.Settings, func(s debug.BuildSetting) bool { return s.Key == "vcs.revision" })
+	if at < 0 {
+		return "unknown"
+	}
+	return info.Settings[at].Value
+}

@@ -1,0 +1,62 @@
+package runtime
+
+import (
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/services/runtime/driver"
+	"github.com/erwik/erwik/services/runtime/stray"
+)
+
+// advise tells whoever deploys what may surprise them about a version.
+func (r *Runtime) advise(old deployment, v *version, report progress) {
+	s := &v.Spec
+	if old.Current == nil && len(s.Hosts) == 0 && v.Plan.Driver != driver.JS {
+		report("note: a web app with logins, or with paths that begin with /, needs a name of its own: --external --host NAME")
+	}
+	if v.Plan.Tree && old.Current != nil && old.Current.Plan.Driver == driver.Wasm && !old.Current.Plan.Tree {
+		report("warning: unlike the last version, this one can read the files of its source; if it serves its folder, callers get them")
+	}
+	if s.External && s.Account != "" && s.Spend == nil {
+		report.printf("note: if it calls paid services, outside callers spend its owner's credits; --spend N caps that")
+	}
+	r.adviseOnFlow(old, s, report)
+	for _, reason := range r.lostDomains(s) {
+		report.printf("warning: %s", reason)
+	}
+	adviseOnData(old, v, report)
+}
+
+func adviseOnData(old deployment, v *version, report progress) {
+	s := &v.Spec
+	if driver.Refers(s.Env, driver.DataVariable) && !s.hasDataVariable() && !driver.Sandboxed(v.Plan.Driver) {
+		report("warning: --env refers to $DATA_DIR, which this version does not have; add --volume")
+	}
+	if !s.Volume && old.Home != nil {
+		report.printf("warning: without --volume, this version does not get the data on %s, which is kept", old.Home.Name)
+	}
+	if was := old.ownDataDir(); was != nil && s.Volume && !s.setsDataDir() {
+		report.printf("warning: DATA_DIR is now the volume; %s", dataDirRemedy(s.Name, *was))
+	}
+	if old.Current != nil {
+		warnOfDroppedMounts(old.Current, v, report)
+	}
+	warnOfFileMounts(old, v, report)
+}
+
+// warnOfFileMounts names the new mounts of a container that may be meant as files.
+func warnOfFileMounts(old deployment, v *version, report progress) {
+	for _, mount := range v.Spec.Mounts {
+		isNew := old.Current == nil || !stray.Covered(old.Current.Spec.Mounts, mount)
+		if isNew && v.Plan.Driver == driver.Container && stray.NamesFile(mount) {
+			report.printf("warning: a container's new mount is a folder, unless an instance has written that file; "+
+				"if %s is a file, mount the folder that holds it", mount)
+		}
+	}
+}
+
+func warnOfDroppedMounts(from, to *version, report progress) {
+	for _, mount := range from.Spec.Mounts {
+		if !stray.Covered(to.Spec.Mounts, mount) {
+			report.printf("warning: %s does not get the data in %s, which the volume keeps; to give it that, add --mount %s", to.ID, mount, words.Quote(mount))
+		}
+	}
+}

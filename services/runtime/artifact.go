@@ -1,0 +1,127 @@
+// This file turns the source of a service into its artifact, and keeps both as blobs.
+//
+// It knows nothing of deployments or hosts. It runs one build at a time, in a temporary folder; package build has
+// the rules for each language.
+
+package runtime
+
+import (
+	"context"
+	"io"
+	"os"
+	"testing/fstest"
+	"time"
+
+	"github.com/erwik/erwik/internal/state/blob"
+	"github.com/erwik/erwik/services/runtime/build"
+	"github.com/erwik/erwik/services/runtime/bundle"
+)
+
+// replicateTime bounds the wait for the second copy of a blob.
+const replicateTime = time.Minute
+
+// artifactMaker stores sources as blobs, and builds them. Its methods are safe for concurrent use.
+type artifactMaker struct {
+	blobs    *blob.Store
+	scratch  scratchSpace
+	building chan struct{} // one build at a time
+}
+
+// newArtifactMaker returns a maker that works in a scratch space.
+func newArtifactMaker(blobs *blob.Store, space scratchSpace) *artifactMaker {
+	return &artifactMaker{blobs: blobs, scratch: space, building: make(chan struct{}, 1)}
+}
+
+// PutScript stores a source that has only the file index.js.
+func (m *artifactMaker) PutScript(script string) (source blob.ID, err error) {
+	packed := bundle.Reader(fstest.MapFS{"index.js": {Data: []byte(script)}}, ".")
+	defer packed.Close()
+	return m.blobs.Put(packed)
+}
+
+// Fetch stores a commit of a repository as a source. log gets the output of git.
+func (m *artifactMaker) Fetch(ctx context.Context, repository build.Repository, log io.Writer) (source blob.ID, revision string, err error) {
+	err = m.scratch.InFolder(func(work string) error {
+		fetched, path, err := repository.Fetch(ctx, work, log)
+		if err != nil {
+			return err
+		}
+		file, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		revision = fetched
+		source, err = m.blobs.Put(file)
+		return err
+	})
+	return source, revision, err
+}
+
+// Detect finds out how to build and start a folder of a source.
+func (m *artifactMaker) Detect(ctx context.Context, source blob.ID, dir string, wishes build.Wishes) (build.Detection, error) {
+	file, err := m.blobs.Get(ctx, source)
+	if err != nil {
+		return build.Detection{}, err
+	}
+	defer file.Close()
+	return build.Detect(file, dir, wishes)
+}
+
+// artifactJob describes a build.
+type artifactJob struct {
+	Source blob.ID
+	Plan   build.Plan
+	Memory int64 // of the service, in bytes; a build gets at least build.LeastMemory
+	Log    io.Writer
+	// Accepted is called when the source is here, before the job waits for its turn.
+	Accepted func()
+}
+
+// Build runs a job, and stores its artifact. Jobs that run a compiler or a command wait for one another.
+func (m *artifactMaker) Build(ctx context.Context, job artifactJob) (artifact blob.ID, result build.Result, err error) {
+	source, err := m.blobs.Get(ctx, job.Source)
+	if err != nil {
+		return "", result, err
+	}
+	defer source.Close()
+	job.Accepted()
+	if job.Plan.Works() {
+		select {
+		case m.building <- struct{}{}:
+			defer func() { <-m.building }()
+		case <-ctx.Done():
+			return "", result, context.Cause(ctx)
+		}
+	}
+	store := func(content io.Reader) (err error) {
+		artifact, err = m.blobs.Put(content)
+		return err
+	}
+	err = m.scratch.InFolder(func(work string) (err error) {
+		b := build.Build{
+			Plan: job.Plan, Source: source, Work: work, Cache: m.scratch.BuildCache(), Hidden: m.scratch.DataDir,
+			Log: job.Log, Memory: max(build.LeastMemory, job.Memory),
+		}
+		result, err = b.Run(ctx, store)
+		return err
+	})
+	return artifact, result, err
+}
+
+// Has reports whether a source or an artifact is here. It fetches a missing one from other nodes.
+func (m *artifactMaker) Has(ctx context.Context, id blob.ID) bool {
+	file, err := m.blobs.Get(ctx, id)
+	return err == nil && file.Close() == nil
+}
+
+// Replicate gives a source or an artifact its second copy, if there is a first one. After an error, as behind a
+// slow link, the blob store finishes that later.
+func (m *artifactMaker) Replicate(ctx context.Context, id blob.ID) error {
+	ctx, cancel := context.WithTimeout(ctx, replicateTime)
+	defer cancel()
+	if !m.Has(ctx, id) {
+		return nil
+	}
+	return m.blobs.Replicate(ctx, id)
+}

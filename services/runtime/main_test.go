@@ -1,0 +1,12 @@
+package runtime
+
+import (
+	"testing"
+
+	"github.com/erwik/erwik/internal/lib/gittest"
+)
+
+func TestMain(m *testing.M) {
+	gittest.Isolate()
+	m.Run()
+}

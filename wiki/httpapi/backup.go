@@ -1,0 +1,62 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// pieces writes a long text in pieces that need no share of the memory for answers.
+type pieces struct{ io.Writer }
+
+// Write implements io.Writer.
+func (p pieces) Write(b []byte) (n int, err error) {
+	for piece := range slices.Chunk(b, 32<<10) {
+		written, err := p.Writer.Write(piece)
+		if n += written; err != nil {
+			return n, err
+		}
+	}
+	return n, nil
+}
+
+// GetBackup sends a backup of the node to the operator. If it fails, the connection ends
+// early, and the client notices that.
+func (h *Handler) GetBackup(w http.ResponseWriter, r *http.Request) error {
+	if !h.Guard.IsOperator(r) {
+		return server.ErrNotOperator
+	}
+	messages, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("messages"), "false"))
+	if err != nil {
+		return server.BadRequest("messages", "want true or false")
+	}
+	volumes, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("volumes"), "false"))
+	if err != nil {
+		return server.BadRequest("volumes", "want true or false")
+	}
+	w.Header().Set("Content-Type", "application/zstd")
+	w.Header().Set("Cache-Control", "no-store")
+	if r.Method == http.MethodHead {
+		return nil
+	}
+	if err := h.backup(r.Context(), pieces{w}, server.BackupOptions{Messages: messages, Volumes: volumes}); err != nil {
+		h.Log.Warn("backup not finished", "err", err)
+		panic(http.ErrAbortHandler)
+	}
+	return nil
+}
+
+func (h *Handler) backup(ctx context.Context, w io.Writer, o server.BackupOptions) error {
+	switch {
+	case h.BackupWith != nil:
+		return h.BackupWith(ctx, w, o)
+	case h.Backup != nil:
+		return h.Backup(ctx, w, o.Messages)
+	}
+	return h.Store.Backup(ctx, w)
+}

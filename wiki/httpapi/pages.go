@@ -1,0 +1,400 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/gorilla/mux"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/merge/similar"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/page/erased"
+	"github.com/erwik/erwik/wiki/remotepage"
+	"github.com/erwik/erwik/wiki/scoped"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+func (h *Handler) saveAnswerOf(s page.Saved) api.Saved {
+	a := api.Saved{Path: string(s.Name), Commit: s.Commit.Hash, Heads: orEmpty(s.Heads), Merged: s.Merged, SameLine: s.SameLine}
+	a.Warnings = s.Warnings
+	if s.WasErased {
+		a.Warning = erased.Warning
+	}
+	if s.Created && s.Commit.Kind != storage.KindDelete {
+		a.Redirects = h.Catalog.Redirects(string(s.Name))
+	}
+	if s.SameLine {
+		a.Diff = server.PageURL(s.Name) + "?diff=.." + s.Commit.Hash.String()
+	}
+	return a
+}
+
+// nameOf reads the page's name in an address.
+func nameOf(r *http.Request) (page.Name, error) {
+	return page.ParseName(mux.Vars(r)["path"])
+}
+
+// orEmpty keeps a list from being null in JSON.
+func orEmpty[T any](list []T) []T {
+	if list == nil {
+		return []T{}
+	}
+	return list
+}
+
+func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
+	name, err := nameOf(r)
+	if err != nil {
+		return err
+	}
+	query := r.URL.Query()
+	if rev := query.Get("rev"); rev != "" {
+		return h.apiRevision(w, r, name, rev)
+	}
+	erasures := h.Pages.Erasures().Now()
+	p, err := remotepage.Read(h.Server, w, r, name)
+	if err != nil {
+		return err
+	}
+	if !p.Live {
+		return p.NoPage(r.Context(), h.Server)
+	}
+	etag := erasures.ETag(server.ETagOfHeads(p.Heads), p.Heads)
+	w.Header()["Etag"] = []string{etag}
+	if match := r.Header.Get("If-None-Match"); match != "" && !p.Outdated && server.ETagMatches(match, etag) {
+		w.WriteHeader(http.StatusNotModified)
+		return nil
+	}
+	a := h.describePage(p.Page)
+	if err := h.readText(r.Context(), a, p.Text); err != nil {
+		return err
+	}
+	if err := h.warnOfWaitingEdits(w, p.Page); err != nil {
+		return err
+	}
+	a.Through, a.Outdated = p.From, p.Outdated
+	if p.Outdated { // a later 304 would keep the field
+		w.Header().Set("Cache-Control", "no-store")
+	}
+	if p.From != "" {
+		w.Header()["Cache-Control"] = server.ValueNoCache
+		a.Nodes.Have = 0 // this node does not hold the page
+	}
+	if query.Get("fields") == "nodes" {
+		a.Text, a.Versions = "", nil
+	}
+	return server.AnswerJSON(w, r, http.StatusOK, a)
+}
+
+// warnOfWaitingEdits says at both names of a renamed page that an edit has yet to follow it.
+func (h *Handler) warnOfWaitingEdits(w http.ResponseWriter, p *page.Page) error {
+	const warning = "an edit of %s waits at its old name %s, until the node that saved it hears of the rename"
+	for _, old := range h.WaitingEdits(p.Name) {
+		api.AddWarning(w.Header(), fmt.Sprintf(warning, p.Name, old))
+	}
+	to, err := h.Pages.WaitsFor(p)
+	if to != "" {
+		api.AddWarning(w.Header(), fmt.Sprintf(warning, to, p.Name))
+	}
+	return err
+}
+
+func (h *Handler) describePage(p *page.Page) *api.Page {
+	a := &api.Page{
+		Path: string(p.Name), Heads: orEmpty(p.Heads), Conflict: p.Conflict, Nodes: api.Spread{Have: 1, Of: 1},
+	}
+	if p.Latest == nil {
+		return a
+	}
+	by := cmp.Or(p.TextCommit(), p.Latest)
+	a.Author = by.Author.Name
+	a.DisplayName = h.displayNameOf(by)
+	a.Time = new(by.Author.When())
+	a.Nodes = api.Spread(h.Spread(by.Hash))
+	if c := p.Commit(); c != nil {
+		a.Commit = &c.Hash
+	}
+	a.Versions = api.Map(server.VersionEntries(p.View), func(v server.VersionEntry) api.Version { return api.Version(v) })
+	a.VersionsLeft, a.Warnings = p.Omitted(), p.Warnings
+	return a
+}
+
+// displayNameOf is empty unless the author of a commit is a user with a display name.
+func (h *Handler) displayNameOf(c *storage.Commit) string {
+	if user := scoped.UserOf(c); user != "" {
+		return h.DisplayName(user)
+	}
+	return ""
+}
+
+// apiRevision answers with an old revision in the form of a page.
+func (h *Handler) apiRevision(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
+	c, text, err := h.OldRevision(name, rev)
+	if err != nil {
+		return err
+	}
+	hash := c.Hash
+	a := &api.Page{
+		Path: string(name), Heads: []storage.Hash{hash}, Commit: &hash,
+		Author: c.Author.Name, DisplayName: h.displayNameOf(c), Time: new(c.Author.When()),
+	}
+	a.Nodes = api.Spread(h.Spread(hash))
+	if err := h.readText(r.Context(), a, text); err != nil {
+		return err
+	}
+	return server.AnswerJSON(w, r, http.StatusOK, a)
+}
+
+// readText fills in a text, with its title and tags.
+func (h *Handler) readText(ctx context.Context, a *api.Page, text []byte) error {
+	outline, err := h.Markdown.Outline(ctx, text)
+	if err != nil {
+		return err
+	}
+	a.Text, a.Title, a.Tags = string(text), cmp.Or(outline.Title, page.Name(a.Path).Title()), orEmpty(outline.Tags())
+	return nil
+}
+
+func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
+	name, err := nameOf(r)
+	if err != nil {
+		return err
+	}
+	var body api.SaveRequest
+	if err := h.ReadJSON(w, r, &body); err != nil {
+		return err
+	}
+	if body.Text == nil {
+		return server.BadRequest("body", `the field "text" is missing`)
+	}
+	e := page.Edit{Name: name, Text: []byte(*body.Text), Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
+	if err := server.SetBase(&e, body.Base); err != nil {
+		return err
+	}
+	if body.KeepBoth && r.URL.Query().Get("merge") != "1" {
+		r = r.WithContext(editkind.NewContext(r.Context(), editkind.KeptApart))
+	}
+	e.Beside = body.KeepBoth && r.URL.Query().Get("verbatim") == "1" && h.mergesInPlace(r.Context(), e)
+	err = h.saveJSON(w, r, e)
+	_, conflict := errors.AsType[*page.ConflictError](err)
+	conflict = conflict || errors.Is(err, page.ErrUnknownBase) && h.NodeInfo.Copying() != nil // a neighbor could not merge it
+	if !body.KeepBoth {
+		return err
+	}
+	e.Beside = true
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
+		return h.saveWithWarning(w, r, e, change.Kept())
+	}
+	if conflict {
+		return h.saveJSON(w, r, e)
+	}
+	return err
+}
+
+// mergesInPlace reports whether an edit merges cleanly under its own name, and adds something to the page. A repeated
+// edit adds nothing. Since it would become a head, the merge rules must say so too.
+func (h *Handler) mergesInPlace(ctx context.Context, e page.Edit) bool {
+	merged, err := h.Pages.Rebase(ctx, e)
+	if err != nil || merged.Name != e.Name || len(e.Base) == 0 {
+		return false
+	}
+	now, err := h.Pages.Page(ctx, e.Name)
+	if err != nil || string(now.Text) != string(merged.Text) {
+		return err == nil
+	}
+	base, err := page.ViewOf(ctx, h.Store, e.Base)
+	if err != nil {
+		return false
+	}
+	text := string(page.PlainText(e.Text))
+	isRepeat, err := similar.Includes(ctx, string(now.Text), string(base.Text), text)
+	return err == nil && !isRepeat
+}
+
+// saveJSON saves an edit and answers with the result.
+func (h *Handler) saveJSON(w http.ResponseWriter, r *http.Request, e page.Edit) error {
+	return h.saveWithWarning(w, r, e, "")
+}
+
+func (h *Handler) saveWithWarning(w http.ResponseWriter, r *http.Request, e page.Edit, warning string) error {
+	saved, err := h.save(w, r, e)
+	if err != nil {
+		return err
+	}
+	status := http.StatusOK
+	if saved.Created && !e.Delete {
+		status = http.StatusCreated
+		w.Header().Set("Location", server.APIPrefix+"v1/pages"+server.PageURL(e.Name))
+		for _, twin := range h.Readers.TwinWarnings(string(saved.Name)) {
+			api.AddWarning(w.Header(), twin)
+		}
+	}
+	response := h.saveAnswerOf(saved)
+	response.Warning = cmp.Or(warning, response.Warning)
+	return server.AnswerJSON(w, r, status, response)
+}
+
+// save saves an edit. An If-Match that names the current version stands for a missing base.
+// If other nodes hold a newer page than this one, the base "current" means their heads.
+func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (page.Saved, error) {
+	header := r.Header
+	conditional := header.Get("If-Match") != "" || header.Get("If-None-Match") != ""
+	if conditional {
+		e.OnTop = e.OnTop || len(e.Base) == 0 && header.Get("If-Match") != ""
+		e.Allow = func(heads []storage.Hash, exists bool) error { return h.checkMatch(r, heads, exists) }
+	}
+	if (e.OnTop || conditional) && h.ReadRemote != nil && (h.NodeInfo.Copying() != nil || !h.Pages.Holds(e.Name)) {
+		if p, err := remotepage.Read(h.Server, nil, r, e.Name); err == nil && p.From != "" {
+			if err := h.checkMatch(r, p.Heads, p.Live); err != nil {
+				return page.Saved{}, err
+			}
+			if e.Allow = nil; e.OnTop {
+				e.OnTop, e.Base = false, p.Heads
+			}
+		}
+	}
+	saved, err := h.Save(w, r, func() (page.Saved, error) { return remotepage.Save(r.Context(), h.Server, e) })
+	return saved, err
+}
+
+// checkMatch compares the heads of a page with the headers If-Match and If-None-Match.
+func (h *Handler) checkMatch(r *http.Request, heads []storage.Hash, exists bool) error {
+	if !exists {
+		return server.CheckMatch(r, "")
+	}
+	return server.CheckMatch(r, h.Pages.Erasures().Now().ETag(server.ETagOfHeads(heads), heads))
+}
+
+func (h *Handler) DeletePage(w http.ResponseWriter, r *http.Request) error {
+	name, err := nameOf(r)
+	if err != nil {
+		return err
+	}
+	query := r.URL.Query()
+	var base []string
+	for _, value := range query["base"] {
+		base = append(base, strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ' ' })...)
+	}
+	e := page.Edit{Name: name, Delete: true, Author: query.Get("author"), Summary: query.Get("summary")}
+	if err := server.SetBase(&e, base); err != nil {
+		return err
+	}
+	warning, err := h.Readers.DeletionWarning(i18n.English, name, name)
+	if err != nil {
+		return err
+	}
+	return h.saveWithWarning(w, r, e, warning)
+}
+
+// Move serves POST move.
+func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
+	var body api.MoveRequest
+	if err := h.ReadJSON(w, r, &body); err != nil {
+		return err
+	}
+	var e page.Edit
+	if err := server.SetBase(&e, body.Base); err != nil {
+		return err
+	}
+	moved, err := h.Server.Move(w, r, catalog.Move{
+		From: body.From, To: body.To, Base: e.Base, Author: body.Author, Summary: body.Summary,
+		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun,
+		Confirm: body.Confirm, Attachments: body.Attachments, CloseOld: body.CloseOld,
+		WithFiles: body.WithFiles, WithRule: body.WithRule,
+	})
+	if err != nil {
+		return err
+	}
+	answer := api.Moved{From: body.From, Path: string(moved.Name), Pages: moved.Pages, Files: moved.Files, Updated: api.Map(moved.Updated, func(n page.Name) string { return string(n) })}
+	answer.Rules, answer.Left, answer.Warnings = moved.Rules, moved.Left, moved.Warnings
+	if len(moved.Unconfirmed) > 0 {
+		answer.Warnings = append(answer.Warnings, route.UnconfirmedNote(moved.Unconfirmed).String())
+	}
+	for _, name := range moved.Accepted {
+		answer.Accepted = append(answer.Accepted, string(name))
+	}
+	if moved.Commit == nil {
+		return server.AnswerJSON(w, r, http.StatusOK, answer)
+	}
+	answer.Commit, answer.Heads = &moved.Commit.Hash, []storage.Hash{moved.Commit.Hash}
+	location := server.PageURL(moved.Name)
+	if !strings.HasPrefix(location, server.FilesPath) {
+		location = server.APIPrefix + "v1/pages" + location
+	}
+	w.Header().Set("Location", location)
+	return server.AnswerJSON(w, r, http.StatusCreated, answer)
+}
+
+func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
+	var body api.RevertRequest
+	if err := h.ReadJSON(w, r, &body); err != nil {
+		return err
+	}
+	name, err := parsePageOrFile(body.Path)
+	if err != nil {
+		return err
+	}
+	rev, err := storage.ParseHash(body.Rev)
+	if err != nil {
+		return server.BadRequest("rev", "%v", err)
+	}
+	e := page.Edit{Name: name, Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
+	if err := server.SetBase(&e, body.Base); err != nil {
+		return err
+	}
+	e.OnTop = e.OnTop || len(e.Base) == 0
+	saved, err := h.Save(w, r, func() (page.Saved, error) { return h.Pages.Revert(r.Context(), e, rev) })
+	if err != nil {
+		return err
+	}
+	return h.answerRestored(w, r, saved)
+}
+
+func (h *Handler) Restore(w http.ResponseWriter, r *http.Request) error {
+	var body api.RestoreRequest
+	if err := h.ReadJSON(w, r, &body); err != nil {
+		return err
+	}
+	name, err := parsePageOrFile(body.Path)
+	if err != nil {
+		return err
+	}
+	saved, err := h.Save(w, r, func() (page.Saved, error) {
+		return h.Pages.Restore(r.Context(), page.Edit{Name: name, Author: body.Author, Summary: body.Summary})
+	})
+	if err != nil {
+		return err
+	}
+	return h.answerRestored(w, r, saved)
+}
+
+// Operator serves an action that only the operator may ask for.
+func (h *Handler) Operator(call server.OperatorCall) server.Action {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if !h.Guard.IsOperator(r) {
+			return server.ErrNotOperator
+		}
+		body, err := h.ReadBody(w, r, server.MaxJSONBody)
+		if err != nil {
+			return err
+		}
+		result, err := call(r.Context(), body)
+		if err != nil {
+			if p := server.ProblemOf(err); p.Status == http.StatusInternalServerError {
+				return errors.Join(server.BadRequest("request", "%v", err), err)
+			}
+			return err
+		}
+		return server.AnswerJSON(w, r, http.StatusOK, result)
+	}
+}

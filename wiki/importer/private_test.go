@@ -1,0 +1,52 @@
+package importer
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestPrivateFilesStayOut(t *testing.T) {
+	const draft = "---\ndraft: true\n---\nx"
+	for name, c := range map[string]struct {
+		files map[string]string
+		want  string // the skipped files
+	}{
+		"patterns": {map[string]string{
+			"a/b/mkdocs.yml":  "draft_docs: |\n  _*.md  # unfinished\n  !_ok.md\nexclude_docs: |\n  /*.csv\n  !_no.md\n",
+			"a/b/docs/_no.md": "x", "a/b/docs/_ok.md": draft, "a/b/docs/pay.csv": "x", "a/b/docs/c/open.csv": "x", "a/_out.md": "x",
+		}, "a/b/docs/_no.md a/b/docs/pay.csv"},
+		"published templates": {map[string]string{"mkdocs.yml": "exclude_docs: '!/templates/'", "docs/templates/a.md": "x"}, ""},
+		"blog":                {map[string]string{"mkdocs.yml": "plugins: [{blog: {}}]", "docs/a.md": draft}, "docs/a.md"},
+		"Docusaurus":          {map[string]string{"docusaurus.config.js": "x", "a.mdx": draft, "b.md": "draft: true"}, "a.mdx"},
+		"no site":             {map[string]string{"a.md": draft, "templates/b.md": "x", "data.json": "{}", "entities.xml": "<a/>"}, ""},
+		"Confluence":          {map[string]string{"entities.xml": "<hibernate-generic>", "attachments/1/2/1": "x"}, "attachments/1/2/1 entities.xml"},
+		"BookStack": {map[string]string{
+			"b/data.json": `{"book":"` + strings.Repeat("x", 9000) + `","exported_at":"","instance":{}}`, "b/files/a.png": "x", "files/b.png": "x",
+		}, "b/data.json b/files/a.png"},
+	} {
+		_, inv := read(t, c.files)
+		var skipped []string
+		for _, g := range inv.Skipped() {
+			skipped = append(skipped, g.Examples...)
+		}
+		if got := strings.Join(skipped, " "); got != c.want || len(inv.Items())+len(skipped) != len(c.files) {
+			t.Errorf("%s: skipped %q and took %v, want to skip %q", name, got, inv.Items(), c.want)
+		}
+	}
+}
+
+func TestWarningsAboutFilesThatAreTaken(t *testing.T) {
+	for want, files := range map[string]map[string]string{
+		`"Pay.md.old" (a copy of Pay.md)`:        {"Pay.md": "x", "Pay.md.old": "x"},
+		"a conflict copy":                        {"Pay (conflicted copy).md": "x"},
+		"excluded files, since it cannot read":   {"mkdocs.yml": "nav: ["},
+		"copy draft_docs":                        {"mkdocs.yml": "INHERIT: base.yml"},
+		"is missing: pymdownx.snippets, macros]": {"mkdocs.yml": "markdown_extensions: [toc, pymdownx.snippets]\nplugins: {search: {}, macros: {}}"},
+	} {
+		_, inv := read(t, files)
+		if got := fmt.Sprint(inv.Warnings()); !strings.Contains(got, want) || len(inv.Items()) != len(files) {
+			t.Errorf("got %v with the warnings %s, want all files and %q", inv.Items(), got, want)
+		}
+	}
+}

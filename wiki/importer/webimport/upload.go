@@ -1,0 +1,122 @@
+package webimport
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/importer"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+const (
+	maxFields  = 8
+	maxField   = 4 << 10 // bytes
+	pieceBytes = 1 << 20 // that are written between two looks at the disk
+
+	// The folders in [Config.Dir].
+	sourceFolder    = "source"
+	temporaryFolder = "tmp"
+)
+
+// upload is a file in sourceFolder, with the choices of its form.
+type upload struct {
+	File      string
+	Into      page.Name
+	Overwrite bool
+	Author    string
+}
+
+// receive stores the file of a form, which is its last field.
+func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err error) {
+	if r.ContentLength > maxUpload+maxField {
+		return u, errTooLong
+	}
+	if r.ContentLength > s.cfg.Room() {
+		return u, errNoRoom
+	}
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return u, route.BadRequest("form", "send it as multipart/form-data: %v", err)
+	}
+	for range maxFields {
+		part, err := parts.NextPart()
+		if err != nil {
+			return u, route.BadRequest("form", "it ended early: %v", err)
+		}
+		switch part.FormName() {
+		case "overwrite":
+			u.Overwrite = true
+		case "into":
+			if u.Into, err = readFolder(part); err != nil {
+				return u, err
+			}
+		case "file":
+			if u.File, err = fileName(part.FileName()); err != nil {
+				return u, err
+			}
+			return u, s.store(ctx, u.File, part)
+		}
+	}
+	return u, route.BadRequest("form", "no file was chosen")
+}
+
+func readFolder(field io.Reader) (page.Name, error) {
+	value, err := io.ReadAll(io.LimitReader(field, maxField))
+	folder := strings.Trim(string(value), " /")
+	if err != nil || folder == "" {
+		return "", err
+	}
+	return page.ParseName(folder)
+}
+
+// fileName returns the name under which an upload is stored. A document's page is named after it.
+func fileName(sent string) (string, error) {
+	name := path.Base(strings.ReplaceAll(sent, `\`, "/"))
+	if !filepath.IsLocal(name) || !importer.IsArchiveOrDocument(name) {
+		return "", errKind
+	}
+	valid, err := page.ParseName(name)
+	return string(valid), err
+}
+
+func (s *Service) store(ctx context.Context, name string, content io.Reader) error {
+	if err := os.RemoveAll(s.cfg.Dir); err != nil { // the importer would find what lies beside a document
+		return err
+	}
+	for _, folder := range []string{sourceFolder, temporaryFolder} {
+		if err := os.MkdirAll(filepath.Join(s.cfg.Dir, folder), 0o700); err != nil {
+			return err
+		}
+	}
+	file, err := os.Create(filepath.Join(s.cfg.Dir, sourceFolder, name))
+	if err != nil {
+		return err
+	}
+	return errors.Join(s.copyWithinLimits(ctx, file, content), file.Close())
+}
+
+func (s *Service) copyWithinLimits(ctx context.Context, to io.Writer, from io.Reader) error {
+	for size := int64(0); ctx.Err() == nil; {
+		if s.cfg.Room() < pieceBytes {
+			return errNoRoom
+		}
+		n, err := io.CopyN(to, from, pieceBytes)
+		size += n
+		switch {
+		case size > maxUpload:
+			return errTooLong
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return err
+		}
+	}
+	return context.Cause(ctx)
+}

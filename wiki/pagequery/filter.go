@@ -1,0 +1,166 @@
+// Package pagequery lists pages by their properties. A [Filter] comes from a pages block, from the API or from an agent,
+// and [Select] answers it from the catalog of one reader. Nothing is stored or cached, so a result has only what that
+// reader may open now.
+package pagequery
+
+import (
+	"errors"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/property"
+)
+
+// docs/reference/limits.md lists these limits.
+const (
+	maxConditions = 10
+	maxColumns    = 12
+	maxBlockBytes = 8 << 10
+	// DefaultRows and MaxRows bound the table of a block.
+	DefaultRows, MaxRows = 200, 1000
+	// MaxScanned is how many pages one request looks at.
+	MaxScanned = 100_000
+)
+
+// Filter says which pages to list, in which order, and with which properties.
+type Filter api.PageFilter
+
+const (
+	badRequest = http.StatusBadRequest
+	code       = "bad_request"
+)
+
+// comparison captures the name, the operator and the value of a condition.
+var comparison = regexp.MustCompile(`(?s)^("(?:[^"\\]|\\.)*"|'[^']*'|[^=!<>≠≤≥"][^=!<>≠≤≥]*?)\s*(==|!=|<>|<=|>=|[=<>≠≤≥])\s*(.*)$`)
+
+// AddCondition reads a condition such as "review < today". The error is a refusal for the user.
+func (f *Filter) AddCondition(text string) error {
+	found := comparison.FindStringSubmatch(strings.TrimSpace(text))
+	if found == nil {
+		return route.Refuse(badRequest, code, "write a name, one of = != < <= > >=, and a value; put a value with a comma in quotes", "%.100q is no condition", text)
+	}
+	if joined.MatchString(found[3]) {
+		return route.Refuse(badRequest, code, "separate conditions with commas, and all must hold; put a value with = < or > in quotes", "%.100q has several comparisons", text)
+	}
+	if len(f.Where) == maxConditions {
+		return route.Refuse(badRequest, code, "remove some first", "there are more than %d conditions", maxConditions)
+	}
+	c := api.Condition{Name: unquote(found[1]), Operator: operatorOf(found[2]), Value: unquote(found[3])}
+	if _, err := newTest(c, anyDay); err != nil {
+		return err
+	}
+	f.Where = append(f.Where, c)
+	return nil
+}
+
+// joined matches a value without quotes in which another comparison stands, as in "a = 1 or a = 2".
+var joined = regexp.MustCompile(`^[^"'].*[=<>]|^[=<>]`)
+
+// anyDay stands for today where only the form of a condition matters.
+const anyDay calendar.Date = 20000101
+
+func operatorOf(typed string) string {
+	switch typed {
+	case "==":
+		return "="
+	case "<>", "≠":
+		return "!="
+	case "≤":
+		return "<="
+	case "≥":
+		return ">="
+	}
+	return typed
+}
+
+// AddColumn adds a property to show. The error is a refusal for the user.
+func (f *Filter) AddColumn(name string) error {
+	if len(f.Show) == maxColumns {
+		return route.Refuse(badRequest, code, "remove some first", "there are more than %d columns", maxColumns)
+	}
+	if name = unquote(name); name != "" {
+		f.Show = append(f.Show, name)
+	}
+	return nil
+}
+
+// direction captures a name, and the word behind it that says which way to sort.
+var direction = regexp.MustCompile(`(?is)^(.*\S)\s+(asc|desc)(?:ending)?$`)
+
+// SetSort reads an order such as "review", "review desc" or "-review".
+func (f *Filter) SetSort(text string) {
+	text, f.Descending = strings.CutPrefix(strings.TrimSpace(text), "-")
+	if found := direction.FindStringSubmatch(text); found != nil {
+		text, f.Descending = found[1], strings.EqualFold(found[2], "desc")
+	}
+	f.Sort = unquote(text)
+}
+
+// unquote returns a text without the space and the quotes around it.
+func unquote(text string) string {
+	text = strings.TrimSpace(text)
+	if !isQuoted(text) {
+		return text
+	}
+	if unquoted, err := strconv.Unquote(text); err == nil && text[0] == '"' {
+		return unquoted
+	}
+	return text[1 : len(text)-1]
+}
+
+// isQuoted reports whether all of a text stands in one pair of quotes.
+func isQuoted(text string) bool { return text != "" && quotedLength(text) == len(text) }
+
+// quotedLength returns the length of the quoted text with which text begins, or 0.
+func quotedLength(text string) int {
+	if text == "" || text[0] != '"' && text[0] != '\'' {
+		return 0
+	}
+	for i := 1; i < len(text); i++ {
+		switch {
+		case text[i] == text[0]:
+			return i + 1
+		case text[i] == '\\' && text[0] == '"':
+			i++
+		}
+	}
+	return 0
+}
+
+// fromToday captures the sign and the period in "today + 30 days".
+var fromToday = regexp.MustCompile(`(?i)^today(?:\s*([-+−])\s*(.*))?$`)
+
+// daysOf returns the first and the last day that the value of a condition means. The error is [calendar.ErrNoDate], or a
+// refusal for the user.
+func daysOf(value string, today calendar.Date) (first, last calendar.Date, err error) {
+	switch strings.ToLower(value) {
+	case "tomorrow":
+		value = "today + 1 day"
+	case "yesterday":
+		value = "today - 1 day"
+	}
+	found := fromToday.FindStringSubmatch(value)
+	if found == nil {
+		first, last, err = calendar.ParseSpan(property.Plain(value))
+		if errors.Is(err, calendar.ErrUnclear) {
+			err = route.Refuse(badRequest, code, "write it as 2027-01-15", "%.100q is no clear date", value)
+		}
+		return first, last, err
+	}
+	if found[1] == "" {
+		return today, today, nil
+	}
+	period, ok := calendar.ParsePeriod(found[2])
+	if found[1] != "+" {
+		period = period.Negated()
+	}
+	if day := today.Add(period); ok && day != 0 {
+		return day, day, nil
+	}
+	return 0, 0, route.Refuse(badRequest, code, "write it as today + 30 days, or today - 1 year", "%.100q is no clear date", value)
+}

@@ -1,0 +1,85 @@
+package rename
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/original"
+	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
+)
+
+// maxFindings is how many pages doctor lists.
+const maxFindings = 50
+
+// Findings notes the pages that have fewer readers than their originals, or than the files that their renames have left
+// behind. Nothing on such a page shows that these files exist.
+func (f BelongingsFinder) Findings() []api.Finding {
+	all, err := f.openFileFindings()
+	if err != nil {
+		all = append(all, finding("the originals of closed pages cannot be checked: "+err.Error(), "follow the other findings, and ask again"))
+	}
+	return all
+}
+
+func finding(text, advice string) api.Finding {
+	return api.Finding{Level: api.LevelNote, About: "open files", Text: text, Do: advice}
+}
+
+func (f BelongingsFinder) openFileFindings() (all []api.Finding, _ error) {
+	readers, err := f.Wiki.Readers.Plan()
+	if err != nil || !readers.HasRules() {
+		return nil, err
+	}
+	for _, name := range f.suspects(readers) {
+		files, err := NamedFilesOf(f.Wiki, name)
+		if err != nil {
+			return all, err
+		}
+		var open []string
+		for _, file := range files {
+			if !route.Contains(name, file.Name) && readers.Widens(name, file.Name) {
+				open = append(open, string(bare(file.Name)))
+			}
+		}
+		if len(open) == 0 {
+			continue
+		}
+		if len(all) == maxFindings {
+			return append(all, finding("the same holds for more pages", "deal with those above, and ask again")), nil
+		}
+		text := fmt.Sprintf("more people can read these files than their page %s: %s", name, words.List(open))
+		all = append(all, finding(text, "repeat the erwik access set that closed the page, with --attachments --close-old; or give each file a rule"))
+	}
+	return all, nil
+}
+
+// suspects returns the sorted pages that have, or last had, a name beside or above a file with more readers. Beginning
+// with the files spares reading the history of every page.
+func (f BelongingsFinder) suspects(readers *scoped.Plan) []string {
+	filesAt := map[string][]string{}
+	for _, name := range f.Names() {
+		if !isFile(name) {
+			continue
+		}
+		for _, at := range []string{bare(name).Folder(), original.PageBeside(string(bare(name)))} {
+			filesAt[at] = append(filesAt[at], name)
+		}
+	}
+	delete(filesAt, "")
+	pages := map[string]bool{}
+	for name, files := range filesAt {
+		if !f.Wiki.Pages.Exists(name) {
+			name = string(f.Wiki.Pages.RenamedTo(page.Name(name)))
+		}
+		isOpen := func(file string) bool { return readers.Widens(name, file) }
+		if name != "" && slices.ContainsFunc(files, isOpen) {
+			pages[name] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(pages))
+}

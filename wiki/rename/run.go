@@ -1,0 +1,233 @@
+package rename
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/merge/unicode15"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/scoped"
+)
+
+// Request has the fields of the released catalog.Move, which describes them. Each converts to the other.
+type Request struct {
+	From, To        string
+	Base            []storage.Hash
+	UpdateLinks     bool
+	Retitle         bool
+	DryRun          bool
+	Author, Summary string
+	Allow           func(from, to string) error
+	Confirm         bool
+	Attachments     bool
+	CloseOld        bool
+	WithFiles       bool
+	WithRule        bool
+	Interactive     bool
+	Title           string
+}
+
+// Result has the fields of the released catalog.Moved.
+type Result struct {
+	Name        page.Name
+	Pages       int
+	Files       int
+	Updated     []page.Name
+	Rules       []string
+	Commit      *storage.Commit
+	Accepted    []page.Name
+	Left        []string
+	Warnings    []string
+	Unconfirmed []string
+	Broken      []page.Name
+}
+
+// Wiki is the wiki as the mover may use it.
+type Wiki struct {
+	Pages    *page.Service
+	Readers  *scoped.Readers
+	Markdown *markdown.Renderer
+	Links    LinkIndex
+}
+
+// plan says which pages and files a request concerns.
+type plan struct {
+	Request
+	wiki     Wiki
+	from, to string // without slashes
+	isFolder bool
+	isFile   bool // one file moves; from and to lack page.FilesFolder, like the names of rules
+	readers  *scoped.Plan
+	names    map[string]string // old names of pages and files, to new ones
+	links    *Relinker
+	broken   map[page.Name]bool  // whether links of a page break, by its new name
+	updated  map[page.Name]bool  // pages whose links change, by their new names
+	accepted []page.Name         // see Result
+	ownFiles []string            // that stay below the old name
+	change   *scoped.ChangeError // what the move does to readers, also if it needs no confirmation
+}
+
+// Run renames a page, file or folder, as catalog.Catalog.Move describes.
+func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
+	if r.Title != "" && strings.TrimSuffix(r.From, "/") == r.To {
+		return retitleInPlace(ctx, w, r)
+	}
+	p, err := newPlan(ctx, w, r)
+	if err != nil {
+		return nil, err
+	}
+	concerned, steps, err := p.planSteps(ctx)
+	if err != nil {
+		return nil, err
+	}
+	result := p.count()
+	if !r.DryRun {
+		err = p.readers.Save(ctx)
+		if err != nil {
+			return nil, err
+		}
+		result.Commit, err = p.save(ctx, concerned, steps)
+	}
+	if err == nil && !r.DryRun && p.change.Narrows() {
+		result.Unconfirmed = p.readers.Unconfirmed(ctx)
+	}
+	p.reportLinks(result)
+	return result, err
+}
+
+// planSteps returns what moves, and the pages whose links change, with a step for each.
+func (p *plan) planSteps(ctx context.Context) (concerned []string, steps []page.Step, err error) {
+	concerned = slices.SortedFunc(maps.Keys(p.names), pagesFirst)
+	p.links = relinkerUnder(p.readers, p.wiki, p.names)
+	if p.Title != "" {
+		p.links.retitled = p.from
+	}
+	p.broken = p.links.endangered()
+	if p.UpdateLinks {
+		concerned = append(concerned, p.links.LinkingPages()...)
+	}
+	steps = make([]page.Step, len(concerned))
+	for i, name := range concerned {
+		steps[i], err = p.planStep(ctx, name)
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	return concerned, steps, nil
+}
+
+func (p *plan) reportLinks(result *Result) {
+	result.Broken = p.brokenPages()
+	result.Warnings = append(result.Warnings, linkWarnings(result.Broken)...)
+	result.Updated = slices.Sorted(maps.Keys(p.updated))
+	result.Accepted = slices.Compact(slices.Sorted(slices.Values(p.accepted)))
+}
+
+// pagesFirst orders names so that the first commit of a move is that of a page.
+func pagesFirst(a, b string) int {
+	isFile := strings.HasPrefix(a, page.FilesFolder)
+	switch {
+	case isFile == strings.HasPrefix(b, page.FilesFolder):
+		return strings.Compare(a, b)
+	case isFile:
+		return 1
+	}
+	return -1
+}
+
+// newPlan finds all that moves, and checks that it may.
+func newPlan(ctx context.Context, w Wiki, r Request) (*plan, error) {
+	from, isFile := strings.CutPrefix(unicode15.NFC(r.From), page.FilesFolder)
+	to, err := parseTarget(r.To, isFile)
+	if err != nil {
+		return nil, err
+	}
+	r.From = unicode15.NFC(r.From)
+	err = w.Links.Await(ctx) // before that, links would be missed
+	if err != nil {
+		return nil, fmt.Errorf("move %q: read all changes: %w", r.From, err)
+	}
+	if !isFile && strings.Trim(from, "/") == to {
+		return nil, &page.EditError{Field: "to", Why: "it is the name that the page has"}
+	}
+	p := &plan{
+		Request: r, wiki: w, from: strings.TrimSuffix(from, "/"), to: to, isFile: isFile,
+		names: map[string]string{}, updated: map[page.Name]bool{},
+	}
+	err = p.planNames()
+	if err != nil {
+		return nil, err
+	}
+	err = p.planReaders()
+	if err != nil {
+		return nil, err
+	}
+	return p, p.askCaller()
+}
+
+func (p *plan) askCaller() error {
+	if p.Allow == nil {
+		return nil
+	}
+	for _, pair := range p.pairs() {
+		err := p.Allow(pair.From, pair.To)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pairs returns all that moves, sorted by the old names.
+func (p *plan) pairs() []Pair {
+	pairs := make([]Pair, 0, len(p.names))
+	for _, old := range slices.Sorted(maps.Keys(p.names)) {
+		pairs = append(pairs, Pair{old, p.names[old]})
+	}
+	return pairs
+}
+
+func (p *plan) count() *Result {
+	result := &Result{Name: page.Name(p.to), Rules: p.readers.Copies(), Left: p.change.Left, Warnings: p.change.Warnings()}
+	if p.isFile {
+		result.Name = page.FilesFolder + result.Name
+	}
+	for old := range p.names {
+		if strings.HasPrefix(old, page.FilesFolder) {
+			result.Files++
+		} else {
+			result.Pages++
+		}
+	}
+	return result
+}
+
+// save saves the steps of some names, and returns the first commit.
+func (p *plan) save(ctx context.Context, names []string, steps []page.Step) (*storage.Commit, error) {
+	summary := p.Summary
+	if summary == "" {
+		summary = p.defaultSummary()
+	}
+	replan := func(i int) (page.Step, error) {
+		step, err := p.planStep(ctx, names[i])
+		if errors.Is(err, page.ErrNoPage) && len(p.names) > 1 { // a user deleted it
+			return nil, nil
+		}
+		return step, err
+	}
+	return p.wiki.Pages.Move(ctx, p.Author, summary, steps, replan)
+}
+
+func (p *plan) defaultSummary() string {
+	if p.isFile { // bare names would stand for a page or folder
+		return editkind.MoveSummary(page.FilesFolder+p.from, page.FilesFolder+p.to)
+	}
+	return editkind.MoveSummary(p.from, p.to)
+}

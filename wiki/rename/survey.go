@@ -1,0 +1,179 @@
+// This file finds the files and old names of pages whose readers differ from those of the pages.
+//
+// Rules go by names. So a rule for a page covers neither a picture or its original beside it, nor the revisions that it had
+// under an earlier name. Whoever changes a rule asks a [BelongingsFinder] what the change misses.
+
+package rename
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/wiki/page"
+)
+
+// maxExamined bounds the pages and files whose history one survey reads.
+const maxExamined = 10_000
+
+// BelongingsFinder implements [route.Belongings].
+type BelongingsFinder struct {
+	Wiki Wiki
+	// Names returns the live pages and files that the caller may read, in any order.
+	Names func() []string
+}
+
+// survey is one run of [Finder.Survey].
+type survey struct {
+	BelongingsFinder
+	folder        string
+	before, after route.Rulebook
+	found         route.Survey
+}
+
+// Survey implements [route.Belongings].
+func (f BelongingsFinder) Survey(ctx context.Context, folder string, before, after route.Rulebook) (route.Survey, error) {
+	if !hasBorders(after) {
+		return route.Survey{}, nil
+	}
+	if err := f.Wiki.Links.Await(ctx); err != nil {
+		return route.Survey{}, err
+	}
+	s := &survey{BelongingsFinder: f, folder: folder, before: before, after: after}
+	names := slices.DeleteFunc(f.Names(), s.isUnconcerned())
+	slices.Sort(names)
+	s.found.Unexamined = max(0, len(names)-maxExamined)
+	for _, name := range names[:len(names)-s.found.Unexamined] {
+		if err := ctx.Err(); err != nil {
+			return route.Survey{}, err
+		}
+		if err := s.examine(name); err != nil {
+			return route.Survey{}, err
+		}
+	}
+	if err := s.examineDeleted(); err != nil {
+		return route.Survey{}, err
+	}
+	var err error
+	s.found.OldNames, err = s.shorten(s.found.OldNames)
+	return s.found, err
+}
+
+// hasBorders reports whether two names that the caller may read can have different readers.
+func hasBorders(rules route.Rulebook) bool {
+	return slices.ContainsFunc(rules.Folders(), func(folder string) bool { return folder != "" })
+}
+
+// isUnconcerned returns a test that leaves the pages in the folder, and those elsewhere whose belongings a change
+// of its rule may open.
+func (s *survey) isUnconcerned() func(name string) bool {
+	changes := s.before != s.after
+	return func(name string) bool {
+		if route.Contains(s.folder, name) {
+			return false
+		}
+		return !changes || !hasNew(gainers(s.before, name, s.folder), gainers(s.after, name, s.folder))
+	}
+}
+
+// gainers names who may read to, but not from.
+func gainers(rules route.Rulebook, from, to string) []string { return rules.Compare(from, to).Gain }
+
+func hasNew(before, after []string) bool {
+	return slices.ContainsFunc(after, func(who string) bool { return !slices.Contains(before, who) })
+}
+
+// examine notes the belongings of a page or file.
+func (s *survey) examine(name string) error {
+	if err := s.examineOldNames(name, name); err != nil || isFile(name) {
+		return err
+	}
+	linked := s.filesOf(name)
+	for _, file := range linked {
+		note := func(list []route.Belonging, found route.Belonging) []route.Belonging {
+			if !s.isWorthNaming(name, found) {
+				return list
+			}
+			found.Name, found.Of = file, name
+			found.Fixable = s.canMove(s.after, file, name, s.folder)
+			found.Opens = len(gainers(s.after, file, name)) > 0
+			return append(list, found)
+		}
+		s.found.OpenFiles = note(s.found.OpenFiles, s.compare(name, file))
+		s.found.ClosedFiles = note(s.found.ClosedFiles, s.compare(file, name))
+		if route.Contains(name, file) { // it has a turn of its own
+			continue
+		}
+		if err := s.examineOldNames(file, name); err != nil {
+			return err
+		}
+	}
+	return s.examineNamedFiles(name, linked)
+}
+
+// examineDeleted notes the original of a deleted page with the folder's name, whose history the rule is to close.
+func (s *survey) examineDeleted() error {
+	if s.folder == "" || s.Wiki.Pages.Leads(s.folder) {
+		return nil
+	}
+	history, err := s.Wiki.Pages.History(page.Name(s.folder), 0, 1)
+	if len(history) == 0 {
+		return err
+	}
+	return s.examineNamedFiles(s.folder, nil)
+}
+
+// examineNamedFiles notes the open files among the [rename.NamedFilesOf] the page called name, except those in linked.
+// No reader misses a file that the page does not show, so none of them is offered to more readers.
+func (s *survey) examineNamedFiles(name string, linked []string) error {
+	if s.after.Readers(name) == nil {
+		return nil
+	}
+	files, err := NamedFilesOf(s.Wiki, name)
+	if err != nil {
+		return err
+	}
+	for _, file := range files {
+		found := s.compare(name, file.Name)
+		if slices.Contains(linked, file.Name) || route.Contains(name, file.Name) || !s.isWorthNaming(name, found) {
+			continue
+		}
+		opens := len(gainers(s.after, file.Name, name)) > 0
+		found.Name, found.Of = file.Name, name
+		found.Fixable = !opens && !file.IsContested && s.canMove(s.after, file.Name, name, s.folder)
+		s.found.OpenFiles = append(s.found.OpenFiles, found)
+	}
+	return nil
+}
+
+// examineOldNames compares the old names of a page or file with the name whose readers they should have.
+func (s *survey) examineOldNames(renamed, name string) error {
+	if s.after.Readers(name) == nil {
+		return nil
+	}
+	oldNames, err := s.Wiki.Pages.OldNames(renamed)
+	for _, old := range oldNames {
+		if found := s.compare(name, old); s.isWorthNaming(name, found) {
+			found.Name, found.Of = old, name
+			s.found.OldNames = append(s.found.OldNames, found)
+		}
+	}
+	return err
+}
+
+// compare returns who will read to, but not from.
+func (s *survey) compare(from, to string) route.Belonging {
+	people := gainers(s.after, from, to)
+	return route.Belonging{People: people, IsNew: hasNew(gainers(s.before, from, to), people)}
+}
+
+// isWorthNaming leaves out what has to do neither with the folder nor with the change.
+func (s *survey) isWorthNaming(name string, found route.Belonging) bool {
+	return found.IsNew || len(found.People) > 0 && route.Contains(s.folder, name)
+}
+
+func isFile(name string) bool { return strings.HasPrefix(name, page.FilesFolder) }
+
+// bare returns the name of a page or file as rules write it.
+func bare(name string) page.Name { return page.Name(strings.TrimPrefix(name, page.FilesFolder)) }

@@ -1,0 +1,74 @@
+package scoped_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/scoped"
+)
+
+// outsider returns a store, and the part of it that the user rita may use: all but HR.
+func outsider(t *testing.T) (*storage.Store, *scoped.Store) {
+	whole, err := storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: "e1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { whole.Close() })
+	scope := route.NewScope(map[string]bool{"HR": false})
+	rita := route.Principal{
+		Identity: route.Identity{User: "id", Name: "rita"}, Accounts: true, Reads: scope, Writes: scope,
+		Grants: route.Grants(0).If(true, route.ReadSome, route.EditSome),
+	}
+	return whole, scoped.New(whole, rita)
+}
+
+func draft(path, summary string) storage.Draft {
+	return storage.Draft{Kind: storage.KindPage, Path: path, Message: summary, Author: storage.Ident{Name: "root"}}
+}
+
+func TestClosedNamesStayHidden(t *testing.T) {
+	whole, part := outsider(t)
+	for summary, want := range map[string]string{
+		"moved from HR/Plan to Plan":        "moved",
+		"moved from Up to date to HR/Plan":  "moved",
+		"moved from Draft to Plan":          "moved from Draft to Plan",
+		"carried an edit to HR/Dismissal":   "carried an edit",
+		"carried an edit to Open/Dismissal": "carried an edit to Open/Dismissal",
+	} {
+		commits, err := whole.Save(t.Context(), draft("Plan.md", summary), draft("HR/Plan.md", summary))
+		if err != nil {
+			t.Fatal(err)
+		}
+		open, err := part.Commit(commits[0].Hash)
+		if err != nil || strings.TrimSpace(open.Message) != want {
+			t.Errorf("%q is shown as %+v, %v; want %q", summary, open, err, want)
+		}
+		if _, err := part.Content(commits[1].Hash); !errors.Is(err, storage.ErrNotFound) {
+			t.Errorf("a closed text, by its hash: %v", err)
+		}
+	}
+}
+
+func TestSaveNamesTheUser(t *testing.T) {
+	_, part := outsider(t)
+	imported := draft("Bonus.md", "")
+	imported.Import, imported.Author.Email = strings.Repeat("a", 40), "root@users.erwik.invalid"
+	commits, err := part.Save(t.Context(), draft("Plan.md", ""), imported)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if saved := commits[0]; saved.Author.Name != "rita" || scoped.UserOf(saved) != "id" {
+		t.Errorf("a save has the author %+v", saved.Author)
+	}
+	if sent := commits[1]; scoped.Byline(sent.Author.Name, sent) != "root (sent by rita)" || scoped.UserOf(sent) != "" {
+		t.Errorf("an import has the author %+v and the committer %+v", sent.Author, sent.Committer)
+	}
+	if _, err := part.Save(t.Context(), draft("Plan.md", ""), draft("HR/Plan.md", "")); err == nil {
+		t.Error("a closed page was saved")
+	}
+}

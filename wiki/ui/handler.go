@@ -1,0 +1,103 @@
+package ui
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/lib/lru"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/metrics"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/thumbnail"
+	"github.com/erwik/erwik/wiki/ui/history"
+	"github.com/erwik/erwik/wiki/ui/layout"
+	"github.com/erwik/erwik/wiki/ui/reading"
+	"github.com/erwik/erwik/wiki/ui/render"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Handler has an action for each address of the user interface.
+type Handler struct {
+	*server.Server
+	Web  *web.Writer
+	Lang i18n.Language // that of Web
+	*caches
+}
+
+// caches is the state that the views of all principals share.
+type caches struct {
+	handlers     *lru.Cache[route.Principal, *Handler]
+	layoutCache  *layout.Cache
+	textCache    *render.Cache
+	articleCache *reading.Cache
+	historyCache *history.Cache
+
+	// Thumbnails makes the small pictures of the list of files, and the copies of photos for pages.
+	Thumbnails *thumbnail.Maker
+}
+
+// New returns the user interface of a wiki with this name, "erwik" if empty. cacheBytes
+// limits the cache of rendered pages; 0 is 32 MiB. Errors of s are shown as pages.
+func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
+	writer, err := web.New(cmp.Or(site, "erwik"))
+	if err != nil {
+		return nil, fmt.Errorf("parse templates: %w", err)
+	}
+	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
+	h := &Handler{Server: s, Web: writer, Lang: i18n.English, caches: &caches{
+		handlers:     lru.New[route.Principal, *Handler](cachedHandlers, nil),
+		layoutCache:  layout.NewCache(),
+		textCache:    render.NewCache(cacheBytes, maxRenders),
+		articleCache: reading.NewCache(viewCacheFactor * cacheBytes),
+		historyCache: history.NewCache(),
+		Thumbnails:   thumbnail.NewMaker(s.Store, openThumbnails(s)),
+	}}
+	s.Pages.Erasures().OnChange(h.dropContents)
+	s.ShowError = h.showError
+	s.Metrics.Add(h.samples)
+	s.EveryWhileWatched(layout.MeshInterval, h.layout().Mesh().Publisher())
+	return h, nil
+}
+
+// openThumbnails opens the folder in which the node of s keeps the copies of pictures.
+func openThumbnails(s *server.Server) *thumbnail.Folder {
+	disk := func() storage.Disk { return storage.Disk{} }
+	if store, knows := s.Store.(interface{ Disk() storage.Disk }); knows {
+		disk = store.Disk
+	}
+	isReadable := func(commit storage.Hash) bool {
+		_, err := s.Store.Revision(commit)
+		return err == nil && !s.Pages.Erasures().Now().Has(commit)
+	}
+	return thumbnail.OpenFolder(thumbnail.FolderConfig{Dir: s.NodeInfo.ThumbnailDir, Disk: disk, IsReadable: isReadable, Log: s.Log})
+}
+
+// dropContents frees what an erasure has made outdated.
+func (c *caches) dropContents() {
+	c.articleCache.Clear()
+	c.textCache.Clear()
+	c.historyCache.Clear()
+	c.Thumbnails.Clear()
+}
+
+// samples gives the size of the cache.
+func (h *Handler) samples(yield func(metrics.Sample)) {
+	entries, size := h.textCache.Size()
+	yield(metrics.Sample{Name: "erwik_rendered_pages", Help: "Pages in the cache of rendered pages.", Value: float64(entries)})
+	yield(metrics.Sample{Name: "erwik_rendered_bytes", Help: "Their size.", Value: float64(size)})
+}
+
+// Static serves styles, scripts and icons.
+func (h *Handler) Static(w http.ResponseWriter, r *http.Request) error {
+	h.Web.ServeHTTP(w, r)
+	return nil
+}
+
+// Icon leads browsers to the icon that ask for it at its old address.
+func (h *Handler) Icon(w http.ResponseWriter, r *http.Request) error {
+	http.Redirect(w, r, cmp.Or(h.NodeInfo.Brand().Logo, h.Web.Asset("icon.svg")), http.StatusFound)
+	return nil
+}

@@ -1,0 +1,73 @@
+package history
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/subtree"
+	"github.com/erwik/erwik/wiki/ui/layout"
+	"github.com/erwik/erwik/wiki/ui/screens"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Deleted serves GET /-/deleted: the deleted pages under their last titles, the newest deletion first. If some were
+// deleted with a whole folder, one notice for each folder offers to restore it.
+func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
+	before, err := server.ArrivalOf(r)
+	if err != nil {
+		return err
+	}
+	pages, before, err := h.pages.NewestDeleted(before, PageLength)
+	if err != nil {
+		return err
+	}
+	show := &web.Recent{Chrome: h.layout.Chrome(r, h.lang.T("Deleted pages"))}
+	var notices []web.Notice
+	offered := map[page.Name]bool{}
+	for _, p := range pages {
+		c, _, err := h.pages.Revision(p.Name, p.Heads[0].Hash)
+		if err != nil {
+			return err
+		}
+		if folder := subtree.DeletedBy(c, p.Name); !offered[folder] {
+			offer := h.notices.AboutDeletedFolder(p.Name, c)
+			offered[folder] = len(offer) > 0
+			notices = append(notices, offer...)
+		}
+		rev := h.words.Revision(c)
+		rev.Page = layout.WithFolder(p.Name, h.lastTitle(r.Context(), p.Name, c))
+		day := dayOf(&show.Days, rev, layout.ReaderZone(r))
+		day.Items = append(day.Items, rev)
+	}
+	if before != 0 {
+		show.NextURL = "/-/deleted?cursor=" + server.CursorOf(before)
+	}
+	if len(notices) > 0 {
+		return h.layout.Respond(w, r, http.StatusOK, screens.DeletedWithFolders{RecentData: show, Notices: notices})
+	}
+	return h.layout.Respond(w, r, http.StatusOK, screens.Deleted(show))
+}
+
+// titleBytes is how much of a deleted page is searched for its title.
+const titleBytes = 8 << 10
+
+// lastTitle returns the title that the named page had just before the given commit deleted it. The catalog has no
+// titles of deleted pages, so lastTitle parses the first titleBytes of the old text. It returns "" if the text had no
+// title or cannot be read.
+func (h *Handler) lastTitle(ctx context.Context, name page.Name, deletion *storage.Commit) string {
+	if len(deletion.Parents) == 0 {
+		return ""
+	}
+	_, text, err := h.pages.Revision(name, deletion.Parents[0])
+	if err != nil {
+		return ""
+	}
+	outline, err := h.markdown.Outline(ctx, text[:min(len(text), titleBytes)])
+	if err != nil {
+		return ""
+	}
+	return outline.Title
+}

@@ -1,0 +1,177 @@
+// Package history serves the screens about the past of a wiki: the versions of a page, the difference between two
+// versions, the author of each line, the deleted pages, and the recent changes with their Atom feed. It saves nothing,
+// and shows only commits of pages that the reader may read.
+//
+// Lists are ordered and paged by arrival number, which counts the commits in the order in which this node has stored
+// them.
+package history
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/catalog"
+	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/merge/automerge"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/ui/layout"
+	"github.com/erwik/erwik/wiki/ui/render"
+	"github.com/erwik/erwik/wiki/ui/screens"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// PageLength is how many entries one screen of a page's history, or of the deleted pages, lists.
+const PageLength = 50
+
+// Handler serves the histories, differences and lists of changes to one reader. Its pages, catalog and store are the
+// reader's views, which hide what the reader may not read.
+type Handler struct {
+	principal *route.Principal // the reader
+	pages     *page.Service
+	catalog   *catalog.Catalog
+	store     server.Store
+	markdown  *markdown.Renderer
+	guard     *server.Guard
+	node      storage.NodeID
+	blame     func(ctx context.Context, name page.Name, after, limit int) ([]page.BlamedLine, bool, error)
+	lang      i18n.Language
+	layout    layout.Layout
+	words     layout.Words
+	titles    layout.Titles
+	notices   layout.Notices
+	renderer  render.Renderer
+	cache     *Cache
+}
+
+// New returns the handler for page histories, diffs and recent changes on behalf of one user. The wiki argument is the
+// server as limited to that user's access rights. The layout and renderer must belong to the same user; the cache is
+// shared by all users.
+func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
+	return &Handler{
+		principal: &wiki.Principal,
+		pages:     wiki.Pages,
+		catalog:   wiki.Catalog,
+		store:     wiki.Store,
+		markdown:  wiki.Markdown,
+		guard:     wiki.Guard,
+		node:      wiki.Node,
+		blame:     wiki.Blame,
+		lang:      frame.Lang(),
+		layout:    frame,
+		words:     frame.Words(),
+		titles:    frame.Titles(),
+		notices:   frame.Notices(),
+		renderer:  renderer,
+		cache:     cache,
+	}
+}
+
+// Versions serves GET /{page}?history: the versions of the named page, newest first and grouped by day, including the
+// versions under its earlier names. With &name, it lists everything that was ever saved under this name instead, even
+// by different pages. A missing page without any history gets status 404.
+func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Name) error {
+	before, err := server.ArrivalOf(r)
+	if err != nil {
+		return err
+	}
+	list, address := h.pages.Lineage, server.PageURL(name)+"?history"
+	if r.URL.Query().Has("name") {
+		list, address = h.pages.History, address+"&name"
+	}
+	revisions, err := list(name, before, PageLength+1)
+	if err != nil {
+		return err
+	}
+	revisions, next := server.CutList(PageLength, revisions)
+	p, err := h.pages.Page(r.Context(), name)
+	if err != nil {
+		return err
+	}
+	show := &web.History{Chrome: h.layout.PageChrome(r, name, "history"), Base: layout.JoinBase(p.Heads)}
+	show.Chrome.Missing, show.Heading = !p.Live, h.catalog.Heading(name)
+	if len(revisions) > 0 {
+		show.EraseURL = screens.EraseURL(h.guard.Identify(r), string(name), "")
+	}
+	if p.Conflict {
+		show.Several = h.lang.T("In conflict")
+	} else if len(p.Heads) > 1 {
+		show.Several = h.lang.T("Merged into the current text")
+	}
+	show.Merges = h.mergedVersions(name, revisions)
+	shown := make([]*web.Revision, len(revisions))
+	for i, c := range revisions {
+		shown[i] = new(h.words.Revision(c.Commit))
+		shown[i].Current = slices.Contains(p.Heads, c.Hash)
+		shown[i].URL = server.PageURL(name) + "?rev=" + shown[i].Hash // the name of that time may be another page's
+		shown[i].DiffURL = server.PageURL(name) + "?diff=.." + shown[i].Hash
+	}
+	if err := h.describeEdits(r.Context(), name, shown); err != nil {
+		return err
+	}
+	if readable := slices.DeleteFunc(slices.Clone(shown), func(r *web.Revision) bool { return r.Erased }); len(readable) > 1 {
+		show.CanCompare, show.Compare = true, r.URL.Query().Has("compare")
+		show.From, show.To = readable[1].Hash, readable[0].Hash
+	}
+	for _, rev := range shown {
+		day := dayOf(&show.Days, *rev, layout.ReaderZone(r))
+		day.Items = append(day.Items, *rev)
+	}
+	if next != "" {
+		show.NextURL = address + "&cursor=" + next
+	} else if !r.URL.Query().Has("name") && followsOthers(revisions, name) {
+		show.Before = &web.Link{URL: address + "&name", Text: string(name)}
+	}
+	status := http.StatusOK
+	if len(revisions) == 0 && before == 0 && !p.Live {
+		status = http.StatusNotFound
+	}
+	return h.layout.Respond(w, r, status, screens.History(show))
+}
+
+// mergedVersions returns, by the hash of each automatic merge among revisions, links to the versions of the named page
+// that it has joined.
+func (h *Handler) mergedVersions(name page.Name, revisions []storage.Revision) map[string][]web.Link {
+	merges := map[string][]web.Link{}
+	for _, r := range revisions {
+		if !api.IsAutomaticMerge(r.Commit) {
+			continue
+		}
+		merges[r.Hash.String()] = api.Map(automerge.Edits(h.store, r.Commit), func(edit *storage.Commit) web.Link {
+			return web.Link{
+				URL:  server.PageURL(name) + "?rev=" + edit.Hash.String(),
+				Text: h.lang.T("the version by %s on %s", h.words.Author(edit), edit.Committer.Name),
+			}
+		})
+	}
+	return merges
+}
+
+// followsOthers reports whether a page's name was used by another page before it. revisions is the oldest part of the
+// page's history, newest first. The name was in use if the page's first commit under it has a parent. The history
+// screen then links to those earlier commits.
+func followsOthers(revisions []storage.Revision, name page.Name) bool {
+	for _, r := range slices.Backward(revisions) {
+		if r.Path == name.Path() {
+			return len(r.Parents) > 0
+		}
+	}
+	return false
+}
+
+// dayOf returns the group in days to which rev belongs, by the calendar of the given time zone. That is the last group
+// if it has the date of rev; otherwise dayOf appends a new group. The caller adds rev to the group, and must not keep
+// the pointer across calls.
+func dayOf(days *[]web.Day, rev web.Revision, zone *time.Location) *web.Day {
+	date := func(t web.Time) string { return t.In(zone).Format(time.DateOnly) }
+	if n := len(*days); n == 0 || date((*days)[n-1].Time) != date(rev.Time) {
+		*days = append(*days, web.Day{Time: rev.Time})
+	}
+	return &(*days)[len(*days)-1]
+}

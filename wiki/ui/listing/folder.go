@@ -1,0 +1,102 @@
+package listing
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/collate"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/ui/history"
+	"github.com/erwik/erwik/wiki/ui/layout"
+	"github.com/erwik/erwik/wiki/ui/screens"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// Pages serves GET /-/pages, the contents of the folder in ?in=, or of the top level. With ?part=menu, it sends only
+// the HTML fragment by which the browser extends the menu.
+func (h *Handler) Pages(w http.ResponseWriter, r *http.Request) error {
+	folder := strings.Trim(r.URL.Query().Get("in"), "/")
+	if r.URL.Query().Get("part") == "menu" {
+		return h.menu.ServePart(w, r, folder)
+	}
+	return h.Folder(w, r, folder)
+}
+
+// Folder shows the pages and subfolders directly in folder, which is empty for the top level, in the order of the menu.
+// One screen has up to folderLength entries; it begins at the entry in ?from=, or after the entry in ?cursor=. A long
+// list gets an index of first letters, if its order allows one.
+func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) error {
+	show := &web.Folder{Chrome: h.layout.Chrome(r, h.lang.T("All pages")), Folder: folder, Total: h.wiki.Catalog.Count(folder)}
+	if folder == "" {
+		show.Chrome.Active = "pages"
+		show.Links = []web.Link{{URL: "/-/tags", Text: h.lang.T("Tags")}, {URL: "/-/wanted", Text: h.lang.T("Wanted pages")}, {URL: "/-/orphans", Text: h.lang.T("Pages without links to them")}, {URL: "/-/deleted", Text: h.lang.T("Deleted pages")}}
+	} else if name, err := page.ParseName(folder); err == nil {
+		show.Chrome = h.layout.PageChrome(r, name, "folder")
+		show.Chrome.Title = h.titles.Of(name)
+		show.Links = []web.Link{{URL: history.RecentURL(folder), Text: h.lang.T("Recent changes")}}
+		show.Chrome.Missing, show.Chrome.NoIndex = true, false
+		notices, err := h.notices.AboutLastDeletion(name)
+		if err != nil {
+			return err
+		}
+		for _, notice := range notices {
+			show.Links = append(show.Links, notice.Links...)
+		}
+	}
+	first, after := h.wiki.Order().Of(folder), r.URL.Query().Get("cursor")
+	show.ByHand = len(first) > 0 && show.Chrome.Arranges && h.wiki.Principal.Writes.Has(folder)
+	children, next := h.wiki.Catalog.Arranged(folder, first, cmp.Or(r.URL.Query().Get("from"), after), folderLength)
+	if after != "" && len(children) > 0 && children[0].Name == after {
+		children = children[1:]
+	}
+	branches := h.titles.Branches(children)
+	hasLetters := len(branches) >= minLetters && lettersAreInRuns(branches)
+	last := ""
+	for i, branch := range branches {
+		c := children[i]
+		item := web.FolderItem{Link: branch.Link, Pages: c.Pages}
+		if branch.Title != "" {
+			item.Text += " (" + c.Name + ")"
+		}
+		if c.Pages > 0 && (c.Page || h.wiki.Catalog.IndexOf(c.Path) != "") {
+			item.URL = layout.FolderURL(c.Path)
+		}
+		if first := firstLetter(branch.Text); first != last && hasLetters {
+			item.Group, last = first, first
+			show.Letters = append(show.Letters, web.Link{URL: letterURL(first), Text: first})
+		}
+		show.Items = append(show.Items, item)
+	}
+	if next != "" {
+		show.NextURL = "/-/pages?" + url.Values{"in": {folder}, "cursor": {children[len(children)-1].Name}}.Encode()
+	}
+	return h.layout.Respond(w, r, http.StatusOK, screens.Folder(show))
+}
+
+// lettersAreInRuns reports whether all entries of branches that begin with the same letter stand together. That may not
+// hold in a folder that was arranged by hand, such as "Apple, Pear, Apricot", where an index of letters would mislead.
+func lettersAreInRuns(branches []web.Branch) bool {
+	runs := slices.Compact(api.Map(branches, func(b web.Branch) string { return firstLetter(b.Text) }))
+	count := len(runs)
+	slices.Sort(runs)
+	return len(slices.Compact(runs)) == count
+}
+
+// firstLetter returns the heading under which an index lists name: its first letter as a capital without accents. All
+// digits share the heading "0–9", because numbers are sorted by value, so that 10 comes after 2.
+func firstLetter(name string) string {
+	first, _ := utf8.DecodeRuneInString(collate.StripAccents(name))
+	if '0' <= first && first <= '9' {
+		return "0–9"
+	}
+	return strings.ToUpper(string(first))
+}
+
+// letterURL returns the fragment address of the heading letter in a folder's list. The colon of the heading's id, such
+// as "ui:A", is escaped, or html/template would take the part before it for an unsafe URL scheme.
+func letterURL(letter string) string { return "#ui%3A" + url.PathEscape(letter) }

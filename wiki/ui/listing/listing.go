@@ -1,0 +1,73 @@
+// Package listing serves the screens that help people find pages: the contents of a folder, tags, backlinks, wanted
+// pages, pages without links to them, and the search. All lists come from one reader's view of the wiki, so they
+// neither name nor count pages that the reader may not read. The package saves nothing.
+package listing
+
+import (
+	"net/http"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/remotepage"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/ui/layout"
+	"github.com/erwik/erwik/wiki/ui/screens"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+const (
+	folderLength = 1000 // entries on a page of a folder
+	listLength   = 100  // entries on a page of other lists
+	minLetters   = 60   // the fewest entries for which a folder gets an index of letters
+)
+
+// Handler serves the lists of pages and the search to one reader.
+type Handler struct {
+	wiki    *server.Server // the reader's view
+	lang    i18n.Language
+	layout  layout.Layout
+	titles  layout.Titles
+	menu    layout.Menu
+	notices layout.Notices
+}
+
+// New returns the handler for search and lists of pages on behalf of one user. The wiki argument is the server as
+// limited to that user's access rights. The layout must belong to the same user.
+func New(wiki *server.Server, frame layout.Layout) *Handler {
+	return &Handler{
+		wiki:    wiki,
+		lang:    frame.Lang(),
+		layout:  frame,
+		titles:  frame.Titles(),
+		menu:    frame.Menu(),
+		notices: frame.Notices(),
+	}
+}
+
+// awaitLists waits a moment until the catalog has read the links and tags of all pages, which takes a while after a
+// start or a large import. If the catalog is still behind, awaitLists marks the response w as outdated, and returns a
+// notice that the list may be incomplete.
+func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notice {
+	if remotepage.AwaitCatalog(h.wiki, w, r) {
+		return nil
+	}
+	return []web.Notice{{Class: "warn", Text: h.lang.T("This list may be incomplete: the node is still reading the pages.")}}
+}
+
+// cursorOf returns ?cursor= of r for a list that is sorted by name: the last page of the previous part, or "" for the
+// first part.
+func cursorOf(r *http.Request) page.Name { return page.Name(r.URL.Query().Get("cursor")) }
+
+// namesPage appends links to the named pages to a list screen, and sends the screen. If next is not empty, it becomes
+// the cursor in a link to the following part of the list.
+func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
+	for _, name := range names {
+		show.Items = append(show.Items, h.titles.PageItem(name))
+	}
+	if next != "" {
+		query := r.URL.Query()
+		query.Set("cursor", string(next))
+		show.NextURL = r.URL.Path + "?" + query.Encode()
+	}
+	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
+}

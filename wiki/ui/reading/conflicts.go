@@ -1,0 +1,242 @@
+package reading
+
+import (
+	"errors"
+	"html/template"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/merge"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/proposal"
+	"github.com/erwik/erwik/wiki/remotepage"
+	"github.com/erwik/erwik/wiki/scoped"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/ui/layout"
+	"github.com/erwik/erwik/wiki/ui/render"
+	"github.com/erwik/erwik/wiki/ui/screens"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// maxSideBySide is how much text, in bytes, is shown side by side. Versions beyond
+// it are only linked.
+const maxSideBySide = page.MaxText
+
+// maxDiffering is the most lines of the difference between two conflicting versions that their screen examines.
+const maxDiffering = 200
+
+// conflictsLength is how many pages in conflict, and how many merges to check, one screen lists.
+const conflictsLength = 50
+
+// warningsURL lists the pages whose merge has warnings.
+const warningsURL = "/-/conflicts?warnings"
+
+// Conflicts shows one reader the pages whose concurrent edits could not be merged, singly and as a list. Some conflicts
+// have a proposal: a text with the changes of all versions, which takes effect only if somebody accepts it.
+type Conflicts struct {
+	wiki     *server.Server // the reader's view
+	lang     i18n.Language
+	layout   layout.Layout
+	words    layout.Words
+	titles   layout.Titles
+	notices  layout.Notices
+	renderer render.Renderer
+}
+
+// NewConflicts returns the screens about conflicts for one user. The wiki argument is the server as limited to that
+// user's access rights. The layout and renderer must belong to the same user.
+func NewConflicts(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Conflicts {
+	return &Conflicts{
+		wiki:     wiki,
+		lang:     frame.Lang(),
+		layout:   frame,
+		words:    frame.Words(),
+		titles:   frame.Titles(),
+		notices:  frame.Notices(),
+		renderer: renderer,
+	}
+}
+
+// conflictPage shows the competing versions of the page p side by side, each with its author. Once the texts exceed
+// maxSideBySide bytes in all, further versions are only linked. If there are exactly two texts, the screen also lists
+// the lines in which they differ.
+func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
+	show := &web.Conflict{Chrome: h.layout.PageChrome(r, p.Name, "conflict"), Why: h.words.ConflictCause(p), More: p.Omitted()}
+	if w.Header().Get(remotepage.OutdatedHeader) != "" {
+		show.Why += " " + h.notices.StillCopying(h.lang.T("This page may be outdated."))
+	}
+	show.Chrome.Asks, show.Notices = true, append(h.keptNotices(p), h.notices.AboutWaiting(h.wiki.WaitingEdits(p.Name))...)
+	if err := h.explainWait(r, show, p); err != nil {
+		return err
+	}
+	left := maxSideBySide
+	for _, v := range p.Versions {
+		version := web.Version{Revision: h.words.Revision(v.Commit)}
+		left -= len(v.Text)
+		version.TooLong = left < 0
+		if !v.Deleted && !version.TooLong {
+			doc, err := h.renderer.Part(r.Context(), p.Name, v.Text)
+			if err != nil {
+				return err
+			}
+			version.Body = template.HTML(doc.Whole())
+		}
+		if v.Deleted {
+			to, err := h.wiki.Pages.MovedBy(v.Commit.Hash)
+			if err != nil {
+				return err
+			}
+			if to != "" {
+				version.RenamedTo = &web.Link{URL: server.PageURL(to), Text: string(to)}
+			}
+		}
+		show.Versions = append(show.Versions, version)
+	}
+	if v := p.Versions; len(v) == 2 && !v[0].Deleted && !v[1].Deleted {
+		hunks, _, err := merge.Diff(r.Context(), string(v[0].Text), string(v[1].Text), maxDiffering)
+		if err != nil {
+			return err
+		}
+		authors := map[merge.Op]string{merge.Remove: show.Versions[0].Author, merge.Add: show.Versions[1].Author}
+		for _, hunk := range hunks {
+			for _, line := range hunk.Lines {
+				if author := authors[line.Op]; author != "" && strings.TrimSpace(line.Text) != "" {
+					show.Differ = append(show.Differ, web.OwnLine{Author: author, Line: line})
+				}
+			}
+		}
+	}
+	screen, err := h.conflictScreen(r, show, p)
+	if err != nil {
+		return err
+	}
+	return h.layout.Respond(w, r, http.StatusOK, screen)
+}
+
+// explainWait says why the page p is in conflict, if that is only because its edits have yet to follow a rename.
+func (h *Conflicts) explainWait(r *http.Request, show *web.Conflict, p *page.Page) error {
+	to, err := h.wiki.Pages.WaitsFor(p)
+	if err != nil || to == "" {
+		return err
+	}
+	show.Why = h.lang.T("This page is now “%s”. An edit has missed the rename.", to)
+	text := h.lang.T("The edit follows when the node that saved it hears of the rename.")
+	if h.layout.MayWrite(r, p.Name) && h.layout.MayWrite(r, to) {
+		text += " " + h.lang.T("To bring it there now, resolve the conflict.")
+	}
+	show.Notices = append(show.Notices, web.Notice{Text: text, Links: []web.Link{{URL: server.PageURL(to), Text: string(to)}}})
+	return nil
+}
+
+// keptNotices explains a conflict that has arisen because the page p was renamed while somebody edited it under the old
+// name. Normally such an edit follows the page. It stays behind if more people could read it under the new name, or if
+// its author may not write there. The result is a notice about the first such version, or nil.
+func (h *Conflicts) keptNotices(p *page.Page) []web.Notice {
+	for _, v := range p.Versions {
+		if v.Deleted {
+			continue
+		}
+		to := h.wiki.Pages.Locate(p.Name, v.Commit.Hash)
+		edit := []web.Link{{URL: server.PageURL(to) + "?edit", Text: h.lang.T("Edit “%s”", to)}}
+		if change, ok := errors.AsType[*scoped.ChangeError](h.wiki.Readers.Check(string(p.Name), string(to))); ok {
+			return []web.Notice{{Class: "warn", Text: h.words.AsSentence(change.KeptIn(h.lang)), Links: edit}}
+		}
+		if to != p.Name && !h.wiki.Readers.MayCarry(v.Commit, string(to)) {
+			text := h.lang.T("The page is now “%s”, which the author of this edit may not change, so the edit stays here. "+
+				"To take it over, copy it into that page; then resolve the conflict.", to)
+			return []web.Notice{{Class: "warn", Text: text, Links: edit}}
+		}
+	}
+	return nil
+}
+
+// conflictScreen completes the screen that shows the conflicting versions of the page p. If the wiki can suggest a
+// merged text, the screen includes the text, and a button to accept it if the sender of r may edit the page.
+func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.Page) (screens.Screen, error) {
+	text, err := proposal.For(r.Context(), h.wiki.Store, p)
+	if err != nil || text == "" {
+		return screens.Conflict(show), err
+	}
+	doc, err := h.renderer.Part(r.Context(), p.Name, []byte(text))
+	if err != nil {
+		return nil, err
+	}
+	screen := screens.ConflictWithProposal{ConflictData: show, Proposal: template.HTML(doc.Whole())}
+	if h.layout.MayWrite(r, p.Name) {
+		screen.Base = layout.JoinBase(p.Heads)
+	}
+	return screen, nil
+}
+
+// List serves GET /-/conflicts, the list of pages in conflict, in parts that ?cursor= selects. The first part also
+// lists the pages whose automatic merge has warnings.
+func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
+	pages, next, err := h.wiki.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
+	if err != nil {
+		return err
+	}
+	show := &web.List{
+		Chrome: h.layout.Chrome(r, h.lang.T("Conflicts")), Empty: h.lang.T("No page is in conflict."),
+		Intro: h.lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays."),
+	}
+	show.Chrome.Active = "conflicts"
+	for _, p := range pages {
+		newest, address := p.Newest(), server.PageURL(p.Name)
+		when := web.At(newest.Author.When())
+		show.Items = append(show.Items, web.ListItem{
+			Link: web.Link{URL: address, Text: h.titles.InFolder(p.Name)}, Time: &when,
+			Note: h.lang.T("%d versions, the newest by %s", p.Distinct, h.words.Author(&storage.Commit{Author: newest.Author})),
+		})
+	}
+	if next != "" {
+		show.NextURL = "/-/conflicts?cursor=" + url.QueryEscape(next)
+	}
+	if !r.URL.Query().Has("cursor") {
+		if err := h.addMergesToCheck(r, show, r.URL.Query().Get("warnings")); err != nil {
+			return err
+		}
+	}
+	show.Notices = h.acceptedNotices(r.URL.Query())
+	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
+}
+
+// addMergesToCheck adds the section "Merges to check" to the list of conflicts. The section has up to conflictsLength
+// pages that were merged automatically but with warnings, beginning after cursor. It is omitted if there are no such
+// pages and none remain to be examined.
+func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
+	pages, next, err := h.wiki.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
+	if err != nil || len(pages) == 0 && next == "" {
+		return err
+	}
+	show.Further = &web.List{
+		Chrome: &web.Chrome{Title: h.lang.T("Merges to check")},
+		Intro:  h.lang.T("These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it."),
+	}
+	for _, p := range pages {
+		show.Further.Items = append(show.Further.Items, web.ListItem{
+			Link: web.Link{URL: server.PageURL(p.Name), Text: h.titles.InFolder(p.Name)},
+			Note: h.words.ListWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
+		})
+	}
+	if next != "" {
+		show.Further.NextURL = warningsURL + "=" + url.QueryEscape(next)
+	}
+	return nil
+}
+
+// acceptedNotices tells what POST /-/conflicts has done, whose redirect has the numbers of resolved and remaining
+// conflicts in its query.
+func (h *Conflicts) acceptedNotices(query url.Values) (notices []web.Notice) {
+	if count, _ := strconv.Atoi(query.Get("resolved")); count > 0 {
+		notices = append(notices, web.Notice{Text: h.lang.T("Conflicts resolved: %d.", count)})
+	}
+	if count, _ := strconv.Atoi(query.Get("left")); count > 0 {
+		text := h.lang.T("Left as they are, because the pages or your rights have changed: %d.", count)
+		notices = append(notices, web.Notice{Class: "warn", Text: text})
+	}
+	return notices
+}

@@ -1,0 +1,115 @@
+package reading
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/remotepage"
+	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/ui/layout"
+	"github.com/erwik/erwik/wiki/ui/screens"
+	"github.com/erwik/erwik/wiki/web"
+)
+
+// missingPage answers a request for the page p, which does not exist at present. The first case that applies decides:
+//   - The page was renamed to one new name: redirect there.
+//   - The name is a folder, and the reader has not just deleted the page: show the folder's index page or list.
+//   - The name was a folder that has moved: redirect there.
+//   - Nothing was ever here, and a reader who may write has followed a link in the wiki: open the editor.
+//   - Otherwise answer 404, with what happened to the page, the pages that link to it, and similar names.
+func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
+	to, err := h.wiki.Pages.MovedTo(r.Context(), p)
+	if err != nil {
+		return err
+	}
+	if len(to) == 1 {
+		w.Header()["Cache-Control"] = server.ValueNoCache
+		http.Redirect(w, r, layout.WithQuery(to[0], "from", string(p.Name)), http.StatusTemporaryRedirect)
+		return nil
+	}
+	isFolder, err := h.isFolder(r.Context(), p.Name)
+	if err != nil {
+		return err
+	}
+	if len(to) == 0 && isFolder && !r.URL.Query().Has("saved") {
+		if index := h.wiki.Catalog.IndexOf(string(p.Name)); index != "" {
+			w.Header()["Cache-Control"] = server.ValueNoCache
+			http.Redirect(w, r, server.PageURL(index), http.StatusTemporaryRedirect)
+			return nil
+		}
+		return h.lists.Folder(w, r, string(p.Name))
+	}
+	if p.Latest == nil {
+		folder, err := h.wiki.Pages.FolderMovedTo(p.Name)
+		if err != nil {
+			return err
+		}
+		if folder != "" {
+			w.Header()["Cache-Control"] = server.ValueNoCache
+			http.Redirect(w, r, server.PageURL(folder), http.StatusTemporaryRedirect)
+			return nil
+		}
+	}
+	notices, err := h.notices.AboutLastDeletion(p.Name)
+	if err != nil {
+		return err
+	}
+	if p.Latest == nil && len(notices) == 0 && followsLink(r) && h.wiki.Principal.Writes.Has(string(p.Name)) && !h.layout.Reader(r).Account.ReadOnly {
+		w.Header().Set("Cache-Control", "no-store")
+		http.Redirect(w, r, server.PageURL(p.Name)+"?edit", http.StatusSeeOther)
+		return nil
+	}
+	chrome := h.layout.PageChrome(r, p.Name, "missing")
+	chrome.Missing = true
+	show := &web.Missing{Chrome: chrome}
+	for _, name := range to {
+		show.Moved = append(show.Moved, h.titles.PageItem(name))
+	}
+	switch {
+	case p.Latest == nil:
+	case p.Latest.Erased && h.wiki.Pages.Erasures().Now().Count(p.Latest.Parents) > 0:
+		notices = append(notices, web.Notice{Text: h.lang.T("This page was erased.")})
+	default:
+		show.EraseURL = screens.EraseURL(h.wiki.Guard.Identify(r), string(p.Name), "")
+		show.Deleted, show.Undo = new(h.words.Revision(p.Latest)), r.URL.Query().Has("saved")
+	}
+	if show.OutOfSight, err = h.wiki.Pages.OutOfSight(p); err != nil {
+		return err
+	}
+	links, _, err := h.wiki.Catalog.Backlinks(r.Context(), string(p.Name), "", layout.ShownBacklinks)
+	if err != nil {
+		return err
+	}
+	show.LinkedFrom, show.Linked = h.titles.LinkItems(links), h.words.LinkCount(len(links))
+	for _, s := range h.wiki.Catalog.Suggest(p.Name.Title(), 3) {
+		show.Similar = append(show.Similar, h.titles.PageItem(s.Name))
+	}
+	if len(notices) > 0 {
+		return h.layout.Respond(w, r, http.StatusNotFound, screens.MissingWithFolder{MissingData: show, Notices: notices})
+	}
+	return h.layout.Respond(w, r, http.StatusNotFound, screens.Missing(show))
+}
+
+// isFolder reports whether the catalog has pages below a name. It waits a moment for those that only the store has so
+// far, as just after their save or a start.
+func (h *Handler) isFolder(ctx context.Context, name page.Name) (bool, error) {
+	isCurrent := h.wiki.Catalog.Reached() >= h.wiki.Pages.Position()
+	if known := h.wiki.Catalog.Count(string(name)) > 0; known || isCurrent {
+		return known, nil
+	}
+	stored, _, err := h.wiki.Pages.Pages(string(name)+"/", "", 1)
+	if err != nil || len(stored) == 0 {
+		return false, err
+	}
+	remotepage.AwaitSaves(ctx, h.wiki)
+	return h.wiki.Catalog.Count(string(name)) > 0, nil
+}
+
+// followsLink reports whether the Referer of r is another page of this wiki. People who follow a link to a missing page
+// probably want to write it, whereas a typed address may just be wrong.
+func followsLink(r *http.Request) bool {
+	from, err := url.Parse(r.Referer())
+	return err == nil && r.Host != "" && from.Host == r.Host && from.Path != r.URL.Path
+}

@@ -1,0 +1,173 @@
+package ui
+
+import (
+	"archive/zip"
+	"cmp"
+	"compress/flate"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"path"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/filesys"
+	"github.com/erwik/erwik/wiki/manifest"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/server"
+)
+
+// textLevel is the level of flate that package zip uses by default.
+const textLevel = 5
+
+// archive is a zip that is being written.
+type archive struct {
+	zip         *zip.Writer
+	wiki        *server.Server
+	check       func(name string) error
+	manifest    manifest.Manifest
+	paths       map[string]usedPath   // by [filesys.Fold], since the zip may be unpacked on any disk
+	level       int                   // of flate, for the next entry
+	compressors map[int]*flate.Writer // by level; one takes too much memory to make it for each entry
+}
+
+type usedPath struct {
+	spelling    string
+	isDirectory bool
+}
+
+// writeZip writes what the command export would write into a folder, and note as noteFile unless it is empty. check is
+// asked before each page and file.
+func (c *contents) writeZip(w io.Writer, note string, check func(name string) error) error {
+	a := &archive{zip: zip.NewWriter(w), wiki: c.wiki, check: check, paths: map[string]usedPath{}}
+	a.compressors = map[int]*flate.Writer{}
+	a.zip.RegisterCompressor(zip.Deflate, a.compressor)
+	a.manifest.Order = c.order()
+	for _, p := range c.pages {
+		if err := a.addPage(p); err != nil {
+			return err
+		}
+	}
+	for _, f := range c.files {
+		if err := a.addFile(f); err != nil {
+			return err
+		}
+	}
+	if note != "" {
+		if err := a.addText(a.claimPath(noteFile), []byte(note)); err != nil {
+			return err
+		}
+	}
+	if err := a.addManifest(); err != nil {
+		return err
+	}
+	return a.zip.Close()
+}
+
+func (a *archive) addPage(p *page.Page) error {
+	entry := manifest.Entry{Path: p.Name.File(), Name: string(p.Name), Kind: manifest.Page, Heads: p.Heads}
+	if p.Latest != nil {
+		entry.Author, entry.Time = p.Latest.Author.Name, p.Latest.Author.When().UTC()
+	}
+	return a.add(string(p.Name), entry, textLevel, func(w io.Writer) error {
+		_, err := w.Write(p.Text)
+		return err
+	})
+}
+
+// addFile does not compress, because most attachments are compressed already.
+func (a *archive) addFile(f *page.File) error {
+	entry := manifest.Entry{
+		Path: f.Name.Disk(), Name: string(f.Name), Kind: manifest.Attachment, Heads: f.Heads,
+		Author: f.Shown.Author.Name, Time: f.Shown.Author.When().UTC(),
+	}
+	return a.add(server.ShownPath(f.Shown.Path), entry, flate.NoCompression, func(w io.Writer) error {
+		for index := range f.Shown.Manifest.Chunks {
+			if err := a.copyChunk(w, f.Shown, index); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (a *archive) copyChunk(w io.Writer, v *page.FileVersion, index int) error {
+	chunk, err := a.wiki.Store.OpenChunk(v.Manifest.Chunks[index])
+	if err != nil {
+		return err
+	}
+	defer chunk.Close()
+	_, err = io.CopyN(w, io.NewSectionReader(chunk, 0, chunk.Size), int64(v.Manifest.ChunkSize(index)))
+	return err
+}
+
+// add writes a page or file, to which the access rules of a name apply.
+func (a *archive) add(name string, entry manifest.Entry, level int, write func(io.Writer) error) error {
+	if err := a.check(name); err != nil {
+		return err
+	}
+	entry.Path = a.claimPath(entry.Path)
+	w, err := a.create(entry.Path, level, cmp.Or(entry.Time, time.Now()))
+	if err != nil {
+		return err
+	}
+	sum := sha256.New()
+	if err := write(io.MultiWriter(w, sum)); err != nil {
+		return fmt.Errorf("export %q: %w", name, err)
+	}
+	entry.SHA256 = hex.EncodeToString(sum.Sum(nil))
+	a.manifest.Entries = append(a.manifest.Entries, entry)
+	a.manifest.Closed = a.manifest.Closed || a.wiki.Audience(name) != ""
+	return nil
+}
+
+// create begins an entry. None has the method Store, because a reader of a stream, such as Java's, cannot find the end
+// of one whose size follows its data.
+func (a *archive) create(file string, level int, modified time.Time) (io.Writer, error) {
+	a.level = level
+	return a.zip.CreateHeader(&zip.FileHeader{Name: file, Method: zip.Deflate, Modified: modified})
+}
+
+// compressor is a [zip.Compressor]. The entry before has been closed by then.
+func (a *archive) compressor(to io.Writer) (io.WriteCloser, error) {
+	if used, found := a.compressors[a.level]; found {
+		used.Reset(to)
+		return used, nil
+	}
+	made, err := flate.NewWriter(to, a.level)
+	a.compressors[a.level] = made
+	return made, err
+}
+
+func (a *archive) claimPath(wanted string) string {
+	wanted = manifest.WithDashes(wanted, func(string) bool { return false })
+	file := manifest.WithoutClash(wanted, a.isTaken)
+	for part := file; part != "."; part = path.Dir(part) {
+		a.paths[filesys.Fold(part)] = usedPath{spelling: part, isDirectory: part != file}
+	}
+	return file
+}
+
+func (a *archive) isTaken(name string, forDirectory bool) bool {
+	used, found := a.paths[filesys.Fold(name)]
+	isSameDirectory := forDirectory && used.isDirectory && used.spelling == name
+	return found && !isSameDirectory
+}
+
+func (a *archive) addManifest() error {
+	text, err := a.manifest.Encode()
+	if err != nil {
+		return err
+	}
+	return a.addText(manifest.File, text)
+}
+
+// addText writes text as a file that describes the zip, and that the manifest does not list.
+func (a *archive) addText(file string, text []byte) error {
+	w, err := a.create(file, textLevel, time.Now())
+	if err != nil {
+		return err
+	}
+	_, err = w.Write(text)
+	return err
+}

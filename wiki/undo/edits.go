@@ -1,0 +1,116 @@
+package undo
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/lineage"
+	"github.com/erwik/erwik/wiki/scoped"
+)
+
+// maxEdits bounds the edits of one request.
+const maxEdits = 20_000
+
+// edit is a commit of the author.
+type edit struct {
+	*storage.Commit
+	before  []storage.Hash // its parents; for the rename of a page, those under the old name
+	renames bool           // it gives a page a new name
+	vacates bool           // it is the deletion of such a rename
+	undone  bool           // it was taken back earlier
+}
+
+// editsOf returns the edits of a request, the newest first. It reads the whole history, because edits do not arrive
+// in the order of their times.
+func editsOf(ctx context.Context, store page.Store, pages *page.Service, request api.UndoRequest) (edits []*edit, err error) {
+	earlier := newEarlierUndos(store, request.By)
+	for before := uint64(0); len(edits) <= maxEdits; {
+		batch, err := pages.Recent(before, page.MaxList)
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return nil, err
+		}
+		if len(batch) == 0 {
+			pairRenames(edits)
+			return edits, nil
+		}
+		for _, r := range batch {
+			before = r.Arrival
+			earlier.visit(r.Commit)
+			if isBy(r.Commit, request.By) && timeOf(r.Commit, request.By) >= request.Since.Unix() {
+				edits = append(edits, &edit{Commit: r.Commit, before: r.Parents, undone: earlier.cover(r.Commit)})
+			}
+		}
+	}
+	return nil, route.BadRequest("since", "there are more than %d such edits; choose a later time", maxEdits)
+}
+
+func isBy(c *storage.Commit, author string) bool {
+	if api.IsAutomaticMerge(c) { // it only bears the names of the writers
+		return false
+	}
+	return strings.EqualFold(c.Author.Name, author) || isSentBy(c, author)
+}
+
+func isSentBy(c *storage.Commit, user string) bool {
+	return strings.EqualFold(scoped.SenderOf(c).Name, user)
+}
+
+// timeOf returns when an author has made a commit. What a user has imported or pushed can claim any time.
+func timeOf(c *storage.Commit, author string) int64 {
+	if isSentBy(c, author) {
+		return c.Committer.Time
+	}
+	return c.Author.Time
+}
+
+// isRename reports whether two commits are the rename of a page.
+func isRename(arrival, deletion *storage.Commit) bool {
+	return arrival.Kind == storage.KindPage && lineage.IsRename(arrival, deletion)
+}
+
+// pairRenames makes one change of the two commits of each rename.
+func pairRenames(edits []*edit) {
+	byHash := map[storage.Hash]*edit{}
+	for _, e := range edits {
+		byHash[e.Hash] = e
+	}
+	for _, deletion := range edits {
+		if arrival := byHash[deletion.Previous]; arrival != nil && isRename(arrival.Commit, deletion.Commit) {
+			arrival.before, arrival.renames, deletion.vacates = deletion.Parents, true, true
+			deletion.undone = arrival.undone
+		}
+	}
+}
+
+// move identifies the commits of one request to rename: pages, files, and the links to them.
+type move struct {
+	log     storage.LogID
+	mark    string // of its kind, so that an edit with the same summary does not belong to it
+	summary string
+}
+
+func (e *edit) move() move { return move{e.Log, e.Committer.Email, e.Message} }
+
+// run is edits that directly follow one another.
+type run struct {
+	before []storage.Hash
+	last   storage.Hash
+}
+
+// runsOf takes edits and returns runs, both the newest first.
+func runsOf(edits []*edit) (runs []run) {
+	for _, e := range edits {
+		if n := len(runs); n > 0 && slices.Equal(runs[n-1].before, []storage.Hash{e.Hash}) {
+			runs[n-1].before = e.before
+		} else {
+			runs = append(runs, run{e.before, e.Hash})
+		}
+	}
+	return runs
+}
