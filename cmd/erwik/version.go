@@ -13,7 +13,7 @@ import (
 )
 
 // release is the number of this release, or of the coming one. deploy/version reads it here.
-const release = "0.8.0"
+const release = "0.9.0"
 
 func versionCommand(env *cli.Env) *cobra.Command {
 	c := &cobra.Command{

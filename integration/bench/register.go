@@ -130,9 +130,9 @@ type restarted struct {
 	memory int // bytes
 }
 
-// restartWithProperties restarts the named node in turns with one of the last release that has the same pages.
+// restartWithProperties restarts the named node in turns with one that has the same pages, and keeps no properties.
 func (b *bench) restartWithProperties(name string) error {
-	release, err := b.released()
+	release, err := b.atCommit(withoutPropertiesCommit)
 	if err != nil {
 		return err
 	}
@@ -154,13 +154,13 @@ func (b *bench) restartWithProperties(name string) error {
 		}
 	}
 	now := &side[restarted]{name: "erwik", measure: restart(b, name)}
-	before := &side[restarted]{name: lastRelease, measure: restart(release, "released")}
+	before := &side[restarted]{name: withoutProperties, measure: restart(release, "released")}
 	if err := repeat(1+2*b.rounds, inTurns(now, before)); err != nil {
 		return err
 	}
 	ours, released := medianRestart(now.results), medianRestart(before.results)
-	b.add(row{"idle memory with five properties on each of 22,600 pages", float64(ours.memory) / 1e6, "MB", lastRelease, float64(released.memory) / 1e6, atMost(1.2)})
-	b.add(row{"restart with them, CPU", ours.cpu.Seconds(), "s", lastRelease, released.cpu.Seconds(), atMost(1.2)})
+	b.add(row{"idle memory with five properties on each of 22,600 pages", float64(ours.memory) / 1e6, "MB", withoutProperties, float64(released.memory) / 1e6, atMost(1.2)})
+	b.add(row{"restart with them, CPU", ours.cpu.Seconds(), "s", withoutProperties, released.cpu.Seconds(), atMost(1.2)})
 	return nil
 }
 

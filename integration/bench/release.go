@@ -11,8 +11,8 @@ import (
 
 // lastRelease is the one with which guards compare, and rows that have no peer and no limit.
 const (
-	lastRelease       = "0.7.0"
-	lastReleaseCommit = "df45e76c"
+	lastRelease       = "0.8.0"
+	lastReleaseCommit = "3922c293"
 )
 
 // baseline is the release against which some targets were set. They keep it, so that they neither rise nor fall with
@@ -26,6 +26,12 @@ const (
 const (
 	eager       = "0.7.0"
 	eagerCommit = "df45e76c"
+)
+
+// withoutProperties is the last release that kept no properties of pages. The targets for their cost keep it.
+const (
+	withoutProperties       = "0.7.0"
+	withoutPropertiesCommit = "df45e76c"
 )
 
 func (b *bench) released() (*bench, error) { return b.atCommit(lastReleaseCommit) }

@@ -11,9 +11,11 @@ import (
 )
 
 // TestCompatMarkedBans: an old node holds the ban of a sponsor back, unless it is banned by the same command.
+//
+//suite:long
 func TestCompatMarkedBans(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkMarkedBans, lastRelease)
+	withReleases(t, checkMarkedBans, seventhRelease)
 }
 
 func checkMarkedBans(t *testing.T, old release) {

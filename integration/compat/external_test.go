@@ -9,9 +9,11 @@ import (
 )
 
 // TestCompatExternalUsers: an old node holds the first external user back, and is shut out afterwards.
+//
+//suite:long
 func TestCompatExternalUsers(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkExternalUsers, lastRelease)
+	withReleases(t, checkExternalUsers, seventhRelease)
 }
 
 func checkExternalUsers(t *testing.T, old release) {

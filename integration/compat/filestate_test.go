@@ -10,9 +10,11 @@ import (
 
 // TestCompatFileState: a release that does not say whether it has all files is never taken to have them, and does not
 // take a node that fetches for a small one.
+//
+//suite:long
 func TestCompatFileState(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkFileState, lastRelease)
+	withReleases(t, checkFileState, seventhRelease)
 }
 
 func checkFileState(t *testing.T, r release) {

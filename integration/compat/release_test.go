@@ -13,19 +13,20 @@ import (
 
 // The commits that count as releases.
 const (
-	firstRelease  = "6f13a3f"  // 0.1.0
-	secondRelease = "b2de6ee"  // 0.2.0, the first one that upgrades node by node
-	thirdRelease  = "f1db717"  // 0.3.0
-	fourthRelease = "924e44bb" // 0.4.0
-	fifthRelease  = "85bb5bed" // 0.5.0
-	sixthRelease  = "f3909b2e" // 0.6.0
-	lastRelease   = harness.LastRelease
+	firstRelease   = "6f13a3f"  // 0.1.0
+	secondRelease  = "b2de6ee"  // 0.2.0, the first one that upgrades node by node
+	thirdRelease   = "f1db717"  // 0.3.0
+	fourthRelease  = "924e44bb" // 0.4.0
+	fifthRelease   = "85bb5bed" // 0.5.0
+	sixthRelease   = "f3909b2e" // 0.6.0
+	seventhRelease = "df45e76c" // 0.7.0
+	lastRelease    = harness.LastRelease
 )
 
 // releasesSince returns a release and all later ones at the full size, and otherwise only the last. A test that is only
 // about older releases belongs to the suite long instead.
 func releasesSince(t *testing.T, oldest string) []string {
-	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease, sixthRelease, lastRelease}
+	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease, sixthRelease, seventhRelease, lastRelease}
 	return testsize.Pick(t, []string{lastRelease}, all[slices.Index(all, oldest):])
 }
 

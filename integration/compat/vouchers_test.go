@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
-// TestCompatRestoredWiki: the last release has restored a wiki, and its empty node is stuck. Upgrades mend that, and
+// TestCompatRestoredWiki: 0.4.0 has restored a wiki, and its empty node is stuck. Upgrades mend that, and
 // rollbacks lose nothing.
 //
 //suite:long

@@ -63,7 +63,8 @@ func compareFifty(t *testing.T, args ...string) {
 	for rounds < maxRounds {
 		isWhole := true
 		for _, build := range builds {
-			cost := runUntilFormed(t, build.name, build.binary, args)
+			var cost crowdCost
+			t.Run(build.name, func(t *testing.T) { cost = runFifty(t, build.binary, args) })
 			build.sum.add(cost)
 			isWhole = isWhole && cost != crowdCost{}
 		}
@@ -86,22 +87,8 @@ func compareFifty(t *testing.T, args ...string) {
 	guard("healing", now.healing, before.healing)
 }
 
-// runUntilFormed repeats a run in which a release forms no mesh: 0.7.0 may refuse the links of nodes that joined at once.
-func runUntilFormed(t *testing.T, name, binary string, args []string) (cost crowdCost) {
-	const maxTries = 3
-	for range maxTries {
-		isStuck := false
-		t.Run(name, func(t *testing.T) { cost, isStuck = runFifty(t, binary, args) })
-		if !isStuck {
-			return cost
-		}
-	}
-	t.Fatalf("the release has formed no mesh in %d tries", maxTries)
-	return cost
-}
-
-// runFifty runs a binary; "" is the one under test, which must form a mesh.
-func runFifty(t *testing.T, binary string, args []string) (cost crowdCost, isStuck bool) {
+// runFifty runs a binary; "" is the one under test.
+func runFifty(t *testing.T, binary string, args []string) (cost crowdCost) {
 	crowd := testsize.Setting(t, "ERWIK_CROWD", 50)
 	half := func(i int) (host string) { return []string{"a", "b"}[i*2/crowd] }
 	w := harness.NewNetwork(t, "a", "b")
@@ -132,12 +119,7 @@ func runFifty(t *testing.T, binary string, args []string) (cost crowdCost, isStu
 	started.Wait()
 	defer logUnlinkedIfFailed(t, nodes)
 	t.Logf("all ready after %v", time.Since(begin).Round(10*time.Millisecond))
-	err := pollGently(func() error { return fullMesh(nodes) })
-	if err != nil && binary != "" {
-		t.Logf("the release has formed no mesh: %v", err)
-		return cost, true
-	}
-	harness.NoError(t, err)
+	harness.NoError(t, pollGently(func() error { return fullMesh(nodes) }))
 	t.Logf("a full mesh and equal tables after %v", time.Since(begin).Round(10*time.Millisecond))
 	cost.forming = cpuPerNode(t, nodes)
 
@@ -145,7 +127,7 @@ func runFifty(t *testing.T, binary string, args []string) (cost crowdCost, isStu
 	spread(t, nodes)
 	death(w, t, nodes)
 	cost.healing = halves(w, t, nodes)
-	return cost, false
+	return cost
 }
 
 // logUnlinkedIfFailed shows the state of the first node, and of those without a link to it. All fifty would be too much.

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// LastRelease is the commit of 0.7.0.
-const LastRelease = "df45e76c"
+// LastRelease is the commit of 0.8.0.
+const LastRelease = "3922c293"
 
 // KeptForRelease returns the path of a file or folder that is kept between runs. If it is missing, create makes it at
 // another path, from which it moves there whole.
