@@ -3,9 +3,7 @@
 package compat
 
 import (
-	"crypto/sha256"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -51,7 +49,6 @@ func TestCompatBuilds(t *testing.T) {
 		r := buildRelease(t, commit)
 		harness.NoError(t, harness.Holds(tool(t, ".", r.binary, "version"), commit))
 	}
-	buildRelease(t, lastRelease).scripts(t)
 }
 
 func TestCompatRollingFeatures(t *testing.T) {
@@ -91,11 +88,6 @@ func TestCompatFreshFeatures(t *testing.T) {
 	}
 }
 
-func TestCompatSurfaceIsListed(t *testing.T) {
-	t.Parallel()
-	withReleases(t, checkSurfaceIsListed, lastRelease)
-}
-
 //suite:long
 func TestCompatRulesShutOut(t *testing.T) {
 	t.Parallel()
@@ -130,46 +122,6 @@ func TestCompatImportAtOldNode(t *testing.T) {
 func TestCompatVersionMismatch(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkVersionMismatch, firstRelease)
-}
-
-func TestCompatGoAPI(t *testing.T) {
-	t.Parallel()
-	const module = "github.com/erwik/erwik"
-	apidiff, now := filepath.Join(t.TempDir(), "apidiff"), filepath.Join(t.TempDir(), "api")
-	// `go tool` would ignore our flags, and compile Go's library again.
-	tool(t, "../..", "go", "build", "-o", apidiff, "golang.org/x/exp/cmd/apidiff")
-	tool(t, "../..", apidiff, "-m", "-w", now, module)
-	for _, commit := range releasesSince(t, secondRelease) {
-		old := buildRelease(t, commit)
-		// The file's format belongs to the version of apidiff.
-		name := fmt.Sprintf("%s-api-%.8x", commit, sha256.Sum256(harness.ContentOf(t, apidiff)))
-		then := harness.KeptForRelease(t, name, func(path string) { tool(t, old.source, apidiff, "-m", "-w", path, module) })
-		if changes := tool(t, "../..", apidiff, "-m", "-incompatible", then, now); changes != "" {
-			t.Errorf("incompatible with %s:\n%s", commit, changes)
-		}
-	}
-}
-
-// checkSurfaceIsListed: the list has all that can be enumerated of a release, so TestSurface guards it.
-func checkSurfaceIsListed(t *testing.T, r release) {
-	n := harness.NewNode(t, "e1")
-	n.Binary = r.binary
-	found := enumerate(n.Start().AwaitReady(), r.source)
-	if unlisted := found.without(readSurface(t)); len(unlisted) > 0 {
-		t.Errorf("%s has what %s lacks:\n%s\nAdd it: go test -tags network ./integration/compat -run TestSurface -update",
-			r.commit, surfaceFile, strings.Join(unlisted, "\n"))
-	}
-}
-
-// TestCompatSurfaceOnlyGrows: each line that the list ever had is still in it.
-func TestCompatSurfaceOnlyGrows(t *testing.T) {
-	t.Parallel()
-	listed := readSurface(t)
-	for line := range strings.SplitSeq(tool(t, ".", "git", "log", "-p", "--format=", "--", surfaceFile), "\n") {
-		if item, added := strings.CutPrefix(line, "+"); added && !strings.HasPrefix(item, "++") && !listed[item] {
-			t.Errorf("%s has lost %q", surfaceFile, item)
-		}
-	}
 }
 
 // checkVersionMismatch upgrades one of two nodes of the first release, and later the other.

@@ -30,13 +30,12 @@ func releasesSince(t *testing.T, oldest string) []string {
 	return testsize.Pick(t, []string{lastRelease}, all[slices.Index(all, oldest):])
 }
 
-var thorough = flag.Bool("thorough", false, "also run the checks against the last release that cost CI too much")
+var thorough = flag.Bool("thorough", false, "let the releases record every sample of the features anew, and open it")
 
 // release is a commit of this repository, built from history.
-type release struct{ commit, source, binary string }
+type release struct{ commit, binary string }
 
 func buildRelease(t *testing.T, commit string) release {
 	t.Helper()
-	source, binary := harness.BuildRelease(t, commit)
-	return release{commit, source, binary}
+	return release{commit, harness.BuildRelease(t, commit)}
 }

@@ -51,7 +51,7 @@ func compareFifty(t *testing.T, args ...string) {
 		bound     = 1.25 // wider than the guards of the benchmarks, because the rounds are few
 		maxRounds = 4
 	)
-	_, release := harness.BuildRelease(t, harness.LastRelease)
+	release := harness.BuildRelease(t, harness.LastRelease)
 	var now, before crowdCost
 	builds := []struct {
 		name, binary string

@@ -11,9 +11,9 @@ import (
 // LastRelease is the commit of 0.8.0.
 const LastRelease = "3922c293"
 
-// KeptForRelease returns the path of a file or folder that is kept between runs. If it is missing, create makes it at
+// keptForRelease returns the path of a file or folder that is kept between runs. If it is missing, create makes it at
 // another path, from which it moves there whole.
-func KeptForRelease(t testing.TB, name string, create func(path string)) string {
+func keptForRelease(t testing.TB, name string, create func(path string)) string {
 	t.Helper()
 	dir := Cached(t, "releases")
 	path := filepath.Join(dir, name)
@@ -33,7 +33,7 @@ func KeptForRelease(t testing.TB, name string, create func(path string)) string 
 }
 
 // BuildRelease builds a commit once for each version of Go. The test's folder must lie directly in integration.
-func BuildRelease(t testing.TB, commit string) (source, binary string) {
+func BuildRelease(t testing.TB, commit string) (binary string) {
 	t.Helper()
 	run := func(dir, program string, args ...string) {
 		cmd := exec.Command(program, args...)
@@ -42,7 +42,7 @@ func BuildRelease(t testing.TB, commit string) (source, binary string) {
 			t.Fatalf("%s: %v\n%s", cmd, err, out)
 		}
 	}
-	source = KeptForRelease(t, commit, func(path string) {
+	source := keptForRelease(t, commit, func(path string) {
 		if _, err := TryGit("../..", "cat-file", "-e", commit); err != nil {
 			t.Fatalf("commit %s is not in this clone; fetch the whole history: git fetch --unshallow", commit)
 		}
@@ -51,8 +51,7 @@ func BuildRelease(t testing.TB, commit string) (source, binary string) {
 		run("../..", "git", "archive", "-o", archive, commit)
 		run(path, "tar", "-xf", archive)
 	})
-	binary = KeptForRelease(t, commit+"-"+runtime.Version(), func(path string) {
+	return keptForRelease(t, commit+"-"+runtime.Version(), func(path string) {
 		run(source, "go", "build", "-buildvcs=false", "-ldflags", "-X main.version="+commit, "-o", path, "./cmd/erwik")
 	})
-	return source, binary
 }
