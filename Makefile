@@ -87,7 +87,7 @@ flakes: ## repeat tests beside two busy processes, 100 times or for 20 MINUTES: 
 	@.ci/flakes
 race: ## run the unit tests and whole nodes with the race detector
 	@.ci/test race
-compat: test-deps ## check the Go API, commands, rolling upgrades and rollbacks against the releases, built from history
+compat: test-deps ## check rolling upgrades and rollbacks against the releases, built from history
 	@COMPAT_FLAGS=-thorough .ci/test compat
 test-deps: ## install what the tests need (Debian, as root)
 	@.ci/needs require foreign-units browser network foreign race film
@@ -124,6 +124,3 @@ bench-timing: test-deps
 	ERWIK_TIMING=1 .ci/suite timing -parallel 1; status=$$?; ERWIK_TIMING=1 .ci/suite lines -parallel 10 && exit $$status
 bench-deps: test-deps ## install the peers of the benchmarks (Debian, as root)
 	@.ci/needs require bench
-
-race-build result-cache second-try:
-	@.ci/lane $@ $(STAGES)

@@ -13,23 +13,17 @@ import (
 	"testing"
 )
 
-// standIns replace what `make test` would install, build and run. A lane notes its name and size, and fails if
-// FAILING names it. If SLOW names it, it lasts beyond the deadline, and has logged the Action EVENT for a test by then.
+// standIns replace what `make test` would install, build and run. A lane notes its name and size. It fails if FAILING
+// names it. If KILLED names it, its process group dies at once, so that nothing can note a result.
 var standIns = map[string]string{
 	".ci/lane": `echo "$1:$ERWIK_TEST_SIZE" >>ran
-		[ "$1" != second-try ] || printf 'retried-%s\n' "$@" >>ran
-		if [ "$*" = "$SLOW" ]; then
-			echo "{\"Action\":\"$EVENT\"}" >"bin/tests/$1.json"
-			echo >deadline
-			command -p sleep 600
-		fi
+		[ "$1" != "$KILLED" ] || kill -KILL 0
 		[ "$1" != "$FAILING" ] || { echo "the output of $1"; exit 1; }`,
-	".ci/needs": `[ "$1 $2" != "missing $LACKING" ] || echo a program; [ "$*" != "require $LACKING" ]`,
-	"sleep":     `[ "$1" = 4500 ] && read line <deadline`,
+	".ci/needs": `[ "$1 $2" != "missing $LACKING" ] || echo a program
+		case "$* " in require*" $LACKING "*) exit 1 ;; esac`,
 	".ci/suite": `echo "$ERWIK_FIRST_SEED" >>ran; [ "$ERWIK_FIRST_SEED" != "$FAILING" ]`,
 	"date":      `if [ "$1" = +%s ]; then touch ran; echo $(($(wc -l <ran) * 360)); else echo 270103; fi`, // a suite takes 6 minutes
-	"git":       `echo "$COMMITS"`,
-	"make":      `[ -n "$MAKELEVEL" ] || exec "$REAL_MAKE" "$@"`, // the calls within the scripts do nothing
+	"make":      `[ -n "$MAKELEVEL" ] || exec "$REAL_MAKE" "$@"`,                                          // the calls within the scripts do nothing
 }
 
 // runWithStandIns runs a command line with the Makefile and its scripts in a new folder. It returns the lanes that have run.
@@ -50,8 +44,9 @@ func runWithStandIns(t *testing.T, commandLine string) (ran []string, output str
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("sh", "-c", "mkfifo deadline && "+commandLine)
+	cmd := exec.Command("sh", "-c", commandLine)
 	cmd.Dir = dir
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // whatever KILLED hits, it is not this test
 	cmd.Env = []string{"PATH=" + dir + ":" + os.Getenv("PATH"), "VERSION=test", "GO=true", "REAL_MAKE=" + realMake}
 	printed, err := cmd.CombinedOutput()
 	noted, _ := os.ReadFile(filepath.Join(dir, "ran")) // it is missing if nothing has run
@@ -75,13 +70,10 @@ func TestMakeRunsItsLanes(t *testing.T) {
 		"test FAILING=units":              {never: "loopback:small", says: "FAILED: units.", fails: true},
 		"-k test FAILING=units":           {inOrder: "loopback:small", says: "FAILED: units.", fails: true},
 		"test FAILING=dependencies":       {never: "units:small", says: "the output of dependencies", fails: true},
-		"test FAILING=second-try":         {says: "FAILED: second-try-main-paths.", fails: true},
 		"test LANES=all FAILING=race":     {says: "FAILED: race.", fails: true},
-		"test FAILING=loopback":           {never: "retried-loopback", says: "FAILED: loopback.", fails: true},
-		"test LANES=all FAILING=network":  {never: "retried-network", says: "FAILED: network.", fails: true},
-		"test LANES=all FAILING=compat":   {never: "retried-compat", says: "FAILED: compat.", fails: true},
-		"test FAILING=main-paths":         {inOrder: "retried-main-paths"},
-		"test LANES=all FAILING=foreign":  {inOrder: "retried-foreign loopback:small"},
+		"test FAILING=loopback":           {inOrder: "loopback:small samples:small", says: "FAILED: loopback.", fails: true},
+		"test LANES=all FAILING=network":  {says: "FAILED: network.", fails: true},
+		"test LANES=all KILLED=race":      {says: "No result: race.", fails: true},
 		"test LANES=unit":                 {says: "There is no lane unit.", fails: true},
 		"test ERWIK_TEST_SIZE=everything": {says: "It must be small or full.", fails: true},
 	} {
@@ -97,59 +89,31 @@ func TestMakeRunsItsLanes(t *testing.T) {
 	}
 }
 
-// TestCIEndsInTime: each lane of CI either ends, or stands in the last lines with its command.
-func TestCIEndsInTime(t *testing.T) {
-	const afterUnits = "loopback samples main-paths triangle"
-	const later = " network foreign browser compat race"
-	lanes := append(wordsAfter(t, ".ci/test", `all='`), "main-paths", "triangle")
-	for settings, c := range map[string]struct{ stopped, leftOut, failed string }{
-		"COMMITS=0":                             {},
-		"COMMITS=2 FAILING=browser":             {},
-		"COMMITS=0 SLOW=lint":                   {stopped: "lint", leftOut: "scripts units " + afterUnits + later, failed: "lint scripts units " + afterUnits},
-		"COMMITS=0 SLOW=units":                  {stopped: "units", leftOut: afterUnits + later, failed: "units " + afterUnits},
-		"COMMITS=10 SLOW=race EVENT=pass":       {stopped: "race"},
-		"COMMITS=10 SLOW=race EVENT=fail":       {stopped: "race", failed: "race"},
-		"COMMITS=10 SLOW=race EVENT=build-fail": {stopped: "race", failed: "race"},
-		"COMMITS=11 SLOW=race":                  {stopped: "race", leftOut: "network"},
-		"COMMITS=14 SLOW=race":                  {stopped: "race", leftOut: "network foreign browser compat"},
-		"COMMITS=3 SLOW=compat":                 {stopped: "compat", leftOut: "race network foreign browser"},
-		"COMMITS=0 FAILING=network":             {failed: "network"},
-		"COMMITS=0 LACKING=foreign":             {leftOut: "foreign", failed: "install-foreign"},
-		"COMMITS=0 FAILING=units":               {leftOut: afterUnits + later, failed: "units"},
-
-		"COMMITS=0 FAILING=browser SLOW=race": {stopped: "race"}, // the second try has not waited for the end
-	} {
-		t.Run(settings, func(t *testing.T) {
-			t.Parallel()
-			ran, output, err := runWithStandIns(t, settings+" .ci/run")
-			leftOut := strings.Fields(c.leftOut)
-			for _, lane := range lanes {
-				if got, want := slices.Contains(ran, lane+":small"), !slices.Contains(leftOut, lane); got != want {
-					t.Errorf("%s has run: %v, want %v", lane, got, want)
-				}
-			}
-			wantEnd := "For this lane: make test-all\n"
-			if c.failed == "units" {
-				wantEnd = ""
-			}
-			if c.stopped != "" {
-				wantEnd += "Stopped: " + c.stopped + ". For this lane: make test LANES=" + c.stopped + "\n"
-			}
-			for _, lane := range leftOut {
-				wantEnd += "Not run: " + lane + ". For this lane: make test LANES=" + lane + "\n"
-			}
-			beforeVerdict, _, failed := strings.Cut(output, "FAILED: "+c.failed+".")
-			if !strings.HasSuffix(beforeVerdict, wantEnd) || failed != (c.failed != "") || failed != (err != nil) {
-				t.Errorf("got %v, want a failure of %q, and the last lines\n%sin:\n%s", err, c.failed, wantEnd, output)
-			}
-		})
+// TestCIPassesOnlyIfEachLaneHas lets each lane of CI fail, die, and lack a program.
+func TestCIPassesOnlyIfEachLaneHas(t *testing.T) {
+	lanes := []string{"browser", "compat", "lint", "loopback", "samples", "scripts", "triangle", "units"}
+	known := append(wordsAfter(t, ".ci/test", `all='`), "main-paths", "triangle")
+	for _, settings := range []string{"", "LANES=units"} {
+		ran, output, err := runWithStandIns(t, settings+" .ci/run")
+		got := slices.DeleteFunc(slices.Sorted(slices.Values(known)), func(lane string) bool { return !slices.Contains(ran, lane+":small") })
+		if err != nil || !slices.Equal(got, lanes) {
+			t.Errorf("%s .ci/run: got %v and the lanes %v, want a pass and %v:\n%s", settings, err, got, lanes, output)
+		}
 	}
-}
-
-func TestStoppedSecondTryIsNoPass(t *testing.T) {
-	_, output, err := runWithStandIns(t, "FAILING=browser SLOW='second-try browser' make test LATER=browser STOP_MINUTE=75")
-	if err == nil || !strings.Contains(output, "FAILED: browser.") {
-		t.Errorf("got %v, want a failure of the lane browser:\n%s", err, output)
+	for _, lane := range lanes {
+		for settings, want := range map[string]string{
+			"FAILING=" + lane: "FAILED: " + lane + ".",
+			"KILLED=" + lane:  "No result: " + lane + ". For this lane: make test LANES=" + lane,
+			"LACKING=" + lane: "FAILED: install.",
+		} {
+			t.Run(settings, func(t *testing.T) {
+				t.Parallel()
+				_, output, err := runWithStandIns(t, settings+" .ci/run")
+				if err == nil || !strings.Contains(output, want) {
+					t.Errorf("got %v, want a failure, and %q in:\n%s", err, want, output)
+				}
+			})
+		}
 	}
 }
 
