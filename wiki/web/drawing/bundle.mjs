@@ -2,6 +2,7 @@
 //
 // Excalidraw depends on a second Mermaid and on two build tools, none of which is bundled. npm cannot leave a dependency
 // out, so the overrides of package.json put a tiny package in their place.
+// React stays at version 18, because the tabs of Radix that Excalidraw pins accept no later one.
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
