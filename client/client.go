@@ -3,6 +3,8 @@
 //
 // It talks to one node, by default the one that the variable ERWIK_NODE names, or http://127.0.0.1:8000.
 // ERWIK_EDIT_TOKEN is sent if it is set. All functions may be called concurrently.
+//
+// This is the only stable Go API of erwik. Its other packages may change in any release.
 package client
 
 import (
