@@ -32,6 +32,9 @@ type featureOptions struct {
 
 	LargeFile bool // an attachment has more than 64 MiB
 	Layout    bool // a service has a stored layout that no node would guess
+
+	MarkedBan    bool // e2 has banned the node through which it joined
+	ExternalUser bool // a contractor may read one folder, and does not count among all users
 }
 
 // notebook keeps what is posted in its volume, and responds with all of it.
@@ -77,6 +80,9 @@ func (f *features) beginOptions(n *harness.Node) {
 	}
 	if f.Options.Layout {
 		deployWithLayout(n)
+	}
+	if f.Options.ExternalUser {
+		f.Contractor = addContractor(n)
 	}
 	if f.Options.Erasures {
 		f.eraseEachKind(n)

@@ -42,6 +42,8 @@ type features struct {
 	Notes     string   // what the app has in its volume
 	Erased    []string // addresses of erased revisions
 
+	Contractor string // the token of an external user
+
 	login string // the cookie of the latest login; it expires, so it is not stored
 }
 
@@ -140,6 +142,7 @@ func (f *features) want(nodes ...*harness.Node) {
 			{"the order", f.checkOrder}, {"the login rules", f.checkLoginRules}, {"the app", f.checkApp},
 			{"the erasures", f.checkErasures}, {"the shared saves", f.checkTogether}, {"the newer services", f.checkNewerServices},
 			{"the large file", f.checkLargeFile}, {"the stored layout", f.checkLayout},
+			{"the marked ban", f.checkMarkedBan}, {"the external user", f.checkExternalUser},
 		} {
 			timing.Eventually(n.T, n.Name+" has "+feature.name, func() error { return feature.check(n) })
 		}

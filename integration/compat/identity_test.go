@@ -6,19 +6,12 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
-	"github.com/erwik/erwik/internal/lib/timing"
 )
 
 //suite:long
 func TestCompatIdentity(t *testing.T) {
 	t.Parallel()
 	withReleases(t, checkIdentity, thirdRelease)
-}
-
-// awaitText waits until a response below the API has a text.
-func awaitText(n *harness.Node, token, path, text string) {
-	n.T.Helper()
-	timing.Eventually(n.T, n.Name+" shows "+path, func() error { return harness.Holds(n.Exchange(token, "GET", path, ""), text) })
 }
 
 // checkIdentity: an older release enforces copied rules and reads watches, comments and imports that name commits

@@ -44,6 +44,14 @@ func keepStored(t *testing.T, dir, name string) {
 	}
 }
 
+// writeNotes writes a file for readNotes.
+func writeNotes(t *testing.T, dir, name string, notes any) {
+	t.Helper()
+	text, err := json.MarshalIndent(notes, "", " ")
+	harness.NoError(t, err)
+	harness.NoError(t, os.WriteFile(filepath.Join(dir, name), text, 0o644))
+}
+
 // recordMesh makes a stored mesh with a release.
 func recordMesh(t *testing.T, r release) (dir string) {
 	w, dir := storedNetwork(t), t.TempDir()
@@ -104,4 +112,10 @@ func recordMesh(t *testing.T, r release) (dir string) {
 	e1.Stop()
 	e2.Stop()
 	return dir
+}
+
+// addUser adds a user with the node's own binary, and returns a token.
+func addUser(n *harness.Node, name, role string) string {
+	n.AsOperator("user", "add", name, "--role", role)
+	return n.AsOperator("user", "token", name)
 }

@@ -3,8 +3,6 @@
 package compat
 
 import (
-	"encoding/json"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -17,11 +15,15 @@ func featureMesh(w *harness.Network, dir string, r release, options featureOptio
 	for _, host := range hosts {
 		n := featureNode(w, dir, host)
 		n.Binary = r.binary
-		var join []string
-		if len(all) > 0 {
-			join = []string{"--join", w.IP(hosts[0]) + ":8000", "--token", joinToken(all[0])}
+		switch {
+		case len(all) == 0:
+			n.Start().AwaitReady()
+		case len(all) == 1 && options.MarkedBan:
+			joinAndBanSponsor(w, all[0], n)
+		default:
+			joinThrough(w, all[0], n)
 		}
-		all = append(all, n.Start(join...).AwaitReady())
+		all = append(all, n)
 	}
 	for _, n := range all {
 		n.AwaitNodes(len(all))
@@ -35,11 +37,34 @@ func featureMesh(w *harness.Network, dir string, r release, options featureOptio
 	return all, f
 }
 
+// joinAndBanSponsor lets n join through e4, and ban it. The founder has a save of e4 that the ban hides.
+func joinAndBanSponsor(w *harness.Network, founder, n *harness.Node) {
+	sponsor := storedNode(w, w.T.TempDir(), "e4")
+	sponsor.Binary = n.Binary
+	joinThrough(w, founder, sponsor)
+	joinThrough(w, sponsor, n)
+	sponsor.MustPut("Honest", "before the theft\n")
+	harness.AwaitEqual(w.T, founder, sponsor, n)
+	n.AwaitNodes(3)
+	n.Stop()
+
+	sponsor.MustPut("Loot", "after the theft\n")
+	harness.AwaitEqual(w.T, founder, sponsor)
+	sponsor.Stop()
+	founder.Stop()
+
+	restartAs(n, n.Binary)
+	n.AsOperator("network", "ban", "e4", "--yes")
+	format := harness.ContentOf(w.T, filepath.Join(n.Dir, "format"))
+	harness.NoError(w.T, harness.Holds(string(format), "format 10\n")) // an unmarked ban would not raise it
+	restartAs(founder, founder.Binary)
+	harness.AwaitEqual(w.T, founder, n)
+}
+
 // checkRollingFeatures upgrades three nodes one by one as the manual says, and rolls them back one by one. After each
 // step, the restarted node and the next one write to every feature, and all nodes must show all that was ever written.
 func checkRollingFeatures(t *testing.T, old release) {
-	w := harness.NewNetwork(t, "e1", "e2", "e3")
-	all, f := featureMesh(w, t.TempDir(), old, fullestSample(old.commit).options, w.Hosts...)
+	all, f := featureMesh(storedNetwork(t), t.TempDir(), old, fullestSample(old.commit).options, "e1", "e2", "e3")
 	for _, binary := range []string{"", old.binary} {
 		for i, n := range all {
 			t.Logf("%s restarts as %q", n.Name, binary)
@@ -70,9 +95,7 @@ func recordFeatures(t *testing.T, sample featureSample) (dir string) {
 	for _, n := range all {
 		n.Stop()
 	}
-	text, err := json.MarshalIndent(f, "", " ")
-	harness.NoError(t, err)
-	harness.NoError(t, os.WriteFile(filepath.Join(dir, "features.json"), text, 0o644))
+	writeNotes(t, dir, "features.json", f)
 	return dir
 }
 

@@ -20,13 +20,14 @@ const (
 	fifthRelease   = "85bb5bed" // 0.5.0
 	sixthRelease   = "f3909b2e" // 0.6.0
 	seventhRelease = "df45e76c" // 0.7.0
+	eighthRelease  = "3922c293" // 0.8.0
 	lastRelease    = harness.LastRelease
 )
 
 // releasesSince returns a release and all later ones at the full size, and otherwise only the last. A test that is only
 // about older releases belongs to the suite long instead.
 func releasesSince(t *testing.T, oldest string) []string {
-	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease, sixthRelease, seventhRelease, lastRelease}
+	all := []string{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease, sixthRelease, seventhRelease, eighthRelease}
 	return testsize.Pick(t, []string{lastRelease}, all[slices.Index(all, oldest):])
 }
 

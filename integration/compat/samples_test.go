@@ -2,15 +2,7 @@
 
 package compat
 
-import (
-	"fmt"
-	"os"
-	"strings"
-	"testing"
-
-	"github.com/erwik/erwik/integration/internal/harness"
-	"github.com/erwik/erwik/internal/lib/timing"
-)
+import "testing"
 
 func TestStoredData(t *testing.T) {
 	t.Parallel()
@@ -42,54 +34,34 @@ func TestStoredFeaturesBackup(t *testing.T) {
 
 func TestStoredSideFiles(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"85bb5bed", "f3909b2e", "df45e76c"} {
+	for _, release := range []string{"85bb5bed", "f3909b2e", "df45e76c", "3922c293"} {
 		t.Run(release, func(t *testing.T) { checkSideFiles(t, unpackStored(t, release+"-side")) })
 	}
 }
 
 func TestStoredLosses(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"f3909b2e", "df45e76c"} {
+	for _, release := range []string{"f3909b2e", "df45e76c", "3922c293"} {
 		t.Run(release, func(t *testing.T) { checkLosses(t, unpackStored(t, release+"-losses")) })
 	}
 }
 
-// TestSurface: the binary still has every command, flag, variable, route, JSON field and metric of
-// the list. It may have more; `make compat` demands that the list is complete for the last release.
-func TestSurface(t *testing.T) {
+func TestStoredEdits(t *testing.T) {
 	t.Parallel()
-	w, dir := storedNetwork(t), unpackStored(t, "b2de6ee")
-	n := storedNode(w, dir, "e1").Start().AwaitReady()
-	storedNode(w, dir, "e2").Start().AwaitReady()
-	n.StartEcho("e1")
-	n.AwaitNodes(2)
-	n.AwaitCall("echo", "e1")
+	checkEdits(t, unpackStored(t, "924e44bb-edits"))
+}
 
-	admins := map[*harness.Node]string{}
-	for _, release := range []string{"924e44bb", "85bb5bed", "f3909b2e", "df45e76c"} { // their apps show different fields
-		w, dir := storedNetwork(t), unpackStored(t, fullestSample(release).name())
-		f := readFeatures(t, dir)
-		e1 := featureNode(w, dir, "e1").Start().AwaitReady()
-		e2 := featureNode(w, dir, "e2").Start().AwaitReady()
-		f.want(e1, e2)
-		admins[e1], admins[e2] = f.Admin, f.Admin
-	}
+func TestStoredRestoredWiki(t *testing.T) {
+	t.Parallel()
+	checkRestoredWiki(t, unpackStored(t, "924e44bb-restored"))
+}
 
-	listed, found := readSurface(t), enumerate(n, "../..")
-	found.addWrites(n)
-	timing.Eventually(t, "everything in "+surfaceFile, func() error { // lists fill as links and indexes come up
-		found.addReads(n)
-		for host, token := range admins { // one of each pair runs the service
-			found.addFeatureReads(host, token)
-		}
-		if gone := listed.without(found); len(gone) > 0 {
-			return fmt.Errorf("gone:\n%s", strings.Join(gone, "\n"))
-		}
-		return nil
-	})
-	if *update {
-		if err := os.WriteFile(surfaceFile, []byte(strings.Join(found.without(nil), "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
+func TestStoredWatches(t *testing.T) {
+	t.Parallel()
+	checkWatches(t, unpackStored(t, "f1db717-watches"))
+}
+
+func TestStoredOfflineSaves(t *testing.T) {
+	t.Parallel()
+	checkOfflineSaves(t, unpackStored(t, "df45e76c-offline"))
 }

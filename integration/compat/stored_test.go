@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,6 +18,8 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
+
+var update = flag.Bool("update", false, "rewrite testdata/surface.txt, and add the samples that testdata/stored lacks")
 
 // A stored mesh is a folder with the data directories e1 and e2 of an earlier release, and the file
 // stored.json. recordMesh makes one; testdata/stored has their archives.
@@ -63,6 +66,11 @@ func joinToken(n *harness.Node) string {
 	return issued.Token
 }
 
+// joinThrough starts a new node, and waits until it has joined through a member.
+func joinThrough(w *harness.Network, sponsor, n *harness.Node) *harness.Node {
+	return n.Start("--join", w.IP(sponsor.Name)+":8000", "--token", joinToken(sponsor)).AwaitReady()
+}
+
 func unpackStored(t *testing.T, name string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -70,6 +78,13 @@ func unpackStored(t *testing.T, name string) (dir string) {
 		t.Fatalf("unpack %s: %v: %s", name, err, out)
 	}
 	return dir
+}
+
+// readNotes reads a file in which a recorder has noted what its release showed.
+func readNotes(t *testing.T, dir, name string, notes any) {
+	t.Helper()
+	text := harness.ContentOf(t, filepath.Join(dir, name))
+	harness.NoError(t, json.Unmarshal(text, notes))
 }
 
 func readStored(t *testing.T, dir string) (m storedMesh) {
@@ -102,6 +117,12 @@ func content(n *harness.Node) (storedContent, error) {
 		c.Files[item.Path], failure = fmt.Sprintf("%x", sha256.Sum256(body)), errors.Join(failure, err)
 	}
 	return c, failure
+}
+
+// awaitText waits until a response below the API has a text.
+func awaitText(n *harness.Node, token, path, text string) {
+	n.T.Helper()
+	timing.Eventually(n.T, n.Name+" shows "+path, func() error { return harness.Holds(n.Exchange(token, "GET", path, ""), text) })
 }
 
 // wantStored checks that a node serves, finds and exports what was stored.

@@ -39,6 +39,10 @@ var featureSamples = []featureSample{
 		Order: true, BackupMessages: true, LoginRules: true, App: true, Mount: true, Erasures: true, Together: true,
 		Spared: true, NewerServices: true, LargeFile: true, Layout: true,
 	}},
+	{"3922c293", "bans", 10, 11, featureOptions{
+		Order: true, BackupMessages: true, LoginRules: true, App: true, Mount: true, Erasures: true, Together: true,
+		Spared: true, NewerServices: true, LargeFile: true, Layout: true, MarkedBan: true, ExternalUser: true,
+	}},
 }
 
 func (s featureSample) name() string { return s.commit + "-" + s.label }

@@ -1,10 +1,9 @@
-//go:build network || compat
+//go:build network
 
 package compat
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -19,9 +18,7 @@ import (
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
-var update = flag.Bool("update", false, "add what is new to testdata/surface.txt and testdata/stored")
-
-// surfaceFile lists what programs may rely on, one item a line. It may only grow.
+// surfaceFile is a snapshot of what programs can use today, one item a line.
 const surfaceFile = "../testdata/surface.txt"
 
 type surface map[string]bool
@@ -56,10 +53,10 @@ var (
 )
 
 // enumerate returns the part of the surface that a node's binary and its source list by themselves.
-func enumerate(n *harness.Node, source string) surface {
+func enumerate(n *harness.Node) surface {
 	s := surface{}
 	s.addCommand(n)
-	s.addSource(n.T, source)
+	s.addSource(n.T, "../..")
 	s.addRoutes(n)
 	return s
 }
@@ -86,7 +83,7 @@ func (s surface) addCommand(n *harness.Node, words ...string) {
 		}
 	}
 	commands := strings.Join(helpCommands.FindAllString(help, -1), "")
-	if len(words) == 0 && commands == "" { // from 0.5.0 on, the help of erwik itself is an overview
+	if len(words) == 0 && commands == "" { // the help of erwik itself is an overview
 		commands = help
 	}
 	for _, m := range helpCommand.FindAllStringSubmatch(commands, -1) {
