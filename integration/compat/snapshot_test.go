@@ -5,6 +5,7 @@ package compat
 import (
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +16,13 @@ import (
 )
 
 const updateSurface = "go test -tags network ./integration/compat -run TestSurface -update"
+
+// remedyField shows only while doctor has a complaint, as on a busy machine. The line "field do" guards its name.
+const remedyField = "json GET doctor 200 .findings[].do string"
+
+// ofNodeState matches the lines of responses that describe a node's state. Which of them show depends on the machine,
+// so a new one fails no test. A new name does, by its line "field" or "name", and -update then adds both.
+var ofNodeState = regexp.MustCompile(`^(metric|label) |^json GET (doctor|status|network/|commits/)`)
 
 // TestSurface: the binary has the commands, flags, variables, routes, JSON fields and metrics of the snapshot, and no
 // others.
@@ -30,6 +38,7 @@ func TestSurface(t *testing.T) {
 		for host, token := range admins { // one of each pair runs the service
 			seen.addFeatureReads(host, token)
 		}
+		delete(seen, remedyField)
 		return seen
 	}
 	listed := readSurface(t)
@@ -43,6 +52,7 @@ func TestSurface(t *testing.T) {
 		t.Errorf("%s has lines that the binary lacks:\n%s\nA line may leave only together with its upgrade step in CHANGELOG.md. "+
 			"Write that step, then run: %s", surfaceFile, strings.Join(gone, "\n"), updateSurface)
 	}
+	added = slices.DeleteFunc(added, ofNodeState.MatchString)
 	if len(added) > 0 {
 		t.Errorf("the binary has what %s lacks:\n%s\nIf that is meant, run: %s", surfaceFile, strings.Join(added, "\n"), updateSurface)
 	}
