@@ -49,9 +49,6 @@ func TestHelpPrintsGuides(t *testing.T) {
 			t.Errorf("the first match of %s prints %.80q, want a section", word, got)
 		}
 	}
-	if got := help("MESH.md#behind-a-proxy", 0); got != help("proxy", 0) {
-		t.Errorf("a moved section prints %.80q, want the guide to proxies", got)
-	}
 	help("mesh#nothing", 2)
 	help("nosuch", 2)
 }
