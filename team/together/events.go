@@ -100,7 +100,7 @@ func (s *Service) streamEvents(c route.Call) error {
 		}
 		// This follows the reading of the entries, so that none from after a change of rights gets out.
 		by := c.Host.Principal(c.R)
-		if by.User != t.By.User || checkPage(by, t.Page) != nil {
+		if t.checkHolder(by) != nil {
 			e = event{End: endForbidden}
 		}
 		for i, w := range e.Writers {
@@ -110,6 +110,10 @@ func (s *Service) streamEvents(c route.Call) error {
 			return nil
 		}
 		task.Wait(c.Context(), pulse, changed, rights, s.ending)
+	}
+	// The node cancels the request of a caller who has lost the login or all rights to edit, perhaps before the loop has seen that.
+	if t.checkHolder(c.Host.Principal(c.R)) != nil {
+		_ = writeEvents(c.W, nil, event{End: endForbidden}) // a tab that misses it is refused when it connects again
 	}
 	return nil
 }

@@ -65,9 +65,13 @@ func (s *Service) ticketOf(c route.Call, sealed string) (ticket, error) {
 	if err != nil {
 		return t, err
 	}
-	by := c.Principal()
+	return t, t.checkHolder(c.Principal())
+}
+
+// checkHolder returns an error unless the ticket is that of the caller, who may still write its page.
+func (t ticket) checkHolder(by route.Principal) error {
 	if by.User != t.By.User {
-		return t, by.Deny("save the edit of another user")
+		return by.Deny("save the edit of another user")
 	}
-	return t, checkPage(by, t.Page)
+	return checkPage(by, t.Page)
 }
