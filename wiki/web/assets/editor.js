@@ -8,6 +8,7 @@
 (function () {
   const first = /** @type {HTMLFormElement} */ (partOf(document, "editor"));
   if (tellZone(first)) return;
+  focusFirstField(first);
   const { editor, draft } = start(first, {});
   showPart(editor);
   draft.restore();
@@ -21,6 +22,12 @@
     if (!query.has("template") || query.has("zone")) return false;
     location.replace(location.pathname + location.search + zone + location.hash);
     return true;
+  }
+
+  /** focusFirstField does what autofocus has given up on, if the field was hidden while its text loaded. @param {HTMLFormElement} form */
+  function focusFirstField(form) {
+    const field = /** @type {HTMLElement} */ (form.querySelector("[autofocus]"));
+    if (document.activeElement === document.body) field.focus({ preventScroll: true });
   }
 
   /** showPart puts the cursor at the heading that the reader came from. @param {Editor} editor */
@@ -59,6 +66,7 @@
    */
   function start(form, before) {
     const closing = new AbortController(), closed = closing.signal;
+    for (const field of form.querySelectorAll("textarea")) field.hidden = false; // they are whole, and may be moved from now on
     const writing = startWriting(form, before, closed);
     const showPreview = followWithPreview(form, writing.editor);
     /** @type {Reopen} */

@@ -39,6 +39,17 @@ async function askForName(form) {
   return /** @type {HTMLElement | null} */ (new DOMParser().parseFromString(html, "text/html").querySelector("[data-unnamed]"));
 }
 
+/**
+ * readAnswer returns the HTML with which the node has answered the form. It fails for an editor that is cut off, whose
+ * text must not replace the writer's. A proxy may end such an answer as if it were complete.
+ * @param {Response} response
+ */
+async function readAnswer(response) {
+  const html = await response.text();
+  if (html.includes("data-editor") && !html.includes("</html>")) throw new Error("the answer is cut off");
+  return html;
+}
+
 /** say puts words into the status line below the text. @param {HTMLFormElement} form @param {string} words */
 function say(form, words) { partOf(form, "draft").textContent = words; }
 

@@ -1,5 +1,5 @@
 // Saves the page. It never leaves the editor without an answer, and the text can be changed while the node is down.
-/* global askWorker, button, editedPage, fieldOf, say, showBar, showError */
+/* global askWorker, button, editedPage, fieldOf, readAnswer, say, showBar, showError */
 "use strict";
 
 /** @typedef {{save: () => Promise<void>, isSaving: () => boolean}} Saver */
@@ -31,7 +31,7 @@ function newSaver(form, { editor, draft, textToSave, ready, offerElsewhere }, on
     const signal = AbortSignal.timeout(20000 + 5 * body.toString().length); // 200 bytes a second is the slowest link that counts as one
     try {
       const response = await fetch(form.getAttribute("action") ?? "", { method: "POST", body, signal });
-      return { response, html: await response.text() };
+      return { response, html: await readAnswer(response) };
     } catch {
       return null;
     }

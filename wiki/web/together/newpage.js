@@ -1,5 +1,5 @@
 // A session needs a saved page. This names and creates one while its writer types on, so it loads no other document.
-/* global editedPage, fieldOf, pagePath, partOf, say, whyFailed */
+/* global editedPage, fieldOf, pagePath, partOf, readAnswer, say, whyFailed */
 import { changesBetween, selectionAfter, sleep, wordEnded } from "./carry.js";
 import { textOf } from "./changes.js";
 
@@ -18,7 +18,7 @@ async function submit(form, values) {
   const request = { method: "POST", body: new URLSearchParams({ ...fields, ...values }), signal: AbortSignal.timeout(answerTime) };
   try {
     const response = await fetch(form.getAttribute("action") ?? "", request);
-    return { response, shown: new DOMParser().parseFromString(await response.text(), "text/html") };
+    return { response, shown: new DOMParser().parseFromString(await readAnswer(response), "text/html") };
   } catch {
     return { response: null };
   }
