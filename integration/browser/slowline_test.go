@@ -23,7 +23,14 @@ type slowLine struct {
 	url     string
 	next    atomic.Pointer[stall]
 	refused atomic.Value // the name of a file that does not load
+	held    atomic.Pointer[heldFile]
 	posts   atomic.Int64 // to pages
+}
+
+// heldFile is a file that loads only after its release.
+type heldFile struct {
+	name     string
+	released chan struct{}
 }
 
 // stall is the stop of one response.
@@ -52,6 +59,12 @@ func newSlowLine(t *testing.T, n *harness.Node) *slowLine {
 			http.Error(w, "the line is down", http.StatusBadGateway)
 			return
 		}
+		if held := line.held.Load(); held != nil && path.Base(r.URL.Path) == held.name {
+			select {
+			case <-held.released:
+			case <-r.Context().Done():
+			}
+		}
 		if r.Method == http.MethodPost && !strings.HasPrefix(r.URL.Path, "/-/") {
 			line.posts.Add(1)
 		}
@@ -68,6 +81,13 @@ func (l *slowLine) stallBefore(words string) (end func(ending)) {
 	next := &stall{before: words, ending: make(chan ending, 1)}
 	l.next.Store(next)
 	return func(how ending) { next.ending <- how }
+}
+
+// hold keeps back the file with a name, until release is called.
+func (l *slowLine) hold(name string) (release func()) {
+	held := &heldFile{name: name, released: make(chan struct{})}
+	l.held.Store(held)
+	return func() { close(held.released) }
 }
 
 // hasStalled reports whether a response has met the last stall.

@@ -39,8 +39,8 @@ func partsOf(file string) []string {
 		return []string{"form.js", "places.js", "source.js", "switch.js", "keep.js", "upload.js", "clipboard.js", "paste.js", file}
 	case "wiki.js":
 		return []string{
-			"messages.js", "drafts.js", "dom.js", "times.js", "controls.js", "stream.js", file, "search.js", "offline.js", "tree.js",
-			"arrange.js", "favourites.js", "reading.js", "drawings.js", "login.js", "mentions.js", "figures.js", "team.js",
+			"messages.js", "focus.js", "drafts.js", "dom.js", "times.js", "controls.js", "stream.js", file, "search.js", "offline.js",
+			"tree.js", "arrange.js", "favourites.js", "reading.js", "drawings.js", "login.js", "mentions.js", "figures.js", "team.js",
 			"unsent.js", "comments.js",
 		}
 	case "style.css":

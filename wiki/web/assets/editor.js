@@ -8,7 +8,6 @@
 (function () {
   const first = /** @type {HTMLFormElement} */ (partOf(document, "editor"));
   if (tellZone(first)) return;
-  focusFirstField(first);
   const { editor, draft } = start(first, {});
   showPart(editor);
   draft.restore();
@@ -22,12 +21,6 @@
     if (!query.has("template") || query.has("zone")) return false;
     location.replace(location.pathname + location.search + zone + location.hash);
     return true;
-  }
-
-  /** focusFirstField does what autofocus has given up on, if the field was hidden while its text loaded. @param {HTMLFormElement} form */
-  function focusFirstField(form) {
-    const field = /** @type {HTMLElement} */ (form.querySelector("[autofocus]"));
-    if (document.activeElement === document.body) field.focus({ preventScroll: true });
   }
 
   /** showPart puts the cursor at the heading that the reader came from. @param {Editor} editor */

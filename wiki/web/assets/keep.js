@@ -24,7 +24,8 @@
  */
 function keepDraft(form, editor, before, closed) {
   const naming = namingOf(form), page = naming ? "-/new" : editedPage(), base = fieldOf(form, "base"), marker = fieldOf(form, "marker");
-  const opened = { text: editor.text(), base: base.value, marker: marker.value, continues: before.continues, naming };
+  // The writer may have typed before this script arrived, so the field's value is not always the text that the node has sent.
+  const opened = { text: fieldOf(form, "text").defaultValue, base: base.value, marker: marker.value, continues: before.continues, naming };
   const query = new URLSearchParams(location.search), start = query.get("template") ?? query.get("rev") ?? "";
   const tabs = new BroadcastChannel("erwik drafts"); // asks which drafts are open
   let key = before.key ?? drafts.newKey(), { continues } = before;
@@ -167,6 +168,7 @@ function keepDraft(form, editor, before, closed) {
   }, { signal: closed });
   addEventListener("pagehide", () => { if (isDirty || writing > 0) drafts.leave(current()); }, { signal: closed });
   addEventListener("beforeunload", (event) => { if (!isKept) event.preventDefault(); }, { signal: closed });
+  if (isChanged()) keep();
 
   return { current, isChanged, keep, forget, handOver, keepAsNew, restore, followSent };
 }

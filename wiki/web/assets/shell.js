@@ -103,7 +103,9 @@
     const form = /** @type {HTMLFormElement} */ (partOf(document, "offline-editor"));
     document.body.dataset.page = name;
     partOf(document, "title").textContent = document.title = tr("Edit %s", name);
-    fieldOf(form, "text").value = text;
+    const field = fieldOf(form, "text");
+    field.value = text;
+    field.defaultValue = field.value; // the text from which a draft differs
     fieldOf(form, "base").value = base.join(" ");
     for (const link of partOf(form, "elsewhere").querySelectorAll("a")) link.href = link.origin + pagePath(name) + "?edit";
     form.hidden = false;
