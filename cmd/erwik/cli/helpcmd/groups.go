@@ -72,7 +72,23 @@ func FlagSections(all *pflag.FlagSet) (sections []string) {
 		groups[title].AddFlag(f)
 	})
 	for _, title := range titles {
-		sections = append(sections, title+":\n"+groups[title].FlagUsages())
+		sections = append(sections, title+":\n"+FlagLines(groups[title]))
 	}
 	return sections
 }
+
+// FlagLines returns the help for flags, with a switch as --json, where pflag would print --json[=true|false].
+func FlagLines(flags *pflag.FlagSet) string {
+	shown := UnsortedFlags()
+	flags.VisitAll(func(f *pflag.Flag) {
+		plain := *f
+		if f.Value.Type() == "bool" {
+			plain.Value = plainSwitch{f.Value}
+		}
+		shown.AddFlag(&plain)
+	})
+	return shown.FlagUsages()
+}
+
+// plainSwitch hides the method IsBoolFlag, for which pflag prints the two values.
+type plainSwitch struct{ pflag.Value }
