@@ -66,7 +66,7 @@ func brokenRule(from, to string) string {
 		}
 		return "integration tests run the binary"
 	case fromLayer < 0 || toLayer < 0:
-		return "each package belongs to a layer; see docs/internals/design.md"
+		return "each package belongs to a layer"
 	case fromFolder == "internal/lib" && !within(to, from):
 		return "a package of lib imports nothing of ours but its own parts"
 	case fromFolder == "client" && toFolder != "client" && toFolder != "internal/lib":
@@ -82,7 +82,7 @@ func brokenRule(from, to string) string {
 	case fromFolder == toFolder:
 		return ""
 	case toLayer == fromLayer:
-		return "folders of one layer never import one another"
+		return "folders of one layer never import one another; declare a small interface, and let node connect them"
 	case toLayer < fromLayer:
 		return "imports point down"
 	}
@@ -101,7 +101,7 @@ func TestImportRule(t *testing.T) {
 				continue
 			}
 			if rule := brokenRule(s.pkg(), to); rule != "" {
-				t.Errorf("%s imports %s: %s", s.path, to, rule)
+				t.Errorf("%s imports %s: %s (docs/internals/design.md#packages)", s.path, to, rule)
 			}
 		}
 	}

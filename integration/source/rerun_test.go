@@ -27,6 +27,9 @@ func TestMain(m *testing.M) {
 	if has("setup") {
 		os.Exit(1)
 	}
+	if has("no test") {
+		return
+	}
 	status := m.Run()
 	if has("teardown") {
 		status = 1
@@ -92,7 +95,8 @@ func TestSecondTry(t *testing.T) {
 		{"browser", "always", "the first output", false},
 		{"browser", "panic", "planted", false},
 		{"browser", "exit", "does not count", false},
-		{"browser", "setup", "does not count", false},
+		{"browser", "setup", "No test of the lane browser has run.", false},
+		{"loopback", "no test", "No test of the lane loopback has run.", false},
 		{"browser", "teardown", "does not count", false},
 		{"loopback", "once", "the first output", false},
 	} {

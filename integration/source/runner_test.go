@@ -20,6 +20,7 @@ var standIns = map[string]string{
 		[ "$1" != "$KILLED" ] || kill -KILL 0
 		[ "$1" != "$FAILING" ] || { echo "the output of $1"; exit 1; }`,
 	".ci/needs": `[ "$1 $2" != "missing $LACKING" ] || echo a program
+		[ "$1" != "$KILLED" ] || kill -KILL 0
 		case "$* " in require*" $LACKING "*) exit 1 ;; esac`,
 	".ci/suite": `echo "$ERWIK_FIRST_SEED" >>ran; [ "$ERWIK_FIRST_SEED" != "$FAILING" ]`,
 	"date":      `if [ "$1" = +%s ]; then touch ran; echo $(($(wc -l <ran) * 360)); else echo 270103; fi`, // a suite takes 6 minutes
@@ -58,24 +59,25 @@ func TestMakeRunsItsLanes(t *testing.T) {
 		inOrder, never, says string
 		fails                bool
 	}{
-		"test":                            {inOrder: "units:small main-paths:small", never: "browser:small", says: "Not run: lint, most of browser, most of network, foreign, compat, race."},
-		"test WITH=browser":               {inOrder: "browser:small", never: "main-paths:small", says: "For these: make test-all"},
-		"test LANES=network":              {inOrder: "samples:small", never: "units:small"},
-		"test LANES=all":                  {inOrder: "lint:small units:small compat:small race:small", never: "triangle:small"},
-		"test ERWIK_TEST_SIZE=full":       {inOrder: "units:full"},
-		"test-all":                        {inOrder: "lint:full units:full foreign:full wine:full exfat:full engines:full"},
-		"test LANES=all WITH=exfat":       {inOrder: "compat:small exfat:small", never: "wine:small", says: "Not run: wine."},
-		"test LACKING=triangle":           {inOrder: "loopback:small", never: "triangle:small", says: "LEFT OUT triangle, which needs: a program"},
-		"test LANES=all FAILING=lint":     {never: "units:small", says: "the output of lint", fails: true},
-		"test FAILING=units":              {never: "loopback:small", says: "FAILED: units.", fails: true},
-		"-k test FAILING=units":           {inOrder: "loopback:small", says: "FAILED: units.", fails: true},
-		"test FAILING=dependencies":       {never: "units:small", says: "the output of dependencies", fails: true},
-		"test LANES=all FAILING=race":     {says: "FAILED: race.", fails: true},
-		"test FAILING=loopback":           {inOrder: "loopback:small samples:small", says: "FAILED: loopback.", fails: true},
-		"test LANES=all FAILING=network":  {says: "FAILED: network.", fails: true},
-		"test LANES=all KILLED=race":      {says: "No result: race.", fails: true},
-		"test LANES=unit":                 {says: "There is no lane unit.", fails: true},
-		"test ERWIK_TEST_SIZE=everything": {says: "It must be small or full.", fails: true},
+		"test":                                          {inOrder: "units:small main-paths:small", never: "browser:small", says: "Not run: lint, most of browser, most of network, foreign, compat, race."},
+		"test WITH=browser":                             {inOrder: "browser:small", never: "main-paths:small", says: "For these: make test-all"},
+		"test LANES=network":                            {inOrder: "samples:small", never: "units:small"},
+		"test LANES=all":                                {inOrder: "lint:small units:small compat:small race:small", never: "triangle:small"},
+		"test ERWIK_TEST_SIZE=full":                     {inOrder: "units:full"},
+		"test-all":                                      {inOrder: "lint:full units:full foreign:full wine:full exfat:full engines:full"},
+		"test LANES=all WITH=exfat":                     {inOrder: "compat:small exfat:small", never: "wine:small", says: "Not run: wine."},
+		"test LACKING=triangle":                         {inOrder: "loopback:small", never: "triangle:small", says: "LEFT OUT triangle, which needs: a program"},
+		"test LANES=all FAILING=lint":                   {never: "units:small", says: "the output of lint", fails: true},
+		"test FAILING=units":                            {never: "loopback:small", says: "FAILED: units.", fails: true},
+		"-k test FAILING=units":                         {inOrder: "loopback:small", says: "FAILED: units.", fails: true},
+		"test FAILING=dependencies":                     {never: "units:small", says: "the output of dependencies", fails: true},
+		"test LANES=all FAILING=race":                   {says: "FAILED: race.", fails: true},
+		"test FAILING=loopback":                         {inOrder: "loopback:small samples:small", says: "FAILED: loopback.", fails: true},
+		"test LANES=all FAILING=network":                {says: "FAILED: network.", fails: true},
+		"test LANES=all KILLED=race":                    {says: "No result: race.", fails: true},
+		"test LANES=units KILLED=require LACKING=units": {says: "No result: units.", fails: true},
+		"test LANES=unit":                               {says: "There is no lane unit.", fails: true},
+		"test ERWIK_TEST_SIZE=everything":               {says: "It must be small or full.", fails: true},
 	} {
 		ran, output, err := runWithStandIns(t, "make "+arguments)
 		want := strings.Fields(c.inOrder)
@@ -102,9 +104,9 @@ func TestCIPassesOnlyIfEachLaneHas(t *testing.T) {
 	}
 	for _, lane := range lanes {
 		for settings, want := range map[string]string{
-			"FAILING=" + lane: "FAILED: " + lane + ".",
-			"KILLED=" + lane:  "No result: " + lane + ". For this lane: make test LANES=" + lane,
-			"LACKING=" + lane: "FAILED: install.",
+			"MAKEFLAGS=i FAILING=" + lane: "FAILED: " + lane + ".",
+			"KILLED=" + lane:              "No result: " + lane + ". For this lane: make test LANES=" + lane,
+			"LACKING=" + lane:             "FAILED: install.",
 		} {
 			t.Run(settings, func(t *testing.T) {
 				t.Parallel()
