@@ -1,6 +1,6 @@
 // Package wiki serves the pages of one node to people and programs, over HTTP.
 //
-// This package holds the table of routes. Their actions are in api (JSON), html (pages,
+// This package holds the table of routes. Their actions are in httpapi (JSON), ui (pages,
 // forms and lists) and files. All three use server, which checks requests, limits clients
 // and answers errors.
 //
