@@ -20,7 +20,7 @@ func fullDuplex(next http.Handler) http.Handler {
 			// Only a writer without a connection lacks this, and it discards nothing.
 			control := http.NewResponseController(w)
 			_ = control.EnableFullDuplex()
-			body := &upload{ReadCloser: r.Body, control: control}
+			body := &upload{body: r.Body, control: control}
 			w, r = duplexWriter{w, body}, r.WithContext(upstream.WithAbort(r.Context(), body.abort))
 			r.Body = body
 		}
@@ -30,9 +30,10 @@ func fullDuplex(next http.Handler) http.Handler {
 
 // upload is a request body that knows whether it was read to its end.
 type upload struct {
-	io.ReadCloser
+	body     io.Reader
 	control  *http.ResponseController
 	complete atomic.Bool
+	closed   atomic.Bool
 }
 
 // abort makes a Read that waits for the client fail. The response can still be sent.
@@ -44,11 +45,21 @@ func (u *upload) abort() {
 
 // Read implements io.Reader.
 func (u *upload) Read(p []byte) (int, error) {
-	n, err := u.ReadCloser.Read(p)
+	if u.closed.Load() {
+		return 0, http.ErrBodyReadAfterClose
+	}
+	n, err := u.body.Read(p)
 	if err == io.EOF {
 		u.complete.Store(true)
 	}
 	return n, err
+}
+
+// Close ends further reads, and leaves the body for the server to close. ReverseProxy calls it before a short response
+// is flushed, and the body's own Close would keep that response back until a silent client sends more.
+func (u *upload) Close() error {
+	u.closed.Store(true)
+	return nil
 }
 
 // duplexWriter ends the connection after a response that began during the upload. The
