@@ -48,6 +48,9 @@ func TestMessagesObeyRights(t *testing.T) {
 		harness.ListenNATS(t, conn, sub[0], sub[1])
 		harness.NoError(t, harness.Holds(conn.LastError(), "Violation for Subscription"))
 	}
+	deeper := n.NATS(limited)
+	harness.ListenNATS(t, deeper, "a.>", "")
+	harness.NoError(t, harness.Holds(deeper.LastError(), "Violation for Subscription"))
 	for _, request := range [][3]string{
 		{limited, "POST", "topics/b"}, {limited, "GET", "topics/a.%3E"}, {limited, "PUT", "kv/other/k"}, {limited, "PUT", "retention/b"},
 		{limited, "GET", "objects?uri=erwik://other/k"}, {editor, "GET", "topics/wiki.*?from=start"}, {admin, "POST", "topics/wiki.x"},
@@ -56,8 +59,8 @@ func TestMessagesObeyRights(t *testing.T) {
 	}
 	harness.NoError(t, harness.Holds(n.Exchange(limited, "PUT", "kv/mine/k", "v"), "200 "))
 
-	deep := harness.ListenNATS(t, narrow, "a.>", "")
-	blind := []*nats.Subscription{harness.ListenNATS(t, wide, ">", ""), harness.ListenNATS(t, wide, "*.changed", ""), deep}
+	own := harness.ListenNATS(t, narrow, "a.*", "")
+	blind := []*nats.Subscription{harness.ListenNATS(t, wide, ">", ""), harness.ListenNATS(t, wide, "*.changed", ""), own}
 	_, _, live := n.ListenHTTP(editor, ">", "")
 	_, _, seeing := n.ListenHTTP(admin, ">", "start")
 	n.Exchange(admin, "PUT", "pages/Vault/Plan", `{"text": "x"}`)
@@ -69,7 +72,7 @@ func TestMessagesObeyRights(t *testing.T) {
 		harness.WantMessage(t, sub, "open")
 	}
 	harness.NoError(t, full.Publish("a.b.c", []byte("too deep")), full.Publish("a.b", []byte("allowed")))
-	harness.WantMessage(t, deep, "allowed")
+	harness.WantMessage(t, own, "allowed")
 
 	n.MustOperate("user", "token", "ann", "--revoke", editor)
 	timing.Eventually(t, "revocation closes", func() error { return harness.Holds(wide.Status(), "CLOSED") })

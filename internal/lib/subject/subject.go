@@ -100,17 +100,6 @@ func Overlap(a, b string) bool {
 	}
 }
 
-// Overreach returns what NATS must be told to deny beside the allowed patterns: it lets whoever may subscribe to
-// a.* subscribe to a.> as well.
-func Overreach(allowed []string) (denied []string) {
-	for _, p := range allowed {
-		if strings.HasSuffix(p, "*") && !AnyCovers(allowed, p+".>") {
-			denied = append(denied, p+".>")
-		}
-	}
-	return denied
-}
-
 // CheckBucket returns an error for an invalid name of a bucket.
 func CheckBucket(name string) error {
 	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
@@ -128,11 +117,6 @@ func CheckLimits(patterns, buckets []string) error {
 	for _, p := range patterns {
 		if err := CheckPattern(p); err != nil {
 			return err
-		}
-		for _, denied := range Overreach(patterns) {
-			if Overlap(p, denied) {
-				return fmt.Errorf("NATS cannot enforce %q beside %q; end the former in >", strings.TrimSuffix(denied, ".>"), p)
-			}
 		}
 	}
 	for _, name := range buckets {

@@ -45,7 +45,10 @@ func TestRefusals(t *testing.T) {
 			t.Errorf("%q is accepted", s)
 		}
 	}
-	if CheckLimits([]string{"a.*", "a.b.c"}, nil) == nil || CheckLimits([]string{"a.*", "a.>", "b.*"}, []string{"b"}) != nil {
-		t.Error("only limits that NATS cannot enforce must be refused")
+	if err := CheckLimits([]string{"a.*", "a.b.c", "b.>"}, []string{"b"}); err != nil {
+		t.Errorf("valid limits: got %v, want no error", err)
+	}
+	if CheckLimits([]string{"a.>.b"}, nil) == nil {
+		t.Error("limits with the pattern a.>.b: got no error, want one")
 	}
 }

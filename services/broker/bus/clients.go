@@ -83,7 +83,6 @@ func permissions(p route.Principal) *server.Permissions {
 	if p.Limits != nil {
 		publish.Allow = append(slices.Clone(p.Limits.Subjects), subject.Inboxes)
 		subscribe.Allow = append(slices.Clone(p.Limits.Subjects), "_INBOX."+p.Token+".>")
-		subscribe.Deny = append(subscribe.Deny, subject.Overreach(p.Limits.Subjects)...)
 	}
 	return &server.Permissions{Publish: publish, Subscribe: subscribe}
 }
