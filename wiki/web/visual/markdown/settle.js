@@ -99,16 +99,28 @@ function escape(tokens, isPicked) {
   return tokens.filter((token, i) => canEscape(token) && !inAddress.has(token) && isPicked(token, i)).map((token) => change(token, { source: "\\" + token.source }));
 }
 
+/** @type {(undos: Undo[]) => Undo[]} */
+const asOne = (undos) => [() => undos.forEach((undo) => undo())];
+
 /**
- * Writes an address as <…>, which ends where it is meant to.
+ * Writes an address so that it ends where it is meant to: as <…>, or as a link if it has no scheme.
  * @param {Token[]} run
  * @returns {Undo[]}
  */
 function enclose(run) {
   const shows = wordsOf(run);
-  if (!/^\w+:\/\/[\p{L}\d]/u.test(shows)) return [];
-  const undos = run.map((token, i) => change(token, i === 0 ? { kind: "link", source: `<${shows}>`, shows } : { source: "", shows: "" }));
-  return [() => undos.forEach((undo) => undo())];
+  /** @type {Undo[]} */
+  let undos;
+  if (/^\w+:\/\/[\p{L}\d]/u.test(shows)) {
+    undos = run.map((token, i) => change(token, i === 0 ? { kind: "link", source: `<${shows}>`, shows } : { source: "", shows: "" }));
+  } else if (/^www\.[\p{L}\d]/u.test(shows)) {
+    const target = "http://" + shows.replaceAll("(", "%28").replaceAll(")", "%29"); // the scheme with which the node links it
+    const mark = { tag: "a", target, open: "[", close: `](${target})` };
+    undos = run.map((token) => change(token, { marks: [...token.marks, mark] }));
+  } else {
+    return [];
+  }
+  return asOne(undos);
 }
 
 /** @param {Token[]} tokens */
@@ -129,6 +141,17 @@ function respell(mark, tokens) {
   const fence = "`".repeat((code.match(/`+/g) ?? []).reduce((most, run) => Math.max(most, run.length), 0) + 1);
   const padding = /^`|`$|^ .*\S.* $/.test(code) ? " " : "";
   return [change(mark, { open: fence + padding, close: padding + fence })];
+}
+
+/**
+ * Writes the marks near an edit as HTML elements. Around an address with a *, all of them stay so: the node would pair
+ * that * with a marker outside of its element, which the editor's parser does not see.
+ * @param {Token[]} tokens
+ */
+function asElements(tokens) {
+  const undos = marksNear(tokens).filter(isDelimited).map((mark) => change(mark, { open: `<${mark.tag}>`, close: `</${mark.tag}>` }));
+  const hasStar = addressesIn(tokens).flat().some((token) => token.shows === "*");
+  return hasStar ? asOne(undos) : undos;
 }
 
 /**
@@ -153,7 +176,7 @@ const repairs = [
     return [() => trimmed.forEach(({ token, marks }) => Object.assign(token, { marks }))];
   },
   (tokens) => escape(tokens, (_, i) => isRisky(tokens, i)),
-  (tokens) => marksNear(tokens).filter(isDelimited).map((mark) => change(mark, { open: `<${mark.tag}>`, close: `</${mark.tag}>` })),
+  asElements,
   (tokens) => addressesIn(tokens).flatMap(enclose),
   (tokens) => escape(tokens, (token) => token.isNear),
   // An escaped bracket may begin a formula, and what stands beside a formula or an address may undo or extend it.

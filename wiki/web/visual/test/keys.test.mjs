@@ -54,6 +54,7 @@ const cases = {
     ["¦", ["the _config.yml file: https://example.com/a_b"], "the \\_config.yml file: https://example.com/a_b"],
     ["¦", ["Set _id, see https://example.com/user_list"], "Set \\_id, see https://example.com/user_list"],
     ["¦", ["~5 min https://example.com/#:~:text=a"], "\\~5 min https://example.com/#:~:text=a"],
+    ["**a *b¦*** c", [" https://x.org/?c=*d"], "<strong>a <em>b https://x.org/?c=*d</em></strong> c"],
     ["https://example.com/a ¦[[P]]", [back], "<https://example.com/a>[[P]]"],
     ["https://example.com/a ¦\\_b", [back], "https://example.com/a_b"],
   ],
@@ -246,6 +247,8 @@ const cases = {
   links: [
     ["a ‹b› c", [setLink({ words: "b", target: "Plan" })], "a [[Plan|b]] c"],
     ["a ¦", [setLink({ words: "", target: "Plan" })], "a [[Plan]]"],
+    ["www.x.org/a¦", [setLink({ words: "", target: "Plan" })], "[www.x.org/a](http://www.x.org/a)[[Plan]]"],
+    ["www.x.org/(a¦", [setLink({ words: "", target: "Plan" })], "[www.x.org/(a](http://www.x.org/%28a)[[Plan]]"],
     ["‹**b** c›", [setLink({ words: "b c", target: "www.x.org/a (1)" })], "[**b** c](https://www.x.org/a%20%281%29)"],
     ["[a¦b](/x 'T')", [setLink({ words: "c", target: "/x" })], "[c](/x 'T')"],
     ["[a¦b](/x)", [setLink({ words: "ab", target: "" })], "ab"],
