@@ -62,8 +62,8 @@ func TestFounderIsStolen(t *testing.T) {
 	server.WantRefusal("would be banned too: office.*add --yes", "network", "ban", "laptop", "--with-admitted")
 	server.AwaitCommand("^banned laptop", "network", "ban", "laptop") // it asks nothing once the server's copy is complete
 	printed := server.MustOperate("network", "ban", "laptop")
-	for _, absent := range []string{"bob", "- the shared secret", "second factor", "service", "--with-admitted", "warning"} {
-		if strings.Contains(printed, absent) {
+	for _, absent := range []string{`\bbob\b`, "- the shared secret", "second factor", "service", "--with-admitted", "warning"} {
+		if regexp.MustCompile(absent).MatchString(printed) { // a random id may hold "bob"
 			t.Errorf("the ban speaks of %q:\n%s", absent, printed)
 		}
 	}

@@ -90,7 +90,7 @@ func (v *voter) setNonvoters(members []member, wanted []storage.NodeID) error {
 // hasCaughtUp asks a node whether it has Raft's log. One that keeps failing is not tried for a while.
 func (q *Quorum) hasCaughtUp(v *voter, node storage.NodeID) bool {
 	a, err := q.ask(q.ctx, node.String(), nil)
-	if errors.Is(err, errBusy) || err == nil && a.Quorum != v.id.String() { // it will leave the other quorum
+	if errors.Is(err, errBusy) || err == nil && a.Quorum != v.id.String() { // it waits for the log, or will leave another quorum
 		return false
 	}
 	if err != nil || a.Applied+maxBehind < v.raft.AppliedIndex() {

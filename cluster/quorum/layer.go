@@ -252,7 +252,7 @@ type span struct {
 
 // answer is the answer to a question.
 type answer struct {
-	Quorum  string   `json:"quorum"` // in which the node votes, or empty
+	Quorum  string   `json:"quorum"` // in which the node can help to elect a leader, or empty
 	Ends    []uint64 `json:"ends"`
 	Applied uint64   `json:"applied"` // how far the node has Raft's log
 }
@@ -266,7 +266,7 @@ func (q *Quorum) answerSynced(conn net.Conn) error {
 			return err
 		}
 		a := answer{Ends: make([]uint64, len(spans))}
-		if v := q.current(); v != nil {
+		if v := q.current(); v.canElect() {
 			a.Quorum, a.Applied = v.id.String(), v.raft.AppliedIndex()
 		}
 		for i, s := range spans {

@@ -23,6 +23,10 @@ const catchingUpKey = "catching up"
 
 var errCatchingUp = errors.New("this voter has lost its log, and takes no part in elections until it has caught up")
 
+// canElect reports whether Raft runs, and can help to elect a leader. It cannot while it catches up, nor before its
+// log has begun: that names the voters. v may be nil.
+func (v *voter) canElect() bool { return v != nil && v.raft.LastIndex() > 0 && !v.catchingUp.Load() }
+
 // finishCatchUp lets a voter take part in elections again once it has all that the leader has committed.
 func (q *Quorum) finishCatchUp(v *voter) {
 	_, leader := q.leader()
@@ -53,9 +57,8 @@ func (q *Quorum) Leaderless() time.Duration {
 	return time.Since(q.lastLed)
 }
 
-// mustTakeOver reports whether the other nodes confirm that no leader can be elected, because too many voters have
-// lost their logs, are suspended or are banned. A node that does not respond confirms nothing: it may be behind a
-// partition.
+// mustTakeOver reports whether the other nodes confirm that no leader can be elected, because too many voters lack
+// their logs, are suspended or are banned. A node that does not respond confirms nothing: it may be behind a partition.
 func (q *Quorum) mustTakeOver(v *voter) bool {
 	lastVoters := q.Status().Voters // Status remembers them only if it is called while there is a leader
 	waited := q.Leaderless()
@@ -83,7 +86,7 @@ func (q *Quorum) mustTakeOver(v *voter) bool {
 		a, err := q.ask(q.ctx, id.String(), nil)
 		return err == nil && a.Quorum == ""
 	}
-	if v == nil { // any member could be a voter
+	if !v.canElect() { // any member could be a voter
 		if slices.ContainsFunc(reachable, func(id storage.NodeID) bool { return !q.cfg.Store.IsMember(id) }) {
 			return false // the list of members is behind
 		}
