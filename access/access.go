@@ -34,7 +34,7 @@ import (
 	"github.com/erwik/erwik/access/sso"
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 )
@@ -81,8 +81,8 @@ type Control struct {
 
 // The wiki gets only an Authority, and asks it at run time whether it has rules.
 var (
-	_ route.Authority = (*Control)(nil)
-	_ route.Rules     = (*Control)(nil)
+	_ authz.Authority = (*Control)(nil)
+	_ authz.Rules     = (*Control)(nil)
 )
 
 // Open follows the records of a store until Close. It must run before the node's first commit.

@@ -8,7 +8,7 @@ import (
 	. "github.com/erwik/erwik/access/accesstest"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func TestRights(t *testing.T) {
@@ -18,14 +18,14 @@ func TestRights(t *testing.T) {
 	a.Restrict("/", "users")
 	a.Restrict("Pay", "ann")
 	a.Restrict("Pay/Open", "everyone")
-	scoped := func(name, scope string) route.Principal {
+	scoped := func(name, scope string) authz.Principal {
 		return a.Bearer(Got(a.Accounts.NewToken(t.Context(), ByOperator, name, api.TokenRequest{Scope: scope, TTL: "1h"})))
 	}
 	for i, c := range []struct {
-		route.Principal
+		authz.Principal
 		want string // for Payroll, Pay, a file in Pay, a page in Pay/Open; and administration
 	}{
-		{a.Visitor(), "---w-"}, {a.Identify(nil, route.Credentials{}), "---r-"}, {a.Identify(nil, route.Credentials{EditToken: true}), "w--w-"},
+		{a.Visitor(), "---w-"}, {a.Identify(nil, authz.Credentials{}), "---r-"}, {a.Identify(nil, authz.Credentials{EditToken: true}), "w--w-"},
 		{scoped("ann", ""), "wwww-"}, {scoped("ann", "read"), "rrrr-"}, {scoped("bob", ""), "w--w-"}, {scoped("rita", ""), "r--r-"},
 		{scoped("root", ""), "wwwwa"}, {scoped("root", "write"), "wwww-"}, {scoped("root", "read"), "rrrr-"},
 		{a.Bearer(api.Token{Secret: a.Token("root").Secret + "x"}), "-----"},
@@ -38,7 +38,7 @@ func TestRights(t *testing.T) {
 				have[at] = 'r'
 			}
 		}
-		if c.Can(route.Admin) {
+		if c.Can(authz.Admin) {
 			have[4] = 'a'
 		}
 		if string(have) != c.want {

@@ -4,17 +4,17 @@ import (
 	"context"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
-// Changed implements [route.Authority].
+// Changed implements [authz.Authority].
 func (c *Control) Changed() <-chan struct{} { return c.Directory.Changed() }
 
-// Audience implements [route.Authority].
+// Audience implements [authz.Authority].
 func (c *Control) Audience(name string) string { return c.Rules.Audience(name) }
 
-// DisplayName implements [route.Authority]. Namesakes have their logins behind the name.
+// DisplayName implements [authz.Authority]. Namesakes have their logins behind the name.
 func (c *Control) DisplayName(userID string) string {
 	s, err := c.Directory.Current()
 	if err != nil {
@@ -23,7 +23,7 @@ func (c *Control) DisplayName(userID string) string {
 	return s.Byline(userID)
 }
 
-// IsNewAndOpen implements [route.Authority].
+// IsNewAndOpen implements [authz.Authority].
 func (c *Control) IsNewAndOpen() bool {
 	s, err := c.Directory.Current()
 	return err == nil && c.Directory.HasNoRule(s) && c.Age.IsNew()
@@ -38,13 +38,13 @@ func (c *Control) Unclaimed() bool {
 	return c.Age.IsNew() && c.Directory.AwaitsAdmin(s)
 }
 
-// Strip implements [route.Authority].
+// Strip implements [authz.Authority].
 func (c *Control) Strip(header http.Header) { c.sso.Strip(header) }
 
-// Rulebook implements [route.Rules].
-func (c *Control) Rulebook(by route.Principal) (route.Rulebook, error) { return c.Rules.Rulebook(by) }
+// Rulebook implements [authz.Rules].
+func (c *Control) Rulebook(by authz.Principal) (authz.Rulebook, error) { return c.Rules.Rulebook(by) }
 
-// NoteActivity implements [route.Rules].
-func (c *Control) NoteActivity(ctx context.Context, by route.Identity, topic string, action i18n.Message) error {
+// NoteActivity implements [authz.Rules].
+func (c *Control) NoteActivity(ctx context.Context, by authz.Identity, topic string, action i18n.Message) error {
 	return c.Audit.NoteActivity(ctx, by, topic, action)
 }

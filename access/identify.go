@@ -8,13 +8,14 @@ import (
 	"github.com/erwik/erwik/access/accounts"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
-// Identify implements [route.Authority]. The operator key works whatever the records say. r may be nil
+// Identify implements [authz.Authority]. The operator key works whatever the records say. r may be nil
 // for a token that came by another protocol.
-func (c *Control) Identify(r *http.Request, creds route.Credentials) route.Principal {
+func (c *Control) Identify(r *http.Request, creds authz.Credentials) authz.Principal {
 	doubts := c.Directory.Doubts() // before the records are read, because a doubt ends when they arrive
 	p := c.identify(r, creds)
 	anonymous := p.User == "" && !creds.EditToken
@@ -29,11 +30,11 @@ func (c *Control) Identify(r *http.Request, creds route.Credentials) route.Princ
 }
 
 // identify returns the caller by the records that are here.
-func (c *Control) identify(r *http.Request, creds route.Credentials) route.Principal {
+func (c *Control) identify(r *http.Request, creds authz.Credentials) authz.Principal {
 	s, err := c.Directory.Current()
 	open := creds.Principal()
-	isToken := strings.HasPrefix(creds.Bearer, route.TokenPrefix) && !creds.EditToken
-	who := rules.Caller{EditToken: creds.EditToken, Unlocked: creds.Unlocked, Monitor: open.Can(route.Monitor)}
+	isToken := strings.HasPrefix(creds.Bearer, authz.TokenPrefix) && !creds.EditToken
+	who := rules.Caller{EditToken: creds.EditToken, Unlocked: creds.Unlocked, Monitor: open.Can(authz.Monitor)}
 	switch {
 	case creds.Operator:
 		open.Accounts = err != nil || s.HasAccounts
@@ -63,7 +64,7 @@ func (c *Control) identify(r *http.Request, creds route.Credentials) route.Princ
 }
 
 // PrincipalOf returns the present rights of a user, by ID. A removed or suspended user has none.
-func (c *Control) PrincipalOf(user string) route.Principal {
+func (c *Control) PrincipalOf(user string) authz.Principal {
 	doubts := c.Directory.Doubts()
 	s, err := c.Directory.Current()
 	switch {
@@ -82,24 +83,24 @@ func (c *Control) PrincipalOf(user string) route.Principal {
 }
 
 // refused returns a principal that may read nothing.
-func refused(err error, monitor bool) route.Principal {
-	nothing := route.NewScope(map[string]bool{"": false})
-	return route.Principal{
-		Accounts: true, Refusal: refusalOf(err), Reads: nothing, Writes: nothing, Grants: route.Grants(0).If(monitor, route.Monitor),
+func refused(err error, monitor bool) authz.Principal {
+	nothing := authz.NewScope(map[string]bool{"": false})
+	return authz.Principal{
+		Accounts: true, Refusal: refusalOf(err), Reads: nothing, Writes: nothing, Grants: authz.Grants(0).If(monitor, authz.Monitor),
 	}
 }
 
 // refusalOf takes an error that is no refusal for a failure of the store.
-func refusalOf(err error) *route.Error {
-	why, known := errors.AsType[*route.Error](err)
+func refusalOf(err error) *api.Error {
+	why, known := errors.AsType[*api.Error](err)
 	if known {
 		return why
 	}
-	return &route.Error{Status: http.StatusServiceUnavailable, Code: "store_failed", Detail: i18n.Format("%v", err), Next: i18n.Phrase("use another node")}
+	return &api.Error{Status: http.StatusServiceUnavailable, Code: "store_failed", Detail: i18n.Format("%v", err), Next: i18n.Phrase("use another node")}
 }
 
 // refusedUser is [refused] with the names and the language of a user.
-func (c *Control) refusedUser(s *directory.State, user string, why error) route.Principal {
+func (c *Control) refusedUser(s *directory.State, user string, why error) authz.Principal {
 	usual := c.Rules.Principal(s, rules.Caller{User: user})
 	p := refused(why, false)
 	p.Name, p.DisplayName, p.Language = usual.Name, usual.DisplayName, usual.Language
@@ -107,20 +108,20 @@ func (c *Control) refusedUser(s *directory.State, user string, why error) route.
 }
 
 // withoutEdits returns a visitor of a node that has not joined yet.
-func withoutEdits(p route.Principal) route.Principal {
-	p.Grants = p.Grants.Without(route.EditSome, route.Edit)
-	p.Writes, p.Refusal = route.NewScope(map[string]bool{"": false}), refusalOf(directory.ErrJoining)
+func withoutEdits(p authz.Principal) authz.Principal {
+	p.Grants = p.Grants.Without(authz.EditSome, authz.Edit)
+	p.Writes, p.Refusal = authz.NewScope(map[string]bool{"": false}), refusalOf(directory.ErrJoining)
 	return p
 }
 
 // asVisitor returns what is left of a principal on a stuck node. It may still monitor the node, so that
 // the full disk raises its alert.
-func (c *Control) asVisitor(p route.Principal) route.Principal {
+func (c *Control) asVisitor(p authz.Principal) authz.Principal {
 	s, err := c.Directory.Current()
 	if err != nil {
 		return refused(err, false)
 	}
-	visitor := c.Rules.Principal(s, rules.Caller{Monitor: p.Can(route.Monitor)})
+	visitor := c.Rules.Principal(s, rules.Caller{Monitor: p.Can(authz.Monitor)})
 	visitor.Refusal, visitor.Language = refusalOf(directory.ErrStuck), p.Language
 	return visitor
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/erwik/erwik/integration/internal/harness"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -143,7 +144,7 @@ func TestRuntimeRoles(t *testing.T) {
 	as := make(map[string]map[string]string)
 	for _, role := range []string{"admin", "editor"} {
 		n.MustOperate("user", "add", "an-"+role, "--role", role)
-		token := regexp.MustCompile(route.TokenPrefix + `\S+`).FindString(n.MustOperate("user", "token", "an-"+role))
+		token := regexp.MustCompile(authz.TokenPrefix + `\S+`).FindString(n.MustOperate("user", "token", "an-"+role))
 		as[role] = map[string]string{"Authorization": "Bearer " + token, "Content-Type": "application/json"}
 	}
 	for _, c := range []struct {

@@ -21,8 +21,8 @@ import (
 	accessweb "github.com/erwik/erwik/access/web"
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/node/doctor"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/services/runtime"
@@ -110,9 +110,9 @@ func (n *Node) openAccessWeb() error {
 		Warnings: func(ctx context.Context, folder string) []string {
 			return append(survey.Warnings(ctx, folder), n.team.sender.Warnings(folder)...)
 		},
-		Belongings: func(by route.Principal) route.Belongings { return n.wiki.For(by).Catalog.Belongings() },
-		Heading:    func(by route.Principal, name string) string { return n.wiki.For(by).Catalog.Heading(page.Name(name)) },
-		Contents: func(by route.Principal, folder string, isWanted func(string) bool) (route.Contents, error) {
+		Belongings: func(by authz.Principal) authz.Belongings { return n.wiki.For(by).Catalog.Belongings() },
+		Heading:    func(by authz.Principal, name string) string { return n.wiki.For(by).Catalog.Heading(page.Name(name)) },
+		Contents: func(by authz.Principal, folder string, isWanted func(string) bool) (authz.Contents, error) {
 			return n.contentsOf(by, folder, isWanted)
 		},
 		Outside:     outside(n.Addr()),
@@ -163,7 +163,7 @@ func (n *Node) foundingFindings() []api.Finding {
 func parseFolder(folder string) (string, error) {
 	name, err := page.ParseName(folder)
 	if invalid, ok := errors.AsType[*page.NameError](err); ok {
-		err = route.BadRequest("folder", "%q is refused: %s", fmt.Sprintf("%.100s", folder), i18n.Text(invalid.Why))
+		err = api.BadRequest("folder", "%q is refused: %s", fmt.Sprintf("%.100s", folder), i18n.Text(invalid.Why))
 	}
 	return string(name), err
 }
@@ -197,7 +197,7 @@ func (g greeter) Accept(ctx context.Context, peer storage.NodeID, greeting json.
 // join, it assumes a wiki without rules.
 func (n *Node) OpenToEdits() bool {
 	unlocked := n.cfg.EditToken == ""
-	return unlocked && n.access.Directory.Doubts().Joining || n.access.Identify(nil, route.Credentials{Unlocked: unlocked}).Can(route.Edit)
+	return unlocked && n.access.Directory.Doubts().Joining || n.access.Identify(nil, authz.Credentials{Unlocked: unlocked}).Can(authz.Edit)
 }
 
 // SetupLink returns a link that creates the first admin, or "". Only the node that has founded a wiki offers one.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/node/admin"
 	"github.com/erwik/erwik/operate/backup"
@@ -28,8 +29,8 @@ func (n *Node) adminRoutes() []route.Route {
 		},
 		Diagnose:     func(ctx context.Context, thorough bool) api.Report { return n.diagnose(ctx, thorough).Report },
 		Users:        n.access.Accounts.Users,
-		GuestLinks:   func(by route.Principal) ([]api.GuestLink, error) { return n.guests.Active(by, "") },
-		Visitor:      func() route.Principal { return n.access.Identify(nil, route.Credentials{Unlocked: s.EditToken == ""}) },
+		GuestLinks:   func(by authz.Principal) ([]api.GuestLink, error) { return n.guests.Active(by, "") },
+		Visitor:      func() authz.Principal { return n.access.Identify(nil, authz.Credentials{Unlocked: s.EditToken == ""}) },
 		HasEditToken: s.EditToken != "",
 		HasSSO:       s.Accounts.OIDC.Issuer != "" || s.Accounts.AuthHeader != "",
 		Space:        n.space.Bytes,

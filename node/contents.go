@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -13,7 +13,7 @@ import (
 const maxCounted = 10_000
 
 // contentsOf counts what the rule of a page or folder governs, as far as it is wanted.
-func (n *Node) contentsOf(by route.Principal, folder string, isWanted func(name string) bool) (found route.Contents, err error) {
+func (n *Node) contentsOf(by authz.Principal, folder string, isWanted func(name string) bool) (found authz.Contents, err error) {
 	below, err := n.store.Paths(strings.TrimPrefix(folder+"/", "/"), "", maxCounted)
 	if err != nil {
 		return found, err
@@ -32,7 +32,7 @@ func (n *Node) contentsOf(by route.Principal, folder string, isWanted func(name 
 	return found, err
 }
 
-func (n *Node) addContents(found *route.Contents, path, folder string) error {
+func (n *Node) addContents(found *authz.Contents, path, folder string) error {
 	name := pageName(path)
 	limit := max(2, maxCounted-found.Revisions)
 	revisions, err := n.store.History(path, 0, limit)

@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase"
@@ -156,7 +156,7 @@ func (w eraseWiki) Widens(from, to string) bool {
 	return w.node.wiki.Readers.Widens(pageName(from), pageName(to))
 }
 
-func (w eraseWiki) GuestLinks(by route.Principal, folder string) ([]api.GuestLink, error) {
+func (w eraseWiki) GuestLinks(by authz.Principal, folder string) ([]api.GuestLink, error) {
 	return w.node.guests.Visible(by, folder)
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/access"
 	"github.com/erwik/erwik/access/guests"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -18,7 +18,7 @@ import (
 // authority tells the wiki about users and about guests.
 type authority struct {
 	*access.Control
-	route.Guests
+	authz.Guests
 }
 
 // openAuthority opens the guest links, which the rest of access control does not need.
@@ -78,9 +78,9 @@ func (w guestWiki) LinksOf(ctx context.Context, name string) (targets []string, 
 // outsiders tells the wiki who gets a text although no rule names them.
 type outsiders struct{ *Node }
 
-func (o outsiders) Webhooks() ([]route.Webhook, error) { return o.team.sender.Unfiltered() }
+func (o outsiders) Webhooks() ([]authz.Webhook, error) { return o.team.sender.Unfiltered() }
 
-func (o outsiders) GuestLinks(by route.Principal, name string) ([]api.GuestLink, error) {
+func (o outsiders) GuestLinks(by authz.Principal, name string) ([]api.GuestLink, error) {
 	return o.guests.Visible(by, name)
 }
 

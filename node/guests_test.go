@@ -10,7 +10,7 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -44,7 +44,7 @@ func (c caller) holderOf(response string) linkHolder {
 // gets asks for a file, or with "" for the page.
 func (g linkHolder) gets(status int, file string, texts ...string) string {
 	g.t.Helper()
-	return g.want(status, "GET", route.GuestAddress(g.key, file), "", texts...)
+	return g.want(status, "GET", authz.GuestAddress(g.key, file), "", texts...)
 }
 
 func TestGuestReadsOnePage(t *testing.T) {
@@ -58,8 +58,8 @@ func TestGuestReadsOnePage(t *testing.T) {
 	operator.want(200, "PUT", "/-/files/Hidden/Offer/terms.txt?base=current", "thirty days")
 	operator.want(201, "PUT", "/-/files/Hidden/Offer/图%201.png", "a picture")
 	guest := operator.inviteGuest("Hidden/Offer")
-	guest.await(route.GuestAddress(guest.key, ""), `<img src="`+route.GuestAddress(guest.key, "图 1.png"))
-	alone := guest.gets(200, "", "报价</h1>", route.GuestAddress(guest.key, "terms.txt"), `href="https://example.org/"`, `href="#`, "Costs more #tag")
+	guest.await(authz.GuestAddress(guest.key, ""), `<img src="`+authz.GuestAddress(guest.key, "图 1.png"))
+	alone := guest.gets(200, "", "报价</h1>", authz.GuestAddress(guest.key, "terms.txt"), `href="https://example.org/"`, `href="#`, "Costs more #tag")
 
 	operator.restrict("Hidden/Offer/own.png", "ann", "ann")
 	for _, file := range []string{"beside.png", "preamble.sty", "Offer/own.png", "Offer/Notes/deep.txt", "Offer/gone.txt"} {
@@ -71,11 +71,11 @@ func TestGuestReadsOnePage(t *testing.T) {
 	operator.create("Hidden/Offer/Notes", "hidden notes")
 	operator.await("/Hidden/Offer", "hidden notes")
 	for _, query := range []string{"", "&history", "&edit", "&macros", "&rev=" + first.String()} {
-		page := guest.want(200, "GET", route.GuestAddress(guest.key, "")+query, "")
+		page := guest.want(200, "GET", authz.GuestAddress(guest.key, "")+query, "")
 		if page != alone || strings.Contains(strings.ToLower(page), "hidden") {
 			t.Errorf("with %q, the page tells of the rest of the wiki:\n%s\nalone it was:\n%s", query, page, alone)
 		}
-		guest.want(200, "GET", route.GuestAddress(guest.key, "terms.txt")+query, "", "thirty days")
+		guest.want(200, "GET", authz.GuestAddress(guest.key, "terms.txt")+query, "", "thirty days")
 	}
 	guest.gets(200, "图 1.png", "a picture")
 	for _, file := range []string{"own.png", "gone.txt", "beside.png", "../beside.png", "Notes", "Notes.md", "Notes/deep.txt"} {
@@ -97,20 +97,20 @@ func TestGuestKeyIsKeptNowhere(t *testing.T) {
 	operator.want(201, "PUT", "/-/files/Offer/a.txt", "file")
 	guest := operator.inviteGuest("Offer")
 	for _, file := range []string{"", "a.txt", "missing.txt"} {
-		h := guest.send("GET", route.GuestAddress(guest.key, file), "").Header()
+		h := guest.send("GET", authz.GuestAddress(guest.key, file), "").Header()
 		if h.Get("Cache-Control") != "no-store" || h.Get("Referrer-Policy") != "no-referrer" || !strings.Contains(h.Get("X-Robots-Tag"), "noindex") {
 			t.Errorf("%q has the headers %v", file, h)
 		}
 	}
-	guest.want(400, "GET", route.GuestAddress(guest.key, "")+"%", "")
-	guest.want(405, "POST", route.GuestAddress(guest.key, ""), "")
+	guest.want(400, "GET", authz.GuestAddress(guest.key, "")+"%", "")
+	guest.want(405, "POST", authz.GuestAddress(guest.key, ""), "")
 
-	id := route.GuestLinkID(guest.key)
+	id := authz.GuestLinkID(guest.key)
 	kept, err := os.ReadFile(log.Name())
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept = fmt.Append(kept, operator.want(200, "GET", "/-/metrics", "", route.GuestPath),
+	kept = fmt.Append(kept, operator.want(200, "GET", "/-/metrics", "", authz.GuestPath),
 		operator.want(200, "GET", "access/links", "", id), operator.want(200, "GET", "access/audit", "", "made the guest link "+id+" for Offer"))
 	err = operator.node.store.RecordCommits(".erwik/records/", func(_ storage.Revision, content []byte) error {
 		kept = append(kept, content...)
@@ -133,12 +133,12 @@ func TestGuestLinkFollowsItsPage(t *testing.T) {
 	guest := operator.inviteGuest("Offer")
 	ann.want(201, "POST", "move", `{"from": "Offer", "to": "Sales/Offer", "with_files": true}`)
 	ann.create("Offer", "another page")
-	guest.gets(200, "", "the offer", route.GuestAddress(guest.key, "plan.png"))
+	guest.gets(200, "", "the offer", authz.GuestAddress(guest.key, "plan.png"))
 	guest.gets(200, "plan.png", "a picture")
 
 	ann.want(201, "POST", "move", `{"from": "Sales/Offer", "to": "Board/Offer", "confirm": true}`, "guest links may stop")
 	suspended := guest.gets(404, "")
-	if unknown := guest.want(404, "GET", route.GuestPath, ""); unknown != suspended {
+	if unknown := guest.want(404, "GET", authz.GuestPath, ""); unknown != suspended {
 		t.Errorf("a suspended link differs from an unknown one:\n%s\n%s", suspended, unknown)
 	}
 	operator.want(200, "GET", "access/links?page=Board", "", `"page":"Board/Offer"`, `"state":"suspended"`)
@@ -162,9 +162,9 @@ func TestGuestLinkAtAnotherNode(t *testing.T) {
 	operator.await("tree?path=Docs", "index")
 	guest := operator.inviteGuest("Docs")
 	guest.node = start(t, Config{Name: "e2", Secret: secret, Join: []string{operator.node.Addr().String()}})
-	guest.await(route.GuestAddress(guest.key, ""), "the manual")
-	operator.want(204, "DELETE", "access/links/"+route.GuestLinkID(guest.key), "")
-	guest.await(route.GuestAddress(guest.key, ""), "works no longer")
+	guest.await(authz.GuestAddress(guest.key, ""), "the manual")
+	operator.want(204, "DELETE", "access/links/"+authz.GuestLinkID(guest.key), "")
+	guest.await(authz.GuestAddress(guest.key, ""), "works no longer")
 }
 
 func TestGuestGetsNothingThatWasMeantForOthers(t *testing.T) {

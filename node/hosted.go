@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services/policy"
@@ -27,7 +28,7 @@ func (s *Config) InFarm(host, secret string, quota uint64) {
 
 func (s *Config) hosted() bool { return s.hosting.host != "" }
 
-var errHosted = route.Refuse(http.StatusForbidden, "farm", "use a node of your own",
+var errHosted = api.Refuse(http.StatusForbidden, "farm", "use a node of your own",
 	"the wikis of a farm have no runtime and no services")
 
 // unlessHosted makes routes refuse all changes in a farm.
@@ -56,7 +57,7 @@ func (n *Node) interceptor() route.Interceptor {
 		if subtle.ConstantTimeCompare([]byte(r.Header.Get(api.FarmHeader)), []byte(n.cfg.hosting.secret)) == 1 {
 			r.RemoteAddr = farmAddress + ":0"
 			n.funding.hear(r.Header)
-		} else if !front.Principal(r).Can(route.Operate) {
+		} else if !front.Principal(r).Can(authz.Operate) {
 			http.Error(w, "this port is for other nodes; the wiki is at "+n.cfg.hosting.host, http.StatusMisdirectedRequest)
 			return true
 		}

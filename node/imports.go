@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"runtime/debug"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/importer/webimport"
 )
 
@@ -34,7 +34,7 @@ func (n *Node) openImports() error {
 			}
 			return int64(disk.Free) - int64(disk.Reserve)
 		},
-		Audit: func(ctx context.Context, by route.Principal, topic string, action i18n.Message) error {
+		Audit: func(ctx context.Context, by authz.Principal, topic string, action i18n.Message) error {
 			return n.wiki.Readers.For(by).NoteSent(ctx, topic, action)
 		},
 	})

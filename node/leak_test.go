@@ -15,9 +15,9 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -185,7 +185,7 @@ func mentions(text, name string) bool {
 
 // mentionsPlace also takes a folder above the name.
 func mentionsPlace(text, name string) bool {
-	for folder := range route.Folders(name) {
+	for folder := range authz.Folders(name) {
 		if folder != "" && mentions(text, folder) {
 			return true
 		}
@@ -378,7 +378,7 @@ func (s *leakStep) checkWebhooks() {
 		isNew := hook.told == nil
 		told := map[*leakPage]bool{}
 		for _, p := range s.pages {
-			told[p] = !hook.SkipClosed && !isOpen[p.name] && route.Contains(strings.Trim(hook.Folder, "/"), p.name)
+			told[p] = !hook.SkipClosed && !isOpen[p.name] && authz.Contains(strings.Trim(hook.Folder, "/"), p.name)
 			isSaid := mentions(s.said, hook.ID) || isNew && mentionsPlace(s.said, p.name)
 			if told[p] && !hook.told[p] && !isSaid && !s.choseThePlace {
 				s.fail("the webhook %s gets the closed page %s, and nobody was told", hook.ID, p.name)
@@ -396,7 +396,7 @@ func (m *leakModel) checkDeliveries() {
 		hook.mu.Unlock()
 		for _, word := range received {
 			secret := m.secrets[word]
-			if !route.Contains(strings.Trim(hook.Folder, "/"), secret.writtenAt) || hook.SkipClosed && !secret.wasOpen {
+			if !authz.Contains(strings.Trim(hook.Folder, "/"), secret.writtenAt) || hook.SkipClosed && !secret.wasOpen {
 				m.fail("the webhook %+v has got %s of %s", hook.Webhook, word, secret.writtenAt)
 			}
 		}

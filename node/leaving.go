@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/diskspace/missing"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
@@ -61,8 +62,8 @@ func (n *Node) keptJournals() ([]leave.Journal, error) {
 func (n *Node) leavingRoute() route.Route {
 	return route.Route{
 		Method: http.MethodGet, Path: route.V1 + "network/safe-to-remove", Summary: "Asks the other nodes whether this one can be wiped without loss.",
-		Permission: route.Monitor, Limit: route.Costly, Handler: route.Returns(func(c route.Call) (api.Leaving, error) {
-			if p := c.Principal(); !p.Can(route.ReadAll) { // it names pages and files
+		Permission: authz.Monitor, Limit: route.Costly, Handler: route.Returns(func(c route.Call) (api.Leaving, error) {
+			if p := c.Principal(); !p.Can(authz.ReadAll) { // it names pages and files
 				return api.Leaving{}, p.Deny("read all pages")
 			}
 			c.NoStore()

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func TestCopiesAndSizesFollowTheRightsOfTheirFile(t *testing.T) {
@@ -28,7 +28,7 @@ func TestCopiesAndSizesFollowTheRightsOfTheirFile(t *testing.T) {
 	operator.restrict("Trip/b.txt", "ann", "ann")
 	ann.want(200, "GET", "/Trip", "", facts...)
 	bob.want(404, "GET", "/-/files/Trip/a.jpg?width=100", "")
-	guest.want(404, "GET", route.GuestAddress(guest.key, "a.jpg")+"&width=100", "")
+	guest.want(404, "GET", authz.GuestAddress(guest.key, "a.jpg")+"&width=100", "")
 	for reader, page := range map[string]string{"bob": bob.want(200, "GET", "/Trip", ""), "the guest": guest.gets(200, "")} {
 		if got := regexp.MustCompile(strings.Join(facts, "|")).FindString(page); got != "" {
 			t.Errorf("%s still sees %s", reader, got)

@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/pace"
 	"github.com/erwik/erwik/internal/route"
@@ -121,11 +122,11 @@ func (n *Node) openBroker() (err error) {
 }
 
 // identify returns the rights of a token that came without HTTP.
-func (n *Node) identify(token string) route.Principal {
+func (n *Node) identify(token string) authz.Principal {
 	is := func(secret string) bool {
 		return secret != "" && subtle.ConstantTimeCompare([]byte(token), []byte(secret)) == 1
 	}
-	return n.access.Identify(nil, route.Credentials{
+	return n.access.Identify(nil, authz.Credentials{
 		Bearer: token, Operator: is(n.operatorKey), EditToken: is(n.cfg.EditToken), Unlocked: n.cfg.EditToken == "",
 	})
 }
@@ -158,7 +159,7 @@ func (g guestMessaging) FlowAdvice(flow api.Flow, before string) ([]string, erro
 
 func (g guestMessaging) Routes() []route.Route { return g.messagingRoutes() }
 
-func (g guestMessaging) CallLater(w http.ResponseWriter, r *http.Request, caller route.Principal, call http.HandlerFunc) error {
+func (g guestMessaging) CallLater(w http.ResponseWriter, r *http.Request, caller authz.Principal, call http.HandlerFunc) error {
 	return g.broker.CallLater(w, r, caller, call)
 }
 

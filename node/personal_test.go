@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func (c *contract) personal() {
@@ -127,7 +127,7 @@ func TestOwnersShareOutsideIfAllowed(t *testing.T) {
 	ann.restrict("People/ann/Blog", "everyone", "ann")
 	guest, other := ann.inviteGuest("People/ann/Plan"), ann.inviteGuest("People/ann/Leaving")
 	bob.want(200, "GET", "access/links", "", `"items":[]`)
-	bob.want(404, "DELETE", "access/links/"+route.GuestLinkID(guest.key), "")
+	bob.want(404, "DELETE", "access/links/"+authz.GuestLinkID(guest.key), "")
 	guest.gets(200, "", "plan")
 	ann.want(201, "POST", "move", `{"from": "People/ann/Leaving", "to": "Left", "confirm": true}`)
 	other.gets(404, "")
@@ -162,9 +162,9 @@ func TestOwnerUsesTheDialog(t *testing.T) {
 	question := press(409, "Plan/plan.png", "add", "ann", "level", "read", "level:bob", "none")
 	press(200, "guests with a link can read", "add", "ann", "level", "read", "level:bob", "none", "agreed", formIn(question).Get("agreed"))
 	guest := bob.holderOf(press(200, "cannot be shown again", "guest_link", "", "ttl", "24h"))
-	guest.await(route.GuestAddress(guest.key, ""), "<img")
+	guest.await(authz.GuestAddress(guest.key, ""), "<img")
 	guest.gets(200, "plan.png", "a picture")
-	id := route.GuestLinkID(guest.key)
+	id := authz.GuestLinkID(guest.key)
 	ann.want(200, "GET", dialog, "", id)
 	ann.want(403, "POST", dialog, "revoke="+id)
 

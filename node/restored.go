@@ -6,7 +6,7 @@ import (
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -35,8 +35,8 @@ func (d *restoreDoubt) begin() error {
 	if err != nil || len(restored) == 0 {
 		return err
 	}
-	visitor := n.access.Identify(nil, route.Credentials{Unlocked: n.cfg.EditToken == ""})
-	if !visitor.Can(route.EditSome) || len(n.cfg.Join) == 0 {
+	visitor := n.access.Identify(nil, authz.Credentials{Unlocked: n.cfg.EditToken == ""})
+	if !visitor.Can(authz.EditSome) || len(n.cfg.Join) == 0 {
 		d.forget()
 		return nil
 	}

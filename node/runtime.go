@@ -12,7 +12,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/operate/https"
 	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/services/runtime"
@@ -98,6 +98,6 @@ type panelRegistry struct {
 	runtime *runtime.Runtime
 }
 
-func (p panelRegistry) Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error) {
+func (p panelRegistry) Panel(ctx context.Context, reader authz.Principal, service string, details bool) (api.Panel, error) {
 	return p.runtime.Panel(ctx, reader, service, details)
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/node/doctor"
@@ -29,7 +30,7 @@ func (n *Node) openAudit() (err error) {
 
 func secretRoutes(files secret.Files) []route.Route {
 	return []route.Route{{
-		Method: http.MethodGet, Path: route.V1 + "import/secrets", Permission: route.EditSome, Limit: route.Costly,
+		Method: http.MethodGet, Path: route.V1 + "import/secrets", Permission: authz.EditSome, Limit: route.Costly,
 		Summary: "Lets an import recognise the secret files of the node's settings.",
 		Handler: route.Returns(func(c route.Call) (api.ImportSecrets, error) {
 			c.NoStore()

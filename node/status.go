@@ -7,14 +7,15 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
 func (n *Node) statusRoutes() []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "doctor", Summary: "Lists problems of the node, and what to do.",
-		Permission: route.Monitor, Limit: route.Status, Handler: route.Returns(func(c route.Call) (*api.Report, error) {
-			if p := c.Principal(); !p.Can(route.ReadAll) { // findings name pages
+		Permission: authz.Monitor, Limit: route.Status, Handler: route.Returns(func(c route.Call) (*api.Report, error) {
+			if p := c.Principal(); !p.Can(authz.ReadAll) { // findings name pages
 				return nil, p.Deny("read all pages")
 			}
 			c.NoStore()
@@ -22,10 +23,10 @@ func (n *Node) statusRoutes() []route.Route {
 		}),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
-		Permission: route.Read, Limit: route.Costly, Handler: networkHandler(n.member.Topology(), n.toll.Nodes),
+		Permission: authz.Read, Limit: route.Costly, Handler: networkHandler(n.member.Topology(), n.toll.Nodes),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "network/sites", Summary: "Lists the sites, and what waits for their lines.",
-		Permission: route.Read, Limit: route.Costly, Handler: route.Returns(func(c route.Call) (api.Sites, error) {
+		Permission: authz.Read, Limit: route.Costly, Handler: route.Returns(func(c route.Call) (api.Sites, error) {
 			return n.member.Topology().Sites(c.Context()), nil
 		}),
 	}, n.leavingRoute()}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/team/agent"
 	"github.com/erwik/erwik/team/comment"
@@ -46,7 +47,7 @@ func (n *Node) openTeam() (err error) {
 	t.sender, err = notify.Open(notify.Config{
 		Store: n.store, Wiki: pages, Mail: n.cfg.Mail, NoWebhooks: n.cfg.NoWebhooks, Logger: n.log,
 		Site: n.brand.Name, URL: strings.TrimSuffix(cmp.Or(n.cfg.URLs...), "/"),
-		Rules: func() (route.Rulebook, error) { return n.access.Rulebook(route.Principal{}) },
+		Rules: func() (authz.Rulebook, error) { return n.access.Rulebook(authz.Principal{}) },
 	})
 	if err == nil {
 		n.wiki.Readers.SetOutsiders(outsiders{n})

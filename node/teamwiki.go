@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/team/comment"
@@ -73,7 +73,7 @@ func (w *teamWiki) PagesOf(a api.Activity) ([]string, error) {
 	return slices.Concat(place.Names, place.Deleted), err
 }
 
-func (w *teamWiki) PagesBelow(by route.Principal, folder string, most int) ([]pageref.Ref, error) {
+func (w *teamWiki) PagesBelow(by authz.Principal, folder string, most int) ([]pageref.Ref, error) {
 	listed, _, err := w.wiki.For(by).Pages.Pages(folder+"/", "", most)
 	return api.Map(listed, func(p page.Listed) pageref.Ref {
 		return pageref.Ref{Page: string(p.Name), Commit: p.Heads[0].Hash}
@@ -91,7 +91,7 @@ func (*teamWiki) ParseFolder(name string) (string, error) { return parseFolder(n
 func (*teamWiki) ParseAuthor(name string) (string, error) {
 	author, err := page.ParseAuthor(name)
 	if invalid, ok := errors.AsType[*page.EditError](err); ok {
-		err = route.BadRequest("author", "%s", i18n.Text(invalid.Why))
+		err = api.BadRequest("author", "%s", i18n.Text(invalid.Why))
 	}
 	return author, err
 }
@@ -119,7 +119,7 @@ func (w *teamWiki) CarryRules(ctx context.Context, pages ...string) error {
 	return w.access.Directory.CarryRules(ctx, pages...)
 }
 
-func (w *teamWiki) PrincipalOf(user string) route.Principal { return w.access.PrincipalOf(user) }
+func (w *teamWiki) PrincipalOf(user string) authz.Principal { return w.access.PrincipalOf(user) }
 
 func (w *teamWiki) AuthorsOf(name string) ([]string, error) { return w.wiki.AuthorsOf(page.Name(name)) }
 
@@ -133,7 +133,7 @@ func (w *teamWiki) Prose(ctx context.Context, text []byte) (string, error) {
 	return outline.Prose(), nil
 }
 
-func (w *teamWiki) LinksOf(reader route.Principal, from string) comment.Links {
+func (w *teamWiki) LinksOf(reader authz.Principal, from string) comment.Links {
 	links := w.wiki.For(reader).Catalog.LinksOf(page.Name(from))
 	return func(target string) (string, bool) {
 		return markdown.Reference{Target: target, Wiki: true}.Address(links)
@@ -154,7 +154,7 @@ func (w *teamWiki) EmailOf(id string) string {
 
 // KnownOn returns the IDs of the users whom an external reader of a page may learn of there: its last writers, those
 // who have commented, those whom its rule names by login, and the reader.
-func (w *teamWiki) KnownOn(reader route.Principal, name string) ([]string, error) {
+func (w *teamWiki) KnownOn(reader authz.Principal, name string) ([]string, error) {
 	if !reader.CanRead(name) {
 		return []string{reader.User}, nil
 	}

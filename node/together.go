@@ -9,8 +9,8 @@ import (
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/coedit"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/team/together"
 	"github.com/erwik/erwik/wiki/server"
@@ -66,7 +66,7 @@ type togetherPeople struct{ *teamWiki }
 
 // MayWrite takes a writer without a login for one with the edit token. Their own node knows better, and checks too.
 func (p togetherPeople) MayWrite(w coedit.Writer, page string) bool {
-	by := p.access.Identify(nil, route.Credentials{EditToken: true, Unlocked: true})
+	by := p.access.Identify(nil, authz.Credentials{EditToken: true, Unlocked: true})
 	if w.User != "" {
 		by = p.access.PrincipalOf(w.User)
 	}

@@ -13,7 +13,7 @@ import (
 // uses would never hear of a payment.
 const unpaidTime = 5 * time.Minute
 
-var errUnpaid = route.Refuse(http.StatusPaymentRequired, "no_credit", "ask the owner to add credits",
+var errUnpaid = api.Refuse(http.StatusPaymentRequired, "no_credit", "ask the owner to add credits",
 	"this wiki is read-only, because its owner has no credits")
 
 // funding is what a wiki has heard from its farm about its owner's credits.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/team/comment/mention"
@@ -35,7 +36,7 @@ func (w workWiki) AwaitIndex(ctx context.Context) bool {
 	return w.wiki.Catalog.Await(ctx) == nil && w.wiki.NodeInfo.Copying() == nil
 }
 
-func (w workWiki) Tasks(by route.Principal, q work.Query) (_ iter.Seq[work.Task], err error) {
+func (w workWiki) Tasks(by authz.Principal, q work.Query) (_ iter.Seq[work.Task], err error) {
 	whom := mention.OfName(q.For)
 	if q.For == "" && by.User != "" {
 		if whom, err = mention.OfUser(peopleOf(w.Node), by.User); err != nil {
@@ -62,7 +63,7 @@ func (w workWiki) Tasks(by route.Principal, q work.Query) (_ iter.Seq[work.Task]
 	}, nil
 }
 
-func (w workWiki) Reviews(by route.Principal, owners []string, until calendar.Date) (due []api.ReviewedPage, err error) {
+func (w workWiki) Reviews(by authz.Principal, owners []string, until calendar.Date) (due []api.ReviewedPage, err error) {
 	due = w.wiki.For(by).Catalog.DueForReview(until)
 	if len(due) == 0 || len(owners) == 0 && by.User == "" {
 		return due, nil
@@ -89,7 +90,7 @@ func (w workWiki) Tick(c route.Call, tick work.Tick) (found bool, err error) {
 	}
 	if p.Conflict { // a save would decide it
 		c.W.Header().Set("Erwik-Conflict", "page") // for the script, since the answer is HTML
-		return false, route.Refuse(http.StatusConflict, "conflict", "resolve the conflict first", "the page has an unresolved edit conflict")
+		return false, api.Refuse(http.StatusConflict, "conflict", "resolve the conflict first", "the page has an unresolved edit conflict")
 	}
 	outline, err := view.Markdown.Outline(ctx, p.Text)
 	if err != nil {
@@ -111,7 +112,7 @@ func (w workWiki) Tick(c route.Call, tick work.Tick) (found bool, err error) {
 	return true, err
 }
 
-func (w workWiki) Edited(by route.Principal, typed string, most int) (pages []work.Edited, err error) {
+func (w workWiki) Edited(by authz.Principal, typed string, most int) (pages []work.Edited, err error) {
 	changes, err := w.lastChanges(by, typed)
 	if err != nil {
 		return nil, err
@@ -138,7 +139,7 @@ func (w workWiki) Edited(by route.Principal, typed string, most int) (pages []wo
 }
 
 // lastChanges returns somebody's last change under each name, the newest first.
-func (w workWiki) lastChanges(by route.Principal, typed string) ([]api.Activity, error) {
+func (w workWiki) lastChanges(by authz.Principal, typed string) ([]api.Activity, error) {
 	seen := map[string]bool{}
 	return w.wiki.RecentEdits(func(a api.Activity) bool {
 		isOwn := a.User == by.User
@@ -156,7 +157,7 @@ func (w workWiki) lastChanges(by route.Principal, typed string) ([]api.Activity,
 	})
 }
 
-func (w workWiki) Unread(by route.Principal) ([]api.InboxItem, error) {
+func (w workWiki) Unread(by authz.Principal) ([]api.InboxItem, error) {
 	return w.team.watches.Unread(by)
 }
 

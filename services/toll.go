@@ -129,7 +129,7 @@ func writeTollRefusal(w http.ResponseWriter, err error) (written bool) {
 		json.NewEncoder(w).Encode(unpaid) // it fails only if the client has left
 		return true
 	}
-	refusal, ok := errors.AsType[*route.Error](err)
+	refusal, ok := errors.AsType[*api.Error](err)
 	if ok {
 		if refusal.Status == http.StatusTooManyRequests {
 			w.Header().Set("Retry-After", "1")

@@ -20,7 +20,7 @@ func TestAutomaticMergeNamesTheWriters(t *testing.T) {
 	wantBody(t, w.get("/P"), "Ann and Ben")
 	wantBody(t, w.get("/P?blame"), "Ann and Ben")
 	wantBody(t, w.get("/P?history"), "Merged automatically", ann+`">the version by Ann`, ben+`">the version by Ben`)
-	wantBody(t, w.get(api+"history/P"), `"automatic_merge":true`, `"author":"Ann, Ben"`)
+	wantBody(t, w.get(v1+"history/P"), `"automatic_merge":true`, `"author":"Ann, Ben"`)
 	for _, list := range []string{"/-/recent", "/-/recent.atom"} {
 		if body := w.get(list).Body.String(); strings.Contains(body, "automatically") || !strings.Contains(body, "Ben") {
 			t.Errorf("%s should have the edits, and not their merge:\n%s", list, body)
@@ -35,7 +35,7 @@ func TestUndoByAuthorPassesOverAutomaticMerges(t *testing.T) {
 	w := newWorld(t, nil)
 	w.fork("P", w.put("P", shiftsFree), shiftsEarly, shiftsLate)
 	w.awaitBody("/P.md", shiftsTaken)
-	wantBody(t, w.json("POST", api+"undo", fields{"by": "Bob", "since": "1970-01-01T00:00:01Z"}), `"reverted"`)
+	wantBody(t, w.json("POST", v1+"undo", fields{"by": "Bob", "since": "1970-01-01T00:00:01Z"}), `"reverted"`)
 	w.wantPageText("P", shiftsFree)
 }
 
@@ -44,10 +44,10 @@ func TestKeepBothKeepsVersionsApart(t *testing.T) {
 	saveBeside := func(name, query, base, first, second string) {
 		head := w.put(name, base)
 		w.put(name, first, head)
-		wantStatus(t, w.json("PUT", api+"pages/"+name+query, fields{"text": second, "base": []string{head}, "keep_both": true}), 200)
+		wantStatus(t, w.json("PUT", v1+"pages/"+name+query, fields{"text": second, "base": []string{head}, "keep_both": true}), 200)
 	}
 	saveBeside("Apart", "?verbatim=1", shiftsFree, shiftsEarly, shiftsLate)
-	wantBody(t, w.get(api+"pages/Apart"), `"conflict":true`)
+	wantBody(t, w.get(v1+"pages/Apart"), `"conflict":true`)
 
 	saveBeside("Offline", "?verbatim=1&merge=1", shiftsFree, shiftsEarly, shiftsLate)
 	w.wantPageText("Offline", shiftsTaken)

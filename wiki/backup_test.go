@@ -11,13 +11,13 @@ import (
 // suffice.
 func TestBackupIsForTheOperator(t *testing.T) {
 	w := newWorld(t, func(c *server.Config) { c.EditToken, c.OperatorKey = "secret", operatorKey })
-	w.json("PUT", api+"pages/Page", fields{"text": "x\n"}, "Authorization", "Bearer secret")
+	w.json("PUT", v1+"pages/Page", fields{"text": "x\n"}, "Authorization", "Bearer secret")
 	for _, key := range []string{"", "Bearer ", "Bearer secret"} {
-		if answer := w.get(api+"backup", "Authorization", key); answer.Code != 401 {
+		if answer := w.get(v1+"backup", "Authorization", key); answer.Code != 401 {
 			t.Errorf("with %q: status %d, want 401", key, answer.Code)
 		}
 	}
-	answer := w.get(api+"backup", "Authorization", "Bearer "+operatorKey)
+	answer := w.get(v1+"backup", "Authorization", "Bearer "+operatorKey)
 	wantStatus(t, answer, 200)
 	if about, err := storage.CheckBackup(answer.Body); err != nil || about.Pages != 1 {
 		t.Errorf("%+v, %v", about, err)

@@ -61,7 +61,7 @@ func putBody(b *testing.B, text string) []byte {
 
 func benchPut(b *testing.B, h http.Handler, name, text string) {
 	b.Helper()
-	r, err := http.NewRequest("PUT", api+"pages/"+name, bytes.NewReader(putBody(b, text)))
+	r, err := http.NewRequest("PUT", v1+"pages/"+name, bytes.NewReader(putBody(b, text)))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -218,7 +218,7 @@ func BenchmarkSave(b *testing.B) {
 	b.RunParallel(func(pb *testing.PB) {
 		w := &sink{header: http.Header{}}
 		n := serial.Add(1)
-		target := fmt.Sprintf("%spages/Page-%d", api, n)
+		target := fmt.Sprintf("%spages/Page-%d", v1, n)
 		for i := 0; pb.Next(); i++ {
 			body := putBody(b, fmt.Sprintf("%d\n%s", i, text))
 			r, err := http.NewRequest("PUT", target, bytes.NewReader(body))
@@ -241,7 +241,7 @@ func BenchmarkSave(b *testing.B) {
 func BenchmarkRead(b *testing.B) {
 	h := benchHandler(b)
 	benchPut(b, h, "Page", strings.Repeat("a line of a page that a user reads\n", 110))
-	r, err := http.NewRequest("GET", api+"pages/Page", nil)
+	r, err := http.NewRequest("GET", v1+"pages/Page", nil)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 // blamed returns the authors of a page's lines.
 func (w *world) blamed(name string) string {
 	w.t.Helper()
-	answer := w.get(api + "blame/" + name)
+	answer := w.get(v1 + "blame/" + name)
 	wantStatus(w.t, answer, 200)
 	authors := ""
 	for i, item := range decode(w.t, answer)["items"].([]any) {
@@ -35,12 +35,12 @@ func TestBlame(t *testing.T) {
 	want("next version", "Page", "Bob Ann Ann Bob Ann")
 	w.putBy("Mia", "Page", "one\ntwo\nthree\nFOUR\n", first)
 	want("merged with a newer edit", "Page", "Bob Ann Ann Bob Mia")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Page", "to": "New", "author": "Eve"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Page", "to": "New", "author": "Eve"}), 201)
 	want("renamed", "New", "Bob Ann Ann Bob Mia")
-	wantStatus(t, w.get(api+"blame/Page"), 404)
-	wantStatus(t, w.do("DELETE", api+"pages/New?base=current&author=Eve", ""), 200)
-	wantStatus(t, w.get(api+"blame/New"), 404)
-	wantStatus(t, w.json("POST", api+"restore", fields{"path": "New", "author": "Eve"}), 200)
+	wantStatus(t, w.get(v1+"blame/Page"), 404)
+	wantStatus(t, w.do("DELETE", v1+"pages/New?base=current&author=Eve", ""), 200)
+	wantStatus(t, w.get(v1+"blame/New"), 404)
+	wantStatus(t, w.json("POST", v1+"restore", fields{"path": "New", "author": "Eve"}), 200)
 	want("restored", "New", "Bob Ann Ann Bob Mia")
 	wantBody(t, w.get("/New?blame"), "Who wrote New", "?diff=.."+second, "THREE", "Bob, ")
 	wantBody(t, w.get("/Home?blame"), "comes with erwik")
@@ -48,7 +48,7 @@ func TestBlame(t *testing.T) {
 
 	w.fork("Two", "", "a\nb\nc\n", "a\nb\nc\n")
 	want("two equal heads", "Two", "Bob Bob Bob")
-	part := decode(t, w.get(api+"blame/New?limit=2&cursor=3"))
+	part := decode(t, w.get(v1+"blame/New?limit=2&cursor=3"))
 	if items := part["items"].([]any); len(items) != 2 || items[0].(fields)["text"] != "THREE" || part["next"] != nil {
 		t.Errorf("the last two lines: %v", part)
 	}

@@ -31,7 +31,7 @@ func TestClashIsAConflictOrASecondHead(t *testing.T) {
 	base := w.put("P", pumpOpen)
 	w.put("P", pumpApproved, base)
 	edit := fields{"text": pumpRejected, "base": []string{base}}
-	refused := w.json("PUT", api+"pages/P", edit)
+	refused := w.json("PUT", v1+"pages/P", edit)
 	wantStatus(t, refused, 409)
 	wantBody(t, refused, movedTwice)
 	wantBody(t, w.form("/P", "text", pumpRejected, "base", base), movedTwice)
@@ -39,7 +39,7 @@ func TestClashIsAConflictOrASecondHead(t *testing.T) {
 		t.Errorf("want one choice for both places:\n%s", marked)
 	}
 	edit["keep_both"] = true
-	wantBody(t, w.json("PUT", api+"pages/P", edit), movedTwice)
+	wantBody(t, w.json("PUT", v1+"pages/P", edit), movedTwice)
 	wantBody(t, w.get("/-/conflicts"), "No page is in conflict.", movedTwice)
 	if got := textarea(t, w.get("/P?edit")); !strings.Contains(got, "<<<<<<<") {
 		t.Errorf("the editor offers %q", got)
@@ -51,10 +51,10 @@ func TestImportThatClashesIsAMergeToCheck(t *testing.T) {
 	request := func(text string) fields {
 		return fields{"source": "notes", "items": []fields{{"path": "P", "text": text}}}
 	}
-	wantStatus(t, w.json("POST", api+"import/items", request(pumpOpen)), 200)
+	wantStatus(t, w.json("POST", v1+"import/items", request(pumpOpen)), 200)
 	w.put("P", pumpApproved, "current")
-	wantBody(t, w.json("POST", api+"import/items", request(pumpRejected)), `"merged"`, movedTwice)
-	wantBody(t, w.get(api+"merges"), movedTwice)
+	wantBody(t, w.json("POST", v1+"import/items", request(pumpRejected)), `"merged"`, movedTwice)
+	wantBody(t, w.get(v1+"merges"), movedTwice)
 }
 
 // Both edits add nearly the same sentence, so that no node merges them by itself.
@@ -79,7 +79,7 @@ func TestOlderEditHearsOfAMergeToCheck(t *testing.T) {
 	w := newWorld(t, nil)
 	base := w.put("P", feeOpen)
 	w.fork("P", base, feePaid+reminder, feeWithBob+likeReminder)
-	wantBody(t, w.json("PUT", api+"pages/P", fields{"text": "# Fees\n\n" + feeOpen, "base": []string{base}}), "where the edits do not put it")
+	wantBody(t, w.json("PUT", v1+"pages/P", fields{"text": "# Fees\n\n" + feeOpen, "base": []string{base}}), "where the edits do not put it")
 }
 
 func TestUndoKeepsToItsRow(t *testing.T) {
@@ -96,5 +96,5 @@ func TestUndoInDoubt(t *testing.T) {
 	w.put("P", feeReplaced, mistake)
 	wantStatus(t, w.form("/P", "action", "undo", "rev", mistake), 409)
 	w.wantPageText("P", feeReplaced)
-	wantBody(t, w.json("POST", api+"undo", fields{"by": "bot", "since": "2000-01-01T00:00:00Z"}), `"reverted"`, mayBeOther)
+	wantBody(t, w.json("POST", v1+"undo", fields{"by": "bot", "since": "2000-01-01T00:00:00Z"}), `"reverted"`, mayBeOther)
 }

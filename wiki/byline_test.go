@@ -17,7 +17,7 @@ func (w *world) wantByline(name, want string) {
 
 func (w *world) moveBy(author, from, to string) {
 	w.t.Helper()
-	wantStatus(w.t, w.json("POST", api+"move", fields{"from": from, "to": to, "author": author}), 201)
+	wantStatus(w.t, w.json("POST", v1+"move", fields{"from": from, "to": to, "author": author}), 201)
 }
 
 func TestBylineNamesWhoWroteTheWords(t *testing.T) {
@@ -29,7 +29,7 @@ func TestBylineNamesWhoWroteTheWords(t *testing.T) {
 	w.awaitBody("/Joining.md", "Plan")
 	w.wantByline("Company/Plan", "Ann")
 	w.wantByline("Joining", "Cy")
-	wantBody(t, w.get(api+"pages/Company/Plan"), `"author":"Bob"`)
+	wantBody(t, w.get(v1+"pages/Company/Plan"), `"author":"Bob"`)
 
 	w.putBy("Bob", "Company/Plan", "a new scheme\n", "current")
 	w.wantByline("Company/Plan", "Bob")

@@ -16,7 +16,7 @@ import (
 func (w *world) write(path, text string) {
 	w.t.Helper()
 	body := fields{"text": text, "author": "Ann", "base": []string{"current"}}
-	if a := w.json("PUT", api+"pages/"+(&url.URL{Path: path}).EscapedPath(), body); a.Code >= 300 {
+	if a := w.json("PUT", v1+"pages/"+(&url.URL{Path: path}).EscapedPath(), body); a.Code >= 300 {
 		w.t.Fatalf("save %s: %d %s", path, a.Code, a.Body)
 	}
 }
@@ -35,7 +35,7 @@ func (w *world) text(path string) string {
 func (w *world) values(target, field string) (all []string) {
 	w.t.Helper()
 	var list struct{ Items []map[string]any }
-	if err := json.Unmarshal(w.get(api+target).Body.Bytes(), &list); err != nil {
+	if err := json.Unmarshal(w.get(v1+target).Body.Bytes(), &list); err != nil {
 		w.t.Fatal(err)
 	}
 	for _, item := range list.Items {
@@ -86,7 +86,7 @@ func TestLinkTurnsWithPages(t *testing.T) {
 	w.awaitBody("/Start", `href="/linux/x/tar" class="wikilink"`)
 	w.write("common/tar", "less deep")
 	w.awaitBody("/Start", `href="/common/tar" class="wikilink"`)
-	if a := w.do("DELETE", api+"pages/common/tar"+"?base=current", ""); a.Code != 200 {
+	if a := w.do("DELETE", v1+"pages/common/tar"+"?base=current", ""); a.Code != 200 {
 		t.Fatal(a.Code, a.Body)
 	}
 	w.awaitBody("/Start", `href="/linux/x/tar" class="wikilink"`)
@@ -98,8 +98,8 @@ func TestBrowse(t *testing.T) {
 	w.write("Shop/Big/Pump", "A *strong* [[Tools|tool]] for tyres, not #1.")
 	w.write("shop", "---\ntags: Shop, bike\n---\n[[Missing one]]")
 	w.write("Alone", "`#code` and [[Alone]]")
-	w.awaitBody(api+"suggest?q=alone", "Alone")
-	wantBody(t, w.get(api+"wanted"), `{"path":"Missing one","from":["Shop/Tools","shop"]}`)
+	w.awaitBody(v1+"suggest?q=alone", "Alone")
+	wantBody(t, w.get(v1+"wanted"), `{"path":"Missing one","from":["Shop/Tools","shop"]}`)
 	for _, c := range []struct {
 		target, field string
 		want          []string
@@ -147,11 +147,11 @@ func TestMoveUpdatesLinks(t *testing.T) {
 	} {
 		w.write("Old", "old")
 		w.write(c.from, c.text)
-		dry := w.json("POST", api+"move", fields{"from": "Old", "to": c.to, "dry_run": true})
+		dry := w.json("POST", v1+"move", fields{"from": "Old", "to": c.to, "dry_run": true})
 		if dry.Code != 200 || strings.Contains(dry.Body.String(), `"updated":[]`) != (c.text == c.want) {
 			t.Errorf("dry run of %q: %d %s", c.text, dry.Code, dry.Body)
 		}
-		if a := w.json("POST", api+"move", fields{"from": "Old", "to": c.to, "author": "Ann"}); a.Code != 201 {
+		if a := w.json("POST", v1+"move", fields{"from": "Old", "to": c.to, "author": "Ann"}); a.Code != 201 {
 			t.Fatal(a.Code, a.Body)
 		}
 		if got := w.text(c.from); got != c.want {
@@ -160,8 +160,8 @@ func TestMoveUpdatesLinks(t *testing.T) {
 		if a := w.get("/Old"); a.Code != 307 {
 			t.Errorf("the old address answers %d", a.Code)
 		}
-		w.do("DELETE", api+"pages/"+(&url.URL{Path: c.to}).EscapedPath()+"?base=current", "")
-		w.do("DELETE", api+"pages/"+c.from+"?base=current", "")
+		w.do("DELETE", v1+"pages/"+(&url.URL{Path: c.to}).EscapedPath()+"?base=current", "")
+		w.do("DELETE", v1+"pages/"+c.from+"?base=current", "")
 	}
 }
 
@@ -181,7 +181,7 @@ func TestMoveKeepsOtherLinks(t *testing.T) {
 		w.write("Mover", "a page that moves")
 		w.write(c.page, "---\naliases: Bike\n---\n")
 		w.write(c.from, c.text)
-		wantStatus(t, w.json("POST", api+"move", fields{"from": "Mover", "to": c.to}), 201)
+		wantStatus(t, w.json("POST", v1+"move", fields{"from": "Mover", "to": c.to}), 201)
 		if c.from == "Mover" {
 			c.from = c.to
 		}
@@ -199,7 +199,7 @@ func TestMoveFolder(t *testing.T) {
 	if a := w.do("PUT", "/-/files/Guides/p.png", "\x89PNG"); a.Code != 201 {
 		t.Fatal(a.Code, a.Body)
 	}
-	if a := w.json("POST", api+"move", fields{"from": "Guides/", "to": "Docs/Howto"}); a.Code != 201 {
+	if a := w.json("POST", v1+"move", fields{"from": "Guides/", "to": "Docs/Howto"}); a.Code != 201 {
 		t.Fatal(a.Code, a.Body)
 	}
 	for name, want := range map[string]string{
@@ -211,7 +211,7 @@ func TestMoveFolder(t *testing.T) {
 			t.Errorf("%s reads %q, not %q", name, got, want)
 		}
 	}
-	if wanted := w.get(api + "wanted").Body.String(); strings.Contains(wanted, "missing.svg") {
+	if wanted := w.get(v1 + "wanted").Body.String(); strings.Contains(wanted, "missing.svg") {
 		t.Errorf("a missing picture is a wanted page: %s", wanted)
 	}
 	w.awaitBody("/Docs/Howto/Install", `src="/-/files/Docs/Howto/p.png"`, `href="/Docs/Howto/Sub/Next"`)
@@ -225,7 +225,7 @@ func TestMoveDuringEdits(t *testing.T) {
 	for i := range 200 {
 		w.put(fmt.Sprintf("Old/%d", i), "text\n")
 	}
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Old/", "to": "New"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Old/", "to": "New"}), 201)
 	if left := w.values("pages?prefix=Old/", "path"); len(left) > 0 || len(edited) < 5 {
 		t.Errorf("%d pages were edited; these did not move: %q", len(edited), left)
 	}
@@ -265,7 +265,7 @@ func TestTagsBelow(t *testing.T) {
 	w.write("Both", "#team")
 	w.write("Deep", "none")
 	w.write("Last", "#last")
-	w.awaitBody(api+"tags", "last")
+	w.awaitBody(v1+"tags", "last")
 	if got := w.values("tags", "tag"); !slices.Equal(got, []string{"last", "team", "teams"}) {
 		t.Errorf("after the edits: %q", got)
 	}

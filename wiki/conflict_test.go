@@ -99,13 +99,13 @@ func TestDeleteAsksAndUndo(t *testing.T) {
 	if got := w.get("/Page.md").Body.String(); got != "text\n" {
 		t.Errorf("restored %q", got)
 	}
-	wantStatus(t, w.json("POST", api+"restore", fields{"path": "Page"}), 409)
-	wantStatus(t, w.do("DELETE", api+"pages/Page?base=current", ""), 200)
-	wantStatus(t, w.json("POST", api+"restore", fields{"path": "Page", "author": "Ann"}), 200)
-	if got := decode(t, w.get(api+"pages/Page")); got["text"] != "text\n" || got["author"] != "Ann" {
+	wantStatus(t, w.json("POST", v1+"restore", fields{"path": "Page"}), 409)
+	wantStatus(t, w.do("DELETE", v1+"pages/Page?base=current", ""), 200)
+	wantStatus(t, w.json("POST", v1+"restore", fields{"path": "Page", "author": "Ann"}), 200)
+	if got := decode(t, w.get(v1+"pages/Page")); got["text"] != "text\n" || got["author"] != "Ann" {
 		t.Errorf("restored %v", got)
 	}
-	wantStatus(t, w.json("POST", api+"restore", fields{"path": "Never"}), 404)
+	wantStatus(t, w.json("POST", v1+"restore", fields{"path": "Never"}), 404)
 }
 
 // TestMovedPage: the old address leads to the new page, and an edit that was begun
@@ -113,8 +113,8 @@ func TestDeleteAsksAndUndo(t *testing.T) {
 func TestMovedPage(t *testing.T) {
 	w := newWorld(t, nil)
 	base := w.put("Old%20name", "one\n\ntwo\n\nthree\n")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Old name", "to": "Second"}), 201)
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Second", "to": "docs/New"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Old name", "to": "Second"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Second", "to": "docs/New"}), 201)
 	answer := w.get("/Old%20name")
 	if answer.Code != 307 || answer.Header().Get("Location") != "/docs/New?from=Old+name" || answer.Header().Get("Cache-Control") != "no-cache" {
 		t.Errorf("old address: %d, %v", answer.Code, answer.Header())
@@ -123,7 +123,7 @@ func TestMovedPage(t *testing.T) {
 	if strings.Contains(w.get("/docs/New?from=Other").Body.String(), "moved from") {
 		t.Error("a page says that it was moved from where it never was")
 	}
-	if got := decode(t, w.get(api+"pages/Old%20name")); got["code"] != "moved" || got["to"] != "docs/New" {
+	if got := decode(t, w.get(v1+"pages/Old%20name")); got["code"] != "moved" || got["to"] != "docs/New" {
 		t.Errorf("API: %v", got)
 	}
 	w.put("docs/New", "one\n\ntwo\n\nTHREE\n", "current")
@@ -148,7 +148,7 @@ func TestSameLine(t *testing.T) {
 	wantStatus(t, answer, 303)
 	shown := w.get(answer.Header().Get("Location"))
 	wantBody(t, shown, "The quick brown fox jumps over the dog.", "You both changed the same line.", `href="/Page?diff=..`)
-	saved := decode(t, w.json("PUT", api+"pages/Page", fields{"text": "The qick brown fox jmps over the cat.\n", "base": []string{base}}))
+	saved := decode(t, w.json("PUT", v1+"pages/Page", fields{"text": "The qick brown fox jmps over the cat.\n", "base": []string{base}}))
 	if saved["merged"] != true || saved["same_line"] != true || !strings.HasPrefix(saved["diff"].(string), "/Page?diff=..") {
 		t.Errorf("API: %v", saved)
 	}
@@ -214,10 +214,10 @@ func TestRestoreConflict(t *testing.T) {
 	w := newWorld(t, nil)
 	base := w.put("Page", "one\n")
 	w.forkBy("Page", base, "ann\n", "ben\n")
-	wantStatus(t, w.do("DELETE", api+"pages/Page?base=current", ""), 200)
+	wantStatus(t, w.do("DELETE", v1+"pages/Page?base=current", ""), 200)
 	wantStatus(t, w.form("/Page", "action", "restore"), 303)
 	wantBody(t, w.get("/Page"), "ann", "ben", "Ann and Ben changed this page differently.")
-	if heads := decode(t, w.get(api+"pages/Page"))["heads"].([]any); len(heads) != 2 {
+	if heads := decode(t, w.get(v1+"pages/Page"))["heads"].([]any); len(heads) != 2 {
 		t.Errorf("%d heads, want 2", len(heads))
 	}
 }

@@ -12,8 +12,8 @@ func TestDeletedPages(t *testing.T) {
 	wantBody(t, w.get("/-/deleted"), "No page is deleted.")
 	w.put("Old/Plan", "x\n")
 	w.put("Hours", "y\n")
-	wantStatus(t, w.json("DELETE", api+"pages/Old/Plan?base=current&author=Mia", nil), 200)
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Hours", "to": "Opening hours", "author": "Bob"}), 201)
+	wantStatus(t, w.json("DELETE", v1+"pages/Old/Plan?base=current&author=Mia", nil), 200)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Hours", "to": "Opening hours", "author": "Bob"}), 201)
 	answer := w.get("/-/deleted")
 	wantBody(t, answer, "Old/Plan", "Mia", `name="action" value="restore"`)
 	if _, list, _ := strings.Cut(answer.Body.String(), "<main"); strings.Contains(list, "Hours") {
@@ -30,7 +30,7 @@ func TestDeletedPages(t *testing.T) {
 func TestRecentRename(t *testing.T) {
 	w := newWorld(t, nil)
 	w.put("Hours", "y\n")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Hours", "to": "Opening hours", "author": "Bob"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Hours", "to": "Opening hours", "author": "Bob"}), 201)
 	answer := w.get("/-/recent")
 	wantBody(t, answer, "was Hours", "changed 1 page<")
 	if strings.Contains(answer.Body.String(), ">deleted<") {

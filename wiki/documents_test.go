@@ -51,7 +51,7 @@ func TestDeleteFolderAndUndo(t *testing.T) {
 	w.putFile("F/A/own.png", "own", 201, "")
 	w.putFile("F/shared.png", "shared", 201, "")
 	digest := field(t, w.get("/F?delete-folder"), "digest")
-	wantStatus(t, w.json("DELETE", api+"pages/F/Earlier?base=current", nil), 200)
+	wantStatus(t, w.json("DELETE", v1+"pages/F/Earlier?base=current", nil), 200)
 	again := w.form("/F", "action", "delete-folder", "digest", digest)
 	wantStatus(t, again, 409)
 	done := w.form("/F", "action", "delete-folder", "digest", field(t, again, "digest"))

@@ -43,7 +43,7 @@ func TestZipHasSubpagesAndTheirFiles(t *testing.T) {
 	for _, name := range []string{"T/A", "T/a", "T/b:c"} {
 		w.put(name, "text")
 	}
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "-/files/old.pdf", "to": "new.pdf", "update_links": false}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "-/files/old.pdf", "to": "new.pdf", "update_links": false}), 201)
 	wantPaths(t, w.get("/-/export/T"), "T.md", "T/A.md", "T/a (2).md", "T/b%3Ac.md", "logo.png", "old.pdf", "T/unused.png")
 	wantPaths(t, w.get("/-/export/Home"), "Home.md")
 	wantStatus(t, w.get("/-/export/None"), 404)

@@ -13,7 +13,7 @@ func TestMergeWithoutSaving(t *testing.T) {
 	before := w.store.Stats().Commits
 	merge := func(text string, status int) fields {
 		t.Helper()
-		answer := w.json("POST", api+"merge", fields{"path": "Page", "text": text, "base": []string{first}})
+		answer := w.json("POST", v1+"merge", fields{"path": "Page", "text": text, "base": []string{first}})
 		wantStatus(t, answer, status)
 		return decode(t, answer)
 	}

@@ -80,23 +80,23 @@ func TestReadersStepOverErasedRevisions(t *testing.T) {
 		erase(bad, file)
 
 		w.wantNoLeak(200, "/A", "/A?history", "/A?history&compare", "/A?blame", "/A?diff=", "/a.json", "/-/recent", "/-/nodes",
-			"/-/recent.atom", "/-/files/", "/-/files/a.png?history", api+"history/A", api+"history/-/files/a.png", api+"recent")
+			"/-/recent.atom", "/-/files/", "/-/files/a.png?history", v1+"history/A", v1+"history/-/files/a.png", v1+"recent")
 		for _, target := range []string{
-			"/A?rev=" + bad, "/A.md?rev=" + bad, "/A?edit&rev=" + bad, "/A?diff=.." + bad, api + "pages/A?rev=" + bad,
-			api + "diff/A?from=" + bad, "/-/files/a.png?rev=" + file, "/-/files/a.png?width=100&rev=" + file,
+			"/A?rev=" + bad, "/A.md?rev=" + bad, "/A?edit&rev=" + bad, "/A?diff=.." + bad, v1 + "pages/A?rev=" + bad,
+			v1 + "diff/A?from=" + bad, "/-/files/a.png?rev=" + file, "/-/files/a.png?width=100&rev=" + file,
 		} {
 			w.wantNoLeak(410, target)
 			wantBody(t, w.get(target), "erased by Root")
 		}
 		wantBody(t, w.get("/A?history"), "Erased by Root")
-		wantBody(t, w.get(api+"history/A"), `"erased":true,"erased_by":"Root"`)
-		wantBody(t, w.get(api+"diff/A"), first, `+two`)
+		wantBody(t, w.get(v1+"history/A"), `"erased":true,"erased_by":"Root"`)
+		wantBody(t, w.get(v1+"diff/A"), first, `+two`)
 		if got := w.blamed("A"); got != "Ann Cy" {
 			t.Errorf("blame: %s", got)
 		}
 		wantStatus(t, w.form("/A", "action", "undo", "rev", clean), 410)
-		wantStatus(t, w.json("POST", api+"revert", fields{"path": "A", "rev": bad}), 410)
-		wantBody(t, w.json("POST", api+"undo", fields{"by": "Cy", "since": "2000-01-01T00:00:00Z"}, "Authorization", "Bearer "+operatorKey), "was erased")
+		wantStatus(t, w.json("POST", v1+"revert", fields{"path": "A", "rev": bad}), 410)
+		wantBody(t, w.json("POST", v1+"undo", fields{"by": "Cy", "since": "2000-01-01T00:00:00Z"}, "Authorization", "Bearer "+operatorKey), "was erased")
 		for _, header := range []string{"Etag", "Erwik-Reader"} {
 			if w.get("/-/recent.atom").Header().Get(header) == feed.Get(header) {
 				t.Errorf("%s has not changed", header)
@@ -114,7 +114,7 @@ func TestCachesFollowErasuresBothWays(t *testing.T) {
 	file := w.putFile(leaked+".png", png, 201, "")
 	base := w.put("M", "a\n\nb\n\nc\n")
 	w.fork("M", base, "A\n\nb\n\nc\n", "a\n\nb\n\nC\n")
-	targets := []string{"/A", "/B", "/-/tags", "/-/pages", "/-/files/", api + "search?q=" + leaked}
+	targets := []string{"/A", "/B", "/-/tags", "/-/pages", "/-/files/", v1 + "search?q=" + leaked}
 	wantReadable := func() {
 		for _, target := range targets {
 			w.awaitBody(target, leaked)
@@ -132,20 +132,20 @@ func TestCachesFollowErasuresBothWays(t *testing.T) {
 	w.hide(head, file, base)
 	readers.Wait()
 	wantBody(t, w.get("/A.md", "If-None-Match", etags), "[erased]")
-	wantBody(t, w.get(api+"pages/M", "If-None-Match", etags), `"conflict":true`)
+	wantBody(t, w.get(v1+"pages/M", "If-None-Match", etags), `"conflict":true`)
 	wantBody(t, w.get("/B"), "[erased]")
 	wantStatus(t, w.get("/-/files/"+leaked+".png?thumbnail"), 410)
 	for _, target := range targets {
 		timing.Until(t, target+" forgets", func() bool { return !strings.Contains(w.get(target).Body.String(), leaked) })
 		w.wantNoLeak(200, target)
 	}
-	w.awaitBody(api+"search?q="+leaked, `"total":0`)
+	w.awaitBody(v1+"search?q="+leaked, `"total":0`)
 	timing.Until(t, "the conflict is counted", func() bool { return w.handler.Conflicts() == 1 })
 	w.hide()
 	wantReadable()
 
 	w.destroy(head, file)
-	wantStatus(t, w.json("PUT", api+"pages/A", fields{"text": "new"}, "If-Match", w.get("/A.md").Header().Get("Etag")), 200)
+	wantStatus(t, w.json("PUT", v1+"pages/A", fields{"text": "new"}, "If-Match", w.get("/A.md").Header().Get("Etag")), 200)
 	wantStatus(t, w.do("DELETE", "/-/files/"+leaked+".png?base=current", ""), 200)
 }
 
@@ -155,20 +155,20 @@ func TestErasedPageIsInNoList(t *testing.T) {
 		w.rename(leaked+"old", "Between")
 		w.rename("Between", leaked)
 		w.rename(leaked, "Last")
-		wantStatus(t, w.do("DELETE", api+"pages/Last?base=current", ""), 200)
+		wantStatus(t, w.do("DELETE", v1+"pages/Last?base=current", ""), 200)
 		w.settle()
 		all := w.allCommits("Last")
 		erase(all...)
 		if again := w.allCommits("Last"); len(all) != 8 || !slices.Equal(all, again) {
 			t.Errorf("commits: %v, and then %v", all, again)
 		}
-		w.wantNoLeak(200, "/-/recent", "/-/recent.atom", "/Last?history", api+"history/Last", api+"history/Last?follow=1", api+"suggest?q=zqx")
-		w.wantNoLeak(404, "/Between", api+"pages/Between", "/Last")
+		w.wantNoLeak(200, "/-/recent", "/-/recent.atom", "/Last?history", v1+"history/Last", v1+"history/Last?follow=1", v1+"suggest?q=zqx")
+		w.wantNoLeak(404, "/Between", v1+"pages/Between", "/Last")
 		wantBody(t, w.get("/Last"), "This page was erased.")
 		if strings.Contains(w.get("/-/deleted").Body.String(), "Last") {
 			t.Error("it is listed as deleted")
 		}
-		wantStatus(t, w.json("POST", api+"restore", fields{"path": "Last"}), 410)
+		wantStatus(t, w.json("POST", v1+"restore", fields{"path": "Last"}), 410)
 		next := w.put("Last", "another page")
 		if got := w.allCommits("Last"); !slices.Equal(got, []string{next}) {
 			t.Errorf("the new page has the commits %v", got)
@@ -220,13 +220,13 @@ func TestSaveOnErasedBaseWarns(t *testing.T) {
 		file := w.putFile("a.txt", leaked, 201, "")
 		erase(bad, file)
 		for _, keepBoth := range []bool{false, true} {
-			got := w.json("PUT", api+"pages/A?verbatim=1", fields{"text": text + "typed\n", "base": []string{bad}, "keep_both": keepBoth})
+			got := w.json("PUT", v1+"pages/A?verbatim=1", fields{"text": text + "typed\n", "base": []string{bad}, "keep_both": keepBoth})
 			wantStatus(t, got, 409)
 			wantBody(t, got, "may hold what was erased", "typed")
 		}
 		wantBody(t, w.form("/A", "text", text+"typed\n", "base", bad), "may hold what was erased", "typed")
 		w.wantNoLeak(200, "/A")
-		wantBody(t, w.json("PUT", api+"pages/A", fields{"text": text, "base": []string{"current"}}), "had been erased")
+		wantBody(t, w.json("PUT", v1+"pages/A", fields{"text": text, "base": []string{"current"}}), "had been erased")
 		if got := w.do("PUT", "/-/files/a.txt", leaked); got.Code != 201 || got.Header().Get("Erwik-Warning") == "" {
 			t.Errorf("upload: %d %v", got.Code, got.Header())
 		}
@@ -238,7 +238,7 @@ func TestImportSkipsWhatWasErased(t *testing.T) {
 		want := func(text string, overwrite bool, result string) {
 			t.Helper()
 			request := fields{"source": "notes", "overwrite": overwrite, "items": []fields{{"path": "A", "text": text}}}
-			wantBody(t, w.json("POST", api+"import/items", request), result)
+			wantBody(t, w.json("POST", v1+"import/items", request), result)
 		}
 		want(leaked, false, "created")
 		bad := w.allCommits("A")[0]
@@ -260,7 +260,7 @@ func TestImportSkipsWhatWasErased(t *testing.T) {
 func TestOnlyAdminsAreOfferedToErase(t *testing.T) {
 	w := importWorld(t)
 	rev := w.put("A", "text")
-	wantStatus(t, w.do("DELETE", api+"pages/A?base=current", ""), 200)
+	wantStatus(t, w.do("DELETE", v1+"pages/A?base=current", ""), 200)
 	file := w.putFile("a.txt", "x", 201, "")
 	for target, query := range map[string]string{
 		"/A": "A", "/A?history": "A", "/A?rev=" + rev: "A&amp;rev=" + rev, "/-/files/a.txt?history": "-%2Ffiles%2Fa.txt&amp;rev=" + file,
@@ -290,7 +290,7 @@ func TestForgetEmptiesIndexAndSnapshot(t *testing.T) {
 	bad := w.put("A", "# "+leaked)
 	w.put("B", "pelican")
 	w.settle()
-	w.awaitBody(api+"search?q=pelican", `"total":1`) // pages wait for a search
+	w.awaitBody(v1+"search?q=pelican", `"total":1`) // pages wait for a search
 	timing.Until(t, "the index is on the disk", func() bool { return strings.Contains(found(), "index") })
 	w.handler.Close()
 	if !strings.Contains(found(), "snapshot") {
@@ -302,13 +302,13 @@ func TestForgetEmptiesIndexAndSnapshot(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer w.handler.Close()
-	w.awaitBody(api+"search?q="+leaked, `"total":0`)
+	w.awaitBody(v1+"search?q="+leaked, `"total":0`)
 	w.wantNoLeak(200, "/-/pages")
 	for range 2 {
 		if err := w.handler.Forget(t.Context()); err != nil || found() != "[]" {
 			t.Fatalf("%v; still in %s", err, found())
 		}
-		if body := w.awaitUnmarked(api + "search?q=pelican"); !strings.Contains(body, `"total":1`) {
+		if body := w.awaitUnmarked(v1 + "search?q=pelican"); !strings.Contains(body, `"total":1`) {
 			t.Errorf("the search calls itself complete: %s", body)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 // stream opens the events of a server and reads up to where they begin.
 func stream(t *testing.T, server *httptest.Server, path string) *bufio.Reader {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), "GET", server.URL+api+path, nil)
+	r, err := http.NewRequestWithContext(t.Context(), "GET", server.URL+v1+path, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestEvents(t *testing.T) {
 			t.Errorf("event %q", got)
 		}
 	}
-	wantStatus(t, w.get(api+"events?format=xml"), 400)
+	wantStatus(t, w.get(v1+"events?format=xml"), 400)
 }
 
 // TestChanges: open browsers learn of each page that changed.
@@ -121,7 +121,7 @@ func TestSlowReaderIsToldWhatItMissed(t *testing.T) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		w.handler.ServeHTTP(p, httptest.NewRequestWithContext(ctx, "GET", api+"events", nil))
+		w.handler.ServeHTTP(p, httptest.NewRequestWithContext(ctx, "GET", v1+"events", nil))
 	}()
 	<-p.entered // it is subscribed, and stuck in its first write
 	const sent = 3000
@@ -155,7 +155,7 @@ func TestCloseEndsStreams(t *testing.T) {
 	if _, err := lines.ReadString('\n'); err != io.EOF {
 		t.Errorf("after Close: %v, want EOF", err)
 	}
-	wantStatus(t, w.get(api+"events"), 503)
+	wantStatus(t, w.get(v1+"events"), 503)
 }
 
 // TestNodesEvents: an open browser learns the state of the nodes when it comes, and when the

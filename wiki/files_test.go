@@ -67,7 +67,7 @@ func TestFileIsPutAndRead(t *testing.T) {
 	if wantStatus(t, head, 200); head.Body.Len() != 0 || head.Header().Get("Content-Length") != fmt.Sprint(len(data)) {
 		t.Errorf("HEAD: %d bytes, length %s", head.Body.Len(), head.Header().Get("Content-Length"))
 	}
-	status := decode(t, w.get(api+"status"))
+	status := decode(t, w.get(v1+"status"))
 	if status["files"] != 1.0 || status["files_missing"] != 0.0 || status["pages"] != 0.0 {
 		t.Errorf("status %v", status)
 	}
@@ -97,11 +97,11 @@ func TestFileEdits(t *testing.T) {
 			t.Errorf("revision %s: %q", rev, got.Body)
 		}
 	}
-	history := decode(t, w.get(api+"history/-/files/a.txt"))["items"].([]any)
+	history := decode(t, w.get(v1+"history/-/files/a.txt"))["items"].([]any)
 	if len(history) != 3 || history[0].(fields)["author"] != "Bob" || history[0].(fields)["path"] != "-/files/a.txt" || history[0].(fields)["kind"] != "file" {
 		t.Errorf("history %v", history)
 	}
-	if recent := decode(t, w.get(api+"recent"))["items"].([]any); len(recent) != 3 || recent[0].(fields)["path"] != "-/files/a.txt" {
+	if recent := decode(t, w.get(v1+"recent"))["items"].([]any); len(recent) != 3 || recent[0].(fields)["path"] != "-/files/a.txt" {
 		t.Errorf("recent %v", recent)
 	}
 	if page := w.get("/-/recent").Body.String(); !strings.Contains(page, `href="/-/files/a.txt">a.txt</a>`) {
@@ -117,7 +117,7 @@ func TestFileEdits(t *testing.T) {
 	}
 	w.putFile("a.txt", "new text", 201, "")
 	wantStatus(t, w.get("/-/files/b.txt"), 404)
-	wantStatus(t, w.get(api+"history/-/files/b.txt"), 404)
+	wantStatus(t, w.get(v1+"history/-/files/b.txt"), 404)
 }
 
 func TestFilesAreListed(t *testing.T) {
@@ -131,7 +131,7 @@ func TestFilesAreListed(t *testing.T) {
 	wantStatus(t, w.do("DELETE", "/-/files/gone.txt?base=current", ""), 200)
 	var got []string
 	for next := ""; ; {
-		list := decode(t, w.get(api+"files?prefix=img/&limit=2&cursor="+next))
+		list := decode(t, w.get(v1+"files?prefix=img/&limit=2&cursor="+next))
 		for _, item := range list["items"].([]any) {
 			f := item.(fields)
 			got = append(got, f["path"].(string))
@@ -156,7 +156,7 @@ func TestFilesAreListed(t *testing.T) {
 	if strings.Contains(page, "gone.txt") {
 		t.Error("a deleted file is listed")
 	}
-	if pages := decode(t, w.get(api+"pages"))["items"].([]any); len(pages) != 1 {
+	if pages := decode(t, w.get(v1+"pages"))["items"].([]any); len(pages) != 1 {
 		t.Errorf("pages %v", pages)
 	}
 }
@@ -363,11 +363,11 @@ func TestFileConflict(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	items := decode(t, w.get(api+"conflicts"))["items"].([]any)
+	items := decode(t, w.get(v1+"conflicts"))["items"].([]any)
 	if len(items) != 1 || items[0].(fields)["path"] != "-/files/a.txt" || items[0].(fields)["versions"] != 2.0 {
 		t.Fatalf("conflicts %v", items)
 	}
-	item := decode(t, w.get(api+"files"))["items"].([]any)[0].(fields)
+	item := decode(t, w.get(v1+"files"))["items"].([]any)[0].(fields)
 	if item["conflict"] != true || len(item["heads"].([]any)) != 2 {
 		t.Errorf("item %v", item)
 	}
@@ -385,7 +385,7 @@ func TestFileConflict(t *testing.T) {
 	wantStatus(t, w.do("PUT", "/-/files/a.txt", "ours"), 409)
 	wantStatus(t, w.do("PUT", "/-/files/a.txt?base="+item["heads"].([]any)[0].(string), "settled"), 409)
 	w.putFile("a.txt", "settled", 200, "?base="+item["heads"].([]any)[0].(string)+","+item["heads"].([]any)[1].(string))
-	if items := decode(t, w.get(api+"conflicts"))["items"].([]any); len(items) != 0 {
+	if items := decode(t, w.get(v1+"conflicts"))["items"].([]any); len(items) != 0 {
 		t.Errorf("conflicts %v", items)
 	}
 	w.awaitBody("/-/conflicts", "No page is in conflict.")
@@ -440,11 +440,11 @@ func TestFileIsReadThrough(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	status := decode(t, w.get(api+"status"))
+	status := decode(t, w.get(v1+"status"))
 	if status["files_missing"] != 1.0 {
 		t.Errorf("status %v", status)
 	}
-	if item := decode(t, w.get(api+"files"))["items"].([]any)[0].(fields); item["missing"] != float64(len(data)) {
+	if item := decode(t, w.get(v1+"files"))["items"].([]any)[0].(fields); item["missing"] != float64(len(data)) {
 		t.Errorf("item %v", item)
 	}
 	w.put("Uses", "[[a.txt]]")
@@ -466,7 +466,7 @@ func TestFileIsReadThrough(t *testing.T) {
 	if wantStatus(t, whole, 200); !bytes.Equal(whole.Body.Bytes(), data) || mesh.asked != 3 { // the first two chunks are equal
 		t.Errorf("%d bytes, asked %d times", whole.Body.Len(), mesh.asked)
 	}
-	if status := decode(t, w.get(api+"status")); status["files_missing"] != 0.0 {
+	if status := decode(t, w.get(v1+"status")); status["files_missing"] != 0.0 {
 		t.Errorf("status %v", status)
 	}
 }
@@ -476,7 +476,7 @@ func TestFileEventsAreTold(t *testing.T) {
 	w := newWorld(t, nil)
 	server := httptest.NewServer(w.handler)
 	defer server.Close()
-	stream, err := http.Get(server.URL + api + "changes")
+	stream, err := http.Get(server.URL + v1 + "changes")
 	if err != nil {
 		t.Fatal(err)
 	}

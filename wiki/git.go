@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -45,7 +46,7 @@ func (h *Handler) aboutGit(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) gitReferences(c route.Call) error {
-	if githttp.IsPush(c.R) && !c.Principal().Can(route.EditSome) {
+	if githttp.IsPush(c.R) && !c.Principal().Can(authz.EditSome) {
 		return askForToken(c)
 	}
 	h.git.References(c.W, c.R)
@@ -60,7 +61,7 @@ func (h *Handler) gitFetch(w http.ResponseWriter, r *http.Request) error {
 // gitPush needs the right to read everything too, because a pushed tree can name any object of main.
 func (h *Handler) gitPush(c route.Call) error {
 	p := c.Principal()
-	if !p.Can(route.ReadAll) {
+	if !p.Can(authz.ReadAll) {
 		return askForToken(c)
 	}
 	limit.FreeBody(c.R)

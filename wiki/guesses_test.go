@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -32,7 +33,7 @@ func TestGuessesAreSlow(t *testing.T) {
 	if code := login("correct horse"); code != 429 {
 		t.Errorf("the right token while the address has to wait: %d", code)
 	}
-	if answer := w.do("PUT", api+"pages/Page", `{"text":"x"}`, "Content-Type", "application/json", "Authorization", "Bearer correct horse"); answer.Code != 429 || answer.Header().Get("Retry-After") == "" {
+	if answer := w.do("PUT", v1+"pages/Page", `{"text":"x"}`, "Content-Type", "application/json", "Authorization", "Bearer correct horse"); answer.Code != 429 || answer.Header().Get("Retry-After") == "" {
 		t.Errorf("as a header: %d", answer.Code)
 	}
 	now = now.Add(time.Minute)
@@ -50,7 +51,7 @@ func TestGuessesAtTheGateway(t *testing.T) {
 			if r.URL.Path != "/call" {
 				return false
 			}
-			editor := front.Principal(r).Can(route.Edit)
+			editor := front.Principal(r).Can(authz.Edit)
 			front.StripCredentials(r)
 			fmt.Fprintf(w, "%t [%s]", editor, r.Header.Get("Authorization"))
 			return true

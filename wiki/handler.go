@@ -8,6 +8,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/githttp"
@@ -30,7 +31,7 @@ type Handler struct {
 	rows      []route.Route
 	intercept route.Interceptor // may be nil
 	loginPage route.Func        // may be nil
-	guests    route.Guests      // may be nil
+	guests    authz.Guests      // may be nil
 	openAPI   func() (json.RawMessage, error)
 }
 
@@ -54,7 +55,7 @@ func Open(cfg server.Config) (*Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	guests, _ := cfg.Authority.(route.Guests)
+	guests, _ := cfg.Authority.(authz.Guests)
 	return &Handler{
 		Server: s, guests: guests, git: withoutGit(), siteName: cfg.Site, cacheBytes: cfg.CacheBytes,
 		background: task.NewGroup(context.Background()),

@@ -75,7 +75,7 @@ func TestStarterPages(t *testing.T) {
 	wantBody(t, w.get("/"), "Welcome", `href="/Help/Editing"`, `class="wikilink missing"`)
 	for _, name := range []string{"Home", "Help/Editing", "Help/Second%20node", "Help/API"} {
 		wantStatus(t, w.get("/"+name), 200)
-		got := decode(t, w.get(api+"pages/"+name))
+		got := decode(t, w.get(v1+"pages/"+name))
 		if got["commit"] != nil || len(got["heads"].([]any)) != 0 || got["text"] == "" {
 			t.Errorf("%s: %v, want a text without a commit", name, got)
 		}
@@ -124,7 +124,7 @@ func TestOddNames(t *testing.T) {
 	w := newWorld(t, nil)
 	for _, name := range []string{"jc.json", "%", "[[", "~", "!", "%2E", "a b", "What?", "C#", "a\\b", "日本語/ページ", "\"quoted\"", "<b>", "a&b=c", "a+b", "ß", "'", "a;b", "👩\u200d💻", "a:b"} {
 		path := (&url.URL{Path: "/" + name}).EscapedPath()
-		answer := w.do("PUT", api+"pages"+path, `{"text":"text of it\n"}`, "Content-Type", "application/json")
+		answer := w.do("PUT", v1+"pages"+path, `{"text":"text of it\n"}`, "Content-Type", "application/json")
 		wantStatus(t, answer, 201)
 		if got := decode(t, answer)["path"]; got != name {
 			t.Errorf("saved as %q, want %q", got, name)
@@ -166,7 +166,7 @@ func TestRefusedNames(t *testing.T) {
 				t.Errorf("%s %s: status %d, want 400", method, path, answer.Code)
 			}
 		}
-		answer := w.do("PUT", api+"pages"+path, `{"text":"x"}`, "Content-Type", "application/json")
+		answer := w.do("PUT", v1+"pages"+path, `{"text":"x"}`, "Content-Type", "application/json")
 		if answer.Code != 400 {
 			t.Errorf("PUT %s: status %d, want 400", path, answer.Code)
 		} else if got := decode(t, answer); got["code"] != "bad_name" || got["next"] == "" {
@@ -177,7 +177,7 @@ func TestRefusedNames(t *testing.T) {
 		t.Errorf("%d commits were made", stats.Commits)
 	}
 	// Encoded twice it is another, harmless name.
-	wantStatus(t, w.do("PUT", api+"pages/%252e%252e", `{"text":"x"}`, "Content-Type", "application/json"), 201)
+	wantStatus(t, w.do("PUT", v1+"pages/%252e%252e", `{"text":"x"}`, "Content-Type", "application/json"), 201)
 	wantStatus(t, w.get("/robots.txt"), 200)
 }
 
@@ -208,7 +208,7 @@ func TestFormSaves(t *testing.T) {
 		t.Errorf("sent to %q", target)
 	}
 	wantBody(t, w.get(target), "Saved.", "one\ntwo")
-	page := decode(t, w.get(api+"pages/Page"))
+	page := decode(t, w.get(v1+"pages/Page"))
 	if page["text"] != "one\ntwo\n" || page["author"] != "Ann" {
 		t.Errorf("page %v, want newlines without carriage returns", page)
 	}
@@ -400,7 +400,7 @@ func TestRedLinkTurnsBlue(t *testing.T) {
 	if answer := w.get("/Page", "If-None-Match", etag); answer.Code != 200 {
 		t.Errorf("status %d for a page whose link has turned blue, want 200", answer.Code)
 	}
-	wantStatus(t, w.do("DELETE", api+"pages/Other?base=current", ""), 200)
+	wantStatus(t, w.do("DELETE", v1+"pages/Other?base=current", ""), 200)
 	wantBody(t, w.get("/Page"), `<a href="/Other" class="wikilink missing">`)
 }
 
@@ -458,7 +458,7 @@ func TestSpreadIsShown(t *testing.T) {
 	answer := w.form("/Page", "text", "x\n", "action", "save")
 	wantBody(t, w.get(answer.Header().Get("Location")), "<span data-spread-note> It is on 2 of 3 nodes so far.</span>", `<span data-spread="partial">on 2 of 3 nodes</span>`)
 	wantBody(t, w.get("/Page"), `<span data-spread="partial">on 2 of 3 nodes</span>`)
-	if nodes := decode(t, w.get(api+"pages/Page"))["nodes"].(fields); nodes["have"] != 2.0 || nodes["of"] != 3.0 {
+	if nodes := decode(t, w.get(v1+"pages/Page"))["nodes"].(fields); nodes["have"] != 2.0 || nodes["of"] != 3.0 {
 		t.Errorf("nodes %v", nodes)
 	}
 }
@@ -514,7 +514,7 @@ func TestMeshPage(t *testing.T) {
 		"<strong>e2</strong> got it from e1, after a notice from e1, 38 ms", "notices that came late: 2 of e1", `data-live="change`, "e3 runs another version of erwik")
 	wantBody(t, w.get("/-/nodes"), "Notice from e1 to e2. Exclusion list: e1, &lt;e2&gt;", "Late notice from e3 to e1, discarded. Exclusion list: e1, e3")
 	wantBody(t, w.get("/Page"), `<span data-spread="whole">on all 3 nodes</span>`, "1 node catching up")
-	if nodes := decode(t, w.get(api+"pages/Page"))["nodes"].(fields); nodes["ms"] != 38.0 {
+	if nodes := decode(t, w.get(v1+"pages/Page"))["nodes"].(fields); nodes["ms"] != 38.0 {
 		t.Errorf("nodes %v", nodes)
 	}
 	wantBody(t, newWorld(t, nil).get("/-/nodes"), "runs on one machine", "No page was saved yet.")

@@ -78,7 +78,7 @@ func stillWorld(t *testing.T, disk vfs.FS) *world {
 }
 
 func (w *world) importBody(body io.Reader) fields {
-	r := httptest.NewRequest("POST", api+"import", body)
+	r := httptest.NewRequest("POST", v1+"import", body)
 	r.Header.Set("Authorization", "Bearer "+operatorKey)
 	answer := httptest.NewRecorder()
 	w.handler.ServeHTTP(answer, r)

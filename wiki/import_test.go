@@ -32,7 +32,7 @@ func (w *world) imports(lines ...any) fields {
 		}
 		body.Write(append(text, '\n'))
 	}
-	answer := w.do("POST", api+"import", body.String(), "Authorization", "Bearer "+operatorKey)
+	answer := w.do("POST", v1+"import", body.String(), "Authorization", "Bearer "+operatorKey)
 	wantStatus(w.t, answer, 200)
 	return lastLine(w.t, answer.Body)
 }
@@ -80,18 +80,18 @@ func TestImport(t *testing.T) {
 	if failures := got["failures"].([]any); len(failures) != 6 || failures[0].(fields)["line"] != 5.0 || failures[0].(fields)["detail"] == "" {
 		t.Errorf("failures %v", failures)
 	}
-	if digest := decode(t, w.get(api+"status"))["digest"]; got["digest"] != digest {
+	if digest := decode(t, w.get(v1+"status"))["digest"]; got["digest"] != digest {
 		t.Errorf("digest %v, want %v", got["digest"], digest)
 	}
-	page := decode(t, w.get(api+"pages/a/One"))
+	page := decode(t, w.get(v1+"pages/a/One"))
 	if page["text"] != "second\n" || page["author"] != "Bob" || page["time"] != "2021-01-02T03:04:05Z" || len(page["heads"].([]any)) != 1 {
 		t.Errorf("page %v", page)
 	}
-	history := decode(t, w.get(api+"history/a/One"))["items"].([]any)
+	history := decode(t, w.get(v1+"history/a/One"))["items"].([]any)
 	if len(history) != 2 || history[1].(fields)["author"] != "Ann" || history[1].(fields)["time"] != "2020-01-02T01:04:05Z" || history[1].(fields)["summary"] != "begin\n\nand more" {
 		t.Errorf("history %v", history)
 	}
-	wantStatus(t, w.get(api+"pages/Gone"), 404)
+	wantStatus(t, w.get(v1+"pages/Gone"), 404)
 
 	commits := w.store.Stats().Commits
 	wantTally(t, w.imports(lines...), 0, 5, 6)
@@ -101,7 +101,7 @@ func TestImport(t *testing.T) {
 	}
 	// Another text is a new revision on top.
 	wantTally(t, w.imports(fields{"path": "Two", "text": "changed\n"}, fields{"path": "Two", "text": "again\n"}), 2, 0, 0)
-	page = decode(t, w.get(api+"pages/Two"))
+	page = decode(t, w.get(v1+"pages/Two"))
 	if page["text"] != "again\n" || len(page["heads"].([]any)) != 1 {
 		t.Errorf("page %v", page)
 	}
@@ -110,10 +110,10 @@ func TestImport(t *testing.T) {
 func TestImportIsTheOperators(t *testing.T) {
 	w := newWorld(t, func(c *server.Config) { c.OperatorKey, c.EditToken = operatorKey, "secret" })
 	for _, authorization := range []string{"", "Bearer secret", "Bearer 0011"} {
-		wantStatus(t, w.do("POST", api+"import", `{"path":"x","text":"y"}`, "Authorization", authorization), 401)
+		wantStatus(t, w.do("POST", v1+"import", `{"path":"x","text":"y"}`, "Authorization", authorization), 401)
 	}
 	none := newWorld(t, nil)
-	wantStatus(t, none.do("POST", api+"import", `{"path":"x","text":"y"}`, "Authorization", "Bearer "), 401)
+	wantStatus(t, none.do("POST", v1+"import", `{"path":"x","text":"y"}`, "Authorization", "Bearer "), 401)
 }
 
 func TestImportOfManyPagesInBatches(t *testing.T) {
@@ -130,7 +130,7 @@ func TestImportOfManyPagesInBatches(t *testing.T) {
 	if pages := w.store.Stats().Pages; pages != 1001 {
 		t.Errorf("%d pages, want 1001", pages)
 	}
-	if items := decode(t, w.get(api+"history/Big"))["items"].([]any); len(items) != 6 {
+	if items := decode(t, w.get(v1+"history/Big"))["items"].([]any); len(items) != 6 {
 		t.Errorf("%d revisions of Big, want 6", len(items))
 	}
 }
@@ -147,7 +147,7 @@ func TestImportStreams(t *testing.T) {
 	server := httptest.NewServer(w.handler)
 	t.Cleanup(server.Close)
 	reader, writer := io.Pipe()
-	r, err := http.NewRequestWithContext(t.Context(), "POST", server.URL+api+"import", reader)
+	r, err := http.NewRequestWithContext(t.Context(), "POST", server.URL+v1+"import", reader)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,7 +34,7 @@ func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 	wantMarks := func(when string, want bool, lists ...string) {
 		t.Helper()
 		for _, list := range lists {
-			marked := w.get(api+list).Header().Get("Erwik-Outdated") != ""
+			marked := w.get(v1+list).Header().Get("Erwik-Outdated") != ""
 			noticed := strings.Contains(w.get("/-/"+list).Body.String(), notice)
 			if marked != want || noticed != want {
 				t.Errorf("%s, %s: header %v, notice %v", when, list, marked, noticed)
@@ -63,7 +63,7 @@ func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 	held.Unlock()
 
 	for list, whole := range map[string]string{"search?q=quokka": `"total":450`, "tags": `"pages":450`} {
-		if body := w.awaitUnmarked(api + list); !strings.Contains(body, whole) {
+		if body := w.awaitUnmarked(v1 + list); !strings.Contains(body, whole) {
 			t.Errorf("%s is not marked, and lacks %s: %.300s", list, whole, body)
 		}
 	}
@@ -76,7 +76,7 @@ func TestOnlySearchWaitsForTheIndex(t *testing.T) {
 		stuck := make(chan struct{})
 		w := newWorld(t, func(c *server.Config) { c.BeforeIndexing = func() { <-stuck } })
 		synctest.Wait()
-		wantStatus(t, w.json("PUT", api+"pages/Zoo", map[string]any{"text": "quokka #marsupial\n"}), http.StatusCreated)
+		wantStatus(t, w.json("PUT", v1+"pages/Zoo", map[string]any{"text": "quokka #marsupial\n"}), http.StatusCreated)
 		synctest.Wait()
 		wantAnswer := func(target, text string, wait time.Duration, marked bool) {
 			t.Helper()
@@ -87,15 +87,15 @@ func TestOnlySearchWaitsForTheIndex(t *testing.T) {
 				t.Errorf("%s: after %v, with the mark %q: %.300s", target, waited, mark, answer.Body)
 			}
 		}
-		wantAnswer(api+"search?q=quokka", `"total":0`, 5*time.Second, true)
+		wantAnswer(v1+"search?q=quokka", `"total":0`, 5*time.Second, true)
 		wantAnswer("/-/search?q=quokka", "may be incomplete", 5*time.Second, true)
-		wantAnswer(api+"tags", "marsupial", 0, false)
-		wantAnswer(api+"suggest?q=zo", "Zoo", 0, false)
+		wantAnswer(v1+"tags", "marsupial", 0, false)
+		wantAnswer(v1+"suggest?q=zo", "Zoo", 0, false)
 		if w.handler.Catalog.Reached() != w.store.LastArrival() || w.handler.Unindexed() > 0 {
 			t.Error("the catalog or main waits for the search")
 		}
 		close(stuck)
-		wantAnswer(api+"search?q=quokka", `"total":1`, 0, false)
+		wantAnswer(v1+"search?q=quokka", `"total":1`, 0, false)
 	})
 }
 
@@ -134,9 +134,9 @@ func TestSearchFindsAnAcknowledgedSaveOrIsMarked(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, func(c *server.Config) { c.Store = slowFeed{c.Store.(*storage.Store), delay} })
 			timing.Pause(time.Minute)
-			wantStatus(t, w.json("PUT", api+"pages/Zoo", map[string]any{"text": "quokka\n"}), http.StatusCreated)
+			wantStatus(t, w.json("PUT", v1+"pages/Zoo", map[string]any{"text": "quokka\n"}), http.StatusCreated)
 			began := time.Now()
-			answer := w.get(api + "search?q=quokka")
+			answer := w.get(v1 + "search?q=quokka")
 			waited, marked := time.Since(began), answer.Header().Get("Erwik-Outdated") != ""
 			if !strings.Contains(answer.Body.String(), want.total) || waited != want.waited || marked != want.marked {
 				t.Errorf("feed of %v: after %v, marked %v: %.300s", delay, waited, marked, answer.Body)

@@ -27,7 +27,7 @@ func TestShortLinksPreferTheNearestFolder(t *testing.T) {
 	if strings.Contains(w.get("/Zeta/Design").Body.String(), "Ambiguous") {
 		t.Error("a link to the page beside it is marked as ambiguous")
 	}
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Zeta/Design", "to": "Alpha/Design"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Zeta/Design", "to": "Alpha/Design"}), 201)
 	if got := w.text("Alpha/Design"); got != "[[Zeta/Setup]]" {
 		t.Errorf("after a move to the other folder: %q", got)
 	}
@@ -45,13 +45,13 @@ func TestLinksOfOtherDialects(t *testing.T) {
 	} {
 		w := newWorld(t, nil)
 		w.write("Start", c.link)
-		w.awaitBody(api+"wanted", `"Start"`)
+		w.awaitBody(v1+"wanted", `"Start"`)
 		w.write(c.target, c.text)
-		w.awaitBody(api+"backlinks/"+c.target, `"Start"`)
+		w.awaitBody(v1+"backlinks/"+c.target, `"Start"`)
 		if _, article, _ := strings.Cut(w.get("/Start").Body.String(), "<article"); !strings.Contains(article, `href="/`+c.target) {
 			t.Errorf("%s does not link to %s: %.600s", c.link, c.target, article)
 		}
-		wantStatus(t, w.json("POST", api+"move", fields{"from": c.target, "to": "Moved"}), 201)
+		wantStatus(t, w.json("POST", v1+"move", fields{"from": c.target, "to": "Moved"}), 201)
 		if got := w.text("Start"); got != c.renamed {
 			t.Errorf("%s after the rename: %q, want %q", c.link, got, c.renamed)
 		}
@@ -63,7 +63,7 @@ func TestMoveKeepsWordsOfLinks(t *testing.T) {
 	w := newWorld(t, nil)
 	w.write("Docker", "x")
 	w.write("Note", "See [[docker]], [[Docker|this]], [[that|Docker]].\n\n![[Docker]]\n\n| [[Docker]] |\n|-|")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Docker", "to": "Ops/Docker"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Docker", "to": "Ops/Docker"}), 201)
 	want := "See [[Ops/Docker|docker]], [[Ops/Docker|this]], [[that|Ops/Docker]].\n\n![[Ops/Docker]]\n\n| [[Ops/Docker\\|Docker]] |\n|-|"
 	if got := w.text("Note"); got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -76,7 +76,7 @@ func TestRenameKeepsHTMLPictures(t *testing.T) {
 		wantStatus(t, w.do("PUT", "/-/files/"+name, name), 201)
 	}
 	w.write("Ann's/Shed", "a <img width=9 src='plan.png'> `<img src=plan.png>`")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Ann's/Shed", "to": "Archive/Shed"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Ann's/Shed", "to": "Archive/Shed"}), 201)
 	if got, want := w.text("Archive/Shed"), "a <img width=9 src='../Ann%27s/plan.png'> `<img src=plan.png>`"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -85,7 +85,7 @@ func TestRenameKeepsHTMLPictures(t *testing.T) {
 func TestFolderShowsItsIndex(t *testing.T) {
 	w := newWorld(t, nil)
 	w.write("guide/index", "Welcome")
-	w.awaitBody(api+"tree", "guide")
+	w.awaitBody(v1+"tree", "guide")
 	if response := w.get("/guide"); response.Code != 307 || response.Header().Get("Location") != "/guide/index" {
 		t.Errorf("status %d to %q", response.Code, response.Header().Get("Location"))
 	}

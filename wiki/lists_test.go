@@ -46,39 +46,39 @@ func TestLists(t *testing.T) {
 	}
 	w.put("Other", "x\n")
 	w.put("docs/gone", "x\n")
-	wantStatus(t, w.do("DELETE", api+"pages/docs/gone?base=current", ""), 200)
+	wantStatus(t, w.do("DELETE", v1+"pages/docs/gone?base=current", ""), 200)
 
 	byName := []string{"docs/p0", "docs/p1", "docs/p2", "docs/p3", "docs/p4", "docs/p5", "docs/p6"}
 	newest := []string{"docs/p0", "docs/p6", "docs/p5", "docs/p4", "docs/p3", "docs/p2", "docs/p1"}
 	for _, limit := range []int{1, 2, 6, 7, 100} {
-		if got := w.all(fmt.Sprintf("%spages?prefix=docs/&limit=%d", api, limit), "path"); !slices.Equal(got, newest) {
+		if got := w.all(fmt.Sprintf("%spages?prefix=docs/&limit=%d", v1, limit), "path"); !slices.Equal(got, newest) {
 			t.Errorf("limit %d: %v, want %v", limit, got, newest)
 		}
-		if got := w.all(fmt.Sprintf("%spages?prefix=docs/&order=name&limit=%d", api, limit), "path"); !slices.Equal(got, byName) {
+		if got := w.all(fmt.Sprintf("%spages?prefix=docs/&order=name&limit=%d", v1, limit), "path"); !slices.Equal(got, byName) {
 			t.Errorf("limit %d: %v, want %v", limit, got, byName)
 		}
 	}
 	for _, whole := range []string{"pages?prefix=docs/&limit=7", "pages?prefix=docs/&order=name&limit=7", "history/docs/p0?limit=4", "recent?limit=13"} {
-		if list := decode(t, w.get(api+whole)); list["next"] != nil {
+		if list := decode(t, w.get(v1+whole)); list["next"] != nil {
 			t.Errorf("%s: a list that is whole goes on at %v", whole, list["next"])
 		}
 	}
-	if got := w.all(api+"pages?limit=3", "path"); len(got) != 8 {
+	if got := w.all(v1+"pages?limit=3", "path"); len(got) != 8 {
 		t.Errorf("all pages: %v", got)
 	}
-	history := w.all(api+"history/docs/p0?limit=2", "commit")
+	history := w.all(v1+"history/docs/p0?limit=2", "commit")
 	if len(history) != 4 || history[0] != saved[0] {
 		t.Errorf("history %v, want 4, the newest first", history)
 	}
-	recent := w.all(api+"recent?limit=5", "path")
+	recent := w.all(v1+"recent?limit=5", "path")
 	if len(recent) != 13 || recent[0] != "docs/gone" || recent[2] != "Other" {
 		t.Errorf("recent %v", recent)
 	}
 	for _, bad := range []string{"pages?limit=0", "pages?limit=x", "pages?cursor=x", "pages?order=x", "pages?prefix=%zz", "recent?cursor=x", "recent?cursor=0", "history/docs/p0?cursor=-1"} {
-		wantStatus(t, w.get(api+bad), 400)
+		wantStatus(t, w.get(v1+bad), 400)
 	}
-	wantStatus(t, w.get(api+"history/Never"), 404)
-	if empty := decode(t, w.get(api+"pages?prefix=none")); empty["next"] != nil || len(empty["items"].([]any)) != 0 {
+	wantStatus(t, w.get(v1+"history/Never"), 404)
+	if empty := decode(t, w.get(v1+"pages?prefix=none")); empty["next"] != nil || len(empty["items"].([]any)) != 0 {
 		t.Errorf("empty list %v", empty)
 	}
 }
@@ -88,7 +88,7 @@ func TestCatalogListsGoOn(t *testing.T) {
 	for i := range 5 {
 		w.put(fmt.Sprintf("p%d", i), fmt.Sprintf("#tag%d [[Missing %d]] [[Missing]]\n", i, i))
 	}
-	w.awaitBody(api+"tags", "tag4")
+	w.awaitBody(v1+"tags", "tag4")
 	for list, want := range map[string]struct {
 		field string
 		all   []string
@@ -98,14 +98,14 @@ func TestCatalogListsGoOn(t *testing.T) {
 		"orphans": {"path", []string{"p0", "p1", "p2", "p3", "p4"}},
 	} {
 		for _, limit := range []int{1, 2, 5, 50} {
-			if items := decode(t, w.get(fmt.Sprintf("%s%s?limit=%d", api, list, limit)))["items"].([]any); len(items) != min(limit, len(want.all)) {
+			if items := decode(t, w.get(fmt.Sprintf("%s%s?limit=%d", v1, list, limit)))["items"].([]any); len(items) != min(limit, len(want.all)) {
 				t.Errorf("%s with limit %d: %d items", list, limit, len(items))
 			}
-			if got := w.all(fmt.Sprintf("%s%s?limit=%d", api, list, limit), want.field); !slices.Equal(got, want.all) {
+			if got := w.all(fmt.Sprintf("%s%s?limit=%d", v1, list, limit), want.field); !slices.Equal(got, want.all) {
 				t.Errorf("%s with limit %d: %q, want %q", list, limit, got, want.all)
 			}
 		}
-		wantStatus(t, w.get(api+list+"?limit=x"), 400)
+		wantStatus(t, w.get(v1+list+"?limit=x"), 400)
 	}
 }
 
@@ -134,7 +134,7 @@ func TestConflictsListGoesOn(t *testing.T) {
 	}
 	want := []string{"c4", "c3", "c2", "c1", "c0"} // the newest first
 	for _, limit := range []int{1, 2, 5, 50} {
-		if got := w.all(fmt.Sprintf("%sconflicts?limit=%d", api, limit), "path"); !slices.Equal(got, want) {
+		if got := w.all(fmt.Sprintf("%sconflicts?limit=%d", v1, limit), "path"); !slices.Equal(got, want) {
 			t.Errorf("limit %d: %v, want %v", limit, got, want)
 		}
 	}
@@ -151,7 +151,7 @@ func TestStatus(t *testing.T) {
 	ready = true
 	wantStatus(t, w.get("/-/readyz"), 200)
 	w.put("Page", "x\n")
-	got := decode(t, w.get(api+"status"))
+	got := decode(t, w.get(v1+"status"))
 	wanted := fields{
 		"node": w.store.Node().String(), "name": "e1", "version": "test", "ready": true, "pages": 1.0, "commits": 1.0, "staged": 0.0,
 		"files_missing": 0.0, "voter": false, "leader": nil, "term": 0.0, "cut": 0.0, "main": nil,
@@ -165,7 +165,7 @@ func TestStatus(t *testing.T) {
 		t.Errorf("status %v", got)
 	}
 	for _, what := range []string{"nodes", "links", "routes", "graph"} {
-		answer := w.get(api + "network/" + what)
+		answer := w.get(v1 + "network/" + what)
 		wantStatus(t, answer, 200)
 		if !strings.HasPrefix(answer.Body.String(), "[") {
 			t.Errorf("network/%s is no plain list: %s", what, answer.Body)
@@ -176,12 +176,12 @@ func TestStatus(t *testing.T) {
 func TestCommitStory(t *testing.T) {
 	w := newWorld(t, nil)
 	commit := w.put("Page", "x\n")
-	got := decode(t, w.get(api+"commits/"+commit))
+	got := decode(t, w.get(v1+"commits/"+commit))
 	if got["commit"] != commit || got["path"] != "Page" || got["page"] != "Page" || got["sequence"] != 1.0 {
 		t.Errorf("story %v", got)
 	}
-	wantStatus(t, w.get(api+"commits/"+strings.Repeat("1", 40)), 404)
-	wantStatus(t, w.get(api+"commits/x"), 400)
+	wantStatus(t, w.get(v1+"commits/"+strings.Repeat("1", 40)), 404)
+	wantStatus(t, w.get(v1+"commits/x"), 400)
 }
 
 func TestOperatorCalls(t *testing.T) {
@@ -194,13 +194,13 @@ func TestOperatorCalls(t *testing.T) {
 			return fields{"forgotten": "e2"}, nil
 		}}
 	})
-	wantStatus(t, w.do("POST", api+"network/forget", "e2"), 401)
-	answer := w.do("POST", api+"network/forget", "e2", "Authorization", "Bearer "+operatorKey)
+	wantStatus(t, w.do("POST", v1+"network/forget", "e2"), 401)
+	answer := w.do("POST", v1+"network/forget", "e2", "Authorization", "Bearer "+operatorKey)
 	wantStatus(t, answer, 200)
 	if decode(t, answer)["forgotten"] != "e2" {
 		t.Errorf("answer %s", answer.Body)
 	}
-	answer = w.do("POST", api+"network/forget", "e3", "Authorization", "Bearer "+operatorKey)
+	answer = w.do("POST", v1+"network/forget", "e3", "Authorization", "Bearer "+operatorKey)
 	wantStatus(t, answer, 400)
 	wantBody(t, answer, "no node of that name")
 }
@@ -211,7 +211,7 @@ func TestStoreErrors(t *testing.T) {
 		errors.New("secret detail"): 500, context.DeadlineExceeded: 503,
 	} {
 		w := newWorld(t, func(c *server.Config) { c.Store = failing{c.Store, err} })
-		answer := w.json("PUT", api+"pages/Page", fields{"text": "x"})
+		answer := w.json("PUT", v1+"pages/Page", fields{"text": "x"})
 		wantStatus(t, answer, want)
 		if strings.Contains(answer.Body.String(), "secret detail") {
 			t.Errorf("the answer names the inner error: %s", answer.Body)

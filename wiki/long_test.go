@@ -22,7 +22,7 @@ func TestManyLongVersions(t *testing.T) {
 	for i := range 5 {
 		w.forkBy("Page", base, fmt.Sprintf("a%d %s\n", i, long), fmt.Sprintf("b%d %s\n", i, long))
 	}
-	answer := w.json("PUT", api+"pages/Page", fields{"text": "mine\n", "base": []string{base}})
+	answer := w.json("PUT", v1+"pages/Page", fields{"text": "mine\n", "base": []string{base}})
 	if wantStatus(t, answer, 409); answer.Body.Len() > 12*page.MaxText {
 		t.Errorf("an answer of %d bytes", answer.Body.Len())
 	}
@@ -52,7 +52,7 @@ func TestCostOfBlame(t *testing.T) {
 		head = w.putBy(fmt.Sprint("Bob", i), "Page", fmt.Sprint(i, "\n", text), head)
 	}
 	start := time.Now()
-	answer := w.get(api + "blame/Page")
+	answer := w.get(v1 + "blame/Page")
 	wantStatus(t, answer, 200)
 	t.Logf("%d bytes after %s", answer.Body.Len(), time.Since(start))
 	got := decode(t, answer)

@@ -11,7 +11,7 @@ import (
 
 // TestIfMatch saves and deletes pages and files under a condition.
 func TestIfMatch(t *testing.T) {
-	for kind, target := range map[string]string{"page": api + "pages/Page", "file": "/-/files/a.txt"} {
+	for kind, target := range map[string]string{"page": v1 + "pages/Page", "file": "/-/files/a.txt"} {
 		w := newWorld(t, nil)
 		put := func(text string, headers ...string) int {
 			t.Helper()
@@ -49,19 +49,19 @@ func TestIfMatchAndBase(t *testing.T) {
 	w := newWorld(t, nil)
 	first := w.put("Page", five)
 	w.put("Page", "one\n2\n3\n4\n5\n", first)
-	etag := w.get(api + "pages/Page").Header().Get("ETag")
+	etag := w.get(v1 + "pages/Page").Header().Get("ETag")
 	body := fields{"text": "1\n2\n3\n4\nfive\n", "base": []string{first}}
-	problem := w.json("PUT", api+"pages/Page", body, "If-Match", `"other"`)
+	problem := w.json("PUT", v1+"pages/Page", body, "If-Match", `"other"`)
 	wantStatus(t, problem, 412)
 	if got := decode(t, problem); got["code"] != "changed" || problem.Header().Get("Content-Type") != "application/problem+json" {
 		t.Errorf("problem %v", got)
 	}
-	answer := w.json("PUT", api+"pages/Page", body, "If-Match", etag)
+	answer := w.json("PUT", v1+"pages/Page", body, "If-Match", etag)
 	wantStatus(t, answer, 200)
 	if decode(t, answer)["merged"] != true {
 		t.Errorf("not merged: %s", answer.Body)
 	}
-	wantStatus(t, w.json("PUT", api+"pages/Home", fields{"text": "mine"}, "If-None-Match", "*"), 412) // the program has one
+	wantStatus(t, w.json("PUT", v1+"pages/Home", fields{"text": "mine"}, "If-None-Match", "*"), 412) // the program has one
 }
 
 // TestIfMatchOfAFileInConflict: an ETag names one version, so the other one stays.

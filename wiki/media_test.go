@@ -54,9 +54,9 @@ func TestCopiedFilesArePastedAsTheyWereWritten(t *testing.T) {
 		w.putFile("Trip/"+name, heavyPhoto(900, 60), http.StatusCreated, "")
 	}
 	const text = "![[Trip/a.jpg]] ![[Trip/a.jpg|90]] and ![[Trip/b.mp4]] or ![the plan](/Trip/c.pdf)\n"
-	shown := decode(t, w.json("POST", api+"preview", fields{"path": "Trip", "text": text}))["html"].(string)
+	shown := decode(t, w.json("POST", v1+"preview", fields{"path": "Trip", "text": text}))["html"].(string)
 	copied := strings.ReplaceAll(shown, `="/-/`, `="http://example.com/-/`)
-	if got := decode(t, w.json("POST", api+"convert", fields{"html": copied}))["text"]; got != text {
+	if got := decode(t, w.json("POST", v1+"convert", fields{"html": copied}))["text"]; got != text {
 		t.Errorf("got %q, want %q", got, text)
 	}
 }
@@ -102,7 +102,7 @@ func TestCopiesLastFromUploadToErasure(t *testing.T) {
 func TestCopiedDrawingLosesNothing(t *testing.T) {
 	w := newWorld(t, nil)
 	copied := `<p>See <span class="drawing"><img src="https://example.org/a.excalidraw.svg"><button></button></span></p>`
-	if got := w.json("POST", api+"convert", fields{"html": copied}).Body.String(); strings.Contains(got, "controls") {
+	if got := w.json("POST", v1+"convert", fields{"html": copied}).Body.String(); strings.Contains(got, "controls") {
 		t.Errorf("got %s, want nothing left out", got)
 	}
 }

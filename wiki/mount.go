@@ -11,6 +11,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/httpapi"
@@ -74,15 +75,15 @@ func (h *Handler) defaultRoutes(cfg *server.Config) []route.Route {
 	}
 	rows = append(rows, route.Route{
 		Method: "GET", Path: route.V1 + "doctor", Summary: "Lists problems of the node, and what to do.",
-		Permission: route.Monitor, Limit: route.Status, Handler: responds(h.api(inAPI.GetDoctor), untyped),
+		Permission: authz.Monitor, Limit: route.Status, Handler: responds(h.api(inAPI.GetDoctor), untyped),
 	}, route.Route{
 		Method: "GET", Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
-		Permission: route.Read, Limit: route.Costly, Handler: responds(h.api(inAPI.GetNetwork), untyped),
+		Permission: authz.Read, Limit: route.Costly, Handler: responds(h.api(inAPI.GetNetwork), untyped),
 	})
 	for _, name := range slices.Sorted(maps.Keys(cfg.OperatorCalls)) {
 		rows = append(rows, route.Route{
 			Method: "POST", Path: route.V1 + name, Summary: "Does the same as erwik " + strings.ReplaceAll(name, "/", " ") + ", for the operator.",
-			Permission: route.Operate, Handler: responds(plain((&httpapi.Handler{Server: h.Server}).Operator(cfg.OperatorCalls[name])), untyped),
+			Permission: authz.Operate, Handler: responds(plain((&httpapi.Handler{Server: h.Server}).Operator(cfg.OperatorCalls[name])), untyped),
 		})
 	}
 	return slices.DeleteFunc(rows, func(row route.Route) bool {

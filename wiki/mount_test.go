@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/server"
@@ -13,10 +15,10 @@ func TestBadRouteFailsAtStart(t *testing.T) {
 	store, serve := newWorld(t, nil).store, route.NoContent(func(route.Call) error { return nil })
 	for want, row := range map[string]route.Route{
 		"permission": {Method: "GET", Path: "/-/a", Handler: serve},
-		"no handler": {Method: "GET", Path: "/-/a", Permission: route.Read},
-		"one of":     {Method: "get", Path: "/-/a", Permission: route.Read, Handler: serve},
-		"twice":      {Method: "GET", Path: "/-/recent", Permission: route.Read, Handler: serve},
-		"braces":     {Method: "GET", Path: "/-/{a", Permission: route.Read, Handler: serve},
+		"no handler": {Method: "GET", Path: "/-/a", Permission: authz.Read},
+		"one of":     {Method: "get", Path: "/-/a", Permission: authz.Read, Handler: serve},
+		"twice":      {Method: "GET", Path: "/-/recent", Permission: authz.Read, Handler: serve},
+		"braces":     {Method: "GET", Path: "/-/{a", Permission: authz.Read, Handler: serve},
 	} {
 		if _, err := wiki.NewHandler(server.Config{Store: store, Routes: []route.Route{row}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", row, err, want)
@@ -26,7 +28,7 @@ func TestBadRouteFailsAtStart(t *testing.T) {
 
 func TestPermissionComesFromTheRow(t *testing.T) {
 	tokens := []string{"", "wrong", "edit token", operatorKey}
-	weakest := map[route.Permission]int{route.Public: 0, route.Read: 0, route.Edit: 2, route.Monitor: 2, route.Operate: 3}
+	weakest := map[authz.Permission]int{authz.Public: 0, authz.Read: 0, authz.Edit: 2, authz.Monitor: 2, authz.Operate: 3}
 	w := newWorld(t, func(c *server.Config) {
 		c.EditToken, c.OperatorKey = tokens[2], tokens[3]
 		for p := range weakest {
@@ -57,15 +59,15 @@ func TestMountedFeature(t *testing.T) {
 	}
 	put := func(c route.Call, n note) (note, error) {
 		if n.Text == "" {
-			return n, route.BadRequest("text", "it is empty")
+			return n, api.BadRequest("text", "it is empty")
 		}
 		return note{c.Var("id") + n.Text}, nil
 	}
 	show := func(route.Call) (route.Page, error) { return route.Page{Title: "A & B", Body: "<p>notes</p>"}, nil }
 	w := newWorld(t, func(c *server.Config) {
 		c.Routes = []route.Route{
-			{Method: "PUT", Path: route.V1 + "notes/{id}", Permission: route.Edit, Handler: route.JSON(put)},
-			{Method: "GET", Path: "/-/notes", Permission: route.Read, Handler: route.HTML(show)},
+			{Method: "PUT", Path: route.V1 + "notes/{id}", Permission: authz.Edit, Handler: route.JSON(put)},
+			{Method: "GET", Path: "/-/notes", Permission: authz.Read, Handler: route.HTML(show)},
 		}
 	})
 	for body, want := range map[string]string{`{"text": "b"}`: `{"text":"ab"}`, `{}`: "text: it is empty", `{"other": 1}`: "unknown field"} {

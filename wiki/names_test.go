@@ -15,8 +15,8 @@ func TestNamesBesideGossipRoutes(t *testing.T) {
 		}
 		wantStatus(t, w.form("/"+name, "text", "a quokka", "action", "save"), http.StatusSeeOther)
 		w.awaitBody("/"+name, "a quokka")
-		w.awaitBody(api+"pages", `"`+name+`"`)
-		w.awaitBody(api+"search?q=quokka", `"`+name+`"`)
+		w.awaitBody(v1+"pages", `"`+name+`"`)
+		w.awaitBody(v1+"search?q=quokka", `"`+name+`"`)
 	}
 	w.put("registry/list", "a wombat")
 	w.awaitBody("/registry/list.md", "a wombat")

@@ -4,9 +4,9 @@ import (
 	"reflect"
 	"testing"
 
-	wire "github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -15,8 +15,8 @@ import (
 func TestNodeInfo(t *testing.T) {
 	info := nodeinfo.Source{
 		Ready:      func() (bool, string) { return false, "warming up" },
-		Copying:    func() *wire.Copy { return &wire.Copy{Held: 1, Missing: 3} },
-		Backlog:    func() *wire.Backlog { return &wire.Backlog{Files: 37} },
+		Copying:    func() *api.Copy { return &api.Copy{Held: 1, Missing: 3} },
+		Backlog:    func() *api.Backlog { return &api.Backlog{Files: 37} },
 		PublicURLs: func() map[string][]string { return map[string][]string{"e2": {"https://e2.example"}} },
 	}
 	for name, configure := range map[string]func(*server.Config){
@@ -30,7 +30,7 @@ func TestNodeInfo(t *testing.T) {
 			w.awaitBody("/-/nodes", "37 files", "Copying the wiki: 25 %")
 			w.awaitBody("/-/readyz", "warming up")
 
-			view := w.handler.For(route.Principal{Accounts: true})
+			view := w.handler.For(authz.Principal{Accounts: true})
 			released := nodeinfo.Source{Ready: view.Ready, Copying: view.Copying, Backlog: view.Backlog, PublicURLs: view.PublicURLs}
 			want := factsOf(info)
 			if got := factsOf(view.NodeInfo); !reflect.DeepEqual(got, want) {
@@ -50,7 +50,7 @@ func factsOf(info nodeinfo.Source) []any {
 
 func TestScreensSeeFieldsThatAreSetAfterNew(t *testing.T) {
 	w := newWorld(t, nil)
-	w.handler.Backlog = func() *wire.Backlog { return &wire.Backlog{Files: 37} }
+	w.handler.Backlog = func() *api.Backlog { return &api.Backlog{Files: 37} }
 	w.handler.Git = func() server.GitStatus { return server.GitStatus{Problem: "out of order"} }
 	w.awaitBody("/-/nodes", "37 files", "out of order")
 }

@@ -27,7 +27,7 @@ func TestPageLeadsOnward(t *testing.T) {
 	for _, name := range []string{"Minutes", "Minutes/2026/index", "Minutes/2026/May", "Minutes/Rules"} {
 		w.put(name, "x")
 	}
-	w.awaitBody(api+"tree?path=Minutes", "Rules")
+	w.awaitBody(v1+"tree?path=Minutes", "Rules")
 	w.wantOnward("/Minutes/2026/index", "t /Minutes/2026/May, prev /Minutes, next /Minutes/2026/May")
 	w.wantOnward("/Minutes/2026/May", "prev /Minutes/2026/index, next /Minutes/Rules")
 
@@ -44,7 +44,7 @@ func TestSectionIsPrintedInOrder(t *testing.T) {
 	w.fork("Book/D", w.put("Book/D", "delta\n"), "delta one\n", "delta two\n")
 	w.put("Book/A", "# First\n\nalpha")
 	w.put("Bookshelf", "omega")
-	w.awaitBody(api+"tree", "Bookshelf")
+	w.awaitBody(v1+"tree", "Bookshelf")
 	body := w.get("/Book?print").Body.String()
 	inOrder := regexp.MustCompile(`(?s)page-0">D<.*page-1">First<.*page-2">Second<.*data-depth="2"[^\n]*page-3">C<.*conflicting versions.*delta.*alpha.*beta.*gamma`)
 	if !inOrder.MatchString(body) || strings.Contains(body, "omega") || strings.Contains(body, "only the first") {
@@ -59,6 +59,6 @@ func TestPrintedSectionStatesItsLimit(t *testing.T) {
 	for i := range 7 {
 		w.put(fmt.Sprint("Long/", i), "```\n"+strings.Repeat(strings.Repeat("x", 999)+"\n", 500)+"```\n")
 	}
-	w.awaitBody(api+"tree?path=Long", "Long/6")
+	w.awaitBody(v1+"tree?path=Long", "Long/6")
 	wantBody(t, w.get("/Long?print"), "only the first 5 of 7 pages", "300 pages or 4 MB")
 }

@@ -52,12 +52,12 @@ func heal(a, b *world, want string, state func(*world) string) {
 
 func (w *world) rename(from, to string) {
 	w.t.Helper()
-	wantStatus(w.t, w.json("POST", api+"move", fields{"from": from, "to": to}), 201)
+	wantStatus(w.t, w.json("POST", v1+"move", fields{"from": from, "to": to}), 201)
 }
 
 // stateOf returns the text of a page, where it redirects, or that it is in conflict.
 func (w *world) stateOf(name string) string {
-	switch p := decode(w.t, w.get(api+"pages/"+name)); {
+	switch p := decode(w.t, w.get(v1+"pages/"+name)); {
 	case p["conflict"] == true:
 		return fmt.Sprint(len(p["versions"].([]any)), " versions")
 	case p["text"] == nil:
@@ -126,7 +126,7 @@ func TestOldFolderRedirects(t *testing.T) {
 	w := newWorld(t, nil)
 	w.write("Ops/Db/Runbook", "x")
 	w.rename("Ops", "Team/Operations")
-	w.awaitBody(api+"tree?path=Team", "Operations")
+	w.awaitBody(v1+"tree?path=Team", "Operations")
 	w.rename("Team", "Crew") // waits for the catalog
 	for from, to := range map[string]string{"/Ops": "/Crew/Operations", "/Ops/Db": "/Crew/Operations/Db"} {
 		if response := w.get(from); response.Code != 307 || response.Header().Get("Location") != to {
@@ -154,7 +154,7 @@ func TestUploadsOfOneNameBothSurvive(t *testing.T) {
 			state := "sizes"
 			for _, name := range []string{"/F/A", "/F/B"} {
 				if shown := picture.FindStringSubmatch(w.get(name).Body.String()); shown != nil {
-					state += fmt.Sprint(" ", decode(t, w.get(api+"files?prefix="+shown[1]))["items"].([]any)[0].(map[string]any)["size"])
+					state += fmt.Sprint(" ", decode(t, w.get(v1+"files?prefix="+shown[1]))["items"].([]any)[0].(map[string]any)["size"])
 				}
 			}
 			return fmt.Sprint(state, ", conflicts ", w.values("conflicts", "path"))
@@ -177,7 +177,7 @@ func TestEditWaitsAtTheOldName(t *testing.T) {
 	town.awaitBody("/Seed", lacks)
 	wantBody(t, town.get("/Order"), "This page is now “Seed”. An edit has missed the rename.")
 	for _, name := range []string{"Order", "Seed"} {
-		if got := town.get(api + "pages/" + name).Header().Get("Erwik-Warning"); !strings.Contains(got, "Seed waits at its old name Order") {
+		if got := town.get(v1 + "pages/" + name).Header().Get("Erwik-Warning"); !strings.Contains(got, "Seed waits at its old name Order") {
 			t.Errorf("%s has the warning %q", name, got)
 		}
 	}

@@ -13,7 +13,7 @@ func TestConvert(t *testing.T) {
 	w.put("Plan", "x\n")
 	convert := func(html string) string {
 		t.Helper()
-		answer := w.json("POST", api+"convert", fields{"html": html})
+		answer := w.json("POST", v1+"convert", fields{"html": html})
 		wantStatus(t, answer, 200)
 		return decode(t, answer)["text"].(string)
 	}
@@ -34,13 +34,13 @@ func TestConvert(t *testing.T) {
 			t.Errorf("%s: %q, want %q", html, got, want)
 		}
 	}
-	wantBody(t, w.json("POST", api+"convert", fields{"html": `a <img src="file:///a.png">`}), `"dropped":{"images that were not found":1}`)
+	wantBody(t, w.json("POST", v1+"convert", fields{"html": `a <img src="file:///a.png">`}), `"dropped":{"images that were not found":1}`)
 	if w.store.Stats().Commits != before {
 		t.Error("something was saved")
 	}
-	wantStatus(t, w.json("POST", api+"convert", fields{"html": strings.Repeat("x", fromhtml.MaxHTML+1)}), 413)
-	wantStatus(t, w.json("POST", api+"convert", fields{"html": strings.Repeat("<br>", fromhtml.MaxHTML/4)}), 413)
-	wantStatus(t, w.do("POST", api+"convert", "{", "Content-Type", "application/json"), 400)
+	wantStatus(t, w.json("POST", v1+"convert", fields{"html": strings.Repeat("x", fromhtml.MaxHTML+1)}), 413)
+	wantStatus(t, w.json("POST", v1+"convert", fields{"html": strings.Repeat("<br>", fromhtml.MaxHTML/4)}), 413)
+	wantStatus(t, w.do("POST", v1+"convert", "{", "Content-Type", "application/json"), 400)
 }
 
 func TestOpenMarkLeavesAddressWhole(t *testing.T) {

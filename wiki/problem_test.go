@@ -9,17 +9,17 @@ import (
 func TestAdviceFitsTheRequest(t *testing.T) {
 	w := newWorld(t, nil)
 	w.put("Old", "x\n")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Old", "to": "Guides/New"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Old", "to": "Guides/New"}), 201)
 	w.putFile("a.txt", "one", 201, "")
 	for _, c := range []struct {
 		method, target string
 		body           fields
 		detail, next   string
 	}{
-		{"GET", api + "pages/Old", nil, `the page was moved to "Guides/New"`, "use the new name"},
-		{"GET", api + "pages/None", nil, "no such page", "PUT it"},
-		{"POST", api + "restore", fields{"path": "None"}, "no such page", "check the name"},
-		{"POST", api + "move", fields{"from": "None", "to": "New"}, "no such page", "check the name"},
+		{"GET", v1 + "pages/Old", nil, `the page was moved to "Guides/New"`, "use the new name"},
+		{"GET", v1 + "pages/None", nil, "no such page", "PUT it"},
+		{"POST", v1 + "restore", fields{"path": "None"}, "no such page", "check the name"},
+		{"POST", v1 + "move", fields{"from": "None", "to": "New"}, "no such page", "check the name"},
 		{"DELETE", "/-/files/a.txt", nil, `delete file "a.txt": it is there`, "to delete it"},
 	} {
 		got := decode(t, w.json(c.method, c.target, c.body))

@@ -52,7 +52,7 @@ func TestRecentImport(t *testing.T) {
 	wantBody(t, w.get(older), "imported 650 edits", "added 900 pages", "Before<")
 	w.saveMany("More", "Ann", "", 60)
 	wantBody(t, w.get("/-/recent"), "added 60 pages", "added 900 pages")
-	w.json("POST", api+"move", fields{"from": "Notes/", "to": "Archive", "author": "Eve"})
+	w.json("POST", v1+"move", fields{"from": "Notes/", "to": "Archive", "author": "Eve"})
 	wantBody(t, w.get("/-/recent"), "renamed 900 pages: moved from Notes to Archive", "Before<")
 }
 

@@ -48,7 +48,7 @@ func TestTableOfPagesFollowsItsPages(t *testing.T) {
 		w.wantRows(address, rows...)
 	}
 	wantBody(t, w.get("/Elsewhere"), `href="/-/new?in=Policies&amp;use=Policies"`)
-	wantBody(t, w.json("POST", api+"preview", fields{"path": "Policies", "text": block("limit: 1")}), `data-filter=`, "The first 1 of 3 pages")
+	wantBody(t, w.json("POST", v1+"preview", fields{"path": "Policies", "text": block("limit: 1")}), `data-filter=`, "The first 1 of 3 pages")
 }
 
 func TestFolderHasItsOwnTemplate(t *testing.T) {
@@ -62,7 +62,7 @@ func TestFolderHasItsOwnTemplate(t *testing.T) {
 	w.put("Plans/_Template", "---\nstatus: new\nreview: 2001-01-01\n---\n")
 	w.put("Plans/A", "---\nreview: 2001-01-01\nstatus: a\nstatus: b\n---\n")
 	w.put("Plans/B", "text")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Plans/", "to": "Aims"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Plans/", "to": "Aims"}), 201)
 	w.wantRows("/Aims", "A Review overdue|a, b|")
 	wantBody(t, w.get("/Aims"), "1 page has no value for: review", `href="/-/new?in=Aims&amp;use=%2FAims%2F_Template"`)
 	editor := w.get("/-/new?in=Aims&use=/Aims/_Template&title=C").Header().Get("Location")
@@ -84,7 +84,7 @@ func TestTableFindsItsFolder(t *testing.T) {
 		w.wantRows("/Team/List", strings.Fields(want)...)
 	}
 	w.put("List", block("in: Team/Plans/*"))
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Team/Plans/", "to": "Projects"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Team/Plans/", "to": "Projects"}), 201)
 	w.wantRows("/List", "A", "B")
 }
 
@@ -108,20 +108,20 @@ func TestPagesAreListedByProperties(t *testing.T) {
 	for i, cost := range []string{"1,200", "90", "n/a", "300"} {
 		w.put(fmt.Sprint("Buy/", i), "---\ncost: "+cost+"\ntags: [t"+fmt.Sprint(i%2)+"]\n---\n")
 	}
-	const query = api + "pages?in=Buy&where=cost>100&sort=cost+desc&show=cost&show=owner&limit=1"
+	const query = v1 + "pages?in=Buy&where=cost>100&sort=cost+desc&show=cost&show=owner&limit=1"
 	first := w.get(query)
 	wantBody(t, first, `"path":"Buy/0"`, `"properties":{"cost":["1,200"],"owner":[]}`, `"next":"1"`)
 	if warnings := fmt.Sprint(first.Header()); !strings.Contains(warnings, "Buy/2") || !strings.Contains(warnings, "owner") {
 		t.Errorf("the headers are %s", warnings)
 	}
 	wantBody(t, w.get(query+"&cursor=1"), `"path":"Buy/3"`, `"next":null`)
-	wantBody(t, w.get(api+"pages?where=cost>100&tag=t1&prefix=Bu"), `{"items":[{"path":"Buy/3"`, `"tags":["t1"]`)
-	wantStatus(t, w.get(api+"pages?where=cost"), 400)
-	wantStatus(t, w.get(api+"pages?in=Buy&cursor=x"), 400)
-	if body := w.get(api + "pages").Body.String(); strings.Contains(body, "properties") {
+	wantBody(t, w.get(v1+"pages?where=cost>100&tag=t1&prefix=Bu"), `{"items":[{"path":"Buy/3"`, `"tags":["t1"]`)
+	wantStatus(t, w.get(v1+"pages?where=cost"), 400)
+	wantStatus(t, w.get(v1+"pages?in=Buy&cursor=x"), 400)
+	if body := w.get(v1 + "pages").Body.String(); strings.Contains(body, "properties") {
 		t.Errorf("without a filter: %s", body)
 	}
-	wantBody(t, w.get(api+"properties?in=Buy"), `{"name":"tags","pages":4,"values":["t0","t1"]}`)
+	wantBody(t, w.get(v1+"properties?in=Buy"), `{"name":"tags","pages":4,"values":["t0","t1"]}`)
 }
 
 // The zones are 28 hours apart, so the eastern reader's day is always the later one.
@@ -181,6 +181,6 @@ func TestErasedValueLeavesTables(t *testing.T) {
 		w.wantRows("/Keys", "A|"+leaked)
 		erase(secret)
 		timing.Until(t, "the catalog forgets", func() bool { return !strings.Contains(w.get("/Keys").Body.String(), leaked) })
-		w.wantNoLeak(200, "/Keys", "/Keys?print", api+"pages?in=Keys", api+"properties")
+		w.wantNoLeak(200, "/Keys", "/Keys?print", v1+"pages?in=Keys", v1+"properties")
 	})
 }

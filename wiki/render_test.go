@@ -18,7 +18,7 @@ func TestPropertiesAreNoTitle(t *testing.T) {
 	w := newWorld(t, nil)
 	w.put("Page", "---\ntags: [a]\n---\n\n# Beds\n")
 	wantBody(t, w.get("/Page"), "<title>Beds")
-	if title := decode(t, w.get(api+"pages/Page"))["title"]; title != "Beds" {
+	if title := decode(t, w.get(v1+"pages/Page"))["title"]; title != "Beds" {
 		t.Errorf("title %q, want Beds", title)
 	}
 }
@@ -31,6 +31,6 @@ func TestEmbeddedPageChanges(t *testing.T) {
 	w.awaitBody("/Start", `<div class="embed"><a href="/Docs/Opening%20hours#hours"`, "from nine")
 	w.write("Docs/Opening hours", "# Hours\n\nfrom ten")
 	w.awaitBody("/Start", "from ten")
-	wantStatus(t, w.do("DELETE", api+"pages/Docs/Opening%20hours?base=current", ""), 200)
+	wantStatus(t, w.do("DELETE", v1+"pages/Docs/Opening%20hours?base=current", ""), 200)
 	w.awaitBody("/Start", `href="/opening%20hours#hours" class="wikilink missing"`)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/httpapi"
 	"github.com/erwik/erwik/wiki/page"
@@ -52,8 +53,8 @@ func (h *Handler) loginForm(c route.Call) error {
 
 // statusForMonitors keeps the status of a closed wiki readable on the node's own machine.
 func (h *Handler) statusForMonitors(c route.Call) error {
-	if !c.Principal().Can(route.Monitor) {
-		return server.RefusePermission(c.Principal(), route.Read)
+	if !c.Principal().Can(authz.Monitor) {
+		return server.RefusePermission(c.Principal(), authz.Read)
 	}
 	return h.api(inAPI.GetStatus)(c)
 }

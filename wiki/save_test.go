@@ -97,7 +97,7 @@ func TestSaveOnABase(t *testing.T) {
 			w := newWorld(t, nil)
 			base := tt.history(w)
 			commits := w.store.Stats().Commits
-			answer := w.json("PUT", api+"pages/"+name, fields{"text": tt.text, "base": base, "author": "Ann"})
+			answer := w.json("PUT", v1+"pages/"+name, fields{"text": tt.text, "base": base, "author": "Ann"})
 			wantStatus(t, answer, tt.status)
 			got := decode(t, answer)
 			made := w.store.Stats().Commits - commits
@@ -116,7 +116,7 @@ func TestSaveOnABase(t *testing.T) {
 			if (made == 0) != tt.noCommit || made > 1 {
 				t.Errorf("%d commits were made, want none: %v", made, tt.noCommit)
 			}
-			page := decode(t, w.get(api+"pages/"+name))
+			page := decode(t, w.get(v1+"pages/"+name))
 			if page["text"] != tt.want || page["conflict"] != false {
 				t.Errorf("page %v, want text %q", page, tt.want)
 			}
@@ -131,7 +131,7 @@ func TestConflictAnswerHoldsAllTexts(t *testing.T) {
 	w := newWorld(t, nil)
 	base := w.put("Page", "1\n2\n")
 	head := w.put("Page", "1\ntheirs\n", base)
-	answer := w.json("PUT", api+"pages/Page", fields{"text": "1\nmine\n", "base": []string{base}})
+	answer := w.json("PUT", v1+"pages/Page", fields{"text": "1\nmine\n", "base": []string{base}})
 	wantStatus(t, answer, 409)
 	if got := answer.Header().Get("Content-Type"); got != "application/problem+json" {
 		t.Errorf("content type %q", got)
@@ -179,19 +179,19 @@ func TestSaveRefusesBadInput(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			answer := w.do("PUT", api+"pages/Page", tt.body, "Content-Type", "application/json")
+			answer := w.do("PUT", v1+"pages/Page", tt.body, "Content-Type", "application/json")
 			wantStatus(t, answer, tt.status)
 			if got := decode(t, answer); tt.code != "" && (got["code"] != tt.code || got["detail"] == "") {
 				t.Errorf("problem %v, want code %s", got, tt.code)
 			}
 		})
 	}
-	answer := w.do("PUT", api+"pages/Page", `{"text":"a"}`, "Content-Type", "text/plain")
+	answer := w.do("PUT", v1+"pages/Page", `{"text":"a"}`, "Content-Type", "text/plain")
 	wantStatus(t, answer, 415)
-	answer = w.do("PUT", api+"pages/Page", "{\"text\":\"\xff\"}", "Content-Type", "application/json")
+	answer = w.do("PUT", v1+"pages/Page", "{\"text\":\"\xff\"}", "Content-Type", "application/json")
 	wantStatus(t, answer, 400)
 	for escaped, want := range map[string]int{`\ud800`: 400, `\udc00`: 400, `\ud83d\ude00`: 200, `\\ud800`: 200, `\ud83d x`: 400, `\ud83d\u0041`: 400} {
-		answer = w.do("PUT", api+"pages/Page", `{"base":["current"],"text":"`+escaped+`"}`, "Content-Type", "application/json")
+		answer = w.do("PUT", v1+"pages/Page", `{"base":["current"],"text":"`+escaped+`"}`, "Content-Type", "application/json")
 		if answer.Code != want {
 			t.Errorf("text %s: status %d, want %d: %s", escaped, answer.Code, want, answer.Body)
 		}
@@ -210,81 +210,81 @@ func TestTextIsKept(t *testing.T) {
 func TestDelete(t *testing.T) {
 	w := newWorld(t, nil)
 	head := w.put("Page", five)
-	wantStatus(t, w.do("DELETE", api+"pages/Page", ""), 409)
+	wantStatus(t, w.do("DELETE", v1+"pages/Page", ""), 409)
 	next := w.put("Page", "x\n", head)
-	wantStatus(t, w.do("DELETE", api+"pages/Page?base="+head, ""), 409)
-	answer := w.do("DELETE", api+"pages/Page?base="+next+"&author=Bob&summary=gone", "")
+	wantStatus(t, w.do("DELETE", v1+"pages/Page?base="+head, ""), 409)
+	answer := w.do("DELETE", v1+"pages/Page?base="+next+"&author=Bob&summary=gone", "")
 	wantStatus(t, answer, 200)
-	wantStatus(t, w.get(api+"pages/Page"), 404)
+	wantStatus(t, w.get(v1+"pages/Page"), 404)
 	wantStatus(t, w.get("/Page"), 404)
 	wantStatus(t, w.get("/Page.md"), 404)
-	wantStatus(t, w.do("DELETE", api+"pages/Page?base=current", ""), 404)
-	wantStatus(t, w.do("DELETE", api+"pages/Never?base=current", ""), 404)
-	items := decode(t, w.get(api+"history/Page"))["items"].([]any)
+	wantStatus(t, w.do("DELETE", v1+"pages/Page?base=current", ""), 404)
+	wantStatus(t, w.do("DELETE", v1+"pages/Never?base=current", ""), 404)
+	items := decode(t, w.get(v1+"history/Page"))["items"].([]any)
 	if first := items[0].(fields); len(items) != 3 || first["kind"] != "delete" || first["summary"] != "gone" || first["author"] != "Bob" {
 		t.Errorf("history %v", items)
 	}
 	w.put("Page", "again\n", "current")
-	wantStatus(t, w.get(api+"pages/Page"), 200)
+	wantStatus(t, w.get(v1+"pages/Page"), 200)
 }
 
 func TestMove(t *testing.T) {
 	w := newWorld(t, nil)
 	head := w.put("Old", "text\n")
 	w.put("Taken", "other\n")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Old", "to": "Taken"}), 409)
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "None", "to": "New"}), 404)
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Old", "to": "Old"}), 400)
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Old", "to": ".."}), 400)
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Old", "to": "New", "base": []string{strings.Repeat("1", 40)}}), 409)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Old", "to": "Taken"}), 409)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "None", "to": "New"}), 404)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Old", "to": "Old"}), 400)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Old", "to": ".."}), 400)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Old", "to": "New", "base": []string{strings.Repeat("1", 40)}}), 409)
 	before := w.store.Stats().Commits
-	answer := w.json("POST", api+"move", fields{"from": "Old", "to": "docs/New", "author": "Ann", "base": []string{head}})
+	answer := w.json("POST", v1+"move", fields{"from": "Old", "to": "docs/New", "author": "Ann", "base": []string{head}})
 	wantStatus(t, answer, 201)
 	if made := w.store.Stats().Commits - before; made != 2 {
 		t.Errorf("%d commits, want 2", made)
 	}
-	wantStatus(t, w.get(api+"pages/Old"), 404)
-	if got := decode(t, w.get(api+"pages/docs/New")); got["text"] != "text\n" {
+	wantStatus(t, w.get(v1+"pages/Old"), 404)
+	if got := decode(t, w.get(v1+"pages/docs/New")); got["text"] != "text\n" {
 		t.Errorf("moved page %v", got)
 	}
-	first := decode(t, w.get(api+"history/docs/New"))["items"].([]any)[0].(fields)
+	first := decode(t, w.get(v1+"history/docs/New"))["items"].([]any)[0].(fields)
 	if from := first["from"].(fields); from["path"] != "Old" || from["commit"] != head {
 		t.Errorf("from %v, want Old %s", from, head)
 	}
 	// Back again, onto the name that was deleted.
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "docs/New", "to": "Old"}), 201)
-	wantStatus(t, w.get(api+"pages/Old"), 200)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "docs/New", "to": "Old"}), 201)
+	wantStatus(t, w.get(v1+"pages/Old"), 200)
 }
 
 func TestRevertAndDiff(t *testing.T) {
 	w := newWorld(t, nil)
 	first := w.put("Page", five)
 	second := w.put("Page", "1\n2\nthree\n4\n5\n", first)
-	diff := decode(t, w.get(api+"diff/Page?from="+first+"&to="+second))
+	diff := decode(t, w.get(v1+"diff/Page?from="+first+"&to="+second))
 	want := "--- a/Page.md\n+++ b/Page.md\n@@ -1,5 +1,5 @@\n 1\n 2\n-3\n+three\n 4\n 5\n"
 	if diff["diff"] != want || diff["from"] != first || diff["to"] != second {
 		t.Errorf("diff %v, want %q", diff, want)
 	}
-	if implied := decode(t, w.get(api+"diff/Page")); implied["diff"] != want {
+	if implied := decode(t, w.get(v1+"diff/Page")); implied["diff"] != want {
 		t.Errorf("diff without from and to: %v", implied)
 	}
-	wantStatus(t, w.json("POST", api+"revert", fields{"path": "Page", "rev": first, "author": "Ann"}), 200)
-	if got := decode(t, w.get(api+"pages/Page")); got["text"] != five {
+	wantStatus(t, w.json("POST", v1+"revert", fields{"path": "Page", "rev": first, "author": "Ann"}), 200)
+	if got := decode(t, w.get(v1+"pages/Page")); got["text"] != five {
 		t.Errorf("after revert: %v", got["text"])
 	}
-	wantStatus(t, w.json("POST", api+"revert", fields{"path": "Page", "rev": strings.Repeat("1", 40)}), 404)
-	if old := decode(t, w.get(api+"pages/Page?rev="+second)); old["text"] != "1\n2\nthree\n4\n5\n" {
+	wantStatus(t, w.json("POST", v1+"revert", fields{"path": "Page", "rev": strings.Repeat("1", 40)}), 404)
+	if old := decode(t, w.get(v1+"pages/Page?rev="+second)); old["text"] != "1\n2\nthree\n4\n5\n" {
 		t.Errorf("old revision: %v", old)
 	}
 	other := w.put("Other", "x\n")
-	wantStatus(t, w.get(api+"pages/Page?rev="+other), 404)
-	wantStatus(t, w.get(api+"diff/Page?from="+other), 404)
+	wantStatus(t, w.get(v1+"pages/Page?rev="+other), 404)
+	wantStatus(t, w.get(v1+"diff/Page?from="+other), 404)
 }
 
 func TestConflictIsShownListedAndResolved(t *testing.T) {
 	w := newWorld(t, nil)
 	heads := w.fork("Page", w.put("Page", five), "A\n2\n3\n4\n5\n", "B\n2\n3\n4\n5\n")
-	page := decode(t, w.get(api+"pages/Page"))
+	page := decode(t, w.get(v1+"pages/Page"))
 	smallest := min(heads[0], heads[1])
 	text := "A\n2\n3\n4\n5\n"
 	if smallest == heads[1] {
@@ -301,7 +301,7 @@ func TestConflictIsShownListedAndResolved(t *testing.T) {
 		}
 	}
 	w.awaitBody("/Page", `Conflicts <span class="n">1</span>`)
-	items := decode(t, w.get(api+"conflicts"))["items"].([]any)
+	items := decode(t, w.get(v1+"conflicts"))["items"].([]any)
 	if len(items) != 1 || items[0].(fields)["path"] != "Page" || items[0].(fields)["versions"] != 2.0 {
 		t.Errorf("conflicts %v", items)
 	}
@@ -309,7 +309,7 @@ func TestConflictIsShownListedAndResolved(t *testing.T) {
 		t.Errorf("the list does not name the page: %s", list)
 	}
 	w.put("Page", "AB\n", heads...)
-	if items := decode(t, w.get(api+"conflicts"))["items"].([]any); len(items) != 0 {
+	if items := decode(t, w.get(v1+"conflicts"))["items"].([]any); len(items) != 0 {
 		t.Errorf("conflicts after it was resolved: %v", items)
 	}
 	w.awaitBody("/-/conflicts", "No page is in conflict.")
@@ -330,14 +330,14 @@ func TestConcurrentSaves(t *testing.T) {
 		wg.Go(func() {
 			mine := append([]string(nil), lines...)
 			mine[i*4] = fmt.Sprintf("changed %d\n\n", i)
-			answer := w.json("PUT", api+"pages/Page", fields{"text": strings.Join(mine, ""), "base": []string{base}})
+			answer := w.json("PUT", v1+"pages/Page", fields{"text": strings.Join(mine, ""), "base": []string{base}})
 			if answer.Code != 200 {
 				t.Errorf("save %d: %d %s", i, answer.Code, answer.Body)
 			}
 		})
 	}
 	wg.Wait()
-	got := decode(t, w.get(api+"pages/Page"))
+	got := decode(t, w.get(v1+"pages/Page"))
 	for i := range 16 {
 		if !strings.Contains(got["text"].(string), fmt.Sprintf("changed %d\n", i)) {
 			t.Errorf("the save of line %d is lost", i)
@@ -365,7 +365,7 @@ func TestUnknownBaseIsFetched(t *testing.T) {
 	w := newWorld(t, func(c *server.Config) { c.Mesh = mesh })
 	other := newWorld(t, nil)
 	head := other.put("Page", five)
-	answer := w.json("PUT", api+"pages/Page", fields{"text": "x\n", "base": []string{head}})
+	answer := w.json("PUT", v1+"pages/Page", fields{"text": "x\n", "base": []string{head}})
 	wantStatus(t, answer, 409)
 	if code := decode(t, answer)["code"]; code != "unknown_base" {
 		t.Errorf("code %v, want unknown_base", code)
@@ -384,9 +384,9 @@ func TestUnknownBaseIsFetched(t *testing.T) {
 		_, err = w.store.Receive(t.Context(), []storage.Record{record})
 		return err
 	}
-	answer = w.json("PUT", api+"pages/Page", fields{"text": "x\n", "base": []string{head}})
+	answer = w.json("PUT", v1+"pages/Page", fields{"text": "x\n", "base": []string{head}})
 	wantStatus(t, answer, 200)
-	if got := decode(t, w.get(api+"pages/Page")); got["text"] != "x\n" || len(got["heads"].([]any)) != 1 {
+	if got := decode(t, w.get(v1+"pages/Page")); got["text"] != "x\n" || len(got["heads"].([]any)) != 1 {
 		t.Errorf("page %v, want the edit on top of the base that was fetched", got)
 	}
 }

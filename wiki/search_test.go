@@ -17,7 +17,7 @@ func TestSearch(t *testing.T) {
 	w.write("Code", "Call `getUserName` of the HTTPServer.")
 	w.write("Bus", "---\ntags: [Müsli, team/alpha]\n---\nDie Straßenbahnhaltestelle. #include")
 	w.write("Tram", "Eine Haltestelle. The word team.")
-	w.awaitBody(api+"search?q=haltestelle", "Tram")
+	w.awaitBody(v1+"search?q=haltestelle", "Tram")
 	for _, c := range []struct {
 		query string
 		want  []string // the first results, in this order
@@ -65,11 +65,11 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%s: %q, not %q", c.query, got, c.want)
 		}
 	}
-	if a := w.get(api + "search?q=flat+is"); !strings.Contains(a.Body.String(), `"The tyre <mark>is</mark> <mark>flat</mark>. x &amp; y"`) {
+	if a := w.get(v1 + "search?q=flat+is"); !strings.Contains(a.Body.String(), `"The tyre <mark>is</mark> <mark>flat</mark>. x &amp; y"`) {
 		t.Errorf("snippet: %s", a.Body)
 	}
 	w.write("Notes", "gone")
-	w.awaitBody(api+"search?q=gone", "Notes")
+	w.awaitBody(v1+"search?q=gone", "Notes")
 	if got := w.values("search?q=flat", "path"); !slices.Equal(got, []string{"Shop/Tyres"}) {
 		t.Errorf("after the edit: %q", got)
 	}
@@ -89,7 +89,7 @@ func TestSearchRanking(t *testing.T) {
 		w.write(name, text)
 	}
 	w.write("Last", "zeppelin")
-	w.awaitBody(api+"search?q=zeppelin", "Last")
+	w.awaitBody(v1+"search?q=zeppelin", "Last")
 	for query, want := range map[string]string{
 		"ledger.oldhost.test": "Bills", "tax returns": "Bills", "Quentin": "Pump", "C++": "One", "c#": "Two", "plum": "Fruit",
 		"كيف": "Fa", "42": "Fa", "ｻｰﾊﾞｰ": "Ja", "Donaudampfer": "De", "lodz": "De",
@@ -101,9 +101,9 @@ func TestSearchRanking(t *testing.T) {
 			t.Errorf("%s: %q, want %s first", query, got, want)
 		}
 	}
-	wantBody(t, w.get(api+"search?q=needles"), "has a <mark>needle</mark> and")
+	wantBody(t, w.get(v1+"search?q=needles"), "has a <mark>needle</mark> and")
 	for _, long := range []string{strings.Repeat("x", 501), strings.Repeat("x+", 65)} {
-		for _, path := range []string{api + "search?q=", "/-/search?q="} {
+		for _, path := range []string{v1 + "search?q=", "/-/search?q="} {
 			response := w.get(path + long)
 			wantStatus(t, response, 400)
 			wantBody(t, response, "query is too long")
@@ -121,7 +121,7 @@ func TestSearchWithAndWithoutHyphens(t *testing.T) {
 		w.write("In/"+name, text)
 	}
 	w.write("Last", "zeppelin")
-	w.awaitBody(api+"search?q=zeppelin", "Last")
+	w.awaitBody(v1+"search?q=zeppelin", "Last")
 	for query, want := range map[string]string{
 		"wifi": "AB", "WI-FI": "ABC", `"wifi"`: "B", "email": "AB", "e-mail": "AB", "emails": "AB", "Email-Adresse": "A", "401k": "AB", "401(k)": "AB",
 		"sf182": "AB", "SF-182": "AB", "uptodate": "AB", "up-to-date": "AB", "co-op": "A", "12": "B", "1-2": "C",
@@ -132,15 +132,15 @@ func TestSearchWithAndWithoutHyphens(t *testing.T) {
 			t.Errorf("%s: %q, want %s", query, got, want)
 		}
 	}
-	wantBody(t, w.get(api+"search?q=wifi"), "The <mark>Wi</mark>-<mark>Fi</mark>, your")
-	wantBody(t, w.get(api+"search?q=e-mail+room"), "Ask, e.g., for the wifi by <mark>emails</mark>")
+	wantBody(t, w.get(v1+"search?q=wifi"), "The <mark>Wi</mark>-<mark>Fi</mark>, your")
+	wantBody(t, w.get(v1+"search?q=e-mail+room"), "Ask, e.g., for the wifi by <mark>emails</mark>")
 }
 
 func TestExcerptsShowNoMarkup(t *testing.T) {
 	w := newWorld(t, nil)
 	w.write("Regatta", "---\nlayout: wide\nowner: Quentin\n---\n> [!tip] Oars\n> Bring **two** ==zeppelins==. ^id\n\n"+
 		"![[Regatta/Pasted image 1.png|300]] ![](Regatta/b.png) <img src=c.png> %%hidden%%\n\n- [ ] See [the map](https://maps.test/lake){.x}\n\n```mermaid\ngraph TD; Quay-->Buoy\n```\n\n$$\n\\frac{a}{b}\n$$")
-	w.awaitBody(api+"search?q=zeppelins", "Regatta")
+	w.awaitBody(v1+"search?q=zeppelins", "Regatta")
 	for query, want := range map[string]string{
 		"zeppelins":  "Oars Bring two <mark>zeppelins</mark>. See the map",
 		"regatta":    "Oars Bring two zeppelins. See the map",

@@ -13,12 +13,12 @@ func TestSearchListsArchivedPagesLast(t *testing.T) {
 	}
 	w.write("Tyre shop", "Closed on Sundays.")
 	w.write("Tyre", "---\narchived: true\n---\n# Tyre\n\nAll about the tyre.")
-	w.awaitBody(api+"search?q=about", `"Tyre"`)
-	w.awaitBody(api+"suggest?archived=last&q=tyre", `"archived":true`)
+	w.awaitBody(v1+"search?q=about", `"Tyre"`)
+	w.awaitBody(v1+"suggest?archived=last&q=tyre", `"archived":true`)
 
 	// places lists the first and the last result, with "!" behind an archived one.
 	places := func(query string) string {
-		items := decode(t, w.get(api+query))["items"].([]any)
+		items := decode(t, w.get(v1+query))["items"].([]any)
 		var names []string
 		for _, at := range []int{0, len(items) - 1} {
 			item := items[at].(map[string]any)
@@ -51,5 +51,5 @@ func TestSearchListsArchivedPagesLast(t *testing.T) {
 	}
 
 	w.write("Tyre", "# Tyre\n\nAll about the tyre.")
-	w.awaitBody(api+"search?q=tyre&limit=1&archived=last", `"path":"Tyre"`)
+	w.awaitBody(v1+"search?q=tyre&limit=1&archived=last", `"path":"Tyre"`)
 }

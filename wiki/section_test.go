@@ -26,5 +26,5 @@ func TestSectionIncludesItsTopPage(t *testing.T) {
 	for _, name := range []string{"Teamwork", "Team/Hiring", "Team"} {
 		w.put(name, "walrus\n")
 	}
-	w.awaitBody(api+"search?q=walrus+in:Team", `"path":"Team"`, `"path":"Team/Hiring"`, `"total":2`)
+	w.awaitBody(v1+"search?q=walrus+in:Team", `"path":"Team"`, `"path":"Team/Hiring"`, `"total":2`)
 }

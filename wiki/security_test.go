@@ -116,7 +116,7 @@ func TestCrossOriginRequestsChangeNothing(t *testing.T) {
 		t.Errorf("%d commits were made", made)
 	}
 	own := []string{"Content-Type", "application/json", "Origin", "http://example.com", "Sec-Fetch-Site", "same-origin"}
-	wantStatus(t, w.do("PUT", api+"pages/Page", `{"text":"x","base":["current"]}`, own...), 200)
+	wantStatus(t, w.do("PUT", v1+"pages/Page", `{"text":"x","base":["current"]}`, own...), 200)
 }
 
 func TestEditToken(t *testing.T) {
@@ -138,7 +138,7 @@ func TestEditToken(t *testing.T) {
 	if got := textarea(t, preview); got != "# kept\n" || strings.Contains(preview.Body.String(), "<h1 id=") {
 		t.Errorf("a preview without the token keeps %q, or is rendered", got)
 	}
-	saved := w.json("PUT", api+"pages/Page", fields{"text": "x\n"}, "Authorization", "Bearer secret")
+	saved := w.json("PUT", v1+"pages/Page", fields{"text": "x\n"}, "Authorization", "Bearer secret")
 	wantStatus(t, saved, 201)
 	wantStatus(t, w.get("/Page"), 200)
 	wantStatus(t, w.form("/-/login", "token", "wrong", "next", "/Page"), 403)
@@ -264,7 +264,7 @@ func TestPagesAreSafe(t *testing.T) {
 	evil := `"><script>alert(1)</script><img src=x onerror=alert(1)>'`
 	const name = "%3Cscript%3Ealert(1)%3C%2Fscript%3E"
 	save := func(text string, base ...string) string {
-		answer := w.json("PUT", api+"pages/"+name, fields{"text": text, "author": "\"onload='x'", "summary": evil, "base": base})
+		answer := w.json("PUT", v1+"pages/"+name, fields{"text": text, "author": "\"onload='x'", "summary": evil, "base": base})
 		if answer.Code >= 300 {
 			t.Fatalf("%d %s", answer.Code, answer.Body)
 		}

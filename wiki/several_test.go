@@ -38,18 +38,18 @@ func TestSeveralHeads(t *testing.T) {
 		if ben < ann {
 			shown, author, text, at = ben, "Ben", "B\n2\n3\n4\n5\n", "1970-01-01T00:33:20Z"
 		}
-		got := decode(t, w.get(api+"pages/"+name))
+		got := decode(t, w.get(v1+"pages/"+name))
 		if got["text"] != text || got["author"] != author || got["time"] != at {
 			t.Errorf("%s: text %q by %v at %v, want %q by %s at %s", name, got["text"], got["author"], got["time"], text, author, at)
 		}
 		for _, from := range []string{"", ann, ben} {
-			d := decode(t, w.get(api+"diff/"+name+"?from="+from))
+			d := decode(t, w.get(v1+"diff/"+name+"?from="+from))
 			if d["to"] != shown || (d["diff"] == "") != (from == shown) || from != "" && d["from"] != from {
 				t.Errorf("%s: diff from %.8q is from %v to %v, want to %s: %v", name, from, d["from"], d["to"], shown, d["diff"])
 			}
 		}
 	}
-	for _, item := range decode(t, w.get(api+"conflicts"))["items"].([]any) {
+	for _, item := range decode(t, w.get(v1+"conflicts"))["items"].([]any) {
 		if c := item.(fields); c["author"] != "Ben" || c["time"] != "1970-01-01T00:33:20Z" {
 			t.Errorf("the newest version of a conflict is Ben's: %v", c)
 		}
@@ -59,14 +59,14 @@ func TestSeveralHeads(t *testing.T) {
 	}
 
 	ann, ben := w.forkBy("Merged", w.put("Merged", five), "A\n2\n3\n4\n5\n", "1\n2\n3\n4\nB\n")
-	if got := decode(t, w.get(api+"pages/Merged")); got["commit"] != nil || got["conflict"] != false || got["text"] != "A\n2\n3\n4\nB\n" {
+	if got := decode(t, w.get(v1+"pages/Merged")); got["commit"] != nil || got["conflict"] != false || got["text"] != "A\n2\n3\n4\nB\n" {
 		t.Errorf("no commit holds the text of a merge: %v", got)
 	}
-	d := decode(t, w.get(api+"diff/Merged"))
+	d := decode(t, w.get(v1+"diff/Merged"))
 	if d["to"] != nil || d["from"] != ann && d["from"] != ben || d["diff"] == "" {
 		t.Errorf("the merge: %v", d)
 	}
-	d = decode(t, w.get(api+"diff/Merged?from="+ann))
+	d = decode(t, w.get(v1+"diff/Merged?from="+ann))
 	if d["to"] != nil || d["from"] != ann || !strings.Contains(d["diff"].(string), "+B") {
 		t.Errorf("from Ann's to the merge: %v", d)
 	}
@@ -79,10 +79,10 @@ func TestSeveralHeads(t *testing.T) {
 func TestRevisionThatDeletes(t *testing.T) {
 	w := newWorld(t, nil)
 	w.put("Gone", five)
-	wantStatus(t, w.do("DELETE", api+"pages/Gone?base=current", ""), 200)
-	items := decode(t, w.get(api+"history/Gone"))["items"].([]any)
+	wantStatus(t, w.do("DELETE", v1+"pages/Gone?base=current", ""), 200)
+	items := decode(t, w.get(v1+"history/Gone"))["items"].([]any)
 	rev := items[0].(fields)["commit"].(string)
-	answer := w.get(api + "pages/Gone?rev=" + rev)
+	answer := w.get(v1 + "pages/Gone?rev=" + rev)
 	wantStatus(t, answer, 404)
 	if p := decode(t, answer); p["code"] != "deleted" {
 		t.Errorf("%v", p)
@@ -93,7 +93,7 @@ func TestRevisionThatDeletes(t *testing.T) {
 func TestSlashesAtTheEnd(t *testing.T) {
 	w := newWorld(t, nil)
 	w.put("Page", five)
-	for _, path := range []string{api + "pages/Page/", api + "history/Page//", api + "diff/Page/?to=x", api + "recent/", api + "network/nodes/", "/-/recent/?cursor=3", "/-/mesh/"} {
+	for _, path := range []string{v1 + "pages/Page/", v1 + "history/Page//", v1 + "diff/Page/?to=x", v1 + "recent/", v1 + "network/nodes/", "/-/recent/?cursor=3", "/-/mesh/"} {
 		answer := w.get(path)
 		wantStatus(t, answer, 308)
 		want := strings.Replace(strings.Replace(path, "//", "/", 1), "/?", "?", 1)
@@ -102,7 +102,7 @@ func TestSlashesAtTheEnd(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"pages/", "pages//", "pages/%2F", "nothing/"} { // no name is no list
-		if code := w.get(api + path).Code; code != 400 && code != 404 {
+		if code := w.get(v1 + path).Code; code != 400 && code != 404 {
 			t.Errorf("%s: %d", path, code)
 		}
 	}
@@ -126,7 +126,7 @@ func TestErrorsQuote(t *testing.T) {
 		"pages/.x:%20wiki:%20y":      `".x: wiki: y"`,
 		"pages/Page?rev=storage:%20": `"storage: "`,
 	} {
-		detail, _ := decode(t, w.get(api+path))["detail"].(string)
+		detail, _ := decode(t, w.get(v1+path))["detail"].(string)
 		if !strings.Contains(detail, want) || strings.Contains(strings.ReplaceAll(detail, want, ""), "storage:") {
 			t.Errorf("%s: %s", path, detail)
 		}
@@ -151,9 +151,9 @@ func TestConflictOnAConflict(t *testing.T) {
 				wantStatus(t, answer, 409)
 				shown = answer.Body.String()
 			default:
-				answer := w.json("PUT", api+"pages/Page", fields{"text": mine, "base": []string{seen}})
+				answer := w.json("PUT", v1+"pages/Page", fields{"text": mine, "base": []string{seen}})
 				if what == "delete" {
-					answer = w.do("DELETE", api+"pages/Page?base="+seen, "")
+					answer = w.do("DELETE", v1+"pages/Page?base="+seen, "")
 				}
 				wantStatus(t, answer, 409)
 				got := decode(t, answer)
@@ -172,7 +172,7 @@ func TestConflictOnAConflict(t *testing.T) {
 			}
 		}
 	}
-	saved := w.json("PUT", api+"pages/Page", fields{"text": "all\n", "base": []string{ann, ben}})
+	saved := w.json("PUT", v1+"pages/Page", fields{"text": "all\n", "base": []string{ann, ben}})
 	if wantStatus(t, saved, 200); len(decode(t, saved)["heads"].([]any)) != 1 {
 		t.Error("an edit that names both resolves the conflict")
 	}
@@ -181,13 +181,13 @@ func TestConflictOnAConflict(t *testing.T) {
 // TestNextSteps checks that each error suggests a next step that fits the request.
 func TestNextSteps(t *testing.T) {
 	w := newWorld(t, nil)
-	for _, path := range []string{api + "pages/Gone?base=current", "/-/files/gone.txt?base=current"} {
+	for _, path := range []string{v1 + "pages/Gone?base=current", "/-/files/gone.txt?base=current"} {
 		answer := w.do("DELETE", path, "")
 		if wantStatus(t, answer, 404); strings.Contains(answer.Body.String(), "PUT") {
 			t.Errorf("the answer to a delete suggests to create the page: %s", answer.Body)
 		}
 	}
-	answer := w.get(api + "commits/" + strings.Repeat("1", 40))
+	answer := w.get(v1 + "commits/" + strings.Repeat("1", 40))
 	if wantStatus(t, answer, 404); !strings.Contains(answer.Body.String(), "no commit with this hash") {
 		t.Errorf("of a commit that is not there: %s", answer.Body)
 	}
@@ -207,7 +207,7 @@ func TestUndoOfRenamedFolder(t *testing.T) {
 	if to := rename("Old/"); !strings.HasPrefix(to, "/Old/A?") || !strings.Contains(to, "saved=") {
 		t.Errorf("the folder is at %s", to)
 	}
-	moved := w.get("/Old/A?below=1&saved=" + decode(t, w.get(api+"pages/Old/A"))["commit"].(string))
+	moved := w.get("/Old/A?below=1&saved=" + decode(t, w.get(v1+"pages/Old/A"))["commit"].(string))
 	wantStatus(t, w.form("/Old/A", "action", "undo", "rev", field(t, moved, "rev"), "below", field(t, moved, "below")), 303)
 	wantStatus(t, w.get("/A/x"), 200)
 	if to := rename("B"); strings.Contains(to, "saved=") {

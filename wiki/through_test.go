@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	wire "github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -41,10 +41,10 @@ func TestPagesAreReadThrough(t *testing.T) {
 		{"/Docs/Page", http.StatusOK, []string{"from the other node", "read through e7"}},
 		{"/Docs/Page.md", http.StatusOK, []string{"from the other node"}},
 		{"/Docs/Page?edit", http.StatusOK, []string{"from the other node", head}},
-		{api + "pages/Docs/Page", http.StatusOK, []string{`"through":"e7"`, head}},
+		{v1 + "pages/Docs/Page", http.StatusOK, []string{`"through":"e7"`, head}},
 		{"/", http.StatusOK, []string{"the start of the mesh"}},
 		{"/Nowhere", http.StatusNotFound, nil},
-		{api + "pages/Nowhere", http.StatusNotFound, nil},
+		{v1 + "pages/Nowhere", http.StatusNotFound, nil},
 	} {
 		answer := near.get(test.target)
 		if answer.Code != test.status {
@@ -59,13 +59,13 @@ func TestPagesAreReadThrough(t *testing.T) {
 	near.put("Here", "held\n")
 	before := asked
 	near.get("/Here")
-	near.get(api + "pages/Here")
+	near.get(v1 + "pages/Here")
 	if asked != before {
 		t.Error("a page that is here is asked for")
 	}
 	// On top of what only another node has: it must come first, so here it is
 	// refused, not saved beside it.
-	answer := near.json("PUT", api+"pages/Docs/Page", fields{"text": "mine", "author": "Ann", "base": []string{"current"}})
+	answer := near.json("PUT", v1+"pages/Docs/Page", fields{"text": "mine", "author": "Ann", "base": []string{"current"}})
 	if answer.Code != http.StatusConflict || decode(t, answer)["code"] != "unknown_base" {
 		t.Errorf("a save on top of a page that is not here: %d %s", answer.Code, answer.Body)
 	}
@@ -77,7 +77,7 @@ func TestCopyingNodeSaysWhatItKnows(t *testing.T) {
 	far := newWorld(t, nil)
 	first := far.put("Page", "first\n")
 	far.put("Page", "the current text\n", first)
-	var progress atomic.Pointer[wire.Copy]
+	var progress atomic.Pointer[api.Copy]
 	reachable := false
 	near := newWorld(t, func(c *server.Config) {
 		c.Copying, c.Mesh = progress.Load, sharedByTwo{}
@@ -92,7 +92,7 @@ func TestCopyingNodeSaysWhatItKnows(t *testing.T) {
 	})
 	near.put("Page", "an old text\n")
 	forms := map[string]string{
-		"/Page": "may be outdated", "/Page?edit": "may be outdated", "/Page.md": "an old text", api + "pages/Page": `"outdated":true`,
+		"/Page": "may be outdated", "/Page?edit": "may be outdated", "/Page.md": "an old text", v1 + "pages/Page": `"outdated":true`,
 	}
 	for target, mark := range forms {
 		progress.Store(nil)
@@ -100,7 +100,7 @@ func TestCopyingNodeSaysWhatItKnows(t *testing.T) {
 		again := func() *httptest.ResponseRecorder {
 			return near.do("GET", target, "", "If-None-Match", whole.Header().Get("Etag"))
 		}
-		progress.Store(&wire.Copy{Held: 1, Missing: 99})
+		progress.Store(&api.Copy{Held: 1, Missing: 99})
 		reachable = false
 		if got := again(); got.Header().Get("Erwik-Outdated") != "1" || !strings.Contains(got.Body.String(), mark) {
 			t.Errorf("%s without a neighbor: %d %v %.3000s", target, got.Code, got.Header(), got.Body)
@@ -121,32 +121,32 @@ type sharedByTwo struct{ server.Alone }
 func (sharedByTwo) Spread(storage.Hash) (have, of int, took time.Duration) { return 2, 2, 0 }
 
 func TestCopyingNodeDoesNotCallAPageMissing(t *testing.T) {
-	var progress atomic.Pointer[wire.Copy]
+	var progress atomic.Pointer[api.Copy]
 	w := newWorld(t, func(c *server.Config) { c.Copying = progress.Load })
 	for _, want := range []int{http.StatusNotFound, http.StatusServiceUnavailable} {
-		got := w.do("POST", api+"move", `{"from":"Elsewhere","to":"Here"}`, "Content-Type", "application/json")
+		got := w.do("POST", v1+"move", `{"from":"Elsewhere","to":"Here"}`, "Content-Type", "application/json")
 		if got.Code != want {
 			t.Errorf("move while %v: %d %s, want %d", progress.Load(), got.Code, got.Body, want)
 		}
-		progress.Store(&wire.Copy{Held: 1, Missing: 99})
+		progress.Store(&api.Copy{Held: 1, Missing: 99})
 	}
 }
 
 // A node whose join was refused waits for ever, so it must not claim to copy.
 func TestWaitingNodePointsToDoctor(t *testing.T) {
-	var progress atomic.Pointer[wire.Copy]
+	var progress atomic.Pointer[api.Copy]
 	w := newWorld(t, func(c *server.Config) { c.Copying = progress.Load })
-	progress.Store(&wire.Copy{})
+	progress.Store(&api.Copy{})
 	wantBody(t, w.get("/Plan"), "erwik doctor tells why")
 	wantBody(t, w.get("/-/nodes"), `class="well warn"`, "erwik doctor tells why", "#a-node-cannot-join")
-	progress.Store(&wire.Copy{Held: 1, Missing: 9})
+	progress.Store(&api.Copy{Held: 1, Missing: 9})
 	wantBody(t, w.get("/Plan"), "This node is still copying the wiki.")
 	wantBody(t, w.get("/-/nodes"), `class="well warn"`, "This node is still copying the wiki.", "#the-first-copy")
 }
 
 func TestWaitingNodeNamesItsRefusedJoin(t *testing.T) {
 	w := newWorld(t, func(c *server.Config) {
-		c.Copying = func() *wire.Copy { return &wire.Copy{} }
+		c.Copying = func() *api.Copy { return &api.Copy{} }
 		c.Ready = func() (bool, string) { return false, "join e1:8000: refused: <b>spent</b>" }
 	})
 	for _, path := range []string{"/Plan", "/Plan?edit", "/-/nodes"} {

@@ -53,10 +53,10 @@ func TestTimesThatCannotBeWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range []string{"/Future", "/Future?history", "/-/recent", api + "recent", api + "pages", api + "pages/Future", api + "history/Future"} {
+	for _, path := range []string{"/Future", "/Future?history", "/-/recent", v1 + "recent", v1 + "pages", v1 + "pages/Future", v1 + "history/Future"} {
 		wantStatus(t, w.get(path), 200)
 	}
-	if got := decode(t, w.get(api+"pages/Future"))["time"]; got != "9999-12-31T23:59:59Z" {
+	if got := decode(t, w.get(v1+"pages/Future"))["time"]; got != "9999-12-31T23:59:59Z" {
 		t.Errorf("time %v", got)
 	}
 }

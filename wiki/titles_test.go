@@ -15,12 +15,12 @@ func TestLinksGoByTitleLast(t *testing.T) {
 	w.write("plans/p1", "---\ntitle: Q3/Q4 plan\n---\nGrow.")
 	w.awaitBody("/Start", `href="/plans/p1#goals" class="wikilink"`)
 	w.awaitBody("/Start", `<a href="/plans/p1">path`)
-	w.awaitBody(api+"backlinks/plans/p1", `"Start"`)
+	w.awaitBody(v1+"backlinks/plans/p1", `"Start"`)
 	if body := w.get("/Shows").Body.String(); strings.Contains(body, "Grow.") || !strings.Contains(body, "wikilink missing") {
 		t.Error("an embed goes by a title")
 	}
 
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "plans/p1", "to": "old/p1"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "plans/p1", "to": "old/p1"}), 201)
 	if got := w.text("Start"); got != "[[q3/q4 PLAN#Goals]] [path](Q3/Q4%20plan)" {
 		t.Errorf("a move has changed links that still work: %q", got)
 	}
@@ -28,7 +28,7 @@ func TestLinksGoByTitleLast(t *testing.T) {
 	w.awaitBody("/Start", "it could also mean other/p2")
 	w.write("old/p1", "# Done")
 	w.awaitBody("/Start", `href="/other/p2#goals" class="wikilink">`)
-	w.awaitBody(api+"backlinks/other/p2", `"Start"`)
+	w.awaitBody(v1+"backlinks/other/p2", `"Start"`)
 }
 
 func TestTitlesTurnNoLinkThatWorks(t *testing.T) {
@@ -36,7 +36,7 @@ func TestTitlesTurnNoLinkThatWorks(t *testing.T) {
 	w.write("far/Short", "---\naliases: [Alias]\n---\n")
 	w.write("Before", "x")
 	w.write("Second", "x")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "Before", "to": "After"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "Before", "to": "After"}), 201)
 	wantStatus(t, w.do("PUT", "/-/files/far/a.pdf", "x"), 201)
 	for _, c := range []struct{ title, link, want string }{
 		{"Short", "[[Short]]", "far/Short"},
@@ -48,11 +48,11 @@ func TestTitlesTurnNoLinkThatWorks(t *testing.T) {
 		from := "near/from " + c.title
 		w.write("near/rival", "# "+c.title)
 		w.write(from, c.link)
-		w.awaitBody(api+"backlinks/"+c.want, from)
-		if strings.Contains(w.get(api+"backlinks/near/rival").Body.String(), from) {
+		w.awaitBody(v1+"backlinks/"+c.want, from)
+		if strings.Contains(w.get(v1+"backlinks/near/rival").Body.String(), from) {
 			t.Errorf("%s is a backlink of the page with that title", c.link)
 		}
-		if strings.Contains(w.json("POST", api+"preview", fields{"path": from, "text": c.link}).Body.String(), "rival") {
+		if strings.Contains(w.json("POST", v1+"preview", fields{"path": from, "text": c.link}).Body.String(), "rival") {
 			t.Errorf("%s leads to the page with that title", c.link)
 		}
 	}
@@ -62,7 +62,7 @@ func TestMoveLeavesNoLinkToDependOnATitle(t *testing.T) {
 	w := newWorld(t, nil)
 	w.write("docs/House-rules", "# House rules")
 	w.write("Start", "[[House rules]]")
-	wantStatus(t, w.json("POST", api+"move", fields{"from": "docs/House-rules", "to": "docs/rules"}), 201)
+	wantStatus(t, w.json("POST", v1+"move", fields{"from": "docs/House-rules", "to": "docs/rules"}), 201)
 	if got := w.text("Start"); got != "[[docs/rules]]" {
 		t.Errorf("the link is %q", got)
 	}

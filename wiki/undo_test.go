@@ -13,7 +13,7 @@ func TestDiffNamesAllAuthors(t *testing.T) {
 	w.putBy("Ann", "Hours", "ONE\n\ntwo\n\nTHREE\n", second)
 	wantBody(t, w.get("/Hours?diff="+first+".."), "Hours: changes since", "2 edits by Ann and Bob")
 	wantBody(t, w.get("/Hours?diff=.."+second), "What Bob changed in Hours")
-	wantStatus(t, w.json("DELETE", api+"pages/Hours?base=current&author=Mia", nil), 200)
+	wantStatus(t, w.json("DELETE", v1+"pages/Hours?base=current&author=Mia", nil), 200)
 	wantBody(t, w.get("/Hours?diff="), "Mia deleted Hours")
 }
 
@@ -97,7 +97,7 @@ func TestUndoRename(t *testing.T) {
 func TestUndoOfAnOldRename(t *testing.T) {
 	w := newWorld(t, nil)
 	w.put("A", "first\n")
-	rev := decode(t, w.json("POST", api+"move", fields{"from": "A", "to": "B"}))["commit"].(string)
+	rev := decode(t, w.json("POST", v1+"move", fields{"from": "A", "to": "B"}))["commit"].(string)
 	w.rename("B", "C")
 	w.put("B", "second\n")
 	wantStatus(t, w.form("/B", "action", "undo", "rev", rev), 303)

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -31,10 +31,10 @@ func (m *shiftingMesh) Network(string) (any, error) {
 // hidingAuthority hides the folder that the header Hide names.
 type hidingAuthority struct{}
 
-func (hidingAuthority) Identify(r *http.Request, c route.Credentials) route.Principal {
+func (hidingAuthority) Identify(r *http.Request, c authz.Credentials) authz.Principal {
 	p := c.Principal()
 	if folder := r.Header.Get("Hide"); folder != "" {
-		p = route.Principal{Accounts: true, Grants: route.Grants(0).If(true, route.ReadSome), Reads: route.NewScope(map[string]bool{folder: false})}
+		p = authz.Principal{Accounts: true, Grants: authz.Grants(0).If(true, authz.ReadSome), Reads: authz.NewScope(map[string]bool{folder: false})}
 	}
 	return p
 }

@@ -16,9 +16,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/server"
@@ -76,7 +76,7 @@ func TestEachInputOutdatesAView(t *testing.T) {
 			w.do("PUT", "/-/files/Y/p.png", "\x89PNG")
 		}},
 		"a renamed target": {pages{"X/A": "[[B]]", "B": "text"}, func(w *changingWorld) {
-			w.json("POST", api+"move", fields{"from": "B", "to": "Y/D", "update_links": false})
+			w.json("POST", v1+"move", fields{"from": "B", "to": "Y/D", "update_links": false})
 		}, removing("Y/D")},
 		"a ban": {pages{"X/A": "![[B]]"}, func(w *changingWorld) { w.receive("B", "text") }, (*changingWorld).toggleBan},
 	} {
@@ -170,7 +170,7 @@ func (w *changingWorld) round() {
 	if w.random.IntN(4) == 0 { // a move waits for the catalog
 		move := fields{"from": w.pick(changedPages...), "to": w.pick(changedPages...), "confirm": true}
 		move["update_links"] = w.random.IntN(3) == 0
-		w.note("move %v: %d", move, w.json("POST", api+"move", move).Code)
+		w.note("move %v: %d", move, w.json("POST", v1+"move", move).Code)
 		w.settle()
 	} else {
 		w.aheadOfCatalog(func() {
@@ -244,7 +244,7 @@ func (w *changingWorld) change() {
 }
 
 func (w *changingWorld) remove(name string) {
-	w.note("delete %s: %d", name, w.do("DELETE", api+"pages/"+name+"?base=current", "").Code)
+	w.note("delete %s: %d", name, w.do("DELETE", v1+"pages/"+name+"?base=current", "").Code)
 }
 
 // text has few links, so that a view is not outdated for several reasons at once.
@@ -264,7 +264,7 @@ func (w *changingWorld) text() string {
 
 func (w *changingWorld) save() {
 	name, text := w.pick(changedPages...), w.text()
-	answer := w.json("PUT", api+"pages/"+name, fields{"text": text, "base": []string{"current"}})
+	answer := w.json("PUT", v1+"pages/"+name, fields{"text": text, "base": []string{"current"}})
 	w.note("save %s %q: %d", name, text, answer.Code)
 	if answer.Code/100 == 2 && !strings.Contains(w.get("/"+name).Body.String(), decode(w.t, answer)["commit"].(string)) {
 		w.must(fmt.Errorf("%s is stale right after its save", name))
@@ -384,13 +384,13 @@ func (r *shiftingRules) Changed() <-chan struct{} {
 	return r.changed
 }
 
-func (r *shiftingRules) Rulebook(route.Principal) (route.Rulebook, error) {
+func (r *shiftingRules) Rulebook(authz.Principal) (authz.Rulebook, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return closedFolder(r.closed), nil
 }
 
-func (*shiftingRules) NoteActivity(context.Context, route.Identity, string, i18n.Message) error {
+func (*shiftingRules) NoteActivity(context.Context, authz.Identity, string, i18n.Message) error {
 	return nil
 }
 
@@ -399,7 +399,7 @@ type closedFolder string
 
 func (f closedFolder) holds(name string) bool { return strings.HasPrefix(name+"/", string(f)+"/") }
 
-func (f closedFolder) Compare(from, to string) (change route.ReaderChange) {
+func (f closedFolder) Compare(from, to string) (change authz.ReaderChange) {
 	if f.holds(from) && !f.holds(to) {
 		change.Gain = []string{"visitors"}
 	}
@@ -416,7 +416,7 @@ func (closedFolder) Keep(_, _ string) (bool, error)       { return false, nil }
 func (closedFolder) Hide(_, _ string) error               { return nil }
 func (closedFolder) Save(context.Context) error           { return nil }
 
-func (f closedFolder) Writers() route.Writers      { return f }
+func (f closedFolder) Writers() authz.Writers      { return f }
 func (f closedFolder) Widens(from, to string) bool { return f.holds(from) && !f.holds(to) }
 
-func (closedFolder) CompareWriters(_, _ string) route.ReaderChange { return route.ReaderChange{} }
+func (closedFolder) CompareWriters(_, _ string) authz.ReaderChange { return authz.ReaderChange{} }

@@ -93,7 +93,7 @@ func TestAcceptMergedHeads(t *testing.T) {
 func TestImportWarnsOfItsMerge(t *testing.T) {
 	w := newWorld(t, nil)
 	imports := func(text string) string {
-		answer := w.json("POST", api+"import/items", fields{"source": "notes", "items": []fields{{"path": "P", "text": text}}})
+		answer := w.json("POST", v1+"import/items", fields{"source": "notes", "items": []fields{{"path": "P", "text": text}}})
 		wantStatus(t, answer, 200)
 		return answer.Body.String()
 	}
@@ -109,10 +109,10 @@ func TestMoveSaysWhichMergesItAccepts(t *testing.T) {
 	for name, link := range map[page.Name]string{"P": "", "Q": "", "ToP": "See [[P]].\n\n", "ToQ": "See [[Q]].\n\n"} {
 		w.fork(name, w.put(string(name), link+claims), link+wellCited, link+bridgeCited)
 	}
-	if got := fmt.Sprint(w.all(api+"merges?limit=1", "path")); got != "[P Q ToP ToQ]" {
+	if got := fmt.Sprint(w.all(v1+"merges?limit=1", "path")); got != "[P Q ToP ToQ]" {
 		t.Errorf("merges to check: %s", got)
 	}
-	answer := w.json("POST", api+"move", fields{"from": "P", "to": "P2"})
+	answer := w.json("POST", v1+"move", fields{"from": "P", "to": "P2"})
 	if got := fmt.Sprint(decode(t, answer)["accepted"]); got != "[P2 ToP]" {
 		t.Errorf("the move has accepted %s", got)
 	}

@@ -123,7 +123,7 @@ func (w *world) form(target string, pairs ...string) *httptest.ResponseRecorder 
 
 type fields = map[string]any
 
-const api = "/-/api/v1/"
+const v1 = "/-/api/v1/"
 
 // put saves a page and returns its new head.
 func (w *world) put(name, text string, base ...string) string {
@@ -133,7 +133,7 @@ func (w *world) put(name, text string, base ...string) string {
 
 func (w *world) putBy(author, name, text string, base ...string) string {
 	w.t.Helper()
-	answer := w.json("PUT", api+"pages/"+name, fields{"text": text, "author": author, "base": base})
+	answer := w.json("PUT", v1+"pages/"+name, fields{"text": text, "author": author, "base": base})
 	if answer.Code != 200 && answer.Code != 201 {
 		w.t.Fatalf("PUT %s: %d %s", name, answer.Code, answer.Body)
 	}
@@ -195,13 +195,13 @@ var testTime = time.Date(2026, 11, 21, 12, 0, 0, 0, time.UTC)
 
 func TestSaveAndRead(t *testing.T) {
 	w := newWorld(t, func(c *server.Config) { c.Clock = func() time.Time { return testTime } })
-	answer := w.json("PUT", api+"pages/docs/Install", fields{"text": "# How\n\nDo it.\n", "author": "Ann", "summary": "first"})
+	answer := w.json("PUT", v1+"pages/docs/Install", fields{"text": "# How\n\nDo it.\n", "author": "Ann", "summary": "first"})
 	wantStatus(t, answer, http.StatusCreated)
 	saved := decode(t, answer)
 	if saved["path"] != "docs/Install" || saved["merged"] != false || len(saved["heads"].([]any)) != 1 || saved["heads"].([]any)[0] != saved["commit"] {
 		t.Errorf("answer %v", saved)
 	}
-	answer = w.get(api + "pages/docs/Install")
+	answer = w.get(v1 + "pages/docs/Install")
 	wantStatus(t, answer, 200)
 	got := decode(t, answer)
 	wanted := fields{
@@ -217,7 +217,7 @@ func TestSaveAndRead(t *testing.T) {
 		t.Errorf("nodes %v, want 1 of 1", nodes)
 	}
 	etag := answer.Header().Get("ETag")
-	if answer = w.get(api+"pages/docs/Install", "If-None-Match", etag); answer.Code != 304 || answer.Body.Len() != 0 {
+	if answer = w.get(v1+"pages/docs/Install", "If-None-Match", etag); answer.Code != 304 || answer.Body.Len() != 0 {
 		t.Errorf("If-None-Match: status %d with %d bytes, want 304 and none", answer.Code, answer.Body.Len())
 	}
 	if answer = w.get("/docs/Install.md"); answer.Body.String() != "# How\n\nDo it.\n" || answer.Header().Get("Content-Type") != "text/plain; charset=utf-8" {

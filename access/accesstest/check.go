@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Got returns a value, and panics at an error.
@@ -26,7 +26,7 @@ func (r *Replica) Must(err error) {
 // WantReaders checks who may read a page; want has their names with spaces.
 func (r *Replica) WantReaders(page, want string) {
 	r.T.Helper()
-	rights := Got(r.Rules.Rights(route.Credentials{}.Principal(), page, true))
+	rights := Got(r.Rules.Rights(authz.Credentials{}.Principal(), page, true))
 	if have := strings.Join(rights.Readers, " "); have != want {
 		r.T.Errorf("%s: %s is readable by %q, want %q", r.Store.Name(), page, have, want)
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/erwik/erwik/access/journal"
 	"github.com/erwik/erwik/access/sso"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 )
@@ -63,7 +63,7 @@ func (r *Replica) SetSSO(options sso.Options) {
 }
 
 // ByOperator is the actor with the operator key.
-var ByOperator = route.Identity{}
+var ByOperator = authz.Identity{}
 
 // GoodPassword passes every check of strength.
 const GoodPassword = "gull tar rope oar"

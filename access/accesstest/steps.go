@@ -7,7 +7,7 @@ import (
 
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -57,12 +57,12 @@ func (r *Replica) Ban(other *Replica) {
 func (r *Replica) Holds(page string) bool { return len(Got(r.Store.Heads(page+".md"))) > 0 }
 
 // Bearer returns the principal of a token.
-func (r *Replica) Bearer(token api.Token) route.Principal {
-	return r.Identify(nil, route.Credentials{Bearer: token.Secret, Unlocked: true})
+func (r *Replica) Bearer(token api.Token) authz.Principal {
+	return r.Identify(nil, authz.Credentials{Bearer: token.Secret, Unlocked: true})
 }
 
 // Visitor returns the principal of somebody without credentials, on a node without an edit token.
-func (r *Replica) Visitor() route.Principal { return r.Bearer(api.Token{}) }
+func (r *Replica) Visitor() authz.Principal { return r.Bearer(api.Token{}) }
 
 // RequestWith returns a request with the cookie of a login.
 func RequestWith(s logins.Session) *http.Request {
@@ -72,8 +72,8 @@ func RequestWith(s logins.Session) *http.Request {
 }
 
 // Browser returns the principal of a login.
-func (r *Replica) Browser(s logins.Session) route.Principal {
-	return r.Identify(RequestWith(s), route.Credentials{})
+func (r *Replica) Browser(s logins.Session) authz.Principal {
+	return r.Identify(RequestWith(s), authz.Credentials{})
 }
 
 // Login logs in by password, always from the same address.
@@ -88,14 +88,14 @@ func (r *Replica) Configure(request api.LoginSettingsRequest) {
 }
 
 // ViaProxy returns the principal of somebody whom a trusted proxy names.
-func (r *Replica) ViaProxy(name, groups string) route.Principal {
+func (r *Replica) ViaProxy(name, groups string) authz.Principal {
 	options := r.cfg.SSO
 	options.UserHeader, options.GroupsHeader = "User", "Groups"
 	r.SetSSO(options)
 	request := httptest.NewRequest("GET", "/", nil)
 	request.Header.Set("User", name)
 	request.Header.Set("Groups", groups)
-	return r.Identify(request, route.Credentials{ViaProxy: true})
+	return r.Identify(request, authz.Credentials{ViaProxy: true})
 }
 
 // LinkFor returns the code of a link. With a role, it creates the user.
@@ -108,7 +108,7 @@ func (r *Replica) LinkFor(name string, role api.Role) string {
 
 // SetRule sets a rule as the operator.
 func (r *Replica) SetRule(request api.RuleRequest) (api.Rule, error) {
-	change, err := r.Rules.PlanRule(route.Credentials{Operator: true}.Principal(), request)
+	change, err := r.Rules.PlanRule(authz.Credentials{Operator: true}.Principal(), request)
 	if err != nil {
 		return api.Rule{}, err
 	}
@@ -117,7 +117,7 @@ func (r *Replica) SetRule(request api.RuleRequest) (api.Rule, error) {
 
 // RemoveRule removes a rule as the operator.
 func (r *Replica) RemoveRule(folder string) error {
-	change, err := r.Rules.PlanRemoval(route.Credentials{Operator: true}.Principal(), folder)
+	change, err := r.Rules.PlanRemoval(authz.Credentials{Operator: true}.Principal(), folder)
 	if err != nil {
 		return err
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // Groups lists all groups by name, with the members that a provider has claimed.
@@ -35,7 +35,7 @@ func (svc *Service) Groups() ([]api.Group, error) {
 }
 
 // ChangeGroup adds and removes members and outside names, all or none. It creates the group unless it is to remove any.
-func (svc *Service) ChangeGroup(ctx context.Context, by route.Identity, name string, request api.GroupRequest) error {
+func (svc *Service) ChangeGroup(ctx context.Context, by authz.Identity, name string, request api.GroupRequest) error {
 	name = strings.TrimPrefix(name, "@")
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindGroup(name)
@@ -56,10 +56,10 @@ func (svc *Service) ChangeGroup(ctx context.Context, by route.Identity, name str
 				g.Changes[user]++
 				changes = append(changes, changeOfMember(s.UserName(user), add))
 			case !add && slices.Contains(s.GroupsOf(user, nil), id):
-				return route.Refuse(http.StatusConflict, "claimed", "change it there; it takes effect at their next login, or when claimed groups expire",
+				return api.Refuse(http.StatusConflict, "claimed", "change it there; it takes effect at their next login, or when claimed groups expire",
 					"the identity provider has put %s into @%s", member, name)
 			case !add:
-				return route.BadRequest("group", "%s is not in @%s", member, name)
+				return api.BadRequest("group", "%s is not in @%s", member, name)
 			}
 		}
 		renamed, err := changeOutside(g, request)
@@ -85,14 +85,14 @@ func changeOfMember(name string, added bool) i18n.Message {
 func changeOutside(g directory.Group, request api.GroupRequest) (changes i18n.List, err error) {
 	for _, name := range request.RemoveOutside {
 		if !g.Has(directory.OutsideMark + name) {
-			return nil, route.BadRequest("outside", "@%s has no outside name %.100q", g.Name, name)
+			return nil, api.BadRequest("outside", "@%s has no outside name %.100q", g.Name, name)
 		}
 		g.Changes[directory.OutsideMark+name]++
 		changes = append(changes, audit.Change("removed the outside name %q", name))
 	}
 	for _, name := range request.AddOutside {
 		if _, valid := directory.ParseClaimedGroup(name); !valid {
-			return nil, route.BadRequest("outside", "want 1 to %d bytes without control characters", directory.MaxSubject)
+			return nil, api.BadRequest("outside", "want 1 to %d bytes without control characters", directory.MaxSubject)
 		}
 		if !g.Has(directory.OutsideMark + name) {
 			g.Changes[directory.OutsideMark+name]++
@@ -100,13 +100,13 @@ func changeOutside(g directory.Group, request api.GroupRequest) (changes i18n.Li
 		}
 	}
 	if len(request.AddOutside) > 0 && len(g.OutsideNames()) > directory.MaxOutside {
-		return nil, route.BadRequest("outside", "a group has at most %d outside names", directory.MaxOutside)
+		return nil, api.BadRequest("outside", "a group has at most %d outside names", directory.MaxOutside)
 	}
 	return changes, nil
 }
 
 // RemoveGroup ends a group that no rule names.
-func (svc *Service) RemoveGroup(ctx context.Context, by route.Identity, name string) error {
+func (svc *Service) RemoveGroup(ctx context.Context, by authz.Identity, name string) error {
 	name = strings.TrimPrefix(name, "@")
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindGroup(name)
@@ -115,7 +115,7 @@ func (svc *Service) RemoveGroup(ctx context.Context, by route.Identity, name str
 		}
 		for folder, r := range s.Rules() {
 			if slices.Contains(r.Entries(), id) {
-				return route.Refuse(http.StatusConflict, "in_use", "change that rule first", "the rule for %s names @%s", directory.ShownFolder(folder), name)
+				return api.Refuse(http.StatusConflict, "in_use", "change that rule first", "the rule for %s names @%s", directory.ShownFolder(folder), name)
 			}
 		}
 		return svc.dir.Revoke(ctx, id, audit.Note(by, "removed the group @%s", name))

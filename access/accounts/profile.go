@@ -9,8 +9,8 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // profileChange is a checked change of a user's profile. Fields that stay are nil.
@@ -24,7 +24,7 @@ func editedProfile(s *directory.State, id, login string, request api.UserRequest
 	if request.Language != nil && *request.Language != s.Language(id).Tag {
 		if *request.Language != "" && !slices.Contains(i18n.Languages(), i18n.Language(*request.Language)) {
 			tags := strings.Join(api.Map(i18n.Languages(), i18n.Language.Tag), ", ")
-			return change, route.BadRequest("language", "%.40q is none of the languages %s", *request.Language, tags)
+			return change, api.BadRequest("language", "%.40q is none of the languages %s", *request.Language, tags)
 		}
 		change.language = &directory.Language{Tag: *request.Language}
 	}
@@ -36,14 +36,14 @@ func editedProfile(s *directory.State, id, login string, request api.UserRequest
 		return change, err
 	}
 	if name != "" && s.PassesForOther(directory.AllLikenessKeys(name), id, login) {
-		return change, route.Refuse(http.StatusConflict, "lookalike", "add a family name or an initial",
+		return change, api.Refuse(http.StatusConflict, "lookalike", "add a family name or an initial",
 			"the display name %q could be taken for the login of somebody else", name)
 	}
 	change.display = &directory.Display{Name: name, Claimed: s.Display(id).Claimed}
 	return change, nil
 }
 
-func (svc *Service) saveProfile(ctx context.Context, by route.Identity, id, login string, change profileChange) error {
+func (svc *Service) saveProfile(ctx context.Context, by authz.Identity, id, login string, change profileChange) error {
 	if change.language != nil {
 		if err := svc.dir.PutLanguage(ctx, id, *change.language); err != nil {
 			return err
@@ -61,7 +61,7 @@ func (svc *Service) SetDisplayName(ctx context.Context, s *directory.State, id s
 	if err != nil {
 		return err
 	}
-	by := route.Identity{Name: s.UserName(id)}
+	by := authz.Identity{Name: s.UserName(id)}
 	return svc.saveProfile(ctx, by, id, by.Name, change)
 }
 

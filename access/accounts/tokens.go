@@ -15,37 +15,37 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/subject"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // scopes are the names of roles in tokens.
 var scopes = []string{"read", "write", "admin"}
 
 // NewToken returns a token of a user with its secret, of which only a hash is kept.
-func (svc *Service) NewToken(ctx context.Context, by route.Identity, name string, request api.TokenRequest) (api.Token, error) {
+func (svc *Service) NewToken(ctx context.Context, by authz.Identity, name string, request api.TokenRequest) (api.Token, error) {
 	if request.Limited() {
 		request.Scope = cmp.Or(request.Scope, "write")
 	}
 	if err := subject.CheckLimits(request.Subjects, request.Buckets); err != nil {
-		return api.Token{}, route.BadRequest("subjects and buckets", "%v", err)
+		return api.Token{}, api.BadRequest("subjects and buckets", "%v", err)
 	}
 	ttl, err := directory.ParseTTL(request.TTL)
 	scope := slices.Index(scopes, request.Scope)
 	switch {
 	case request.Spend < 0 || request.Spend > api.MaxCredits:
-		return api.Token{}, route.BadRequest("spend", "want 0 to %d", int64(api.MaxCredits))
+		return api.Token{}, api.BadRequest("spend", "want 0 to %d", int64(api.MaxCredits))
 	case err != nil:
 		return api.Token{}, err
 	case scope < 0 && request.Scope != "":
-		return api.Token{}, route.BadRequest("scope", "%.40q is none of read, write, admin", request.Scope)
+		return api.Token{}, api.BadRequest("scope", "%.40q is none of read, write, admin", request.Scope)
 	case request.Limited() && request.Scope != "write": // an admin's token could make a wider one
-		return api.Token{}, route.BadRequest("scope", "a token for subjects or buckets has the scope write")
+		return api.Token{}, api.BadRequest("scope", "a token for subjects or buckets has the scope write")
 	case len(request.Label) > maxLabel || strings.ContainsFunc(request.Label, unicode.IsControl):
-		return api.Token{}, route.BadRequest("label", "want one line of at most %d bytes", maxLabel)
+		return api.Token{}, api.BadRequest("label", "want one line of at most %d bytes", maxLabel)
 	}
 	id, now := directory.NewID(), svc.cfg.Clock().UTC()
-	secret := route.TokenPrefix + id + "_" + rand.Text()
+	secret := authz.TokenPrefix + id + "_" + rand.Text()
 	hash := sha256.Sum256([]byte(secret))
 	t := directory.Token{Hash: hash[:], Label: request.Label, Spend: request.Spend, Created: now, TokenLimits: request.TokenLimits}
 	if ttl > 0 {
@@ -56,7 +56,7 @@ func (svc *Service) NewToken(ctx context.Context, by route.Identity, name string
 			return err
 		}
 		if t.Role = s.User(t.User).Role; scope > slices.Index(directory.Roles, t.Role) {
-			return route.BadRequest("scope", "%s is more than the role %s allows", request.Scope, t.Role)
+			return api.BadRequest("scope", "%s is more than the role %s allows", request.Scope, t.Role)
 		} else if scope >= 0 {
 			t.Role = directory.Roles[scope]
 		}
@@ -100,25 +100,25 @@ func tokensOf(s *directory.State, user string, now time.Time) (all []api.Token) 
 }
 
 // RevokeToken ends a token of a user.
-func (svc *Service) RevokeToken(ctx context.Context, by route.Identity, name, id string) error {
+func (svc *Service) RevokeToken(ctx context.Context, by authz.Identity, name, id string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		user, err := s.FindUser(name)
 		if err != nil {
 			return err
 		}
 		if s.Token(id).User != user {
-			return route.Refuse(http.StatusNotFound, "not_found", "list them: erwik user token NAME --list", "%s has no token with the ID %.16q", name, id)
+			return api.Refuse(http.StatusNotFound, "not_found", "list them: erwik user token NAME --list", "%s has no token with the ID %.16q", name, id)
 		}
 		return svc.dir.Revoke(ctx, id, audit.Note(by, "revoked the token %s of %s", id, s.UserName(user)))
 	})
 }
 
-var errToken = route.Refuse(http.StatusUnauthorized, "bad_token", "create another one: erwik user token NAME",
+var errToken = api.Refuse(http.StatusUnauthorized, "bad_token", "create another one: erwik user token NAME",
 	"the token is unknown to this node, expired or revoked")
 
 // CheckToken returns the IDs of the user and the token that a secret stands for, or a refusal.
 func CheckToken(s *directory.State, secret string, now time.Time) (user, token string, err error) {
-	id, _, _ := strings.Cut(strings.TrimPrefix(secret, route.TokenPrefix), "_")
+	id, _, _ := strings.Cut(strings.TrimPrefix(secret, authz.TokenPrefix), "_")
 	t, hash := s.Token(id), sha256.Sum256([]byte(secret))
 	if subtle.ConstantTimeCompare(t.Hash, hash[:]) != 1 || t.Expired(now) {
 		return "", "", errToken

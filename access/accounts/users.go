@@ -10,8 +10,8 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -65,7 +65,7 @@ func describeUser(s *directory.State, id string) api.User {
 }
 
 // AddUser creates a user with a new ID, and so without the rights of earlier users of that name.
-func (svc *Service) AddUser(ctx context.Context, by route.Identity, request api.UserRequest) (api.User, error) {
+func (svc *Service) AddUser(ctx context.Context, by authz.Identity, request api.UserRequest) (api.User, error) {
 	id := directory.NewID()
 	p, warning, err := svc.requestedPassword(ctx, request.Name, request)
 	if err == nil {
@@ -94,7 +94,7 @@ func (svc *Service) CheckNew(s *directory.State, id string, request api.UserRequ
 
 // Create is [Service.AddUser] inside a change of the directory, with an ID and a password that may be zero.
 func (svc *Service) Create(
-	ctx context.Context, s *directory.State, by route.Identity, id string, request api.UserRequest, p directory.Password,
+	ctx context.Context, s *directory.State, by authz.Identity, id string, request api.UserRequest, p directory.Password,
 ) error {
 	u, _, err := svc.edited(s, id, request)
 	profile, profileErr := editedProfile(s, id, u.Name, request)
@@ -128,7 +128,7 @@ func (svc *Service) prepareMark(ctx context.Context, s *directory.State, id stri
 }
 
 // SetUser changes the fields that are set. A new password ends all logins of the user.
-func (svc *Service) SetUser(ctx context.Context, by route.Identity, name string, request api.UserRequest) (api.User, error) {
+func (svc *Service) SetUser(ctx context.Context, by authz.Identity, name string, request api.UserRequest) (api.User, error) {
 	p, warning, err := svc.requestedPassword(ctx, name, request)
 	if err != nil {
 		return api.User{}, err
@@ -198,7 +198,7 @@ func (svc *Service) edited(s *directory.State, id string, request api.UserReques
 		change(describeMark(u.IsExternal), nil)
 	}
 	if u.IsExternal && u.Role == api.RoleAdmin {
-		err = cmp.Or[error](err, route.Refuse(http.StatusBadRequest, "bad_request", "choose the role reader or editor",
+		err = cmp.Or[error](err, api.Refuse(http.StatusBadRequest, "bad_request", "choose the role reader or editor",
 			"an external user cannot be an admin, since admins read everything"))
 	}
 	return u, changes, err
@@ -218,17 +218,17 @@ func (svc *Service) requestedIdentity(s *directory.State, id string, request api
 	}
 	switch owner := s.UserOf(identity); {
 	case request.OIDCSubject != "" && request.ProxyName != "", len(identity.Subject) > directory.MaxSubject:
-		err = route.BadRequest("identity", "give either an OIDC subject or a proxy's name, of at most %d bytes", directory.MaxSubject)
+		err = api.BadRequest("identity", "give either an OIDC subject or a proxy's name, of at most %d bytes", directory.MaxSubject)
 	case identity.Issuer == "":
-		err = route.BadRequest("identity", "this node runs without --oidc-issuer")
+		err = api.BadRequest("identity", "this node runs without --oidc-issuer")
 	case owner != "" && owner != id:
-		err = route.Refuse(http.StatusConflict, "exists", "remove that user first", "the user %s has this identity", s.UserName(owner))
+		err = api.Refuse(http.StatusConflict, "exists", "remove that user first", "the user %s has this identity", s.UserName(owner))
 	}
 	return identity, err
 }
 
 // RemoveUser ends a user with all logins and tokens, for ever. Edits stay in the history.
-func (svc *Service) RemoveUser(ctx context.Context, by route.Identity, name string) error {
+func (svc *Service) RemoveUser(ctx context.Context, by authz.Identity, name string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {

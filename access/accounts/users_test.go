@@ -7,7 +7,7 @@ import (
 	. "github.com/erwik/erwik/access/accesstest"
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func TestNamesInheritNothing(t *testing.T) {
@@ -47,6 +47,6 @@ func TestOnlyAdminsSetEasyPasswords(t *testing.T) {
 		t.Fatalf("%+v, %v", kim, err)
 	}
 	a.Must(Failure(a.Login("kim", "Summer2026!")))
-	self := route.Identity{User: kim.ID, Name: kim.Name}
+	self := authz.Identity{User: kim.ID, Name: kim.Name}
 	WantError(t, Failure(a.Logins.ChangePassword(t.Context(), self, logins.Client{}, "Summer2026!", "Winter2026!")), "too easy")
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 const (
@@ -18,7 +18,7 @@ type activity struct{}
 
 // NoteActivity lists an action that changes no record, such as an import. Repetitions of a topic within a minute
 // are left out.
-func (a *Log) NoteActivity(ctx context.Context, by route.Identity, topic string, action i18n.Message) error {
+func (a *Log) NoteActivity(ctx context.Context, by authz.Identity, topic string, action i18n.Message) error {
 	a.noting.Lock()
 	defer a.noting.Unlock()
 	key, now := by.User+" "+topic, a.clock()

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -27,11 +27,11 @@ const Operator = "operator"
 const maxAction = 1000
 
 // Note describes a change. Save it with the record that makes the change. format is a key of [i18n.Format].
-func Note(by route.Identity, format string, args ...any) record.Note {
+func Note(by authz.Identity, format string, args ...any) record.Note {
 	return noteOf(by, i18n.Format(format, args...))
 }
 
-func noteOf(by route.Identity, action i18n.Message) record.Note {
+func noteOf(by authz.Identity, action i18n.Message) record.Note {
 	if cut := fmt.Sprintf("%.*s", maxAction, action); cut != action.String() {
 		action = i18n.Format("%s", cut)
 	}

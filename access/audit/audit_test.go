@@ -12,8 +12,8 @@ import (
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/access/sso"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 func TestAuditPages(t *testing.T) {
@@ -40,7 +40,7 @@ func TestOverlappingRequestsAreOneActivity(t *testing.T) {
 	var requests sync.WaitGroup
 	for range 8 {
 		requests.Go(func() {
-			if err := r.Audit.NoteActivity(t.Context(), route.Identity{User: "u"}, "photos", i18n.Text("imported")); err != nil {
+			if err := r.Audit.NoteActivity(t.Context(), authz.Identity{User: "u"}, "photos", i18n.Text("imported")); err != nil {
 				t.Error(err)
 			}
 		})
@@ -85,7 +85,7 @@ func TestEntriesAreTranslated(t *testing.T) {
 	}
 	old := NewReplica(t, "old")
 	for i, e := range entries {
-		old.Must(old.Audit.NoteActivity(t.Context(), route.Identity{User: "u"}, fmt.Sprint(i), i18n.Text(e.Action)))
+		old.Must(old.Audit.NoteActivity(t.Context(), authz.Identity{User: "u"}, fmt.Sprint(i), i18n.Text(e.Action)))
 	}
 	if have := api.Map(oldestFirst(old), inGerman); !slices.Equal(have, want) {
 		t.Errorf("from texts: got %q\nwant %q", have, want)

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/erwik/erwik/access/audit"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/capability"
 )
 
@@ -20,7 +20,7 @@ func (d *Directory) ActivateRules(ctx context.Context, confirmed bool) error {
 type activation = removal
 
 // Guard makes the wiki guarded, unless it is.
-func (d *Directory) Guard(ctx context.Context, s *State, by route.Identity, confirmed bool) error {
+func (d *Directory) Guard(ctx context.Context, s *State, by authz.Identity, confirmed bool) error {
 	if s.Guarded {
 		return nil
 	}

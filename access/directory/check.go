@@ -9,24 +9,23 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // The refusals of callers who have no rights at present.
 var (
-	errLost = route.Refuse(http.StatusServiceUnavailable, "damaged", "use another node, or ask the operator to run: erwik doctor",
+	errLost = api.Refuse(http.StatusServiceUnavailable, "damaged", "use another node, or ask the operator to run: erwik doctor",
 		"this node has lost data, and stays closed until it is repaired")
-	ErrAwaiting = route.Refuse(http.StatusServiceUnavailable, "joining",
+	ErrAwaiting = api.Refuse(http.StatusServiceUnavailable, "joining",
 		"try again in a moment, or use another node; a node without a network needs the next stick",
 		"this node is still copying the access rules")
-	ErrRemoved   = route.Refuse(http.StatusForbidden, "removed", "ask an admin", "this account was removed")
-	ErrSuspended = route.Refuse(http.StatusForbidden, "suspended", "ask an admin", "this account is suspended")
+	ErrRemoved   = api.Refuse(http.StatusForbidden, "removed", "ask an admin", "this account was removed")
+	ErrSuspended = api.Refuse(http.StatusForbidden, "suspended", "ask an admin", "this account is suspended")
 )
 
 // CheckRole returns an error for an unknown role.
 func CheckRole(role api.Role) error {
 	if !slices.Contains(Roles, role) {
-		return route.BadRequest("role", "%.40q is none of reader, editor, admin", role)
+		return api.BadRequest("role", "%.40q is none of reader, editor, admin", role)
 	}
 	return nil
 }
@@ -34,7 +33,7 @@ func CheckRole(role api.Role) error {
 // CheckEmail returns a refusal for anything but a bare address or the empty text.
 func CheckEmail(address string) error {
 	if parsed, err := mail.ParseAddress(address); address != "" && (err != nil || parsed.Address != address || len(address) > MaxSubject) {
-		return route.BadRequest("email", "%.100q is no address such as name@example.org", address)
+		return api.BadRequest("email", "%.100q is no address such as name@example.org", address)
 	}
 	return nil
 }
@@ -48,7 +47,7 @@ func ParseClaimedGroup(text string) (group string, valid bool) {
 func ParseTTL(text string) (time.Duration, error) {
 	ttl, err := time.ParseDuration(text)
 	if text != "" && (err != nil || ttl <= 0) {
-		return 0, route.BadRequest("ttl", "%.40q is no duration above 0, such as 720h", text)
+		return 0, api.BadRequest("ttl", "%.40q is no duration above 0, such as 720h", text)
 	}
 	return ttl, nil
 }
@@ -64,7 +63,7 @@ const (
 // CheckRoom returns a refusal with the format full if there is no room for one more.
 func CheckRoom(full string, have, limit int) error {
 	if have >= limit {
-		return route.Refuse(http.StatusConflict, "limit", "remove some first", full, limit)
+		return api.Refuse(http.StatusConflict, "limit", "remove some first", full, limit)
 	}
 	return nil
 }

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // Doubts are the reasons why the records of this node may not be those of its wiki.
@@ -17,10 +17,10 @@ type Doubts struct {
 
 // The refusals of a node in doubt.
 var (
-	ErrJoining = route.Refuse(http.StatusServiceUnavailable, "joining",
+	ErrJoining = api.Refuse(http.StatusServiceUnavailable, "joining",
 		"try again in a moment, or use another node; if this lasts, erwik doctor tells why",
 		"this node takes no edits before it has joined its mesh")
-	ErrStuck = route.Refuse(http.StatusServiceUnavailable, "behind", "use another node, or free space on the disk of this one",
+	ErrStuck = api.Refuse(http.StatusServiceUnavailable, "behind", "use another node, or free space on the disk of this one",
 		"this node cannot write to its disk, and may lack changes of accounts and access rules")
 )
 

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -44,7 +44,7 @@ func (d *Directory) CarryRules(ctx context.Context, names ...string) error {
 	}
 	done := map[string]bool{}
 	for _, name := range names {
-		for folder := range route.Folders(name) {
+		for folder := range authz.Folders(name) {
 			r, found := s.rules[folder]
 			if found && !done[folder] {
 				done[folder] = true

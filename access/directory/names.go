@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // names finds the IDs of users or groups, whatever the capitals. Both sides of a partition can give out one
@@ -52,22 +51,22 @@ func (n names) find(kind, name string) (string, error) {
 		if kind == "group" {
 			detail = i18n.Format("%d groups are called %q", len(ids), name)
 		}
-		return "", &route.Error{Status: http.StatusConflict, Code: "ambiguous", Detail: detail, Next: next}
+		return "", &api.Error{Status: http.StatusConflict, Code: "ambiguous", Detail: detail, Next: next}
 	}
 }
 
 func errUnknownName(kind, name string) error {
 	if kind == "group" {
-		return route.Refuse(http.StatusNotFound, "no_group", "check the name, or add the group first", "there is no group %.100q", name)
+		return api.Refuse(http.StatusNotFound, "no_group", "check the name, or add the group first", "there is no group %.100q", name)
 	}
-	return route.Refuse(http.StatusNotFound, "no_user", "check the name, or add the user first", "there is no user %.100q", name)
+	return api.Refuse(http.StatusNotFound, "no_user", "check the name, or add the user first", "there is no user %.100q", name)
 }
 
 func errTakenName(kind, name string) error {
 	if kind == "group" {
-		return route.Refuse(http.StatusConflict, "exists", "choose another name", "there is a group %q already", name)
+		return api.Refuse(http.StatusConflict, "exists", "choose another name", "there is a group %q already", name)
 	}
-	return route.Refuse(http.StatusConflict, "exists", "choose another name", "there is a user %q already", name)
+	return api.Refuse(http.StatusConflict, "exists", "choose another name", "there is a user %q already", name)
 }
 
 // checkFree returns an error unless a name is valid, and nobody but owner has it.
@@ -75,9 +74,9 @@ func (n names) checkFree(kind, name, owner string) error {
 	first, _ := utf8.DecodeRuneInString(name)
 	switch {
 	case len(name) > MaxName || !isAlphanumeric(first) || strings.ContainsFunc(name, func(r rune) bool { return !inNames(r) }):
-		return route.BadRequest(kind, "%.100q is no valid name: begin with a letter or digit, and use up to %d bytes of those and . _ - + @", name, MaxName)
+		return api.BadRequest(kind, "%.100q is no valid name: begin with a letter or digit, and use up to %d bytes of those and . _ - + @", name, MaxName)
 	case kind == "user" && slices.Contains([]string{Everyone, Users, Admins, "anonymous", audit.Operator}, FoldName(name)):
-		return route.BadRequest(kind, "the name %q is reserved", name)
+		return api.BadRequest(kind, "the name %q is reserved", name)
 	case slices.ContainsFunc(n[FoldName(name)], func(id string) bool { return id != owner }):
 		return errTakenName(kind, name)
 	}

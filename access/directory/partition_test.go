@@ -11,8 +11,8 @@ import (
 	. "github.com/erwik/erwik/access/accesstest"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/internal/route"
 )
 
 func TestNarrowerRightWins(t *testing.T) {
@@ -47,7 +47,7 @@ func TestNarrowerRightWins(t *testing.T) {
 		r.WantReaders("Crew/Open/Page", "bob cat")
 		r.WantReaders("Both", "bob")
 		r.WantReaders("Pay/Page", "bob")
-		if role := Got(r.Accounts.User("ann")).Role; role != api.RoleReader || r.Bearer(late).Can(route.ReadSome) {
+		if role := Got(r.Accounts.User("ann")).Role; role != api.RoleReader || r.Bearer(late).Can(authz.ReadSome) {
 			t.Errorf("ann is %s, and the removed user has %+v", role, r.Bearer(late))
 		}
 	}
@@ -95,10 +95,10 @@ func TestJoinWaitsForRules(t *testing.T) {
 	for _, r := range []*Replica{joiner, mate, next} {
 		r.Pull(joiner, 1000)
 		r.Pull(a, 1000)
-		if !r.Holds("Pay/List") || !r.Directory.Waiting() || r.Visitor().Can(route.ReadSome) {
+		if !r.Holds("Pay/List") || !r.Directory.Waiting() || r.Visitor().Can(authz.ReadSome) {
 			t.Errorf("%s serves without the rule: %+v", r.Store.Name(), r.Visitor())
 		}
-		if !r.Identify(nil, route.Credentials{Operator: true}).Can(route.Admin) {
+		if !r.Identify(nil, authz.Credentials{Operator: true}).Can(authz.Admin) {
 			t.Error("the operator is locked out")
 		}
 		r.Pull(b, 1000)

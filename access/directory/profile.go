@@ -10,7 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/access/audit"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 )
 
 // This file has the display names and languages of users. They have records of their own, because an older release
@@ -111,5 +111,5 @@ func ParseDisplayName(text string) (string, error) {
 }
 
 func errDisplayName(format string, args ...any) error {
-	return route.Refuse(http.StatusBadRequest, "bad_request", "choose another name", format, args...)
+	return api.Refuse(http.StatusBadRequest, "bad_request", "choose another name", format, args...)
 }

@@ -6,14 +6,14 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
 
-// Restrictions implements [route.Restrictions]. A removed rule counts if its folder now follows a closed parent.
-func (d *Directory) Restrictions() ([]route.Restriction, error) {
-	return Read(d, func(s *State) (all []route.Restriction, err error) {
+// Restrictions implements [authz.Restrictions]. A removed rule counts if its folder now follows a closed parent.
+func (d *Directory) Restrictions() ([]authz.Restriction, error) {
+	return Read(d, func(s *State) (all []authz.Restriction, err error) {
 		if s.Awaiting() {
 			return nil, s.WhyAwaiting()
 		}
@@ -26,15 +26,15 @@ func (d *Directory) Restrictions() ([]route.Restriction, error) {
 				return nil, err
 			}
 			for _, v := range slices.Concat(stored.Versions(), stored.Revoked) {
-				all = append(all, route.Restriction{Folder: folder, Version: hex.EncodeToString(v.ID[:])})
+				all = append(all, authz.Restriction{Folder: folder, Version: hex.EncodeToString(v.ID[:])})
 			}
 		}
 		return all, nil
 	})
 }
 
-// HoldsRestriction implements [route.Restrictions]. A version that a ban has revoked counts, as it still takes rights away.
-func (d *Directory) HoldsRestriction(r route.Restriction) (held bool, err error) {
+// HoldsRestriction implements [authz.Restrictions]. A version that a ban has revoked counts, as it still takes rights away.
+func (d *Directory) HoldsRestriction(r authz.Restriction) (held bool, err error) {
 	err = d.cfg.Store.RecordCommits(format.RecordPath(ruleType, "/"+r.Folder), func(_ storage.Revision, content []byte) error {
 		id := sha256.Sum256(content)
 		held = held || hex.EncodeToString(id[:]) == r.Version

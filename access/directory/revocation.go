@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/access/audit"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -72,7 +72,7 @@ func (d *Directory) EndLoginsIfAsked(ctx context.Context) error {
 				return err
 			}
 		}
-		by := route.Identity{Name: "restore"}
+		by := authz.Identity{Name: "restore"}
 		return tablesOf(d).epochs.PutNoted(ctx, string(asked[0].Value), removal{}, audit.Note(by, "ended all logins and tokens"))
 	})
 	if err != nil {

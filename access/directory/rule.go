@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -73,7 +73,7 @@ func (s *State) indexRules() {
 
 // RuleOf returns the rule that governs a page, file or folder. The zero rule lets everybody in.
 func (s *State) RuleOf(name string) (folder string, r Rule) {
-	for folder := range route.Folders(name) {
+	for folder := range authz.Folders(name) {
 		if r, found := s.governing[folder]; found {
 			return folder, r
 		}

@@ -8,7 +8,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -68,7 +69,7 @@ func (s *State) PersonalFolders() iter.Seq2[string, string] {
 
 // OwnerOf returns the personal folder that includes a name, and the ID of its owner. Both are empty if there is none.
 func (s *State) OwnerOf(name string) (folder, user string) {
-	for folder := range route.Folders(name) {
+	for folder := range authz.Folders(name) {
 		if o, found := s.owners[folder]; found {
 			return folder, o.User
 		}
@@ -92,7 +93,7 @@ func (s *State) indexOwners() {
 // CheckRoomOfOwners returns a refusal if the rules that are left are reserved for admins.
 func (s *State) CheckRoomOfOwners() error {
 	if s.RuleCount() >= MaxRules-ReservedRules {
-		return route.Refuse(http.StatusConflict, "limit", "ask an admin",
+		return api.Refuse(http.StatusConflict, "limit", "ask an admin",
 			"the wiki has %d rules, which leaves no room but for those of admins", s.RuleCount())
 	}
 	return nil

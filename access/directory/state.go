@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -155,8 +155,8 @@ func (s *State) HasAdmin() bool {
 }
 
 // Identity returns a user as the actor of a change.
-func (s *State) Identity(user string) route.Identity {
-	return route.Identity{User: user, Name: s.UserName(user)}
+func (s *State) Identity(user string) authz.Identity {
+	return authz.Identity{User: user, Name: s.UserName(user)}
 }
 
 // AwaitsAdmin reports whether the wiki has never had accounts, and this node can know that.

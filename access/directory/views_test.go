@@ -12,8 +12,8 @@ import (
 
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
 )
@@ -54,7 +54,7 @@ func TestStateEqualsOneFromScratch(t *testing.T) {
 			case 0, 1:
 				err = node.users.Put(ctx, id("u"), User{Name: id("n"), Role: Roles[step%3], External: ExternalID{"i", id("s")}})
 			case 2:
-				err = node.passwords.PutNoted(ctx, id("u"), Password{Stamp: id("s")}, audit.Note(route.Identity{}, "step %d", step))
+				err = node.passwords.PutNoted(ctx, id("u"), Password{Stamp: id("s")}, audit.Note(authz.Identity{}, "step %d", step))
 			case 3, 4:
 				err = node.tokens.Put(ctx, id("t"), Token{User: id("u")})
 			case 5:

@@ -9,54 +9,54 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 var (
 	// errBadLink is the same for every reason, because what has become of the page is none of a guest's business.
-	errBadLink = route.Refuse(http.StatusNotFound, "bad_link", "ask whoever sent it for a new one",
+	errBadLink = api.Refuse(http.StatusNotFound, "bad_link", "ask whoever sent it for a new one",
 		"this link is incomplete, or works no longer")
-	errUnsure = route.Refuse(http.StatusServiceUnavailable, "behind", "try again in a moment, or use another node",
+	errUnsure = api.Refuse(http.StatusServiceUnavailable, "behind", "try again in a moment, or use another node",
 		"this node cannot check the link at present")
 )
 
-// AdmitGuest implements [route.Guests]. A node that may lack a revocation or a rule admits nobody.
-func (svc *Service) AdmitGuest(key string) (route.GuestPass, error) {
+// AdmitGuest implements [authz.Guests]. A node that may lack a revocation or a rule admits nobody.
+func (svc *Service) AdmitGuest(key string) (authz.GuestPass, error) {
 	doubts := svc.dir.Doubts() // before the records are read, because a doubt ends when they arrive
 	s, err := svc.dir.Current()
 	if err != nil {
-		return route.GuestPass{}, err
+		return authz.GuestPass{}, err
 	}
 	if doubts != (directory.Doubts{}) || s.Awaiting() {
-		return route.GuestPass{}, errUnsure
+		return authz.GuestPass{}, errUnsure
 	}
-	l, found, err := svc.get(s, route.GuestLinkID(key))
+	l, found, err := svc.get(s, authz.GuestLinkID(key))
 	if err != nil {
-		return route.GuestPass{}, err
+		return authz.GuestPass{}, err
 	}
 	hash := sha256.Sum256([]byte(key))
 	if !found || subtle.ConstantTimeCompare(l.Hash, hash[:]) != 1 {
-		return route.GuestPass{}, errBadLink
+		return authz.GuestPass{}, errBadLink
 	}
 	names, state, err := svc.locate(s, l)
 	switch {
 	case err != nil:
-		return route.GuestPass{}, err
+		return authz.GuestPass{}, err
 	case state == api.GuestLinkUnknown:
-		return route.GuestPass{}, errUnsure
+		return authz.GuestPass{}, errUnsure
 	case state != api.GuestLinkActive:
-		return route.GuestPass{}, errBadLink
+		return authz.GuestPass{}, errBadLink
 	}
 	return passFor(s, names[0]), nil
 }
 
 // passFor covers the files that lie directly below a page, and have no rule of their own.
-func passFor(s *directory.State, page string) route.GuestPass {
+func passFor(s *directory.State, page string) authz.GuestPass {
 	covers := func(name string) bool {
 		file, below := strings.CutPrefix(name, "-/files/"+page+"/")
 		return below && !strings.Contains(file, "/") && s.Rule(page+"/"+file).Removed()
 	}
-	return route.GuestPass{Page: page, Covers: covers}
+	return authz.GuestPass{Page: page, Covers: covers}
 }
 
 // locate returns the state of a link, and at least one name of its page. After concurrent renames, each name counts.

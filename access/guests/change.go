@@ -15,19 +15,19 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
-var errForbidden = route.Refuse(http.StatusForbidden, "guests_off", "ask an admin", "guest links are forbidden in this wiki")
+var errForbidden = api.Refuse(http.StatusForbidden, "guests_off", "ask an admin", "guest links are forbidden in this wiki")
 
 // Add makes a link. Only its result has the address, which begins with origin unless the node has a public one.
-func (svc *Service) Add(ctx context.Context, by route.Principal, origin string, request api.GuestLinkRequest) (api.GuestLink, error) {
+func (svc *Service) Add(ctx context.Context, by authz.Principal, origin string, request api.GuestLinkRequest) (api.GuestLink, error) {
 	ttl, err := directory.ParseTTL(request.TTL)
 	if err != nil {
 		return api.GuestLink{}, err
 	}
 	if ttl > maxTTL {
-		return api.GuestLink{}, route.BadRequest("ttl", "a guest link lasts at most %d hours", int(maxTTL.Hours()))
+		return api.GuestLink{}, api.BadRequest("ttl", "a guest link lasts at most %d hours", int(maxTTL.Hours()))
 	}
 	offer, err := svc.Offer(ctx, by, request.Page)
 	if err != nil {
@@ -44,12 +44,12 @@ func (svc *Service) Add(ctx context.Context, by route.Principal, origin string, 
 	}
 	return api.GuestLink{
 		ID: id, Page: l.Page, Maker: by.Actor(), State: api.GuestLinkActive, Created: l.Created, Expires: l.Expires,
-		URL: strings.TrimSuffix(cmp.Or(svc.cfg.URL, origin), "/") + route.GuestAddress(key, ""), Files: offer.Files,
+		URL: strings.TrimSuffix(cmp.Or(svc.cfg.URL, origin), "/") + authz.GuestAddress(key, ""), Files: offer.Files,
 	}, nil
 }
 
 // put stores a new link with the present readers of its page.
-func (svc *Service) put(ctx context.Context, s *directory.State, by route.Principal, id string, l link) error {
+func (svc *Service) put(ctx context.Context, s *directory.State, by authz.Principal, id string, l link) error {
 	if err := checkMaker(s, by, l.Page); err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (svc *Service) put(ctx context.Context, s *directory.State, by route.Princi
 }
 
 // checkMaker returns a refusal unless a caller may make a link for a page.
-func checkMaker(s *directory.State, by route.Principal, page string) error {
+func checkMaker(s *directory.State, by authz.Principal, page string) error {
 	switch {
 	case s.Awaiting():
 		return s.WhyAwaiting()
@@ -92,14 +92,14 @@ func (svc *Service) checkRoom(s *directory.State, maker string) error {
 		}
 	}
 	if own >= maxPerMaker || len(all) >= maxLinks {
-		return route.Refuse(http.StatusConflict, "limit", "remove some first",
+		return api.Refuse(http.StatusConflict, "limit", "remove some first",
 			"the limit of guest links is reached: %d of one user, or %d in all", maxPerMaker, maxLinks)
 	}
 	return nil
 }
 
 // Revoke ends a link for ever. Its maker may, and whoever may share its page.
-func (svc *Service) Revoke(ctx context.Context, by route.Principal, id string) error {
+func (svc *Service) Revoke(ctx context.Context, by authz.Principal, id string) error {
 	links, err := svc.List(by, "")
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func (svc *Service) Revoke(ctx context.Context, by route.Principal, id string) e
 			return svc.dir.Revoke(ctx, id, audit.Note(by.Identity, "revoked the guest link %s for %s", id, l.Page))
 		}
 	}
-	return route.Refuse(http.StatusNotFound, "not_found", "list them: erwik access link ls", "there is no guest link with the ID %.16q", id)
+	return api.Refuse(http.StatusNotFound, "not_found", "list them: erwik access link ls", "there is no guest link with the ID %.16q", id)
 }
 
 // Settings returns whether links can be made.
@@ -120,7 +120,7 @@ func (svc *Service) Settings() (api.GuestSettings, error) {
 }
 
 // SetSettings allows or forbids links. Forbidding them ends all that there are.
-func (svc *Service) SetSettings(ctx context.Context, by route.Identity, wanted api.GuestSettings) error {
+func (svc *Service) SetSettings(ctx context.Context, by authz.Identity, wanted api.GuestSettings) error {
 	why := audit.Note(by, "forbade guest links")
 	if wanted.Allowed {
 		why = audit.Note(by, "allowed guest links")

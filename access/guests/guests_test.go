@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/guests"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 )
@@ -50,11 +50,11 @@ func (n *node) Resolve(commit storage.Hash) (pageref.Place, error) {
 
 func (*node) LinksOf(context.Context, string) ([]string, error) { return nil, nil }
 
-func operator() route.Principal { return route.Credentials{Operator: true}.Principal() }
+func operator() authz.Principal { return authz.Credentials{Operator: true}.Principal() }
 
-func (n *node) add(by route.Principal, ttl string) (key string, err error) {
+func (n *node) add(by authz.Principal, ttl string) (key string, err error) {
 	link, err := n.links.Add(n.T.Context(), by, "", api.GuestLinkRequest{Page: "Offer", TTL: ttl})
-	return Got(url.Parse(link.URL)).Query().Get(route.GuestKey), err
+	return Got(url.Parse(link.URL)).Query().Get(authz.GuestKey), err
 }
 
 func (n *node) want(key, refusal string) {
@@ -99,7 +99,7 @@ func TestLinksEndForEver(t *testing.T) {
 			n.ahead = 29 * 24 * time.Hour
 			n.want(key, works)
 			n.want(key+"A", ended)
-			end(n, route.GuestLinkID(key))
+			end(n, authz.GuestLinkID(key))
 			n.want(key, ended)
 			if left := Got(n.links.List(operator(), "")); len(left) > 0 {
 				t.Errorf("still listed: %v", left)

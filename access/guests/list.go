@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
@@ -26,7 +27,7 @@ type Offer struct {
 }
 
 // Offer returns [route.ErrNoPage] unless the caller may read a saved page under that name.
-func (svc *Service) Offer(ctx context.Context, by route.Principal, name string) (Offer, error) {
+func (svc *Service) Offer(ctx context.Context, by authz.Principal, name string) (Offer, error) {
 	ref, found, err := svc.cfg.Wiki.Find(ctx, name)
 	if err != nil {
 		return Offer{}, err
@@ -51,24 +52,24 @@ func (svc *Service) Offer(ctx context.Context, by route.Principal, name string) 
 
 // List returns the links that a caller may revoke, the newest first. Only those count whose page has the name of a
 // folder or lies in it; "" is the whole wiki.
-func (svc *Service) List(by route.Principal, folder string) ([]api.GuestLink, error) {
+func (svc *Service) List(by authz.Principal, folder string) ([]api.GuestLink, error) {
 	return svc.list(by, folder, func(s *directory.State, l link, page string) bool {
-		return rules.MayShare(s, by, page) || by.Can(route.Share) && l.Maker == by.User
+		return rules.MayShare(s, by, page) || by.Can(authz.Share) && l.Maker == by.User
 	})
 }
 
 // Visible is [Service.List] for all pages that the caller may read.
-func (svc *Service) Visible(by route.Principal, folder string) ([]api.GuestLink, error) {
+func (svc *Service) Visible(by authz.Principal, folder string) ([]api.GuestLink, error) {
 	return svc.list(by, folder, func(_ *directory.State, _ link, page string) bool { return by.CanRead(page) })
 }
 
 // Active is [Service.Visible] for the links that work.
-func (svc *Service) Active(by route.Principal, folder string) ([]api.GuestLink, error) {
+func (svc *Service) Active(by authz.Principal, folder string) ([]api.GuestLink, error) {
 	links, err := svc.Visible(by, folder)
 	return slices.DeleteFunc(links, func(l api.GuestLink) bool { return l.State != api.GuestLinkActive }), err
 }
 
-func (svc *Service) list(by route.Principal, folder string, wanted func(s *directory.State, l link, page string) bool) ([]api.GuestLink, error) {
+func (svc *Service) list(by authz.Principal, folder string, wanted func(s *directory.State, l link, page string) bool) ([]api.GuestLink, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return nil, err
@@ -91,7 +92,7 @@ func (svc *Service) list(by route.Principal, folder string, wanted func(s *direc
 			if svc.isErased(l) {
 				shown = format.ErasedMark
 			}
-			if wanted(s, l, name) && route.Contains(folder, shown) {
+			if wanted(s, l, name) && authz.Contains(folder, shown) {
 				links = append(links, api.GuestLink{ID: id, Page: shown, Maker: makerOf(s, by, l), State: state, Created: l.Created, Expires: l.Expires})
 				break
 			}
@@ -132,7 +133,7 @@ func (svc *Service) Renewals(e storage.BanExposure) (renewals []api.Renewal, err
 }
 
 // makerOf returns "" for a removed user, and to an external one.
-func makerOf(s *directory.State, by route.Principal, l link) string {
+func makerOf(s *directory.State, by authz.Principal, l link) string {
 	if by.IsExternal {
 		return ""
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/erwik/erwik/access/password"
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -28,7 +28,7 @@ const (
 // Accounts writes users. Its methods run inside a change of the directory, as do those of [Logins] and [Rules].
 type Accounts interface {
 	CheckNew(s *directory.State, id string, request api.UserRequest) error
-	Create(ctx context.Context, s *directory.State, by route.Identity, id string, request api.UserRequest, p directory.Password) error
+	Create(ctx context.Context, s *directory.State, by authz.Identity, id string, request api.UserRequest, p directory.Password) error
 	SetDisplayName(ctx context.Context, s *directory.State, id string, name *string) error
 }
 
@@ -39,7 +39,7 @@ type Logins interface {
 
 // Rules closes a new wiki to visitors.
 type Rules interface {
-	AdmitOnlyUsers(ctx context.Context, s *directory.State, by route.Identity) error
+	AdmitOnlyUsers(ctx context.Context, s *directory.State, by authz.Identity) error
 }
 
 // Config configures a [Service].
@@ -62,13 +62,13 @@ type Service struct {
 func New(dir *directory.Directory, cfg Config) *Service { return &Service{dir, cfg} }
 
 // Invite returns the code of a link with which a person chooses a password, once. Earlier links of that user end.
-func (svc *Service) Invite(ctx context.Context, by route.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
+func (svc *Service) Invite(ctx context.Context, by authz.Identity, request api.InvitationRequest) (code string, expires time.Time, err error) {
 	ttl, err := directory.ParseTTL(request.TTL)
 	if err != nil {
 		return "", expires, err
 	}
 	if ttl > maxLinkTTL {
-		return "", expires, route.BadRequest("ttl", "a link is valid for at most %.0fh", maxLinkTTL.Hours())
+		return "", expires, api.BadRequest("ttl", "a link is valid for at most %.0fh", maxLinkTTL.Hours())
 	}
 	ttl = cmp.Or(ttl, linkTTL)
 	var t ticket.Ticket
@@ -76,11 +76,11 @@ func (svc *Service) Invite(ctx context.Context, by route.Identity, request api.I
 		user, why := directory.NewID(), record.Note{}
 		switch {
 		case request.Name == "" && (s.HasAdmin() || request.Role != "" && request.Role != api.RoleAdmin):
-			return route.BadRequest("name", "it is missing; only the wiki's first admin is invited without one")
+			return api.BadRequest("name", "it is missing; only the wiki's first admin is invited without one")
 		case request.DisplayName != "" && (request.Name == "" || request.Role == ""):
-			return route.BadRequest("display_name", "only a new user with a name and a role is invited with one")
+			return api.BadRequest("display_name", "only a new user with a name and a role is invited with one")
 		case request.IsExternal && (request.Name == "" || request.Role == ""):
-			return route.BadRequest("is_external", "only a new user with a name and a role is invited so; to mark another: erwik user set NAME --external")
+			return api.BadRequest("is_external", "only a new user with a name and a role is invited so; to mark another: erwik user set NAME --external")
 		case request.Name == "":
 		case request.Role != "":
 			invited := api.UserRequest{
@@ -108,7 +108,7 @@ func (svc *Service) Invite(ctx context.Context, by route.Identity, request api.I
 }
 
 // issue returns the ticket of a link for the user with an ID. It lasts only while by keeps their standing.
-func (svc *Service) issue(s *directory.State, by route.Identity, user string, role api.Role, ttl time.Duration) ticket.Ticket {
+func (svc *Service) issue(s *directory.State, by authz.Identity, user string, role api.Role, ttl time.Duration) ticket.Ticket {
 	t := svc.cfg.Signer.Issue(s, user, ttl)
 	t.Issuer, t.Role, t.Maker = by.User, role, s.Standing(by.User).Stamp
 	return t
@@ -133,7 +133,7 @@ func (svc *Service) List() ([]api.OpenInvitation, error) {
 }
 
 // Revoke ends the links of a user, who stays.
-func (svc *Service) Revoke(ctx context.Context, by route.Identity, name string, confirmed bool) error {
+func (svc *Service) Revoke(ctx context.Context, by authz.Identity, name string, confirmed bool) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		user, err := s.FindUser(name)
 		if err != nil {
@@ -144,7 +144,7 @@ func (svc *Service) Revoke(ctx context.Context, by route.Identity, name string, 
 			return err
 		}
 		if len(open) == 0 && s.Guarded { // before, an older release may have made one
-			return route.Refuse(http.StatusNotFound, "not_found", "list them: erwik user invitations", "%s has no open link", name)
+			return api.Refuse(http.StatusNotFound, "not_found", "list them: erwik user invitations", "%s has no open link", name)
 		}
 		if err := svc.dir.Guard(ctx, s, by, confirmed); err != nil {
 			return err

@@ -7,12 +7,12 @@ import (
 	"github.com/erwik/erwik/access/invitations"
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func TestLinks(t *testing.T) {
 	a, b, _ := ThreeReplicas(t)
-	invite := func(by route.Identity, name string) string {
+	invite := func(by authz.Identity, name string) string {
 		code, _, err := a.Invitations.Invite(t.Context(), by, api.InvitationRequest{Name: name})
 		a.Must(err)
 		return code
@@ -22,7 +22,7 @@ func TestLinks(t *testing.T) {
 	admin := b.Browser(Got(b.Invitations.Redeem(t.Context(), first, invitations.SignUp{Name: "root", Password: GoodPassword})))
 	Heal(a, b)
 	reset, orphaned, late := invite(admin.Identity, "ann"), invite(admin.Identity, "bob"), invite(ByOperator, "bob")
-	if !admin.Can(route.Admin) || a.Browser(logins.Session{Value: reset}).User != "" {
+	if !admin.Can(authz.Admin) || a.Browser(logins.Session{Value: reset}).User != "" {
 		t.Errorf("the first admin is %+v, or a link is a login", admin)
 	}
 	session := Got(a.Invitations.Redeem(t.Context(), reset, invitations.SignUp{Password: GoodPassword}))
@@ -79,7 +79,7 @@ func TestSetupLinkWorksOnce(t *testing.T) {
 	}
 	a.Unheard = nil
 	admin := a.Browser(Got(a.Invitations.Redeem(t.Context(), code, form)))
-	if !admin.Can(route.Admin) || admin.DisplayName != "Ann Müller" || a.Visitor().Can(route.ReadSome) || a.Unclaimed() {
+	if !admin.Can(authz.Admin) || admin.DisplayName != "Ann Müller" || a.Visitor().Can(authz.ReadSome) || a.Unclaimed() {
 		t.Errorf("admin %+v, visitor %+v", admin, a.Visitor())
 	}
 	WantError(t, Failure(a.Invitations.Invited(code)), "used up")

@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -119,6 +118,6 @@ func (l *Links) Check(s *directory.State, code string) (ticket.Ticket, error) {
 	if signed && ticket.Valid(s, t, l.clock()) && honorsLink(s, t) {
 		return t, nil
 	}
-	return ticket.Ticket{}, route.Refuse(http.StatusGone, "bad_link", "ask an admin for a new one",
+	return ticket.Ticket{}, api.Refuse(http.StatusGone, "bad_link", "ask an admin for a new one",
 		"this link is used up, expired, replaced or incomplete")
 }

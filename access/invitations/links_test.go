@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/access/invitations"
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func TestLinksEnd(t *testing.T) {
@@ -46,7 +46,7 @@ func TestEndedLinksStayEnded(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
 	ctx := t.Context()
 	a.Set("bob", api.UserRequest{Role: api.RoleAdmin})
-	bob := route.Identity{User: Got(a.Accounts.FindUser("bob")), Name: "bob"}
+	bob := authz.Identity{User: Got(a.Accounts.FindUser("bob")), Name: "bob"}
 	setAndSetBack := func(name string, role, former api.Role) {
 		a.Set(name, api.UserRequest{Role: role})
 		a.Set(name, api.UserRequest{Role: former})

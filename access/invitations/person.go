@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -47,7 +47,7 @@ func (svc *Service) LoginFor(p Person, terms Terms) (string, error) {
 }
 
 // InvitePerson adds a user, and makes the link with which they choose a password. It refuses an address that a user has.
-func (svc *Service) InvitePerson(ctx context.Context, by route.Identity, p Person, terms Terms) (made Invitation, err error) {
+func (svc *Service) InvitePerson(ctx context.Context, by authz.Identity, p Person, terms Terms) (made Invitation, err error) {
 	err = svc.dir.Change(func(s *directory.State) error {
 		request, err := newUser(s, p, terms)
 		if err != nil {
@@ -67,7 +67,7 @@ func (svc *Service) InvitePerson(ctx context.Context, by route.Identity, p Perso
 // newUser returns the account that p gets.
 func newUser(s *directory.State, p Person, terms Terms) (api.UserRequest, error) {
 	if owners := ownersOf(s, p.Email); len(owners) > 0 {
-		return api.UserRequest{}, route.Refuse(http.StatusConflict, "exists", "use that account",
+		return api.UserRequest{}, api.Refuse(http.StatusConflict, "exists", "use that account",
 			"the user %s has this address already", slices.Min(owners))
 	}
 	login := cmp.Or(p.Login, loginLike(p.DisplayName))

@@ -8,7 +8,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Invited returns whom a link is for, or "" if it is for the first admin.
@@ -38,7 +38,7 @@ func (svc *Service) Redeem(ctx context.Context, code string, form SignUp) (sessi
 	if err != nil {
 		return session, err
 	}
-	by := route.Identity{Name: cmp.Or(invited, form.Name)}
+	by := authz.Identity{Name: cmp.Or(invited, form.Name)}
 	p, err := svc.cfg.Hasher.Chosen(ctx, by.Name, form.Password)
 	if err != nil {
 		return session, err
@@ -70,6 +70,6 @@ func (svc *Service) finishSignUp(ctx context.Context, s *directory.State, id str
 	if err != nil {
 		return err
 	}
-	by := route.Identity{Name: s.UserName(id)}
+	by := authz.Identity{Name: s.UserName(id)}
 	return svc.dir.PutPassword(ctx, id, p, audit.Note(by, "chose a password through a link"))
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/erwik/erwik/access/directory"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // This file leads a new wiki to its first admin.
@@ -24,7 +24,7 @@ func (svc *Service) OfferSetup() (code string, err error) {
 
 // foundWiki adds the first admin, and closes the wiki if they want. What can be refused is checked before any write.
 func (svc *Service) foundWiki(ctx context.Context, s *directory.State, id string, form SignUp, p directory.Password) error {
-	by, request := route.Identity{Name: form.Name}, form.firstAdmin()
+	by, request := authz.Identity{Name: form.Name}, form.firstAdmin()
 	closes := form.Close && s.Rule("").Removed()
 	if err := svc.cfg.Accounts.CheckNew(s, id, request); err != nil {
 		return err

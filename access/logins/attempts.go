@@ -9,8 +9,8 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/journal"
 	"github.com/erwik/erwik/access/ticket"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
 )
 
@@ -52,7 +52,7 @@ var (
 )
 
 func locked(wait, what string) error {
-	return route.Refuse(http.StatusTooManyRequests, "wait", wait, "%s", i18n.Phrase(what))
+	return api.Refuse(http.StatusTooManyRequests, "wait", wait, "%s", i18n.Phrase(what))
 }
 
 // begin counts the attempt of an unknown browser. Call refund if it succeeds.

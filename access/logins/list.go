@@ -14,8 +14,8 @@ import (
 	"github.com/erwik/erwik/access/journal"
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // A login is only a signed cookie. So that people can see and end theirs, each node notes those that it has signed.
@@ -92,9 +92,9 @@ func (svc *Service) findUser(name string) (string, error) {
 }
 
 // EndListedLogins ends some of the [Service.List] of a user, or none if one is not listed.
-func (svc *Service) EndListedLogins(r *http.Request, by route.Identity, name string, ids ...string) error {
+func (svc *Service) EndListedLogins(r *http.Request, by authz.Identity, name string, ids ...string) error {
 	if len(ids) == 0 {
-		return route.BadRequest("login", "choose at least one")
+		return api.BadRequest("login", "choose at least one")
 	}
 	listed, err := svc.List(r, name)
 	if err != nil {
@@ -102,7 +102,7 @@ func (svc *Service) EndListedLogins(r *http.Request, by route.Identity, name str
 	}
 	for _, id := range ids { // a removal under any other ID could end a user or a group
 		if !slices.ContainsFunc(listed.Items, func(l api.Login) bool { return l.ID == id }) {
-			return route.Refuse(http.StatusNotFound, "not_found", "list them again, or end all of them",
+			return api.Refuse(http.StatusNotFound, "not_found", "list them again, or end all of them",
 				"no node that responds lists the login %.16q of %s", id, name)
 		}
 	}

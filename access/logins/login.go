@@ -7,18 +7,19 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/sso"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // This file checks passwords. secondfactor.go has what may follow, and session.go the result.
 
 var (
 	// ErrNoPasswords refuses a password while the settings have switched them off.
-	ErrNoPasswords = route.Refuse(http.StatusForbidden, "no_passwords", "use single sign-on", "this wiki takes no passwords")
-	errBadLogin    = route.Refuse(http.StatusForbidden, "bad_login", "if you forgot it, ask an admin for a link",
+	ErrNoPasswords = api.Refuse(http.StatusForbidden, "no_passwords", "use single sign-on", "this wiki takes no passwords")
+	errBadLogin    = api.Refuse(http.StatusForbidden, "bad_login", "if you forgot it, ask an admin for a link",
 		"the name or the password is wrong")
-	errBadPassword = route.Refuse(http.StatusForbidden, "bad_login", "type it again", "your present password is missing or wrong")
+	errBadPassword = api.Refuse(http.StatusForbidden, "bad_login", "type it again", "your present password is missing or wrong")
 )
 
 // Login checks a password. The result has only a [Step] if a second factor is due.
@@ -129,7 +130,7 @@ func (svc *Service) LoginExternal(ctx context.Context, client Client, c sso.Clai
 }
 
 // ChangePassword ends all logins of a user who knows the old password, and returns a new one.
-func (svc *Service) ChangePassword(ctx context.Context, by route.Identity, client Client, old, plain string) (Session, error) {
+func (svc *Service) ChangePassword(ctx context.Context, by authz.Identity, client Client, old, plain string) (Session, error) {
 	before, err := svc.dir.Current()
 	if err != nil {
 		return Session{}, err
@@ -159,7 +160,7 @@ func (svc *Service) changeAuthenticated(before *directory.State, user string, fn
 		same := s.Password(user) == before.Password(user) && s.Standing(user) == before.Standing(user) &&
 			s.Factor(user).Stamp == before.Factor(user).Stamp
 		if !same {
-			return route.Refuse(http.StatusConflict, "changed", "log in again", "the account was changed meanwhile")
+			return api.Refuse(http.StatusConflict, "changed", "log in again", "the account was changed meanwhile")
 		}
 		return fn(s)
 	})

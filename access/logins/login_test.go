@@ -10,7 +10,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func TestLoginEndsEverywhere(t *testing.T) {
@@ -103,7 +103,7 @@ func TestIdleTimeout(t *testing.T) {
 		return request
 	}
 	loggedIn := func(r *Replica, request *http.Request) bool {
-		return r.Identify(request, route.Credentials{}).User != ""
+		return r.Identify(request, authz.Credentials{}).User != ""
 	}
 
 	before := b.Store.LastArrival()

@@ -8,8 +8,8 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // A second factor guards the login by password. Tokens have none, and single sign-on leaves it to the provider.
@@ -22,15 +22,15 @@ type Step struct {
 }
 
 var (
-	errBadStep = route.Refuse(http.StatusForbidden, "bad_step", "log in again",
+	errBadStep = api.Refuse(http.StatusForbidden, "bad_step", "log in again",
 		"this login took too long, or the account has changed")
-	errBadCode = route.Refuse(http.StatusForbidden, "bad_code", "type the code that the app shows now, and check its clock",
+	errBadCode = api.Refuse(http.StatusForbidden, "bad_code", "type the code that the app shows now, and check its clock",
 		"the code is wrong")
-	errSpentCode = route.Refuse(http.StatusForbidden, "bad_code", "wait for the app's next code, or take another recovery code",
+	errSpentCode = api.Refuse(http.StatusForbidden, "bad_code", "wait for the app's next code, or take another recovery code",
 		"this code has been used")
-	errVoidFactor = route.Refuse(http.StatusForbidden, "bad_code", "ask an admin to reset it",
+	errVoidFactor = api.Refuse(http.StatusForbidden, "bad_code", "ask an admin to reset it",
 		"your second factor was set up on a node that is now banned")
-	errNoFactor = route.Refuse(http.StatusConflict, "no_factor", "check the name", "this account has no second factor")
+	errNoFactor = api.Refuse(http.StatusConflict, "no_factor", "check the name", "this account has no second factor")
 )
 
 func needsFactor(s *directory.State, user string) bool {
@@ -152,15 +152,15 @@ func (svc *Service) BeginEnrollment(ctx context.Context, user string, client Cli
 	case err != nil:
 		return Session{}, err
 	case !svc.dir.MayGuard(s):
-		return Session{}, route.Refuse(http.StatusConflict, "inactive", "ask an admin to switch them on: erwik logins set --yes",
+		return Session{}, api.Refuse(http.StatusConflict, "inactive", "ask an admin to switch them on: erwik logins set --yes",
 			"this wiki has no second factors yet")
 	case s.Factor(user).Enrolled():
-		return Session{}, route.Refuse(http.StatusConflict, "exists", "remove it first", "you have a second factor")
+		return Session{}, api.Refuse(http.StatusConflict, "exists", "remove it first", "you have a second factor")
 	}
 	if err := svc.reauthenticate(ctx, s, client, user, plain); err != nil {
 		return Session{}, err
 	}
-	by := route.Identity{User: user, Name: s.UserName(user)}
+	by := authz.Identity{User: user, Name: s.UserName(user)}
 	err = svc.dir.Change(func(now *directory.State) error { return svc.dir.Guard(ctx, now, by, false) })
 	if err != nil {
 		return Session{}, err
@@ -218,7 +218,7 @@ func (svc *Service) changeWithBothFactors(
 }
 
 // ResetFactor ends the second factor of a user who has lost it, and the user's logins by password.
-func (svc *Service) ResetFactor(ctx context.Context, by route.Identity, name string) error {
+func (svc *Service) ResetFactor(ctx context.Context, by authz.Identity, name string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {

@@ -8,9 +8,9 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/ticket"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // Cookie is the name of the cookie that holds a login.
@@ -184,7 +184,7 @@ func (svc *Service) EndReplaced(r *http.Request, next Session) error {
 		if t.Session == "" {
 			return nil
 		}
-		why := audit.Note(route.Identity{Name: s.UserName(next.ticket.User)},
+		why := audit.Note(authz.Identity{Name: s.UserName(next.ticket.User)},
 			"logged in, which ended the login of %s in that browser", s.UserName(t.User))
 		if t.User == next.ticket.User {
 			why.Message = i18n.Message{}
@@ -200,6 +200,6 @@ func (svc *Service) Logout(r *http.Request) error {
 		if t.Session == "" {
 			return nil
 		}
-		return svc.dir.Revoke(r.Context(), t.Session, audit.Note(route.Identity{Name: s.UserName(t.User)}, "logged out"))
+		return svc.dir.Revoke(r.Context(), t.Session, audit.Note(authz.Identity{Name: s.UserName(t.User)}, "logged out"))
 	})
 }

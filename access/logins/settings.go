@@ -13,8 +13,8 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // Settings returns the settings, and whether they can be changed.
@@ -58,7 +58,7 @@ func shownDuration(d time.Duration) string {
 
 // SetSettings changes the fields that are set. The first call must be confirmed, even if it changes none.
 func (svc *Service) SetSettings(
-	ctx context.Context, by route.Identity, request api.LoginSettingsRequest,
+	ctx context.Context, by authz.Identity, request api.LoginSettingsRequest,
 ) (api.LoginSettings, error) {
 	err := svc.dir.Change(func(s *directory.State) error {
 		wanted, err := editedSettings(s.Settings, request)
@@ -66,7 +66,7 @@ func (svc *Service) SetSettings(
 			return err
 		}
 		if wanted.NoPasswords && !s.Settings.NoPasswords && !svc.cfg.SSO.HasAdmin(s) {
-			return route.Refuse(http.StatusConflict, "lock_out", "first make a user of single sign-on an admin",
+			return api.Refuse(http.StatusConflict, "lock_out", "first make a user of single sign-on an admin",
 				"without passwords, no admin could log in at this node")
 		}
 		if err := svc.dir.Guard(ctx, s, by, request.Confirm); err != nil {
@@ -94,16 +94,16 @@ func editedSettings(t directory.Settings, request api.LoginSettingsRequest) (dir
 		setList(&t.SignUp.Domains, "sign_up_domains", request.SignUpDomains, parseDomain),
 		setList(&t.SignUp.Groups, "sign_up_groups", request.SignUpGroups, directory.ParseClaimedGroup),
 	)
-	if invalid, found := errors.AsType[*route.Error](err); found {
+	if invalid, found := errors.AsType[*api.Error](err); found {
 		return t, invalid
 	}
 	if request.Lifetime != nil && t.Lifetime == 0 {
-		return t, route.BadRequest("lifetime", "a login must end; the default is %s", shownDuration(directory.DefaultLifetime))
+		return t, api.BadRequest("lifetime", "a login must end; the default is %s", shownDuration(directory.DefaultLifetime))
 	}
 	if request.SecondFactor != nil {
 		t.SecondFactor = *request.SecondFactor
 		if !slices.Contains(directory.FactorDuties, t.SecondFactor) {
-			return t, route.BadRequest("second_factor", "%.40q is none of optional, admins, all", t.SecondFactor)
+			return t, api.BadRequest("second_factor", "%.40q is none of optional, admins, all", t.SecondFactor)
 		}
 	}
 	if request.Passwords != nil {
@@ -121,7 +121,7 @@ func setDuration(to *time.Duration, field string, text *string) error {
 	}
 	d, err := time.ParseDuration(*text)
 	if err != nil || d != 0 && (d < minSetting || d > maxSetting) {
-		return route.BadRequest(field, "%.40q is no duration from %s to %s, such as 12h",
+		return api.BadRequest(field, "%.40q is no duration from %s to %s, such as 12h",
 			*text, shownDuration(minSetting), shownDuration(maxSetting))
 	}
 	*to = d
@@ -133,13 +133,13 @@ func setList(to *[]string, field string, entries *[]string, parse func(string) (
 		return nil
 	}
 	if len(*entries) > maxSignUpEntries {
-		return route.BadRequest(field, "name at most %d", maxSignUpEntries)
+		return api.BadRequest(field, "name at most %d", maxSignUpEntries)
 	}
 	var list []string
 	for _, entry := range *entries {
 		parsed, valid := parse(strings.TrimSpace(entry))
 		if !valid {
-			return route.BadRequest(field, "%.100q is no valid entry", entry)
+			return api.BadRequest(field, "%.100q is no valid entry", entry)
 		}
 		list = append(list, parsed)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/access/sso"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func TestRestrictionsNeedAConfirmation(t *testing.T) {
@@ -106,7 +106,7 @@ func TestSuspensionClosesEveryWayIn(t *testing.T) {
 	WantError(t, Failure(b.Login("ann", GoodPassword)), "suspended")
 	WantError(t, Failure(b.Logins.LoginExternal(ctx, logins.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "7"})), "suspended")
 	WantError(t, b.Bearer(token).CheckWrite("Home"), "suspended")
-	WantError(t, b.Identify(proxied, route.Credentials{ViaProxy: true}).CheckWrite("Home"), "suspended")
+	WantError(t, b.Identify(proxied, authz.Credentials{ViaProxy: true}).CheckWrite("Home"), "suspended")
 	WantError(t, b.PrincipalOf(Got(b.Accounts.FindUser("ann"))).CheckWrite("Home"), "suspended")
 
 	b.Must(b.Logins.Resume(ctx, ByOperator, "ann"))

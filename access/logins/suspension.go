@@ -6,25 +6,26 @@ import (
 
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Suspend ends the logins and links of a user, and refuses tokens and new logins until [Service.Resume].
-func (svc *Service) Suspend(ctx context.Context, by route.Identity, name string, confirmed bool) error {
+func (svc *Service) Suspend(ctx context.Context, by authz.Identity, name string, confirmed bool) error {
 	return svc.restrictUser(ctx, by, name, confirmed, func(s *directory.State, id string) error {
 		return s.UpdateStanding(ctx, id, directory.Standing{Suspended: true, Stamp: directory.NewID()}, audit.Note(by, "suspended %s", s.UserName(id)))
 	})
 }
 
 // Resume ends a suspension. Tokens work again; logins do not.
-func (svc *Service) Resume(ctx context.Context, by route.Identity, name string) error {
+func (svc *Service) Resume(ctx context.Context, by authz.Identity, name string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {
 			return err
 		}
 		if !s.Standing(id).Suspended {
-			return route.Refuse(http.StatusConflict, "not_suspended", "check the name", "%s is not suspended", name)
+			return api.Refuse(http.StatusConflict, "not_suspended", "check the name", "%s is not suspended", name)
 		}
 		why := audit.Note(by, "ended the suspension of %s", s.UserName(id))
 		return s.UpdateStanding(ctx, id, directory.Standing{Stamp: s.Standing(id).Stamp}, why)
@@ -32,7 +33,7 @@ func (svc *Service) Resume(ctx context.Context, by route.Identity, name string) 
 }
 
 // EndAllLogins ends the logins and links of a user, whichever nodes have signed them. Tokens stay valid.
-func (svc *Service) EndAllLogins(ctx context.Context, by route.Identity, name string, confirmed bool) error {
+func (svc *Service) EndAllLogins(ctx context.Context, by authz.Identity, name string, confirmed bool) error {
 	return svc.restrictUser(ctx, by, name, confirmed, func(s *directory.State, id string) error {
 		why := audit.Note(by, "ended all logins of %s", s.UserName(id))
 		return s.UpdateStanding(ctx, id, directory.Standing{Suspended: s.Standing(id).Suspended, Stamp: directory.NewID()}, why)
@@ -41,7 +42,7 @@ func (svc *Service) EndAllLogins(ctx context.Context, by route.Identity, name st
 
 // restrictUser runs a change of a user that needs a guarded wiki.
 func (svc *Service) restrictUser(
-	ctx context.Context, by route.Identity, name string, confirmed bool, write func(s *directory.State, id string) error,
+	ctx context.Context, by authz.Identity, name string, confirmed bool, write func(s *directory.State, id string) error,
 ) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/access/directory"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 )
 
 // docs/reference/limits.md lists these limits.
@@ -48,7 +48,7 @@ func (h *Hasher) hash(ctx context.Context, plain string, salt []byte) (string, e
 	case h.admitted <- struct{}{}:
 		defer func() { <-h.admitted }()
 	default:
-		return "", route.Refuse(http.StatusServiceUnavailable, "busy", "try again in a few seconds", "too many logins at once")
+		return "", api.Refuse(http.StatusServiceUnavailable, "busy", "try again in a few seconds", "too many logins at once")
 	}
 	select {
 	case h.running <- struct{}{}:
@@ -116,5 +116,5 @@ func checkStrength(plain string, tooEasy bool) error {
 }
 
 func errWeak(format string, args ...any) error {
-	return route.Refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", format, args...)
+	return api.Refuse(http.StatusBadRequest, "weak_password", "choose a few unrelated words", format, args...)
 }

@@ -9,13 +9,14 @@ import (
 
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 )
 
-var errOff = route.Refuse(http.StatusConflict, "personal_off", "ask an admin", "personal folders are switched off")
+var errOff = api.Refuse(http.StatusConflict, "personal_off", "ask an admin", "personal folders are switched off")
 
 // Claim returns the personal folder of a user. The first call makes its rule, which holds from the next request on.
-func (svc *Service) Claim(ctx context.Context, by route.Principal) (folder string, err error) {
+func (svc *Service) Claim(ctx context.Context, by authz.Principal) (folder string, err error) {
 	err = svc.dir.Change(func(s *directory.State) error {
 		switch {
 		case !s.Sharing.Personal:
@@ -60,7 +61,7 @@ func (svc *Service) freeName(s *directory.State, user string) (string, error) {
 			return folder, err
 		}
 	}
-	return "", route.Refuse(http.StatusConflict, "exists", "ask an admin", "the name %q is not free for a personal folder", usual)
+	return "", api.Refuse(http.StatusConflict, "exists", "ask an admin", "the name %q is not free for a personal folder", usual)
 }
 
 // isTaken reports whether a folder has rules, or was somebody else's. As in logins, capitals make no difference.
@@ -75,7 +76,7 @@ func isTaken(s *directory.State, folder, user string) bool {
 
 // give writes the owner first. So a node that has a namesake's pages knows that the folder is disputed, and after a
 // crash in between, the next use takes the same name.
-func (svc *Service) give(ctx context.Context, s *directory.State, to route.Identity, folder string) error {
+func (svc *Service) give(ctx context.Context, s *directory.State, to authz.Identity, folder string) error {
 	if err := s.CheckRoomOfOwners(); err != nil {
 		return err
 	}

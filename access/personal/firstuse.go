@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -21,7 +22,7 @@ func (svc *Service) AtFirstUse(next route.Interceptor, log *slog.Logger) route.I
 			return false
 		}
 		by := front.Principal(front.FromClient(r))
-		mayNeed := addressHas(r, s.Sharing.Parent+"/"+by.Name) || hidesTarget(r) && !by.Can(route.Admin)
+		mayNeed := addressHas(r, s.Sharing.Parent+"/"+by.Name) || hidesTarget(r) && !by.Can(authz.Admin)
 		if !mayNeed || !by.Personal || folderOf(s, by.User) != "" {
 			return false
 		}

@@ -13,14 +13,14 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
 const defaultParent = "People"
 
 // ErrCopying is the error of a [Wiki] while this node may lack pages.
-var ErrCopying = route.Refuse(http.StatusServiceUnavailable, "copying", "try again in a moment, or use another node",
+var ErrCopying = api.Refuse(http.StatusServiceUnavailable, "copying", "try again in a moment, or use another node",
 	"this node is still copying pages, and cannot tell whether a folder is empty")
 
 // Wiki tells which names are free. It checks no rights.
@@ -68,7 +68,7 @@ func (svc *Service) IsParent(folder string) bool {
 }
 
 // Set switches personal folders on or off. Switching them off removes no rule, so it opens nothing.
-func (svc *Service) Set(ctx context.Context, by route.Identity, request api.PersonalRequest) error {
+func (svc *Service) Set(ctx context.Context, by authz.Identity, request api.PersonalRequest) error {
 	return svc.dir.Change(func(s *directory.State) (err error) {
 		wanted := s.Sharing
 		wanted.Personal = request.Enabled
@@ -85,7 +85,7 @@ func (svc *Service) Set(ctx context.Context, by route.Identity, request api.Pers
 	})
 }
 
-func noteOf(by route.Identity, t directory.Sharing) record.Note {
+func noteOf(by authz.Identity, t directory.Sharing) record.Note {
 	switch {
 	case !t.Personal:
 		return audit.Note(by, "switched personal folders off")
@@ -96,7 +96,7 @@ func noteOf(by route.Identity, t directory.Sharing) record.Note {
 }
 
 // prepareParent returns the parent that a request names. A new one gets its rule.
-func (svc *Service) prepareParent(ctx context.Context, s *directory.State, by route.Identity, request api.PersonalRequest) (string, error) {
+func (svc *Service) prepareParent(ctx context.Context, s *directory.State, by authz.Identity, request api.PersonalRequest) (string, error) {
 	parent, err := svc.wiki.ParseFolder(cmp.Or(request.Parent, s.Sharing.Parent, defaultParent))
 	if err != nil {
 		return "", err
@@ -130,7 +130,7 @@ func (svc *Service) checkEmpty(s *directory.State, parent string) error {
 	around, _ := s.OwnerOf(parent)
 	hasRules := slices.ContainsFunc(s.RulesIn(parent), func(folder string) bool { return folder != parent })
 	if holds || hasRules || around != "" {
-		return route.Refuse(http.StatusConflict, "not_empty", "choose another name",
+		return api.Refuse(http.StatusConflict, "not_empty", "choose another name",
 			"the parent of personal folders must be empty, but %q has pages, files, rules or an owner", parent)
 	}
 	return nil

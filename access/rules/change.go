@@ -9,15 +9,15 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Change is another rule for one folder, planned but not saved. Its caller checks what it does to readers in between.
 type Change struct {
 	Folder string // "" is the whole wiki
 	// Before and After are the rules without and with the change, as its maker may know them.
-	Before, After route.Rulebook
-	// Gain and Lose name who gets and loses the right to read the folder; see [route.ReaderChange].
+	Before, After authz.Rulebook
+	// Gain and Lose name who gets and loses the right to read the folder; see [authz.ReaderChange].
 	Gain, Lose []string
 	// StillPublic and StillForUsers are the folders below it whose own rules go on admitting visitors, or all users,
 	// although the change shuts those out.
@@ -26,21 +26,21 @@ type Change struct {
 	Opens func(name string) bool
 
 	service  *Service
-	by       route.Principal
+	by       authz.Principal
 	rule     directory.Rule
 	version  string // of the rule that it was derived from; empty if it replaces any
 	warnings []string
 }
 
-var errChanged = route.Refuse(http.StatusConflict, "changed", "check it, and make your change again",
+var errChanged = api.Refuse(http.StatusConflict, "changed", "check it, and make your change again",
 	"somebody has changed this rule meanwhile")
 
 // plan begins every change of a rule that somebody asks for. fill sets the new rule.
-func (svc *Service) plan(by route.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
+func (svc *Service) plan(by authz.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
 	return read(svc, func(s policy) (*Change, error) { return svc.planIn(s, by, name, fill) })
 }
 
-func (svc *Service) planIn(s policy, by route.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
+func (svc *Service) planIn(s policy, by authz.Principal, name string, fill func(policy, *Change) error) (*Change, error) {
 	folder, err := svc.parseFolder(name)
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ func opened(present, next policy) func(name string) bool {
 }
 
 // PlanRule plans to replace the rule of a folder.
-func (svc *Service) PlanRule(by route.Principal, request api.RuleRequest) (*Change, error) {
+func (svc *Service) PlanRule(by authz.Principal, request api.RuleRequest) (*Change, error) {
 	return svc.plan(by, request.Folder, func(s policy, c *Change) error {
 		readers, readErr := s.parseList("read", request.Read)
 		writers, writeErr := s.parseList("write", request.Write)
@@ -112,10 +112,10 @@ func (svc *Service) PlanRule(by route.Principal, request api.RuleRequest) (*Chan
 }
 
 // PlanRemoval plans that a folder follows its parent again.
-func (svc *Service) PlanRemoval(by route.Principal, folder string) (*Change, error) {
+func (svc *Service) PlanRemoval(by authz.Principal, folder string) (*Change, error) {
 	return svc.plan(by, folder, func(s policy, c *Change) error {
 		if s.Rule(c.Folder).Removed() {
-			return route.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls",
+			return api.Refuse(http.StatusNotFound, "no_rule", "list them: erwik access ls",
 				"%s has no rule of its own", directory.ShownFolder(c.Folder))
 		}
 		return nil

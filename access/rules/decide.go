@@ -7,8 +7,8 @@ import (
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // Caller is all that rights depend on, besides the records. The zero value is a visitor.
@@ -21,11 +21,11 @@ type Caller struct {
 }
 
 // Principal returns the rights of a caller who has been authenticated in a state. It is cheap enough for each request.
-func (svc *Service) Principal(s *directory.State, who Caller) route.Principal {
+func (svc *Service) Principal(s *directory.State, who Caller) authz.Principal {
 	return svc.policyOf(s).principal(who)
 }
 
-func (s policy) principal(who Caller) route.Principal {
+func (s policy) principal(who Caller) authz.Principal {
 	p, found := s.principals.Get(who)
 	if !found {
 		p = s.decide(who, s.EffectiveRules())
@@ -35,11 +35,11 @@ func (s policy) principal(who Caller) route.Principal {
 }
 
 // decide is the only place where rules become rights. Writing needs the right to read as well.
-func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) route.Principal {
-	p, role, is := route.Principal{Accounts: true}, api.RoleReader, visitor()
+func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) authz.Principal {
+	p, role, is := authz.Principal{Accounts: true}, api.RoleReader, visitor()
 	switch {
 	case who.User != "":
-		p.Identity, role = route.Identity{User: who.User, Name: s.UserName(who.User), Token: who.Token}, s.User(who.User).Role
+		p.Identity, role = authz.Identity{User: who.User, Name: s.UserName(who.User), Token: who.Token}, s.User(who.User).Role
 		p.DisplayName = s.DisplayName(who.User)
 		p.Language, _ = i18n.Parse(s.Language(who.User).Tag) // a later release may know more
 		p.IsExternal = s.IsExternal(who.User)
@@ -60,18 +60,18 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) rout
 		role = directory.NarrowerRole(role, s.Token(who.Token).Role)
 	}
 	if t := s.Token(who.Token); t.Limited() {
-		p.Limits = &route.Limits{Subjects: t.Subjects, Buckets: t.Buckets}
+		p.Limits = &authz.Limits{Subjects: t.Subjects, Buckets: t.Buckets}
 	}
 	edits := role == api.RoleEditor || role == api.RoleAdmin
 	if !edits {
 		writes = map[string]bool{"": false}
 	}
 	p.Personal = s.Sharing.Personal && edits && who.User != "" && !p.IsExternal
-	p.Reads, p.Writes = route.NewScope(reads), route.NewScope(writes)
-	p.Grants = p.Grants.If(!p.Reads.Empty(), route.ReadSome).If(p.Reads.Has(""), route.Read).If(p.Reads == nil, route.ReadAll).
-		If(!p.Writes.Empty(), route.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, directory.Users) && p.Reads.Has(""), route.Edit).
-		If(who.User != "", route.Account).If((who.Monitor || who.Token != "") && !p.IsExternal, route.Monitor).
-		If(p.Personal, route.Share).If(role == api.RoleAdmin, route.Share, route.Admin, route.Monitor)
+	p.Reads, p.Writes = authz.NewScope(reads), authz.NewScope(writes)
+	p.Grants = p.Grants.If(!p.Reads.Empty(), authz.ReadSome).If(p.Reads.Has(""), authz.Read).If(p.Reads == nil, authz.ReadAll).
+		If(!p.Writes.Empty(), authz.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, directory.Users) && p.Reads.Has(""), authz.Edit).
+		If(who.User != "", authz.Account).If((who.Monitor || who.Token != "") && !p.IsExternal, authz.Monitor).
+		If(p.Personal, authz.Share).If(role == api.RoleAdmin, authz.Share, authz.Admin, authz.Monitor)
 	return p
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -53,7 +53,7 @@ func (w mixedWiki) drawRule(t *rapid.T, folder string) directory.Rule {
 }
 
 // who returns the sorted logins of the users with a right.
-func (w mixedWiki) who(may func(route.Principal, string) bool, page string) (logins []string) {
+func (w mixedWiki) who(may func(authz.Principal, string) bool, page string) (logins []string) {
 	for name, id := range w.ids {
 		if may(w.PrincipalOf(id), page) {
 			logins = append(logins, name)
@@ -74,14 +74,14 @@ func except(all, some []string) []string {
 
 // TestSimplifyingKeepsExternalRights: for any rule, a dialog that adds one person changes nobody else's rights.
 func TestSimplifyingKeepsExternalRights(t *testing.T) {
-	w, operator := newMixedWiki(t), route.Credentials{Operator: true}.Principal()
+	w, operator := newMixedWiki(t), authz.Credentials{Operator: true}.Principal()
 	rapid.Check(t, func(t *rapid.T) {
 		w.drawRule(t, "A")
-		readers, writers := w.who(route.Principal.CanRead, "A"), w.who(route.Principal.CanWrite, "A")
+		readers, writers := w.who(authz.Principal.CanRead, "A"), w.who(authz.Principal.CanWrite, "A")
 		shown := Got(w.Rules.SharingOf("A"))
 		shown.Parties = append(shown.Parties, rules.Party{Name: "ted", Level: rules.LevelWrite})
 		saved := Got(Got(w.Rules.PlanLevels(operator, "A", shown)).Save(t.Context(), true))
-		nowRead, nowWrite := w.who(route.Principal.CanRead, "A"), w.who(route.Principal.CanWrite, "A")
+		nowRead, nowWrite := w.who(authz.Principal.CanRead, "A"), w.who(authz.Principal.CanWrite, "A")
 		if !slices.Equal(nowRead, readers) || !slices.Equal(nowWrite, writers) {
 			t.Fatalf("%q read and %q wrote, but %q and %q do under %+v", readers, writers, nowRead, nowWrite, saved)
 		}
@@ -90,17 +90,17 @@ func TestSimplifyingKeepsExternalRights(t *testing.T) {
 
 // TestComparisonsNameExternalUsers compares what is said of any two rules with the rights that they give.
 func TestComparisonsNameExternalUsers(t *testing.T) {
-	w, operator := newMixedWiki(t), route.Credentials{Operator: true}.Principal()
+	w, operator := newMixedWiki(t), authz.Credentials{Operator: true}.Principal()
 	rapid.Check(t, func(t *rapid.T) {
 		earlier := w.drawRule(t, "A")
 		w.drawRule(t, "B")
 		book := Got(w.Rules.Rulebook(operator))
-		inA, inB := w.who(route.Principal.CanRead, "A"), w.who(route.Principal.CanRead, "B")
+		inA, inB := w.who(authz.Principal.CanRead, "A"), w.who(authz.Principal.CanRead, "B")
 		change := book.Compare("A", "B")
 		if !slices.Equal(w.among(change.Gain), except(inB, inA)) || !slices.Equal(w.among(change.Lose), except(inA, inB)) {
 			t.Fatalf("%q read A and %q read B, but the change is %+v", inA, inB, change)
 		}
-		gain := except(w.who(route.Principal.CanWrite, "B"), w.who(route.Principal.CanWrite, "A"))
+		gain := except(w.who(authz.Principal.CanWrite, "B"), w.who(authz.Principal.CanWrite, "A"))
 		if got := book.CompareWriters("A", "B").Gain; !slices.Equal(w.among(got), gain) || len(gain) > 0 && !book.Writers().Widens("A", "B") {
 			t.Fatalf("%q gain the right to write, but %q are named", gain, got)
 		}

@@ -5,18 +5,19 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/access/directory"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // ErrOutside refuses an owner who fails only [MayShareOutside].
-var ErrOutside = route.Refuse(http.StatusForbidden, "forbidden", "ask an admin to allow it: erwik access personal on --outside",
+var ErrOutside = api.Refuse(http.StatusForbidden, "forbidden", "ask an admin to allow it: erwik access personal on --outside",
 	"owners may not share with people who have no login")
 
 // MayShare reports whether a caller may choose the readers of a page or folder. Admins may everywhere. Owners may in
 // their personal folders, except where an admin has taken their right to write away.
-func MayShare(s *directory.State, by route.Principal, name string) bool {
-	if by.Can(route.Admin) {
+func MayShare(s *directory.State, by authz.Principal, name string) bool {
+	if by.Can(authz.Admin) {
 		return true
 	}
 	folder, owner := s.OwnerOf(name)
@@ -27,12 +28,12 @@ func MayShare(s *directory.State, by route.Principal, name string) bool {
 }
 
 // MayShareOutside is [MayShare] for people who are not among the users: visitors, guests and external users.
-func MayShareOutside(s *directory.State, by route.Principal, name string) bool {
-	return MayShare(s, by, name) && (by.Can(route.Admin) || s.Sharing.Outside)
+func MayShareOutside(s *directory.State, by authz.Principal, name string) bool {
+	return MayShare(s, by, name) && (by.Can(authz.Admin) || s.Sharing.Outside)
 }
 
 // CheckSharer is [MayShare] with a refusal, in the present state.
-func (svc *Service) CheckSharer(by route.Principal, name string) error {
+func (svc *Service) CheckSharer(by authz.Principal, name string) error {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return err
@@ -40,7 +41,7 @@ func (svc *Service) CheckSharer(by route.Principal, name string) error {
 	return checkSharer(s, by, name)
 }
 
-func checkSharer(s *directory.State, by route.Principal, name string) error {
+func checkSharer(s *directory.State, by authz.Principal, name string) error {
 	switch {
 	case MayShare(s, by, name):
 		return nil
@@ -52,7 +53,7 @@ func checkSharer(s *directory.State, by route.Principal, name string) error {
 
 // keepOwner adds an owner to the rule that they set, so that they cannot lock themselves out.
 func (c *Change) keepOwner(s policy) {
-	if c.by.Can(route.Admin) || c.IsRemoval() {
+	if c.by.Can(authz.Admin) || c.IsRemoval() {
 		return
 	}
 	if !c.rule.Read.And(c.rule.Write).MetBy(s.standsFor(c.by.User)) {
@@ -61,8 +62,8 @@ func (c *Change) keepOwner(s policy) {
 }
 
 // checkOwnersRule returns a refusal unless a caller may give a folder a rule, or with the zero rule remove it.
-func (s policy) checkOwnersRule(by route.Principal, folder string, r directory.Rule) error {
-	if err := checkSharer(s.State, by, folder); err != nil || by.Can(route.Admin) {
+func (s policy) checkOwnersRule(by authz.Principal, folder string, r directory.Rule) error {
+	if err := checkSharer(s.State, by, folder); err != nil || by.Can(authz.Admin) {
 		return err
 	}
 	personal, _ := s.OwnerOf(folder)
@@ -71,11 +72,11 @@ func (s policy) checkOwnersRule(by route.Principal, folder string, r directory.R
 	outsiders := s.externalUsersWho(func(is []string) bool { return opensTo(is, before, after) })
 	switch {
 	case r.Removed() && folder == personal:
-		return route.Refuse(http.StatusConflict, "self", "ask an admin", "this would lock you out")
+		return api.Refuse(http.StatusConflict, "self", "ask an admin", "this would lock you out")
 	case opensTo(visitor(), before, after) && !s.Sharing.Outside:
 		return ErrOutside
 	case len(outsiders) > 0 && !s.Sharing.Outside:
-		return route.Refuse(http.StatusForbidden, "forbidden", "ask an admin to allow it: erwik access personal on --outside",
+		return api.Refuse(http.StatusForbidden, "forbidden", "ask an admin to allow it: erwik access personal on --outside",
 			"owners may not share with external users: %s", words.List(outsiders))
 	case r.Removed() || !s.Rule(folder).Removed():
 		return nil
@@ -86,7 +87,7 @@ func (s policy) checkOwnersRule(by route.Principal, folder string, r directory.R
 // checkRoomOfEditors returns a refusal unless somebody who is no admin may give one more folder a rule.
 func (s policy) checkRoomOfEditors(folder string) error {
 	if personal, owner := s.OwnerOf(folder); owner != "" && len(s.RulesIn(personal)) >= directory.MaxOwnRules {
-		return route.Refuse(http.StatusConflict, "limit", "remove some first", "a personal folder has at most %d rules", directory.MaxOwnRules)
+		return api.Refuse(http.StatusConflict, "limit", "remove some first", "a personal folder has at most %d rules", directory.MaxOwnRules)
 	}
 	return s.CheckRoomOfOwners()
 }

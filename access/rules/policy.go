@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/access/directory"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/route"
 )
 
 const (
@@ -22,8 +22,8 @@ type policy struct {
 // cache holds what follows from one [directory.State.Version].
 type cache struct {
 	version        uint64
-	principals     *lru.Cache[Caller, route.Principal]
-	changes        *lru.Cache[[2]string, route.ReaderChange] // by the folders of two rules
+	principals     *lru.Cache[Caller, authz.Principal]
+	changes        *lru.Cache[[2]string, authz.ReaderChange] // by the folders of two rules
 	entriesOfUsers func() map[string][]string                // see indexEntries
 	mixedGroups    func() map[string]bool                    // see indexMixedGroups
 }
@@ -31,8 +31,8 @@ type cache struct {
 func newCache(s *directory.State) *cache {
 	return &cache{
 		version:        s.Version,
-		principals:     lru.New[Caller, route.Principal](cachedCallers, nil),
-		changes:        lru.New[[2]string, route.ReaderChange](cachedNames, nil),
+		principals:     lru.New[Caller, authz.Principal](cachedCallers, nil),
+		changes:        lru.New[[2]string, authz.ReaderChange](cachedNames, nil),
 		entriesOfUsers: sync.OnceValue(func() map[string][]string { return indexEntries(s) }),
 		mixedGroups:    sync.OnceValue(func() map[string]bool { return indexMixedGroups(s) }),
 	}

@@ -7,7 +7,7 @@ import (
 	. "github.com/erwik/erwik/access/accesstest"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // TestCachedRightsFollowTheState: a slow request may still decide by the state with which it began.
@@ -30,7 +30,7 @@ func TestPlannedRulesStayInTheirRulebook(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
 	a.Restrict("Pay", "ann")
 	a.Restrict("Crew", "ann,bob")
-	operator := route.Credentials{Operator: true}.Principal()
+	operator := authz.Credentials{Operator: true}.Principal()
 	planning, other := Got(a.Rules.Rulebook(operator)), Got(a.Rules.Rulebook(operator))
 	Got(planning.Follow("Pay", "Crew/Pay"))
 	planned, present := planning.Compare("Pay/List", "Crew/Pay/List"), other.Compare("Pay/List", "Crew/Pay/List")

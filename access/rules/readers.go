@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/access/directory"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // This file turns the conditions of rules into the people who meet them.
@@ -77,19 +77,19 @@ func (s policy) readersOf(c directory.Condition) []string {
 }
 
 // knownTo returns a list of people as a caller may see it. It is empty, or nil, only if people is.
-func knownTo(by route.Principal, people []string) []string {
+func knownTo(by authz.Principal, people []string) []string {
 	if !by.IsExternal {
 		return people
 	}
 	known := slices.DeleteFunc(slices.Clone(people), func(name string) bool { return name != visitors && name != by.Name })
 	if len(known) < len(people) {
-		known = append(known, route.OtherUsers)
+		known = append(known, authz.OtherUsers)
 	}
 	return known
 }
 
 // changeKnownTo is [knownTo] for both lists of a change.
-func changeKnownTo(by route.Principal, change route.ReaderChange) route.ReaderChange {
+func changeKnownTo(by authz.Principal, change authz.ReaderChange) authz.ReaderChange {
 	change.Gain, change.Lose = knownTo(by, change.Gain), knownTo(by, change.Lose)
 	return change
 }

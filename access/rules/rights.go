@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -22,7 +23,7 @@ type Rights struct {
 
 // Rights explains who may read and write a page or folder that by may read. unlocked is whether the node
 // has no edit token.
-func (svc *Service) Rights(by route.Principal, name string, unlocked bool) (Rights, error) {
+func (svc *Service) Rights(by authz.Principal, name string, unlocked bool) (Rights, error) {
 	name, err := svc.parseFolder(strings.TrimPrefix(name, "-/files/"))
 	if err != nil {
 		return Rights{}, err

@@ -9,13 +9,13 @@ import (
 
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
-// rulebook implements [route.Rulebook]. The rules that it writes lack Own, so they only narrow; see Keep for the exception.
+// rulebook implements [authz.Rulebook]. The rules that it writes lack Own, so they only narrow; see Keep for the exception.
 type rulebook struct {
 	service *Service
-	by      route.Principal
+	by      authz.Principal
 	present policy
 	future  policy // with the planned copies; present until there is one
 	planned map[string]plannedRule
@@ -27,18 +27,18 @@ type plannedRule struct {
 }
 
 // Rulebook returns the present rules for a caller. It fails while the node cannot know them.
-func (svc *Service) Rulebook(by route.Principal) (route.Rulebook, error) {
+func (svc *Service) Rulebook(by authz.Principal) (authz.Rulebook, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return nil, err
 	}
-	if s.Awaiting() && !(s.HasLost() && by.Can(route.Operate)) { // the operator may have to correct them
+	if s.Awaiting() && !(s.HasLost() && by.Can(authz.Operate)) { // the operator may have to correct them
 		return nil, s.WhyAwaiting()
 	}
 	return svc.rulebookOf(svc.policyOf(s), by), nil
 }
 
-func (svc *Service) rulebookOf(s policy, by route.Principal) *rulebook {
+func (svc *Service) rulebookOf(s policy, by authz.Principal) *rulebook {
 	return &rulebook{service: svc, by: by, present: s, future: s}
 }
 
@@ -56,12 +56,12 @@ func (b *rulebook) MayCarry(user, from, to string) bool {
 	return len(s.gainers(after.Read.And(after.Write), before.Read.And(before.Write))) == 0
 }
 
-func (b *rulebook) Compare(from, to string) route.ReaderChange {
+func (b *rulebook) Compare(from, to string) authz.ReaderChange {
 	s := b.future
 	fromFolder, before := s.RuleOf(from)
 	toFolder, after := s.RuleOf(to)
 	folders := [2]string{fromFolder, toFolder}
-	change := route.ReaderChange{From: directory.ShownFolder(fromFolder), To: directory.ShownFolder(toFolder)}
+	change := authz.ReaderChange{From: directory.ShownFolder(fromFolder), To: directory.ShownFolder(toFolder)}
 	if fromFolder == toFolder {
 		return change
 	}
@@ -142,7 +142,7 @@ func (b *rulebook) Narrow(from, to string) error {
 
 // checkReserve keeps the last rules for admins. Each rename leaves one behind, so an editor could take them all.
 func (b *rulebook) checkReserve(folder string) error {
-	if !b.by.Accounts || b.by.Can(route.Admin) {
+	if !b.by.Accounts || b.by.Can(authz.Admin) {
 		return nil
 	}
 	return b.present.checkRoomOfEditors(folder)

@@ -13,9 +13,9 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // Config configures a [Service].
@@ -69,14 +69,14 @@ func (svc *Service) Describe() ([]Description, error) {
 }
 
 // AdmitOnlyUsers sets the rule of the whole wiki, inside a change of the directory. Rules must have been activated.
-func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by route.Identity) error {
+func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by authz.Identity) error {
 	users := directory.Condition{{directory.Users}}
 	return svc.putRule(ctx, svc.policyOf(s), by, "", directory.Rule{Read: users, Write: users, Own: true})
 }
 
 // ShutOutVisitors gives to users what everyone has, in the whole wiki. It returns the folders whose rules it has changed.
 // It is for a wiki that has had rules, so it activates nothing.
-func (svc *Service) ShutOutVisitors(ctx context.Context, by route.Identity) (closed []string, err error) {
+func (svc *Service) ShutOutVisitors(ctx context.Context, by authz.Identity) (closed []string, err error) {
 	err = svc.change(func(s policy) error {
 		for _, folder := range slices.Compact(append([]string{""}, s.RulesIn("")...)) {
 			_, r := s.RuleOf(folder)
@@ -97,7 +97,7 @@ func (svc *Service) ShutOutVisitors(ctx context.Context, by route.Identity) (clo
 	return closed, err
 }
 
-func (svc *Service) putRule(ctx context.Context, s policy, by route.Identity, folder string, r directory.Rule) error {
+func (svc *Service) putRule(ctx context.Context, s policy, by authz.Identity, folder string, r directory.Rule) error {
 	shown := s.describeRule(folder, r)
 	return svc.dir.PutRule(ctx, folder, r, audit.Note(by, "set the rule for %s: read %s; write %s", shown.Folder, shown.Read, shown.Write))
 }
@@ -106,7 +106,7 @@ func (svc *Service) putRule(ctx context.Context, s policy, by route.Identity, fo
 func (svc *Service) parseFolder(folder string) (string, error) {
 	switch bare := strings.Trim(folder, "/"); {
 	case folder == "":
-		return "", route.BadRequest("folder", "it is missing; / is the whole wiki")
+		return "", api.BadRequest("folder", "it is missing; / is the whole wiki")
 	case bare == "":
 		return "", nil
 	default:
@@ -139,7 +139,7 @@ func (s policy) parseList(field string, names []string) (entries []string, err e
 }
 
 func errListLength(field string) error {
-	return route.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", directory.MaxNamed)
+	return api.BadRequest(field, "name 1 to %d of: everyone, users, admins, @group, a user", directory.MaxNamed)
 }
 
 // ConflictFindings reports the rules of which several versions hold.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Party is a user or a group, as rules name them.
@@ -97,13 +97,13 @@ func (sharing Sharing) CheckVersion(shown string) error {
 
 // PlanLevels plans a rule with the levels of Users, Visitors and Parties, of which a later one wins. It changes the
 // rule of that Version, so whatever these do not name stays as it is.
-func (svc *Service) PlanLevels(by route.Principal, folder string, wanted Sharing) (*Change, error) {
+func (svc *Service) PlanLevels(by authz.Principal, folder string, wanted Sharing) (*Change, error) {
 	return svc.plan(by, folder, wanted.fill)
 }
 
 // PlanInvitation is [Service.PlanLevels] as if there were one more external user, whom wanted may name. The change
 // shows what an invitation would open before that user exists, and must not be saved.
-func (svc *Service) PlanInvitation(by route.Principal, folder string, wanted Sharing, login string, role api.Role) (*Change, error) {
+func (svc *Service) PlanInvitation(by authz.Principal, folder string, wanted Sharing, login string, role api.Role) (*Change, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return nil, err

@@ -6,7 +6,7 @@ import (
 
 	. "github.com/erwik/erwik/access/accesstest"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // TestSharingGivesNoRight: a form that is saved as it is shown changes nobody's rights.
@@ -21,7 +21,7 @@ func TestSharingGivesNoRight(t *testing.T) {
 	a.Restrict("Split", "kim,lou")
 	b.Restrict("Split", "lou,max")
 	Heal(a, b, c)
-	operator := route.Credentials{Operator: true}.Principal()
+	operator := authz.Credentials{Operator: true}.Principal()
 	for _, folder := range []string{"Mixed/Below", "Mixed", "Split", "Free"} {
 		before, shown := Got(a.Rules.Rights(operator, folder, true)), Got(a.Rules.SharingOf(folder))
 		Got(Got(a.Rules.PlanLevels(operator, folder, shown)).Save(t.Context(), true))

@@ -5,20 +5,20 @@ import (
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // cachedPairs is for how many pairs of rules a comparison of writers is kept. Each looks at all users.
 const cachedPairs = 4096
 
-// writers implements [route.Writers].
+// writers implements [authz.Writers].
 type writers struct {
 	rules  policy
 	widens *lru.Cache[[2]string, bool] // by the folders of two rules
 }
 
-func (b *rulebook) Writers() route.Writers {
+func (b *rulebook) Writers() authz.Writers {
 	return writers{b.future, lru.New[[2]string, bool](cachedPairs, nil)}
 }
 
@@ -39,11 +39,11 @@ func (w writers) Widens(from, to string) bool {
 	return widens
 }
 
-func (b *rulebook) CompareWriters(from, to string) route.ReaderChange {
+func (b *rulebook) CompareWriters(from, to string) authz.ReaderChange {
 	s := b.future
 	fromFolder, before := s.RuleOf(from)
 	toFolder, after := s.RuleOf(to)
-	change := route.ReaderChange{From: directory.ShownFolder(fromFolder), To: directory.ShownFolder(toFolder)}
+	change := authz.ReaderChange{From: directory.ShownFolder(fromFolder), To: directory.ShownFolder(toFolder)}
 	if fromFolder == toFolder {
 		return change
 	}

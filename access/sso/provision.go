@@ -12,8 +12,8 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -43,7 +43,7 @@ func (svc *Service) saveUser(ctx context.Context, s *directory.State, c Claims) 
 	case svc.dir.Doubts().Joining: // an account would make the join fail
 		return "", directory.ErrJoining
 	case c.Subject == "" || len(c.Subject) > directory.MaxSubject || !utf8.ValidString(c.Subject):
-		return "", route.BadRequest("identity", "want 1 to %d bytes of UTF-8", directory.MaxSubject)
+		return "", api.BadRequest("identity", "want 1 to %d bytes of UTF-8", directory.MaxSubject)
 	}
 	invited, err := svc.invitee(s, c)
 	if err != nil {
@@ -68,7 +68,7 @@ func (svc *Service) create(ctx context.Context, s *directory.State, c Claims) (i
 	known := s.KnowsIdentity(c.Identity())
 	rebound := s.HasUser(id)
 	if known || rebound || s.IsRemoved(id) {
-		return "", route.Refuse(http.StatusForbidden, "removed", "ask an admin", "the account of the identity %q was removed", c.Subject)
+		return "", api.Refuse(http.StatusForbidden, "removed", "ask an admin", "the account of the identity %q was removed", c.Subject)
 	}
 	if err := checkNotExternal(s, c); err != nil {
 		svc.cfg.Logger.Warn("single sign-on: a newcomer is refused", "issuer", c.Issuer, "why", err)
@@ -86,7 +86,7 @@ func (svc *Service) create(ctx context.Context, s *directory.State, c Claims) (i
 	}
 	u := directory.User{Name: s.FreeNameLike(c.Name), Role: cmp.Or(svc.cfg.Role, api.RoleReader), External: c.Identity()}
 	u = svc.withClaims(s, u, c)
-	why := audit.Note(route.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", audit.Role(u.Role), c.Subject)
+	why := audit.Note(authz.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", audit.Role(u.Role), c.Subject)
 	return id, s.UpdateUser(ctx, id, u, why)
 }
 
@@ -109,7 +109,7 @@ func (svc *Service) refresh(ctx context.Context, s *directory.State, id string, 
 		if len(changes) > 1 {
 			news = audit.Change("%s and %s", changes[0], changes[1])
 		}
-		why := audit.Note(route.Identity{Name: u.Name}, "got %s from the provider", news)
+		why := audit.Note(authz.Identity{Name: u.Name}, "got %s from the provider", news)
 		return s.UpdateUser(ctx, id, u, why)
 	}
 	renews := u.ClaimedAt != old.ClaimedAt && needsRenewal(s, old, svc.cfg.Clock())

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/access/directory"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 )
 
 // NamesUser reports whether a request has the header with a user's name. Only that of a trusted proxy counts.
@@ -23,7 +23,7 @@ func (svc *Service) ProxyGroups(r *http.Request) string {
 func (svc *Service) ProxyUser(r *http.Request, s *directory.State) (_ *directory.State, user string, err error) {
 	names := r.Header.Values(svc.cfg.UserHeader)
 	if len(names) > 1 {
-		return nil, "", route.BadRequest(svc.cfg.UserHeader, "the header came twice; the proxy must replace it, not add it")
+		return nil, "", api.BadRequest(svc.cfg.UserHeader, "the header came twice; the proxy must replace it, not add it")
 	}
 	c := Claims{Issuer: directory.ProxyIssuer, Subject: names[0], Name: names[0], DisplayName: r.Header.Get(svc.cfg.NameHeader)}
 	if user = s.UserOf(c.Identity()); user != "" {

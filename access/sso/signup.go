@@ -8,9 +8,10 @@ import (
 
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -37,7 +38,7 @@ func admit(limit directory.SignUpLimits, c Claims) error {
 	}
 	next := i18n.Format("ask an admin to invite you, or to run: erwik user add NAME --role ROLE %s %s", flag, words.Quote(c.Subject))
 	detail := i18n.Format("%s (identity %q)", why, c.Subject)
-	return &route.Error{Status: http.StatusForbidden, Code: "sign_up", Detail: detail, Next: next}
+	return &api.Error{Status: http.StatusForbidden, Code: "sign_up", Detail: detail, Next: next}
 }
 
 // checkNotExternal refuses a newcomer who has the address or the login of an external user, even a removed one. That
@@ -50,7 +51,7 @@ func checkNotExternal(s *directory.State, c Claims) error {
 	}
 	for _, u := range s.ExternalUsers() {
 		if slices.ContainsFunc([]string{u.Name, u.Email, u.ClaimedEmail}, isTheirs) {
-			return route.Refuse(http.StatusForbidden, "sign_up", "log in with your password, or ask an admin for a link",
+			return api.Refuse(http.StatusForbidden, "sign_up", "log in with your password, or ask an admin for a link",
 				"an external user has your name or address, so single sign-on makes no new account (identity %q)", c.Subject)
 		}
 	}
@@ -77,14 +78,14 @@ func (svc *Service) invitee(s *directory.State, c Claims) (id string, err error)
 	case err != nil:
 		return "", err
 	case t.First:
-		return "", route.Refuse(http.StatusConflict, "first_admin", "choose a password", "the first admin needs a password")
+		return "", api.Refuse(http.StatusConflict, "first_admin", "choose a password", "the first admin needs a password")
 	case owner == t.User:
 		return "", nil
 	case owner != "":
-		return "", route.Refuse(http.StatusConflict, "exists", "log in as that user, or ask an admin to remove them first",
+		return "", api.Refuse(http.StatusConflict, "exists", "log in as that user, or ask an admin to remove them first",
 			"single sign-on knows you as the user %s already", s.UserName(owner))
 	case !canBind(s, t.User):
-		return "", route.Refuse(http.StatusConflict, "bound", "choose a password, or ask an admin to set your identity",
+		return "", api.Refuse(http.StatusConflict, "bound", "choose a password, or ask an admin to set your identity",
 			"%s has another identity or a second factor, which a link does not replace", s.UserName(t.User))
 	}
 	return t.User, nil
@@ -118,7 +119,7 @@ func (svc *Service) inviteeByAddress(s *directory.State, c Claims) (id string, e
 		}
 	}
 	if len(found) > 1 {
-		return "", route.Refuse(http.StatusConflict, "ambiguous", "open the link that you were sent",
+		return "", api.Refuse(http.StatusConflict, "ambiguous", "open the link that you were sent",
 			"%d invited users have your address", len(found))
 	}
 	if len(found) == 0 {
@@ -134,6 +135,6 @@ func (svc *Service) bind(ctx context.Context, s *directory.State, id string, c C
 	}
 	u := s.User(id)
 	u.External = c.Identity()
-	why := audit.Note(route.Identity{Name: u.Name}, "accepted an invitation through single sign-on, with the identity %q", c.Subject)
+	why := audit.Note(authz.Identity{Name: u.Name}, "accepted an invitation through single sign-on, with the identity %q", c.Subject)
 	return s.UpdateUser(ctx, id, svc.withClaims(s, u, c), why)
 }

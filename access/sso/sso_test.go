@@ -15,7 +15,7 @@ import (
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/access/sso"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // person returns claims with an address that the provider vouches for.
@@ -278,12 +278,12 @@ func TestDisplayNamesOfSingleSignOn(t *testing.T) {
 	r.Header.Set("Remote-User", "li")
 	for _, name := range []string{"李明", "李小明"} {
 		r.Header.Set("Remote-Name", name)
-		if p := a.Identify(r, route.Credentials{ViaProxy: true}); p.DisplayName != name {
+		if p := a.Identify(r, authz.Credentials{ViaProxy: true}); p.DisplayName != name {
 			t.Errorf("by a proxy: %q, want %q", p.DisplayName, name)
 		}
 	}
 	before := a.Store.LastArrival()
-	a.Identify(r, route.Credentials{ViaProxy: true})
+	a.Identify(r, authz.Credentials{ViaProxy: true})
 	if a.Store.LastArrival() != before {
 		t.Error("the same name is written again")
 	}

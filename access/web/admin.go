@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/access/invitations"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -23,12 +24,12 @@ func (h *Handler) adminRoutes() []route.Route {
 	settings := screen[sharingSettings]{"sharing settings", i18n.Mark("Sharing"), h.forOwners.settings, h.forOwners.changeSettings}
 	changes := screen[api.List[audit.Entry]]{name: "audit", title: i18n.Mark("Audit log"), load: h.auditEntries}
 	return slices.Concat(
-		users.routes(h, "/-/admin/users", route.Admin, "Shows all users."),
-		user.routes(h, "/-/admin/users/{id}", route.Admin, "Shows a user."),
-		groups.routes(h, "/-/admin/groups", route.Admin, "Shows all groups."),
-		folders.routes(h, "/-/admin/rules", route.Admin, "Shows all access rules."),
-		settings.routes(h, "/-/admin/sharing", route.Admin, "Shows the personal folders and the guest links."),
-		changes.routes(h, "/-/admin/audit", route.Admin, "Shows the changes of users, groups, tokens and rules."),
+		users.routes(h, "/-/admin/users", authz.Admin, "Shows all users."),
+		user.routes(h, "/-/admin/users/{id}", authz.Admin, "Shows a user."),
+		groups.routes(h, "/-/admin/groups", authz.Admin, "Shows all groups."),
+		folders.routes(h, "/-/admin/rules", authz.Admin, "Shows all access rules."),
+		settings.routes(h, "/-/admin/sharing", authz.Admin, "Shows the personal folders and the guest links."),
+		changes.routes(h, "/-/admin/audit", authz.Admin, "Shows the changes of users, groups, tokens and rules."),
 	)
 }
 
@@ -80,12 +81,12 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 	}
 	action, role := form.Get("action"), api.Role(form.Get("role"))
 	if u.ID == me.User && (action == "remove" || action == "suspend" || action == "save" && role != api.RoleAdmin) {
-		return outcome{}, route.Refuse(http.StatusConflict, "self", "ask another admin to do it", "this would lock you out")
+		return outcome{}, api.Refuse(http.StatusConflict, "self", "ask another admin to do it", "this would lock you out")
 	}
 	switch action {
 	case "save":
 		if u.ID == me.User && form.Get("email") != u.Email {
-			return outcome{}, route.BadRequest("email", "change your own address under Your account, which asks for your password")
+			return outcome{}, api.BadRequest("email", "change your own address under Your account, which asks for your password")
 		}
 		request := api.UserRequest{
 			Name: form.Get("name"), DisplayName: optional(form, "display"), Role: role, Email: new(form.Get("email")), Confirm: form.Has("confirm"),
@@ -139,7 +140,7 @@ func (h *Handler) offerGroupName(form url.Values, name string) error {
 		return err
 	}
 	form.Set("group", similar)
-	return &route.Error{
+	return &api.Error{
 		Status: http.StatusBadRequest, Code: "offer",
 		Detail: i18n.Phrase("the name of a group is one word"), Next: i18n.Format("add it as “%s”, or choose another name", similar),
 	}

@@ -9,20 +9,21 @@ import (
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
 
 func forAdmins(method, path, summary string, handler route.Handler, query ...route.Param) route.Route {
 	return route.Route{
-		Method: method, Path: route.V1 + path, Summary: summary, Permission: route.Admin, Limit: route.Costly, Handler: handler, Query: query,
+		Method: method, Path: route.V1 + path, Summary: summary, Permission: authz.Admin, Limit: route.Costly, Handler: handler, Query: query,
 	}
 }
 
 // forSharers is [forAdmins] for a route that the owners of personal folders may use, too.
 func forSharers(method, path, summary string, handler route.Handler, query ...route.Param) route.Route {
 	r := forAdmins(method, path, summary, handler, query...)
-	r.Permission = route.Share
+	r.Permission = authz.Share
 	return r
 }
 
@@ -139,7 +140,7 @@ func (h *Handler) audit(c route.Call) (api.List[api.AuditEntry], error) {
 func (h *Handler) auditEntries(c route.Call) (list api.List[audit.Entry], err error) {
 	skip, err := strconv.ParseUint(cmp.Or(c.Query("cursor"), "0"), 10, 30)
 	if err != nil {
-		return list, route.BadRequest("cursor", "%.40q is none that this list has given", c.Query("cursor"))
+		return list, api.BadRequest("cursor", "%.40q is none that this list has given", c.Query("cursor"))
 	}
 	entries, more, err := h.Audit.List(int(skip), auditLength)
 	if more {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/access/logins"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -30,7 +31,7 @@ func (h *Handler) setSession(c route.Call, s logins.Session) error {
 	if s.Device != "" {
 		setCookie(c, logins.DeviceCookie, s.Device, "/-/login", logins.DeviceTTL)
 	}
-	clearCookie(c, route.EditCookie) // or its rights would be back when the login ends
+	clearCookie(c, authz.EditCookie) // or its rights would be back when the login ends
 	return nil
 }
 
@@ -40,7 +41,7 @@ func useSession(r *http.Request, s logins.Session) {
 	r.Header.Del("Cookie")
 	r.AddCookie(&http.Cookie{Name: logins.Cookie, Value: s.Value})
 	for _, cookie := range earlier {
-		if cookie.Name != logins.Cookie && cookie.Name != route.EditCookie {
+		if cookie.Name != logins.Cookie && cookie.Name != authz.EditCookie {
 			r.AddCookie(cookie)
 		}
 	}
@@ -50,7 +51,7 @@ func useSession(r *http.Request, s logins.Session) {
 func clearSession(c route.Call) {
 	setPinnedCookie(c, logins.Cookie, "", "/", -time.Second)
 	clearCookie(c, logins.ActivityCookie)
-	clearCookie(c, route.EditCookie)
+	clearCookie(c, authz.EditCookie)
 }
 
 // clearCookie deletes a cookie, if the browser may have it. That of the edit token is withheld from requests that

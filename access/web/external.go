@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/access/invitations"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -21,7 +22,7 @@ import (
 // seen all that the person will get.
 func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sharing) (outcome, error) {
 	by, folder := c.Principal(), directory.ShownFolder(present.Folder)
-	if !by.Can(route.Admin) {
+	if !by.Can(authz.Admin) {
 		return outcome{}, by.Deny("administer this wiki")
 	}
 	person, level, err := readInvitation(form)
@@ -33,9 +34,9 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 		terms.Role = api.RoleEditor
 	}
 	person.Login, err = h.Invitations.LoginFor(person.Person, terms)
-	if taken, ok := errors.AsType[*route.Error](err); ok && taken.Code == "exists" {
+	if taken, ok := errors.AsType[*api.Error](err); ok && taken.Code == "exists" {
 		next := i18n.Phrase("if that is the same person, enter their login under “Add people or groups”")
-		return outcome{}, &route.Error{Status: taken.Status, Code: taken.Code, Detail: taken.Detail, Next: next}
+		return outcome{}, &api.Error{Status: taken.Status, Code: taken.Code, Detail: taken.Detail, Next: next}
 	}
 	if err != nil {
 		return outcome{}, err
@@ -77,11 +78,11 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 func readInvitation(form url.Values) (invitee, rules.Level, error) {
 	level := rules.Level(form.Get("external_level"))
 	if level != rules.LevelRead && level != rules.LevelWrite {
-		return invitee{}, "", route.BadRequest("external_level", "%.40q is none of read, write", level)
+		return invitee{}, "", api.BadRequest("external_level", "%.40q is none of read, write", level)
 	}
 	entries := inviteesIn(form.Get("external"))
 	if len(entries) != 1 {
-		return invitee{}, "", route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain, "name one person, as %s", "Ann Lee <ann@example.org>")
+		return invitee{}, "", api.Refuse(http.StatusBadRequest, "bad_request", api.TryAgain, "name one person, as %s", "Ann Lee <ann@example.org>")
 	}
 	return entries[0], level, entries[0].check()
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -58,7 +59,7 @@ func (h *Handler) changeMembers(c route.Call, group string, request api.GroupReq
 	return notes, nil
 }
 
-func describeContents(found route.Contents) (parts i18n.List) {
+func describeContents(found authz.Contents) (parts i18n.List) {
 	if count := len(found.Pages); count > 0 {
 		parts = append(parts, i18n.Format("subpages (%d: %s)", count, nameList(found.Pages)))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/erwik/erwik/access/guests"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -54,7 +55,7 @@ func (h guestHandler) add(c route.Call, request api.GuestLinkRequest) (api.Guest
 // guestOffer is what a link for a page would show, and what not.
 type guestOffer struct {
 	guests.Offer
-	elsewhere []route.Belonging
+	elsewhere []authz.Belonging
 }
 
 func (h guestHandler) offer(c route.Call, name string) (offer guestOffer, err error) {
@@ -118,7 +119,7 @@ func (h guestHandler) takeFiles(c route.Call, form url.Values, page string) (out
 	if err != nil {
 		return outcome{}, err
 	}
-	named := slices.DeleteFunc(offer.elsewhere, func(file route.Belonging) bool { return !slices.Contains(form["file"], bareName(file.Name)) })
+	named := slices.DeleteFunc(offer.elsewhere, func(file authz.Belonging) bool { return !slices.Contains(form["file"], bareName(file.Name)) })
 	_, err = h.Belongings(c.Principal()).MoveFiles(c.Context(), actor(c).Actor(), named)
 	return outcome{Done: i18n.Mark("Saved.")}, err
 }

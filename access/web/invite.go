@@ -88,7 +88,7 @@ func (h *Handler) inviteOne(c route.Call, person invitee, terms invitations.Term
 func (h *Handler) inviteAll(c route.Call, list string, terms invitations.Terms) (outcome, error) {
 	entries := inviteesIn(list)
 	if len(entries) == 0 || len(entries) > maxInvitees {
-		return outcome{}, route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain, "name 1 to %d people", maxInvitees)
+		return outcome{}, api.Refuse(http.StatusBadRequest, "bad_request", api.TryAgain, "name 1 to %d people", maxInvitees)
 	}
 	if err := directory.CheckRole(terms.Role); err != nil { // without one, the links would reset the passwords of users
 		return outcome{}, err
@@ -97,7 +97,7 @@ func (h *Handler) inviteAll(c route.Call, list string, terms invitations.Terms) 
 	var logins []string
 	for _, person := range entries {
 		login, err := h.inviteOne(c, person, terms, &result)
-		problem, refused := errors.AsType[*route.Error](err)
+		problem, refused := errors.AsType[*api.Error](err)
 		switch {
 		case err == nil:
 			logins = append(logins, login)

@@ -11,7 +11,6 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/invitations"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // invitee is an entry in a list of people, which was typed, or pasted from a table or a mail program.
@@ -25,10 +24,10 @@ type invitee struct {
 func (p invitee) check() error {
 	switch {
 	case p.mayBeTitle:
-		return route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain,
+		return api.Refuse(http.StatusBadRequest, "bad_request", api.TryAgain,
 			"it has no address, and may be a title; if it is a person, invite them separately")
 	case p.Person == invitations.Person{}:
-		return route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain,
+		return api.Refuse(http.StatusBadRequest, "bad_request", api.TryAgain,
 			"it is unclear who is meant; write each person on a line, as %s", "Ann Lee <ann@example.org>")
 	}
 	return nil

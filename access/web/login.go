@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/access/invitations"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -20,10 +22,10 @@ type loginChoices struct{ Password, OIDC, EditToken bool }
 func (h *Handler) loginRoutes() []route.Route {
 	invitation := screen[invited]{"invitation", i18n.Mark("Choose your password"), h.invited, h.redeem}
 	return slices.Concat(
-		h.loginScreen().routes(h, "/-/login/password", route.Public, "Asks for a name and a password."),
-		invitation.routes(h, invitationPath, route.Public, "Lets an invited person choose a password."),
+		h.loginScreen().routes(h, "/-/login/password", authz.Public, "Asks for a name and a password."),
+		invitation.routes(h, invitationPath, authz.Public, "Lets an invited person choose a password."),
 		[]route.Route{
-			{Method: "POST", Path: "/-/logout", Permission: route.Public, Summary: "Ends a login on all nodes.", Handler: route.Handler{Serve: h.logout}},
+			{Method: "POST", Path: "/-/logout", Permission: authz.Public, Summary: "Ends a login on all nodes.", Handler: route.Handler{Serve: h.logout}},
 		},
 		h.singleSignOnRoutes(),
 	)
@@ -98,7 +100,7 @@ func (h *Handler) redeem(c route.Call, form url.Values) (outcome, error) {
 
 func checkRepeated(form url.Values) error {
 	if form.Get("password") != form.Get("again") {
-		return route.Refuse(http.StatusBadRequest, "bad_request", "type them again", "the two passwords differ")
+		return api.Refuse(http.StatusBadRequest, "bad_request", "type them again", "the two passwords differ")
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -59,10 +60,10 @@ func (h *Handler) loginPages() []route.Route {
 	}, h.changeLoginSettings}
 	audit := screen[logins.Events]{name: "login audit", title: i18n.Mark("Audit log"), load: h.loginEvents}
 	return slices.Concat(
-		own.routes(h, "/-/profile/logins", route.Account, "Shows the user's own logins."),
-		ofUser.routes(h, "/-/admin/users/{id}/logins", route.Admin, "Shows the logins of a user."),
-		settings.routes(h, "/-/admin/logins", route.Admin, "Shows how people may log in."),
-		audit.routes(h, "/-/admin/audit/logins", route.Admin, "Shows the latest logins and failed logins."),
+		own.routes(h, "/-/profile/logins", authz.Account, "Shows the user's own logins."),
+		ofUser.routes(h, "/-/admin/users/{id}/logins", authz.Admin, "Shows the logins of a user."),
+		settings.routes(h, "/-/admin/logins", authz.Admin, "Shows how people may log in."),
+		audit.routes(h, "/-/admin/audit/logins", authz.Admin, "Shows the latest logins and failed logins."),
 	)
 }
 

@@ -12,6 +12,8 @@ import (
 
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/access/sso"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -30,7 +32,7 @@ const (
 
 func (h *Handler) singleSignOnRoutes() []route.Route {
 	public := func(method, path, summary string, handler route.Handler) route.Route {
-		return route.Route{Method: method, Path: path, Permission: route.Public, Limit: route.Costly, Summary: summary, Handler: handler}
+		return route.Route{Method: method, Path: path, Permission: authz.Public, Limit: route.Costly, Summary: summary, Handler: handler}
 	}
 	return []route.Route{
 		public("GET", oidcPath, "Redirects to the OpenID provider.", route.Handler{Serve: h.beginOIDC}),
@@ -121,7 +123,7 @@ func attemptOf(c route.Call) url.Values {
 func (h *Handler) finishOIDC(c route.Call) error {
 	attempt := attemptOf(c)
 	if attempt.Get("state") == "" || attempt.Get("state") != c.Query("state") {
-		return route.Refuse(http.StatusBadRequest, "bad_request", "log in again",
+		return api.Refuse(http.StatusBadRequest, "bad_request", "log in again",
 			"this login was not begun in this browser, or took too long")
 	}
 	setPinnedCookie(c, attemptCookie, "", oidcPath, -time.Second)

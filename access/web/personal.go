@@ -6,6 +6,7 @@ import (
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -22,10 +23,10 @@ func (h personalHandler) routes(challenge route.Func) []route.Route {
 		forAdmins("PUT", "access/personal", "Switches personal folders on or off.", route.JSON(h.put)),
 		{
 			Method: "POST", Path: route.V1 + "access/personal/mine", Summary: "Returns the caller's personal folder, and makes it if need be.",
-			Permission: route.Account, Handler: route.Returns(h.ownFolder),
+			Permission: authz.Account, Handler: route.Returns(h.ownFolder),
 		}, {
 			Method: "GET", Path: "/-/personal", Summary: "Leads to the caller's personal folder.",
-			Permission: route.Account, Challenge: challenge,
+			Permission: authz.Account, Challenge: challenge,
 			Handler: route.Handler{Response: route.Media("text/html"), Serve: h.openOwnFolder},
 		},
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/access/logins"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -30,7 +31,7 @@ type account struct {
 
 func (h *Handler) profileRoutes() []route.Route {
 	profile := screen[account]{"profile", i18n.Mark("Your account"), func(c route.Call) (account, error) { return h.account(actor(c).User) }, h.changeProfile}
-	return profile.routes(h, profilePath, route.Account, "Shows the user's own account and tokens.")
+	return profile.routes(h, profilePath, authz.Account, "Shows the user's own account and tokens.")
 }
 
 func (h *Handler) account(id string) (a account, err error) {

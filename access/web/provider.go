@@ -16,7 +16,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/erwik/erwik/access/sso"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 )
 
 // This file talks to the OpenID provider; oidc.go talks to the browser.
@@ -82,7 +82,7 @@ func (p *provider) logoutURL(configured, idToken string) string {
 // discovered finds the provider on first use, so that a node starts and takes passwords while that is away.
 func (h *Handler) discovered(ctx context.Context) (*provider, error) {
 	if h.OIDC.Issuer == "" {
-		return nil, route.Refuse(http.StatusNotFound, "not_found", "use a password", "this node has no single sign-on")
+		return nil, api.Refuse(http.StatusNotFound, "not_found", "use a password", "this node has no single sign-on")
 	}
 	p := h.provider.Load()
 	if p != nil {
@@ -97,7 +97,7 @@ func (h *Handler) discovered(ctx context.Context) (*provider, error) {
 }
 
 func providerError(err error) error {
-	return route.Refuse(http.StatusBadGateway, "provider", "try again, or log in with a password",
+	return api.Refuse(http.StatusBadGateway, "provider", "try again, or log in with a password",
 		"single sign-on failed: %.300s", err)
 }
 

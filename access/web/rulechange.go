@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -193,7 +194,7 @@ func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api
 	if err != nil || change.IsRemoval() && len(change.Lose) == 0 {
 		return rule, notes, err
 	}
-	if c.Principal().Can(route.Admin) { // they name hosts, and paths on other machines
+	if c.Principal().Can(authz.Admin) { // they name hosts, and paths on other machines
 		rule.Warnings = append(rule.Warnings, h.Warnings(c.Context(), change.Folder)...)
 	} else {
 		notes = append(notes, done.left.webhookNotes()...)
@@ -212,8 +213,8 @@ type remedied struct {
 }
 
 // remedy moves files and closes old names, as far as that was chosen. before are the rules without the change.
-func (h *Handler) remedy(c route.Call, folder string, before route.Rulebook, chosen choices) (done remedied, err error) {
-	var now route.Rulebook
+func (h *Handler) remedy(c route.Call, folder string, before authz.Rulebook, chosen choices) (done remedied, err error) {
+	var now authz.Rulebook
 	look := func() (err error) {
 		now, err = h.Rules.Rulebook(c.Principal())
 		if err == nil {

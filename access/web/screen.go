@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -53,15 +55,15 @@ type view[Data any] struct {
 	Data Data
 	outcome
 	Text    template.HTML // of Done
-	Problem *route.Error
+	Problem *api.Error
 	Onward  string           // where the form would have led, had there been nothing to note
 	Earlier []invitationLink // that the page has shown before this form was sent
 	Bare    bool             // a script shows it in a dialog
 	Form    url.Values       // of a refused form, so that nothing must be typed again; otherwise the query
 }
 
-func (s screen[Data]) routes(h *Handler, path string, permission route.Permission, summary string) []route.Route {
-	if s.act != nil && permission != route.Public { // the public forms only log in
+func (s screen[Data]) routes(h *Handler, path string, permission authz.Permission, summary string) []route.Route {
+	if s.act != nil && permission != authz.Public { // the public forms only log in
 		s.act = h.notingUnconfirmed(s.act)
 	}
 	handler := route.Handler{Response: route.Media("text/html"), Serve: func(c route.Call) error { return s.serve(h, c) }}
@@ -145,10 +147,10 @@ func listOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 }
 
-func actor(c route.Call) route.Identity { return c.Principal().Identity }
+func actor(c route.Call) authz.Identity { return c.Principal().Identity }
 
 func errAction(form url.Values) error {
-	return route.BadRequest("action", "%.40q is no button of this page", form.Get("action"))
+	return api.BadRequest("action", "%.40q is no button of this page", form.Get("action"))
 }
 
 // optional returns nil for a field that a form lacks.

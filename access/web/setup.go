@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -18,10 +19,10 @@ const welcomePath = "/-/admin/welcome"
 func (h *Handler) setupRoutes() []route.Route {
 	welcome := screen[people]{"welcome", i18n.Mark("Invite your team"), h.people, h.inviteUser}
 	explain := route.Route{
-		Method: http.MethodGet, Path: "/-/setup", Permission: route.Public, Summary: "Explains how a wiki gets its first admin.",
+		Method: http.MethodGet, Path: "/-/setup", Permission: authz.Public, Summary: "Explains how a wiki gets its first admin.",
 		Handler: route.Handler{Response: route.Media("text/html"), Serve: h.setupPage},
 	}
-	return slices.Concat(welcome.routes(h, welcomePath, route.Admin, "Lets the first admin invite people."), []route.Route{explain})
+	return slices.Concat(welcome.routes(h, welcomePath, authz.Admin, "Lets the first admin invite people."), []route.Route{explain})
 }
 
 // SetupLink returns a link that creates the first admin, or ""; see [invitations.Service.OfferSetup].
@@ -53,12 +54,12 @@ func (h *Handler) explainSetup(c route.Call, status int) error {
 }
 
 // challenge serves those who lack the permission of a screen.
-func (h *Handler) challenge(lacking route.Permission) route.Func {
+func (h *Handler) challenge(lacking authz.Permission) route.Func {
 	return func(c route.Call) error {
 		switch p := c.Principal(); {
 		case !p.Accounts:
 			return h.explainSetup(c, http.StatusUnauthorized)
-		case lacking == route.Admin:
+		case lacking == authz.Admin:
 			return p.Deny("administer this wiki")
 		default:
 			return p.Deny("use this")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -33,7 +34,7 @@ const levelField = "level:"
 
 func (h *Handler) sharingRoutes() []route.Route {
 	rights := screen[sharing]{"rights", i18n.Mark("Who can see this page"), h.sharing, h.share}
-	routes := rights.routes(h, "/-/access", route.Account, "Shows who may read and write a page.")
+	routes := rights.routes(h, "/-/access", authz.Account, "Shows who may read and write a page.")
 	routes[0].Limit = route.Costly // its survey reads histories
 	return routes
 }
@@ -76,8 +77,8 @@ func (h *Handler) sharing(c route.Call) (shown sharing, err error) {
 	}
 	rule, err := h.Rules.SharingOf(shown.Path)
 	rule.Below = slices.DeleteFunc(rule.Below, func(below string) bool { return !c.Principal().CanRead(below) })
-	shown.Levels, shown.MayInvite = &rule, c.Principal().Can(route.Admin)
-	shown.Removable = rule.Own && folder != "" && (!rule.IsPersonal || c.Principal().Can(route.Admin))
+	shown.Levels, shown.MayInvite = &rule, c.Principal().Can(authz.Admin)
+	shown.Removable = rule.Own && folder != "" && (!rule.IsPersonal || c.Principal().Can(authz.Admin))
 	return shown, err
 }
 
@@ -104,7 +105,7 @@ func (h *Handler) share(c route.Call, form url.Values) (outcome, error) {
 	}
 	switch {
 	case (form.Has("guest_link") || form.Has("guest_files") || form.Has("remedy")) && hasUnsavedLevels(form, present):
-		return outcome{}, route.Refuse(http.StatusConflict, "unsaved", "save it first", "your change of the rule is not saved yet")
+		return outcome{}, api.Refuse(http.StatusConflict, "unsaved", "save it first", "your change of the rule is not saved yet")
 	case form.Has("guest_link"):
 		return h.forGuests.takeLink(c, form, present.Folder)
 	case form.Has("guest_files"):
@@ -156,7 +157,7 @@ func levelsOf(form url.Values, added []string) (wanted rules.Sharing, err error)
 	level := func(field string) rules.Level {
 		chosen := rules.Level(form.Get(field))
 		if !slices.Contains([]rules.Level{rules.LevelNone, rules.LevelRead, rules.LevelWrite, rules.LevelPartial}, chosen) {
-			err = cmp.Or(err, route.BadRequest(field, "%.40q is none of none, read, write", chosen))
+			err = cmp.Or(err, api.BadRequest(field, "%.40q is none of none, read, write", chosen))
 		}
 		return chosen
 	}

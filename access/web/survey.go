@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -14,23 +15,23 @@ const maxNamed = 20
 
 // survey is what the rule of a folder does not reach, as one caller may know it.
 type survey struct {
-	route.Survey
-	webhooks []route.Webhook // that tell of the folder, if it is closed
+	authz.Survey
+	webhooks []authz.Webhook // that tell of the folder, if it is closed
 	isAdmin  bool
 	mayShare func(name string) bool
 }
 
 // survey looks at a folder around a change of its rule.
-func (h *Handler) survey(c route.Call, folder string, before, after route.Rulebook) (s survey, err error) {
-	s.isAdmin = c.Principal().Can(route.Admin)
+func (h *Handler) survey(c route.Call, folder string, before, after authz.Rulebook) (s survey, err error) {
+	s.isAdmin = c.Principal().Can(authz.Admin)
 	s.mayShare = func(name string) bool { return h.Rules.CheckSharer(c.Principal(), name) == nil }
 	s.Survey, err = h.Belongings(c.Principal()).Survey(c.Context(), folder, before, after)
-	if err != nil || !route.IsClosed(after, folder) {
+	if err != nil || !authz.IsClosed(after, folder) {
 		return s, err
 	}
 	hooks, err := h.Webhooks()
 	for _, hook := range hooks {
-		if route.Contains(hook.Folder, folder) || route.Contains(folder, hook.Folder) && c.Principal().CanRead(hook.Folder) {
+		if authz.Contains(hook.Folder, folder) || authz.Contains(folder, hook.Folder) && c.Principal().CanRead(hook.Folder) {
 			s.webhooks = append(s.webhooks, hook)
 		}
 	}
@@ -46,11 +47,11 @@ func (h *Handler) presentSurvey(c route.Call, folder string) (survey, error) {
 	return h.survey(c, folder, book, book)
 }
 
-func (s survey) files() []route.Belonging { return slices.Concat(s.OpenFiles, s.ClosedFiles) }
+func (s survey) files() []authz.Belonging { return slices.Concat(s.OpenFiles, s.ClosedFiles) }
 
 // hasNews reports whether the change may part a page from one of its belongings.
 func (s survey) hasNews() bool {
-	isNew := func(b route.Belonging) bool { return b.IsNew }
+	isNew := func(b authz.Belonging) bool { return b.IsNew }
 	return s.Unexamined > 0 || slices.ContainsFunc(append(s.files(), s.OldNames...), isNew)
 }
 
@@ -60,7 +61,7 @@ func (s survey) Movable() []string { return namesOf(s.chosenFiles(choices{moveFi
 // Openable returns those that do get some. Any writer of a page can name any file, so that is a choice of its own.
 func (s survey) Openable() []string { return namesOf(s.chosenFiles(choices{openFiles: true})) }
 
-func (s survey) chosenFiles(chosen choices) (files []route.Belonging) {
+func (s survey) chosenFiles(chosen choices) (files []authz.Belonging) {
 	for _, file := range fixable(s.files()) {
 		if file.Opens && chosen.openFiles || !file.Opens && chosen.moveFiles {
 			files = append(files, file)
@@ -72,8 +73,8 @@ func (s survey) chosenFiles(chosen choices) (files []route.Belonging) {
 // Closable returns the old names that the caller can close.
 func (s survey) Closable() []string { return namesOf(s.closable(s.OldNames)) }
 
-func (s survey) closable(all []route.Belonging) []route.Belonging {
-	return slices.DeleteFunc(fixable(all), func(b route.Belonging) bool { return !s.mayShare(b.Name) })
+func (s survey) closable(all []authz.Belonging) []authz.Belonging {
+	return slices.DeleteFunc(fixable(all), func(b authz.Belonging) bool { return !s.mayShare(b.Name) })
 }
 
 // CanClose reports whether there are old names to close, if only those that the files have now.
@@ -81,8 +82,8 @@ func (s survey) CanClose() bool {
 	return len(s.closable(s.OldNames))+len(s.closable(s.OpenFiles)) > 0
 }
 
-func fixable(all []route.Belonging) []route.Belonging {
-	return slices.DeleteFunc(slices.Clone(all), func(b route.Belonging) bool { return !b.Fixable })
+func fixable(all []authz.Belonging) []authz.Belonging {
+	return slices.DeleteFunc(slices.Clone(all), func(b authz.Belonging) bool { return !b.Fixable })
 }
 
 // Notes describes the whole survey.
@@ -112,12 +113,12 @@ func (s survey) belongingNotes() (notes []i18n.Message) {
 		notes = append(notes, i18n.Format("these files lie outside the rule of their page, and are missing there for %s: %s",
 			peopleOf(found), nameList(namesOf(found))))
 	}
-	inUse := slices.DeleteFunc(append(s.files(), s.OldNames...), func(b route.Belonging) bool { return b.Fixable })
+	inUse := slices.DeleteFunc(append(s.files(), s.OldNames...), func(b authz.Belonging) bool { return b.Fixable })
 	if len(inUse) > 0 {
 		notes = append(notes, i18n.Format("these cannot follow the rule, because other pages or rules concern them too: %s",
 			nameList(namesOf(inUse))))
 	}
-	forAdmins := slices.DeleteFunc(fixable(s.OldNames), func(b route.Belonging) bool { return s.mayShare(b.Name) })
+	forAdmins := slices.DeleteFunc(fixable(s.OldNames), func(b authz.Belonging) bool { return s.mayShare(b.Name) })
 	if len(forAdmins) > 0 {
 		notes = append(notes, i18n.Format("ask an admin to close these names: %s", nameList(namesOf(forAdmins))))
 	}
@@ -127,8 +128,8 @@ func (s survey) belongingNotes() (notes []i18n.Message) {
 	return notes
 }
 
-func namesOf(all []route.Belonging) []string {
-	names := api.Map(all, func(b route.Belonging) string { return bareName(b.Name) })
+func namesOf(all []authz.Belonging) []string {
+	names := api.Map(all, func(b authz.Belonging) string { return bareName(b.Name) })
 	slices.Sort(names)
 	return slices.Compact(names)
 }
@@ -136,7 +137,7 @@ func namesOf(all []route.Belonging) []string {
 // bareName returns the name of a page or file as rules write it.
 func bareName(name string) string { return strings.TrimPrefix(name, "-/files/") }
 
-func peopleOf(all []route.Belonging) i18n.List {
+func peopleOf(all []authz.Belonging) i18n.List {
 	var people []string
 	seen := map[string]bool{}
 	for _, b := range all {
@@ -150,7 +151,7 @@ func peopleOf(all []route.Belonging) i18n.List {
 	return peopleList(people)
 }
 
-// peopleList translates those of a [route.ReaderChange] who have no name.
+// peopleList translates those of a [authz.ReaderChange] who have no name.
 func peopleList(people []string) i18n.List {
 	return shortList(people, func(who string) i18n.Message {
 		if who == i18n.Mark("visitors") || who == i18n.Mark("new users") {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -38,5 +39,5 @@ func (h *Handler) unconfirmedNotes(c route.Call) []i18n.Message {
 	if len(nodes) == 0 {
 		return nil
 	}
-	return []i18n.Message{route.UnconfirmedNote(nodes)}
+	return []i18n.Message{authz.UnconfirmedNote(nodes)}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/access/personal"
 	"github.com/erwik/erwik/access/rules"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -48,13 +49,13 @@ type Config struct {
 	// Warnings returns what an admin should know after restricting a folder.
 	Warnings func(ctx context.Context, folder string) []string
 	// Belongings returns the wiki as a principal may use it.
-	Belongings func(by route.Principal) route.Belongings
+	Belongings func(by authz.Principal) authz.Belongings
 	// Heading returns the title of the named page, or "" if that only repeats its name, or if by may not read the page.
-	Heading func(by route.Principal, name string) string
+	Heading func(by authz.Principal, name string) string
 	// Contents counts what lies at and below a name, as far as it is wanted.
-	Contents func(by route.Principal, folder string, isWanted func(name string) bool) (route.Contents, error)
+	Contents func(by authz.Principal, folder string, isWanted func(name string) bool) (authz.Contents, error)
 	// Webhooks returns those that also tell of closed pages.
-	Webhooks func() ([]route.Webhook, error)
+	Webhooks func() ([]authz.Webhook, error)
 	// Unconfirmed names the members that are not known to have all that this node has written. It waits a moment.
 	Unconfirmed func(ctx context.Context) []string
 }
@@ -114,6 +115,6 @@ func New(cfg Config) *Handler {
 func (h *Handler) Routes() []route.Route {
 	routes := slices.Concat(h.userRoutes(), h.ruleRoutes(), h.loginRoutes(), h.profileRoutes(), h.adminRoutes(),
 		h.restrictionRoutes(), h.loginPages(), h.setupRoutes(), h.sharingRoutes(),
-		h.forGuests.routes(), h.forOwners.routes(h.challenge(route.Account)))
+		h.forGuests.routes(), h.forOwners.routes(h.challenge(authz.Account)))
 	return h.NamingUnconfirmed(routes)
 }

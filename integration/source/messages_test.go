@@ -71,7 +71,7 @@ func messagesInGo(code []source) uses {
 
 // shownInPages lists the packages and files whose refusals people meet in the web interface.
 var shownInPages = []string{
-	"internal/route", "access", "team/comment", "team/watch", "team/favourite",
+	"internal/route", "internal/authz", "internal/api/error.go", "access", "team/comment", "team/watch", "team/favourite",
 	"wiki/ui", "wiki/files", "wiki/server/mount.go", "wiki/server/bind.go", "wiki/server/enforce.go", "wiki/scoped", "wiki/pagequery", "wiki/property",
 	"team/order",
 	"wiki/importer/webimport", "internal/state/capability", "team/brand", "node/admin",

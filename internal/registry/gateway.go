@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -27,7 +28,7 @@ type Proxy interface {
 
 // Deferrer is a Proxy that serves calls with [api.ReplyToHeader], by making them after it has responded.
 type Deferrer interface {
-	CallLater(w http.ResponseWriter, r *http.Request, caller route.Principal, call http.HandlerFunc) error
+	CallLater(w http.ResponseWriter, r *http.Request, caller authz.Principal, call http.HandlerFunc) error
 }
 
 // Gateway intercepts requests below /-/call/, and all for hosts below .service.erwik.
@@ -35,7 +36,7 @@ func Gateway(proxy Proxy) route.Interceptor { return gateway{Proxy: proxy}.inter
 
 // Identifier reads the credentials of a request, which the proxy never sees. It returns what adds the caller to the
 // context of the call, or nil.
-type Identifier func(*http.Request, route.Principal) func(context.Context) context.Context
+type Identifier func(*http.Request, authz.Principal) func(context.Context) context.Context
 
 // IdentifyingGateway is Gateway for a proxy that needs to know who calls.
 func IdentifyingGateway(proxy Proxy, identify Identifier) route.Interceptor {
@@ -50,7 +51,7 @@ type gateway struct {
 // forward calls a service without erwik's credentials. Who may not read the wiki counts as an outside caller.
 func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, service, path string) {
 	caller := front.Principal(r)
-	if !caller.Can(route.Read) {
+	if !caller.Can(authz.Read) {
 		r.Header.Set("X-Forwarded-For", "unknown")
 	}
 	var withCaller func(context.Context) context.Context

@@ -3,11 +3,12 @@ package registry
 import (
 	"encoding/json"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // withPayee adds the account that is paid to the description of an instance with a price.
-func (h Handlers) withPayee(by route.Principal, body []byte) ([]byte, error) {
+func (h Handlers) withPayee(by authz.Principal, body []byte) ([]byte, error) {
 	var terms struct {
 		Price int64
 		Owner string
@@ -17,7 +18,7 @@ func (h Handlers) withPayee(by route.Principal, body []byte) ([]byte, error) {
 		return body, nil // the registry refuses what is invalid
 	}
 	if h.Payee == nil {
-		return nil, route.BadRequest("price", "this server has no credits")
+		return nil, api.BadRequest("price", "this server has no credits")
 	}
 	account, err := h.Payee(by, terms.Owner, terms.Price)
 	if err != nil {

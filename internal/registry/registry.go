@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -34,7 +35,7 @@ type Registry interface {
 type Handlers struct {
 	Registry Registry
 	// Payee returns the account of an instance with a price. If it is nil, prices are refused.
-	Payee func(by route.Principal, owner string, price int64) (api.Party, error)
+	Payee func(by authz.Principal, owner string, price int64) (api.Party, error)
 }
 
 // Routes returns the routes of a registry.
@@ -44,37 +45,37 @@ func Routes(registry Registry) []route.Route { return Handlers{Registry: registr
 func (h Handlers) Routes() []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "network/services", Summary: "Lists the instances of all services.",
-		Permission: route.Read, Handler: route.Returns(h.ListInstances),
+		Permission: authz.Read, Handler: route.Returns(h.ListInstances),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "services", Summary: "Lists all services.",
-		Permission: route.Read, Handler: route.Returns(h.ListServices),
+		Permission: authz.Read, Handler: route.Returns(h.ListServices),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "services/{service}", Summary: "Lists the instances of a service.",
-		Permission: route.Read, Limit: route.Unlimited, Handler: route.Returns(h.GetService),
+		Permission: authz.Read, Limit: route.Unlimited, Handler: route.Returns(h.GetService),
 		Query: []route.Param{
 			route.String("healthy", "1 lists only healthy instances."), route.String("outside", "1 gives the addresses for other machines."),
 			route.String("wait", "How long to wait for a change after index, such as 30s."), route.Int("index", "The index of an earlier response."),
 		},
 	}, {
 		Method: http.MethodPut, Path: route.V1 + "services/{service}/{id}", Summary: "Registers an instance of a service.",
-		Permission: route.Edit, Handler: route.Returns(h.PutInstance).Accepts(route.Of[api.Instance]()),
+		Permission: authz.Edit, Handler: route.Returns(h.PutInstance).Accepts(route.Of[api.Instance]()),
 	}, {
 		Method: http.MethodDelete, Path: route.V1 + "services/{service}/{id}", Summary: "Removes an instance of a service.",
-		Permission: route.Edit, Handler: route.NoContent(h.DeleteInstance),
+		Permission: authz.Edit, Handler: route.NoContent(h.DeleteInstance),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "round/{service}", Summary: "Lists healthy instances in round-robin order, the near ones first.",
-		Permission: route.Read, Limit: route.Unlimited, Handler: route.Returns(h.GetRound),
+		Permission: authz.Read, Limit: route.Unlimited, Handler: route.Returns(h.GetRound),
 		Query: []route.Param{route.String("all", "1 adds the other instances, and the states.")},
 	}, {
 		Method: http.MethodGet, Path: "/registry/{what:list|get_ip|perform_update}", Summary: "Exchanges lists of services with other programs.",
-		Permission: route.Read, Handler: route.Handler{
+		Permission: authz.Read, Handler: route.Handler{
 			Serve: h.GetGossip, Response: slices.Concat(route.Of[map[string]api.Listing](), route.Of[api.GossipSent](), route.Media("text/plain")),
 		},
 	}, {
 		Method: http.MethodPost, Path: "/registry/{what:register_instance|register_all}", Summary: "Takes services from other programs.",
-		Permission: route.Edit, Handler: route.Returns(h.PostGossip).Accepts(slices.Concat(route.Of[api.Announcement](), route.Of[map[string]api.Announcement]())),
+		Permission: authz.Edit, Handler: route.Returns(h.PostGossip).Accepts(slices.Concat(route.Of[api.Announcement](), route.Of[map[string]api.Announcement]())),
 	}, {
 		Method: http.MethodPost, Path: "/register/{what:register_instance}", Summary: "Takes a service from another program.",
-		Permission: route.Edit, Handler: route.Returns(h.PostGossip).Accepts(route.Of[api.Announcement]()),
+		Permission: authz.Edit, Handler: route.Returns(h.PostGossip).Accepts(route.Of[api.Announcement]()),
 	}}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -14,14 +15,14 @@ import (
 const maxInstance = 16 << 10
 
 // HideDocs removes the names of pages that a reader may not know of, in place.
-func HideDocs(reader route.Principal, all []api.InstanceStatus) []api.InstanceStatus {
+func HideDocs(reader authz.Principal, all []api.InstanceStatus) []api.InstanceStatus {
 	for i := range all {
 		all[i].Doc = visibleDoc(reader, all[i].Doc)
 	}
 	return all
 }
 
-func visibleDoc(reader route.Principal, doc string) string {
+func visibleDoc(reader authz.Principal, doc string) string {
 	if strings.Contains(doc, "://") || reader.CanRead(doc) {
 		return doc
 	}
@@ -50,12 +51,12 @@ func (h Handlers) GetService(c route.Call) (list api.InstanceList, err error) {
 	var wait time.Duration
 	if text := query.Get("index"); text != "" {
 		if index, err = strconv.ParseUint(text, 10, 64); err != nil {
-			return list, route.BadRequest("index", "%.50q is not a number", text)
+			return list, api.BadRequest("index", "%.50q is not a number", text)
 		}
 	}
 	if text := query.Get("wait"); text != "" {
 		if wait, err = time.ParseDuration(text); err != nil || wait < 0 {
-			return list, route.BadRequest("wait", "%.50q is not a time such as 30s", text)
+			return list, api.BadRequest("wait", "%.50q is not a time such as 30s", text)
 		}
 	}
 	client := c.Client()
@@ -83,7 +84,7 @@ func (h Handlers) PutInstance(c route.Call) (api.Instance, error) {
 		return api.Instance{}, err
 	}
 	if address, err := netip.ParseAddr(c.Client()); err == nil && address.Unmap().IsLoopback() && c.Host.Proxied(c.R) {
-		return api.Instance{}, route.BadRequest("client", "a proxy hides its address; register at the node itself, or name the proxy with --proxy")
+		return api.Instance{}, api.BadRequest("client", "a proxy hides its address; register at the node itself, or name the proxy with --proxy")
 	}
 	return h.Registry.RegisterAs(registrantOf(c), c.Client(), c.Var("service"), c.Var("id"), body)
 }
@@ -95,5 +96,5 @@ func (h Handlers) DeleteInstance(c route.Call) error {
 
 func registrantOf(c route.Call) api.Registrant {
 	p := c.Principal()
-	return api.Registrant{User: p.User, Admin: p.Can(route.Admin)}
+	return api.Registrant{User: p.User, Admin: p.Can(authz.Admin)}
 }

@@ -7,12 +7,13 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
 // Host is the server on which routes are mounted. Bodies that it reads count towards its memory limits.
 type Host interface {
-	Principal(r *http.Request) Principal
+	Principal(r *http.Request) authz.Principal
 	Var(r *http.Request, name string) string
 	// Client returns the IP address of the client.
 	Client(r *http.Request) string
@@ -30,13 +31,13 @@ type Call struct {
 	R    *http.Request
 	Host Host
 
-	principal  Principal
+	principal  authz.Principal
 	identified bool
 	onSuccess  func(Call) // see [Handler.OnSuccess]
 }
 
 // As returns the call with a principal that is known already.
-func (c Call) As(p Principal) Call {
+func (c Call) As(p authz.Principal) Call {
 	c.principal, c.identified = p, true
 	return c
 }
@@ -45,7 +46,7 @@ func (c Call) As(p Principal) Call {
 func (c Call) Context() context.Context { return c.R.Context() }
 
 // Principal returns the caller.
-func (c Call) Principal() Principal {
+func (c Call) Principal() authz.Principal {
 	if c.identified {
 		return c.principal
 	}
@@ -95,7 +96,7 @@ func (c Call) Form() (url.Values, error) {
 	}
 	form, err := url.ParseQuery(string(body))
 	if err != nil {
-		return nil, BadRequest("form", "%v", err)
+		return nil, api.BadRequest("form", "%v", err)
 	}
 	return form, nil
 }

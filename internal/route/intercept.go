@@ -1,6 +1,10 @@
 package route
 
-import "net/http"
+import (
+	"net/http"
+
+	"github.com/erwik/erwik/internal/authz"
+)
 
 // Interceptor sees each request before routing, and reports whether it has responded.
 // No permission, limiter or check applies unless it asks the [Front].
@@ -15,7 +19,7 @@ type Front interface {
 	// Admit sets the security headers. If the host name is not the node's, it responds and returns false.
 	Admit(w http.ResponseWriter, r *http.Request) (*http.Request, bool)
 	// Principal returns the caller of a request that FromClient has returned.
-	Principal(r *http.Request) Principal
+	Principal(r *http.Request) authz.Principal
 	// StripCredentials removes everything from a request by which erwik recognizes a caller.
 	StripCredentials(r *http.Request)
 	// CheckOrigin refuses cross-site requests with unsafe methods.

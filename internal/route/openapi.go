@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/invopop/jsonschema"
+
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Document is an OpenAPI 3.1 document, to be encoded as JSON.
@@ -30,7 +32,7 @@ type components struct {
 
 type operation struct {
 	Summary     string             `json:"summary"`
-	Permission  Permission         `json:"x-permission"`
+	Permission  authz.Permission   `json:"x-permission"`
 	Parameters  []parameter        `json:"parameters,omitempty"`
 	RequestBody *message           `json:"requestBody,omitempty"`
 	Responses   map[string]message `json:"responses"`
@@ -116,7 +118,7 @@ func operationOf(r Route, hasProblems func(path string) bool) operation {
 	if hasProblems(example) {
 		op.Responses["default"] = message{Ref: "#/components/responses/Problem"}
 	}
-	if r.Permission == Operate || r.Permission == Admin || r.Permission == Share || r.Permission == Account {
+	if r.Permission == authz.Operate || r.Permission == authz.Admin || r.Permission == authz.Share || r.Permission == authz.Account {
 		op.Security = []requirement{{"token": {}}}
 	}
 	return op

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
@@ -20,9 +21,9 @@ func WriteProblem(w http.ResponseWriter, err error) {
 	if err == nil {
 		return
 	}
-	e, known := errors.AsType[*Error](err)
+	e, known := errors.AsType[*api.Error](err)
 	if !known {
-		e = &Error{Status: http.StatusInternalServerError, Code: "internal", Detail: i18n.Format("%v", err), Next: i18n.Phrase("try again")}
+		e = &api.Error{Status: http.StatusInternalServerError, Code: "internal", Detail: i18n.Format("%v", err), Next: i18n.Phrase("try again")}
 	}
 	w.Header().Set("Content-Type", "application/problem+json")
 	w.WriteHeader(e.Status)

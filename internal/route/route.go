@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // V1 begins the paths of the JSON API. Errors below it are problem+json; elsewhere they are pages.
@@ -17,7 +19,7 @@ type Route struct {
 	Method     string // GET also serves HEAD
 	Path       string // with variables as {name} or {name:regexp}
 	Summary    string // one sentence; without it, OpenAPI omits the route
-	Permission Permission
+	Permission authz.Permission
 	Limit      Limit
 	Query      []Param
 	Handler    Handler
@@ -58,7 +60,7 @@ func Check(routes []Route) error {
 	seen := make(map[string]bool)
 	for _, r := range routes {
 		switch {
-		case !slices.Contains(permissions, r.Permission):
+		case !r.Permission.IsValid():
 			return fmt.Errorf("route %s: no valid permission is declared", r)
 		case !slices.Contains(methods, r.Method) || !strings.HasPrefix(r.Path, "/"):
 			return fmt.Errorf("route %s: want one of %v, and an absolute path", r, methods)

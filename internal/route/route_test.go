@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
@@ -19,7 +21,7 @@ type greeting struct {
 }
 
 func row(method, path string, handler route.Handler) route.Route {
-	return route.Route{Method: method, Path: path, Permission: route.Public, Handler: handler}
+	return route.Route{Method: method, Path: path, Permission: authz.Public, Handler: handler}
 }
 
 func serve(t *testing.T, handler route.Handler) *routetest.Server {
@@ -50,7 +52,7 @@ func TestJSONHandler(t *testing.T) {
 	s := serve(t, route.JSON(func(_ route.Call, g greeting) (greeting, error) {
 		switch g.Name {
 		case "taken":
-			return g, fmt.Errorf("greet: %w", route.Refuse(409, "taken", "choose another", "it is taken"))
+			return g, fmt.Errorf("greet: %w", api.Refuse(409, "taken", "choose another", "it is taken"))
 		case "broken":
 			return g, errors.New("the disk has failed")
 		}
@@ -94,7 +96,7 @@ func TestFormIsBoundedAndEscaped(t *testing.T) {
 
 func TestBodyOrRefusesWithAndWithoutALength(t *testing.T) {
 	s := serve(t, route.NoContent(func(c route.Call) error {
-		_, err := c.BodyOr(4, route.Refuse(413, "mine", "", ""))
+		_, err := c.BodyOr(4, api.Refuse(413, "mine", "", ""))
 		return err
 	}))
 	for body, want := range map[string]string{"1234": "", "12345": "mine", "123456789": "mine"} {
@@ -153,7 +155,7 @@ func lookUp(text []byte, keys ...string) string {
 func TestOpenAPI(t *testing.T) {
 	echo := route.JSON(func(_ route.Call, g greeting) (greeting, error) { return g, nil })
 	routes := []route.Route{
-		{Method: "PUT", Path: route.V1 + "{kind:a|b}", Summary: "Sets.", Permission: route.Admin, Handler: echo},
+		{Method: "PUT", Path: route.V1 + "{kind:a|b}", Summary: "Sets.", Permission: authz.Admin, Handler: echo},
 		{Method: "GET", Path: `/{page:.+\.md}`, Summary: "Reads.", Query: []route.Param{route.Int("n", "")}},
 		row("GET", "/hidden", echo),
 	}

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
@@ -38,4 +39,4 @@ func FormBody() []Body { return Media("application/x-www-form-urlencoded") }
 func PagePath(name string) string { return (&url.URL{Path: "/" + name}).EscapedPath() }
 
 // ErrNoPage is the error for a page that is missing, or hidden from the caller.
-var ErrNoPage = Refuse(http.StatusNotFound, "no_page", "check the name", "no such page")
+var ErrNoPage = api.Refuse(http.StatusNotFound, "no_page", "check the name", "no such page")

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
@@ -25,8 +26,8 @@ type Screens struct {
 	Diagnose func(ctx context.Context, thorough bool) api.Report
 
 	Users                func() ([]api.User, error)
-	GuestLinks           func(by route.Principal) ([]api.GuestLink, error) // that work
-	Visitor              func() route.Principal
+	GuestLinks           func(by authz.Principal) ([]api.GuestLink, error) // that work
+	Visitor              func() authz.Principal
 	HasEditToken, HasSSO bool
 
 	// Space returns the bytes of each kind of data, or nil if they are not counted yet.
@@ -71,7 +72,7 @@ func (s *Screens) Routes() []route.Route {
 		if method == http.MethodPost {
 			handler.Request = route.FormBody()
 		}
-		return route.Route{Method: method, Path: path, Permission: route.Admin, Limit: route.Costly, Summary: summary, Handler: handler}
+		return route.Route{Method: method, Path: path, Permission: authz.Admin, Limit: route.Costly, Summary: summary, Handler: handler}
 	}
 	return []route.Route{
 		row("GET", "/-/admin", "Shows who can get in, the copies, the disk, and what needs doing.", s.showOverview),

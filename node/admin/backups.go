@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/operate/backup"
@@ -38,7 +39,7 @@ func (s *Screens) switchBackups(c route.Call) error {
 		return err
 	}
 	if s.SwitchBackups == nil {
-		return route.Refuse(http.StatusConflict, "operator", "ask whoever runs it", "the operator decides about the backups of this node")
+		return api.Refuse(http.StatusConflict, "operator", "ask whoever runs it", "the operator decides about the backups of this node")
 	}
 	if err := s.SwitchBackups(!form.Has("off")); err != nil {
 		return err

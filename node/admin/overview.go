@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -82,14 +83,14 @@ type entry struct {
 	Admins                     []string
 }
 
-func (s *Screens) entry(by route.Principal) (entry, error) {
+func (s *Screens) entry(by authz.Principal) (entry, error) {
 	links, err := s.GuestLinks(by)
 	if err != nil {
 		return entry{}, err
 	}
 	visitor := s.Visitor()
 	e := entry{
-		VisitorsRead: visitor.Can(route.ReadSome), VisitorsEdit: visitor.Can(route.EditSome),
+		VisitorsRead: visitor.Can(authz.ReadSome), VisitorsEdit: visitor.Can(authz.EditSome),
 		HasEditToken: s.HasEditToken, HasSSO: s.HasSSO, GuestLinks: len(links),
 	}
 	users, err := s.Users()

@@ -9,7 +9,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/node/doctor"
 	"github.com/erwik/erwik/storage"
@@ -138,7 +137,7 @@ func (b *ban) confirmRisks() error {
 	if len(risks) == 0 {
 		return nil
 	}
-	return route.Refuse(http.StatusConflict, capability.Unconfirmed, `to go ahead, send "confirm": true`, "%s", strings.Join(risks, "; "))
+	return api.Refuse(http.StatusConflict, capability.Unconfirmed, `to go ahead, send "confirm": true`, "%s", strings.Join(risks, "; "))
 }
 
 // chooseMark returns from which reason on the bans are marked. A ban that works without a mark is never refused for

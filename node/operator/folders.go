@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/folder"
 )
@@ -50,9 +51,9 @@ func (n *Node) checkClosed(folders []string) error {
 		return err
 	}
 	for _, name := range folders {
-		closes := func(r route.Restriction) bool { return r.Folder == "" || strings.HasPrefix(name+"/", r.Folder+"/") }
+		closes := func(r authz.Restriction) bool { return r.Folder == "" || strings.HasPrefix(name+"/", r.Folder+"/") }
 		if !slices.ContainsFunc(rules, closes) {
-			return route.Refuse(http.StatusConflict, "confirm", "close them first, as erwik doctor shows, or add --yes",
+			return api.Refuse(http.StatusConflict, "confirm", "close them first, as erwik doctor shows, or add --yes",
 				"everybody could read the pages in %s, which may have been closed", "/"+name)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
@@ -41,9 +42,9 @@ type Node struct {
 	Main         *gitmain.Main
 	Folders      []*folder.Folder
 	// Restrictions returns the access rules that restrict reading.
-	Restrictions func() ([]route.Restriction, error)
+	Restrictions func() ([]authz.Restriction, error)
 	// ShutOutVisitors closes all folders that visitors can read, and returns them.
-	ShutOutVisitors func(context.Context, route.Identity) ([]string, error)
+	ShutOutVisitors func(context.Context, authz.Identity) ([]string, error)
 	// EarlierBackups returns the files of the scheduled backups that may have lost commits.
 	EarlierBackups func() ([]string, error)
 	// CarriedHolders names the members whose last stick has shown that they have lost commits of this node.
@@ -56,7 +57,7 @@ type Node struct {
 	MissingFilesWarning func() string
 }
 
-// Routes returns the calls. Each needs the permission [route.Operate].
+// Routes returns the calls. Each needs the permission [authz.Operate].
 func (n *Node) Routes() []route.Route {
 	acceptLoss := operatorRoute("repair/accept-loss", "Goes on without the saves that are lost.", route.Returns(n.onAcceptLoss))
 	acceptLoss.Query = []route.Param{route.String("force", "1 does not look for them in scheduled backups and at carried members.")}
@@ -83,7 +84,7 @@ func operatorRoute(path, summary string, h route.Handler) route.Route {
 		}
 		return err
 	}
-	return route.Route{Method: http.MethodPost, Path: route.V1 + path, Summary: summary, Permission: route.Operate, Handler: h}
+	return route.Route{Method: http.MethodPost, Path: route.V1 + path, Summary: summary, Permission: authz.Operate, Handler: h}
 }
 
 var errNoNode = errors.New(`request body: want {"node": name or id}`)
@@ -155,5 +156,5 @@ func (n *Node) onRecover(c route.Call) (api.Empty, error) {
 // refuse returns the response to a call of the operator that does not fit the state of the node. next says what to do
 // instead.
 func refuse(next, format string, args ...any) error {
-	return route.Refuse(http.StatusBadRequest, "bad_request", next, format, args...)
+	return api.Refuse(http.StatusBadRequest, "bad_request", next, format, args...)
 }

@@ -6,16 +6,16 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/operate/erase/selection"
 )
 
 // cancel returns what the cancellation of a held erasure brings back, and does it if the request says so.
-func (s *Service) cancel(ctx context.Context, by route.Principal, request api.EraseCancellation) (plan api.CancelPlan, err error) {
+func (s *Service) cancel(ctx context.Context, by authz.Principal, request api.EraseCancellation) (plan api.CancelPlan, err error) {
 	if err := checkLine(request.Reason); err != nil {
 		return plan, err
 	}
@@ -49,7 +49,7 @@ func (s *Service) cancel(ctx context.Context, by route.Principal, request api.Er
 	}, err
 }
 
-func (s *Service) recordCancellation(ctx context.Context, by route.Principal, e *ledger.Erasure, v ledger.Value, reason string) error {
+func (s *Service) recordCancellation(ctx context.Context, by authz.Principal, e *ledger.Erasure, v ledger.Value, reason string) error {
 	if err := s.cfg.Ledger.Cancel(ctx, e, v); err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (s *Service) checkCancellable(e *ledger.Erasure, id string) error {
 		return notHeld(id)
 	}
 	if node := s.whoHasBegun(e); node != "" {
-		return route.Refuse(http.StatusConflict, "too_late", "get the pages back from a backup; see /-/help/erase#after-a-mistake",
+		return api.Refuse(http.StatusConflict, "too_late", "get the pages back from a backup; see /-/help/erase#after-a-mistake",
 			"%s has confirmed or carried out the erasure %s", node, id)
 	}
 	if !e.First().Held && s.stateHere(e) != api.ErasureHeld {

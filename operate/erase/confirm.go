@@ -6,16 +6,16 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/storage"
 )
 
 // confirm returns the erasures that this node holds, and lets it destroy them if the request says so. It counts for
 // this node alone, and needs its operator: a stolen node can sign any record, also one that makes an admin.
-func (s *Service) confirm(ctx context.Context, by route.Principal, request api.EraseConfirmation) ([]api.Erasure, error) {
+func (s *Service) confirm(ctx context.Context, by authz.Principal, request api.EraseConfirmation) ([]api.Erasure, error) {
 	if err := checkLine(request.Reason); err != nil {
 		return nil, err
 	}
@@ -70,10 +70,10 @@ func (s *Service) pendingCopies(ctx context.Context, e *ledger.Erasure) ([]api.E
 }
 
 func notHeld(id string) error {
-	return route.Refuse(http.StatusNotFound, "not_held", "see erwik erase ls", "no erasure %.40q waits on this node", id)
+	return api.Refuse(http.StatusNotFound, "not_held", "see erwik erase ls", "no erasure %.40q waits on this node", id)
 }
 
-func (s *Service) release(ctx context.Context, by route.Principal, e *ledger.Erasure, reason string) error {
+func (s *Service) release(ctx context.Context, by authz.Principal, e *ledger.Erasure, reason string) error {
 	action := i18n.Format("confirmed the erasure %s, with the reason: %s", e.ID, words.OrDash(reason))
 	if err := s.cfg.Audit(ctx, by.Identity, "erasure "+e.ID, action); err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
 )
@@ -21,13 +21,13 @@ func (s *Service) selectInBulk(ctx context.Context, r api.EraseRequest) (*select
 	hasMore := r.Path != "" || r.Text != "" || len(r.Revisions) > 0 || r.WholeWords || r.SkipBinary || len(r.Except) > 0
 	switch {
 	case hasMore, len(r.Paths) > 0 && r.Kind != api.EraseFile:
-		return nil, route.BadRequest("kind", "file takes either a path or paths, and deleted takes neither")
+		return nil, api.BadRequest("kind", "file takes either a path or paths, and deleted takes neither")
 	case len(r.Paths) > maxFiles:
-		return nil, route.BadRequest("paths", "it takes at most %d names", maxFiles)
+		return nil, api.BadRequest("paths", "it takes at most %d names", maxFiles)
 	case r.Kind == api.EraseFile:
 		return s.selector.File(ctx, func() ([]storage.Hash, error) { return s.commitsOfFiles(r.Paths) })
 	case r.Yes && r.Plan == "":
-		return nil, route.BadRequest("plan", "all deleted files go only with the plan of a preview")
+		return nil, api.BadRequest("plan", "all deleted files go only with the plan of a preview")
 	}
 	return s.selector.DeletedFiles(ctx)
 }
@@ -45,7 +45,7 @@ func (s *Service) commitsOfFiles(names []string) (all []storage.Hash, _ error) {
 			return nil, err
 		}
 		if len(commits) == 0 {
-			return nil, route.Refuse(http.StatusNotFound, "nothing_to_erase", "check the spelling and the case",
+			return nil, api.Refuse(http.StatusNotFound, "nothing_to_erase", "check the spelling and the case",
 				"no file is called %.200q, and nothing was erased", name)
 		}
 		all = append(all, commits...)
@@ -58,7 +58,7 @@ func (s *Service) commitsOfFiles(names []string) (all []storage.Hash, _ error) {
 //
 // Otherwise selected has seen everything up to now. That includes the saved files of git, from which an older release
 // would drop those that equal a deleted file.
-func (s *Service) recheckDeleted(ctx context.Context, by route.Principal, selected *selection.Selection, p *plan) (*plan, error) {
+func (s *Service) recheckDeleted(ctx context.Context, by authz.Principal, selected *selection.Selection, p *plan) (*plan, error) {
 	now, err := s.selector.DeletedFiles(ctx)
 	if err != nil {
 		return nil, err

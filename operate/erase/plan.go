@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/operate/erase/selection"
@@ -35,7 +35,7 @@ func (p *plan) in(translate func(i18n.Message) string) api.ErasePlan {
 	return whole
 }
 
-func (s *Service) planOf(ctx context.Context, by route.Principal, selected *selection.Selection) (*plan, error) {
+func (s *Service) planOf(ctx context.Context, by authz.Principal, selected *selection.Selection) (*plan, error) {
 	rewrite, pushes, err := s.planGitFetching(ctx, selected)
 	if err != nil {
 		return nil, err
@@ -103,7 +103,7 @@ func (s *Service) stillHaving(selected *selection.Selection) ([]i18n.Message, er
 }
 
 func nothingToErase(remains []i18n.Message) error {
-	refusal := &route.Error{
+	refusal := &api.Error{
 		Status: http.StatusNotFound, Code: "nothing_to_erase", Detail: i18n.Phrase("this node has nothing of that to erase"),
 		Next: i18n.Phrase("check the spelling and the case; it may be erased already, or not have arrived here"),
 	}
@@ -156,7 +156,7 @@ func (s *Service) effects(selected *selection.Selection, rewrite api.MainRewrite
 }
 
 // guestEffects names the guest links that end with their pages.
-func (s *Service) guestEffects(by route.Principal, items []api.ErasedItem) ([]i18n.Message, error) {
+func (s *Service) guestEffects(by authz.Principal, items []api.ErasedItem) ([]i18n.Message, error) {
 	deleted := map[string]bool{}
 	for _, item := range items {
 		deleted[item.Path] = item.Current == selection.Deleted && !item.Absent
@@ -177,7 +177,7 @@ func (s *Service) guestEffects(by route.Principal, items []api.ErasedItem) ([]i1
 // activationEffects says what the first use of a capability does, or why it is refused.
 func (s *Service) activationEffects(needed string) (all []i18n.Message, err error) {
 	err = capability.Check(s.cfg.Capabilities, needed, false)
-	refusal, refused := errors.AsType[*route.Error](err)
+	refusal, refused := errors.AsType[*api.Error](err)
 	switch {
 	case !refused:
 		return all, err

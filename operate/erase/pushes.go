@@ -10,7 +10,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/purpose"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
 )
@@ -23,14 +22,14 @@ const (
 	fetchTime       = 20 * time.Second
 )
 
-var errLacksPushes = &route.Error{
+var errLacksPushes = &api.Error{
 	Status: http.StatusConflict, Code: "git_files", Next: i18n.Phrase("erase at a node that has all files"),
 	Detail: i18n.Phrase("this node lacks the content of some git pushes, so it cannot keep the files that only git has"),
 }
 
 // wouldLose refuses an erasure that cannot keep the given files, which only git has.
 func wouldLose(files []string) error {
-	return route.Refuse(http.StatusConflict, "git_files", "free some space first, or erase at another node",
+	return api.Refuse(http.StatusConflict, "git_files", "free some space first, or erase at another node",
 		"nothing was erased, because this node cannot keep these files, which only git has: %s", words.List(files))
 }
 

@@ -9,8 +9,8 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase/pattern"
 	"github.com/erwik/erwik/operate/erase/selection"
@@ -27,15 +27,15 @@ const (
 )
 
 var (
-	errTooMany = route.Refuse(http.StatusConflict, "limit", "erase less at a time",
+	errTooMany = api.Refuse(http.StatusConflict, "limit", "erase less at a time",
 		"one erasure takes at most %d revisions", selection.MaxCommits)
-	errPlanChanged = route.Refuse(http.StatusConflict, "conflict", "look at the preview again",
+	errPlanChanged = api.Refuse(http.StatusConflict, "conflict", "look at the preview again",
 		"the wiki has changed since the preview, and nothing was erased")
 )
 
 // erase returns what a request takes away, and does it if the request says so. With errPlanChanged, it returns the
 // new plan.
-func (s *Service) erase(ctx context.Context, by route.Principal, request api.EraseRequest) (*plan, error) {
+func (s *Service) erase(ctx context.Context, by authz.Principal, request api.EraseRequest) (*plan, error) {
 	release, err := s.takeTurn(ctx)
 	if err != nil {
 		return nil, err
@@ -105,14 +105,14 @@ func (s *Service) record(ctx context.Context, by string, selected *selection.Sel
 
 func checkReason(selected *selection.Selection) error {
 	if selected.Pattern.Has(selected.Reason) {
-		return route.BadRequest("reason", "it has the text to erase, and would be kept for ever")
+		return api.BadRequest("reason", "it has the text to erase, and would be kept for ever")
 	}
 	return checkLine(selected.Reason)
 }
 
 func checkLine(reason string) error {
 	if len(reason) > maxReason || strings.ContainsFunc(reason, unicode.IsControl) {
-		return route.BadRequest("reason", "it is one line of at most %d bytes", maxReason)
+		return api.BadRequest("reason", "it is one line of at most %d bytes", maxReason)
 	}
 	return nil
 }
@@ -124,11 +124,11 @@ func (s *Service) selectFor(ctx context.Context, r api.EraseRequest) (*selection
 		return s.selectInBulk(ctx, r)
 	case !isText && !isRevision && r.Kind != api.ErasePage && r.Kind != api.EraseFile,
 		isText && r.Path != "", !isText && r.Text != "", isRevision != (len(r.Revisions) > 0):
-		return nil, route.BadRequest("kind", "text takes a text, revision a path and revisions, and page and file a path")
+		return nil, api.BadRequest("kind", "text takes a text, revision a path and revisions, and page and file a path")
 	case isText:
 		return s.selectText(ctx, r)
 	case r.WholeWords, r.SkipBinary, len(r.Except) > 0:
-		return nil, route.BadRequest("kind", "only the erasure of a text can leave something out")
+		return nil, api.BadRequest("kind", "only the erasure of a text can leave something out")
 	case r.Kind == api.EraseFile:
 		r.Path = filesFolder + strings.TrimPrefix(r.Path, filesFolder)
 	}
@@ -147,13 +147,13 @@ func (s *Service) selectFor(ctx context.Context, r api.EraseRequest) (*selection
 func (s *Service) selectText(ctx context.Context, r api.EraseRequest) (*selection.Selection, error) {
 	_, err := pattern.New(r.Text)
 	if errors.Is(err, pattern.ErrMark) {
-		return nil, route.BadRequest("text", "it is a part of %s, which would take its place", format.ErasedMark)
+		return nil, api.BadRequest("text", "it is a part of %s, which would take its place", format.ErasedMark)
 	}
 	if err != nil || len(r.Text) > pattern.MaxLength {
-		return nil, route.BadRequest("text", "it must have %d to %d bytes of UTF-8", pattern.MinLength, pattern.MaxLength)
+		return nil, api.BadRequest("text", "it must have %d to %d bytes of UTF-8", pattern.MinLength, pattern.MaxLength)
 	}
 	if len(r.Except) > maxExceptions {
-		return nil, route.BadRequest("except", "it takes at most %d names; name a folder instead", maxExceptions)
+		return nil, api.BadRequest("except", "it takes at most %d names; name a folder instead", maxExceptions)
 	}
 	q := selection.Query{Text: r.Text, Options: pattern.Options{WholeWords: r.WholeWords, SkipBinary: r.SkipBinary}}
 	q.Except.Commits = map[storage.Hash]bool{}
@@ -182,7 +182,7 @@ func (s *Service) addException(except *selection.Exceptions, name string) error 
 		}
 	}
 	if !found {
-		return route.BadRequest("except", "nothing is called %.200q; a file begins with -/files/, and a folder ends with a slash", name)
+		return api.BadRequest("except", "nothing is called %.200q; a file begins with -/files/, and a folder ends with a slash", name)
 	}
 	except.Paths = append(except.Paths, path)
 	return nil
@@ -201,7 +201,7 @@ func (s *Service) pathsAt(name string) (path string, members []string, err error
 
 func (s *Service) selectRevisions(ctx context.Context, path string, revisions []string) (*selection.Selection, error) {
 	if len(revisions) > maxRevisions {
-		return nil, route.Refuse(http.StatusConflict, "limit", "erase less at a time", "one erasure takes at most %d revisions", maxRevisions)
+		return nil, api.Refuse(http.StatusConflict, "limit", "erase less at a time", "one erasure takes at most %d revisions", maxRevisions)
 	}
 	all, err := s.cfg.Wiki.History(path)
 	if err != nil {
@@ -213,7 +213,7 @@ func (s *Service) selectRevisions(ctx context.Context, path string, revisions []
 		begins := func(name string) bool { return strings.HasPrefix(name, revision) }
 		at := slices.IndexFunc(names, begins)
 		if at < 0 || len(revision) < minRevision || slices.ContainsFunc(names[at+1:], begins) {
-			return nil, route.Refuse(http.StatusNotFound, "no_revision", "copy at least seven digits from its history",
+			return nil, api.Refuse(http.StatusNotFound, "no_revision", "copy at least seven digits from its history",
 				"%.40q does not name exactly one revision of %s", revision, s.cfg.Wiki.NameOf(path))
 		}
 		commits = append(commits, all[at])

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -36,33 +37,33 @@ type view struct {
 // Routes returns the API and the page for admins.
 func (s *Service) Routes() []route.Route {
 	return []route.Route{{
-		Method: http.MethodGet, Path: route.V1 + "erasures", Permission: route.Admin, Summary: "Lists the erasures, and which nodes are done.",
+		Method: http.MethodGet, Path: route.V1 + "erasures", Permission: authz.Admin, Summary: "Lists the erasures, and which nodes are done.",
 		Handler: route.Returns(func(route.Call) (api.List[api.Erasure], error) {
 			return api.ListOf(s.describeAll(s.cfg.Ledger.All()), ""), nil
 		}),
 	}, {
-		Method: http.MethodPost, Path: route.V1 + "erasures", Permission: route.Admin,
+		Method: http.MethodPost, Path: route.V1 + "erasures", Permission: authz.Admin,
 		Summary: "Says what an erasure would take out of the history, and does it if yes is set.",
 		Handler: route.JSON(s.onErase),
 	}, {
-		Method: http.MethodPost, Path: route.V1 + "erasures/confirm", Permission: route.Operate,
+		Method: http.MethodPost, Path: route.V1 + "erasures/confirm", Permission: authz.Operate,
 		Summary: "Lists the erasures that this node only hides, and destroys their content if yes is set.",
 		Handler: route.JSON(func(c route.Call, request api.EraseConfirmation) (api.List[api.Erasure], error) {
 			held, err := s.confirm(c.Context(), c.Principal(), request)
 			return api.ListOf(held, ""), err
 		}),
 	}, {
-		Method: http.MethodPost, Path: route.V1 + "erasures/cancel", Permission: route.Operate,
+		Method: http.MethodPost, Path: route.V1 + "erasures/cancel", Permission: authz.Operate,
 		Summary: "Says what the cancellation of a held erasure would bring back, and does it if yes is set.",
 		Handler: route.JSON(func(c route.Call, request api.EraseCancellation) (api.CancelPlan, error) {
 			return s.cancel(c.Context(), c.Principal(), request)
 		}),
 	}, {
-		Method: http.MethodGet, Path: address, Permission: route.Admin, Summary: "Shows the forms for an erasure, and the earlier ones.",
+		Method: http.MethodGet, Path: address, Permission: authz.Admin, Summary: "Shows the forms for an erasure, and the earlier ones.",
 		Query:   []route.Param{route.String("path", "a page, or a file below -/files/"), route.String("rev", "one of its revisions")},
 		Handler: route.HTML(s.onPage),
 	}, {
-		Method: http.MethodPost, Path: address, Permission: route.Admin, Summary: "Shows the preview of an erasure, or begins it.",
+		Method: http.MethodPost, Path: address, Permission: authz.Admin, Summary: "Shows the preview of an erasure, or begins it.",
 		Handler: route.Handler{Serve: s.onForm, Request: route.FormBody(), Response: route.Media("text/html")},
 	}}
 }

@@ -26,9 +26,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/operate/erase/ledger"
@@ -57,7 +57,7 @@ type Wiki interface {
 	PageNames(path string) ([]string, error)
 	// DocumentText returns what search has read of a revision of a file, also hidden text. isWhole is false if it may say more.
 	DocumentText(path string, commit storage.Hash) (text string, isWhole bool)
-	GuestLinks(by route.Principal, folder string) ([]api.GuestLink, error)
+	GuestLinks(by authz.Principal, folder string) ([]api.GuestLink, error)
 	// Accounts returns the users, also removed ones, of whose profile any version is wanted.
 	Accounts(isWanted func(text string) bool) ([]string, error)
 }
@@ -109,7 +109,7 @@ type Config struct {
 	// Forget has every part of the node remove its copies of what is erased now.
 	Forget func(context.Context) error
 	// Audit adds an entry to the audit log.
-	Audit func(ctx context.Context, by route.Identity, topic string, action i18n.Message) error
+	Audit func(ctx context.Context, by authz.Identity, topic string, action i18n.Message) error
 }
 
 // Sessions are those of people who write together. They hold text that no commit has.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
@@ -91,7 +92,7 @@ func (l *Limit) Most() int64 {
 	return most
 }
 
-// Check returns why a person may not upload a file of size bytes, or nil. A refusal is a *[route.Error].
+// Check returns why a person may not upload a file of size bytes, or nil. A refusal is a *[api.Error].
 func (l *Limit) Check(size int64) error {
 	switch {
 	case l.cfg.Max > 0 && l.cfg.Max < filesize.Max && size > l.cfg.Max:
@@ -126,7 +127,7 @@ func (l *Limit) Admit(ctx context.Context, size int64) error {
 
 // asTooLarge gives the refusal of an activation the status and the code with which such a file has always been refused.
 func asTooLarge(err error) error {
-	refusal, ok := errors.AsType[*route.Error](err)
+	refusal, ok := errors.AsType[*api.Error](err)
 	switch {
 	case ok && refusal.Code == capability.Unconfirmed:
 		return notAllowedYet()
@@ -142,13 +143,13 @@ func notAllowedYet() error {
 }
 
 func tooLarge(detail, next i18n.Message) error {
-	return &route.Error{Status: http.StatusRequestEntityTooLarge, Code: "too_large", Detail: detail, Next: next}
+	return &api.Error{Status: http.StatusRequestEntityTooLarge, Code: "too_large", Detail: detail, Next: next}
 }
 
 // Routes returns the route by which an admin allows large files.
 func (l *Limit) Routes() []route.Route {
 	return []route.Route{{
-		Method: "PUT", Path: route.V1 + "large-files", Permission: route.Admin, Summary: "Allows files above 64 MiB, on all nodes and for ever.",
+		Method: "PUT", Path: route.V1 + "large-files", Permission: authz.Admin, Summary: "Allows files above 64 MiB, on all nodes and for ever.",
 		Handler: route.Returns(l.allow),
 	}}
 }

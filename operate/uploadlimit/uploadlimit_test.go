@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/filesize"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 )
 
@@ -38,7 +38,7 @@ func TestLimits(t *testing.T) {
 		if got, err := l.Most(), l.Check(c.most); got != c.most || err != nil {
 			t.Errorf("%s: got the limit %d, %v; want %d", name, got, err, c.most)
 		}
-		got, ok := errors.AsType[*route.Error](l.Check(c.most + 1))
+		got, ok := errors.AsType[*api.Error](l.Check(c.most + 1))
 		if !ok || got.Code != "too_large" || !strings.Contains(got.Detail.String()+got.Next.String(), c.refusal) {
 			t.Errorf("%s: got the refusal %v, want too_large with %q", name, got, c.refusal)
 		}

@@ -17,9 +17,9 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/services/broker/bus"
 	"github.com/erwik/erwik/services/broker/retain"
@@ -74,8 +74,8 @@ type Broker struct {
 }
 
 var (
-	errClosed = route.Refuse(http.StatusServiceUnavailable, "shutting_down", "use another node", "the node is shutting down")
-	errOff    = route.Refuse(http.StatusNotFound, "no_broker", "start it with --nats or --runtime, or use another node",
+	errClosed = api.Refuse(http.StatusServiceUnavailable, "shutting_down", "use another node", "the node is shutting down")
+	errOff    = api.Refuse(http.StatusNotFound, "no_broker", "start it with --nats or --runtime, or use another node",
 		"this node runs no broker")
 )
 
@@ -176,7 +176,7 @@ func (s slots) acquire(what string) error {
 	case s <- struct{}{}:
 		return nil
 	default:
-		return route.Refuse(http.StatusTooManyRequests, "too_many", "try again later, or use another node",
+		return api.Refuse(http.StatusTooManyRequests, "too_many", "try again later, or use another node",
 			"this node has %d %s, which is the limit", cap(s), what)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services/broker/bus"
 )
@@ -24,13 +25,13 @@ const (
 
 // CallLater serves a gateway call that has [api.ReplyToHeader]: it responds with 202, makes the call, and publishes
 // the result. If it returns an error, it has done none of this.
-func (b *Broker) CallLater(w http.ResponseWriter, r *http.Request, caller route.Principal, call http.HandlerFunc) error {
+func (b *Broker) CallLater(w http.ResponseWriter, r *http.Request, caller authz.Principal, call http.HandlerFunc) error {
 	to, hops, id := r.Header.Get(api.ReplyToHeader), hopsOf(nats.Header(r.Header))+1, rand.Text()
 	if err := caller.CheckPublish(to); err != nil || b == nil {
 		return cmp.Or(err, errOff)
 	}
 	if hops > maxHops {
-		return route.Refuse(http.StatusLoopDetected, "hop_limit", "end the cycle", "the call has passed %d services, the hop limit", maxHops)
+		return api.Refuse(http.StatusLoopDetected, "hop_limit", "end the cycle", "the call has passed %d services, the hop limit", maxHops)
 	}
 	if err := b.waiting.acquire("open requests and asynchronous calls"); err != nil {
 		return err
@@ -58,7 +59,7 @@ func detach(w http.ResponseWriter, r *http.Request) (*http.Request, error) {
 	http.NewResponseController(w).SetReadDeadline(time.Now().Add(stallTime))
 	body, err := io.ReadAll(io.LimitReader(r.Body, bus.MaxMessage+1))
 	if err != nil {
-		return nil, route.BadRequest("body", "%v", err)
+		return nil, api.BadRequest("body", "%v", err)
 	}
 	if len(body) > bus.MaxMessage {
 		return nil, errMessageSize

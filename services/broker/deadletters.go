@@ -100,15 +100,15 @@ func (b *Broker) flowOf(service string) *flow {
 func (b *Broker) serveResend(c route.Call) (result api.Resent, err error) {
 	orphans, err := strconv.ParseBool(cmp.Or(c.Query("orphans"), "false"))
 	if err != nil {
-		return result, route.BadRequest("orphans", "want true or false")
+		return result, api.BadRequest("orphans", "want true or false")
 	}
 	service := c.Var("service")
 	f := b.flowOf(service)
 	if f == nil {
-		return result, route.Refuse(http.StatusNotFound, "no_flow", "see: erwik ps", "no service %.70q is deployed with --on", service)
+		return result, api.Refuse(http.StatusNotFound, "no_flow", "see: erwik ps", "no service %.70q is deployed with --on", service)
 	}
 	if !b.flows.resending.TryLock() {
-		return result, route.Refuse(http.StatusConflict, "busy", "try again later", "this node is already sending messages again")
+		return result, api.Refuse(http.StatusConflict, "busy", "try again later", "this node is already sending messages again")
 	}
 	defer b.flows.resending.Unlock()
 	ctx, cancel := context.WithCancel(c.Context())
@@ -171,7 +171,7 @@ func (r *resender) Kept(origin string, e journal.Entry, _ retain.Cursor) error {
 	j := job{Msg: m, id: fmt.Sprintf("%s-%d", origin, e.Sequence), kept: true}
 	response := r.call(r.ctx, j, 1)
 	if response.unreached() || r.ctx.Err() != nil && response.status/100 != 2 {
-		return route.Refuse(http.StatusServiceUnavailable, "unreached", "run this again when it works",
+		return api.Refuse(http.StatusServiceUnavailable, "unreached", "run this again when it works",
 			"%s has done %d, and now has no working instance", r.Service, r.Done)
 	}
 	err := fmt.Errorf("it was sent again, and failed with status %d: %.200s", response.status, response.body)

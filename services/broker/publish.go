@@ -12,7 +12,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services/broker/bus"
 	"github.com/erwik/erwik/services/broker/journal"
 	"github.com/erwik/erwik/services/broker/retain"
@@ -21,7 +20,7 @@ import (
 var errMessageSize = errTooLarge(bus.MaxMessage)
 
 func errTooLarge(limit int64) error {
-	return route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "store it with erwik kv put, and send its URI",
+	return api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "store it with erwik kv put, and send its URI",
 		"the message is too large: the limit is %d bytes, with headers", limit)
 }
 
@@ -36,7 +35,7 @@ func (b *Broker) publish(ctx context.Context, m *nats.Msg) (api.Published, error
 		return p, err
 	}
 	if p.Copies, err = b.kept.Copy(ctx, receipt); err != nil {
-		err = route.Refuse(http.StatusServiceUnavailable, "not_copied", "publish it again; subscribers may get it twice",
+		err = api.Refuse(http.StatusServiceUnavailable, "not_copied", "publish it again; subscribers may get it twice",
 			"the message is on this node's disk only: %v", err)
 	}
 	return p, err
@@ -46,7 +45,7 @@ func (b *Broker) publish(ctx context.Context, m *nats.Msg) (api.Published, error
 func (b *Broker) publishPatiently(ctx context.Context, m *nats.Msg) error {
 	for {
 		p, err := b.publish(b.ctx, m)
-		refused, _ := errors.AsType[*route.Error](err)
+		refused, _ := errors.AsType[*api.Error](err)
 		switch {
 		case err == nil || p.Sequence > 0: // its second copy follows
 			return nil
@@ -71,7 +70,7 @@ func (b *Broker) keep(m *nats.Msg) (retain.Receipt, error) {
 	}
 	receipt, err := b.kept.Keep(rule, entryOf(m))
 	if errors.Is(err, retain.ErrDiskFull) {
-		err = route.Refuse(http.StatusInsufficientStorage, "disk_full", "free some space, or use another node", "%v", err)
+		err = api.Refuse(http.StatusInsufficientStorage, "disk_full", "free some space, or use another node", "%v", err)
 	}
 	return receipt, err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services/broker/bus"
 )
@@ -39,12 +40,12 @@ func (b *Broker) Routes() []route.Route {
 		{Method: "DELETE", Path: retention, Summary: "Stops keeping the messages of a subject.", Handler: route.NoContent(b.serveUnkeep)},
 	}
 	for i := range rows {
-		rows[i].Permission = route.Edit
+		rows[i].Permission = authz.Edit
 	}
 	rows = append(rows, route.Route{
 		Method: "POST", Path: route.V1 + "dead-letters/{service}/resend", Summary: "Gives a service its kept dead letters again.",
 		Query:      []route.Param{route.String("orphans", "With true, give it this node's copies of the messages of removed nodes instead.")},
-		Permission: route.Admin, Limit: route.Unlimited, Handler: route.Returns(b.serveResend),
+		Permission: authz.Admin, Limit: route.Unlimited, Handler: route.Returns(b.serveResend),
 	})
 	for i := range rows {
 		if b == nil {
@@ -103,7 +104,7 @@ func (b *Broker) servePublish(c route.Call) (api.Published, error) {
 func (b *Broker) serveRequest(c route.Call) error {
 	timeout, err := time.ParseDuration(cmp.Or(c.Query("timeout"), "5s"))
 	if err != nil || timeout <= 0 || timeout > maxRequestTime {
-		return route.BadRequest("timeout", "want a time such as 5s, up to %s", maxRequestTime)
+		return api.BadRequest("timeout", "want a time such as 5s, up to %s", maxRequestTime)
 	}
 	m, err := readMessage(c)
 	if err != nil {
@@ -114,13 +115,13 @@ func (b *Broker) serveRequest(c route.Call) error {
 	defer context.AfterFunc(b.streams, cancel)()
 	switch reply, err := b.request(ctx, m); {
 	case errors.Is(err, nats.ErrNoResponders):
-		return route.Refuse(http.StatusNotFound, "no_responders", "start a subscriber", "nobody subscribes to %s", m.Subject)
+		return api.Refuse(http.StatusNotFound, "no_responders", "start a subscriber", "nobody subscribes to %s", m.Subject)
 	case errors.Is(err, context.DeadlineExceeded):
-		return route.Refuse(http.StatusGatewayTimeout, "no_reply", "try again", "no reply came within %s", timeout)
+		return api.Refuse(http.StatusGatewayTimeout, "no_reply", "try again", "no reply came within %s", timeout)
 	case err != nil:
 		return cmp.Or(context.Cause(b.streams), err)
 	case reply.Header.Get(api.ErrorHeader) != "":
-		return route.Refuse(http.StatusBadGateway, "service_failed", "see erwik logs", "%.300s", reply.Header.Get(api.ErrorHeader))
+		return api.Refuse(http.StatusBadGateway, "service_failed", "see erwik logs", "%.300s", reply.Header.Get(api.ErrorHeader))
 	default:
 		c.Download()
 		c.W.Write(reply.Data)

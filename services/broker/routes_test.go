@@ -8,8 +8,8 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/services/broker/bus"
 	"github.com/erwik/erwik/storage"
@@ -65,9 +65,9 @@ func TestEveryRouteNeedsAnEditorAndABroker(t *testing.T) {
 	rows := (*Broker)(nil).Routes()
 	for _, row := range rows {
 		target := strings.Replace(row.Path, "{subject:.+}", "a", 1)
-		routetest.New(t, rows, routetest.Visitor()).Do(row.Method, target, "").Want(t, 401, route.CodeLogin)
+		routetest.New(t, rows, routetest.Visitor()).Do(row.Method, target, "").Want(t, 401, authz.CodeLogin)
 		allowed := routetest.Editor("ann")
-		if row.Permission == route.Admin {
+		if row.Permission == authz.Admin {
 			allowed = routetest.Operator()
 		}
 		routetest.New(t, rows, allowed).Do(row.Method, target, "").Want(t, 404, "no_broker")
@@ -78,7 +78,7 @@ func TestLimitedTokenStaysWithinItsSubjects(t *testing.T) {
 	n := startNode(t, nil)
 	n.api.Do("PUT", "retention/other", "{}").Want(t, 200, "")
 	limited := routetest.Editor("bot")
-	limited.Limits = &route.Limits{Subjects: []string{"own.>"}}
+	limited.Limits = &authz.Limits{Subjects: []string{"own.>"}}
 	n.api.SetCaller(limited)
 	n.api.Do("PUT", "retention/own.a", "{}").Want(t, 200, "")
 	for _, request := range []string{"POST topics", "GET topics", "POST requests", "PUT retention", "DELETE retention"} {
@@ -125,7 +125,7 @@ func TestWaitingRequestsAreBoundedAndEndWithTheNode(t *testing.T) {
 func TestSubscriberGetsOnlyWhatItMayRead(t *testing.T) {
 	n := startNode(t, nil)
 	partial := routetest.Editor("ann")
-	partial.Grants = partial.Grants.Without(route.ReadAll)
+	partial.Grants = partial.Grants.Without(authz.ReadAll)
 	n.api.SetCaller(partial)
 	n.api.Do("GET", "topics/>?queue=q", "").Want(t, 403, "forbidden")
 	all := n.subscribe(">")

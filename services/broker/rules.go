@@ -13,7 +13,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/subject"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/services/broker/bus"
 	"github.com/erwik/erwik/services/broker/journal"
@@ -124,11 +123,11 @@ func parseRule(pattern string, r api.Retention) (retain.Rule, error) {
 	rule := retain.Rule{Pattern: pattern, Limits: journal.Limits{Age: age, Bytes: cmp.Or(r.MaxBytes, defaultBytes)}}
 	switch invalid := subject.CheckRooted(pattern); {
 	case invalid != nil:
-		return rule, route.BadRequest("subject", "%v", invalid)
+		return rule, api.BadRequest("subject", "%v", invalid)
 	case err != nil || age < time.Second:
-		return rule, route.BadRequest("for", "want a time such as 24h, from 1s")
+		return rule, api.BadRequest("for", "want a time such as 24h, from 1s")
 	case rule.Bytes < minBytes || rule.Bytes > maxBytes:
-		return rule, route.BadRequest("max_bytes", "want %d KiB to %d GiB", minBytes>>10, maxBytes>>30)
+		return rule, api.BadRequest("max_bytes", "want %d KiB to %d GiB", minBytes>>10, maxBytes>>30)
 	}
 	return rule, nil
 }
@@ -144,13 +143,13 @@ func (b *Broker) putRule(ctx context.Context, rule retain.Rule) error {
 			return nil
 		case other.Pattern == rule.Pattern:
 		case subject.Overlap(other.Pattern, rule.Pattern):
-			return route.Refuse(http.StatusConflict, "overlap", next, "%s overlaps %s, which is kept already", rule.Pattern, other.Pattern)
+			return api.Refuse(http.StatusConflict, "overlap", next, "%s overlaps %s, which is kept already", rule.Pattern, other.Pattern)
 		default:
 			count, bytes = count+1, bytes+other.Bytes
 		}
 	}
 	if count > maxRules || bytes > maxBytes {
-		return route.Refuse(http.StatusInsufficientStorage, "quota", next,
+		return api.Refuse(http.StatusInsufficientStorage, "quota", next,
 			"a mesh keeps at most %d subjects, with %d GiB in all", maxRules, maxBytes>>30)
 	}
 	return cmp.Or(b.rules.table.Put(ctx, rule.Pattern, rule.Limits), b.applyRules(), b.trim())
@@ -164,7 +163,7 @@ func (b *Broker) deleteRule(ctx context.Context, pattern string) error {
 }
 
 func errNotKept(pattern string) error {
-	return route.Refuse(http.StatusNotFound, "not_kept", "see erwik topic ls and erwik topic keep", "%s is not kept", pattern)
+	return api.Refuse(http.StatusNotFound, "not_kept", "see erwik topic ls and erwik topic keep", "%s is not kept", pattern)
 }
 
 func (b *Broker) describe(rule retain.Rule) api.Topic {

@@ -15,6 +15,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/message"
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/route"
@@ -47,22 +49,22 @@ type subscription struct {
 }
 
 func (b *Broker) parseSubscription(c route.Call) (s *subscription, err error) {
-	s = &subscription{call: c, pattern: c.Var("subject"), queue: c.Query("queue"), readAll: c.Principal().Can(route.ReadAll)}
+	s = &subscription{call: c, pattern: c.Var("subject"), queue: c.Query("queue"), readAll: c.Principal().Can(authz.ReadAll)}
 	from := cmp.Or(c.R.Header.Get("Last-Event-ID"), c.Query("from"))
 	switch err := c.Principal().CheckSubscribe(s.pattern); {
 	case err != nil:
 		return nil, err
 	case s.queue != "" && (subject.Check(s.queue) != nil || strings.HasPrefix(s.queue, bus.LocalQueue)):
-		return nil, route.BadRequest("queue", "want a name such as workers")
+		return nil, api.BadRequest("queue", "want a name such as workers")
 	case s.queue != "" && !s.readAll && subject.Overlap(s.pattern, subject.Wiki): // it would swallow its share of them
 		return nil, c.Principal().Deny("join a queue group for subjects that include %s", subject.Wiki)
 	case from == "":
 		return s, nil
 	case s.queue != "":
-		return nil, route.BadRequest("queue", "a queue group shares live messages, and cannot replay")
+		return nil, api.BadRequest("queue", "a queue group shares live messages, and cannot replay")
 	}
 	if s.from, err = retain.ParseCursor(from); err != nil {
-		return nil, route.BadRequest("from", "%v", err)
+		return nil, api.BadRequest("from", "%v", err)
 	}
 	if !slices.ContainsFunc(b.rules.all(), func(r retain.Rule) bool { return subject.Overlap(r.Pattern, s.pattern) }) {
 		return nil, errNotKept(s.pattern)
@@ -156,7 +158,7 @@ func (s *subscription) Kept(origin string, e journal.Entry, after retain.Cursor)
 }
 
 func (s *subscription) message(m message.Message, data []byte) error {
-	if subject.Covers(subject.System, m.Subject) || subject.Covers(subject.Wiki, m.Subject) && !s.principal().Can(route.ReadAll) {
+	if subject.Covers(subject.System, m.Subject) || subject.Covers(subject.Wiki, m.Subject) && !s.principal().Can(authz.ReadAll) {
 		return nil
 	}
 	if m.Binary = data; utf8.Valid(data) {
@@ -189,11 +191,11 @@ func (s *subscription) write(format string, args ...any) error {
 }
 
 // principal returns the subscriber's rights as they are now.
-func (s *subscription) principal() route.Principal { return s.call.Host.Principal(s.call.R) }
+func (s *subscription) principal() authz.Principal { return s.call.Host.Principal(s.call.R) }
 
 // checkRights discards what is buffered if the subscription is no longer allowed.
 func (s *subscription) checkRights() error {
-	if p := s.principal(); p.Can(route.Edit) && p.Can(route.ReadAll) == s.readAll {
+	if p := s.principal(); p.Can(authz.Edit) && p.Can(authz.ReadAll) == s.readAll {
 		return nil
 	}
 	s.mu.Lock()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -99,7 +100,7 @@ func (h Handler) page(c route.Call) (page route.Page, err error) {
 		if subject, err = h.Parties.Account(name); err != nil {
 			return page, err
 		}
-		o.Subject, o.Export = h.Parties.Name(subject), reader.Can(route.Admin) || subject == api.UserParty.Of(reader.User)
+		o.Subject, o.Export = h.Parties.Name(subject), reader.Can(authz.Admin) || subject == api.UserParty.Of(reader.User)
 	}
 	accounts, days := h.Ledger.tally(subject)
 	o.Accounts = slices.SortedFunc(maps.Values(accounts), func(a, b turnover) int {

@@ -10,12 +10,13 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
 // Parties knows who is behind requests and names.
 type Parties interface {
-	Caller(*http.Request, route.Principal) (api.Caller, error)
+	Caller(*http.Request, authz.Principal) (api.Caller, error)
 	Account(name string) (api.Party, error)
 	Name(api.Party) string
 }
@@ -35,26 +36,26 @@ func (h Handler) Routes() []route.Route {
 	const get, post, base = http.MethodGet, http.MethodPost, route.V1 + "credit/"
 	return []route.Route{
 		{
-			Method: post, Path: base + "enable", Summary: "Switches credits on, for good.", Permission: route.Admin,
+			Method: post, Path: base + "enable", Summary: "Switches credits on, for good.", Permission: authz.Admin,
 			Handler: route.NoContent(func(c route.Call) error { return h.Enable(c.Context()) }),
 		},
-		h.row(get, base+"balance", "Returns the balance of an account.", route.Public, route.Returns(h.balance), account),
-		h.row(get, base+"statement", "Lists the postings of an account.", route.Public, route.Returns(h.list), account,
+		h.row(get, base+"balance", "Returns the balance of an account.", authz.Public, route.Returns(h.balance), account),
+		h.row(get, base+"statement", "Lists the postings of an account.", authz.Public, route.Returns(h.list), account,
 			route.String("cursor", "The field next of the previous response.")),
-		h.row(get, base+"statement.csv", "Exports the postings of an account.", route.Public,
+		h.row(get, base+"statement.csv", "Exports the postings of an account.", authz.Public,
 			route.Handler{Serve: h.export, Response: route.Media("text/csv")}, account),
-		h.row(get, base+"rate", "Returns the price of capacity.", route.Read,
+		h.row(get, base+"rate", "Returns the price of capacity.", authz.Read,
 			route.Returns(func(route.Call) (api.Rate, error) { return h.Rate(), nil })),
-		h.row(post, base+"grants", "Creates credits in an account.", route.Admin, route.JSON(h.grant)),
-		h.row(post, base+"revocations", "Takes credits back from an account, up to its balance.", route.Admin, route.JSON(h.revoke)),
-		h.row(post, base+"transfers", "Sends the caller's credits to an account.", route.Public, route.JSON(h.send)),
-		h.row(post, base+"bills", "Makes an account pay the caller, even into an overdraft.", route.Admin, route.JSON(h.bill)),
-		h.row(get, "/-/credits", "Shows balances, and resources given and taken.", route.Read, route.HTML(h.page), account),
+		h.row(post, base+"grants", "Creates credits in an account.", authz.Admin, route.JSON(h.grant)),
+		h.row(post, base+"revocations", "Takes credits back from an account, up to its balance.", authz.Admin, route.JSON(h.revoke)),
+		h.row(post, base+"transfers", "Sends the caller's credits to an account.", authz.Public, route.JSON(h.send)),
+		h.row(post, base+"bills", "Makes an account pay the caller, even into an overdraft.", authz.Admin, route.JSON(h.bill)),
+		h.row(get, "/-/credits", "Shows balances, and resources given and taken.", authz.Read, route.HTML(h.page), account),
 	}
 }
 
 // row returns a route that works once credits are on.
-func (h Handler) row(method, path, summary string, p route.Permission, handler route.Handler, query ...route.Param) route.Route {
+func (h Handler) row(method, path, summary string, p authz.Permission, handler route.Handler, query ...route.Param) route.Route {
 	serve := handler.Serve
 	handler.Serve = func(c route.Call) error {
 		if c.NoStore(); !h.Ledger.Enabled() {
@@ -68,8 +69,8 @@ func (h Handler) row(method, path, summary string, p route.Permission, handler r
 }
 
 // seesBalances excludes the visitors of a public wiki and external users, because accounts name users.
-func seesBalances(p route.Principal) bool {
-	return p.Can(route.Read) && !p.IsExternal && (p.Can(route.Account) || p.Can(route.Monitor))
+func seesBalances(p authz.Principal) bool {
+	return p.Can(authz.Read) && !p.IsExternal && (p.Can(authz.Account) || p.Can(authz.Monitor))
 }
 
 // subject returns the account that a request asks about. Unless others is set, it must be the caller's.
@@ -91,7 +92,7 @@ func (h Handler) subject(c route.Call, others bool) (api.Party, error) {
 	return account, err
 }
 
-var errForeign = route.Refuse(http.StatusForbidden, "forbidden", "use a token of that account, or of an admin",
+var errForeign = api.Refuse(http.StatusForbidden, "forbidden", "use a token of that account, or of an admin",
 	"you may see this only for your own account")
 
 func (h Handler) describe(account api.Party) api.Balance {
@@ -104,7 +105,7 @@ func (h Handler) balance(c route.Call) (api.Balance, error) {
 }
 
 func (h Handler) postings(c route.Call) ([]api.Posting, error) {
-	account, err := h.subject(c, c.Principal().Can(route.Admin))
+	account, err := h.subject(c, c.Principal().Can(authz.Admin))
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +122,7 @@ func (h Handler) list(c route.Call) (list api.List[api.Posting], err error) {
 	}
 	left, err := strconv.Atoi(cmp.Or(c.Query("cursor"), fmt.Sprint(len(all))))
 	if err != nil || left < 0 || left > len(all) {
-		return list, route.BadRequest("cursor", "%.40q is none that this list has given", c.Query("cursor"))
+		return list, api.BadRequest("cursor", "%.40q is none that this list has given", c.Query("cursor"))
 	}
 	if all = all[len(all)-left:]; left > listLength {
 		return api.ListOf(all[:listLength], fmt.Sprint(left-listLength)), nil
@@ -153,7 +154,7 @@ func (h Handler) revoke(c route.Call, r api.TransferRequest) (api.Balance, error
 		err = h.Ledger.book(c.Context(), kindRevocation, api.Caller{Party: account}, api.Mint, r)
 	}
 	if unpaid, ok := errors.AsType[*api.PaymentRequired](err); ok {
-		err = route.BadRequest("amount", "the account has only %d", unpaid.Balance)
+		err = api.BadRequest("amount", "the account has only %d", unpaid.Balance)
 	}
 	return h.describe(account), err
 }
@@ -173,11 +174,11 @@ func (h Handler) send(c route.Call, r api.TransferRequest) (api.Balance, error) 
 	if err := cmp.Or(err, checkRequest(r)); err != nil {
 		return api.Balance{}, err
 	}
-	if caller.Token == "" && !c.Principal().Can(route.Operate) {
+	if caller.Token == "" && !c.Principal().Can(authz.Operate) {
 		return api.Balance{}, h.Ledger.NoToken(caller.Party, r.Amount)
 	}
 	if caller.Party.Is(api.KeyParty) { // strangers could fill the logs, and probe for the names of users
-		return api.Balance{}, route.BadRequest("token", "a key can only pay for calls")
+		return api.Balance{}, api.BadRequest("token", "a key can only pay for calls")
 	}
 	account, err := h.Parties.Account(r.Account)
 	if err == nil {

@@ -11,11 +11,10 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // ErrOff is the error of everything that needs credits before they are enabled.
-var ErrOff = &route.Error{
+var ErrOff = &api.Error{
 	Status: http.StatusConflict, Code: "credits_off", Detail: i18n.Phrase("credits are not enabled in this mesh"),
 	Next: i18n.Phrase("an admin can run: erwik credit enable"),
 }
@@ -30,11 +29,11 @@ func (l *Ledger) Enable(ctx context.Context) error {
 
 func checkRequest(r api.TransferRequest) error {
 	if r.Amount < 1 || r.Amount > api.MaxCredits {
-		return route.BadRequest("amount", "%d: want 1 to %d", r.Amount, int64(api.MaxCredits))
+		return api.BadRequest("amount", "%d: want 1 to %d", r.Amount, int64(api.MaxCredits))
 	}
 	for field, text := range map[string]string{"key": r.Key, "memo": r.Memo} {
 		if len(text) > maxText || strings.ContainsFunc(text, unicode.IsControl) {
-			return route.BadRequest(field, "want one line of at most %d bytes", maxText)
+			return api.BadRequest(field, "want one line of at most %d bytes", maxText)
 		}
 	}
 	return nil
@@ -57,12 +56,12 @@ func (l *Ledger) book(ctx context.Context, kind string, payer api.Caller, payee 
 	case booked && old.Payee == payee && old.Amount == e.Amount:
 		return nil
 	case booked:
-		return route.Refuse(http.StatusConflict, "key_reused", "use another key",
+		return api.Refuse(http.StatusConflict, "key_reused", "use another key",
 			"the key %q has booked another amount or account", r.Key)
 	case e.Payer == payee && kind != kindBill:
-		return route.BadRequest("account", "it is the one that pays")
+		return api.BadRequest("account", "it is the one that pays")
 	case l.Balance(e.Payer)-e.Amount < -maxBalance, l.Balance(payee)+e.Amount > maxBalance:
-		return route.BadRequest("amount", "a balance would exceed %d", int64(maxBalance))
+		return api.BadRequest("amount", "a balance would exceed %d", int64(maxBalance))
 	}
 	if kind == kindTransfer || kind == kindRevocation {
 		hold, err := l.reserve(e, payer.Cap)

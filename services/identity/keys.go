@@ -14,21 +14,21 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage/format"
 )
 
 const (
 	// tokenPrefix makes the rest of erwik see the token of an unknown user, which has no rights and reaches no service.
-	tokenPrefix  = route.TokenPrefix + "key_"
+	tokenPrefix  = authz.TokenPrefix + "key_"
 	tokenPurpose = "erwik key token 1\x00"
 	tokenLife    = time.Hour
 	maxSkew      = 5 * time.Minute
 	cachedTokens = 10_000
 )
 
-var errToken = route.Refuse(http.StatusUnauthorized, "bad_token", "prove the key again: erwik id token --key FILE",
+var errToken = api.Refuse(http.StatusUnauthorized, "bad_token", "prove the key again: erwik id token --key FILE",
 	"the key's token is invalid or has expired")
 
 // Prove returns the request for a token at a host, which is written as in the Host header.
@@ -69,13 +69,13 @@ func (k *Keys) Issue(p api.KeyProof, host string, now time.Time) (token api.KeyT
 	signed, at := statement(p, host), time.Unix(p.Time, 0)
 	switch {
 	case keyErr != nil || len(key) != ed25519.PublicKeySize:
-		return token, route.BadRequest("key", "want the 64 hex digits of an Ed25519 public key")
+		return token, api.BadRequest("key", "want the 64 hex digits of an Ed25519 public key")
 	case p.Spend < 0 || p.Spend > api.MaxCredits:
-		return token, route.BadRequest("spend", "want 0 to %d", int64(api.MaxCredits))
+		return token, api.BadRequest("spend", "want 0 to %d", int64(api.MaxCredits))
 	case now.Sub(at).Abs() > maxSkew:
-		return token, route.BadRequest("time", "it is more than %s from this node's, which is %d", maxSkew, now.Unix())
+		return token, api.BadRequest("time", "it is more than %s from this node's, which is %d", maxSkew, now.Unix())
 	case signatureErr != nil || !ed25519.Verify(key, signed, signature):
-		return token, route.BadRequest("signature", "it is not the key's signature of %q", signed)
+		return token, api.BadRequest("signature", "it is not the key's signature of %q", signed)
 	}
 	id, expires := sha256.Sum256(append(signed, key...)), at.Add(tokenLife).UTC()
 	c := claims{

@@ -12,14 +12,14 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Users are the wiki's accounts.
 type Users interface {
 	FindUser(name string) (id string, err error)
 	// PrincipalOf has no name for an unknown ID.
-	PrincipalOf(id string) route.Principal
+	PrincipalOf(id string) authz.Principal
 	SpendCap(token string) int64
 }
 
@@ -33,7 +33,7 @@ type Parties struct {
 }
 
 // Caller returns who has sent a request. The operator acts as the node. An invalid token is an error.
-func (p *Parties) Caller(r *http.Request, principal route.Principal) (api.Caller, error) {
+func (p *Parties) Caller(r *http.Request, principal authz.Principal) (api.Caller, error) {
 	_, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	switch token = strings.TrimSpace(token); {
 	case principal.User != "":
@@ -41,7 +41,7 @@ func (p *Parties) Caller(r *http.Request, principal route.Principal) (api.Caller
 			Party: api.UserParty.Of(principal.User), Name: principal.Name,
 			Token: principal.Token, Cap: p.Users.SpendCap(principal.Token),
 		}, nil
-	case principal.Can(route.Operate):
+	case principal.Can(authz.Operate):
 		return api.Caller{Party: p.Self}, nil
 	case principal.Refusal == nil:
 		return api.Caller{Party: api.Anonymous}, nil
@@ -110,7 +110,7 @@ func (p *Parties) Find(text string) (api.Party, error) {
 	}
 	mayBe := func(what string) bool { return !qualified || kind == what }
 	user, userErr := p.Users.FindUser(name)
-	refusal, _ := errors.AsType[*route.Error](userErr)
+	refusal, _ := errors.AsType[*api.Error](userErr)
 	key, keyErr := hex.DecodeString(name)
 	switch node := p.node(name); {
 	case text == mintName:
@@ -127,9 +127,9 @@ func (p *Parties) Find(text string) (api.Party, error) {
 		return api.KeyParty.Of(hex.EncodeToString(key)), nil
 	}
 	if namesakes := p.namesakes(name); mayBe("node") && len(namesakes) > 0 {
-		return "", route.Refuse(http.StatusConflict, "ambiguous", "name one of them", "several nodes are called %.100q: %s", name, strings.Join(namesakes, ", "))
+		return "", api.Refuse(http.StatusConflict, "ambiguous", "name one of them", "several nodes are called %.100q: %s", name, strings.Join(namesakes, ", "))
 	}
-	return "", route.Refuse(http.StatusNotFound, "no_party", "name a user (erwik user ls), node:NAME or key:HEX",
+	return "", api.Refuse(http.StatusNotFound, "no_party", "name a user (erwik user ls), node:NAME or key:HEX",
 		"nobody is called %.100q", text)
 }
 
@@ -137,7 +137,7 @@ func (p *Parties) Find(text string) (api.Party, error) {
 func (p *Parties) Account(text string) (api.Party, error) {
 	party, err := p.Find(text)
 	if party.Is(api.ServiceParty) {
-		return "", route.BadRequest("account", "%q is a service; name its owner", text)
+		return "", api.BadRequest("account", "%q is a service; name its owner", text)
 	}
 	return party, err
 }

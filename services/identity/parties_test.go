@@ -6,12 +6,11 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 )
 
 type noUsers struct{ Users }
 
-func (noUsers) FindUser(string) (string, error) { return "", &route.Error{Status: http.StatusNotFound} }
+func (noUsers) FindUser(string) (string, error) { return "", &api.Error{Status: http.StatusNotFound} }
 
 func TestNodesWithOneNameAreListed(t *testing.T) {
 	p := &Parties{Users: noUsers{}, Nodes: func() []api.Node { return []api.Node{{ID: "1", Name: "e3~aaaa"}, {ID: "2", Name: "e3~bbbb"}} }}

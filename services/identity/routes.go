@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -12,10 +13,10 @@ import (
 func (p *Parties) Routes(open func() error) []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "identity", Summary: "Returns the IDs of the node, the caller and the services.",
-		Permission: route.Public, Handler: route.Returns(p.describe),
+		Permission: authz.Public, Handler: route.Returns(p.describe),
 	}, {
 		Method: http.MethodPost, Path: route.V1 + "identity/token", Summary: "Issues a token to whoever proves an Ed25519 key.",
-		Permission: route.Public, Handler: route.JSON(func(c route.Call, proof api.KeyProof) (api.KeyToken, error) {
+		Permission: authz.Public, Handler: route.JSON(func(c route.Call, proof api.KeyProof) (api.KeyToken, error) {
 			if err := open(); err != nil {
 				return api.KeyToken{}, err
 			}
@@ -28,7 +29,7 @@ func (p *Parties) describe(c route.Call) (api.Identity, error) {
 	c.NoStore()
 	caller, err := p.Caller(c.R, c.Principal())
 	id := api.Identity{Node: p.Self.URI(), Caller: caller.Party.URI(), Services: []string{}}
-	if c.Principal().Can(route.Read) {
+	if c.Principal().Can(authz.Read) {
 		id.Services = api.Map(p.Services(), func(name string) string { return api.ServiceParty.Of(name).URI() })
 	}
 	return id, err

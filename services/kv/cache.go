@@ -17,7 +17,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -129,7 +128,7 @@ func (c *cache) ask(ctx context.Context, node storage.NodeID, r request) (result
 		err = ctx.Err()
 	}
 	if err != nil {
-		err = route.Refuse(http.StatusServiceUnavailable, "unavailable", "try again in a few seconds",
+		err = api.Refuse(http.StatusServiceUnavailable, "unavailable", "try again in a few seconds",
 			"the cache of node %s does not respond: %v", node.Short(), err)
 	}
 	return result, err

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -149,7 +148,7 @@ func (s *Store) hasKeys(bucket string) (bool, error) {
 }
 
 func errQuota(next, format string, args ...any) error {
-	return route.Refuse(http.StatusInsufficientStorage, "quota", next, format, args...)
+	return api.Refuse(http.StatusInsufficientStorage, "quota", next, format, args...)
 }
 
 func (s *Store) durable(n name) (value, error) {

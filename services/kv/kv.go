@@ -21,7 +21,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -69,11 +69,11 @@ type name struct {
 	Key    string `json:"key"`
 }
 
-func (n name) check(p route.Principal) error {
+func (n name) check(p authz.Principal) error {
 	odd := func(segment string) bool { return segment == "" || segment == "." || segment == ".." }
 	if len(n.Key) > maxKey || !utf8.ValidString(n.Key) || strings.ContainsFunc(n.Key, unicode.IsControl) ||
 		slices.ContainsFunc(strings.Split(n.Key, "/"), odd) {
-		return route.BadRequest("key", `want 1 to %d bytes of UTF-8 without control characters, and no empty, "." or ".." part`, maxKey)
+		return api.BadRequest("key", `want 1 to %d bytes of UTF-8 without control characters, and no empty, "." or ".." part`, maxKey)
 	}
 	return p.CheckBucket(n.Bucket)
 }
@@ -87,7 +87,7 @@ func (n name) describe(kind string, size int64) api.Key {
 }
 
 func (n name) missing() error {
-	return route.Refuse(http.StatusNotFound, "no_key", "see: erwik kv ls "+n.Bucket, "the bucket %s has no key %q", n.Bucket, n.Key)
+	return api.Refuse(http.StatusNotFound, "no_key", "see: erwik kv ls "+n.Bucket, "the bucket %s has no key %q", n.Bucket, n.Key)
 }
 
 // get returns a value, which has either data or a blob. A durable one hides a cached one.
@@ -133,7 +133,7 @@ func (s *Store) untilWritten(ctx context.Context, n name) (_ context.Context, st
 func (s *Store) put(ctx context.Context, n name, content io.Reader, announced int64) (api.Key, error) {
 	head, err := io.ReadAll(io.LimitReader(content, maxInline+1))
 	if err != nil {
-		return api.Key{}, route.BadRequest("body", "%v", err)
+		return api.Key{}, api.BadRequest("body", "%v", err)
 	}
 	b, err := s.create(ctx, n.Bucket)
 	if err != nil {

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
@@ -89,7 +90,7 @@ func must(t *testing.T, err error) {
 
 func wantRefusal(t *testing.T, err error, status int, text string) {
 	t.Helper()
-	refusal, _ := errors.AsType[*route.Error](err)
+	refusal, _ := errors.AsType[*api.Error](err)
 	if refusal == nil || refusal.Status != status || !strings.Contains(refusal.Detail.String(), text) {
 		t.Errorf("got %#v, want status %d with %q", err, status, text)
 	}
@@ -124,14 +125,14 @@ func (n *node) blobFiles() []string {
 	return files
 }
 
-var anEditor = route.Credentials{Unlocked: true}.Principal()
+var anEditor = authz.Credentials{Unlocked: true}.Principal()
 
 func TestNames(t *testing.T) {
 	for _, key := range []string{"", "a//b", "a/", "../a", "a/./b", "a\n", "\xff", strings.Repeat("k", maxKey+1)} {
 		wantRefusal(t, name{"b", key}.check(anEditor), 400, "key")
 	}
 	limited := anEditor
-	limited.Limits = &route.Limits{Buckets: []string{"b"}}
+	limited.Limits = &authz.Limits{Buckets: []string{"b"}}
 	must(t, name{"b", "文件/a.b"}.check(limited))
 	if (name{"other", "k"}).check(limited) == nil {
 		t.Error("a token has used a bucket that it does not name")

@@ -6,7 +6,7 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record"
 )
@@ -54,13 +54,13 @@ func explainBlob(err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, blob.ErrTooLarge):
-		return route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "split the object", "%v", err)
+		return api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "split the object", "%v", err)
 	case errors.Is(err, blob.ErrFull):
 		return errQuota("delete other objects, or free some space", "%v", err)
 	case errors.Is(err, blob.ErrMissing):
-		return route.Refuse(http.StatusServiceUnavailable, "unavailable", "erwik doctor says whether it is lost, or which node may have it", "%v", err)
+		return api.Refuse(http.StatusServiceUnavailable, "unavailable", "erwik doctor says whether it is lost, or which node may have it", "%v", err)
 	}
-	return route.Refuse(http.StatusServiceUnavailable, "unavailable", "try again later", "%v", err)
+	return api.Refuse(http.StatusServiceUnavailable, "unavailable", "try again later", "%v", err)
 }
 
 // RecordPrefix begins the paths of the commits after which PinChanges may have something to say.

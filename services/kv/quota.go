@@ -22,7 +22,7 @@ func (s *Store) serveQuota(c route.Call, q api.BucketQuota) (api.Bucket, error) 
 		return api.Bucket{}, err
 	}
 	if q.Bytes < defaultQuota || q.Bytes > maxQuota {
-		return api.Bucket{}, route.BadRequest("bytes", "want %d MiB to %d GiB", defaultQuota>>20, maxQuota>>30)
+		return api.Bucket{}, api.BadRequest("bytes", "want %d MiB to %d GiB", defaultQuota>>20, maxQuota>>30)
 	}
 	b, err := s.create(c.Context(), name)
 	if err != nil {

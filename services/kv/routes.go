@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
 )
 
 const maxPage = 500
 
-var errCachedSize = route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "store it without a TTL",
+var errCachedSize = api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "store it without a TTL",
 	"the value is too large: the cache takes at most %d MiB", maxCached>>20)
 
 // Routes returns the HTTP API of buckets.
@@ -39,11 +40,11 @@ func (s *Store) Routes() []route.Route {
 		{Method: "DELETE", Path: key, Summary: "Deletes a key.", Handler: route.NoContent(s.serveDelete)},
 	}
 	for i := range rows {
-		rows[i].Permission = route.Edit
+		rows[i].Permission = authz.Edit
 	}
 	return append(rows, route.Route{
 		Method: "PUT", Path: route.V1 + "quotas/{bucket}", Summary: "Sets the quota of a bucket.",
-		Permission: route.Admin, Handler: route.JSON(s.serveQuota),
+		Permission: authz.Admin, Handler: route.JSON(s.serveQuota),
 	})
 }
 
@@ -70,7 +71,7 @@ func (s *Store) serveKeys(c route.Call) (list api.List[api.Key], err error) {
 	}
 	limit, err := strconv.Atoi(cmp.Or(c.Query("limit"), strconv.Itoa(maxPage)))
 	if limit = min(limit, maxPage); err != nil || limit < 1 {
-		return list, route.BadRequest("limit", "want a number from 1")
+		return list, api.BadRequest("limit", "want a number from 1")
 	}
 	keys, err := s.list(c.Context(), name{c.Var("bucket"), c.Query("cursor")}, limit+1)
 	if len(keys) > limit {
@@ -82,7 +83,7 @@ func (s *Store) serveKeys(c route.Call) (list api.List[api.Key], err error) {
 func (s *Store) serveURI(c route.Call) error {
 	uri, err := url.Parse(c.Query("uri"))
 	if err != nil || uri.Scheme != "erwik" || strings.ContainsAny(c.Query("uri"), "?#") {
-		return route.BadRequest("uri", "want erwik://BUCKET/KEY")
+		return api.BadRequest("uri", "want erwik://BUCKET/KEY")
 	}
 	return s.serveValue(c, name{uri.Host, strings.TrimPrefix(uri.Path, "/")})
 }
@@ -135,7 +136,7 @@ func (s *Store) servePut(c route.Call) (api.Key, error) {
 	}
 	ttl, err := time.ParseDuration(c.Query("ttl"))
 	if err != nil || ttl <= 0 || ttl > maxTTL {
-		return api.Key{}, route.BadRequest("ttl", "want a time such as 10s, above 0 and up to %.0fh", maxTTL.Hours())
+		return api.Key{}, api.BadRequest("ttl", "want a time such as 10s, above 0 and up to %.0fh", maxTTL.Hours())
 	}
 	data, err := c.BodyOr(maxCached, errCachedSize)
 	if err != nil {

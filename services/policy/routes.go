@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
@@ -30,16 +31,16 @@ func (p *Policy) Routes(candidatesOf func(service string) (api.Candidates, error
 	}
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "policy", Summary: "Returns the policy, open proposals and alarms.",
-		Permission: route.Read, Handler: route.Returns(p.show),
+		Permission: authz.Read, Handler: route.Returns(p.show),
 	}, {
 		Method: http.MethodPost, Path: route.V1 + "policy/proposals", Summary: "Proposes a page as the next policy.",
-		Permission: route.Admin, Handler: route.JSON(p.propose),
+		Permission: authz.Admin, Handler: route.JSON(p.propose),
 	}, {
 		Method: http.MethodPost, Path: route.V1 + "policy/approvals", Summary: "Approves a proposal in the name of this node.",
-		Permission: route.Operate, Handler: route.JSON(p.approve),
+		Permission: authz.Operate, Handler: route.JSON(p.approve),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "policy/explain/{service}", Summary: "Replays the ranking of a service's hosts.",
-		Permission: route.Read, Limit: route.Costly, Handler: route.Returns(explain),
+		Permission: authz.Read, Limit: route.Costly, Handler: route.Returns(explain),
 	}}
 }
 
@@ -86,7 +87,7 @@ func (p *Policy) findMembers(names []string) (nodes []storage.NodeID, err error)
 	for _, name := range names {
 		at := slices.IndexFunc(members, func(id storage.NodeID) bool { return id.String() == name || p.cfg.NameOf(id) == name })
 		if at < 0 {
-			return nil, route.BadRequest("electorate", "%.70q is none of %s", name, strings.Join(p.names(members), ", "))
+			return nil, api.BadRequest("electorate", "%.70q is none of %s", name, strings.Join(p.names(members), ", "))
 		}
 		nodes = append(nodes, members[at])
 	}
@@ -106,13 +107,13 @@ func (p *Policy) propose(c route.Call, r api.ProposalRequest) (shown api.Proposa
 		}
 	}
 	if next.Script, next.Revision, err = p.cfg.Script(c.Context(), r.Page, r.Revision); err != nil {
-		return shown, route.BadRequest("page", "%v", err)
+		return shown, api.BadRequest("page", "%v", err)
 	}
 	if len(next.Script) > maxScript {
-		return shown, route.BadRequest("page", "its script is longer than %d KiB", maxScript>>10)
+		return shown, api.BadRequest("page", "its script is longer than %d KiB", maxScript>>10)
 	}
 	if _, err := p.cfg.Evaluate(next.Script, "", nil); err != nil {
-		return shown, route.BadRequest("page", "%v", err)
+		return shown, api.BadRequest("page", "%v", err)
 	}
 	if err := p.write(c.Context(), ballot{proposal: next}); err != nil {
 		return shown, err
@@ -127,15 +128,15 @@ func (s *state) find(prefix string) (*ballot, error) {
 	}
 	switch found := slices.DeleteFunc(s.ballots.successors(s.current().id), differs); {
 	case len(prefix) < minPrefix:
-		return nil, route.BadRequest("revision", "want at least %d digits", minPrefix)
+		return nil, api.BadRequest("revision", "want at least %d digits", minPrefix)
 	case len(found) > 1:
-		return nil, route.BadRequest("revision", "%d proposals match; use an ID from erwik policy show", len(found))
+		return nil, api.BadRequest("revision", "%d proposals match; use an ID from erwik policy show", len(found))
 	case len(found) == 1:
 		return found[0], nil
 	case !differs(s.current()):
 		return s.current(), nil
 	}
-	return nil, route.Refuse(http.StatusNotFound, "no_proposal", "see: erwik policy show",
+	return nil, api.Refuse(http.StatusNotFound, "no_proposal", "see: erwik policy show",
 		"this node knows no such open proposal")
 }
 
@@ -149,13 +150,13 @@ func (p *Policy) approve(c route.Call, r api.ApprovalRequest) (shown api.Proposa
 		return shown, err
 	}
 	if voters, _ := s.ballots.voters(b); b.Predecessor != "" && !slices.Contains(voters, p.cfg.Store.Node()) {
-		return shown, route.BadRequest("node", "it is not in the electorate, which is %s", strings.Join(p.names(voters), ", "))
+		return shown, api.BadRequest("node", "it is not in the electorate, which is %s", strings.Join(p.names(voters), ", "))
 	}
 	switch script, _, err := p.cfg.Script(c.Context(), b.Page, b.Revision); { // the operator has read the page, not the record
 	case err != nil:
-		return shown, route.BadRequest("revision", "%v", err)
+		return shown, api.BadRequest("revision", "%v", err)
 	case script != b.Script:
-		return shown, route.BadRequest("revision", "the proposal's script is not that of the page")
+		return shown, api.BadRequest("revision", "the proposal's script is not that of the page")
 	}
 	if err := p.sign(c.Context(), *b); err != nil {
 		return shown, err

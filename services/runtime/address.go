@@ -9,22 +9,22 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 )
 
 var validDomain = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`)
 
 func (s *spec) checkDomains() error {
 	if len(s.Hosts) > maxDomains {
-		return route.BadRequest("host", "want at most %d names", maxDomains)
+		return api.BadRequest("host", "want at most %d names", maxDomains)
 	}
 	if len(s.Hosts) > 0 && !s.External {
-		return route.BadRequest("host", "it needs --external, because anybody can open that name")
+		return api.BadRequest("host", "it needs --external, because anybody can open that name")
 	}
 	for _, name := range s.Hosts {
 		_, notIP := netip.ParseAddr(name)
 		if notIP == nil || len(name) > 253 || !validDomain.MatchString(name) || strings.HasSuffix(name, ".erwik") {
-			return route.BadRequest("host", "%.70q: want a domain name such as shop.example.org, without a port, and not below .erwik", name)
+			return api.BadRequest("host", "%.70q: want a domain name such as shop.example.org, without a port, and not below .erwik", name)
 		}
 	}
 	return nil
@@ -38,11 +38,11 @@ var allowedHost = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?(:[1
 
 func (s *spec) checkAllowedHosts() error {
 	if len(s.AllowHosts) > maxAllowedHosts {
-		return route.BadRequest("allow-host", "want at most %d hosts", maxAllowedHosts)
+		return api.BadRequest("allow-host", "want at most %d hosts", maxAllowedHosts)
 	}
 	for _, host := range s.AllowHosts {
 		if !allowedHost.MatchString(host) {
-			return route.BadRequest("allow-host", "%.70q: want a host such as api.example.org or api.example.org:8443, without a scheme, path or *", host)
+			return api.BadRequest("allow-host", "%.70q: want a host such as api.example.org or api.example.org:8443, without a scheme, path or *", host)
 		}
 	}
 	return nil
@@ -66,7 +66,7 @@ func domainsOf(all map[string]deployment) domains {
 func (d domains) refuseTaken(s *spec) error {
 	for _, name := range s.Hosts {
 		if owner, taken := d[name]; taken && owner != s.Name {
-			return route.Refuse(http.StatusConflict, "host_taken", "deploy that service without it first",
+			return api.Refuse(http.StatusConflict, "host_taken", "deploy that service without it first",
 				"%s leads to the service %s", name, owner)
 		}
 	}

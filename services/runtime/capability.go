@@ -11,7 +11,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/services/runtime/placement"
 	"github.com/erwik/erwik/storage"
@@ -132,7 +131,7 @@ func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, r
 		return err
 	}
 	err := g.mayActivate(ctx, mountsExtension(), v, confirmed)
-	refusal, refused := errors.AsType[*route.Error](err)
+	refusal, refused := errors.AsType[*api.Error](err)
 	if refused && len(v.Spec.Mounts) == 0 && v.Spec.SchedulePath == "" {
 		report.printf("warning: this version runs without %s; %s", refusal.Detail, refusal.Next)
 		v.Expand, v.ReleaseID = false, ""
@@ -143,7 +142,7 @@ func (g capabilityGate) admit(ctx context.Context, v *version, confirmed bool, r
 		return err
 	}
 	err = g.mayActivate(ctx, volumesExtension(), v, confirmed)
-	if refusal, refused := errors.AsType[*route.Error](err); refused {
+	if refusal, refused := errors.AsType[*api.Error](err); refused {
 		report.printf("warning: a mount that the program deletes comes back, because this version runs without %s; %s", refusal.Detail, refusal.Next)
 		v.OnVolume = false
 	} else if err != nil {
@@ -160,7 +159,7 @@ func (g capabilityGate) mayActivate(ctx context.Context, e extension, v *version
 	}
 	g.awaitAnnouncements(ctx, e)
 	err := capability.Check(g.capabilities, e.capability, confirmed)
-	refusal, refused := errors.AsType[*route.Error](err)
+	refusal, refused := errors.AsType[*api.Error](err)
 	if !refused {
 		return err
 	}

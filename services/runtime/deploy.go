@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/services/runtime/driver"
 	"github.com/erwik/erwik/services/runtime/placement"
@@ -55,7 +55,7 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		reportChanges(old.Current, v, report)
 	}
 	defer func() {
-		if _, refused := err.(*route.Error); err != nil && hint != "" && !refused {
+		if _, refused := err.(*api.Error); err != nil && hint != "" && !refused {
 			err = fmt.Errorf("%w\n  %s", err, hint)
 		}
 	}()

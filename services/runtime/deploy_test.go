@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/services/runtime/build"
@@ -138,7 +138,7 @@ func TestDeploymentIsRefused(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
 		m.api.Do("POST", "deployments", `{"name":"Web"}`).Want(t, 400, "bad_request")
 		admin := routetest.Operator()
-		admin.Grants, admin.Reads = admin.Grants.Without(route.Operate), route.NewScope(map[string]bool{"HR": false})
+		admin.Grants, admin.Reads = admin.Grants.Without(authz.Operate), authz.NewScope(map[string]bool{"HR": false})
 		m.api.SetCaller(admin)
 		m.api.Do("POST", "deployments", `{"name":"web","from":"file:///srv/code"}`).Want(t, 403, "local_source")
 		m.api.Do("POST", "deployments", `{"name":"web","from":"wiki:HR/Code"}`).Want(t, 403, "forbidden")

@@ -17,6 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
@@ -65,7 +66,7 @@ func inMesh(t *testing.T, offer Offer, test func(*testing.T, *mesh)) {
 		m.open(Config{
 			Offer: offer, DataDir: dir, CacheDir: dir, Store: store, Blobs: blobs, Facts: m.shared.At(store.Node()),
 			Mesh: m, Capabilities: m, Registry: m, Messaging: m, Logger: slog.New(slog.DiscardHandler),
-			Owner: func(by route.Principal, _ string, _ int64) (api.Party, error) { return api.UserParty.Of(by.User), nil },
+			Owner: func(by authz.Principal, _ string, _ int64) (api.Party, error) { return api.UserParty.Of(by.User), nil },
 		})
 		defer func() { m.Close() }()
 		test(t, m)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -19,24 +20,24 @@ type Messaging interface {
 	// Routes returns what guests may use. The handlers obey the limits of a principal.
 	Routes() []route.Route
 	// CallLater serves a call that has api.ReplyToHeader.
-	CallLater(w http.ResponseWriter, r *http.Request, caller route.Principal, call http.HandlerFunc) error
+	CallLater(w http.ResponseWriter, r *http.Request, caller authz.Principal, call http.HandlerFunc) error
 }
 
 func (s *spec) checkMessaging() error {
 	if err := subject.CheckRooted(s.On); s.On != "" && err != nil {
-		return route.BadRequest("on", "%v", err)
+		return api.BadRequest("on", "%v", err)
 	}
 	if s.On != "" && s.Price > 0 {
-		return route.BadRequest("price", "messages have no payer, so a service with --on must be free")
+		return api.BadRequest("price", "messages have no payer, so a service with --on must be free")
 	}
 	if s.To != "" && s.On == "" {
-		return route.BadRequest("to", "it needs --on, the subject whose messages the service responds to")
+		return api.BadRequest("to", "it needs --on, the subject whose messages the service responds to")
 	}
 	if err := s.principal().CheckPublish(s.To); s.To != "" && err != nil {
-		return route.BadRequest("to", "%v", err)
+		return api.BadRequest("to", "%v", err)
 	}
 	if err := subject.CheckLimits(s.Subjects, s.Buckets); err != nil {
-		return route.BadRequest("subjects and buckets", "%v", err)
+		return api.BadRequest("subjects and buckets", "%v", err)
 	}
 	return nil
 }

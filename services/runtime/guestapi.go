@@ -9,22 +9,24 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/subject"
 	"github.com/erwik/erwik/internal/route"
 )
 
 // principal returns the rights of a guest: the subjects and buckets that its service declares.
-func (s *spec) principal() route.Principal {
+func (s *spec) principal() authz.Principal {
 	subjects := slices.DeleteFunc(append([]string{s.To}, s.Subjects...), func(p string) bool { return p == "" })
 	readsWiki := slices.ContainsFunc(subjects, func(p string) bool { return subject.Covers(subject.Wiki, p) })
-	return route.Principal{
-		Grants: route.Grants(0).If(true, route.Edit).If(readsWiki, route.ReadAll),
-		Limits: &route.Limits{Subjects: subjects, Buckets: s.Buckets, Guest: s.Name},
+	return authz.Principal{
+		Grants: authz.Grants(0).If(true, authz.Edit).If(readsWiki, authz.ReadAll),
+		Limits: &authz.Limits{Subjects: subjects, Buckets: s.Buckets, Guest: s.Name},
 	}
 }
 
 // guestAPI serves the routes of messages and buckets to one guest.
-func guestAPI(rows []route.Route, p route.Principal) http.Handler {
+func guestAPI(rows []route.Route, p authz.Principal) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "a guest can only call services ($ERWIK_NODE/-/call/NAME/PATH), and use topics and buckets", http.StatusForbidden)
@@ -40,9 +42,9 @@ func guestAPI(rows []route.Route, p route.Principal) http.Handler {
 }
 
 // guestHost implements route.Host.
-type guestHost struct{ principal route.Principal }
+type guestHost struct{ principal authz.Principal }
 
-func (h guestHost) Principal(*http.Request) route.Principal { return h.principal }
+func (h guestHost) Principal(*http.Request) authz.Principal { return h.principal }
 func (guestHost) Var(r *http.Request, name string) string   { return r.PathValue(name) }
 func (guestHost) Client(*http.Request) string               { return "" }
 func (guestHost) Proxied(*http.Request) bool                { return false }
@@ -50,7 +52,7 @@ func (guestHost) Proxied(*http.Request) bool                { return false }
 func (guestHost) ReadBody(_ http.ResponseWriter, r *http.Request, maxBytes int64) ([]byte, error) {
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBytes+1))
 	if int64(len(body)) > maxBytes {
-		return body, route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "send less", "the body has more than %d bytes", maxBytes)
+		return body, api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "send less", "the body has more than %d bytes", maxBytes)
 	}
 	return body, err
 }
@@ -63,7 +65,7 @@ func (h guestHost) ReadJSON(w http.ResponseWriter, r *http.Request, into any) er
 	in := json.NewDecoder(bytes.NewReader(body))
 	in.DisallowUnknownFields()
 	if err := in.Decode(into); err != nil {
-		return route.BadRequest("body", "%v", err)
+		return api.BadRequest("body", "%v", err)
 	}
 	return nil
 }

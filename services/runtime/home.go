@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/services/runtime/driver"
 	"github.com/erwik/erwik/services/runtime/placement"
@@ -43,7 +43,7 @@ func (v *version) mayRunOn(node storage.NodeID) bool { return v.Home == nil || v
 
 func (s *spec) checkVolume() error {
 	if s.Volume && (s.Min > 1 || s.PerNode) {
-		return route.BadRequest("volume", "one instance uses it, so it goes with neither --per-node nor a --min above 1")
+		return api.BadRequest("volume", "one instance uses it, so it goes with neither --per-node nor a --min above 1")
 	}
 	return s.checkMounts()
 }

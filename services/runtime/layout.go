@@ -10,7 +10,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/services/runtime/driver"
 )
@@ -96,7 +95,7 @@ func (g capabilityGate) admitLayout(ctx context.Context, v *version, confirmed b
 	}
 	v.Layout = driver.Layout{}
 	err := g.mayActivate(ctx, layoutsExtension(), v, confirmed)
-	if refusal, refused := errors.AsType[*route.Error](err); refused {
+	if refusal, refused := errors.AsType[*api.Error](err); refused {
 		way := "--yes would store one, and end rollbacks to releases before 0.7.0"
 		if refusal.Code != capability.Unconfirmed {
 			way = "storing one needs all nodes upgraded"

@@ -13,7 +13,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services/runtime/driver"
 	"github.com/erwik/erwik/services/runtime/stray"
 	"github.com/erwik/erwik/services/runtime/volume"
@@ -23,21 +22,21 @@ import (
 
 func (s *spec) checkMounts() error {
 	if len(s.Mounts) > maxMounts {
-		return route.BadRequest("mount", "want %s", fmt.Sprint("at most ", maxMounts))
+		return api.BadRequest("mount", "want %s", fmt.Sprint("at most ", maxMounts))
 	}
 	var places []string
 	for _, mount := range s.Mounts {
 		place := strings.TrimPrefix(path.Clean(mount), "/")
 		isOdd := strings.HasPrefix(place, volume.OwnPrefix) || strings.ContainsFunc(place, unicode.IsControl)
 		if !fs.ValidPath(place) || place == "." || isOdd {
-			return route.BadRequest("mount", "want %s", fmt.Sprintf("a path within the app, such as data, not %.70q", mount))
+			return api.BadRequest("mount", "want %s", fmt.Sprintf("a path within the app, such as data, not %.70q", mount))
 		}
 		if strings.ContainsAny(place, ":$") {
-			return route.BadRequest("mount", "want %s", "only the path that the app uses, such as data; erwik chooses its place on the volume")
+			return api.BadRequest("mount", "want %s", "only the path that the app uses, such as data; erwik chooses its place on the volume")
 		}
 		merged := stray.Merge(places, place)
 		if len(merged) <= len(places) {
-			return route.BadRequest("mount", "want %s", fmt.Sprintf("paths that do not overlap, as %.70q does", mount))
+			return api.BadRequest("mount", "want %s", fmt.Sprintf("paths that do not overlap, as %.70q does", mount))
 		}
 		places = merged
 	}

@@ -53,11 +53,11 @@ func (m *move) findHosts(ctx context.Context, node string) (err error) {
 	m.from = hosts[home.Node.String()]
 	switch {
 	case len(named) == 0:
-		return route.Refuse(http.StatusNotFound, "no_host", "start it with --runtime, or see: erwik network nodes", "no reachable host is named %.70q", node)
+		return api.Refuse(http.StatusNotFound, "no_host", "start it with --runtime, or see: erwik network nodes", "no reachable host is named %.70q", node)
 	case len(named) > 1:
 		return errAmbiguousHost(node)
 	case m.from == nil:
-		return route.Refuse(http.StatusConflict, "away", "start it with --runtime; if it is lost, see: erwik volume --help",
+		return api.Refuse(http.StatusConflict, "away", "start it with --runtime; if it is lost, see: erwik volume --help",
 			"%s has the volume, and is away or hosts no services", home.Name)
 	}
 	m.to = named[0]
@@ -126,7 +126,7 @@ func (m *move) check(ctx context.Context, confirmed bool) error {
 	if len(losses) == 0 {
 		return nil
 	}
-	return route.Refuse(http.StatusConflict, "confirm", goAhead, "%s", errors.Join(losses...))
+	return api.Refuse(http.StatusConflict, "confirm", goAhead, "%s", errors.Join(losses...))
 }
 
 func (m *move) measure(ctx context.Context, h *hostView) (reply, error) {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -45,14 +47,14 @@ func readProjectIDs(c route.Call) ([]string, error) {
 	ids := c.R.URL.Query()["project"]
 	isMalformed := func(id string) bool { return len(id) != ProjectIDLength }
 	if len(ids) > MaxProjectIDs || slices.ContainsFunc(ids, isMalformed) {
-		return nil, route.BadRequest("project", "want at most %d IDs of %d bytes", MaxProjectIDs, ProjectIDLength)
+		return nil, api.BadRequest("project", "want at most %d IDs of %d bytes", MaxProjectIDs, ProjectIDLength)
 	}
 	return ids, nil
 }
 
 // refuseOtherProject keeps a name that was derived from a source from replacing a service with another source.
 // Earlier releases have not recorded the path of an upload, so only its last part is compared.
-func refuseOtherProject(current *version, o *order, reader route.Principal) error {
+func refuseOtherProject(current *version, o *order, reader authz.Principal) error {
 	if current == nil {
 		return nil
 	}
@@ -66,7 +68,7 @@ func refuseOtherProject(current *version, o *order, reader route.Principal) erro
 		return nil
 	}
 	source := cmp.Or(current.Path, current.describe(reader).From, "another source")
-	return &route.Error{
+	return &api.Error{
 		Status: http.StatusConflict, Code: "name_taken", Detail: i18n.Format("the service %s runs from %s", o.spec.Name, source),
 		Next: i18n.Format("choose another name with --name, or replace that service with --name %s", o.spec.Name),
 	}

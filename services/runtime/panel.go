@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -41,7 +42,7 @@ type pendingEdit struct{ Revision, Script string }
 
 // Panel describes a deployed service for the list of services or, with details, for its own page.
 // It is empty for any other name.
-func (r *Runtime) Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error) {
+func (r *Runtime) Panel(ctx context.Context, reader authz.Principal, service string, details bool) (api.Panel, error) {
 	record, err := r.table.Get(service)
 	if err != nil || !usable(record) {
 		return api.Panel{}, err
@@ -53,7 +54,7 @@ func (r *Runtime) Panel(ctx context.Context, reader route.Principal, service str
 	if details {
 		form = "details"
 	}
-	if details && reader.Can(route.Admin) {
+	if details && reader.Can(authz.Admin) {
 		ctx, cancel := context.WithTimeout(ctx, panelLogTime)
 		defer cancel()
 		p.Logs = new(r.gatherLogs(ctx, service, url.Values{}))
@@ -69,7 +70,7 @@ func render(lang i18n.Language, name string, data any) (template.HTML, error) {
 	return template.HTML(out.String()), err
 }
 
-func (r *Runtime) pendingEdit(ctx context.Context, reader route.Principal, v *version) *pendingEdit {
+func (r *Runtime) pendingEdit(ctx context.Context, reader authz.Principal, v *version) *pendingEdit {
 	page, _, ok := v.Spec.page()
 	if !ok || !reader.CanRead(page) {
 		return nil
@@ -91,11 +92,11 @@ func (r *Runtime) approve(c route.Call) (route.Page, error) {
 	s := d.Current.Spec
 	s.From += "#" + c.Query("revision")
 	if page, revision, _ := s.page(); revision == "" || "wiki:"+page != d.Current.Spec.From || !c.Principal().CanRead(page) {
-		return route.Page{}, route.BadRequest("revision", "want a revision of the page that defines the service")
+		return route.Page{}, api.BadRequest("revision", "want a revision of the page that defines the service")
 	}
 	v, err := r.deploy(c.Context(), d, order{spec: s, actor: c.Principal().Actor()}, func(string) {})
 	if err != nil {
-		return route.Page{}, route.Refuse(http.StatusUnprocessableEntity, "not_deployed", "see the log on the service's page", "%s", err)
+		return route.Page{}, api.Refuse(http.StatusUnprocessableEntity, "not_deployed", "see the log on the service's page", "%s", err)
 	}
 	body, err := render(c.Language(), "approved", v)
 	return route.Page{Title: c.Language().T("Deployed"), Body: body}, err

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/services/runtime/build"
@@ -150,7 +150,7 @@ func (r *Runtime) recordOf(service string) (deployment, error) {
 }
 
 func errNotDeployed(service string) error {
-	return route.Refuse(http.StatusNotFound, "no_deployment", "see: erwik ps", "no service %.70q is deployed", service)
+	return api.Refuse(http.StatusNotFound, "no_deployment", "see: erwik ps", "no service %.70q is deployed", service)
 }
 
 var errOvertaken = errors.New("the service was deployed again or stopped in the meantime")

@@ -9,6 +9,7 @@ import (
 	"net/url"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
@@ -22,11 +23,11 @@ func (r *Runtime) Routes() []route.Route {
 	confirm := route.String("confirm", "true accepts that the first use of newer settings shuts out older releases.")
 	return append(volumeAPI{r}.routes(), []route.Route{{
 		Method: http.MethodGet, Path: all, Summary: "Lists deployed services, with their versions and instances.",
-		Permission: route.Read, Handler: route.Returns(r.list),
+		Permission: authz.Read, Handler: route.Returns(r.list),
 		Query: []route.Param{route.String("stopped", "true adds stopped services whose instances are still draining.")},
 	}, {
 		Method: http.MethodPost, Path: all, Summary: "Builds and runs a service, and streams the progress as lines of JSON.",
-		Permission: route.Admin, Handler: route.Handler{Serve: r.post, Request: route.Of[api.ServiceSpec](), Response: events},
+		Permission: authz.Admin, Handler: route.Handler{Serve: r.post, Request: route.Of[api.ServiceSpec](), Response: events},
 		Query: []route.Param{
 			confirm,
 			route.String("path", "Where an upload comes from."),
@@ -35,27 +36,27 @@ func (r *Runtime) Routes() []route.Route {
 		},
 	}, {
 		Method: http.MethodDelete, Path: one, Summary: "Stops a deployed service. If it has a volume, this waits for the end of its program.",
-		Permission: route.Admin, Handler: route.NoContent(r.stop),
+		Permission: authz.Admin, Handler: route.NoContent(r.stop),
 		Query: []route.Param{route.String("now", "true ends its instances without draining, and waits for that.")},
 	}, {
 		Method: http.MethodPost, Path: one + "/redeploy", Summary: "Runs the current source of a service with other settings, or restarts it.",
-		Permission: route.Admin, Handler: route.Handler{Serve: r.redeploy, Request: route.Of[api.ServiceSpec](), Response: events},
+		Permission: authz.Admin, Handler: route.Handler{Serve: r.redeploy, Request: route.Of[api.ServiceSpec](), Response: events},
 		Query: []route.Param{route.String("base", "The current version, from whose settings the request is made."), confirm},
 	}, {
 		Method: http.MethodPost, Path: one + "/rollback", Summary: "Swaps the current and the previous version of a service.",
-		Permission: route.Admin, Handler: route.Handler{Serve: r.rollback, Response: events},
+		Permission: authz.Admin, Handler: route.Handler{Serve: r.rollback, Response: events},
 	}, {
 		Method: http.MethodGet, Path: one + "/logs", Summary: "Gathers the log of a service from all hosts.",
-		Permission: route.Admin, Limit: route.Unlimited, Handler: route.Returns(r.getLogs),
+		Permission: authz.Admin, Limit: route.Unlimited, Handler: route.Returns(r.getLogs),
 		Query: []route.Param{route.String("cursor", "The field next of an earlier response.")},
 	}, {
 		Method: http.MethodPost, Path: route.V1 + "blobs", Summary: "Stores a source, as a gzipped tar archive, for a deployment.",
-		Permission: route.Admin, Handler: route.Returns(r.upload).Accepts(route.Media("*/*")),
+		Permission: authz.Admin, Handler: route.Returns(r.upload).Accepts(route.Media("*/*")),
 	}, {
 		Method: http.MethodPost, Path: route.V1 + "blobs/gather", Summary: "Fetches all pinned blobs, so that a backup of this node has them.",
-		Permission: route.Operate, Handler: route.Returns(r.gather),
+		Permission: authz.Operate, Handler: route.Returns(r.gather),
 	}, {
-		Method: http.MethodPost, Path: "/-/services/{service}/approve", Permission: route.Admin, Handler: route.HTML(r.approve),
+		Method: http.MethodPost, Path: "/-/services/{service}/approve", Permission: authz.Admin, Handler: route.HTML(r.approve),
 	}}...)
 }
 
@@ -89,7 +90,7 @@ func streamEvents(c route.Call, change func(context.Context, progress) (api.Depl
 }
 
 func failureEvent(err error) api.DeployEvent {
-	if refused, ok := err.(*route.Error); ok {
+	if refused, ok := err.(*api.Error); ok {
 		return api.DeployEvent{Error: refused.Detail.String(), Code: refused.Code, Next: refused.Next.String()}
 	}
 	return api.DeployEvent{Error: err.Error()}
@@ -124,9 +125,9 @@ func (r *Runtime) redeploy(c route.Call) error {
 	case old.Current == nil:
 		return errNotDeployed(c.Var("service"))
 	case c.Query("base") != old.id():
-		return route.Refuse(http.StatusConflict, "overtaken", "try again", "the service now has the version %s", old.id())
+		return api.Refuse(http.StatusConflict, "overtaken", "try again", "the service now has the version %s", old.id())
 	case s.Name != old.Current.Spec.Name || s.From != old.Current.Spec.From || s.Upload != old.Current.Spec.Upload:
-		return route.BadRequest("name, from and upload", "want those of the current version")
+		return api.BadRequest("name, from and upload", "want those of the current version")
 	}
 	o := order{spec: s, actor: c.Principal().Actor(), again: true, confirmed: c.Query("confirm") == "true"}
 	return r.stream(c, func(ctx context.Context, report progress) (*version, error) { return r.deploy(ctx, old, o, report) })
@@ -140,13 +141,13 @@ func (r *Runtime) post(c route.Call) error {
 	repository, isGit := s.repository()
 	page, _, isPage := s.page()
 	switch {
-	case isGit && repository.Local() && !c.Principal().Can(route.Operate):
-		return route.Refuse(http.StatusForbidden, "local_source", "deploy with --data DIR, or name the folder itself to upload it",
+	case isGit && repository.Local() && !c.Principal().Can(authz.Operate):
+		return api.Refuse(http.StatusForbidden, "local_source", "deploy with --data DIR, or name the folder itself to upload it",
 			"a file: URL reads the node's disk, and needs the operator key")
 	case isPage && !c.Principal().CanRead(page):
-		return route.Refuse(http.StatusForbidden, "forbidden", "use another token", "this token may not read the page")
+		return api.Refuse(http.StatusForbidden, "forbidden", "use another token", "this token may not read the page")
 	case all[s.Name].Current == nil && len(all) >= maxDeployments:
-		return route.Refuse(http.StatusTooManyRequests, "too_many_deployments", "stop one: erwik stop NAME",
+		return api.Refuse(http.StatusTooManyRequests, "too_many_deployments", "stop one: erwik stop NAME",
 			"the mesh has %d deployments, which is the limit", len(all))
 	}
 	o := order{spec: s, actor: c.Principal().Actor(), path: clip(c.Query("path"), maxPath), confirmed: c.Query("confirm") == "true"}
@@ -173,7 +174,7 @@ func (r *Runtime) rollback(c route.Call) error {
 		return err
 	}
 	if d.Previous == nil || d.Previous.check() != nil {
-		return route.Refuse(http.StatusConflict, "no_previous_version", "deploy one with erwik run", "the service has no previous version")
+		return api.Refuse(http.StatusConflict, "no_previous_version", "deploy one with erwik run", "the service has no previous version")
 	}
 	action := i18n.Format("rolled the service %s back to %s", d.Current.Spec.Name, d.Previous.ID)
 	note := record.Note{Author: c.Principal().Actor(), Message: action}
@@ -189,7 +190,7 @@ func (r *Runtime) getLogs(c route.Call) (api.Logs, error) {
 	c.NoStore()
 	cursor, err := url.ParseQuery(c.Query("cursor"))
 	if err != nil {
-		return api.Logs{}, route.BadRequest("cursor", "want the field next of an earlier response")
+		return api.Logs{}, api.BadRequest("cursor", "want the field next of an earlier response")
 	}
 	logs := r.gatherLogs(c.Context(), c.Var("service"), cursor)
 	if logs.Next == "" { // a failed or stopped deployment still has its log
@@ -202,11 +203,11 @@ func (r *Runtime) upload(c route.Call) (api.Blob, error) {
 	id, err := r.cfg.Blobs.Put(c.R.Body)
 	switch {
 	case errors.Is(err, blob.ErrTooLarge):
-		err = route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "deploy a smaller folder", "%s", err)
+		err = api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "deploy a smaller folder", "%s", err)
 	case errors.Is(err, blob.ErrFull):
-		err = route.Refuse(http.StatusInsufficientStorage, "blobs_full", "stop other services, or free some space", "%s", err)
+		err = api.Refuse(http.StatusInsufficientStorage, "blobs_full", "stop other services, or free some space", "%s", err)
 	case errors.Is(err, blob.ErrBusy):
-		err = route.Refuse(http.StatusServiceUnavailable, "busy", "try again", "%s", err)
+		err = api.Refuse(http.StatusServiceUnavailable, "busy", "try again", "%s", err)
 	}
 	return api.Blob{ID: string(id)}, err
 }

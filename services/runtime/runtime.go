@@ -20,8 +20,8 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
@@ -48,7 +48,7 @@ type Config struct {
 	Messaging    Messaging
 	Ranker       Ranker // nil keeps the built-in order
 	// Owner returns the account of a new deployment, if it has one.
-	Owner func(by route.Principal, owner string, price int64) (api.Party, error)
+	Owner func(by authz.Principal, owner string, price int64) (api.Party, error)
 	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
 	Script func(ctx context.Context, page, revision string) (script, found string, err error)
 	// Entrance is the node's HTTP handler, whose checks also apply at the ports of instances.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/services/runtime/build"
 )
 
@@ -73,7 +73,7 @@ func TestFullHostCanUpgrade(t *testing.T) {
 
 func TestHiddenPageIsNotNamed(t *testing.T) {
 	d := deployment{Current: &version{Spec: spec{Name: "a", From: "wiki:Secret", Doc: "Secret", Env: map[string]string{"K": "Secret"}}}}
-	if text, _ := json.Marshal(d.describe(nil, route.Principal{})); bytes.Contains(text, []byte("Secret")) {
+	if text, _ := json.Marshal(d.describe(nil, authz.Principal{})); bytes.Contains(text, []byte("Secret")) {
 		t.Errorf("%s", text)
 	}
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/robfig/cron/v3"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // parseSchedule refuses time zones, because not all nodes may know them.
@@ -66,10 +65,10 @@ func (s *spec) checkSchedule() error {
 		return nil
 	}
 	if _, err := parseSchedule(s.Schedule); err != nil {
-		return route.BadRequest("schedule", "%.200v; want five fields such as '30 4 * * 1', or @hourly, or '@every 10m'", err)
+		return api.BadRequest("schedule", "%.200v; want five fields such as '30 4 * * 1', or @hourly, or '@every 10m'", err)
 	}
 	if s.Price > 0 {
-		return route.BadRequest("price", "scheduled calls have no payer, so a service with --schedule must be free")
+		return api.BadRequest("price", "scheduled calls have no payer, so a service with --schedule must be free")
 	}
 	return nil
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services/runtime/build"
 	"github.com/erwik/erwik/services/runtime/child"
 	"github.com/erwik/erwik/services/runtime/driver"
@@ -82,15 +81,15 @@ func (s *spec) check() error {
 		{"env", fits(s, maxSpec), fmt.Sprintf("at most %d KiB, with all other settings", maxSpec>>10)},
 	} {
 		if !rule.ok {
-			return route.BadRequest(rule.field, "want %s", rule.want)
+			return api.BadRequest(rule.field, "want %s", rule.want)
 		}
 	}
 	for name, value := range s.Env {
 		if !validVariable.MatchString(name) || strings.ContainsRune(value, 0) {
-			return route.BadRequest("env", "%.50q: want a name of letters, digits and _, and a value without NUL", name)
+			return api.BadRequest("env", "%.50q: want a name of letters, digits and _, and a value without NUL", name)
 		}
 		if name == "PORT" || name == "ERWIK_NODE" {
-			return route.BadRequest("env", "erwik sets %s itself", name)
+			return api.BadRequest("env", "erwik sets %s itself", name)
 		}
 	}
 	return cmp.Or(s.checkDomains(), s.checkAllowedHosts(), s.checkVolume(), s.checkSchedule(), s.checkMessaging())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -55,20 +56,20 @@ func (hosts hostViews) instancesOf(service string) []api.DeployedInstance {
 }
 
 // describe returns what a reader may know about a deployment.
-func (d deployment) describe(hosts hostViews, reader route.Principal) api.Deployment {
+func (d deployment) describe(hosts hostViews, reader authz.Principal) api.Deployment {
 	name := d.Current.Spec.Name
 	out := api.Deployment{Service: name, Instances: hosts.instancesOf(name), Shortage: hosts.shortage(d.Current), Failure: d.Failure}
 	for _, v := range d.versions() {
 		out.Versions = append(out.Versions, v.describe(reader))
 	}
-	if page, _, isPage := d.Current.Spec.page(); reader.Can(route.Admin) && (!isPage || reader.CanRead(page)) {
+	if page, _, isPage := d.Current.Spec.page(); reader.Can(authz.Admin) && (!isPage || reader.CanRead(page)) {
 		out.Spec = (*api.ServiceSpec)(&d.Current.Spec)
 		out.Layout = d.Current.layoutOfMounts()
 	}
 	return out
 }
 
-func (v *version) describe(reader route.Principal) api.DeployedVersion {
+func (v *version) describe(reader authz.Principal) api.DeployedVersion {
 	out := api.DeployedVersion{Version: v.ID, Driver: v.Plan.Driver, From: v.Spec.From, Revision: v.Revision, Time: v.Time}
 	if repository, ok := v.Spec.repository(); ok {
 		out.From = repository.Public()

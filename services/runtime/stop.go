@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
@@ -79,7 +80,7 @@ func (r *Runtime) endEverywhere(ctx context.Context, service string) error {
 		return nil
 	}
 	slices.Sort(failures)
-	return route.Refuse(http.StatusBadGateway, "still_draining", "see: erwik ps",
+	return api.Refuse(http.StatusBadGateway, "still_draining", "see: erwik ps",
 		"the service is stopped, but some instances are still draining: %s", strings.Join(failures, "; "))
 }
 

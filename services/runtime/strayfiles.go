@@ -12,7 +12,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/services/runtime/driver"
 	"github.com/erwik/erwik/services/runtime/stray"
 	"github.com/erwik/erwik/services/runtime/volume"
@@ -137,7 +136,7 @@ func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version,
 		r.reportFate(a.Stray, h.name, old.Current, next, report)
 		isMounted := func(name string) bool { return stray.Covered(next.Spec.Mounts, name) }
 		if lost := a.Stray.Lost; !next.mayRunOn(h.id) && slices.ContainsFunc(slices.Concat(lost.Paths, lost.Mounts), isMounted) {
-			refusal = route.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
+			refusal = api.Refuse(http.StatusConflict, "confirm", "to go ahead, deploy with --yes, or add confirm=true to the query",
 				"the files on %s cannot move to a volume on %s; --prefer node=%[1]s puts a new volume where they are", h.name, next.Home.Name)
 		}
 	}

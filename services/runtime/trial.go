@@ -63,7 +63,7 @@ func (g *trialGuard) note(what string) {
 
 func (g *trialGuard) refuse(what string) error {
 	g.note(what)
-	return route.Refuse(http.StatusServiceUnavailable, "trial", "the real start follows", "a version on trial gets no %s", what)
+	return api.Refuse(http.StatusServiceUnavailable, "trial", "the real start follows", "a version on trial gets no %s", what)
 }
 
 // CheckCall refuses a call to a service, unless its method promises to change nothing.
@@ -119,7 +119,7 @@ func (g *trialGuard) get(c route.Call, real func(route.Call) error) error {
 	case !isOwn:
 		return real(c)
 	case v.deleted:
-		return route.Refuse(http.StatusNotFound, "no_key", "put it first", "the bucket %s has no key %q", k.bucket, k.name)
+		return api.Refuse(http.StatusNotFound, "no_key", "put it first", "the bucket %s has no key %q", k.bucket, k.name)
 	}
 	c.Download()
 	http.ServeContent(c.W, c.R, "", time.Time{}, bytes.NewReader(v.data))

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
@@ -21,10 +22,10 @@ func guarded(t *testing.T) (*trialGuard, *routetest.Server) {
 			_, err := io.WriteString(c.W, "real")
 			return err
 		}
-		rows = append(rows, route.Route{Method: method, Path: route.V1 + path, Permission: route.Edit, Handler: route.Handler{Serve: real}})
+		rows = append(rows, route.Route{Method: method, Path: route.V1 + path, Permission: authz.Edit, Handler: route.Handler{Serve: real}})
 	}
 	g, guest := newTrialGuard(), routetest.Editor("guest")
-	guest.Limits = &route.Limits{Subjects: []string{"jobs"}, Buckets: []string{"b"}}
+	guest.Limits = &authz.Limits{Subjects: []string{"jobs"}, Buckets: []string{"b"}}
 	return g, routetest.New(t, g.Routes(rows), guest)
 }
 

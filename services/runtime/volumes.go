@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
@@ -32,17 +33,17 @@ func (v volumeAPI) routes() []route.Route {
 	const one = route.V1 + "volumes/{service}"
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "volumes", Summary: "Lists the volumes of services.",
-		Permission: route.Admin, Handler: route.Returns(v.list),
+		Permission: authz.Admin, Handler: route.Returns(v.list),
 	}, {
 		Method: http.MethodPut, Path: one, Summary: "Binds a service to the copy of its volume that a host has.",
-		Permission: route.Admin, Handler: route.JSON(v.rebind),
+		Permission: authz.Admin, Handler: route.JSON(v.rebind),
 	}, {
 		Method: http.MethodPost, Path: one + "/move", Summary: "Moves a volume and its service to a host, and streams the progress as lines of JSON.",
-		Permission: route.Admin, Handler: route.Handler{Serve: v.move, Request: route.Of[api.VolumeHost](), Response: route.Media(eventsType)},
+		Permission: authz.Admin, Handler: route.Handler{Serve: v.move, Request: route.Of[api.VolumeHost](), Response: route.Media(eventsType)},
 		Query: []route.Param{route.String("confirm", "true accepts that a spare on that host is deleted, and that links move without their targets.")},
 	}, {
 		Method: http.MethodDelete, Path: one, Summary: "Deletes a volume that its service does not use.",
-		Permission: route.Admin, Handler: route.NoContent(v.delete),
+		Permission: authz.Admin, Handler: route.NoContent(v.delete),
 		Query: []route.Param{route.String("node", "The name or ID of a host with a spare directory, which is deleted instead.")},
 	}}
 }
@@ -104,7 +105,7 @@ func (hosts hostViews) holder(service, node string) (*hostView, error) {
 	found := slices.DeleteFunc(hosts.named(node), func(h *hostView) bool { return !slices.Contains(h.Volumes, service) })
 	switch len(found) {
 	case 0:
-		return nil, route.Refuse(http.StatusNotFound, "no_volume", "see: erwik volume ls",
+		return nil, api.Refuse(http.StatusNotFound, "no_volume", "see: erwik volume ls",
 			"no reachable host %.70q has the directory volumes/%.70s", node, service)
 	case 1:
 		return found[0], nil
@@ -113,11 +114,11 @@ func (hosts hostViews) holder(service, node string) (*hostView, error) {
 }
 
 func errAmbiguousHost(node string) error {
-	return route.Refuse(http.StatusConflict, "ambiguous", "use the ID from: erwik volume ls", "several hosts are named %.70q", node)
+	return api.Refuse(http.StatusConflict, "ambiguous", "use the ID from: erwik volume ls", "several hosts are named %.70q", node)
 }
 
 func errNoVolume(service string) error {
-	return route.Refuse(http.StatusNotFound, "no_volume", "see: erwik volume ls", "the service %.70q has no volume", service)
+	return api.Refuse(http.StatusNotFound, "no_volume", "see: erwik volume ls", "the service %.70q has no volume", service)
 }
 
 // at returns a copy of a version that has its volume on another host.
@@ -156,10 +157,10 @@ func (v volumeAPI) rebind(c route.Call, to api.VolumeHost) (api.Volume, error) {
 	case old == h:
 		return bound, nil
 	case used && old != nil && slices.Contains(old.Volumes, service):
-		return bound, route.Refuse(http.StatusConflict, "in_use", "use erwik volume move; to go back to the copy, stop the service first",
+		return bound, api.Refuse(http.StatusConflict, "in_use", "use erwik volume move; to go back to the copy, stop the service first",
 			"%s is reachable, and a copy would lack what the service writes there", old.name)
 	case used && h.misfit(next.Current) != "":
-		return bound, route.Refuse(http.StatusConflict, "misfit", "choose another host", "%s: %s", h.name, h.misfit(next.Current))
+		return bound, api.Refuse(http.StatusConflict, "misfit", "choose another host", "%s: %s", h.name, h.misfit(next.Current))
 	}
 	note := record.Note{Author: c.Principal().Actor(), Message: i18n.Format("bound the service %s to its volume on %s", service, h.name)}
 	return bound, r.replace(service, d, next, note)
@@ -185,7 +186,7 @@ func (v volumeAPI) delete(c route.Call) error {
 		return errNoVolume(service)
 	}
 	if d.usesVolume() {
-		return route.Refuse(http.StatusConflict, "in_use", "first: erwik stop "+service, "the service %s uses its volume", service)
+		return api.Refuse(http.StatusConflict, "in_use", "first: erwik stop "+service, "the service %s uses its volume", service)
 	}
 	if h := hosts[d.Home.Node.String()]; h != nil { // otherwise the directory is a spare when the host returns
 		if err := r.removeAt(c.Context(), h, service); err != nil {
@@ -203,7 +204,7 @@ func (v volumeAPI) delete(c route.Call) error {
 
 func (r *Runtime) removeAt(ctx context.Context, h *hostView, service string) error {
 	if _, err := r.ask(ctx, h.id, request{Op: opRemoveVolume, Service: service}, nil); err != nil {
-		return route.Refuse(http.StatusBadGateway, "not_removed", "try again", "%s has not deleted the volume: %v", h.name, err)
+		return api.Refuse(http.StatusBadGateway, "not_removed", "try again", "%s has not deleted the volume: %v", h.name, err)
 	}
 	return nil
 }

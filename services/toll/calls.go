@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/services/credit"
 	"github.com/erwik/erwik/services/identity"
@@ -24,7 +24,7 @@ type (
 )
 
 // Identify names the caller of a request to the gateway, for Admit. It returns nil while the toll is off.
-func (t *Toll) Identify(r *http.Request, p route.Principal) func(context.Context) context.Context {
+func (t *Toll) Identify(r *http.Request, p authz.Principal) func(context.Context) context.Context {
 	if !t.on.Load() {
 		return nil
 	}
@@ -97,7 +97,7 @@ func (t *Toll) Forwarded(to storage.NodeID, ok bool) {
 
 // OwnerOf returns the account of a new service: the named one, that of its user, or this node's.
 // Without credits, it is empty.
-func (t *Toll) OwnerOf(by route.Principal, owner string, price int64) (api.Party, error) {
+func (t *Toll) OwnerOf(by authz.Principal, owner string, price int64) (api.Party, error) {
 	switch enabled := t.ledger.Enabled(); {
 	case !enabled && price == 0 && owner == "":
 		return "", nil

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/services/trust"
@@ -131,7 +132,7 @@ func (t *Toll) saveScores() error {
 }
 
 func (t *Toll) reputation(c route.Call) (api.Reputation, error) {
-	if p := c.Principal(); !p.Can(route.Read) {
+	if p := c.Principal(); !p.Can(authz.Read) {
 		return api.Reputation{}, p.Deny("read this wiki")
 	}
 	if err := t.checkOn(); err != nil {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
@@ -244,7 +245,7 @@ func (t *Toll) Routes(hosting Hosting) []route.Route {
 	credits := credit.Handler{Ledger: t.ledger, Parties: t.parties, Enable: t.enableCredits, Rate: rate}
 	return slices.Concat(credits.Routes(), t.parties.Routes(t.checkOn), t.policy.Routes(hosting.Candidates), []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "trust", Summary: "Explains this node's score of a node, service or caller.",
-		Permission: route.Monitor, Handler: route.Returns(t.reputation),
+		Permission: authz.Monitor, Handler: route.Returns(t.reputation),
 		Query: []route.Param{route.String("name", "A user, node or service, or key:HEX.")},
 	}})
 }

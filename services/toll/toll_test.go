@@ -16,7 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact/facttest"
@@ -53,7 +53,7 @@ func (parts) HasSlowLink() bool                         { return false }
 func (parts) Services() []api.Service                   { return nil }
 func (p parts) SetToll(api.Toll)                        { p.installed.Add(1) }
 func (parts) Active(string) bool                        { return false }
-func (parts) PrincipalOf(id string) route.Principal     { return routetest.Editor(id) }
+func (parts) PrincipalOf(id string) authz.Principal     { return routetest.Editor(id) }
 func (parts) SpendCap(string) int64                     { return 25 }
 func (parts) Candidates(string) (api.Candidates, error) { return api.Candidates{}, nil }
 
@@ -71,7 +71,7 @@ func (p parts) Dialable(context.Context, storage.NodeID) bool {
 
 func (p parts) Activate(context.Context, string, bool) error {
 	if p.heldBack {
-		return route.Refuse(409, capability.HeldBack, "upgrade it", "a node lacks it")
+		return api.Refuse(409, capability.HeldBack, "upgrade it", "a node lacks it")
 	}
 	return nil
 }
@@ -136,7 +136,7 @@ func (n *node) enable(grant int) {
 }
 
 // admit asks as the gateway does, and returns the caller that the service is told.
-func (n *node) admit(p route.Principal, call api.Call) (caller string, settle func(int, time.Duration), err error) {
+func (n *node) admit(p authz.Principal, call api.Call) (caller string, settle func(int, time.Duration), err error) {
 	r := httptest.NewRequest("GET", "/", nil)
 	r.Header.Set(api.CallerHeader, "forged")
 	r = r.WithContext(n.Identify(r, p)(r.Context()))
@@ -144,7 +144,7 @@ func (n *node) admit(p route.Principal, call api.Call) (caller string, settle fu
 	return r.Header.Get(api.CallerHeader), settle, err
 }
 
-func withToken(user string) route.Principal {
+func withToken(user string) authz.Principal {
 	p := routetest.Editor(user)
 	p.Token = "token-of-" + user
 	return p
@@ -154,7 +154,7 @@ func codeOf(err error) string {
 	if unpaid, ok := errors.AsType[*api.PaymentRequired](err); ok {
 		return unpaid.Code
 	}
-	if refusal, ok := errors.AsType[*route.Error](err); ok {
+	if refusal, ok := errors.AsType[*api.Error](err); ok {
 		return refusal.Code
 	}
 	return fmt.Sprint(err)
@@ -179,7 +179,7 @@ func TestOffUntilCreditsAreEnabled(t *testing.T) {
 		n.api.Do("POST", "credit/enable", "").Want(t, 409, "held_back")
 		n.api.Do("GET", "trust?name=node:near", "").Want(t, credit.ErrOff.Status, credit.ErrOff.Code)
 		pass(time.Minute)
-		if loopsRun() || n.installed.Load() > 0 || n.Identify(nil, route.Principal{}) != nil {
+		if loopsRun() || n.installed.Load() > 0 || n.Identify(nil, authz.Principal{}) != nil {
 			t.Error("it is on")
 		}
 		n.stop()
@@ -210,10 +210,10 @@ func TestRecordOfAnotherNodeSwitchesItOn(t *testing.T) {
 }
 
 func TestWhoPays(t *testing.T) {
-	revoked := route.Principal{Refusal: &route.Error{Status: 401, Code: "revoked"}}
+	revoked := authz.Principal{Refusal: &api.Error{Status: 401, Code: "revoked"}}
 	guest := api.ServiceParty.Of("guest")
 	for name, c := range map[string]struct {
-		who     route.Principal
+		who     authz.Principal
 		call    api.Call
 		status  int
 		caller  api.Party
@@ -269,7 +269,7 @@ func TestOpenCallHoldsItsPriceAndChargesOutliveARestart(t *testing.T) {
 		n.charges = facttest.Map{}
 		n.open()
 		n.wantBalances(5, 10)
-		if n.Identify(httptest.NewRequest("GET", "/", nil), route.Principal{}) == nil {
+		if n.Identify(httptest.NewRequest("GET", "/", nil), authz.Principal{}) == nil {
 			t.Error("it is off after the restart")
 		}
 	})
@@ -280,15 +280,15 @@ func TestOnlyOutsidersAreRateLimited(t *testing.T) {
 		n.enable(1)
 		var err error
 		for range 1000 {
-			_, _, err = n.admit(route.Principal{}, api.Call{})
+			_, _, err = n.admit(authz.Principal{}, api.Call{})
 		}
 		if codeOf(err) != "rate_limited" {
 			t.Error(err)
 		}
-		_, _, err = n.admit(route.Principal{}, api.Call{Inside: true})
+		_, _, err = n.admit(authz.Principal{}, api.Call{Inside: true})
 		must(t, err)
 		pass(time.Second)
-		_, _, err = n.admit(route.Principal{}, api.Call{})
+		_, _, err = n.admit(authz.Principal{}, api.Call{})
 		must(t, err)
 	})
 }
@@ -374,7 +374,7 @@ func TestServiceSpendsItsCapEachDay(t *testing.T) {
 		call := api.Call{Service: "paid", Inside: true, Price: 4, Payee: bob, Guest: "relay", Sponsor: ann, Spend: 9, Capped: true}
 		for day := range int64(2) {
 			for _, want := range []string{"<nil>", "<nil>", "spend_cap"} {
-				_, settle, err := n.admit(route.Principal{}, call)
+				_, settle, err := n.admit(authz.Principal{}, call)
 				if codeOf(err) != want {
 					t.Fatalf("day %d: %v, want %s", day, err, want)
 				} else if err == nil {
@@ -384,7 +384,7 @@ func TestServiceSpendsItsCapEachDay(t *testing.T) {
 			n.wantBalances(92-8*day, 8+8*day)
 			n.stop()
 			n.open()
-			if _, _, err := n.admit(route.Principal{}, call); codeOf(err) != "spend_cap" {
+			if _, _, err := n.admit(authz.Principal{}, call); codeOf(err) != "spend_cap" {
 				t.Errorf("after a restart: %v", err)
 			}
 			n.stop()

@@ -8,7 +8,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // burstSeconds is how much of its rate a caller can save up.
@@ -89,7 +88,7 @@ func withRate(l *rate.Limiter, perSecond int) *rate.Limiter {
 }
 
 func tooMany(who string, perSecond int) error {
-	return route.Refuse(http.StatusTooManyRequests, "rate_limited", "slow down; time in good standing or credits raise the rate",
+	return api.Refuse(http.StatusTooManyRequests, "rate_limited", "slow down; time in good standing or credits raise the rate",
 		"%s may make %d calls a second", who, perSecond)
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
@@ -122,7 +123,7 @@ func TestEditCannotOverwriteBlindly(t *testing.T) {
 func TestNewPageNeedsNoBase(t *testing.T) {
 	wiki := fakeWiki{respond: func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
-			route.WriteProblem(w, route.Refuse(http.StatusNotFound, "no_page", "create it", "no such page"))
+			route.WriteProblem(w, api.Refuse(http.StatusNotFound, "no_page", "create it", "no such page"))
 			return
 		}
 		io.WriteString(w, apiResponse)
@@ -135,7 +136,7 @@ func TestNewPageNeedsNoBase(t *testing.T) {
 
 func TestRefusalTellsTheAgentWhatToDo(t *testing.T) {
 	for code, want := range map[string]string{"conflict": "read the page again", "forbidden": "ask an admin"} {
-		wiki := fakeWiki{refusal: route.Refuse(409, code, "ask an admin", "not saved")}
+		wiki := fakeWiki{refusal: api.Refuse(409, code, "ask an admin", "not saved")}
 		text, failed := wiki.call(t, toolCall("edit", `{"path":"A","text":"t","base":["h1"]}`))
 		if !failed || !strings.Contains(text, "not saved") || !strings.Contains(text, want) {
 			t.Errorf("%s: %s", code, text)
@@ -166,8 +167,8 @@ func TestEndpointRefuses(t *testing.T) {
 	foreign.Header.Set("Origin", "https://other.example")
 	s.Send(foreign).Want(t, 403, "cross_origin")
 	s.Do("POST", "/-/mcp", strings.Repeat(" ", maxMessage+1)).Want(t, 413, "too_large")
-	s.SetCaller(route.Principal{})
-	s.Send(toolCall("list", "{}")).Want(t, 401, route.CodeLogin)
+	s.SetCaller(authz.Principal{})
+	s.Send(toolCall("list", "{}")).Want(t, 401, authz.CodeLogin)
 	if wiki.last != nil {
 		t.Errorf("%s was called", wiki.last.URL)
 	}

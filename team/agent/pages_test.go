@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -29,7 +30,7 @@ func wikiWithHandbook() *fakeWiki {
 	page, _ := json.Marshal(map[string]any{"path": "Handbook", "text": handbook, "heads": []string{head}})
 	return &fakeWiki{respond: func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet && !strings.HasSuffix(r.URL.Path, "/Handbook") {
-			route.WriteProblem(w, route.Refuse(404, "no_page", "PUT it to create it", "no such page"))
+			route.WriteProblem(w, api.Refuse(404, "no_page", "PUT it to create it", "no such page"))
 		} else if r.Method == http.MethodGet {
 			w.Write(page)
 		} else {

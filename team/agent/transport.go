@@ -9,7 +9,9 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -33,10 +35,10 @@ func Routes(wiki http.Handler, blocks mdblock.Reader, version string) []route.Ro
 	options := &mcp.StreamableHTTPOptions{Stateless: true, JSONResponse: true, DisableLocalhostProtection: true, MaxRequestBodyBytes: maxMessage}
 	serve := func(c route.Call) error {
 		if origin := c.R.Header.Get("Origin"); origin != "" && origin != c.Origin() {
-			return route.Refuse(http.StatusForbidden, "cross_origin", "send no Origin", "the request comes from another site")
+			return api.Refuse(http.StatusForbidden, "cross_origin", "send no Origin", "the request comes from another site")
 		}
 		direct := inProcess{wiki, c.R}
-		if p := c.Host.Principal(direct.request(c.Context(), c.R)); !p.Can(route.ReadSome) {
+		if p := c.Host.Principal(direct.request(c.Context(), c.R)); !p.Can(authz.ReadSome) {
 			return p.Deny("read this wiki")
 		}
 		body, err := c.Body(maxMessage) // within the node's limits of memory
@@ -49,7 +51,7 @@ func Routes(wiki http.Handler, blocks mdblock.Reader, version string) []route.Ro
 		return nil
 	}
 	return []route.Route{{
-		Method: "POST", Path: "/-/mcp", Permission: route.ReadSome, Summary: "Speaks the Model Context Protocol. It ignores cookies.",
+		Method: "POST", Path: "/-/mcp", Permission: authz.ReadSome, Summary: "Speaks the Model Context Protocol. It ignores cookies.",
 		Handler: route.Handler{Serve: serve, Request: route.Media("application/json"), Response: route.Media("application/json")},
 	}}
 }

@@ -13,8 +13,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -78,7 +78,7 @@ func versionOf(id record.ID) string { return hex.EncodeToString(id[:6]) }
 func checkName(name string) error {
 	isControl := func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control) }
 	if !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxName || strings.ContainsFunc(name, isControl) {
-		return route.Refuse(http.StatusBadRequest, "bad_request", route.TryAgain, "the name of a wiki is one line of at most %d characters", maxName)
+		return api.Refuse(http.StatusBadRequest, "bad_request", api.TryAgain, "the name of a wiki is one line of at most %d characters", maxName)
 	}
 	return nil
 }

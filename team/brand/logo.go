@@ -13,8 +13,8 @@ import (
 	"golang.org/x/image/draw"
 	_ "golang.org/x/image/webp" // for image.Decode
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/orientation"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // docs/reference/limits.md lists these limits. What is stored must fit into one record, in base64.
@@ -37,7 +37,7 @@ type logo struct {
 func (l logo) isKnown() bool { return l.Type == typePNG || l.Type == typeSVG }
 
 func errLogo() error {
-	return route.Refuse(http.StatusBadRequest, "bad_request", "choose another picture",
+	return api.Refuse(http.StatusBadRequest, "bad_request", "choose another picture",
 		"a logo is a PNG, JPEG or WebP of at most %d MiB and %d pixels a side, or an SVG of at most %d KiB", maxUpload>>20, maxSide, maxSVG>>10)
 }
 

@@ -11,6 +11,8 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -29,24 +31,24 @@ type view struct {
 	Config
 	Name, Logo string
 	Saved      bool
-	Problem    *route.Error
+	Problem    *api.Error
 }
 
 // Routes returns the logo, the web app manifest, and the screen on which admins change name and logo.
 func (s *Service) Routes() []route.Route {
 	return []route.Route{{
-		Method: "GET", Path: logoPath, Permission: route.Public, Summary: "Serves the logo of the wiki.",
+		Method: "GET", Path: logoPath, Permission: authz.Public, Summary: "Serves the logo of the wiki.",
 		Handler: route.Handler{Serve: s.serveLogo, Response: route.Media(typePNG, typeSVG)},
 	}, {
-		Method: "GET", Path: manifestPath, Permission: route.Public, Summary: "Describes the wiki to a browser that installs it as an app.",
+		Method: "GET", Path: manifestPath, Permission: authz.Public, Summary: "Describes the wiki to a browser that installs it as an app.",
 		Handler: route.Handler{Serve: s.serveManifest, Response: route.Media(typeManifest)},
 	}, {
-		Method: "GET", Path: pagePath, Permission: route.Admin, Summary: "Shows the name and the logo of the wiki.",
+		Method: "GET", Path: pagePath, Permission: authz.Admin, Summary: "Shows the name and the logo of the wiki.",
 		Handler: route.Handler{Response: route.Media("text/html"), Serve: func(c route.Call) error {
 			return s.show(c, http.StatusOK, view{Name: s.chosenName(), Saved: route.IsSet(c.Query("saved"))})
 		}},
 	}, {
-		Method: "POST", Path: pagePath, Permission: route.Admin, Summary: "Takes the name and the logo from a form.",
+		Method: "POST", Path: pagePath, Permission: authz.Admin, Summary: "Takes the name and the logo from a form.",
 		Handler: route.Handler{Serve: s.save, Request: route.Media("multipart/form-data")},
 	}}
 }
@@ -92,7 +94,7 @@ func (s *Service) save(c route.Call) error {
 		return err
 	}
 	store, err := s.Prepare(form)
-	if problem, refused := errors.AsType[*route.Error](err); refused {
+	if problem, refused := errors.AsType[*api.Error](err); refused {
 		return s.show(c, problem.Status, view{Name: form.Get("site"), Problem: problem})
 	}
 	if err != nil {
@@ -117,7 +119,7 @@ func (*Service) ReadForm(c route.Call) (url.Values, error) {
 	}
 	form, err := readParts(multipart.NewReader(bytes.NewReader(body), params["boundary"]))
 	if err != nil {
-		return nil, route.BadRequest("form", "%v", err)
+		return nil, api.BadRequest("form", "%v", err)
 	}
 	return form, nil
 }

@@ -18,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
@@ -41,7 +42,7 @@ type Wiki interface {
 	pageref.Locator
 	// AuthorsOf returns the IDs of the users who hear of comments on a page.
 	AuthorsOf(page string) ([]string, error)
-	LinksOf(reader route.Principal, page string) Links
+	LinksOf(reader authz.Principal, page string) Links
 	// ReadersComment reports whether users can comment on pages that they may only read.
 	ReadersComment() bool
 	// Byline returns the display name of a user, with the login if another user has a similar one.
@@ -107,7 +108,7 @@ func (b *Board) Close() error {
 }
 
 // Threads returns the threads of a page, the oldest first.
-func (b *Board) Threads(ctx context.Context, by route.Principal, page string) ([]api.Thread, error) {
+func (b *Board) Threads(ctx context.Context, by authz.Principal, page string) ([]api.Thread, error) {
 	if _, err := b.find(ctx, by, page); err != nil {
 		return nil, err
 	}
@@ -137,7 +138,7 @@ func (b *Board) Threads(ctx context.Context, by route.Principal, page string) ([
 
 // readable returns the comments of a thread that were written under names that a principal may read, or nil if
 // all of those are deleted. The quote belongs to the first comment, and is hidden with it.
-func readable(by route.Principal, thread []*filed) []*filed {
+func readable(by authz.Principal, thread []*filed) []*filed {
 	comments := slices.DeleteFunc(slices.Clone(thread), func(c *filed) bool { return !c.isReadableBy(by) })
 	if !slices.ContainsFunc(comments, func(c *filed) bool { return c.Text != "" }) {
 		return nil
@@ -157,7 +158,7 @@ func (b *Board) describe(comments []*filed) (api.Thread, error) {
 	return t, err
 }
 
-func (b *Board) find(ctx context.Context, by route.Principal, page string) (pageref.Ref, error) {
+func (b *Board) find(ctx context.Context, by authz.Principal, page string) (pageref.Ref, error) {
 	commit, exists, err := b.wiki.Revision(ctx, page)
 	if err == nil && (!exists || !by.CanRead(page)) {
 		err = route.ErrNoPage
@@ -165,12 +166,12 @@ func (b *Board) find(ctx context.Context, by route.Principal, page string) (page
 	return pageref.Ref{Page: page, Commit: commit}, err
 }
 
-var errNoComment = route.Refuse(http.StatusNotFound, "no_comment", "list its comments again",
+var errNoComment = api.Refuse(http.StatusNotFound, "no_comment", "list its comments again",
 	"the page has no such comment")
 
 // thread returns the thread that has a comment, as a principal sees it who wants to change it. length also counts
 // the comments that are hidden from them.
-func (b *Board) thread(ctx context.Context, by route.Principal, page, id string) (t api.Thread, length int, err error) {
+func (b *Board) thread(ctx context.Context, by authz.Principal, page, id string) (t api.Thread, length int, err error) {
 	if err := b.checkComment(by, page); err != nil {
 		return t, 0, err
 	}
@@ -198,8 +199,8 @@ func (b *Board) thread(ctx context.Context, by route.Principal, page, id string)
 
 // checkComment returns an error unless a principal may comment on a page. A reader must be logged in, since a
 // token that only reads must never write.
-func (b *Board) checkComment(by route.Principal, page string) error {
-	mayAct := by.User != "" && by.Refusal == nil && (by.Token == "" || by.Can(route.EditSome))
+func (b *Board) checkComment(by authz.Principal, page string) error {
+	mayAct := by.User != "" && by.Refusal == nil && (by.Token == "" || by.Can(authz.EditSome))
 	if by.CanWrite(page) || mayAct && b.wiki.ReadersComment() {
 		return nil
 	}
@@ -207,7 +208,7 @@ func (b *Board) checkComment(by route.Principal, page string) error {
 }
 
 // Add saves a comment. It notifies those whom it mentions, the others of its thread, and the authors of the page.
-func (b *Board) Add(ctx context.Context, by route.Principal, page string, request api.CommentRequest) (api.SavedComment, error) {
+func (b *Board) Add(ctx context.Context, by authz.Principal, page string, request api.CommentRequest) (api.SavedComment, error) {
 	id, text := strings.ToLower(rand.Text()[:16]), tidy(request.Text)
 	at, findErr := b.find(ctx, by, page)
 	author, authorErr := b.wiki.ParseAuthor(cmp.Or(by.Name, request.Author))
@@ -253,7 +254,7 @@ func tidy(text string) string { return strings.TrimSpace(strings.ReplaceAll(text
 
 func checkText(text string) error {
 	if text == "" || len(text) > maxText || !utf8.ValidString(text) {
-		return route.BadRequest("text", "a comment has 1 to %d bytes of UTF-8, not %d", maxText, len(text))
+		return api.BadRequest("text", "a comment has 1 to %d bytes of UTF-8, not %d", maxText, len(text))
 	}
 	return nil
 }
@@ -263,7 +264,7 @@ func (b *Board) checkRoom(page string, p api.Passage) error {
 	err := b.read(func(x index) { ofPage, ofWiki = x.page(page).live, len(x.byKey) })
 	switch {
 	case len(p.Quote) > maxQuote || max(len(p.Before), len(p.After)) > maxContext:
-		return route.BadRequest("quote", "it has at most %d bytes, and the text around it %d", maxQuote, maxContext)
+		return api.BadRequest("quote", "it has at most %d bytes, and the text around it %d", maxQuote, maxContext)
 	case ofPage >= maxOfPage:
 		return errLimit("delete some, or write it on a page instead", "a page holds %d comments", maxOfPage)
 	case ofWiki >= maxOfWiki:
@@ -273,11 +274,11 @@ func (b *Board) checkRoom(page string, p api.Passage) error {
 }
 
 func errLimit(next, format string, limit int) error {
-	return route.Refuse(http.StatusConflict, "limit", next, format, limit)
+	return api.Refuse(http.StatusConflict, "limit", next, format, limit)
 }
 
 // roster is [mention.Load] for a caller.
-func (b *Board) roster(by route.Principal, text string, pageNames ...string) (*mention.Roster, error) {
+func (b *Board) roster(by authz.Principal, text string, pageNames ...string) (*mention.Roster, error) {
 	all, err := mention.Load(b.people, text, pageNames...)
 	if err != nil {
 		return nil, err
@@ -286,7 +287,7 @@ func (b *Board) roster(by route.Principal, text string, pageNames ...string) (*m
 }
 
 // reach returns whom a text notifies. Its readers need the right to read each of some names of its page.
-func (b *Board) reach(by route.Principal, text string, others []string, pageNames ...string) (mention.Reach, error) {
+func (b *Board) reach(by authz.Principal, text string, others []string, pageNames ...string) (mention.Reach, error) {
 	roster, err := b.roster(by, text, pageNames...)
 	if err != nil {
 		return mention.Reach{}, err
@@ -296,13 +297,13 @@ func (b *Board) reach(by route.Principal, text string, others []string, pageName
 		names = append(names, found.Name)
 	}
 	if len(names) > maxMentions {
-		return mention.Reach{}, route.BadRequest("text", "a comment mentions at most %d names", maxMentions)
+		return mention.Reach{}, api.BadRequest("text", "a comment mentions at most %d names", maxMentions)
 	}
 	return roster.Resolve(by, names, others), nil
 }
 
 // Suggest returns whom a user who comments on a page, or writes it, may mean by some words behind an "@".
-func (b *Board) Suggest(by route.Principal, page, words string) ([]api.Mentionable, error) {
+func (b *Board) Suggest(by authz.Principal, page, words string) ([]api.Mentionable, error) {
 	if err := b.checkComment(by, page); err != nil {
 		return nil, err
 	}
@@ -317,7 +318,7 @@ func (b *Board) Suggest(by route.Principal, page, words string) ([]api.Mentionab
 }
 
 // Mentioned returns the readers of a page whom a text mentions, so that the page can show their names.
-func (b *Board) Mentioned(by route.Principal, page, text string) ([]api.Mentionable, error) {
+func (b *Board) Mentioned(by authz.Principal, page, text string) ([]api.Mentionable, error) {
 	if !by.CanRead(page) {
 		return nil, route.ErrNoPage
 	}
@@ -357,7 +358,7 @@ func distinct(ids []string) []string {
 }
 
 // Resolve closes a thread, or opens it again.
-func (b *Board) Resolve(ctx context.Context, by route.Principal, page string, request api.ResolveRequest) (api.Thread, error) {
+func (b *Board) Resolve(ctx context.Context, by authz.Principal, page string, request api.ResolveRequest) (api.Thread, error) {
 	t, _, err := b.thread(ctx, by, page, request.ID)
 	if err != nil || t.Resolved == request.Resolved {
 		return t, err
@@ -377,7 +378,7 @@ func (b *Board) Resolve(ctx context.Context, by route.Principal, page string, re
 }
 
 // mayResolve is true for those who may write the page, and for the reader who has begun the thread.
-func mayResolve(by route.Principal, page string, t api.Thread) bool {
+func mayResolve(by authz.Principal, page string, t api.Thread) bool {
 	return by.CanWrite(page) || by.User != "" && t.Comments[0].User == by.User
 }
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
@@ -45,15 +45,15 @@ func (w *testWiki) Users() ([]api.User, error) {
 }
 
 func (w *testWiki) UserByID(id string) (api.User, error)        { return api.User{ID: id, Name: id}, nil }
-func (w *testWiki) PrincipalOf(id string) route.Principal       { return member(id) }
+func (w *testWiki) PrincipalOf(id string) authz.Principal       { return member(id) }
 func (w *testWiki) AuthorsOf(string) ([]string, error)          { return slices.Clone(w.authors), nil }
-func (w *testWiki) LinksOf(route.Principal, string) Links       { return nil }
+func (w *testWiki) LinksOf(authz.Principal, string) Links       { return nil }
 func (w *testWiki) Byline(string) string                        { return "" }
 func (w *testWiki) ReadersComment() bool                        { return w.readersComment }
 func (w *testWiki) ParseAuthor(name string) (string, error)     { return name, nil }
 func (w *testWiki) CarryRules(context.Context, ...string) error { return w.carryErr }
 
-func (w *testWiki) KnownOn(route.Principal, string) ([]string, error) { return w.authors, nil }
+func (w *testWiki) KnownOn(authz.Principal, string) ([]string, error) { return w.authors, nil }
 
 type board struct {
 	*Board
@@ -78,15 +78,15 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func editor(name string) route.Principal {
-	p := route.Credentials{Unlocked: true}.Principal()
-	p.Identity = route.Identity{User: name, Name: name}
+func editor(name string) authz.Principal {
+	p := authz.Credentials{Unlocked: true}.Principal()
+	p.Identity = authz.Identity{User: name, Name: name}
 	return p
 }
 
 func wantRefusal(t *testing.T, err error, status int, text string) {
 	t.Helper()
-	refusal, _ := errors.AsType[*route.Error](err)
+	refusal, _ := errors.AsType[*api.Error](err)
 	if refusal == nil || refusal.Status != status || !strings.Contains(refusal.Detail.String(), text) {
 		t.Errorf("got %#v, want status %d with %q", err, status, text)
 	}
@@ -133,11 +133,11 @@ func (b board) move(from, to string) {
 func TestRefusals(t *testing.T) {
 	b := newBoard(t)
 	reader, outsider := editor("rita"), editor("otto")
-	reader.Writes = route.NewScope(map[string]bool{"": false})
-	outsider.Reads = route.NewScope(map[string]bool{"A": false})
+	reader.Writes = authz.NewScope(map[string]bool{"": false})
+	outsider.Reads = authz.NewScope(map[string]bool{"A": false})
 	elsewhere := b.add("ann", "B", "elsewhere", "")
 	for _, c := range []struct {
-		by      route.Principal
+		by      authz.Principal
 		page    string
 		request api.CommentRequest
 		status  int
@@ -170,7 +170,7 @@ func TestDelete(t *testing.T) {
 	wantRefusal(t, b.Delete(t.Context(), editor("bob"), "A", first), 403, "comments of others")
 	must(t, b.Delete(t.Context(), editor("ann"), "A", first))
 	b.want("A", ",because")
-	must(t, b.Delete(t.Context(), route.Credentials{Operator: true}.Principal(), "A", reply))
+	must(t, b.Delete(t.Context(), authz.Credentials{Operator: true}.Principal(), "A", reply))
 	b.want("A", "")
 	wantRefusal(t, b.Delete(t.Context(), editor("bob"), "A", reply), 404, "no such comment")
 }
@@ -263,7 +263,7 @@ func TestIndexEqualsOneFromScratch(t *testing.T) {
 			case action < 4:
 				b.add(user, page, "reply", some)
 			case action < 6 && some != "":
-				must(t, b.Delete(t.Context(), route.Credentials{Operator: true}.Principal(), page, some))
+				must(t, b.Delete(t.Context(), authz.Credentials{Operator: true}.Principal(), page, some))
 			case action == 6:
 				b.move(page, pages[random.IntN(4)])
 			default:

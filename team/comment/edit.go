@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -52,16 +52,16 @@ func versionOf(c api.Comment) string {
 }
 
 // mayEdit is true for the author. Without accounts, nobody is known to be that, and all writers may.
-func mayEdit(by route.Principal, c api.Comment) bool {
+func mayEdit(by authz.Principal, c api.Comment) bool {
 	return c.Text != "" && c.User == by.User && (c.User != "" || !by.Accounts)
 }
 
-var errEditedMeanwhile = route.Refuse(http.StatusConflict, "conflict", "read it again, then repeat the edit",
+var errEditedMeanwhile = api.Refuse(http.StatusConflict, "conflict", "read it again, then repeat the edit",
 	"this comment was edited elsewhere in the meantime")
 
 // Edit replaces the text of a comment, and all that were concurrent with it. It notifies only those who were not
 // mentioned in it before.
-func (b *Board) Edit(ctx context.Context, by route.Principal, page string, request api.CommentEdit) (api.SavedComment, error) {
+func (b *Board) Edit(ctx context.Context, by authz.Principal, page string, request api.CommentEdit) (api.SavedComment, error) {
 	t, _, err := b.thread(ctx, by, page, request.ID)
 	if err != nil {
 		return api.SavedComment{}, err
@@ -119,7 +119,7 @@ func (b *Board) Edit(ctx context.Context, by route.Principal, page string, reque
 }
 
 // Delete hides the text of a comment. That of a user needs this user or an admin.
-func (b *Board) Delete(ctx context.Context, by route.Principal, page, id string) error {
+func (b *Board) Delete(ctx context.Context, by authz.Principal, page, id string) error {
 	t, _, err := b.thread(ctx, by, page, id)
 	if err != nil {
 		return err
@@ -137,9 +137,9 @@ func (b *Board) Delete(ctx context.Context, by route.Principal, page, id string)
 	return b.comments.Put(ctx, id, stored.Value)
 }
 
-func mayDelete(by route.Principal, page string, c api.Comment) bool {
+func mayDelete(by authz.Principal, page string, c api.Comment) bool {
 	if c.User == "" {
 		return by.CanWrite(page)
 	}
-	return c.User == by.User || by.Can(route.Admin)
+	return c.User == by.User || by.Can(authz.Admin)
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 )
 
@@ -71,10 +71,10 @@ func TestConcurrentEditsAreKept(t *testing.T) {
 func TestReadersComment(t *testing.T) {
 	b := newBoard(t)
 	reader := editor("rita")
-	reader.Grants = reader.Grants.Without(route.EditSome, route.Edit)
+	reader.Grants = reader.Grants.Without(authz.EditSome, authz.Edit)
 	token, visitor := reader, reader
-	token.Token, visitor.Identity = "t", route.Identity{}
-	add := func(by route.Principal) (api.SavedComment, error) {
+	token.Token, visitor.Identity = "t", authz.Identity{}
+	add := func(by authz.Principal) (api.SavedComment, error) {
 		return b.Add(t.Context(), by, "A", api.CommentRequest{Text: "x"})
 	}
 	_, err := add(reader)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/pageref"
 )
 
@@ -114,7 +114,7 @@ func (x index) change(c *filed, by int) {
 	if p.shown[c.Thread] == 0 {
 		delete(p.shown, c.Thread)
 	}
-	for folder := range route.Folders(c.page) {
+	for folder := range authz.Folders(c.page) {
 		edit(x.byFolder, folder, byArrival)
 	}
 	for _, user := range distinct(slices.Concat(c.Mentioned, c.Answered, c.Authors)) {
@@ -276,7 +276,7 @@ func newest(sorted []*filed, since api.Moment, q api.ActivityQuery) (found []*fi
 }
 
 // CountUnder returns how many comments a caller may read that lie, or were written, under a wanted name. It reads all.
-func (b *Board) CountUnder(by route.Principal, isWanted func(name string) bool) (count int, err error) {
+func (b *Board) CountUnder(by authz.Principal, isWanted func(name string) bool) (count int, err error) {
 	err = b.read(func(x index) {
 		for _, c := range x.byFolder[""] {
 			if by.CanRead(c.page) && c.isReadableBy(by) && slices.ContainsFunc(append(c.names(), c.page), isWanted) {

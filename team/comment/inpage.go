@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -178,13 +178,13 @@ func (m *PageMentions) noteEdit(ctx context.Context, hash storage.Hash) error {
 	if err != nil {
 		return err
 	}
-	writer := route.Principal{Identity: route.Identity{User: m.userOf(c)}}
+	writer := authz.Principal{Identity: authz.Identity{User: m.userOf(c)}}
 	_, err = m.note(ctx, writer, c)
 	return err
 }
 
 // note stores the mentions of a writer's edit, unless that is done or up to another node.
-func (m *PageMentions) note(ctx context.Context, writer route.Principal, c *storage.Commit) (api.Notified, error) {
+func (m *PageMentions) note(ctx context.Context, writer authz.Principal, c *storage.Commit) (api.Notified, error) {
 	page := strings.TrimSuffix(c.Path, storage.PageSuffix)
 	roster, names, excerpt, err := m.added(ctx, page, c)
 	if errors.Is(err, storage.ErrErased) { // the edit or its base, so nobody can tell what is new
@@ -196,7 +196,7 @@ func (m *PageMentions) note(ctx context.Context, writer route.Principal, c *stor
 	if writer.User == "" {
 		return api.Notified{Nobody: names[:min(len(names), maxMentions)], NeedsLogin: true}, nil
 	}
-	resolve := func(by route.Principal) (mention.Reach, error) {
+	resolve := func(by authz.Principal) (mention.Reach, error) {
 		seen, err := roster.SeenBy(by.User)
 		if err != nil {
 			return mention.Reach{}, err
@@ -217,7 +217,7 @@ func (m *PageMentions) note(ctx context.Context, writer route.Principal, c *stor
 		if w.User == "" {
 			continue
 		}
-		theirs, err := resolve(route.Principal{Identity: route.Identity{User: w.User}})
+		theirs, err := resolve(authz.Principal{Identity: authz.Identity{User: w.User}})
 		if err != nil {
 			return api.Notified{}, err
 		}
@@ -320,7 +320,7 @@ func (m *PageMentions) prose(ctx context.Context, commit storage.Hash) (string, 
 }
 
 // Report tells the writer of an edit whom it has just notified. For anybody else, and for older commits, it is empty.
-func (m *PageMentions) Report(ctx context.Context, by route.Principal, page string, commit storage.Hash) (api.Notified, error) {
+func (m *PageMentions) Report(ctx context.Context, by authz.Principal, page string, commit storage.Hash) (api.Notified, error) {
 	if err := by.CheckWrite(page); err != nil {
 		return api.Notified{}, err
 	}

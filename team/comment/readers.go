@@ -3,7 +3,7 @@ package comment
 import (
 	"slices"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/pageref"
 )
 
@@ -11,7 +11,7 @@ import (
 // so a reader needs the right to read all of them.
 func (c *comment) names() []string { return append([]string{c.Page}, c.AlsoAt...) }
 
-func (c *comment) isReadableBy(by route.Principal) bool {
+func (c *comment) isReadableBy(by authz.Principal) bool {
 	isHidden := func(name string) bool { return !by.CanRead(name) }
 	return !isHidden(c.Page) && !slices.ContainsFunc(c.AlsoAt, isHidden)
 }
@@ -40,7 +40,7 @@ func (b *Board) noteEdit(c *comment, at pageref.Ref) error {
 }
 
 // Commenters returns the IDs of the users whose comments on a page a principal can read, perhaps with repeats.
-func (b *Board) Commenters(by route.Principal, page string) (users []string, err error) {
+func (b *Board) Commenters(by authz.Principal, page string) (users []string, err error) {
 	err = b.read(func(x index) {
 		for _, thread := range x.page(page).threads {
 			for _, c := range readable(by, thread) {

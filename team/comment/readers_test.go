@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 )
 
 // member is an editor. Ann reads everything, bob reads Pay, and cy reads Law.
-func member(name string) route.Principal {
+func member(name string) authz.Principal {
 	p := editor(name)
-	p.Reads = route.NewScope(map[string]bool{"Pay": name == "ann" || name == "bob", "Law": name == "ann" || name == "cy"})
+	p.Reads = authz.NewScope(map[string]bool{"Pay": name == "ann" || name == "bob", "Law": name == "ann" || name == "cy"})
 	return p
 }
 

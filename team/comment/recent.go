@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -27,7 +28,7 @@ type recent struct {
 }
 
 // Recent returns the newest comments that a principal may read, the newest first.
-func (b *Board) Recent(by route.Principal) (found []api.Activity, err error) {
+func (b *Board) Recent(by authz.Principal) (found []api.Activity, err error) {
 	err = b.read(func(x index) {
 		all := x.byFolder[""]
 		for _, c := range slices.Backward(all[max(0, len(all)-maxSearched):]) {

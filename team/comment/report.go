@@ -4,6 +4,7 @@ import (
 	"html/template"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
@@ -49,13 +50,13 @@ func reportHTML(lang i18n.Language, n api.Notified) (template.HTML, error) {
 // Routes returns the report that a page shows after a save.
 func (m *PageMentions) Routes() []route.Route {
 	return []route.Route{{
-		Method: "GET", Path: "/-/notified/{path:(?s:.+)}", Permission: route.EditSome, Limit: route.Costly,
+		Method: "GET", Path: "/-/notified/{path:(?s:.+)}", Permission: authz.EditSome, Limit: route.Costly,
 		Summary: "Shows the writer of an edit whom its mentions have notified, without the page layout.",
 		Query:   []route.Param{route.String("commit", "The edit.")},
 		Handler: route.HTML(func(c route.Call) (route.Page, error) {
 			commit, err := storage.ParseHash(c.Query("commit"))
 			if err != nil {
-				return route.Page{}, route.BadRequest("commit", "%v", err)
+				return route.Page{}, api.BadRequest("commit", "%v", err)
 			}
 			notified, err := m.Report(c.Context(), c.Principal(), c.Var("path"), commit)
 			if err != nil {

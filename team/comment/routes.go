@@ -2,6 +2,7 @@ package comment
 
 import (
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -11,32 +12,32 @@ func (b *Board) Routes() []route.Route {
 	page := route.Handler{Serve: b.servePage, Response: route.Media("text/html")}
 	part := route.String("part", "1 leaves out the page layout.")
 	return []route.Route{{
-		Method: "GET", Path: ofPage, Permission: route.ReadSome, Summary: "Lists the threads of a page, the oldest first.",
+		Method: "GET", Path: ofPage, Permission: authz.ReadSome, Summary: "Lists the threads of a page, the oldest first.",
 		Handler: route.Returns(func(c route.Call) (api.List[api.Thread], error) {
 			threads, err := b.Threads(c.Context(), c.Principal(), c.Var("path"))
 			return api.ListOf(threads, ""), err
 		}),
 	}, {
-		Method: "POST", Path: ofPage, Permission: route.ReadSome, Summary: "Adds a comment or a reply.",
+		Method: "POST", Path: ofPage, Permission: authz.ReadSome, Summary: "Adds a comment or a reply.",
 		Handler: route.JSON(func(c route.Call, request api.CommentRequest) (api.SavedComment, error) {
 			return b.Add(c.Context(), c.Principal(), c.Var("path"), request)
 		}),
 	}, {
-		Method: "PUT", Path: ofPage, Permission: route.ReadSome, Summary: "Edits a comment.",
+		Method: "PUT", Path: ofPage, Permission: authz.ReadSome, Summary: "Edits a comment.",
 		Handler: route.JSON(func(c route.Call, request api.CommentEdit) (api.SavedComment, error) {
 			return b.Edit(c.Context(), c.Principal(), c.Var("path"), request)
 		}),
 	}, {
-		Method: "PATCH", Path: ofPage, Permission: route.ReadSome, Summary: "Resolves a thread, or opens it again.",
+		Method: "PATCH", Path: ofPage, Permission: authz.ReadSome, Summary: "Resolves a thread, or opens it again.",
 		Handler: route.JSON(func(c route.Call, request api.ResolveRequest) (api.Thread, error) {
 			return b.Resolve(c.Context(), c.Principal(), c.Var("path"), request)
 		}),
 	}, {
-		Method: "DELETE", Path: ofPage, Permission: route.ReadSome, Summary: "Deletes a comment.",
+		Method: "DELETE", Path: ofPage, Permission: authz.ReadSome, Summary: "Deletes a comment.",
 		Query:   []route.Param{route.String("id", "The comment.")},
 		Handler: route.NoContent(func(c route.Call) error { return b.Delete(c.Context(), c.Principal(), c.Var("path"), c.Query("id")) }),
 	}, {
-		Method: "GET", Path: route.V1 + "mentionable/{path:(?s:.+)}", Permission: route.Account, Limit: route.Costly,
+		Method: "GET", Path: route.V1 + "mentionable/{path:(?s:.+)}", Permission: authz.Account, Limit: route.Costly,
 		Summary: "Lists users and groups that can read a page, to complete a mention.",
 		Query: []route.Param{
 			route.String("q", "A part of a login, a display name or a group's name."),
@@ -51,12 +52,12 @@ func (b *Board) Routes() []route.Route {
 			return api.ListOf(found, ""), err
 		}),
 	}, {
-		Method: "GET", Path: "/-/comments", Permission: route.ReadSome, Limit: route.Costly, Summary: "Shows the newest comments.",
+		Method: "GET", Path: "/-/comments", Permission: authz.ReadSome, Limit: route.Costly, Summary: "Shows the newest comments.",
 		Handler: route.HTML(b.recentPage), Query: []route.Param{part},
 	}, {
-		Method: "GET", Path: html, Permission: route.ReadSome, Summary: "Shows the comments of a page.", Handler: page,
+		Method: "GET", Path: html, Permission: authz.ReadSome, Summary: "Shows the comments of a page.", Handler: page,
 		Query: []route.Param{part, route.String("saved", "A comment of the reader; the page says whom it has notified.")},
 	}, {
-		Method: "POST", Path: html, Permission: route.ReadSome, Summary: "Takes a comment from a form.", Handler: page.Accepts(route.FormBody()),
+		Method: "POST", Path: html, Permission: authz.ReadSome, Summary: "Takes a comment from a form.", Handler: page.Accepts(route.FormBody()),
 	}}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -20,12 +21,12 @@ var renderThreads = route.Template[view](threadsHTML)
 
 // view is what threads.html shows.
 type view struct {
-	route.Principal
+	authz.Principal
 	Page, PageURL, Author string
 	Threads               []api.Thread
 	MayComment            bool
 	Fewer                 map[string]bool // by thread: the page has its quote less often than it had
-	Problem               *route.Error
+	Problem               *api.Error
 	Unsent                string
 	Saved                 string        // the comment that the reader has just written
 	Report                template.HTML // whom it has notified
@@ -71,7 +72,7 @@ func (b *Board) servePage(c route.Call) (err error) {
 			return err
 		}
 		v.Saved, err = b.act(c, form)
-		if problem, ok := errors.AsType[*route.Error](err); ok {
+		if problem, ok := errors.AsType[*api.Error](err); ok {
 			v.Problem, v.Unsent, page.Status = problem, form.Get("text"), problem.Status
 		} else if err != nil {
 			return err

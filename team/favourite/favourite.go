@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
@@ -53,7 +55,7 @@ func (l *Lists) Close() error {
 }
 
 // Of returns the present names of a user's favourites, sorted.
-func (l *Lists) Of(by route.Principal) ([]string, error) {
+func (l *Lists) Of(by authz.Principal) ([]string, error) {
 	byKey, err := l.namesOf(by)
 	var all []string
 	for _, names := range byKey {
@@ -64,7 +66,7 @@ func (l *Lists) Of(by route.Principal) ([]string, error) {
 }
 
 // namesOf returns, for each record of a user, the names of its page that the user may read.
-func (l *Lists) namesOf(by route.Principal) (map[string][]string, error) {
+func (l *Lists) namesOf(by authz.Principal) (map[string][]string, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err := l.catchUp(); err != nil {
@@ -106,7 +108,7 @@ func (l *Lists) catchUp() error {
 }
 
 // Add makes a page a favourite. At the limit, those that the user no longer sees make room.
-func (l *Lists) Add(ctx context.Context, by route.Principal, name string) error {
+func (l *Lists) Add(ctx context.Context, by authz.Principal, name string) error {
 	commit, exists, err := l.wiki.Revision(ctx, name)
 	if err != nil {
 		return err
@@ -129,7 +131,7 @@ func (l *Lists) Add(ctx context.Context, by route.Principal, name string) error 
 	}
 	if len(byKey) >= maxFavourites {
 		if len(hidden) == 0 {
-			return route.Refuse(http.StatusConflict, "limit", "remove one first", "you have %d favourites, which is the limit", maxFavourites)
+			return api.Refuse(http.StatusConflict, "limit", "remove one first", "you have %d favourites, which is the limit", maxFavourites)
 		}
 		if err := l.records.Delete(ctx, slices.Min(hidden)); err != nil {
 			return err
@@ -139,7 +141,7 @@ func (l *Lists) Add(ctx context.Context, by route.Principal, name string) error 
 }
 
 // Remove ends a favourite, if there is one of that name.
-func (l *Lists) Remove(ctx context.Context, by route.Principal, name string) error {
+func (l *Lists) Remove(ctx context.Context, by authz.Principal, name string) error {
 	byKey, err := l.namesOf(by)
 	if err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
@@ -62,6 +62,6 @@ func TestHiddenFavouritesMakeRoom(t *testing.T) {
 	if err := lists.Add(t.Context(), ann, "More"); err == nil || !strings.Contains(err.Error(), "the limit") {
 		t.Errorf("beyond the limit: %v", err)
 	}
-	ann.Reads = route.NewScope(map[string]bool{"7": false})
+	ann.Reads = authz.NewScope(map[string]bool{"7": false})
 	must(t, lists.Add(t.Context(), ann, "More"))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -35,7 +36,7 @@ func (view) Address(name string) string { return route.PagePath(name) }
 // Routes returns the favourites of the calling user.
 func (l *Lists) Routes() []route.Route {
 	row := func(method, path, summary string, handler route.Handler, query ...route.Param) route.Route {
-		return route.Route{Method: method, Path: path, Summary: summary, Permission: route.Account, Handler: handler, Query: query}
+		return route.Route{Method: method, Path: path, Summary: summary, Permission: authz.Account, Handler: handler, Query: query}
 	}
 	const list, html = route.V1 + "favourites", "/-/favourites"
 	page := route.String("page", "The name of a page.")

@@ -8,19 +8,19 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // A webhook is no reader whom rules name. So it either leaves closed pages out, or all who decide about readers are
 // told of it.
 
 // Unfiltered returns the webhooks that also tell of closed pages.
-func (s *Sender) Unfiltered() ([]route.Webhook, error) {
+func (s *Sender) Unfiltered() ([]authz.Webhook, error) {
 	hooks, err := s.storedHooks() // also with NoWebhooks, because other nodes may send
-	var all []route.Webhook
+	var all []authz.Webhook
 	for _, id := range slices.Sorted(maps.Keys(hooks)) {
 		if hook := hooks[id]; !hook.SkipClosed {
-			all = append(all, route.Webhook{ID: id, Folder: hook.Folder, Host: hook.host()})
+			all = append(all, authz.Webhook{ID: id, Folder: hook.Folder, Host: hook.host()})
 		}
 	}
 	return all, err
@@ -33,7 +33,7 @@ func (s *Sender) Warnings(folder string) (warnings []string) {
 		return []string{fmt.Sprint("the webhooks cannot be read, and may tell of this folder: ", err)}
 	}
 	for _, hook := range hooks {
-		if route.Contains(hook.Folder, folder) || route.Contains(folder, hook.Folder) {
+		if authz.Contains(hook.Folder, folder) || authz.Contains(folder, hook.Folder) {
 			warnings = append(warnings, fmt.Sprintf(
 				"the webhook %s still sends the page names, summaries and comments of %s to %s; to end that: erwik webhook rm %[1]s",
 				hook.ID, cmp.Or(hook.Folder, "/"), hook.Host))
@@ -43,13 +43,13 @@ func (s *Sender) Warnings(folder string) (warnings []string) {
 }
 
 // closedIn returns the outermost closed folders at or below a folder.
-func closedIn(rules route.Rulebook, folder string) (closed []string) {
-	if route.IsClosed(rules, folder) {
+func closedIn(rules authz.Rulebook, folder string) (closed []string) {
+	if authz.IsClosed(rules, folder) {
 		return []string{cmp.Or(folder, "/")}
 	}
 	for _, below := range rules.Folders() {
-		isNamed := slices.ContainsFunc(closed, func(outer string) bool { return route.Contains(outer, below) })
-		if !isNamed && route.Contains(folder, below) && route.IsClosed(rules, below) {
+		isNamed := slices.ContainsFunc(closed, func(outer string) bool { return authz.Contains(outer, below) })
+		if !isNamed && authz.Contains(folder, below) && authz.IsClosed(rules, below) {
 			closed = append(closed, below)
 		}
 	}
@@ -57,10 +57,10 @@ func closedIn(rules route.Rulebook, folder string) (closed []string) {
 }
 
 // closedWarnings says what a new webhook does with the closed folders in its own.
-func closedWarnings(rules route.Rulebook, hook webhook) []string {
+func closedWarnings(rules authz.Rulebook, hook webhook) []string {
 	closed := closedIn(rules, hook.Folder)
 	switch {
-	case hook.SkipClosed && route.IsClosed(rules, hook.Folder):
+	case hook.SkipClosed && authz.IsClosed(rules, hook.Folder):
 		return []string{fmt.Sprintf("%s is closed itself, so the webhook leaves it out", closed[0])}
 	case hook.SkipClosed || len(closed) == 0:
 		return nil
@@ -105,6 +105,6 @@ func (s *Sender) withholds(hook webhook, a api.Activity) (bool, error) {
 		return true, err
 	}
 	names, err := s.Wiki.PagesOf(a)
-	isClosed := func(name string) bool { return route.IsClosed(rules, name) }
+	isClosed := func(name string) bool { return authz.IsClosed(rules, name) }
 	return isClosed(a.Page) || slices.ContainsFunc(names, isClosed), err
 }

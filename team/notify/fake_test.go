@@ -18,7 +18,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/storage"
 )
@@ -32,7 +32,7 @@ type world struct {
 	stop   func()
 
 	mu       sync.Mutex
-	ann      route.Principal
+	ann      authz.Principal
 	renamed  map[string]string
 	edits    []api.Activity // the position of each is its number, from 1
 	failure  error          // of OwnChanges
@@ -57,14 +57,14 @@ func newWorld(t *testing.T, m Mail) *world {
 	}
 	t.Cleanup(func() { store.Close() })
 	w := &world{t: t, store: store, ann: routetest.Operator()}
-	w.ann.Identity = route.Identity{User: "ann", Name: "ann"}
+	w.ann.Identity = authz.Identity{User: "ann", Name: "ann"}
 	w.open(m)
 	return w
 }
 
 func (w *world) open(m Mail) {
 	cfg := Config{Store: w.store, Wiki: w, Mail: m, Site: func() string { return "Club" }, URL: "https://club.example"}
-	cfg.Rules = func() (route.Rulebook, error) { return noRules{}, nil }
+	cfg.Rules = func() (authz.Rulebook, error) { return noRules{}, nil }
 	cfg.Logger = slog.New(slog.DiscardHandler)
 	sender, err := Open(cfg)
 	if err != nil {
@@ -197,7 +197,7 @@ func (w *world) Distribute(all []api.Activity) (map[string][]api.Activity, error
 	return byUser, nil
 }
 
-func (w *world) PrincipalOf(string) route.Principal {
+func (w *world) PrincipalOf(string) authz.Principal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.ann
@@ -216,9 +216,9 @@ func (w *world) PagesOf(a api.Activity) ([]string, error) {
 func (*world) DisplayName(user string) string { return map[string]string{"zoe": "Zoë Müller"}[user] }
 
 // noRules is the rulebook of an open wiki. The tests of whole nodes have closed folders.
-type noRules struct{ route.Rulebook }
+type noRules struct{ authz.Rulebook }
 
-func (noRules) Compare(_, _ string) route.ReaderChange { return route.ReaderChange{} }
+func (noRules) Compare(_, _ string) authz.ReaderChange { return authz.ReaderChange{} }
 
 func (noRules) Readers(string) []string { return nil }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/wneessen/go-mail"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -93,14 +94,14 @@ func (s *Sender) newMessage(address, id, subject, body string) (*mail.Msg, error
 // testMail passes the queues by, and also a pause.
 func (s *Sender) testMail(c route.Call, request api.MailTestRequest) (delivery api.Delivery, err error) {
 	if s.mailer == nil {
-		return delivery, route.Refuse(http.StatusConflict, "no_mail_server",
+		return delivery, api.Refuse(http.StatusConflict, "no_mail_server",
 			"start it with --smtp, --mail-from and --url", "this node has no mail server")
 	}
 	lang := c.Principal().Language
 	body := lang.T("An admin of %s has sent this mail to test the wiki's mail server.", s.URL) + "\n"
 	message, err := s.newMessage(request.To, rand.Text(), lang.T("[%s] Test", s.Site()), body)
 	if err != nil {
-		return delivery, route.BadRequest("to", "%.100q is no address such as ann@example.org", request.To)
+		return delivery, api.BadRequest("to", "%.100q is no address such as ann@example.org", request.To)
 	}
 	settle := func(result attempt) { delivery = result.delivery(s.clock()) }
 	s.send(c.Context(), letter{Msg: message, isTest: true, offer: func() {}, settle: settle})
@@ -109,7 +110,7 @@ func (s *Sender) testMail(c route.Call, request api.MailTestRequest) (delivery a
 
 // visibleTo returns activities under the present names of their pages. The reader needs the right to read that
 // name, and the one that the activity was made under. As in the inbox, a page that has moved out of sight counts as deleted.
-func (s *Sender) visibleTo(reader route.Principal, activities []api.Activity) (visible []api.Activity, err error) {
+func (s *Sender) visibleTo(reader authz.Principal, activities []api.Activity) (visible []api.Activity, err error) {
 	for _, a := range activities {
 		names, err := s.Wiki.PagesOf(a)
 		if err != nil {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
 
@@ -50,12 +50,12 @@ func TestBurstOfEditsIsOneMail(t *testing.T) {
 
 func TestRightsAreCheckedWhenAMailIsSent(t *testing.T) {
 	inMailWorld(t, func(t *testing.T, w *world, o *office) {
-		w.locked(func() { w.ann.Refusal = &route.Error{Status: 503, Detail: i18n.Phrase("the rules cannot be read")} })
+		w.locked(func() { w.ann.Refusal = &api.Error{Status: 503, Detail: i18n.Phrase("the rules cannot be read")} })
 		w.edit("HR/Pay", "Moved", "Open")
 		pass(pollEvery)
 		w.wantFinding("3 wait for the user ann: the rules cannot be read")
 		w.locked(func() {
-			w.ann.Refusal, w.ann.Reads = nil, route.NewScope(map[string]bool{"HR": false})
+			w.ann.Refusal, w.ann.Reads = nil, authz.NewScope(map[string]bool{"HR": false})
 			w.renamed = map[string]string{"Moved": "HR/Moved"}
 		})
 		pass(time.Second)
@@ -315,7 +315,7 @@ func TestMailSettings(t *testing.T) {
 func TestMailTellsAMoveFromADeletion(t *testing.T) {
 	inMailWorld(t, func(t *testing.T, w *world, o *office) {
 		w.locked(func() {
-			w.ann.Reads = route.NewScope(map[string]bool{"HR": false})
+			w.ann.Reads = authz.NewScope(map[string]bool{"HR": false})
 			w.renamed = map[string]string{"Rules/Leave": "Archive/Leave", "Rules/Pay": "HR/Pay", "HR/Old": "Archive/Old"}
 			for _, page := range []string{"Rules/Leave", "Rules/Pay", "Rules/Gone", "HR/Old"} {
 				w.edits = append(w.edits, api.Activity{Kind: api.PageDeleted, ID: "id", Page: page, Author: "bob", Time: time.Now()})

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -44,7 +44,7 @@ type Wiki interface {
 	OwnChanges(after uint64) (changes []api.Activity, next uint64, err error)
 	// Distribute returns the activities that concern each user, by ID.
 	Distribute([]api.Activity) (map[string][]api.Activity, error)
-	PrincipalOf(user string) route.Principal
+	PrincipalOf(user string) authz.Principal
 	// DisplayName returns "" unless there is a user with this ID who has one.
 	DisplayName(user string) string
 	// EmailOf returns "" if the user has no address.
@@ -62,7 +62,7 @@ type Config struct {
 	Site       func() string // returns the present name of the wiki
 	URL        string        // of the wiki, for mails and links
 	NoWebhooks bool
-	Rules      func() (route.Rulebook, error) // all of them
+	Rules      func() (authz.Rulebook, error) // all of them
 	Logger     *slog.Logger
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
@@ -29,7 +30,7 @@ func RecordPrefixes() []string {
 // Routes returns the administration of webhooks and mail.
 func (s *Sender) Routes() []route.Route {
 	forAdmins := func(method, path, summary string, handler route.Handler) route.Route {
-		return route.Route{Method: method, Path: route.V1 + path, Permission: route.Admin, Summary: summary, Handler: handler}
+		return route.Route{Method: method, Path: route.V1 + path, Permission: authz.Admin, Summary: summary, Handler: handler}
 	}
 	return []route.Route{
 		forAdmins("GET", "webhooks", "Lists the webhooks.", route.Returns(s.listHooks)),
@@ -107,13 +108,13 @@ func (s *Sender) checkNew(hook webhook) error {
 	target, err := url.Parse(hook.URL)
 	switch {
 	case s.NoWebhooks:
-		return route.Refuse(http.StatusForbidden, "forbidden", "use the Atom feed", "this node sends no webhooks")
+		return api.Refuse(http.StatusForbidden, "forbidden", "use the Atom feed", "this node sends no webhooks")
 	case err != nil || target.Host == "" || target.Scheme != "http" && target.Scheme != "https" || len(hook.URL) > 2000:
-		return route.BadRequest("url", "want http:// or https://, a host, and at most 2,000 bytes")
+		return api.BadRequest("url", "want http:// or https://, a host, and at most 2,000 bytes")
 	case len(hooks) >= maxWebhooks:
-		return route.BadRequest("url", "there are %d webhooks, which is the limit", maxWebhooks)
+		return api.BadRequest("url", "there are %d webhooks, which is the limit", maxWebhooks)
 	case hook.Format != "" && hook.Format != api.FormatSlack && hook.Format != api.FormatDiscord:
-		return route.BadRequest("format", "want json, slack (also for Mattermost) or discord")
+		return api.BadRequest("format", "want json, slack (also for Mattermost) or discord")
 	}
 	return nil
 }
@@ -123,7 +124,7 @@ func (s *Sender) findHook(c route.Call) (recipient, webhook, error) {
 	hooks, err := s.hooks()
 	hook, exists := hooks[c.Var("id")]
 	if err == nil && !exists {
-		err = route.Refuse(http.StatusNotFound, "not_found", "see: erwik webhook ls", "there is no such webhook")
+		err = api.Refuse(http.StatusNotFound, "not_found", "see: erwik webhook ls", "there is no such webhook")
 	}
 	return recipient{Webhook: c.Var("id")}, hook, err
 }

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -39,7 +39,7 @@ type webhook struct {
 }
 
 func (w webhook) ignores(a api.Activity) bool {
-	return a.IsMention() || a.Time.Before(w.Since) || !route.Contains(w.Folder, a.Page)
+	return a.IsMention() || a.Time.Before(w.Since) || !authz.Contains(w.Folder, a.Page)
 }
 
 // host is all that messages show of the URL, because the rest is often a secret.
@@ -146,7 +146,7 @@ func (s *Sender) postAll(ctx context.Context, to recipient) {
 
 // post sends one event.
 func (s *Sender) post(ctx context.Context, hook webhook, a api.Activity) attempt {
-	if hook.Owner != "" && !s.Wiki.PrincipalOf(hook.Owner).Can(route.Admin) {
+	if hook.Owner != "" && !s.Wiki.PrincipalOf(hook.Owner).Can(authz.Admin) {
 		return failed(errors.New("whoever set it is no longer an admin; remove it, and add it again"))
 	}
 	request, err := s.request(ctx, hook, a)

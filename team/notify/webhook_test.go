@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route/routetest"
 )
 
@@ -125,7 +125,7 @@ func TestQueueIsBoundedInLengthAndAge(t *testing.T) {
 func TestWebhookNeedsItsAdminAndEndsWithItsRemoval(t *testing.T) {
 	inRunningWorld(t, func(t *testing.T, w *world) {
 		hook := w.addHook("http://all", "")
-		w.locked(func() { w.ann.Grants = w.ann.Grants.Without(route.Admin) })
+		w.locked(func() { w.ann.Grants = w.ann.Grants.Without(authz.Admin) })
 		w.edit("A")
 		pass(pollEvery)
 		w.wantFinding("no longer an admin")

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 const (
@@ -21,12 +21,12 @@ const (
 )
 
 // Move puts a page or folder before or after another entry of its folder.
-func (t *Table) Move(ctx context.Context, by route.Principal, r api.OrderRequest) error {
+func (t *Table) Move(ctx context.Context, by authz.Principal, r api.OrderRequest) error {
 	beside := r.Before + r.After
 	folder, _ := split(r.Path)
 	other, name := split(beside)
 	if (r.Before == "") == (r.After == "") || other != folder || beside == r.Path {
-		return route.BadRequest("before", "name one other entry of the same folder, as before or as after")
+		return api.BadRequest("before", "name one other entry of the same folder, as before or as after")
 	}
 	return t.arrange(ctx, by, r.Path, func(others []string, _ int) (int, error) {
 		at := slices.Index(others, name)
@@ -41,7 +41,7 @@ func (t *Table) Move(ctx context.Context, by route.Principal, r api.OrderRequest
 }
 
 // Step moves a page or folder past the next entry that the user sees, above or below it.
-func (t *Table) Step(ctx context.Context, by route.Principal, moved string, up bool) error {
+func (t *Table) Step(ctx context.Context, by authz.Principal, moved string, up bool) error {
 	folder, _ := split(moved)
 	return t.arrange(ctx, by, moved, func(others []string, from int) (int, error) {
 		for i := from - 1; up && i >= 0; i-- {
@@ -59,7 +59,7 @@ func (t *Table) Step(ctx context.Context, by route.Principal, moved string, up b
 }
 
 // sees reports whether the tree of a user has an entry that exists.
-func (t *Table) sees(by route.Principal, name string) bool {
+func (t *Table) sees(by authz.Principal, name string) bool {
 	if by.CanRead(name) {
 		return true
 	}
@@ -68,12 +68,12 @@ func (t *Table) sees(by route.Principal, name string) bool {
 }
 
 func errNoEntry(name string) error {
-	return route.Refuse(http.StatusNotFound, "no_entry", "further down, use order in the front matter of the page",
+	return api.Refuse(http.StatusNotFound, "no_entry", "further down, use order in the front matter of the page",
 		"only the first %d entries of a folder can be arranged, and %.200q is none of them", maxEntries, name)
 }
 
 // arrange takes an entry out of its folder, and puts it back where place says.
-func (t *Table) arrange(ctx context.Context, by route.Principal, moved string, place func(others []string, from int) (int, error)) error {
+func (t *Table) arrange(ctx context.Context, by authz.Principal, moved string, place func(others []string, from int) (int, error)) error {
 	folder, name := split(moved)
 	if !by.CanWrite(folder) {
 		return by.Deny("arrange this folder")
@@ -123,7 +123,7 @@ func (t *Table) entryOf(ctx context.Context, folder, name string) (entry, error)
 	if err != nil || exists {
 		return entry{Name: name, Commit: commit}, err
 	}
-	below, err := t.wiki.PagesBelow(route.Principal{}, p, 1)
+	below, err := t.wiki.PagesBelow(authz.Principal{}, p, 1)
 	if err != nil || len(below) == 0 {
 		return entry{Name: name}, err
 	}
@@ -141,7 +141,7 @@ func (t *Table) forget(ctx context.Context, keys []string) error {
 }
 
 // Reset lets front matter and names decide the order of a folder again.
-func (t *Table) Reset(ctx context.Context, by route.Principal, folder string) error {
+func (t *Table) Reset(ctx context.Context, by authz.Principal, folder string) error {
 	if !by.CanWrite(folder) {
 		return by.Deny("arrange this folder")
 	}

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -24,7 +24,7 @@ import (
 type Wiki interface {
 	pageref.Locator
 	Revision(ctx context.Context, name string) (commit storage.Hash, exists bool, err error)
-	PagesBelow(by route.Principal, folder string, most int) ([]pageref.Ref, error)
+	PagesBelow(by authz.Principal, folder string, most int) ([]pageref.Ref, error)
 	// Entries returns the names in a folder as the tree lists them: first, as far as they exist, then the others.
 	Entries(folder string, first []string, most int) []string
 }
@@ -154,7 +154,7 @@ func (t *Table) pathsOf(written string, e entry) (paths []string, err error) {
 	if e.Below == "" || slices.Contains(paths, written) {
 		return paths, nil
 	}
-	left, err := t.wiki.PagesBelow(route.Principal{}, written, 1)
+	left, err := t.wiki.PagesBelow(authz.Principal{}, written, 1)
 	if len(left) > 0 { // the page has left its folder alone
 		paths = []string{written}
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route/routetest"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
@@ -24,7 +24,7 @@ func (w flatWiki) Revision(_ context.Context, name string) (storage.Hash, bool, 
 	return storage.Hash{}, slices.Contains(w, name), nil
 }
 
-func (flatWiki) PagesBelow(route.Principal, string, int) ([]pageref.Ref, error) { return nil, nil }
+func (flatWiki) PagesBelow(authz.Principal, string, int) ([]pageref.Ref, error) { return nil, nil }
 
 func (w flatWiki) Entries(_ string, first []string, most int) (all []string) {
 	for _, name := range slices.Concat(first, w) {

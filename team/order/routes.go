@@ -5,13 +5,14 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
 // Routes returns the API, and the address of the buttons that work without scripts.
 func (t *Table) Routes() []route.Route {
 	return []route.Route{{
-		Method: http.MethodPost, Path: route.V1 + "order", Permission: route.EditSome, Summary: "Moves a page or folder within its folder.",
+		Method: http.MethodPost, Path: route.V1 + "order", Permission: authz.EditSome, Summary: "Moves a page or folder within its folder.",
 		Handler: route.NoContent(func(c route.Call) error {
 			var request api.OrderRequest
 			if err := c.Host.ReadJSON(c.W, c.R, &request); err != nil {
@@ -20,24 +21,24 @@ func (t *Table) Routes() []route.Route {
 			return t.Move(c.Context(), c.Principal(), request)
 		}).Accepts(route.Of[api.OrderRequest]()),
 	}, {
-		Method: http.MethodGet, Path: route.V1 + "order", Permission: route.ReadSome, Summary: "Lists the folders that were arranged by hand.",
+		Method: http.MethodGet, Path: route.V1 + "order", Permission: authz.ReadSome, Summary: "Lists the folders that were arranged by hand.",
 		Handler: route.Returns(func(c route.Call) (api.List[api.FolderOrder], error) {
 			orders, err := t.List(c.Context(), c.Principal())
 			return api.List[api.FolderOrder]{Items: orders}, err
 		}),
 	}, {
-		Method: http.MethodPut, Path: route.V1 + "order", Permission: route.EditSome, Summary: "Sets the order of whole folders.",
+		Method: http.MethodPut, Path: route.V1 + "order", Permission: authz.EditSome, Summary: "Sets the order of whole folders.",
 		Handler: route.JSON(func(c route.Call, request api.ArrangeRequest) (api.ArrangeResponse, error) {
 			return t.Arrange(c.Context(), c.Principal(), request)
 		}),
 	}, {
-		Method: http.MethodDelete, Path: route.V1 + "order", Permission: route.EditSome, Summary: "Forgets how a folder was arranged.",
+		Method: http.MethodDelete, Path: route.V1 + "order", Permission: authz.EditSome, Summary: "Forgets how a folder was arranged.",
 		Query: []route.Param{route.String("folder", "Empty for the top of the wiki.")},
 		Handler: route.NoContent(func(c route.Call) error {
 			return t.Reset(c.Context(), c.Principal(), strings.Trim(c.Query("folder"), "/"))
 		}),
 	}, {
-		Method: http.MethodPost, Path: "/-/order", Permission: route.EditSome, Summary: "Takes the buttons that arrange pages.",
+		Method: http.MethodPost, Path: "/-/order", Permission: authz.EditSome, Summary: "Takes the buttons that arrange pages.",
 		Handler: route.Handler{Serve: t.act, Request: route.FormBody()},
 	}}
 }

@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // This file reads and writes the orders of whole folders, for exports and imports.
 
 // List returns the arranged entries that exist and that a user sees, sorted by folder.
-func (t *Table) List(ctx context.Context, by route.Principal) ([]api.FolderOrder, error) {
+func (t *Table) List(ctx context.Context, by authz.Principal) ([]api.FolderOrder, error) {
 	order, _, err := t.read()
 	if err != nil {
 		return nil, err
@@ -34,7 +34,7 @@ func (t *Table) List(ctx context.Context, by route.Principal) ([]api.FolderOrder
 }
 
 // visible returns those names that are entries of a folder in the tree of a user, each once.
-func (t *Table) visible(ctx context.Context, by route.Principal, folder string, names []string) (found []string, err error) {
+func (t *Table) visible(ctx context.Context, by authz.Principal, folder string, names []string) (found []string, err error) {
 	for _, name := range names {
 		if !isPath(name) || strings.Contains(name, "/") || slices.Contains(found, name) {
 			continue
@@ -59,13 +59,13 @@ func (t *Table) visible(ctx context.Context, by route.Principal, folder string, 
 func isPath(name string) bool { return name != "." && fs.ValidPath(name) }
 
 // Arrange sets the first entries of folders. It ignores the names that the user's tree lacks.
-func (t *Table) Arrange(ctx context.Context, by route.Principal, r api.ArrangeRequest) (response api.ArrangeResponse, err error) {
+func (t *Table) Arrange(ctx context.Context, by authz.Principal, r api.ArrangeRequest) (response api.ArrangeResponse, err error) {
 	size := 0
 	for _, o := range r.Folders {
 		size += max(len(o.Names), 1)
 	}
 	if size > maxEntries {
-		return response, route.BadRequest("folders", "name at most %d", maxEntries)
+		return response, api.BadRequest("folders", "name at most %d", maxEntries)
 	}
 	t.writing.Lock()
 	defer t.writing.Unlock()

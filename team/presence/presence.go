@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/fact"
@@ -48,7 +49,7 @@ type Config struct {
 	// DisplayName returns that of a user, by ID, or "". It may be nil.
 	DisplayName func(user string) string
 	// KnownOn returns the IDs of the users whom an external reader of a page may learn of there.
-	KnownOn func(reader route.Principal, page string) ([]string, error)
+	KnownOn func(reader authz.Principal, page string) ([]string, error)
 	// Announce tells open browsers the pages whose editors have changed.
 	Announce func(pages []string)
 	Logger   *slog.Logger
@@ -180,9 +181,9 @@ func (t *Tracker) Routes() []route.Route {
 	const path = route.V1 + "editors/{path:(?s:.+)}"
 	query := []route.Param{route.String("tab", "Identifies the open editor."), route.String("name", "The person's name; ignored for users.")}
 	return []route.Route{
-		{Method: "GET", Path: path, Permission: route.ReadSome, Summary: "Lists who is editing a page.", Handler: route.Returns(t.list), Query: query[:1]},
-		{Method: "PUT", Path: path, Permission: route.EditSome, Summary: "Announces an open editor, for 100 seconds.", Handler: route.NoContent(t.set), Query: query},
-		{Method: "DELETE", Path: path, Permission: route.EditSome, Summary: "Announces that an editor was closed.", Handler: route.NoContent(t.set), Query: query[:1]},
+		{Method: "GET", Path: path, Permission: authz.ReadSome, Summary: "Lists who is editing a page.", Handler: route.Returns(t.list), Query: query[:1]},
+		{Method: "PUT", Path: path, Permission: authz.EditSome, Summary: "Announces an open editor, for 100 seconds.", Handler: route.NoContent(t.set), Query: query},
+		{Method: "DELETE", Path: path, Permission: authz.EditSome, Summary: "Announces that an editor was closed.", Handler: route.NoContent(t.set), Query: query[:1]},
 	}
 }
 
@@ -243,7 +244,7 @@ func (t *Tracker) set(c route.Call) error {
 		return err
 	}
 	if e.Tab == "" || len(e.Tab) > maxTab || len(e.Page) > 1000 {
-		return route.BadRequest("tab", "want 1 to %d bytes, and the name of a page", maxTab)
+		return api.BadRequest("tab", "want 1 to %d bytes, and the name of a page", maxTab)
 	}
 	commit, exists, err := t.cfg.Wiki.Revision(c.Context(), e.Page)
 	if err != nil {
@@ -263,7 +264,7 @@ func (t *Tracker) set(c route.Call) error {
 		return nil
 	}
 	if len(t.own) >= maxEditors {
-		return route.Refuse(http.StatusTooManyRequests, "limit", "go on editing", "too many editors are open to show them all")
+		return api.Refuse(http.StatusTooManyRequests, "limit", "go on editing", "too many editors are open to show them all")
 	}
 	t.own[e] = time.Now()
 	return nil

@@ -6,6 +6,7 @@ import (
 	_ "embed"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -49,18 +50,18 @@ func (t Table) ReadersComment() bool {
 // Routes returns the API of the settings, and their page.
 func (t Table) Routes() []route.Route {
 	return []route.Route{{
-		Method: "GET", Path: route.V1 + "settings", Permission: route.ReadSome, Summary: "Reads the settings of the wiki.",
+		Method: "GET", Path: route.V1 + "settings", Permission: authz.ReadSome, Summary: "Reads the settings of the wiki.",
 		Handler: route.Returns(func(route.Call) (api.Settings, error) {
 			r, err := t.records.Get(key)
 			return r.Value, err
 		}),
 	}, {
-		Method: "PUT", Path: route.V1 + "settings", Permission: route.Admin, Summary: "Replaces the settings of the wiki.",
+		Method: "PUT", Path: route.V1 + "settings", Permission: authz.Admin, Summary: "Replaces the settings of the wiki.",
 		Handler: route.JSON(func(c route.Call, s api.Settings) (api.Settings, error) { return s, t.records.Put(c.Context(), key, s) }),
 	}, {
-		Method: "GET", Path: pagePath, Permission: route.Admin, Summary: "Shows the settings of the wiki.", Handler: route.HTML(t.page),
+		Method: "GET", Path: pagePath, Permission: authz.Admin, Summary: "Shows the settings of the wiki.", Handler: route.HTML(t.page),
 	}, {
-		Method: "POST", Path: pagePath, Permission: route.Admin, Summary: "Takes the settings of the wiki from a form.",
+		Method: "POST", Path: pagePath, Permission: authz.Admin, Summary: "Takes the settings of the wiki from a form.",
 		Handler: route.Handler{Serve: t.save, Request: route.FormBody()},
 	}}
 }

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 )
@@ -17,16 +18,16 @@ var renderActivation = route.Template[api.Together](activationHTML)
 
 func (s *Service) activationRoutes() []route.Route {
 	return []route.Route{{
-		Method: "GET", Path: route.V1 + "together", Permission: route.Admin, Summary: "Says whether people can write together.",
+		Method: "GET", Path: route.V1 + "together", Permission: authz.Admin, Summary: "Says whether people can write together.",
 		Handler: route.Returns(s.activation),
 	}, {
-		Method: "PUT", Path: route.V1 + "together", Permission: route.Admin, Summary: "Lets people write together, on all nodes and for ever.",
+		Method: "PUT", Path: route.V1 + "together", Permission: authz.Admin, Summary: "Lets people write together, on all nodes and for ever.",
 		Handler: route.Returns(s.activate),
 	}, {
-		Method: "GET", Path: activationPath, Permission: route.Admin, Summary: "Offers to let people write together.",
+		Method: "GET", Path: activationPath, Permission: authz.Admin, Summary: "Offers to let people write together.",
 		Handler: route.HTML(s.activationPage),
 	}, {
-		Method: "POST", Path: activationPath, Permission: route.Admin, Summary: "Lets people write together, from a form.",
+		Method: "POST", Path: activationPath, Permission: authz.Admin, Summary: "Lets people write together, from a form.",
 		Handler: route.Handler{Serve: s.activateByForm, Request: route.FormBody()},
 	}}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
@@ -41,7 +43,7 @@ func (s *Service) listOffers(c route.Call, q asking) (offers, error) {
 	if err := checkPage(by, q.Page); err != nil {
 		return offers{}, err
 	}
-	all := offers{Active: s.isOn(), MayActivate: by.Can(route.Admin), HasAccounts: by.Accounts}
+	all := offers{Active: s.isOn(), MayActivate: by.Can(authz.Admin), HasAccounts: by.Accounts}
 	all.Session, _ = s.sessionOf(q.Page)
 	all.Invitations = s.invitationsTo(q.Page)
 	strangers := s.strangersTo(c)
@@ -81,9 +83,9 @@ func (s *Service) hasRival(id, page string) bool {
 }
 
 var (
-	errInactive = route.Refuse(http.StatusConflict, "inactive", "ask an admin to switch it on", "writing together is not switched on in this wiki")
-	errUnsaved  = route.Refuse(http.StatusConflict, "no_page", "save the page once", "only a page that has been saved once can be written together")
-	errOutdated = route.Refuse(http.StatusConflict, "conflict", "save your text first", "the page has changed, or is in conflict")
+	errInactive = api.Refuse(http.StatusConflict, "inactive", "ask an admin to switch it on", "writing together is not switched on in this wiki")
+	errUnsaved  = api.Refuse(http.StatusConflict, "no_page", "save the page once", "only a page that has been saved once can be written together")
+	errOutdated = api.Refuse(http.StatusConflict, "conflict", "save your text first", "the page has changed, or is in conflict")
 )
 
 // open returns the page of a request as it is now, and the caller.
@@ -192,7 +194,7 @@ func (s *Service) host(ctx context.Context, d coedit.Draft, by coedit.Writer, dr
 	return first, nil
 }
 
-var errNoSession = route.Refuse(http.StatusConflict, "no_session", "try again, or edit alone", "the session has ended, or there is no connection to it")
+var errNoSession = api.Refuse(http.StatusConflict, "no_session", "try again, or edit alone", "the session has ended, or there is no connection to it")
 
 // join waits for the text of the page's session.
 func (s *Service) join(c route.Call, q asking) (seat, error) {

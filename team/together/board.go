@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
@@ -122,7 +122,7 @@ func (b *board) post(key string, n notice) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, isPosted := b.expiry[key]; !isPosted && len(b.expiry) >= maxInvitations {
-		return route.Refuse(http.StatusTooManyRequests, "limit", "try again in two minutes", "too many invitations are open at this node")
+		return api.Refuse(http.StatusTooManyRequests, "limit", "try again in two minutes", "too many invitations are open at this node")
 	}
 	b.expiry[key] = time.Now().Add(inviteTime)
 	b.changed.Notify()

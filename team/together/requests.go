@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
@@ -103,7 +104,7 @@ func (s *Service) takeCommand(c route.Call, q commanding) (outcome, error) {
 		return outcome{}, err
 	}
 	if len(q.Summary) > maxSummary {
-		return outcome{}, route.BadRequest("summary", "it has %d bytes; at most %d are allowed", len(q.Summary), maxSummary)
+		return outcome{}, api.BadRequest("summary", "it has %d bytes; at most %d are allowed", len(q.Summary), maxSummary)
 	}
 	r := s.room(t.Session)
 	switch {
@@ -112,7 +113,7 @@ func (s *Service) takeCommand(c route.Call, q commanding) (outcome, error) {
 	case q.Command == commandLocate:
 		return s.locate(c, t)
 	case !slices.Contains([]string{commandSave, commandUnite, commandDone, commandTakeOver}, q.Command):
-		return outcome{}, route.BadRequest("command", "there is no such command")
+		return outcome{}, api.BadRequest("command", "there is no such command")
 	case r == nil:
 		return outcome{Problem: problemAway}, nil
 	case q.Command == commandTakeOver:

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/team/together/session"
@@ -28,7 +29,7 @@ type rescued struct {
 	Seat   *seat `json:"seat,omitempty"`
 }
 
-var errMoved = route.Refuse(http.StatusConflict, "conflict", "edit alone", "the page has moved, and has other readers now")
+var errMoved = api.Refuse(http.StatusConflict, "conflict", "edit alone", "the page has moved, and has other readers now")
 
 func (s *Service) rescue(c route.Call, q stranding) (rescued, error) {
 	t, err := s.ticketOf(c, q.Ticket)

@@ -1,6 +1,7 @@
 package together
 
 import (
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -10,7 +11,7 @@ import (
 func (s *Service) Routes() []route.Route {
 	const path = route.V1 + "together/"
 	post := func(name string, h route.Handler) route.Route {
-		return route.Route{Method: "POST", Path: path + name, Permission: route.EditSome, Handler: h}
+		return route.Route{Method: "POST", Path: path + name, Permission: authz.EditSome, Handler: h}
 	}
 	events := post("events", route.Handler{Serve: s.streamEvents})
 	events.Limit = route.Unlimited
@@ -29,7 +30,7 @@ func (s *Service) Routes() []route.Route {
 }
 
 // checkPage returns an error unless the caller may see and change a page.
-func checkPage(by route.Principal, page string) error {
+func checkPage(by authz.Principal, page string) error {
 	if err := by.CheckWrite(page); err != nil {
 		return err
 	}
@@ -40,7 +41,7 @@ func checkPage(by route.Principal, page string) error {
 }
 
 // writerOf returns the caller, unless they may not write the page. Without a login, they may claim a name.
-func (s *Service) writerOf(by route.Principal, q asking) (w coedit.Writer, err error) {
+func (s *Service) writerOf(by authz.Principal, q asking) (w coedit.Writer, err error) {
 	if err := checkPage(by, q.Page); err != nil {
 		return w, err
 	}
@@ -69,7 +70,7 @@ func (s *Service) ticketOf(c route.Call, sealed string) (ticket, error) {
 }
 
 // checkHolder returns an error unless the ticket is that of the caller, who may still write its page.
-func (t ticket) checkHolder(by route.Principal) error {
+func (t ticket) checkHolder(by authz.Principal) error {
 	if by.User != t.By.User {
 		return by.Deny("save the edit of another user")
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -22,7 +23,7 @@ func (s *Service) strangersTo(c route.Call) *strangers {
 
 // nameFor returns the name of a user, by ID, as a reader may see it. It asks who is known at most once a pulse, since
 // that reads history.
-func (s *strangers) nameFor(reader route.Principal, page, user, name string) string {
+func (s *strangers) nameFor(reader authz.Principal, page, user, name string) string {
 	if !reader.IsExternal || user == "" {
 		return name
 	}

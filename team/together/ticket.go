@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/coedit"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/team/together/session"
 )
@@ -55,7 +55,7 @@ func (s sealer) seal(t ticket) string {
 	return base64.RawURLEncoding.EncodeToString(s.sign(string(text))) + "." + string(text)
 }
 
-var errTicket = route.Refuse(http.StatusBadRequest, "invalid_ticket", "copy your text, and open the editor again",
+var errTicket = api.Refuse(http.StatusBadRequest, "invalid_ticket", "copy your text, and open the editor again",
 	"this node does not know the session of this tab")
 
 func (s sealer) open(sealed string) (t ticket, err error) {

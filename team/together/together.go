@@ -18,9 +18,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/pageref"
@@ -64,7 +65,7 @@ type People interface {
 	// DisplayName returns that of a user, by ID, or "".
 	DisplayName(user string) string
 	// KnownOn returns the IDs of the users whom an external reader of a page may learn of there.
-	KnownOn(reader route.Principal, page string) ([]string, error)
+	KnownOn(reader authz.Principal, page string) ([]string, error)
 	// ParseAuthor checks the name that somebody without a login claims.
 	ParseAuthor(name string) (string, error)
 }
@@ -148,7 +149,7 @@ func (s *Service) room(id string) *room {
 	return s.rooms[id]
 }
 
-var errTooManySessions = route.Refuse(http.StatusTooManyRequests, "limit", "edit alone, or use another node",
+var errTooManySessions = api.Refuse(http.StatusTooManyRequests, "limit", "edit alone, or use another node",
 	"this node takes part in %d sessions, which is the limit", maxSessions)
 
 // admit starts a room, and returns it. If its session has one here already, it returns that.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // cover has the changes of a page that a node must have had if it had certain others. A read mark covers just those,
@@ -32,7 +32,7 @@ func (c *cover) hasAllBefore(a api.Activity) bool { return a.Arrival < c.below }
 
 // showMissed replaces each read item with the newest change of its page that no mark covers, if there is one. all are
 // the activities from which the items were chosen.
-func (l *Lists) showMissed(by route.Principal, i interest, all []api.Activity, items []api.InboxItem) error {
+func (l *Lists) showMissed(by authz.Principal, i interest, all []api.Activity, items []api.InboxItem) error {
 	open := summarize(items, func(item api.InboxItem) bool { return item.Read && item.Fork != 0 })
 	return l.walkBack(by, i, all, open, func(s *summary, a api.Activity, isMarked bool) (isDone bool) {
 		switch {

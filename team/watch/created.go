@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -19,7 +19,7 @@ type preferences struct {
 }
 
 // WatchCreated watches a new page for its author, unless they have turned that off.
-func (l *Lists) WatchCreated(ctx context.Context, by route.Principal, name string, commit storage.Hash) error {
+func (l *Lists) WatchCreated(ctx context.Context, by authz.Principal, name string, commit storage.Hash) error {
 	wanted, err := l.watchesCreated(by.User)
 	if err != nil || !wanted {
 		return err
@@ -68,7 +68,7 @@ func (l *Lists) watchesCreated(user string) (bool, error) {
 	return !chosen.Value.IgnoreCreated, err
 }
 
-func (l *Lists) setWatchesCreated(ctx context.Context, by route.Principal, wanted bool) error {
+func (l *Lists) setWatchesCreated(ctx context.Context, by authz.Principal, wanted bool) error {
 	present, err := l.watchesCreated(by.User)
 	if err != nil || present == wanted {
 		return err

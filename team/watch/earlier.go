@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // maxWriters is how many writers an item names. It counts the others.
@@ -50,7 +50,7 @@ func (s *summary) add(a api.Activity, reader string) {
 }
 
 // walkBack gives each open summary the changes of its page, the newest first, until it is done.
-func (l *Lists) walkBack(by route.Principal, i interest, all []api.Activity, open map[string]*summary,
+func (l *Lists) walkBack(by authz.Principal, i interest, all []api.Activity, open map[string]*summary,
 	take func(s *summary, a api.Activity, isMarked bool) (isDone bool),
 ) error {
 	if len(open) == 0 {
@@ -80,7 +80,7 @@ func (l *Lists) walkBack(by route.Principal, i interest, all []api.Activity, ope
 
 // addEarlier makes each change in an inbox stand for the earlier ones of its page that no other mark covers. all are
 // the activities from which the items were chosen.
-func (l *Lists) addEarlier(by route.Principal, i interest, all []api.Activity, box *inbox) error {
+func (l *Lists) addEarlier(by authz.Principal, i interest, all []api.Activity, box *inbox) error {
 	open := summarize(box.Entries, func(api.InboxItem) bool { return true })
 	return l.walkBack(by, i, all, open, func(s *summary, a api.Activity, isMarked bool) (isDone bool) {
 		switch {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // inbox is what concerns a user.
@@ -20,7 +20,7 @@ type inbox struct {
 	rivals map[string][]string
 }
 
-func (l *Lists) inbox(by route.Principal) (inbox, error) {
+func (l *Lists) inbox(by authz.Principal) (inbox, error) {
 	interest, err := l.interestOf(by.User)
 	if err != nil {
 		return inbox{}, err
@@ -35,7 +35,7 @@ func (l *Lists) inbox(by route.Principal) (inbox, error) {
 }
 
 // watchList is a cheaper [Lists.inbox] for the count that each page shows.
-func (l *Lists) watchList(by route.Principal) (api.Watches, error) {
+func (l *Lists) watchList(by authz.Principal) (api.Watches, error) {
 	interest, err := l.interestOf(by.User)
 	if err != nil {
 		return api.Watches{}, err
@@ -44,7 +44,7 @@ func (l *Lists) watchList(by route.Principal) (api.Watches, error) {
 	return overview(by, interest, items), err
 }
 
-func overview(by route.Principal, i interest, items []api.InboxItem) api.Watches {
+func overview(by authz.Principal, i interest, items []api.InboxItem) api.Watches {
 	watches := api.Watches{Items: []string{}}
 	for _, name := range i.names() {
 		if name == "" || by.CanRead(name) {
@@ -60,7 +60,7 @@ func overview(by route.Principal, i interest, items []api.InboxItem) api.Watches
 }
 
 // items returns the items of an inbox, and all activities from which it has chosen them.
-func (l *Lists) items(by route.Principal, i interest) (items []api.InboxItem, all []api.Activity, err error) {
+func (l *Lists) items(by authz.Principal, i interest) (items []api.InboxItem, all []api.Activity, err error) {
 	all, err = l.candidates(by, i)
 	if err != nil {
 		return nil, nil, err
@@ -86,13 +86,13 @@ func (l *Lists) items(by route.Principal, i interest) (items []api.InboxItem, al
 }
 
 // mentions returns those of the inbox that the user would have without watches, so busy pages displace none.
-func (l *Lists) mentions(by route.Principal) ([]api.InboxItem, error) {
+func (l *Lists) mentions(by authz.Principal) ([]api.InboxItem, error) {
 	items, _, err := l.items(by, interest{user: by.User})
 	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return !slices.Contains(item.Mentioned, by.User) }), err
 }
 
 // Unread returns the unread items of the inbox, followed by the unread mentions that changes have displaced from it.
-func (l *Lists) Unread(by route.Principal) ([]api.InboxItem, error) {
+func (l *Lists) Unread(by authz.Principal) ([]api.InboxItem, error) {
 	box, err := l.inbox(by)
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ func (l *Lists) Unread(by route.Principal) ([]api.InboxItem, error) {
 
 // candidates returns the activities that may concern a user, the newest first. They go by arrival, because a clock
 // may be wrong.
-func (l *Lists) candidates(by route.Principal, i interest) ([]api.Activity, error) {
+func (l *Lists) candidates(by authz.Principal, i interest) ([]api.Activity, error) {
 	isHidden := func(name string) bool { return !by.CanRead(name) }
 	all, err := l.wiki.Activities(api.ActivityQuery{
 		User: by.User, Folders: i.since, Most: inboxLength,
@@ -136,7 +136,7 @@ func under(page string, a api.Activity) api.Activity {
 }
 
 // newest chooses the activities of an inbox. Of the changes of a page, only the last one is among them.
-func (l *Lists) newest(by route.Principal, i interest, all []api.Activity) (kept []api.Activity, err error) {
+func (l *Lists) newest(by authz.Principal, i interest, all []api.Activity) (kept []api.Activity, err error) {
 	changed := map[string]bool{}
 	for _, a := range all {
 		if len(kept) == inboxLength {
@@ -157,7 +157,7 @@ func (l *Lists) newest(by route.Principal, i interest, all []api.Activity) (kept
 }
 
 // markRead ignores IDs that are neither in the inbox nor among the mentions.
-func (l *Lists) markRead(ctx context.Context, by route.Principal, ids []string) error {
+func (l *Lists) markRead(ctx context.Context, by authz.Principal, ids []string) error {
 	l.marking.Lock()
 	defer l.marking.Unlock()
 	box, err := l.inbox(by)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 )
@@ -111,7 +111,7 @@ func (i interest) names() []string { return slices.Sorted(maps.Keys(i.since)) }
 
 // watched reports whether a name, or a folder above it, was watched before an activity.
 func watched(since map[string]api.Moment, name string, a api.Activity) bool {
-	for folder := range route.Folders(name) {
+	for folder := range authz.Folders(name) {
 		if begin, found := since[folder]; found && a.IsSince(begin) {
 			return true
 		}
@@ -187,7 +187,7 @@ func (i interest) departed(a api.Activity, place pageref.Place, canRead func(nam
 
 // watchesFolderOf is [watched] for the folders above a name only.
 func (i interest) watchesFolderOf(name string, a api.Activity) bool {
-	for folder := range route.Folders(name) {
+	for folder := range authz.Folders(name) {
 		if folder != name && watched(i.since, folder, a) {
 			return true
 		}

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -42,7 +43,7 @@ func (p inboxPage) Byline(user string) string { return p.wiki.Byline(user) }
 // Routes returns the inbox and the watch list of the calling user.
 func (l *Lists) Routes() []route.Route {
 	row := func(method, path, summary string, handler route.Handler, query ...route.Param) route.Route {
-		return route.Route{Method: method, Path: path, Summary: summary, Permission: route.Account, Limit: route.Costly, Handler: handler, Query: query}
+		return route.Route{Method: method, Path: path, Summary: summary, Permission: authz.Account, Limit: route.Costly, Handler: handler, Query: query}
 	}
 	page := route.String("page", "A page or folder; / is the whole wiki.")
 	set := route.NoContent(func(c route.Call) error {

@@ -9,13 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Set begins or ends watching a page or folder, with all below it.
-func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watching bool) (err error) {
+func (l *Lists) Set(ctx context.Context, by authz.Principal, name string, watching bool) (err error) {
 	if name == "" {
-		return route.BadRequest("page", "it is required; / is the whole wiki")
+		return api.BadRequest("page", "it is required; / is the whole wiki")
 	}
 	if name == "/" {
 		name = ""
@@ -39,7 +40,7 @@ func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watchi
 		return nil
 	}
 	if len(own)-len(lost) >= maxWatches {
-		return route.Refuse(http.StatusConflict, "limit", "watch their folders instead",
+		return api.Refuse(http.StatusConflict, "limit", "watch their folders instead",
 			"you watch %d pages and folders, which is the limit", maxWatches)
 	}
 	if err := l.watches.remove(ctx, lost, own); err != nil {
@@ -50,7 +51,7 @@ func (l *Lists) Set(ctx context.Context, by route.Principal, name string, watchi
 
 // begin stores a watch of what has a name now. It holds no commit of a page that the user may not read, or it
 // would tell where that page goes.
-func (l *Lists) begin(ctx context.Context, by route.Principal, name string, since time.Time) error {
+func (l *Lists) begin(ctx context.Context, by authz.Principal, name string, since time.Time) error {
 	w := watch{User: by.User, Name: name, Since: since}
 	if name == "" {
 		return l.put(ctx, w)
@@ -85,7 +86,7 @@ func (l *Lists) put(ctx context.Context, w watch) error {
 func besideKey(w watch) string { return w.User + "/" + w.Name + "/." + rand.Text()[:10] }
 
 // end removes the watches of a name. What else they cover stays watched.
-func (l *Lists) end(ctx context.Context, by route.Principal, name string, matching, own []stored) error {
+func (l *Lists) end(ctx context.Context, by authz.Principal, name string, matching, own []stored) error {
 	for _, w := range matching {
 		present, _, err := l.namesOf(w.watch)
 		if err != nil {

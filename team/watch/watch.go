@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
@@ -33,7 +33,7 @@ type Wiki interface {
 	// Revision returns the newest commit of a page, which is zero for a starter page.
 	Revision(ctx context.Context, page string) (commit storage.Hash, exists bool, err error)
 	// PagesBelow returns at most so many of the pages in a folder that a principal may read.
-	PagesBelow(by route.Principal, folder string, most int) ([]pageref.Ref, error)
+	PagesBelow(by authz.Principal, folder string, most int) ([]pageref.Ref, error)
 	// Folders returns the present names of a folder that held some pages, as far as those names have pages.
 	Folders(name string, held []pageref.Ref) ([]string, error)
 	// DisplayName returns "" unless there is a user with this ID who has one.

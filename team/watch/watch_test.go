@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/internal/state/record/recordtest"
 	"github.com/erwik/erwik/storage"
@@ -39,7 +39,7 @@ func (w *testWiki) Revision(context.Context, string) (storage.Hash, bool, error)
 	return storage.Hash{}, false, nil
 }
 
-func (w *testWiki) PagesBelow(route.Principal, string, int) ([]pageref.Ref, error) { return nil, nil }
+func (w *testWiki) PagesBelow(authz.Principal, string, int) ([]pageref.Ref, error) { return nil, nil }
 
 func (w *testWiki) Folders(name string, _ []pageref.Ref) ([]string, error) {
 	return strings.Fields(w.renamed[name]), nil
@@ -47,7 +47,7 @@ func (w *testWiki) Folders(name string, _ []pageref.Ref) ([]string, error) {
 
 func (w *testWiki) ParseFolder(name string) (string, error) {
 	if strings.Contains(name, "..") {
-		return "", route.BadRequest("page", "no name")
+		return "", api.BadRequest("page", "no name")
 	}
 	return name, nil
 }
@@ -90,13 +90,13 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func user(id string) route.Principal {
-	p := route.Credentials{}.Principal()
+func user(id string) authz.Principal {
+	p := authz.Credentials{}.Principal()
 	p.User = id
 	return p
 }
 
-func (l lists) box(by route.Principal) inbox {
+func (l lists) box(by authz.Principal) inbox {
 	l.t.Helper()
 	box, err := l.inbox(by)
 	must(l.t, err)
@@ -104,7 +104,7 @@ func (l lists) box(by route.Principal) inbox {
 }
 
 // want compares the pages of an inbox. Those of unread items have a star.
-func (l lists) want(by route.Principal, want string) {
+func (l lists) want(by authz.Principal, want string) {
 	l.t.Helper()
 	have := api.Map(l.box(by).Entries, func(item api.InboxItem) string {
 		if item.Read {
@@ -125,7 +125,7 @@ func (l lists) mark(ids ...string) {
 func TestWhatConcernsAUser(t *testing.T) {
 	wiki, ann := &testWiki{}, user("ann")
 	l := openLists(t, recordtest.New(t, 1).Stores[0], wiki)
-	ann.Reads = route.NewScope(map[string]bool{"A/Hidden": false})
+	ann.Reads = authz.NewScope(map[string]bool{"A/Hidden": false})
 	must(t, l.Set(t.Context(), ann, "A/", true))
 	must(t, l.Set(t.Context(), ann, "A/Hidden", true))
 	for _, page := range []string{"A/Early", "A/Twice", "A/Hidden", "AB", "A", "A/Twice"} {

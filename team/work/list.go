@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
@@ -29,7 +30,7 @@ func (o Overview) list(c route.Call) (list List, err error) {
 	if text := c.Query("limit"); text != "" {
 		limit, err = strconv.Atoi(text)
 		if err != nil || limit < 1 {
-			return list, route.BadRequest("limit", "%.40q is not a number above 0", text)
+			return list, api.BadRequest("limit", "%.40q is not a number above 0", text)
 		}
 	}
 	tasks := o.tasksByPage
@@ -38,7 +39,7 @@ func (o Overview) list(c route.Call) (list List, err error) {
 	case ByDue:
 		tasks = o.tasksByDue
 	default:
-		return list, route.BadRequest("order", "%.40q is neither page nor due", list.Order)
+		return list, api.BadRequest("order", "%.40q is neither page nor due", list.Order)
 	}
 	if !o.Wiki.AwaitIndex(c.Context()) {
 		c.Warn("the node is still reading pages, so tasks may be missing")
@@ -52,7 +53,7 @@ func (o Overview) list(c route.Call) (list List, err error) {
 func nameIn(text string) string { return strings.TrimPrefix(strings.TrimSpace(text), "@") }
 
 // tasksByPage returns one part of the list. A cursor is the place of its first task, which ticks do not move.
-func (o Overview) tasksByPage(by route.Principal, q Query, cursor string, limit int) (list api.List[Task], err error) {
+func (o Overview) tasksByPage(by authz.Principal, q Query, cursor string, limit int) (list api.List[Task], err error) {
 	first, err := parsePlace(cursor)
 	if err != nil {
 		return list, err
@@ -76,7 +77,7 @@ func (o Overview) tasksByPage(by route.Principal, q Query, cursor string, limit 
 }
 
 // tasksByDue returns one part of the list. A cursor is the date of its first task, if that has one, and its place.
-func (o Overview) tasksByDue(by route.Principal, q Query, cursor string, limit int) (list api.List[Task], err error) {
+func (o Overview) tasksByDue(by authz.Principal, q Query, cursor string, limit int) (list api.List[Task], err error) {
 	first, err := parseDatedPlace(cursor)
 	if err != nil {
 		return list, err
@@ -121,7 +122,7 @@ func parsePlace(cursor string) (Task, error) {
 	digits, path, _ := strings.Cut(cursor, ":")
 	offset, err := strconv.Atoi(digits)
 	if err != nil || path == "" {
-		return Task{}, route.BadRequest("cursor", "%.40q is none that this list has given", cursor)
+		return Task{}, api.BadRequest("cursor", "%.40q is none that this list has given", cursor)
 	}
 	return Task{Path: path, Offset: offset}, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -18,7 +19,7 @@ var pageHTML string
 var render = route.Template[view](pageHTML)
 
 type view struct {
-	By         route.Principal
+	By         authz.Principal
 	For        string // empty for a user's own tasks
 	IsComplete bool
 	Today      calendar.Date
@@ -69,7 +70,7 @@ func (o Overview) page(c route.Call) (page route.Page, err error) {
 
 func (o Overview) unread(c route.Call) ([]notification, error) {
 	by := c.Principal()
-	if !by.Can(route.Account) {
+	if !by.Can(authz.Account) {
 		return nil, nil
 	}
 	unread, err := o.Wiki.Unread(by)

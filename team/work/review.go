@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/calendar"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // docs/reference/limits.md lists these limits.
@@ -21,7 +21,7 @@ type reviews struct {
 }
 
 // reviewsOf returns those of a name, or else of the user. A visitor's typed name counts if name is its first word.
-func (o Overview) reviewsOf(by route.Principal, name, typed string, today calendar.Date) (reviews, error) {
+func (o Overview) reviewsOf(by authz.Principal, name, typed string, today calendar.Date) (reviews, error) {
 	var owners []string
 	if name != "" {
 		owners = append(owners, name)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage/format"
@@ -64,15 +65,15 @@ type Wiki interface {
 	// AwaitIndex waits briefly for the index of tasks, and reports whether that has all saves so far.
 	AwaitIndex(context.Context) bool
 	// Tasks are ordered by path and offset.
-	Tasks(route.Principal, Query) (iter.Seq[Task], error)
+	Tasks(authz.Principal, Query) (iter.Seq[Task], error)
 	// Tick reports false if the task is no longer there as it was.
 	Tick(route.Call, Tick) (found bool, err error)
 	// Reviews returns the pages whose review is due until a day, the earliest first: those of some owners, or else of
 	// the user, or else of anybody.
-	Reviews(by route.Principal, owners []string, until calendar.Date) ([]api.ReviewedPage, error)
+	Reviews(by authz.Principal, owners []string, until calendar.Date) ([]api.ReviewedPage, error)
 	// Edited returns the last pages of a user, or else of a typed name, or else of anybody.
-	Edited(by route.Principal, typed string, most int) ([]Edited, error)
-	Unread(route.Principal) ([]api.InboxItem, error)
+	Edited(by authz.Principal, typed string, most int) ([]Edited, error)
+	Unread(authz.Principal) ([]api.InboxItem, error)
 	// Byline returns the display name of a user, with the login if another user has a similar one.
 	Byline(user string) string
 	// Title returns what lists call a page.
@@ -90,17 +91,17 @@ func (o Overview) Routes() []route.Route {
 	cursor := route.String("cursor", "The value next of the previous response.")
 	return []route.Route{{
 		Method: "GET", Path: route.V1 + "tasks", Summary: "Lists open tasks, by page or by date.",
-		Permission: route.ReadSome, Limit: route.Costly, Handler: route.Returns(o.list),
+		Permission: authz.ReadSome, Limit: route.Costly, Handler: route.Returns(o.list),
 		Query: []route.Param{
 			whose, cursor, route.Int("limit", "The most tasks in the response."),
 			route.String("order", "page, which is the default, or due: the earliest first, and those without a date last."),
 		},
 	}, {
 		Method: "GET", Path: pagePath, Summary: "Shows the caller's tasks, mentions and recent pages.",
-		Permission: route.ReadSome, Limit: route.Costly, Handler: route.HTML(o.page), Query: []route.Param{whose, cursor},
+		Permission: authz.ReadSome, Limit: route.Costly, Handler: route.HTML(o.page), Query: []route.Param{whose, cursor},
 	}, {
 		Method: "POST", Path: pagePath, Summary: "Ticks a task.",
-		Permission: route.EditSome, Handler: route.Handler{Serve: o.tick, Request: route.FormBody()},
+		Permission: authz.EditSome, Handler: route.Handler{Serve: o.tick, Request: route.FormBody()},
 	}}
 }
 
@@ -111,14 +112,14 @@ func (o Overview) tick(c route.Call) error {
 	}
 	commit, err := format.ParseHash(form.Get("commit"))
 	if err != nil {
-		return route.BadRequest("commit", "%v", err)
+		return api.BadRequest("commit", "%v", err)
 	}
 	found, err := o.Wiki.Tick(c, Tick{Commit: commit, ID: form.Get("task"), Done: form.Has("done")})
 	if err != nil {
 		return err
 	}
 	if !found {
-		return route.Refuse(http.StatusConflict, "conflict", "tick it on its page", "the task has changed, or its page has a conflict")
+		return api.Refuse(http.StatusConflict, "conflict", "tick it on its page", "the task has changed, or its page has a conflict")
 	}
 	if form.Has("return") { // the button for browsers without scripts
 		c.Redirect((&url.URL{Path: pagePath, RawQuery: c.R.URL.RawQuery}).String())

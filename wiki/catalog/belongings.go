@@ -1,12 +1,12 @@
 package catalog
 
 import (
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/rename"
 )
 
 // Belongings returns what finds the files and old names that the rules of their pages do not cover.
-func (c *Catalog) Belongings() route.Belongings { return c.belongingsFinder() }
+func (c *Catalog) Belongings() authz.Belongings { return c.belongingsFinder() }
 
 func (c *Catalog) belongingsFinder() rename.BelongingsFinder {
 	return rename.BelongingsFinder{Wiki: c.WithLinks(), Names: c.visibleNames}

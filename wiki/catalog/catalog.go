@@ -8,9 +8,9 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/collate"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog/snapshot"
 	"github.com/erwik/erwik/wiki/catalog/stamp"
@@ -24,7 +24,7 @@ import (
 // It starts no goroutine.
 type Catalog struct {
 	pages         *page.Service
-	reads, writes *route.Scope // see Within
+	reads, writes *authz.Scope // see Within
 	// Watch gets each page that is entered, except from the snapshot. It may only be set before Load.
 	Watch func(*page.Page)
 	// Parsed gets each page that the catalog has parsed. It may be nil, and may only be set before Load.

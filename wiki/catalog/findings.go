@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -90,7 +90,7 @@ func (c *Catalog) mayBeDisplaced() []*entry {
 	return slices.Collect(maps.Keys(c.contested))
 }
 
-func (c *Catalog) displacedIn(e *entry, writers route.Writers) (all []displacement) {
+func (c *Catalog) displacedIn(e *entry, writers authz.Writers) (all []displacement) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	compare := func(preferred, usual string) {

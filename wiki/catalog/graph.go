@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
@@ -153,7 +153,7 @@ func (c *Catalog) renamedTo(missing string) string {
 }
 
 // indexedLinks resolves the links of a page by the index alone. Whoever uses it holds the lock.
-func (c *Catalog) indexedLinks(e *entry, writers route.Writers) *links {
+func (c *Catalog) indexedLinks(e *entry, writers authz.Writers) *links {
 	return &links{finder: c.index, catalog: c, from: page.Name(e.name), writers: writers}
 }
 

@@ -6,7 +6,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -99,7 +99,7 @@ type lookup struct {
 	file    bool
 	byTitle bool   // only titles fit
 	folder  string // of the linking page
-	within  *route.Scope
+	within  *authz.Scope
 	admits  func(name string) bool // nil admits all
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -62,7 +62,7 @@ type links struct {
 	catalog *Catalog
 	from    page.Name
 	trace   stamp.Trace
-	writers route.Writers // nil without access rules
+	writers authz.Writers // nil without access rules
 	// onContest, if not nil, is called for each embed that other rules could lead elsewhere.
 	onContest func()
 	// redirects has the old names of a planned move, if they count as leading on.

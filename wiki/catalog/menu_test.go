@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -52,7 +52,7 @@ func TestMenusAndLinksGoByTheTitlesThatAReaderSees(t *testing.T) {
 		t.Errorf("the order of names has changed: %v", children)
 	}
 
-	reads := route.NewScope(map[string]bool{"": true, "f/a": false, "f/a/open": true})
+	reads := authz.NewScope(map[string]bool{"": true, "f/a": false, "f/a/open": true})
 	outsider := c.Within(pages, reads, reads)
 	wantMenu(outsider, "w", "01-intro", "02-setup", "a", "m", "c", "d", "b", "z")
 	link := markdown.Reference{Target: "Zebra", Wiki: true}

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/rename"
@@ -77,7 +77,7 @@ type moving struct {
 	*Catalog
 	moved   index           // what moves, under its old or its new names
 	hidden  map[string]bool // all old and new names
-	writers route.Writers
+	writers authz.Writers
 }
 
 // without returns the catalog as it would be without some names.

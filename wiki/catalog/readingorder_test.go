@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -53,7 +53,7 @@ func TestReadingOrder(t *testing.T) {
 	}
 	wantChain(t, c, first, want)
 
-	reads := route.NewScope(map[string]bool{"": true, "Book/Secret": false, "Book/Secret/Open": true})
+	reads := authz.NewScope(map[string]bool{"": true, "Book/Secret": false, "Book/Secret/Open": true})
 	outsider, seen := c.Within(pages, reads, reads), slices.Delete(want, 7, 8)
 	if got, total := outsider.Section("Book", first, 100); !slices.Equal(got, seen) || total != len(seen) {
 		t.Errorf("an outsider gets %d pages: %q, want %q", total, got, seen)

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/starter"
 )
 
 // Within returns the catalog for one caller, who uses pages: it knows only the names in reads, and its
 // moves change only those in writes. It is for queries and moves, and shares all entries with c.
-func (c *Catalog) Within(pages *page.Service, reads, writes *route.Scope) *Catalog {
+func (c *Catalog) Within(pages *page.Service, reads, writes *authz.Scope) *Catalog {
 	return &Catalog{pages: pages, reads: reads, writes: writes, Readers: c.Readers, entries: c.entries}
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -14,12 +14,12 @@ import (
 // knownRules are the access rules by which embeds are looked up.
 type knownRules struct {
 	until   <-chan struct{} // see [scoped.Readers.Changed]
-	writers route.Writers   // nil without rules
+	writers authz.Writers   // nil without rules
 }
 
 // followRules returns the present writers, or the last known ones while the node cannot know them. After a change,
 // it marks the pages as stale that this may concern. The caller does not hold the lock.
-func (c *Catalog) followRules() route.Writers {
+func (c *Catalog) followRules() authz.Writers {
 	known, until := c.rules.Load(), c.Readers.Changed()
 	if known.until == until {
 		return known.writers

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"unicode"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // Index finds pages by their slugs. Its methods may be called concurrently.
@@ -17,12 +17,12 @@ type Index struct {
 	// Fill is called before each question, so that it can enter the pages at the first one. It may be nil.
 	// It is a pointer, so that indexes can be compared.
 	Fill  *func()
-	scope *route.Scope
+	scope *authz.Scope
 	*entries
 }
 
 // Within returns the part of the index that a reader may see.
-func (x *Index) Within(scope *route.Scope) *Index { return &Index{x.Fill, scope, x.entries} }
+func (x *Index) Within(scope *authz.Scope) *Index { return &Index{x.Fill, scope, x.entries} }
 
 func (x *Index) fill() {
 	if x.Fill != nil {

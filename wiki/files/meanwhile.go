@@ -5,7 +5,6 @@ import (
 	"path"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -33,7 +32,7 @@ func (h *Handler) nameAfterUpload(w http.ResponseWriter, name page.FileName, own
 	}
 	moved := h.Pages.RenamedTo(owner)
 	if moved == "" {
-		return "", route.Refuse(http.StatusNotFound, "no_page", route.TryAgain, "its page was deleted or moved out of your sight during the upload")
+		return "", api.Refuse(http.StatusNotFound, "no_page", api.TryAgain, "its page was deleted or moved out of your sight during the upload")
 	}
 	return page.ParseFileName(string(moved) + "/" + name.Title())
 }

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
@@ -48,7 +49,7 @@ func (h *Handler) moveFile(w http.ResponseWriter, r *http.Request, name page.Fil
 	next := route.PagePath(string(moved.Name)) + "?history"
 	notices := screens.BrokenNotices(h.Lang, moved.Broken)
 	if len(moved.Unconfirmed) > 0 {
-		notices = append(notices, web.Notice{Class: "warn", Text: h.Lang.Translate(route.UnconfirmedNote(moved.Unconfirmed))})
+		notices = append(notices, web.Notice{Class: "warn", Text: h.Lang.Translate(authz.UnconfirmedNote(moved.Unconfirmed))})
 	}
 	if len(notices) > 0 {
 		return screens.Respond(w, r, http.StatusOK, h.Web, screens.Notices{Chrome: h.Chrome(r, moved.Name.Title()), Notices: notices, Next: next})

@@ -7,9 +7,9 @@ import (
 	"io"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/geotag"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -71,14 +71,14 @@ func applyChoice(photo []byte, choice string, warn func(string)) error {
 		return nil
 	}
 	if err != nil {
-		return &route.Error{
+		return &api.Error{
 			Status: http.StatusUnprocessableEntity, Code: codePositionStays,
 			Detail: i18n.Phrase("the GPS position cannot be removed from this file"),
 			Next:   i18n.Phrase("remove it with another program, or send gps=keep"),
 		}
 	}
 	if choice == "ask" {
-		return &route.Error{
+		return &api.Error{
 			Status: http.StatusUnprocessableEntity, Code: codePosition,
 			Detail: i18n.Phrase("the photo has a GPS position"), Next: i18n.Phrase("send gps=remove or gps=keep"),
 		}
@@ -88,7 +88,7 @@ func applyChoice(photo []byte, choice string, warn func(string)) error {
 
 // positionQuestion returns what the form says after an error of screenPosition, or "" for any other.
 func (h *Handler) positionQuestion(err error) string {
-	refusal, ok := errors.AsType[*route.Error](err)
+	refusal, ok := errors.AsType[*api.Error](err)
 	switch {
 	case ok && refusal.Code == codePosition:
 		return h.Lang.T("Not uploaded yet: the photo has a GPS position. Choose whether to remove or keep it, then choose the file again.")

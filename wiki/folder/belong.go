@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -64,7 +64,7 @@ func (f *Folder) lacksAll(commits []storage.Hash) (bool, error) {
 }
 
 // checkRules returns a *holdError if some rules have not reached this node.
-func (f *Folder) checkRules(rules []route.Restriction) error {
+func (f *Folder) checkRules(rules []authz.Restriction) error {
 	var exposed []string
 	for _, r := range rules {
 		held, err := f.cfg.Rules.HoldsRestriction(r)
@@ -82,7 +82,7 @@ func (f *Folder) checkRules(rules []route.Restriction) error {
 }
 
 // describe brings a marker up to date. It names no closed folder of the wiki that lies outside this one.
-func (f *Folder) describe(m marker, rules []route.Restriction) (marker, error) {
+func (f *Folder) describe(m marker, rules []authz.Restriction) (marker, error) {
 	m.Closed = len(rules) > 0
 	m.Rules = slices.DeleteFunc(slices.Clone(m.Rules), f.concerns) // the rest is from a node with another prefix
 	for _, r := range rules {
@@ -90,7 +90,7 @@ func (f *Folder) describe(m marker, rules []route.Restriction) (marker, error) {
 			m.Rules = append(m.Rules, r)
 		}
 	}
-	slices.SortFunc(m.Rules, func(a, b route.Restriction) int {
+	slices.SortFunc(m.Rules, func(a, b authz.Restriction) int {
 		return cmp.Or(cmp.Compare(a.Folder, b.Folder), cmp.Compare(a.Version, b.Version))
 	})
 	var err error
@@ -101,7 +101,7 @@ func (f *Folder) describe(m marker, rules []route.Restriction) (marker, error) {
 }
 
 // concerns reports whether a rule is for the folder, or one above or inside it.
-func (f *Folder) concerns(r route.Restriction) bool {
+func (f *Folder) concerns(r authz.Restriction) bool {
 	return r.Folder == "" || strings.HasPrefix(f.names.prefix, r.Folder+"/") || strings.HasPrefix(r.Folder, f.names.prefix)
 }
 
@@ -150,6 +150,6 @@ func ImportWarning(dir string) string {
 // noRules stands for a wiki that cannot have any.
 type noRules struct{}
 
-func (noRules) Restrictions() ([]route.Restriction, error)       { return nil, nil }
-func (noRules) HoldsRestriction(route.Restriction) (bool, error) { return false, nil }
+func (noRules) Restrictions() ([]authz.Restriction, error)       { return nil, nil }
+func (noRules) HoldsRestriction(authz.Restriction) (bool, error) { return false, nil }
 func (noRules) Changed() <-chan struct{}                         { return nil }

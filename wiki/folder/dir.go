@@ -11,7 +11,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/filesys"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret"
 )
 
@@ -97,7 +96,7 @@ func (f *Folder) suspend(err error) {
 
 // rulesOnTheirWay reports whether the rules cannot be read because a join has announced more of them.
 func rulesOnTheirWay(err error) bool {
-	refusal, refused := errors.AsType[*route.Error](err)
+	refusal, refused := errors.AsType[*api.Error](err)
 	return refused && refusal.Code == "joining"
 }
 

@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/filesys"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -104,7 +104,7 @@ func (p *pairing) possiblePaths(git, file string) ([]string, error) {
 	}
 	rules, err := f.cfg.Rules.Restrictions() // a closed folder may have no page yet
 	for _, rule := range rules {
-		for folder := range route.Folders(path.Dir(git)) {
+		for folder := range authz.Folders(path.Dir(git)) {
 			if f.concerns(rule) && filesys.SameButForCase(folder, rule.Folder) {
 				paths = append(paths, rule.Folder+git[len(folder):])
 			}

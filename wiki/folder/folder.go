@@ -20,8 +20,8 @@ import (
 	"github.com/fsnotify/fsnotify"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
@@ -43,7 +43,7 @@ type Config struct {
 	// Readers keeps a file that moves from giving its page wider readers. Nil: there are no access rules.
 	Readers *scoped.Readers
 	// Rules are noted in the folder's marker. Nil: there are no access rules.
-	Rules route.Restrictions
+	Rules authz.Restrictions
 	// Joins says that this node expects to get its wiki from others.
 	Joins bool
 	// Heard reports whether this node knows what some other has, or is the only one. Nil: always.

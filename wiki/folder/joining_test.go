@@ -4,7 +4,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/folder"
 )
 
@@ -15,12 +16,12 @@ type awaitedRules struct {
 	refusals atomic.Int32
 }
 
-func (r *awaitedRules) Restrictions() ([]route.Restriction, error) {
+func (r *awaitedRules) Restrictions() ([]authz.Restriction, error) {
 	if r.arrived.Load() {
 		return r.rules.Restrictions()
 	}
 	r.refusals.Add(1)
-	return nil, &route.Error{Code: "joining"}
+	return nil, &api.Error{Code: "joining"}
 }
 
 func TestAwaitedRulesAreNoFailure(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/diskspace"
 	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -42,7 +42,7 @@ func (f *Folder) checkSize(size int64) error {
 		return lacksRoom("node", size)
 	}
 	err := f.cfg.CheckSize(size)
-	if refusal, ok := errors.AsType[*route.Error](err); ok {
+	if refusal, ok := errors.AsType[*api.Error](err); ok {
 		return &unfitError{why: refusal.Detail.String(), advice: refusal.Next.String(), mayPass: true}
 	}
 	return err

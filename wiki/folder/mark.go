@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -18,7 +18,7 @@ import (
 type marked struct {
 	file    fs.FileInfo
 	changed <-chan struct{} // of the rules
-	rules   []route.Restriction
+	rules   []authz.Restriction
 	empty   bool      // the wiki had no commit to name
 	lost    time.Time // when the marker has vanished since
 }
@@ -98,7 +98,7 @@ func (f *Folder) noteForeign(found *marker, foreign bool) error {
 
 // mark writes the marker if it is missing or outdated, and remembers it. That of another, open wiki stays as long as
 // this one is open, too.
-func (f *Folder) mark(root *os.Root, found *marker, foreign bool, rules []route.Restriction) error {
+func (f *Folder) mark(root *os.Root, found *marker, foreign bool, rules []authz.Restriction) error {
 	old := marker{ID: rand.Text()}
 	if found != nil && (!foreign || len(rules) == 0) {
 		old = *found
@@ -118,7 +118,7 @@ func (f *Folder) mark(root *os.Root, found *marker, foreign bool, rules []route.
 }
 
 func saysMore(next, old marker) bool {
-	isNew := func(r route.Restriction) bool { return !slices.Contains(old.Rules, r) }
+	isNew := func(r authz.Restriction) bool { return !slices.Contains(old.Rules, r) }
 	return next.Closed && !old.Closed || len(next.Origins) > len(old.Origins) || slices.ContainsFunc(next.Rules, isNew)
 }
 

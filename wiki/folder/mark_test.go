@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -18,17 +18,17 @@ import (
 // rules are restrictions that a test adds.
 type rules struct {
 	mu      sync.Mutex
-	all     []route.Restriction
+	all     []authz.Restriction
 	changed chan struct{}
 }
 
-func (r *rules) Restrictions() ([]route.Restriction, error) {
+func (r *rules) Restrictions() ([]authz.Restriction, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.all), nil
 }
 
-func (r *rules) HoldsRestriction(one route.Restriction) (bool, error) {
+func (r *rules) HoldsRestriction(one authz.Restriction) (bool, error) {
 	all, err := r.Restrictions()
 	return slices.Contains(all, one), err
 }
@@ -43,7 +43,7 @@ func (r *rules) Changed() <-chan struct{} {
 func (r *rules) restrict(folder string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.all, r.changed = append(r.all, route.Restriction{Folder: folder, Version: "1"}), make(chan struct{})
+	r.all, r.changed = append(r.all, authz.Restriction{Folder: folder, Version: "1"}), make(chan struct{})
 }
 
 func (s *shared) awaitStatus(what string, check func(folder.Status) bool) {

@@ -9,7 +9,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -35,7 +35,7 @@ type marker struct {
 	Origins []storage.Hash `json:"origins,omitempty"`
 	// Closed says that some rule of the wiki restricts reading. Rules are those that concern the folder.
 	Closed bool                `json:"closed"`
-	Rules  []route.Restriction `json:"rules,omitempty"`
+	Rules  []authz.Restriction `json:"rules,omitempty"`
 }
 
 type markerFile struct {

@@ -5,12 +5,12 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 )
 
 func sampleMarker() *marker {
-	return &marker{ID: "A", Origins: []storage.Hash{{1}}, Closed: true, Rules: []route.Restriction{{Folder: "人事", Version: "ab"}}}
+	return &marker{ID: "A", Origins: []storage.Hash{{1}}, Closed: true, Rules: []authz.Restriction{{Folder: "人事", Version: "ab"}}}
 }
 
 func TestSavedOnWindows(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
@@ -177,14 +177,14 @@ func (m *Main) reportKept(edits []edit, plan *scoped.Plan, report func(string)) 
 const pusherKey = "U"
 
 // pusher returns the logged-in user who pushed the tip of main. It is zero if there is none.
-func (b *builder) pusher(tip storage.Hash) (route.Identity, error) {
+func (b *builder) pusher(tip storage.Hash) (authz.Identity, error) {
 	packs, err := hashesIn(b.db, pusherKey)
 	if err != nil || packs == nil {
-		return route.Identity{}, err
+		return authz.Identity{}, err
 	}
 	pack, err := b.cfg.Store.Revision(packs[0])
 	if err != nil || pack.Path != format.PushPath(tip) { // an older release has applied a later push
-		return route.Identity{}, err
+		return authz.Identity{}, err
 	}
 	return scoped.SenderOf(pack.Commit), nil
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/merge/similar"
@@ -318,7 +318,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	answer := api.Moved{From: body.From, Path: string(moved.Name), Pages: moved.Pages, Files: moved.Files, Updated: api.Map(moved.Updated, func(n page.Name) string { return string(n) })}
 	answer.Rules, answer.Left, answer.Warnings = moved.Rules, moved.Left, moved.Warnings
 	if len(moved.Unconfirmed) > 0 {
-		answer.Warnings = append(answer.Warnings, route.UnconfirmedNote(moved.Unconfirmed).String())
+		answer.Warnings = append(answer.Warnings, authz.UnconfirmedNote(moved.Unconfirmed).String())
 	}
 	for _, name := range moved.Accepted {
 		answer.Accepted = append(answer.Accepted, string(name))

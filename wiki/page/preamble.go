@@ -7,7 +7,7 @@ import (
 	"cmp"
 	"path"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // PreambleName is that of a file whose macros apply to the pages in its folder and below, as in Obsidian vaults.
@@ -15,9 +15,9 @@ const PreambleName = "preamble.sty"
 
 // PreambleOf returns the preamble of a page by its name below [page.FilesFolder], or "". That is the one beside the page, else
 // the nearest whose writers may all write the page, else the nearest. writers is nil in a wiki without rules.
-func PreambleOf(name Name, exists func(file string) bool, writers route.Writers) string {
+func PreambleOf(name Name, exists func(file string) bool, writers authz.Writers) string {
 	nearest := ""
-	for folder := range route.Folders(name.Folder()) {
+	for folder := range authz.Folders(name.Folder()) {
 		file := FilesFolder + path.Join(folder, PreambleName)
 		if !exists(file) {
 			continue

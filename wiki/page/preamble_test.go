@@ -5,18 +5,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // openTeam lets more people write the files in Team than any page.
 type openTeam struct{}
 
-func (openTeam) Widens(_, to string) bool { return route.Contains("Team", to) }
+func (openTeam) Widens(_, to string) bool { return authz.Contains("Team", to) }
 
 func TestOf(t *testing.T) {
 	for _, c := range []struct {
 		name, folders, want string
-		writers             route.Writers
+		writers             authz.Writers
 	}{
 		{"the nearest without rules", ",Team/", "Team/", nil},
 		{"one that fewer can write", ",Team/", "", openTeam{}},

@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // ParseBlock reads the text of a pages block. The error is a refusal for the user.
@@ -14,7 +14,7 @@ import (
 // [owner = @ann, see = [[Plan]]].
 func ParseBlock(text string) (f Filter, err error) {
 	if len(text) > maxBlockBytes {
-		return f, route.Refuse(badRequest, code, "shorten it", "the block has more than %d bytes", maxBlockBytes)
+		return f, api.Refuse(badRequest, code, "shorten it", "the block has more than %d bytes", maxBlockBytes)
 	}
 	settings, err := settingsOf(text)
 	if err != nil {
@@ -23,7 +23,7 @@ func ParseBlock(text string) (f Filter, err error) {
 	seen := map[string]bool{}
 	for _, s := range settings {
 		if seen[s.key] && s.key != "where" && s.key != "show" {
-			return f, route.Refuse(badRequest, code, "keep one of the lines", "%.100q stands twice", s.key)
+			return f, api.Refuse(badRequest, code, "keep one of the lines", "%.100q stands twice", s.key)
 		}
 		seen[s.key] = true
 		if err := f.apply(s); err != nil {
@@ -62,7 +62,7 @@ func settingsOf(text string) (all []setting, err error) {
 		case "in", "where", "show", "sort", "limit":
 			all = append(all, setting{key: key, value: strings.TrimSpace(value)})
 		default:
-			return nil, route.Refuse(badRequest, code, "begin each line with in:, where:, show:, sort: or limit:", "the line %.100q is not understood", line)
+			return nil, api.Refuse(badRequest, code, "begin each line with in:, where:, show:, sort: or limit:", "the line %.100q is not understood", line)
 		}
 	}
 	return all, nil
@@ -85,7 +85,7 @@ func (f *Filter) apply(s setting) error {
 	case len(items) == 0:
 		return nil
 	case len(items) > 1:
-		return route.Refuse(badRequest, code, "keep one of them", "%.100q takes one value", s.key)
+		return api.Refuse(badRequest, code, "keep one of them", "%.100q takes one value", s.key)
 	case s.key == "in":
 		f.In = unquote(items[0])
 	case s.key == "sort":
@@ -110,7 +110,7 @@ func (s setting) all() ([]string, error) {
 	value := s.value
 	if inner, isList := strings.CutPrefix(value, "["); isList {
 		if value, isList = strings.CutSuffix(inner, "]"); !isList {
-			return nil, route.Refuse(badRequest, code, "end it with ]", "the list %.100q is not closed", s.value)
+			return nil, api.Refuse(badRequest, code, "end it with ]", "the list %.100q is not closed", s.value)
 		}
 	}
 	return append(splitList(value), s.items...), nil
@@ -163,7 +163,7 @@ func (f *Filter) addConditions(items []string) error {
 func (f *Filter) setLimit(text string) error {
 	limit, err := strconv.Atoi(unquote(text))
 	if err != nil || limit < 1 || limit > MaxRows {
-		return route.Refuse(badRequest, code, "correct the line limit:", "%.100q is no number from 1 to %d", text, MaxRows)
+		return api.Refuse(badRequest, code, "correct the line limit:", "%.100q is no number from 1 to %d", text, MaxRows)
 	}
 	f.Limit = limit
 	return nil

@@ -11,7 +11,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/lib/collate"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/property"
 )
 
@@ -48,7 +47,7 @@ func newTest(c api.Condition, today calendar.Date) (t test, err error) {
 	case isNumber:
 		t.kind = aNumber
 	case isOrder(c.Operator):
-		return t, route.Refuse(badRequest, code, "compare words with = or !=", "%.100q is neither a number nor a date", c.Value)
+		return t, api.Refuse(badRequest, code, "compare words with = or !=", "%.100q is neither a number nor a date", c.Value)
 	case c.Value == "":
 		t.kind = nothing
 	default:

@@ -12,7 +12,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/property"
 )
 
@@ -42,13 +41,13 @@ var comparison = regexp.MustCompile(`(?s)^("(?:[^"\\]|\\.)*"|'[^']*'|[^=!<>â‰ â‰
 func (f *Filter) AddCondition(text string) error {
 	found := comparison.FindStringSubmatch(strings.TrimSpace(text))
 	if found == nil {
-		return route.Refuse(badRequest, code, "write a name, one of = != < <= > >=, and a value; put a value with a comma in quotes", "%.100q is no condition", text)
+		return api.Refuse(badRequest, code, "write a name, one of = != < <= > >=, and a value; put a value with a comma in quotes", "%.100q is no condition", text)
 	}
 	if joined.MatchString(found[3]) {
-		return route.Refuse(badRequest, code, "separate conditions with commas, and all must hold; put a value with = < or > in quotes", "%.100q has several comparisons", text)
+		return api.Refuse(badRequest, code, "separate conditions with commas, and all must hold; put a value with = < or > in quotes", "%.100q has several comparisons", text)
 	}
 	if len(f.Where) == maxConditions {
-		return route.Refuse(badRequest, code, "remove some first", "there are more than %d conditions", maxConditions)
+		return api.Refuse(badRequest, code, "remove some first", "there are more than %d conditions", maxConditions)
 	}
 	c := api.Condition{Name: unquote(found[1]), Operator: operatorOf(found[2]), Value: unquote(found[3])}
 	if _, err := newTest(c, anyDay); err != nil {
@@ -81,7 +80,7 @@ func operatorOf(typed string) string {
 // AddColumn adds a property to show. The error is a refusal for the user.
 func (f *Filter) AddColumn(name string) error {
 	if len(f.Show) == maxColumns {
-		return route.Refuse(badRequest, code, "remove some first", "there are more than %d columns", maxColumns)
+		return api.Refuse(badRequest, code, "remove some first", "there are more than %d columns", maxColumns)
 	}
 	if name = unquote(name); name != "" {
 		f.Show = append(f.Show, name)
@@ -148,7 +147,7 @@ func daysOf(value string, today calendar.Date) (first, last calendar.Date, err e
 	if found == nil {
 		first, last, err = calendar.ParseSpan(property.Plain(value))
 		if errors.Is(err, calendar.ErrUnclear) {
-			err = route.Refuse(badRequest, code, "write it as 2027-01-15", "%.100q is no clear date", value)
+			err = api.Refuse(badRequest, code, "write it as 2027-01-15", "%.100q is no clear date", value)
 		}
 		return first, last, err
 	}
@@ -162,5 +161,5 @@ func daysOf(value string, today calendar.Date) (first, last calendar.Date, err e
 	if day := today.Add(period); ok && day != 0 {
 		return day, day, nil
 	}
-	return 0, 0, route.Refuse(badRequest, code, "write it as today + 30 days, or today - 1 year", "%.100q is no clear date", value)
+	return 0, 0, api.Refuse(badRequest, code, "write it as today + 30 days, or today - 1 year", "%.100q is no clear date", value)
 }

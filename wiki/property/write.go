@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/frontmatter"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // maxName is the length of the longest name that can be added or is kept, in bytes.
@@ -34,7 +34,7 @@ func Set(text []byte, name string, values ...string) ([]byte, error) {
 		return text, nil
 	}
 	if old == nil && (name == "" || len(name) > maxName || strings.ContainsFunc(name, unicode.IsControl)) {
-		return nil, route.BadRequest("name", "the name of a property is one line of 1 to %d bytes", maxName)
+		return nil, api.BadRequest("name", "the name of a property is one line of 1 to %d bytes", maxName)
 	}
 	d := open(text)
 	var data []byte
@@ -100,7 +100,7 @@ func without(data []byte, spans []span) (rest []byte) {
 }
 
 func onlyInSource(name string) error {
-	return route.BadRequest("name", "the property %.100q can only be changed in the source of the page", name)
+	return api.BadRequest("name", "the property %.100q can only be changed in the source of the page", name)
 }
 
 // sameValues takes no value and an empty one for the same, since TOML cannot write the former.

@@ -10,9 +10,9 @@ import (
 	"net"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -63,7 +63,7 @@ type Mesh interface {
 type Sender struct{ Mesh Mesh }
 
 // Save has a neighbor save an edit. Of the result's commit, only the hash is set.
-func (s Sender) Save(ctx context.Context, by route.Identity, e page.Edit) (page.Saved, error) {
+func (s Sender) Save(ctx context.Context, by authz.Identity, e page.Edit) (page.Saved, error) {
 	// Only a page that may be read through a neighbor is under rules that this node knows.
 	heads, _, _, err := s.Mesh.ReadThrough(ctx, e.Name.Path())
 	lenders := s.Mesh.Lenders()
@@ -145,8 +145,8 @@ func (r *Receiver) save(ctx context.Context, lines *jsonline.Conn) (response, er
 	if err != nil {
 		return response{}, err
 	}
-	by := route.Credentials{Unlocked: true}.Principal()
-	by.Identity, by.Accounts = route.Identity{User: e.User, Name: e.UserName}, true
+	by := authz.Credentials{Unlocked: true}.Principal()
+	by.Identity, by.Accounts = authz.Identity{User: e.User, Name: e.UserName}, true
 	saved, err := r.wiki.For(by).Pages.Save(ctx, page.Edit{
 		Name: name, Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Beside, Ask: e.Ask,
 		Author: e.Author, Summary: e.Summary,

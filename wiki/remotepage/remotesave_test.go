@@ -6,7 +6,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
@@ -48,20 +48,20 @@ func TestNeighborMergesTheEdit(t *testing.T) {
 	}
 
 	unknownRules := remotepage.Sender{Mesh: neighbor{receiver, errors.New("rules are missing")}}
-	if _, err := unknownRules.Save(t.Context(), route.Identity{}, edit); err == nil {
+	if _, err := unknownRules.Save(t.Context(), authz.Identity{}, edit); err == nil {
 		t.Error("an edit was sent although the page may not be read through the neighbor")
 	}
 	wantText("after the refusal", "one\n\ntwo\n\n三\n")
 
 	sender := remotepage.Sender{Mesh: neighbor{receiver: receiver}}
-	saved, err := sender.Save(t.Context(), route.Identity{}, edit)
+	saved, err := sender.Save(t.Context(), authz.Identity{}, edit)
 	if err != nil || !saved.Merged {
 		t.Fatalf("got %+v, %v; want a merge", saved, err)
 	}
 	wantText("after the merge", "一\n\ntwo\n\n三\n")
 
 	edit.Text = []byte("uno\n\ntwo\n\nthree\n")
-	if _, err := sender.Save(t.Context(), route.Identity{}, edit); err == nil {
+	if _, err := sender.Save(t.Context(), authz.Identity{}, edit); err == nil {
 		t.Error("a conflicting edit was saved")
 	}
 	wantText("after the conflict", "一\n\ntwo\n\n三\n")

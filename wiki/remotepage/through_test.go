@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
@@ -95,7 +95,7 @@ func TestRead(t *testing.T) {
 
 // TestSaveOfOldText: the copy has come as far as a text to which the edit returns. That is no "unchanged".
 func TestSaveOfOldText(t *testing.T) {
-	refuse := func(context.Context, route.Identity, page.Edit) (page.Saved, error) {
+	refuse := func(context.Context, authz.Identity, page.Edit) (page.Saved, error) {
 		return page.Saved{}, errors.New("no answer")
 	}
 	wiki, _ := openWiki(t, server.Config{Copying: copying, SaveRemote: refuse})

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
 )
@@ -92,7 +92,7 @@ func checkWrite(readers *scoped.Plan, pair Pair) error {
 }
 
 // changesOf returns how readers change, once for each pair of rules.
-func changesOf(readers *scoped.Plan, pairs []Pair) (all []route.ReaderChange) {
+func changesOf(readers *scoped.Plan, pairs []Pair) (all []authz.ReaderChange) {
 	seen := map[Pair]bool{}
 	for _, pair := range pairs {
 		change := readers.Compare(pair.From, pair.To)
@@ -106,7 +106,7 @@ func changesOf(readers *scoped.Plan, pairs []Pair) (all []route.ReaderChange) {
 }
 
 // writerChangesOf returns how writers change, once for each pair of rules.
-func writerChangesOf(readers *scoped.Plan, pairs []Pair) (all []route.ReaderChange) {
+func writerChangesOf(readers *scoped.Plan, pairs []Pair) (all []authz.ReaderChange) {
 	seen := map[Pair]bool{}
 	for _, pair := range pairs {
 		rules := readers.Compare(pair.From, pair.To)

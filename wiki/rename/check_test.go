@@ -7,23 +7,23 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // rules closes some folders to visitors. It has only the methods that a check calls.
 type rules struct {
-	route.Authority
-	route.Rules
+	authz.Authority
+	authz.Rules
 	closed map[string]bool
 }
 
 type rulebook struct {
-	route.Rulebook
+	authz.Rulebook
 	closed map[string]bool
 }
 
-func (r rules) Rulebook(route.Principal) (route.Rulebook, error) {
+func (r rules) Rulebook(authz.Principal) (authz.Rulebook, error) {
 	return rulebook{closed: maps.Clone(r.closed)}, nil
 }
 
@@ -32,7 +32,7 @@ func (rulebook) HasRules() bool { return true }
 func (rulebook) Save(context.Context) error { return errors.New("a check writes nothing") }
 
 func (b rulebook) ruleOf(name string) string {
-	for folder := range route.Folders(name) {
+	for folder := range authz.Folders(name) {
 		if b.closed[folder] {
 			return folder
 		}
@@ -40,8 +40,8 @@ func (b rulebook) ruleOf(name string) string {
 	return "/"
 }
 
-func (b rulebook) Compare(from, to string) route.ReaderChange {
-	change := route.ReaderChange{From: b.ruleOf(from), To: b.ruleOf(to)}
+func (b rulebook) Compare(from, to string) authz.ReaderChange {
+	change := authz.ReaderChange{From: b.ruleOf(from), To: b.ruleOf(to)}
 	switch {
 	case change.From != "/" && change.To == "/":
 		change.Gain = []string{"visitors"}
@@ -60,7 +60,7 @@ func (b rulebook) Follow(from, to string) ([]string, error) {
 }
 
 // planFor returns the readers of a wiki in which HR is closed.
-func planFor(t *testing.T, by route.Principal) *scoped.Plan {
+func planFor(t *testing.T, by authz.Principal) *scoped.Plan {
 	isOccupied := func(string) (bool, error) { return false, nil }
 	plan, err := scoped.NewReaders(rules{closed: map[string]bool{"HR": true}}, isOccupied).For(by).Plan()
 	if err != nil {
@@ -88,7 +88,7 @@ func TestCheck(t *testing.T) {
 		"detected, a whole folder":     {Change{Pairs: []Pair{opens}, IsVacated: vacated(true)}, false, []string{"Staff"}},
 		"detected, a part of a folder": {Change{Pairs: []Pair{opens}, IsVacated: vacated(false)}, true, nil},
 	} {
-		plan := planFor(t, route.Principal{})
+		plan := planFor(t, authz.Principal{})
 		err := Check(plan, c.change)
 		if errors.Is(err, scoped.ErrChange) != c.refused || err != nil && !c.refused {
 			t.Errorf("%s: %v", name, err)
@@ -100,8 +100,8 @@ func TestCheck(t *testing.T) {
 }
 
 func TestAskerMustWriteBothNames(t *testing.T) {
-	writes := route.NewScope(map[string]bool{"Locked": false})
-	editor := route.Principal{Accounts: true, Writes: writes, Grants: route.Grants(0).If(true, route.ReadSome, route.EditSome)}
+	writes := authz.NewScope(map[string]bool{"Locked": false})
+	editor := authz.Principal{Accounts: true, Writes: writes, Grants: authz.Grants(0).If(true, authz.ReadSome, authz.EditSome)}
 	for pair, allowed := range map[Pair]bool{{"A", "B"}: true, {"Locked/A", "A"}: false, {"A", "Locked/A"}: false} {
 		err := Check(planFor(t, editor), Change{Pairs: []Pair{pair}, Asked: &pair})
 		if (err == nil) != allowed {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -154,7 +154,7 @@ func (p *copyPlan) checkReaders() error {
 	if err != nil {
 		return err
 	}
-	var gains []route.ReaderChange
+	var gains []authz.ReaderChange
 	for _, change := range changesOf(p.readers, p.pairs()) {
 		change.Lose = nil // they keep the original
 		if len(change.Gain) > 0 {

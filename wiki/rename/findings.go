@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/original"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
 )
@@ -42,7 +42,7 @@ func (f BelongingsFinder) openFileFindings() (all []api.Finding, _ error) {
 		}
 		var open []string
 		for _, file := range files {
-			if !route.Contains(name, file.Name) && readers.Widens(name, file.Name) {
+			if !authz.Contains(name, file.Name) && readers.Widens(name, file.Name) {
 				open = append(open, string(bare(file.Name)))
 			}
 		}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/original"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -105,7 +105,7 @@ func (p *plan) canTakeAlong(file NamedFile, target string) bool {
 	if checkWrite(p.readers, Pair{file.Name, target}) != nil {
 		return false
 	}
-	needsRule := p.CloseOld && !route.Contains(p.from, file.Name) && p.readers.Widens(target, file.Name)
+	needsRule := p.CloseOld && !authz.Contains(p.from, file.Name) && p.readers.Widens(target, file.Name)
 	if needsRule && !p.readers.MayHide() {
 		return false
 	}

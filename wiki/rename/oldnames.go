@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -23,7 +23,7 @@ func (p *plan) earlierNames() ([]Pair, error) {
 				return nil, err
 			}
 			for _, old := range names {
-				if !route.Contains(p.from, old) && p.readers.Widens(pair.To, old) {
+				if !authz.Contains(p.from, old) && p.readers.Widens(pair.To, old) {
 					open = append(open, Pair{old, pair.To})
 				}
 			}
@@ -43,7 +43,7 @@ func (p *plan) hideEarlier(earlier []Pair) (open []Pair, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if occupied || i >= maxHiddenEarlier || route.Contains(old, p.to) {
+		if occupied || i >= maxHiddenEarlier || authz.Contains(old, p.to) {
 			open = append(open, pair)
 			continue
 		}

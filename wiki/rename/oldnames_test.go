@@ -5,21 +5,21 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
 // oneBorder has all old names under one rule, and all present ones under another.
-type oneBorder struct{ route.Rulebook }
+type oneBorder struct{ authz.Rulebook }
 
-func (oneBorder) Compare(_, _ string) route.ReaderChange {
-	return route.ReaderChange{From: "/", To: "HR"}
+func (oneBorder) Compare(_, _ string) authz.ReaderChange {
+	return authz.ReaderChange{From: "/", To: "HR"}
 }
 
 func TestShorten(t *testing.T) {
 	var authority struct {
-		route.Authority
-		route.Rules
+		authz.Authority
+		authz.Rules
 	}
 	s := &survey{after: oneBorder{}}
 	s.Wiki.Readers = scoped.NewReaders(authority, func(name string) (bool, error) { return name == "Used", nil })
@@ -30,9 +30,9 @@ func TestShorten(t *testing.T) {
 		"-/files/Old/a.png Old":              "Old:true",
 		"-/files/Used/a.png Used":            "Used:false -/files/Used/a.png:true",
 	} {
-		var names []route.Belonging
+		var names []authz.Belonging
 		for name := range strings.FieldsSeq(old) {
-			names = append(names, route.Belonging{Name: name, Of: "HR/" + bare(name).Title()})
+			names = append(names, authz.Belonging{Name: name, Of: "HR/" + bare(name).Title()})
 		}
 		short, err := s.shorten(names)
 		var got []string

@@ -10,14 +10,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // maxExamined bounds the pages and files whose history one survey reads.
 const maxExamined = 10_000
 
-// BelongingsFinder implements [route.Belongings].
+// BelongingsFinder implements [authz.Belongings].
 type BelongingsFinder struct {
 	Wiki Wiki
 	// Names returns the live pages and files that the caller may read, in any order.
@@ -28,17 +28,17 @@ type BelongingsFinder struct {
 type survey struct {
 	BelongingsFinder
 	folder        string
-	before, after route.Rulebook
-	found         route.Survey
+	before, after authz.Rulebook
+	found         authz.Survey
 }
 
-// Survey implements [route.Belongings].
-func (f BelongingsFinder) Survey(ctx context.Context, folder string, before, after route.Rulebook) (route.Survey, error) {
+// Survey implements [authz.Belongings].
+func (f BelongingsFinder) Survey(ctx context.Context, folder string, before, after authz.Rulebook) (authz.Survey, error) {
 	if !hasBorders(after) {
-		return route.Survey{}, nil
+		return authz.Survey{}, nil
 	}
 	if err := f.Wiki.Links.Await(ctx); err != nil {
-		return route.Survey{}, err
+		return authz.Survey{}, err
 	}
 	s := &survey{BelongingsFinder: f, folder: folder, before: before, after: after}
 	names := slices.DeleteFunc(f.Names(), s.isUnconcerned())
@@ -46,14 +46,14 @@ func (f BelongingsFinder) Survey(ctx context.Context, folder string, before, aft
 	s.found.Unexamined = max(0, len(names)-maxExamined)
 	for _, name := range names[:len(names)-s.found.Unexamined] {
 		if err := ctx.Err(); err != nil {
-			return route.Survey{}, err
+			return authz.Survey{}, err
 		}
 		if err := s.examine(name); err != nil {
-			return route.Survey{}, err
+			return authz.Survey{}, err
 		}
 	}
 	if err := s.examineDeleted(); err != nil {
-		return route.Survey{}, err
+		return authz.Survey{}, err
 	}
 	var err error
 	s.found.OldNames, err = s.shorten(s.found.OldNames)
@@ -61,7 +61,7 @@ func (f BelongingsFinder) Survey(ctx context.Context, folder string, before, aft
 }
 
 // hasBorders reports whether two names that the caller may read can have different readers.
-func hasBorders(rules route.Rulebook) bool {
+func hasBorders(rules authz.Rulebook) bool {
 	return slices.ContainsFunc(rules.Folders(), func(folder string) bool { return folder != "" })
 }
 
@@ -70,7 +70,7 @@ func hasBorders(rules route.Rulebook) bool {
 func (s *survey) isUnconcerned() func(name string) bool {
 	changes := s.before != s.after
 	return func(name string) bool {
-		if route.Contains(s.folder, name) {
+		if authz.Contains(s.folder, name) {
 			return false
 		}
 		return !changes || !hasNew(gainers(s.before, name, s.folder), gainers(s.after, name, s.folder))
@@ -78,7 +78,7 @@ func (s *survey) isUnconcerned() func(name string) bool {
 }
 
 // gainers names who may read to, but not from.
-func gainers(rules route.Rulebook, from, to string) []string { return rules.Compare(from, to).Gain }
+func gainers(rules authz.Rulebook, from, to string) []string { return rules.Compare(from, to).Gain }
 
 func hasNew(before, after []string) bool {
 	return slices.ContainsFunc(after, func(who string) bool { return !slices.Contains(before, who) })
@@ -91,7 +91,7 @@ func (s *survey) examine(name string) error {
 	}
 	linked := s.filesOf(name)
 	for _, file := range linked {
-		note := func(list []route.Belonging, found route.Belonging) []route.Belonging {
+		note := func(list []authz.Belonging, found authz.Belonging) []authz.Belonging {
 			if !s.isWorthNaming(name, found) {
 				return list
 			}
@@ -102,7 +102,7 @@ func (s *survey) examine(name string) error {
 		}
 		s.found.OpenFiles = note(s.found.OpenFiles, s.compare(name, file))
 		s.found.ClosedFiles = note(s.found.ClosedFiles, s.compare(file, name))
-		if route.Contains(name, file) { // it has a turn of its own
+		if authz.Contains(name, file) { // it has a turn of its own
 			continue
 		}
 		if err := s.examineOldNames(file, name); err != nil {
@@ -136,7 +136,7 @@ func (s *survey) examineNamedFiles(name string, linked []string) error {
 	}
 	for _, file := range files {
 		found := s.compare(name, file.Name)
-		if slices.Contains(linked, file.Name) || route.Contains(name, file.Name) || !s.isWorthNaming(name, found) {
+		if slices.Contains(linked, file.Name) || authz.Contains(name, file.Name) || !s.isWorthNaming(name, found) {
 			continue
 		}
 		opens := len(gainers(s.after, file.Name, name)) > 0
@@ -163,14 +163,14 @@ func (s *survey) examineOldNames(renamed, name string) error {
 }
 
 // compare returns who will read to, but not from.
-func (s *survey) compare(from, to string) route.Belonging {
+func (s *survey) compare(from, to string) authz.Belonging {
 	people := gainers(s.after, from, to)
-	return route.Belonging{People: people, IsNew: hasNew(gainers(s.before, from, to), people)}
+	return authz.Belonging{People: people, IsNew: hasNew(gainers(s.before, from, to), people)}
 }
 
 // isWorthNaming leaves out what has to do neither with the folder nor with the change.
-func (s *survey) isWorthNaming(name string, found route.Belonging) bool {
-	return found.IsNew || len(found.People) > 0 && route.Contains(s.folder, name)
+func (s *survey) isWorthNaming(name string, found authz.Belonging) bool {
+	return found.IsNew || len(found.People) > 0 && authz.Contains(s.folder, name)
 }
 
 func isFile(name string) bool { return strings.HasPrefix(name, page.FilesFolder) }

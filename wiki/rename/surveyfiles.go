@@ -8,19 +8,19 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// FilesElsewhere implements [route.Belongings].
-func (f BelongingsFinder) FilesElsewhere(ctx context.Context, name string, rules route.Rulebook) ([]route.Belonging, error) {
+// FilesElsewhere implements [authz.Belongings].
+func (f BelongingsFinder) FilesElsewhere(ctx context.Context, name string, rules authz.Rulebook) ([]authz.Belonging, error) {
 	if err := f.Wiki.Links.Await(ctx); err != nil {
 		return nil, err
 	}
-	var files []route.Belonging
+	var files []authz.Belonging
 	for _, file := range f.filesOf(name) {
 		if bare(file).Folder() != name {
-			files = append(files, route.Belonging{Name: file, Of: name, Fixable: f.canMove(rules, file, name, name)})
+			files = append(files, authz.Belonging{Name: file, Of: name, Fixable: f.canMove(rules, file, name, name)})
 		}
 	}
 	return files, nil
@@ -29,7 +29,7 @@ func (f BelongingsFinder) FilesElsewhere(ctx context.Context, name string, rules
 func (f BelongingsFinder) filesOf(name string) []string { return LiveFilesOf(f.Wiki, page.Name(name)) }
 
 // canMove reports whether a file may go below a page, on the word of somebody who decides about a folder.
-func (f BelongingsFinder) canMove(rules route.Rulebook, file, name, folder string) bool {
+func (f BelongingsFinder) canMove(rules authz.Rulebook, file, name, folder string) bool {
 	if bare(file).Folder() == name || !f.Wiki.Readers.MayWrite(file) || !f.Wiki.Readers.MayWrite(name) {
 		return false
 	}
@@ -39,7 +39,7 @@ func (f BelongingsFinder) canMove(rules route.Rulebook, file, name, folder strin
 	}
 	needsItToo := func(other string) bool {
 		change := rules.Compare(name, other)
-		return other != name && (!route.Contains(folder, other) || change.From != change.To)
+		return other != name && (!authz.Contains(folder, other) || change.From != change.To)
 	}
 	if slices.ContainsFunc(f.Wiki.Links.AllLinkers(file), needsItToo) {
 		return false
@@ -48,8 +48,8 @@ func (f BelongingsFinder) canMove(rules route.Rulebook, file, name, folder strin
 	return err == nil && !current.Conflict
 }
 
-// MoveFiles implements [route.Belongings]. A file of several pages goes below the first.
-func (f BelongingsFinder) MoveFiles(ctx context.Context, author string, files []route.Belonging) ([]string, error) {
+// MoveFiles implements [authz.Belongings]. A file of several pages goes below the first.
+func (f BelongingsFinder) MoveFiles(ctx context.Context, author string, files []authz.Belonging) ([]string, error) {
 	readers, err := f.Wiki.Readers.Plan()
 	if err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func (f BelongingsFinder) MoveFiles(ctx context.Context, author string, files []
 }
 
 // nameBelow returns a name for a file below its page. From the second on, they are numbered as the editor does it.
-func nameBelow(file route.Belonging, number int) string {
+func nameBelow(file authz.Belonging, number int) string {
 	title := path.Base(file.Name)
 	if number > 1 {
 		ending := path.Ext(title)

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // minFolderSize is from how many old names on their emptied folder stands for them. Closing takes one rule for each
@@ -12,14 +12,14 @@ import (
 const minFolderSize = 5
 
 // shorten returns the fewest names whose closing covers some old names, and says which of them can be closed.
-func (s *survey) shorten(names []route.Belonging) ([]route.Belonging, error) {
+func (s *survey) shorten(names []authz.Belonging) ([]authz.Belonging, error) {
 	names, err := s.joinFolders(names)
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(names, func(a, b route.Belonging) int { return cmp.Compare(bare(a.Name), bare(b.Name)) })
-	var short []route.Belonging
-	closable := map[string]route.Belonging{}
+	slices.SortStableFunc(names, func(a, b authz.Belonging) int { return cmp.Compare(bare(a.Name), bare(b.Name)) })
+	var short []authz.Belonging
+	closable := map[string]authz.Belonging{}
 	for _, old := range names {
 		if s.isCovered(old, closable) {
 			continue
@@ -38,8 +38,8 @@ func (s *survey) shorten(names []route.Belonging) ([]route.Belonging, error) {
 }
 
 // isCovered reports whether closing one of some names also closes an old name as it should be.
-func (s *survey) isCovered(old route.Belonging, closable map[string]route.Belonging) bool {
-	for folder := range route.Folders(old.Name) {
+func (s *survey) isCovered(old authz.Belonging, closable map[string]authz.Belonging) bool {
+	for folder := range authz.Folders(old.Name) {
 		if above, found := closable[folder]; found && s.haveSameRules(old, Pair{From: above.Name, To: above.Of}) {
 			return true
 		}
@@ -48,13 +48,13 @@ func (s *survey) isCovered(old route.Belonging, closable map[string]route.Belong
 }
 
 // haveSameRules reports whether an old name and its present one stand under the same rules as another such pair.
-func (s *survey) haveSameRules(old route.Belonging, other Pair) bool {
+func (s *survey) haveSameRules(old authz.Belonging, other Pair) bool {
 	a, b := s.after.Compare(old.Name, old.Of), s.after.Compare(other.From, other.To)
 	return a.From == b.From && a.To == b.To
 }
 
 // joinFolders replaces old names by that of their folder, if it was renamed as a whole.
-func (s *survey) joinFolders(names []route.Belonging) ([]route.Belonging, error) {
+func (s *survey) joinFolders(names []authz.Belonging) ([]authz.Belonging, error) {
 	members := map[Pair][]int{}
 	var folders []Pair // each before those in it
 	for i, old := range names {

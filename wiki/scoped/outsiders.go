@@ -7,17 +7,17 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 )
 
 // Outsiders knows who gets a text although no rule names them.
 type Outsiders interface {
 	// Webhooks returns those that also tell of closed pages.
-	Webhooks() ([]route.Webhook, error)
+	Webhooks() ([]authz.Webhook, error)
 	// GuestLinks returns those of the pages at or below a name that a caller may read.
-	GuestLinks(by route.Principal, name string) ([]api.GuestLink, error)
+	GuestLinks(by authz.Principal, name string) ([]api.GuestLink, error)
 	// Unconfirmed names the nodes that may lack the latest rules. It waits a moment for them.
 	Unconfirmed(ctx context.Context) []string
 }
@@ -84,10 +84,10 @@ func (p *Plan) NewWebhooks(moves iter.Seq2[string, string]) ([]string, error) {
 	var ids []string
 	for _, hook := range hooks {
 		for from, to := range moves {
-			if !route.Contains(hook.Folder, to) || !route.IsClosed(p.book, to) {
+			if !authz.Contains(hook.Folder, to) || !authz.IsClosed(p.book, to) {
 				continue
 			}
-			if !route.Contains(hook.Folder, from) || len(p.Compare(from, to).Lose) > 0 {
+			if !authz.Contains(hook.Folder, from) || len(p.Compare(from, to).Lose) > 0 {
 				ids = append(ids, hook.ID)
 				break
 			}

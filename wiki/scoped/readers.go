@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -20,16 +20,16 @@ import (
 //
 // The nil Readers is a wiki without rules. It is safe for concurrent use.
 type Readers struct {
-	rules     route.Rules
+	rules     authz.Rules
 	occupied  func(folder string) (bool, error)
 	outsiders Outsiders // may be nil
-	by        route.Principal
+	by        authz.Principal
 }
 
 // NewReaders returns the readers by an authority, which may be nil. occupied reports whether any page or file,
 // hidden or not, has a name or lies below it.
-func NewReaders(authority route.Authority, occupied func(folder string) (bool, error)) *Readers {
-	rules, found := authority.(route.Rules)
+func NewReaders(authority authz.Authority, occupied func(folder string) (bool, error)) *Readers {
+	rules, found := authority.(authz.Rules)
 	if !found {
 		return nil
 	}
@@ -37,7 +37,7 @@ func NewReaders(authority route.Authority, occupied func(folder string) (bool, e
 }
 
 // For returns the readers for a principal's moves. Without it, moves are the node's own, and take all rules along.
-func (r *Readers) For(by route.Principal) *Readers {
+func (r *Readers) For(by authz.Principal) *Readers {
 	if r == nil {
 		return nil
 	}
@@ -96,7 +96,7 @@ func (r *Readers) IsClosed(name string) bool { return r.Widens(name, "") }
 
 // Plan is one move of one or many names, with the rules that it will write. It is not safe for concurrent use.
 type Plan struct {
-	book    route.Rulebook // nil without rules
+	book    authz.Rulebook // nil without rules
 	readers *Readers
 	copies  []string
 }
@@ -105,9 +105,9 @@ type Plan struct {
 func (p *Plan) HasRules() bool { return p.book != nil }
 
 // Compare returns who would gain and lose the right to read a text that moves from one name to another.
-func (p *Plan) Compare(from, to string) route.ReaderChange {
+func (p *Plan) Compare(from, to string) authz.ReaderChange {
 	if p.book == nil {
-		return route.ReaderChange{}
+		return authz.ReaderChange{}
 	}
 	return p.book.Compare(from, to)
 }
@@ -118,7 +118,7 @@ func (p *Plan) Widens(from, to string) bool { return len(p.Compare(from, to).Gai
 // Check returns a *[ChangeError] if somebody would gain the right to read.
 func (p *Plan) Check(from, to string) error {
 	if change := p.Compare(from, to); len(change.Gain) > 0 {
-		return &ChangeError{From: from, To: to, Changes: []route.ReaderChange{change}}
+		return &ChangeError{From: from, To: to, Changes: []authz.ReaderChange{change}}
 	}
 	return nil
 }
@@ -208,7 +208,7 @@ func (p *Plan) SharedWith(name string) []string {
 func (p *Plan) Copies() []string { return p.copies }
 
 // MayHide reports whether the mover may call [Plan.Hide].
-func (p *Plan) MayHide() bool { return p.readers != nil && p.readers.by.Can(route.Admin) }
+func (p *Plan) MayHide() bool { return p.readers != nil && p.readers.by.Can(authz.Admin) }
 
 // Hide closes an old name, and so its revisions, to those who may not read the new one. Only admins may.
 func (p *Plan) Hide(old, renamed string) error {
@@ -232,7 +232,7 @@ var ErrChange = errors.New("wiki: other access rules hold at the new name, so th
 // ChangeError refuses to move text until somebody confirms that its readers change.
 type ChangeError struct {
 	From, To string
-	Changes  []route.ReaderChange // one for each pair of rules
+	Changes  []authz.ReaderChange // one for each pair of rules
 	IsRename bool                 // otherwise the text is an edit, an old revision or a template
 	// Left are the files that would stay behind, and Attachments those of them that the mover can take along.
 	Left, Attachments []string
@@ -251,7 +251,7 @@ type ChangeError struct {
 	// Opened are the other pages and the files that gain readers.
 	Opened []string
 	// Writers says who gains and loses the right to edit, once for each pair of rules.
-	Writers []route.ReaderChange
+	Writers []authz.ReaderChange
 	// Twins are new names that miss a closed folder only by their capitals.
 	Twins []Twin
 	// CanHide is whether the mover may close the old name.

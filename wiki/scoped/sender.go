@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/editkind"
@@ -17,7 +17,7 @@ import (
 // address, as NAME+ID@users.erwik.invalid.
 
 // senderAddress returns the committer's address for what a user sends, or "" without a login.
-func senderAddress(by route.Identity) string {
+func senderAddress(by authz.Identity) string {
 	if by.User == "" {
 		return ""
 	}
@@ -25,13 +25,13 @@ func senderAddress(by route.Identity) string {
 }
 
 // SenderOf returns the logged-in user who imported or pushed a commit. It is zero for other commits.
-func SenderOf(c *storage.Commit) route.Identity {
+func SenderOf(c *storage.Commit) authz.Identity {
 	local, found := strings.CutSuffix(c.Committer.Email, userDomain)
 	at := strings.LastIndexByte(local, '+')
 	if !found || at < 0 {
-		return route.Identity{}
+		return authz.Identity{}
 	}
-	return route.Identity{Name: local[:at], User: local[at+1:]}
+	return authz.Identity{Name: local[:at], User: local[at+1:]}
 }
 
 // IsVerified reports whether a login confirms the author of a commit: the author saved it, or sent it.
@@ -44,7 +44,7 @@ func IsVerified(c *storage.Commit) bool {
 func Byline(author string, c *storage.Commit) string { return api.Byline(author, SenderOf(c).Name) }
 
 // markSent records the sender of a draft. Only a login gives an author the address of a user.
-func markSent(d *storage.Draft, sender route.Identity) {
+func markSent(d *storage.Draft, sender authz.Identity) {
 	d.CommitterEmail = senderAddress(sender)
 	if d.CommitterEmail == "" && d.Import == "" {
 		editkind.Mark(d, editkind.Import)
@@ -55,11 +55,11 @@ func markSent(d *storage.Draft, sender route.Identity) {
 }
 
 // SentBy returns a store that records a sender in all that it saves.
-func SentBy(store page.Store, sender route.Identity) page.Store { return sentStore{store, sender} }
+func SentBy(store page.Store, sender authz.Identity) page.Store { return sentStore{store, sender} }
 
 type sentStore struct {
 	page.Store
-	sender route.Identity
+	sender authz.Identity
 }
 
 func (s sentStore) Save(ctx context.Context, drafts ...storage.Draft) ([]*storage.Commit, error) {
@@ -71,9 +71,9 @@ func (s sentStore) Save(ctx context.Context, drafts ...storage.Draft) ([]*storag
 }
 
 // Mover returns the user for whom [Readers.For] has made r. It is zero without a login.
-func (r *Readers) Mover() route.Identity {
+func (r *Readers) Mover() authz.Identity {
 	if r == nil {
-		return route.Identity{}
+		return authz.Identity{}
 	}
 	return r.by.Identity
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/editkind"
@@ -18,14 +18,14 @@ import (
 // does not compile until it has a filter here.
 type Store struct {
 	whole page.Store
-	by    route.Principal
+	by    authz.Principal
 }
 
 // New returns the part of a store that a principal may use.
-func New(whole page.Store, by route.Principal) *Store { return &Store{whole, by} }
+func New(whole page.Store, by authz.Principal) *Store { return &Store{whole, by} }
 
 func (s *Store) hides(path string) bool {
-	if s.by.Can(route.ReadAll) {
+	if s.by.Can(authz.ReadAll) {
 		return false
 	}
 	name, listed := page.ShownPath(path)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/scoped"
 )
@@ -19,10 +19,10 @@ func outsider(t *testing.T) (*storage.Store, *scoped.Store) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { whole.Close() })
-	scope := route.NewScope(map[string]bool{"HR": false})
-	rita := route.Principal{
-		Identity: route.Identity{User: "id", Name: "rita"}, Accounts: true, Reads: scope, Writes: scope,
-		Grants: route.Grants(0).If(true, route.ReadSome, route.EditSome),
+	scope := authz.NewScope(map[string]bool{"HR": false})
+	rita := authz.Principal{
+		Identity: authz.Identity{User: "id", Name: "rita"}, Accounts: true, Reads: scope, Writes: scope,
+		Grants: authz.Grants(0).If(true, authz.ReadSome, authz.EditSome),
 	}
 	return whole, scoped.New(whole, rita)
 }

@@ -3,8 +3,8 @@ package scoped
 import (
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // Twin is a name that misses a closed folder only by its capitals, as "hr/Pay" misses "HR".
@@ -42,7 +42,7 @@ func (p *Plan) Twins(names ...string) (twins []Twin) {
 }
 
 func missesByCapitals(name, closed string) bool {
-	for folder := range route.Folders(shown(name)) {
+	for folder := range authz.Folders(shown(name)) {
 		if folder != closed && strings.EqualFold(folder, closed) {
 			return true
 		}

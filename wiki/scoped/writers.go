@@ -1,19 +1,19 @@
 package scoped
 
-import "github.com/erwik/erwik/internal/route"
+import "github.com/erwik/erwik/internal/authz"
 
 // Writers compares who may write names once the planned rules are saved. It is nil in a wiki without rules.
-func (p *Plan) Writers() route.Writers {
+func (p *Plan) Writers() authz.Writers {
 	if p.book == nil {
 		return nil
 	}
 	return p.book.Writers()
 }
 
-// CompareWriters returns who would gain and lose the right to edit a text that moves; see [route.Rulebook].
-func (p *Plan) CompareWriters(from, to string) route.ReaderChange {
+// CompareWriters returns who would gain and lose the right to edit a text that moves; see [authz.Rulebook].
+func (p *Plan) CompareWriters(from, to string) authz.ReaderChange {
 	if p.book == nil {
-		return route.ReaderChange{}
+		return authz.ReaderChange{}
 	}
 	return p.book.CompareWriters(from, to)
 }
@@ -23,5 +23,5 @@ func (r *Readers) Changed() <-chan struct{} {
 	if r == nil {
 		return nil
 	}
-	return r.rules.(route.Authority).Changed() // NewReaders has got the rules from one
+	return r.rules.(authz.Authority).Changed() // NewReaders has got the rules from one
 }

@@ -16,13 +16,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/wiki/limit"
 )
 
 // editCookie holds the proof that a browser has given the edit token.
-const editCookie = route.EditCookie
+const editCookie = authz.EditCookie
 
 // Guard checks the edit token and the operator key.
 type Guard struct {
@@ -36,7 +37,7 @@ type Guard struct {
 	// callGuesses counts apart from guesses, or the tokens of services would lock their callers out of the wiki.
 	callGuesses *limit.Guesses
 
-	authority route.Authority // nil: there are no accounts
+	authority authz.Authority // nil: there are no accounts
 }
 
 func newGuard(editToken, operatorKey string, guesses *guess.Limiter, clock func() time.Time, log *slog.Logger) *Guard {
@@ -72,8 +73,8 @@ func bearer(r *http.Request) string {
 }
 
 // Identify returns the caller of a request.
-func (g *Guard) Identify(r *http.Request) route.Principal {
-	c := route.Credentials{Bearer: bearer(r), Unlocked: g.edit == nil, Local: isLocal(r), ViaProxy: r.Context().Value(viaProxy{}) != nil}
+func (g *Guard) Identify(r *http.Request) authz.Principal {
+	c := authz.Credentials{Bearer: bearer(r), Unlocked: g.edit == nil, Local: isLocal(r), ViaProxy: r.Context().Value(viaProxy{}) != nil}
 	if c.Bearer != "" {
 		c.Operator, c.EditToken = matches(g.operator, c.Bearer), matches(g.edit, c.Bearer)
 	} else if g.edit != nil {
@@ -86,7 +87,7 @@ func (g *Guard) Identify(r *http.Request) route.Principal {
 	}
 	p := g.authority.Identify(r, c)
 	p.HasKey = c.Operator || c.EditToken
-	if user, ok := r.Context().Value(onBehalf{}).(route.Identity); ok && c.Operator {
+	if user, ok := r.Context().Value(onBehalf{}).(authz.Identity); ok && c.Operator {
 		p.Identity = user
 	}
 	return p
@@ -95,13 +96,13 @@ func (g *Guard) Identify(r *http.Request) route.Principal {
 type onBehalf struct{}
 
 // OnBehalfOf returns a request that the node itself makes for a user, with the operator key. The history names that user.
-func OnBehalfOf(r *http.Request, user route.Identity) *http.Request {
+func OnBehalfOf(r *http.Request, user authz.Identity) *http.Request {
 	return r.WithContext(context.WithValue(r.Context(), onBehalf{}, user))
 }
 
 // IdentifyCall is Identify for a call to a service. An unknown token may be the service's own, so none is
 // refused; but after too many of them, the edit token is ignored while that client has to wait.
-func (g *Guard) IdentifyCall(r *http.Request) route.Principal {
+func (g *Guard) IdentifyCall(r *http.Request) authz.Principal {
 	if token := bearer(r); g.guessable(token) && !matches(g.operator, token) {
 		err := g.callGuesses.Check(limit.Client(r), token, func(given string) bool { return matches(g.edit, given) })
 		if errors.Is(err, limit.ErrGuesses) {
@@ -114,11 +115,11 @@ func (g *Guard) IdentifyCall(r *http.Request) route.Principal {
 
 // guessable reports whether a token could be a guess at the edit token.
 func (g *Guard) guessable(token string) bool {
-	return token != "" && g.edit != nil && !strings.HasPrefix(token, route.TokenPrefix)
+	return token != "" && g.edit != nil && !strings.HasPrefix(token, authz.TokenPrefix)
 }
 
 // MayEdit reports whether the request may change some pages.
-func (g *Guard) MayEdit(r *http.Request) bool { return g.Identify(r).Can(route.EditSome) }
+func (g *Guard) MayEdit(r *http.Request) bool { return g.Identify(r).Can(authz.EditSome) }
 
 // HasEditToken reports whether the node has an edit token.
 func (g *Guard) HasEditToken() bool { return g.edit != nil }
@@ -135,7 +136,7 @@ func isLocalProgram(r *http.Request) bool {
 
 // MaySeeMetrics allows requests from this machine, and those with the token.
 func (g *Guard) MaySeeMetrics(r *http.Request) bool {
-	return g.Identify(r).Can(route.Monitor)
+	return g.Identify(r).Can(authz.Monitor)
 }
 
 // setCookie lets the browser edit from now on.
@@ -153,7 +154,7 @@ func (s *Server) ForEditors(run Action) Action {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p := s.Guard.Identify(r)
 		switch {
-		case p.Can(route.EditSome):
+		case p.Can(authz.EditSome):
 			return run(w, r)
 		case p.Refusal != nil:
 			return p.Refusal
@@ -168,11 +169,11 @@ func (g *Guard) AuthorizeForm(w http.ResponseWriter, r *http.Request, form url.V
 	p := g.Identify(r)
 	switch token := form.Get("token"); {
 	case token != "" && g.edit != nil && p.User == "":
-		if err := g.Login(w, r, token); err != nil && !p.Can(route.EditSome) {
+		if err := g.Login(w, r, token); err != nil && !p.Can(authz.EditSome) {
 			return err
 		}
 		return nil
-	case p.Can(route.EditSome):
+	case p.Can(authz.EditSome):
 		return nil
 	case p.Accounts || p.Refusal != nil:
 		return p.Deny("edit pages")
@@ -184,7 +185,7 @@ func (g *Guard) AuthorizeForm(w http.ResponseWriter, r *http.Request, form url.V
 func (g *Guard) Strip(r *http.Request) {
 	_, password, _ := r.BasicAuth()
 	if token := cmp.Or(bearer(r), password); token != "" &&
-		(strings.HasPrefix(token, route.TokenPrefix) || matches(g.edit, token) || matches(g.operator, token)) {
+		(strings.HasPrefix(token, authz.TokenPrefix) || matches(g.edit, token) || matches(g.operator, token)) {
 		r.Header.Del("Authorization")
 	}
 	if cookies := strings.Join(r.Header["Cookie"], "; "); strings.Contains(cookies, "erwik_") {
@@ -240,7 +241,7 @@ var openReader = []string{"/"}
 
 // ReaderTag returns the header Erwik-Reader: the user's ID, "/", and a text that changes with what the reader
 // may see. A browser drops its offline copies when it changes. The text must not let anybody guess hidden names.
-func (g *Guard) ReaderTag(p route.Principal) []string {
+func (g *Guard) ReaderTag(p authz.Principal) []string {
 	if p.Reads == nil && p.User == "" {
 		return openReader
 	}

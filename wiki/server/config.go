@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
@@ -85,7 +86,7 @@ type Config struct {
 	// Backlog returns what the node has yet to fetch, or nil.
 	Backlog func() *api.Backlog
 	// SaveRemote has a neighbor save an edit whose base has not been copied yet. It may be nil.
-	SaveRemote func(ctx context.Context, by route.Identity, e page.Edit) (page.Saved, error)
+	SaveRemote func(ctx context.Context, by authz.Identity, e page.Edit) (page.Saved, error)
 	// Ready reports whether the node is ready, and otherwise the reason. Nil: always.
 	Ready func() (ready bool, reason string)
 	// Site is the name of the wiki. Empty: "erwik".
@@ -123,13 +124,13 @@ type Config struct {
 	// Routes are the routes of other features. They take precedence over pages.
 	Routes []route.Route
 	// Authority identifies users and knows their rights. Nil: there are no accounts.
-	Authority route.Authority
+	Authority authz.Authority
 	// LoginPage replaces the form for the edit token while the wiki has accounts.
 	LoginPage route.Func
 	// Team is whether Routes has comments, watching and who is editing, so that pages offer them.
 	Team bool
 	// Created gets each page that a user creates in the browser. It may be nil.
-	Created func(ctx context.Context, by route.Principal, page string, commit storage.Hash) error
+	Created func(ctx context.Context, by authz.Principal, page string, commit storage.Hash) error
 	// LineBreaks reports whether single line breaks are shown. Nil: they are not.
 	LineBreaks func() bool
 	// Order returns how editors have arranged the tree; Routes then has the means to do so. Nil: they cannot.

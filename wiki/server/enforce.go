@@ -11,6 +11,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
@@ -19,9 +20,9 @@ import (
 // enforce returns the action of a row, which runs its handler only for principals with its permission.
 func (h *RouteHost) enforce(row route.Route) Action {
 	tagged := row.Method == http.MethodGet && !strings.HasPrefix(row.Path, "/-/static/") && !strings.HasPrefix(row.Path, FilesPath+"{") // not in shared caches
-	serve := func(w http.ResponseWriter, r *http.Request, p route.Principal) error {
+	serve := func(w http.ResponseWriter, r *http.Request, p authz.Principal) error {
 		call := route.Call{W: w, R: r, Host: h}.As(p)
-		if p.Accounts && row.Permission != route.Public {
+		if p.Accounts && row.Permission != authz.Public {
 			w.Header()["Vary"] = []string{"Cookie, Authorization"}
 		}
 		if tagged {
@@ -30,9 +31,9 @@ func (h *RouteHost) enforce(row route.Route) Action {
 		switch expected := r.Header["Erwik-Expect-User"]; {
 		case expected != nil && expected[0] != p.User: // an edit that was made offline
 			return p.Deny("save the edit of another user")
-		case row.Permission == route.ReadSome && withholds(p, r):
+		case row.Permission == authz.ReadSome && withholds(p, r):
 			return p.Refusal
-		case p.Can(row.Permission) && row.Limit == route.Unlimited && row.Permission != route.Public:
+		case p.Can(row.Permission) && row.Limit == route.Unlimited && row.Permission != authz.Public:
 			return h.serveStream(row, call)
 		case p.Can(row.Permission):
 			return row.Handler.Serve(call)
@@ -41,7 +42,7 @@ func (h *RouteHost) enforce(row route.Route) Action {
 		}
 		return RefusePermission(p, row.Permission)
 	}
-	if row.Method == http.MethodGet && row.Permission == route.ReadSome && row.Limit != route.Unlimited {
+	if row.Method == http.MethodGet && row.Permission == authz.ReadSome && row.Limit != route.Unlimited {
 		return h.repeatIfRightsChange(serve)
 	}
 	return func(w http.ResponseWriter, r *http.Request) error { return serve(w, r, h.Principal(r)) }
@@ -49,8 +50,8 @@ func (h *RouteHost) enforce(row route.Route) Action {
 
 // withholds reports whether a caller that has only a visitor's rights for now would get a wrong answer:
 // that a closed page is missing, or a list without such pages.
-func withholds(p route.Principal, r *http.Request) bool {
-	if p.Refusal == nil || !p.Can(route.ReadSome) || p.Can(route.ReadAll) {
+func withholds(p authz.Principal, r *http.Request) bool {
+	if p.Refusal == nil || !p.Can(authz.ReadSome) || p.Can(authz.ReadAll) {
 		return false
 	}
 	vars := mux.Vars(r)
@@ -66,24 +67,24 @@ func withholds(p route.Principal, r *http.Request) bool {
 }
 
 // RefusePermission returns the error for a principal that lacks a permission.
-func RefusePermission(p route.Principal, lacks route.Permission) error {
-	if lacks == route.Share { // without a personal folder, it takes an admin
-		lacks = route.Admin
+func RefusePermission(p authz.Principal, lacks authz.Permission) error {
+	if lacks == authz.Share { // without a personal folder, it takes an admin
+		lacks = authz.Admin
 	}
 	switch {
-	case lacks == route.Operate, lacks == route.Admin && !p.Accounts:
+	case lacks == authz.Operate, lacks == authz.Admin && !p.Accounts:
 		return ErrNotOperator
-	case lacks == route.Account:
+	case lacks == authz.Account:
 		return p.Deny("use this")
-	case lacks == route.Read && p.IsExternal:
+	case lacks == authz.Read && p.IsExternal:
 		return p.Deny("see the nodes and services")
 	case !p.Accounts && p.Refusal == nil:
 		return ErrNoToken
 	}
-	action := map[route.Permission]string{
-		route.ReadSome: "read this wiki", route.Read: "read this wiki", route.ReadAll: "read all pages",
-		route.EditSome: "edit pages", route.Edit: "use buckets, messages or the registry, which are for editors who may read /",
-		route.Monitor: "monitor this node", route.Admin: "administer this wiki",
+	action := map[authz.Permission]string{
+		authz.ReadSome: "read this wiki", authz.Read: "read this wiki", authz.ReadAll: "read all pages",
+		authz.EditSome: "edit pages", authz.Edit: "use buckets, messages or the registry, which are for editors who may read /",
+		authz.Monitor: "monitor this node", authz.Admin: "administer this wiki",
 	}[lacks]
 	return p.Deny("%s", i18n.Phrase(action))
 }
@@ -118,7 +119,7 @@ func (h *RouteHost) serveStream(row route.Route, call route.Call) error {
 
 // repeatIfRightsChange discards a response during whose making the reader's scope has changed, and makes it
 // again. Otherwise a page that arrives together with its rule could be shown under the old rules.
-func (h *RouteHost) repeatIfRightsChange(serve func(http.ResponseWriter, *http.Request, route.Principal) error) Action {
+func (h *RouteHost) repeatIfRightsChange(serve func(http.ResponseWriter, *http.Request, authz.Principal) error) Action {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		for range maxRepeats {
 			changed, p := h.RightsChanged(), h.Principal(r)
@@ -142,7 +143,7 @@ type guardedWriter struct {
 	http.ResponseWriter
 	host      *RouteHost
 	request   *http.Request
-	scope     *route.Scope
+	scope     *authz.Scope
 	changed   <-chan struct{} // nil once the response has begun
 	discarded bool
 }
@@ -181,7 +182,7 @@ func (w *guardedWriter) ReadFrom(from io.Reader) (int64, error) {
 func (w *guardedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // readerTag also changes with each erasure, so that browsers drop their offline copies.
-func (h *RouteHost) readerTag(p route.Principal) []string {
+func (h *RouteHost) readerTag(p authz.Principal) []string {
 	tag := h.Guard.ReaderTag(p)
 	if erasures := h.Pages.Erasures().Now(); !erasures.IsEmpty() {
 		return []string{tag[0] + erasures.Tag}

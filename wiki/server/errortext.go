@@ -3,16 +3,16 @@ package server
 import (
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // The released errors have no keys, and their texts are promised with the names of their packages. This file makes the
 // detail of a response from such a text.
 
-// BadRequest is [route.BadRequest] for arguments that may be released errors.
+// BadRequest is [api.BadRequest] for arguments that may be released errors.
 func BadRequest(part, format string, args ...any) error {
-	e := route.InvalidPart(part, format, args...)
+	e := api.InvalidPart(part, format, args...)
 	full := e.Error()
 	if plain := withoutPackages(full); plain != full {
 		e.Detail, e.Logged = i18n.Text(plain), full

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -193,7 +193,7 @@ func (c *conflictCount) has(name page.Name) bool {
 func (c *conflictCount) Count() int { return int(c.count.Load()) }
 
 // within counts the conflicts that a reader may see.
-func (c *conflictCount) within(scope *route.Scope) (n int) {
+func (c *conflictCount) within(scope *authz.Scope) (n int) {
 	if scope == nil || c.Count() == 0 {
 		return c.Count()
 	}

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 )
 
@@ -60,7 +60,7 @@ func (f *front) errHost(r *http.Request) error {
 		also = fmt.Sprintf(" (X-Forwarded-Host: %.100q)", forwarded)
 	}
 	served := strings.Join(f.names, ", ")
-	return &route.Error{
+	return &api.Error{
 		Status: http.StatusMisdirectedRequest, Code: "wrong_host",
 		Detail: i18n.Format("this node does not serve the host %.100q%s, only addresses and the names localhost, %s", r.Host, also, served),
 		Next: i18n.Format("if this is a name of the wiki, start the node with --url, such as --url http://%s; "+
@@ -142,7 +142,7 @@ func (f *front) checkOrigin(r *http.Request) error {
 	if f.origins.Check(r) == nil {
 		return nil
 	}
-	return route.Refuse(http.StatusForbidden, "cross_origin",
+	return api.Refuse(http.StatusForbidden, "cross_origin",
 		"send the request from a page of this wiki; a proxy in front must pass the Host header on, or be named by --proxy",
 		"the request comes from a page of %.100q, but it arrived for the host %.100q", r.Header.Get("Origin"), r.Host)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 )
@@ -19,7 +20,7 @@ type RouteHost struct {
 	Layout func(http.ResponseWriter, *http.Request, route.Page) error
 }
 
-func (h *RouteHost) Principal(r *http.Request) route.Principal { return h.Guard.Identify(r) }
+func (h *RouteHost) Principal(r *http.Request) authz.Principal { return h.Guard.Identify(r) }
 
 func (*RouteHost) Var(r *http.Request, name string) string { return mux.Vars(r)[name] }
 
@@ -52,7 +53,7 @@ func (h *RouteHost) StripCredentials(r *http.Request) { h.Guard.Strip(r) }
 // RouteFront implements [route.Front]. Its requests bypass the router, and so the router's limit on wrong tokens.
 type RouteFront struct{ *RouteHost }
 
-func (f RouteFront) Principal(r *http.Request) route.Principal { return f.Guard.IdentifyCall(r) }
+func (f RouteFront) Principal(r *http.Request) authz.Principal { return f.Guard.IdentifyCall(r) }
 
 func (f RouteFront) WriteError(w http.ResponseWriter, r *http.Request, err error) {
 	r.Header.Del("Authorization") // or the page would show whether a guess was right

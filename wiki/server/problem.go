@@ -12,7 +12,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -24,7 +23,7 @@ type VersionEntry api.Version
 // errMoved returns the error for a page that has new names.
 func errMoved(to []page.Name) error {
 	names := api.Map(to, func(name page.Name) string { return strconv.Quote(string(name)) })
-	return &route.Error{
+	return &api.Error{
 		Status: http.StatusNotFound, Code: "moved", To: string(to[0]),
 		Detail: i18n.Format("the page was moved to %s", strings.Join(names, " and ")), Next: i18n.Phrase("use the new name"),
 	}
@@ -48,7 +47,7 @@ func (e *MarkerError) Error() string {
 
 // errMethod returns the error for a method that an address does not have.
 func errMethod(method, allow string) error {
-	return &route.Error{
+	return &api.Error{
 		Status: http.StatusMethodNotAllowed, Code: "bad_method", Allow: allow,
 		Detail: i18n.Format("method %s is not for this address; there is %s", method, allow), Next: i18n.Phrase("use one of these methods"),
 	}
@@ -84,19 +83,19 @@ type conflictTexts struct {
 func ProblemOf(err error) *Problem { return newProblem(describe(err), err) }
 
 // describe is [RouteErrorOf] with the error type that this package has released.
-func describe(err error) route.Error {
+func describe(err error) api.Error {
 	marker, ok := errors.AsType[*MarkerError](err)
 	if !ok {
 		return RouteErrorOf(err)
 	}
-	return route.Error{
+	return api.Error{
 		Status: http.StatusConflict, Code: "conflict_marker",
 		Detail: i18n.Text(marker.Error()), Next: i18n.Phrase("decide what to keep there, and delete the marker"),
 	}
 }
 
 // newProblem writes a response in English, with the texts of a conflict if its cause is one.
-func newProblem(e route.Error, cause error) *Problem {
+func newProblem(e api.Error, cause error) *Problem {
 	p := &Problem{
 		Type: "about:blank", Title: http.StatusText(e.Status), Status: e.Status, Code: e.Code,
 		Detail: e.Detail.String(), Next: e.Next.String(), To: e.To, RequestID: requestID(),
@@ -178,7 +177,7 @@ func SetProblemHeaders(header http.Header, p *Problem, err error) {
 	header.Set("Cache-Control", "no-store")
 	header.Set("X-Request-Id", p.RequestID)
 	header.Del("Etag")
-	if e, ok := errors.AsType[*route.Error](err); ok && e.Allow != "" {
+	if e, ok := errors.AsType[*api.Error](err); ok && e.Allow != "" {
 		header.Set("Allow", e.Allow)
 	}
 	switch p.Status {

@@ -1,4 +1,4 @@
-// This file converts the errors of the wiki to [route.Error], from which the API and the pages make their responses.
+// This file converts the errors of the wiki to [api.Error], from which the API and the pages make their responses.
 
 package server
 
@@ -8,7 +8,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -21,17 +20,17 @@ type responder interface {
 
 // RouteErrorOf returns the response to an error, which the caller may change. An unknown error gets status 500, and its text is
 // withheld.
-func RouteErrorOf(err error) route.Error {
+func RouteErrorOf(err error) api.Error {
 	if name, ok := errors.AsType[*page.NameError](err); ok {
 		detail := i18n.Format("the %s %q is refused: %s", i18n.Phrase(name.What()), name.Name, i18n.Text(name.Why))
-		return route.Error{Status: http.StatusBadRequest, Code: "bad_name", Detail: detail, Next: i18n.Text(name.Do)}
+		return api.Error{Status: http.StatusBadRequest, Code: "bad_name", Detail: detail, Next: i18n.Text(name.Do)}
 	}
 	if edit, ok := errors.AsType[*page.EditError](err); ok {
 		detail := inContext(err, i18n.Format("%q is refused: %s", edit.Field, i18n.Text(edit.Why)))
 		if edit.TooLarge {
 			return response(http.StatusRequestEntityTooLarge, "too_large", detail, "divide the page into several")
 		}
-		return response(http.StatusBadRequest, "bad_"+edit.Field, detail, route.TryAgain)
+		return response(http.StatusBadRequest, "bad_"+edit.Field, detail, api.TryAgain)
 	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok {
 		return response(http.StatusConflict, "conflict", textOf(err), adviceOnPage(conflict))
@@ -58,16 +57,16 @@ func RouteErrorOf(err error) route.Error {
 	return response(http.StatusInternalServerError, "internal", detail, "try again, or use another node")
 }
 
-func response(status int, code string, detail i18n.Message, next string) route.Error {
-	return route.Error{Status: status, Code: code, Detail: detail, Next: i18n.Phrase(next)}
+func response(status int, code string, detail i18n.Message, next string) api.Error {
+	return api.Error{Status: status, Code: code, Detail: detail, Next: i18n.Phrase(next)}
 }
 
-func ofResponder(err responder) route.Error {
-	if own, ok := err.(*route.Error); ok {
+func ofResponder(err responder) api.Error {
+	if own, ok := err.(*api.Error); ok {
 		return *own
 	}
 	status, code, next := err.Problem()
-	return route.Error{Status: status, Code: code, Detail: i18n.Text(err.Error()), Next: i18n.Text(next)}
+	return api.Error{Status: status, Code: code, Detail: i18n.Text(err.Error()), Next: i18n.Text(next)}
 }
 
 func adviceOnPage(conflict *page.ConflictError) string {

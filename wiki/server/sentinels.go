@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -68,7 +68,7 @@ var sentinels = []struct {
 	{ErrTooManyReaders, 503, "too_many_readers", "try again later, or read from another node"},
 	{storage.ErrDiskFull, 507, "disk_full", "free space on the node's disk, or save on another node"},
 	{storage.ErrTooLarge, 413, "too_large", "divide it into several"},
-	{storage.ErrInvalid, 400, "invalid", route.TryAgain},
+	{storage.ErrInvalid, 400, "invalid", api.TryAgain},
 	{storage.ErrPoisoned, 503, "store_failed", "a write has failed on this node; whether this save was kept is unknown: restart the node, or use another one"},
 	{storage.ErrClosed, 503, "closing", "the node is being stopped; use another one"},
 	{context.DeadlineExceeded, 503, "timeout", "try again"},

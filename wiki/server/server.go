@@ -12,9 +12,9 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/registry"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/fedwiki"
@@ -76,13 +76,13 @@ type Server struct {
 	// Backlog returns what the node has yet to fetch, or nil.
 	Backlog func() *api.Backlog
 	// SaveRemote has a neighbor save an edit whose base has not been copied yet. It may be nil.
-	SaveRemote func(ctx context.Context, by route.Identity, e page.Edit) (page.Saved, error)
+	SaveRemote func(ctx context.Context, by authz.Identity, e page.Edit) (page.Saved, error)
 	// ShowError answers a reader with a page about an error.
 	ShowError func(w http.ResponseWriter, r *http.Request, err error)
 	// Principal is the caller for whom [Server.For] has made this view. It is zero in a wiki without accounts.
-	Principal route.Principal
+	Principal authz.Principal
 	// Created is that of [Config].
-	Created func(ctx context.Context, by route.Principal, page string, commit storage.Hash) error
+	Created func(ctx context.Context, by authz.Principal, page string, commit storage.Hash) error
 	// NodeInfo gives handlers the facts about the node; none of its functions is nil. Its type is internal, and may
 	// change in any release.
 	NodeInfo nodeinfo.Source

@@ -3,7 +3,7 @@ package server
 import (
 	"context"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -21,7 +21,7 @@ func (s *Server) Lookup(ctx context.Context, name page.Name) (p *page.Page, from
 	if err != nil || len(p.Heads) > 0 || s.ReadRemote == nil {
 		return p, "", err
 	}
-	if s.Principal.Accounts && !s.Principal.Can(route.Admin) { // its rights may be older than the page
+	if s.Principal.Accounts && !s.Principal.Can(authz.Admin) { // its rights may be older than the page
 		return p, "", nil
 	}
 	heads, records, from, err := s.ReadRemote(ctx, name.Path())

@@ -11,11 +11,12 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/lib/purpose"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -24,7 +25,7 @@ type UploadReceiver struct {
 	Store  FileChunks
 	Disk   func() storage.Disk
 	Limit  nodeinfo.UploadLimit // nil: only small files
-	Sender route.Principal
+	Sender authz.Principal
 	// Running counts the calls of Receive. It may be nil.
 	Running *atomic.Int64
 }
@@ -37,10 +38,10 @@ func UploadTo(view *Server) UploadReceiver {
 
 // SenderNow returns the rights that the sender of r has after its upload, which may have taken an hour. view has those
 // from before. It fails if the sender's login has ended.
-func SenderNow(view *Server, r *http.Request) (route.Principal, error) {
+func SenderNow(view *Server, r *http.Request) (authz.Principal, error) {
 	now := view.Guard.Identify(r)
 	if now.User != view.Principal.User {
-		return now, route.Refuse(http.StatusUnauthorized, route.CodeLogin, "log in again", "your login has ended")
+		return now, api.Refuse(http.StatusUnauthorized, authz.CodeLogin, "log in again", "your login has ended")
 	}
 	return now, nil
 }
@@ -77,7 +78,7 @@ func (r UploadReceiver) checkSize(size int64) error {
 	case r.Limit == nil:
 		return nil
 	case r.Sender.IsVisitor() && filesize.IsLarge(size): // first, because other refusals name nodes
-		return route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "log in to upload a larger one", "visitors may upload files of up to 64 MiB")
+		return api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "log in to upload a larger one", "visitors may upload files of up to 64 MiB")
 	}
 	return r.Limit.Check(size)
 }
@@ -96,7 +97,7 @@ func (r UploadReceiver) checkRoom(size int64) error {
 	if disk.Size == 0 || needed <= disk.Free {
 		return nil
 	}
-	return route.Refuse(http.StatusInsufficientStorage, "disk_full", "free space on the node's disk, or save on another node",
+	return api.Refuse(http.StatusInsufficientStorage, "disk_full", "free space on the node's disk, or save on another node",
 		"this node has no room for a file of %s", words.Size(uint64(size)))
 }
 

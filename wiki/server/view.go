@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/page"
@@ -21,7 +21,7 @@ import (
 //
 // Store goes by the name under which a commit was saved. Pages also checks the present name of its page, so old
 // revisions that a handler shows must come from there.
-func (s *Server) For(p route.Principal) *Server {
+func (s *Server) For(p authz.Principal) *Server {
 	whole := s.whole
 	if !p.Accounts {
 		return whole
@@ -86,7 +86,7 @@ func (s *Server) For(p route.Principal) *Server {
 	if p.Reads == nil { // the states of folders name files
 		view.Folders = whole.Folders
 	}
-	if p.Can(route.Read) {
+	if p.Can(authz.Read) {
 		view.Services = whole.Services
 		view.Registry = whole.Registry
 	}
@@ -198,7 +198,7 @@ const commitWait = 5 * time.Second
 // mayReceive reports whether the caller of a stream may get an event, by its present rights.
 func (s *Server) mayReceive(r *http.Request, e Event) bool {
 	p := s.Guard.Identify(r)
-	if !p.Accounts || p.Can(route.Admin) {
+	if !p.Accounts || p.Can(authz.Admin) {
 		return true
 	}
 	switch e := e.(type) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -28,7 +28,7 @@ func TestViewLacksOnlyWhatIsWithheld(t *testing.T) {
 		}
 	}
 
-	reader := route.Principal{Accounts: true, Reads: route.NewScope(map[string]bool{"HR": false})}
+	reader := authz.Principal{Accounts: true, Reads: authz.NewScope(map[string]bool{"HR": false})}
 	var empty []string
 	for field, value := range reflect.ValueOf(whole.For(reader)).Elem().Fields() {
 		if value.IsZero() {

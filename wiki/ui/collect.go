@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -23,7 +22,7 @@ const (
 )
 
 func tooLarge() error {
-	return route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "export a smaller part, or use the command erwik export",
+	return api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "export a smaller part, or use the command erwik export",
 		"a zip holds at most %d pages with %d MiB of text, and %d files with %d MiB", maxPages, maxTextBytes>>20, maxFiles, maxFileBytes>>20)
 }
 

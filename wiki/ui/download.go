@@ -13,6 +13,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
@@ -51,7 +52,7 @@ func DownloadRoutes(site *Handler) []route.Route {
 	}
 	partial := route.String("partial", "1 accepts that versions or files are left out, which otherwise gets 409.")
 	return []route.Route{{
-		Method: "GET", Path: "/-/export/{path:(?s:.+)}", Permission: route.ReadSome,
+		Method: "GET", Path: "/-/export/{path:(?s:.+)}", Permission: authz.ReadSome,
 		Summary: "Sends a page or folder as a zip, with its subpages and their files.",
 		Query: []route.Param{
 			route.String("format", "zip (the default), or md for the text of one page."),
@@ -59,7 +60,7 @@ func DownloadRoutes(site *Handler) []route.Route {
 		},
 		Handler: route.Handler{Response: route.Media("application/zip", "text/markdown"), Serve: serve},
 	}, {
-		Method: "GET", Path: "/-/admin/export.zip", Permission: route.Admin, Summary: "Sends all pages and files as a zip.",
+		Method: "GET", Path: "/-/admin/export.zip", Permission: authz.Admin, Summary: "Sends all pages and files as a zip.",
 		Query: []route.Param{partial},
 		Handler: route.Handler{Response: route.Media("application/zip"), Serve: func(c route.Call) error {
 			c.NoStore()

@@ -8,7 +8,7 @@ import (
 
 	"github.com/gorilla/mux"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
@@ -46,7 +46,7 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 	if err == nil {
 		return nil
 	}
-	if !values.Has("text") && server.ProblemOf(err).Code == route.CodeLogin {
+	if !values.Has("text") && server.ProblemOf(err).Code == authz.CodeLogin {
 		http.Redirect(w, r, layout.LoginURL(r.URL.EscapedPath()), http.StatusSeeOther)
 		return nil
 	}

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/lru"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/server"
@@ -29,7 +29,7 @@ type Handler struct {
 
 // caches is the state that the views of all principals share.
 type caches struct {
-	handlers     *lru.Cache[route.Principal, *Handler]
+	handlers     *lru.Cache[authz.Principal, *Handler]
 	layoutCache  *layout.Cache
 	textCache    *render.Cache
 	articleCache *reading.Cache
@@ -48,7 +48,7 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	}
 	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
 	h := &Handler{Server: s, Web: writer, Lang: i18n.English, caches: &caches{
-		handlers:     lru.New[route.Principal, *Handler](cachedHandlers, nil),
+		handlers:     lru.New[authz.Principal, *Handler](cachedHandlers, nil),
 		layoutCache:  layout.NewCache(),
 		textCache:    render.NewCache(cacheBytes, maxRenders),
 		articleCache: reading.NewCache(viewCacheFactor * cacheBytes),

@@ -15,6 +15,7 @@ import (
 	"regexp"
 
 	"github.com/erwik/erwik/docs"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/manual"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -33,11 +34,11 @@ func HelpRoutes(renderer *markdown.Renderer, writer *web.Writer) []route.Route {
 	return []route.Route{{
 		Method: "GET", Path: manual.Path, Summary: "Shows the index of the manual, or searches its headings.",
 		Query:      []route.Param{route.String("q", "Words to find in the headings.")},
-		Permission: route.Public, Limit: route.Costly,
+		Permission: authz.Public, Limit: route.Costly,
 		Handler: route.Handler{Response: route.Media("text/html"), Serve: h.serve},
 	}, {
 		Method: "GET", Path: manual.Path + "/{topic:[^/]*}", Summary: "Shows a guide of the manual, or sends one of its pictures.",
-		Permission: route.Public, Limit: route.Costly,
+		Permission: authz.Public, Limit: route.Costly,
 		Handler: route.Handler{Response: route.Media("text/html", "image/png"), Serve: h.serve},
 	}}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
@@ -49,7 +50,7 @@ type place struct {
 // PickerRoutes returns the route of the screen.
 func PickerRoutes(whole *server.Server) []route.Route {
 	return []route.Route{{
-		Method: "GET", Path: route.PickerPath, Permission: route.ReadSome, Limit: route.Costly,
+		Method: "GET", Path: route.PickerPath, Permission: authz.ReadSome, Limit: route.Costly,
 		Summary: "Lets people choose a page or folder for a form.",
 		Query:   []route.Param{route.String("in", "The folder that is listed."), route.String("q", "Words of a title or name.")},
 		Handler: route.HTML(func(c route.Call) (route.Page, error) { return serve(whole.For(c.Principal()), c) }),

@@ -5,12 +5,13 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 )
 
 // ViewFor returns the handler as a principal may use it, in the principal's language; see [server.Server.For].
-func (h *Handler) ViewFor(p route.Principal) *Handler {
+func (h *Handler) ViewFor(p authz.Principal) *Handler {
 	p.Language = cmp.Or(p.Language, i18n.English)
 	if !p.Accounts && !h.Principal.Accounts && p.Language == h.Lang {
 		return h
@@ -24,7 +25,7 @@ func (h *Handler) ViewFor(p route.Principal) *Handler {
 }
 
 // ViewOf is ViewFor in the language that the principal or its browser has chosen.
-func (h *Handler) ViewOf(r *http.Request, p route.Principal) *Handler {
+func (h *Handler) ViewOf(r *http.Request, p authz.Principal) *Handler {
 	p.Language = i18n.Of(r, p.Language)
 	return h.ViewFor(p)
 }
@@ -44,7 +45,7 @@ func (h *Handler) showError(w http.ResponseWriter, r *http.Request, err error) {
 // whose login has ended, so that the edit is not saved under another name.
 func (h *Handler) Authorize(w http.ResponseWriter, r *http.Request, form url.Values) (*Handler, error) {
 	if form.Get("login") != "" && h.Principal.User == "" {
-		return nil, route.Refuse(http.StatusUnauthorized, route.CodeLogin, "log in again", "your login has ended")
+		return nil, api.Refuse(http.StatusUnauthorized, authz.CodeLogin, "log in again", "your login has ended")
 	}
 	if err := h.Guard.AuthorizeForm(w, r, form); err != nil {
 		return nil, err

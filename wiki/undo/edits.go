@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/lineage"
@@ -47,7 +46,7 @@ func editsOf(ctx context.Context, store page.Store, pages *page.Service, request
 			}
 		}
 	}
-	return nil, route.BadRequest("since", "there are more than %d such edits; choose a later time", maxEdits)
+	return nil, api.BadRequest("since", "there are more than %d such edits; choose a later time", maxEdits)
 }
 
 func isBy(c *storage.Commit, author string) bool {

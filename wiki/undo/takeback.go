@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge/mergecheck"
 	"github.com/erwik/erwik/wiki/page"
@@ -34,7 +33,7 @@ func Run(
 	mayMove func(from, to page.Name) error,
 ) ([]api.Undone, error) {
 	if request.By == "" || request.Since.IsZero() {
-		return nil, route.BadRequest("body", "both by and since are required")
+		return nil, api.BadRequest("body", "both by and since are required")
 	}
 	edits, err := editsOf(ctx, store, pages, request)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // CredentialRule explains to users which credential a command sends. "erwik help credentials" and docs/reference/cli.md print it.
@@ -136,10 +136,10 @@ func (env *Env) adviseRefused(p *api.Problem, sent credential.Credential) string
 		advice = fmt.Sprintf("store a new token: erwik login %s; or go on without one: erwik logout %[1]s", sent.From)
 	case sent.Type == credential.Token:
 		tried += ", which the node has not accepted"
-		if p.Code == route.CodeLogin {
+		if p.Code == authz.CodeLogin {
 			advice = "correct that variable, or unset it. A user's token comes from: erwik user token NAME --data DIR"
 		}
-	case p.Code == route.CodeLogin:
+	case p.Code == authz.CodeLogin:
 		advice = "set the variable ERWIK_EDIT_TOKEN to the edit token, or to a token from: erwik user token NAME --data DIR"
 	}
 	if sent.Type == credential.None && p.Code != "not_operator" {

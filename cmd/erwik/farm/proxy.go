@@ -53,7 +53,7 @@ func refuse(w http.ResponseWriter, r *http.Request, status int, code, detail, ne
 	if strings.Contains(r.Header.Get("Accept"), "text/html") {
 		http.Error(w, detail+"\n"+next, status)
 	} else {
-		route.WriteProblem(w, route.Refuse(status, code, next, "%s", detail))
+		route.WriteProblem(w, api.Refuse(status, code, next, "%s", detail))
 	}
 }
 

@@ -100,7 +100,7 @@ func TestWikiWithoutCreditsIsReadOnly(t *testing.T) {
 		case "poor":
 			io.WriteString(w, `{"balance":0}`)
 		case "unknown":
-			route.WriteProblem(w, route.Refuse(404, "no_party", "", "no such account"))
+			route.WriteProblem(w, api.Refuse(404, "no_party", "", "no such account"))
 		default:
 			route.WriteProblem(w, errors.New("the ledger is down"))
 		}
@@ -119,7 +119,7 @@ func TestWikiWithoutCreditsIsReadOnly(t *testing.T) {
 func TestLedgerCheckAllowsAnOutage(t *testing.T) {
 	for status, refused := range map[int]bool{401: true, 404: true, 429: false, 503: false} {
 		ledger := fakeLedger(t, func(w http.ResponseWriter, _ *http.Request) {
-			route.WriteProblem(w, route.Refuse(status, "code", "", "no"))
+			route.WriteProblem(w, api.Refuse(status, "code", "", "no"))
 		})
 		if err := (Billing{Ledger: ledger}).Check(t.Context()); (err != nil) != refused {
 			t.Errorf("%d: %v", status, err)

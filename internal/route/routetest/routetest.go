@@ -16,30 +16,32 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 )
 
 // Operator returns a caller with the operator key.
-func Operator() route.Principal { return route.Credentials{Operator: true}.Principal() }
+func Operator() authz.Principal { return authz.Credentials{Operator: true}.Principal() }
 
 // Editor returns a user who may read and write all pages.
-func Editor(name string) route.Principal {
-	p := route.Credentials{EditToken: true}.Principal()
-	p.Identity = route.Identity{User: name, Name: name}
+func Editor(name string) authz.Principal {
+	p := authz.Credentials{EditToken: true}.Principal()
+	p.Identity = authz.Identity{User: name, Name: name}
 	return p
 }
 
 // Visitor returns a caller who may only read.
-func Visitor() route.Principal { return route.Credentials{}.Principal() }
+func Visitor() authz.Principal { return authz.Credentials{}.Principal() }
 
 // Server is an [http.Handler] whose requests all come from one caller. It is safe for concurrent use.
 type Server struct {
 	http.Handler
-	caller atomic.Pointer[route.Principal]
+	caller atomic.Pointer[authz.Principal]
 }
 
 // New mounts routes. It fails the test if one is incomplete.
-func New(t testing.TB, routes []route.Route, caller route.Principal) *Server {
+func New(t testing.TB, routes []route.Route, caller authz.Principal) *Server {
 	t.Helper()
 	if err := route.Check(routes); err != nil {
 		t.Fatal(err)
@@ -56,7 +58,7 @@ func New(t testing.TB, routes []route.Route, caller route.Principal) *Server {
 }
 
 // SetCaller changes the caller, also of open requests.
-func (s *Server) SetCaller(caller route.Principal) { s.caller.Store(&caller) }
+func (s *Server) SetCaller(caller authz.Principal) { s.caller.Store(&caller) }
 
 func (s *Server) serve(row route.Route, w http.ResponseWriter, r *http.Request) error {
 	call := route.Call{W: w, R: r, Host: host{s}}
@@ -78,7 +80,7 @@ func asProblem(err error) error {
 		return err
 	}
 	status, code, next := p.Problem()
-	return route.Refuse(status, code, next, "%v", err)
+	return api.Refuse(status, code, next, "%v", err)
 }
 
 // Response is a complete response.
@@ -133,7 +135,7 @@ const maxJSON = 8 << 20
 // host implements [route.Host].
 type host struct{ server *Server }
 
-func (h host) Principal(*http.Request) route.Principal { return *h.server.caller.Load() }
+func (h host) Principal(*http.Request) authz.Principal { return *h.server.caller.Load() }
 func (host) Var(r *http.Request, name string) string   { return mux.Vars(r)[name] }
 func (host) Proxied(*http.Request) bool                { return false }
 
@@ -145,7 +147,7 @@ func (host) Client(r *http.Request) string {
 func (host) ReadBody(_ http.ResponseWriter, r *http.Request, maxBytes int64) ([]byte, error) {
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBytes+1))
 	if int64(len(body)) > maxBytes {
-		return body[:maxBytes], route.Refuse(http.StatusRequestEntityTooLarge, "too_large", "send less", "too large")
+		return body[:maxBytes], api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "send less", "too large")
 	}
 	return body, err
 }
@@ -158,7 +160,7 @@ func (h host) ReadJSON(w http.ResponseWriter, r *http.Request, into any) error {
 	in := json.NewDecoder(bytes.NewReader(body))
 	in.DisallowUnknownFields()
 	if err := in.Decode(into); err != nil {
-		return route.BadRequest("body", "%v", err)
+		return api.BadRequest("body", "%v", err)
 	}
 	return nil
 }

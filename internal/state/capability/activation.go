@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -44,7 +44,7 @@ func Check(g Gate, capability string, confirmed bool) error {
 		return nil
 	}
 	next := i18n.Phrase(`to go ahead, send "confirm": true`)
-	return &route.Error{Status: http.StatusConflict, Code: Unconfirmed, Detail: rowOf(capability).warning(), Next: next}
+	return &api.Error{Status: http.StatusConflict, Code: Unconfirmed, Detail: rowOf(capability).warning(), Next: next}
 }
 
 // CheckWithout is [Check] for a use that shuts some members out, so that they cannot hold it back, and that activates
@@ -71,7 +71,7 @@ func (w without) Lacking(capability string) (lacking, unheard []string, err erro
 
 func heldBack(format string, nodes []string) error {
 	next := i18n.Format("start them with this version of erwik, or do without them: erwik network forget %s", words.Quote(nodes[0]))
-	return &route.Error{Status: http.StatusConflict, Code: HeldBack, Detail: i18n.Format(format, words.List(nodes)), Next: next}
+	return &api.Error{Status: http.StatusConflict, Code: HeldBack, Detail: i18n.Format(format, words.List(nodes)), Next: next}
 }
 
 // Activate makes a capability active on all nodes, for ever, if [Check] allows that.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -194,7 +194,7 @@ func TestNoActivationOnAFailedStore(t *testing.T) {
 }
 
 func codeOf(err error) string {
-	if refusal, refused := errors.AsType[*route.Error](err); refused {
+	if refusal, refused := errors.AsType[*api.Error](err); refused {
 		return refusal.Code
 	}
 	return ""

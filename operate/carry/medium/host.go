@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/operate/carry/envelope"
 )
@@ -67,8 +68,8 @@ type Host struct {
 // Routes returns the two calls.
 func (h *Host) Routes() []route.Route {
 	return []route.Route{
-		{Method: http.MethodPost, Path: visitPath, Permission: route.Operate, Handler: route.Handler{Serve: h.onVisit}},
-		{Method: http.MethodPost, Path: replyPath, Permission: route.Operate, Handler: route.NoContent(h.onReply)},
+		{Method: http.MethodPost, Path: visitPath, Permission: authz.Operate, Handler: route.Handler{Serve: h.onVisit}},
+		{Method: http.MethodPost, Path: replyPath, Permission: authz.Operate, Handler: route.NoContent(h.onReply)},
 	}
 }
 

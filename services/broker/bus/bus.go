@@ -22,9 +22,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"golang.org/x/time/rate"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/subject"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
 )
 
@@ -51,7 +51,7 @@ type Config struct {
 	Listen   string      // empty admits no clients
 	Upstream string      // URLs of a NATS cluster's leaf node ports, with commas
 	TLS      *tls.Config // offered to clients; may be nil
-	Identify func(token string) route.Principal
+	Identify func(token string) authz.Principal
 	Guesses  *guess.Limiter // counts wrong edit tokens; nil counts them apart from other ports
 	Logger   *slog.Logger
 }

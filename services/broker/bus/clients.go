@@ -12,8 +12,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/subject"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
 )
 
@@ -53,11 +53,11 @@ func (b authenticator) Check(c server.ClientAuthentication) bool {
 	return true
 }
 
-func admit(cs *clients, c server.ClientAuthentication, token string, p route.Principal) bool {
+func admit(cs *clients, c server.ClientAuthentication, token string, p authz.Principal) bool {
 	id := c.GetID()
-	if token != "" && !strings.HasPrefix(token, route.TokenPrefix) && !p.Can(route.Operate) { // others are too long to guess
+	if token != "" && !strings.HasPrefix(token, authz.TokenPrefix) && !p.Can(authz.Operate) { // others are too long to guess
 		who := guess.Client(fmt.Sprint(c.RemoteAddress()))
-		err := cs.guesses.Check(time.Now(), who, token, func(string) bool { return p.Can(route.Edit) })
+		err := cs.guesses.Check(time.Now(), who, token, func(string) bool { return p.Can(authz.Edit) })
 		if err != nil {
 			return false
 		}
@@ -65,19 +65,19 @@ func admit(cs *clients, c server.ClientAuthentication, token string, p route.Pri
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	// After a second CONNECT, subscriptions would outlive the token that allowed them.
-	if _, again := cs.admitted[id]; again || !p.Can(route.Edit) {
+	if _, again := cs.admitted[id]; again || !p.Can(authz.Edit) {
 		return false
 	}
-	cs.admitted[id] = admission{token, p.Can(route.ReadAll)}
+	cs.admitted[id] = admission{token, p.Can(authz.ReadAll)}
 	return true
 }
 
-// permissions tells the server what [route.Principal.CheckPublish] and CheckSubscribe decide for HTTP. It grants no
+// permissions tells the server what [authz.Principal.CheckPublish] and CheckSubscribe decide for HTTP. It grants no
 // "response permission", with which a client could publish anywhere by sending itself a request.
-func permissions(p route.Principal) *server.Permissions {
+func permissions(p authz.Principal) *server.Permissions {
 	publish := &server.SubjectPermission{Deny: []string{subject.Wiki, subject.System}}
 	subscribe := &server.SubjectPermission{Deny: []string{subject.System, "> " + LocalQueue + ">"}}
-	if !p.Can(route.ReadAll) {
+	if !p.Can(authz.ReadAll) {
 		subscribe.Deny = append(subscribe.Deny, subject.Wiki)
 	}
 	if p.Limits != nil {
@@ -93,7 +93,7 @@ func (b *Bus) Review() {
 	admitted := maps.Clone(b.clients.admitted)
 	b.clients.mu.Unlock()
 	for id, a := range admitted {
-		if p := b.cfg.Identify(a.token); !p.Can(route.Edit) || p.Can(route.ReadAll) != a.readAll {
+		if p := b.cfg.Identify(a.token); !p.Can(authz.Edit) || p.Can(authz.ReadAll) != a.readAll {
 			serverOf(b).DisconnectClientByID(id)
 		}
 		if serverOf(b).GetClient(id) == nil {

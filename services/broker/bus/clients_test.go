@@ -9,17 +9,17 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/secret/guess"
 )
 
 func TestGuessesCountTogetherWithOtherPorts(t *testing.T) {
-	const userToken = route.TokenPrefix + "right"
+	const userToken = authz.TokenPrefix + "right"
 	guesses := guess.New(3, time.Hour, 10)
 	b, err := Start(Config{
 		Name: "a", Listen: "127.0.0.1:0", Guesses: guesses, Logger: slog.New(slog.DiscardHandler),
-		Identify: func(token string) route.Principal {
-			return route.Credentials{EditToken: token == "right" || token == userToken}.Principal()
+		Identify: func(token string) authz.Principal {
+			return authz.Credentials{EditToken: token == "right" || token == userToken}.Principal()
 		},
 	})
 	if err != nil {
@@ -40,7 +40,7 @@ func TestGuessesCountTogetherWithOtherPorts(t *testing.T) {
 	}
 	for i := range 4 { // none of these is a new guess
 		want(false, "")
-		want(false, fmt.Sprint(route.TokenPrefix, i))
+		want(false, fmt.Sprint(authz.TokenPrefix, i))
 		want(false, "outdated")
 	}
 	if err := overHTTP(); !errors.Is(err, guess.ErrWrong) {

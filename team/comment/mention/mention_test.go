@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func namesIn(text string) (names []string) {
@@ -62,11 +62,11 @@ func (d directory) UserByID(id string) (api.User, error) {
 	return d[slices.IndexFunc(d, func(u api.User) bool { return u.ID == id })], nil
 }
 
-func (directory) PrincipalOf(id string) route.Principal {
-	return route.Principal{Identity: route.Identity{User: id}, Grants: route.Grants(0).If(id != "otto", route.ReadSome)}
+func (directory) PrincipalOf(id string) authz.Principal {
+	return authz.Principal{Identity: authz.Identity{User: id}, Grants: authz.Grants(0).If(id != "otto", authz.ReadSome)}
 }
 
-func (directory) KnownOn(route.Principal, string) ([]string, error) { return []string{"bob"}, nil }
+func (directory) KnownOn(authz.Principal, string) ([]string, error) { return []string{"bob"}, nil }
 
 func load(t *testing.T, more ...api.User) *Roster {
 	r, err := Load(append(directory{
@@ -82,15 +82,15 @@ func load(t *testing.T, more ...api.User) *Roster {
 }
 
 func TestResolve(t *testing.T) {
-	ann, admin := directory{}.PrincipalOf("ann"), route.Credentials{Operator: true}.Principal()
+	ann, admin := directory{}.PrincipalOf("ann"), authz.Credentials{Operator: true}.Principal()
 	for _, c := range []struct {
-		by          route.Principal
+		by          authz.Principal
 		names, want string
 	}{
 		{ann, "Bob bob otto typo ann", "[bob otto] map[bob:bob] {[Robert Müller (bob) cy] [otto] 0 0 [ann typo] false}"},
 		{ann, "crew solo", "[bob] map[crew:] {[Robert Müller (bob) cy] [] 1 0 [solo] false}"},
 		{admin, "outside", "[] map[] {[cy] [otto] 0 0 [outside] false}"},
-		{route.Principal{}, "crew otto typo", "[otto ann bob] map[crew:] {[crew] [] 0 0 [otto typo] false}"},
+		{authz.Principal{}, "crew otto typo", "[otto ann bob] map[crew:] {[crew] [] 0 0 [otto typo] false}"},
 	} {
 		reach := load(t).Resolve(c.by, strings.Fields(c.names), []string{"cy"})
 		if got := fmt.Sprint(reach.Users, reach.Worked, reach.Report); got != c.want {

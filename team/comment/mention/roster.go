@@ -10,7 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 // docs/reference/limits.md lists these limits.
@@ -24,9 +24,9 @@ type Directory interface {
 	Users() ([]api.User, error)
 	// UserByID fails for a removed user.
 	UserByID(id string) (api.User, error)
-	PrincipalOf(id string) route.Principal
+	PrincipalOf(id string) authz.Principal
 	// KnownOn returns the IDs of the users whom an external reader of a page may learn of there.
-	KnownOn(reader route.Principal, page string) ([]string, error)
+	KnownOn(reader authz.Principal, page string) ([]string, error)
 }
 
 // Roster is the users and groups at one moment, for one page. It is not safe for concurrent use.
@@ -122,9 +122,9 @@ type Reach struct {
 // Resolve decides whom a writer notifies by some names. others are the IDs of those who hear of the text anyway.
 // The report names who can read the page, as its rights do. Of the rest, it names only those whom the writer has
 // named, except to admins. A visitor learns only which of the names have worked.
-func (r *Roster) Resolve(by route.Principal, names, others []string) Reach {
+func (r *Roster) Resolve(by authz.Principal, names, others []string) Reach {
 	reach := Reach{Worked: map[string]string{}}
-	report, isVisitor := &reach.Report, by.User == "" && !by.Can(route.Admin)
+	report, isVisitor := &reach.Report, by.User == "" && !by.Can(authz.Admin)
 	seen, seenNames := map[string]bool{by.User: true}, map[string]bool{}
 	var groups []string
 	for _, name := range names {
@@ -171,13 +171,13 @@ func (r *Roster) Resolve(by route.Principal, names, others []string) Reach {
 }
 
 // addGroup also takes an unknown name.
-func (r *Roster) addGroup(reach *Reach, by route.Principal, name string, seen map[string]bool) {
+func (r *Roster) addGroup(reach *Reach, by authz.Principal, name string, seen map[string]bool) {
 	report, worked := &reach.Report, false
 	for _, member := range r.meant(name) {
 		switch {
 		case seen[member.ID]:
 			worked = worked || member.ID != by.User && r.canRead(member)
-		case !r.canRead(member) && by.Can(route.Admin):
+		case !r.canRead(member) && by.Can(authz.Admin):
 			report.CannotRead = append(report.CannotRead, member.Person())
 		case !r.canRead(member):
 			report.MembersWhoCannotRead++
@@ -200,7 +200,7 @@ func (r *Roster) addGroup(reach *Reach, by route.Principal, name string, seen ma
 // Suggest returns the users who can read the page, and the groups with such members, that match typed words by
 // login or display name. Those that begin with the words come first. The writer is not among them. Whoever may
 // not read the top of the wiki is a guest, and learns only of their own groups.
-func (r *Roster) Suggest(by route.Principal, words string) (found []api.Mentionable) {
+func (r *Roster) Suggest(by authz.Principal, words string) (found []api.Mentionable) {
 	type match struct {
 		api.Mentionable
 		rank int

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -17,14 +18,14 @@ import (
 // it, and does not depend on the node's addresses and certificates.
 type gate struct {
 	url, key string
-	sender   route.Identity // the admin who started the import
+	sender   authz.Identity // the admin who started the import
 	cfg      *Config
 	server   *http.Server
 	serving  sync.WaitGroup
 	calls    sync.RWMutex // held for reading during a call
 }
 
-func openGate(cfg *Config, sender route.Identity) (*gate, error) {
+func openGate(cfg *Config, sender authz.Identity) (*gate, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err

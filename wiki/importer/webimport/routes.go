@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"os/exec"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/route"
 )
@@ -30,13 +32,13 @@ type view struct {
 // Routes returns the page and its forms.
 func (s *Service) Routes() []route.Route {
 	return []route.Route{{
-		Method: http.MethodGet, Path: address, Permission: route.Admin, Summary: "Shows the form for an import, or how far that is.",
+		Method: http.MethodGet, Path: address, Permission: authz.Admin, Summary: "Shows the form for an import, or how far that is.",
 		Handler: route.HTML(s.page),
 	}, {
-		Method: http.MethodPost, Path: address, Permission: route.Admin, Summary: "Starts or cancels the import of an upload.",
+		Method: http.MethodPost, Path: address, Permission: authz.Admin, Summary: "Starts or cancels the import of an upload.",
 		Handler: route.Handler{Serve: s.act, Request: route.FormBody()},
 	}, {
-		Method: http.MethodPost, Path: address + "/upload", Permission: route.Admin, Summary: "Takes a file, and prepares the preview of its import.",
+		Method: http.MethodPost, Path: address + "/upload", Permission: authz.Admin, Summary: "Takes a file, and prepares the preview of its import.",
 		Handler: route.Handler{Serve: s.take, Request: route.Media("multipart/form-data")},
 	}}
 }
@@ -48,7 +50,7 @@ func (s *Service) page(c route.Call) (route.Page, error) {
 	lang := c.Language()
 	_, err := exec.LookPath("pandoc")
 	v := view{status: s.current(), Most: words.Size(uint64(maxUpload)), LacksPandoc: err != nil}
-	if refusal, ok := errors.AsType[*route.Error](v.Failure); ok {
+	if refusal, ok := errors.AsType[*api.Error](v.Failure); ok {
 		v.Problem, v.Advice = lang.Translate(refusal.Detail), lang.Translate(refusal.Next)
 	} else if v.Failure != nil {
 		v.Problem = v.Failure.Error()

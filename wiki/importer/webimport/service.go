@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/route"
 )
 
 const (
@@ -34,7 +34,7 @@ type Config struct {
 	OperatorKey string
 	Memory      int64        // bytes for the child, and as many for pandoc
 	Room        func() int64 // free bytes beyond the disk's reserve
-	Audit       func(ctx context.Context, by route.Principal, topic string, action i18n.Message) error
+	Audit       func(ctx context.Context, by authz.Principal, topic string, action i18n.Message) error
 	Off         bool // uploads are refused, and Dir is left alone
 }
 
@@ -59,7 +59,7 @@ type status struct {
 	Failure  error
 	Wrote    bool // the import has begun
 
-	sender   route.Identity // who started it
+	sender   authz.Identity // who started it
 	finished chan struct{}  // closed when it has ended
 }
 
@@ -160,7 +160,7 @@ func (s *Service) work(ctx context.Context, u upload, approved <-chan struct{}) 
 }
 
 // approve starts the import of a previewed upload.
-func (s *Service) approve(ctx context.Context, id string, by route.Principal) error {
+func (s *Service) approve(ctx context.Context, id string, by authz.Principal) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := &s.status

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/route"
@@ -60,7 +61,7 @@ func newSite(t *testing.T) *site {
 	s.room.Store(1 << 30)
 	s.Service = Open(Config{
 		Dir: filepath.Join(t.TempDir(), "import"), Wiki: s.wiki, OperatorKey: "key", Memory: 256 << 20, Room: s.room.Load,
-		Audit: func(context.Context, route.Principal, string, i18n.Message) error { return nil },
+		Audit: func(context.Context, authz.Principal, string, i18n.Message) error { return nil },
 	})
 	t.Cleanup(func() { s.Close() })
 	s.web = routetest.New(t, s.Routes(), routetest.Operator())

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/importer"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -43,12 +43,12 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 	}
 	parts, err := r.MultipartReader()
 	if err != nil {
-		return u, route.BadRequest("form", "send it as multipart/form-data: %v", err)
+		return u, api.BadRequest("form", "send it as multipart/form-data: %v", err)
 	}
 	for range maxFields {
 		part, err := parts.NextPart()
 		if err != nil {
-			return u, route.BadRequest("form", "it ended early: %v", err)
+			return u, api.BadRequest("form", "it ended early: %v", err)
 		}
 		switch part.FormName() {
 		case "overwrite":
@@ -64,7 +64,7 @@ func (s *Service) receive(ctx context.Context, r *http.Request) (u upload, err e
 			return u, s.store(ctx, u.File, part)
 		}
 	}
-	return u, route.BadRequest("form", "no file was chosen")
+	return u, api.BadRequest("form", "no file was chosen")
 }
 
 func readFolder(field io.Reader) (page.Name, error) {

@@ -12,8 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/ingest"
@@ -182,11 +182,11 @@ func TestOperationsMarkTheirCommits(t *testing.T) {
 }
 
 // user returns the principal of an editor who may use only one folder.
-func user(name, folder string) route.Principal {
-	scope := route.NewScope(map[string]bool{"": false, folder: true})
-	return route.Principal{
-		Identity: route.Identity{User: name + "-id", Name: name}, Accounts: true, Reads: scope, Writes: scope,
-		Grants: route.Grants(0).If(true, route.ReadSome, route.EditSome),
+func user(name, folder string) authz.Principal {
+	scope := authz.NewScope(map[string]bool{"": false, folder: true})
+	return authz.Principal{
+		Identity: authz.Identity{User: name + "-id", Name: name}, Accounts: true, Reads: scope, Writes: scope,
+		Grants: authz.Grants(0).If(true, authz.ReadSome, authz.EditSome),
 	}
 }
 

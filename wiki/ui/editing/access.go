@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
@@ -96,8 +96,8 @@ func (h *Handler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {
 // whyRefused returns a notice that explains why the visitor p cannot edit a wiki that needs neither an account nor a
 // token, for example because the node has not yet joined its mesh. It returns nil if p may edit, or if no reason is
 // known.
-func (h *Handler) whyRefused(p route.Principal) []web.Notice {
-	if p.Refusal == nil || p.Can(route.EditSome) {
+func (h *Handler) whyRefused(p authz.Principal) []web.Notice {
+	if p.Refusal == nil || p.Can(authz.EditSome) {
 		return nil
 	}
 	detail, _ := h.words.OfError(p.Refusal)

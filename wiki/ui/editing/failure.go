@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
 	"github.com/erwik/erwik/wiki/scoped"
@@ -25,7 +25,7 @@ import (
 //   - If the edit conflicts with others, or its base is unknown, the text gets both versions and a new base.
 func (h *Handler) ShowFailure(w http.ResponseWriter, r *http.Request, f *Form, err error) error {
 	p := server.ProblemOf(err)
-	if p.Code == route.CodeLogin {
+	if p.Code == authz.CodeLogin {
 		p.Status = http.StatusForbidden
 	}
 	h.wiki.LogProblem(r, p, err)
@@ -52,7 +52,7 @@ func (h *Handler) ShowFailure(w http.ResponseWriter, r *http.Request, f *Form, e
 	show.NeedToken = errors.Is(err, server.ErrNoToken)
 	detail, next := h.words.OfError(err)
 	notice := web.Notice{Class: "bad", Text: h.lang.T("Not saved. Your text is still below.") + " " + h.words.AsSentence(detail) + " " + h.words.AsSentence(next)}
-	if show.NeedLogin = p.Code == route.CodeLogin && !show.NeedToken; show.NeedLogin {
+	if show.NeedLogin = p.Code == authz.CodeLogin && !show.NeedToken; show.NeedLogin {
 		notice.Text = h.lang.T("Not saved yet: %s. Your text is still below.", detail)
 	}
 	if show.NeedToken {

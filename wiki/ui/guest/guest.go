@@ -13,6 +13,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/files"
 	"github.com/erwik/erwik/wiki/limit"
@@ -28,50 +29,50 @@ import (
 )
 
 // Routes returns the routes for guests. There are none if guests is nil.
-func Routes(site *ui.Handler, guests route.Guests) []route.Route {
+func Routes(site *ui.Handler, guests authz.Guests) []route.Route {
 	if guests == nil {
 		return nil
 	}
 	h := handler{site, guests}
-	key := []route.Param{route.String(route.GuestKey, "The secret of the link.")}
+	key := []route.Param{route.String(authz.GuestKey, "The secret of the link.")}
 	return []route.Route{{
-		Method: "GET", Path: route.GuestPath, Summary: "Shows the page of a guest link.",
-		Permission: route.Public, Limit: route.Costly, Query: key,
+		Method: "GET", Path: authz.GuestPath, Summary: "Shows the page of a guest link.",
+		Permission: authz.Public, Limit: route.Costly, Query: key,
 		Handler: route.Handler{Response: route.Media("text/html"), Serve: h.serve(visit.showPage)},
 	}, {
-		Method: "GET", Path: route.GuestPath + "/{file}", Summary: "Sends a file that lies directly below the page of a guest link.",
-		Permission: route.Public, Query: key,
+		Method: "GET", Path: authz.GuestPath + "/{file}", Summary: "Sends a file that lies directly below the page of a guest link.",
+		Permission: authz.Public, Query: key,
 		Handler: route.Handler{Response: route.Media("*/*"), Serve: h.serve(visit.sendFile)},
 	}}
 }
 
 type handler struct {
 	site   *ui.Handler
-	guests route.Guests
+	guests authz.Guests
 }
 
 // visit is a request of a guest who was admitted.
 type visit struct {
 	route.Call
-	guests route.Guests
+	guests authz.Guests
 	key    string
-	pass   route.GuestPass
+	pass   authz.GuestPass
 	view   *ui.Handler // it has nothing outside the page's name
 }
 
 func (h handler) serve(respond func(visit) error) route.Func {
 	return func(c route.Call) error {
 		c.W = discreetWriter{c.W}
-		key := c.Query(route.GuestKey)
+		key := c.Query(authz.GuestKey)
 		pass, err := h.guests.AdmitGuest(key)
 		if err != nil {
 			return h.refuse(c, err)
 		}
-		reader := route.Principal{
-			Accounts: true, Grants: route.Grants(0).If(true, route.ReadSome),
-			Reads: route.NewScope(map[string]bool{"": false, pass.Page: true}), Writes: route.NewScope(map[string]bool{"": false}),
+		reader := authz.Principal{
+			Accounts: true, Grants: authz.Grants(0).If(true, authz.ReadSome),
+			Reads: authz.NewScope(map[string]bool{"": false, pass.Page: true}), Writes: authz.NewScope(map[string]bool{"": false}),
 		}
-		view := *h.site.ViewFor(route.Principal{Language: c.Language()}) // a guest's own would crowd users out of its cache
+		view := *h.site.ViewFor(authz.Principal{Language: c.Language()}) // a guest's own would crowd users out of its cache
 		view.Server = h.site.For(reader)
 		if err := respond(visit{c, h.guests, key, pass, &view}); err != nil {
 			return h.refuse(c, err)
@@ -94,7 +95,7 @@ func (h handler) refuse(c route.Call, err error) error {
 }
 
 // readmit follows each read. What was read may have arrived together with its rule, or just have taken the name.
-func (v visit) readmit() (route.GuestPass, error) {
+func (v visit) readmit() (authz.GuestPass, error) {
 	pass, err := v.guests.AdmitGuest(v.key)
 	if err == nil && pass.Page != v.pass.Page {
 		return pass, limit.ErrBusy

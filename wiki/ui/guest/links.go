@@ -10,7 +10,7 @@ import (
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/ui/media"
@@ -19,7 +19,7 @@ import (
 // onlyFiles resolves links as if the wiki had nothing but the files of a pass. So no page is embedded.
 type onlyFiles struct {
 	markdown.Links
-	pass route.GuestPass
+	pass authz.GuestPass
 }
 
 // Resolve takes every wikilink for one to a missing page, and leaves other links to File.
@@ -35,7 +35,7 @@ func (withoutOldNames) RenamedTo(page.Name) page.Name { return "" }
 // addresses turns those of a rendered text into a guest's.
 type addresses struct {
 	key   string
-	pass  route.GuestPass
+	pass  authz.GuestPass
 	files map[string]bool // that the rewritten texts lead to
 }
 
@@ -104,7 +104,7 @@ func (a addresses) forGuest(address string) (_ string, reachable bool) {
 	}
 	a.files[strings.TrimPrefix(u.Path, "/")] = true
 	part := url.URL{Fragment: u.Fragment}
-	address = route.GuestAddress(a.key, path.Base(u.Path))
+	address = authz.GuestAddress(a.key, path.Base(u.Path))
 	if width := u.Query().Get("width"); width != "" {
 		address += "&width=" + url.QueryEscape(width)
 	}

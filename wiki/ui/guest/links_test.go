@@ -3,12 +3,12 @@ package guest
 import (
 	"testing"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func TestRewriteLeavesNoAddressOfTheWiki(t *testing.T) {
 	const own = "-/files/Offer/a b.png"
-	a := addresses{"k", route.GuestPass{Page: "Offer", Covers: func(name string) bool { return name == own }}, map[string]bool{}}
+	a := addresses{"k", authz.GuestPass{Page: "Offer", Covers: func(name string) bool { return name == own }}, map[string]bool{}}
 	for text, want := range map[string]string{
 		`<img src="/-/files/Offer/a%20b.png">`:          `<img src="/-/guest/a%20b.png?key=k">`,
 		`<img src="/-/files/Offer/a%20b.png?width=90">`: `<img src="/-/guest/a%20b.png?key=k&amp;width=90">`,

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -33,7 +33,7 @@ const PageLength = 50
 // Handler serves the histories, differences and lists of changes to one reader. Its pages, catalog and store are the
 // reader's views, which hide what the reader may not read.
 type Handler struct {
-	principal *route.Principal // the reader
+	principal *authz.Principal // the reader
 	pages     *page.Service
 	catalog   *catalog.Catalog
 	store     server.Store

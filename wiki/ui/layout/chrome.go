@@ -4,8 +4,8 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api/nodeinfo"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/starter"
@@ -122,11 +122,11 @@ func (l Layout) Reader(r *http.Request) Reader {
 	if !p.Accounts {
 		return Reader{name: TypedName(r), arranges: l.wiki.Team}
 	}
-	token, err := r.Cookie(route.EditCookie)
+	token, err := r.Cookie(authz.EditCookie)
 	return Reader{p.Name, web.Account{
-		Enabled: true, User: p.User, Called: p.DisplayName, Admin: p.Can(route.Admin), ReadOnly: p.User != "" && !p.Can(route.EditSome), Outside: !p.Can(route.ReadSome),
+		Enabled: true, User: p.User, Called: p.DisplayName, Admin: p.Can(authz.Admin), ReadOnly: p.User != "" && !p.Can(authz.EditSome), Outside: !p.Can(authz.ReadSome),
 		EditToken: err == nil && token.Value != "", Personal: p.Personal,
-	}, l.wiki.Team && p.Can(route.EditSome)}
+	}, l.wiki.Team && p.Can(authz.EditSome)}
 }
 
 // MayWrite reports whether the sender of r may change the named page: by the access rules in a wiki with accounts, and

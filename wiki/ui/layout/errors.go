@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/screens"
@@ -18,7 +18,7 @@ import (
 // ShowError redirects to the login form instead, which leads back afterwards.
 func (l Layout) ShowError(w http.ResponseWriter, r *http.Request, err error) {
 	p := server.ProblemOf(err)
-	if l.wiki.Principal.Accounts && p.Code == route.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") {
+	if l.wiki.Principal.Accounts && p.Code == authz.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") {
 		http.Redirect(w, r, LoginURL(r.URL.RequestURI()), http.StatusSeeOther)
 		return
 	}

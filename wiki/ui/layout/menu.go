@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/budget"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
@@ -31,7 +31,7 @@ const menuCacheBytes = budget.Menus / 2
 // large wiki, it unfolds only the folders on the way to the current page, and cuts long folders short. The browser
 // loads the rest on demand; see [Menu.ServePart].
 type Menu struct {
-	principal *route.Principal // the reader
+	principal *authz.Principal // the reader
 	catalog   *catalog.Catalog
 	order     func() *api.Order // how editors have arranged the pages
 	log       *slog.Logger

@@ -2,8 +2,8 @@ package layout
 
 import (
 	"github.com/erwik/erwik/internal/api/nodeinfo"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
@@ -16,7 +16,7 @@ import (
 // Notices words the notices that screens of several packages show: that the node is still copying the wiki, and that a
 // page was deleted together with its folder.
 type Notices struct {
-	principal *route.Principal // the reader
+	principal *authz.Principal // the reader
 	catalog   *catalog.Catalog
 	store     server.Store
 	nodeInfo  nodeinfo.Source

@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/ancestry"
 	"github.com/erwik/erwik/wiki/scoped"
@@ -20,7 +20,7 @@ import (
 // Words puts errors, authors, counts and durations into the reader's language, so that all screens say the same thing
 // in the same way.
 type Words struct {
-	principal *route.Principal // the reader
+	principal *authz.Principal // the reader
 	pages     *page.Service
 	commits   ancestry.Commits
 	users     userDirectory

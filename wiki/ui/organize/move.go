@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -146,7 +147,7 @@ func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	if errors.Is(err, server.ErrReadersChange) {
 		return &web.Notice{Class: "warn", Text: h.lang.T("Not renamed yet: %s.", h.words.AboutReaders(err))}
 	}
-	if denied, ok := errors.AsType[*route.Error](err); ok && denied.Status == http.StatusForbidden {
+	if denied, ok := errors.AsType[*api.Error](err); ok && denied.Status == http.StatusForbidden {
 		return &web.Notice{Class: "bad", Text: h.words.AsSentence(h.lang.Translate(denied.Detail))}
 	}
 	if errors.Is(err, page.ErrPageExists) {
@@ -230,7 +231,7 @@ func (h *Handler) moveNotices(m catalog.Move, moved *catalog.Moved) (all []web.N
 		all = screens.BrokenNotices(h.lang, moved.Broken)
 	}
 	if len(moved.Unconfirmed) > 0 {
-		all = append(all, web.Notice{Class: "warn", Text: h.words.AsSentence(h.lang.Translate(route.UnconfirmedNote(moved.Unconfirmed)))})
+		all = append(all, web.Notice{Class: "warn", Text: h.words.AsSentence(h.lang.Translate(authz.UnconfirmedNote(moved.Unconfirmed)))})
 	}
 	return all
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
@@ -43,7 +44,7 @@ func (h *Handler) Review(w http.ResponseWriter, r *http.Request, e page.Edit, ty
 	}
 	review, today := property.Read(p.Text).Review(), route.Today(r)
 	if !review.IsKept() {
-		return route.Refuse(http.StatusConflict, "conflict", "give it the property review in the editor", "the page has no date of review")
+		return api.Refuse(http.StatusConflict, "conflict", "give it the property review in the editor", "the page has no date of review")
 	}
 	next, _ := calendar.Parse(typed) // zero if it is none
 	if review.Next != "" && next < today {
@@ -84,7 +85,7 @@ func (h *Handler) settledPage(r *http.Request, name page.Name) (*page.Page, erro
 	case !p.Live:
 		return nil, page.ErrNoPage
 	case p.Conflict:
-		return nil, route.Refuse(http.StatusConflict, "conflict", "resolve the conflict first", "the page has an unresolved edit conflict")
+		return nil, api.Refuse(http.StatusConflict, "conflict", "resolve the conflict first", "the page has an unresolved edit conflict")
 	}
 	return p.Page, nil
 }

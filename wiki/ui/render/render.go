@@ -13,8 +13,8 @@ import (
 	"html/template"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -26,7 +26,7 @@ import (
 // Renderer renders Markdown for one reader in one language. Links and embeds reveal only pages that the reader may
 // read. A Renderer is immutable, and cheap enough to make for each request.
 type Renderer struct {
-	principal  *route.Principal // the reader
+	principal  *authz.Principal // the reader
 	pages      *page.Service
 	catalog    *catalog.Catalog
 	markdown   *markdown.Renderer

@@ -4,14 +4,14 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/web"
 )
 
 // EraseURL returns where an admin erases a page or file, or one revision of it. For others it returns "".
-func EraseURL(p route.Principal, name, revision string) string {
-	if !p.Can(route.Admin) {
+func EraseURL(p authz.Principal, name, revision string) string {
+	if !p.Can(authz.Admin) {
 		return ""
 	}
 	query := url.Values{"path": {name}}

@@ -11,10 +11,10 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/registry"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/folder"
@@ -37,7 +37,7 @@ const slowCost = 500 // milliseconds
 // Nodes serves the screen about the mesh to one reader. A new fact about the local node reaches the screen through
 // nodeInfo, and needs no further field here.
 type Nodes struct {
-	principal *route.Principal // the reader
+	principal *authz.Principal // the reader
 	pages     *page.Service
 	catalog   *catalog.Catalog
 	store     server.Store

@@ -11,9 +11,9 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/registry"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -118,7 +118,7 @@ func (h *Services) readService(r *http.Request, name string) (web.Service, []api
 // panels is an optional extension of the registry for services that are deployed on erwik's own runtime. Panel returns
 // ready-made HTML about the deployment of service, as reader may see it, or an empty body for any other service.
 type panels interface {
-	Panel(ctx context.Context, reader route.Principal, service string, details bool) (api.Panel, error)
+	Panel(ctx context.Context, reader authz.Principal, service string, details bool) (api.Panel, error)
 }
 
 // readDeployed returns the summary and the instances of the named service. If erwik itself runs the service, the

@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -142,7 +142,7 @@ func (c Call) lookAt(p place) (Credential, error) {
 		p == keyOfOwn && c.Getenv(dataVariable) != "" && !c.NodeNamed:
 		return c.operatorKey()
 	case p == anyToken && token != "",
-		p == userToken && strings.HasPrefix(token, route.TokenPrefix):
+		p == userToken && strings.HasPrefix(token, authz.TokenPrefix):
 		return Credential{Token, token, tokenVariable}, nil
 	case p == storedLogin:
 		return c.login(), nil

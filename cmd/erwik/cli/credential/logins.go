@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage/datadir"
 )
 
@@ -113,7 +113,7 @@ func (l Logins) checkPrivate(o Origin) error {
 // IsUserToken reports whether a text has the form of a user's token.
 func IsUserToken(text string) bool {
 	unprintable := func(r rune) bool { return r <= ' ' || r > '~' }
-	return strings.HasPrefix(text, route.TokenPrefix) && !strings.ContainsFunc(text, unprintable)
+	return strings.HasPrefix(text, authz.TokenPrefix) && !strings.ContainsFunc(text, unprintable)
 }
 
 // Store keeps a token in a file that only its owner can read.

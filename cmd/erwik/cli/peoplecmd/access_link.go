@@ -13,7 +13,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func (a app) linkCommand() *cobra.Command {
@@ -68,10 +68,10 @@ renames, and is suspended while the page has fewer readers than now.`,
 // linkID returns the ID of a guest link, given text, which is that ID or the whole link. The link's secret is cut off,
 // so that it does not get into the path of a request, and from there into a log.
 func linkID(text string) string {
-	if u, err := url.Parse(text); err == nil && u.Query().Has(route.GuestKey) {
-		text = u.Query().Get(route.GuestKey)
+	if u, err := url.Parse(text); err == nil && u.Query().Has(authz.GuestKey) {
+		text = u.Query().Get(authz.GuestKey)
 	}
-	return route.GuestLinkID(text)
+	return authz.GuestLinkID(text)
 }
 
 func allowGuests(c cli.Call, allowed bool, done string) error {

@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func (a app) loginCommand() *cobra.Command {
@@ -80,7 +80,7 @@ func (a app) readToken() (token string, err error) {
 	token = strings.TrimSpace(token)
 	if !credential.IsUserToken(token) {
 		return "", fmt.Errorf("nothing was stored: want a user's token, one word that begins with %s\n"+
-			"  Create one on your profile page. The edit token belongs in ERWIK_EDIT_TOKEN", route.TokenPrefix)
+			"  Create one on your profile page. The edit token belongs in ERWIK_EDIT_TOKEN", authz.TokenPrefix)
 	}
 	return token, nil
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/authz"
 )
 
 func (a app) userCommand() *cobra.Command {
@@ -230,7 +230,7 @@ func (a app) userToken() *cobra.Command {
 			return cli.PrintList(c, path, "ID\tSCOPE\tCREATED\tEXPIRES\tLABEL", tokenRow)
 		}
 		if f.Changed("revoke") {
-			id, _, _ := strings.Cut(strings.TrimPrefix(revoke, route.TokenPrefix), "_") // the token itself will do
+			id, _, _ := strings.Cut(strings.TrimPrefix(revoke, authz.TokenPrefix), "_") // the token itself will do
 			return c.Change(apiclient.Request{Method: http.MethodDelete, Path: path + "/" + url.PathEscape(id)}, "revoked "+id)
 		}
 		token, raw, err := apiclient.Send[api.Token](c.Ctx, c.Client, http.MethodPost, path, request)

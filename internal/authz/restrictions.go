@@ -1,4 +1,4 @@
-package route
+package authz
 
 // Restriction is a version of an access rule under which not everybody may read.
 type Restriction struct {

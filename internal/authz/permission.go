@@ -1,4 +1,4 @@
-package route
+package authz
 
 import "slices"
 
@@ -21,6 +21,9 @@ const (
 )
 
 var permissions = []Permission{Public, ReadSome, Read, ReadAll, EditSome, Edit, Account, Monitor, Admin, Operate, Share}
+
+// IsValid reports whether p is one of the permissions.
+func (p Permission) IsValid() bool { return slices.Contains(permissions, p) }
 
 // Grants is a set of permissions.
 type Grants uint16

@@ -1,9 +1,10 @@
-package route
+package authz
 
 import (
 	"cmp"
 	"net/http"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
@@ -18,7 +19,7 @@ type Principal struct {
 	Identity
 	// DisplayName is what people call the user. Empty: Name.
 	DisplayName string
-	// Language is the one that the user has chosen. Empty: see [Call.Language].
+	// Language is the one that the user has chosen. Empty: see route.Call.Language.
 	Language      i18n.Language
 	Grants        Grants
 	Reads, Writes *Scope
@@ -35,7 +36,7 @@ type Principal struct {
 	IsExternal bool
 	// Refusal, if not nil, says why the caller lacks its usual rights, such as a revoked token. At most those
 	// of a visitor are left.
-	Refusal *Error
+	Refusal *api.Error
 }
 
 // Identity names a user. It is zero for visitors, the edit token and the operator.

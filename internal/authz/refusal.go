@@ -1,8 +1,9 @@
-package route
+package authz
 
 import (
 	"net/http"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
@@ -16,13 +17,13 @@ func (p Principal) Deny(format string, args ...any) error {
 	case p.Refusal != nil:
 		return p.Refusal
 	case p.User == "":
-		return Refuse(http.StatusUnauthorized, CodeLogin, "log in, or send a user's token as Authorization: Bearer",
+		return api.Refuse(http.StatusUnauthorized, CodeLogin, "log in, or send a user's token as Authorization: Bearer",
 			"you need an account with the right to %s", what)
 	case p.Token != "":
-		return Refuse(http.StatusForbidden, "forbidden", "use a token with a wider scope, or ask an admin",
+		return api.Refuse(http.StatusForbidden, "forbidden", "use a token with a wider scope, or ask an admin",
 			"the user %s may not %s with this token", p.Name, what)
 	}
-	return Refuse(http.StatusForbidden, "forbidden", "ask an admin", "the user %s may not %s", p.Name, what)
+	return api.Refuse(http.StatusForbidden, "forbidden", "ask an admin", "the user %s may not %s", p.Name, what)
 }
 
 // CheckWrite returns an error unless p may change a page or file. It does not depend on whether that exists.

@@ -1,4 +1,4 @@
-package route
+package authz
 
 import (
 	"errors"
@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
@@ -16,7 +17,7 @@ func statusOf(err error) int {
 	if err == nil {
 		return 0
 	}
-	if e, ok := errors.AsType[*Error](err); ok {
+	if e, ok := errors.AsType[*api.Error](err); ok {
 		return e.Status
 	}
 	return 500
@@ -67,7 +68,7 @@ func TestDeny(t *testing.T) {
 		{Principal{}, 401, `you need an account with the right to write "A"`},
 		{Principal{Identity: ann}, 403, `the user ann may not write "A"`},
 		{Principal{Identity: Identity{"u1", "ann", "t1"}}, 403, `the user ann may not write "A" with this token`},
-		{Principal{Identity: ann, Refusal: &Error{Status: 401, Detail: i18n.Phrase("revoked")}}, 401, "revoked"},
+		{Principal{Identity: ann, Refusal: &api.Error{Status: 401, Detail: i18n.Phrase("revoked")}}, 401, "revoked"},
 	} {
 		err := c.who.CheckWrite("A")
 		if statusOf(err) != c.status || err.Error() != c.detail {
@@ -160,7 +161,7 @@ func TestSubjectsAndBuckets(t *testing.T) {
 
 func TestGuestIsToldWhatToDeclare(t *testing.T) {
 	guest := Principal{Grants: Grants(0).If(true, Edit), Limits: &Limits{Guest: "shop"}}
-	e, _ := errors.AsType[*Error](guest.CheckBucket("cart"))
+	e, _ := errors.AsType[*api.Error](guest.CheckBucket("cart"))
 	if e == nil || e.Status != 403 || e.Next.String() != "declare it: erwik run --bucket 'cart'" {
 		t.Errorf("%+v", e)
 	}
