@@ -8,7 +8,6 @@ import (
 
 	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 )
@@ -89,9 +88,9 @@ func TestBan(t *testing.T) {
 			if got := n.cfg.Store.Stats().Pages; got != 4 {
 				t.Errorf("%s has %d pages", n.cfg.Name, got)
 			}
-			list, err := n.Network("bans")
-			if err != nil || len(list.([]api.Ban)) != 1 || list.([]api.Ban)[0].Name != "c" || list.([]api.Ban)[0].Void != "" {
-				t.Errorf("bans: %+v, %v", list, err)
+			list := n.Topology().Bans()
+			if len(list) != 1 || list[0].Name != "c" || list[0].Void != "" {
+				t.Errorf("bans: %+v", list)
 			}
 		}
 		d := start(t, "d", a.address()) // a new node learns of the ban

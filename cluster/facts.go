@@ -13,30 +13,6 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// Network returns what network/nodes, links, routes, graph, pending and bans show.
-func (n *Node) Network(what string) (list any, err error) {
-	if what == "bans" {
-		return n.bans(), nil
-	}
-	n.do(func(c *mesh.Core, _ mesh.Time) {
-		switch what {
-		case "nodes":
-			list = n.nodes(c)
-		case "links":
-			list = c.Links()
-		case "routes":
-			list = c.Routes()
-		case "pending":
-			list = c.Pending()
-		case "graph":
-			list = n.graph(c)
-		default:
-			err = fmt.Errorf("cluster: unknown list %q", what)
-		}
-	})
-	return list, err
-}
-
 // Set states a fact of this node that all nodes get, or takes it back if value is nil. It holds
 // until the node stops.
 func (n *Node) Set(kind replicated.Kind, key string, value []byte) (err error) {
@@ -55,12 +31,6 @@ func (n *Node) List(kind replicated.Kind) (all []*replicated.Entry) {
 func (n *Node) ListHash() (sum uint64) {
 	n.do(func(c *mesh.Core, _ mesh.Time) { sum = c.ListHash() })
 	return sum
-}
-
-// Neighbors returns status.neighbors.
-func (n *Node) Neighbors() (list any) {
-	n.do(func(c *mesh.Core, _ mesh.Time) { list = c.Neighbors() })
-	return list
 }
 
 // Spread returns how many of all nodes have a commit. took is the time until all
@@ -97,13 +67,7 @@ func (n *Node) locate(h storage.Hash) (at storage.Span, err error) {
 
 func (n *Node) forgetPlaces() { n.places.Store(lru.New[storage.Hash, storage.Span](cachedPlaces, nil)) }
 
-// Story returns how a commit reached this node, and how many late notices were
-// discarded.
-func (n *Node) Story(h storage.Hash) (any, bool) {
-	s, found := n.story(h)
-	return s, found
-}
-
+// story returns how a commit reached this node, and how many late notices were discarded.
 func (n *Node) story(h storage.Hash) (api.Story, bool) {
 	c, err := n.cfg.Store.Commit(h)
 	if err != nil {

@@ -110,11 +110,10 @@ func TestForgetRemovesANodeEverywhere(t *testing.T) {
 		awaitNodes := func(n *Node, want int) {
 			t.Helper()
 			timing.Eventually(t, fmt.Sprintf("%s lists %d nodes", n.cfg.Name, want), func() error {
-				list, err := n.Network("nodes")
-				if got := strings.Count(fmt.Sprintf("%+v", list), "Name:"); err == nil && got != want {
+				if got := len(n.Topology().Nodes()); got != want {
 					return fmt.Errorf("it lists %d", got)
 				}
-				return err
+				return nil
 			})
 		}
 		awaitNodes(a, 3)

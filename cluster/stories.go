@@ -22,13 +22,6 @@ const (
 	storyTime      = 700 * time.Millisecond
 )
 
-// Stories returns how each commit reached this node, and those neighbors on fast
-// links that answer within 0.7 s. The hops are sorted by time, by each node's own
-// clock.
-func (n *Node) Stories(ctx context.Context, hashes []storage.Hash) []any {
-	return api.Map(n.gatherStories(ctx, hashes), func(s api.Story) any { return s })
-}
-
 func (n *Node) gatherStories(ctx context.Context, hashes []storage.Hash) []api.Story {
 	hashes = hashes[:min(len(hashes), maxStories)]
 	ctx, cancel := context.WithTimeout(ctx, storyTime)

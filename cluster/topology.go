@@ -90,10 +90,11 @@ func (t Topology) Holds(node storage.NodeID, log storage.LogID, sequence uint64)
 	return readCore(t.node, func(c *mesh.Core) bool { return c.Holds(node, log, sequence) })
 }
 
-// Story is [Node.Story], with the notices and the sources of this node.
+// Story returns how a commit reached this node, with the notices and the sources of this node.
 func (t Topology) Story(h storage.Hash) (api.Story, bool) { return t.node.tracedStory(h) }
 
-// Stories is [Node.Stories].
+// Stories returns how each commit reached this node, and those neighbors on fast links that answer within 0.7 s. The
+// hops are sorted by time, by each node's own clock.
 func (t Topology) Stories(ctx context.Context, hashes []storage.Hash) []api.Story {
 	return t.node.gatherStories(ctx, hashes)
 }

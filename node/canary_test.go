@@ -62,18 +62,16 @@ func probes(c caller, commit string) (all []probe) {
 	names := []string{canaryPage, canaryPage + ".md", canaryPage + ".txt", "-/files/" + canaryPage + ".txt", canaryName + ".json",
 		"Vault", "Open", "open.json", "Before", "After", "Plan", commit}
 	for _, row := range c.node.wiki.Routes() {
-		for _, method := range slices.Sorted(maps.Keys(row.Methods)) {
-			var op *openapi3.Operation
-			if item := doc.Paths.Value(pathVariable.ReplaceAllString(row.Path, "{$1}")); item != nil {
-				op = item.GetOperation(method)
-			}
-			for _, name := range names {
-				path := pathVariable.ReplaceAllLiteralString(row.Path, name)
-				if method == "GET" {
-					all = append(all, readProbes(path, name, commit, op)...)
-				} else if strings.Contains(name, canaryPage) {
-					all = append(all, writeProbes(method, path, name, commit, op)...)
-				}
+		var op *openapi3.Operation
+		if item := doc.Paths.Value(pathVariable.ReplaceAllString(row.Path, "{$1}")); item != nil {
+			op = item.GetOperation(row.Method)
+		}
+		for _, name := range names {
+			path := pathVariable.ReplaceAllLiteralString(row.Path, name)
+			if row.Method == "GET" {
+				all = append(all, readProbes(path, name, commit, op)...)
+			} else if strings.Contains(name, canaryPage) {
+				all = append(all, writeProbes(row.Method, path, name, commit, op)...)
 			}
 		}
 	}

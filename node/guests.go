@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/erwik/erwik/access"
 	"github.com/erwik/erwik/access/guests"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
@@ -15,19 +14,13 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// authority tells the wiki about users and about guests.
-type authority struct {
-	*access.Control
-	authz.Guests
-}
-
-// openAuthority opens the guest links, which the rest of access control does not need.
-func (n *Node) openAuthority() authority {
+// openGuests opens the guest links, which the rest of access control does not need.
+func (n *Node) openGuests() error {
 	n.guests = guests.Open(n.access.Directory, guests.Config{
 		Store: n.store, Rules: n.access.Rules, Wiki: guestWiki{n}, URL: cmp.Or(n.cfg.URLs...), Clock: time.Now,
 	})
 	n.onClose(n.guests.Close)
-	return authority{n.access, n.guests}
+	return nil
 }
 
 // guestWiki implements [guests.Wiki]. The wiki opens later, but before the first request.

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
@@ -26,7 +27,6 @@ import (
 	"github.com/erwik/erwik/node/operator"
 	"github.com/erwik/erwik/operate/carry"
 	"github.com/erwik/erwik/operate/https"
-	"github.com/erwik/erwik/services"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/metrics"
@@ -52,7 +52,7 @@ func (n *Node) routes() []route.Route {
 		n.erasures.service.Routes(),
 		n.carrier.host.Routes(),
 		warnOfActivations(n.toll.Routes(n.runtime)),
-		n.cfg.unlessHosted(registry.Handlers{Registry: services.Typed{Services: n.services}, Payee: n.toll.OwnerOf}.Routes()),
+		n.cfg.unlessHosted(registry.Handlers{Registry: n.services, Payee: n.toll.OwnerOf}.Routes()),
 	)
 }
 
@@ -70,6 +70,12 @@ func (n *Node) operatorRoutes() []route.Route {
 	return operated.Routes()
 }
 
+// wikiMesh implements [server.Mesh].
+type wikiMesh struct {
+	*cluster.Node
+	cluster.Topology
+}
+
 // openWiki opens the pages, on which other features build. mountWiki adds those features to it.
 func (n *Node) openWiki() (err error) {
 	s := &n.cfg
@@ -80,11 +86,11 @@ func (n *Node) openWiki() (err error) {
 	n.wiki, err = wiki.Open(server.Config{
 		Store: n.store, SearchDir: n.searchDir(), DataDir: absolute(s.Data), Logger: n.log,
 		CatalogDir: filepath.Join(s.Data, catalogName),
-		Mesh:       n.member, Topology: n.member.Topology(), ReadRemote: n.member.ReadThrough, MeshEvents: n.feed,
+		Mesh:       wikiMesh{n.member, n.member.Topology()}, ReadRemote: n.member.ReadThrough, MeshEvents: n.feed,
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
 		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
-		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.openAuthority(),
-		Services: n.services, SaveRemote: remotepage.Sender{Mesh: n.member}.Save,
+		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access,
+		Services: wikiServices{n.services, n}, SaveRemote: remotepage.Sender{Mesh: n.member}.Save,
 		BeforeIndexing: func() { n.store.Losses().LeaveTrace(n.searchDir()) },
 		NodeInfo: nodeinfo.Source{
 			Ready:       n.Ready,
@@ -94,7 +100,6 @@ func (n *Node) openWiki() (err error) {
 			Shortage:    n.member.Topology().Shortage,
 			Uploads:     n.uploadLimit,
 			Uploading:   &n.uploading,
-			Disk:        n.store.Disk,
 			Brand:       n.brand.Current,
 			AwaitsChunk: n.awaitsChunk,
 
@@ -114,10 +119,10 @@ func (n *Node) openWiki() (err error) {
 
 func (n *Node) mountWiki() error {
 	intercept := n.accessWeb.Personal.AtFirstUse(n.interceptor(), n.log)
-	return n.wiki.Mount(server.Config{
+	return n.wiki.Mount(server.Features{
 		Routes: n.routes(), Intercept: n.accessWeb.KeepingLogins(intercept), LoginPage: n.accessWeb.LoginPage,
-		Registry: panelRegistry{services.Typed{Services: n.services}, n.runtime},
-		Git:      n.gitStatus, Folders: n.folderStatus, BackupWith: n.writeBackup, Sources: []metrics.Source{n.samples},
+		Guests: n.guests, HasSession: n.together.HasSession,
+		Git: n.gitStatus, Folders: n.folderStatus, Backup: n.writeBackup, Sources: []metrics.Source{n.samples},
 		Team: true, LineBreaks: n.team.settings.LineBreaks, Credits: n.toll.CreditsEnabled,
 		Order: n.arrangement.order.Current, Created: n.team.watches.WatchCreated,
 	})

@@ -184,6 +184,7 @@ func (n *Node) steps() []func() error {
 		n.openAudit,
 		n.openServices,
 		n.openBrand,
+		n.openGuests,
 		n.openWiki,
 		n.startDocuments,
 		n.openGit,

@@ -92,12 +92,12 @@ func (n *Node) startRuntime() error {
 	return n.runtime.Start()
 }
 
-// panelRegistry is a registry whose pages also describe deployments.
-type panelRegistry struct {
-	services.Typed
-	runtime *runtime.Runtime
+// wikiServices implements [server.Services]. The runtime opens after the wiki, but before the first request.
+type wikiServices struct {
+	*services.Services
+	node *Node
 }
 
-func (p panelRegistry) Panel(ctx context.Context, reader authz.Principal, service string, details bool) (api.Panel, error) {
-	return p.runtime.Panel(ctx, reader, service, details)
+func (w wikiServices) Panel(ctx context.Context, reader authz.Principal, service string, details bool) (api.Panel, error) {
+	return w.node.runtime.Panel(ctx, reader, service, details)
 }

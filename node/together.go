@@ -31,7 +31,6 @@ func (n *Node) openTogether() (err error) {
 		},
 	})
 	if err == nil {
-		n.wiki.HasSession = n.together.HasSession
 		n.onClose(n.together.Close)
 	}
 	return err

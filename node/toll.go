@@ -53,6 +53,6 @@ type tollRegistry struct{ services *services.Services }
 func (r tollRegistry) SetToll(t api.Toll) { services.Hosting{Services: r.services}.SetToll(t) }
 
 func (r tollRegistry) Services() []api.Service {
-	all, _ := services.Typed{Services: r.services}.List()
+	all, _ := r.services.List()
 	return all
 }

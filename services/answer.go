@@ -11,9 +11,7 @@ import (
 )
 
 // List returns all services by name, and the index of the state.
-func (s *Services) List() (items any, index uint64) { return s.summaries() }
-
-func (s *Services) summaries() (items []api.Service, index uint64) {
+func (s *Services) List() (items []api.Service, index uint64) {
 	v := &s.view
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -69,24 +67,22 @@ func (s *Services) Working() map[string]int {
 }
 
 // Instances returns the instances of all services as a client reaches them.
-func (s *Services) Instances(client string) any { return s.allInstances(client) }
-
-func (s *Services) allInstances(client string) []*Status {
+func (s *Services) Instances(client string) []api.InstanceStatus {
 	s.view.mu.RLock()
 	names := slices.Sorted(maps.Keys(s.view.services))
 	s.view.mu.RUnlock()
-	all := []*Status{}
+	all := []api.InstanceStatus{}
 	for _, name := range names {
-		items, _ := s.describe(context.Background(), client, name, false, 0, 0)
-		all = append(all, items...)
+		all = append(all, s.Describe(context.Background(), client, name, false, 0, 0).Items...)
 	}
 	return all
 }
 
 // Describe returns the instances of a service as a client reaches them, and the index of the state. If wait is not 0, it
 // first waits for a change of the service after an index, at most for that time.
-func (s *Services) Describe(ctx context.Context, client, service string, healthy bool, after uint64, wait time.Duration) (items any, index uint64) {
-	return s.describe(ctx, client, service, healthy, after, wait)
+func (s *Services) Describe(ctx context.Context, client, service string, healthy bool, after uint64, wait time.Duration) api.InstanceList {
+	items, index := s.describe(ctx, client, service, healthy, after, wait)
+	return api.InstanceList{Items: api.Map(items, apiStatus), Index: index}
 }
 
 func (s *Services) describe(ctx context.Context, client, service string, healthy bool, after uint64, wait time.Duration) (items []*Status, index uint64) {
@@ -123,12 +119,13 @@ func (s *Services) describe(ctx context.Context, client, service string, healthy
 
 // Round returns the healthy instances of a service as a client reaches them. With rotate, the next answer begins with
 // another one. With all, others follow, and each has its state.
-func (s *Services) Round(client, service string, all, rotate bool) any {
-	return s.round(client, service, all, rotate)
+func (s *Services) Round(client, service string, all, rotate bool) api.Round {
+	return s.roundOf(client, service, all, rotated(s.view.passing(service, rotate, nil)))
 }
 
-func (s *Services) round(client, service string, all, rotate bool) api.Round {
-	return s.roundOf(client, service, all, rotated(s.view.passing(service, rotate, nil)))
+// Nearest is Round with the near instances first, as the gateway and DNS order them.
+func (s *Services) Nearest(client, service string, all bool) api.Round {
+	return s.roundOf(client, service, all, slices.Concat(s.nearest(service, nil)...))
 }
 
 // roundOf describes a list of healthy instances. With all, it adds the others.

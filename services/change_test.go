@@ -90,12 +90,12 @@ func TestSpellings(t *testing.T) {
 		`{"address":":9","check":{"http":"http://127.0.0.1:99/up"}}`:          false,
 		`{"address":":9","check":{"http":"http://127.0.0.1:9@192.0.2.1/up"}}`: false,
 	} {
-		got, err := n.Register("127.0.0.1", "echo", "one", []byte(body))
-		if i, _ := got.(*Instance); (err == nil) != valid || valid && i.Address+i.Check.HTTP != "127.0.0.1:9/up" {
+		got, err := n.Register(admin(), "127.0.0.1", "echo", "one", []byte(body))
+		if (err == nil) != valid || valid && got.Address+got.Check.HTTP != "127.0.0.1:9/up" {
 			t.Errorf("%s: %+v, %v", body, got, err)
 		}
 	}
-	if _, err := n.Register("198.51.100.7", "echo", "two", []byte(`{"address":"localhost:9"}`)); err == nil {
+	if _, err := n.Register(admin(), "198.51.100.7", "echo", "two", []byte(`{"address":"localhost:9"}`)); err == nil {
 		t.Error("another machine registered a port of the node")
 	}
 }

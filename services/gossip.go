@@ -279,7 +279,13 @@ func (g *gossip) forget() {
 }
 
 // Listed returns the live entries of the gossip interface, by the address at which a client reaches them.
-func (s *Services) Listed(client string) any { return s.gossip.live(client) }
+func (s *Services) Listed(client string) map[string]api.Listing {
+	all := make(map[string]api.Listing)
+	for address, l := range s.gossip.live(client) {
+		all[address] = api.Listing(l)
+	}
+	return all
+}
 
 // SendList sends the list to other programs at once, and returns which took it. Clients get ten such steps a second, so
 // that they can't flood those programs. While a step runs, others get nil.

@@ -79,8 +79,8 @@ func TestPeerWithoutPort(t *testing.T) {
 		}
 	}
 	b.await("127.0.0.2:8000=unknown", "127.0.0.3:80=unknown")
-	items, _ := b.Describe(t.Context(), "", "echo", false, 0, 0)
-	for _, st := range items.([]*Status) {
+	items, _ := b.describe(t.Context(), "", "echo", false, 0, 0)
+	for _, st := range items {
 		if strings.Contains(st.Reason, "80 is assumed") != (st.ID == "127.0.0.3:80") {
 			t.Errorf("%s has the reason %q", st.ID, st.Reason)
 		}
@@ -118,7 +118,7 @@ func TestRemovedInstance(t *testing.T) {
 		}
 		b.refresh()
 		b.await("one=passing")
-		if err := a.Deregister("echo", "one"); err != nil {
+		if err := a.Deregister(admin(), "echo", "one"); err != nil {
 			t.Fatal(err)
 		}
 		b.await()

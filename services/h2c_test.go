@@ -191,3 +191,5 @@ func TestUploadReachesTheSuccessor(t *testing.T) {
 		t.Errorf("status %d, and %d bytes have arrived: %s", w.Code, received.Load(), w.Body)
 	}
 }
+
+func (guestFunc) IsFull() bool { return false }

@@ -230,7 +230,7 @@ func TestLogNamesSource(t *testing.T) {
 	defer conn.Close()
 	query, _ := new(dns.Msg).SetQuestion("echo.service.erwik.", dns.TypeA).Pack()
 	for range 3 {
-		n.Register("198.51.100.7", "echo", "one", []byte(`{"address":"203.0.113.5:80"}`))
+		n.Register(admin(), "198.51.100.7", "echo", "one", []byte(`{"address":"203.0.113.5:80"}`))
 		conn.Write(query[:15])
 		conn.Read(make([]byte, dns.MinMsgSize))
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/upstream"
+	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -27,7 +28,7 @@ type reservations struct {
 // hosted is an instance of this node's runtime.
 type hosted struct {
 	service, address string
-	transport        http.RoundTripper
+	transport        registry.Guest
 	calls            *quota
 	transactions     transactions
 }
@@ -60,9 +61,8 @@ func (s *Services) refuseReserved(service string) error {
 	return nil
 }
 
-// Host adds a healthy instance. Its transport must bound the wait for a response. If it has a method
-// IsFull() bool, far instances take the calls for which it has no room.
-func (h Hosting) Host(in api.Instance, transport http.RoundTripper) error {
+// Host adds a healthy instance.
+func (h Hosting) Host(in api.Instance, transport registry.Guest) error {
 	fact := announced{Deployed: true, Instance: Instance{
 		Service: in.Service, ID: in.ID, Address: in.Address, Version: in.Version, Doc: in.Doc, Source: in.Source, External: in.External,
 		Price: in.Price, Account: in.Account, Protocol: in.Protocol,

@@ -37,7 +37,7 @@ func TestDeployedNameIsReserved(t *testing.T) {
 	n.deploy(t, "guest")
 	n.await("guest=passing")
 	body := fmt.Appendf(nil, `{"address": %q, "app_name": "echo"}`, address)
-	_, err := n.Register("127.0.0.1", "echo", "late", body)
+	_, err := n.Register(admin(), "127.0.0.1", "echo", "late", body)
 	for _, err := range []error{err, n.Announce(body)} {
 		if refusal, ok := errors.AsType[*Refusal](err); !ok || refusal.Code != "deployed" {
 			t.Errorf("another instance: %v", err)
@@ -92,3 +92,5 @@ func TestCallToALostHostSaysWhyTheServiceIsDown(t *testing.T) {
 		}
 	}
 }
+
+func (namedGuest) IsFull() bool { return false }

@@ -4,6 +4,7 @@ import (
 	"log"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
@@ -14,3 +15,6 @@ func TestMain(m *testing.M) {
 	}
 	m.Run()
 }
+
+// admin may change every instance.
+func admin() api.Registrant { return api.Registrant{Admin: true} }

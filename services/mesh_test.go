@@ -236,7 +236,7 @@ func (n *testNode) listener(answer http.HandlerFunc) string {
 
 func (n *testNode) register(id, address, more string) {
 	n.t.Helper()
-	if _, err := n.Register("127.0.0.1", "echo", id, []byte(`{"address":"`+address+`"`+more+`}`)); err != nil {
+	if _, err := n.Register(admin(), "127.0.0.1", "echo", id, []byte(`{"address":"`+address+`"`+more+`}`)); err != nil {
 		n.t.Fatal(err)
 	}
 }
@@ -282,10 +282,10 @@ func (n *testNode) awaitStates(order func([]string), want []string) {
 	n.t.Helper()
 	var index uint64
 	timing.Eventually(n.t, "the instances at "+n.name, func() error {
-		var items any
-		items, index = n.Describe(n.t.Context(), "", "echo", false, index, time.Second)
+		var items []*Status
+		items, index = n.describe(n.t.Context(), "", "echo", false, index, time.Second)
 		var got []string
-		for _, st := range items.([]*Status) {
+		for _, st := range items {
 			got = append(got, st.ID+"="+string(st.State))
 		}
 		if order(got); !slices.Equal(got, want) {

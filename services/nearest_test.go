@@ -77,13 +77,13 @@ func TestNearInstancesServe(t *testing.T) {
 	far.wantServed("all work", map[string]int{"far": 10})
 
 	for range 5 {
-		if list := (Typed{here.Services}).Nearest("", "echo", false).Instances; len(list) != 3 || list[2].ID != "far" {
+		if list := here.Nearest("", "echo", false).Instances; len(list) != 3 || list[2].ID != "far" {
 			t.Errorf("the JSON list is %v, want three with the far one last", list)
 		}
 	}
 	var firstOnPages []string
 	for range 5 {
-		firstOnPages = append(firstOnPages, Typed{here.Services}.Round("", "echo", false, true).Instances[0].ID)
+		firstOnPages = append(firstOnPages, here.Round("", "echo", false, true).Instances[0].ID)
 	}
 	if !slices.Contains(firstOnPages, "far") {
 		t.Errorf("lists on pages began with %v, want the far instance among them", firstOnPages)

@@ -12,9 +12,6 @@ import (
 
 var errFull = fmt.Errorf("%w: it is full", errNoInstance)
 
-// loadReporter is the transport of a hosted instance that knows its load.
-type loadReporter interface{ IsFull() bool }
-
 // withOverflow returns the tries of a call to a deployed service: first offers, from near to far, and then tries that
 // cannot be declined. These begin anywhere, so that the queues of an overloaded service grow evenly.
 func withOverflow(nearestFirst []*Status) []*Status {
@@ -39,6 +36,5 @@ func (h *hosted) declines(r *http.Request) bool {
 		return false
 	}
 	r.Header.Del(offerHeader)
-	load, known := h.transport.(loadReporter)
-	return known && load.IsFull()
+	return h.transport.IsFull()
 }

@@ -30,15 +30,12 @@ func (r *registration) checkChange(by api.Registrant) error {
 	return &Refusal{http.StatusForbidden, "not_yours", detail, "use another ID, or ask that user or an admin"}
 }
 
-// Register adds an instance, or replaces it. client is the address of the asking program.
-func (s *Services) Register(client, service, id string, body []byte) (any, error) {
-	return s.registerJSON(api.Registrant{Admin: true}, client, service, id, body)
-}
-
-func (s *Services) registerJSON(by api.Registrant, client, service, id string, body []byte) (*Instance, error) {
+// Register adds an instance, or replaces it. client is the address of the asking program. An instance that a user has
+// registered is replaced only by that user or an admin.
+func (s *Services) Register(by api.Registrant, client, service, id string, body []byte) (api.Instance, error) {
 	from, err := netip.ParseAddr(client)
 	if err != nil {
-		return nil, fmt.Errorf("address of the client: %w", err)
+		return api.Instance{}, fmt.Errorf("address of the client: %w", err)
 	}
 	from = from.Unmap().WithZone("")
 	i, err := parse(service, id, body, from)
@@ -48,7 +45,10 @@ func (s *Services) registerJSON(by api.Registrant, client, service, id string, b
 	if refused, ok := errors.AsType[*Refusal](err); ok {
 		s.warn("registration refused: "+refused.Code, "client", client, "err", err)
 	}
-	return i, err
+	if err != nil {
+		return api.Instance{}, err
+	}
+	return i.toAPI(), nil
 }
 
 func (s *Services) register(by api.Registrant, from netip.Addr, i *Instance) error {
@@ -151,12 +151,9 @@ func network(client netip.Addr) netip.Prefix {
 	return n
 }
 
-// Deregister removes an instance that registered at this node. Running calls end normally.
-func (s *Services) Deregister(service, id string) error {
-	return s.deregister(api.Registrant{Admin: true}, service, id)
-}
-
-func (s *Services) deregister(by api.Registrant, service, id string) error {
+// Deregister removes an instance that registered at this node, with the same restriction as Register. Running calls
+// end normally.
+func (s *Services) Deregister(by api.Registrant, service, id string) error {
 	s.registering.Lock()
 	defer s.registering.Unlock()
 	key := keyOf(s.self, service, id)

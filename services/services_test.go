@@ -50,7 +50,7 @@ func TestInstanceOfAnotherNode(t *testing.T) {
 	b.await("one=passing")
 	program.Close()
 	b.await("one=failing")
-	if err := a.Deregister("echo", "one"); err != nil {
+	if err := a.Deregister(admin(), "echo", "one"); err != nil {
 		t.Fatal(err)
 	}
 	b.await()
@@ -158,7 +158,7 @@ func TestRunningCall(t *testing.T) {
 		go func() { ended <- text(t, n.get("GET", "/job")) }()
 		<-begun
 		for _, id := range []string{"one", "two"} {
-			if err := n.Deregister("echo", id); err != nil {
+			if err := n.Deregister(admin(), "echo", id); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -218,7 +218,7 @@ func TestTooManyInstances(t *testing.T) {
 			n.register(fmt.Sprint("i", i), "127.0.0.1:9", `,"check":{"ttl":"1h","interval":"1h"}`)
 		}
 		add := func() error {
-			_, err := n.Register("127.0.0.1", "echo", "new", []byte(`{"address":":9","check":{"ttl":"1h"}}`))
+			_, err := n.Register(admin(), "127.0.0.1", "echo", "new", []byte(`{"address":":9","check":{"ttl":"1h"}}`))
 			return err
 		}
 		if err := add(); err == nil {
@@ -239,7 +239,7 @@ func TestTooManyInstances(t *testing.T) {
 		if err := add(); err != nil {
 			t.Errorf("a failing instance does not give way: %v", err)
 		}
-		if err := n.Deregister("echo", "i7"); err == nil {
+		if err := n.Deregister(admin(), "echo", "i7"); err == nil {
 			t.Error("the failing instance is still there")
 		}
 	})
@@ -280,11 +280,11 @@ func TestAddressForOthers(t *testing.T) {
 	n.register("one", "127.0.0.1:9", `,"check":{"ttl":"1h"}`)
 	n.await("one=passing")
 	for client, want := range map[string]string{"127.0.0.1": "127.0.0.1:9", "192.0.2.77": "192.0.2.1:9"} {
-		items, _ := n.Describe(t.Context(), client, "echo", false, 0, 0)
-		if got := items.([]*Status)[0].Address; got != want {
+		items, _ := n.describe(t.Context(), client, "echo", false, 0, 0)
+		if got := items[0].Address; got != want {
 			t.Errorf("%s gets %s, want %s", client, got, want)
 		}
-		if all := n.Instances(client).([]*Status); len(all) != 1 || all[0].Service != "echo" || all[0].Address != want {
+		if all := n.Instances(client); len(all) != 1 || all[0].Service != "echo" || all[0].Address != want {
 			t.Errorf("all instances for %s: %v, want %s", client, all, want)
 		}
 		if _, found := n.gossip.live(client)[want]; !found {
@@ -323,9 +323,9 @@ func TestTTL(t *testing.T) {
 		n.Close() // a restart
 		n.open()
 		for index := uint64(0); ; {
-			items, now := n.Describe(t.Context(), "", "echo", false, index, time.Minute)
+			items, now := n.describe(t.Context(), "", "echo", false, index, time.Minute)
 			index = now
-			if all := items.([]*Status); len(all) > 0 && all[0].State == Failing {
+			if all := items; len(all) > 0 && all[0].State == Failing {
 				break
 			} else if len(all) > 0 && all[0].State != Unknown {
 				t.Fatalf("a restart makes it %s", all[0].State)

@@ -10,7 +10,7 @@ func TestRefreshKeepsUnchangedInstances(t *testing.T) {
 	n.Close() // only this test refreshes
 	register := func(id int) {
 		t.Helper()
-		if _, err := n.Register("127.0.0.1", "echo", strconv.Itoa(id), []byte(`{"address":":9","check":{"ttl":"1m"}}`)); err != nil {
+		if _, err := n.Register(admin(), "127.0.0.1", "echo", strconv.Itoa(id), []byte(`{"address":":9","check":{"ttl":"1m"}}`)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -20,7 +20,7 @@ func TestRefreshKeepsUnchangedInstances(t *testing.T) {
 	if all := n.view.services["echo"]; len(all) != 2 || all[0] != first {
 		t.Errorf("after a second registration the view holds %v, want %p and a new one", all, first)
 	}
-	if err := n.Deregister("echo", "1"); err != nil {
+	if err := n.Deregister(admin(), "echo", "1"); err != nil {
 		t.Fatal(err)
 	}
 	if cached, indexed := len(n.view.instances.decoded), len(n.view.byKey); cached != 1 || indexed != 1 {

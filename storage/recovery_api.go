@@ -86,7 +86,7 @@ func ReissueDetached(ctx context.Context, s *Store) (int, error) {
 // Reissued returns the hash that now stands for the commit h. When disk damage destroys a commit, those that follow it
 // can no longer be replicated, so they are saved again as copies with new hashes. Reissued returns the newest valid,
 // durable copy of h. If there is none, it returns h, which need not be stored here.
-func Reissued(s *Store, h Hash) Hash {
+func (s *Store) Reissued(h Hash) Hash {
 	if !s.db.beginCall() {
 		return h
 	}

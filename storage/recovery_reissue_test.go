@@ -149,7 +149,7 @@ func TestReissueKeepsMembersAndErasures(t *testing.T) {
 	if holds("secret") {
 		t.Error("a hidden revision was copied")
 	}
-	if copied := Reissued(b, first.Hash); copied == first.Hash || !holds(`"of":"`+copied.String()) {
+	if copied := b.Reissued(first.Hash); copied == first.Hash || !holds(`"of":"`+copied.String()) {
 		t.Error("no cancellation names the copy of the erasure")
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"golang.org/x/net/html"
-
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // everyPage returns one answer of each kind of page.
@@ -130,7 +128,7 @@ func words(n *html.Node) string {
 
 // TestVisitorsSeeNoDataDirectory: only programs at this machine learn the path, and no browser does.
 func TestVisitorsSeeNoDataDirectory(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.DataDir = "'/srv/my wiki'" })
+	w := newWorld(t, func(c *settings) { c.DataDir = "'/srv/my wiki'" })
 	const status, program = "/-/api/v1/status", "curl/8"
 	for _, target := range []string{"/", "/Help/Second%20node", "/-/nodes", status} {
 		for _, from := range []string{"127.0.0.1:5", "192.0.2.7:5"} {

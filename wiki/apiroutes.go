@@ -83,7 +83,7 @@ func (h *Handler) apiRoutes() []route.Route {
 		{Method: "POST", Path: route.V1 + "restore", Permission: authz.EditSome, Summary: "Restores a deleted page or file.",
 			Handler: responds(h.api(inAPI.Restore), route.Of[api.Saved]()).Accepts(route.Of[api.RestoreRequest]())},
 		{Method: "POST", Path: route.V1 + "preview", Permission: authz.EditSome, Summary: "Renders a text.",
-			Handler: responds(h.html(inHTML.Preview), route.Of[api.Preview]()).Accepts(route.Of[api.PreviewRequest]())},
+			Handler: responds(screen(h, inHTML.Editing, inEditing.Preview), route.Of[api.Preview]()).Accepts(route.Of[api.PreviewRequest]())},
 		{Method: "POST", Path: route.V1 + "convert", Permission: authz.EditSome, Summary: "Turns HTML into Markdown.",
 			Handler: responds(h.api(inAPI.Convert), route.Of[api.Converted]()).Accepts(route.Of[api.ConvertRequest]())},
 		{Method: "POST", Path: route.V1 + "merge", Permission: authz.EditSome, Summary: "Merges the newer edits of a page into a text, and saves nothing.",

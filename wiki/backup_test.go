@@ -4,13 +4,12 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // TestBackupIsForTheOperator: a backup contains the private key, so the edit token does not
 // suffice.
 func TestBackupIsForTheOperator(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.EditToken, c.OperatorKey = "secret", operatorKey })
+	w := newWorld(t, func(c *settings) { c.EditToken, c.OperatorKey = "secret", operatorKey })
 	w.json("PUT", v1+"pages/Page", fields{"text": "x\n"}, "Authorization", "Bearer secret")
 	for _, key := range []string{"", "Bearer ", "Bearer secret"} {
 		if answer := w.get(v1+"backup", "Authorization", key); answer.Code != 401 {

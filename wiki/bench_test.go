@@ -42,7 +42,7 @@ func (s *sink) WriteHeader(status int)      { s.status = status }
 
 func benchHandler(b *testing.B) *wiki.Handler {
 	b.Helper()
-	handler, err := wiki.NewHandler(server.Config{Store: openStore(b), NodeName: "e1"})
+	handler, err := openWiki(settings{Config: server.Config{Store: openStore(b), NodeName: "e1"}})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // write saves a page on top of the current one.
@@ -221,7 +219,7 @@ func TestMoveFolder(t *testing.T) {
 // edit is lost.
 func TestMoveDuringEdits(t *testing.T) {
 	edited := make(map[string]string)
-	w := newWorld(t, func(c *server.Config) { c.Store = busy{c.Store, edited} })
+	w := newWorld(t, func(c *settings) { c.Store = busy{c.Store, edited} })
 	for i := range 200 {
 		w.put(fmt.Sprintf("Old/%d", i), "text\n")
 	}

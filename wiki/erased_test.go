@@ -11,9 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/canary"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 const leaked = "zqx7hunter2"
@@ -274,8 +272,8 @@ func TestOnlyAdminsAreOfferedToErase(t *testing.T) {
 
 func TestForgetEmptiesIndexAndSnapshot(t *testing.T) {
 	dir := t.TempDir()
-	var cfg server.Config
-	w := newWorld(t, func(c *server.Config) {
+	var cfg settings
+	w := newWorld(t, func(c *settings) {
 		c.SearchDir, c.CatalogDir = filepath.Join(dir, "search"), filepath.Join(dir, "catalog")
 		cfg = *c
 	})
@@ -298,7 +296,7 @@ func TestForgetEmptiesIndexAndSnapshot(t *testing.T) {
 	}
 	w.destroy(bad)
 	var err error
-	if w.handler, err = wiki.NewHandler(cfg); err != nil {
+	if w.handler, err = openWiki(cfg); err != nil {
 		t.Fatal(err)
 	}
 	defer w.handler.Close()

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -53,7 +54,7 @@ func readUntil(t *testing.T, lines *bufio.Reader, end string) []string {
 
 func TestEvents(t *testing.T) {
 	feed := server.NewFeed()
-	w := newWorld(t, func(c *server.Config) { c.MeshEvents = feed })
+	w := newWorld(t, func(c *settings) { c.MeshEvents = feed })
 	server := httptest.NewServer(w.handler)
 	t.Cleanup(server.Close)
 	streams := []*bufio.Reader{stream(t, server, "events"), stream(t, server, "events?format=erlang")}
@@ -115,7 +116,7 @@ func (p *pausing) Write(b []byte) (int, error) {
 
 func TestSlowReaderIsToldWhatItMissed(t *testing.T) {
 	feed := server.NewFeed()
-	w := newWorld(t, func(c *server.Config) { c.MeshEvents = feed })
+	w := newWorld(t, func(c *settings) { c.MeshEvents = feed })
 	p := &pausing{header: http.Header{}, entered: make(chan struct{}, 1<<16), resume: make(chan struct{}), out: make(chan string, 1<<16)}
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -162,7 +163,7 @@ func TestCloseEndsStreams(t *testing.T) {
 // state changes.
 func TestNodesEvents(t *testing.T) {
 	mesh := &growing{}
-	w := newWorld(t, func(c *server.Config) { c.Mesh = mesh })
+	w := newWorld(t, func(c *settings) { c.Mesh = mesh })
 	server := httptest.NewServer(w.handler)
 	t.Cleanup(server.Close)
 	lines := stream(t, server, "changes?nodes")
@@ -183,10 +184,10 @@ type growing struct {
 	grown atomic.Bool
 }
 
-func (g *growing) Network(string) (any, error) {
-	nodes := []fields{{"id": "a", "state": "self", "file_state": "all"}}
+func (g *growing) Nodes() []api.Node {
+	nodes := []api.Node{{ID: "a", State: "self", FileState: api.FilesAll}}
 	if g.grown.Load() {
-		nodes = append(nodes, fields{"id": "b", "state": "alive", "file_state": "all"})
+		nodes = append(nodes, api.Node{ID: "b", State: "alive", FileState: api.FilesAll})
 	}
-	return nodes, nil
+	return nodes
 }

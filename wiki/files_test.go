@@ -163,7 +163,7 @@ func TestFilesAreListed(t *testing.T) {
 
 // TestUploadByForm uploads as a browser without JavaScript does.
 func TestUploadByForm(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.EditToken = "secret" })
+	w := newWorld(t, func(c *settings) { c.EditToken = "secret" })
 	wantStatus(t, w.do("POST", "/-/files/", uploadBody, "Content-Type", uploadType), 401)
 	with := func(fields ...string) string {
 		body := ""
@@ -266,7 +266,7 @@ func (fullStore) Upload(context.Context, io.Reader, int64) (*storage.Upload, err
 }
 
 func TestFileOnFullDisk(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.Store = fullStore{c.Store} })
+	w := newWorld(t, func(c *settings) { c.Store = fullStore{c.Store} })
 	if answer := w.do("PUT", "/-/files/a.txt", "x"); answer.Code != 507 || decode(t, answer)["code"] != "disk_full" {
 		t.Errorf("%d %s", answer.Code, answer.Body)
 	}
@@ -398,23 +398,23 @@ type bringer struct {
 	asked    int
 }
 
-func (b *bringer) FetchChunk(ctx context.Context, m storage.MissingChunk) error {
+func (b *bringer) ReadChunk(ctx context.Context, m storage.MissingChunk, _ int) ([]byte, error) {
 	b.asked++
 	if b.from == nil {
-		return errors.New("no node has it")
+		return nil, errors.New("no node has it")
 	}
 	data := make([]byte, m.Size)
 	if _, _, err := b.from.ReadChunkAt(m.ID, 0, data); err != nil {
-		return err
+		return nil, err
 	}
-	return errors.Join(b.to.AddPart(ctx, m.ID, 0, data), b.to.FinishPart(m.ID))
+	return nil, errors.Join(b.to.AddPart(ctx, m.ID, 0, data), b.to.FinishPart(m.ID))
 }
 
 // TestFileIsReadThrough reads a file whose chunks only another node has, and one that
 // no node has.
 func TestFileIsReadThrough(t *testing.T) {
 	mesh := &bringer{}
-	w := newWorld(t, func(c *server.Config) { c.Mesh = mesh })
+	w := newWorld(t, func(c *settings) { c.Mesh = mesh })
 	far, err := storage.Open(storage.Config{Dir: "far", FS: vfs.NewMem(), Name: "far"})
 	if err != nil {
 		t.Fatal(err)

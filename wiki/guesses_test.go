@@ -8,14 +8,13 @@ import (
 
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // TestGuessesAreSlow: an address that tries tokens has to wait, also with the right one.
 // Others do not, nor does a client that repeats one wrong token.
 func TestGuessesAreSlow(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
-	w := newWorld(t, func(c *server.Config) {
+	w := newWorld(t, func(c *settings) {
 		c.EditToken, c.Clock = "correct horse", func() time.Time { return now }
 	})
 	login := func(token string) int { return w.form("/-/login", "token", token, "next", "/").Code }
@@ -45,7 +44,7 @@ func TestGuessesAreSlow(t *testing.T) {
 // TestGuessesAtTheGateway: guesses stop working, but services still get their own tokens, and the wiki stays open.
 func TestGuessesAtTheGateway(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
-	w := newWorld(t, func(c *server.Config) {
+	w := newWorld(t, func(c *settings) {
 		c.EditToken, c.Clock = "correct horse", func() time.Time { return now }
 		c.Intercept = func(front route.Front, w http.ResponseWriter, r *http.Request) bool {
 			if r.URL.Path != "/call" {
@@ -70,7 +69,7 @@ func TestGuessesAtTheGateway(t *testing.T) {
 }
 
 func TestGuessesCountInRefusedRequests(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) {
+	w := newWorld(t, func(c *settings) {
 		c.EditToken, c.Clock = "correct horse", func() time.Time { return time.Unix(1_800_000_000, 0) }
 	})
 	for i := range 10 {
@@ -81,7 +80,7 @@ func TestGuessesCountInRefusedRequests(t *testing.T) {
 
 func TestGuessesDoNotLockTheOperatorOut(t *testing.T) {
 	const key = "the key of the operator, which is too long to guess"
-	w := newWorld(t, func(c *server.Config) {
+	w := newWorld(t, func(c *settings) {
 		c.EditToken, c.OperatorKey = "correct horse", key
 		c.Clock = func() time.Time { return time.Unix(1_800_000_000, 0) }
 	})

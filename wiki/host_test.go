@@ -4,8 +4,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // ask sends a request as it would come over the network.
@@ -24,7 +22,7 @@ func (w *world) ask(method, host, remote string, header ...string) *httptest.Res
 // TestHostIsChecked: a page whose name is made to point to this node gets nothing, not
 // even a page that is in the cache.
 func TestHostIsChecked(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) {
+	w := newWorld(t, func(c *settings) {
 		c.Names, c.URLs, c.Proxies = []string{"E1"}, []string{"https://wiki.example"}, []string{"10.0.0.1"}
 	})
 	w.ask("POST", "localhost", "192.0.2.1:1")
@@ -47,7 +45,7 @@ func TestHostIsChecked(t *testing.T) {
 // TestOriginBehindProxy: browsers on plain HTTP send only Origin, and some proxies drop
 // the port from Host.
 func TestOriginBehindProxy(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) {
+	w := newWorld(t, func(c *settings) {
 		c.Names, c.URLs, c.Proxies = []string{"e1"}, []string{"http://wiki.lan:8080"}, []string{"10.0.0.1"}
 	})
 	wantStatus(t, w.ask("POST", "wiki.lan", "192.0.2.1:1", "Origin", "http://wiki.lan:8080"), 303)
@@ -59,7 +57,7 @@ func TestOriginBehindProxy(t *testing.T) {
 
 // TestMetricsBehindProxy: who comes through a proxy on this machine is not local.
 func TestMetricsBehindProxy(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.EditToken, c.Proxies = "secret token", []string{"127.0.0.1"} })
+	w := newWorld(t, func(c *settings) { c.EditToken, c.Proxies = "secret token", []string{"127.0.0.1"} })
 	get := func(header ...string) int {
 		r := httptest.NewRequest("GET", "/-/metrics", nil)
 		r.RemoteAddr = "127.0.0.1:1"
@@ -81,7 +79,7 @@ func TestMetricsBehindProxy(t *testing.T) {
 }
 
 func TestProbesAcceptAnyHost(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.Names = []string{"e1"} })
+	w := newWorld(t, func(c *settings) { c.Names = []string{"e1"} })
 	for path, want := range map[string]int{"/-/healthz": 200, "/-/readyz": 200, "/-/healthz/../api/v1/status": 421, "/-/metrics": 421} {
 		response := httptest.NewRecorder()
 		w.handler.ServeHTTP(response, httptest.NewRequest("GET", "http://balancer.example"+path, nil))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
@@ -298,7 +300,7 @@ func TestTextIsKeptOnEveryError(t *testing.T) {
 	big := strings.Repeat("€", 1<<20)
 	tests := []struct {
 		name   string
-		change func(*server.Config)
+		change func(*settings)
 		form   func(w *world) *httptest.ResponseRecorder
 		status int
 		want   string
@@ -324,16 +326,16 @@ func TestTextIsKeptOnEveryError(t *testing.T) {
 		{"bad action", nil, func(w *world) *httptest.ResponseRecorder {
 			return w.form("/Page", "text", text, "action", "x")
 		}, 400, text},
-		{"no token", func(c *server.Config) { c.EditToken = "secret" }, func(w *world) *httptest.ResponseRecorder {
+		{"no token", func(c *settings) { c.EditToken = "secret" }, func(w *world) *httptest.ResponseRecorder {
 			return w.form("/Page", "text", text, "action", "save")
 		}, 403, text},
-		{"wrong token", func(c *server.Config) { c.EditToken = "secret" }, func(w *world) *httptest.ResponseRecorder {
+		{"wrong token", func(c *settings) { c.EditToken = "secret" }, func(w *world) *httptest.ResponseRecorder {
 			return w.form("/Page", "text", text, "action", "save", "token", "guess")
 		}, 403, text},
-		{"disk full", func(c *server.Config) { c.Store = failing{c.Store, storage.ErrDiskFull} }, func(w *world) *httptest.ResponseRecorder {
+		{"disk full", func(c *settings) { c.Store = failing{c.Store, storage.ErrDiskFull} }, func(w *world) *httptest.ResponseRecorder {
 			return w.form("/Page", "text", text, "action", "save")
 		}, 507, text},
-		{"store failed", func(c *server.Config) { c.Store = failing{c.Store, storage.ErrPoisoned} }, func(w *world) *httptest.ResponseRecorder {
+		{"store failed", func(c *settings) { c.Store = failing{c.Store, storage.ErrPoisoned} }, func(w *world) *httptest.ResponseRecorder {
 			return w.form("/Page", "text", text, "action", "save")
 		}, 503, text},
 		{"too large", nil, func(w *world) *httptest.ResponseRecorder {
@@ -454,7 +456,7 @@ type wide struct{ server.Alone }
 func (wide) Spread(storage.Hash) (have, of int, took time.Duration) { return 2, 3, 0 }
 
 func TestSpreadIsShown(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.Mesh = wide{} })
+	w := newWorld(t, func(c *settings) { c.Mesh = wide{} })
 	answer := w.form("/Page", "text", "x\n", "action", "save")
 	wantBody(t, w.get(answer.Header().Get("Location")), "<span data-spread-note> It is on 2 of 3 nodes so far.</span>", `<span data-spread="partial">on 2 of 3 nodes</span>`)
 	wantBody(t, w.get("/Page"), `<span data-spread="partial">on 2 of 3 nodes</span>`)
@@ -476,38 +478,42 @@ func (triangle) Spread(storage.Hash) (have, of int, took time.Duration) {
 	return 3, 3, 38 * time.Millisecond
 }
 
-func (triangle) Neighbors() any {
-	return []fields{{"id": "2", "name": "e2", "state": "up", "rtt_ms": 1.5, "bytes_per_s": 250000, "behind_commits": 12}, {"id": "3", "name": "e3", "state": "slow", "rtt_ms": 4000, "bytes_per_s": 250}}
+func (triangle) Neighbors() []api.Neighbor {
+	return []api.Neighbor{{ID: "2", Name: "e2", State: "up", RTT: 1.5, Behind: 12}, {ID: "3", Name: "e3", State: "slow", RTT: 4000}}
 }
 
-func (triangle) Network(what string) (any, error) {
-	if what == "links" {
-		return []fields{{"from": "e1", "to": "e2", "state": "up", "cost_ms": 1.2}, {"from": "e2", "to": "e1", "state": "up", "cost_ms": 1.5},
-			{"from": "e1", "to": "e3", "state": "up", "cost_ms": 9000}, {"from": "e2", "to": "e3", "state": "half", "cost_ms": 2}}, nil
+func (triangle) Links() []api.Link {
+	return []api.Link{
+		{From: "e1", To: "e2", State: "up", Cost: 1.2}, {From: "e2", To: "e1", State: "up", Cost: 1.5},
+		{From: "e1", To: "e3", State: "up", Cost: 9000}, {From: "e2", To: "e3", State: "half", Cost: 2},
 	}
-	return []fields{
-		{"id": "1", "name": "e1", "state": "self", "file_state": "all"},
-		{"id": "2", "name": "e2", "state": "alive", "address": "<host>:1", "file_state": "all"},
-		{"id": "3", "name": "e3", "state": "alive", "via": "e2", "merge_rules": 2, "file_state": "all"},
-	}, nil
 }
 
-func (triangle) Stories(_ context.Context, hashes []storage.Hash) []any {
-	out := make([]any, len(hashes))
-	for i := range out {
-		out[i] = fields{"hops": []fields{
-			{"node": "e1", "at": "2026-01-01T00:00:00Z"},
-			{"node": "e2", "heard_from": "e1", "pulled_from": "e1", "at": "2026-01-01T00:00:00.038Z"},
-		}, "discarded_notices": map[string]int{"e1": 2}, "notices": []fields{
-			{"from": "e1", "to": "e2", "exclude": []string{"e1", "<e2>"}},
-			{"from": "e3", "to": "e1", "exclude": []string{"e1", "e3"}, "discarded": true},
-		}}
+func (triangle) Nodes() []api.Node {
+	return []api.Node{
+		{ID: "1", Name: "e1", State: "self", FileState: api.FilesAll},
+		{ID: "2", Name: "e2", State: "alive", Address: "<host>:1", FileState: api.FilesAll},
+		{ID: "3", Name: "e3", State: "alive", Via: "e2", MergeRules: 2, FileState: api.FilesAll},
 	}
-	return out
+}
+
+func (triangle) Stories(_ context.Context, hashes []storage.Hash) []api.Story {
+	story := api.Story{
+		Hops: []api.Hop{
+			{Node: "e1", At: testTime},
+			{Node: "e2", HeardFrom: "e1", PulledFrom: "e1", At: testTime.Add(38 * time.Millisecond)},
+		},
+		Discarded: map[string]int{"e1": 2},
+		Notices: []api.CommitNotice{
+			{From: "e1", To: "e2", Exclude: []string{"e1", "<e2>"}},
+			{From: "e3", To: "e1", Exclude: []string{"e1", "e3"}, Discarded: true},
+		},
+	}
+	return slices.Repeat([]api.Story{story}, len(hashes))
 }
 
 func TestMeshPage(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.Mesh = triangle{} })
+	w := newWorld(t, func(c *settings) { c.Mesh = triangle{} })
 	w.put("Page", "x\n")
 	wantBody(t, w.get("/-/nodes"), "e2 is catching up", `<circle`, `class="edge slow"`, "e1 to e3: slow, 9.0 s", "&lt;host&gt;:1",
 		"Still needs 12 edits", "1.5 ms", "In sync, through e2", "4.0 s",
@@ -524,14 +530,13 @@ func TestMeshPage(t *testing.T) {
 // abandoned is a mesh whose other node is dead.
 type abandoned struct{ triangle }
 
-func (abandoned) Network(what string) (any, error) {
-	if what == "links" {
-		return []fields{}, nil
-	}
-	return []fields{{"id": "1", "name": "e1", "state": "self"}, {"id": "2", "name": "e2", "state": "dead"}}, nil
+func (abandoned) Links() []api.Link { return nil }
+
+func (abandoned) Nodes() []api.Node {
+	return []api.Node{{ID: "1", Name: "e1", State: "self"}, {ID: "2", Name: "e2", State: "dead"}}
 }
 
 func TestMeshPageLinksADeadNodeToTheManual(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.Mesh = abandoned{} })
+	w := newWorld(t, func(c *settings) { c.Mesh = abandoned{} })
 	wantBody(t, w.get("/-/nodes"), "This node is on its own", `href="/-/help/troubleshooting#a-node-is-gone"`)
 }

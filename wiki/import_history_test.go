@@ -16,7 +16,6 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -64,7 +63,7 @@ func stillWorld(t *testing.T, disk vfs.FS) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	handler, err := wiki.NewHandler(server.Config{Store: store, NodeName: "e1", Version: "test", OperatorKey: operatorKey})
+	handler, err := openWiki(settings{Config: server.Config{Store: store, NodeName: "e1", Version: "test", OperatorKey: operatorKey}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,12 +9,10 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-
-	"github.com/erwik/erwik/wiki/server"
 )
 
 func importWorld(t *testing.T) *world {
-	return newWorld(t, func(c *server.Config) { c.OperatorKey = operatorKey })
+	return newWorld(t, func(c *settings) { c.OperatorKey = operatorKey })
 }
 
 // imports sends lines and returns the last line of the answer.
@@ -108,7 +106,7 @@ func TestImport(t *testing.T) {
 }
 
 func TestImportIsTheOperators(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.OperatorKey, c.EditToken = operatorKey, "secret" })
+	w := newWorld(t, func(c *settings) { c.OperatorKey, c.EditToken = operatorKey, "secret" })
 	for _, authorization := range []string{"", "Bearer secret", "Bearer 0011"} {
 		wantStatus(t, w.do("POST", v1+"import", `{"path":"x","text":"y"}`, "Authorization", authorization), 401)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // pausedFeed has a change feed that stands still while held is locked.
@@ -29,7 +28,7 @@ func (s pausedFeed) Arrivals(after uint64, limit int) ([]storage.Arrival, uint64
 func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 	const imported, notice = 450, "may be incomplete"
 	var held sync.RWMutex
-	w := newWorld(t, func(c *server.Config) { c.Store = pausedFeed{c.Store.(*storage.Store), &held} })
+	w := newWorld(t, func(c *settings) { c.Store = pausedFeed{c.Store.(*storage.Store), &held} })
 	lists := []string{"search?q=quokka", "tags", "orphans"}
 	wantMarks := func(when string, want bool, lists ...string) {
 		t.Helper()
@@ -74,7 +73,7 @@ func TestSearchAndListsAreMarkedWhileFarBehind(t *testing.T) {
 func TestOnlySearchWaitsForTheIndex(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stuck := make(chan struct{})
-		w := newWorld(t, func(c *server.Config) { c.BeforeIndexing = func() { <-stuck } })
+		w := newWorld(t, func(c *settings) { c.BeforeIndexing = func() { <-stuck } })
 		synctest.Wait()
 		wantStatus(t, w.json("PUT", v1+"pages/Zoo", map[string]any{"text": "quokka #marsupial\n"}), http.StatusCreated)
 		synctest.Wait()
@@ -132,7 +131,7 @@ func TestSearchFindsAnAcknowledgedSaveOrIsMarked(t *testing.T) {
 		10 * time.Second: {`"total":0`, 5 * time.Second, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t, func(c *server.Config) { c.Store = slowFeed{c.Store.(*storage.Store), delay} })
+			w := newWorld(t, func(c *settings) { c.Store = slowFeed{c.Store.(*storage.Store), delay} })
 			timing.Pause(time.Minute)
 			wantStatus(t, w.json("PUT", v1+"pages/Zoo", map[string]any{"text": "quokka\n"}), http.StatusCreated)
 			began := time.Now()

@@ -11,7 +11,6 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // all follows a list to its end and returns one field of each item.
@@ -143,7 +142,7 @@ func TestConflictsListGoesOn(t *testing.T) {
 
 func TestStatus(t *testing.T) {
 	ready, reason := false, "joining"
-	w := newWorld(t, func(c *server.Config) { c.Ready = func() (bool, string) { return ready, reason } })
+	w := newWorld(t, func(c *settings) { c.NodeInfo.Ready = func() (bool, string) { return ready, reason } })
 	answer := w.get("/-/readyz")
 	wantStatus(t, answer, http.StatusServiceUnavailable)
 	wantBody(t, answer, "joining")
@@ -164,13 +163,6 @@ func TestStatus(t *testing.T) {
 	if digest := got["digest"].(string); len(digest) != 64 || len(got["vector"].(fields)) != 1 || len(got["neighbors"].([]any)) != 0 {
 		t.Errorf("status %v", got)
 	}
-	for _, what := range []string{"nodes", "links", "routes", "graph"} {
-		answer := w.get(v1 + "network/" + what)
-		wantStatus(t, answer, 200)
-		if !strings.HasPrefix(answer.Body.String(), "[") {
-			t.Errorf("network/%s is no plain list: %s", what, answer.Body)
-		}
-	}
 }
 
 func TestCommitStory(t *testing.T) {
@@ -184,33 +176,12 @@ func TestCommitStory(t *testing.T) {
 	wantStatus(t, w.get(v1+"commits/x"), 400)
 }
 
-func TestOperatorCalls(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) {
-		c.OperatorKey = operatorKey
-		c.OperatorCalls = map[string]server.OperatorCall{"network/forget": func(_ context.Context, body []byte) (any, error) {
-			if string(body) != "e2" {
-				return nil, errors.New("no node of that name")
-			}
-			return fields{"forgotten": "e2"}, nil
-		}}
-	})
-	wantStatus(t, w.do("POST", v1+"network/forget", "e2"), 401)
-	answer := w.do("POST", v1+"network/forget", "e2", "Authorization", "Bearer "+operatorKey)
-	wantStatus(t, answer, 200)
-	if decode(t, answer)["forgotten"] != "e2" {
-		t.Errorf("answer %s", answer.Body)
-	}
-	answer = w.do("POST", v1+"network/forget", "e3", "Authorization", "Bearer "+operatorKey)
-	wantStatus(t, answer, 400)
-	wantBody(t, answer, "no node of that name")
-}
-
 func TestStoreErrors(t *testing.T) {
 	for err, want := range map[error]int{
 		storage.ErrDiskFull: 507, storage.ErrPoisoned: 503, storage.ErrClosed: 503, storage.ErrTooLarge: 413, storage.ErrInvalid: 400,
 		errors.New("secret detail"): 500, context.DeadlineExceeded: 503,
 	} {
-		w := newWorld(t, func(c *server.Config) { c.Store = failing{c.Store, err} })
+		w := newWorld(t, func(c *settings) { c.Store = failing{c.Store, err} })
 		answer := w.json("PUT", v1+"pages/Page", fields{"text": "x"})
 		wantStatus(t, answer, want)
 		if strings.Contains(answer.Body.String(), "secret detail") {

@@ -80,7 +80,7 @@ func TestRevalidationKeepsThePolicyOfAFile(t *testing.T) {
 func TestCopiesLastFromUploadToErasure(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, func(c *server.Config) { c.NodeInfo.ThumbnailDir = dir })
+		w := newWorld(t, func(c *settings) { c.NodeInfo.ThumbnailDir = dir })
 		wantArchives := func(want int) {
 			t.Helper()
 			if got, err := os.ReadDir(dir); err != nil || len(got) != want {

@@ -3,7 +3,6 @@ package wiki
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,46 +11,72 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/httpapi"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui"
 	"github.com/erwik/erwik/wiki/ui/guest"
 	"github.com/erwik/erwik/wiki/ui/screens"
 )
 
-// mount builds the router from the wiki's routes and those of cfg. It neither cleans nor redirects
-// paths, because page.ParseName defines valid names.
-func (h *Handler) mount(cfg *server.Config) error {
-	site, err := ui.New(h.Server, h.siteName, h.cacheBytes)
+// Mount adds the features to the open wiki, and makes it ready for requests. Call it once. An error is a mistake in
+// their routes.
+func (h *Handler) Mount(features server.Features) error {
+	h.SetFeatures(features)
+	site, err := ui.New(h.Server, h.siteName, ui.CacheBytes)
 	if err != nil {
 		return err
 	}
 	site.Thumbnails.WorkAhead(h.background, h.Store, h.Pages)
-	h.site, h.loginPage = site, cfg.LoginPage
+	h.site = site
+	h.loginPage = features.LoginPage
+	h.intercept = features.Intercept
 	h.host = &server.RouteHost{Server: h.Server, Layout: h.layout}
-	aroundPages := slices.Concat(guest.Routes(site, h.guests), ui.DownloadRoutes(site), ui.PickerRoutes(h.Server), ui.HelpRoutes(h.Markdown, site.Web))
-	h.rows = slices.Concat(h.apiRoutes(), cfg.Routes, h.defaultRoutes(cfg), aroundPages, h.siteRoutes())
+	h.openAPI = sync.OnceValues(h.describe)
+	h.rows = slices.Concat(
+		h.apiRoutes(),
+		features.Routes,
+		guest.Routes(h.Server, site, features.Guests),
+		ui.DownloadRoutes(site),
+		ui.PickerRoutes(h.Server),
+		ui.HelpRoutes(h.Markdown, site.Web),
+		h.siteRoutes(),
+	)
 	if err := route.Check(h.rows); err != nil {
 		return err
 	}
-	if h.intercept = cfg.Intercept; h.intercept == nil && h.Services != nil {
-		h.intercept = registry.Gateway(h.Services)
-	}
-	h.openAPI = sync.OnceValues(h.describe)
+	return h.buildRouters()
+}
+
+// buildRouters makes routers that neither clean nor redirect paths, because page.ParseName defines valid names.
+func (h *Handler) buildRouters() error {
 	h.router, h.pageRouter = mux.NewRouter().SkipClean(true), mux.NewRouter().SkipClean(true)
-	for _, r := range h.Routes() {
+	for _, rows := range byPath(h.rows) {
+		path := rows[0].Path
 		// mux tries the routes in turn. Comparing their fixed beginnings first spares most regular expressions.
-		prefix, _, _ := strings.Cut(r.Path, "{")
+		prefix, _, _ := strings.Cut(path, "{")
 		begins := func(r *http.Request, _ *mux.RouteMatch) bool { return strings.HasPrefix(r.URL.Path, prefix) }
-		if err := h.routerFor(prefix).MatcherFunc(begins).Path(r.Path).Handler(h.Dispatch(r)).GetError(); err != nil {
-			return fmt.Errorf("route %s: %w", r.Path, err)
+		if err := h.routerFor(prefix).MatcherFunc(begins).Path(path).Handler(h.host.Dispatch(rows...)).GetError(); err != nil {
+			return fmt.Errorf("route %s: %w", path, err)
 		}
 	}
-	h.router.NotFoundHandler = h.Dispatch(server.Route{Path: "none", Methods: server.Methods{"GET": h.nothing}})
+	h.router.NotFoundHandler = h.host.Dispatch(route.Route{
+		Method: http.MethodGet, Path: "none", Permission: authz.Public, Limit: route.Unlimited, Handler: responds(plain(h.nothing), nil),
+	})
 	h.pageRouter.NotFoundHandler = h.router.NotFoundHandler
 	return nil
+}
+
+// byPath groups routes by their path, in the order of first mention.
+func byPath(rows []route.Route) (groups [][]route.Route) {
+	for _, row := range rows {
+		i := slices.IndexFunc(groups, func(group []route.Route) bool { return group[0].Path == row.Path })
+		if i < 0 {
+			groups = append(groups, []route.Route{row})
+			continue
+		}
+		groups[i] = append(groups[i], row)
+	}
+	return groups
 }
 
 // routerFor spares pages the many routes below /-/.
@@ -63,33 +88,7 @@ func (h *Handler) routerFor(path string) *mux.Router {
 }
 
 // Routes lists all routes, so that tests can check that they cover them.
-func (h *Handler) Routes() (all []server.Route) { return h.host.Bind(h.rows) }
-
-// defaultRoutes serves the untyped fields of cfg, except where cfg.Routes has the same route.
-func (h *Handler) defaultRoutes(cfg *server.Config) []route.Route {
-	rows, untyped := registry.Routes(h.Registry), route.Media("application/json")
-	if h.Registry == nil {
-		for i := range rows {
-			rows[i].Handler.Serve = plain(h.nothing)
-		}
-	}
-	rows = append(rows, route.Route{
-		Method: "GET", Path: route.V1 + "doctor", Summary: "Lists problems of the node, and what to do.",
-		Permission: authz.Monitor, Limit: route.Status, Handler: responds(h.api(inAPI.GetDoctor), untyped),
-	}, route.Route{
-		Method: "GET", Path: route.V1 + "network/{what:nodes|links|routes|graph|pending|bans}", Summary: "Describes the mesh.",
-		Permission: authz.Read, Limit: route.Costly, Handler: responds(h.api(inAPI.GetNetwork), untyped),
-	})
-	for _, name := range slices.Sorted(maps.Keys(cfg.OperatorCalls)) {
-		rows = append(rows, route.Route{
-			Method: "POST", Path: route.V1 + name, Summary: "Does the same as erwik " + strings.ReplaceAll(name, "/", " ") + ", for the operator.",
-			Permission: authz.Operate, Handler: responds(plain((&httpapi.Handler{Server: h.Server}).Operator(cfg.OperatorCalls[name])), untyped),
-		})
-	}
-	return slices.DeleteFunc(rows, func(row route.Route) bool {
-		return slices.ContainsFunc(cfg.Routes, func(r route.Route) bool { return r.String() == row.String() })
-	})
-}
+func (h *Handler) Routes() []route.Route { return slices.Clone(h.rows) }
 
 // layout responds with a feature's content between the wiki's header and footer.
 func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) error {
@@ -99,7 +98,7 @@ func (h *Handler) layout(w http.ResponseWriter, r *http.Request, p route.Page) e
 		return nil
 	}
 	view := h.site.ViewOf(r, h.Guard.Identify(r))
-	show := screens.Feature{Chrome: view.Chrome(r, p.Title), Body: p.Body}
+	show := screens.Feature{Chrome: view.Layout().Chrome(r, p.Title), Body: p.Body}
 	if r.URL.Path == "/-/work" {
 		show.Active = "work"
 	} else if show.Account.Admin {

@@ -7,7 +7,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -20,7 +19,7 @@ func TestBadRouteFailsAtStart(t *testing.T) {
 		"twice":      {Method: "GET", Path: "/-/recent", Permission: authz.Read, Handler: serve},
 		"braces":     {Method: "GET", Path: "/-/{a", Permission: authz.Read, Handler: serve},
 	} {
-		if _, err := wiki.NewHandler(server.Config{Store: store, Routes: []route.Route{row}}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := openWiki(settings{server.Config{Store: store}, server.Features{Routes: []route.Route{row}}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", row, err, want)
 		}
 	}
@@ -29,7 +28,7 @@ func TestBadRouteFailsAtStart(t *testing.T) {
 func TestPermissionComesFromTheRow(t *testing.T) {
 	tokens := []string{"", "wrong", "edit token", operatorKey}
 	weakest := map[authz.Permission]int{authz.Public: 0, authz.Read: 0, authz.Edit: 2, authz.Monitor: 2, authz.Operate: 3}
-	w := newWorld(t, func(c *server.Config) {
+	w := newWorld(t, func(c *settings) {
 		c.EditToken, c.OperatorKey = tokens[2], tokens[3]
 		for p := range weakest {
 			c.Routes = append(c.Routes, route.Route{Method: "GET", Path: route.V1 + string(p), Permission: p, Handler: route.NoContent(func(call route.Call) error {
@@ -64,7 +63,7 @@ func TestMountedFeature(t *testing.T) {
 		return note{c.Var("id") + n.Text}, nil
 	}
 	show := func(route.Call) (route.Page, error) { return route.Page{Title: "A & B", Body: "<p>notes</p>"}, nil }
-	w := newWorld(t, func(c *server.Config) {
+	w := newWorld(t, func(c *settings) {
 		c.Routes = []route.Route{
 			{Method: "PUT", Path: route.V1 + "notes/{id}", Permission: authz.Edit, Handler: route.JSON(put)},
 			{Method: "GET", Path: "/-/notes", Permission: authz.Read, Handler: route.HTML(show)},

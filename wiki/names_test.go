@@ -8,7 +8,7 @@ import (
 
 // TestNamesBesideGossipRoutes: only the six exact gossip routes take precedence over pages.
 func TestNamesBesideGossipRoutes(t *testing.T) {
-	w := newWorld(t, nil)
+	w := newWorld(t, withRegistry)
 	for _, name := range []string{"_Sidebar", "_templates/Daily", "registry", "registry/Docker", "registry/list/more", "register", "register/list"} {
 		if missing := w.get("/" + name + "?rev=x"); !strings.HasPrefix(missing.Header().Get("Content-Type"), "text/html") {
 			t.Errorf("an error at %s is not a page: %s", name, missing.Body)

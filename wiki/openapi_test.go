@@ -9,7 +9,7 @@ import (
 
 // TestOpenAPI: the description has all routes but those that lead nowhere.
 func TestOpenAPI(t *testing.T) {
-	w := newWorld(t, nil)
+	w := newWorld(t, withRegistry)
 	answer := w.get("/-/openapi.json")
 	wantStatus(t, answer, 200)
 	described := decode(t, answer)
@@ -25,7 +25,7 @@ func TestOpenAPI(t *testing.T) {
 			}
 			continue
 		}
-		count += len(route.Methods)
+		count++
 		if !regexp.MustCompile(`^[A-Z][^.]*(\.\w+[^.]*)*\.$`).MatchString(route.Summary) {
 			t.Errorf("%s: %q is no sentence", route.Path, route.Summary)
 		}
@@ -46,7 +46,7 @@ func TestOpenAPI(t *testing.T) {
 	if !slices.Equal(schema["required"].([]any), []any{"text"}) {
 		t.Errorf("required: %v", schema["required"])
 	}
-	if !strings.Contains(answer.Body.String(), `"enum":["nodes","links"`) || paths["/{page}.json"] == nil {
+	if !strings.Contains(answer.Body.String(), `"enum":["list","get_ip"`) || paths["/{page}.json"] == nil {
 		t.Error("patterns of routes are not described")
 	}
 }

@@ -97,7 +97,7 @@ func (s counting) Recent(before uint64, limit int) ([]storage.Revision, error) {
 // TestRecentCost: an import is read only once for the list.
 func TestRecentCost(t *testing.T) {
 	read := 0
-	w := newWorld(t, func(c *server.Config) { c.Store = counting{c.Store, &read} })
+	w := newWorld(t, func(c *settings) { c.Store = counting{c.Store, &read} })
 	w.putBy("Bob", "Before", "x\n")
 	w.saveMany("Notes", "Ann", "", 4000)
 	wantBody(t, w.get("/-/recent"), "added 4,000 pages")

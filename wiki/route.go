@@ -21,7 +21,7 @@ const unused = "/-/{rest:(?s:.*)}"
 // getPage serves a page, or who wrote it.
 func getPage(h inHTML, w http.ResponseWriter, r *http.Request) error {
 	if r.URL.RawQuery != "" && r.URL.Query().Has("blame") {
-		return h.BlamePage(w, r)
+		return h.History().Blame(w, r)
 	}
 	return h.GetPage(w, r)
 }
@@ -33,7 +33,7 @@ func federated(h inHTML, w http.ResponseWriter, r *http.Request) error {
 			return getPage(h, w, r)
 		}
 	}
-	err := (&httpapi.Handler{Server: h.Server}).GetFederated(w, r)
+	err := (&httpapi.Handler{View: h.View}).GetFederated(w, r)
 	if errors.Is(err, page.ErrNoPage) {
 		return getPage(h, w, r)
 	}

@@ -362,7 +362,7 @@ func (l *laggard) Fetch(_ context.Context, wanted []storage.Hash) error {
 
 func TestUnknownBaseIsFetched(t *testing.T) {
 	mesh := &laggard{bring: func() error { return errors.New("no node has it") }}
-	w := newWorld(t, func(c *server.Config) { c.Mesh = mesh })
+	w := newWorld(t, func(c *settings) { c.Mesh = mesh })
 	other := newWorld(t, nil)
 	head := other.put("Page", five)
 	answer := w.json("PUT", v1+"pages/Page", fields{"text": "x\n", "base": []string{head}})

@@ -10,6 +10,8 @@ import (
 
 	"golang.org/x/net/html"
 
+	"github.com/erwik/erwik/internal/registry"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -71,17 +73,23 @@ var harmless = []string{"POST /-/login", "POST /-/name", "POST /wiki.git/git-upl
 
 const operatorKey = "00112233"
 
+// withRegistry mounts the routes of a registry, as a node does. Their handlers only say that nothing is there.
+func withRegistry(c *settings) {
+	c.Routes = registry.Handlers{}.Routes()
+	for i := range c.Routes {
+		c.Routes[i].Handler.Serve = func(route.Call) error { return server.ErrNoRoute }
+	}
+}
+
 func TestEveryChangingRouteIsCovered(t *testing.T) {
-	w := newWorld(t, nil)
-	for _, route := range w.handler.Routes() {
-		for method := range route.Methods {
-			if method == "GET" || method == "HEAD" {
-				continue
-			}
-			name := method + " " + sample(route.Path)
-			if _, ok := changing[name]; !ok && !slices.Contains(harmless, name) {
-				t.Errorf("%s is neither among the routes that change something nor among the harmless ones", name)
-			}
+	w := newWorld(t, withRegistry)
+	for _, row := range w.handler.Routes() {
+		if row.Method == "GET" {
+			continue
+		}
+		name := row.Method + " " + sample(row.Path)
+		if _, ok := changing[name]; !ok && !slices.Contains(harmless, name) {
+			t.Errorf("%s is neither among the routes that change something nor among the harmless ones", name)
 		}
 	}
 }
@@ -95,7 +103,10 @@ func TestCrossOriginRequestsChangeNothing(t *testing.T) {
 		"other port":            {"Origin", "http://example.com:9"},
 		"origin with own token": {"Sec-Fetch-Site", "cross-site", "Cookie", "erwik_edit=x"},
 	}
-	w := newWorld(t, func(c *server.Config) { c.OperatorKey = operatorKey })
+	w := newWorld(t, func(c *settings) {
+		withRegistry(c)
+		c.OperatorKey = operatorKey
+	})
 	first := w.put("Page", "one\n")
 	w.put("Page", "two\n", first)
 	before := w.store.Stats().Commits
@@ -120,7 +131,10 @@ func TestCrossOriginRequestsChangeNothing(t *testing.T) {
 }
 
 func TestEditToken(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.EditToken, c.OperatorKey = "secret", operatorKey })
+	w := newWorld(t, func(c *settings) {
+		withRegistry(c)
+		c.EditToken, c.OperatorKey = "secret", operatorKey
+	})
 	for name, request := range changing {
 		method, target, _ := strings.Cut(name, " ")
 		for _, authorization := range []string{"", "Bearer", "Bearer ", "Bearer wrong", "Basic secret", "secret"} {
@@ -166,7 +180,7 @@ func TestEditToken(t *testing.T) {
 }
 
 func TestHeadersOfEveryRoute(t *testing.T) {
-	w := newWorld(t, nil)
+	w := newWorld(t, withRegistry)
 	w.put("Page", "x\n")
 	check := func(name string, answer *httptest.ResponseRecorder) {
 		t.Helper()
@@ -323,7 +337,7 @@ func wantSafe(t *testing.T, what string, answer *httptest.ResponseRecorder) {
 }
 
 func TestMetricsAreNotForEverybody(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.EditToken = "secret" })
+	w := newWorld(t, func(c *settings) { c.EditToken = "secret" })
 	wantStatus(t, w.get("/-/metrics"), 401) // httptest's client is 192.0.2.1
 	answer := w.get("/-/metrics", "Authorization", "Bearer secret")
 	wantStatus(t, answer, 200)

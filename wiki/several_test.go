@@ -93,7 +93,7 @@ func TestRevisionThatDeletes(t *testing.T) {
 func TestSlashesAtTheEnd(t *testing.T) {
 	w := newWorld(t, nil)
 	w.put("Page", five)
-	for _, path := range []string{v1 + "pages/Page/", v1 + "history/Page//", v1 + "diff/Page/?to=x", v1 + "recent/", v1 + "network/nodes/", "/-/recent/?cursor=3", "/-/mesh/"} {
+	for _, path := range []string{v1 + "pages/Page/", v1 + "history/Page//", v1 + "diff/Page/?to=x", v1 + "recent/", v1 + "files/deleted/", "/-/recent/?cursor=3", "/-/mesh/"} {
 		answer := w.get(path)
 		wantStatus(t, answer, 308)
 		want := strings.Replace(strings.Replace(path, "//", "/", 1), "/?", "?", 1)

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // slowStore lists its paths only once it may.
@@ -23,7 +22,7 @@ func (s slowStore) Paths(prefix, after string, limit int) ([]storage.PathHeads, 
 func TestListsAreMarkedUntilAllPagesAreRead(t *testing.T) {
 	const notice = "This list may be incomplete"
 	may := make(chan struct{})
-	w := newWorld(t, func(c *server.Config) { c.Store = slowStore{c.Store.(*storage.Store), may} })
+	w := newWorld(t, func(c *settings) { c.Store = slowStore{c.Store.(*storage.Store), may} })
 	var requests sync.WaitGroup
 	for _, list := range []string{"tags", "tags?tag=x", "orphans", "wanted", "backlinks/Home"} {
 		requests.Go(func() {

@@ -22,7 +22,7 @@ func TestPagesAreReadThrough(t *testing.T) {
 	head := far.put("Docs/Page", "# Far\n\nfrom the other node\n")
 	far.put("Home", "the start of the mesh\n")
 	asked := 0
-	near := newWorld(t, func(c *server.Config) {
+	near := newWorld(t, func(c *settings) {
 		c.ReadRemote = func(_ context.Context, path string) (int, []storage.Record, string, error) {
 			asked++
 			found, err := far.store.Heads(path)
@@ -79,8 +79,8 @@ func TestCopyingNodeSaysWhatItKnows(t *testing.T) {
 	far.put("Page", "the current text\n", first)
 	var progress atomic.Pointer[api.Copy]
 	reachable := false
-	near := newWorld(t, func(c *server.Config) {
-		c.Copying, c.Mesh = progress.Load, sharedByTwo{}
+	near := newWorld(t, func(c *settings) {
+		c.NodeInfo.Copying, c.Mesh = progress.Load, sharedByTwo{}
 		c.ReadRemote = func(_ context.Context, path string) (int, []storage.Record, string, error) {
 			found, err := far.store.Heads(path)
 			if !reachable || len(found) == 0 {
@@ -122,7 +122,7 @@ func (sharedByTwo) Spread(storage.Hash) (have, of int, took time.Duration) { ret
 
 func TestCopyingNodeDoesNotCallAPageMissing(t *testing.T) {
 	var progress atomic.Pointer[api.Copy]
-	w := newWorld(t, func(c *server.Config) { c.Copying = progress.Load })
+	w := newWorld(t, func(c *settings) { c.NodeInfo.Copying = progress.Load })
 	for _, want := range []int{http.StatusNotFound, http.StatusServiceUnavailable} {
 		got := w.do("POST", v1+"move", `{"from":"Elsewhere","to":"Here"}`, "Content-Type", "application/json")
 		if got.Code != want {
@@ -135,7 +135,7 @@ func TestCopyingNodeDoesNotCallAPageMissing(t *testing.T) {
 // A node whose join was refused waits for ever, so it must not claim to copy.
 func TestWaitingNodePointsToDoctor(t *testing.T) {
 	var progress atomic.Pointer[api.Copy]
-	w := newWorld(t, func(c *server.Config) { c.Copying = progress.Load })
+	w := newWorld(t, func(c *settings) { c.NodeInfo.Copying = progress.Load })
 	progress.Store(&api.Copy{})
 	wantBody(t, w.get("/Plan"), "erwik doctor tells why")
 	wantBody(t, w.get("/-/nodes"), `class="well warn"`, "erwik doctor tells why", "#a-node-cannot-join")
@@ -145,9 +145,9 @@ func TestWaitingNodePointsToDoctor(t *testing.T) {
 }
 
 func TestWaitingNodeNamesItsRefusedJoin(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) {
-		c.Copying = func() *api.Copy { return &api.Copy{} }
-		c.Ready = func() (bool, string) { return false, "join e1:8000: refused: <b>spent</b>" }
+	w := newWorld(t, func(c *settings) {
+		c.NodeInfo.Copying = func() *api.Copy { return &api.Copy{} }
+		c.NodeInfo.Ready = func() (bool, string) { return false, "join e1:8000: refused: <b>spent</b>" }
 	})
 	for _, path := range []string{"/Plan", "/Plan?edit", "/-/nodes"} {
 		wantBody(t, w.get(path), "(join e1:8000: refused: &lt;b&gt;spent&lt;/b&gt;)")

@@ -10,12 +10,11 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // TestDatesAreShort: all pages show dates alike, with the full date in the title.
 func TestDatesAreShort(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.Clock = func() time.Time { return testTime } })
+	w := newWorld(t, func(c *settings) { c.Clock = func() time.Time { return testTime } })
 	first := w.put("Page", "one\n")
 	second := w.put("Page", "two\n", first)
 	w.fork("Both", "", "A\n", "B\n")

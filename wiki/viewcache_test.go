@@ -1,6 +1,7 @@
 package wiki_test
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -8,7 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
@@ -24,8 +27,8 @@ func (m *shiftingMesh) Spread(storage.Hash) (have, of int, took time.Duration) {
 	return int(m.have.Load()), 3, 0
 }
 
-func (m *shiftingMesh) Network(string) (any, error) {
-	return slices.Repeat([]fields{{"name": "e", "state": "alive", "file_state": "all"}}, 1+int(m.nodes.Load())), nil
+func (m *shiftingMesh) Nodes() []api.Node {
+	return slices.Repeat([]api.Node{{Name: "e", State: "alive", FileState: api.FilesAll}}, 1+int(m.nodes.Load()))
 }
 
 // hidingAuthority hides the folder that the header Hide names.
@@ -47,6 +50,14 @@ func (hidingAuthority) DisplayName(string) string { return "" }
 
 func (hidingAuthority) IsNewAndOpen() bool { return false }
 
+func (hidingAuthority) Rulebook(authz.Principal) (authz.Rulebook, error) {
+	return closedFolder(""), nil
+}
+
+func (hidingAuthority) NoteActivity(context.Context, authz.Identity, string, i18n.Message) error {
+	return nil
+}
+
 // settle waits until the catalog has all changes.
 func (w *world) settle() {
 	w.t.Helper()
@@ -55,7 +66,7 @@ func (w *world) settle() {
 
 func TestCachedViewFollowsTheMesh(t *testing.T) {
 	mesh := &shiftingMesh{}
-	w := newWorld(t, func(c *server.Config) { c.Mesh = mesh })
+	w := newWorld(t, func(c *settings) { c.Mesh = mesh })
 	w.put("A", "text")
 	w.settle()
 	w.awaitBody("/A", "1 node")
@@ -65,7 +76,7 @@ func TestCachedViewFollowsTheMesh(t *testing.T) {
 
 // TestViewAllocations fails if a hot page is rendered or put through a template again, which takes hundreds.
 func TestViewAllocations(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.Authority = hidingAuthority{} })
+	w := newWorld(t, func(c *settings) { c.Authority = hidingAuthority{} })
 	w.put("Article", article())
 	w.settle()
 	for header, most := range map[[2]string]float64{{"Accept", "*/*"}: 30, {"Accept-Encoding", "gzip"}: 30, {"Hide", "X"}: 60} {

@@ -17,7 +17,6 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki"
@@ -118,7 +117,7 @@ var (
 type changingWorld struct {
 	*world
 	random     *rand.Rand
-	config     server.Config
+	config     settings
 	feed       *heldFeed
 	mesh       *shiftingMesh
 	rules      *shiftingRules
@@ -136,7 +135,7 @@ func newChangingWorld(t *testing.T, seed uint64) *changingWorld {
 	w := &changingWorld{random: rand.New(rand.NewPCG(seed, 0)), mesh: &shiftingMesh{}, etags: map[string]string{}}
 	w.viewed = changedPages
 	w.rules = &shiftingRules{changed: make(chan struct{})}
-	w.world = newWorld(t, func(c *server.Config) {
+	w.world = newWorld(t, func(c *settings) {
 		c.Mesh, c.Authority, c.LineBreaks = w.mesh, w.rules, w.lineBreaks.Load
 		w.config = *c
 		w.feed = &heldFeed{Store: c.Store}
@@ -298,9 +297,10 @@ func (w *changingWorld) compareWithUncached() { w.compare(w.uncached, "no cache"
 
 // compareWithRestarted also checks the catalog, which the two handlers of compareWithUncached share.
 func (w *changingWorld) compareWithRestarted() {
-	restarted, err := wiki.Open(w.config)
+	restarted, err := wiki.Open(w.config.Config)
 	w.must(err)
 	defer restarted.Close()
+	restarted.SetFeatures(w.config.Features)
 	site, err := ui.New(restarted.Server, "", 1)
 	w.must(err)
 	(&world{w.t, w.store, restarted}).settle()
@@ -388,10 +388,6 @@ func (r *shiftingRules) Rulebook(authz.Principal) (authz.Rulebook, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return closedFolder(r.closed), nil
-}
-
-func (*shiftingRules) NoteActivity(context.Context, authz.Identity, string, i18n.Message) error {
-	return nil
 }
 
 // closedFolder is the rulebook of shiftingRules.

@@ -34,15 +34,33 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
+// settings is all that a wiki is opened and mounted with.
+type settings struct {
+	server.Config
+	server.Features
+}
+
+func openWiki(s settings) (*wiki.Handler, error) {
+	h, err := wiki.Open(s.Config)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Mount(s.Features); err != nil {
+		h.Close()
+		return nil, err
+	}
+	return h, nil
+}
+
 // newWorld serves a wiki; change, if not nil, changes its settings.
-func newWorld(t *testing.T, change func(*server.Config)) *world {
+func newWorld(t *testing.T, change func(*settings)) *world {
 	t.Helper()
 	store := openStore(t)
-	cfg := server.Config{Store: store, NodeName: "e1", Version: "test"}
+	cfg := settings{Config: server.Config{Store: store, NodeName: "e1", Version: "test"}}
 	if change != nil {
 		change(&cfg)
 	}
-	handler, err := wiki.NewHandler(cfg)
+	handler, err := openWiki(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,7 +212,7 @@ func hash(t testing.TB, text string) storage.Hash {
 var testTime = time.Date(2026, 11, 21, 12, 0, 0, 0, time.UTC)
 
 func TestSaveAndRead(t *testing.T) {
-	w := newWorld(t, func(c *server.Config) { c.Clock = func() time.Time { return testTime } })
+	w := newWorld(t, func(c *settings) { c.Clock = func() time.Time { return testTime } })
 	answer := w.json("PUT", v1+"pages/docs/Install", fields{"text": "# How\n\nDo it.\n", "author": "Ann", "summary": "first"})
 	wantStatus(t, answer, http.StatusCreated)
 	saved := decode(t, answer)

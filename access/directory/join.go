@@ -167,7 +167,7 @@ func (d *Directory) missing(marks []mark) []mark {
 	store := d.cfg.Store
 	former := store.FormerMembers()
 	return slices.DeleteFunc(slices.Clone(marks), func(m mark) bool {
-		at, err := store.Locate(storage.Reissued(store, m.Commit))
+		at, err := store.Locate(store.Reissued(m.Commit))
 		return err == nil && store.Position(at.Log).Sequence >= at.UpTo || slices.Contains(former, m.Member)
 	})
 }

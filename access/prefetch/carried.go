@@ -78,7 +78,7 @@ func (c *Carried) Import(exported []byte) error {
 
 // isObsolete reports whether a record has arrived, or may never count.
 func (c *Carried) isObsolete(r carriedRecord) bool {
-	_, absent := c.Store.Locate(storage.Reissued(c.Store, r.Commit))
+	_, absent := c.Store.Locate(c.Store.Reissued(r.Commit))
 	_, malformed := format.ParseEnvelope(r.Content)
 	return absent == nil || malformed != nil || c.Store.IsBanned(r.Node)
 }

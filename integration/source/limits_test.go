@@ -43,7 +43,7 @@ var limitRows = []struct{ label, constants string }{
 	{"event subscribers", "maxReaders feedBuffer"},
 	{"buffered request bodies", "maxBodyMemory smallBody"},
 	{"buffered responses", "maxAnswerMemory largeAnswer conflictCost"},
-	{"caches", "defaultCacheBytes viewCacheFactor viewCacheCost lineageCacheCost"},
+	{"caches", "CacheBytes viewCacheFactor viewCacheCost lineageCacheCost"},
 	{"renames of one page that are followed", "maxMoves"},
 	{"never-connected nodes per sponsor", "maxUnseen"},
 	{"handshake waiting for an admission", "admissionWait"},

@@ -26,7 +26,7 @@ func GuestAddress(key, file string) string {
 	return address.String()
 }
 
-// Guests is the side of an [Authority] that knows guest links. An authority without it has none.
+// Guests knows the guest links.
 type Guests interface {
 	// AdmitGuest returns what the secret of a link may read at this moment, or a refusal.
 	AdmitGuest(key string) (GuestPass, error)

@@ -83,6 +83,7 @@ func (c Credentials) Principal() Principal {
 
 // Authority decides who a caller is, and what it may do.
 type Authority interface {
+	Rules
 	// Identify is cheap enough to be called for every event of a stream.
 	Identify(r *http.Request, c Credentials) Principal
 	// Audience returns a text that is equal for names with the same readers, and empty if everybody may read.
@@ -91,8 +92,6 @@ type Authority interface {
 	DisplayName(userID string) string
 	// IsNewAndOpen reports whether the wiki is new, and has no access rule. It is cheap, and ends with time alone.
 	IsNewAndOpen() bool
-	// Changed is closed when any result of the other methods may have changed.
-	Changed() <-chan struct{}
 	// Strip removes the headers by which Identify recognizes users, other than tokens and cookies.
 	Strip(http.Header)
 }

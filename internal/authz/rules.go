@@ -7,12 +7,14 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
-// Rules is the side of an [Authority] that moving text needs. An authority without it has no rules.
+// Rules is the side of an [Authority] that moving text needs.
 type Rules interface {
 	// Rulebook returns the present rules for a caller. It fails while the node cannot know them.
 	Rulebook(by Principal) (Rulebook, error)
 	// NoteActivity puts an import or a push into the audit log. Repetitions of a topic within a minute are left out.
 	NoteActivity(ctx context.Context, by Identity, topic string, action i18n.Message) error
+	// Changed is closed when any result of the authority may have changed.
+	Changed() <-chan struct{}
 }
 
 // Rulebook is the access rules at one moment, and the changes that a move plans. Names are those of pages,

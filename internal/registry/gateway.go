@@ -24,28 +24,22 @@ type Proxy interface {
 	Named(host string) (service string, ok bool)
 	// Call forwards a request. path is the part below /-/call/{service}, or empty for a service's own host name.
 	Call(w http.ResponseWriter, r *http.Request, service, path string)
-}
-
-// Deferrer is a Proxy that serves calls with [api.ReplyToHeader], by making them after it has responded.
-type Deferrer interface {
+	// CallLater serves a request with [api.ReplyToHeader], by making the call after it has responded.
 	CallLater(w http.ResponseWriter, r *http.Request, caller authz.Principal, call http.HandlerFunc) error
 }
-
-// Gateway intercepts requests below /-/call/, and all for hosts below .service.erwik.
-func Gateway(proxy Proxy) route.Interceptor { return gateway{Proxy: proxy}.intercept }
 
 // Identifier reads the credentials of a request, which the proxy never sees. It returns what adds the caller to the
 // context of the call, or nil.
 type Identifier func(*http.Request, authz.Principal) func(context.Context) context.Context
 
-// IdentifyingGateway is Gateway for a proxy that needs to know who calls.
-func IdentifyingGateway(proxy Proxy, identify Identifier) route.Interceptor {
+// Gateway intercepts requests below /-/call/, and all for hosts below .service.erwik.
+func Gateway(proxy Proxy, identify Identifier) route.Interceptor {
 	return gateway{proxy, identify}.intercept
 }
 
 type gateway struct {
 	Proxy
-	identify Identifier // may be nil
+	identify Identifier
 }
 
 // forward calls a service without erwik's credentials. Who may not read the wiki counts as an outside caller.
@@ -54,19 +48,15 @@ func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Reque
 	if !caller.Can(authz.Read) {
 		r.Header.Set("X-Forwarded-For", "unknown")
 	}
-	var withCaller func(context.Context) context.Context
-	if g.identify != nil {
-		withCaller = g.identify(r, caller)
-	}
+	withCaller := g.identify(r, caller)
 	front.StripCredentials(r)
-	later, ok := g.Proxy.(Deferrer)
-	if !ok || r.Header[api.ReplyToHeader] == nil {
+	if r.Header[api.ReplyToHeader] == nil {
 		g.Call(w, withContext(r, withCaller), service, path)
 		return
 	}
 	err := front.CheckOrigin(r)
 	if err == nil {
-		err = later.CallLater(w, r, caller, func(w http.ResponseWriter, r *http.Request) {
+		err = g.CallLater(w, r, caller, func(w http.ResponseWriter, r *http.Request) {
 			g.Call(w, withContext(r, withCaller), service, path)
 		})
 	}
@@ -139,4 +129,11 @@ func (g gateway) serve(front route.Front, w http.ResponseWriter, r *http.Request
 func preflighted(r *http.Request) bool {
 	mediaType, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	return err == nil && mediaType == "application/json" && r.Header.Get("Origin") != "null"
+}
+
+// Guest is the transport to an instance that a node runs itself. It must bound the wait for a response.
+type Guest interface {
+	http.RoundTripper
+	// IsFull reports whether the instance has no room for a further call. Far instances then take it.
+	IsFull() bool
 }

@@ -22,8 +22,8 @@ type Registry interface {
 	Describe(ctx context.Context, client, service string, healthy bool, after uint64, wait time.Duration) api.InstanceList
 	Round(client, service string, all, rotate bool) api.Round
 	Nearest(client, service string, all bool) api.Round
-	RegisterAs(by api.Registrant, client, service, id string, body []byte) (api.Instance, error)
-	DeregisterAs(by api.Registrant, service, id string) error
+	Register(by api.Registrant, client, service, id string, body []byte) (api.Instance, error)
+	Deregister(by api.Registrant, service, id string) error
 
 	Listed(client string) map[string]api.Listing
 	Announce(body []byte) error
@@ -37,9 +37,6 @@ type Handlers struct {
 	// Payee returns the account of an instance with a price. If it is nil, prices are refused.
 	Payee func(by authz.Principal, owner string, price int64) (api.Party, error)
 }
-
-// Routes returns the routes of a registry.
-func Routes(registry Registry) []route.Route { return Handlers{Registry: registry}.Routes() }
 
 // Routes returns the routes that h serves.
 func (h Handlers) Routes() []route.Route {

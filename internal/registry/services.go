@@ -86,12 +86,12 @@ func (h Handlers) PutInstance(c route.Call) (api.Instance, error) {
 	if address, err := netip.ParseAddr(c.Client()); err == nil && address.Unmap().IsLoopback() && c.Host.Proxied(c.R) {
 		return api.Instance{}, api.BadRequest("client", "a proxy hides its address; register at the node itself, or name the proxy with --proxy")
 	}
-	return h.Registry.RegisterAs(registrantOf(c), c.Client(), c.Var("service"), c.Var("id"), body)
+	return h.Registry.Register(registrantOf(c), c.Client(), c.Var("service"), c.Var("id"), body)
 }
 
 // DeleteInstance serves DELETE services/{service}/{id}.
 func (h Handlers) DeleteInstance(c route.Call) error {
-	return h.Registry.DeregisterAs(registrantOf(c), c.Var("service"), c.Var("id"))
+	return h.Registry.Deregister(registrantOf(c), c.Var("service"), c.Var("id"))
 }
 
 func registrantOf(c route.Call) api.Registrant {

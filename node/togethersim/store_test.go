@@ -22,10 +22,11 @@ type history struct {
 
 // store is the commits of one page that one node has.
 type store struct {
-	page.Store // sessions need only the methods below
-	all        *history
-	has        map[storage.Hash]bool
-	heads      []storage.Head
+	page.WholeStore // sessions need only the methods below
+	all             *history
+	has             map[storage.Hash]bool
+	heads           []storage.Head
+	erased          storage.ErasedSet // stays empty
 }
 
 func (s *store) Commit(h storage.Hash) (*storage.Commit, error) {
@@ -94,3 +95,7 @@ func (s *store) headHashes() (hashes []storage.Hash) {
 	}
 	return hashes
 }
+
+func (s *store) Erased() *storage.ErasedSet { return &s.erased }
+
+func (*store) Reissued(h storage.Hash) storage.Hash { return h }

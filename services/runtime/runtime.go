@@ -22,6 +22,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
@@ -68,7 +69,7 @@ type Mesh interface {
 // Registry routes calls to instances; services.Hosting documents the methods.
 type Registry interface {
 	Reserve(names map[string]api.Reservation, wake func(context.Context, string) (storage.NodeID, string, error))
-	Host(instance api.Instance, transport http.RoundTripper) error
+	Host(instance api.Instance, transport registry.Guest) error
 	Mark(service, id, state, reason string) error
 	Unhost(service, id string) error
 	InTransaction(service, id string) bool

@@ -13,7 +13,7 @@ import (
 
 // This file refuses an upload before its bytes are sent.
 
-func (h *Handler) receiver() server.UploadReceiver { return server.UploadTo(h.Server) }
+func (h *Handler) receiver() server.UploadReceiver { return server.UploadTo(h.View) }
 
 // checkUpload returns why the edit e would be refused for a file of size bytes, as far as that is known without them.
 // size is negative if the sender has not stated it.

@@ -29,11 +29,6 @@ const (
 	waitingBytes = 64 << 10
 )
 
-// chunkReader is a mesh that can pass chunks through; see ReadChunk in package cluster.
-type chunkReader interface {
-	ReadChunk(ctx context.Context, m storage.MissingChunk, ahead int) (passed []byte, err error)
-}
-
 // fileContent reads a file, and gets missing chunks from other nodes. It implements io.ReadSeeker, and has at most one
 // chunk in memory.
 type fileContent struct {
@@ -196,12 +191,8 @@ func (c *fileContent) patience(lacksRoom bool) time.Duration {
 func (c *fileContent) fetch(m storage.MissingChunk, patience time.Duration) (passed []byte, err error) {
 	ctx, cancel := context.WithTimeout(c.ctx, patience)
 	defer cancel()
-	mesh, passes := c.h.Mesh.(chunkReader)
-	if !passes {
-		return nil, c.h.Mesh.FetchChunk(ctx, m)
-	}
 	ahead := max(int(c.until/storage.MaxChunk)-m.Index, 0)
-	return mesh.ReadChunk(ctx, m, ahead)
+	return c.h.Mesh.ReadChunk(ctx, m, ahead)
 }
 
 // firstRange returns the first and the last byte that r asks for in its first range, of a file with size bytes. It only

@@ -269,11 +269,11 @@ func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e *page.FileE
 			h.Log.Error("throw away what an upload left", "err", err)
 		}
 	}()
-	sender, err := server.SenderNow(h.Server, r)
+	sender, err := h.AfterUpload(r)
 	if err != nil {
 		return page.Saved{}, err
 	}
-	now := &Handler{h.ViewOf(r, sender)}
+	now := &Handler{h.ViewOf(r, sender.Principal)}
 	isNew := len(e.Base) == 0 && !e.OnTop // a base belongs to the old name
 	if e.Name, err = now.nameAfterUpload(w, e.Name, owner, chosen.followsPage && isNew); err != nil {
 		return page.Saved{}, err

@@ -8,12 +8,14 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/thumbnail"
-	"github.com/erwik/erwik/wiki/ui"
+	"github.com/erwik/erwik/wiki/ui/history"
+	"github.com/erwik/erwik/wiki/ui/layout"
 	"github.com/erwik/erwik/wiki/ui/media"
 	"github.com/erwik/erwik/wiki/ui/screens"
 	"github.com/erwik/erwik/wiki/web"
@@ -34,7 +36,7 @@ func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 			return screens.Respond(w, r, http.StatusOK, h.Web, upload)
 		}
 	}
-	show := &web.Files{Chrome: h.Chrome(r, h.Lang.T("Files")), Prefix: query.Get("prefix"), Query: strings.TrimSpace(query.Get("q")), Form: h.fileForm(r)}
+	show := &web.Files{Chrome: h.Layout().Chrome(r, h.Lang.T("Files")), Prefix: query.Get("prefix"), Query: strings.TrimSpace(query.Get("q")), Form: h.fileForm(r)}
 	show.Form.Path = query.Get("path")
 	files, next, err := h.Pages.FindFiles(show.Prefix, show.Query, query.Get("cursor"), filesLength)
 	if err != nil {
@@ -59,7 +61,7 @@ const previewBytes = 512 << 10
 
 // fileRow describes a revision of a file.
 func (h *Handler) fileRow(v *page.FileVersion, name page.FileName, conflict bool) web.FileRow {
-	row := web.FileRow{Revision: h.Revision(v.Commit), Name: string(name), Conflict: conflict}
+	row := web.FileRow{Revision: h.Layout().Words().Revision(v.Commit), Name: string(name), Conflict: conflict}
 	row.Folder = row.Name[:strings.LastIndex(row.Name, "/")+1]
 	if v.Manifest != nil {
 		row.Size = media.Size(h.Lang, v.Manifest.Size)
@@ -79,11 +81,11 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	if err != nil {
 		return err
 	}
-	revisions, err := h.Pages.FileHistory(name, before, ui.HistoryLength+1)
+	revisions, err := h.Pages.FileHistory(name, before, history.PageLength+1)
 	if err != nil {
 		return err
 	}
-	revisions, next := server.CutList(ui.HistoryLength, revisions)
+	revisions, next := server.CutList(history.PageLength, revisions)
 	f, err := h.Pages.File(name)
 	if err != nil {
 		return err
@@ -91,16 +93,16 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	if len(revisions) == 0 && before == 0 {
 		return h.missingFile(w, r, f)
 	}
-	show := &web.File{Chrome: h.Chrome(r, name.Title()), Name: string(name), URL: fileURL(name), Live: f.Live, Image: f.Live && name.IsImage(), Form: h.fileForm(r)}
+	show := &web.File{Chrome: h.Layout().Chrome(r, name.Title()), Name: string(name), URL: fileURL(name), Live: f.Live, Image: f.Live && name.IsImage(), Form: h.fileForm(r)}
 	show.Chrome.NoIndex = true
 	show.EraseURL = screens.EraseURL(h.Guard.Identify(r), name.Shown(), "")
-	show.Form.Action, show.Form.Fixed, show.Form.Base = show.URL, true, ui.JoinBase(f.Heads)
+	show.Form.Action, show.Form.Fixed, show.Form.Base = show.URL, true, layout.JoinBase(f.Heads)
 	if f.Conflict {
 		show.Versions = len(f.Versions)
 	}
 	for _, c := range revisions {
 		if c.Erased {
-			show.Items = append(show.Items, web.FileRow{Revision: h.Revision(c.Commit)})
+			show.Items = append(show.Items, web.FileRow{Revision: h.Layout().Words().Revision(c.Commit)})
 			continue
 		}
 		v, err := h.Pages.FileRevision(name, c.Hash)
@@ -108,7 +110,7 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 			return err
 		}
 		row := h.fileRow(v, name, false)
-		row.Current = ui.IsHead(f.Heads, c.Hash)
+		row.Current = slices.Contains(f.Heads, c.Hash)
 		show.Items = append(show.Items, row)
 	}
 	if next != "" {

@@ -39,7 +39,7 @@ func (h *Handler) moveFile(w http.ResponseWriter, r *http.Request, name page.Fil
 	if why := h.whyNotMoved(err); why != "" {
 		change, asks := errors.AsType[*scoped.ChangeError](err)
 		return screens.Respond(w, r, http.StatusConflict, h.Web, screens.MoveFile{
-			Chrome: h.Chrome(r, name.Title()), Notices: []web.Notice{{Class: "warn", Text: why}},
+			Chrome: h.Layout().Chrome(r, name.Title()), Notices: []web.Notice{{Class: "warn", Text: why}},
 			Address: fileURL(name), Base: form.Get("base"), To: to, Confirm: asks, KeepsReaders: asks && change.KeepsReaders(),
 		})
 	}
@@ -52,7 +52,7 @@ func (h *Handler) moveFile(w http.ResponseWriter, r *http.Request, name page.Fil
 		notices = append(notices, web.Notice{Class: "warn", Text: h.Lang.Translate(authz.UnconfirmedNote(moved.Unconfirmed))})
 	}
 	if len(notices) > 0 {
-		return screens.Respond(w, r, http.StatusOK, h.Web, screens.Notices{Chrome: h.Chrome(r, moved.Name.Title()), Notices: notices, Next: next})
+		return screens.Respond(w, r, http.StatusOK, h.Web, screens.Notices{Chrome: h.Layout().Chrome(r, moved.Name.Title()), Notices: notices, Next: next})
 	}
 	http.Redirect(w, r, next, http.StatusSeeOther)
 	return nil

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"cmp"
-	"context"
 	"io"
 	"net/http"
 	"slices"
@@ -44,19 +43,9 @@ func (h *Handler) GetBackup(w http.ResponseWriter, r *http.Request) error {
 	if r.Method == http.MethodHead {
 		return nil
 	}
-	if err := h.backup(r.Context(), pieces{w}, server.BackupOptions{Messages: messages, Volumes: volumes}); err != nil {
+	if err := h.Backup(r.Context(), pieces{w}, server.BackupOptions{Messages: messages, Volumes: volumes}); err != nil {
 		h.Log.Warn("backup not finished", "err", err)
 		panic(http.ErrAbortHandler)
 	}
 	return nil
-}
-
-func (h *Handler) backup(ctx context.Context, w io.Writer, o server.BackupOptions) error {
-	switch {
-	case h.BackupWith != nil:
-		return h.BackupWith(ctx, w, o)
-	case h.Backup != nil:
-		return h.Backup(ctx, w, o.Messages)
-	}
-	return h.Store.Backup(ctx, w)
 }

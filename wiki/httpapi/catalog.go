@@ -24,7 +24,7 @@ func (h *Handler) GetTree(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	remotepage.AwaitCatalog(h.Server, w, r)
+	remotepage.AwaitCatalog(h.View, w, r)
 	children, next := h.Catalog.Children(r.URL.Query().Get("path"), r.URL.Query().Get("cursor"), limit)
 	return answerList(w, r, children, next)
 }
@@ -35,7 +35,7 @@ func (h *Handler) GetBacklinks(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	remotepage.AwaitCatalog(h.Server, w, r)
+	remotepage.AwaitCatalog(h.View, w, r)
 	links, next, err := h.Catalog.Backlinks(r.Context(), mux.Vars(r)["path"], r.URL.Query().Get("cursor"), limit)
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (h *Handler) ListTags(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	remotepage.AwaitCatalog(h.Server, w, r)
+	remotepage.AwaitCatalog(h.View, w, r)
 	tags, next := h.Catalog.Tags(r.URL.Query().Get("cursor"), limit)
 	return answerList(w, r, tags, next)
 }
@@ -76,7 +76,7 @@ func (h *Handler) ListWanted(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	remotepage.AwaitCatalog(h.Server, w, r)
+	remotepage.AwaitCatalog(h.View, w, r)
 	wanted, more := h.Catalog.Wanted(skip, limit)
 	next := ""
 	if more {
@@ -91,7 +91,7 @@ func (h *Handler) ListOrphans(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	remotepage.AwaitCatalog(h.Server, w, r)
+	remotepage.AwaitCatalog(h.View, w, r)
 	names, next := h.Catalog.Orphans(page.Name(r.URL.Query().Get("cursor")), limit)
 	items := make([]api.Orphan, len(names))
 	for i, name := range names {
@@ -107,7 +107,7 @@ func answerList[T any](w http.ResponseWriter, r *http.Request, items []T, next s
 
 // tagged lists the pages with a tag, by name.
 func (h *Handler) tagged(w http.ResponseWriter, r *http.Request, tag string, limit int) ([]page.Listed, string, error) {
-	remotepage.AwaitCatalog(h.Server, w, r)
+	remotepage.AwaitCatalog(h.View, w, r)
 	all := slices.DeleteFunc(h.Catalog.Tagged(tag), func(name page.Name) bool { return !strings.HasPrefix(string(name), r.URL.Query().Get("prefix")) })
 	names, next := catalog.Cut(all, page.Name(r.URL.Query().Get("cursor")), limit)
 	pages := make([]page.Listed, 0, len(names))
@@ -141,7 +141,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if only != api.OnlyPages {
-		if found.Files, err = server.FindInFiles(r.Context(), h.Server, asked); err != nil {
+		if found.Files, err = server.FindInFiles(r.Context(), h.View, asked); err != nil {
 			return err
 		}
 	}

@@ -46,7 +46,7 @@ func (h *Handler) Convert(w http.ResponseWriter, r *http.Request) error {
 func (h *Handler) ownHosts(r *http.Request) map[string]bool {
 	hosts := map[string]bool{strings.ToLower(r.Host): true}
 	public := h.NodeInfo.PublicURLs()
-	for _, node := range h.Topology.Nodes() {
+	for _, node := range h.Mesh.Nodes() {
 		hosts[strings.ToLower(node.Address)] = true
 		for _, origin := range public[node.ID] {
 			if u, err := url.Parse(origin); err == nil {

@@ -16,7 +16,7 @@ import (
 
 // ListDeletedFiles looks at the next limit names with a prefix, after a cursor, and returns the deleted files among them. So a short
 // list may go on; an empty next is the end. Old names of renamed files are left out, and so are erased files.
-func ListDeletedFiles(view *server.Server, prefix, after string, limit int) (deleted []api.DeletedFile, next string, err error) {
+func ListDeletedFiles(view *server.View, prefix, after string, limit int) (deleted []api.DeletedFile, next string, err error) {
 	paths, err := view.Store.Files(prefix, after, limit)
 	if err != nil {
 		return nil, "", err
@@ -37,7 +37,7 @@ func ListDeletedFiles(view *server.Server, prefix, after string, limit int) (del
 }
 
 // describe returns nil unless the file at p belongs in the list.
-func describe(view *server.Server, p storage.PathHeads) (*api.DeletedFile, error) {
+func describe(view *server.View, p storage.PathHeads) (*api.DeletedFile, error) {
 	name, isFile := page.FileOfPath(p.Path)
 	if !isFile || len(p.Heads) == 0 || view.Pages.FileLive(name) {
 		return nil, nil
@@ -61,7 +61,7 @@ func describe(view *server.Server, p storage.PathHeads) (*api.DeletedFile, error
 }
 
 // lastVersion returns what a restore would bring back, or nil if that is erased, or hidden from the reader.
-func lastVersion(view *server.Server, name page.FileName, heads []storage.Hash) (*page.FileVersion, error) {
+func lastVersion(view *server.View, name page.FileName, heads []storage.Hash) (*page.FileVersion, error) {
 	uploads, err := ancestry.LastUploads(view.Store, heads)
 	if err != nil {
 		return nil, err

@@ -7,4 +7,4 @@ package httpapi
 import "github.com/erwik/erwik/wiki/server"
 
 // Handler has an action for each address of the API.
-type Handler struct{ *server.Server }
+type Handler struct{ *server.View }

@@ -131,7 +131,7 @@ func (h *Handler) serviceItem(r *http.Request, old fedwiki.Item, services []stri
 	}
 	instances := []instance{}
 	for _, service := range services {
-		for _, i := range h.Registry.Round(limit.HostName(r.RemoteAddr), service, false, rotate).Instances {
+		for _, i := range h.Services.Round(limit.HostName(r.RemoteAddr), service, false, rotate).Instances {
 			instances = append(instances, instance{service, i.Address, i.Node})
 			fmt.Fprintf(&b, "%d. %s http://%s\n", len(instances), service, i.Address)
 		}

@@ -50,11 +50,11 @@ func (h *Handler) listFiltered(w http.ResponseWriter, r *http.Request, limit int
 	if err != nil {
 		return server.BadRequest("cursor", "%.40q is none that this list has given", query.Get("cursor"))
 	}
-	if !pagequery.Await(r.Context(), h.Server) {
+	if !pagequery.Await(r.Context(), h.View) {
 		w.Header().Set(remotepage.OutdatedHeader, "1")
 		api.AddWarning(w.Header(), pagequery.Incomplete)
 	}
-	folder, err := pagequery.Open(h.Server, filter.In, "", pagequery.MaxScanned)
+	folder, err := pagequery.Open(h.View, filter.In, "", pagequery.MaxScanned)
 	if err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ func (h *Handler) ImportItems(w http.ResponseWriter, r *http.Request) error {
 
 // ImportFile serves PUT import/files/{path}, which imports the current version of a file.
 func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
-	receiver := server.UploadTo(h.Server)
+	receiver := server.UploadTo(h.View)
 	if err := receiver.Check(r.ContentLength); err != nil {
 		return err
 	}
@@ -63,11 +63,11 @@ func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
 			return server.BadRequest("time", "%v", err)
 		}
 	}
-	sender, err := server.SenderNow(h.Server, r)
+	view, err := h.AfterUpload(r)
 	if err != nil {
 		return err
 	}
-	now := &Handler{Server: h.For(sender)}
+	now := &Handler{View: view}
 	return now.ingest(w, r, api.ImportRequest{
 		ImportOptions: api.ImportOptions{
 			Source: query.Get("source"), Related: query["related"], Unrelated: query.Get("unrelated") == "true",
@@ -113,7 +113,7 @@ func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.Imp
 
 // fileLimit tells a dry run, which sends no sizes, which files would be refused.
 func (h *Handler) fileLimit() *api.FileLimit {
-	receiver := server.UploadTo(h.Server)
+	receiver := server.UploadTo(h.View)
 	most := receiver.Most()
 	refusal := server.RouteErrorOf(receiver.Exceeded(most))
 	return &api.FileLimit{MaxBytes: most, Refusal: refusal.Detail.String() + "; " + refusal.Next.String()}

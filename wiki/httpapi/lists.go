@@ -210,11 +210,11 @@ func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
 		return server.ErrNoCommit
 	}
 	if r.URL.Query().Get("nodes") == "all" {
-		if _, ok := h.Topology.Story(hash); ok {
-			return server.AnswerJSON(w, r, http.StatusOK, h.Topology.Stories(r.Context(), []storage.Hash{hash})[0])
+		if _, ok := h.Mesh.Story(hash); ok {
+			return server.AnswerJSON(w, r, http.StatusOK, h.Mesh.Stories(r.Context(), []storage.Hash{hash})[0])
 		}
 	}
-	if story, ok := h.Topology.Story(hash); ok {
+	if story, ok := h.Mesh.Story(hash); ok {
 		return server.AnswerJSON(w, r, http.StatusOK, story)
 	}
 	if err != nil {
@@ -224,12 +224,4 @@ func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
 	return server.AnswerJSON(w, r, http.StatusOK, api.Story{
 		Commit: c.Hash, Path: name, Page: name, Log: c.Log, Sequence: c.Sequence, Hops: []api.Hop{}, Discarded: map[string]int{},
 	})
-}
-
-func (h *Handler) GetNetwork(w http.ResponseWriter, r *http.Request) error {
-	list, err := h.Mesh.Network(mux.Vars(r)["what"])
-	if err != nil {
-		return err
-	}
-	return server.AnswerJSON(w, r, http.StatusOK, list)
 }

@@ -62,12 +62,12 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return h.apiRevision(w, r, name, rev)
 	}
 	erasures := h.Pages.Erasures().Now()
-	p, err := remotepage.Read(h.Server, w, r, name)
+	p, err := remotepage.Read(h.View, w, r, name)
 	if err != nil {
 		return err
 	}
 	if !p.Live {
-		return p.NoPage(r.Context(), h.Server)
+		return p.NoPage(r.Context(), h.View)
 	}
 	etag := erasures.ETag(server.ETagOfHeads(p.Heads), p.Heads)
 	w.Header()["Etag"] = []string{etag}
@@ -254,7 +254,7 @@ func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (pag
 		e.Allow = func(heads []storage.Hash, exists bool) error { return h.checkMatch(r, heads, exists) }
 	}
 	if (e.OnTop || conditional) && h.ReadRemote != nil && (h.NodeInfo.Copying() != nil || !h.Pages.Holds(e.Name)) {
-		if p, err := remotepage.Read(h.Server, nil, r, e.Name); err == nil && p.From != "" {
+		if p, err := remotepage.Read(h.View, nil, r, e.Name); err == nil && p.From != "" {
 			if err := h.checkMatch(r, p.Heads, p.Live); err != nil {
 				return page.Saved{}, err
 			}
@@ -263,7 +263,7 @@ func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (pag
 			}
 		}
 	}
-	saved, err := h.Save(w, r, func() (page.Saved, error) { return remotepage.Save(r.Context(), h.Server, e) })
+	saved, err := h.Save(w, r, func() (page.Saved, error) { return remotepage.Save(r.Context(), h.View, e) })
 	return saved, err
 }
 
@@ -306,7 +306,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
-	moved, err := h.Server.Move(w, r, catalog.Move{
+	moved, err := h.View.Move(w, r, catalog.Move{
 		From: body.From, To: body.To, Base: e.Base, Author: body.Author, Summary: body.Summary,
 		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun,
 		Confirm: body.Confirm, Attachments: body.Attachments, CloseOld: body.CloseOld,
@@ -376,25 +376,4 @@ func (h *Handler) Restore(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return h.answerRestored(w, r, saved)
-}
-
-// Operator serves an action that only the operator may ask for.
-func (h *Handler) Operator(call server.OperatorCall) server.Action {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		if !h.Guard.IsOperator(r) {
-			return server.ErrNotOperator
-		}
-		body, err := h.ReadBody(w, r, server.MaxJSONBody)
-		if err != nil {
-			return err
-		}
-		result, err := call(r.Context(), body)
-		if err != nil {
-			if p := server.ProblemOf(err); p.Status == http.StatusInternalServerError {
-				return errors.Join(server.BadRequest("request", "%v", err), err)
-			}
-			return err
-		}
-		return server.AnswerJSON(w, r, http.StatusOK, result)
-	}
 }

@@ -67,7 +67,7 @@ func (h *Handler) ChangeRound(w http.ResponseWriter, r *http.Request) error {
 		e.Text = []byte(withLine(cmp.Or(kept, "# "+service+"\n"), line))
 	}
 	warning := ""
-	if lists, ok := h.Services.(interface{ MayCall(address string) bool }); ok && r.Method == http.MethodPost && !lists.MayCall(address) {
+	if r.Method == http.MethodPost && !h.Services.MayCall(address) {
 		warning = "this node will not call " + address + "; it gets calls only if the --service-net of some node includes it"
 	}
 	return h.saveWithWarning(w, r, e, warning)

@@ -31,13 +31,13 @@ func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
 	if data == server.UnknownDir {
 		data = ""
 	}
-	nodes := h.Topology.Nodes()
+	nodes := h.Mesh.Nodes()
 	return server.AnswerJSON(w, r, http.StatusOK, api.Status{
 		Node: h.Node, Name: h.NodeName, Version: h.Version, Ready: ready, Reason: reason,
 		Pages: stats.Pages, Files: stats.Files, FilesMissing: stats.Incomplete, Commits: stats.Commits, Digest: hex.EncodeToString(stats.Digest[:]),
 		Vector: h.Store.Vector(), Staged: stats.Pending, Regressed: stats.Regressed,
 		Voter: git.Voter, Voters: append([]string{}, git.Voters...), Leader: orNull(git.Leader), Term: git.Term, Cut: git.Decisions, Main: orNull(git.Main),
-		Neighbors: h.Topology.Neighbors(), Data: data, Partial: partial, Copying: h.NodeInfo.Copying(), Backlog: backlog, MainDeferred: git.Deferred,
+		Neighbors: h.Mesh.Neighbors(), Data: data, Partial: partial, Copying: h.NodeInfo.Copying(), Backlog: backlog, MainDeferred: git.Deferred,
 		Shortage: shortage, FileState: api.OwnFileState(nodes), Copies: api.CountCopies(nodes),
 		Folders: api.Map(h.Folders(), func(f folder.Status) api.Folder { return api.Folder(f) }),
 	})
@@ -48,22 +48,6 @@ func orNull(s string) *string {
 		return nil
 	}
 	return &s
-}
-
-// GetDoctor returns the problems of the node, to those who may see metrics.
-func (h *Handler) GetDoctor(w http.ResponseWriter, r *http.Request) error {
-	if !h.Guard.MaySeeMetrics(r) {
-		return server.ErrNoToken
-	}
-	if h.Doctor == nil {
-		return server.ErrNoRoute
-	}
-	found, err := h.Doctor(r.Context())
-	if err != nil {
-		return err
-	}
-	w.Header().Set("Cache-Control", "no-store")
-	return server.AnswerJSON(w, r, http.StatusOK, found)
 }
 
 func (h *Handler) Healthz(w http.ResponseWriter, r *http.Request) error {

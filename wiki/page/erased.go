@@ -3,7 +3,6 @@ package page
 import (
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
@@ -16,7 +15,7 @@ import (
 //
 // Errors: [ErrNoPage], and one that has the new name if the page was moved away.
 func (s *Service) AllCommits(name Name) ([]storage.Hash, error) {
-	all, movedTo, err := s.caches().lineage.All(pathOf(string(name)), s.withRevoked)
+	all, movedTo, err := s.caches().lineage.All(pathOf(string(name)), s.whole.Revisions)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("list commits of %q: %w", name, err)
@@ -27,17 +26,6 @@ func (s *Service) AllCommits(name Name) ([]storage.Hash, error) {
 		return nil, fmt.Errorf("list commits of %q: %w", name, ErrNoPage)
 	}
 	return all, nil
-}
-
-// withRevoked lists all commits of a path.
-func (s *Service) withRevoked(path string) ([]storage.Revision, error) {
-	store, knows := s.whole.(interface {
-		Revisions(path string) ([]storage.Revision, error)
-	})
-	if !knows {
-		return s.whole.History(path, 0, math.MaxInt)
-	}
-	return store.Revisions(path)
 }
 
 func (s *Service) isErased(h storage.Hash) bool { return s.erasures.Now().Has(h) }

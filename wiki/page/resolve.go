@@ -37,14 +37,11 @@ type Place struct {
 // under one name are one page, unless one of them leaves before they meet.
 //
 // If ref was saved again under a new hash after a node had lost the commits before it, the copy stands for ref; see
-// [storage.Reissued]. That needs [Config].Store to be a *storage.Store, not a wrapper of one.
+// [storage.Store.Reissued].
 //
 // The first question about a name reads its history. Later ones read only what is new.
 func (s *Service) Resolve(ref storage.Hash) (Place, error) {
-	if store, ok := s.whole.(*storage.Store); ok {
-		ref = storage.Reissued(store, ref)
-	}
-	c, err := s.reference(ref)
+	c, err := s.reference(s.whole.Reissued(ref))
 	if err != nil || c == nil {
 		return Place{}, err
 	}

@@ -32,6 +32,16 @@ type Store interface {
 	Watch(fn func([]storage.Committed)) (cancel func())
 }
 
+// WholeStore is a Store that hides nothing. Its further methods have no filter, so [Service.Through] takes none of them.
+type WholeStore interface {
+	Store
+	erased.Store
+	// Revisions lists all commits of a path, also those that a ban has revoked.
+	Revisions(path string) ([]storage.Revision, error)
+	// Reissued returns the copy of a commit that was saved again under a new hash, and otherwise h.
+	Reissued(h storage.Hash) storage.Hash
+}
+
 // Fetcher fetches missing commits from other nodes.
 type Fetcher interface {
 	// Fetch returns when this node holds all wanted commits, when no reachable
@@ -41,7 +51,7 @@ type Fetcher interface {
 
 // Config configures a Service. Only Store is required.
 type Config struct {
-	Store Store
+	Store WholeStore
 	// Fetch asks other nodes for an unknown base. Nil for a single node.
 	Fetch Fetcher
 	// Starter returns the text that a page has before its first edit. Nil for
@@ -61,8 +71,8 @@ type Config struct {
 // concurrently. It starts no goroutine.
 type Service struct {
 	store      Store
-	whole      Store    // store without the filter of Through; cached views come from it
-	byName     *Service // see Through; the service itself if it hides no old revisions
+	whole      WholeStore // store without the filter of Through; cached views come from it
+	byName     *Service   // see Through; the service itself if it hides no old revisions
 	checkWrite func(name string) error
 	crossing   func(from, to string) error // see mayCross
 	mayCarry   func(edit *storage.Commit, to string) bool

@@ -29,7 +29,7 @@ const Incomplete = "the node is still reading pages, so some may be missing"
 const catalogWait = 2 * time.Second
 
 // Await waits briefly until the catalog has all saves so far, and reports whether the node then knows all pages.
-func Await(ctx context.Context, wiki *server.Server) bool {
+func Await(ctx context.Context, wiki *server.View) bool {
 	ctx, cancel := context.WithTimeout(ctx, catalogWait)
 	defer cancel()
 	select {
@@ -42,7 +42,7 @@ func Await(ctx context.Context, wiki *server.Server) bool {
 
 // Open returns at most so many pages of the folder that the field In of a filter names. holder is the page that has the
 // block, or "". It is not among the result.
-func Open(wiki *server.Server, in string, holder page.Name, most int) (f Folder, err error) {
+func Open(wiki *server.View, in string, holder page.Name, most int) (f Folder, err error) {
 	in = norm.NFC.String(strings.TrimSpace(in))
 	if strings.HasPrefix(in, "[[") {
 		in = property.Plain(in)
@@ -66,7 +66,7 @@ func Open(wiki *server.Server, in string, holder page.Name, most int) (f Folder,
 
 // resolve returns the folder that a name means. A name that no page or folder has is looked for where a rename has taken
 // it, below and beside the holder, and as the target of a link. If all that fails, it is a folder without pages yet.
-func resolve(wiki *server.Server, in string, holder page.Name) (string, error) {
+func resolve(wiki *server.View, in string, holder page.Name) (string, error) {
 	place := wiki.Catalog.StandsFor(holder)
 	isRelative := in == "" || in == "." || in == ".." || strings.HasPrefix(in, "./") || strings.HasPrefix(in, "../")
 	if isRelative {

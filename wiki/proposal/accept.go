@@ -19,13 +19,13 @@ const summary = "resolved the conflict with the changes of all versions"
 var ErrChanged = server.BadRequest("base", "the page has changed; reload it, and check it again")
 
 // mayWrite leaves a wiki without accounts to the check of its edit token, which routes make.
-func mayWrite(s *server.Server, name page.Name) bool {
+func mayWrite(s *server.View, name page.Name) bool {
 	return !s.Principal.Accounts || s.Principal.CanWrite(string(name))
 }
 
 // List returns the proposals for pages that the principal of s may edit, with a cursor as in [page.Service.Conflicts].
 // One call of [Accept] can take them all.
-func List(ctx context.Context, s *server.Server, cursor string) (all []api.ProposedText, next string, err error) {
+func List(ctx context.Context, s *server.View, cursor string) (all []api.ProposedText, next string, err error) {
 	spent := 0
 	for range maxPages {
 		pages, next, err := s.Pages.Conflicts(ctx, cursor, 1) // each may hold megabytes
@@ -62,7 +62,7 @@ func Edit(pages *page.Service, p *page.Page, text, author string) page.Edit {
 }
 
 // Accept saves the proposals of pages that still have the given heads. After an error, earlier pages stay resolved.
-func Accept(w http.ResponseWriter, r *http.Request, s *server.Server, request api.AcceptRequest) ([]api.AcceptedProposal, error) {
+func Accept(w http.ResponseWriter, r *http.Request, s *server.View, request api.AcceptRequest) ([]api.AcceptedProposal, error) {
 	if len(request.Pages) > maxPages {
 		return nil, server.BadRequest("pages", "send at most %d pages at once", maxPages)
 	}
@@ -95,7 +95,7 @@ func Accept(w http.ResponseWriter, r *http.Request, s *server.Server, request ap
 type batch struct {
 	w      http.ResponseWriter
 	r      *http.Request
-	server *server.Server
+	server *server.View
 	author string
 	spent  int
 }

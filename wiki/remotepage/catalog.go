@@ -13,7 +13,7 @@ const catalogWait = time.Second
 
 // AwaitCatalog waits a moment until the catalog has the links and tags of all pages, and reports whether it has.
 // Otherwise it sets [OutdatedHeader]. It does not wait for a catalog that has fallen far behind since the start.
-func AwaitCatalog(s *server.Server, w http.ResponseWriter, r *http.Request) bool {
+func AwaitCatalog(s *server.View, w http.ResponseWriter, r *http.Request) bool {
 	select {
 	case <-s.Catalog.Loaded():
 		if !s.CatalogLags() {
@@ -30,7 +30,7 @@ func AwaitCatalog(s *server.Server, w http.ResponseWriter, r *http.Request) bool
 const savesWait = 5 * time.Second
 
 // AwaitSaves waits a moment until the catalog has all saves so far, and reports whether it has.
-func AwaitSaves(ctx context.Context, s *server.Server) bool {
+func AwaitSaves(ctx context.Context, s *server.View) bool {
 	ctx, cancel := context.WithTimeout(ctx, savesWait)
 	defer cancel()
 	return s.Catalog.Await(ctx) == nil

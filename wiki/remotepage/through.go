@@ -29,7 +29,7 @@ type Reading struct {
 }
 
 // NoPage returns the error for a page that is not live.
-func (p Reading) NoPage(ctx context.Context, s *server.Server) error {
+func (p Reading) NoPage(ctx context.Context, s *server.View) error {
 	if p.From != "" {
 		return page.ErrNoPage
 	}
@@ -37,7 +37,7 @@ func (p Reading) NoPage(ctx context.Context, s *server.Server) error {
 }
 
 // Read returns the current page if it can. It corrects [OutdatedHeader] in w, which may be nil.
-func Read(s *server.Server, w http.ResponseWriter, r *http.Request, name page.Name) (Reading, error) {
+func Read(s *server.View, w http.ResponseWriter, r *http.Request, name page.Name) (Reading, error) {
 	copying := s.NodeInfo.Copying() != nil
 	local, err := s.Pages.Page(r.Context(), name)
 	if err != nil {
@@ -64,7 +64,7 @@ func Read(s *server.Server, w http.ResponseWriter, r *http.Request, name page.Na
 }
 
 // ask improves a local reading with the answer of a neighbor.
-func ask(s *server.Server, r *http.Request, local Reading) Reading {
+func ask(s *server.View, r *http.Request, local Reading) Reading {
 	if s.ReadRemote == nil {
 		return local
 	}
@@ -98,7 +98,7 @@ func ask(s *server.Server, r *http.Request, local Reading) Reading {
 }
 
 // hasNews reports whether this node has a head that the neighbor's page cannot include.
-func hasNews(s *server.Server, local, lent *page.Page) bool {
+func hasNews(s *server.View, local, lent *page.Page) bool {
 	return slices.ContainsFunc(local.Heads, func(head storage.Hash) bool {
 		if slices.Contains(lent.Heads, head) {
 			return false
@@ -112,7 +112,7 @@ func hasNews(s *server.Server, local, lent *page.Page) bool {
 }
 
 // movedTo returns the new name that the deletion of a move gives in its summary, if the reader may know it.
-func movedTo(s *server.Server, r *http.Request, gone *page.Page) page.Name {
+func movedTo(s *server.View, r *http.Request, gone *page.Page) page.Name {
 	if gone.Latest == nil {
 		return ""
 	}
@@ -129,7 +129,7 @@ func movedTo(s *server.Server, r *http.Request, gone *page.Page) page.Name {
 
 // Save saves an edit. If its base has not been copied yet, a neighbor merges and saves it. If none does,
 // the error is [page.ErrUnknownBase], as for any base that is out of reach.
-func Save(ctx context.Context, s *server.Server, e page.Edit) (page.Saved, error) {
+func Save(ctx context.Context, s *server.View, e page.Edit) (page.Saved, error) {
 	if s.SaveRemote == nil || s.NodeInfo.Copying() == nil || e.OnTop || e.Allow != nil || holdsAll(s, e.Base) {
 		return s.Pages.Save(ctx, e)
 	}
@@ -156,7 +156,7 @@ func isUnchanged(p *page.Page, e page.Edit) bool {
 	return !e.Delete && p.Live && slices.Equal(p.Text, e.Text)
 }
 
-func holdsAll(s *server.Server, commits []storage.Hash) bool {
+func holdsAll(s *server.View, commits []storage.Hash) bool {
 	return !slices.ContainsFunc(commits, func(h storage.Hash) bool {
 		_, err := s.Store.Commit(h)
 		return err != nil

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -75,16 +76,16 @@ func TestRead(t *testing.T) {
 		outdated   bool
 	}{
 		"whole":               {cfg: server.Config{ReadRemote: lend(sourceStore)}, page: "Own", text: "own\n"},
-		"lent":                {server.Config{ReadRemote: lend(sourceStore), Copying: copying}, "Page", "new\n", "source", false},
-		"nowhere":             {server.Config{ReadRemote: lend(sourceStore), Copying: copying}, "None", "", "", false},
-		"only here":           {server.Config{ReadRemote: lend(sourceStore), Copying: copying}, "Own", "own\n", "", true},
-		"no answer":           {server.Config{ReadRemote: silent, Copying: copying}, "Own", "own\n", "", true},
-		"no answer, not here": {server.Config{ReadRemote: silent, Copying: copying}, "Page", "", "", true},
+		"lent":                {server.Config{ReadRemote: lend(sourceStore), NodeInfo: nodeinfo.Source{Copying: copying}}, "Page", "new\n", "source", false},
+		"nowhere":             {server.Config{ReadRemote: lend(sourceStore), NodeInfo: nodeinfo.Source{Copying: copying}}, "None", "", "", false},
+		"only here":           {server.Config{ReadRemote: lend(sourceStore), NodeInfo: nodeinfo.Source{Copying: copying}}, "Own", "own\n", "", true},
+		"no answer":           {server.Config{ReadRemote: silent, NodeInfo: nodeinfo.Source{Copying: copying}}, "Own", "own\n", "", true},
+		"no answer, not here": {server.Config{ReadRemote: silent, NodeInfo: nodeinfo.Source{Copying: copying}}, "Page", "", "", true},
 	} {
 		wiki, _ := openWiki(t, c.cfg)
 		put(t, wiki, "Own", "own\n")
 		w := httptest.NewRecorder()
-		got, err := remotepage.Read(wiki, w, httptest.NewRequest("GET", "/", nil), c.page)
+		got, err := remotepage.Read(wiki.View, w, httptest.NewRequest("GET", "/", nil), c.page)
 		must(t, err)
 		marked := w.Header().Get(remotepage.OutdatedHeader) != ""
 		if string(got.Text) != c.text || got.From != c.from || got.Outdated != c.outdated || marked != c.outdated {
@@ -98,10 +99,10 @@ func TestSaveOfOldText(t *testing.T) {
 	refuse := func(context.Context, authz.Identity, page.Edit) (page.Saved, error) {
 		return page.Saved{}, errors.New("no answer")
 	}
-	wiki, _ := openWiki(t, server.Config{Copying: copying, SaveRemote: refuse})
+	wiki, _ := openWiki(t, server.Config{NodeInfo: nodeinfo.Source{Copying: copying}, SaveRemote: refuse})
 	put(t, wiki, "Page", "old\n")
 	edit := page.Edit{Name: "Page", Text: []byte("old\n"), Base: []storage.Hash{{1}}}
-	if _, err := remotepage.Save(t.Context(), wiki, edit); !errors.Is(err, page.ErrUnknownBase) {
+	if _, err := remotepage.Save(t.Context(), wiki.View, edit); !errors.Is(err, page.ErrUnknownBase) {
 		t.Errorf("got %v, want an unknown base", err)
 	}
 }

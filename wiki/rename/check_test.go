@@ -13,7 +13,6 @@ import (
 
 // rules closes some folders to visitors. It has only the methods that a check calls.
 type rules struct {
-	authz.Authority
 	authz.Rules
 	closed map[string]bool
 }

@@ -17,12 +17,9 @@ func (oneBorder) Compare(_, _ string) authz.ReaderChange {
 }
 
 func TestShorten(t *testing.T) {
-	var authority struct {
-		authz.Authority
-		authz.Rules
-	}
+	var rules struct{ authz.Rules }
 	s := &survey{after: oneBorder{}}
-	s.Wiki.Readers = scoped.NewReaders(authority, func(name string) (bool, error) { return name == "Used", nil })
+	s.Wiki.Readers = scoped.NewReaders(rules, func(name string) (bool, error) { return name == "Used", nil })
 	for old, want := range map[string]string{
 		"Old/1 Old/2":                        "Old/1:true Old/2:true",
 		"Old/1 Old/2 Old/3 Old/4 Old/5":      "Old:true",

@@ -26,11 +26,10 @@ type Readers struct {
 	by        authz.Principal
 }
 
-// NewReaders returns the readers by an authority, which may be nil. occupied reports whether any page or file,
+// NewReaders returns the readers by some rules, which may be nil. occupied reports whether any page or file,
 // hidden or not, has a name or lies below it.
-func NewReaders(authority authz.Authority, occupied func(folder string) (bool, error)) *Readers {
-	rules, found := authority.(authz.Rules)
-	if !found {
+func NewReaders(rules authz.Rules, occupied func(folder string) (bool, error)) *Readers {
+	if rules == nil {
 		return nil
 	}
 	return &Readers{rules: rules, occupied: occupied}

@@ -23,5 +23,5 @@ func (r *Readers) Changed() <-chan struct{} {
 	if r == nil {
 		return nil
 	}
-	return r.rules.(authz.Authority).Changed() // NewReaders has got the rules from one
+	return r.rules.Changed()
 }

@@ -117,7 +117,7 @@ func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64,
 func (s *Server) revisionsOf(arrivals []storage.Arrival, position, next uint64) ([]storage.Revision, error) {
 	// Asked for more than have arrived, Recent would search all older commits, most of which may be records.
 	arrivals = slices.DeleteFunc(arrivals, func(a storage.Arrival) bool { return a.Ban })
-	revisions, err := s.whole.Store.Recent(next+1, len(arrivals))
+	revisions, err := s.Store.Recent(next+1, len(arrivals))
 	slices.Reverse(revisions)
 	return slices.DeleteFunc(revisions, func(r storage.Revision) bool { return r.Arrival <= position }), err
 }
@@ -142,7 +142,7 @@ func activityOf(r storage.Revision) api.Activity {
 // Announce tells the open browsers of those who may read some pages that something about them has changed.
 func (s *Server) Announce(event string, pages []string) {
 	for _, name := range pages {
-		if s.whole.Pages.Exists(name) { // otherwise its rule may not have arrived
+		if s.Pages.Exists(name) { // otherwise its rule may not have arrived
 			s.NodeEvents.Publish(announcement{event, name})
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -20,32 +21,32 @@ func (Alone) Fetch(context.Context, []storage.Hash) error {
 	return fmt.Errorf("fetch: this node has no neighbors")
 }
 
-// FetchChunk fetches nothing.
-func (Alone) FetchChunk(context.Context, storage.MissingChunk) error {
-	return fmt.Errorf("fetch: this node has no neighbors")
+// ReadChunk fetches nothing.
+func (Alone) ReadChunk(context.Context, storage.MissingChunk, int) ([]byte, error) {
+	return nil, fmt.Errorf("fetch: this node has no neighbors")
 }
 
 // Spread returns 1 of 1.
 func (Alone) Spread(storage.Hash) (have, of int, took time.Duration) { return 1, 1, 0 }
 
-// Neighbors is empty.
-func (Alone) Neighbors() any { return []any{} }
-
-// Story returns false.
-func (Alone) Story(storage.Hash) (any, bool) { return nil, false }
-
-// Stories returns nil for each hash.
-func (Alone) Stories(_ context.Context, hashes []storage.Hash) []any {
-	return make([]any, len(hashes))
+// Nodes lists this node.
+func (a Alone) Nodes() []api.Node {
+	return []api.Node{{ID: a.Node.String(), Name: a.Name, State: "self", Version: a.Version}}
 }
 
-// Network lists this node, and no links.
-func (a Alone) Network(what string) (any, error) {
-	if what == "nodes" {
-		return []map[string]any{{
-			"id": a.Node, "name": a.Name, "address": "", "state": "self",
-			"version": a.Version, "rtt_ms": 0, "via": nil,
-		}}, nil
-	}
-	return []any{}, nil
+// Links is empty.
+func (Alone) Links() []api.Link { return []api.Link{} }
+
+// Neighbors is empty.
+func (Alone) Neighbors() []api.Neighbor { return []api.Neighbor{} }
+
+// Sites is empty.
+func (Alone) Sites(context.Context) api.Sites { return api.Sites{} }
+
+// Story returns false.
+func (Alone) Story(storage.Hash) (api.Story, bool) { return api.Story{}, false }
+
+// Stories returns an empty story for each hash.
+func (Alone) Stories(_ context.Context, hashes []storage.Hash) []api.Story {
+	return make([]api.Story, len(hashes))
 }

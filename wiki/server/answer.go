@@ -22,8 +22,8 @@ type NodesEntry api.Spread
 func Milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
 // NoPage returns the error for a missing page.
-func (s *Server) NoPage(ctx context.Context, p *page.Page) error {
-	to, err := s.Pages.MovedTo(ctx, p)
+func (v *View) NoPage(ctx context.Context, p *page.Page) error {
+	to, err := v.Pages.MovedTo(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -35,30 +35,30 @@ func (s *Server) NoPage(ctx context.Context, p *page.Page) error {
 
 // Blame returns lines of a page with their authors, as [page.Service.Blame] does. The error for
 // a renamed page names its new one.
-func (s *Server) Blame(ctx context.Context, name page.Name, after, limit int) ([]page.BlamedLine, bool, error) {
-	lines, more, err := s.Pages.Blame(ctx, name, after, limit)
+func (v *View) Blame(ctx context.Context, name page.Name, after, limit int) ([]page.BlamedLine, bool, error) {
+	lines, more, err := v.Pages.Blame(ctx, name, after, limit)
 	if errors.Is(err, page.ErrNoPage) {
-		if p, pageErr := s.Pages.Page(ctx, name); pageErr == nil {
-			err = s.NoPage(ctx, p)
+		if p, pageErr := v.Pages.Page(ctx, name); pageErr == nil {
+			err = v.NoPage(ctx, p)
 		}
 	}
 	return lines, more, err
 }
 
 // Spread returns how many nodes hold a commit.
-func (s *Server) Spread(hash storage.Hash) NodesEntry {
+func (s *Shared) Spread(hash storage.Hash) NodesEntry {
 	have, of, took := s.Mesh.Spread(hash)
 	return NodesEntry{have, of, Milliseconds(took)}
 }
 
 // OldRevision reads the revision in an address. A revision that deletes the page has no
 // text.
-func (s *Server) OldRevision(name page.Name, rev string) (*storage.Commit, []byte, error) {
+func (v *View) OldRevision(name page.Name, rev string) (*storage.Commit, []byte, error) {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
 		return nil, nil, BadRequest("rev", "%v", err)
 	}
-	c, text, err := s.Pages.Revision(name, hash)
+	c, text, err := v.Pages.Revision(name, hash)
 	if err == nil && c.Kind == storage.KindDelete {
 		err = ErrDeletes
 	}

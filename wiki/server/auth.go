@@ -147,22 +147,6 @@ func (g *Guard) setCookie(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// ForEditors refuses an action to clients that may not edit.
-//
-// Deprecated: the handler of package wiki checks the permission of each route.
-func (s *Server) ForEditors(run Action) Action {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		p := s.Guard.Identify(r)
-		switch {
-		case p.Can(authz.EditSome):
-			return run(w, r)
-		case p.Refusal != nil:
-			return p.Refusal
-		}
-		return ErrNoToken
-	}
-}
-
 // AuthorizeForm returns an error if the sender of a form may not edit. The form may hold the
 // token.
 func (g *Guard) AuthorizeForm(w http.ResponseWriter, r *http.Request, form url.Values) error {

@@ -35,7 +35,7 @@ func authorOf(c *storage.Commit) string {
 
 // AuthorsOf returns the IDs of the users who have last written in a page, under any of its names. It checks no rights.
 func (s *Server) AuthorsOf(name page.Name) (users []string, err error) {
-	revisions, err := s.whole.Pages.Lineage(name, 0, maxAuthorRevisions)
+	revisions, err := s.Pages.Lineage(name, 0, maxAuthorRevisions)
 	for _, r := range revisions {
 		writers := []string{authorOf(r.Commit)}
 		for _, w := range coedit.MarkOf(r.Commit).CoAuthors {

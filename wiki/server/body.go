@@ -28,7 +28,7 @@ const (
 )
 
 // HoldBody returns a request's body that counts towards maxBodyMemory until Release.
-func (s *Server) HoldBody(w http.ResponseWriter, r *http.Request, in io.Reader) *limit.Body {
+func (s *Shared) HoldBody(w http.ResponseWriter, r *http.Request, in io.Reader) *limit.Body {
 	return s.bodies.HoldBody(w, r, in)
 }
 
@@ -36,7 +36,7 @@ func (s *Server) HoldBody(w http.ResponseWriter, r *http.Request, in io.Reader) 
 // nothing. If the body turns out to be larger, it returns the beginning and
 // ErrBodyTooLarge. The memory counts until the answer begins; without enough memory,
 // ReadBody returns the body and limit.ErrMemory.
-func (s *Server) ReadBody(w http.ResponseWriter, r *http.Request, most int64) ([]byte, error) {
+func (s *Shared) ReadBody(w http.ResponseWriter, r *http.Request, most int64) ([]byte, error) {
 	if r.ContentLength > most {
 		return nil, ErrBodyTooLarge
 	}
@@ -73,7 +73,7 @@ func (s *Server) ReadBody(w http.ResponseWriter, r *http.Request, most int64) ([
 }
 
 // readJSONBody reads a body that is declared as JSON.
-func (s *Server) readJSONBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+func (s *Shared) readJSONBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	if declared := r.Header.Get("Content-Type"); declared != "application/json" {
 		if kind, _, err := mime.ParseMediaType(declared); err != nil || kind != "application/json" {
 			return nil, ErrNotJSON
@@ -84,7 +84,7 @@ func (s *Server) readJSONBody(w http.ResponseWriter, r *http.Request) ([]byte, e
 
 // ReadJSON reads one JSON value into v and refuses fields that v does not
 // have.
-func (s *Server) ReadJSON(w http.ResponseWriter, r *http.Request, v any) error {
+func (s *Shared) ReadJSON(w http.ResponseWriter, r *http.Request, v any) error {
 	body, err := s.readJSONBody(w, r)
 	if err != nil {
 		return err
@@ -165,7 +165,7 @@ func jsonMistake(err error) string {
 
 // ReadForm reads a form. If the form is too long, ReadForm returns its beginning and
 // ErrBodyTooLarge. Without enough memory, it returns the form and limit.ErrMemory.
-func (s *Server) ReadForm(w http.ResponseWriter, r *http.Request) (url.Values, error) {
+func (s *Shared) ReadForm(w http.ResponseWriter, r *http.Request) (url.Values, error) {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil || kind != "application/x-www-form-urlencoded" {
 		return nil, BadRequest("form", "send it as application/x-www-form-urlencoded")

@@ -34,12 +34,7 @@ func (s *Server) snapshotIn(dir string) *snapshot.File {
 	if dir == "" {
 		return nil
 	}
-	file := &snapshot.File{Dir: dir, Program: snapshot.Program(), Omits: hasServiceList, Log: s.Log}
-	file.Disk = func() storage.Disk { return storage.Disk{} }
-	if store, knows := s.Store.(interface{ Disk() storage.Disk }); knows {
-		file.Disk = store.Disk
-	}
-	return file
+	return &snapshot.File{Dir: dir, Program: snapshot.Program(), Omits: hasServiceList, Log: s.Log, Disk: s.Store.Disk}
 }
 
 func (s *Server) saveSnapshot() {
@@ -51,4 +46,31 @@ func (s *Server) saveSnapshot() {
 // hasServiceList reports whether the registry of services needs the text of a page.
 func hasServiceList(text []byte) bool {
 	return bytes.Contains(text, []byte("services")) && len(markdown.ServiceLists(string(text))) > 0
+}
+
+// isOccupied reports whether any page or file has a name or lies below it.
+func (s *Server) isOccupied(folder string) (bool, error) {
+	pages := s.Pages
+	if pages.Exists(folder) || pages.Exists(page.FilesFolder+folder) {
+		return true, nil
+	}
+	if s.Catalog.Count(folder) > 0 { // also pages that come with the program
+		return true, nil
+	}
+	for after := ""; ; {
+		below, next, err := pages.Pages(folder+"/", after, 1)
+		if err != nil || len(below) > 0 {
+			return len(below) > 0, err
+		}
+		if after = next; next == "" {
+			break
+		}
+	}
+	for after := ""; ; {
+		files, next, err := pages.Files(folder+"/", after, 1)
+		if err != nil || len(files) > 0 || next == "" {
+			return len(files) > 0, err
+		}
+		after = next
+	}
 }

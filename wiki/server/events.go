@@ -1,9 +1,14 @@
 package server
 
 import (
+	"context"
 	"net/http"
 	"strconv"
 	"time"
+
+	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/storage"
 )
 
 // keepAliveTime is the time between keep-alive comments, and eventTimeout the time
@@ -12,11 +17,6 @@ const (
 	keepAliveTime = 15 * time.Second
 	eventTimeout  = 30 * time.Second
 )
-
-// Stream serves a feed as server-sent events.
-func Stream(feed *Feed) Action {
-	return func(w http.ResponseWriter, r *http.Request) error { return stream(feed, nil, nil, w, r) }
-}
 
 // StreamEvents serves the events of the mesh that the caller may see.
 func (s *Server) StreamEvents(w http.ResponseWriter, r *http.Request) error {
@@ -143,4 +143,38 @@ func (s *eventStream) send(b []byte) bool {
 		return false
 	}
 	return s.control.Flush() == nil
+}
+
+// commitWait is how long the event of a commit waits for the commit itself.
+const commitWait = 5 * time.Second
+
+// mayReceive reports whether the caller of a stream may get an event, by its present rights.
+func (s *Server) mayReceive(r *http.Request, e Event) bool {
+	p := s.Guard.Identify(r)
+	if !p.Accounts || p.Can(authz.Admin) {
+		return true
+	}
+	switch e := e.(type) {
+	case changeEvent:
+		return p.CanRead(string(e.name))
+	case announcement:
+		return p.CanRead(e.page)
+	case interface{ Commit() (storage.Hash, bool) }:
+		if hash, isCommit := e.Commit(); isCommit { // its name may be cut, and its rule still on the way
+			c := s.awaitCommit(r.Context(), hash)
+			return c != nil && s.Guard.Identify(r).CanRead(ShownPath(c.Path))
+		}
+	}
+	return true
+}
+
+func (s *Server) awaitCommit(ctx context.Context, hash storage.Hash) *storage.Commit {
+	ctx, cancel := context.WithTimeout(ctx, commitWait)
+	defer cancel()
+	for ; ctx.Err() == nil; task.Sleep(ctx, 20*time.Millisecond) {
+		if c, err := s.Store.Commit(hash); err == nil {
+			return c
+		}
+	}
+	return nil
 }

@@ -12,7 +12,7 @@ import (
 
 // FindInFiles returns the hits among the files that the principal of view may read. It returns nil if the node does not
 // search inside documents.
-func FindInFiles(ctx context.Context, view *Server, q filesearch.Query) (*api.FileHits, error) {
+func FindInFiles(ctx context.Context, view *View, q filesearch.Query) (*api.FileHits, error) {
 	finder := view.NodeInfo.Documents
 	if finder == nil {
 		return nil, nil

@@ -21,18 +21,8 @@ import (
 // followPause is the time before the change feed is read again after an error.
 const followPause = time.Second
 
-// Follow calls fn with each page and file that changes after a position, until Close. It
-// starts a goroutine for this. Position 0 starts with all pages; s.Store.LastArrival()
-// starts with the next change. See [page.Service.Changes].
-func (s *Server) Follow(position uint64, fn func(page.Change)) {
-	s.follow(position, func(c page.Change) {
-		if c.Page != nil {
-			fn(c)
-		}
-	})
-}
-
-// follow is Follow. It also calls fn without a page when all changes have come.
+// follow starts a goroutine that calls fn with each page and file that changes after a position, until Close. It also
+// calls fn without a page when all changes have come. See [page.Service.Changes].
 func (s *Server) follow(position uint64, fn func(page.Change)) {
 	s.following.Go(func() { s.readFeed(s.running, position, fn) })
 }
@@ -142,7 +132,7 @@ func (s *Server) index(c page.Change) {
 }
 
 // prepareSearch passes on what the catalog has parsed, while the search index has a backlog. It does not ask
-// [Server.SearchLags], which may wait for the index.
+// [View.SearchLags], which may wait for the index.
 func (s *Server) prepareSearch(p *page.Page, outline *markdown.Outline) {
 	if s.searchLag.isFar(s.Store.LastArrival()) || s.searchOwes.Load() > 0 {
 		s.Search.Prepare(p, outline)

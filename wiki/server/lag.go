@@ -28,25 +28,26 @@ func (l *followerLag) isFar(last uint64) bool {
 }
 
 // CatalogLags reports whether the catalog is far behind the store, as after a copy or a large import.
-func (s *Server) CatalogLags() bool { return s.catalogLag.isFar(s.whole.Store.LastArrival()) }
+func (v *View) CatalogLags() bool { return v.whole.catalogLag.isFar(v.Store.LastArrival()) }
 
 // Unindexed returns how many commits the catalog or the search has yet to read.
 func (s *Server) Unindexed() uint64 {
 	reached := min(s.catalogLag.reached.Load(), s.searchLag.reached.Load())
-	return max(s.whole.Store.LastArrival(), reached) - reached
+	return max(s.Store.LastArrival(), reached) - reached
 }
 
 // SearchLags reports whether the search index is far behind the store, as after a copy, a large import, or a
 // start without an index.
-func (s *Server) SearchLags() bool {
-	if s.searchLag.isFar(s.whole.Store.LastArrival()) {
+func (v *View) SearchLags() bool {
+	s := v.whole
+	if s.searchLag.isFar(s.Store.LastArrival()) {
 		return true
 	}
 	owed := s.searchOwes.Load()
 	if owed == 0 {
 		return false
 	}
-	if s.whole.Search.Position() < owed { // the last batch is not written yet
+	if s.Search.Position() < owed { // the last batch is not written yet
 		return true
 	}
 	s.searchOwes.CompareAndSwap(owed, 0)

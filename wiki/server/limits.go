@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/erwik/erwik/internal/lib/budget"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
 )
@@ -65,8 +66,21 @@ func newLimits(m *metrics.Set) *Limits {
 	}
 }
 
+// forReading returns the limiter of a route's GET, or nil if it has none.
+func (l *Limits) forReading(kind route.Limit) *limit.Requests {
+	switch kind {
+	case route.View:
+		return l.Views
+	case route.Costly:
+		return l.Costly
+	case route.Status:
+		return l.Status
+	}
+	return nil
+}
+
 // ClientOf names the client whose share a request counts against, "" for a trusted one.
-func (s *Server) ClientOf(r *http.Request) string {
+func (s *Shared) ClientOf(r *http.Request) string {
 	if s.trusted != nil && s.trusted(limit.HostName(r.RemoteAddr)) {
 		return ""
 	}

@@ -23,11 +23,14 @@ func openHandler(t *testing.T) (*wiki.Handler, *storage.Store) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { store.Close() })
-	h, err := wiki.NewHandler(server.Config{Store: store, NodeName: "e1"})
+	h, err := wiki.Open(server.Config{Store: store, NodeName: "e1"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(h.Close)
+	if err := h.Mount(server.Features{}); err != nil {
+		t.Fatal(err)
+	}
 	return h, store
 }
 

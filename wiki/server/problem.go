@@ -131,7 +131,7 @@ func textsOf(e *page.ConflictError) *conflictTexts {
 }
 
 // LogProblem counts a problem, and notes a failure that is this node's own.
-func (s *Server) LogProblem(r *http.Request, p *Problem, err error) {
+func (s *Shared) LogProblem(r *http.Request, p *Problem, err error) {
 	s.Metrics.Problem(p.Code)
 	if p.Status >= 500 && p.Status != http.StatusServiceUnavailable && p.Code != "quota" {
 		s.Log.Error("request failed", "request_id", p.RequestID, "method", r.Method, "path", r.URL.Path, "status", p.Status, "err", err)
@@ -141,7 +141,7 @@ func (s *Server) LogProblem(r *http.Request, p *Problem, err error) {
 }
 
 // failJSON answers with err as problem+json.
-func (s *Server) failJSON(w http.ResponseWriter, r *http.Request, err error) {
+func (s *Shared) failJSON(w http.ResponseWriter, r *http.Request, err error) {
 	e := describe(err)
 	if r.Method == http.MethodDelete || r.Method == http.MethodPost { // creating it would not help
 		switch e.Code {

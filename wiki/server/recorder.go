@@ -109,7 +109,7 @@ func (w *recorder) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 // runs short, it may end that response. The caller releases the result.
 //
 // The request gives up its slot among the views, so that waiting for a file never holds up pages.
-func (s *Server) HoldAnswer(w http.ResponseWriter, r *http.Request) *limit.Holder {
+func (s *Shared) HoldAnswer(w http.ResponseWriter, r *http.Request) *limit.Holder {
 	if rec, ok := w.(*recorder); ok {
 		rec.releaseSlot()
 	}

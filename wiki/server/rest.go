@@ -28,7 +28,7 @@ type followerRest struct {
 }
 
 func (s *Server) newFollowerRest(ctx context.Context) *followerRest {
-	return &followerRest{ctx: ctx, s: s, brake: throttle.NewBrake(s.Copying, s.Store.LastArrival), seen: s.Store.LastArrival()}
+	return &followerRest{ctx: ctx, s: s, brake: throttle.NewBrake(s.NodeInfo.Copying, s.Store.LastArrival), seen: s.Store.LastArrival()}
 }
 
 // begin is called before a change is handled.

@@ -13,15 +13,13 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 )
 
 // Action serves one method of a route. If it returns an error, it must not have answered:
 // the error becomes a problem or a page.
 type Action func(w http.ResponseWriter, r *http.Request) error
-
-// Methods are the actions of a route, by method. HEAD goes with GET.
-type Methods map[string]Action
 
 // EventsPath is the stream of live events.
 const EventsPath = APIPrefix + "v1/events"
@@ -32,32 +30,30 @@ const ChangesPath = APIPrefix + "v1/changes"
 // APIPrefix begins the addresses whose errors are problem+json.
 const APIPrefix = "/-/api/"
 
-// Route is an address and its actions.
-type Route struct {
-	Path        string          // pattern for gorilla/mux
-	Summary     string          // one sentence; empty: openapi.json leaves the route out
-	ReadLimiter *limit.Requests // limits GET; nil: no limit
-	Methods     Methods
-}
-
-// Dispatch returns the handler of a route. It refuses requests from other sites, runs the
-// action of the method, and answers errors.
-func (s *Server) Dispatch(route Route) http.Handler {
-	actions := route.Methods
-	if get := actions["GET"]; get != nil {
-		actions["HEAD"] = get
+// Dispatch returns the handler of one path, whose routes differ in their method. It refuses requests from other sites,
+// enforces the permission of the method's route, runs its handler, and answers errors.
+func (h *RouteHost) Dispatch(routes ...route.Route) http.Handler {
+	actions := map[string]Action{}
+	var readLimiter *limit.Requests
+	for _, row := range routes {
+		actions[row.Method] = h.enforce(row)
+		if row.Method == http.MethodGet {
+			actions[http.MethodHead] = actions[row.Method]
+			readLimiter = h.Limits.forReading(row.Limit)
+		}
 	}
+	path := routes[0].Path
 	allow := strings.Join(append(slices.Sorted(maps.Keys(actions)), http.MethodOptions), ", ")
-	count := s.Metrics.Route(routeLabel(route.Path))
-	stream := route.Path == EventsPath || route.Path == ChangesPath
+	count := h.Metrics.Route(routeLabel(path))
+	stream := path == EventsPath || path == ChangesPath
 	return http.HandlerFunc(func(plain http.ResponseWriter, r *http.Request) {
 		begin := time.Now()
-		w := &recorder{ResponseWriter: plain, request: r, memory: s.answers, client: limit.Client(r)}
+		w := &recorder{ResponseWriter: plain, request: r, memory: h.answers, client: limit.Client(r)}
 		r = limit.WatchBody(w, r)
 		defer limit.LeaveBody(r)
 		defer w.releaseMemory()
 		run := actions[r.Method]
-		err := cmp.Or(s.front.checkOrigin(r), s.Guard.checkBearer(r))
+		err := cmp.Or(h.front.checkOrigin(r), h.Guard.checkBearer(r))
 		switch {
 		case r.Method == http.MethodOptions:
 			w.Header().Set("Allow", allow)
@@ -70,10 +66,10 @@ func (s *Server) Dispatch(route Route) http.Handler {
 		case strings.HasPrefix(r.URL.Path, APIPrefix) && strings.HasSuffix(r.URL.Path, "/") && strings.Trim(mux.Vars(r)["path"], "/") != "":
 			ToBarePath(w, r)
 		default:
-			err = s.serve(w, r, route, run)
+			err = h.serve(w, r, readLimiter, run)
 		}
 		if err != nil {
-			s.fail(w, r, err)
+			h.fail(w, r, err)
 		}
 		took := time.Since(begin)
 		if stream {
@@ -98,10 +94,10 @@ func ToBarePath(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusPermanentRedirect)
 }
 
-// serve runs an action once its limiter allows it. A reader holds its slot until the
+// serve runs an action once there is a slot for it. A reader holds one of limiter, which may be nil, until the
 // answer begins. A save waits for a slot after its body has arrived. If all slots are
 // taken, programs are refused before their body is read.
-func (s *Server) serve(w *recorder, r *http.Request, route Route, run Action) error {
+func (s *Server) serve(w *recorder, r *http.Request, limiter *limit.Requests, run Action) error {
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		program := r.Method != http.MethodPost || IsForPrograms(r.URL.Path) // forms are read first, so that the answer can show their text
 		if program && s.Limits.Saves.Full() {
@@ -109,7 +105,6 @@ func (s *Server) serve(w *recorder, r *http.Request, route Route, run Action) er
 		}
 		return run(w, r)
 	}
-	limiter := route.ReadLimiter
 	if limiter == nil {
 		return run(w, r)
 	}
@@ -138,8 +133,8 @@ func isCostly(r *http.Request) bool {
 var variable = regexp.MustCompile(`\{(\w+):[^}]*\}`)
 
 // routeLabel is a route's template without its patterns: {path} for {path:.+}.
-func routeLabel(route string) string {
-	return variable.ReplaceAllString(route, "{$1}")
+func routeLabel(path string) string {
+	return variable.ReplaceAllString(path, "{$1}")
 }
 
 // IsForPrograms reports whether an address is only for programs.

@@ -15,15 +15,15 @@ import (
 // Script returns the first js block of a page, and the revision that has it. revision may be abbreviated, or empty
 // for the current one. Empty lines take the place of the text above, so that errors name the lines of the page.
 // A block within a quotation or list is taken only if the page has no other.
-func (s *Server) Script(ctx context.Context, path, revision string) (script, found string, err error) {
+func (v *View) Script(ctx context.Context, path, revision string) (script, found string, err error) {
 	name, err := page.ParseName(path)
 	if err != nil {
 		return "", "", err
 	}
-	if found, err = s.scriptRevision(ctx, name, revision); err != nil {
+	if found, err = v.scriptRevision(ctx, name, revision); err != nil {
 		return "", "", err
 	}
-	_, source, err := s.OldRevision(name, found)
+	_, source, err := v.OldRevision(name, found)
 	if err != nil {
 		return "", "", err
 	}
@@ -36,11 +36,11 @@ func (s *Server) Script(ctx context.Context, path, revision string) (script, fou
 	return strings.Repeat("\n", linesAbove) + markdown.CodeBlockText(blocks[0]), found, nil
 }
 
-func (s *Server) scriptRevision(ctx context.Context, name page.Name, prefix string) (string, error) {
+func (v *View) scriptRevision(ctx context.Context, name page.Name, prefix string) (string, error) {
 	if prefix != "" {
-		return s.expandRevision(name, prefix)
+		return v.expandRevision(name, prefix)
 	}
-	switch p, err := s.Pages.Page(ctx, name); {
+	switch p, err := v.Pages.Page(ctx, name); {
 	case err != nil:
 		return "", err
 	case !p.Live || p.Latest == nil:
@@ -53,12 +53,12 @@ func (s *Server) scriptRevision(ctx context.Context, name page.Name, prefix stri
 }
 
 // expandRevision refuses an ambiguous abbreviation, which an editor could produce on purpose.
-func (s *Server) expandRevision(name page.Name, prefix string) (string, error) {
+func (v *View) expandRevision(name page.Name, prefix string) (string, error) {
 	if _, err := storage.ParseHash(prefix); err == nil {
 		return prefix, nil
 	}
 	const most = 1000
-	history, err := s.Pages.History(name, 0, most)
+	history, err := v.Pages.History(name, 0, most)
 	whole := len(history) < most
 	history = slices.DeleteFunc(history, func(r storage.Revision) bool { return !strings.HasPrefix(r.Hash.String(), prefix) })
 	if err != nil || !whole || len(history) != 1 {

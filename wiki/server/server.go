@@ -3,24 +3,13 @@ package server
 import (
 	"cmp"
 	"context"
-	"io"
-	"log/slog"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/api/nodeinfo"
-	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/fedwiki"
-	"github.com/erwik/erwik/wiki/folder"
-	"github.com/erwik/erwik/wiki/limit"
-	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
@@ -29,171 +18,79 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// Server holds what all handlers of a wiki share. It checks requests and tokens, limits
-// clients, saves edits, and answers errors. Make one with [New] and Close it.
+// Server is an open wiki. It follows the changes of pages, and gives each request its [View]. Make one with [New] and
+// Close it.
+//
+// A Server is itself the view that hides nothing, and its own methods check no rights. So it is for the node and the
+// router. Handlers get only the result of [Server.For].
 type Server struct {
-	Store      Store
-	Mesh       Mesh
-	Topology   Topology
-	Pages      *page.Service
-	Markdown   *markdown.Renderer
-	Catalog    *catalog.Catalog
+	*View
 	Search     *search.Index
 	MeshEvents *Feed // events of the mesh
 	PageEvents *Feed // pages that changed
-	NodeEvents *Feed // state of the nodes, for open browsers
-	Metrics    *metrics.Set
-	Limits     *Limits
-	Guard      *Guard
-	Log        *slog.Logger
-	Node       storage.NodeID
-	NodeName   string
-	Version    string
-	Ready      func() (ready bool, reason string)
-	Doctor     func(context.Context) (any, error)                          // nil for a single node
-	Backup     func(ctx context.Context, w io.Writer, messages bool) error // see Config
-	BackupWith func(context.Context, io.Writer, BackupOptions) error       // see Config
-	Folders    func() []folder.Status
-	Git        func() GitStatus
-	OnMain     func(commit storage.Hash) bool // the git branch main has it; nil without git
-	Services   Services                       // nil for a wiki without services
-	Registry   registry.Registry              // the typed form of Services
-	Federated  *fedwiki.Index
-	Readers    *scoped.Readers // who would gain or lose the right to read; nil without an authority
-	Private    bool            // see Config
-	Team       bool            // see Config
-	LineBreaks func() bool
-	// HasSession reports whether people are writing a page together. It may be nil.
-	HasSession func(page string) bool
-	// Order returns how editors have arranged the tree, or nil if they cannot.
-	Order      func() *api.Order
-	Credits    func() bool
-	PublicURLs func() map[string][]string // see Config
-	// ReadRemote reads pages that this node has not copied yet. Nil for a single node.
-	ReadRemote ReadRemote
-	// Copying returns the progress of a copy, or nil if the node lacks nothing. It is called for each request.
-	Copying func() *api.Copy
-	// Backlog returns what the node has yet to fetch, or nil.
-	Backlog func() *api.Backlog
-	// SaveRemote has a neighbor save an edit whose base has not been copied yet. It may be nil.
-	SaveRemote func(ctx context.Context, by authz.Identity, e page.Edit) (page.Saved, error)
-	// ShowError answers a reader with a page about an error.
-	ShowError func(w http.ResponseWriter, r *http.Request, err error)
-	// Principal is the caller for whom [Server.For] has made this view. It is zero in a wiki without accounts.
-	Principal authz.Principal
-	// Created is that of [Config].
-	Created func(ctx context.Context, by authz.Principal, page string, commit storage.Hash) error
-	// NodeInfo gives handlers the facts about the node; none of its functions is nil. Its type is internal, and may
-	// change in any release.
-	NodeInfo nodeinfo.Source
 
-	*shared
-}
-
-// shared is the state that all views of a server share.
-type shared struct {
-	whole       *Server // the view that hides nothing
-	activity    activityLog
-	lists       serviceLists
-	federation  federation
-	dataDir     string
-	front       *front
-	conflicts   *conflictCount
-	waiting     *waitingEdits
-	trusted     func(host string) bool // nil: no client is
-	bodyBytes   atomic.Int64           // bytes of bodies whose answers have not begun
-	answerBytes atomic.Int64           // bytes of unsent large answers and of conflicts
-	bodies      *limit.Memory          // memory for arriving bodies
-	answers     *limit.Memory          // memory for unsent large answers
-	following   sync.WaitGroup
-	closing     sync.RWMutex    // held while running ends
-	running     context.Context // ends with Close
-	stop        context.CancelFunc
-	lastSave    atomic.Uint64 // arrival of the last page or file that was saved here
-	stopWatch   func()
-	stopErased  func()
-	indexer     indexer
-	catalogLag  followerLag
-	searchLag   followerLag
-	searchOwes  atomic.Uint64 // position of the last page of a backlog, until the index has it
+	activity   activityLog
+	lists      serviceLists
+	federation federation
+	conflicts  *conflictCount
+	waiting    *waitingEdits
+	lastSave   atomic.Uint64 // arrival of the last page or file that was saved here
+	stopWatch  func()
+	stopErased func()
+	indexer    indexer
+	catalogLag followerLag
+	searchLag  followerLag
+	searchOwes atomic.Uint64 // position of the last page of a backlog, until the index has it
 }
 
 // New returns a server that follows the commits of cfg.Store.
 func New(cfg Config) (*Server, error) {
-	s := &Server{
-		Store: cfg.Store, Mesh: cfg.Mesh, MeshEvents: cmp.Or(cfg.MeshEvents, NewFeed()), PageEvents: NewFeed(), NodeEvents: NewFeed(),
-		Metrics: metrics.New(cmp.Or(cfg.Version, "unknown"), cmp.Or(cfg.Commit, "unknown")),
-		Log:     cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
-		Node:    cfg.Store.Node(), Version: cfg.Version, Doctor: cfg.Doctor, Backup: cfg.Backup, Folders: cfg.Folders, ReadRemote: cfg.ReadRemote,
-		BackupWith: cfg.BackupWith,
+	if cfg.Clock == nil {
+		cfg.Clock = time.Now
 	}
-	s.shared = &shared{
-		whole: s, dataDir: cfg.DataDir, trusted: cfg.Trusted,
-		conflicts: &conflictCount{found: make(map[page.Name]bool)}, lists: serviceLists{byPage: map[string]string{}},
-		waiting: newWaitingEdits(),
-	}
-	s.Services, s.Private = cfg.Services, cfg.Private
-	s.NodeName = cmp.Or(cfg.NodeName, s.Node.Short())
-	s.bodies = limit.NewMemory(maxBodyMemory, &s.bodyBytes)
-	s.answers = limit.NewMemory(maxAnswerMemory, &s.answerBytes)
-	s.Limits = newLimits(s.Metrics)
-	clock := cfg.Clock
-	if clock == nil {
-		clock = time.Now
-	}
-	s.Guard = newGuard(cfg.EditToken, cfg.OperatorKey, cfg.Guesses, clock, s.Log)
-	s.Guard.authority = cfg.Authority
-	s.setNodeInfo(&cfg)
-	s.Created = cfg.Created
-	if s.Team, s.Credits, s.LineBreaks = cfg.Team, cfg.Credits, cfg.LineBreaks; s.LineBreaks == nil {
-		s.LineBreaks = func() bool { return false }
-	}
-	if s.Order = cfg.Order; s.Order == nil {
-		s.Order = func() *api.Order { return nil }
-	}
-	s.SaveRemote = cfg.SaveRemote
-	if s.Folders == nil {
-		s.Folders = func() []folder.Status { return nil }
-	}
-	if s.Git = cfg.Git; s.Git == nil {
-		s.Git = func() GitStatus { return GitStatus{} }
-	}
-	if s.Mesh == nil {
-		s.Mesh = Alone{Node: s.Node, Name: s.NodeName, Version: cfg.Version}
-	}
-	if s.Topology = cfg.Topology; s.Topology == nil {
-		s.Topology = untypedMesh{s.Mesh, s.Log}
-	}
-	if s.Registry = cfg.Registry; s.Registry == nil && s.Services != nil {
-		s.Registry = untypedServices{s.Services, s.Log}
-	}
-	var err error
-	if s.front, err = newFront(&cfg); err != nil {
+	shared, err := newShared(&cfg)
+	if err != nil {
 		return nil, err
 	}
-	s.Readers = scoped.NewReaders(cfg.Authority, s.isOccupied)
-	s.Pages = page.NewService(page.Config{
-		Store: cfg.Store, Fetch: s.Mesh, Starter: starter.Page, Clock: clock, Logger: s.Log, CheckReaders: s.Readers.Check,
-		MayCarry: s.Readers.MayCarry,
-	})
-	s.Metrics.Add(s.samples)
-	for _, source := range cfg.Sources {
-		s.Metrics.Add(source)
+	s := &Server{
+		MeshEvents: cmp.Or(cfg.MeshEvents, NewFeed()),
+		PageEvents: NewFeed(),
+		lists:      serviceLists{byPage: map[string]string{}},
+		conflicts:  &conflictCount{found: map[page.Name]bool{}},
+		waiting:    newWaitingEdits(),
 	}
-	s.Markdown = markdown.New()
-	s.Catalog = catalog.New(s.Pages, s.Markdown)
+	s.View = &View{Shared: shared, Store: cfg.Store, Services: cfg.Services, whole: s}
+	s.openPages(&cfg)
 	if s.Search, err = search.Open(cfg.SearchDir, s.Pages, s.Markdown, s.Log); err != nil {
 		return nil, err
 	}
 	s.Search.BeforeBatch = cfg.BeforeIndexing
 	s.Search.Lags = s.SearchLags
+	s.Metrics.Add(s.samples)
+	s.start()
+	return s, nil
+}
+
+// openPages fills the view that hides nothing.
+func (s *Server) openPages(cfg *Config) {
+	s.Readers = scoped.NewReaders(cfg.Authority, s.isOccupied)
+	s.Pages = page.NewService(page.Config{
+		Store: cfg.Store, Fetch: s.Mesh, Starter: starter.Page, Clock: cfg.Clock, Logger: s.Log,
+		CheckReaders: s.Readers.Check, MayCarry: s.Readers.MayCarry,
+	})
 	s.Federated = fedwiki.NewIndex()
 	s.Federated.Fill = new(s.fillFederated)
+	s.Catalog = catalog.New(s.Pages, s.Markdown)
 	s.Catalog.Snapshot = s.snapshotIn(cfg.CatalogDir)
-	s.Catalog.Watch, s.Catalog.Readers = s.enter, s.Readers
+	s.Catalog.Readers = s.Readers
+	s.Catalog.Watch = s.enter
 	s.Catalog.Parsed = s.prepareSearch
+}
+
+// start begins to follow the store.
+func (s *Server) start() {
 	stamps := s.Catalog.Stamps()
-	s.stopWatch = cfg.Store.Watch(func(commits []storage.Committed) {
+	s.stopWatch = s.Store.Watch(func(commits []storage.Committed) {
 		stampCommits(stamps, commits)
 		s.countCommits(commits)
 	})
@@ -204,10 +101,9 @@ func New(cfg Config) (*Server, error) {
 	if s.Catalog.Snapshot != nil {
 		s.Every(snapshotEvery, s.saveSnapshot)
 	}
-	if s.Services != nil && cfg.Authority != nil {
+	if s.Services != nil && s.Guard.authority != nil {
 		s.following.Go(s.followRules)
 	}
-	return s, nil
 }
 
 // FromClient returns a request with the address that its client used, which a proxy may have changed.
@@ -226,54 +122,6 @@ func (s *Server) Accept(w http.ResponseWriter, r *http.Request) (*http.Request, 
 	return r, true
 }
 
-// Conflicts returns the number of pages and files in conflict.
-func (s *Server) Conflicts() int { return s.conflicts.within(s.Principal.Reads) }
-
-// Background runs fn in a goroutine that Close waits for. After Close it does nothing.
-func (s *Server) Background(fn func()) {
-	s.closing.RLock()
-	defer s.closing.RUnlock()
-	if s.running.Err() == nil {
-		s.following.Go(fn)
-	}
-}
-
-// UnknownDir stands for the data directory in commands.
-const UnknownDir = "DIR"
-
-// DataDir returns the data directory of the node for a command, if the caller is a program at this
-// machine or the operator. Others get [UnknownDir].
-func (s *Server) DataDir(r *http.Request) string {
-	if s.dataDir == "" || !isLocalProgram(r) && !s.Guard.IsOperator(r) {
-		return UnknownDir
-	}
-	return s.dataDir
-}
-
-// Every runs fn again and again, with a pause before each time, until Close.
-func (s *Server) Every(interval time.Duration, fn func()) {
-	s.Background(func() {
-		for task.Sleep(s.running, interval) {
-			fn()
-		}
-	})
-}
-
-// EveryWhileWatched is [Server.Every] for work that only readers of NodeEvents need. Without any, it does not wake the node.
-func (s *Server) EveryWhileWatched(interval time.Duration, fn func()) {
-	s.Background(func() {
-		for {
-			s.NodeEvents.awaitReader(s.running)
-			if !task.Sleep(s.running, interval) {
-				return
-			}
-			if s.NodeEvents.Readers() > 0 {
-				fn()
-			}
-		}
-	})
-}
-
 // Close ends the streams of events and stops following the store. Requests that are being
 // served continue.
 func (s *Server) Close() {
@@ -286,7 +134,7 @@ func (s *Server) Close() {
 	s.stop()
 	s.closing.Unlock()
 	s.following.Wait()
-	s.whole.saveSnapshot()
+	s.saveSnapshot()
 	if err := s.Search.Close(); err != nil {
 		s.Log.Error("close the search index", "err", err)
 	}

@@ -8,39 +8,32 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/mdblock"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// Services is the registry of services. Its lists become JSON.
+// Services is the registry of services, as far as pages show it or feed it. client is the IP address from which the
+// returned addresses must be reachable.
 type Services interface {
 	// List returns all services, and the index of the state.
-	List() (items any, index uint64)
+	List() (items []api.Service, index uint64)
 	Count() int
-	// Instances returns the instances of all services as a client reaches them.
-	Instances(client string) any
-	// Describe returns the instances of a service as a client reaches them. If wait is not 0, it first waits for a
-	// change after an index.
-	Describe(ctx context.Context, client, service string, healthy bool, after uint64, wait time.Duration) (items any, index uint64)
+	// Describe returns the instances of a service. If wait is not 0, it first waits for a change after an index.
+	Describe(ctx context.Context, client, service string, healthy bool, after uint64, wait time.Duration) api.InstanceList
 	// Round returns the working instances. With rotate, the next answer begins with another one.
-	Round(client, service string, all, rotate bool) any
-	Register(client, service, id string, body []byte) (any, error)
-	Deregister(service, id string) error
+	Round(client, service string, all, rotate bool) api.Round
+	// Panel returns HTML about the deployment of a service, as reader may see it. Its body is empty if erwik does not
+	// run the service itself.
+	Panel(ctx context.Context, reader authz.Principal, service string, details bool) (api.Panel, error)
 	// SetList replaces the instances that a page lists, one a line.
 	SetList(page, lines string)
 	// ServiceOfLine returns what a line of a list is about.
 	ServiceOfLine(line string) (service, address string, err error)
-	// Listed, Announce, AnnounceAll and SendList are the gossip interface for programs outside the mesh.
-	Listed(client string) any
-	Announce(body []byte) error
-	AnnounceAll(body []byte) (refused map[string]string, err error)
-	SendList(ctx context.Context) []string
-	// Named returns the service that a host name means.
-	Named(host string) (service string, ok bool)
-	// Call passes a request to an instance. path is the address below /-/call/{service}, or empty if the service has
-	// a host name of its own.
-	Call(w http.ResponseWriter, r *http.Request, service, path string)
+	// MayCall reports whether this node would call a listed address.
+	MayCall(address string) bool
 }
 
 // ServiceLists returns where the blocks "services" of a text are, without their fences, in the order of the text. A
@@ -60,11 +53,11 @@ func ServiceLists(text string) (lists [][2]int) {
 const MaxShownServices = 50
 
 // ShownService returns the service that a line of a list shows. A name alone shows the registered instances.
-func (s *Server) ShownService(line string) (string, error) {
+func (v *View) ShownService(line string) (string, error) {
 	if words := strings.Fields(line); len(words) == 1 {
 		return words[0], nil
 	}
-	service, _, err := s.Services.ServiceOfLine(line)
+	service, _, err := v.Services.ServiceOfLine(line)
 	return service, err
 }
 

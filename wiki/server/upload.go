@@ -31,19 +31,19 @@ type UploadReceiver struct {
 }
 
 // UploadTo returns the receiver for the principal of view.
-func UploadTo(view *Server) UploadReceiver {
+func UploadTo(view *View) UploadReceiver {
 	info := &view.NodeInfo
-	return UploadReceiver{Store: view.Store, Disk: info.Disk, Limit: info.Uploads, Sender: view.Principal, Running: info.Uploading}
+	return UploadReceiver{Store: view.Store, Disk: view.Store.Disk, Limit: info.Uploads, Sender: view.Principal, Running: info.Uploading}
 }
 
-// SenderNow returns the rights that the sender of r has after its upload, which may have taken an hour. view has those
-// from before. It fails if the sender's login has ended.
-func SenderNow(view *Server, r *http.Request) (authz.Principal, error) {
-	now := view.Guard.Identify(r)
-	if now.User != view.Principal.User {
-		return now, api.Refuse(http.StatusUnauthorized, authz.CodeLogin, "log in again", "your login has ended")
+// AfterUpload returns the view of the sender of r with the rights that it has after its upload, which may have taken an
+// hour. It fails if the sender's login has ended.
+func (v *View) AfterUpload(r *http.Request) (*View, error) {
+	now := v.Guard.Identify(r)
+	if now.User != v.Principal.User {
+		return nil, api.Refuse(http.StatusUnauthorized, authz.CodeLogin, "log in again", "your login has ended")
 	}
-	return now, nil
+	return v.whole.For(now), nil
 }
 
 // Most returns the size of the largest file that the sender may upload, if there is room.

@@ -8,15 +8,15 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// maxWaitingShown is how many old names [Server.WaitingEdits] returns.
+// maxWaitingShown is how many old names [View.WaitingEdits] returns.
 const maxWaitingShown = 5
 
 // WaitingEdits returns the old names of a page at which the principal can read edits that have yet to follow its rename.
-func (s *Server) WaitingEdits(name page.Name) []page.Name {
-	names := slices.DeleteFunc(s.waiting.at(name), func(old page.Name) bool {
-		heads, err := s.Store.Heads(old.Path())
+func (v *View) WaitingEdits(name page.Name) []page.Name {
+	names := slices.DeleteFunc(v.whole.waiting.at(name), func(old page.Name) bool {
+		heads, err := v.Store.Heads(old.Path())
 		isResolved := err == nil && len(heads) < 2 // the reconciler hears of that a moment later
-		return isResolved || !s.Pages.Holds(old)
+		return isResolved || !v.Pages.Holds(old)
 	})
 	return names[:min(len(names), maxWaitingShown)]
 }

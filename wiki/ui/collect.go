@@ -28,8 +28,8 @@ func tooLarge() error {
 
 // contents is what goes into a zip.
 type contents struct {
-	wiki    *server.Server // as the reader sees it
-	top     page.Name      // empty for the whole wiki
+	wiki    *server.View
+	top     page.Name // empty for the whole wiki
 	pages   []*page.Page
 	files   []*page.File
 	gaps    gaps
@@ -49,7 +49,7 @@ type gaps struct {
 func (g gaps) isEmpty() bool { return !g.lags && len(g.conflicts)+len(g.absent) == 0 }
 
 // collect reads a page and those below it, and finds the files that they use or that lie below it.
-func collect(ctx context.Context, wiki *server.Server, top page.Name) (*contents, error) {
+func collect(ctx context.Context, wiki *server.View, top page.Name) (*contents, error) {
 	c := &contents{wiki: wiki, top: top, linked: map[page.FileName]bool{}}
 	names, err := c.pageNames()
 	if err != nil {

@@ -76,12 +76,12 @@ type request struct {
 }
 
 func (r request) sendText() error {
-	p, err := remotepage.Read(r.view.Server, r.W, r.R, r.name)
+	p, err := remotepage.Read(r.view.View, r.W, r.R, r.name)
 	if err != nil {
 		return err
 	}
 	if !p.Live {
-		return p.NoPage(r.Context(), r.view.Server)
+		return p.NoPage(r.Context(), r.view.View)
 	}
 	if p.Conflict && r.Query("partial") != "1" {
 		return r.ask(gaps{conflicts: []string{string(r.name)}})
@@ -98,8 +98,8 @@ func (r request) sendZip(zips *limit.Requests) error {
 	}
 	defer leave()
 	check := r.checkOfAccess()
-	lags := !remotepage.AwaitSaves(r.Context(), r.view.Server) || r.view.NodeInfo.Copying() != nil
-	all, err := collect(r.Context(), r.view.Server, r.name)
+	lags := !remotepage.AwaitSaves(r.Context(), r.view.View) || r.view.NodeInfo.Copying() != nil
+	all, err := collect(r.Context(), r.view.View, r.name)
 	if err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (r request) nameFile(contentType, ending string) {
 func (r request) ask(lacks gaps) error {
 	lang, query := r.view.Lang, r.R.URL.Query()
 	query.Set("partial", "1")
-	show := screens.Notices{Chrome: r.view.Chrome(r.R, lang.T("Export")), Next: "?" + query.Encode()}
+	show := screens.Notices{Chrome: r.view.Layout().Chrome(r.R, lang.T("Export")), Next: "?" + query.Encode()}
 	warn := func(text string, names []string) {
 		notice := web.Notice{Class: "warn", Text: text}
 		for _, name := range names[:min(len(names), maxNamed)] {

@@ -9,7 +9,6 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
@@ -51,7 +50,7 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](err); ok && !values.Has("text") {
-		return h.editing().AskToConfirm(w, r, f, change)
+		return h.Editing().AskToConfirm(w, r, f, change)
 	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok && !values.Has("text") { // an undo
 		if conflict.Deletes {
@@ -62,7 +61,7 @@ func (h *Handler) PostPage(w http.ResponseWriter, r *http.Request) error {
 	} else if !values.Has("text") {
 		return err
 	}
-	return h.editing().ShowFailure(w, r, f, err)
+	return h.Editing().ShowFailure(w, r, f, err)
 }
 
 // postUnnamed saves a new page under the name that its title gives. readErr is that of reading the form.
@@ -72,7 +71,7 @@ func (h *Handler) postUnnamed(w http.ResponseWriter, r *http.Request, values url
 		_, refusal = h.Authorize(w, r, values)
 	}
 	submit := func(f *editing.Form) error { return h.act(w, r, f) }
-	return h.editing().SubmitUnnamed(w, r, values, refusal, submit)
+	return h.Editing().SubmitUnnamed(w, r, values, refusal, submit)
 }
 
 // act runs the action of the form's button. A confirmation counts only for the name that its question gave.
@@ -93,7 +92,7 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *editing.For
 	}
 	action := f.Values.Get("action")
 	if action == "preview" {
-		return h.editing().PreviewForm(w, r, f)
+		return h.Editing().PreviewForm(w, r, f)
 	}
 	e := page.Edit{Name: f.Name, Author: layout.AuthorOf(w, r, f.Values), Summary: f.Values.Get("summary"), Confirm: f.Confirmed}
 	if err := server.SetBase(&e, strings.Fields(f.Values.Get("base"))); err != nil {
@@ -101,11 +100,11 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *editing.For
 	}
 	switch action {
 	case "save", "":
-		return h.saver().SaveText(w, r, e, f)
+		return h.Saver().SaveText(w, r, e, f)
 	case "accept":
-		return h.saver().Accept(w, r, e)
+		return h.Saver().Accept(w, r, e)
 	case "task":
-		return h.saver().Tick(w, r, e, f)
+		return h.Saver().Tick(w, r, e, f)
 	case "review":
 		return h.organize().Review(w, r, e, f.Values.Get("next"))
 	case "archive", "unarchive":
@@ -127,6 +126,3 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *editing.For
 	}
 	return server.BadRequest("action", "%.40q is none of save, accept, preview, task, delete, restore, move, revert, undo", action)
 }
-
-// JoinBase writes heads as the hidden field of a form.
-func JoinBase(heads []storage.Hash) string { return layout.JoinBase(heads) }

@@ -21,7 +21,7 @@ import (
 
 // Handler has an action for each address of the user interface.
 type Handler struct {
-	*server.Server
+	*server.View
 	Web  *web.Writer
 	Lang i18n.Language // that of Web
 	*caches
@@ -29,6 +29,7 @@ type Handler struct {
 
 // caches is the state that the views of all principals share.
 type caches struct {
+	viewFor      func(authz.Principal) *server.View
 	handlers     *lru.Cache[authz.Principal, *Handler]
 	layoutCache  *layout.Cache
 	textCache    *render.Cache
@@ -40,14 +41,14 @@ type caches struct {
 }
 
 // New returns the user interface of a wiki with this name, "erwik" if empty. cacheBytes
-// limits the cache of rendered pages; 0 is 32 MiB. Errors of s are shown as pages.
+// limits the cache of rendered pages. Errors of s are shown as pages.
 func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	writer, err := web.New(cmp.Or(site, "erwik"))
 	if err != nil {
 		return nil, fmt.Errorf("parse templates: %w", err)
 	}
-	cacheBytes = cmp.Or(cacheBytes, defaultCacheBytes)
-	h := &Handler{Server: s, Web: writer, Lang: i18n.English, caches: &caches{
+	h := &Handler{View: s.View, Web: writer, Lang: i18n.English, caches: &caches{
+		viewFor:      s.For,
 		handlers:     lru.New[authz.Principal, *Handler](cachedHandlers, nil),
 		layoutCache:  layout.NewCache(),
 		textCache:    render.NewCache(cacheBytes, maxRenders),
@@ -58,21 +59,17 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 	s.Pages.Erasures().OnChange(h.dropContents)
 	s.ShowError = h.showError
 	s.Metrics.Add(h.samples)
-	s.EveryWhileWatched(layout.MeshInterval, h.layout().Mesh().Publisher())
+	s.EveryWhileWatched(layout.MeshInterval, h.Layout().Mesh().Publisher())
 	return h, nil
 }
 
 // openThumbnails opens the folder in which the node of s keeps the copies of pictures.
 func openThumbnails(s *server.Server) *thumbnail.Folder {
-	disk := func() storage.Disk { return storage.Disk{} }
-	if store, knows := s.Store.(interface{ Disk() storage.Disk }); knows {
-		disk = store.Disk
-	}
 	isReadable := func(commit storage.Hash) bool {
 		_, err := s.Store.Revision(commit)
 		return err == nil && !s.Pages.Erasures().Now().Has(commit)
 	}
-	return thumbnail.OpenFolder(thumbnail.FolderConfig{Dir: s.NodeInfo.ThumbnailDir, Disk: disk, IsReadable: isReadable, Log: s.Log})
+	return thumbnail.OpenFolder(thumbnail.FolderConfig{Dir: s.NodeInfo.ThumbnailDir, Disk: s.Store.Disk, IsReadable: isReadable, Log: s.Log})
 }
 
 // dropContents frees what an erasure has made outdated.

@@ -8,8 +8,8 @@ const (
 	// maxRenders is how many pages are rendered at once; more wait. Expensive pages
 	// then leave processor time for the others.
 	maxRenders = 4
-	// defaultCacheBytes bounds the cache of rendered pages.
-	defaultCacheBytes = budget.RenderedPages
+	// CacheBytes bounds the cache of rendered pages.
+	CacheBytes = budget.RenderedPages
 	// viewCacheFactor times as much bounds the cache of whole responses, which counts the rendered pages again.
 	viewCacheFactor = 1 + budget.WholeViews/budget.RenderedPages
 )

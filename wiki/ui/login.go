@@ -33,7 +33,7 @@ func (h *Handler) Login(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) showLogin(w http.ResponseWriter, r *http.Request, status int, next string, notices []web.Notice) error {
-	show := &web.Login{Chrome: h.layout().Chrome(r, h.Lang.T("Edit token")), Notices: notices, Next: next}
+	show := &web.Login{Chrome: h.Layout().Chrome(r, h.Lang.T("Edit token")), Notices: notices, Next: next}
 	show.Chrome.NoIndex = true
 	return screens.Respond(w, r, status, h.Web, screens.Login(show))
 }

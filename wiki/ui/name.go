@@ -17,7 +17,7 @@ func TypedName(r *http.Request) string { return layout.TypedName(r) }
 
 // NameForm serves GET /-/name, the question who the reader is.
 func (h *Handler) NameForm(w http.ResponseWriter, r *http.Request) error {
-	show := &web.Name{Chrome: h.layout().Chrome(r, h.Lang.T("Your name")), Next: route.LocalPath(cameFrom(r))}
+	show := &web.Name{Chrome: h.Layout().Chrome(r, h.Lang.T("Your name")), Next: route.LocalPath(cameFrom(r))}
 	if cookie, err := r.Cookie(i18n.Cookie); err == nil {
 		show.Language = cookie.Value
 	}

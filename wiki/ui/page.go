@@ -49,7 +49,7 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	switch {
 	case query.Has("edit"):
-		return h.editing().Edit(w, r, name)
+		return h.Editing().Edit(w, r, name)
 	case query.Has("delete"):
 		return h.organize().AskToDelete(w, r, name, http.StatusOK)
 	case query.Has("readers") && (query.Has("duplicate") || query.Has("move")):
@@ -65,9 +65,9 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 	case query.Has("review"):
 		return h.organize().AskToReview(w, r, name)
 	case query.Has("history"):
-		return h.history().Versions(w, r, name)
+		return h.History().Versions(w, r, name)
 	case query.Has("diff"):
-		return h.history().Diff(w, r, name)
+		return h.History().Diff(w, r, name)
 	case query.Has("print"):
 		return h.reading().Section(w, r, name)
 	case query.Has("macros"):

@@ -12,53 +12,61 @@ import (
 )
 
 // The methods of this file assemble the parts of the user interface from the Handler's view of the wiki, so a part
-// sees no more than the Handler's reader may. Parts are made at each use, because programs may set the exported fields
-// of Handler and Server after New. The parts that serve a cached page are plain values, and cost no allocation.
+// sees no more than the Handler's reader may. Parts are made at each use, since a request needs few of them. Those that
+// serve a cached page are plain values, and cost no allocation.
 
-func (h *Handler) layout() layout.Layout {
-	return layout.New(h.Server, h.Web, h.Lang, h.layoutCache)
+// Layout returns the frame around each screen.
+func (h *Handler) Layout() layout.Layout {
+	return layout.New(h.View, h.Web, h.Lang, h.layoutCache)
 }
 
 func (h *Handler) renderer() render.Renderer {
-	return render.New(h.Server, h.Lang, h.textCache, h.Thumbnails)
+	return render.New(h.View, h.Lang, h.textCache, h.Thumbnails)
 }
 
 func (h *Handler) articles() reading.Articles {
-	return reading.NewArticles(h.Server, h.layout(), h.renderer(), h.articleCache)
+	return reading.NewArticles(h.View, h.Layout(), h.renderer(), h.articleCache)
 }
 
-func (h *Handler) conflicts() *reading.Conflicts {
-	return reading.NewConflicts(h.Server, h.layout(), h.renderer())
+// ConflictScreens returns the screens of conflicts.
+func (h *Handler) ConflictScreens() *reading.Conflicts {
+	return reading.NewConflicts(h.View, h.Layout(), h.renderer())
 }
 
 func (h *Handler) reading() *reading.Handler {
-	return reading.New(h.Server, h.layout(), h.renderer(), h.articleCache)
+	return reading.New(h.View, h.Layout(), h.renderer(), h.articleCache)
 }
 
-func (h *Handler) saver() editing.Saver {
-	return editing.NewSaver(h.Server)
+// Saver returns what saves the forms of the editor.
+func (h *Handler) Saver() editing.Saver {
+	return editing.NewSaver(h.View)
 }
 
-func (h *Handler) editing() *editing.Handler {
-	return editing.New(h.Server, h.layout(), h.renderer())
+// Editing returns the editor.
+func (h *Handler) Editing() *editing.Handler {
+	return editing.New(h.View, h.Layout(), h.renderer())
 }
 
 func (h *Handler) organize() *organize.Handler {
-	return organize.New(h.Server, h.layout())
+	return organize.New(h.View, h.Layout())
 }
 
-func (h *Handler) history() *history.Handler {
-	return history.New(h.Server, h.layout(), h.renderer(), h.historyCache)
+// History returns the screens of versions, differences and recent changes.
+func (h *Handler) History() *history.Handler {
+	return history.New(h.View, h.Layout(), h.renderer(), h.historyCache)
 }
 
-func (h *Handler) listing() *listing.Handler {
-	return listing.New(h.Server, h.layout())
+// Listing returns the lists of pages, and the search.
+func (h *Handler) Listing() *listing.Handler {
+	return listing.New(h.View, h.Layout())
 }
 
-func (h *Handler) nodes() *status.Nodes {
-	return status.NewNodes(h.Server, h.layout())
+// NodeScreen returns the screen about the mesh.
+func (h *Handler) NodeScreen() *status.Nodes {
+	return status.NewNodes(h.View, h.Layout())
 }
 
-func (h *Handler) services() *status.Services {
-	return status.NewServices(h.Server, h.layout())
+// ServiceScreens returns the screens about services.
+func (h *Handler) ServiceScreens() *status.Services {
+	return status.NewServices(h.View, h.Layout())
 }

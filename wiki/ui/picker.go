@@ -34,7 +34,7 @@ type screen struct {
 	Places []place
 	Next   string // the address of further entries
 
-	wiki *server.Server // as the reader sees it
+	wiki *server.View
 	form url.URL
 	top  string // what the top of the wiki is called
 }
@@ -57,7 +57,7 @@ func PickerRoutes(whole *server.Server) []route.Route {
 	}}
 }
 
-func serve(wiki *server.Server, c route.Call) (route.Page, error) {
+func serve(wiki *server.View, c route.Call) (route.Page, error) {
 	lang, query := c.Language(), c.R.URL.Query()
 	s := &screen{Picker: route.PickerIn(query), Words: strings.Trim(query.Get("q"), " /"), wiki: wiki, top: lang.T("The whole wiki")}
 	form, err := url.Parse(s.Form)

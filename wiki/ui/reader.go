@@ -18,7 +18,7 @@ func (h *Handler) ViewFor(p authz.Principal) *Handler {
 	}
 	view, found := h.handlers.Get(p)
 	if !found {
-		view = &Handler{Server: h.For(p), Web: h.Web.In(p.Language), Lang: p.Language, caches: h.caches}
+		view = &Handler{View: h.viewFor(p), Web: h.Web.In(p.Language), Lang: p.Language, caches: h.caches}
 		h.handlers.Put(p, view, 1)
 	}
 	return view
@@ -38,7 +38,7 @@ const cachedHandlers = 512
 func (h *Handler) showError(w http.ResponseWriter, r *http.Request, err error) {
 	r = r.Clone(r.Context())
 	r.Header.Del("Authorization")
-	h.ViewOf(r, h.Guard.Identify(r)).layout().ShowError(w, r, err)
+	h.ViewOf(r, h.Guard.Identify(r)).Layout().ShowError(w, r, err)
 }
 
 // Authorize returns the handler for the sender of a form, which may hold the edit token. It refuses a form

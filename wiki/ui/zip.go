@@ -23,7 +23,7 @@ const textLevel = 5
 // archive is a zip that is being written.
 type archive struct {
 	zip         *zip.Writer
-	wiki        *server.Server
+	wiki        *server.View
 	check       func(name string) error
 	manifest    manifest.Manifest
 	paths       map[string]usedPath   // by [filesys.Fold], since the zip may be unpacked on any disk

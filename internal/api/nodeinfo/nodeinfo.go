@@ -1,9 +1,8 @@
 // Package nodeinfo carries facts about a running node, such as its readiness and its backlog, from the node to the
 // screens and the API of its wiki.
 //
-// The wiki's Config and Server are released types, so each of their fields must be kept for good. Both have one field
-// of the type [Source], which is internal and may change freely. To show a new fact, add a field to Source and its
-// default to [Source.WithDefaults], fill the field where the node opens the wiki, and read it from Server.NodeInfo.
+// To show a new fact, add a field to [Source] and its default to [Source.WithDefaults], fill the field where the node
+// opens the wiki, and read it from the NodeInfo of a view.
 package nodeinfo
 
 import (
@@ -30,8 +29,6 @@ type Source struct {
 	Backlog func() *api.Backlog
 	// Shortage returns what the node lacks if it has no room for all files, and otherwise nil.
 	Shortage func() *api.Shortage
-	// Disk returns the space on the node's disk, or zeros if that is unknown.
-	Disk func() storage.Disk
 	// AwaitsChunk reports whether the node knows that it lacks a chunk of some file.
 	AwaitsChunk func(storage.ChunkID) bool
 	// Uploads bounds the sizes of uploads. If it is nil, a file may have 64 MiB.
@@ -68,9 +65,6 @@ func (s Source) WithDefaults() Source {
 	}
 	if s.Shortage == nil {
 		s.Shortage = func() *api.Shortage { return nil }
-	}
-	if s.Disk == nil {
-		s.Disk = func() storage.Disk { return storage.Disk{} }
 	}
 	if s.AwaitsChunk == nil {
 		s.AwaitsChunk = func(storage.ChunkID) bool { return false }

@@ -55,9 +55,10 @@ func newSite(t *testing.T) *site {
 	must(t, err)
 	t.Cleanup(func() { store.Close() })
 	s := &site{t: t}
-	s.wiki, err = wiki.NewHandler(server.Config{Store: store, OperatorKey: "key"})
+	s.wiki, err = wiki.Open(server.Config{Store: store, OperatorKey: "key"})
 	must(t, err)
 	t.Cleanup(s.wiki.Close)
+	must(t, s.wiki.Mount(server.Features{}))
 	s.room.Store(1 << 30)
 	s.Service = Open(Config{
 		Dir: filepath.Join(t.TempDir(), "import"), Wiki: s.wiki, OperatorKey: "key", Memory: 256 << 20, Room: s.room.Load,

@@ -10,8 +10,9 @@ import (
 
 // store is the history of one page in memory. It has what reading and rebasing need.
 type store struct {
-	page.Store
+	page.WholeStore
 	commits map[storage.Hash]*storage.Commit
+	erased  storage.ErasedSet // stays empty
 	texts   map[storage.Hash]string
 	heads   []storage.Hash
 }
@@ -50,3 +51,7 @@ func (s *store) Revision(h storage.Hash) (storage.Revision, error) {
 	c, err := s.Commit(h)
 	return storage.Revision{Commit: c}, err
 }
+
+func (s *store) Erased() *storage.ErasedSet { return &s.erased }
+
+func (*store) Reissued(h storage.Hash) storage.Hash { return h }

@@ -15,13 +15,9 @@ import (
 // Warning follows a save of a content that [Tracker.Recognises].
 const Warning = "exactly this content had been erased, and can be read again now"
 
-// Contents is any store.
-type Contents interface {
+// Store is the part of package storage that knows of erasures.
+type Store interface {
 	Content(h storage.Hash) ([]byte, error)
-}
-
-// erasing is a store that can erase. The wiki's exported interfaces cannot gain these methods.
-type erasing interface {
 	Erased() *storage.ErasedSet
 	WatchErased(fn func()) (cancel func())
 	WasErased(kind storage.Kind, path string, content []byte) (bool, error)
@@ -30,9 +26,8 @@ type erasing interface {
 
 // Tracker follows the erased commits of a store. It is safe for concurrent use.
 type Tracker struct {
-	contents Contents
-	store    erasing               // nil if it cannot erase
-	state    atomic.Pointer[State] // replaced under mu
+	store Store
+	state atomic.Pointer[State] // replaced under mu
 
 	mu     sync.Mutex
 	turned []storage.Hash // that have become erased or readable, in this order
@@ -40,9 +35,8 @@ type Tracker struct {
 }
 
 // Track returns the tracker of a store.
-func Track(store Contents) *Tracker {
-	t := &Tracker{contents: store}
-	t.store, _ = store.(erasing)
+func Track(store Store) *Tracker {
+	t := &Tracker{store: store}
 	t.state.Store(&State{set: new(storage.ErasedSet)})
 	return t
 }
@@ -50,7 +44,7 @@ func Track(store Contents) *Tracker {
 // Now returns the present state. Take it before reading what a cache is to keep: a value that an erasure overtakes
 // then counts as outdated.
 func (t *Tracker) Now() *State {
-	if state := t.state.Load(); t.store == nil || state.set == t.store.Erased() {
+	if state := t.state.Load(); state.set == t.store.Erased() {
 		return state
 	}
 	t.mu.Lock()
@@ -87,9 +81,6 @@ func (t *Tracker) OnChange(drop func()) {
 
 // Watch keeps the tracker current, and calls fn as [storage.Store.WatchErased] does.
 func (t *Tracker) Watch(fn func()) (cancel func()) {
-	if t.store == nil {
-		return func() {}
-	}
 	return t.store.WatchErased(func() {
 		t.Now()
 		fn()
@@ -111,7 +102,7 @@ func (t *Tracker) Check(commits ...storage.Hash) error {
 		if !state.Has(h) {
 			continue
 		}
-		if _, err := t.contents.Content(h); errors.Is(err, storage.ErrErased) {
+		if _, err := t.store.Content(h); errors.Is(err, storage.ErrErased) {
 			return err
 		}
 	}

@@ -25,7 +25,7 @@ import (
 // Handler shows the editor to one reader: for an existing page, for a new page, with a preview, and again after a save
 // has failed.
 type Handler struct {
-	wiki     *server.Server // the reader's view
+	wiki     *server.View
 	lang     i18n.Language
 	layout   layout.Layout
 	words    layout.Words
@@ -35,9 +35,9 @@ type Handler struct {
 	renderer render.Renderer
 }
 
-// New returns the handler for editing and creating pages on behalf of one user. The wiki argument is the server as
-// limited to that user's access rights. The layout and renderer must belong to the same user.
-func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Handler {
+// New returns the handler for editing and creating pages on behalf of one user. The wiki argument is that user's view.
+// The layout and renderer must belong to the same user.
+func New(wiki *server.View, frame layout.Layout, renderer render.Renderer) *Handler {
 	return &Handler{
 		wiki:     wiki,
 		lang:     frame.Lang(),
@@ -110,7 +110,7 @@ func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) e
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 	show := &web.Edit{Chrome: h.layout.PageChrome(r, p.Name, "edit"), Base: layout.JoinBase(p.Heads), Heading: h.lang.T("Edit %s", p.Name)}
 	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.wiki.Principal.User
-	show.HasSession = p.Live && h.wiki.HasSession != nil && h.wiki.HasSession(string(p.Name))
+	show.HasSession = p.Live && h.wiki.HasSession(string(p.Name))
 	if !p.Live {
 		show.Heading, show.Chrome.Missing = h.lang.T("New page: %s", p.Name), true
 	}

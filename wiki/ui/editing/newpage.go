@@ -211,7 +211,7 @@ func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values u
 // empty, as it is just before a session begins.
 func (h *Handler) isJoinable(r *http.Request, name page.Name) bool {
 	p, err := remotepage.Read(h.wiki, nil, r, name)
-	return err == nil && p.Live && (len(p.Text) == 0 || h.wiki.HasSession != nil && h.wiki.HasSession(string(name)))
+	return err == nil && p.Live && (len(p.Text) == 0 || h.wiki.HasSession(string(name)))
 }
 
 // showNamedEditor shows the text of the form f in the editor of the named page, as if the page existed already. It

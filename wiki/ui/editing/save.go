@@ -22,12 +22,12 @@ import (
 // a redirect to the page. On failure they return the error without an answer, so that the caller can show the form
 // again.
 type Saver struct {
-	wiki *server.Server // the reader's view
+	wiki *server.View
 }
 
 // NewSaver returns a Saver that writes through wiki, which must be the view of the form's sender, so that the sender's
 // access rules apply.
-func NewSaver(wiki *server.Server) Saver {
+func NewSaver(wiki *server.View) Saver {
 	return Saver{wiki: wiki}
 }
 
@@ -70,10 +70,10 @@ func (s Saver) SaveAndRedirect(w http.ResponseWriter, r *http.Request, e page.Ed
 	return nil
 }
 
-// NoteCreation calls the hook [server.Config.Created] if saved is a page that a logged-in user has just created; the
+// NoteCreation calls the hook [server.Features.Created] if saved is a page that a logged-in user has just created; the
 // node uses the hook to let the user watch the page. A failure is only logged, because the page is already saved.
 func (s Saver) NoteCreation(ctx context.Context, saved page.Saved) {
-	if !saved.Created || saved.Commit == nil || s.wiki.Created == nil || s.wiki.Principal.User == "" {
+	if !saved.Created || saved.Commit == nil || s.wiki.Principal.User == "" {
 		return
 	}
 	if err := s.wiki.Created(context.WithoutCancel(ctx), s.wiki.Principal, string(saved.Name), saved.Commit.Hash); err != nil {

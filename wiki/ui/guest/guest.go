@@ -29,11 +29,11 @@ import (
 )
 
 // Routes returns the routes for guests. There are none if guests is nil.
-func Routes(site *ui.Handler, guests authz.Guests) []route.Route {
+func Routes(wiki *server.Server, site *ui.Handler, guests authz.Guests) []route.Route {
 	if guests == nil {
 		return nil
 	}
-	h := handler{site, guests}
+	h := handler{wiki, site, guests}
 	key := []route.Param{route.String(authz.GuestKey, "The secret of the link.")}
 	return []route.Route{{
 		Method: "GET", Path: authz.GuestPath, Summary: "Shows the page of a guest link.",
@@ -47,6 +47,7 @@ func Routes(site *ui.Handler, guests authz.Guests) []route.Route {
 }
 
 type handler struct {
+	wiki   *server.Server
 	site   *ui.Handler
 	guests authz.Guests
 }
@@ -73,7 +74,7 @@ func (h handler) serve(respond func(visit) error) route.Func {
 			Reads: authz.NewScope(map[string]bool{"": false, pass.Page: true}), Writes: authz.NewScope(map[string]bool{"": false}),
 		}
 		view := *h.site.ViewFor(authz.Principal{Language: c.Language()}) // a guest's own would crowd users out of its cache
-		view.Server = h.site.For(reader)
+		view.View = h.wiki.For(reader)
 		if err := respond(visit{c, h.guests, key, pass, &view}); err != nil {
 			return h.refuse(c, err)
 		}

@@ -36,7 +36,7 @@ type Handler struct {
 	principal *authz.Principal // the reader
 	pages     *page.Service
 	catalog   *catalog.Catalog
-	store     server.Store
+	store     server.ViewStore
 	markdown  *markdown.Renderer
 	guard     *server.Guard
 	node      storage.NodeID
@@ -50,10 +50,10 @@ type Handler struct {
 	cache     *Cache
 }
 
-// New returns the handler for page histories, diffs and recent changes on behalf of one user. The wiki argument is the
-// server as limited to that user's access rights. The layout and renderer must belong to the same user; the cache is
+// New returns the handler for page histories, diffs and recent changes on behalf of one user. The wiki argument is that user's view.
+// The layout and renderer must belong to the same user; the cache is
 // shared by all users.
-func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
+func New(wiki *server.View, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
 	return &Handler{
 		principal: &wiki.Principal,
 		pages:     wiki.Pages,

@@ -48,7 +48,7 @@ func (l Layout) frame(r *http.Request, title, open string) *web.Chrome {
 // responses can add and track these separately.
 func (l Layout) BareChrome(r *http.Request, title string) *web.Chrome {
 	reader := l.Reader(r)
-	return &web.Chrome{Title: title, Me: reader.name, Account: reader.Account, Team: l.wiki.Team, Node: l.wiki.NodeName, NoIndex: true, Arranges: reader.arranges}
+	return &web.Chrome{Title: title, Me: reader.name, Account: reader.Account, Team: l.wiki.HasTeam(), Node: l.wiki.NodeName, NoIndex: true, Arranges: reader.arranges}
 }
 
 // DescribePage adds to c, the data for a screen's header and sidebar, what they show about the named page: the address,
@@ -85,7 +85,7 @@ func (l Layout) SiteState() SiteState {
 		nodes:     l.Mesh().CachedState(),
 		conflicts: l.wiki.Conflicts(),
 		services:  l.hasServices(),
-		credits:   l.wiki.Credits != nil && l.wiki.Credits(),
+		credits:   l.wiki.Credits(),
 		open:      l.wiki.IsNewAndOpen(),
 		brand:     l.wiki.NodeInfo.Brand(),
 	}
@@ -120,13 +120,13 @@ type Reader struct {
 func (l Layout) Reader(r *http.Request) Reader {
 	p := &l.wiki.Principal
 	if !p.Accounts {
-		return Reader{name: TypedName(r), arranges: l.wiki.Team}
+		return Reader{name: TypedName(r), arranges: l.wiki.HasTeam()}
 	}
 	token, err := r.Cookie(authz.EditCookie)
 	return Reader{p.Name, web.Account{
 		Enabled: true, User: p.User, Called: p.DisplayName, Admin: p.Can(authz.Admin), ReadOnly: p.User != "" && !p.Can(authz.EditSome), Outside: !p.Can(authz.ReadSome),
 		EditToken: err == nil && token.Value != "", Personal: p.Personal,
-	}, l.wiki.Team && p.Can(authz.EditSome)}
+	}, l.wiki.HasTeam() && p.Can(authz.EditSome)}
 }
 
 // MayWrite reports whether the sender of r may change the named page: by the access rules in a wiki with accounts, and

@@ -21,15 +21,15 @@ import (
 // Layout builds frames and writes screens for one reader in one language. It also hands out the smaller helpers
 // [Words], [Titles], [Menu], [Notices] and [Mesh]. A Layout is immutable, and cheap enough to make for each request.
 type Layout struct {
-	wiki   *server.Server // the reader's view
-	writer *web.Writer    // has the templates in lang
+	wiki   *server.View
+	writer *web.Writer // has the templates in lang
 	lang   i18n.Language
 	cache  *Cache
 }
 
-// New returns the layout for one user. The wiki argument is the server as limited to that user's access rights. writer
+// New returns the layout for one user. The wiki argument is that user's view. writer
 // must have its templates in the language lang. All layouts of one wiki should get the same cache.
-func New(wiki *server.Server, writer *web.Writer, lang i18n.Language, cache *Cache) Layout {
+func New(wiki *server.View, writer *web.Writer, lang i18n.Language, cache *Cache) Layout {
 	return Layout{wiki: wiki, writer: writer, lang: lang, cache: cache}
 }
 

@@ -23,7 +23,7 @@ const (
 // Mesh observes the nodes of the mesh for the header of every screen, which says for example "3 of 3 nodes in sync". It
 // also knows at which other nodes a browser could go on working.
 type Mesh struct {
-	wiki  *server.Server // the reader's view
+	wiki  *server.View
 	cache *Cache
 }
 
@@ -58,8 +58,8 @@ func (n MeshNode) IsCarried() bool { return n.Carried != nil }
 // nodes returns all nodes of the mesh, including the local one. For direct neighbors, it adds the round-trip time and
 // the number of commits that they lack.
 func (m Mesh) nodes() []MeshNode {
-	nodes := api.Map(m.wiki.Topology.Nodes(), func(n api.Node) MeshNode { return MeshNode{Node: n} })
-	for _, neighbor := range m.wiki.Topology.Neighbors() {
+	nodes := api.Map(m.wiki.Mesh.Nodes(), func(n api.Node) MeshNode { return MeshNode{Node: n} })
+	for _, neighbor := range m.wiki.Mesh.Neighbors() {
 		i := slices.IndexFunc(nodes, func(n MeshNode) bool { return n.ID == neighbor.ID })
 		if i >= 0 {
 			nodes[i].RTT, nodes[i].Behind = neighbor.RTT, neighbor.Behind

@@ -18,7 +18,7 @@ import (
 type Notices struct {
 	principal *authz.Principal // the reader
 	catalog   *catalog.Catalog
-	store     server.Store
+	store     server.ViewStore
 	nodeInfo  nodeinfo.Source
 	lang      i18n.Language
 }

@@ -23,7 +23,7 @@ const (
 
 // Handler serves the lists of pages and the search to one reader.
 type Handler struct {
-	wiki    *server.Server // the reader's view
+	wiki    *server.View
 	lang    i18n.Language
 	layout  layout.Layout
 	titles  layout.Titles
@@ -31,9 +31,9 @@ type Handler struct {
 	notices layout.Notices
 }
 
-// New returns the handler for search and lists of pages on behalf of one user. The wiki argument is the server as
-// limited to that user's access rights. The layout must belong to the same user.
-func New(wiki *server.Server, frame layout.Layout) *Handler {
+// New returns the handler for search and lists of pages on behalf of one user. The wiki argument is that user's view.
+// The layout must belong to the same user.
+func New(wiki *server.View, frame layout.Layout) *Handler {
 	return &Handler{
 		wiki:    wiki,
 		lang:    frame.Lang(),

@@ -10,7 +10,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
 	"github.com/erwik/erwik/wiki/rename"
-	"github.com/erwik/erwik/wiki/server"
+	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/ui/layout"
 	"github.com/erwik/erwik/wiki/ui/screens"
 	"github.com/erwik/erwik/wiki/web"
@@ -54,7 +54,7 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen d
 	show.IsTemplate = page.IsTemplate(to)
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {
-		show.Confirm, show.LeavesRule = errors.Is(last.why, server.ErrReadersChange), !last.form.Has("rule")
+		show.Confirm, show.LeavesRule = errors.Is(last.why, scoped.ErrChange), !last.form.Has("rule")
 		if show.Confirm {
 			notice.Text = h.words.AsSentence(h.words.AboutReaders(last.why))
 		}

@@ -144,7 +144,7 @@ func (h *Handler) linksInto(ctx context.Context, name page.Name, withBelow bool)
 // can resolve the refusal in the form: the name is taken, invalid or forbidden, or the page's readers would change. For
 // any other error, and for a nil err, it returns nil.
 func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
-	if errors.Is(err, server.ErrReadersChange) {
+	if errors.Is(err, scoped.ErrChange) {
 		return &web.Notice{Class: "warn", Text: h.lang.T("Not renamed yet: %s.", h.words.AboutReaders(err))}
 	}
 	if denied, ok := errors.AsType[*api.Error](err); ok && denied.Status == http.StatusForbidden {

@@ -22,7 +22,7 @@ import (
 // Handler serves one reader's questions and forms about moving, copying, deleting and restoring. It writes through the
 // reader's view of the wiki, which refuses whatever the access rules forbid.
 type Handler struct {
-	wiki    *server.Server // the reader's view
+	wiki    *server.View
 	lang    i18n.Language
 	layout  layout.Layout
 	words   layout.Words
@@ -33,7 +33,7 @@ type Handler struct {
 
 // New returns the handler for moving, copying, deleting and restoring pages on behalf of one user. The wiki argument is
 // the server as limited to that user's access rights. The layout must belong to the same user.
-func New(wiki *server.Server, frame layout.Layout) *Handler {
+func New(wiki *server.View, frame layout.Layout) *Handler {
 	return &Handler{
 		wiki:    wiki,
 		lang:    frame.Lang(),

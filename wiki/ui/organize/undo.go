@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/editing"
 )
@@ -81,7 +82,7 @@ func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name
 func (h *Handler) undoMove(w http.ResponseWriter, r *http.Request, f *editing.Form, back catalog.Move) error {
 	back.From, back.UpdateLinks, back.Retitle = f.MoveSource(), true, true
 	err := h.rename(w, r, back)
-	if errors.Is(err, server.ErrReadersChange) {
+	if errors.Is(err, scoped.ErrChange) {
 		return h.movePage(w, r, destination{from: f.Name, to: back.To, isTyped: true}, refusedMove{err, f.Values})
 	}
 	return err

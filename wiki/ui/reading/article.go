@@ -26,16 +26,16 @@ import (
 // Articles builds the normal view of a page for one reader, and caches the whole response, so that most views run no
 // template. It is a small value apart from [Handler], because every page view makes one.
 type Articles struct {
-	wiki     *server.Server // the reader's view
+	wiki     *server.View
 	lang     i18n.Language
 	layout   layout.Layout
 	renderer render.Renderer
 	cache    *Cache
 }
 
-// NewArticles returns the builder of page views for one user. The wiki argument is the server as limited to that user's
-// access rights. The layout and renderer must belong to the same user; the cache is shared by all users.
-func NewArticles(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) Articles {
+// NewArticles returns the builder of page views for one user. The wiki argument is that user's view.
+// The layout and renderer must belong to the same user; the cache is shared by all users.
+func NewArticles(wiki *server.View, frame layout.Layout, renderer render.Renderer, cache *Cache) Articles {
 	return Articles{
 		wiki:     wiki,
 		lang:     frame.Lang(),

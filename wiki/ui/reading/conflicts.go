@@ -38,7 +38,7 @@ const warningsURL = "/-/conflicts?warnings"
 // Conflicts shows one reader the pages whose concurrent edits could not be merged, singly and as a list. Some conflicts
 // have a proposal: a text with the changes of all versions, which takes effect only if somebody accepts it.
 type Conflicts struct {
-	wiki     *server.Server // the reader's view
+	wiki     *server.View
 	lang     i18n.Language
 	layout   layout.Layout
 	words    layout.Words
@@ -47,9 +47,9 @@ type Conflicts struct {
 	renderer render.Renderer
 }
 
-// NewConflicts returns the screens about conflicts for one user. The wiki argument is the server as limited to that
-// user's access rights. The layout and renderer must belong to the same user.
-func NewConflicts(wiki *server.Server, frame layout.Layout, renderer render.Renderer) *Conflicts {
+// NewConflicts returns the screens about conflicts for one user. The wiki argument is that user's view.
+// The layout and renderer must belong to the same user.
+func NewConflicts(wiki *server.View, frame layout.Layout, renderer render.Renderer) *Conflicts {
 	return &Conflicts{
 		wiki:     wiki,
 		lang:     frame.Lang(),

@@ -31,7 +31,7 @@ import (
 // Handler answers one reader's requests to read a page, whatever state the page is in. It needs the lists because a
 // name may be a folder, and the services because a page may embed a table of them.
 type Handler struct {
-	wiki      *server.Server // the reader's view
+	wiki      *server.View
 	lang      i18n.Language
 	layout    layout.Layout
 	words     layout.Words
@@ -45,9 +45,9 @@ type Handler struct {
 	services  *status.Services
 }
 
-// New returns the handler for viewing pages on behalf of one user. The wiki argument is the server as limited to that
-// user's access rights. The layout and renderer must belong to the same user; the cache is shared by all users.
-func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
+// New returns the handler for viewing pages on behalf of one user. The wiki argument is that user's view.
+// The layout and renderer must belong to the same user; the cache is shared by all users.
+func New(wiki *server.View, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
 	return &Handler{
 		wiki:      wiki,
 		lang:      frame.Lang(),

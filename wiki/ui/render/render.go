@@ -44,9 +44,9 @@ type rightsWatcher interface {
 	RightsChanged() <-chan struct{}
 }
 
-// New returns a renderer for one user, in the language lang. The wiki argument is the server as limited to that user's
-// access rights. All renderers of one wiki must get the same cache, since it also limits how many work at once.
-func New(wiki *server.Server, lang i18n.Language, cache *Cache, shapes media.Shapes) Renderer {
+// New returns a renderer for one user, in the language lang. The wiki argument is that user's view.
+// All renderers of one wiki must get the same cache, since it also limits how many work at once.
+func New(wiki *server.View, lang i18n.Language, cache *Cache, shapes media.Shapes) Renderer {
 	return Renderer{
 		principal:  &wiki.Principal,
 		pages:      wiki.Pages,

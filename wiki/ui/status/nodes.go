@@ -1,7 +1,6 @@
 package status
 
 import (
-	"context"
 	"encoding/hex"
 	"maps"
 	"net/http"
@@ -14,7 +13,6 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/folder"
@@ -40,11 +38,11 @@ type Nodes struct {
 	principal *authz.Principal // the reader
 	pages     *page.Service
 	catalog   *catalog.Catalog
-	store     server.Store
+	store     server.ViewStore
 	nodeName  string
 	nodeInfo  nodeinfo.Source
 	topology  server.Topology
-	registry  registry.Registry // nil without services, or if the reader may not see them
+	registry  server.Services // nil without services, or if the reader may not see them
 	dataDir   func(*http.Request) string
 	folders   func() []folder.Status
 	git       func() server.GitStatus
@@ -55,9 +53,9 @@ type Nodes struct {
 	mesh      layout.Mesh
 }
 
-// NewNodes returns the screen about the mesh for one user. The wiki argument is the server as limited to that user's
-// access rights. The layout must belong to the same user.
-func NewNodes(wiki *server.Server, frame layout.Layout) *Nodes {
+// NewNodes returns the screen about the mesh for one user. The wiki argument is that user's view.
+// The layout must belong to the same user.
+func NewNodes(wiki *server.View, frame layout.Layout) *Nodes {
 	return &Nodes{
 		principal: &wiki.Principal,
 		pages:     wiki.Pages,
@@ -65,8 +63,8 @@ func NewNodes(wiki *server.Server, frame layout.Layout) *Nodes {
 		store:     wiki.Store,
 		nodeName:  wiki.NodeName,
 		nodeInfo:  wiki.NodeInfo,
-		topology:  wiki.Topology,
-		registry:  wiki.Registry,
+		topology:  wiki.Mesh,
+		registry:  wiki.Services,
 		dataDir:   wiki.DataDir,
 		folders:   wiki.Folders,
 		git:       wiki.Git,
@@ -76,12 +74,6 @@ func NewNodes(wiki *server.Server, frame layout.Layout) *Nodes {
 		notices:   frame.Notices(),
 		mesh:      frame.Mesh(),
 	}
-}
-
-// siteTopology is an optional extension of [server.Topology] that groups the nodes into sites, which slow lines
-// connect. It is a separate interface because the released Topology cannot get another method.
-type siteTopology interface {
-	Sites(ctx context.Context) api.Sites
 }
 
 // Page serves GET /-/nodes: a verdict on the mesh's health, the nodes and their links, the files still to fetch, the
@@ -94,9 +86,7 @@ func (h *Nodes) Page(w http.ResponseWriter, r *http.Request) error {
 	show := &web.Mesh{Chrome: h.layout.Chrome(r, h.lang.T("Nodes")), Self: h.nodeName, DataDir: h.dataDir(r)}
 	digest := h.store.Stats().Digest
 	show.Digest = hex.EncodeToString(digest[:6])
-	if topology, ok := h.topology.(siteTopology); ok {
-		show.Sites = topology.Sites(r.Context())
-	}
+	show.Sites = h.topology.Sites(r.Context())
 	state, nodes := h.mesh.ReadState()
 	h.describeNodes(show, nodes)
 	if state.Copying && show.Class == "" { // not all is well yet

@@ -2,7 +2,6 @@ package status
 
 import (
 	"cmp"
-	"context"
 	"net/http"
 	"net/url"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/wiki/limit"
@@ -29,22 +27,20 @@ const maxServices = 500
 // service, and as tables within wiki pages.
 type Services struct {
 	guard        *server.Guard
-	registry     registry.Registry // nil without services, or if the reader may not see them
-	hasServices  bool
+	registry     server.Services // nil without services, or if the reader may not see them
 	shownService func(line string) (string, error)
 	lang         i18n.Language
 	layout       layout.Layout
 	words        layout.Words
 }
 
-// NewServices returns the screens about services for one user. The wiki argument is the server as limited to that
-// user's access rights. The layout must belong to the same user. If wiki has no registry, only [Services.ExpandLists]
+// NewServices returns the screens about services for one user. The wiki argument is that user's view.
+// The layout must belong to the same user. If wiki has no registry, only [Services.ExpandLists]
 // may be called.
-func NewServices(wiki *server.Server, frame layout.Layout) *Services {
+func NewServices(wiki *server.View, frame layout.Layout) *Services {
 	return &Services{
 		guard:        wiki.Guard,
-		registry:     wiki.Registry,
-		hasServices:  wiki.Services != nil,
+		registry:     wiki.Services,
 		shownService: wiki.ShownService,
 		lang:         frame.Lang(),
 		layout:       frame,
@@ -115,24 +111,14 @@ func (h *Services) readService(r *http.Request, name string) (web.Service, []api
 	return h.describeService(name, all), all
 }
 
-// panels is an optional extension of the registry for services that are deployed on erwik's own runtime. Panel returns
-// ready-made HTML about the deployment of service, as reader may see it, or an empty body for any other service.
-type panels interface {
-	Panel(ctx context.Context, reader authz.Principal, service string, details bool) (api.Panel, error)
-}
-
 // readDeployed returns the summary and the instances of the named service. If erwik itself runs the service, the
 // summary also gets an HTML panel about the deployment, in its long form if details is set. The instances are then
 // replaced by a single entry that describes the deployment, so that the service has a screen even while nothing runs.
 func (h *Services) readDeployed(r *http.Request, name string, details bool) (web.Service, []api.InstanceStatus, error) {
 	s, all := h.readService(r, name)
-	deployments, ok := h.registry.(panels)
-	if !ok {
-		return s, all, nil
-	}
 	reader := h.guard.Identify(r)
 	reader.Language = h.lang
-	panel, err := deployments.Panel(r.Context(), reader, name, details)
+	panel, err := h.registry.Panel(r.Context(), reader, name, details)
 	if panel.Body != "" {
 		working := s.Working
 		all = registry.HideDocs(reader, []api.InstanceStatus{{Instance: panel.Description}})

@@ -28,7 +28,7 @@ func HasServiceLists(body []byte) bool {
 // [server.MaxShownServices] services, and later blocks stay code. If the reader may not see services, all blocks stay.
 // body itself is not modified.
 func (h *Services) ExpandLists(r *http.Request, body []byte) ([]byte, error) {
-	if !h.hasServices || !HasServiceLists(body) {
+	if h.registry == nil || !HasServiceLists(body) {
 		return body, nil
 	}
 	var failed error

@@ -39,7 +39,7 @@ const (
 
 // Expander makes the tables of one request. They share one limit on the pages that are looked at.
 type Expander struct {
-	wiki     *server.Server // the reader's view
+	wiki     *server.View
 	lang     i18n.Language
 	layout   layout.Layout
 	renderer render.Renderer
@@ -55,7 +55,7 @@ type Expander struct {
 }
 
 // New returns the expander for the request r. The layout and the renderer must belong to the same reader as wiki.
-func New(wiki *server.Server, frame layout.Layout, renderer render.Renderer, r *http.Request) *Expander {
+func New(wiki *server.View, frame layout.Layout, renderer render.Renderer, r *http.Request) *Expander {
 	return &Expander{wiki: wiki, lang: frame.Lang(), layout: frame, renderer: renderer, r: r}
 }
 

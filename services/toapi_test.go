@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// TestTypedKeepsEveryField fails if Status gets a field that the API lacks.
-func TestTypedKeepsEveryField(t *testing.T) {
+// TestAPIStatusKeepsEveryField fails if Status gets a field that the API lacks.
+func TestAPIStatusKeepsEveryField(t *testing.T) {
 	var full Status
 	fill(reflect.ValueOf(&full).Elem())
 	for _, st := range []*Status{{}, &full} {
