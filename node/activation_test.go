@@ -43,12 +43,9 @@ func TestNewWikiActivatesAtFirstUse(t *testing.T) {
 		awaitAnnouncements(t, member.node)
 		m.nodes[0].stop() // the founder need not be there
 
-		member.want(200, "POST", "together/offers", `{"page": "Notes"}`, `"active":true`)
 		member.wantFormat("format 1")
 		member.want(200, "PATCH", "access/logins", `{"lifetime": "24h"}`)
 		member.wantFormat("format 3")
-		member.want(200, "POST", "together/invitations", `{"page": "Notes"}`)
-		member.wantFormat("format 7")
 	})
 }
 
@@ -60,9 +57,8 @@ func TestUpgradedWikiIsAskedAndWarned(t *testing.T) {
 		awaitSameLogs(founder, member)
 		awaitAnnouncements(t, member.node)
 		member.want(409, "PATCH", "access/logins", `{"lifetime": "24h"}`, "before 0.4.0")
-		member.want(409, "POST", "together/invitations", `{"page": "Old"}`, "not switched on")
 		member.want(200, "POST", "erasures", `{"kind": "page", "path": "Old"}`, "ends rollbacks")
-		for _, request := range [][3]string{{"PATCH", "access/logins", `{"confirm": true}`}, {"PUT", "together"}, {"POST", "credit/enable"}} {
+		for _, request := range [][3]string{{"PATCH", "access/logins", `{"confirm": true}`}, {"POST", "credit/enable"}} {
 			for _, want := range []bool{true, false} {
 				got := api.Warnings(member.send(request[0], request[1], request[2]).Header())
 				if strings.Contains(strings.Join(got, " "), "ends rollbacks") != want {

@@ -13,7 +13,6 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/state/capability"
-	"github.com/erwik/erwik/services/runtime"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/merge"
@@ -80,9 +79,6 @@ func (n *Node) openStore() (err error) {
 	}
 	n.onClose(func() error { return excuseFullDisk(n.log, n.store.Close()) })
 	if err := s.checkJoin(n.store); err != nil {
-		return err
-	}
-	if err := runtime.NoteBirth(n.store); err != nil {
 		return err
 	}
 	if n.announced, err = capability.Announced(n.store, s.capabilities); err != nil {

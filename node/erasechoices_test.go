@@ -203,7 +203,6 @@ func TestResultNamesWhatStillHasTheText(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newSplitMesh(t, 2)
 		office, branch := m.nodes[0], m.nodes[1]
-		office.enableTogether()
 		office.addUser("zora", api.RoleEditor)
 		office.create("Both", "zora, or Zora")
 		office.create("Clean", "zora")

@@ -145,7 +145,6 @@ func newLeakModel(t *testing.T, seed uint64) *leakModel {
 	first.restrict("/", top, top)
 	first.restrict("Dc", "@crew", "@crew")
 	first.create(leakRegister, "```pages\nin: /\nshow: note\n```\n")
-	first.enableTogether()
 	m.must(first.node.store.Admit(t.Context(), second.node.store.Node(), "e2"))
 	m.must(second.node.store.Admit(t.Context(), first.node.store.Node(), "e1"))
 	m.exchange()

@@ -142,7 +142,6 @@ func checkColleaguesStayUnknown(t *testing.T) {
 	colleague.wantWithout("inbox", "Project")
 	eve.wantWithout("/-/comments/Project", "Dr "+canaryText)
 
-	operator.enableTogether()
 	host := colleague.writer(colleague.browserOnLoopback("").Begin(t.Context(), "Project", colleague.head("Project")))
 	guest := eve.joinIn(eve.browserOnLoopback(""), "Project")
 	shows := func(name string) func(coedittest.State) bool {

@@ -50,7 +50,6 @@ func TestAllWritersCount(t *testing.T) {
 func TestTwoSessionsBecomeOne(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		m := newSplitMesh(t, 2)
-		m.nodes[0].enableTogether()
 		m.nodes[0].create("Notes", "one\n\ntwo\n")
 		awaitSameLogs(m.nodes...)
 		var seats []coedittest.Seat

@@ -45,7 +45,7 @@ func (n *Node) openRuntime() error {
 	host, _, _ := net.SplitHostPort(n.Addr().String())
 	n.runtime, err = runtime.Open(runtime.Config{
 		Offer: offer, DataDir: data, CacheDir: cache, Listen: host, OwnNames: n.cfg.ownNames(), Logger: n.log,
-		Store: n.store, Capabilities: n.capabilities, Blobs: n.blobs, Mesh: n.member, Facts: n.facts(replicated.KindRuntime),
+		Store: n.store, Blobs: n.blobs, Mesh: n.member, Facts: n.facts(replicated.KindRuntime),
 		Registry: services.Hosting{Services: n.services}, Messaging: guestMessaging{n},
 		Ranker: n.toll, Owner: n.toll.OwnerOf, Entrance: n.wiki, Script: n.wiki.Script, LogServices: n.cfg.LogServices,
 	})

@@ -29,7 +29,6 @@ func (c *contract) team() {
 	}
 	c.do(200, "POST", "inbox", `{"ids": []}`)
 	c.arrangement()
-	c.together()
 	c.do(200, "GET", "mentionable/A?q=a", "")
 	own := decoded[api.Comment](c.T, string(c.do(200, "POST", "comments/A", `{"text": "@nobody"}`)))
 	c.do(200, "PUT", "comments/A", `{"id": "`+own.ID+`", "version": "`+own.Version+`", "text": "edited"}`)

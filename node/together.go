@@ -22,7 +22,7 @@ func (n *Node) openTogether() (err error) {
 	n.together, err = together.Open(together.Config{
 		Self: n.store.Node(), Dir: filepath.Join(n.cfg.Data, together.FolderName), Secret: n.operatorKey, Logger: n.log,
 		Pages: n.wiki.Pages.ForSessions(), Locator: pages, People: togetherPeople{pages},
-		Mesh: togetherMesh{n.member}, Facts: n.facts(replicated.KindTogether), Capabilities: n.capabilities,
+		Mesh: togetherMesh{n.member}, Facts: n.facts(replicated.KindTogether),
 		KeepFor:  n.cfg.keepSessions,
 		IsErased: func(h storage.Hash) bool { return n.store.Erased().Has(h) },
 		Announce: func(pages []string) { n.wiki.Announce("together", pages) },

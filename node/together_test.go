@@ -23,12 +23,6 @@ import (
 	"github.com/erwik/erwik/team/together"
 )
 
-func (c *contract) together() {
-	awaitAnnouncements(c.T, c.node)
-	c.do(200, "GET", "together", "")
-	c.do(200, "PUT", "together", "")
-}
-
 // writer is a tab in a session, in a bubble.
 type writer struct {
 	*coedittest.Tab
@@ -75,11 +69,6 @@ func (c caller) joinIn(browser coedittest.Browser, page string) writer {
 		return err
 	})
 	return c.writer(tab, nil)
-}
-
-func (c caller) enableTogether() {
-	c.t.Helper()
-	timing.Until(c.t, "all nodes can write together", func() bool { return c.send("PUT", "together", "").Code == http.StatusOK })
 }
 
 // at returns the same user at another node.
@@ -140,7 +129,6 @@ type meeting struct {
 func newMeeting(t *testing.T, text string) meeting {
 	m := meeting{splitMesh: newSplitMesh(t, 2), first: new(atomic.Pointer[Node])}
 	operator := m.nodes[0]
-	operator.enableTogether()
 	m.annUser = operator.addUser("ann", api.RoleEditor)
 	m.bobUser = operator.addUser("bob", api.RoleEditor).at(m.nodes[1])
 	operator.create("Team/Notes", text)
@@ -157,20 +145,11 @@ func journalsOf(c caller) []os.DirEntry {
 	return files
 }
 
-func TestTogetherNeedsAnAdmin(t *testing.T) {
+func TestTogetherNeedsASavedPage(t *testing.T) {
 	t.Parallel()
-	operator := startUpgraded(t, Config{})
-	ann := operator.addUser("ann", api.RoleEditor)
-	ann.create("Notes", "one")
-	ann.want(409, "POST", "together/invitations", `{"page": "Notes"}`, "not switched on")
-	ann.want(403, "PUT", "together", "")
-	operator.enableTogether()
-	ann.want(409, "POST", "together/invitations", `{"page": "Missing"}`, "saved once")
-	ann.want(200, "POST", "together/invitations", `{"page": "Notes"}`)
-	operator.want(200, "POST", "together/offers", `{"page": "Notes"}`, `"name":"ann"`)
-	if format, _ := os.ReadFile(filepath.Join(operator.node.cfg.Data, "format")); !strings.Contains(string(format), "format 7") {
-		t.Errorf("older releases would open the directory: %s", format)
-	}
+	ann := startAsOperator(t, Config{}).addUser("ann", api.RoleEditor)
+	ann.want(200, "POST", "together/offers", `{"page": "Missing"}`, `"active":true`)
+	ann.want(409, "POST", "together/sessions", `{"page": "Missing"}`, "saved once")
 }
 
 func TestHourOfFiveWriters(t *testing.T) {
@@ -464,7 +443,6 @@ func TestSessionEnds(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		keep := testsize.Pick(t, 20*time.Minute, 0) // a node ticks through a simulated day for seconds
 		operator := startAsOperator(t, Config{keepSessions: keep})
-		operator.enableTogether()
 		operator.create("Notes", "one")
 		first := operator.begin("Notes")
 		first.write(-1, " two")

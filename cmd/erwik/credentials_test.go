@@ -39,7 +39,7 @@ var clientCalls = [][]string{{
 	"group add g", "group rm g", "group ls", "access set / --read users --write users", "access ls", "access rm f",
 	"access check P", "access link add P", "access link ls", "access link rm 1", "access link forbid",
 	"access link allow", "access personal on", "access personal off", "access personal ls", "access personal mine",
-	"logins show", "logins set --yes", "logins audit", "settings", "together", "together enable", "file allow-large", "mail test a", "webhook add u", "webhook ls",
+	"logins show", "logins set --yes", "logins audit", "settings", "file allow-large", "mail test a", "webhook add u", "webhook ls",
 	"webhook rm 1", "webhook test 1", "webhook refused 1", "webhook resend 1", "erase text", "erase revision P 1",
 	"erase page P", "erase file f", "erase deleted",
 	"erase ls", "erase confirm", "erase cancel i", "run wiki:P", "redeploy s", "logs s", "stop s",

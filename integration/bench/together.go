@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"sync"
 	"time"
@@ -51,12 +50,9 @@ func (b togetherBench) persist(step func() error) error {
 	}
 }
 
-// begin saves a page at the node of that name, and starts its session.
-func (b togetherBench) begin(p *process, name, page, text string) (*coedittest.Tab, error) {
-	err := b.persist(func() error {
-		return run(b.erwik, "together", "enable", "--node", "http://"+p.address, "--data", filepath.Join(b.dir, name))
-	})
-	if err = errors.Join(err, p.save(page, text)); err != nil {
+// begin saves a page at a node, and starts its session.
+func (b togetherBench) begin(p *process, page, text string) (*coedittest.Tab, error) {
+	if err := p.save(page, text); err != nil {
 		return nil, err
 	}
 	response, err := http.Get("http://" + p.address + "/-/api/v1/pages/" + page)
@@ -91,7 +87,7 @@ func (b togetherBench) keyLatency() error {
 	}
 	defer other.stop()
 	text := prose(rand.New(rand.NewPCG(1, 1)), 1500)
-	atHost, err := b.begin(host, "together-a", "Notes", text)
+	atHost, err := b.begin(host, "Notes", text)
 	if err != nil {
 		return err
 	}
@@ -180,7 +176,7 @@ func (b togetherBench) hostCost() error {
 // costOfChange returns milliseconds.
 func (b togetherBench) costOfChange(host *process, page string, size int) (float64, error) {
 	const writers, keys = 20, 50
-	first, err := b.begin(host, "together-host", page, prose(rand.New(rand.NewPCG(2, 2)), size))
+	first, err := b.begin(host, page, prose(rand.New(rand.NewPCG(2, 2)), size))
 	if err != nil {
 		return 0, err
 	}
@@ -242,7 +238,7 @@ func (b togetherBench) slowLink() error {
 	}
 	defer farFront.close()
 	defer far.stop()
-	atHost, err := b.begin(host, "together-near", "Notes", "Minutes\n")
+	atHost, err := b.begin(host, "Notes", "Minutes\n")
 	if err != nil {
 		return err
 	}

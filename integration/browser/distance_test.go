@@ -34,7 +34,6 @@ func distantNodes(t *testing.T, roundTrip time.Duration) (elm, oak *harness.Node
 	elm, address := start("elm")
 	oak, _ = start("oak", "--join", address)
 	harness.AwaitEqual(t, elm, oak)
-	elm.AwaitOutput("switched on", "together")
 	return elm, oak
 }
 

@@ -61,7 +61,6 @@ func TestBrowserSessionSurvivesException(t *testing.T) {
 	t.Parallel()
 	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
 	n.MustPut("List", "milk\n")
-	n.AwaitOperator("together", "enable")
 	b.editor(n, "List")
 	b.breakOnce("AbortSignal.timeout")
 	b.click(shareButton)

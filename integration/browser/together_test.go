@@ -27,8 +27,6 @@ import (
 func togetherMesh(t *testing.T, text string) (elm, oak *harness.Node) {
 	nodes := harness.Mesh(t, "elm", "oak")
 	nodes[0].MustPut("Notes", text)
-	nodes[0].AwaitOperator("together", "enable")
-	nodes[1].AwaitOutput("switched on", "together")
 	harness.AwaitEqual(t, nodes...)
 	return nodes[0], nodes[1]
 }
@@ -361,14 +359,12 @@ func TestBrowserTogetherOutlivesItsHost(t *testing.T) {
 	}
 }
 
-// TestBrowserAloneStaysAlone: editing alone loads and asks nothing for writing together. With company, the editor says
-// who can switch that on.
+// TestBrowserAloneStaysAlone: editing alone loads and asks nothing for writing together.
 func TestBrowserAloneStaysAlone(t *testing.T) {
 	t.Parallel()
 	inBothEditors(t, func(t *testing.T, ann *browser) {
 		n := harness.NewNode(t, "elm").Start().AwaitReady()
 		n.MustPut("Notes", "alpha\n")
-		n.RestartAsUpgraded() // a new wiki needs no admin
 		ann.editAs("Ann", n.Address).typeAfter("alpha", " beta")
 		ann.awaitText("Draft kept")
 		const asked = `performance.getEntriesByType("resource").some((r) => r.name.includes("together"))`
@@ -377,10 +373,7 @@ func TestBrowserAloneStaysAlone(t *testing.T) {
 		}
 		bob := newBrowser(t).editAs("Bob", n.Address)
 		bob.click(shareButton)
-		bob.awaitText("erwik together enable")
 		ann.await(asked)
-		n.MustOperate("together", "enable")
-		bob.click(shareButton)
 		ann.pressInBar("Edit alone")
 		ann.awaitWritten("alpha beta\n")
 		bob.awaitText("Nobody else is here now")

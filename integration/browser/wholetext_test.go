@@ -226,7 +226,6 @@ func TestBrowserWaitsForWholeConflict(t *testing.T) {
 func TestBrowserWaitsForWholeSession(t *testing.T) {
 	t.Parallel()
 	v, ann := newSlowVisit(t, "visual"), newBrowser(t)
-	v.node.AwaitOperator("together", "enable")
 	ann.editor(v.node, "Page")
 	ann.click(shareButton)
 	awaitSession(v.node, "Page")
@@ -308,7 +307,6 @@ func TestBrowserKeepsTextAfterCutAnswer(t *testing.T) {
 func TestBrowserKeepsNewPageAfterCutAnswer(t *testing.T) {
 	t.Parallel()
 	v := newSlowVisit(t, "markdown")
-	v.node.AwaitOperator("together", "enable")
 	v.do(chromedp.Navigate(v.line.url + "/-/new"))
 	v.awaitEditor()
 	v.await(`document.activeElement.name === "title"`)

@@ -78,7 +78,7 @@ func (f *features) checkTogether(n *harness.Node) error {
 	if !f.Options.Together {
 		return nil
 	}
-	err := harness.Holds(n.Exchange(f.Admin, "GET", "together", ""), `"active":true`)
+	var err error
 	for round := range f.Rounds {
 		err = errors.Join(err, checkSharedSave(n, f.Ann, fmt.Sprint("Minutes/round-", round+1), "ann", "root"))
 	}

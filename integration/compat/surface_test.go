@@ -223,7 +223,7 @@ func (s surface) addReads(n *harness.Node) {
 func (s surface) addFeatureReads(n *harness.Node, token string) {
 	for path := range strings.FieldsSeq(`users users/bob users/ann/tokens groups access/rules access/audit
 		access/check?page=Board/Pay comments/Plan settings kv kv/shop topics deployments
-		credit/balance credit/statement?account=ann credit/rate access/logins volumes erasures together`) {
+		credit/balance credit/statement?account=ann credit/rate access/logins volumes erasures`) {
 		var document any
 		harness.NoError(n.T, n.GetAs(token, path, &document))
 		s.addFields("GET "+path+" 200", "", document)

@@ -47,8 +47,7 @@ func resolvePlainHost(t *testing.T) {
 func runScenario(t *testing.T, engine, host string) {
 	elm := harness.NewNode(t, "elm", "--url", "http://"+host).Start().AwaitReady()
 	oak := harness.NewNode(t, "oak", "--url", "http://"+host, "--join", elm.Address).Start().AwaitReady()
-	elm.AwaitOperator("together", "enable")
-	oak.AwaitOutput("switched on", "together")
+	harness.AwaitEqual(t, elm, oak)
 
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	defer cancel()

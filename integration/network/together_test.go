@@ -18,7 +18,6 @@ func TestTogetherAcrossSlowLine(t *testing.T) {
 	town := w.Node("town", "--mesh-site", "town").Start().AwaitReady()
 	village := w.Node("village", "--mesh-site", "village", "--join", w.IP("town")+":8000").Start().AwaitReady()
 	saved := town.MustPut("Notes", "Minutes:")
-	town.AwaitOperator("together", "enable")
 	harness.AwaitEqual(t, town, village)
 	w.Throttle("town", "village", "2kbit")
 

@@ -198,7 +198,7 @@ var packageLimitRows = []struct{ pkg, label, constants string }{
 	{"services/trust", "scored parties", "maxParties"},
 	{"services/policy", "policy script", "maxScript"},
 	{"services/policy", "results of a policy", "maxTiers maxPrice"},
-	{"team/together", "writing together", "maxWriters maxSessions maxInvitations inviteTime"},
+	{"team/together", "writing together", "maxWriters maxSessions"},
 	{"team/together", "unsaved text of a session", "saveEvery returnTime keepFor"},
 	{"team/together/session", "changes that a session keeps for tabs that were cut off", "MaxRecent maxTabs"},
 	{"team/together/session", "a change that has waited", "maxCompared"},

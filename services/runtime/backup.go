@@ -107,17 +107,16 @@ func (c *VolumeCopies) fetch(ctx context.Context, service string, from *home) (n
 		return "", errors.New("this node is stopped")
 	}
 	// A scheduled backup may begin with the node, before its links.
-	hosts, found := r.awaitHosts(ctx, func(hosts hostViews) bool { return hosts[from.Node.String()] != nil })
+	_, found := r.awaitHosts(ctx, func(hosts hostViews) bool { return hosts[from.Node.String()] != nil })
 	if !found {
 		return "", errors.New("it is away or hosts no services")
 	}
-	name, err = c.inScratch(ctx, service, func(file io.Writer) error {
+	return c.inScratch(ctx, service, func(file io.Writer) error {
 		return r.host.fetchVolume(ctx, from.Node, request{Service: service}, func(archive io.Reader) error {
 			_, err := io.Copy(file, archive)
 			return err
 		})
 	})
-	return name, hosts[from.Node.String()].explain(r, err)
 }
 
 func (c *VolumeCopies) copy(ctx context.Context, service string) (name string, err error) {

@@ -2,8 +2,6 @@ package runtime
 
 import (
 	"bytes"
-	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -34,19 +32,6 @@ func (t deploymentTable) All() (all []record.Record[deployment], err error) {
 	})
 	slices.SortFunc(all, func(a, b record.Record[deployment]) int { return strings.Compare(a.Key, b.Key) })
 	return all, err
-}
-
-// affirm writes the folded record for each volume on a node whose winner names another host. Releases before 0.6.0
-// read only the winner, and would run the service there.
-func (t deploymentTable) affirm(ctx context.Context, node storage.NodeID) error {
-	all, err := t.AllWithRevoked()
-	for _, stored := range all {
-		d := withLastBinding(stored).Value
-		if stored.Err == nil && d.isBoundTo(node) && !stored.Value.isBoundTo(node) {
-			err = errors.Join(err, t.Replace(ctx, stored, d, record.Note{}))
-		}
-	}
-	return err
 }
 
 func withLastBinding(r record.Record[deployment]) record.Record[deployment] {

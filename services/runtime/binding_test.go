@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -43,25 +42,6 @@ func TestOnlyABindingChangesTheHost(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
-}
-
-func TestHostRepeatsItsBindingForOlderNodes(t *testing.T) {
-	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		first := boundTo("b", "v1", 0)
-		must(t, m.table.Put(t.Context(), "web", first))
-		seen, err := m.table.Get("web")
-		must(t, err)
-		for _, id := range []string{"v2", "v3"} {
-			must(t, m.table.Put(t.Context(), "web", boundTo("b", id, 0)))
-		}
-		rebound := first.at(&home{Node: m.self})
-		rebound.Binding = 1
-		must(t, m.table.Replace(t.Context(), seen, rebound, record.Note{}))
-		synctest.Wait()
-		if winner, _ := m.table.Table.Get("web"); winner.Value.id() != "v3" || !winner.Value.Current.mayRunOn(m.self) {
-			t.Errorf("an older node reads %+v", winner.Value)
-		}
-	})
 }
 
 func TestNewerSpareIsNeverGivenUp(t *testing.T) {

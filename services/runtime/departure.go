@@ -36,7 +36,7 @@ func (h *host) giveVolume(ctx context.Context, q request, report progress) error
 	if i := h.serving(service); i != nil {
 		if files, _ := i.strayFiles(ctx); files.Count > 0 { // doctor reports a failure
 			report.printf("warning: this ends what it has written outside its volume: %s; %s keeps that for a day; %s",
-				clip(files.String(), maxLogLine), q.Host.Name, i.v.Spec.remedy(files, i.r.gate.dataDirCondition()))
+				clip(files.String(), maxLogLine), q.Host.Name, i.v.Spec.remedy(files))
 		}
 	}
 	ending, err := h.beginDeparture(service, d, q.Host.Name)

@@ -29,7 +29,7 @@ type order struct {
 	projects  []string // the IDs of an upload from a git checkout
 	again     bool     // it keeps the source of the current version
 	polled    bool     // a new commit has caused it
-	confirmed bool     // the version may activate the capability
+	confirmed bool     // by --yes, which accepts the risks that a deployment warns of
 }
 
 // deploy makes a new version of old, which is zero for a new service, and returns when that is healthy.
@@ -63,9 +63,6 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 		return nil, err
 	}
 	v.follow(old, o)
-	if err := r.gate.admit(ctx, v, o.confirmed, report); err != nil {
-		return nil, err
-	}
 	r.advise(old, v, report)
 	if err := r.awaitRoom(ctx, v); err != nil {
 		return nil, err
@@ -99,9 +96,6 @@ func (r *Runtime) deploy(ctx context.Context, old deployment, o order, report pr
 	}
 	hint = "" // the plan works
 	if err := completeLayout(ctx, r, v, report); err != nil {
-		return nil, err
-	}
-	if err := r.gate.activate(ctx, v, report); err != nil {
 		return nil, err
 	}
 	if s.Volume && old.Home == nil {
@@ -154,6 +148,9 @@ func (v *version) follow(old deployment, o order) {
 	}
 	v.Expand = v.refersToVariables()
 	v.OnVolume = v.hasProcessMounts()
+	if v.OnVolume {
+		v.Layout = driver.Layout{} // inheritLayout and completeLayout fill it
+	}
 	v.Defaults = v.Plan.Driver == driver.Process && !old.NoDefaults
 	v.Exposed = v.Plan.Driver == driver.Container
 	if old.Current == nil || old.Current.Plan.Driver != v.Plan.Driver {

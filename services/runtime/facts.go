@@ -68,7 +68,7 @@ func (o Offer) Check() error {
 type hostFact struct {
 	Offer
 	Platform string `json:"platform"`
-	// DiskFull means that the host starts nothing, and may not hear of new versions. Older releases ignore it.
+	// DiskFull means that the host starts nothing, and may not hear of new versions.
 	DiskFull bool     `json:"disk_full,omitempty"`
 	Volumes  []string `json:"volumes,omitempty"` // the services that have a directory there
 }

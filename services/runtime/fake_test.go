@@ -38,9 +38,7 @@ type mesh struct {
 	mu        sync.Mutex
 	serve     func(host string, conn net.Conn) // nil: no host is reachable
 	reserved  map[string]api.Reservation
-	lacking   []string // the members without the capability
 	delivered []string // the times of scheduled calls
-	active    bool
 }
 
 func must(t *testing.T, err error) {
@@ -65,7 +63,7 @@ func inMesh(t *testing.T, offer Offer, test func(*testing.T, *mesh)) {
 		must(t, err)
 		m.open(Config{
 			Offer: offer, DataDir: dir, CacheDir: dir, Store: store, Blobs: blobs, Facts: m.shared.At(store.Node()),
-			Mesh: m, Capabilities: m, Registry: m, Messaging: m, Logger: slog.New(slog.DiscardHandler),
+			Mesh: m, Registry: m, Messaging: m, Logger: slog.New(slog.DiscardHandler),
 			Owner: func(by authz.Principal, _ string, _ int64) (api.Party, error) { return api.UserParty.Of(by.User), nil },
 		})
 		defer func() { m.Close() }()
@@ -91,16 +89,6 @@ func idOf(host string) storage.NodeID { return storage.NodeID{host[0]} }
 func (m *mesh) Routes() []route.Route       { return nil }
 func (m *mesh) SetFlows([]api.Flow)         {}
 func (m *mesh) Reachable() []storage.NodeID { return nil }
-
-func (m *mesh) Lacking(string) (lacking, unheard []string, err error) { return m.lacking, nil, nil }
-func (m *mesh) Active(string) bool                                    { return m.active }
-func (m *mesh) IsBornWith(string) bool                                { return false }
-func (m *mesh) Enforce(string) error                                  { return nil }
-
-func (m *mesh) Activate(context.Context, string, bool) error {
-	m.active = true
-	return nil
-}
 
 func (m *mesh) NameOf(node storage.NodeID) string {
 	if node == m.self {

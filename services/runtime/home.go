@@ -120,14 +120,6 @@ func (s *hosted) displace(i *instance, by *version, reason string) {
 	i.retire(reason)
 }
 
-func (h *host) affirmBindings() {
-	h.r.recording.Lock()
-	defer h.r.recording.Unlock()
-	if err := h.r.table.affirm(h.r.ctx, h.r.self); err != nil {
-		h.r.cfg.Logger.Warn("repeat the binding of a volume for older nodes", "err", err)
-	}
-}
-
 // takeBack returns to the version that has made way for one that does not start. Usually the deploying node is
 // quicker, but it may be gone.
 func (h *host) takeBack(s *hosted, v *version, cause error) error {

@@ -20,7 +20,6 @@ func (m *mesh) hasVolume(host string) {
 
 func TestVolumeMovesOnlyByRebinding(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		m.active = true
 		m.addHosts("a", "b")
 		m.obey()
 		wantText(t, m.change("deployments", withVolume).Version, "v1-")
@@ -77,7 +76,7 @@ func TestHostTakesBackAVersionThatHasDisplacedAnother(t *testing.T) {
 
 func TestDomains(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		m.active, m.cfg.OwnNames = true, []string{"wiki.example"}
+		m.cfg.OwnNames = []string{"wiki.example"}
 		m.addHosts("a")
 		m.obey()
 		wantText(t, m.change("deployments", `{"name":"web","from":"image:web","external":true,"hosts":["shop.example","wiki.example"]}`).Version, "v1-")
@@ -100,7 +99,6 @@ func TestDomains(t *testing.T) {
 // A version may have changed the data before its host goes away, so only a reported failure brings the old one back.
 func TestVersionStaysIfItsHostGoesAwayWhileItStarts(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		m.active = true
 		m.hasVolume("a")
 		m.obey()
 		wantText(t, m.change("deployments", withVolume).Version, "v1-")
@@ -127,7 +125,6 @@ func TestFirstDeploymentWaitsForThePreferredHost(t *testing.T) {
 	const preferringB = `{"name":"web","from":"image:web","volume":true,"prefer":{"node":"b"}}`
 	for delay, want := range map[time.Duration]string{placement.Period / 2: "b", 2 * placement.Period: "a"} {
 		inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-			m.active = true
 			m.addHosts("a")
 			m.obey()
 			defer time.AfterFunc(delay, func() { m.addHosts("a", "b") }).Stop()

@@ -10,7 +10,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/services/runtime/driver"
 )
 
@@ -20,30 +19,9 @@ import (
 // maxRemembered bounds the places that a version inherits for mounts that it does not have.
 const maxRemembered = 4 * maxMounts
 
-func layoutsExtension() extension {
-	return extension{capability: capability.Layouts, used: func(v *version) []string {
-		return namesOfUsed([]setting{
-			{"--layout", v.Spec.Layout != ""},
-			{"--env DATA_DIR beside a volume", v.Spec.Volume && v.Spec.setsDataDir()},
-			{"a stored layout", v.Layout != nil},
-		})
-	}}
-}
-
 func (s *spec) setsDataDir() bool {
 	_, isSet := s.Env[driver.DataVariable]
 	return isSet
-}
-
-// dataDirCondition says what it takes to use --env DATA_DIR beside a volume. It is empty if that costs nothing.
-func (g capabilityGate) dataDirCondition() string {
-	switch {
-	case capability.Check(g.capabilities, capability.Layouts, false) == nil:
-		return ""
-	case capability.Check(g.capabilities, capability.Layouts, true) == nil:
-		return "--env DATA_DIR needs --yes, which ends rollbacks to releases before 0.7.0"
-	}
-	return "--env DATA_DIR needs all nodes upgraded first, and then --yes, which ends rollbacks to releases before 0.7.0"
 }
 
 // dataDirRemedy says how service gets back the value that DATA_DIR has had, which is empty if it was unset.
@@ -80,31 +58,6 @@ func (v *version) takeLayoutFlag(old deployment, report progress) (chooseAgain b
 	}
 	s.Layout = cmp.Or(s.Layout, before)
 	return false
-}
-
-// admitLayout is admit for [capability.Layouts]. It gives v an empty layout if that may be stored.
-func (g capabilityGate) admitLayout(ctx context.Context, v *version, confirmed bool, report progress) error {
-	if err := g.mayActivate(ctx, layoutsExtension(), v, confirmed); err != nil {
-		if v.Spec.setsDataDir() {
-			report("note: a program that does not read DATA_DIR can be deployed without --env DATA_DIR")
-		}
-		return err
-	}
-	if !v.OnVolume {
-		return nil
-	}
-	v.Layout = driver.Layout{}
-	err := g.mayActivate(ctx, layoutsExtension(), v, confirmed)
-	if refusal, refused := errors.AsType[*api.Error](err); refused {
-		way := "--yes would store one, and end rollbacks to releases before 0.7.0"
-		if refusal.Code != capability.Unconfirmed {
-			way = "storing one needs all nodes upgraded"
-		}
-		report("note: each start guesses where its mounts are real, because this version runs without a stored layout; " + way)
-		v.Layout = nil
-		return nil
-	}
-	return err
 }
 
 // layout returns what the next version inherits, or nil.

@@ -64,9 +64,6 @@ func (v *version) withMountsOf(later *version) *version {
 	if v == nil || v.Plan.Driver != later.Plan.Driver {
 		return v
 	}
-	if !v.Spec.Volume && v.Spec.setsDataDir() && !layoutsExtension().isUsedBy(later) { // older nodes would refuse the result
-		return v
-	}
 	next := *v
 	s := &next.Spec
 	s.Mounts = stray.Merge(s.Mounts, later.Spec.Mounts...)
@@ -199,7 +196,7 @@ func (i *instance) handOver(h driver.Handover) {
 		i.log.note("its files could not be kept: %v", err)
 	}
 	if fate.Lost.Count > 0 {
-		i.log.note("warning: these files end with the instance: %s; %s", fate.Lost, i.v.Spec.lateRemedy(fate, i.r.gate.dataDirCondition()))
+		i.log.note("warning: these files end with the instance: %s; %s", fate.Lost, i.v.Spec.lateRemedy(fate))
 		i.r.cfg.Logger.Warn("files end with their instance", "service", service, "files", fate.Lost.String())
 	}
 }

@@ -34,7 +34,6 @@ func TestStrayFilesOfAnotherHostAreReported(t *testing.T) {
 
 func TestMountOnAnotherHostAsks(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		m.active = true
 		m.addHosts("a", "b")
 		m.obey()
 		m.change("deployments", webRequest)
@@ -57,13 +56,5 @@ func TestOnlyTheLineOfACheckIsDropped(t *testing.T) {
 		timing.Pause(2 * checkLineTime)
 		log.Write([]byte("OPTIONS * later\n"))
 		wantText(t, kept, "[GET /upload no database for /up GET /up of a user OPTIONS /api OPTIONS * later]")
-	})
-}
-
-func TestOwnDataDirBesideAVolumeNeedsAllNodes(t *testing.T) {
-	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		m.lacking = []string{"old"}
-		v := &version{Spec: spec{Volume: true, Env: map[string]string{"DATA_DIR": "data"}}}
-		wantText(t, m.gate.admitLayout(t.Context(), v, true, func(string) {}), "--env DATA_DIR beside a volume: these nodes")
 	})
 }

@@ -132,7 +132,7 @@ func (m *move) check(ctx context.Context, confirmed bool) error {
 func (m *move) measure(ctx context.Context, h *hostView) (reply, error) {
 	a, err := askWhileReachable(ctx, m.r, h.id, request{Op: opMeasureVolume, Service: m.service}, nil)
 	if err != nil {
-		return a, fmt.Errorf("nothing has moved: %s: %w", h.name, h.explain(m.r, err))
+		return a, fmt.Errorf("nothing has moved: %s: %w", h.name, err)
 	}
 	return a, nil
 }

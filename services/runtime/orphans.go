@@ -114,8 +114,8 @@ func warnOfOrphan(ctx context.Context, r *Runtime, v *version) (warnings []strin
 	if v.Plan.Driver != driver.Container {
 		return nil
 	}
-	a, err := r.ask(ctx, v.Home.Node, request{Op: opFreeVolume, Service: v.Spec.Name}, nil)
-	if isOlderHost := a.Final && !a.Found; err == nil || isOlderHost {
+	_, err := r.ask(ctx, v.Home.Node, request{Op: opFreeVolume, Service: v.Spec.Name}, nil)
+	if err == nil {
 		return nil
 	}
 	return []string{fmt.Sprintf("the program may still write to its volume on %s: %v", v.Home.Name, err)}

@@ -27,25 +27,22 @@ const (
 	opCreateVolume = "create-volume"
 	opRemoveVolume = "remove-volume" // once its service does not use it there
 	opLogs         = "logs"
-	opBorn         = "born" // say whether a release with [capability.Apps] has created the node
-	opEnd          = "end"  // end the instances of a stopped service
+	opEnd          = "end"     // end the instances of a stopped service
+	opRelease      = "release" // run the release step of a version without a volume
+	opStray        = "stray"   // say which files the instances of a service lose when a version replaces them
+	opPorts        = "ports"   // name those of live sidecars that a version would use
+	opLayout       = "layout"  // say with which one a version starts there
 
-	// Nodes with [capability.Mounts] also know these.
-	opBornWithMounts = "born-with-mounts"
-	opRelease        = "release" // run the release step of a version without a volume
-	opStray          = "stray"   // say which files the instances of a service lose when a version replaces them
-
-	// Nodes with [capability.Volumes] also know these.
-	opPorts         = "ports" // name those of live sidecars that a version would use
 	opMeasureVolume = "measure-volume"
 	opSendVolume    = "send-volume"
 	opGiveVolume    = "give-volume" // move it to a host
 	opTakeVolume    = "take-volume" // fetch it from a host that gives it
 	opStartMoved    = "start-moved" // or bind it back to a host, and say so by Faulty
+	opFreeVolume    = "free-volume" // remove the containers that are left on it; without Found, 0.8.0 ignores a failure
 
-	// Nodes with [capability.Layouts] also know these.
-	opFreeVolume = "free-volume" // remove the containers that are left on it; Found says that the request is known
-	opLayout     = "layout"      // say with which one a version starts there
+	// Release 0.8.0 asks the founder these before its first use of some settings. Found lets it go ahead without --yes.
+	opBorn           = "born"
+	opBornWithMounts = "born-with-mounts"
 )
 
 const (
@@ -139,12 +136,6 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 	}
 }
 
-// askBorn reports whether a release with an extension has created a node. In doubt, it has not.
-func (r *Runtime) askBorn(ctx context.Context, node storage.NodeID, e extension) bool {
-	a, err := r.ask(ctx, node, request{Op: e.bornOp}, nil)
-	return err == nil && a.Found
-}
-
 // Serve takes over a stream of another node.
 func (r *Runtime) Serve(_ storage.NodeID, conn net.Conn) {
 	if !r.tasks.Go(func(context.Context) { r.serve(conn) }) {
@@ -224,12 +215,8 @@ func (r *Runtime) answer(ctx context.Context, q request, report progress) (reply
 		return reply{}, cmp.Or(r.volumes.Create(q.Service), r.shareOffer(ctx))
 	case q.Op == opRemoveVolume && validService(q.Service):
 		return reply{}, cmp.Or(r.host.removeVolume(ctx, q.Service), r.shareOffer(ctx))
-	case q.Op == opBorn:
-		born, err := r.gate.bornCapable(appsExtension())
-		return reply{Found: born}, err
-	case q.Op == opBornWithMounts:
-		born, err := r.gate.bornCapable(mountsExtension())
-		return reply{Found: born}, err
+	case q.Op == opBorn, q.Op == opBornWithMounts:
+		return reply{Found: true}, nil
 	case q.Op == opEnd:
 		return reply{}, r.host.end(ctx, q.Service)
 	case q.Op == opLogs:

@@ -11,15 +11,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/grpcwire"
 	"github.com/erwik/erwik/internal/lib/h2c"
 	"github.com/erwik/erwik/internal/lib/upstream"
-	"github.com/erwik/erwik/internal/state/capability"
 )
 
 // This file has what depends on the protocol of a guest.
-
-func h2cExtension() extension {
-	used := func(v *version) []string { return namesOfUsed([]setting{{"--protocol h2c", v.Spec.speaksH2C()}}) }
-	return extension{capability: capability.H2C, used: used}
-}
 
 func (s *spec) speaksH2C() bool { return s.Protocol == api.H2C }
 

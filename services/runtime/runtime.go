@@ -24,7 +24,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/state/blob"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/services/runtime/driver"
 	"github.com/erwik/erwik/services/runtime/engine"
@@ -40,14 +39,13 @@ type Config struct {
 	Listen   string   // the IP address on which instances get their ports
 	OwnNames []string // under which the node shows the wiki, in ASCII and lower case
 
-	Store        *storage.Store
-	Capabilities capability.Gate
-	Blobs        *blob.Store
-	Mesh         Mesh
-	Facts        fact.Kind
-	Registry     Registry
-	Messaging    Messaging
-	Ranker       Ranker // nil keeps the built-in order
+	Store     *storage.Store
+	Blobs     *blob.Store
+	Mesh      Mesh
+	Facts     fact.Kind
+	Registry  Registry
+	Messaging Messaging
+	Ranker    Ranker // nil keeps the built-in order
 	// Owner returns the account of a new deployment, if it has one.
 	Owner func(by authz.Principal, owner string, price int64) (api.Party, error)
 	// Script returns the first js block of a page, and its revision. An empty revision means the current one.
@@ -92,7 +90,6 @@ type Runtime struct {
 	scratch    scratchSpace
 	artifacts  *artifactMaker
 	sources    sourceReader
-	gate       capabilityGate
 	logs       logs
 	troubles   *troubles
 	loads      loadHistory
@@ -122,7 +119,6 @@ func Open(cfg Config) (*Runtime, error) {
 	r.containers = newContainerOwner(cfg.Store, cfg.DataDir, cfg.Logger)
 	r.artifacts = newArtifactMaker(cfg.Blobs, r.scratch)
 	r.sources = sourceReader{artifacts: r.artifacts, script: cfg.Script}
-	r.gate = capabilityGate{store: cfg.Store, capabilities: cfg.Capabilities, log: cfg.Logger, isBornCapable: r.askBorn}
 	if err := driver.Rescue(context.Background(), WorkRoot(cfg.DataDir)); err != nil {
 		cfg.Logger.Warn("keep the stray files of earlier guests", "err", err)
 	}
@@ -217,8 +213,6 @@ func (r *Runtime) follow(ctx context.Context) {
 		case <-r.table.Changed():
 			if fresh, err := r.reserve(); err == nil {
 				all, tidied = fresh, time.Time{}
-				r.gate.shutOutOlder(all)
-				r.host.affirmBindings()
 			} else {
 				r.cfg.Logger.Error("read the deployments", "err", err)
 				task.Sleep(ctx, tidyEvery)

@@ -33,8 +33,7 @@ func parseSchedule(text string) (cron.Schedule, error) {
 // toSunday matches a day of the week, or a range of them, that ends with Sunday as the seventh.
 var toSunday = regexp.MustCompile(`^(?:([0-7]|mon|tue|wed|thu|fri|sat)-)?(?:7|sun)(?:/([1-9]))?$`)
 
-// sundayAsZero rewrites a schedule in which Sunday is day 7, as crontab(5) allows. Neither the parser nor the nodes
-// of older releases take that.
+// sundayAsZero rewrites a schedule in which Sunday is day 7, as crontab(5) allows. The parser does not take that.
 func sundayAsZero(text string) string {
 	fields := strings.Fields(text)
 	if _, err := parseSchedule(text); err == nil || len(fields) != 5 {

@@ -35,19 +35,15 @@ func (i *instance) strayFiles(ctx context.Context) (stray.Report, error) {
 }
 
 // remedy says how to keep stray files. It names all mounts, because a redeployment replaces their list.
-// condition is the result of [capabilityGate.dataDirCondition].
-func (s *spec) remedy(files stray.Report, condition string) string {
+func (s *spec) remedy(files stray.Report) string {
 	var ways []string
 	if files.Unmountable != "" {
 		ways = append(ways, fmt.Sprintf("no mount suits %s: if it must last, point a setting of the program at $DATA_DIR", files.Unmountable))
 	}
 	if mounts := stray.Merge(s.Mounts, files.Mounts...); !slices.Equal(mounts, s.Mounts) {
 		flags := mountFlags(mounts)
-		if !s.Volume && !s.setsDataDir() && (condition == "" || files.MayReadDataDir) {
+		if !s.Volume && !s.setsDataDir() {
 			flags += " --env " + driver.DataVariable + "=" // it stays unset
-			if condition != "" {
-				ways = append(ways, condition+", so leave it out if the program does not read that variable")
-			}
 		}
 		if s.Min > 1 || s.PerNode {
 			flags += " --min 1 --per-node=false"
@@ -61,11 +57,11 @@ func (s *spec) remedy(files stray.Report, condition string) string {
 }
 
 // lateRemedy is remedy for the files of an instance that ends.
-func (s *spec) lateRemedy(fate driver.Fate, condition string) string {
+func (s *spec) lateRemedy(fate driver.Fate) string {
 	if fate.Kept {
-		return "its host keeps them for a day; " + s.remedy(fate.Lost, condition)
+		return "its host keeps them for a day; " + s.remedy(fate.Lost)
 	}
-	return s.remedy(fate.Lost, condition)
+	return s.remedy(fate.Lost)
 }
 
 func (s *spec) outside() string {
@@ -79,7 +75,7 @@ func (s *spec) outside() string {
 func (i *instance) warnOfStrayFiles(writer string) {
 	files, _ := i.strayFiles(i.ctx) // doctor reports a failure
 	if s := &i.v.Spec; files.Count > 0 {
-		i.log.note("warning: %s writes %s, which does not last: %s; %s", writer, s.outside(), files, s.remedy(files, i.r.gate.dataDirCondition()))
+		i.log.note("warning: %s writes %s, which does not last: %s; %s", writer, s.outside(), files, s.remedy(files))
 	}
 }
 
@@ -144,15 +140,11 @@ func (r *Runtime) warnOfLoss(ctx context.Context, old deployment, next *version,
 }
 
 func (r *Runtime) reportFate(fate driver.Fate, host string, old, next *version, report progress) {
-	condition := r.gate.dataDirCondition()
 	if len(fate.Taken) > 0 {
 		report.printf("what the instance on %s has written to %s moves to the volume", host, words.List(fate.Taken))
 	}
 	if fate.Lost.MayReadDataDir && len(fate.Taken)+len(fate.Restored) > 0 && !old.Spec.Volume && !next.Spec.setsDataDir() {
 		report.printf("warning: the volume also sets DATA_DIR; %s", dataDirRemedy(old.Spec.Name, old.Spec.Env[driver.DataVariable]))
-		if condition != "" {
-			report("note: " + condition)
-		}
 	}
 	if len(fate.Aside) > 0 {
 		report.printf("warning: the volume has %s already; what the instance on %s has written there is set aside in volumes/%s/%s",
@@ -168,7 +160,7 @@ func (r *Runtime) reportFate(fate driver.Fate, host string, old, next *version, 
 	}
 	if fate.Lost.Count > 0 {
 		report.printf("warning: this ends what the instance on %s has written %s: %s; %s",
-			host, old.Spec.outside(), clip(fate.Lost.String(), maxLogLine), next.Spec.lateRemedy(fate, condition))
+			host, old.Spec.outside(), clip(fate.Lost.String(), maxLogLine), next.Spec.lateRemedy(fate))
 	}
 }
 
@@ -191,7 +183,7 @@ func (r *Runtime) strayFindings(s *spec, hosts hostViews) (all []api.Finding) {
 	}
 	files, err := i.strayFiles(r.ctx)
 	text := fmt.Sprintf("it has written %s, which no backup holds and a restart loses: %s", s.outside(), files)
-	remedy := s.remedy(files, r.gate.dataDirCondition())
+	remedy := s.remedy(files)
 	switch {
 	case err != nil:
 		add(api.LevelNote, "it is not known which files it has written: "+err.Error(), "try again")

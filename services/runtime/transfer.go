@@ -8,15 +8,12 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"hash"
 	"io"
 	"os"
-	"slices"
 	"sync"
 
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -41,14 +38,6 @@ func askWhileReachable(ctx context.Context, r *Runtime, node storage.NodeID, q r
 		}
 	})
 	return r.ask(ctx, node, q, report)
-}
-
-// explain adds the likely cause to a failed request about a volume.
-func (h *hostView) explain(r *Runtime, err error) error {
-	if lacking, _, _ := r.cfg.Capabilities.Lacking(capability.Volumes); err != nil && slices.Contains(lacking, h.name) {
-		return fmt.Errorf("%w; upgrade %s to 0.6.0 or later", err, h.name)
-	}
-	return err
 }
 
 // sendVolume writes the compressed archive of a volume to the content of a request.

@@ -46,7 +46,7 @@ type Registry interface {
 	SetToll(api.Toll)
 }
 
-// Capabilities is the part of [capability.Tracker] that shuts older releases out.
+// Capabilities is the part of [capability.Tracker] that keeps the switch [capability.Sharing].
 type Capabilities interface {
 	Active(capability string) bool
 	Activate(ctx context.Context, capability string, confirmed bool) error

@@ -9,10 +9,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/team/together/changeset"
@@ -25,32 +23,21 @@ import (
 type asking struct {
 	Page string `json:"page"`
 	Name string `json:"name"` // of somebody without a login
-	// Invitation is the one that the caller has made, or answers.
-	Invitation string `json:"invitation"`
 }
 
 // offers is how somebody who edits a page could write it together.
 type offers struct {
-	Active      bool         `json:"active"`
-	MayActivate bool         `json:"may_activate"`
-	HasAccounts bool         `json:"has_accounts"`
-	Session     string       `json:"session,omitempty"` // that they can join
-	Invitations []invitation `json:"invitations"`
+	// Active is always true. An editor that has stayed open since its node ran 0.8.0 shares no draft without it.
+	Active  bool   `json:"active"`
+	Session string `json:"session,omitempty"` // that they can join
 }
 
 func (s *Service) listOffers(c route.Call, q asking) (offers, error) {
-	by := c.Principal()
-	if err := checkPage(by, q.Page); err != nil {
+	if err := checkPage(c.Principal(), q.Page); err != nil {
 		return offers{}, err
 	}
-	all := offers{Active: s.isOn(), MayActivate: by.Can(authz.Admin), HasAccounts: by.Accounts}
-	all.Session, _ = s.sessionOf(q.Page)
-	all.Invitations = s.invitationsTo(q.Page)
-	strangers := s.strangersTo(c)
-	for i, offer := range all.Invitations {
-		all.Invitations[i].Name = strangers.nameFor(by, q.Page, offer.user, offer.Name)
-	}
-	return all, nil
+	id, _ := s.sessionOf(q.Page)
+	return offers{Active: true, Session: id}, nil
 }
 
 func (s *Service) shownName(w coedit.Writer) string {
@@ -62,7 +49,7 @@ func (s *Service) shownName(w coedit.Writer) string {
 
 // sessionOf returns a session of a page that has writers, or "". If two have begun at once, all nodes choose the same.
 func (s *Service) sessionOf(page string) (id string, t term) {
-	for _, f := range s.board.about(page, sessionKey) {
+	for _, f := range s.board.sessionsOf(page) {
 		if f.Value.HasWriters && (id == "" || f.Key < id) {
 			id, t = f.Key, term{Number: f.Value.Term, Host: f.Owner}
 		}
@@ -83,7 +70,6 @@ func (s *Service) hasRival(id, page string) bool {
 }
 
 var (
-	errInactive = api.Refuse(http.StatusConflict, "inactive", "ask an admin to switch it on", "writing together is not switched on in this wiki")
 	errUnsaved  = api.Refuse(http.StatusConflict, "no_page", "save the page once", "only a page that has been saved once can be written together")
 	errOutdated = api.Refuse(http.StatusConflict, "conflict", "save your text first", "the page has changed, or is in conflict")
 )
@@ -94,16 +80,11 @@ func (s *Service) open(c route.Call, q asking) (coedit.Draft, coedit.Writer, err
 	if err != nil {
 		return coedit.Draft{}, by, err
 	}
-	if !s.isOn() {
-		return coedit.Draft{}, by, errInactive
-	}
 	d, err := s.cfg.Pages.Open(c.Context(), q.Page)
 	if err == nil {
 		err = s.cfg.Pages.Check(d)
 	}
 	switch {
-	case err == nil:
-		err = s.cfg.Capabilities.Activate(c.Context(), capability.Together, false)
 	case errors.Is(err, coedit.ErrGone), errors.Is(err, coedit.ErrErased):
 		err = errUnsaved
 	case errors.Is(err, coedit.ErrConflict):
@@ -206,7 +187,6 @@ func (s *Service) join(c route.Call, q asking) (seat, error) {
 	if err != nil {
 		return seat{}, err
 	}
-	s.withdraw(q)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.seatFor(c, by)

@@ -10,7 +10,7 @@ import (
 )
 
 // This file merges what a tab has written apart from the others: changes that have waited, or a private draft. It stores
-// nothing. The tab sends the result as a change, so the log and its marks stay those that older releases read.
+// nothing. The tab sends the result as a change, so the log needs no other kind of entry.
 
 // merging has the text of a writer, the shared text, and the text that both continue.
 type merging struct {

@@ -6,8 +6,8 @@ import (
 	"github.com/erwik/erwik/internal/route"
 )
 
-// Routes returns the activation, and the routes that the editor's script uses. Those have no summary, and so are no
-// part of the API: they change together with the script.
+// Routes returns the routes that the editor's script uses. They have no summary, and so are no part of the API:
+// they change together with the script.
 func (s *Service) Routes() []route.Route {
 	const path = route.V1 + "together/"
 	post := func(name string, h route.Handler) route.Route {
@@ -15,10 +15,8 @@ func (s *Service) Routes() []route.Route {
 	}
 	events := post("events", route.Handler{Serve: s.streamEvents})
 	events.Limit = route.Unlimited
-	return append(s.activationRoutes(),
+	return []route.Route{
 		post("offers", route.JSON(s.listOffers)),
-		post("invitations", route.JSON(s.invite)),
-		post("refusals", route.JSON(s.refuse)),
 		post("sessions", route.JSON(s.begin)),
 		post("tabs", route.JSON(s.join)),
 		events,
@@ -26,7 +24,7 @@ func (s *Service) Routes() []route.Route {
 		post("merges", route.JSON(s.takeMerge)),
 		post("commands", route.JSON(s.takeCommand)),
 		post("drafts", route.JSON(s.rescue)),
-	)
+	}
 }
 
 // checkPage returns an error unless the caller may see and change a page.

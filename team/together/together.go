@@ -22,7 +22,6 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
@@ -37,13 +36,11 @@ const (
 
 // docs/reference/limits.md lists these limits.
 const (
-	maxWriters     = 20 // tabs in one session
-	maxSessions    = 50 // that one node hosts or follows
-	maxInvitations = 20 // of one node
+	maxWriters  = 20 // tabs in one session
+	maxSessions = 50 // that one node hosts or follows
 
-	saveEvery  = 10 * time.Minute // while changes are unsaved
-	keepFor    = 24 * time.Hour   // a session without writers, for tabs that have been cut off
-	inviteTime = 2 * time.Minute
+	saveEvery = 10 * time.Minute // while changes are unsaved
+	keepFor   = 24 * time.Hour   // a session without writers, for tabs that have been cut off
 )
 
 // Mesh is what sessions need of the mesh.
@@ -75,16 +72,15 @@ type Config struct {
 	Self storage.NodeID
 	Dir  string // of the journals
 	// Secret is known to this node alone, and lasts across restarts.
-	Secret       string
-	Pages        coedit.Pages
-	Locator      pageref.Locator
-	Mesh         Mesh
-	People       People
-	Capabilities capability.Gate
-	Facts        fact.Kind
+	Secret  string
+	Pages   coedit.Pages
+	Locator pageref.Locator
+	Mesh    Mesh
+	People  People
+	Facts   fact.Kind
 	// IsErased reports whether a commit is erased now.
 	IsErased func(storage.Hash) bool
-	// Announce tells open editors the pages whose sessions or invitations have changed.
+	// Announce tells open editors the pages whose sessions have changed.
 	Announce func(pages []string)
 	Logger   *slog.Logger
 	// SubscribeChanges collects the wiki's server-sent events for a request, until cancel. drain returns the new ones.

@@ -47,7 +47,6 @@ func adminGroups() []adminGroup {
 			{adminPath, "home", i18n.Mark("Overview")},
 			{"/-/admin/brand", "image", i18n.Mark("Name and logo")},
 			{"/-/settings", "task", i18n.Mark("Settings")},
-			{"/-/together", "pen", i18n.Mark("Writing together")},
 		}},
 		{i18n.Mark("People and access"), []adminEntry{
 			{"/-/admin/users", "person", i18n.Mark("Users")},

@@ -16,13 +16,13 @@ import (
 
 // testMesh connects stores, which share their pins.
 type testMesh struct {
-	stores            []*Store
-	keepers           []*keeper
-	away, far, legacy map[int]bool
-	runs              map[int]uint64
-	pins              []ID
-	opened            int
-	paced             counter
+	stores    []*Store
+	keepers   []*keeper
+	away, far map[int]bool
+	runs      map[int]uint64
+	pins      []ID
+	opened    int
+	paced     counter
 }
 
 type member struct {
@@ -63,28 +63,15 @@ func (c *counter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// withoutList is the stream to a node that does not know opList.
-type withoutList struct{ net.Conn }
-
-func (c withoutList) Write(b []byte) (int, error) {
-	if len(b) == 1+len(noID) && b[0] == opList {
-		b = append([]byte{'?'}, b[1:]...)
-	}
-	return c.Conn.Write(b)
-}
-
 func (m member) OpenStream(_ context.Context, node Node, _ string) (net.Conn, error) {
 	near, far := net.Pipe()
 	m.opened++
 	go m.stores[node[1]].Serve(Node{1, byte(m.self)}, far)
-	if m.legacy[int(node[1])] {
-		return withoutList{near}, nil
-	}
 	return near, nil
 }
 
 func newMesh(t *testing.T, size int) *testMesh {
-	m := &testMesh{away: map[int]bool{}, far: map[int]bool{}, legacy: map[int]bool{}, runs: map[int]uint64{}}
+	m := &testMesh{away: map[int]bool{}, far: map[int]bool{}, runs: map[int]uint64{}}
 	for i := range size {
 		s, err := Open(Config{
 			Dir: t.TempDir(), DamagedDir: t.TempDir(), Limit: 10, Mesh: member{m, i}, Pins: m.allPins,

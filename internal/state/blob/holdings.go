@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"io"
 	"net"
 	"slices"
@@ -115,35 +114,15 @@ func (s *Store) serveList(to Node, conn net.Conn) {
 	s.send(to, conn, bytes.NewReader(text))
 }
 
-// list asks a node which blobs it has. One of release 0.3.0 declines that, and is asked for each wanted one.
-// It reports whether the node has answered.
-func (s *Store) list(ctx context.Context, peer Peer, wanted []ID) bool {
+// list asks a node which blobs it has. It reports whether the node has answered.
+func (s *Store) list(ctx context.Context, peer Peer) bool {
 	at := time.Now()
 	var ids []ID
 	err := s.exchange(ctx, peer.Node, opList, noID, nil, func(content io.Reader) error {
 		return json.NewDecoder(io.LimitReader(content, int64(maxListed*(len(noID)+3)))).Decode(&ids)
 	})
-	if errors.Is(err, errDeclined) {
-		ids, err = s.askEach(ctx, peer, wanted)
-	}
 	s.holdings.answered(peer, at, ids, err)
 	return err == nil
-}
-
-func (s *Store) askEach(ctx context.Context, peer Peer, wanted []ID) (ids []ID, err error) {
-	for _, id := range wanted {
-		if holders, _ := s.holdings.find(id, []Peer{peer}, time.Time{}); len(holders) == 0 {
-			err = s.exchange(ctx, peer.Node, opHas, id, nil, nil)
-		}
-		switch {
-		case err == nil:
-			ids = append(ids, id)
-		case !errors.Is(err, errDeclined):
-			return nil, err
-		}
-		err = nil
-	}
-	return ids, nil
 }
 
 func nearOnes(peers []Peer) []Peer {

@@ -19,7 +19,7 @@ func (s *Store) Reliance(ctx context.Context, current []Node, wait string) (resu
 	}
 	peers := slices.DeleteFunc(s.cfg.Mesh.Peers(), func(p Peer) bool { return !slices.Contains(current, p.Node) })
 	for _, peer := range peers {
-		if len(left) == 0 || !s.list(ctx, peer, slices.Collect(maps.Keys(left))) {
+		if len(left) == 0 || !s.list(ctx, peer) {
 			continue
 		}
 		before := len(left)

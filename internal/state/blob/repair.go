@@ -3,7 +3,6 @@ package blob
 import (
 	"context"
 	"errors"
-	"maps"
 	"os"
 	"slices"
 	"time"
@@ -304,7 +303,7 @@ func (k *keeper) survey(ctx context.Context, peers []Peer, since time.Time, thor
 			due = true
 		}
 		if due && (time.Since(failed) > k.retryPause() || thorough && peer.Near) {
-			answered := k.list(ctx, peer, slices.Collect(maps.Keys(k.pinnedAt)))
+			answered := k.list(ctx, peer)
 			if answered { // it may have lost any of them
 				k.openAll()
 			}

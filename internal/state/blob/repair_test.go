@@ -30,18 +30,15 @@ func (m *testMesh) pinAt(t *testing.T, node int) ID {
 }
 
 func TestDamagedBlobComesBack(t *testing.T) {
-	for _, legacy := range []bool{false, true} {
-		m := newMesh(t, 3)
-		m.legacy[1], m.legacy[2] = legacy, legacy
-		id := m.pinAt(t, 0)
-		m.rounds(t, 0)
-		must(t, os.WriteFile(m.stores[0].find(id), []byte("contend"), 0o600))
-		m.wantFinding(t, 0, api.LevelOK, "1 of them on this node")
-		if all := m.stores[0].Findings(); len(all) != 2 || !strings.Contains(all[1].Text, "replaced") || m.stores[0].isDamaged(id) {
-			t.Errorf("%+v", all)
-		}
-		m.wantFinding(t, 2, api.LevelOK, "0 of them on this node")
+	m := newMesh(t, 3)
+	id := m.pinAt(t, 0)
+	m.rounds(t, 0)
+	must(t, os.WriteFile(m.stores[0].find(id), []byte("contend"), 0o600))
+	m.wantFinding(t, 0, api.LevelOK, "1 of them on this node")
+	if all := m.stores[0].Findings(); len(all) != 2 || !strings.Contains(all[1].Text, "replaced") || m.stores[0].isDamaged(id) {
+		t.Errorf("%+v", all)
 	}
+	m.wantFinding(t, 2, api.LevelOK, "0 of them on this node")
 }
 
 func TestLostBlob(t *testing.T) {
@@ -91,7 +88,6 @@ func TestVersionCrossesSlowPath(t *testing.T) {
 
 func TestRefusedCopy(t *testing.T) {
 	m := newMesh(t, 2)
-	m.legacy[1] = true
 	m.pinAt(t, 0)
 	m.stores[1].cfg.Limit = 1
 	m.wantFinding(t, 0, api.LevelAct, "no near one takes a copy")

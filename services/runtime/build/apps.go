@@ -56,7 +56,7 @@ func (s source) procfile() (d Detection, err error) {
 	return d, nil
 }
 
-// asItIs is the plan for a source with a command. As in release 0.3.0, nothing is built unless that is wished.
+// asItIs is the plan for a source with a command. Nothing is built unless that is wished.
 func (s source) asItIs(app Detection) Detection {
 	d := Detection{Plan: Plan{Driver: driver.Process}, Found: "files for --command"}
 	if app.Build != "" && s.Build == "" {

@@ -14,7 +14,6 @@ import (
 
 	"github.com/erwik/erwik/services/runtime/bundle"
 	"github.com/erwik/erwik/services/runtime/driver"
-	"github.com/erwik/erwik/services/runtime/js/inspect"
 )
 
 // The languages of sources.
@@ -32,20 +31,14 @@ type Plan struct {
 	Language string   `json:"language,omitempty"` // empty if nothing is compiled
 	Dir      string   `json:"dir,omitempty"`      // within the source
 	Files    []string `json:"files,omitempty"`    // in Dir, or in Main: the script, the module, or the files to compile
-	// Tree lets a wasm guest read Dir. Release 0.3.0 ignores it, and the guest then finds no files.
+	// Tree lets a wasm guest read Dir.
 	Tree bool `json:"tree,omitempty"`
 
 	Main  string `json:"main,omitempty"`  // the Go package to compile, below Dir
 	Build string `json:"build,omitempty"` // a shell command that runs in Dir, before any compiler
 	Start string `json:"start,omitempty"` // a shell command, for a service that names none
-	Web   bool   `json:"web,omitempty"`   // the script is a module, makes promises, or uses APIs of the web
 
 	Release string `json:"release,omitempty"` // a shell command that runs once before a version serves
-}
-
-// Extended reports whether release 0.3.0 would misread the plan.
-func (p Plan) Extended() bool {
-	return p.Main != "" || p.Build != "" || p.Start != "" || p.Driver == driver.Static
 }
 
 // Works reports whether the plan runs any program.
@@ -90,10 +83,6 @@ func Detect(from io.Reader, dir string, wishes Wishes) (Detection, error) {
 	d.Dir, d.Tree, d.Build = dir, d.Driver == driver.Wasm, cmp.Or(wishes.Build, d.Build)
 	if d.Driver == driver.Wasm && d.Language != verbatim {
 		d.Hint = "if it needs what WebAssembly lacks, such as SQLite, cgo or connections of its own, run it outside a sandbox: add --driver process"
-	}
-	if d.Driver == driver.JS && len(d.Files) == 1 {
-		text, known := s.Texts[d.Files[0]]
-		d.Web = !known || inspect.Script(text).Web
 	}
 	if d.Build != "" && d.Driver == driver.Container {
 		return d, errors.New("the Dockerfile builds a container, so it takes no --build; or add --driver process")
@@ -142,7 +131,7 @@ func (s source) detect() (Detection, error) {
 	return Detection{}, s.nothingToRun()
 }
 
-// byFiles applies the rules of release 0.3.0, so that what it has deployed keeps its driver.
+// byFiles must keep its rules, so that a deployed source keeps its driver.
 func (s source) byFiles() (d Detection, found bool, err error) {
 	compiled := []string{driver.Wasm, driver.Process}
 	for _, rule := range []struct {

@@ -24,7 +24,7 @@ const (
 	// pythonLocks are the lock files. The first one that a source has counts.
 	pythonLocks = "uv.lock poetry.lock pdm.lock"
 	maxLockFile = 16 << 20 // bytes
-	// constraintsVariable tells a build command the file with the constraints. Builders of older releases set none.
+	// constraintsVariable tells a build command the file with the constraints.
 	constraintsVariable = "LOCKED_VERSIONS"
 	constraintsOption   = ` -c "${` + constraintsVariable + `:-/dev/null}"`
 )

@@ -10,7 +10,7 @@
 //   binding.js, screen.js, draft.js  connect that to the editor, its bars and its drafts
 //   question.js, steady.js           ask about a clash, and keep the writer's line in place
 //   newpage.js, carry.js             lead into a session while the writer types on
-/* global button, drafts, editedPage, element, fieldOf, namingOf, partOf, post, showBar, showError, whyFailed */
+/* global button, drafts, editedPage, fieldOf, namingOf, partOf, post, showBar, showError, whyFailed */
 import { changesBetween, selectionAfter, sleep, wordEnded } from "./carry.js";
 import { cross, listOf, unpack } from "./changes.js";
 import { Client } from "./client.js";
@@ -21,7 +21,7 @@ import { Screen } from "./screen.js";
 import { ask } from "./stream.js";
 
 /** @import { Seat } from "./stream.js" */
-/** @typedef {{active: boolean, may_activate: boolean, has_accounts: boolean, session?: string}} Offers */
+/** @typedef {{session?: string}} Offers */
 
 /** In milliseconds: how long, and in which steps, one waits for the session of whoever has just created the page. */
 const creatorTime = 5000, creatorStep = 250;
@@ -135,7 +135,6 @@ export class Offer {
       /** @type {{response: Response | null, body?: Offers, detail?: string}} */
       const offers = await this.ask("offers");
       if (!offers.body) return this.fail(offers);
-      if (!offers.body.active) return this.explainActivation(offers.body);
       if (namingOf(this.form)) return this.shareUnnamed();
       if (this.isMissing) return offers.body.session ? this.join() : this.shareMissing();
       if (!offers.body.session) return this.begin();
@@ -185,15 +184,6 @@ export class Offer {
       if (body && !hasTyped()) await this.sit(body);
     });
     await this.refresh();
-  }
-
-  /** @param {Offers} offers */
-  explainActivation(offers) {
-    const off = tr("Writing together is not switched on in this wiki.") + " ";
-    const link = element("a", { className: "btn", href: "/-/together", target: "_blank", rel: "noopener" }, tr("Switch it on"));
-    if (offers.may_activate) this.note(off, link);
-    else if (offers.has_accounts) this.note(off + tr("An admin can switch it on, in the settings of the wiki."));
-    else this.note(off + tr("Whoever runs the wiki can switch it on, with the command %s.", "erwik together enable"));
   }
 
   /**

@@ -54,8 +54,6 @@ erwik erase cancel 5d41402abc4b --data wiki --yes
 
 erwik settings --data wiki
 erwik settings --line-breaks --data wiki
-erwik together --data wiki
-erwik together enable --data wiki
 erwik mail test ann@example.org --data wiki
 erwik webhook add https://chat.example/hook --format slack --skip-closed --data wiki
 erwik webhook ls --data wiki

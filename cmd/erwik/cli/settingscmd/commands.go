@@ -14,5 +14,5 @@ type app struct{ *cli.Env }
 // Commands returns the top-level commands of this package, to be added below "erwik". They read and print through env.
 func Commands(env *cli.Env) []*cobra.Command {
 	a := app{env}
-	return []*cobra.Command{a.settingsCommand(), a.mailCommand(), a.webhookCommand(), a.togetherCommand(), a.mcpCommand()}
+	return []*cobra.Command{a.settingsCommand(), a.mailCommand(), a.webhookCommand(), a.mcpCommand()}
 }

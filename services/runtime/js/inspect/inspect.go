@@ -1,5 +1,5 @@
 // Package inspect tells what a script needs from the js driver, without running it. A deployment uses that to
-// warn of what may fail in a call, and to keep from older releases what they cannot run.
+// warn of what may fail in a call.
 package inspect
 
 import (
@@ -16,17 +16,12 @@ import (
 // Needs describes a script. It is empty for one that does not parse; the engine then says why.
 type Needs struct {
 	Module bool // it has exports
-	// Web means that it is a module, makes promises or uses an API of the web, which release 0.3.0 lacks.
-	Web bool
 	// Lacking names what it uses although the driver does not have it, in the order of the alphabet.
 	Lacking []string
 }
 
 const (
-	// webGlobals are those that the driver has since release 0.3.0.
-	webGlobals = "URL URLSearchParams TextEncoder TextDecoder atob btoa crypto fetch Headers Request Response " +
-		"setTimeout clearTimeout queueMicrotask"
-	// foreignGlobals are those of Node.js and browsers that it lacks.
+	// foreignGlobals are those of Node.js and browsers that the driver lacks.
 	foreignGlobals = "AbortController AbortSignal Blob Buffer CompressionStream DecompressionStream Deno EventSource " +
 		"EventTarget File FormData Intl ReadableStream TransformStream WebAssembly WebSocket Worker WritableStream " +
 		"XMLHttpRequest __dirname __filename addEventListener caches document exports localStorage module navigator " +
@@ -48,14 +43,10 @@ func Script(source string) Needs {
 	r := &reader{optional: map[string]bool{}, lacking: map[string]bool{}}
 	js.Walk(r, tree)
 	for _, v := range tree.Undeclared {
-		if name := globalName(v); name != "" && !r.optional[name] {
-			r.Web = r.Web || among(webGlobals, name) || name == "Promise"
-			if among(foreignGlobals, name) {
-				r.lacking[name] = true
-			}
+		if name := globalName(v); among(foreignGlobals, name) && !r.optional[name] {
+			r.lacking[name] = true
 		}
 	}
-	r.Web = r.Web || r.Module
 	r.Lacking = slices.Sorted(maps.Keys(r.lacking))
 	return r.Needs
 }
@@ -81,10 +72,6 @@ func (r *reader) Enter(node js.INode) js.IVisitor {
 		if n.Op == js.TypeofToken {
 			r.optional[globalName(n.X)] = true
 		}
-	case *js.FuncDecl:
-		r.Web = r.Web || n.Async
-	case *js.ArrowFunc:
-		r.Web = r.Web || n.Async
 	case *js.CallExpr:
 		r.call(n)
 	}

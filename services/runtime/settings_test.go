@@ -19,45 +19,23 @@ func (m *mesh) obey() {
 
 const graceful = `{"name":"web","from":"image:web","grace":"1m"}`
 
-func TestFirstUseOfTheCapability(t *testing.T) {
+func TestSettingsNeedNoConfirmation(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
 		m.addHosts("a")
 		m.obey()
-		m.lacking = []string{"old"}
-		wantText(t, m.change("deployments", webRequest).Version, "v1-")
-		wantText(t, m.change("deployments?confirm=true", graceful).Error, "--grace: these nodes have not announced that they support this: old")
-		m.lacking = nil
-		wantText(t, m.change("deployments", graceful).Code, "confirm")
-
-		m.respond(func(string, request) reply { return reply{Error: "broken", Faulty: true} })
-		wantText(t, m.change("deployments?confirm=true", graceful).Error, "broken")
-		if m.active {
-			t.Fatal("a deployment that has failed has ended rollback")
-		}
-		m.obey()
-		wantText(t, m.change("deployments?confirm=true", graceful).Version, "v2-")
-		wantText(t, m.change("deployments", graceful).Version, "v3-")
+		wantText(t, m.change("deployments", graceful).Version, "v1-")
+		wantText(t, m.change("deployments", `{"name":"web","from":"image:web","protocol":"h2c"}`).Version, "v2-")
+		wantText(t, m.change("deployments?confirm=true", graceful).Version, "v3-")
 	})
 }
 
-func TestNewWikiNeedsNoConfirmation(t *testing.T) {
+func TestFounderLetsOthersGoAhead(t *testing.T) {
 	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		must(t, NoteBirth(m.cfg.Store))
-		m.addHosts("a")
-		m.obey()
-		if last := m.change("deployments", graceful); last.Version == "" || !m.active {
-			t.Errorf("%+v", last)
+		for _, op := range []string{"born", "born-with-mounts"} {
+			if a, err := m.answer(t.Context(), request{Op: op}, nil); !a.Found || err != nil {
+				t.Errorf("%s: got %+v and %v", op, a, err)
+			}
 		}
-	})
-}
-
-func TestWikiWithCommitsIsNotNew(t *testing.T) {
-	inMesh(t, Offer{}, func(t *testing.T, m *mesh) {
-		m.addHosts("a")
-		m.obey()
-		m.change("deployments", webRequest)
-		must(t, NoteBirth(m.cfg.Store))
-		wantText(t, m.change("deployments", graceful).Code, "confirm")
 	})
 }
 
