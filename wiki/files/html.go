@@ -132,7 +132,8 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	if r.URL.Query().Has("redirects") {
 		remarks = append(remarks, h.redirectNotices(name)...)
 	}
-	return screens.Respond(w, r, http.StatusOK, h.Web, screens.RemarkedFile{FileData: show, Remarks: remarks})
+	show.Remarks = remarks
+	return screens.Respond(w, r, http.StatusOK, h.Web, screens.File(show))
 }
 
 // missingFile offers to upload a file; the status is 404 all the same.

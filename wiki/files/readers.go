@@ -36,7 +36,7 @@ func (h *Handler) needsConsent(name page.FileName, fields url.Values) bool {
 // uploadScreen returns the form for a name. from is the page whose link has led to it, or "".
 func (h *Handler) uploadScreen(r *http.Request, name page.FileName, from string) (screens.Upload, error) {
 	show := screens.Upload{
-		FilesData:  &web.Files{Chrome: h.Layout().Chrome(r, h.Lang.T("Upload a file")), Form: h.fileForm(r)},
+		Chrome: h.Layout().Chrome(r, h.Lang.T("Upload a file")), Form: h.fileForm(r),
 		LinkedFrom: from, IsWider: h.isWider(name, from),
 	}
 	show.Chrome.NoIndex, show.Form.Path = true, string(name)

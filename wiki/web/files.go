@@ -38,6 +38,7 @@ type Files struct {
 // File describes one file.
 type File struct {
 	*Chrome
+	Remarks  []Notice
 	Name     string
 	URL      string
 	Live     bool

@@ -32,6 +32,7 @@ type Page struct {
 // Missing is the answer where no page is.
 type Missing struct {
 	*Chrome
+	Notices    []Notice   // they lead to the undo of a deleted folder
 	Moved      []ListItem // where the page went, if that is several places
 	Deleted    *Revision  // nil: the page never existed
 	OutOfSight bool       // it was moved to where the reader may not read
@@ -69,23 +70,6 @@ type Delete struct {
 	Base    string
 }
 
-// Move asks for the new name of a page.
-type Move struct {
-	*Chrome
-	Notices     []Notice
-	Base, To    string
-	Confirm     bool     // the move changes who can read
-	Attachments []string // files that the move can take along
-	CanHide     bool     // the mover may close the old name
-	Below       int      // pages in the folder of its name
-	IsFolder    bool     // there is no page of this name, only a folder
-	Updated     []ListItem
-	MoreUpdated string // that there are more, or empty
-	HasRule     bool   // the page has one of its own
-	// LeavesRule and LeavesBelow keep what a refused form has chosen, because its question was about that move.
-	LeavesRule, LeavesBelow bool
-}
-
 // Confirm asks whether a form may change who can read.
 type Confirm struct {
 	*Chrome
@@ -109,6 +93,10 @@ type Conflict struct {
 	More     int // versions that are not shown
 	Versions []Version
 	Differ   []OwnLine // lines in which two versions differ
+
+	HasProposal bool // the versions do not clash
+	Proposal    template.HTML
+	Base        string // the heads; empty if the reader may not accept the proposal
 }
 
 // OwnLine is a line that only one person's version has.
@@ -188,6 +176,10 @@ type Diff struct {
 	Revert   []Revision // the compared revisions to which the page can be reverted
 	Base     string
 	Conflict bool // the page has versions that the comparison may not show
+
+	// Parts show the changes as readers see the page, above the source. Between them lies unchanged text.
+	Parts      []template.HTML
+	Incomplete bool // only the source shows all changes
 }
 
 // MaxDiffLines is how many lines of a diff are shown; of a longer one, the
@@ -234,9 +226,10 @@ type Person struct {
 	LeftURL    string     // lists them
 }
 
-// Recent is the list of recent changes.
+// Recent is the list of recent changes, or of deleted pages.
 type Recent struct {
 	*Chrome
+	Notices  []Notice // only the list of deleted pages shows them
 	Days     []Day
 	NextURL  string
 	Filtered bool // other changes are left out
@@ -262,16 +255,6 @@ type ListItem struct {
 	Time    *Time
 }
 
-// Search lists the pages that match Chrome.Query.
-type Search struct {
-	*Chrome
-	Notices []Notice
-	Total   int
-	Items   []ListItem
-	NextURL string
-	Create  *Link // the page that the query could name
-}
-
 // Tags is the list of all tags.
 type Tags struct {
 	*Chrome
@@ -287,6 +270,7 @@ type Error struct {
 	Next      string // what to do
 	Status    int
 	RequestID string
+	Help      string // the address of a section of the manual, or empty
 }
 
 // Login asks for the edit token.

@@ -45,9 +45,7 @@ func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 	if before != 0 {
 		show.NextURL = "/-/deleted?cursor=" + server.CursorOf(before)
 	}
-	if len(notices) > 0 {
-		return h.layout.Respond(w, r, http.StatusOK, screens.DeletedWithFolders{RecentData: show, Notices: notices})
-	}
+	show.Notices = notices
 	return h.layout.Respond(w, r, http.StatusOK, screens.Deleted(show))
 }
 

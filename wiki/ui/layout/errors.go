@@ -41,8 +41,8 @@ func (l Layout) ShowError(w http.ResponseWriter, r *http.Request, err error) {
 	case "no_file":
 		show.Next = l.lang.T("The list of files is at /-/files/.")
 	}
-	screen := screens.ErrorWithHelp{ErrorData: show, Help: server.HelpFor(p.Code, p.Status)}
-	if err := screens.Respond(w, r, p.Status, l.writer, screen); err != nil {
+	show.Help = server.HelpFor(p.Code, p.Status)
+	if err := screens.Respond(w, r, p.Status, l.writer, screens.Error(show)); err != nil {
 		l.wiki.Log.Error("write the page of an error", "err", err)
 	}
 }

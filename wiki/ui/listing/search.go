@@ -83,11 +83,11 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	if around, err := page.ParseName(r.URL.Query().Get("around")); err == nil {
 		asked.folder = h.sectionOf(around)
 	}
-	show := &web.Search{Chrome: h.layout.Chrome(r, h.lang.T("Search"))}
-	show.Chrome.Query, show.Chrome.Asks = asked.words, true
+	chrome := h.layout.Chrome(r, h.lang.T("Search"))
+	chrome.Query, chrome.Asks = asked.words, true
 	isOutdated := h.wiki.SearchLags() // before the search, since the lag may end during it
-	screen := screens.SearchWithFiles{
-		SearchData: show, In: asked.folder, By: asked.author, Only: asked.only, ReadsDocuments: h.wiki.NodeInfo.Documents != nil,
+	screen := screens.Search{
+		Chrome: chrome, In: asked.folder, By: asked.author, Only: asked.only, ReadsDocuments: h.wiki.NodeInfo.Documents != nil,
 	}
 	if asked.only != api.OnlyFiles {
 		found, err := h.wiki.FindCurrentFirst(r.Context(), asked.query(), asked.skip, foundPerScreen)
@@ -99,7 +99,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	}
 	if isOutdated {
 		w.Header().Set(remotepage.OutdatedHeader, "1")
-		show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("The results may be incomplete: the node is still indexing pages.")}}
+		screen.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("The results may be incomplete: the node is still indexing pages.")}}
 	}
 	wantsFiles := asked.only == api.OnlyFiles || asked.only != api.OnlyPages && asked.skip == 0
 	if wantsFiles && asked.words != "" {
@@ -115,7 +115,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 }
 
 // showPages adds the matching pages to screen. If the query could be the name of a new page, it offers to create that.
-func (h *Handler) showPages(asked searchRequest, found api.SearchResponse, screen *screens.SearchWithFiles) {
+func (h *Handler) showPages(asked searchRequest, found api.SearchResponse, screen *screens.Search) {
 	query := asked.query()
 	screen.Pages = api.Map(found.Items, h.foundPage)
 	screen.Total, screen.Guesses = found.Total, found.Guesses.Count()
@@ -162,7 +162,7 @@ func (h *Handler) quoted(words []string) string {
 
 // putGuessesLast moves the pages that are guesses below the files, if one of those has all words. Otherwise the pages
 // keep their rank, since the best answer to a question often lacks one of its words.
-func putGuessesLast(screen *screens.SearchWithFiles) {
+func putGuessesLast(screen *screens.Search) {
 	isExact := func(d screens.FoundDocument) bool { return d.Lacks == "" }
 	if len(screen.Files) == 0 && !slices.ContainsFunc(screen.Documents, isExact) {
 		return
@@ -179,7 +179,7 @@ func putGuessesLast(screen *screens.SearchWithFiles) {
 }
 
 // findDocuments adds to screen the files whose texts match.
-func (h *Handler) findDocuments(ctx context.Context, asked searchRequest, screen *screens.SearchWithFiles) error {
+func (h *Handler) findDocuments(ctx context.Context, asked searchRequest, screen *screens.Search) error {
 	limit, next := foundFiles, 0
 	if asked.only == api.OnlyFiles {
 		limit, next = foundPerScreen, asked.skip+foundPerScreen
@@ -211,7 +211,7 @@ func (h *Handler) foundDocument(hit api.FileHit) screens.FoundDocument {
 
 // findFileNames adds to the first screen the files whose names have all words of a plain query, unless it lists them
 // as documents already. Names have no authors, so that filter leaves all out.
-func (h *Handler) findFileNames(asked searchRequest, screen *screens.SearchWithFiles) error {
+func (h *Handler) findFileNames(asked searchRequest, screen *screens.Search) error {
 	words := strings.ReplaceAll(asked.words, `"`, " ")
 	if asked.skip > 0 || asked.author != "" || strings.TrimSpace(words) == "" || isFiltered(words) {
 		return nil

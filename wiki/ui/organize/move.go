@@ -68,7 +68,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 	if !p.Live && below == 0 || p.Starter && !onlyTitle {
 		return page.ErrNoPage
 	}
-	show := screens.Rename{MoveData: &web.Move{Chrome: h.layout.QuestionChrome(r, name, "move"), Base: layout.JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}}
+	show := screens.Rename{Chrome: h.layout.QuestionChrome(r, name, "move"), Base: layout.JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}
 	show.NameFields, show.KeepsName = h.nameFields(chosen), onlyTitle
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {

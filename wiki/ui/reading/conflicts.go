@@ -165,11 +165,11 @@ func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.
 	if err != nil {
 		return nil, err
 	}
-	screen := screens.ConflictWithProposal{ConflictData: show, Proposal: template.HTML(doc.Whole())}
+	show.HasProposal, show.Proposal = true, template.HTML(doc.Whole())
 	if h.layout.MayWrite(r, p.Name) {
-		screen.Base = layout.JoinBase(p.Heads)
+		show.Base = layout.JoinBase(p.Heads)
 	}
-	return screen, nil
+	return screens.Conflict(show), nil
 }
 
 // List serves GET /-/conflicts, the list of pages in conflict, in parts that ?cursor= selects. The first part also

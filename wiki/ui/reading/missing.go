@@ -86,9 +86,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	for _, s := range h.wiki.Catalog.Suggest(p.Name.Title(), 3) {
 		show.Similar = append(show.Similar, h.titles.PageItem(s.Name))
 	}
-	if len(notices) > 0 {
-		return h.layout.Respond(w, r, http.StatusNotFound, screens.MissingWithFolder{MissingData: show, Notices: notices})
-	}
+	show.Notices = notices
 	return h.layout.Respond(w, r, http.StatusNotFound, screens.Missing(show))
 }
 

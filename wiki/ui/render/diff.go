@@ -14,9 +14,8 @@ import (
 // a version is larger than [richdiff.MaxBytes], or if the formatted texts show no change. Comparing is expensive, so it
 // counts against the limit on concurrent renderings.
 func (r Renderer) Diff(ctx context.Context, d *page.Difference, show *web.Diff) (screens.Screen, error) {
-	source := screens.Diff(show)
 	if len(show.Hunks) == 0 || max(len(d.Before), len(d.After)) > richdiff.MaxBytes {
-		return source, nil
+		return screens.Diff(show), nil
 	}
 	r.media.ForComparison = true
 	before, err := r.Part(ctx, d.Name, d.Before)
@@ -34,8 +33,8 @@ func (r Renderer) Diff(ctx context.Context, d *page.Difference, show *web.Diff) 
 		return nil, ctx.Err()
 	}
 	result, err := richdiff.Compare(ctx, richdiff.Text{Source: d.Before, HTML: before.Whole()}, richdiff.Text{Source: d.After, HTML: after.Whole()})
-	if err != nil || len(result.Parts) == 0 {
-		return source, err
+	if err == nil {
+		show.Parts, show.Incomplete = result.Parts, result.Incomplete
 	}
-	return screens.FormattedDiff{DiffData: show, Parts: result.Parts, Incomplete: result.Incomplete}, nil
+	return screens.Diff(show), err
 }

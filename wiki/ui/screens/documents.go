@@ -1,8 +1,6 @@
 package screens
 
 import (
-	"html/template"
-
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -16,7 +14,7 @@ type Duplicate struct {
 	To                  string
 	Confirm             bool // the copy would have wider readers
 	IsTemplate          bool // the copy will be offered for new pages
-	HasRule, LeavesRule bool // as in [web.Move]
+	HasRule, LeavesRule bool // as in [Rename]
 	NewReaders
 	NameFields
 }
@@ -54,7 +52,19 @@ type NewReaders struct {
 
 // Rename asks for the new name of a page or folder.
 type Rename struct {
-	*MoveData
+	*web.Chrome
+	Notices     []web.Notice
+	Base, To    string
+	Confirm     bool     // the move changes who can read
+	Attachments []string // files that the move can take along
+	CanHide     bool     // the mover may close the old name
+	Below       int      // pages in the folder of its name
+	IsFolder    bool     // there is no page of this name, only a folder
+	Updated     []web.ListItem
+	MoreUpdated string // that there are more, or empty
+	HasRule     bool   // the page has one of its own
+	// LeavesRule and LeavesBelow keep what a refused form has chosen, because its question was about that move.
+	LeavesRule, LeavesBelow bool
 	NewReaders
 	NameFields
 	KeepsName    bool // only the title changes
@@ -86,22 +96,6 @@ type DeletedFolder struct {
 
 func (DeletedFolder) templateName() string { return "deleted-folder" }
 
-// MissingWithFolder is a [Missing] that leads to the undo of a deleted folder.
-type MissingWithFolder struct {
-	*MissingData
-	Notices []web.Notice
-}
-
-func (MissingWithFolder) templateName() string { return "missing-with-folder" }
-
-// DeletedWithFolders is a [Deleted] that leads to the undo of deleted folders.
-type DeletedWithFolders struct {
-	*RecentData
-	Notices []web.Notice
-}
-
-func (DeletedWithFolders) templateName() string { return "deleted-with-folders" }
-
 // MoveFile asks for the new name of a file.
 type MoveFile struct {
 	*web.Chrome
@@ -112,15 +106,6 @@ type MoveFile struct {
 }
 
 func (MoveFile) templateName() string { return "move-file" }
-
-// FormattedDiff is a [Diff] that shows the page as readers see it, above the source.
-type FormattedDiff struct {
-	*DiffData
-	Parts      []template.HTML // with unchanged text between them
-	Incomplete bool            // only the source shows all changes
-}
-
-func (FormattedDiff) templateName() string { return "diff-formatted" }
 
 // maxBrokenShown is how many pages [BrokenNotices] names.
 const maxBrokenShown = 100

@@ -20,11 +20,3 @@ type Guide struct {
 }
 
 func (Guide) templateName() string { return "guide" }
-
-// ErrorWithHelp is an [Error] that links to the manual.
-type ErrorWithHelp struct {
-	*ErrorData
-	Help string // the address of a section, or empty
-}
-
-func (ErrorWithHelp) templateName() string { return "error-with-help" }

@@ -1,8 +1,4 @@
 // Package screens ties the data of each screen of the web interface to its template.
-//
-// The data types of package web are released, so each of their fields is a promise. A screen that needs a new
-// field embeds one of them. Programs may still give a template the bare released type, so the template
-// must work without that field; a test checks it.
 package screens
 
 import (

@@ -1,18 +1,18 @@
 package screens
 
 import (
+	"io"
 	"reflect"
-	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// withReleasedData lists the functions that make a screen of a released type.
-func withReleasedData() []any {
+// withWebTypes lists the functions that make a screen of a type of package web.
+func withWebTypes() []any {
 	return []any{
-		Page, Missing, Absent, Conflict, Edit, Delete, shownBy[*web.Move]("move"), Confirm, NewPage,
-		History, Diff, Blame, Folder, Search, Tags, List, Recent, Deleted,
+		Page, Missing, Absent, Conflict, Edit, Delete, Confirm, NewPage,
+		History, Diff, Blame, Folder, Tags, List, Recent, Deleted,
 		Files, File, Nodes, Services, Service, ServiceTable, SearchForm, Login, Name,
 		Error,
 	}
@@ -28,37 +28,21 @@ func fill(value reflect.Value) {
 	}
 }
 
-// TestReleasedDataIsEnough: a program that gives a template the bare released type gets the same page.
-func TestReleasedDataIsEnough(t *testing.T) {
+// TestScreensFitTheirTemplates: each template exists, and finds its fields in the empty data of its screen.
+func TestScreensFitTheirTemplates(t *testing.T) {
 	writer, err := web.New("erwik")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, show := range withReleasedData() {
+	all := []Screen{Search{Chrome: &web.Chrome{}}, Rename{Chrome: &web.Chrome{}}, Upload{Chrome: &web.Chrome{}}}
+	for _, show := range withWebTypes() {
 		value := reflect.New(reflect.TypeOf(show).In(0).Elem())
 		fill(value.Elem())
-		screen := reflect.ValueOf(show).Call([]reflect.Value{value})[0].Interface().(Screen)
-		released := value.Interface().(web.Content)
-		var ours, theirs strings.Builder
-		ourError := Write(&ours, writer, screen)
-		theirError := writer.Write(&theirs, screen.templateName(), released)
-		if ourError != nil || theirError != nil || ours.String() != theirs.String() {
-			t.Errorf("%s gives %d bytes and %v; its released data %d bytes and %v", screen.templateName(), ours.Len(), ourError, theirs.Len(), theirError)
-		}
+		all = append(all, reflect.ValueOf(show).Call([]reflect.Value{value})[0].Interface().(Screen))
 	}
-}
-
-// TestScreensHideNoField: a template would get the screen's value in place of the released one.
-func TestScreensHideNoField(t *testing.T) {
-	for _, screen := range []Screen{
-		ConflictWithProposal{}, Upload{}, RemarkedFile{}, MissingWithFolder{}, DeletedWithFolders{}, FormattedDiff{},
-	} {
-		outer := reflect.TypeOf(screen)
-		released := outer.Field(0).Type.Elem()
-		for field := range outer.Fields() {
-			if _, hidden := released.FieldByName(field.Name); hidden {
-				t.Errorf("%s hides the field %s of %s", outer, field.Name, released)
-			}
+	for _, screen := range all {
+		if err := Write(io.Discard, writer, screen); err != nil {
+			t.Errorf("%s: %v", screen.templateName(), err)
 		}
 	}
 }

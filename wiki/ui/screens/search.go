@@ -6,14 +6,18 @@ import (
 	"github.com/erwik/erwik/wiki/web"
 )
 
-// SearchWithFiles is the [Search] for pages, with its filters and the files that it has found.
-type SearchWithFiles struct {
-	*SearchData
+// Search lists the pages and files that match Chrome.Query.
+type Search struct {
+	*web.Chrome
+	Notices      []web.Notice
 	In, By, Only string // the values of the filters
 
-	// Pages takes the place of Items. If a file has all words, the guesses stand below the files, in LaterPages.
+	// If a file has all words, the guesses stand below the files, in LaterPages.
 	Pages, LaterPages []FoundPage
-	Exact             int // of all pages in Total, those that are no guesses
+	Total             int
+	NextURL           string
+	Create            *web.Link // the page that the query could name
+	Exact             int       // of all pages in Total, those that are no guesses
 	Guesses           int
 	GuessNotes        []string // what became of the words that the guesses lack
 
@@ -49,4 +53,4 @@ type FoundDocument struct {
 	Lacks   string
 }
 
-func (SearchWithFiles) templateName() string { return "search-with-files" }
+func (Search) templateName() string { return "search" }

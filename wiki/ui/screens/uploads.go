@@ -9,21 +9,16 @@ import (
 
 // Upload is the form for a file that has a name already, with what follows from that name.
 type Upload struct {
-	*FilesData
+	*web.Chrome
+	Form       web.FileForm
+	Missing    string // the requested file, if it is missing
+	HistoryURL string // of that file, if it was deleted
 	Remarks    []web.Notice
 	LinkedFrom string // the page whose link has led here
 	IsWider    bool   // the name has wider readers than that page
 }
 
 func (Upload) templateName() string { return "upload-named" }
-
-// RemarkedFile is a [File] below some notices.
-type RemarkedFile struct {
-	*FileData
-	Remarks []web.Notice
-}
-
-func (RemarkedFile) templateName() string { return "file-remarked" }
 
 // RedirectNotices tells whoever creates a page or file where it takes the place of another one.
 func RedirectNotices(lang i18n.Language, r api.Redirects) (all []web.Notice) {

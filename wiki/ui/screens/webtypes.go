@@ -2,21 +2,7 @@ package screens
 
 import "github.com/erwik/erwik/wiki/web"
 
-// An embedded type hides each of its own fields that has its name, as Page would hide web.Chrome.Page from the
-// templates. So screens embed the released types under names that no field has.
-type (
-	ConflictData = web.Conflict
-	DiffData     = web.Diff
-	ErrorData    = web.Error
-	FileData     = web.File
-	FilesData    = web.Files
-	MissingData  = web.Missing
-	MoveData     = web.Move
-	RecentData   = web.Recent
-	SearchData   = web.Search
-)
-
-// The screens that need only a released type.
+// The screens whose data is a type of package web. Some types serve two templates, so they cannot name theirs.
 var (
 	Page         = shownBy[*web.Page]("page")
 	Missing      = shownBy[*web.Missing]("missing")
@@ -30,7 +16,6 @@ var (
 	Diff         = shownBy[*web.Diff]("diff")
 	Blame        = shownBy[*web.Blame]("blame")
 	Folder       = shownBy[*web.Folder]("folder")
-	Search       = shownBy[*web.Search]("search")
 	Tags         = shownBy[*web.Tags]("tags")
 	List         = shownBy[*web.List]("list")
 	Recent       = shownBy[*web.Recent]("recent")
@@ -47,7 +32,7 @@ var (
 	Error        = shownBy[*web.Error]("error")
 )
 
-// bare is a screen whose template gets the released data as it is.
+// bare is a screen whose template gets a type of package web as it is.
 type bare struct {
 	web.Content
 	template string
