@@ -168,11 +168,12 @@ func (w eraseWiki) Accounts(isWanted func(string) bool) ([]string, error) {
 func (w eraseWiki) Search(ctx context.Context, phrase string) (paths map[string]bool, indexed uint64) {
 	index := w.node.wiki.Search
 	paths, indexed = map[string]bool{}, index.Position()
-	found, total, err := index.Search(ctx, `"`+strings.ReplaceAll(phrase, `"`, " ")+`"`, 0, search.MaxFound)
-	for _, result := range found {
-		paths[result.Name.Path()] = true
+	quoted := `"` + strings.ReplaceAll(phrase, `"`, " ") + `"`
+	found, err := index.Search(ctx, search.Query{Text: quoted, Limit: search.MaxFound})
+	for _, hit := range found.Items {
+		paths[page.Name(hit.Path).Path()] = true
 	}
-	if err != nil || total > search.MaxFound {
+	if err != nil || found.Total > search.MaxFound {
 		return paths, 0
 	}
 	return paths, min(indexed, index.Position()) // another erasure may have emptied it

@@ -50,7 +50,7 @@ func TestEditBesideOthersReportsWarnings(t *testing.T) {
 	base := w.put("P", claims)
 	w.put("P", wellCited, base)
 	pages := page.NewService(page.Config{Store: w.store})
-	saved, err := pages.Save(t.Context(), page.Edit{Name: "P", Text: []byte(bridgeCited), Base: []storage.Hash{hash(t, base)}, Beside: true})
+	saved, err := pages.Save(t.Context(), page.Edit{Name: "P", Text: []byte(bridgeCited), Base: []storage.Hash{hash(t, base)}, Mode: page.Beside})
 	if err != nil || len(saved.Heads) != 2 || len(saved.Warnings) != 1 {
 		t.Errorf("%+v, %v", saved, err)
 	}

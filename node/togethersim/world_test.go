@@ -296,7 +296,7 @@ func (w *world) editOutside(n *node, random int) {
 	e := page.Edit{Name: name, Base: n.outside.Heads, Text: []byte(text.String())}
 	_, err := n.wiki.Save(w.ctx, e)
 	if _, conflicts := errors.AsType[*page.ConflictError](err); conflicts {
-		e.Beside = true
+		e.Mode = page.Beside
 		_, err = n.wiki.Save(w.ctx, e)
 	}
 	check(err)

@@ -49,7 +49,7 @@ func newWiki(t testing.TB, n int) (*catalog.Catalog, func(name, text string)) {
 	t.Helper()
 	c, pages := newCatalog(t)
 	save := func(name, text string) {
-		_, err := pages.Save(t.Context(), page.Edit{Name: page.Name(name), Text: []byte(text), OnTop: true})
+		_, err := pages.Save(t.Context(), page.Edit{Name: page.Name(name), Text: []byte(text), Mode: page.OnTop})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -24,7 +24,7 @@ func TestGraphFollowsEdits(t *testing.T) {
 	}
 	name := func() string { return pick("", "a/", "a/b/", "c/") + pick("One", "one", "Two", "Three#3") }
 	for edit := range testsize.Pick(t, 200, 2000) {
-		e := page.Edit{Name: page.Name(name()), OnTop: true, Delete: random.IntN(3) == 0}
+		e := page.Edit{Name: page.Name(name()), Mode: page.OnTop, Delete: random.IntN(3) == 0}
 		var text strings.Builder
 		fmt.Fprintf(&text, "---\naliases: %s\n---\n%d\n", pick("", "Two", "Other"), edit)
 		for range random.IntN(4) {

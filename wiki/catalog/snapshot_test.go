@@ -18,7 +18,7 @@ import (
 
 func mustSave(t *testing.T, pages *page.Service, name, text string) {
 	t.Helper()
-	_, err := pages.Save(t.Context(), page.Edit{Name: page.Name(name), Text: []byte(text), OnTop: true, Delete: text == ""})
+	_, err := pages.Save(t.Context(), page.Edit{Name: page.Name(name), Text: []byte(text), Mode: page.OnTop, Delete: text == ""})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +100,7 @@ func TestStartEntersOnlyLiveFiles(t *testing.T) {
 	for _, e := range []page.FileEdit{
 		{Name: "a/kept.txt", Manifest: empty},
 		{Name: "a/gone.txt", Manifest: empty},
-		{Name: "a/gone.txt", Delete: true, OnTop: true},
+		{Name: "a/gone.txt", Delete: true, Mode: page.OnTop},
 	} {
 		if _, err := pages.SaveFile(t.Context(), e); err != nil {
 			t.Fatal(err)

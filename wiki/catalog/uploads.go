@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 	"github.com/erwik/erwik/wiki/rename"
 )
 
@@ -61,7 +62,7 @@ func (c *Catalog) SplitUploads(ctx context.Context, name page.FileName, self sto
 	step = slices.Insert(step, 0, storage.Draft{Kind: storage.KindFile, Path: renamed.Path(), Content: own.Manifest.Encode()})
 	step = append(step, storage.Draft{Kind: storage.KindFile, Path: name.Path(), Content: kept.Manifest.Encode(), Parents: f.Heads})
 	summary := fmt.Sprintf("two nodes got different files named %s; one is %s now", path.Base(string(name)), path.Base(string(renamed)))
-	_, err = c.pages.Move(ctx, own.Author.Name, summary, []page.Step{step}, func(int) (page.Step, error) { return nil, storage.ErrHeadsMoved })
+	_, err = c.pages.Move(ctx, editkind.Move, own.Author.Name, summary, []page.Step{step}, func(int) (page.Step, error) { return nil, storage.ErrHeadsMoved })
 	return err
 }
 

@@ -100,7 +100,7 @@ func (w *world) Extract(ctx context.Context, _ doctext.Format, file io.ReaderAt,
 // put saves a file, or deletes it if content is empty, and lets the worker do what it can.
 func (w *world) put(name page.FileName, content string) storage.Hash {
 	w.t.Helper()
-	edit := page.FileEdit{Name: name, OnTop: true, Delete: content == ""}
+	edit := page.FileEdit{Name: name, Mode: page.OnTop, Delete: content == ""}
 	if !edit.Delete {
 		upload, err := w.store.Upload(w.t.Context(), strings.NewReader(content), storage.MaxFile)
 		w.must(err)

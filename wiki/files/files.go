@@ -188,15 +188,17 @@ func fileEdit(name page.FileName, get func(string) string, bases []string) (page
 	}
 	var base page.Edit
 	err := server.SetBase(&base, fields)
-	e.Base, e.OnTop = base.Base, base.OnTop
+	e.Base, e.Mode = base.Base, base.Mode
 	return e, err
 }
 
 // matchFile makes the headers If-Match and If-None-Match count for an edit. An If-Match that
 // names the current version stands for a missing base, but it names only one side of a conflict.
 func matchFile(r *http.Request, e *page.FileEdit) {
-	isBase := len(e.Base) == 0 && !e.OnTop && r.Header.Get("If-Match") != ""
-	e.OnTop = e.OnTop || isBase
+	isBase := len(e.Base) == 0 && e.Mode != page.OnTop && r.Header.Get("If-Match") != ""
+	if isBase {
+		e.Mode = page.OnTop
+	}
 	e.Allow = func(current *page.File) error {
 		if !current.Live {
 			return server.CheckMatch(r, "")
@@ -274,7 +276,7 @@ func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e *page.FileE
 		return page.Saved{}, err
 	}
 	now := &Handler{h.ViewOf(r, sender.Principal)}
-	isNew := len(e.Base) == 0 && !e.OnTop // a base belongs to the old name
+	isNew := len(e.Base) == 0 && e.Mode != page.OnTop // a base belongs to the old name
 	if e.Name, err = now.nameAfterUpload(w, e.Name, owner, chosen.followsPage && isNew); err != nil {
 		return page.Saved{}, err
 	}

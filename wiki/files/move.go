@@ -9,8 +9,8 @@ import (
 
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/ui/screens"
 	"github.com/erwik/erwik/wiki/web"
@@ -32,7 +32,7 @@ func (h *Handler) moveFile(w http.ResponseWriter, r *http.Request, name page.Fil
 	if to != "" && !typeEnding.MatchString(to) { // the ending decides how pages show the file
 		to += typeEnding.FindString(name.Title())
 	}
-	moved, err := h.Move(w, r, catalog.Move{
+	moved, err := h.Move(w, r, rename.Request{
 		From: name.Shown(), To: to, Base: e.Base, Author: e.Author, Summary: e.Summary,
 		UpdateLinks: true, Interactive: true, Confirm: form.Get("confirm") == to,
 	})

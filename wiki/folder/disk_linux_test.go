@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // exchange puts another folder in the place of the one that is kept equal.
@@ -73,7 +74,7 @@ func (s *shared) renamePage(from, to page.Name) {
 	s.must(err)
 	next, err := s.pages.Page(s.t.Context(), to)
 	s.must(err)
-	_, err = s.pages.Move(s.t.Context(), "bob", "", []page.Step{page.MoveStep(old, next, old.Text)}, nil)
+	_, err = s.pages.Move(s.t.Context(), editkind.Move, "bob", "", []page.Step{page.MoveStep(old, next, old.Text)}, nil)
 	s.must(err)
 }
 

@@ -25,7 +25,7 @@ func TestBothWays(t *testing.T) {
 	s.awaitFile("New/Deep/Page.md", "x\n")
 	s.write("Home.md", "# Start\n")
 	s.awaitPage("Home", "# Start\n")
-	_, err := s.pages.Save(t.Context(), page.Edit{Name: "New/Deep/Page", Delete: true, OnTop: true})
+	_, err := s.pages.Save(t.Context(), page.Edit{Name: "New/Deep/Page", Delete: true, Mode: page.OnTop})
 	s.must(err)
 	s.awaitFile("New/Deep/Page.md", "")
 	s.await("empty folders are removed", func() error {
@@ -336,7 +336,7 @@ func TestWrittenWhileRemoved(t *testing.T) {
 	s.awaitRest()
 	for i := range pages {
 		name := page.Name(fmt.Sprintf("n%d", i))
-		_, err := s.pages.Save(t.Context(), page.Edit{Name: name, Delete: true, OnTop: true})
+		_, err := s.pages.Save(t.Context(), page.Edit{Name: name, Delete: true, Mode: page.OnTop})
 		s.must(err)
 		s.awaitFile(string(name)+".md", "")
 		s.write(string(name)+".md", "again\n")

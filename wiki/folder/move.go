@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // takeMove renames the page of a file that got another name, so that its history stays one.
@@ -31,7 +32,7 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 		return nil, err
 	}
 	changed := func(int) (page.Step, error) { return nil, errChanged }
-	commit, err := f.cfg.Pages.Move(ctx, f.cfg.Author, "", []page.Step{step}, changed)
+	commit, err := f.cfg.Pages.Move(ctx, editkind.Move, f.cfg.Author, "", []page.Step{step}, changed)
 	if err != nil {
 		return nil, err
 	}

@@ -50,7 +50,7 @@ func TestTwinGetsThePlaceThatBecomesFree(t *testing.T) {
 	s.sync.IgnoreCase()
 	s.edit("It", "novel\n")
 	s.awaitReport("It.md", "ignores capitals")
-	_, err := s.pages.Save(t.Context(), page.Edit{Name: "IT", Delete: true, OnTop: true})
+	_, err := s.pages.Save(t.Context(), page.Edit{Name: "IT", Delete: true, Mode: page.OnTop})
 	s.must(err)
 	s.awaitFile("It.md", "novel\n")
 }

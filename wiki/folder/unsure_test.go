@@ -163,7 +163,7 @@ func TestAttachmentSavedAfterWikiEdit(t *testing.T) {
 		for _, text := range []string{"a,1\n", "a,1\nb,2\n"} {
 			upload, err := s.store.Upload(t.Context(), strings.NewReader(text), storage.MaxFile)
 			s.must(err)
-			_, err = s.pages.SaveFile(t.Context(), page.FileEdit{Name: "t.csv", Manifest: upload.Manifest(), OnTop: true})
+			_, err = s.pages.SaveFile(t.Context(), page.FileEdit{Name: "t.csv", Manifest: upload.Manifest(), Mode: page.OnTop})
 			s.must(errors.Join(err, upload.Release()))
 			s.awaitFile("t.csv", text)
 		}

@@ -146,7 +146,7 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 		return page.Saved{}, err
 	}
 	name, _ := page.NameOfPath(c.shown.git)
-	e := page.Edit{Name: name, Text: text, Base: c.baseline.Heads, Beside: true, Author: f.cfg.Author}
+	e := page.Edit{Name: name, Text: text, Base: c.baseline.Heads, Mode: page.Beside, Author: f.cfg.Author}
 	stale, err := f.checkBuffer(ctx, c.baseline, string(text))
 	if err != nil {
 		return page.Saved{}, err
@@ -201,7 +201,7 @@ func (f *Folder) saveUpload(ctx context.Context, c *compared, m *storage.Manifes
 		return page.Saved{}, err
 	}
 	name, _ := page.FileOfPath(c.shown.git)
-	e := page.FileEdit{Name: name, Manifest: m, Base: c.baseline.Heads, Beside: true, Author: f.cfg.Author}
+	e := page.FileEdit{Name: name, Manifest: m, Base: c.baseline.Heads, Mode: page.Beside, Author: f.cfg.Author}
 	stale, err := f.checkBuffer(ctx, c.baseline, attachmentText(m, func(w io.Writer) error {
 		_, err := io.Copy(w, io.NewSectionReader(content, 0, m.Size))
 		return err

@@ -176,8 +176,8 @@ func TestEraseHidesNames(t *testing.T) {
 	var all []storage.Hash
 	for _, e := range []page.Edit{
 		{Name: secret, Text: []byte("text\n")},
-		{Name: "Home", Text: []byte("other\n"), Base: base, Beside: true},
-		{Name: secret, Delete: true, OnTop: true},
+		{Name: "Home", Text: []byte("other\n"), Base: base, Mode: page.Beside},
+		{Name: secret, Delete: true, Mode: page.OnTop},
 	} {
 		e.Author, e.Summary = secret, secret
 		saved, err := w.pages.Save(t.Context(), e)

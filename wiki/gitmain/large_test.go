@@ -20,7 +20,7 @@ func (w *wiki) saveChunks(name page.FileName, count int) {
 	defer upload.Release()
 	m := *upload.Manifest()
 	m.Size, m.Chunks = m.Size*int64(count), slices.Repeat(m.Chunks, count)
-	if _, err := w.pages.SaveFile(w.t.Context(), page.FileEdit{Name: name, Manifest: &m, OnTop: true}); err != nil {
+	if _, err := w.pages.SaveFile(w.t.Context(), page.FileEdit{Name: name, Manifest: &m, Mode: page.OnTop}); err != nil {
 		w.t.Fatal(err)
 	}
 }

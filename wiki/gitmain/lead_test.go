@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // TestFetchAfterDecision: a fetch goes on once main has the last save. It does not wait until the next decision is due.
@@ -50,7 +51,7 @@ func TestPushTooLongForRenamedPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	step := page.MoveStep(from, &page.Page{Name: "New", View: &page.View{}}, from.Text)
-	if _, err := w.pages.Move(t.Context(), "Ann", "", []page.Step{step}, nil); err != nil {
+	if _, err := w.pages.Move(t.Context(), editkind.Move, "Ann", "", []page.Step{step}, nil); err != nil {
 		t.Fatal(err)
 	}
 	w.save("New", long+base)

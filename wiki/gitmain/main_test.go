@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // TestCloneWaitsForLeader clones just after a restart, when no leader is known yet. An empty clone would look like the
@@ -139,7 +140,7 @@ func TestConflictOnMain(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{"two\n", "three\n"} {
-		if _, err := w.pages.Save(t.Context(), page.Edit{Name: "Home", Text: []byte(text), Author: "Ann", Base: base.Heads, Beside: true}); err != nil {
+		if _, err := w.pages.Save(t.Context(), page.Edit{Name: "Home", Text: []byte(text), Author: "Ann", Base: base.Heads, Mode: page.Beside}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -341,7 +342,7 @@ func TestPushToRenamedPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	step := page.MoveStep(from, &page.Page{Name: "New", View: &page.View{}}, from.Text)
-	if _, err := w.pages.Move(t.Context(), "Ann", "", []page.Step{step}, nil); err != nil {
+	if _, err := w.pages.Move(t.Context(), editkind.Move, "Ann", "", []page.Step{step}, nil); err != nil {
 		t.Fatal(err)
 	}
 	if out, ok := w.push(a, "edit"); !ok {
@@ -388,7 +389,7 @@ func TestLateParent(t *testing.T) {
 	w := newWiki(t)
 	var all []storage.Revision
 	for _, text := range []string{"one\n", "two\n", "three\n"} {
-		saved, err := w.pages.Save(t.Context(), page.Edit{Name: "Home", Text: []byte(text), OnTop: true})
+		saved, err := w.pages.Save(t.Context(), page.Edit{Name: "Home", Text: []byte(text), Mode: page.OnTop})
 		if err != nil {
 			t.Fatal(err)
 		}

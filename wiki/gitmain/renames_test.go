@@ -88,7 +88,7 @@ func TestPushRenamesAllVersions(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, text := range []string{"Friday\n" + rest + "End\n", c.second} {
-				if _, err := w.pages.Save(t.Context(), page.Edit{Name: "Plan", Text: []byte(text), Base: base.Heads, Beside: true}); err != nil {
+				if _, err := w.pages.Save(t.Context(), page.Edit{Name: "Plan", Text: []byte(text), Base: base.Heads, Mode: page.Beside}); err != nil {
 					t.Fatal(err)
 				}
 			}

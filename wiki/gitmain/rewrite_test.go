@@ -29,13 +29,13 @@ func mark(save int) string { return fmt.Sprintf("mark%03d", save) }
 // edit changes a line of an earlier revision, so that merges and conflicts arise, or replaces a page.
 func (s *scenario) edit() {
 	id := len(s.saved)
-	e := page.Edit{Name: page.Name(fmt.Sprint("P", id%3)), Author: mark(id), Summary: mark(id), OnTop: true}
+	e := page.Edit{Name: page.Name(fmt.Sprint("P", id%3)), Author: mark(id), Summary: mark(id), Mode: page.OnTop}
 	lines := strings.Split("a b c d e f g", " ")
 	if id >= 6 && s.random.IntN(2) == 0 {
 		base := s.saved[id-6].Hash
 		if text, err := s.store.Content(base); err == nil {
 			lines = strings.Fields(string(text))
-			e.Base, e.Beside, e.OnTop = []storage.Hash{base}, true, false
+			e.Base, e.Mode = []storage.Hash{base}, page.Beside
 		}
 	}
 	lines[s.random.IntN(len(lines))] = fmt.Sprint("line", id)

@@ -156,11 +156,11 @@ func wantsArchivedLast(r *http.Request) bool {
 }
 
 func (h *Handler) findPages(ctx context.Context, q filesearch.Query, archivedLast bool) (api.SearchResponse, error) {
-	find := h.FindHits
+	query := search.Query{Text: q.Text, Skip: q.Skip, Limit: q.Limit}
 	if archivedLast {
-		find = h.FindCurrentFirst
+		query.Archived = h.Catalog.Archived()
 	}
-	found, err := find(ctx, q.Text, q.Skip, q.Limit)
+	found, err := h.Find(ctx, query)
 	if q.Skip+q.Limit < min(found.Total, search.MaxFound) {
 		found.List = api.ListOf(found.Items, strconv.Itoa(q.Skip+q.Limit))
 	}

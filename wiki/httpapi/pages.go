@@ -14,12 +14,12 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/merge/similar"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/editkind"
 	"github.com/erwik/erwik/wiki/page/erased"
 	"github.com/erwik/erwik/wiki/remotepage"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 )
@@ -181,22 +181,35 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
-	if body.KeepBoth && r.URL.Query().Get("merge") != "1" {
-		r = r.WithContext(editkind.NewContext(r.Context(), editkind.KeptApart))
+	if body.KeepBoth {
+		return h.saveKeepingBoth(w, r, e)
 	}
-	e.Beside = body.KeepBoth && r.URL.Query().Get("verbatim") == "1" && h.mergesInPlace(r.Context(), e)
-	err = h.saveJSON(w, r, e)
-	_, conflict := errors.AsType[*page.ConflictError](err)
-	conflict = conflict || errors.Is(err, page.ErrUnknownBase) && h.NodeInfo.Copying() != nil // a neighbor could not merge it
-	if !body.KeepBoth {
+	return h.saveJSON(w, r, e)
+}
+
+// saveKeepingBoth saves an edit that must not be lost. If it cannot be merged, it becomes a second version.
+func (h *Handler) saveKeepingBoth(w http.ResponseWriter, r *http.Request, e page.Edit) error {
+	query := r.URL.Query()
+	if query.Get("merge") != "1" {
+		e.Kind = editkind.KeptApart
+	}
+	if query.Get("verbatim") == "1" && h.mergesInPlace(r.Context(), e) {
+		e.Mode = page.Beside
+	}
+	if err := h.applyConditions(r, &e); err != nil {
 		return err
 	}
-	e.Beside = true
-	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
-		return h.saveWithWarning(w, r, e, change.Kept())
+	err := h.saveAndAnswer(w, r, e, "")
+	if e.Mode == page.OnTop { // it has no base on which a second version could stand
+		return err
 	}
-	if conflict {
-		return h.saveJSON(w, r, e)
+	e.Mode = page.Beside
+	if change, ok := errors.AsType[*scoped.ChangeError](err); ok {
+		return h.saveAndAnswer(w, r, e, change.Kept())
+	}
+	_, conflict := errors.AsType[*page.ConflictError](err)
+	if conflict || errors.Is(err, page.ErrUnknownBase) && h.NodeInfo.Copying() != nil { // a neighbor could not merge it
+		return h.saveAndAnswer(w, r, e, "")
 	}
 	return err
 }
@@ -227,7 +240,15 @@ func (h *Handler) saveJSON(w http.ResponseWriter, r *http.Request, e page.Edit) 
 }
 
 func (h *Handler) saveWithWarning(w http.ResponseWriter, r *http.Request, e page.Edit, warning string) error {
-	saved, err := h.save(w, r, e)
+	if err := h.applyConditions(r, &e); err != nil {
+		return err
+	}
+	return h.saveAndAnswer(w, r, e, warning)
+}
+
+// saveAndAnswer takes an edit to which the conditions of r were applied.
+func (h *Handler) saveAndAnswer(w http.ResponseWriter, r *http.Request, e page.Edit, warning string) error {
+	saved, err := h.Save(w, r, func() (page.Saved, error) { return remotepage.Save(r.Context(), h.View, e) })
 	if err != nil {
 		return err
 	}
@@ -244,27 +265,29 @@ func (h *Handler) saveWithWarning(w http.ResponseWriter, r *http.Request, e page
 	return server.AnswerJSON(w, r, status, response)
 }
 
-// save saves an edit. An If-Match that names the current version stands for a missing base.
-// If other nodes hold a newer page than this one, the base "current" means their heads.
-func (h *Handler) save(w http.ResponseWriter, r *http.Request, e page.Edit) (page.Saved, error) {
-	header := r.Header
-	conditional := header.Get("If-Match") != "" || header.Get("If-None-Match") != ""
-	if conditional {
-		e.OnTop = e.OnTop || len(e.Base) == 0 && header.Get("If-Match") != ""
+// applyConditions makes the headers If-Match and If-None-Match count for an edit. An If-Match that names the current
+// version stands for a missing base. If other nodes hold a newer page than this one, the base "current" means their heads.
+func (h *Handler) applyConditions(r *http.Request, e *page.Edit) error {
+	hasMatch := r.Header.Get("If-Match") != ""
+	if hasMatch && len(e.Base) == 0 {
+		e.Mode = page.OnTop
+	}
+	if hasMatch || r.Header.Get("If-None-Match") != "" {
 		e.Allow = func(heads []storage.Hash, exists bool) error { return h.checkMatch(r, heads, exists) }
 	}
-	if (e.OnTop || conditional) && h.ReadRemote != nil && (h.NodeInfo.Copying() != nil || !h.Pages.Holds(e.Name)) {
-		if p, err := remotepage.Read(h.View, nil, r, e.Name); err == nil && p.From != "" {
-			if err := h.checkMatch(r, p.Heads, p.Live); err != nil {
-				return page.Saved{}, err
-			}
-			if e.Allow = nil; e.OnTop {
-				e.OnTop, e.Base = false, p.Heads
-			}
-		}
+	needsHeads := e.Mode == page.OnTop || e.Allow != nil
+	if !needsHeads || h.ReadRemote == nil || h.NodeInfo.Copying() == nil && h.Pages.Holds(e.Name) {
+		return nil
 	}
-	saved, err := h.Save(w, r, func() (page.Saved, error) { return remotepage.Save(r.Context(), h.View, e) })
-	return saved, err
+	p, err := remotepage.Read(h.View, nil, r, e.Name)
+	if err != nil || p.From == "" { // this node's heads count
+		return nil
+	}
+	e.Allow = nil
+	if e.Mode == page.OnTop {
+		e.Mode, e.Base = page.Merge, p.Heads
+	}
+	return h.checkMatch(r, p.Heads, p.Live)
 }
 
 // checkMatch compares the heads of a page with the headers If-Match and If-None-Match.
@@ -306,7 +329,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
-	moved, err := h.View.Move(w, r, catalog.Move{
+	moved, err := h.View.Move(w, r, rename.Request{
 		From: body.From, To: body.To, Base: e.Base, Author: body.Author, Summary: body.Summary,
 		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun,
 		Confirm: body.Confirm, Attachments: body.Attachments, CloseOld: body.CloseOld,
@@ -352,7 +375,9 @@ func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
 	if err := server.SetBase(&e, body.Base); err != nil {
 		return err
 	}
-	e.OnTop = e.OnTop || len(e.Base) == 0
+	if len(e.Base) == 0 {
+		e.Mode = page.OnTop
+	}
 	saved, err := h.Save(w, r, func() (page.Saved, error) { return h.Pages.Revert(r.Context(), e, rev) })
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // The versions of one page. The wiki and the source change different paragraphs of the original.
@@ -57,7 +58,7 @@ func (w wiki) wantImport(options api.ImportOptions, text string, want api.Import
 }
 
 func (w wiki) edit(text string) {
-	must(w.pages.Save(w.t.Context(), page.Edit{Name: "Pump", Text: []byte(text), Delete: text == deleted, OnTop: true, Author: "bob"}))
+	must(w.pages.Save(w.t.Context(), page.Edit{Name: "Pump", Text: []byte(text), Delete: text == deleted, Mode: page.OnTop, Author: "bob"}))
 }
 
 // wantVersions compares the texts of the heads at path with want, in any order.
@@ -114,7 +115,7 @@ func TestSecondImportLosesNoWork(t *testing.T) {
 func TestImportFollowsARename(t *testing.T) {
 	w := newWiki(t)
 	head := must(w.store.Heads("Pump.md"))[0].Hash
-	must(w.pages.Move(t.Context(), "bob", "", []page.Step{{
+	must(w.pages.Move(t.Context(), editkind.Move, "bob", "", []page.Step{{
 		{Kind: storage.KindPage, Path: "Well.md", Content: []byte(original), From: &storage.Source{Path: "Pump.md", Commit: head}},
 		{Kind: storage.KindDelete, Path: "Pump.md", Parents: []storage.Hash{head}},
 	}}, nil))
@@ -173,7 +174,7 @@ func TestImportedFileReplacesOnlyItsOwnVersion(t *testing.T) {
 	}
 	wantImport("first", api.ImportCreated, 1)
 	wantImport("second", api.ImportUpdated, 1)
-	must(w.pages.SaveFile(t.Context(), page.FileEdit{Name: "a.txt", Manifest: manifestOf("uploaded"), OnTop: true}))
+	must(w.pages.SaveFile(t.Context(), page.FileEdit{Name: "a.txt", Manifest: manifestOf("uploaded"), Mode: page.OnTop}))
 	wantImport("second", api.ImportUnchanged, 1)
 	wantImport("third", api.ImportConflict, 2)
 }

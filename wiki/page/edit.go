@@ -12,6 +12,7 @@ import (
 	utf16 "golang.org/x/text/encoding/unicode"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // The limits of an edit, in bytes.
@@ -19,6 +20,20 @@ const (
 	MaxText    = storage.MaxContent
 	MaxAuthor  = 200
 	MaxSummary = 1000
+)
+
+// Mode says what a save does about the edits that are newer than its base.
+type Mode int
+
+const (
+	// Merge joins them with the edit. If that fails, nothing is saved.
+	Merge Mode = iota
+	// OnTop replaces the current text without a merge; the base is ignored.
+	OnTop
+	// Beside saves the text as it is, on its base alone, as a node does that is cut off. So the edit cannot fail:
+	// readers see its merge with newer edits, or a conflict. Only an erased base refuses it, because readers would see
+	// the erased text again.
+	Beside
 )
 
 // Edit is a request to save a page.
@@ -29,12 +44,9 @@ type Edit struct {
 	Delete bool
 	// Base holds the heads that the editor saw. Empty for a new page.
 	Base []storage.Hash
-	// OnTop replaces the current text without a merge; Base is ignored.
-	OnTop bool
-	// Beside saves the text as it is, on Base alone, as a node does that is cut off. So
-	// the edit cannot fail: readers see its merge with newer edits, or a conflict. Only an erased Base
-	// refuses it, because readers would see the erased text again.
-	Beside bool
+	Mode Mode
+	// Kind says why the edit is made. Empty: [editkind.Edit].
+	Kind editkind.Kind
 	// Ask refuses a merge that has warnings, with a *[ConflictError].
 	Ask bool
 	// Allow, if not nil, gets the heads on which the edit is saved, and whether readers see a
@@ -64,7 +76,7 @@ type Saved struct {
 	WasErased bool // exactly this content had been erased here
 	SameLine  bool // the edit and newer ones changed the same line, and it merged
 	// Warnings say why the merge with newer edits may have changed the meaning. If the edit has ended a conflict, they
-	// name the versions whose changes it lacks. They also say if an edit with OnTop has followed a rename.
+	// name the versions whose changes it lacks. They also say if an edit with [OnTop] has followed a rename.
 	Warnings []string
 }
 

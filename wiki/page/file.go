@@ -172,10 +172,10 @@ type FileEdit struct {
 	// nil before the upload: see CheckFile.
 	Manifest *storage.Manifest
 	Delete   bool
-	// Base, OnTop, Beside, Author and Summary are as in [Edit].
-	Base   []storage.Hash
-	OnTop  bool
-	Beside bool
+	// Base, Mode, Kind, Author and Summary are as in [Edit].
+	Base []storage.Hash
+	Mode Mode
+	Kind editkind.Kind
 	// Allow, if not nil, gets the file on which the edit is saved. Its error refuses the edit.
 	Allow   func(current *File) error
 	Author  string
@@ -234,7 +234,7 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 		}
 		var left []storage.Hash
 		cur, err := s.fileBase(ctx, &e)
-		if changed := (*FileConflictError)(nil); e.Beside && errors.As(err, &changed) {
+		if changed := (*FileConflictError)(nil); e.Mode == Beside && errors.As(err, &changed) {
 			cur = changed.Current
 			left, err = ancestry.NotAncestors(s.byName.store, cur.Heads, e.Base)
 		}
@@ -260,7 +260,7 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 		} else {
 			d.Content = e.Manifest.Encode()
 		}
-		editkind.Mark(&d, editkind.FromContext(ctx, editkind.Edit))
+		editkind.Mark(&d, cmp.Or(e.Kind, editkind.Edit))
 		wasErased, err := s.erasures.Recognises(d.Kind, d.Path, d.Content)
 		if err != nil {
 			return Saved{}, fmt.Errorf("save file %q: %w", e.Name, err)
@@ -293,7 +293,7 @@ func (s *Service) fileBase(ctx context.Context, e *FileEdit) (*File, error) {
 	switch {
 	case e.Delete && !cur.Live && !cur.erased:
 		return nil, fmt.Errorf("delete file %q: %w", e.Name, ErrNoFile)
-	case e.OnTop, !cur.Live && len(e.Base) == 0, sameSet(cur.Heads, e.Base):
+	case e.Mode == OnTop, !cur.Live && len(e.Base) == 0, sameSet(cur.Heads, e.Base):
 		return cur, nil
 	case !e.Delete && cur.Live && !cur.Conflict && (e.Manifest == nil || cur.shows(e.Manifest)):
 		return cur, nil // unchanged; before the upload this is unknown

@@ -39,7 +39,7 @@ func (s *Service) restoreFile(ctx context.Context, name FileName, e Edit) (Saved
 	if at < 0 {
 		return Saved{}, fmt.Errorf("restore file %q: %w", name, cmp.Or(s.erasures.Check(uploads...), ErrNoFile))
 	}
-	e.Base, e.OnTop = f.Heads, false
+	e.Base, e.Mode = f.Heads, Merge
 	e.Summary = cmp.Or(e.Summary, editkind.RestoreSummary)
 	return s.revertFile(ctx, name, e, uploads[at])
 }
@@ -56,8 +56,8 @@ func (s *Service) revertFile(ctx context.Context, name FileName, e Edit, to stor
 	if err := s.mayFollow(&e, e.Name, v.Commit); err != nil {
 		return Saved{}, err
 	}
-	saved, err := s.SaveFile(editkind.NewContext(ctx, editkind.Revert), FileEdit{
-		Name: name, Manifest: v.Manifest, Base: e.Base, OnTop: e.OnTop,
+	saved, err := s.SaveFile(ctx, FileEdit{
+		Name: name, Manifest: v.Manifest, Base: e.Base, Mode: e.Mode, Kind: editkind.Revert,
 		Author: e.Author, Summary: cmp.Or(e.Summary, editkind.RevertSummary(v.Commit)),
 	})
 	saved.Name = e.Name

@@ -25,7 +25,7 @@ func (s *Service) followPage(e *Edit, cur *View) error {
 	}
 	if opened[0].Path == e.Name.Path() {
 		e.oldPath = ""
-		if e.Beside && cur.Live { // it is carried later, if it has missed a rename
+		if e.Mode == Beside && cur.Live { // it is carried later, if it has missed a rename
 			return nil
 		}
 		quiet, err := s.caches().lineage.OnlyEditedSince(cur.Heads, e.Base)
@@ -40,7 +40,7 @@ func (s *Service) followPage(e *Edit, cur *View) error {
 	to := place.target(e.Name)
 	undecided := !cur.Live && len(place.shown()) > 1
 	moves := to != "" && to != e.Name && !undecided && !e.Delete
-	if moves && e.Beside && s.mayFollow(e, to, opened...) != nil {
+	if moves && e.Mode == Beside && s.mayFollow(e, to, opened...) != nil {
 		return nil // it stays with its readers, beside the rename
 	}
 	e.lost = to != e.Name && !moves

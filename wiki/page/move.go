@@ -81,16 +81,18 @@ const (
 )
 
 // Move saves steps in their order, many together. The new commits name the old paths. If
-// the pages of a step were edited since it was planned, replan plans it again.
+// the pages of a step were edited since it was planned, replan plans it again. Drafts without a mark get
+// that of kind.
 //
 // After each such collision, half as many steps are saved together. So a move ends even
 // while others edit its pages all the time.
-func (s *Service) Move(ctx context.Context, author, summary string, steps []Step, replan func(i int) (Step, error)) (first *storage.Commit, err error) {
+func (s *Service) Move(
+	ctx context.Context, kind editkind.Kind, author, summary string, steps []Step, replan func(i int) (Step, error),
+) (first *storage.Commit, err error) {
 	check := Edit{Author: author, Summary: summary}
 	if err := check.check(); err != nil {
 		return nil, err
 	}
-	kind := editkind.FromContext(ctx, editkind.Move)
 	most, tries := maxSteps, 0
 	for done := 0; done < len(steps); {
 		var drafts []storage.Draft

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 func must(t testing.TB, err error) {
@@ -34,14 +35,14 @@ func move(t testing.TB, s *page.Service, from, to page.Name) *storage.Commit {
 	t.Helper()
 	old, next := read(t, s, from), read(t, s, to)
 	must(t, page.CheckMove(old, next))
-	c, err := s.Move(t.Context(), "", "", []page.Step{page.MoveStep(old, next, old.Text)}, nil)
+	c, err := s.Move(t.Context(), editkind.Move, "", "", []page.Step{page.MoveStep(old, next, old.Text)}, nil)
 	must(t, err)
 	return c
 }
 
 func remove(t testing.TB, s *page.Service, name page.Name) *storage.Commit {
 	t.Helper()
-	saved, err := s.Save(t.Context(), page.Edit{Name: name, Delete: true, OnTop: true})
+	saved, err := s.Save(t.Context(), page.Edit{Name: name, Delete: true, Mode: page.OnTop})
 	must(t, err)
 	return saved.Commit
 }
@@ -191,19 +192,19 @@ func TestRevertChangesOnlyItsPage(t *testing.T) {
 	draft := save(t, s, "Minutes", "draft")
 	move(t, s, "Minutes", "January")
 	february := save(t, s, "Minutes", "February")
-	for _, e := range []page.Edit{{Name: "Minutes", Base: []storage.Hash{february.Hash}}, {Name: "January", OnTop: true}} {
+	for _, e := range []page.Edit{{Name: "Minutes", Base: []storage.Hash{february.Hash}}, {Name: "January", Mode: page.OnTop}} {
 		save(t, s, "January", "final")
 		saved, err := s.Revert(t.Context(), e, draft.Hash)
 		if err != nil || saved.Name != "January" || text(t, s, "January") != "draft" || text(t, s, "Minutes") != "February" {
 			t.Errorf("at %s: %+v, %v", e.Name, saved, err)
 		}
 	}
-	if _, err := s.Revert(t.Context(), page.Edit{Name: "January", OnTop: true}, february.Hash); !errors.Is(err, page.ErrNoRevision) {
+	if _, err := s.Revert(t.Context(), page.Edit{Name: "January", Mode: page.OnTop}, february.Hash); !errors.Is(err, page.ErrNoRevision) {
 		t.Errorf("a revision of another page: %v", err)
 	}
 	remove(t, s, "Minutes")
 	move(t, s, "January", "Minutes")
-	_, err := s.Revert(t.Context(), page.Edit{Name: "Minutes", OnTop: true}, february.Hash)
+	_, err := s.Revert(t.Context(), page.Edit{Name: "Minutes", Mode: page.OnTop}, february.Hash)
 	if !errors.As(err, new(*page.EditError)) || text(t, s, "Minutes") != "draft" {
 		t.Errorf("a revision of the deleted page: %v", err)
 	}

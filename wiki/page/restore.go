@@ -98,7 +98,7 @@ func (s *Service) restore(ctx context.Context, e *Edit, gone, last *View) (Saved
 }
 
 // Revert saves the text of an old revision as a new edit on e.Base, or on the current
-// heads with e.OnTop. It ignores e.Text. The edit goes to the page of that revision, under its present
+// heads with [OnTop]. It ignores e.Text. The edit goes to the page of that revision, under its present
 // name, and never to another page that has taken e.Name. For a file, e.Name is its present name below [FilesFolder].
 func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, error) {
 	if file, isFile := fileOf(e.Name); isFile {
@@ -122,7 +122,7 @@ func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, e
 	case name == "":
 		return Saved{}, &EditError{Field: "rev", Why: "its page has lost this name; copy its text to a new page"}
 	case name != e.Name:
-		e.Name, e.Base, e.OnTop = name, nil, true
+		e.Name, e.Base, e.Mode = name, nil, OnTop
 	}
 	if err := s.mayFollow(&e, e.Name, c); err != nil {
 		return Saved{}, err
@@ -131,5 +131,6 @@ func (s *Service) Revert(ctx context.Context, e Edit, to storage.Hash) (Saved, e
 	if e.Summary == "" {
 		e.Summary = editkind.RevertSummary(c)
 	}
-	return s.Save(editkind.NewContext(ctx, editkind.Revert), e)
+	e.Kind = editkind.Revert
+	return s.Save(ctx, e)
 }

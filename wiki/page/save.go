@@ -31,7 +31,7 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 			saved = p.saved
 			return nil
 		}
-		editkind.Mark(&p.draft, p.kind(editkind.FromContext(ctx, editkind.Edit)))
+		editkind.Mark(&p.draft, p.kind(cmp.Or(e.Kind, editkind.Edit)))
 		wasErased, err := s.erasures.Recognises(p.draft.Kind, p.draft.Path, p.draft.Content)
 		if err != nil {
 			return fmt.Errorf("save %q: %w", e.Name, err)
@@ -53,7 +53,7 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 			if err := s.carrySaved(ctx, &saved, p.draft.Content, p.follows); err != nil {
 				s.log.Debug("carry an edit to its renamed page", "page", string(e.Name), "err", err)
 			}
-		} else if e.Beside && len(saved.Heads) > 1 {
+		} else if e.Mode == Beside && len(saved.Heads) > 1 {
 			s.mergeBeside(ctx, &saved)
 		}
 		return nil
@@ -166,7 +166,7 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 			return nil, err
 		}
 	}
-	outdated := !e.OnTop && len(e.Base) > 0 && !sameSet(set, e.Base)
+	outdated := e.Mode != OnTop && len(e.Base) > 0 && !sameSet(set, e.Base)
 	if outdated {
 		if err := s.followPage(e, cur); err != nil {
 			return nil, err
@@ -187,7 +187,7 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 		if newer, err = ancestry.NotAncestors(s.byName.store, set, e.Base); err != nil {
 			return nil, err
 		}
-	case e.OnTop || !cur.Live || sameSet(set, e.Base):
+	case e.Mode == OnTop || !cur.Live || sameSet(set, e.Base):
 		newer = nil
 	}
 	e.onErased = outdated && !e.Delete && s.hasErasedBase(e, set)
@@ -199,7 +199,7 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 		}
 		return p, nil
 	}
-	if e.Beside && e.oldPath == "" && !e.outOfSight && !e.onErased {
+	if e.Mode == Beside && e.oldPath == "" && !e.outOfSight && !e.onErased {
 		return s.draftBeside(e, cur, newer), nil
 	}
 	if !hasSlot {

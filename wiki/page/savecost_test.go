@@ -23,7 +23,7 @@ func TestSaveAllocations(t *testing.T) {
 	pages, text, count := page.NewService(page.Config{Store: store}), strings.Repeat("A line of text.\n", 100), 0
 	got := timing.FewestAllocs(50, func() {
 		count++
-		saved, err := pages.Save(t.Context(), page.Edit{Name: "Hot", Text: fmt.Append(nil, text, count), OnTop: true})
+		saved, err := pages.Save(t.Context(), page.Edit{Name: "Hot", Text: fmt.Append(nil, text, count), Mode: page.OnTop})
 		if err != nil || saved.Unchanged {
 			t.Fatalf("%+v, %v", saved, err)
 		}

@@ -99,5 +99,6 @@ func (s *Service) Undo(ctx context.Context, e Edit, rev storage.Hash) (Saved, er
 	if e.Summary == "" {
 		e.Summary = editkind.UndoSummary(c)
 	}
-	return s.Save(editkind.NewContext(ctx, editkind.Revert), e)
+	e.Kind = editkind.Revert
+	return s.Save(ctx, e)
 }

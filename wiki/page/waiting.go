@@ -55,7 +55,7 @@ func (s *Service) redirectResolution(e *Edit, p *plannedCommit) error {
 	if err != nil || to == "" || s.checkWrite(string(to)) != nil {
 		return err
 	}
-	if e.OnTop { // its sender may never have read the page, and may mean to begin another
+	if e.Mode == OnTop { // its sender may never have read the page, and may mean to begin another
 		const warning = "%[1]s was renamed to %[2]s, and an edit waited at the old name, so this text goes to %[2]s; " +
 			"if you meant a new page, revert %[2]s and save again"
 		p.saved.Warnings = append(p.saved.Warnings, fmt.Sprintf(warning, e.Name, to))

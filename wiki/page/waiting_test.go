@@ -7,6 +7,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // saveAs saves a text on all heads, as a program does.
@@ -67,7 +68,7 @@ func TestSaveOnTopFollowsTheRename(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			town := missRename(t, "Friday\n\nhall\n", "Monday\n\nhall\n\npaint\n")[0].pages
-			saved, err := town.Save(t.Context(), page.Edit{Name: "A", Text: []byte(c.text), OnTop: true})
+			saved, err := town.Save(t.Context(), page.Edit{Name: "A", Text: []byte(c.text), Mode: page.OnTop})
 			must(t, err)
 			if saved.Name != "B" || len(saved.Warnings) != c.warnings || !strings.Contains(strings.Join(saved.Warnings, ""), "goes to B") {
 				t.Errorf("saved at %s with the warnings %q, want B and %d", saved.Name, saved.Warnings, c.warnings)
@@ -234,7 +235,7 @@ func TestBlameFollowsMovedVersions(t *testing.T) {
 		others, err := s.OtherVersions(old, shown.Hash, names[1])
 		must(t, err)
 		moving := &page.Page{Name: old.Name, View: &page.View{Heads: old.Heads, Latest: shown}}
-		_, err = s.Move(t.Context(), "eli", "", []page.Step{append(page.MoveStep(moving, read(t, s, names[1]), old.Text), others...)}, nil)
+		_, err = s.Move(t.Context(), editkind.Move, "eli", "", []page.Step{append(page.MoveStep(moving, read(t, s, names[1]), old.Text), others...)}, nil)
 		must(t, err)
 	}
 	saveAs(t, s, "dev", "C", "Friday\nSunday\n\nhall\n\npaint\n")

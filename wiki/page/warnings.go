@@ -23,7 +23,7 @@ func (s *Service) WithWarnings(ctx context.Context, after string, limit int) (pa
 // accepts reports whether an edit that changes nothing still needs a commit: its author has seen the warnings of
 // the merged heads, and stands by the text.
 func (e *Edit) accepts(cur *View) bool {
-	return len(cur.Warnings) > 0 && !e.OnTop && !e.Beside && sameSet(cur.Heads, e.Base)
+	return len(cur.Warnings) > 0 && e.Mode == Merge && sameSet(cur.Heads, e.Base)
 }
 
 // warningConflict returns the *[ConflictError] of an edit that merges with warnings, or ctx's error.

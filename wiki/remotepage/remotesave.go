@@ -79,7 +79,7 @@ func (s Sender) Save(ctx context.Context, by authz.Identity, e page.Edit) (page.
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	got, err := jsonline.Ask[response](jsonline.New(conn), request{
-		Page: string(e.Name), Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Beside, Ask: e.Ask,
+		Page: string(e.Name), Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Mode == page.Beside, Ask: e.Ask,
 		Author: e.Author, Summary: e.Summary, User: by.User, UserName: by.Name,
 	}, saveTime)
 	if err != nil {
@@ -147,8 +147,12 @@ func (r *Receiver) save(ctx context.Context, lines *jsonline.Conn) (response, er
 	}
 	by := authz.Credentials{Unlocked: true}.Principal()
 	by.Identity, by.Accounts = authz.Identity{User: e.User, Name: e.UserName}, true
+	mode := page.Merge
+	if e.Beside {
+		mode = page.Beside
+	}
 	saved, err := r.wiki.For(by).Pages.Save(ctx, page.Edit{
-		Name: name, Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Beside, Ask: e.Ask,
+		Name: name, Text: e.Text, Delete: e.Delete, Base: e.Base, Mode: mode, Ask: e.Ask,
 		Author: e.Author, Summary: e.Summary,
 		Allow: func(heads []storage.Hash, _ bool) error { return r.checkUnmoved(name, heads) },
 	})

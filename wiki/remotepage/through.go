@@ -130,7 +130,7 @@ func movedTo(s *server.View, r *http.Request, gone *page.Page) page.Name {
 // Save saves an edit. If its base has not been copied yet, a neighbor merges and saves it. If none does,
 // the error is [page.ErrUnknownBase], as for any base that is out of reach.
 func Save(ctx context.Context, s *server.View, e page.Edit) (page.Saved, error) {
-	if s.SaveRemote == nil || s.NodeInfo.Copying() == nil || e.OnTop || e.Allow != nil || holdsAll(s, e.Base) {
+	if s.SaveRemote == nil || s.NodeInfo.Copying() == nil || e.Mode == page.OnTop || e.Allow != nil || holdsAll(s, e.Base) {
 		return s.Pages.Save(ctx, e)
 	}
 	if s.Principal.Accounts {

@@ -35,7 +35,7 @@ func openWiki(t *testing.T, cfg server.Config) (*server.Server, *storage.Store) 
 
 func put(t *testing.T, wiki *server.Server, name page.Name, text string) storage.Hash {
 	t.Helper()
-	saved, err := wiki.Pages.Save(t.Context(), page.Edit{Name: name, Text: []byte(text), OnTop: true, Author: "ann"})
+	saved, err := wiki.Pages.Save(t.Context(), page.Edit{Name: name, Text: []byte(text), Mode: page.OnTop, Author: "ann"})
 	must(t, err)
 	return saved.Commit.Hash
 }

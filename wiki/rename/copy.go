@@ -63,8 +63,7 @@ func Copy(ctx context.Context, w Wiki, r CopyRequest) (redirected []page.Name, e
 	redirected = p.capturedLinks()[p.to]
 	slices.Sort(redirected)
 	taken := func(int) (page.Step, error) { return nil, page.ErrBusy }
-	ctx = editkind.NewContext(ctx, editkind.Duplicate)
-	_, err = w.Pages.Move(ctx, r.Author, copySummary, []page.Step{append(step, files...)}, taken)
+	_, err = w.Pages.Move(ctx, editkind.Duplicate, r.Author, copySummary, []page.Step{append(step, files...)}, taken)
 	return slices.Compact(redirected), err
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // filesSummary has no names, because the old addresses may have more readers than the new ones.
@@ -29,7 +30,7 @@ func Files(ctx context.Context, w Wiki, author string, names map[string]string) 
 			return err
 		}
 	}
-	_, err = w.Pages.Move(ctx, author, filesSummary, steps, planStep)
+	_, err = w.Pages.Move(ctx, editkind.Move, author, filesSummary, steps, planStep)
 	return err
 }
 

@@ -37,7 +37,7 @@ func retitleInPlace(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	}
 	result := &Result{Name: name}
 	if !r.DryRun {
-		result.Commit, err = p.save(editkind.NewContext(ctx, editkind.Edit), concerned, steps)
+		result.Commit, err = p.save(ctx, editkind.Edit, concerned, steps)
 	}
 	p.reportLinks(result)
 	return result, err

@@ -16,37 +16,54 @@ import (
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
-// Request has the fields of the released catalog.Move, which describes them. Each converts to the other.
+// Request asks to give a page or a folder another name.
 type Request struct {
-	From, To        string
+	// From is a page, or a folder if it ends with "/" or no page has the name. A folder
+	// moves with all pages and files below, and the page of its name.
+	From, To string
+	// Base holds the heads of the page that the mover saw. If empty, the current heads.
 	Base            []storage.Hash
-	UpdateLinks     bool
-	Retitle         bool
-	DryRun          bool
+	UpdateLinks     bool // in all pages that link to a moved one
+	Retitle         bool // a title that is the old name becomes the new one
+	DryRun          bool // save nothing
 	Author, Summary string
-	Allow           func(from, to string) error
-	Confirm         bool
-	Attachments     bool
-	CloseOld        bool
-	WithFiles       bool
-	WithRule        bool
-	Interactive     bool
-	Title           string
+	// Allow, if not nil, gets the old and new name of all that moves, before anything is saved. Its error refuses the move.
+	Allow func(from, to string) error
+	// Confirm accepts that the move changes who can read.
+	Confirm bool
+	// Attachments takes the files along that only the moved pages link to, if they would keep wider readers.
+	Attachments bool
+	// CloseOld gives the old name the rule of the new one, which hides the old revisions. Only admins may.
+	CloseOld bool
+	// WithFiles takes the files along that lie directly below a page, and its original. Attachments then go below their pages, too.
+	WithFiles bool
+	// WithRule gives the new name the rule that the old one has of its own.
+	WithRule bool
+	// Interactive says that a person can be asked. What is otherwise a warning about readers or writers then needs Confirm.
+	Interactive bool
+	// Title, if not empty, becomes that of the page From. To may then be the name that the page has.
+	Title string
 }
 
-// Result has the fields of the released catalog.Moved.
+// Result describes what a move has changed, or would change.
 type Result struct {
-	Name        page.Name
-	Pages       int
-	Files       int
-	Updated     []page.Name
-	Rules       []string
-	Commit      *storage.Commit
-	Accepted    []page.Name
-	Left        []string
-	Warnings    []string
+	Name    page.Name // new name of the page, or of the folder
+	Pages   int       // how many pages got new names
+	Files   int
+	Updated []page.Name     // pages whose links were changed, by their new names
+	Rules   []string        // folders that got a copy of a rule
+	Commit  *storage.Commit // of the first moved page; nil for a dry run
+	// Accepted are the moved or updated pages that had [page.View.Warnings], by their new names. The move has ended those.
+	Accepted []page.Name
+	// Left are the files that stay, although they lie below the old name, or have other readers than their page now.
+	Left []string
+	// Warnings say in English who still gets the text, or gets it now, against the rule of the new name, and in which
+	// pages links break.
+	Warnings []string
+	// Unconfirmed names the nodes that may still show the page to those whom the move has shut out.
 	Unconfirmed []string
-	Broken      []page.Name
+	// Broken are the pages in which links no longer lead to their target, by their new names.
+	Broken []page.Name
 }
 
 // Wiki is the wiki as the mover may use it.
@@ -74,7 +91,16 @@ type plan struct {
 	change   *scoped.ChangeError // what the move does to readers, also if it needs no confirmation
 }
 
-// Run renames a page, file or folder, as catalog.Catalog.Move describes.
+// Run renames a page, file or folder, and changes the links to it. Old addresses lead to the new
+// ones. All other links lead to the same pages as before, even if a moved page now has their
+// short name. Pages that come into the folder during the move stay where they are.
+//
+// The access rules of a folder are copied to its new name first. A move that still changes who can read
+// needs r.Confirm. No page gets a link with a name that some of its readers may not know.
+//
+// Errors: *[scoped.ChangeError], *[page.NameError], *[page.EditError], [page.ErrNoPage], [page.ErrPageExists],
+// [page.ErrInConflict], [page.ErrBusy] if the page was edited since Base, and those of
+// storage.
 func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 	if r.Title != "" && strings.TrimSuffix(r.From, "/") == r.To {
 		return retitleInPlace(ctx, w, r)
@@ -93,7 +119,7 @@ func Run(ctx context.Context, w Wiki, r Request) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		result.Commit, err = p.save(ctx, concerned, steps)
+		result.Commit, err = p.save(ctx, editkind.Move, concerned, steps)
 	}
 	if err == nil && !r.DryRun && p.change.Narrows() {
 		result.Unconfirmed = p.readers.Unconfirmed(ctx)
@@ -210,7 +236,7 @@ func (p *plan) count() *Result {
 }
 
 // save saves the steps of some names, and returns the first commit.
-func (p *plan) save(ctx context.Context, names []string, steps []page.Step) (*storage.Commit, error) {
+func (p *plan) save(ctx context.Context, kind editkind.Kind, names []string, steps []page.Step) (*storage.Commit, error) {
 	summary := p.Summary
 	if summary == "" {
 		summary = p.defaultSummary()
@@ -222,7 +248,7 @@ func (p *plan) save(ctx context.Context, names []string, steps []page.Step) (*st
 		}
 		return step, err
 	}
-	return p.wiki.Pages.Move(ctx, p.Author, summary, steps, replan)
+	return p.wiki.Pages.Move(ctx, kind, p.Author, summary, steps, replan)
 }
 
 func (p *plan) defaultSummary() string {

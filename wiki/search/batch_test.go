@@ -28,7 +28,7 @@ func TestLargeBatchIsIndexedWhole(t *testing.T) {
 	if err := x.apply(x.bleve, b); err != nil {
 		t.Fatal(err)
 	}
-	if _, total, err := x.Search(t.Context(), "tyre", 0, 1); err != nil || total != pages || x.Position() != pages {
+	if _, total, err := resultsOf(x.Search(t.Context(), Query{Text: "tyre", Limit: 1})); err != nil || total != pages || x.Position() != pages {
 		t.Errorf("%d pages up to position %d, want %d: %v", total, x.Position(), pages, err)
 	}
 }

@@ -12,7 +12,7 @@ func TestSearchAllocations(t *testing.T) {
 	x := indexOf(t, manyPages(500))
 	for query, most := range map[string]float64{"tyre": 600, `"flat tyre"`: 530, "other flat tyre": 1050} {
 		got := timing.FewestAllocs(20, func() {
-			if results, total, err := x.SearchVisible(t.Context(), query, 0, 10, isPublic); len(results) != 10 || total != 500 {
+			if results, total, err := resultsOf(x.Search(t.Context(), Query{Text: query, Limit: 10, Visible: isPublic})); len(results) != 10 || total != 500 {
 				t.Fatalf("%s: %d of %d results, %v", query, len(results), total, err)
 			}
 		})

@@ -21,7 +21,7 @@ func TestFormsOfAWord(t *testing.T) {
 			}
 			x := indexOf(t, texts)
 			for i, form := range forms {
-				results, _, err := x.Search(t.Context(), form, 0, 10)
+				results, _, err := resultsOf(x.Search(t.Context(), Query{Text: form, Limit: 10}))
 				if err != nil || len(results) != len(forms) || string(results[0].Name) != fmt.Sprint("P", i) {
 					t.Errorf("%s of %q: %v, %v", form, family, results, err)
 				}
@@ -49,7 +49,7 @@ func TestFormsCountInPagesOfTheirLanguage(t *testing.T) {
 	for query, want := range map[string]string{
 		"data": "AC", "poet": "A", "Antrag": "DE", `"Antrag"`: "D", "Müller": "FA", "Mueller": "AF",
 	} {
-		results, _, err := x.Search(t.Context(), query, 0, 10)
+		results, _, err := resultsOf(x.Search(t.Context(), Query{Text: query, Limit: 10}))
 		got := ""
 		for _, r := range results {
 			got += string(r.Name)
@@ -68,7 +68,7 @@ func TestWhichFormComesFirst(t *testing.T) {
 		"backup":        {"# Backups\n\nThe backups of the backups.", "The office has a printer, a kitchen and a backup."},
 	} {
 		x := indexOf(t, map[string]string{"Winner": texts[0], "Other": texts[1]})
-		results, _, err := x.Search(t.Context(), query, 0, 10)
+		results, _, err := resultsOf(x.Search(t.Context(), Query{Text: query, Limit: 10}))
 		if err != nil || len(results) != 2 || results[0].Name != "Winner" {
 			t.Errorf("%s: %v, %v", query, results, err)
 		}

@@ -46,7 +46,7 @@ func TestGistOfAnotherRevisionIsIgnored(t *testing.T) {
 		x.prepare("B", "# pump")
 		x.save("A", "# pump")
 		x.save("B", "# tyre")
-		if found, _, err := x.Search(t.Context(), "tyre", 0, 9); err != nil || len(found) != 1 || found[0].Name != "B" {
+		if found, _, err := resultsOf(x.Search(t.Context(), Query{Text: "tyre", Limit: 9})); err != nil || len(found) != 1 || found[0].Name != "B" {
 			t.Errorf("found %v: %v", found, err)
 		}
 	})

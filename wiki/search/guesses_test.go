@@ -16,7 +16,7 @@ import (
 // guessesOf returns the report of a search among the public pages, and what each result lacks.
 func guessesOf(t *testing.T, x *Index, query string) string {
 	t.Helper()
-	found, err := x.Find(t.Context(), query, 0, 10, isPublic)
+	found, err := x.Search(t.Context(), Query{Text: query, Limit: 10, Visible: isPublic})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func TestHitsLeadToTheirPassage(t *testing.T) {
 		"walrus":   "/Long#:~:text=walrus",
 		"备份":       "/Zh#:~:text=" + url.QueryEscape("你好。") + "-," + url.QueryEscape("每周备份") + ",-" + url.QueryEscape("，谢谢") + "&text=" + url.QueryEscape("每周备份"),
 	} {
-		found, err := x.Find(t.Context(), query, 0, 1, nil)
+		found, err := x.Search(t.Context(), Query{Text: query, Limit: 1})
 		if err != nil || len(found.Items) != 1 || found.Items[0].URL != want {
 			t.Errorf("%s: got %+v, %v; want %s", query, found.Items, err, want)
 		}

@@ -49,7 +49,7 @@ func TestDamagedIndex(t *testing.T) {
 			break
 		}
 		timing.Until(t, "a result", func() bool {
-			if _, total, err = x.Search(t.Context(), "tyre", 0, 10); err != nil {
+			if _, total, err = resultsOf(x.Search(t.Context(), Query{Text: "tyre", Limit: 10})); err != nil {
 				t.Fatal(err)
 			}
 			return total > 0

@@ -12,7 +12,7 @@ func TestNumberAfterLetters(t *testing.T) {
 		"2.14.3": {plain, lettered}, "v2.14.3": {lettered}, `"2.14.3"`: {plain}, "2.14.4": nil, "12": nil,
 		"9001": {"By <mark>ISO9001</mark>."},
 	} {
-		results, _, err := x.Search(t.Context(), query, 0, 10)
+		results, _, err := resultsOf(x.Search(t.Context(), Query{Text: query, Limit: 10}))
 		var got []string
 		for _, r := range results {
 			got = append(got, r.Snippet)

@@ -45,7 +45,7 @@ func TestQueriesWithoutSpaces(t *testing.T) {
 		{"วิธีสำรองฐานข้อมูล", "Thai"},
 		{"ตลาด", "Market"},
 	} {
-		results, _, err := x.Search(t.Context(), c.query, 0, 10)
+		results, _, err := resultsOf(x.Search(t.Context(), Query{Text: c.query, Limit: 10}))
 		var got []string
 		for _, r := range results {
 			got = append(got, string(r.Name))
@@ -64,7 +64,7 @@ func TestSnippetsWithoutSpaces(t *testing.T) {
 		"도서관":      "시립<mark>도서관</mark>은 월요일에 쉽니다.",
 		"docker部署": "<mark>部署</mark>时使用 <mark>Docker</mark> 容器。",
 	} {
-		results, _, err := x.Search(t.Context(), query, 0, 1)
+		results, _, err := resultsOf(x.Search(t.Context(), Query{Text: query, Limit: 1}))
 		if err != nil || len(results) != 1 || results[0].Snippet != want {
 			t.Errorf("%s: %v, %v; want %s", query, results, err, want)
 		}

@@ -88,7 +88,7 @@ type answer struct {
 func (x *fedIndex) wantAnswer(want answer) {
 	x.t.Helper()
 	began := time.Now()
-	found, err := x.Find(x.t.Context(), "tyre", 0, 1, nil)
+	found, err := x.Search(x.t.Context(), Query{Text: "tyre", Limit: 1})
 	if got := (answer{found.Total, found.Outdated, time.Since(began)}); got != want || err != nil {
 		x.t.Errorf("got %+v, want %+v: %v", got, want, err)
 	}

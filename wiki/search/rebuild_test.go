@@ -51,7 +51,7 @@ func TestDamagedWhileOpen(t *testing.T) {
 		check(errors.Join(err, f.Close(), os.Chtimes(path, time.Time{}, state.modified.Add(time.Second))))
 	}
 	timing.Until(t, "rebuilt index", func() bool {
-		_, total, err := x.Search(t.Context(), "tyre", 0, 10)
+		_, total, err := resultsOf(x.Search(t.Context(), Query{Text: "tyre", Limit: 10}))
 		if total != 1 && !errors.Is(err, ErrRebuilding) {
 			t.Fatalf("%d results, %v", total, err)
 		}

@@ -18,59 +18,37 @@ const (
 	fewMatches = 10
 )
 
-// Result is a page that was found.
-type Result struct {
-	Name    page.Name `json:"path"`
-	Title   string    `json:"title"`
-	Snippet string    `json:"snippet"` // escaped HTML, with <mark>
+// Query asks for one part of the pages that match a text. See the package comment for its language.
+type Query struct {
+	Text        string
+	Skip, Limit int
+	// Visible accepts the pages among which to search; nil accepts all. The words of other pages affect neither results,
+	// order, total nor the fallback to similar words. Only the size of the wiki and its average page length still enter
+	// the scores. It gets the name of each candidate at most once, in the caller's goroutine.
+	Visible func(path string) bool
+	// Archived, if not nil, names the pages that are marked, and stand behind all others.
+	Archived func(path string) bool
 }
 
-// Search returns the pages that match a query, the best first, after the first skip ones. Total is how
-// many match. See the package comment for the language. Errors: [ErrTooLong], [ErrRebuilding].
-func (x *Index) Search(ctx context.Context, text string, skip, limit int) (results []Result, total int, err error) {
-	return x.SearchVisible(ctx, text, skip, limit, nil)
-}
-
-// SearchVisible is [Index.Search] among the pages that visible accepts; nil accepts all. The words of other pages affect
-// neither results, order, total nor the fallback to similar words. Only the size of the wiki and its average page length
-// still enter the scores. visible gets the name of each candidate at most once, in the caller's goroutine.
-func (x *Index) SearchVisible(
-	ctx context.Context, text string, skip, limit int, visible func(path string) bool,
-) (results []Result, total int, err error) {
-	found, err := x.Find(ctx, text, skip, limit, visible)
-	results = slices.Grow(results, len(found.Items))
-	for _, hit := range found.Items {
-		results = append(results, Result{page.Name(hit.Path), hit.Title, hit.Snippet})
-	}
-	return results, found.Total, err
-}
-
-// Find is [Index.SearchVisible] that also tells which results are guesses, and where in its page each was found.
-// The type of the result is internal, and may change in any release.
-func (x *Index) Find(ctx context.Context, text string, skip, limit int, visible func(path string) bool) (api.SearchResponse, error) {
-	return x.FindCurrentFirst(ctx, text, skip, limit, visible, nil)
-}
-
-// FindCurrentFirst is [Index.Find] with the archived pages behind all others, and marked. archived may be nil.
-func (x *Index) FindCurrentFirst(
-	ctx context.Context, text string, skip, limit int, visible, archived func(path string) bool,
-) (api.SearchResponse, error) {
+// Search returns the pages that match a query, the best first. It tells which are guesses, and where in its page each
+// was found. Errors: [ErrTooLong], [ErrRebuilding].
+func (x *Index) Search(ctx context.Context, query Query) (api.SearchResponse, error) {
 	found := api.SearchResponse{List: api.ListOf([]api.SearchHit{}, "")}
-	q, err := parse(text)
-	if err != nil || len(q.parts) == 0 || skip >= MaxFound {
+	q, err := parse(query.Text)
+	if err != nil || len(q.parts) == 0 || query.Skip >= MaxFound {
 		return found, err
 	}
 	found.Outdated = !x.catchUp(ctx)
 	err = x.read(ctx, func(r *reader) error {
-		s := x.newScorer(r, visible)
+		s := x.newScorer(r, query.Visible)
 		hits := s.find(q)
 		guessed := s.guessesAmong(q, hits)
 		found.Total, found.Guesses = len(hits), guessed.report
 		marker := newMarker(q, s.marks, s.phrases...)
-		for i := 0; archived != nil && i < len(hits); i++ {
-			hits[i].archived = archived(r.names[hits[i].doc])
+		for i := 0; query.Archived != nil && i < len(hits); i++ {
+			hits[i].archived = query.Archived(r.names[hits[i].doc])
 		}
-		listed := r.best(hits, skip, limit)
+		listed := r.best(hits, query.Skip, query.Limit)
 		found.Items = slices.Grow(found.Items, len(listed))
 		for _, h := range listed {
 			p, err := x.pages.Page(ctx, page.Name(r.names[h.doc]))
@@ -94,7 +72,7 @@ func (x *Index) FindCurrentFirst(
 		return nil
 	})
 	if err != nil {
-		return api.SearchResponse{}, fmt.Errorf("search %.80q: %w", text, err)
+		return api.SearchResponse{}, fmt.Errorf("search %.80q: %w", query.Text, err)
 	}
 	return found, nil
 }

@@ -47,15 +47,15 @@ func TestIndexHoldsNoSecondText(t *testing.T) {
 func TestResultsShowTheCurrentRevision(t *testing.T) {
 	x := indexOf(t, map[string]string{"Edited": "# Old\n\nThe key is 1234.", "Deleted": "The key is 5678."})
 	for _, edit := range []page.Edit{
-		{Name: "Edited", Text: []byte("# New\n\nThe key is *a<b*"), OnTop: true}, // of the same length
-		{Name: "Deleted", Delete: true, OnTop: true},
+		{Name: "Edited", Text: []byte("# New\n\nThe key is *a<b*"), Mode: page.OnTop}, // of the same length
+		{Name: "Deleted", Delete: true, Mode: page.OnTop},
 	} {
 		if _, err := x.pages.Save(t.Context(), edit); err != nil {
 			t.Fatal(err)
 		}
 	}
-	got, _, err := x.Search(t.Context(), "key", 0, 10)
-	want := []Result{{"Edited", "New", "The <mark>key</mark> is a&lt;b"}}
+	got, _, err := resultsOf(x.Search(t.Context(), Query{Text: "key", Limit: 10}))
+	want := []result{{"Edited", "New", "The <mark>key</mark> is a&lt;b"}}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v", got, err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -58,17 +59,17 @@ func TestHiddenPagesChangeNoAnswer(t *testing.T) {
 		fmt.Fprintf(&variants, "code%d ", i)
 	}
 	alone, mixed := indexOf(t, public), indexOf(t, public)
-	if _, _, err := mixed.Search(t.Context(), "tyre", 0, 1); err != nil { // caches the names of the first segment
+	if _, _, err := resultsOf(mixed.Search(t.Context(), Query{Text: "tyre", Limit: 1})); err != nil { // caches the names of the first segment
 		t.Fatal(err)
 	}
 	addSegment(t, mixed, map[string]string{"Secret/Tyre": "merger, flat tyre pump, C++ #shop", "Secret/Codes": variants.String()})
 	for _, query := range []string{"tyre", "merger", "flat pump", `"flat tyre"`, "#shop", "C++", "-pump", "in:Secret", "code", "tag:shop"} {
-		if all, _, _ := mixed.Search(t.Context(), query, 0, 10); !slices.ContainsFunc(all, func(r Result) bool { return !isPublic(string(r.Name)) }) {
+		if all, _, _ := resultsOf(mixed.Search(t.Context(), Query{Text: query, Limit: 10})); !slices.ContainsFunc(all, func(r result) bool { return !isPublic(string(r.Name)) }) {
 			t.Errorf("%s finds no secret page without a filter", query)
 		}
 		for skip := range 3 {
-			want, wantTotal, _ := alone.Search(t.Context(), query, skip, 1)
-			got, total, err := mixed.SearchVisible(t.Context(), query, skip, 1, isPublic)
+			want, wantTotal, _ := resultsOf(alone.Search(t.Context(), Query{Text: query, Skip: skip, Limit: 1}))
+			got, total, err := resultsOf(mixed.Search(t.Context(), Query{Text: query, Skip: skip, Limit: 1, Visible: isPublic}))
 			if err != nil || total != wantTotal || !slices.Equal(got, want) {
 				t.Errorf("%s after %d: %v of %d, %v; want %v of %d", query, skip, got, total, err, want, wantTotal)
 			}
@@ -87,12 +88,12 @@ func manyPages(count int) map[string]string {
 
 func TestPagingKeepsTheOrder(t *testing.T) {
 	x := indexOf(t, manyPages(60))
-	all, _, err := x.Search(t.Context(), "tyre", 0, 60)
+	all, _, err := resultsOf(x.Search(t.Context(), Query{Text: "tyre", Limit: 60}))
 	if err != nil || len(all) != 60 {
 		t.Fatal(len(all), err)
 	}
 	for skip := 0; skip < 60; skip += 3 {
-		if got, _, err := x.Search(t.Context(), "tyre", skip, 3); err != nil || !slices.Equal(got, all[skip:skip+3]) {
+		if got, _, err := resultsOf(x.Search(t.Context(), Query{Text: "tyre", Skip: skip, Limit: 3})); err != nil || !slices.Equal(got, all[skip:skip+3]) {
 			t.Errorf("after %d: %v, %v; want %v", skip, got, err, all[skip:skip+3])
 		}
 	}
@@ -103,10 +104,23 @@ func BenchmarkSearch(b *testing.B) {
 	for name, visible := range map[string]func(string) bool{"all": nil, "filtered": isPublic} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				if _, _, err := x.SearchVisible(b.Context(), "tyre", 0, 20, visible); err != nil {
+				if _, _, err := resultsOf(x.Search(b.Context(), Query{Text: "tyre", Limit: 20, Visible: visible})); err != nil {
 					b.Fatal(err)
 				}
 			}
 		})
 	}
+}
+
+// result is the part of a hit that tests compare.
+type result struct {
+	Name           page.Name
+	Title, Snippet string
+}
+
+func resultsOf(found api.SearchResponse, err error) (results []result, total int, _ error) {
+	for _, hit := range found.Items {
+		results = append(results, result{page.Name(hit.Path), hit.Title, hit.Snippet})
+	}
+	return results, found.Total, err
 }

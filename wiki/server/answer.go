@@ -77,7 +77,7 @@ func ETagOfHeads(heads []storage.Hash) string {
 // SetBase parses base into e.
 func SetBase(e *page.Edit, base []string) error {
 	if len(base) == 1 && base[0] == "current" {
-		e.OnTop = true
+		e.Mode = page.OnTop
 		return nil
 	}
 	if len(base) > storage.MaxParents {

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/metrics"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 )
 
 // Save saves once the limiter allows it, and counts the result. The texts of a
@@ -30,9 +30,9 @@ func (s *Shared) Save(w http.ResponseWriter, r *http.Request, save func() (page.
 }
 
 // Move renames a page or folder once the limiter allows it.
-func (v *View) Move(w http.ResponseWriter, r *http.Request, m catalog.Move) (moved *catalog.Moved, err error) {
+func (v *View) Move(w http.ResponseWriter, r *http.Request, m rename.Request) (moved *rename.Result, err error) {
 	_, err = v.Save(w, r, func() (page.Saved, error) {
-		moved, err = v.Catalog.Move(r.Context(), m)
+		moved, err = rename.Run(r.Context(), v.Catalog.WithLinks(), m)
 		return page.Saved{Unchanged: m.DryRun}, err
 	})
 	if errors.Is(err, page.ErrNoPage) && v.NodeInfo.Copying() != nil {

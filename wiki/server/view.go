@@ -74,28 +74,8 @@ type scopedStore struct {
 	unnamed
 }
 
-// Find searches the pages that the principal may read.
-func (v *View) Find(ctx context.Context, query string, skip, limit int) (results []search.Result, total int, err error) {
-	if v.Principal.Reads == nil {
-		return v.whole.Search.Search(ctx, query, skip, limit)
-	}
-	return v.whole.Search.SearchVisible(ctx, query, skip, limit, v.Principal.Reads.Has)
-}
-
-// FindHits is [View.Find] with all that [search.Index.Find] tells. The type of the result is internal, and may change
-// in any release.
-func (v *View) FindHits(ctx context.Context, query string, skip, limit int) (api.SearchResponse, error) {
-	if v.Principal.Reads == nil {
-		return v.whole.Search.Find(ctx, query, skip, limit, nil)
-	}
-	return v.whole.Search.Find(ctx, query, skip, limit, v.Principal.Reads.Has)
-}
-
-// FindCurrentFirst is [View.FindHits] with the archived pages behind all others, and marked.
-func (v *View) FindCurrentFirst(ctx context.Context, query string, skip, limit int) (api.SearchResponse, error) {
-	var visible func(string) bool
-	if v.Principal.Reads != nil {
-		visible = v.Principal.Reads.Has
-	}
-	return v.whole.Search.FindCurrentFirst(ctx, query, skip, limit, visible, v.Catalog.Archived())
+// Find searches the pages that the principal may read, whatever query.Visible says.
+func (v *View) Find(ctx context.Context, query search.Query) (api.SearchResponse, error) {
+	query.Visible = v.visible()
+	return v.whole.Search.Search(ctx, query)
 }

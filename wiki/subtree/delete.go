@@ -81,7 +81,7 @@ func (d *Deletion) Digest() string {
 // part fails. What was edited since the plan stays.
 func (f Folder) Delete(ctx context.Context, d *Deletion, author string) (*storage.Commit, error) {
 	keep := func(int) (page.Step, error) { return nil, nil }
-	return f.Wiki.Pages.Move(editkind.NewContext(ctx, editkind.FolderDeletion), author, summaryOf(f.Name), slices.Clone(d.steps), keep)
+	return f.Wiki.Pages.Move(ctx, editkind.FolderDeletion, author, summaryOf(f.Name), slices.Clone(d.steps), keep)
 }
 
 // summaryOf is the message of each commit that deletes a folder. It tells which folder, and so is a stored format.

@@ -138,7 +138,7 @@ func (f Folder) restoreOne(ctx context.Context, deletion *storage.Commit, author
 	if err != nil || last.Manifest == nil {
 		return err
 	}
-	edit := page.FileEdit{Name: file, Manifest: last.Manifest, Author: author, Summary: editkind.RestoreSummary}
-	_, err = f.Wiki.Pages.SaveFile(editkind.NewContext(ctx, editkind.Revert), edit)
+	edit := page.FileEdit{Name: file, Manifest: last.Manifest, Kind: editkind.Revert, Author: author, Summary: editkind.RestoreSummary}
+	_, err = f.Wiki.Pages.SaveFile(ctx, edit)
 	return err
 }

@@ -50,11 +50,11 @@ func (g garden) put(name, text string) {
 	ctx := g.t.Context()
 	file, isFile := strings.CutPrefix(name, page.FilesFolder)
 	if !isFile {
-		must(g.Wiki.Pages.Save(ctx, page.Edit{Name: page.Name(name), Text: []byte(text), OnTop: true, Author: "ann"}))
+		must(g.Wiki.Pages.Save(ctx, page.Edit{Name: page.Name(name), Text: []byte(text), Mode: page.OnTop, Author: "ann"}))
 		return
 	}
 	upload := must(g.store.Upload(ctx, strings.NewReader(text), 1000))
-	must(g.Wiki.Pages.SaveFile(ctx, page.FileEdit{Name: page.FileName(file), Manifest: upload.Manifest(), Beside: true, Author: "ann"}))
+	must(g.Wiki.Pages.SaveFile(ctx, page.FileEdit{Name: page.FileName(file), Manifest: upload.Manifest(), Mode: page.Beside, Author: "ann"}))
 }
 
 // indexed returns the folder with an index of the links as they are now. In a node, the change feed keeps that current.
@@ -128,7 +128,7 @@ func TestEditAfterThePlanStays(t *testing.T) {
 
 func TestRestoreUndoesOnlyItsDeletion(t *testing.T) {
 	g := newGarden(t)
-	must(g.Wiki.Pages.Save(t.Context(), page.Edit{Name: "Garden/Beds/North", Delete: true, OnTop: true, Author: "ann"}))
+	must(g.Wiki.Pages.Save(t.Context(), page.Edit{Name: "Garden/Beds/North", Delete: true, Mode: page.OnTop, Author: "ann"}))
 	first := g.delete(g.plan())
 	if got := must(g.First(must(g.LastDeletion()).Hash)); got != first {
 		t.Errorf("the last deletion begins with %s, want %s", got, first)

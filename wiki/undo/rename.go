@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // isTaken reports whether a page has a name, or would have it by now in a dry run.
@@ -112,7 +113,7 @@ func (u *undo) move(ctx context.Context, t *task, to page.Name, c content) error
 		return page.ErrBusy
 	}
 	steps := []page.Step{page.MoveStep(old, next, []byte(c.text))}
-	arrival, err := u.pages.Move(ctx, u.Author, u.summary, steps, noReplan)
+	arrival, err := u.pages.Move(ctx, editkind.Takeback, u.Author, u.summary, steps, noReplan)
 	if err != nil {
 		return err
 	}

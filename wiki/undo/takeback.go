@@ -48,7 +48,6 @@ func Run(
 		}
 	}
 	summary := editkind.TakebackSummary(request.By, request.Since)
-	ctx = editkind.NewContext(ctx, editkind.Takeback)
 	u := &undo{request, pages, mayMove, summary, map[page.Name]bool{}}
 	tasks, taskOf, err := u.tasksOf(edits)
 	if err != nil {
@@ -114,7 +113,7 @@ func (u *undo) save(ctx context.Context, t *task) error {
 	if !u.DryRun {
 		saved, err := u.pages.Save(ctx, page.Edit{
 			Name: t.name, Text: []byte(t.wanted.text), Delete: !t.wanted.live, Base: t.heads,
-			Author: u.Author, Summary: u.summary,
+			Kind: editkind.Takeback, Author: u.Author, Summary: u.summary,
 		})
 		if err != nil {
 			return err
@@ -153,7 +152,7 @@ func (u *undo) revive(ctx context.Context, t *task) error {
 	// It comes from its own last revision, so it does not continue the page whose deletion it is saved on.
 	step := page.EditStep(p, []byte(t.wanted.text))
 	step[0].From = &storage.Source{Path: t.name.Path(), Commit: t.edits[0].Hash}
-	_, err = u.pages.Move(ctx, u.Author, u.summary, []page.Step{step}, noReplan)
+	_, err = u.pages.Move(ctx, editkind.Takeback, u.Author, u.summary, []page.Step{step}, noReplan)
 	return err
 }
 
@@ -216,7 +215,7 @@ func (u *undo) file(ctx context.Context, path string, runs []run) (outcome strin
 	if len(present.Heads) > 1 || len(runs[0].before) > 1 {
 		return "", errors.New("the file is or was in conflict")
 	}
-	edit := page.FileEdit{Name: name, Base: present.Heads, Author: u.Author, Summary: u.summary}
+	edit := page.FileEdit{Name: name, Base: present.Heads, Kind: editkind.Takeback, Author: u.Author, Summary: u.summary}
 	for _, commit := range runs[0].before {
 		before, err := u.pages.FileRevision(name, commit)
 		if errors.Is(err, storage.ErrErased) {

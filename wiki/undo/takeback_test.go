@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 	"github.com/erwik/erwik/wiki/undo"
 )
 
@@ -32,7 +33,7 @@ func read(t *testing.T, pages *page.Service, name string) *page.Page {
 func play(t *testing.T, pages *page.Service, script string) {
 	for step := range strings.SplitSeq(script, "; ") {
 		words := strings.Fields(step)
-		edit := page.Edit{Author: words[0], Name: page.Name(words[2]), OnTop: true}
+		edit := page.Edit{Author: words[0], Name: page.Name(words[2]), Mode: page.OnTop}
 		var err error
 		switch words[1] {
 		case "put":
@@ -43,7 +44,7 @@ func play(t *testing.T, pages *page.Service, script string) {
 			_, err = pages.Save(t.Context(), edit)
 		case "mv":
 			from, to := read(t, pages, words[2]), read(t, pages, words[3])
-			_, err = pages.Move(t.Context(), edit.Author, "", []page.Step{page.MoveStep(from, to, from.Text)}, nil)
+			_, err = pages.Move(t.Context(), editkind.Move, edit.Author, "", []page.Step{page.MoveStep(from, to, from.Text)}, nil)
 		}
 		must(t, err)
 	}
@@ -56,7 +57,7 @@ func TestCarriedEdit(t *testing.T) {
 	defer store.Close()
 	pages := page.NewService(page.Config{Store: store})
 	play(t, pages, "ann put A x")
-	late := page.Edit{Name: "A", Author: "bot", Base: read(t, pages, "A").Heads, Text: []byte("x\n\nspam\n"), Beside: true}
+	late := page.Edit{Name: "A", Author: "bot", Base: read(t, pages, "A").Heads, Text: []byte("x\n\nspam\n"), Mode: page.Beside}
 	play(t, pages, "ann mv A B; ann put A y")
 	_, err = pages.Save(t.Context(), late)
 	must(t, err)

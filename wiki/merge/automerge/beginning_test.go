@@ -105,8 +105,8 @@ func TestCarriedVersionStaysApart(t *testing.T) {
 		a.write("P", "We meet on Friday.\n")
 		a.rename()
 		a.write("Q", "We meet on Sunday.\n")
-		late := page.Edit{Name: "P", Text: []byte("We meet on Friday.\n"), OnTop: true}
-		_, err := b.pages.Save(editkind.NewContext(t.Context(), kind), late)
+		late := page.Edit{Name: "P", Text: []byte("We meet on Friday.\n"), Mode: page.OnTop, Kind: kind}
+		_, err := b.pages.Save(t.Context(), late)
 		check(t, err)
 		exchange(a, b)
 		b.wantApart()
@@ -132,7 +132,7 @@ func TestVersionBesideAPageStaysApart(t *testing.T) {
 	n := newMesh(t, 1, "Another page.\n")[0]
 	n.write("Q", template)
 	n.write("Q", withNote)
-	_, err := n.pages.Save(t.Context(), page.Edit{Name: "Q", Text: []byte(template), Beside: true})
+	_, err := n.pages.Save(t.Context(), page.Edit{Name: "Q", Text: []byte(template), Mode: page.Beside})
 	check(t, err)
 	n.wantApart()
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // node is a store with its pages. Its key and clock are fixed, because the order of hashes decides on merges.
@@ -131,7 +132,7 @@ func (n *node) write(name page.Name, text string) storage.Hash {
 }
 
 func (n *node) delete() {
-	_, err := n.pages.Save(n.t.Context(), page.Edit{Name: "P", Delete: true, OnTop: true, Author: n.writer()})
+	_, err := n.pages.Save(n.t.Context(), page.Edit{Name: "P", Delete: true, Mode: page.OnTop, Author: n.writer()})
 	check(n.t, err)
 }
 
@@ -139,7 +140,7 @@ func (n *node) delete() {
 func (n *node) rename() {
 	p := n.read("P")
 	step := page.MoveStep(p, n.read("Q"), p.Text)
-	_, err := n.pages.Move(n.t.Context(), n.writer(), "moved", []page.Step{step}, nil)
+	_, err := n.pages.Move(n.t.Context(), editkind.Move, n.writer(), "moved", []page.Step{step}, nil)
 	check(n.t, err)
 }
 

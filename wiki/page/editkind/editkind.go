@@ -10,7 +10,6 @@
 package editkind
 
 import (
-	"context"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
@@ -127,20 +126,4 @@ func MarkCopy(d *storage.Draft, original *storage.Commit) {
 	if original.Import != "" && !strings.HasSuffix(d.CommitterEmail, UserDomain) {
 		Mark(d, Import)
 	}
-}
-
-type contextKey struct{}
-
-// NewContext returns a context whose saves have a kind. The released types of edits have no field for it.
-func NewContext(ctx context.Context, kind Kind) context.Context {
-	return context.WithValue(ctx, contextKey{}, kind)
-}
-
-// FromContext returns the kind that [NewContext] was given, or else the usual one of the caller.
-func FromContext(ctx context.Context, usual Kind) Kind {
-	kind, found := ctx.Value(contextKey{}).(Kind)
-	if !found {
-		return usual
-	}
-	return kind
 }

@@ -15,10 +15,10 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/ingest"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/undo"
 )
@@ -57,12 +57,12 @@ func (w *wiki) save(e page.Edit) storage.Hash {
 
 func (w *wiki) put(author string, name page.Name, text string) storage.Hash {
 	w.t.Helper()
-	return w.save(page.Edit{Author: author, Name: name, Text: []byte(text), OnTop: true})
+	return w.save(page.Edit{Author: author, Name: name, Text: []byte(text), Mode: page.OnTop})
 }
 
 func (w *wiki) move(from, to, summary string) {
 	w.t.Helper()
-	_, err := w.Catalog.Move(w.t.Context(), catalog.Move{From: from, To: to, UpdateLinks: true, Summary: summary})
+	_, err := rename.Run(w.t.Context(), w.Catalog.WithLinks(), rename.Request{From: from, To: to, UpdateLinks: true, Summary: summary})
 	must(w.t, err)
 }
 
@@ -104,14 +104,14 @@ func operations() []operation {
 		}},
 		{editkind.Revert, "restored", 1, func(w *wiki, typed string) {
 			w.put("ann", "A", "one\n")
-			w.save(page.Edit{Name: "A", Delete: true, OnTop: true})
+			w.save(page.Edit{Name: "A", Delete: true, Mode: page.OnTop})
 			_, err := w.Pages.Restore(w.t.Context(), page.Edit{Name: "A", Summary: typed})
 			must(w.t, err)
 		}},
 		{editkind.Revert, "restored ann's version of 2 May 2026, 10:00 UTC", 1, func(w *wiki, typed string) {
 			first := w.put("ann", "A", "one\n")
 			w.put("bob", "A", "two\n")
-			_, err := w.Pages.Revert(w.t.Context(), page.Edit{Name: "A", OnTop: true, Summary: typed}, first)
+			_, err := w.Pages.Revert(w.t.Context(), page.Edit{Name: "A", Mode: page.OnTop, Summary: typed}, first)
 			must(w.t, err)
 		}},
 		{editkind.Revert, "undid somebody's change of 2 May 2026, 10:00 UTC", 1, func(w *wiki, typed string) {
@@ -232,7 +232,7 @@ func (w *wiki) text(name page.Name) string {
 func (w *wiki) checkEdit(name page.Name, line, summary string) {
 	t := w.t
 	t.Helper()
-	edit := page.Edit{Name: name, Text: []byte(w.text(name) + "\n" + line + "\n"), OnTop: true, Summary: summary}
+	edit := page.Edit{Name: name, Text: []byte(w.text(name) + "\n" + line + "\n"), Mode: page.OnTop, Summary: summary}
 	before := w.store.LastArrival()
 	saved, err := w.For(user("eve", "Team")).Pages.Save(t.Context(), edit)
 	must(t, err)

@@ -29,7 +29,7 @@ func (f *Form) marker() int {
 	return max(0, n)
 }
 
-// MoveSource returns what a form that renames a page wants to move, as a value for catalog.Move.From: "Team" for the
+// MoveSource returns what a form that renames a page wants to move, as a value for rename.Request.From: "Team" for the
 // page alone, or "Team/" if the box for the pages below it is ticked.
 func (f *Form) MoveSource() string {
 	if f.Values.Has("below") {

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
+	"github.com/erwik/erwik/wiki/search"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/screens"
 	"github.com/erwik/erwik/wiki/web"
@@ -90,7 +91,8 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 		Chrome: chrome, In: asked.folder, By: asked.author, Only: asked.only, ReadsDocuments: h.wiki.NodeInfo.Documents != nil,
 	}
 	if asked.only != api.OnlyFiles {
-		found, err := h.wiki.FindCurrentFirst(r.Context(), asked.query(), asked.skip, foundPerScreen)
+		query := search.Query{Text: asked.query(), Skip: asked.skip, Limit: foundPerScreen, Archived: h.wiki.Catalog.Archived()}
+		found, err := h.wiki.Find(r.Context(), query)
 		if err != nil {
 			return err
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/editing"
@@ -171,7 +172,7 @@ func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, e page.Edit) error {
 	remotepage.AwaitSaves(r.Context(), h.wiki)
 	chosen := h.destinationIn(f.Values, f.Name, false)
-	m := catalog.Move{
+	m := rename.Request{
 		From: f.MoveSource(), To: chosen.to, Base: e.Base, UpdateLinks: !f.Values.Has("keep_links"), Author: e.Author, Summary: e.Summary,
 		Confirm: isConfirmed(f.Values, chosen.to), Attachments: f.Values.Has("attachments"), CloseOld: f.Values.Has("close_old"),
 		WithRule: chosen.withRule, Retitle: true,
@@ -197,7 +198,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, 
 // rename performs the move m, including the page's files, and leads the reader to the new name. The query of that
 // address lets the page say where it came from, and offer Undo. There is no Undo if a folder was merged into an
 // existing folder, because moving it back would also take the pages that were there before.
-func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move) error {
+func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m rename.Request) error {
 	below := strings.HasSuffix(m.From, "/")
 	joins := below && m.From != m.To+"/" && h.wiki.Catalog.Count(strings.Trim(m.To, "/")) > 0
 	m.WithFiles, m.Interactive = true, true
@@ -226,7 +227,7 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m catalog.Move)
 // moveNotices returns the warnings to show after the move m has completed. They name the links that are broken although
 // m asked to update links, and the nodes that have not confirmed the new access rules and so may still serve the page
 // to its former readers.
-func (h *Handler) moveNotices(m catalog.Move, moved *catalog.Moved) (all []web.Notice) {
+func (h *Handler) moveNotices(m rename.Request, moved *rename.Result) (all []web.Notice) {
 	if m.UpdateLinks {
 		all = screens.BrokenNotices(h.lang, moved.Broken)
 	}

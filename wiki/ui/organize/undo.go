@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/editing"
@@ -34,7 +34,7 @@ func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, 
 	}
 	if back != "" {
 		f.Name = present
-		return h.undoMove(w, r, f, catalog.Move{To: back, Title: h.titleBefore(r.Context(), present, rev), Author: e.Author, Summary: e.Summary})
+		return h.undoMove(w, r, f, rename.Request{To: back, Title: h.titleBefore(r.Context(), present, rev), Author: e.Author, Summary: e.Summary})
 	}
 	e.Ask = true
 	return h.saver.SaveAndRedirect(w, r, e, at(rev, h.wiki.Pages.Undo))
@@ -79,7 +79,7 @@ func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name
 
 // undoMove moves the page of the form f back to its earlier name, back.To, and updates the links to it. If that would
 // change who can read the page, undoMove shows the form for moving instead, which asks for a confirmation.
-func (h *Handler) undoMove(w http.ResponseWriter, r *http.Request, f *editing.Form, back catalog.Move) error {
+func (h *Handler) undoMove(w http.ResponseWriter, r *http.Request, f *editing.Form, back rename.Request) error {
 	back.From, back.UpdateLinks, back.Retitle = f.MoveSource(), true, true
 	err := h.rename(w, r, back)
 	if errors.Is(err, scoped.ErrChange) {
