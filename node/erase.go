@@ -201,12 +201,12 @@ func (eraseWiki) View(ctx context.Context, g selection.Graph, heads []storage.Ha
 // eraseGit implements [erase.Git].
 type eraseGit struct{ *gitmain.Main }
 
-func (g eraseGit) Plan(ctx context.Context, commits []storage.Hash, holds erase.Holds) (api.MainRewrite, []storage.Hash, error) {
-	return splitRewrite(g.PlanErasure(ctx, commits, holds))
+func (g eraseGit) Plan(ctx context.Context, commits []storage.Hash, erasure api.GitErasure) (api.MainRewrite, []storage.Hash, error) {
+	return splitRewrite(g.PlanErasure(ctx, commits, erasure))
 }
 
-func (g eraseGit) Prepare(ctx context.Context, commits []storage.Hash, holds erase.Holds) (api.MainRewrite, []storage.Hash, error) {
-	return splitRewrite(g.PrepareErasure(ctx, commits, holds))
+func (g eraseGit) Prepare(ctx context.Context, commits []storage.Hash, erasure api.GitErasure) (api.MainRewrite, []storage.Hash, error) {
+	return splitRewrite(g.PrepareErasure(ctx, commits, erasure))
 }
 
 func splitRewrite(r gitmain.Rewrite, err error) (api.MainRewrite, []storage.Hash, error) {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -225,7 +226,7 @@ func TestResultNamesWhatStillHasTheText(t *testing.T) {
 }
 
 // everyPage is a wiki in which all links lead to pages.
-type everyPage struct{ markdown.Links }
+type everyPage struct{ markdown.NamesOnly }
 
 func (everyPage) Page() string { return "Page" }
 
@@ -234,6 +235,10 @@ func (everyPage) Resolve(target string, _ bool) (string, bool) { return target, 
 func (everyPage) Exists(string) bool { return true }
 
 func (everyPage) File(string, bool) (name string, image, ok bool) { return "", false, false }
+
+func (everyPage) Read(context.Context, string) (markdown.Source, error) {
+	return markdown.Source{}, nil
+}
 
 // TestMarkIsNoSyntax compares the elements of each cleaned text with those that it had.
 func TestMarkIsNoSyntax(t *testing.T) {

@@ -10,10 +10,15 @@ import (
 // Upload reads a file from r and stores it as durable chunks, for a commit that the caller saves next. The caller must
 // release the result. Upload keeps only a few chunks in memory.
 //
-// The parameter most is the size limit in bytes, capped at MaxFile; a larger file gives ErrTooLarge. Errors from r are
+// The parameter most is the size limit in bytes; a larger file gives ErrTooLarge. Errors from r are
 // passed on. After an error, Upload removes what it has written.
 func (s *Store) Upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
-	return s.files.upload(ctx, r, most)
+	return s.files.upload(ctx, r, most, s.files.dir.checkSpace)
+}
+
+// Rescue is Upload for what an erasure would otherwise destroy. Like the erasure, it may use half of the disk's reserve.
+func (s *Store) Rescue(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
+	return s.files.upload(ctx, r, most, s.files.dir.checkUrgent)
 }
 
 // OpenFile returns a reader for the bytes of the file that the manifest m describes. Chunks are opened only as they are

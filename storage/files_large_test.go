@@ -35,14 +35,6 @@ func TestLongUpload(t *testing.T) {
 	}
 }
 
-// Programs that use the store know no capabilities, so they must not make a file that other nodes cannot read.
-func TestUploadIsSmallUnlessMarked(t *testing.T) {
-	s := openTest(t, vfs.NewMem(), "a")
-	if _, err := s.Upload(t.Context(), bytes.NewReader(make([]byte, MaxFile+1)), filesize.Max); !errors.Is(err, ErrTooLarge) {
-		t.Errorf("got %v, want ErrTooLarge", err)
-	}
-}
-
 func TestReceivedLargeFileRaisesFormatAndSparesGit(t *testing.T) {
 	a, b := openTest(t, vfs.NewMem(), "a"), openTest(t, vfs.NewMem(), "b")
 	if err := b.Admit(t.Context(), a.Node(), "a"); err != nil {

@@ -11,13 +11,14 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/erwik/erwik/internal/lib/filesize"
-	"github.com/erwik/erwik/internal/lib/purpose"
 )
 
 // Upload is a file whose chunks are on the disk, but perhaps in no commit yet. It keeps those chunks from being
 // removed. Save a commit with its Manifest, and then call Release, whether or not the save has succeeded.
 type Upload struct {
-	files    *fileStore
+	files      *fileStore
+	checkSpace func(bytes int) error
+
 	mu       sync.Mutex // guards the lists below while the file is read
 	manifest Manifest
 	held     []ChunkID          // chunks that must not be removed
@@ -29,13 +30,10 @@ type Upload struct {
 func (u *Upload) Manifest() *Manifest { return &u.manifest }
 
 // upload splits the bytes of r into durable chunks, which stay on the disk at least until the result is released. New
-// chunks go to temporary files, and are moved into place only when r has ended. If the size exceeds most, or MaxFile
-// unless ctx allows a large file, upload returns ErrTooLarge. After an error it removes what it has written.
-func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64) (*Upload, error) {
-	u := &Upload{files: f, created: make(map[ChunkID]string)}
-	if !purpose.LargeFile.In(ctx) {
-		most = min(most, MaxFile)
-	}
+// chunks go to temporary files, and are moved into place only when r has ended. If the size exceeds most, upload
+// returns ErrTooLarge. After an error it removes what it has written.
+func (f *fileStore) upload(ctx context.Context, r io.Reader, most int64, checkSpace func(bytes int) error) (*Upload, error) {
+	u := &Upload{files: f, checkSpace: checkSpace, created: make(map[ChunkID]string)}
 	err := u.read(ctx, r, min(most, filesize.Max))
 	if err == nil {
 		err = u.moveChunks()
@@ -61,11 +59,7 @@ func (u *Upload) addChunk(ctx context.Context, index int, data []byte) error {
 	if !u.enter(index, id) {
 		return nil
 	}
-	checkSpace := f.dir.checkSpace
-	if purpose.Rescue.In(ctx) {
-		checkSpace = f.dir.checkUrgent
-	}
-	if err := checkSpace(len(data)); err != nil {
+	if err := u.checkSpace(len(data)); err != nil {
 		return err
 	}
 	path, err := f.chunks.Create(ctx, data)

@@ -2,24 +2,26 @@ package wiki
 
 import (
 	"context"
+	"io"
 	"net/http"
 	"strings"
 
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/githttp"
 	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/limit"
-	"github.com/erwik/erwik/wiki/scoped"
 	"github.com/erwik/erwik/wiki/server"
 )
 
 // ServeGit serves the branch main below /wiki.git. Call it before the first request.
 func (h *Handler) ServeGit(main *gitmain.Main) {
+	h.main = main
 	h.OnMain = main.Has
 	h.git = &githttp.Handler{Config: githttp.Config{
-		Repo: main.Repo, Refresh: main.Refresh, Build: main.Build, Progress: main.Progress, Warning: main.Warning, Push: main.Push,
+		Repo: main.Repo, Refresh: main.Refresh, Build: main.Build, Progress: main.Progress, Warning: main.Warning,
 		Enter: func(r *http.Request) (leave func(), err error) {
 			return h.Limits.Packs.Enter(r.Context(), h.ClientOf(r))
 		},
@@ -65,8 +67,10 @@ func (h *Handler) gitPush(c route.Call) error {
 		return askForToken(c)
 	}
 	limit.FreeBody(c.R)
-	ctx := scoped.NewContext(c.Context(), h.Readers.For(p))
-	h.git.Receive(c.W, c.R.WithContext(gitmain.WithWriteCheck(ctx, p.CheckWrite)))
+	by := gitmain.Pusher{CheckWrite: p.CheckWrite, Readers: h.Readers.For(p)}
+	h.git.Receive(c.W, c.R, func(ctx context.Context, tip storage.Hash, pack io.Reader, report func(string)) error {
+		return h.main.Push(ctx, by, tip, pack, report)
+	})
 	return nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/githttp"
+	"github.com/erwik/erwik/wiki/gitmain"
 	"github.com/erwik/erwik/wiki/remotepage"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui"
@@ -22,6 +23,7 @@ type Handler struct {
 	siteName           string
 	site               *ui.Handler
 	git                *githttp.Handler
+	main               *gitmain.Main // nil without git; git then refuses each push before it begins
 	router, pageRouter *mux.Router
 	background         *task.Group // makes the copies of new photos
 

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"io"
 	"time"
 
 	"github.com/erwik/erwik/storage/format"
@@ -163,4 +164,13 @@ const RoundErasedMark = "(erased)"
 type ErasureCompletion struct {
 	Known string          `json:"known"` // the fingerprint of their records
 	Nodes []format.NodeID `json:"nodes"`
+}
+
+// GitErasure says what an erasure takes from git, besides its commits.
+type GitErasure struct {
+	// Holds reports whether a content has the erased text. It is nil if no text is erased.
+	Holds func(io.Reader) (bool, error)
+	// SparesFiles is for an erasure that only makes room. Its content is no secret, so the files that only git has stay,
+	// even if they equal what is erased.
+	SparesFiles bool
 }

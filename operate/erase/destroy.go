@@ -144,7 +144,7 @@ func (s *searchPass) selectLate(ctx context.Context, r *ledger.Record) (*selecti
 		s.texts = append(s.texts, late.Pattern)
 	}
 	for _, push := range late.UnseenPushes {
-		goes, err := s.cfg.Git.MustErasePush(forGit(ctx, late), push, holdsOf(late))
+		goes, err := s.cfg.Git.MustErasePush(ctx, push, forGit(late))
 		if goes && err == nil {
 			err = late.Add(push)
 		}

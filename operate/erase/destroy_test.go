@@ -33,7 +33,7 @@ func (plainWiki) View(_ context.Context, g selection.Graph, heads []storage.Hash
 	return selection.View{Live: true, Text: text}, err
 }
 
-func (plainWiki) Prepare(context.Context, []storage.Hash, Holds) (api.MainRewrite, []storage.Hash, error) {
+func (plainWiki) Prepare(context.Context, []storage.Hash, api.GitErasure) (api.MainRewrite, []storage.Hash, error) {
 	return api.MainRewrite{}, nil, nil
 }
 

@@ -2,13 +2,13 @@ package erase
 
 import (
 	"context"
+	"io"
 	"net/http"
 	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/lib/purpose"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
@@ -33,17 +33,21 @@ func wouldLose(files []string) error {
 		"nothing was erased, because this node cannot keep these files, which only git has: %s", words.List(files))
 }
 
-// forGit returns the context in which git is asked about selected.
-func forGit(ctx context.Context, selected *selection.Selection) context.Context {
-	if selected.Tidies() {
-		return purpose.Tidying.Mark(ctx)
+// forGit returns what selected takes from git.
+func forGit(selected *selection.Selection) api.GitErasure {
+	erasure := api.GitErasure{SparesFiles: selected.Tidies()}
+	if selected.Pattern != nil {
+		erasure.Holds = func(r io.Reader) (bool, error) {
+			m, err := selected.Pattern.FindIn(r)
+			return m.Found(), err
+		}
 	}
-	return ctx
+	return erasure
 }
 
 // planGit says what selected does to main, and which pushes go with it.
 func (s *Service) planGit(ctx context.Context, selected *selection.Selection) (api.MainRewrite, []storage.Hash, error) {
-	return s.cfg.Git.Plan(forGit(ctx, selected), selected.At(selected.Paths()...), holdsOf(selected))
+	return s.cfg.Git.Plan(ctx, selected.At(selected.Paths()...), forGit(selected))
 }
 
 // planGitFetching is planGit for an admin's request. A node without room for all files lacks the content of pushes, so
@@ -100,7 +104,7 @@ func (s *Service) missingChunksOf(pushes []storage.Hash) (missing []storage.Miss
 
 // addPushes adds those pushes to selected, and saves the files that only git has. It returns those that it cannot keep.
 func (s *Service) addPushes(ctx context.Context, selected *selection.Selection) (lost []string, err error) {
-	rewrite, pushes, err := s.cfg.Git.Prepare(forGit(ctx, selected), selected.At(selected.Paths()...), holdsOf(selected))
+	rewrite, pushes, err := s.cfg.Git.Prepare(ctx, selected.At(selected.Paths()...), forGit(selected))
 	if err != nil {
 		return nil, err
 	}

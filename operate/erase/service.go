@@ -19,7 +19,6 @@ package erase
 
 import (
 	"context"
-	"io"
 	"log/slog"
 	"net"
 	"sync"
@@ -62,17 +61,14 @@ type Wiki interface {
 	Accounts(isWanted func(text string) bool) ([]string, error)
 }
 
-// Holds reports whether a content has the erased text. It is nil if no text is erased.
-type Holds = func(io.Reader) (bool, error)
-
 // Git is the branch main.
 type Git interface {
 	// Plan says what becomes of main without some commits, and which pushes go with them.
-	Plan(ctx context.Context, commits []storage.Hash, holds Holds) (api.MainRewrite, []storage.Hash, error)
+	Plan(ctx context.Context, commits []storage.Hash, erasure api.GitErasure) (api.MainRewrite, []storage.Hash, error)
 	// Prepare is Plan, and saves what must outlive those pushes.
-	Prepare(ctx context.Context, commits []storage.Hash, holds Holds) (api.MainRewrite, []storage.Hash, error)
+	Prepare(ctx context.Context, commits []storage.Hash, erasure api.GitErasure) (api.MainRewrite, []storage.Hash, error)
 	// MustErasePush judges a push that the eraser has not seen.
-	MustErasePush(ctx context.Context, push storage.Hash, holds Holds) (bool, error)
+	MustErasePush(ctx context.Context, push storage.Hash, erasure api.GitErasure) (bool, error)
 }
 
 // Mesh is the other nodes.
@@ -162,15 +158,5 @@ func (s *Service) takeTurn(ctx context.Context) (release func(), err error) {
 		return func() { <-s.turn }, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
-	}
-}
-
-func holdsOf(selected *selection.Selection) Holds {
-	if selected.Pattern == nil {
-		return nil
-	}
-	return func(r io.Reader) (bool, error) {
-		m, err := selected.Pattern.FindIn(r)
-		return m.Found(), err
 	}
 }

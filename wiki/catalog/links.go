@@ -66,12 +66,8 @@ type links struct {
 	// onContest, if not nil, is called for each embed that other rules could lead elsewhere.
 	onContest func()
 	// redirects has the old names of a planned move, if they count as leading on.
-	redirects    map[string]*entry
-	isUnresolved bool
+	redirects map[string]*entry
 }
-
-// IsUnresolved reports whether an embedded page is in conflict, or has a merge to check.
-func (l *links) IsUnresolved() bool { return l.isUnresolved }
 
 func (l *links) lookup(target string, file bool) lookup {
 	return lookup{target: target, file: file, folder: l.from.Folder(), within: l.catalog.reads}
@@ -157,7 +153,7 @@ func (l *links) readings(target string, wiki bool) (names []string) {
 	return names
 }
 
-// Rival implements markdown.Ambiguities.
+// Rival implements markdown.Links.
 func (l *links) Rival(target string) string {
 	target = norm.NFC.String(markdown.TrimMDSuffix(target))
 	l.trace.Targets.Add(stamp.Names, lastPart(strings.ToLower(target)))
@@ -224,9 +220,10 @@ func (l *links) Read(ctx context.Context, name string) (markdown.Source, error) 
 	if err != nil {
 		return markdown.Source{}, err
 	}
-	inner := l.catalog.tracedLinksOf(found, l.trace)
-	inner.isUnresolved = p.Conflict || len(p.Warnings) > 0
-	return markdown.Source{Text: p.Text, Version: version, Links: inner}, nil
+	return markdown.Source{
+		Text: p.Text, Version: version, Links: l.catalog.tracedLinksOf(found, l.trace),
+		IsUnresolved: p.Conflict || len(p.Warnings) > 0,
+	}, nil
 }
 
 // File implements markdown.Links.

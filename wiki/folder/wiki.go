@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/purpose"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -181,7 +180,7 @@ func (f *Folder) saveFile(ctx context.Context, c *compared) (page.Saved, error) 
 		return page.Saved{}, err
 	}
 	defer in.Close()
-	upload, err := f.cfg.Store.Upload(purpose.LargeFile.Mark(ctx), in, c.disk.size)
+	upload, err := f.cfg.Store.Upload(ctx, in, c.disk.size)
 	if errors.Is(err, storage.ErrTooLarge) { // it has grown
 		return page.Saved{}, errChanged
 	}

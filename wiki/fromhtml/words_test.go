@@ -16,7 +16,7 @@ import (
 )
 
 // anyPage is a wiki in which every page exists.
-type anyPage struct{}
+type anyPage struct{ markdown.NamesOnly }
 
 func (anyPage) Resolve(target string, _ bool) (string, bool)          { return target, true }
 func (anyPage) Exists(name string) bool                               { return !strings.Contains(name, "#") }

@@ -7,6 +7,6 @@
 // # Limits
 //
 // A fetch request has at most 4 MiB, which are some 80,000 commits that the client has. Packages
-// [github.com/erwik/erwik/wiki/gitrepo] chooses and writes the packs. Pushes go to [Config].Push, which
+// [github.com/erwik/erwik/wiki/gitrepo] chooses and writes the packs. Pushes go to a [Push], which
 // limits them.
 package githttp

@@ -43,7 +43,6 @@ func FuzzRequest(f *testing.F) {
 	}
 	h := &Handler{Config{
 		Repo: func() (*gitrepo.Repo, error) { return repo, nil }, Refresh: func(context.Context) error { return nil },
-		Push:  func(context.Context, format.Hash, io.Reader, func(string)) error { return errors.New("refused") },
 		Enter: func(*http.Request) (func(), error) { return func() {}, nil },
 	}}
 	pkt := func(lines ...string) string {
@@ -69,7 +68,7 @@ func FuzzRequest(f *testing.F) {
 		}
 		w := httptest.NewRecorder()
 		if push {
-			h.Receive(w, r)
+			h.Receive(w, r, func(context.Context, format.Hash, io.Reader, func(string)) error { return errors.New("refused") })
 		} else {
 			h.Fetch(w, r)
 		}

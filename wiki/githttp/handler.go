@@ -44,9 +44,6 @@ type Config struct {
 	Progress func() Progress
 	// Warning returns a line that git prints with a pack, or "". It may be nil.
 	Warning func() string
-	// Push makes a commit the newest one of main. The pack has the objects that the repository
-	// lacks. report shows a line to the person who pushes. An error of Push is shown by git.
-	Push func(ctx context.Context, tip format.Hash, pack io.Reader, report func(line string)) error
 	// Enter bounds the packs that are sent at the same time.
 	Enter func(r *http.Request) (leave func(), err error)
 }
@@ -186,15 +183,19 @@ func (h *Handler) fetch(r *http.Request, p pktWriter, answer func(*fetcher) erro
 	return err
 }
 
-// Receive answers POST /wiki.git/git-receive-pack.
-func (h *Handler) Receive(w http.ResponseWriter, r *http.Request) {
+// Push makes a commit the newest one of main. The pack has the objects that the repository lacks. report shows a line
+// to the person who pushes. An error is shown by git.
+type Push func(ctx context.Context, tip format.Hash, pack io.Reader, report func(line string)) error
+
+// Receive answers POST /wiki.git/git-receive-pack. push acts with the rights of the sender.
+func (h *Handler) Receive(w http.ResponseWriter, r *http.Request, push Push) {
 	body, err := plain(r, 0)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	respond(w, receivePack+"-result", func(p pktWriter) error {
-		return h.receive(r.Context(), pktReader{bufio.NewReaderSize(body, 64<<10)}, p, http.NewResponseController(w))
+		return h.receive(r.Context(), push, pktReader{bufio.NewReaderSize(body, 64<<10)}, p, http.NewResponseController(w))
 	})
 }
 

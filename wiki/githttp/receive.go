@@ -42,7 +42,7 @@ func (u *update) judge(tip format.Hash) {
 }
 
 // receive answers a push.
-func (h *Handler) receive(ctx context.Context, in pktReader, out pktWriter, flush *http.ResponseController) error {
+func (h *Handler) receive(ctx context.Context, push Push, in pktReader, out pktWriter, flush *http.ResponseController) error {
 	var updates []*update
 	var abilities []string
 	for {
@@ -81,7 +81,7 @@ func (h *Handler) receive(ctx context.Context, in pktReader, out pktWriter, flus
 			flush.Flush()
 		}
 	}
-	if err := h.apply(ctx, updates, slices.Contains(abilities, "atomic"), in, report); err != nil {
+	if err := h.apply(ctx, push, updates, slices.Contains(abilities, "atomic"), in, report); err != nil {
 		for _, u := range updates { // git would not show a line with ERR here
 			u.refuse(err)
 		}
@@ -107,7 +107,7 @@ const (
 )
 
 // apply moves main, if the push asks for it. It returns an error only if there is no repository now.
-func (h *Handler) apply(ctx context.Context, updates []*update, atomic bool, in pktReader, report func(string)) error {
+func (h *Handler) apply(ctx context.Context, push Push, updates []*update, atomic bool, in pktReader, report func(string)) error {
 	if err := h.build(ctx); err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (h *Handler) apply(ctx context.Context, updates []*update, atomic bool, in 
 		case atomic && refused:
 			u.reason = "atomic push failure"
 		default:
-			err := h.Push(ctx, u.new, in, report)
+			err := push(ctx, u.new, in, report)
 			if now, _ := repo.Tip(); errors.Is(err, ErrNotFastForward) && now != u.old {
 				err = ErrFetchFirst // the branch has moved since the push began
 			}

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/purpose"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
@@ -126,7 +125,7 @@ func saveArchive(ctx context.Context, store *storage.Store, source storage.Hash,
 	if err != nil {
 		return err
 	}
-	upload, err := store.Upload(purpose.Rescue.Mark(ctx), bytes.NewReader(data), storage.MaxFile)
+	upload, err := store.Rescue(ctx, bytes.NewReader(data), storage.MaxFile)
 	if err != nil {
 		return err
 	}

@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -28,16 +28,16 @@ type Rewrite struct {
 	Files []string
 }
 
-// PlanErasure says what erasing commits of pages, files and deletions would do to main. holds, unless it is nil,
-// reports whether an object has a text that is erased. It needs no majority, and builds main only if pushes are affected.
-func (m *Main) PlanErasure(ctx context.Context, commits []storage.Hash, holds func(io.Reader) (bool, error)) (Rewrite, error) {
-	return m.planErasure(ctx, tracesOf(ctx, m.cfg.Store, commits, holds), func(context.Context, *gitOnlyFiles) {})
+// PlanErasure says what erasing commits of pages, files and deletions would do to main. It needs
+// no majority, and builds main only if pushes are affected.
+func (m *Main) PlanErasure(ctx context.Context, commits []storage.Hash, erasure api.GitErasure) (Rewrite, error) {
+	return m.planErasure(ctx, tracesOf(m.cfg.Store, commits, erasure), func(context.Context, *gitOnlyFiles) {})
 }
 
 // PrepareErasure is [Main.PlanErasure], and also saves the files that only git has. They return to main once the pushes
 // are erased.
-func (m *Main) PrepareErasure(ctx context.Context, commits []storage.Hash, holds func(io.Reader) (bool, error)) (Rewrite, error) {
-	return m.planErasure(ctx, tracesOf(ctx, m.cfg.Store, commits, holds), m.eraser.saveArchives)
+func (m *Main) PrepareErasure(ctx context.Context, commits []storage.Hash, erasure api.GitErasure) (Rewrite, error) {
+	return m.planErasure(ctx, tracesOf(m.cfg.Store, commits, erasure), m.eraser.saveArchives)
 }
 
 // plan works out one [Rewrite].
@@ -218,13 +218,13 @@ func (p *plan) tipAfter(i int) storage.Hash {
 
 // MustErasePush reports whether a push that an erasure has missed must go too, because it has something erased or
 // follows a dropped commit. The erasure is in force already. If so, it saves the push's files that only git has.
-func (m *Main) MustErasePush(ctx context.Context, push storage.Hash, holds func(io.Reader) (bool, error)) (bool, error) {
+func (m *Main) MustErasePush(ctx context.Context, push storage.Hash, erasure api.GitErasure) (bool, error) {
 	r, err := m.cfg.Store.Revision(push)
 	if err != nil || r.Erased || r.Kind != storage.KindPush {
 		return false, err
 	}
 	set := m.cfg.Store.Erased()
-	t := tracesOf(ctx, m.cfg.Store, slices.Collect(set.All()), holds)
+	t := tracesOf(m.cfg.Store, slices.Collect(set.All()), erasure)
 	content, err := unpack(ctx, m.cfg.Store, r)
 	if errors.Is(err, errIncomplete) { // the node that has its content judges it, and can save its files
 		return false, nil

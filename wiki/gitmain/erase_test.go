@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -80,12 +81,12 @@ func (w *wiki) hide(commits ...storage.Hash) {
 func (w *wiki) erase(commits ...storage.Hash) Rewrite {
 	w.t.Helper()
 	before := w.store.Stats().Commits
-	plan, err := w.main.PlanErasure(w.t.Context(), commits, holdsSecret)
+	plan, err := w.main.PlanErasure(w.t.Context(), commits, api.GitErasure{Holds: holdsSecret})
 	w.must(err)
 	if w.quorum.Unavailable() != nil && w.store.Stats().Commits != before {
 		w.t.Error("the plan has saved something")
 	}
-	done, err := w.main.PrepareErasure(w.t.Context(), commits, holdsSecret)
+	done, err := w.main.PrepareErasure(w.t.Context(), commits, api.GitErasure{Holds: holdsSecret})
 	w.must(err)
 	if !slices.Equal(plan.Pushes, done.Pushes) {
 		w.t.Errorf("planned %+v, prepared %+v", plan, done)
@@ -152,10 +153,10 @@ func TestEraseRevision(t *testing.T) {
 	first := w.decide(1).Tip
 	leaked := w.leak()
 	f := w.follow(w.followerConfig())
-	if plan, err := f.PlanErasure(t.Context(), nil, holdsSecret); err != nil || !reflect.DeepEqual(plan, Rewrite{}) {
+	if plan, err := f.PlanErasure(t.Context(), nil, api.GitErasure{Holds: holdsSecret}); err != nil || !reflect.DeepEqual(plan, Rewrite{}) {
 		t.Errorf("without a match: %+v, %v", plan, err)
 	}
-	plan, err := f.PlanErasure(t.Context(), []storage.Hash{leaked}, nil)
+	plan, err := f.PlanErasure(t.Context(), []storage.Hash{leaked}, api.GitErasure{})
 	if err != nil || plan.Kept != 2 || plan.Dropped != 2 || f.builder.used.Load() {
 		t.Errorf("the plan of a deferred node: %+v, %v", plan, err)
 	}
@@ -229,7 +230,7 @@ func TestErasePushedPage(t *testing.T) {
 	leaked := w.head(page.Name("Home").Path())
 	w.put("Home", "three\n")
 	allButFirst := int(w.main.Decisions()) - 1 // the edits of the push may share a decision with the next save
-	done, err := w.main.PrepareErasure(t.Context(), []storage.Hash{leaked}, nil)
+	done, err := w.main.PrepareErasure(t.Context(), []storage.Hash{leaked}, api.GitErasure{})
 	if want := (Rewrite{allButFirst, 1, []storage.Hash{push}, []string{".copy"}}); err != nil || !reflect.DeepEqual(done, want) {
 		t.Fatalf("the rewrite is %+v, %v, want %+v", done, err, want)
 	}
@@ -255,7 +256,7 @@ func TestMustErasePush(t *testing.T) {
 	tainted := w.pushFiles(b, ".env=a "+secret, ".beside=4")
 	check := func(push storage.Hash, want bool) {
 		t.Helper()
-		if got, err := w.main.MustErasePush(t.Context(), push, holdsSecret); err != nil || got != want {
+		if got, err := w.main.MustErasePush(t.Context(), push, api.GitErasure{Holds: holdsSecret}); err != nil || got != want {
 			t.Errorf("got %t, %v", got, err)
 		}
 	}

@@ -60,7 +60,7 @@ func TestGitShowsWhyAPushFindsNoRepository(t *testing.T) {
 	w.git(clone, "commit", "-q", "--allow-empty", "-m", "Nothing")
 	before := &githttp.Handler{Config: githttp.Config{Repo: w.main.Repo}}
 	after := &githttp.Handler{Config: githttp.Config{Repo: func() (*gitrepo.Repo, error) { return nil, errMerging }}}
-	url := w.serveRequests(before.References, after.Receive)
+	url := w.serveRequests(before.References, func(w http.ResponseWriter, r *http.Request) { after.Receive(w, r, nil) })
 	if out, ok := w.tryGit(clone, "push", url, "main"); ok || !strings.Contains(out, errMerging.Error()) {
 		t.Errorf("want a failure that says %q, got: %s", errMerging, out)
 	}

@@ -107,7 +107,7 @@ func (m *Main) pushMerge(ctx context.Context, base, merge storage.Hash, pack []b
 	if err != nil {
 		return err
 	}
-	return errors.Join(m.submit(ctx, base, merge, upload.Manifest(), func(string) {}), upload.Release())
+	return errors.Join(m.submit(ctx, nil, base, merge, upload.Manifest(), func(string) {}), upload.Release())
 }
 
 // writeMerge writes a pack with a merge of base, the tip of main, and a commit of another repository.

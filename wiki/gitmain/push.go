@@ -45,9 +45,17 @@ const (
 	editsTime = time.Minute
 )
 
+// Pusher has the rights of whoever pushes.
+type Pusher struct {
+	// CheckWrite gets each page and file that the push would change, by its shown name. One error refuses the whole push.
+	CheckWrite func(name string) error
+	// Readers judges the moves in the push, and names its sender. It is nil in a wiki without an authority.
+	Readers *scoped.Readers
+}
+
 // Push makes a commit the newest one of main. pack has the objects that main lacks. It returns when
 // the changed pages can be read here. report gets lines for the person who pushes.
-func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, report func(line string)) (err error) {
+func (m *Main) Push(ctx context.Context, by Pusher, tip storage.Hash, pack io.Reader, report func(line string)) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, pushTime)
 	defer cancel()
 	upload, err := m.cfg.Store.Upload(ctx, pack, storage.MaxFile)
@@ -58,11 +66,11 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 		return err
 	}
 	defer func() { err = errors.Join(err, upload.Release()) }()
-	base, edits, err := m.check(ctx, tip, upload.Manifest(), report)
+	base, edits, err := m.check(ctx, by, tip, upload.Manifest(), report)
 	if err != nil {
 		return err
 	}
-	if err := m.submit(ctx, base, tip, upload.Manifest(), report); err != nil {
+	if err := m.submit(ctx, by.Readers, base, tip, upload.Manifest(), report); err != nil {
 		return err
 	}
 	if err := m.awaitLeader(ctx, editsTime, "the leader to save your changes as pages", report, m.haveSaved(edits)); err != nil {
@@ -77,11 +85,11 @@ func (m *Main) Push(ctx context.Context, tip storage.Hash, pack io.Reader, repor
 }
 
 // submit asks the leader to move main from base to tip, whose objects are in a stored pack, and waits for the decision.
-func (m *Main) submit(ctx context.Context, base, tip storage.Hash, pack *storage.Manifest, report func(string)) error {
+// readers is nil for a push of the node itself.
+func (m *Main) submit(ctx context.Context, readers *scoped.Readers, base, tip storage.Hash, pack *storage.Manifest, report func(string)) error {
 	if _, err := m.Repo(); errors.Is(err, errRewriting) { // the pack was checked before that erasure
 		return err
 	}
-	readers := scoped.FromContext(ctx)
 	if err := readers.NoteSent(ctx, tip.String(), i18n.Format("sent a git push that ends in %.10s", tip)); err != nil {
 		return err
 	}
@@ -170,7 +178,9 @@ func (m *Main) awaitLeader(ctx context.Context, limit time.Duration, what string
 
 // check reads a pushed pack, and returns why it can't be on main. base is the tip of main that
 // it follows.
-func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Manifest, report func(string)) (base storage.Hash, edits []edit, err error) {
+func (m *Main) check(
+	ctx context.Context, by Pusher, tip storage.Hash, manifest *storage.Manifest, report func(string),
+) (base storage.Hash, edits []edit, err error) {
 	if err := m.cfg.Quorum.Unavailable(); errors.Is(err, cause.ErrDecidedElsewhere) {
 		return base, nil, fmt.Errorf("%w. Pages can still be edited in the browser", err)
 	}
@@ -227,13 +237,13 @@ func (m *Main) check(ctx context.Context, tip storage.Hash, manifest *storage.Ma
 	if edits, err = planEdits(c, base); err != nil {
 		return base, nil, err
 	}
-	if err := checkWrites(ctx, c, old, edits); err != nil {
+	if err := checkWrites(by.CheckWrite, c, old, edits); err != nil {
 		return base, nil, err
 	}
 	if err := m.checkLarge(edits); err != nil {
 		return base, nil, err
 	}
-	if err := m.checkReaders(ctx, c, old, edits, report); err != nil {
+	if err := m.checkReaders(ctx, by.Readers, c, old, edits, report); err != nil {
 		return base, nil, err
 	}
 	reportUnpaired(edits, report)

@@ -25,8 +25,7 @@ const maxPairs = 10_000
 
 // checkReaders refuses a push that moves a page or file to wider readers. It lets rules follow the folders
 // that the push renames.
-func (m *Main) checkReaders(ctx context.Context, c *gitrepo.Change, old storage.Hash, edits []edit, report func(string)) error {
-	readers := scoped.FromContext(ctx)
+func (m *Main) checkReaders(ctx context.Context, readers *scoped.Readers, c *gitrepo.Change, old storage.Hash, edits []edit, report func(string)) error {
 	plan, err := readers.Plan()
 	if err != nil || !plan.HasRules() {
 		return err

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/lib/purpose"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/gitrepo"
@@ -40,10 +40,10 @@ func placesOf(store *storage.Store, commits []storage.Hash) *traces {
 	return t
 }
 
-func tracesOf(ctx context.Context, store *storage.Store, commits []storage.Hash, holds func(io.Reader) (bool, error)) *traces {
+func tracesOf(store *storage.Store, commits []storage.Hash, erasure api.GitErasure) *traces {
 	t := placesOf(store, commits)
-	t.holds = holds
-	t.sparesFiles = purpose.Tidying.In(ctx)
+	t.holds = erasure.Holds
+	t.sparesFiles = erasure.SparesFiles
 	for _, h := range commits {
 		r, err := store.Record(h)
 		if err != nil || !r.Kind.Listed() {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log"
 	"log/slog"
 	"net/http"
@@ -184,13 +185,17 @@ func newWikiAt(t testing.TB, clock func() time.Time) *wiki {
 
 func serve(m *Main) *httptest.Server {
 	h := githttp.Handler{Config: githttp.Config{
-		Repo: m.Repo, Refresh: m.Refresh, Build: m.Build, Progress: m.Progress, Warning: m.Warning, Push: m.Push,
+		Repo: m.Repo, Refresh: m.Refresh, Build: m.Build, Progress: m.Progress, Warning: m.Warning,
 		Enter: func(*http.Request) (func(), error) { return func() {}, nil },
 	}}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /wiki.git/info/refs", h.References)
 	mux.HandleFunc("POST /wiki.git/git-upload-pack", h.Fetch)
-	mux.HandleFunc("POST /wiki.git/git-receive-pack", h.Receive)
+	mux.HandleFunc("POST /wiki.git/git-receive-pack", func(w http.ResponseWriter, r *http.Request) {
+		h.Receive(w, r, func(ctx context.Context, tip storage.Hash, pack io.Reader, report func(string)) error {
+			return m.Push(ctx, Pusher{CheckWrite: func(string) error { return nil }}, tip, pack, report)
+		})
+	})
 	return httptest.NewServer(mux)
 }
 

@@ -1,7 +1,6 @@
 package gitmain
 
 import (
-	"context"
 	"strings"
 
 	"github.com/erwik/erwik/storage"
@@ -9,19 +8,8 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-type writeCheckKey struct{}
-
-// WithWriteCheck returns a context in which [Main.Push] asks check about each page and file that it would
-// change, by its shown name. One error refuses the whole push.
-func WithWriteCheck(ctx context.Context, check func(name string) error) context.Context {
-	return context.WithValue(ctx, writeCheckKey{}, check)
-}
-
-func checkWrites(ctx context.Context, c *gitrepo.Change, old storage.Hash, edits []edit) error {
-	check, found := ctx.Value(writeCheckKey{}).(func(string) error)
-	if !found {
-		return nil
-	}
+// checkWrites asks check about each page and file that a push would change, by its shown name.
+func checkWrites(check func(name string) error, c *gitrepo.Change, old storage.Hash, edits []edit) error {
 	for _, e := range edits {
 		name, _ := page.ShownPath(e.path)
 		if err := check(name); err != nil {

@@ -24,10 +24,7 @@ const (
 	embedSteps = budgetSteps / 2
 )
 
-// unresolved is implemented by the [Links] of a [Source] that know whether its page is in conflict, or has a merge to check.
-type unresolved interface{ IsUnresolved() bool }
-
-// unresolvedNotice stands above the text of such a page. Package render translates it.
+// unresolvedNotice stands above the text of a [Source] that is unresolved. Package render translates it.
 const unresolvedNotice = `<p class="callout warn">This embedded page has several versions. Open it to check them.</p>` + "\n"
 
 // embeds shows the text of other pages, or a part of it, in place of ![[Page#Heading]].
@@ -166,6 +163,7 @@ func (r *Renderer) embedded(s *renderState, page, heading string) []byte {
 	count.pages++
 	inner := newState(s.budget.ctx, source.Links)
 	inner.around, inner.embedded, inner.part = s, count, heading
+	inner.lineBreaks = s.lineBreaks
 	inner.doc.Pages, inner.doc.Embedded = s.doc.Pages, s.doc.Embedded
 	inner.notes = strconv.Itoa(count.pages) + "-"
 	inner.budget.left = count.steps/2 - len(source.Text) // the pages that it embeds need some, too
@@ -183,7 +181,7 @@ func (r *Renderer) embedded(s *renderState, page, heading string) []byte {
 		inner.policy = r.part
 	}
 	var out bytes.Buffer
-	if state, isKnown := source.Links.(unresolved); isKnown && state.IsUnresolved() {
+	if source.IsUnresolved {
 		out.WriteString(unresolvedNotice)
 	}
 	if err := inner.sanitize(&out, html); err != nil {

@@ -11,6 +11,7 @@ import (
 
 // notebook holds texts by name. It resolves the links of one of its pages.
 type notebook struct {
+	markdown.NamesOnly
 	page  string
 	texts map[string]string
 }
@@ -25,12 +26,12 @@ func (n notebook) Exists(name string) bool                { return n.texts[name]
 func (n notebook) File(string, bool) (string, bool, bool) { return "-/files/none", false, true }
 func (n notebook) Page() string                           { return n.page }
 func (n notebook) Read(_ context.Context, name string) (markdown.Source, error) {
-	return markdown.Source{Text: []byte(n.texts[name]), Version: "v" + name, Links: notebook{name, n.texts}}, nil
+	return markdown.Source{Text: []byte(n.texts[name]), Version: "v" + name, Links: notebook{page: name, texts: n.texts}}, nil
 }
 
 func embedIn(t *testing.T, text string, texts map[string]string) *markdown.Document {
 	t.Helper()
-	doc, err := markdown.New().Render(t.Context(), []byte(text), notebook{"Main", texts})
+	doc, err := markdown.New().Render(t.Context(), []byte(text), notebook{page: "Main", texts: texts})
 	if err != nil {
 		t.Fatal(err)
 	}

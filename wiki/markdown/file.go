@@ -22,7 +22,7 @@ const fileClass = "file"
 // uploadURL is where a file that is missing can be uploaded. The form compares its readers with those of the page.
 func (s *renderState) uploadURL(name string) string {
 	query := url.Values{"path": {strings.TrimPrefix("/"+name, filesAddress)}}
-	if rules, isRuled := s.links.(ruled); isRuled && rules.HasRules() {
+	if s.links.HasRules() {
 		query.Set("page", s.links.Page())
 	}
 	return filesAddress + "?" + query.Encode()

@@ -23,8 +23,9 @@ type renderState struct {
 	policy *bluemonday.Policy
 	out    *boundedOutput
 	// coloured is how many parts of the code have a colour.
-	coloured int
-	offset   int // length of the properties before the text
+	coloured   int
+	offset     int  // length of the properties before the text
+	lineBreaks bool // see [Renderer.WithLineBreaks]
 
 	embeds   []embeddedLink
 	inserts  []insert // embedded pages, in the order of the output

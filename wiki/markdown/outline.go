@@ -91,7 +91,7 @@ func (r *Renderer) Outline(ctx context.Context, source []byte) (*Outline, error)
 }
 
 // noLinks resolves nothing, so that a text can be read without a wiki.
-type noLinks struct{}
+type noLinks struct{ NamesOnly }
 
 func (noLinks) Resolve(target string, wiki bool) (string, bool)    { return target, true }
 func (noLinks) Exists(string) bool                                 { return false }

@@ -28,6 +28,8 @@ type Renderer struct {
 	policy   *bluemonday.Policy
 	part     *bluemonday.Policy // lets no id through
 	embed    *bluemonday.Policy // lets only the ids of footnotes through
+
+	lineBreaks bool
 }
 
 // Links resolves what a page links to.
@@ -47,20 +49,41 @@ type Links interface {
 	Page() string
 	// Read returns the text of another page. It is called for pages that exist.
 	Read(ctx context.Context, name string) (Source, error)
-}
 
-// Ambiguities is implemented by [Links] that know when a short name fits several pages.
-type Ambiguities interface {
+	// ByTitle returns the nearest page with a title, or "". wiki is as in Resolve.
+	ByTitle(title string, wiki bool) (name string)
 	// Rival returns another page that the target of a wikilink fits as well as the one to which it
 	// resolves, or "".
 	Rival(target string) string
+	// HasRules reports whether the wiki has any access rules.
+	HasRules() bool
+	// Narrow returns links that know fewer names, if an embed must not show what find returns for all of them.
+	// Otherwise it returns nil. written is the embed's target without a heading.
+	Narrow(written string, find func(Links) (name string)) Links
 }
+
+// NamesOnly has the methods of [Links] for a place in which links go by names alone, without titles or access rules.
+type NamesOnly struct{}
+
+// ByTitle finds nothing.
+func (NamesOnly) ByTitle(string, bool) string { return "" }
+
+// Rival finds nothing.
+func (NamesOnly) Rival(string) string { return "" }
+
+// HasRules is false.
+func (NamesOnly) HasRules() bool { return false }
+
+// Narrow returns nil.
+func (NamesOnly) Narrow(string, func(Links) string) Links { return nil }
 
 // Source is the text of a page that another one embeds.
 type Source struct {
 	Text    []byte
 	Version string // differs after each edit
 	Links   Links  // resolves the links of the text
+	// IsUnresolved is whether the page is in conflict, or has a merge to check.
+	IsUnresolved bool
 }
 
 // Heading is an entry of the table of contents.
@@ -178,6 +201,13 @@ func newPolicy(ids string) *bluemonday.Policy {
 	return p
 }
 
+// WithLineBreaks returns a renderer that shows a single line break in a paragraph as a break, or does not. It is cheap.
+func (r *Renderer) WithLineBreaks(on bool) *Renderer {
+	changed := *r
+	changed.lineBreaks = on
+	return &changed
+}
+
 // Render renders a page. It fails only with the error of ctx or of Links.Read.
 func (r *Renderer) Render(ctx context.Context, source []byte, links Links) (*Document, error) {
 	return r.render(ctx, source, links, r.policy)
@@ -193,6 +223,7 @@ func (r *Renderer) render(ctx context.Context, source []byte, links Links, polic
 	body := frontmatter.Cut(source).Body
 	state := newState(ctx, links)
 	state.offset, state.policy = len(source)-len(body), policy
+	state.lineBreaks = r.lineBreaks
 	collect(source)
 	html, err := r.format(body, state)
 	collect(source) // the syntax tree
@@ -268,7 +299,7 @@ func (r *Renderer) format(source []byte, state *renderState) (html []byte, err e
 			return nil, err
 		}
 	}
-	if state.budget.ctx.Value(lineBreaksKey{}) != nil {
+	if state.lineBreaks {
 		hardenBreaks(root)
 	}
 	defer recoverAbort(&err)

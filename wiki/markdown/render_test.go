@@ -10,7 +10,7 @@ import (
 )
 
 // fakeLinks knows some pages and files.
-type fakeLinks struct{}
+type fakeLinks struct{ markdown.NamesOnly }
 
 func (fakeLinks) Resolve(target string, wiki bool) (string, bool) {
 	target = strings.TrimSuffix(strings.TrimPrefix(target, "/"), ".md")

@@ -4,15 +4,6 @@ import "strings"
 
 // This file finds what an embed or a picture shows. Views, the index of links and renames all ask here, and so agree.
 
-// ruled is implemented by [Links] that know access rules.
-type ruled interface {
-	// HasRules reports whether the wiki has any.
-	HasRules() bool
-	// Narrow returns links that know fewer names, if an embed must not show what find returns for all of them.
-	// Otherwise it returns nil. written is the embed's target without a heading.
-	Narrow(written string, find func(Links) (name string)) Links
-}
-
 // shown is what an embed or a picture shows. Its name is empty if nothing fits.
 type shown struct {
 	name string
@@ -34,12 +25,11 @@ func (r Reference) shows(links Links) shown {
 
 // preferred returns what access rules put in the place of the first fit, if anything.
 func (r Reference) preferred(links Links) shown {
-	rules, isRuled := links.(ruled)
-	if !isRuled || !r.Wiki && strings.Contains(r.Target, "/") {
+	if !r.Wiki && strings.Contains(r.Target, "/") {
 		return shown{}
 	}
 	written, _ := splitTarget(r.Target)
-	narrowed := rules.Narrow(written, func(among Links) string { return r.firstFit(among).name })
+	narrowed := links.Narrow(written, func(among Links) string { return r.firstFit(among).name })
 	if narrowed == nil {
 		return shown{}
 	}

@@ -1,8 +1,6 @@
 package markdown
 
 import (
-	"context"
-
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/parser"
 	"github.com/yuin/goldmark/text"
@@ -31,13 +29,6 @@ func (s *renderState) joinText(parent ast.Node, source []byte) {
 	if parent.Kind() == ast.KindParagraph || parent.Kind() == ast.KindTextBlock {
 		s.showFields(parent, source)
 	}
-}
-
-type lineBreaksKey struct{}
-
-// WithLineBreaks returns a context in which a single line break in a paragraph is rendered as a break.
-func WithLineBreaks(ctx context.Context) context.Context {
-	return context.WithValue(ctx, lineBreaksKey{}, true)
 }
 
 func hardenBreaks(parent ast.Node) {

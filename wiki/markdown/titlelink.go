@@ -5,20 +5,13 @@ import "strings"
 // A link that leads to no page and no file by a name goes by the titles of pages. An embed never does, because
 // whoever may edit any page could then put text into another one.
 
-// titled is implemented by [Links] that know the titles of pages.
-type titled interface {
-	// ByTitle returns the nearest page with a title, or "". wiki is as in [Links.Resolve].
-	ByTitle(title string, wiki bool) (name string)
-}
-
 // titleTarget returns the page whose title a link names, or "", and the heading behind that title.
 func titleTarget(links Links, exists func(name string) bool, target string, wiki bool) (name, heading string) {
-	titles, knowsTitles := links.(titled)
-	if !knowsTitles || strings.HasPrefix(target, "/") {
+	if strings.HasPrefix(target, "/") {
 		return "", ""
 	}
 	for title, heading := range readings(target) {
-		if name := titles.ByTitle(title, wiki); name != "" && exists(name) {
+		if name := links.ByTitle(title, wiki); name != "" && exists(name) {
 			return name, heading
 		}
 	}

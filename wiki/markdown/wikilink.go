@@ -105,10 +105,11 @@ func isWebAddress(target string) bool {
 // ambiguity returns the hint for a link whose target fits several pages, or nil.
 func (s *renderState) ambiguity(target string) []byte {
 	name, _ := splitTarget(target)
-	if links, ok := s.links.(Ambiguities); ok && name != "" {
-		if rival := links.Rival(name); rival != "" {
-			return []byte("Ambiguous link: it could also mean " + rival)
-		}
+	if name == "" {
+		return nil
+	}
+	if rival := s.links.Rival(name); rival != "" {
+		return []byte("Ambiguous link: it could also mean " + rival)
 	}
 	return nil
 }

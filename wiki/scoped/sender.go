@@ -86,16 +86,3 @@ func (r *Readers) NoteSent(ctx context.Context, topic string, action i18n.Messag
 	}
 	return r.rules.NoteActivity(ctx, r.by.Identity, topic, action)
 }
-
-type readersKey struct{}
-
-// NewContext returns a context that carries the readers of a request through an interface that lacks them.
-func NewContext(ctx context.Context, r *Readers) context.Context {
-	return context.WithValue(ctx, readersKey{}, r)
-}
-
-// FromContext returns what [NewContext] was given, or nil.
-func FromContext(ctx context.Context) *Readers {
-	r, _ := ctx.Value(readersKey{}).(*Readers)
-	return r
-}

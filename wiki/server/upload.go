@@ -15,7 +15,6 @@ import (
 	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/filesize"
-	"github.com/erwik/erwik/internal/lib/purpose"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
 )
@@ -109,7 +108,7 @@ func (r UploadReceiver) Receive(ctx context.Context, content io.Reader) (*storag
 		defer r.Running.Add(-1)
 	}
 	most := r.Most()
-	upload, err := r.Store.Upload(purpose.LargeFile.Mark(ctx), content, most)
+	upload, err := r.Store.Upload(ctx, content, most)
 	if errors.Is(err, storage.ErrTooLarge) {
 		return nil, r.Exceeded(most)
 	}

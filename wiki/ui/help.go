@@ -129,7 +129,7 @@ func pictureAttributes(source []byte) []byte {
 }
 
 // links leads from one guide to another, and to the pictures. A test follows all of them.
-type links struct{}
+type links struct{ markdown.NamesOnly }
 
 func (links) Resolve(target string, _ bool) (string, bool) {
 	return manual.Path[1:] + "/" + manual.Topic(target), true

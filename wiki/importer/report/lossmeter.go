@@ -80,7 +80,7 @@ func pairAt(words []word, i int) [2]string {
 }
 
 // blankWiki implements [markdown.Links] for a wiki that has every picture and every page, all of them empty.
-type blankWiki struct{}
+type blankWiki struct{ markdown.NamesOnly }
 
 func (blankWiki) Resolve(target string, _ bool) (string, bool) { return target, true }
 

@@ -154,10 +154,9 @@ func (v visit) render(ctx context.Context, p *page.Page) (*markdown.Document, er
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	if v.view.LineBreaks() {
-		ctx = markdown.WithLineBreaks(ctx)
-	}
-	doc, err := v.view.Markdown.Render(ctx, markdown.WithoutProperties(p.Text), onlyFiles{v.view.Catalog.LinksOf(p.Name), v.pass})
+	renderer := v.view.Markdown.WithLineBreaks(v.view.LineBreaks())
+	links := onlyFiles{all: v.view.Catalog.LinksOf(p.Name), pass: v.pass}
+	doc, err := renderer.Render(ctx, markdown.WithoutProperties(p.Text), links)
 	if err != nil {
 		return nil, err
 	}

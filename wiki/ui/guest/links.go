@@ -2,6 +2,7 @@ package guest
 
 import (
 	"bytes"
+	"context"
 	"net/url"
 	"path"
 	"slices"
@@ -18,14 +19,25 @@ import (
 
 // onlyFiles resolves links as if the wiki had nothing but the files of a pass. So no page is embedded.
 type onlyFiles struct {
-	markdown.Links
-	pass authz.GuestPass
+	markdown.NamesOnly // a title or a rival would name another page
+	all                markdown.Links
+	pass               authz.GuestPass
+}
+
+func (l onlyFiles) Page() string { return l.all.Page() }
+
+func (l onlyFiles) File(target string, wiki bool) (name string, image, ok bool) {
+	return l.all.File(target, wiki)
+}
+
+func (l onlyFiles) Read(ctx context.Context, name string) (markdown.Source, error) {
+	return l.all.Read(ctx, name)
 }
 
 // Resolve takes every wikilink for one to a missing page, and leaves other links to File.
 func (onlyFiles) Resolve(_ string, wiki bool) (name string, ok bool) { return "", wiki }
 
-func (l onlyFiles) Exists(name string) bool { return l.pass.Covers(name) && l.Links.Exists(name) }
+func (l onlyFiles) Exists(name string) bool { return l.pass.Covers(name) && l.all.Exists(name) }
 
 // withoutOldNames follows no rename, since that may lead to a file which the pass does not cover.
 type withoutOldNames struct{ media.Files }

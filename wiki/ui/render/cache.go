@@ -72,7 +72,7 @@ func (r Renderer) Page(ctx context.Context, p *page.Page, erasures uint64) (*Tex
 		Heads: p.Heads, Erasures: erasures, LineBreaks: r.lineBreaks(), rules: r.rights.RightsChanged(),
 		Trace: stamp.Trace{Targets: stamps.Inputs(now), Pages: stamps.Inputs(now)},
 	}
-	doc, err := r.renderLimited(ctx, p.Text, r.catalog.TracedLinksOf(p.Name, e.Trace), r.withFiles(r.markdown.Render, &e.files))
+	doc, err := r.renderLimited(ctx, p.Text, r.catalog.TracedLinksOf(p.Name, e.Trace), r.withFiles(r.converter().Render, &e.files))
 	if err != nil {
 		return nil, err
 	}

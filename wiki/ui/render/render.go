@@ -64,6 +64,9 @@ func New(wiki *server.View, lang i18n.Language, cache *Cache, shapes media.Shape
 // renderFunc converts Markdown to HTML, as [markdown.Renderer.Render] and [markdown.Renderer.RenderPart] do.
 type renderFunc func(context.Context, []byte, markdown.Links) (*markdown.Document, error)
 
+// converter returns the renderer of Markdown with the wiki's present setting for line breaks.
+func (r Renderer) converter() *markdown.Renderer { return r.markdown.WithLineBreaks(r.lineBreaks()) }
+
 // withFiles returns a function that calls render, and then shows the files of the result as what they are. If inputs
 // is not nil, it gets the facts about files on which the HTML depends.
 func (r Renderer) withFiles(render renderFunc, inputs *media.Inputs) renderFunc {
@@ -84,14 +87,14 @@ func (r Renderer) withFiles(render renderFunc, inputs *media.Inputs) renderFunc 
 // result is not cached, which suits texts that are seldom read, such as old versions.
 func (r Renderer) Whole(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
 	r.AwaitCatalog(ctx)
-	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.withFiles(r.markdown.Render, nil))
+	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.withFiles(r.converter().Render, nil))
 }
 
 // Part renders text as one of several texts on a screen, such as one version in a conflict. Its elements get no HTML
 // ids, since ids could repeat. Links are resolved as if text stood on the named page. The result is not cached.
 func (r Renderer) Part(ctx context.Context, name page.Name, text []byte) (*markdown.Document, error) {
 	r.AwaitCatalog(ctx)
-	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.withFiles(r.markdown.RenderPart, nil))
+	return r.renderLimited(ctx, text, r.catalog.LinksOf(name), r.withFiles(r.converter().RenderPart, nil))
 }
 
 // Preview renders text, an unsaved draft of the named page. Previews have their own concurrency limiter, with a quota
@@ -103,7 +106,7 @@ func (r Renderer) Preview(ctx context.Context, client string, name page.Name, te
 		return "", fmt.Errorf("preview %q: %w", name, err)
 	}
 	defer leave()
-	doc, err := r.renderUnlimited(ctx, []byte(text), r.catalog.LinksOf(name), r.withFiles(r.markdown.Render, nil))
+	doc, err := r.renderUnlimited(ctx, []byte(text), r.catalog.LinksOf(name), r.withFiles(r.converter().Render, nil))
 	if err != nil {
 		return "", err
 	}
@@ -145,13 +148,10 @@ func (r Renderer) renderLimited(ctx context.Context, text []byte, links markdown
 	return r.renderUnlimited(ctx, text, links, render)
 }
 
-// renderUnlimited converts Markdown text to HTML with the given render function and link resolver. It applies the
-// wiki's setting for line breaks, and translates the labels that the conversion adds. It does not limit concurrency, so
-// the caller must have passed the limiter for renderings or for previews.
+// renderUnlimited converts Markdown text to HTML with the given render function and link resolver. It translates the
+// labels that the conversion adds. It does not limit concurrency, so the caller must
+// have passed the limiter for renderings or for previews.
 func (r Renderer) renderUnlimited(ctx context.Context, text []byte, links markdown.Links, render renderFunc) (*markdown.Document, error) {
-	if r.lineBreaks() {
-		ctx = markdown.WithLineBreaks(ctx)
-	}
 	doc, err := render(ctx, text, links)
 	if err != nil {
 		return nil, fmt.Errorf("render %q: %w", links.Page(), err)

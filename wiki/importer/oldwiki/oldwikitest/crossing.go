@@ -108,7 +108,7 @@ func textOf(root *html.Node) string {
 }
 
 // allPages implements [markdown.Links] for a wiki that has every page, and no file.
-type allPages struct{}
+type allPages struct{ markdown.NamesOnly }
 
 func (allPages) Resolve(target string, _ bool) (string, bool) {
 	return strings.TrimPrefix(target, "/"), true
