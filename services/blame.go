@@ -98,7 +98,7 @@ func (st *Status) isEjected() bool {
 // blame says which failures of a call would be the fault of the instance, not of the request.
 type blame string
 
-// The values are those of othersHeader. Older releases take all but the first for anyFailure.
+// The values are those of othersHeader.
 const (
 	noFailure      blame = ""
 	anyFailure     blame = "1"

@@ -33,7 +33,7 @@ type hosted struct {
 	transactions     transactions
 }
 
-// announced is the fact about an instance. Older releases ignore Deployed.
+// announced is the fact about an instance.
 type announced struct {
 	Instance
 	Deployed bool `json:"deployed,omitempty"`
@@ -67,7 +67,7 @@ func (h Hosting) Host(in api.Instance, transport registry.Guest) error {
 		Service: in.Service, ID: in.ID, Address: in.Address, Version: in.Version, Doc: in.Doc, Source: in.Source, External: in.External,
 		Price: in.Price, Account: in.Account, Protocol: in.Protocol,
 		Endpoints: api.Map(in.Endpoints, func(e api.Endpoint) Endpoint { return Endpoint(e) }),
-		Check:     Check{TTL: Duration(maxInterval)}, // older releases leave such checks to the owner
+		Check:     Check{TTL: Duration(maxInterval)}, // other nodes leave such a check to the owner
 	}}
 	if err := fact.normalize(); err != nil {
 		return err

@@ -149,7 +149,7 @@ func (h *Handler) apiRoutes() []route.Route {
 
 func (h *Handler) compareReaders(c route.Call, request api.ReadersRequest) (api.ReadersResponse, error) {
 	if len(request.Pairs) > api.MaxImportItems {
-		return api.ReadersResponse{}, server.BadRequest("body", "a list has more than %d entries", api.MaxImportItems)
+		return api.ReadersResponse{}, api.BadRequest("body", "a list has more than %d entries", api.MaxImportItems)
 	}
 	return ingest.CompareReaders(h.For(c.Principal()).Readers, request.Pairs)
 }

@@ -32,7 +32,7 @@ func (h *Handler) changeProperties(c route.Call, request api.PropertiesRequest) 
 		return result, server.ErrBodyTooLarge
 	}
 	if len(request.Changes) > maxPropertyChanges {
-		return result, server.BadRequest("body", "a list has more than %d entries", maxPropertyChanges)
+		return result, api.BadRequest("body", "a list has more than %d entries", maxPropertyChanges)
 	}
 	leave, err := h.Limits.Previews.Enter(c.Context(), h.ClientOf(c.R))
 	if err != nil {

@@ -72,7 +72,7 @@ func messagesInGo(code []source) uses {
 // shownInPages lists the packages and files whose refusals people meet in the web interface.
 var shownInPages = []string{
 	"internal/route", "internal/authz", "internal/api/error.go", "access", "team/comment", "team/watch", "team/favourite",
-	"wiki/ui", "wiki/files", "wiki/server/mount.go", "wiki/server/bind.go", "wiki/server/enforce.go", "wiki/scoped", "wiki/pagequery", "wiki/property",
+	"wiki/ui", "wiki/files", "wiki/server/mount.go", "wiki/server/enforce.go", "wiki/scoped", "wiki/pagequery", "wiki/property",
 	"team/order",
 	"wiki/importer/webimport", "internal/state/capability", "team/brand", "node/admin",
 }
@@ -143,7 +143,7 @@ func stringsIn(code []source) uses {
 		})
 	}
 	for text, file := range maps.Clone(found) {
-		_, bare, _ := strings.Cut(text, ": ") // as in "wiki: no such page"
+		_, bare, _ := strings.Cut(text, ": ") // as in "storage: invalid"
 		found[bare] = file
 	}
 	return found

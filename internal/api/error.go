@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"net/http"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
@@ -15,13 +14,12 @@ type Error struct {
 	Detail i18n.Message
 	Next   i18n.Message // what the caller can do
 
-	Allow  string // with status 405, the methods that the address has
-	To     string // the new name of a page that was moved
-	Logged string // the text for logs, if it is not the detail
+	Allow string // with status 405, the methods that the address has
+	To    string // the new name of a page that was moved
 }
 
 // Error returns the text for logs, which is in English.
-func (e *Error) Error() string { return cmp.Or(e.Logged, e.Detail.String()) }
+func (e *Error) Error() string { return e.Detail.String() }
 
 // Message lets the error be translated as the argument of another.
 func (e *Error) Message() i18n.Message { return e.Detail }
@@ -40,11 +38,6 @@ const TryAgain = "correct it and try again"
 
 // BadRequest returns the error for an invalid part of a request.
 func BadRequest(part, format string, args ...any) error {
-	return InvalidPart(part, format, args...)
-}
-
-// InvalidPart is [BadRequest] for a caller that changes the result.
-func InvalidPart(part, format string, args ...any) *Error {
 	detail := i18n.Format("%s: %s", i18n.Phrase(part), i18n.Format(format, args...))
 	return &Error{Status: http.StatusBadRequest, Code: "bad_request", Detail: detail, Next: i18n.Phrase(TryAgain)}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
@@ -80,7 +81,7 @@ func operatorRoute(path, summary string, h route.Handler) route.Route {
 	h.Serve = func(c route.Call) error {
 		err := serve(c)
 		if err != nil && server.ProblemOf(err).Status == http.StatusInternalServerError {
-			return server.BadRequest("request", "%v", err)
+			return api.BadRequest("request", "%s", i18n.Text(server.PlainText(err)))
 		}
 		return err
 	}

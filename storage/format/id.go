@@ -164,10 +164,10 @@ func (h *Hash) UnmarshalText(text []byte) error {
 func ParseHash(text string) (Hash, error) {
 	var h Hash
 	if len(text) != 2*len(h) || strings.ToLower(text) != text {
-		return h, fmt.Errorf("storage: commit hash %.60q: want 40 lower-case hex digits", text)
+		return h, fmt.Errorf("commit hash %.60q: want 40 lower-case hex digits", text)
 	}
 	if _, err := hex.Decode(h[:], []byte(text)); err != nil {
-		return Hash{}, fmt.Errorf("storage: commit hash %.60q: %w", text, err)
+		return Hash{}, fmt.Errorf("commit hash %.60q: %w", text, err)
 	}
 	return h, nil
 }

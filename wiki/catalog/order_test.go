@@ -26,9 +26,6 @@ func TestOrder(t *testing.T) {
 			children, next := c.Children(folder, after, limit)
 			for _, child := range children {
 				all = append(all, child.Name)
-				if first, _ := c.ChildrenFrom(folder, child.Name, 1); len(first) != 1 || first[0].Name != child.Name {
-					t.Errorf("from %q: %v", child.Name, first)
-				}
 			}
 			if after = next; next == "" {
 				return all

@@ -20,15 +20,6 @@ type Child struct {
 // Children lists one level of a folder in the order of readers, after the name of a
 // child. The empty folder is the root. An empty next is the end.
 func (c *Catalog) Children(folder, after string, limit int) (all []Child, next string) {
-	return c.children(folder, after, "\x01", limit)
-}
-
-// ChildrenFrom is Children, but begins with the child itself.
-func (c *Catalog) ChildrenFrom(folder, first string, limit int) (all []Child, next string) {
-	return c.children(folder, first, "", limit)
-}
-
-func (c *Catalog) children(folder, after, behind string, limit int) (all []Child, next string) {
 	prefix := ""
 	if folder != "" {
 		prefix = folder + "/"
@@ -37,7 +28,7 @@ func (c *Catalog) children(folder, after, behind string, limit int) (all []Child
 	defer c.mu.RUnlock()
 	from := &entry{key: collate.Key(prefix)}
 	if after != "" {
-		from.key = collate.Key(prefix+after) + behind
+		from.key = collate.Key(prefix+after) + "\x01"
 	}
 	for len(all) <= limit {
 		var found *entry

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -39,7 +40,7 @@ func (h *Handler) checkUpload(ctx context.Context, e page.FileEdit, size int64) 
 func (h *Handler) checkForm(w http.ResponseWriter, r *http.Request, name page.FileName, form url.Values) error {
 	size, err := strconv.ParseInt(form.Get("size"), 10, 64)
 	if err != nil {
-		return server.BadRequest("size", "%v", err)
+		return api.BadRequest("size", "%v", err)
 	}
 	if name, err = uploadName(name, form, form.Get("filename")); err != nil {
 		return err

@@ -90,7 +90,7 @@ func (c *fileContent) Seek(offset int64, whence int) (int64, error) {
 		offset += c.v.Manifest.Size
 	}
 	if offset < 0 {
-		return 0, errors.New("wiki: seek before the start of a file")
+		return 0, errors.New("seek before the start of a file")
 	}
 	c.at = offset
 	return offset, nil

@@ -51,7 +51,7 @@ func (h *Handler) Get(w http.ResponseWriter, r *http.Request) error {
 	if rev := query.Get("rev"); rev != "" {
 		hash, err := storage.ParseHash(rev)
 		if err != nil {
-			return server.BadRequest("rev", "%v", err)
+			return api.BadRequest("rev", "%v", err)
 		}
 		v, err := h.Pages.FileRevision(name, hash)
 		if err != nil {
@@ -306,7 +306,7 @@ type fileBody struct{ in io.Reader }
 func (b *fileBody) Read(p []byte) (int, error) {
 	n, err := b.in.Read(p)
 	if err != nil && err != io.EOF && !errors.Is(err, limit.ErrMemory) {
-		err = server.BadRequest("body", "it ended early: %v", err)
+		err = api.BadRequest("body", "it ended early: %v", err)
 	}
 	return n, err
 }

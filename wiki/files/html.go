@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/thumbnail"
@@ -187,7 +188,7 @@ func (h *Handler) uploadForm(w http.ResponseWriter, r *http.Request, name page.F
 		if !h.Guard.MayEdit(r) {
 			return server.ErrNoToken
 		}
-		return server.BadRequest("form", "send it as multipart/form-data: %v", err)
+		return api.BadRequest("form", "send it as multipart/form-data: %v", err)
 	}
 	fields := url.Values{}
 	for range maxFields {
@@ -196,21 +197,21 @@ func (h *Handler) uploadForm(w http.ResponseWriter, r *http.Request, name page.F
 			break
 		}
 		if err != nil {
-			return server.BadRequest("form", "it ended early: %v", err)
+			return api.BadRequest("form", "it ended early: %v", err)
 		}
 		if part.FormName() == "file" {
 			return h.uploadPart(w, r, name, fields, part)
 		}
 		value, err := io.ReadAll(io.LimitReader(part, maxField))
 		if err != nil {
-			return server.BadRequest("form", "it ended early: %v", err)
+			return api.BadRequest("form", "it ended early: %v", err)
 		}
 		fields.Add(part.FormName(), string(value))
 	}
 	if err := h.Guard.AuthorizeForm(w, r, fields); err != nil {
 		return err
 	}
-	return server.BadRequest("form", `the field "file" is missing`)
+	return api.BadRequest("form", `the field "file" is missing`)
 }
 
 // uploadPart saves the file of a form.
@@ -260,7 +261,7 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 // the name in the form's address, if that has one.
 func uploadName(fixed page.FileName, fields url.Values, chosen string) (page.FileName, error) {
 	if chosen == "" {
-		return "", server.BadRequest("form", "no file was chosen")
+		return "", api.BadRequest("form", "no file was chosen")
 	}
 	if fixed != "" {
 		return fixed, nil
@@ -285,7 +286,7 @@ func (h *Handler) fileAction(w http.ResponseWriter, r *http.Request, name page.F
 		return h.moveFile(w, r, name, form)
 	}
 	if name == "" || form.Get("action") != "delete" {
-		return server.BadRequest("form", "send a file as multipart/form-data, or action=delete to the address of one")
+		return api.BadRequest("form", "send a file as multipart/form-data, or action=delete to the address of one")
 	}
 	if _, err := h.removeFile(w, r, name, form); err != nil {
 		return err

@@ -13,7 +13,6 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
 
@@ -33,7 +32,7 @@ func screenPosition(in *limit.Body, choice string, declared int64, warn func(str
 		return &fileBody{in}, nil
 	case "ask", "remove":
 	default:
-		return nil, server.BadRequest("gps", "it must be keep, remove or ask")
+		return nil, api.BadRequest("gps", "it must be keep, remove or ask")
 	}
 	body := bufio.NewReader(&fileBody{in})
 	head, err := body.Peek(geotag.HeadSize)

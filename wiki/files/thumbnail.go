@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/thumbnail"
@@ -18,7 +19,7 @@ const standIn = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="-18 -18 60 60"
 // sendThumbnail serves GET /-/files/{path}?thumbnail.
 func (h *Handler) sendThumbnail(w http.ResponseWriter, r *http.Request, name page.FileName, v *page.FileVersion) error {
 	if !thumbnail.Fits(string(name), v.Manifest.Size) {
-		return server.BadRequest("thumbnail", "%v", thumbnail.ErrUnusable)
+		return api.BadRequest("thumbnail", "%v", thumbnail.ErrUnusable)
 	}
 	if sendUnchanged(w, r, name, fileTag(v)) {
 		return nil

@@ -51,8 +51,8 @@ func (n *baseline) updated(disk *diskFile, heads []storage.Hash) *baseline {
 	return u
 }
 
-// storedBaseline is a baseline in the store. Its File has the capitals of the wiki's folders, because 0.5.0 would
-// otherwise read that file as a second page.
+// storedBaseline is a baseline in the store. Its File has the capitals of the wiki's folders, as in all baselines
+// that are stored already.
 type storedBaseline struct {
 	baseline
 	OnDisk string `json:"on_disk,omitempty"` // the path as the disk spells it, if that differs

@@ -18,7 +18,7 @@ import (
 // A damaged marker is an error: it never reads as that of an open wiki, or as none.
 
 const (
-	// markerName has no hyphen, because all releases remove ".erwik-folder" as a temporary file of theirs.
+	// markerName has no hyphen, because ".erwik-folder" would count as a temporary file, and be removed.
 	markerName    = ".erwik.folder"
 	markerFormat  = 1
 	maxMarkerSize = 16 << 20

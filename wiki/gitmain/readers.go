@@ -182,7 +182,7 @@ func (b *builder) pusher(tip storage.Hash) (authz.Identity, error) {
 		return authz.Identity{}, err
 	}
 	pack, err := b.cfg.Store.Revision(packs[0])
-	if err != nil || pack.Path != format.PushPath(tip) { // an older release has applied a later push
+	if err != nil || pack.Path != format.PushPath(tip) { // the stored key is that of an earlier push
 		return authz.Identity{}, err
 	}
 	return scoped.SenderOf(pack.Commit), nil

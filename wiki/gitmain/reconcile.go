@@ -14,7 +14,7 @@ import (
 
 const (
 	// leaderDelay lets the rest of another history arrive before the leader merges it. A node that has served that
-	// history merges it itself after followerDelay, because older leaders never do.
+	// history merges it itself after followerDelay, in case the leader does not.
 	leaderDelay   = time.Second
 	followerDelay = 15 * time.Second
 	// mergeRetry is the pause after a failed merge. It doubles up to maxMergeRetry.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -32,11 +33,11 @@ func (h *Handler) GetBackup(w http.ResponseWriter, r *http.Request) error {
 	}
 	messages, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("messages"), "false"))
 	if err != nil {
-		return server.BadRequest("messages", "want true or false")
+		return api.BadRequest("messages", "want true or false")
 	}
 	volumes, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("volumes"), "false"))
 	if err != nil {
-		return server.BadRequest("volumes", "want true or false")
+		return api.BadRequest("volumes", "want true or false")
 	}
 	w.Header().Set("Content-Type", "application/zstd")
 	w.Header().Set("Cache-Control", "no-store")

@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/wiki/pagequery"
 	"github.com/erwik/erwik/wiki/property"
 	"github.com/erwik/erwik/wiki/remotepage"
-	"github.com/erwik/erwik/wiki/server"
 )
 
 // hasFilter reports whether a query asks for pages by their properties.
@@ -48,7 +47,7 @@ func (h *Handler) listFiltered(w http.ResponseWriter, r *http.Request, limit int
 	}
 	skipped, err := strconv.ParseUint("0"+query.Get("cursor"), 10, 31)
 	if err != nil {
-		return server.BadRequest("cursor", "%.40q is none that this list has given", query.Get("cursor"))
+		return api.BadRequest("cursor", "%.40q is none that this list has given", query.Get("cursor"))
 	}
 	if !pagequery.Await(r.Context(), h.View) {
 		w.Header().Set(remotepage.OutdatedHeader, "1")

@@ -94,7 +94,7 @@ func (h *Handler) importOne(r *http.Request, im *page.Importer, number int, line
 		return nil
 	}
 	if source, err := storage.ParseHash(in.Source); err == nil && h.OnMain != nil && h.OnMain(source) {
-		return server.BadRequest("source", "this is a clone of this wiki; to bring its changes back, run git push in it")
+		return api.BadRequest("source", "this is a clone of this wiki; to bring its changes back, run git push in it")
 	}
 	name, err := page.ParseName(in.Path)
 	if err != nil {

@@ -43,7 +43,7 @@ func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
 	body.Release()
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return server.BadRequest("body", "it ended early")
+		return api.BadRequest("body", "it ended early")
 	case err != nil:
 		return err
 	}
@@ -55,12 +55,12 @@ func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
 	query, content := r.URL.Query(), stored.Manifest()
 	sum := hex.EncodeToString(content.SHA256[:])
 	if query.Get("sha256") != sum {
-		return server.BadRequest("sha256", "the body has the SHA-256 %s; the file changed or was cut off", sum)
+		return api.BadRequest("sha256", "the body has the SHA-256 %s; the file changed or was cut off", sum)
 	}
 	item := api.ImportItem{Path: mux.Vars(r)["path"], SHA256: sum, Author: query.Get("author"), Summary: query.Get("summary")}
 	if query.Has("time") {
 		if item.Time, err = time.Parse(time.RFC3339, query.Get("time")); err != nil {
-			return server.BadRequest("time", "%v", err)
+			return api.BadRequest("time", "%v", err)
 		}
 	}
 	view, err := h.AfterUpload(r)
@@ -79,10 +79,10 @@ func (h *Handler) ImportFile(w http.ResponseWriter, r *http.Request) error {
 
 func (h *Handler) ingest(w http.ResponseWriter, r *http.Request, request api.ImportRequest, content *storage.Manifest) error {
 	if request.Source == "" {
-		return server.BadRequest("source", "it is missing")
+		return api.BadRequest("source", "it is missing")
 	}
 	if max(len(request.Items), len(request.Related), len(request.Base)) > api.MaxImportItems {
-		return server.BadRequest("body", "a list has more than %d entries", api.MaxImportItems)
+		return api.BadRequest("body", "a list has more than %d entries", api.MaxImportItems)
 	}
 	if !h.Guard.IsOperator(r) {
 		for i := range request.Items {

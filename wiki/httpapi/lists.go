@@ -55,7 +55,7 @@ func (h *Handler) listPages(w http.ResponseWriter, r *http.Request, limit int) (
 		pages, before, err = h.Pages.NewestPages(query.Get("prefix"), before, limit)
 		return pages, server.CursorOf(before), err
 	default:
-		return nil, "", server.BadRequest("order", "%.40q is none of newest, name", order)
+		return nil, "", api.BadRequest("order", "%.40q is none of newest, name", order)
 	}
 }
 
@@ -203,7 +203,7 @@ func (h *Handler) ListMerges(w http.ResponseWriter, r *http.Request) error {
 func (h *Handler) GetCommit(w http.ResponseWriter, r *http.Request) error {
 	hash, err := storage.ParseHash(mux.Vars(r)["hash"])
 	if err != nil {
-		return server.BadRequest("hash", "%v", err)
+		return api.BadRequest("hash", "%v", err)
 	}
 	c, err := h.Store.Commit(hash)
 	if err != nil && h.Principal.Accounts { // hidden, or only announced

@@ -175,7 +175,7 @@ func (h *Handler) PutPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if body.Text == nil {
-		return server.BadRequest("body", `the field "text" is missing`)
+		return api.BadRequest("body", `the field "text" is missing`)
 	}
 	e := page.Edit{Name: name, Text: []byte(*body.Text), Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
 	if err := server.SetBase(&e, body.Base); err != nil {
@@ -369,7 +369,7 @@ func (h *Handler) Revert(w http.ResponseWriter, r *http.Request) error {
 	}
 	rev, err := storage.ParseHash(body.Rev)
 	if err != nil {
-		return server.BadRequest("rev", "%v", err)
+		return api.BadRequest("rev", "%v", err)
 	}
 	e := page.Edit{Name: name, Author: body.Author, Summary: body.Summary, Confirm: body.Confirm}
 	if err := server.SetBase(&e, body.Base); err != nil {

@@ -42,7 +42,7 @@ func (h *Handler) ChangeRound(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if strings.ContainsAny(line, "\r\n") || len(strings.Fields(line)) > 4 {
-		return server.BadRequest("body", "a field has spaces")
+		return api.BadRequest("body", "a field has spaces")
 	}
 	name, err := page.ParseName("Services/" + service)
 	if err != nil {
@@ -60,7 +60,7 @@ func (h *Handler) ChangeRound(w http.ResponseWriter, r *http.Request) error {
 	kept, found := h.withoutInstance(text, service, address)
 	if r.Method == http.MethodDelete {
 		if e.Summary = "Remove " + address; !found {
-			return server.BadRequest("address", "%s is not on the page %s", address, name)
+			return api.BadRequest("address", "%s is not on the page %s", address, name)
 		}
 		e.Text = []byte(kept)
 	} else {

@@ -17,7 +17,7 @@ const (
 )
 
 // planErased returns the plan that keeps an item from bringing erased content back, or nil if it cannot. Its outcome
-// is that of a deleted page, for which clients of all releases send no history.
+// is that of a deleted page, for which clients send no history.
 func (b *Batch) planErased(ctx context.Context, in *incoming, t *target) (*plan, error) {
 	erasures := b.Pages.Erasures()
 	if erasures.Now().IsEmpty() || len(t.heads) == 0 || in.equals(t) && in.First == "" {

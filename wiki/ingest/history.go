@@ -35,7 +35,7 @@ type revision struct {
 
 func (r *revision) isMarked() bool { return strings.HasPrefix(r.Import, markPrefix) }
 
-// origin is the same for all commits of one import. Earlier releases did not mark theirs.
+// origin is the same for all commits of one import. The oldest stored imports have none.
 func (r *revision) origin() string {
 	if r.isMarked() {
 		return r.Import

@@ -14,14 +14,14 @@ import (
 // not overlap, and those without a closing fence are left out.
 //
 // Some callers use only the first block or the first few lines, and a quoted example must not displace a block that is
-// in use. So the result is ordered by priority: the blocks that releases up to 0.6.0 also recognize (see [promised]),
+// in use. So the result is ordered by priority: the blocks that [scanFences] finds,
 // then other top-level blocks, then those nested in quotes or lists. Each group is in document order.
 func FindCodeBlocks(text string, languages ...string) []mdblock.Code {
 	if !slices.ContainsFunc(languages, func(language string) bool { return followsFence(text, language) }) {
 		return nil
 	}
 	blocks := Blocks(text)
-	found := promised(text, languages, blocks.Hidden)
+	found := scanFences(text, languages, blocks.Hidden)
 	taken := make([]mdblock.Span, len(found))
 	for i, code := range found {
 		taken[i] = code.Span

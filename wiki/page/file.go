@@ -20,7 +20,7 @@ type FileStore interface {
 }
 
 // ErrNoFile means that there is no such file, or it is deleted.
-var ErrNoFile = errors.New("wiki: no such file")
+var ErrNoFile = errors.New("no such file")
 
 // FileVersion is one revision of a file.
 type FileVersion struct {

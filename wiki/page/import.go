@@ -135,7 +135,7 @@ func (im *Importer) Add(ctx context.Context, line int, r Record) error {
 }
 
 // errSkip is a record that this node holds.
-var errSkip = errors.New("wiki: imported before")
+var errSkip = errors.New("imported before")
 
 // Draft validates a record, and returns its commit without parents.
 func (r Record) Draft() (storage.Draft, error) {

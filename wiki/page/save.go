@@ -122,7 +122,7 @@ func (s *Service) withPlan(ctx context.Context, e *Edit, use func(*plannedCommit
 }
 
 // errMustMerge: the edit must be merged, which needs a slot.
-var errMustMerge = errors.New("wiki: the edit must be merged")
+var errMustMerge = errors.New("the edit must be merged")
 
 // plannedCommit is the commit that an edit makes on top of some heads.
 type plannedCommit struct {

@@ -93,20 +93,20 @@ const fetchTime = 2 * time.Second
 // Errors that callers check with errors.Is.
 var (
 	// ErrNoPage: the page does not exist or is deleted.
-	ErrNoPage = errors.New("wiki: no such page")
+	ErrNoPage = errors.New("no such page")
 	// ErrNoRevision: this node holds no such revision of the page.
-	ErrNoRevision = errors.New("wiki: no such revision of this page")
+	ErrNoRevision = errors.New("no such revision of this page")
 	// ErrUnknownBase: the edit was made on a revision that neither this node
 	// nor a neighbor holds. Read the page again and redo the edit on it.
-	ErrUnknownBase = errors.New("wiki: unknown base revision")
+	ErrUnknownBase = errors.New("unknown base revision")
 	// ErrPageExists: a page cannot be moved to this name, because another page has it.
-	ErrPageExists = errors.New("wiki: a page of that name exists")
+	ErrPageExists = errors.New("a page of that name exists")
 	// ErrInConflict: the page has an edit conflict, which has to be resolved
 	// first.
-	ErrInConflict = errors.New("wiki: the page has an unresolved edit conflict")
+	ErrInConflict = errors.New("the page has an unresolved edit conflict")
 	// ErrBusy: the page was edited by others again and again while this
 	// edit was merged. Nothing was saved; try again.
-	ErrBusy = errors.New("wiki: the page is being edited too fast")
+	ErrBusy = errors.New("the page is being edited too fast")
 )
 
 // NewService returns a service on cfg.Store.

@@ -16,7 +16,7 @@ import (
 const summary = "resolved the conflict with the changes of all versions"
 
 // ErrChanged refuses to accept a proposal that the page no longer has.
-var ErrChanged = server.BadRequest("base", "the page has changed; reload it, and check it again")
+var ErrChanged = api.BadRequest("base", "the page has changed; reload it, and check it again")
 
 // mayWrite leaves a wiki without accounts to the check of its edit token, which routes make.
 func mayWrite(s *server.View, name page.Name) bool {
@@ -64,7 +64,7 @@ func Edit(pages *page.Service, p *page.Page, text, author string) page.Edit {
 // Accept saves the proposals of pages that still have the given heads. After an error, earlier pages stay resolved.
 func Accept(w http.ResponseWriter, r *http.Request, s *server.View, request api.AcceptRequest) ([]api.AcceptedProposal, error) {
 	if len(request.Pages) > maxPages {
-		return nil, server.BadRequest("pages", "send at most %d pages at once", maxPages)
+		return nil, api.BadRequest("pages", "send at most %d pages at once", maxPages)
 	}
 	names := make([]page.Name, len(request.Pages))
 	for i, seen := range request.Pages {

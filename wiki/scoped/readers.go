@@ -226,7 +226,7 @@ func (p *Plan) Save(ctx context.Context) error {
 }
 
 // ErrChange is what each [ChangeError] is.
-var ErrChange = errors.New("wiki: other access rules hold at the new name, so the move changes who can read")
+var ErrChange = errors.New("other access rules hold at the new name, so the move changes who can read")
 
 // ChangeError refuses to move text until somebody confirms that its readers change.
 type ChangeError struct {

@@ -23,7 +23,7 @@ const documentsInMemory = 500 * time.Millisecond
 type attachmentIndex struct{ core }
 
 // OpenAttachments opens an index for the texts of attached documents in dir. It begins an empty one if dir has none
-// that was closed and is intact. The type of the result is internal, and may change in any release.
+// that was closed and is intact.
 func OpenAttachments(dir string, log *slog.Logger) (filesearch.Index, error) {
 	opened, err := openSealed(dir, documentsInMemory, log)
 	if err != nil {

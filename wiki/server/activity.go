@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
-// maxActivity is how many of the last commits [Server.RecentActivity] covers.
+// maxActivity is how many of the last commits [Server.RecentEdits] covers.
 const maxActivity = 10_000
 
 // activityLog keeps the last changes in memory, from its first use on.
@@ -32,13 +32,8 @@ func (log *activityLog) restart(position, readAt uint64) {
 	log.position, log.readAt = position, readAt
 }
 
-// RecentActivity returns the wanted ones of the last changes, the newest first. It checks no rights.
-func (s *Server) RecentActivity(wanted func(api.Activity) bool) (found []api.Activity, err error) {
-	return s.findActivity(func(a api.Activity) bool { return !a.Quiet && wanted(a) })
-}
-
-// RecentEdits is [Server.RecentActivity] with all saves of people who write together. wanted gets each once for each
-// of its writers, as if that one were the author.
+// RecentEdits returns the wanted ones of the last changes, the newest first. It checks no rights. wanted gets a save of
+// people who write together once for each of its writers, as if that one were the author.
 func (s *Server) RecentEdits(wanted func(api.Activity) bool) ([]api.Activity, error) {
 	return s.findActivity(func(a api.Activity) bool {
 		return wanted(a) || slices.ContainsFunc(a.CoAuthors, func(w api.Writer) bool {

@@ -56,7 +56,7 @@ func (s *Shared) Spread(hash storage.Hash) NodesEntry {
 func (v *View) OldRevision(name page.Name, rev string) (*storage.Commit, []byte, error) {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
-		return nil, nil, BadRequest("rev", "%v", err)
+		return nil, nil, api.BadRequest("rev", "%v", err)
 	}
 	c, text, err := v.Pages.Revision(name, hash)
 	if err == nil && c.Kind == storage.KindDelete {
@@ -81,12 +81,12 @@ func SetBase(e *page.Edit, base []string) error {
 		return nil
 	}
 	if len(base) > storage.MaxParents {
-		return BadRequest("base", "it names %d revisions, at most %d are allowed", len(base), storage.MaxParents)
+		return api.BadRequest("base", "it names %d revisions, at most %d are allowed", len(base), storage.MaxParents)
 	}
 	for _, text := range base {
 		hash, err := storage.ParseHash(text)
 		if err != nil {
-			return BadRequest("base", `%v, or "current" alone`, err)
+			return api.BadRequest("base", `%v, or "current" alone`, err)
 		}
 		e.Base = append(e.Base, hash)
 	}

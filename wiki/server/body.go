@@ -15,6 +15,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/web"
@@ -58,7 +59,7 @@ func (s *Shared) ReadBody(w http.ResponseWriter, r *http.Request, most int64) ([
 			return nil, err
 		}
 		if err != nil {
-			return nil, BadRequest("body", "it ended early: %v", err)
+			return nil, api.BadRequest("body", "it ended early: %v", err)
 		}
 	}
 	in.Release()
@@ -96,18 +97,18 @@ func (s *Shared) ReadJSON(w http.ResponseWriter, r *http.Request, v any) error {
 // would replace by U+FFFD.
 func ParseJSON(body []byte, v any) error {
 	if !utf8.Valid(body) {
-		return BadRequest("body", "it is not valid UTF-8")
+		return api.BadRequest("body", "it is not valid UTF-8")
 	}
 	if halfSurrogate(body) {
-		return BadRequest("body", "it holds half of a surrogate pair")
+		return api.BadRequest("body", "it holds half of a surrogate pair")
 	}
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(v); err != nil {
-		return BadRequest("body", "%s", jsonMistake(err))
+		return api.BadRequest("body", "%s", jsonMistake(err))
 	}
 	if decoder.More() {
-		return BadRequest("body", "something follows the JSON value")
+		return api.BadRequest("body", "something follows the JSON value")
 	}
 	return nil
 }
@@ -168,7 +169,7 @@ func jsonMistake(err error) string {
 func (s *Shared) ReadForm(w http.ResponseWriter, r *http.Request) (url.Values, error) {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil || kind != "application/x-www-form-urlencoded" {
-		return nil, BadRequest("form", "send it as application/x-www-form-urlencoded")
+		return nil, api.BadRequest("form", "send it as application/x-www-form-urlencoded")
 	}
 	body, refused := s.ReadBody(w, r, maxFormBody)
 	if refused != nil && len(body) == 0 {
@@ -179,7 +180,7 @@ func (s *Shared) ReadForm(w http.ResponseWriter, r *http.Request) (url.Values, e
 		return form, refused
 	}
 	if err != nil {
-		return form, BadRequest("form", "%v", err)
+		return form, api.BadRequest("form", "%v", err)
 	}
 	return form, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/storage"
@@ -61,7 +62,7 @@ func stream(feed, other *Feed, allow func(*http.Request, Event) bool, w http.Res
 		erlang = true
 	case "", "json":
 	default:
-		return BadRequest("format", "use json or erlang")
+		return api.BadRequest("format", "use json or erlang")
 	}
 	reader := &feedReader{events: make(chan Event, feedBuffer)}
 	for _, f := range []*Feed{feed, other} {

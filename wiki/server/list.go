@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -34,7 +35,7 @@ func LimitOf(r *http.Request) (int, error) {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 {
-		return 0, BadRequest("limit", "%.40q is not a number above 0", text)
+		return 0, api.BadRequest("limit", "%.40q is not a number above 0", text)
 	}
 	return min(n, page.MaxList), nil
 }
@@ -47,7 +48,7 @@ func ArrivalOf(r *http.Request) (uint64, error) {
 	}
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || n == 0 {
-		return 0, BadRequest("cursor", "%.40q is none that this list has given", text)
+		return 0, api.BadRequest("cursor", "%.40q is none that this list has given", text)
 	}
 	return n, nil
 }
@@ -83,7 +84,7 @@ func RevisionOf(what, text string) (storage.Hash, error) {
 	}
 	hash, err := storage.ParseHash(text)
 	if err != nil {
-		return hash, BadRequest(what, "%v", err)
+		return hash, api.BadRequest(what, "%v", err)
 	}
 	return hash, nil
 }
@@ -97,7 +98,7 @@ func SkipOf(r *http.Request) (int, error) {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 0 || n > 1<<30 {
-		return 0, BadRequest("cursor", "%.40q is none that this list has given", text)
+		return 0, api.BadRequest("cursor", "%.40q is none that this list has given", text)
 	}
 	return n, nil
 }

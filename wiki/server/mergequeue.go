@@ -12,7 +12,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// The node that has made the latest head of a page merges it at once. That node may be gone or run an older release, so
+// The node that has made the latest head of a page merges it at once. That node may be gone, so
 // each other one does so after leastMergeDelay and up to mergeStagger more. By then it usually has the first one's merge.
 const (
 	leastMergeDelay = 2 * time.Second

@@ -80,19 +80,7 @@ type conflictTexts struct {
 }
 
 // ProblemOf returns the answer to a request that failed with err.
-func ProblemOf(err error) *Problem { return newProblem(describe(err), err) }
-
-// describe is [RouteErrorOf] with the error type that this package has released.
-func describe(err error) api.Error {
-	marker, ok := errors.AsType[*MarkerError](err)
-	if !ok {
-		return RouteErrorOf(err)
-	}
-	return api.Error{
-		Status: http.StatusConflict, Code: "conflict_marker",
-		Detail: i18n.Text(marker.Error()), Next: i18n.Phrase("decide what to keep there, and delete the marker"),
-	}
-}
+func ProblemOf(err error) *Problem { return newProblem(RouteErrorOf(err), err) }
 
 // newProblem writes a response in English, with the texts of a conflict if its cause is one.
 func newProblem(e api.Error, cause error) *Problem {
@@ -142,7 +130,7 @@ func (s *Shared) LogProblem(r *http.Request, p *Problem, err error) {
 
 // failJSON answers with err as problem+json.
 func (s *Shared) failJSON(w http.ResponseWriter, r *http.Request, err error) {
-	e := describe(err)
+	e := RouteErrorOf(err)
 	if r.Method == http.MethodDelete || r.Method == http.MethodPost { // creating it would not help
 		switch e.Code {
 		case "no_page":

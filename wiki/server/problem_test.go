@@ -2,10 +2,11 @@ package server
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/storage"
 )
 
 // TestProblemsSayWhatToDo checks the table. The tests of package wiki check each answer.
@@ -22,7 +23,7 @@ func TestSentinelsAreTheirKeys(t *testing.T) {
 	for _, row := range sentinels {
 		err := fmt.Errorf("save %q: %w", "Home", row.err)
 		detail := RouteErrorOf(err).Detail
-		if want := withoutPackages(err.Error()); detail.String() != want {
+		if want := PlainText(err); detail.String() != want {
 			t.Errorf("got %s, want %s", detail, want)
 		}
 		got, want := i18n.German.Translate(detail), i18n.German.Explain(detail.String())
@@ -33,11 +34,9 @@ func TestSentinelsAreTheirKeys(t *testing.T) {
 }
 
 func TestOnlyLogsNamePackages(t *testing.T) {
-	err := BadRequest("from", "%v", page.ErrNoPage)
-	if got := err.Error(); got != "from: wiki: no such page" {
-		t.Errorf("the log has %s", got)
-	}
-	if got := RouteErrorOf(err).Detail.String(); got != "from: no such page" {
-		t.Errorf("the response has %s", got)
+	err := fmt.Errorf("save %q: %w", "storage: A", storage.ErrClosed)
+	want := `save "storage: A": ` + strings.TrimPrefix(storage.ErrClosed.Error(), "storage: ")
+	if got := RouteErrorOf(err).Detail.String(); got != want || got == err.Error() {
+		t.Errorf("the response has %s, want %s", got, want)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/limit"
 )
@@ -62,7 +63,7 @@ func (h *RouteHost) Dispatch(routes ...route.Route) http.Handler {
 			err = errMethod(r.Method, allow)
 		case err != nil:
 		case strings.Contains(r.URL.RawQuery, "%") && badEscape(r) != "":
-			err = BadRequest("query", "%.200q has a %% that is not followed by two hex digits", badEscape(r))
+			err = api.BadRequest("query", "%.200q has a %% that is not followed by two hex digits", badEscape(r))
 		case strings.HasPrefix(r.URL.Path, APIPrefix) && strings.HasSuffix(r.URL.Path, "/") && strings.Trim(mux.Vars(r)["path"], "/") != "":
 			ToBarePath(w, r)
 		default:

@@ -33,10 +33,13 @@ func RouteErrorOf(err error) api.Error {
 		return response(http.StatusBadRequest, "bad_"+edit.Field, detail, api.TryAgain)
 	}
 	if conflict, ok := errors.AsType[*page.ConflictError](err); ok {
-		return response(http.StatusConflict, "conflict", textOf(err), adviceOnPage(conflict))
+		return response(http.StatusConflict, "conflict", i18n.Text(err.Error()), adviceOnPage(conflict))
 	}
 	if conflict, ok := errors.AsType[*page.FileConflictError](err); ok {
-		return response(http.StatusConflict, "conflict", textOf(err), adviceOnFile(conflict))
+		return response(http.StatusConflict, "conflict", i18n.Text(err.Error()), adviceOnFile(conflict))
+	}
+	if marker, ok := errors.AsType[*MarkerError](err); ok {
+		return response(http.StatusConflict, "conflict_marker", i18n.Text(marker.Error()), "decide what to keep there, and delete the marker")
 	}
 	if gone, ok := errors.AsType[*storage.ErasedError](err); ok {
 		detail := i18n.Phrase("this version was erased")

@@ -12,21 +12,21 @@ import (
 	"github.com/erwik/erwik/wiki/search"
 )
 
-// The errors of package server that callers compare. Logs show them with the name of the package.
+// The errors of package server that callers compare. Their texts are keys of translations.
 var (
-	ErrFileTooLarge   = errors.New("wiki: the file is too large")
-	ErrFileElsewhere  = errors.New("wiki: this file is missing at this node, which has no room for it, and no neighbor that has it can be reached")
-	ErrFileAbsent     = errors.New("wiki: this file is missing at this node, and no node that has it answers in time")
-	ErrTooManyReaders = errors.New("wiki: too many live readers")
-	ErrNoToken        = errors.New("wiki: the edit token is missing or wrong")
-	ErrNotOperator    = errors.New("wiki: the operator key is missing or wrong")
-	ErrNoRoute        = errors.New("wiki: nothing is at this address")
-	ErrNoCommit       = errors.New("wiki: no commit with this hash is on this node")
-	ErrDeletes        = errors.New("wiki: this revision deleted the page")
-	ErrBodyTooLarge   = errors.New("wiki: the body is too large")
-	ErrChanged        = errors.New("wiki: the header If-Match names another version than the current one")
-	ErrExists         = errors.New("wiki: the header If-None-Match forbids to replace the current version")
-	ErrNotJSON        = errors.New("wiki: the body is not declared as JSON")
+	ErrFileTooLarge   = errors.New("the file is too large")
+	ErrFileElsewhere  = errors.New("this file is missing at this node, which has no room for it, and no neighbor that has it can be reached")
+	ErrFileAbsent     = errors.New("this file is missing at this node, and no node that has it answers in time")
+	ErrTooManyReaders = errors.New("too many live readers")
+	ErrNoToken        = errors.New("the edit token is missing or wrong")
+	ErrNotOperator    = errors.New("the operator key is missing or wrong")
+	ErrNoRoute        = errors.New("nothing is at this address")
+	ErrNoCommit       = errors.New("no commit with this hash is on this node")
+	ErrDeletes        = errors.New("this revision deleted the page")
+	ErrBodyTooLarge   = errors.New("the body is too large")
+	ErrChanged        = errors.New("the header If-Match names another version than the current one")
+	ErrExists         = errors.New("the header If-None-Match forbids to replace the current version")
+	ErrNotJSON        = errors.New("the body is not declared as JSON")
 	ErrNotCopied      = errors.New("this node is still copying the wiki, and has no page of that name yet")
 )
 

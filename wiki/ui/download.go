@@ -13,6 +13,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
@@ -48,7 +49,7 @@ func DownloadRoutes(site *Handler) []route.Route {
 		case "zip", "":
 			return r.sendZip(zips)
 		}
-		return server.BadRequest("format", "it is neither zip nor md")
+		return api.BadRequest("format", "it is neither zip nor md")
 	}
 	partial := route.String("partial", "1 accepts that versions or files are left out, which otherwise gets 409.")
 	return []route.Route{{

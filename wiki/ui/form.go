@@ -8,6 +8,7 @@ import (
 
 	"github.com/gorilla/mux"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
@@ -124,5 +125,5 @@ func (h *Handler) actOnce(w http.ResponseWriter, r *http.Request, f *editing.For
 	case "move":
 		return h.organize().Move(w, r, f, e)
 	}
-	return server.BadRequest("action", "%.40q is none of save, accept, preview, task, delete, restore, move, revert, undo", action)
+	return api.BadRequest("action", "%.40q is none of save, accept, preview, task, delete, restore, move, revert, undo", action)
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/wiki/page"
@@ -62,7 +63,7 @@ func serve(wiki *server.View, c route.Call) (route.Page, error) {
 	s := &screen{Picker: route.PickerIn(query), Words: strings.Trim(query.Get("q"), " /"), wiki: wiki, top: lang.T("The whole wiki")}
 	form, err := url.Parse(s.Form)
 	if err != nil {
-		return route.Page{}, server.BadRequest("form", "%v", err)
+		return route.Page{}, api.BadRequest("form", "%v", err)
 	}
 	s.form = *form
 	if s.IsParent {

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
@@ -187,7 +186,7 @@ func report(edits []*edit, taskOf map[*edit]*task) []api.Undone {
 		switch t := taskOf[e]; {
 		case t == nil || row.Outcome == "failed":
 		case t.err != nil:
-			row.Outcome, row.Detail, row.To = "failed", strings.TrimPrefix(t.err.Error(), "wiki: "), ""
+			row.Outcome, row.Detail, row.To = "failed", t.err.Error(), ""
 			row.NeedsConfirm = errors.Is(t.err, scoped.ErrChange)
 		case t.movedTo != "" && t.movedTo.Path() == e.Path:
 			row.Outcome, row.To = "restored", ""

@@ -7,8 +7,8 @@ import (
 )
 
 // This file alone translates by matching English text against the keys of [Errors]. That is a guess, since a name can
-// look like a part of a format. It is for text that arrives without its key: from another node, which may be of an older
-// release, from stored data, or in a released string field or error. Everything else is a [Message] with a key.
+// look like a part of a format. It is for text that arrives without its key: from another node, from stored data, or
+// in a plain string or error. Everything else is a [Message] with a key.
 
 // maxExplained bounds the text that Explain looks at, in bytes.
 const maxExplained = 4 << 10

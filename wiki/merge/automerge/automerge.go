@@ -2,7 +2,7 @@
 //
 // The text of a set of heads follows the frozen merge rules, which go by lines and words. Where those conflict or err
 // and the merge by blocks has no doubt, any node commits the better text on exactly those heads. That is an ordinary
-// commit, so nodes need no leader, and older releases need not understand it. docs/internals/merge.md has the rules.
+// commit, so nodes need no leader, and no further rule to read it. docs/internals/merge.md has the rules.
 //
 // The package only reads commits. Package page saves its results.
 package automerge

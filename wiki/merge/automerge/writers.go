@@ -41,7 +41,7 @@ func Edits(g ancestry.Commits, c *storage.Commit) (edits []*storage.Commit) {
 // Draft returns the commit of r on the heads of a path.
 //
 // It has no user, since nobody has made it. As its author it has the names of the writers, as far as they fit into
-// maxAuthor bytes, and the time of the last. So git and older releases name them too.
+// maxAuthor bytes, and the time of the last. So git names them too.
 func (r *Result) Draft(g ancestry.Commits, path string, heads []storage.Hash, maxAuthor int) storage.Draft {
 	d := storage.Draft{Kind: storage.KindDelete, Path: path, Parents: heads, IfHeads: heads, CheckHeads: true, Message: editkind.MergeSummary}
 	if !r.Deletes {

@@ -1,12 +1,12 @@
 // Package editkind says what kind of edit a commit is: written text, a rename, an undo, and so on.
 //
 // The summary cannot say that, because people type it: "moved from Monday to Friday" is no rename. And a log entry
-// can gain no field, because older nodes would refuse it. So a node marks each commit that it makes in the
-// committer's address, which no request or git push can set, and which older nodes keep without reading it:
+// can gain no field, because its format is fixed. So a node marks each commit that it makes in the
+// committer's address, which no request or git push can set:
 //
 //	committer elm <revert@erwik.invalid> 1767225600 +0000
 //
-// A commit of an older release has no mark, so its kind is guessed from its summary; see summary.go.
+// The oldest stored commits have no mark, so their kind is guessed from its summary; see summary.go.
 package editkind
 
 import (

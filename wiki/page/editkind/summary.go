@@ -10,10 +10,10 @@ import (
 
 // This is the only file that reads summaries. It does so for two purposes:
 //
-//   - to guess the kind of a commit that an older release has made, and
+//   - to guess the kind of a stored commit that has no mark, and
 //   - to get the names or the time out of a summary whose kind is known. A mark has no room for them.
 //
-// Older nodes read the same summaries, so their wording is a stored format.
+// Signed commits keep their summaries for ever, so their wording is a stored format.
 const (
 	movePrefix     = "moved from "
 	moveInfix      = " to "

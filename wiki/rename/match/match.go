@@ -125,7 +125,7 @@ func Origins(gone []File, created File) (paths []string, err error) {
 }
 
 // Sources returns the paths from which the text of a file may have come. Of those with the likest text, these are the
-// preferred one, then all with the longest common ending, of which 0.5.0 checked one.
+// preferred one, then all with the longest common ending.
 func Sources(gone []File, created File, preferred string) (paths []string, err error) {
 	pairs, err := new(Matcher).appendPairs(nil, gone, created)
 	slices.SortStableFunc(pairs, func(a, b pair) int { return cmp.Or(cmp.Compare(b.score, a.score), b.suffix-a.suffix) })

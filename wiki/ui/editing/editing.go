@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -127,7 +128,7 @@ func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
 func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev string) error {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
-		return server.BadRequest("rev", "%v", err)
+		return api.BadRequest("rev", "%v", err)
 	}
 	c, text, err := h.wiki.Pages.Revision(name, hash)
 	if err != nil || c.Kind == storage.KindDelete {

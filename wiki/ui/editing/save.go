@@ -86,7 +86,7 @@ func (s Saver) NoteCreation(ctx context.Context, saved page.Saved) {
 // conflict markers is refused with a [server.MarkerError].
 func (s Saver) SaveText(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form) error {
 	if !f.Values.Has("text") {
-		return server.BadRequest("form", `the field "text" is missing`)
+		return api.BadRequest("form", `the field "text" is missing`)
 	}
 	if marker := f.marker(); marker > 0 {
 		if line := merge.MarkerLine(f.Text, marker); line > 0 {
@@ -120,7 +120,7 @@ func (s Saver) repeatsStarter(r *http.Request, e page.Edit) bool {
 func (s Saver) Tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form) error {
 	at, err := strconv.Atoi(f.Values.Get("task"))
 	if err != nil || len(e.Base) == 0 {
-		return server.BadRequest("task", "it is none of this page; reload the page")
+		return api.BadRequest("task", "it is none of this page; reload the page")
 	}
 	p, err := remotepage.Read(s.wiki, nil, r, f.Name)
 	if err != nil {
@@ -129,7 +129,7 @@ func (s Saver) Tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form
 	text := p.Text
 	if !slices.Equal(p.Heads, e.Base) { // another user has edited the page
 		if len(e.Base) > 1 { // no revision holds the text that the reader saw
-			return server.BadRequest("task", "the page has changed; reload it")
+			return api.BadRequest("task", "the page has changed; reload it")
 		}
 		if _, text, err = s.wiki.Pages.Revision(f.Name, e.Base[0]); err != nil {
 			return err
@@ -139,7 +139,7 @@ func (s Saver) Tick(w http.ResponseWriter, r *http.Request, e page.Edit, f *Form
 	done := f.Values.Get("done") != ""
 	var ok bool
 	if e.Text, ok = markdown.Tick(text, at, done); !ok {
-		return server.BadRequest("task", "it is none of this page; reload the page")
+		return api.BadRequest("task", "it is none of this page; reload the page")
 	}
 	if e.Summary == "" {
 		e.Summary = "ticked a task"
@@ -170,7 +170,7 @@ func (s Saver) Accept(w http.ResponseWriter, r *http.Request, e page.Edit) error
 		return s.acceptProposal(w, r, p, e.Author)
 	}
 	if !slices.Equal(p.Heads, e.Base) || len(p.Warnings) == 0 {
-		return server.BadRequest("base", "the page has changed; reload it, and check it again")
+		return api.BadRequest("base", "the page has changed; reload it, and check it again")
 	}
 	e.Text, e.Summary = p.Text, "accepted the merge"
 	return s.SaveAndRedirect(w, r, e, s.Save)

@@ -51,9 +51,9 @@ func (w Words) OfError(err error) (detail, next string) {
 }
 
 // Explain translates an already formatted English message into the reader's language, such as the reason in a
-// [page.NameError]. It drops a leading "wiki: ". A text that matches no known message stays in English.
+// [page.NameError]. A text that matches no known message stays in English.
 func (w Words) Explain(words string) string {
-	return w.lang.Explain(strings.TrimPrefix(words, "wiki: "))
+	return w.lang.Explain(words)
 }
 
 // Sentence translates an English phrase as [Words.Explain] does, and gives the result a capital and a full stop.

@@ -83,7 +83,7 @@ func (h *Handler) DeleteFolder(w http.ResponseWriter, r *http.Request, e page.Ed
 func (h *Handler) OfferRestore(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	first, err := storage.ParseHash(rev)
 	if err != nil {
-		return server.BadRequest("deleted-folder", "%v", err)
+		return api.BadRequest("deleted-folder", "%v", err)
 	}
 	if r.URL.Query().Has("whole") {
 		if first, err = h.subtree(name).First(first); err != nil {
@@ -114,7 +114,7 @@ func (h *Handler) OfferRestore(w http.ResponseWriter, r *http.Request, name page
 func (h *Handler) RestoreFolder(w http.ResponseWriter, r *http.Request, e page.Edit, rev string) error {
 	first, err := storage.ParseHash(rev)
 	if err != nil {
-		return server.BadRequest("rev", "%v", err)
+		return api.BadRequest("rev", "%v", err)
 	}
 	_, err = h.wiki.Save(w, r, func() (page.Saved, error) {
 		return page.Saved{}, h.subtree(e.Name).Restore(r.Context(), first, e.Author)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/rename"
@@ -23,7 +24,7 @@ import (
 func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, f *editing.Form) error {
 	rev, err := storage.ParseHash(f.Values.Get("rev"))
 	if err != nil {
-		return server.BadRequest("rev", "%v", err)
+		return api.BadRequest("rev", "%v", err)
 	}
 	if f.Values.Get("action") == "revert" {
 		return h.saver.SaveAndRedirect(w, r, e, at(rev, h.wiki.Pages.Revert))

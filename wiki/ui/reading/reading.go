@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -193,7 +194,7 @@ func (h *Handler) withTables(r *http.Request, ofPages *tables.Expander, name pag
 func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
 	hash, err := storage.ParseHash(rev)
 	if err != nil {
-		return server.BadRequest("rev", "%v", err)
+		return api.BadRequest("rev", "%v", err)
 	}
 	c, text, err := h.wiki.Pages.Revision(name, hash)
 	if err != nil {

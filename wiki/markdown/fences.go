@@ -12,14 +12,13 @@ import (
 // backticks or tildes, and the language.
 var fence = regexp.MustCompile("^( {0,3})(`{3,}|~{3,})[ \\t]*([^`\\s]*)[^`]*$")
 
-// promised finds the fenced code blocks in the given languages as releases up to 0.6.0 did, by scanning lines for
-// top-level fences. It skips blocks that begin in a hidden span, such as a comment. For compatibility, this rule must
-// not change.
+// scanFences finds the fenced code blocks in the given languages by scanning lines for top-level fences. It skips
+// blocks that begin in a hidden span, such as a comment. Stored pages rely on this rule, so it must not change.
 //
 // The Markdown parser treats some of these blocks as plain text: directly below an HTML tag such as <details>, in an
 // inconsistently indented list item, or on a page that is too complex to format. But such a block may define a running
 // service, which an upgrade must not stop.
-func promised(text string, languages []string, hidden []mdblock.Span) (all []mdblock.Code) {
+func scanFences(text string, languages []string, hidden []mdblock.Span) (all []mdblock.Code) {
 	var code mdblock.Code
 	var at mdblock.Span
 	opening, isWanted := "", false
