@@ -25,16 +25,16 @@ func (h *Handler) renderer() render.Renderer {
 }
 
 func (h *Handler) articles() reading.Articles {
-	return reading.NewArticles(h.View, h.Layout(), h.renderer(), h.articleCache)
+	return reading.NewArticles(h.Layout(), h.renderer(), h.articleCache)
 }
 
 // ConflictScreens returns the screens of conflicts.
 func (h *Handler) ConflictScreens() *reading.Conflicts {
-	return reading.NewConflicts(h.View, h.Layout(), h.renderer())
+	return reading.NewConflicts(h.Layout(), h.renderer())
 }
 
 func (h *Handler) reading() *reading.Handler {
-	return reading.New(h.View, h.Layout(), h.renderer(), h.articleCache)
+	return reading.New(h.Layout(), h.renderer(), h.articleCache)
 }
 
 // Saver returns what saves the forms of the editor.
@@ -44,29 +44,29 @@ func (h *Handler) Saver() editing.Saver {
 
 // Editing returns the editor.
 func (h *Handler) Editing() *editing.Handler {
-	return editing.New(h.View, h.Layout(), h.renderer())
+	return editing.New(h.Layout(), h.renderer())
 }
 
 func (h *Handler) organize() *organize.Handler {
-	return organize.New(h.View, h.Layout())
+	return organize.New(h.Layout())
 }
 
 // History returns the screens of versions, differences and recent changes.
 func (h *Handler) History() *history.Handler {
-	return history.New(h.View, h.Layout(), h.renderer(), h.historyCache)
+	return history.New(h.Layout(), h.renderer(), h.historyCache)
 }
 
 // Listing returns the lists of pages, and the search.
 func (h *Handler) Listing() *listing.Handler {
-	return listing.New(h.View, h.Layout())
+	return listing.New(h.Layout())
 }
 
 // NodeScreen returns the screen about the mesh.
 func (h *Handler) NodeScreen() *status.Nodes {
-	return status.NewNodes(h.View, h.Layout())
+	return status.NewNodes(h.Layout())
 }
 
 // ServiceScreens returns the screens about services.
 func (h *Handler) ServiceScreens() *status.Services {
-	return status.NewServices(h.View, h.Layout())
+	return status.NewServices(h.Layout())
 }

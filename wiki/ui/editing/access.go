@@ -19,14 +19,14 @@ import (
 // read a text, as change describes. It shows a question with status 409. Agreeing sends the same fields again, plus a
 // confirmation for the name change.To. The edit token is left out, so that it never appears in the HTML.
 func (h *Handler) AskToConfirm(w http.ResponseWriter, r *http.Request, f *Form, change *scoped.ChangeError) error {
-	show := &web.Confirm{Chrome: h.layout.PageChrome(r, f.Name, "confirm"), Question: h.words.AsSentence(change.In(h.lang))}
+	show := &web.Confirm{Chrome: h.Layout.PageChrome(r, f.Name, "confirm"), Question: h.Words.AsSentence(change.In(h.Lang))}
 	show.Chrome.Asks = true
 	fields := maps.Clone(f.Values)
 	fields.Del("token")
 	fields.Set("confirm", change.To)
 	show.Fields = fields
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, http.StatusConflict, screens.Confirm(show))
+	return h.Layout.Respond(w, r, http.StatusConflict, screens.Confirm(show))
 }
 
 // mayFill reports whether the editor of the named page may be prefilled with text from another page, such as a
@@ -34,14 +34,14 @@ func (h *Handler) AskToConfirm(w http.ResponseWriter, r *http.Request, f *Form, 
 // Otherwise mayFill adds a warning to the editor, with a link to confirm.
 func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name page.Name) bool {
 	query := r.URL.Query()
-	err := h.wiki.Readers.Check(from, string(name))
+	err := h.Wiki.Readers.Check(from, string(name))
 	if err == nil || query.Get("confirm") == string(name) {
 		return true
 	}
 	query.Set("confirm", string(name))
 	show.Notices = append(show.Notices, web.Notice{
-		Class: "warn", Text: h.lang.T("That text is not in the editor yet: %s.", h.words.AboutReaders(err)),
-		Links: []web.Link{{URL: server.PageURL(name) + "?" + query.Encode(), Text: h.lang.T("Use it all the same")}},
+		Class: "warn", Text: h.Lang.T("That text is not in the editor yet: %s.", h.Words.AboutReaders(err)),
+		Links: []web.Link{{URL: server.PageURL(name) + "?" + query.Encode(), Text: h.Lang.T("Use it all the same")}},
 	})
 	return false
 }
@@ -49,18 +49,18 @@ func (h *Handler) mayFill(r *http.Request, show *web.Edit, from string, name pag
 // showReaders adds a note to the editor that says who will be able to read the named page. It adds nothing in a wiki
 // without access rules, or if the author may not read the page and so should not learn its rule.
 func (h *Handler) showReaders(show *web.Edit, name page.Name) {
-	plan, err := h.wiki.Readers.Plan()
-	if err != nil || !plan.HasRules() || h.wiki.Principal.Accounts && !h.wiki.Principal.CanRead(string(name)) {
+	plan, err := h.Wiki.Readers.Plan()
+	if err != nil || !plan.HasRules() || h.Wiki.Principal.Accounts && !h.Wiki.Principal.CanRead(string(name)) {
 		return
 	}
-	show.Readers = plan.Who(h.lang, string(name))
+	show.Readers = plan.Who(h.Lang, string(name))
 }
 
 // twinNotices returns a warning if a new page's folder differs only in letter case from a folder with restricted read
 // access. For example, "hr/Pay" is not covered by the rule for "HR", and might be public. The warning links to the
 // editor of "HR/Pay".
 func (h *Handler) twinNotices(name page.Name) []web.Notice {
-	plan, err := h.wiki.Readers.Plan()
+	plan, err := h.Wiki.Readers.Plan()
 	if err != nil {
 		return nil
 	}
@@ -71,8 +71,8 @@ func (h *Handler) twinNotices(name page.Name) []web.Notice {
 	segments, depth := strings.Split(string(name), "/"), strings.Count(twin, "/")+1
 	meant := page.Name(strings.Join(slices.Concat([]string{twin}, segments[depth:]), "/"))
 	return []web.Notice{{
-		Class: "warn", Text: h.lang.T("This page is not in the closed folder “%s”, because capitals count.", twin),
-		Links: []web.Link{{URL: h.layout.CreateURL(meant), Text: h.lang.T("Write “%s” instead", meant)}},
+		Class: "warn", Text: h.Lang.T("This page is not in the closed folder “%s”, because capitals count.", twin),
+		Links: []web.Link{{URL: h.Layout.CreateURL(meant), Text: h.Lang.T("Write “%s” instead", meant)}},
 	}}
 }
 
@@ -80,16 +80,16 @@ func (h *Handler) twinNotices(name page.Name) []web.Notice {
 // refused, with a link to the login for a visitor. It returns nil if the sender may save, or lacks only the edit token,
 // for which the editor has a field.
 func (h *Handler) whyReadOnly(r *http.Request, name page.Name) []web.Notice {
-	switch p := &h.wiki.Principal; {
-	case !p.Accounts && !h.wiki.Guard.HasEditToken():
-		return h.whyRefused(h.wiki.Guard.Identify(r)) // without accounts, all requests share h.wiki.Principal
+	switch p := &h.Wiki.Principal; {
+	case !p.Accounts && !h.Wiki.Guard.HasEditToken():
+		return h.whyRefused(h.Wiki.Guard.Identify(r)) // without accounts, all requests share h.Wiki.Principal
 	case !p.Accounts || p.CanWrite(string(name)):
 		return nil
 	case p.User != "":
-		return []web.Notice{{Class: "warn", Text: h.lang.T("You may not change pages here. Ask an admin.")}}
+		return []web.Notice{{Class: "warn", Text: h.Lang.T("You may not change pages here. Ask an admin.")}}
 	}
-	return []web.Notice{{Class: "warn", Text: h.lang.T("To save here, you need an account."), Links: []web.Link{
-		{URL: layout.LoginURL(server.PageURL(name) + "?edit"), Text: h.lang.T("Log in")},
+	return []web.Notice{{Class: "warn", Text: h.Lang.T("To save here, you need an account."), Links: []web.Link{
+		{URL: layout.LoginURL(server.PageURL(name) + "?edit"), Text: h.Lang.T("Log in")},
 	}}}
 }
 
@@ -100,7 +100,7 @@ func (h *Handler) whyRefused(p authz.Principal) []web.Notice {
 	if p.Refusal == nil || p.Can(authz.EditSome) {
 		return nil
 	}
-	detail, _ := h.words.OfError(p.Refusal)
-	help := web.Link{URL: server.HelpFor(p.Refusal.Code, p.Refusal.Status), Text: h.lang.T("Help")}
-	return []web.Notice{{Class: "warn", Text: h.words.AsSentence(detail), Links: []web.Link{help}}}
+	detail, _ := h.Words.OfError(p.Refusal)
+	help := web.Link{URL: server.HelpFor(p.Refusal.Code, p.Refusal.Status), Text: h.Lang.T("Help")}
+	return []web.Notice{{Class: "warn", Text: h.Words.AsSentence(detail), Links: []web.Link{help}}}
 }

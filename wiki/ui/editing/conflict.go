@@ -19,51 +19,51 @@ import (
 // it, nothing changes.
 func (h *Handler) showConflict(show *web.Edit, c *page.ConflictError) string {
 	if c.OutOfSight { // the base stays, so that saving again publishes nothing
-		return h.lang.T("Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +
+		return h.Lang.T("Not saved: while you wrote, this page was moved to where you cannot read it. Your text is still below. " +
 			"Keep a copy, and ask whoever moved the page, or an admin, for access.")
 	}
 	show.Base = layout.JoinBase(c.Current.Heads)
-	erased := h.lang.T("Not saved yet: the version that you edited was erased. Your text may hold what was erased: remove that before you save.")
+	erased := h.Lang.T("Not saved yet: the version that you edited was erased. Your text may hold what was erased: remove that before you save.")
 	if c.Erased && !c.Current.Live {
 		return erased
 	}
 	if !c.Current.Live {
-		return h.lang.T("Not saved yet: %s deleted this page while you wrote. Save again to bring it back with your text.", h.words.Author(c.Current.Latest))
+		return h.Lang.T("Not saved yet: %s deleted this page while you wrote. Save again to bring it back with your text.", h.Words.Author(c.Current.Latest))
 	}
 	show.Yours = show.Text
 	show.Text, show.Marker = c.Marked.Text, c.Marked.Marker
-	others := []string{h.words.Author(c.Current.Latest)}
+	others := []string{h.Words.Author(c.Current.Latest)}
 	if len(c.Unseen) > 0 {
-		others = h.words.VersionAuthors(c.Unseen)
+		others = h.Words.VersionAuthors(c.Unseen)
 	}
-	show.Others = h.words.People(others)
+	show.Others = h.Words.People(others)
 	switch {
 	case c.Erased:
 		return erased
 	case len(c.Warnings)+len(c.Clashes) > 0:
-		return h.askAboutWarnings(h.words.People(others), c)
+		return h.askAboutWarnings(h.Words.People(others), c)
 	case c.Marked.Marker == 0:
-		return h.lang.T("Not saved yet: %s changed this page too. The text below has both changes. Check it, then save.", h.words.People(others))
+		return h.Lang.T("Not saved yet: %s changed this page too. The text below has both changes. Check it, then save.", h.Words.People(others))
 	case len(c.Base) == 0 && !c.Current.Conflict:
-		return h.lang.T("Not saved yet: %s created this page while you wrote. %s", h.words.People(others), h.howToChoose(c.Marked))
+		return h.Lang.T("Not saved yet: %s created this page while you wrote. %s", h.Words.People(others), h.howToChoose(c.Marked))
 	}
-	return h.lang.T("Not saved yet: %s changed the same lines. %s", h.words.People(others), h.howToChoose(c.Marked))
+	return h.Lang.T("Not saved yet: %s changed the same lines. %s", h.Words.People(others), h.howToChoose(c.Marked))
 }
 
 // offerVersions prepares the editor for the page p, which is in conflict: it gets all versions as one text, and a
 // notice that says what has happened, and what saving does.
 func (h *Handler) offerVersions(r *http.Request, show *web.Edit, p *page.Page) error {
-	marked, err := h.wiki.Pages.Marked(r.Context(), p)
+	marked, err := h.Wiki.Pages.Marked(r.Context(), p)
 	if err != nil {
 		return err
 	}
-	to, err := h.wiki.Pages.WaitsFor(p)
+	to, err := h.Wiki.Pages.WaitsFor(p)
 	if err != nil {
 		return err
 	}
-	notice := h.words.ConflictCause(p) + " " + h.howToChoose(marked)
-	if to != "" && h.layout.MayWrite(r, to) {
-		notice = h.lang.T("This page is now “%s”. Saving merges the text below into it.", to)
+	notice := h.Words.ConflictCause(p) + " " + h.howToChoose(marked)
+	if to != "" && h.Layout.MayWrite(r, to) {
+		notice = h.Lang.T("This page is now “%s”. Saving merges the text below into it.", to)
 		if marked.Marker > 0 {
 			notice += " " + h.howToChoose(marked)
 		}
@@ -77,12 +77,12 @@ func (h *Handler) offerVersions(r *http.Request, show *web.Edit, p *page.Page) e
 // between the versions if m has conflict markers, and otherwise just to check the text. It also says how many versions
 // were too long to be included.
 func (h *Handler) howToChoose(m page.Marked) string {
-	how := h.lang.T("Choose one, then save. Everything else is merged already.")
+	how := h.Lang.T("Choose one, then save. Everything else is merged already.")
 	if m.Marker == 0 {
-		how = h.lang.T("The text below has all changes. Check it, then save.")
+		how = h.Lang.T("The text below has all changes. Check it, then save.")
 	}
 	if m.Left > 0 {
-		how += " " + h.lang.T("%d versions are too long to be shown here; see the page's history.", m.Left)
+		how += " " + h.Lang.T("%d versions are too long to be shown here; see the page's history.", m.Left)
 	}
 	return how
 }
@@ -95,9 +95,9 @@ func (h *Handler) howToChoose(m page.Marked) string {
 // and had to fetch the page from a peer, because redoing the merge needs the page's history.
 func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading remotepage.Reading) error {
 	p := reading.Page
-	notice := h.lang.T("This text is a merge.") + " " + h.words.ListWarnings(p.Warnings)
+	notice := h.Lang.T("This text is a merge.") + " " + h.Words.ListWarnings(p.Warnings)
 	if reading.From == "" && !r.URL.Query().Has("rev") { // a page of another node has no history here
-		marked, err := h.wiki.Pages.Marked(r.Context(), p)
+		marked, err := h.Wiki.Pages.Marked(r.Context(), p)
 		if err != nil {
 			return err
 		}
@@ -113,7 +113,7 @@ func (h *Handler) offerBetterMerge(r *http.Request, show *web.Edit, reading remo
 // askAboutWarnings returns the notice for an edit that was not saved because merging it with concurrent edits could
 // change the meaning. The notice names the other authors, lists the warnings in c, and says how to proceed.
 func (h *Handler) askAboutWarnings(others string, c *page.ConflictError) string {
-	why := h.lang.T("Not saved yet: %s changed this page too, and a merge could change the meaning. %s", others, h.words.ListWarnings(slices.Concat(c.Clashes, c.Warnings)))
+	why := h.Lang.T("Not saved yet: %s changed this page too, and a merge could change the meaning. %s", others, h.Words.ListWarnings(slices.Concat(c.Clashes, c.Warnings)))
 	return why + " " + h.howToRepair(c.Marked)
 }
 
@@ -123,5 +123,5 @@ func (h *Handler) howToRepair(m page.Marked) string {
 	if m.Marker > 0 {
 		return h.howToChoose(m)
 	}
-	return h.lang.T("The text below has both changes, repaired where that was possible. Check it, then save.")
+	return h.Lang.T("The text below has both changes, repaired where that was possible. Check it, then save.")
 }

@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
@@ -26,27 +25,14 @@ import (
 // Handler shows the editor to one reader: for an existing page, for a new page, with a preview, and again after a save
 // has failed.
 type Handler struct {
-	wiki     *server.View
-	lang     i18n.Language
-	layout   layout.Layout
-	words    layout.Words
-	titles   layout.Titles
-	notices  layout.Notices
-	mesh     layout.Mesh
+	layout.Kit
 	renderer render.Renderer
 }
 
-// New returns the handler for editing and creating pages on behalf of one user. The wiki argument is that user's view.
-// The layout and renderer must belong to the same user.
-func New(wiki *server.View, frame layout.Layout, renderer render.Renderer) *Handler {
+// New returns the handler for editing and creating pages, for the reader of frame. renderer must belong to the same reader.
+func New(frame layout.Layout, renderer render.Renderer) *Handler {
 	return &Handler{
-		wiki:     wiki,
-		lang:     frame.Lang(),
-		layout:   frame,
-		words:    frame.Words(),
-		titles:   frame.Titles(),
-		notices:  frame.Notices(),
-		mesh:     frame.Mesh(),
+		Kit:      frame.Kit(),
 		renderer: renderer,
 	}
 }
@@ -58,13 +44,13 @@ func New(wiki *server.View, frame layout.Layout, renderer render.Renderer) *Hand
 // If the page was renamed, Edit redirects to the editor of the new name, unless ?new asks for a new page under the old
 // name. A reader who may not save still gets the editor, with a notice.
 func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) error {
-	reading, err := remotepage.Read(h.wiki, w, r, name)
+	reading, err := remotepage.Read(h.Wiki, w, r, name)
 	if err != nil {
 		return err
 	}
 	p := reading.Page
 	if !p.Live && reading.From == "" && !r.URL.Query().Has("new") {
-		if to, err := h.wiki.Pages.MovedTo(r.Context(), p); err != nil {
+		if to, err := h.Wiki.Pages.MovedTo(r.Context(), p); err != nil {
 			return err
 		} else if len(to) == 1 {
 			w.Header()["Cache-Control"] = server.ValueNoCache
@@ -73,11 +59,11 @@ func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) e
 		}
 	}
 	show := h.editor(r, p)
-	show.Chrome.From = h.layout.MovedFrom(r, p)
+	show.Chrome.From = h.Layout.MovedFrom(r, p)
 	show.Text = string(p.Text)
 	if !p.Live {
 		show.Text = cmp.Or(show.Text, emptyProperties(r))
-		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.lang, h.wiki.Catalog.Redirects(string(name)))...)
+		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Wiki.Catalog.Redirects(string(name)))...)
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}
@@ -98,27 +84,27 @@ func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) e
 		}
 	}
 	show.Author = layout.TypedName(r)
-	show.NeedToken = !h.wiki.Principal.Accounts && h.wiki.Guard.HasEditToken() && !h.wiki.Guard.MayEdit(r)
-	show.Notices = append(show.Notices, h.notices.AboutCopy(reading)...)
+	show.NeedToken = !h.Wiki.Principal.Accounts && h.Wiki.Guard.HasEditToken() && !h.Wiki.Guard.MayEdit(r)
+	show.Notices = append(show.Notices, h.Notices.AboutCopy(reading)...)
 	show.Notices = append(show.Notices, h.whyReadOnly(r, name)...)
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
 // editor returns the data of the editor for the page p, without any text or notices, which the caller adds. The form
 // records the present versions of p, so that the save can be merged with edits made meanwhile. If p does not exist, the
 // heading says "New page".
 func (h *Handler) editor(r *http.Request, p *page.Page) *web.Edit {
-	show := &web.Edit{Chrome: h.layout.PageChrome(r, p.Name, "edit"), Base: layout.JoinBase(p.Heads), Heading: h.lang.T("Edit %s", p.Name)}
-	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.wiki.Principal.User
-	show.HasSession = p.Live && h.wiki.HasSession(string(p.Name))
+	show := &web.Edit{Chrome: h.Layout.PageChrome(r, p.Name, "edit"), Base: layout.JoinBase(p.Heads), Heading: h.Lang.T("Edit %s", p.Name)}
+	show.Chrome.Editor, show.Uploads, show.Login = true, h.uploadFolder(p.Name), h.Wiki.Principal.User
+	show.HasSession = p.Live && h.Wiki.HasSession(string(p.Name))
 	if !p.Live {
-		show.Heading, show.Chrome.Missing = h.lang.T("New page: %s", p.Name), true
+		show.Heading, show.Chrome.Missing = h.Lang.T("New page: %s", p.Name), true
 	}
 	h.showReaders(show, p.Name)
 	show.CanManage = p.Live && !p.Starter
-	show.Elsewhere = h.mesh.Elsewhere(r, show.Chrome.URL+"?edit")
-	show.LineBreaks = h.wiki.LineBreaks()
+	show.Elsewhere = h.Mesh.Elsewhere(r, show.Chrome.URL+"?edit")
+	show.LineBreaks = h.Wiki.LineBreaks()
 	return show
 }
 
@@ -130,7 +116,7 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 	if err != nil {
 		return api.BadRequest("rev", "%v", err)
 	}
-	c, text, err := h.wiki.Pages.Revision(name, hash)
+	c, text, err := h.Wiki.Pages.Revision(name, hash)
 	if err != nil || c.Kind == storage.KindDelete {
 		return err
 	}
@@ -138,8 +124,8 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 		return nil
 	}
 	show.Text, show.Marker = string(text), 0
-	show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("This is an old version, by %s. If you save it, it replaces the current text.", h.words.Author(c)),
-		Links: []web.Link{{URL: show.Chrome.URL + "?edit", Text: h.lang.T("Edit the current text")}}}}
+	show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("This is an old version, by %s. If you save it, it replaces the current text.", h.Words.Author(c)),
+		Links: []web.Link{{URL: show.Chrome.URL + "?edit", Text: h.Lang.T("Edit the current text")}}}}
 	return nil
 }
 
@@ -148,7 +134,7 @@ func (h *Handler) fillOld(r *http.Request, show *web.Edit, name page.Name, rev s
 // "README.md" would collide with the file of a page "README". If name collides in that way, the files go beside the
 // page instead, provided that the author may write there and the readers are the same.
 func (h *Handler) uploadFolder(name page.Name) string {
-	if other, isListed := page.ShownPath(string(name)); isListed && h.wiki.Pages.Exists(other) {
+	if other, isListed := page.ShownPath(string(name)); isListed && h.Wiki.Pages.Exists(other) {
 		return h.siblingFolder(name)
 	}
 	return string(name) + "/"
@@ -159,7 +145,7 @@ func (h *Handler) uploadFolder(name page.Name) string {
 // author may not write there, the result is name itself, so that the new content keeps the page's readers.
 func (h *Handler) siblingFolder(name page.Name) string {
 	folder := name.Folder()
-	if h.wiki.Audience(folder) != h.wiki.Audience(string(name)) || !h.wiki.Principal.Writes.Has(folder) {
+	if h.Wiki.Audience(folder) != h.Wiki.Audience(string(name)) || !h.Wiki.Principal.Writes.Has(folder) {
 		folder = string(name)
 	}
 	return strings.TrimPrefix(folder+"/", "/")
@@ -168,11 +154,11 @@ func (h *Handler) siblingFolder(name page.Name) string {
 // Offline serves GET /-/offline. Browsers store this screen in advance, and show it while the node is unreachable. It
 // lists the pages and edits that the browser has kept, and links to the other nodes.
 func (h *Handler) Offline(w http.ResponseWriter, r *http.Request) error {
-	chrome := h.layout.Chrome(r, h.lang.T("Offline pages"))
+	chrome := h.Layout.Chrome(r, h.Lang.T("Offline pages"))
 	chrome.Active = "offline"
-	return h.layout.Respond(w, r, http.StatusOK, screens.Offline{
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Offline{
 		Chrome:     chrome,
-		Elsewhere:  h.mesh.Elsewhere(r, "/"),
-		LineBreaks: h.wiki.LineBreaks(),
+		Elsewhere:  h.Mesh.Elsewhere(r, "/"),
+		LineBreaks: h.Wiki.LineBreaks(),
 	})
 }

@@ -28,26 +28,26 @@ func (h *Handler) NewPage(w http.ResponseWriter, r *http.Request) error {
 	if wanted == "" {
 		return h.editUnnamed(w, r)
 	}
-	show := &web.NewPage{Chrome: h.layout.Chrome(r, h.lang.T("New page")), Name: wanted}
+	show := &web.NewPage{Chrome: h.Layout.Chrome(r, h.Lang.T("New page")), Name: wanted}
 	show.Chrome.Asks = true
 	name, err := page.ParseName(wanted)
 	twin := page.Name("")
 	if err == nil {
-		twin = TwinOf(h.wiki.Pages, h.wiki.Catalog, name)
+		twin = TwinOf(h.Wiki.Pages, h.Wiki.Catalog, name)
 	}
 	switch {
 	case err != nil:
-		detail, _ := h.words.OfError(err)
-		show.Notices = []web.Notice{{Class: "bad", Text: h.words.AsSentence(detail)}}
+		detail, _ := h.Words.OfError(err)
+		show.Notices = []web.Notice{{Class: "bad", Text: h.Words.AsSentence(detail)}}
 	case twin != "":
-		show.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("There is a page “%s” already.", twin), Links: []web.Link{
-			{URL: server.PageURL(twin), Text: h.lang.T("Open it")}, {URL: h.layout.CreateURL(name), Text: h.lang.T("Write “%s” all the same", name)},
+		show.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("There is a page “%s” already.", twin), Links: []web.Link{
+			{URL: server.PageURL(twin), Text: h.Lang.T("Open it")}, {URL: h.Layout.CreateURL(name), Text: h.Lang.T("Write “%s” all the same", name)},
 		}}}
 	default:
-		http.Redirect(w, r, h.layout.CreateURL(name), http.StatusSeeOther)
+		http.Redirect(w, r, h.Layout.CreateURL(name), http.StatusSeeOther)
 		return nil
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.NewPage(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.NewPage(show))
 }
 
 // editUnnamed shows the editor of a new page that has no name yet. The page will lie in the folder ?in=, or near the
@@ -57,7 +57,7 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	if beside, err := page.ParseName(query.Get("beside")); err == nil {
 		query.Set("in", h.siblingFolder(beside)) // which has the same readers
-		if h.wiki.Catalog.Count(string(beside)) > 0 {
+		if h.Wiki.Catalog.Count(string(beside)) > 0 {
 			query.Set("in", string(beside))
 		}
 	}
@@ -73,7 +73,7 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	h.showUnnamed(r, show, n)
 	show.Text = emptyProperties(r)
 	if objection == nil {
-		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.lang, h.wiki.Catalog.Redirects(string(name)))...)
+		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Wiki.Catalog.Redirects(string(name)))...)
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}
@@ -90,31 +90,31 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	show.Notices = append(show.Notices, aboutFolder...)
 	show.Notices = append(show.Notices, h.whyReadOnly(r, name)...)
 	show.Author = layout.TypedName(r)
-	show.NeedToken = !h.wiki.Principal.Accounts && h.wiki.Guard.HasEditToken() && !h.wiki.Guard.MayEdit(r)
+	show.NeedToken = !h.Wiki.Principal.Accounts && h.Wiki.Guard.HasEditToken() && !h.Wiki.Guard.MayEdit(r)
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
 // formerFolderNotices returns a warning if folder, in which a new page is about to be written, once existed but has
 // been renamed or deleted. That can happen while a draft waits in the browser, and the old place may now have other
 // readers. A folder that exists, or never did, gets no warning.
 func (h *Handler) formerFolderNotices(folder page.Name) ([]web.Notice, error) {
-	if folder == "" || h.wiki.Pages.IsLive(folder) || h.wiki.Catalog.Count(string(folder)) > 0 {
+	if folder == "" || h.Wiki.Pages.IsLive(folder) || h.Wiki.Catalog.Count(string(folder)) > 0 {
 		return nil, nil
 	}
-	former, err := h.wiki.Store.Paths(string(folder)+"/", "", 1)
-	if err != nil || len(former) == 0 && !h.wiki.Pages.Holds(folder) {
+	former, err := h.Wiki.Store.Paths(string(folder)+"/", "", 1)
+	if err != nil || len(former) == 0 && !h.Wiki.Pages.Holds(folder) {
 		return nil, err
 	}
-	to, err := h.wiki.Pages.FolderMovedTo(folder)
+	to, err := h.Wiki.Pages.FolderMovedTo(folder)
 	if err != nil {
 		return nil, err
 	}
-	what := h.lang.T("The folder “%s” no longer exists.", folder)
-	if to = cmp.Or(h.wiki.Pages.RenamedTo(folder), to); to != "" {
-		what = h.lang.T("The folder “%s” was renamed to “%s”.", folder, to)
+	what := h.Lang.T("The folder “%s” no longer exists.", folder)
+	if to = cmp.Or(h.Wiki.Pages.RenamedTo(folder), to); to != "" {
+		what = h.Lang.T("The folder “%s” was renamed to “%s”.", folder, to)
 	}
-	return []web.Notice{{Class: "warn", Text: what + " " + h.lang.T("This page would be saved in the old place, which may have other readers.")}}, nil
+	return []web.Notice{{Class: "warn", Text: what + " " + h.Lang.T("This page would be saved in the old place, which may have other readers.")}}, nil
 }
 
 // nameFor returns the name that the title and folder in n give a new page. If the title is missing, invalid or taken,
@@ -126,14 +126,14 @@ func (h *Handler) nameFor(n Naming) (name page.Name, objection *web.Notice) {
 		standIn = "…"
 	}
 	if n.Title == "" {
-		return standIn, &web.Notice{Class: "warn", Text: h.lang.T("Give the page a title.")}
+		return standIn, &web.Notice{Class: "warn", Text: h.Lang.T("Give the page a title.")}
 	}
 	name, err = n.Name()
 	if err != nil {
-		detail, _ := h.words.OfError(err)
-		return standIn, &web.Notice{Class: "warn", Text: h.words.AsSentence(detail) + " " + h.lang.T("Choose another title.")}
+		detail, _ := h.Words.OfError(err)
+		return standIn, &web.Notice{Class: "warn", Text: h.Words.AsSentence(detail) + " " + h.Lang.T("Choose another title.")}
 	}
-	if twin := TwinOf(h.wiki.Pages, h.wiki.Catalog, name); twin != "" || h.wiki.Pages.Exists(string(name)) {
+	if twin := TwinOf(h.Wiki.Pages, h.Wiki.Catalog, name); twin != "" || h.Wiki.Pages.Exists(string(name)) {
 		return standIn, h.nameTaken(cmp.Or(twin, name))
 	}
 	return name, nil
@@ -143,8 +143,8 @@ func (h *Handler) nameFor(n Naming) (name page.Name, objection *web.Notice) {
 // page.
 func (h *Handler) nameTaken(name page.Name) *web.Notice {
 	return &web.Notice{
-		Class: "warn", Text: h.lang.T("There is a page “%s” already.", name) + " " + h.lang.T("Choose another title."),
-		Links: []web.Link{{URL: server.PageURL(name), Text: h.lang.T("Open it")}},
+		Class: "warn", Text: h.Lang.T("There is a page “%s” already.", name) + " " + h.Lang.T("Choose another title."),
+		Links: []web.Link{{URL: server.PageURL(name), Text: h.Lang.T("Open it")}},
 	}
 }
 
@@ -152,13 +152,13 @@ func (h *Handler) nameTaken(name page.Name) *web.Notice {
 // Uploads are turned off until the title gives a usable name, because files are stored below the page's name.
 func (h *Handler) showUnnamed(r *http.Request, show *web.Edit, n Naming) {
 	show.Naming = map[string]string{"in": n.Folder, "title": n.Title, "fixed": n.fixed}
-	show.Chrome.Title, show.Chrome.URL = h.lang.T("New page"), markdown.URL(n.Folder)
-	show.Elsewhere = h.mesh.Elsewhere(r, NewPagePath+"?edit")
+	show.Chrome.Title, show.Chrome.URL = h.Lang.T("New page"), markdown.URL(n.Folder)
+	show.Elsewhere = h.Mesh.Elsewhere(r, NewPagePath+"?edit")
 	if name, err := n.Name(); err != nil || string(name) != show.Chrome.Page {
 		show.Uploads = "" // files wait for the name
 		show.Heading = show.Chrome.Title
 		if n.Folder != "" {
-			show.Heading = h.lang.T("New page in %s", h.titles.InFolder(page.Name(n.Folder)))
+			show.Heading = h.Lang.T("New page in %s", h.Titles.InFolder(page.Name(n.Folder)))
 		}
 	}
 }
@@ -186,7 +186,7 @@ func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values u
 	if err != nil || n.Title == "" {
 		return h.refuseTitle(w, r, f, http.StatusBadRequest, objection)
 	}
-	if f.Text, err = rename.AddTitle(r.Context(), h.wiki.Markdown, f.Text, wanted, n.Title); err != nil {
+	if f.Text, err = rename.AddTitle(r.Context(), h.Wiki.Markdown, f.Text, wanted, n.Title); err != nil {
 		return h.ShowFailure(w, r, f, err)
 	}
 	if onlyNames && (objection == nil || h.isJoinable(r, wanted)) {
@@ -210,8 +210,8 @@ func (h *Handler) SubmitUnnamed(w http.ResponseWriter, r *http.Request, values u
 // page of that name, instead of choosing another title. That is so if the page has a collaborative session, or is
 // empty, as it is just before a session begins.
 func (h *Handler) isJoinable(r *http.Request, name page.Name) bool {
-	p, err := remotepage.Read(h.wiki, nil, r, name)
-	return err == nil && p.Live && (len(p.Text) == 0 || h.wiki.HasSession(string(name)))
+	p, err := remotepage.Read(h.Wiki, nil, r, name)
+	return err == nil && p.Live && (len(p.Text) == 0 || h.Wiki.HasSession(string(name)))
 }
 
 // showNamedEditor shows the text of the form f in the editor of the named page, as if the page existed already. It
@@ -220,13 +220,13 @@ func (h *Handler) showNamedEditor(w http.ResponseWriter, r *http.Request, f *For
 	show := h.editor(r, &page.Page{Name: name, View: &page.View{Live: true}})
 	h.fillIn(r, show, &Form{Name: name, Values: f.Values, Text: f.Text})
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
 // hasText reports whether the named page exists and has exactly text. If so, a form that creates the page is probably
 // being sent again because its first answer was lost, and the name should not be refused as taken.
 func (h *Handler) hasText(r *http.Request, name page.Name, text string) bool {
-	p, err := remotepage.Read(h.wiki, nil, r, name)
+	p, err := remotepage.Read(h.Wiki, nil, r, name)
 	return err == nil && p.Live && string(p.Text) == text
 }
 
@@ -239,7 +239,7 @@ func (h *Handler) refuseTitle(w http.ResponseWriter, r *http.Request, f *Form, s
 	}
 	show := h.editor(r, &page.Page{Name: f.Name, View: &page.View{}})
 	h.fillIn(r, show, f)
-	show.Notices = []web.Notice{{Class: "bad", Text: h.lang.T("Not saved. Your text is still below.") + " " + why.Text, Links: why.Links}}
+	show.Notices = []web.Notice{{Class: "bad", Text: h.Lang.T("Not saved. Your text is still below.") + " " + why.Text, Links: why.Links}}
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, status, screens.Edit(show))
+	return h.Layout.Respond(w, r, status, screens.Edit(show))
 }

@@ -15,7 +15,7 @@ import (
 // text as JSON, and answers with the rendered HTML as JSON. Nothing is saved.
 func (h *Handler) Preview(w http.ResponseWriter, r *http.Request) error {
 	var body api.PreviewRequest
-	if err := h.wiki.ReadJSON(w, r, &body); err != nil {
+	if err := h.Wiki.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
 	name, err := page.ParseName(body.Path)
@@ -39,7 +39,7 @@ func (h *Handler) PreviewForm(w http.ResponseWriter, r *http.Request, f *Form) e
 	if len(f.Text) > page.MaxText {
 		return server.ErrBodyTooLarge
 	}
-	p, err := h.wiki.Pages.Page(r.Context(), f.Name)
+	p, err := h.Wiki.Pages.Page(r.Context(), f.Name)
 	if err != nil {
 		return err
 	}
@@ -49,16 +49,16 @@ func (h *Handler) PreviewForm(w http.ResponseWriter, r *http.Request, f *Form) e
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, http.StatusOK, screens.Edit(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Edit(show))
 }
 
 // preview returns the HTML of an unsaved text of the named page, with its tables of pages.
 func (h *Handler) preview(r *http.Request, name page.Name, text string) (template.HTML, error) {
-	html, err := h.renderer.Preview(r.Context(), h.wiki.ClientOf(r), name, text)
+	html, err := h.renderer.Preview(r.Context(), h.Wiki.ClientOf(r), name, text)
 	if err != nil {
 		return "", err
 	}
-	ofPages := tables.New(h.wiki, h.layout, h.renderer, r)
+	ofPages := tables.New(h.Wiki, h.Layout, h.renderer, r)
 	ofPages.ForEditor = true
 	body, err := ofPages.Expand(name, []byte(html))
 	return template.HTML(body), err

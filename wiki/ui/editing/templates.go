@@ -56,7 +56,7 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 		if err != nil {
 			return err
 		}
-		p, err := h.wiki.Pages.Page(r.Context(), from)
+		p, err := h.Wiki.Pages.Page(r.Context(), from)
 		if err != nil || !p.Live {
 			return cmp.Or(err, page.ErrNoPage)
 		}
@@ -76,7 +76,7 @@ func (h *Handler) offerTemplates(r *http.Request, show *web.Edit, name page.Name
 // listTemplates gives the editor links to the first shownTemplates templates that the reader may see. addressOf returns
 // the target of a link from the template's name without its folder.
 func (h *Handler) listTemplates(show *web.Edit, addressOf func(template string) string) error {
-	all, _, err := h.wiki.Pages.Pages(page.TemplateFolder, "", shownTemplates)
+	all, _, err := h.Wiki.Pages.Pages(page.TemplateFolder, "", shownTemplates)
 	for _, t := range all {
 		short := strings.TrimPrefix(string(t.Name), page.TemplateFolder)
 		show.Templates = append(show.Templates, web.Link{URL: addressOf(short), Text: short})
@@ -107,12 +107,12 @@ func (h *Handler) askForTitle(w http.ResponseWriter, r *http.Request, n Naming, 
 		http.Redirect(w, r, editorWithTemplate(name, n.Title, template), http.StatusSeeOther)
 		return nil
 	}
-	show := screens.FromTemplate{Chrome: h.layout.Chrome(r, h.lang.T("New page")), Template: template, Folder: n.Folder, NewTitle: n.Title}
+	show := screens.FromTemplate{Chrome: h.Layout.Chrome(r, h.Lang.T("New page")), Template: template, Folder: n.Folder, NewTitle: n.Title}
 	show.IsOfFolder = page.IsFolderTemplate(template)
 	if n.Title != "" {
 		show.Notices = []web.Notice{*objection}
 	}
-	return h.layout.Respond(w, r, http.StatusOK, show)
+	return h.Layout.Respond(w, r, http.StatusOK, show)
 }
 
 // zoneOf returns the time zone for the dates in a template: the offset in minutes that the browser sends in ?zone= of
@@ -125,11 +125,11 @@ func zoneOf(r *http.Request) *time.Location {
 // copied to the named page. For example, "logo.png" in "Templates/Memo" becomes "/Templates/logo.png". Wikilinks such
 // as [[Plan]] stay as they are. So do links that lead nowhere, since they may be meant for the new page's folder.
 func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name page.Name) (string, error) {
-	outline, err := h.wiki.Markdown.Outline(ctx, text)
+	outline, err := h.Wiki.Markdown.Outline(ctx, text)
 	if err != nil {
 		return "", err
 	}
-	before, after := h.wiki.Catalog.LinksOf(template), h.wiki.Catalog.LinksOf(name)
+	before, after := h.Wiki.Catalog.LinksOf(template), h.Wiki.Catalog.LinksOf(name)
 	var b strings.Builder
 	done := 0
 	for _, link := range outline.Links {
@@ -159,13 +159,13 @@ func (h *Handler) withLinksFrom(ctx context.Context, text []byte, template, name
 // is returned unchanged. A title that only names the template, such as "Minutes (template)", is always replaced: by
 // the page's name if title is empty.
 func (h *Handler) withTemplateTitle(ctx context.Context, text string, template, name page.Name, title string) (string, error) {
-	outline, err := h.wiki.Markdown.Outline(ctx, []byte(text))
+	outline, err := h.Wiki.Markdown.Outline(ctx, []byte(text))
 	if err != nil {
 		return text, err
 	}
 	if outline.Title != template.Title() && strings.Contains(outline.Title, title) {
 		return text, nil
 	}
-	titled, err := rename.SetTitle(ctx, h.wiki.Markdown, []byte(text), name, cmp.Or(title, name.Title()))
+	titled, err := rename.SetTitle(ctx, h.Wiki.Markdown, []byte(text), name, cmp.Or(title, name.Title()))
 	return string(titled), err
 }

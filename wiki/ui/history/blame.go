@@ -26,16 +26,16 @@ func (h *Handler) Blame(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	lines, more, err := h.blame(r.Context(), name, after, page.MaxBlame)
+	lines, more, err := h.Wiki.Blame(r.Context(), name, after, page.MaxBlame)
 	if err != nil {
 		return err
 	}
-	show := &web.Blame{Chrome: h.layout.PageChrome(r, name, "history")}
+	show := &web.Blame{Chrome: h.Layout.PageChrome(r, name, "history")}
 	for i, l := range lines {
 		if i == 0 || l.By != lines[i-1].By || l.Earlier != lines[i-1].Earlier {
 			part := web.BlamePart{Earlier: l.Earlier}
 			if l.By != nil {
-				part.By = new(h.words.Revision(l.By))
+				part.By = new(h.Words.Revision(l.By))
 			}
 			show.Parts = append(show.Parts, part)
 		}
@@ -45,5 +45,5 @@ func (h *Handler) Blame(w http.ResponseWriter, r *http.Request) error {
 	if more {
 		show.NextURL = show.Chrome.URL + "?blame&cursor=" + strconv.Itoa(after+page.MaxBlame)
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.Blame(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Blame(show))
 }

@@ -36,13 +36,13 @@ type changeReader struct {
 // node numbers changes as it stores them; if before is not 0, only changes with a lower number are returned.
 func (h *Handler) readChanges(filter changeFilter, before uint64) *changeReader {
 	return &changeReader{
-		pages:    h.pages,
+		pages:    h.Wiki.Pages,
 		runs:     h.cache.runs,
-		scope:    h.principal.Reads.Key(),
+		scope:    h.Wiki.Principal.Reads.Key(),
 		filter:   filter,
 		from:     before,
 		left:     maxChanges,
-		erasures: h.pages.Erasures().Now().Serial,
+		erasures: h.Wiki.Pages.Erasures().Now().Serial,
 	}
 }
 

@@ -20,24 +20,24 @@ func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	pages, before, err := h.pages.NewestDeleted(before, PageLength)
+	pages, before, err := h.Wiki.Pages.NewestDeleted(before, PageLength)
 	if err != nil {
 		return err
 	}
-	show := &web.Recent{Chrome: h.layout.Chrome(r, h.lang.T("Deleted pages"))}
+	show := &web.Recent{Chrome: h.Layout.Chrome(r, h.Lang.T("Deleted pages"))}
 	var notices []web.Notice
 	offered := map[page.Name]bool{}
 	for _, p := range pages {
-		c, _, err := h.pages.Revision(p.Name, p.Heads[0].Hash)
+		c, _, err := h.Wiki.Pages.Revision(p.Name, p.Heads[0].Hash)
 		if err != nil {
 			return err
 		}
 		if folder := subtree.DeletedBy(c, p.Name); !offered[folder] {
-			offer := h.notices.AboutDeletedFolder(p.Name, c)
+			offer := h.Notices.AboutDeletedFolder(p.Name, c)
 			offered[folder] = len(offer) > 0
 			notices = append(notices, offer...)
 		}
-		rev := h.words.Revision(c)
+		rev := h.Words.Revision(c)
 		rev.Page = layout.WithFolder(p.Name, h.lastTitle(r.Context(), p.Name, c))
 		day := dayOf(&show.Days, rev, layout.ReaderZone(r))
 		day.Items = append(day.Items, rev)
@@ -46,7 +46,7 @@ func (h *Handler) Deleted(w http.ResponseWriter, r *http.Request) error {
 		show.NextURL = "/-/deleted?cursor=" + server.CursorOf(before)
 	}
 	show.Notices = notices
-	return h.layout.Respond(w, r, http.StatusOK, screens.Deleted(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Deleted(show))
 }
 
 // titleBytes is how much of a deleted page is searched for its title.
@@ -59,11 +59,11 @@ func (h *Handler) lastTitle(ctx context.Context, name page.Name, deletion *stora
 	if len(deletion.Parents) == 0 {
 		return ""
 	}
-	_, text, err := h.pages.Revision(name, deletion.Parents[0])
+	_, text, err := h.Wiki.Pages.Revision(name, deletion.Parents[0])
 	if err != nil {
 		return ""
 	}
-	outline, err := h.markdown.Outline(ctx, text[:min(len(text), titleBytes)])
+	outline, err := h.Wiki.Markdown.Outline(ctx, text[:min(len(text), titleBytes)])
 	if err != nil {
 		return ""
 	}

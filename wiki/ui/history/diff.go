@@ -22,44 +22,44 @@ func (h *Handler) Diff(w http.ResponseWriter, r *http.Request, name page.Name) e
 	if err != nil {
 		return err
 	}
-	p, err := h.pages.Page(r.Context(), name)
+	p, err := h.Wiki.Pages.Page(r.Context(), name)
 	if err != nil {
 		return err
 	}
-	show := &web.Diff{Chrome: h.layout.PageChrome(r, name, "history"), Base: layout.JoinBase(p.Heads)}
+	show := &web.Diff{Chrome: h.Layout.PageChrome(r, name, "history"), Base: layout.JoinBase(p.Heads)}
 	hunks, left, err := d.Hunks(r.Context(), web.MaxDiffLines)
 	if err != nil {
 		return err
 	}
 	show.Hunks, show.Left = web.DiffHunks(hunks), left
-	show.Chrome.Title, show.Chrome.Missing = h.titles.Of(name), !p.Live
+	show.Chrome.Title, show.Chrome.Missing = h.Titles.Of(name), !p.Live
 	if d.To != nil {
-		show.To = new(h.words.Revision(d.To))
+		show.To = new(h.Words.Revision(d.To))
 	}
-	edits, err := h.pages.Between(d)
+	edits, err := h.Wiki.Pages.Between(d)
 	if err != nil {
 		return err
 	}
 	edits = slices.DeleteFunc(edits, api.IsAutomaticMerge)
-	show.Edits, show.Authors = len(edits), h.words.People(h.words.AuthorsOf(edits))
+	show.Edits, show.Authors = len(edits), h.Words.People(h.Words.AuthorsOf(edits))
 	old := []*storage.Commit{d.From, d.To}
 	if len(edits) == 1 {
 		show.Undo, old = edits[0].Hash.String(), old[1:]
 	}
 	for _, c := range old {
 		if c != nil && !c.Erased && c.Kind == storage.KindPage && !(len(p.Heads) == 1 && p.Heads[0] == c.Hash) {
-			show.Revert = append(show.Revert, h.words.Revision(c))
+			show.Revert = append(show.Revert, h.Words.Revision(c))
 		}
 	}
 	if d.From != nil {
-		show.From = new(h.words.Revision(d.From))
+		show.From = new(h.Words.Revision(d.From))
 	}
 	show.Conflict = p.Conflict
 	screen, err := h.renderer.Diff(r.Context(), d, show)
 	if err != nil {
 		return err
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screen)
+	return h.Layout.Respond(w, r, http.StatusOK, screen)
 }
 
 // difference returns the two versions of the named page that the query of r asks for.
@@ -82,7 +82,7 @@ func (h *Handler) difference(r *http.Request, name page.Name) (*page.Difference,
 		return nil, err
 	}
 	if from.IsZero() && !since.IsZero() {
-		return h.pages.DiffSince(r.Context(), name, since, to)
+		return h.Wiki.Pages.DiffSince(r.Context(), name, since, to)
 	}
-	return h.pages.Diff(r.Context(), name, from, to)
+	return h.Wiki.Pages.Diff(r.Context(), name, from, to)
 }

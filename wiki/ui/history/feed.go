@@ -53,7 +53,7 @@ type atomEntry struct {
 // commit and erasure, so polling an unchanged wiki reads no history. Feeds are English, so h must be made for that
 // language.
 func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
-	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.store.Node(), h.store.LastArrival(), h.principal.User, h.pages.Erasures().Now().Tag)
+	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.Wiki.Store.Node(), h.Wiki.Store.LastArrival(), h.Wiki.Principal.User, h.Wiki.Pages.Erasures().Now().Tag)
 	header := w.Header()
 	header.Set("ETag", etag)
 	header["Cache-Control"] = server.ValueNoCache
@@ -67,8 +67,8 @@ func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
 	}
 	address := site + "/-/recent.atom" + filter.query("")
 	feed := &atomFeed{
-		ID:    "urn:erwik:recent:" + h.node.String() + ":" + url.QueryEscape(filter.query("")), // the same under every host name
-		Title: h.layout.Site() + ": " + filter.title(h.lang), Updated: atomTime(0),
+		ID:    "urn:erwik:recent:" + h.Wiki.Node.String() + ":" + url.QueryEscape(filter.query("")), // the same under every host name
+		Title: h.Layout.Site() + ": " + filter.title(h.Lang), Updated: atomTime(0),
 		Links: []atomLink{{"self", "application/atom+xml", address}, {"alternate", "text/html", site + "/-/recent" + filter.query("")}},
 	}
 	changes := h.readChanges(filter, 0)
@@ -112,7 +112,7 @@ func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
 // entryOf returns the feed entry for the commit c. site is the scheme and host for its link, such as
 // "https://wiki.example". An edit links to its difference; a file, a rename or a deletion links to the file or page.
 func (h *Handler) entryOf(r *http.Request, c *storage.Commit, site string) (atomEntry, error) {
-	rev := h.words.Revision(c)
+	rev := h.Words.Revision(c)
 	if !rev.File {
 		if err := h.describeEdits(r.Context(), page.Name(rev.Page), []*web.Revision{&rev}); err != nil {
 			return atomEntry{}, err

@@ -7,17 +7,12 @@
 package history
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/catalog"
-	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/merge/automerge"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -30,46 +25,20 @@ import (
 // PageLength is how many entries one screen of a page's history, or of the deleted pages, lists.
 const PageLength = 50
 
-// Handler serves the histories, differences and lists of changes to one reader. Its pages, catalog and store are the
-// reader's views, which hide what the reader may not read.
+// Handler serves the histories, differences and lists of changes to one reader.
 type Handler struct {
-	principal *authz.Principal // the reader
-	pages     *page.Service
-	catalog   *catalog.Catalog
-	store     server.ViewStore
-	markdown  *markdown.Renderer
-	guard     *server.Guard
-	node      storage.NodeID
-	blame     func(ctx context.Context, name page.Name, after, limit int) ([]page.BlamedLine, bool, error)
-	lang      i18n.Language
-	layout    layout.Layout
-	words     layout.Words
-	titles    layout.Titles
-	notices   layout.Notices
-	renderer  render.Renderer
-	cache     *Cache
+	layout.Kit
+	renderer render.Renderer
+	cache    *Cache
 }
 
-// New returns the handler for page histories, diffs and recent changes on behalf of one user. The wiki argument is that user's view.
-// The layout and renderer must belong to the same user; the cache is
-// shared by all users.
-func New(wiki *server.View, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
+// New returns the handler for histories, diffs and recent changes, for the reader of frame. renderer must belong to the
+// same reader; the cache is shared by all.
+func New(frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
 	return &Handler{
-		principal: &wiki.Principal,
-		pages:     wiki.Pages,
-		catalog:   wiki.Catalog,
-		store:     wiki.Store,
-		markdown:  wiki.Markdown,
-		guard:     wiki.Guard,
-		node:      wiki.Node,
-		blame:     wiki.Blame,
-		lang:      frame.Lang(),
-		layout:    frame,
-		words:     frame.Words(),
-		titles:    frame.Titles(),
-		notices:   frame.Notices(),
-		renderer:  renderer,
-		cache:     cache,
+		Kit:      frame.Kit(),
+		renderer: renderer,
+		cache:    cache,
 	}
 }
 
@@ -81,33 +50,33 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 	if err != nil {
 		return err
 	}
-	list, address := h.pages.Lineage, server.PageURL(name)+"?history"
+	list, address := h.Wiki.Pages.Lineage, server.PageURL(name)+"?history"
 	if r.URL.Query().Has("name") {
-		list, address = h.pages.History, address+"&name"
+		list, address = h.Wiki.Pages.History, address+"&name"
 	}
 	revisions, err := list(name, before, PageLength+1)
 	if err != nil {
 		return err
 	}
 	revisions, next := server.CutList(PageLength, revisions)
-	p, err := h.pages.Page(r.Context(), name)
+	p, err := h.Wiki.Pages.Page(r.Context(), name)
 	if err != nil {
 		return err
 	}
-	show := &web.History{Chrome: h.layout.PageChrome(r, name, "history"), Base: layout.JoinBase(p.Heads)}
-	show.Chrome.Missing, show.Heading = !p.Live, h.catalog.Heading(name)
+	show := &web.History{Chrome: h.Layout.PageChrome(r, name, "history"), Base: layout.JoinBase(p.Heads)}
+	show.Chrome.Missing, show.Heading = !p.Live, h.Wiki.Catalog.Heading(name)
 	if len(revisions) > 0 {
-		show.EraseURL = screens.EraseURL(h.guard.Identify(r), string(name), "")
+		show.EraseURL = screens.EraseURL(h.Wiki.Guard.Identify(r), string(name), "")
 	}
 	if p.Conflict {
-		show.Several = h.lang.T("In conflict")
+		show.Several = h.Lang.T("In conflict")
 	} else if len(p.Heads) > 1 {
-		show.Several = h.lang.T("Merged into the current text")
+		show.Several = h.Lang.T("Merged into the current text")
 	}
 	show.Merges = h.mergedVersions(name, revisions)
 	shown := make([]*web.Revision, len(revisions))
 	for i, c := range revisions {
-		shown[i] = new(h.words.Revision(c.Commit))
+		shown[i] = new(h.Words.Revision(c.Commit))
 		shown[i].Current = slices.Contains(p.Heads, c.Hash)
 		shown[i].URL = server.PageURL(name) + "?rev=" + shown[i].Hash // the name of that time may be another page's
 		shown[i].DiffURL = server.PageURL(name) + "?diff=.." + shown[i].Hash
@@ -132,7 +101,7 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 	if len(revisions) == 0 && before == 0 && !p.Live {
 		status = http.StatusNotFound
 	}
-	return h.layout.Respond(w, r, status, screens.History(show))
+	return h.Layout.Respond(w, r, status, screens.History(show))
 }
 
 // mergedVersions returns, by the hash of each automatic merge among revisions, links to the versions of the named page
@@ -143,10 +112,10 @@ func (h *Handler) mergedVersions(name page.Name, revisions []storage.Revision) m
 		if !api.IsAutomaticMerge(r.Commit) {
 			continue
 		}
-		merges[r.Hash.String()] = api.Map(automerge.Edits(h.store, r.Commit), func(edit *storage.Commit) web.Link {
+		merges[r.Hash.String()] = api.Map(automerge.Edits(h.Wiki.Store, r.Commit), func(edit *storage.Commit) web.Link {
 			return web.Link{
 				URL:  server.PageURL(name) + "?rev=" + edit.Hash.String(),
-				Text: h.lang.T("the version by %s on %s", h.words.Author(edit), edit.Committer.Name),
+				Text: h.Lang.T("the version by %s on %s", h.Words.Author(edit), edit.Committer.Name),
 			}
 		})
 	}

@@ -28,7 +28,7 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	filter := filterOf(r)
-	show := &web.Recent{Chrome: h.layout.Chrome(r, filter.title(h.lang)), Filtered: filter != changeFilter{}}
+	show := &web.Recent{Chrome: h.Layout.Chrome(r, filter.title(h.Lang)), Filtered: filter != changeFilter{}}
 	show.Chrome.Active, show.Chrome.Feed = "recent", "/-/recent.atom"+filter.query("")
 	changes := h.readChanges(filter, before)
 	for shown := 0; shown < recentLength; {
@@ -54,7 +54,7 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 	if next != "" {
 		show.NextURL = "/-/recent" + filter.query(next)
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.Recent(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Recent(show))
 }
 
 // showRun adds the changes in run to days, the list of recent changes, under their dates in the given time zone.
@@ -62,7 +62,7 @@ func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
 // filter.
 func (h *Handler) showRun(days *[]web.Day, run []storage.Revision, filter changeFilter, zone *time.Location) {
 	for _, c := range run {
-		rev := h.words.Revision(c.Commit)
+		rev := h.Words.Revision(c.Commit)
 		day := dayOf(days, rev, zone)
 		own := "/-/recent" + changeFilter{filter.folder, scoped.Byline(filterName(c.Author.Name), c.Commit)}.query("")
 		if n := len(day.People); n == 0 || day.People[n-1].URL != own {
@@ -79,7 +79,7 @@ func (h *Handler) showRun(days *[]web.Day, run []storage.Revision, filter change
 func (h *Handler) whatChanged(changes []web.Revision) string {
 	all := len(changes)
 	pages := len(slices.DeleteFunc(changes, func(r web.Revision) bool { return r.File }))
-	return h.lang.T("changed %s", h.words.PagesAndFiles(pages, all-pages))
+	return h.Lang.T("changed %s", h.Words.PagesAndFiles(pages, all-pages))
 }
 
 // showLongRun adds a long run of changes, such as an import, to days as one folded group. The group's heading comes
@@ -88,12 +88,12 @@ func (h *Handler) whatChanged(changes []web.Revision) string {
 // authors' old dates.
 func (h *Handler) showLongRun(days *[]web.Day, run []storage.Revision, all *runSummary, filter changeFilter, zone *time.Location) {
 	by := web.Person{
-		Name: all.people(h.lang), What: all.what(h.lang), Left: all.changes - len(run),
+		Name: all.people(h.Lang), What: all.what(h.Lang), Left: all.changes - len(run),
 		LeftURL: "/-/recent" + filter.query(server.CursorOf(run[len(run)-1].Arrival)),
 	}
 	var newest web.Revision
 	for i, c := range run {
-		rev := h.words.Revision(c.Commit)
+		rev := h.Words.Revision(c.Commit)
 		rev.Time = web.At(c.Committer.When()) // an import keeps the old dates
 		if addChange(&by, rev, c.Commit); i == 0 {
 			newest = rev
@@ -154,7 +154,7 @@ func (h *Handler) showTitles(days []web.Day) {
 			case c.Deleted:
 				changes[i].Page = name.Title()
 			default:
-				changes[i].Page = h.titles.Of(name)
+				changes[i].Page = h.Titles.Of(name)
 			}
 		}
 	}

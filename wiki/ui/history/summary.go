@@ -34,7 +34,7 @@ func (h *Handler) describeEdits(ctx context.Context, name page.Name, edits []*we
 		if err != nil {
 			return err
 		}
-		d, err := h.pages.Diff(ctx, name, storage.Hash{}, hash)
+		d, err := h.Wiki.Pages.Diff(ctx, name, storage.Hash{}, hash)
 		if errors.Is(err, page.ErrNoRevision) || errors.Is(err, storage.ErrErased) { // the one before is revoked, or just erased
 			continue
 		}

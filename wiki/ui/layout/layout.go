@@ -27,11 +27,30 @@ type Layout struct {
 	cache  *Cache
 }
 
-// New returns the layout for one user. The wiki argument is that user's view. writer
-// must have its templates in the language lang. All layouts of one wiki should get the same cache.
+// New returns the layout for the reader whose view is wiki. writer must have its templates in the language lang. All
+// layouts of one wiki should get the same cache.
 func New(wiki *server.View, writer *web.Writer, lang i18n.Language, cache *Cache) Layout {
 	return Layout{wiki: wiki, writer: writer, lang: lang, cache: cache}
 }
+
+// Kit has what most screens need for one reader. Their handlers embed it.
+type Kit struct {
+	Wiki    *server.View
+	Lang    i18n.Language
+	Layout  Layout
+	Words   Words
+	Titles  Titles
+	Notices Notices
+	Mesh    Mesh
+}
+
+// Kit returns the helpers of the layout's reader.
+func (l Layout) Kit() Kit {
+	return Kit{Wiki: l.wiki, Lang: l.lang, Layout: l, Words: l.Words(), Titles: l.Titles(), Notices: l.Notices(), Mesh: l.Mesh()}
+}
+
+// Wiki returns the reader's view of the wiki.
+func (l Layout) Wiki() *server.View { return l.wiki }
 
 // Cache holds what the layouts of all readers share: the folder listings of the menu, which are keyed by the reader's
 // rights, and the last known state of the mesh. It is safe for concurrent use.

@@ -31,16 +31,16 @@ func (h *Handler) Pages(w http.ResponseWriter, r *http.Request) error {
 // One screen has up to folderLength entries; it begins at the entry in ?from=, or after the entry in ?cursor=. A long
 // list gets an index of first letters, if its order allows one.
 func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) error {
-	show := &web.Folder{Chrome: h.layout.Chrome(r, h.lang.T("All pages")), Folder: folder, Total: h.wiki.Catalog.Count(folder)}
+	show := &web.Folder{Chrome: h.Layout.Chrome(r, h.Lang.T("All pages")), Folder: folder, Total: h.Wiki.Catalog.Count(folder)}
 	if folder == "" {
 		show.Chrome.Active = "pages"
-		show.Links = []web.Link{{URL: "/-/tags", Text: h.lang.T("Tags")}, {URL: "/-/wanted", Text: h.lang.T("Wanted pages")}, {URL: "/-/orphans", Text: h.lang.T("Pages without links to them")}, {URL: "/-/deleted", Text: h.lang.T("Deleted pages")}}
+		show.Links = []web.Link{{URL: "/-/tags", Text: h.Lang.T("Tags")}, {URL: "/-/wanted", Text: h.Lang.T("Wanted pages")}, {URL: "/-/orphans", Text: h.Lang.T("Pages without links to them")}, {URL: "/-/deleted", Text: h.Lang.T("Deleted pages")}}
 	} else if name, err := page.ParseName(folder); err == nil {
-		show.Chrome = h.layout.PageChrome(r, name, "folder")
-		show.Chrome.Title = h.titles.Of(name)
-		show.Links = []web.Link{{URL: history.RecentURL(folder), Text: h.lang.T("Recent changes")}}
+		show.Chrome = h.Layout.PageChrome(r, name, "folder")
+		show.Chrome.Title = h.Titles.Of(name)
+		show.Links = []web.Link{{URL: history.RecentURL(folder), Text: h.Lang.T("Recent changes")}}
 		show.Chrome.Missing, show.Chrome.NoIndex = true, false
-		notices, err := h.notices.AboutLastDeletion(name)
+		notices, err := h.Notices.AboutLastDeletion(name)
 		if err != nil {
 			return err
 		}
@@ -48,13 +48,13 @@ func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) 
 			show.Links = append(show.Links, notice.Links...)
 		}
 	}
-	first, after := h.wiki.Order().Of(folder), r.URL.Query().Get("cursor")
-	show.ByHand = len(first) > 0 && show.Chrome.Arranges && h.wiki.Principal.Writes.Has(folder)
-	children, next := h.wiki.Catalog.Arranged(folder, first, cmp.Or(r.URL.Query().Get("from"), after), folderLength)
+	first, after := h.Wiki.Order().Of(folder), r.URL.Query().Get("cursor")
+	show.ByHand = len(first) > 0 && show.Chrome.Arranges && h.Wiki.Principal.Writes.Has(folder)
+	children, next := h.Wiki.Catalog.Arranged(folder, first, cmp.Or(r.URL.Query().Get("from"), after), folderLength)
 	if after != "" && len(children) > 0 && children[0].Name == after {
 		children = children[1:]
 	}
-	branches := h.titles.Branches(children)
+	branches := h.Titles.Branches(children)
 	hasLetters := len(branches) >= minLetters && lettersAreInRuns(branches)
 	last := ""
 	for i, branch := range branches {
@@ -63,7 +63,7 @@ func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) 
 		if branch.Title != "" {
 			item.Text += " (" + c.Name + ")"
 		}
-		if c.Pages > 0 && (c.Page || h.wiki.Catalog.IndexOf(c.Path) != "") {
+		if c.Pages > 0 && (c.Page || h.Wiki.Catalog.IndexOf(c.Path) != "") {
 			item.URL = layout.FolderURL(c.Path)
 		}
 		if first := firstLetter(branch.Text); first != last && hasLetters {
@@ -75,7 +75,7 @@ func (h *Handler) Folder(w http.ResponseWriter, r *http.Request, folder string) 
 	if next != "" {
 		show.NextURL = "/-/pages?" + url.Values{"in": {folder}, "cursor": {children[len(children)-1].Name}}.Encode()
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.Folder(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Folder(show))
 }
 
 // lettersAreInRuns reports whether all entries of branches that begin with the same letter stand together. That may not

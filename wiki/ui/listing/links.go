@@ -17,10 +17,10 @@ import (
 // Orphans serves GET /-/orphans, the list of pages to which no other page links.
 func (h *Handler) Orphans(w http.ResponseWriter, r *http.Request) error {
 	show := &web.List{
-		Notices: h.awaitLists(w, r), Chrome: h.layout.Chrome(r, h.lang.T("Pages without links to them")),
-		Intro: h.lang.T("Readers find these pages only by search or in their folder."), Empty: h.lang.T("Every page has a link to it."),
+		Notices: h.awaitLists(w, r), Chrome: h.Layout.Chrome(r, h.Lang.T("Pages without links to them")),
+		Intro: h.Lang.T("Readers find these pages only by search or in their folder."), Empty: h.Lang.T("Every page has a link to it."),
 	}
-	names, next := h.wiki.Catalog.Orphans(cursorOf(r), listLength)
+	names, next := h.Wiki.Catalog.Orphans(cursorOf(r), listLength)
 	return h.namesPage(w, r, show, names, next)
 }
 
@@ -31,20 +31,20 @@ func (h *Handler) Wanted(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	show := &web.List{Chrome: h.layout.Chrome(r, h.lang.T("Wanted pages")), Intro: h.lang.T("Other pages link to these, but they are not written yet."), Empty: h.lang.T("No page is missing.")}
+	show := &web.List{Chrome: h.Layout.Chrome(r, h.Lang.T("Wanted pages")), Intro: h.Lang.T("Other pages link to these, but they are not written yet."), Empty: h.Lang.T("No page is missing.")}
 	show.Notices = h.awaitLists(w, r)
-	wanted, more := h.wiki.Catalog.Wanted(skip, listLength)
+	wanted, more := h.Wiki.Catalog.Wanted(skip, listLength)
 	if more {
 		show.NextURL = "/-/wanted?cursor=" + strconv.Itoa(skip+listLength)
 	}
 	for _, m := range wanted {
-		note := h.lang.T("Linked from %s", m.From[0])
+		note := h.Lang.T("Linked from %s", m.From[0])
 		if more := len(m.From) - 1; more > 0 {
-			note = h.lang.T("Linked from %s and %d other pages", m.From[0], more)
+			note = h.Lang.T("Linked from %s and %d other pages", m.From[0], more)
 		}
 		show.Items = append(show.Items, web.ListItem{Link: web.Link{URL: h.wantedURL(m.Name, m.From), Text: string(m.Name)}, Note: note})
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.List(show))
 }
 
 // wantedURL returns the address at which to create a missing page, given the pages that link to it, of which there must
@@ -52,8 +52,8 @@ func (h *Handler) Wanted(w http.ResponseWriter, r *http.Request) error {
 // the linking pages, the address is beside the first of them instead. This keeps a link in a private folder from
 // leading its author to write a public page.
 func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
-	place := h.wiki.Catalog.PlaceOf(from[0], name)
-	if slices.ContainsFunc(from[1:], func(other page.Name) bool { return h.wiki.Catalog.PlaceOf(other, name) == name }) {
+	place := h.Wiki.Catalog.PlaceOf(from[0], name)
+	if slices.ContainsFunc(from[1:], func(other page.Name) bool { return h.Wiki.Catalog.PlaceOf(other, name) == name }) {
 		place = name
 	}
 	return server.PageURL(place)
@@ -63,13 +63,13 @@ func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
 // its link.
 func (h *Handler) Backlinks(w http.ResponseWriter, r *http.Request) error {
 	name, notices := mux.Vars(r)["path"], h.awaitLists(w, r)
-	links, next, err := h.wiki.Catalog.Backlinks(r.Context(), name, r.URL.Query().Get("cursor"), listLength)
+	links, next, err := h.Wiki.Catalog.Backlinks(r.Context(), name, r.URL.Query().Get("cursor"), listLength)
 	if err != nil {
 		return err
 	}
-	show := &web.List{Chrome: h.layout.Chrome(r, h.lang.T("Pages that link to %s", h.titles.Of(page.Name(name)))), Empty: h.lang.T("No page links to it."), Items: h.titles.LinkItems(links), Notices: notices}
+	show := &web.List{Chrome: h.Layout.Chrome(r, h.Lang.T("Pages that link to %s", h.Titles.Of(page.Name(name)))), Empty: h.Lang.T("No page links to it."), Items: h.Titles.LinkItems(links), Notices: notices}
 	if next != "" {
 		show.NextURL = r.URL.EscapedPath() + "?cursor=" + url.QueryEscape(next)
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.List(show))
 }

@@ -6,10 +6,8 @@ package listing
 import (
 	"net/http"
 
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/remotepage"
-	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/layout"
 	"github.com/erwik/erwik/wiki/ui/screens"
 	"github.com/erwik/erwik/wiki/web"
@@ -23,24 +21,15 @@ const (
 
 // Handler serves the lists of pages and the search to one reader.
 type Handler struct {
-	wiki    *server.View
-	lang    i18n.Language
-	layout  layout.Layout
-	titles  layout.Titles
-	menu    layout.Menu
-	notices layout.Notices
+	layout.Kit
+	menu layout.Menu
 }
 
-// New returns the handler for search and lists of pages on behalf of one user. The wiki argument is that user's view.
-// The layout must belong to the same user.
-func New(wiki *server.View, frame layout.Layout) *Handler {
+// New returns the handler for search and lists of pages, for the reader of frame.
+func New(frame layout.Layout) *Handler {
 	return &Handler{
-		wiki:    wiki,
-		lang:    frame.Lang(),
-		layout:  frame,
-		titles:  frame.Titles(),
-		menu:    frame.Menu(),
-		notices: frame.Notices(),
+		Kit:  frame.Kit(),
+		menu: frame.Menu(),
 	}
 }
 
@@ -48,10 +37,10 @@ func New(wiki *server.View, frame layout.Layout) *Handler {
 // start or a large import. If the catalog is still behind, awaitLists marks the response w as outdated, and returns a
 // notice that the list may be incomplete.
 func (h *Handler) awaitLists(w http.ResponseWriter, r *http.Request) []web.Notice {
-	if remotepage.AwaitCatalog(h.wiki, w, r) {
+	if remotepage.AwaitCatalog(h.Wiki, w, r) {
 		return nil
 	}
-	return []web.Notice{{Class: "warn", Text: h.lang.T("This list may be incomplete: the node is still reading the pages.")}}
+	return []web.Notice{{Class: "warn", Text: h.Lang.T("This list may be incomplete: the node is still reading the pages.")}}
 }
 
 // cursorOf returns ?cursor= of r for a list that is sorted by name: the last page of the previous part, or "" for the
@@ -62,12 +51,12 @@ func cursorOf(r *http.Request) page.Name { return page.Name(r.URL.Query().Get("c
 // the cursor in a link to the following part of the list.
 func (h *Handler) namesPage(w http.ResponseWriter, r *http.Request, show *web.List, names []page.Name, next page.Name) error {
 	for _, name := range names {
-		show.Items = append(show.Items, h.titles.PageItem(name))
+		show.Items = append(show.Items, h.Titles.PageItem(name))
 	}
 	if next != "" {
 		query := r.URL.Query()
 		query.Set("cursor", string(next))
 		show.NextURL = r.URL.Path + "?" + query.Encode()
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.List(show))
 }

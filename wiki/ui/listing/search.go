@@ -67,7 +67,7 @@ func (s searchRequest) address(only string, skip int) string {
 
 // sectionOf returns the folder of the pages below the named page, or the folder that it lies in if it has none.
 func (h *Handler) sectionOf(name page.Name) string {
-	if h.wiki.Catalog.Count(string(name)) > 0 {
+	if h.Wiki.Catalog.Count(string(name)) > 0 {
 		return string(name)
 	}
 	return name.Folder()
@@ -84,15 +84,15 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	if around, err := page.ParseName(r.URL.Query().Get("around")); err == nil {
 		asked.folder = h.sectionOf(around)
 	}
-	chrome := h.layout.Chrome(r, h.lang.T("Search"))
+	chrome := h.Layout.Chrome(r, h.Lang.T("Search"))
 	chrome.Query, chrome.Asks = asked.words, true
-	isOutdated := h.wiki.SearchLags() // before the search, since the lag may end during it
+	isOutdated := h.Wiki.SearchLags() // before the search, since the lag may end during it
 	screen := screens.Search{
-		Chrome: chrome, In: asked.folder, By: asked.author, Only: asked.only, ReadsDocuments: h.wiki.NodeInfo.Documents != nil,
+		Chrome: chrome, In: asked.folder, By: asked.author, Only: asked.only, ReadsDocuments: h.Wiki.NodeInfo.Documents != nil,
 	}
 	if asked.only != api.OnlyFiles {
-		query := search.Query{Text: asked.query(), Skip: asked.skip, Limit: foundPerScreen, Archived: h.wiki.Catalog.Archived()}
-		found, err := h.wiki.Find(r.Context(), query)
+		query := search.Query{Text: asked.query(), Skip: asked.skip, Limit: foundPerScreen, Archived: h.Wiki.Catalog.Archived()}
+		found, err := h.Wiki.Find(r.Context(), query)
 		if err != nil {
 			return err
 		}
@@ -101,7 +101,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 	}
 	if isOutdated {
 		w.Header().Set(remotepage.OutdatedHeader, "1")
-		screen.Notices = []web.Notice{{Class: "warn", Text: h.lang.T("The results may be incomplete: the node is still indexing pages.")}}
+		screen.Notices = []web.Notice{{Class: "warn", Text: h.Lang.T("The results may be incomplete: the node is still indexing pages.")}}
 	}
 	wantsFiles := asked.only == api.OnlyFiles || asked.only != api.OnlyPages && asked.skip == 0
 	if wantsFiles && asked.words != "" {
@@ -113,7 +113,7 @@ func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	putGuessesLast(&screen)
-	return h.layout.Respond(w, r, http.StatusOK, screen)
+	return h.Layout.Respond(w, r, http.StatusOK, screen)
 }
 
 // showPages adds the matching pages to screen. If the query could be the name of a new page, it offers to create that.
@@ -127,8 +127,8 @@ func (h *Handler) showPages(asked searchRequest, found api.SearchResponse, scree
 		screen.NextURL = asked.address(asked.only, next)
 	}
 	isTitle := slices.ContainsFunc(found.Items, func(hit api.SearchHit) bool { return strings.EqualFold(hit.Title, query) })
-	if name, err := page.ParseName(query); err == nil && !isTitle && !isFiltered(query) && !h.wiki.Pages.IsLive(name) {
-		screen.Create = &web.Link{URL: h.layout.CreateURL(name), Text: string(name)}
+	if name, err := page.ParseName(query); err == nil && !isTitle && !isFiltered(query) && !h.Wiki.Pages.IsLive(name) {
+		screen.Create = &web.Link{URL: h.Layout.CreateURL(name), Text: string(name)}
 	}
 }
 
@@ -146,10 +146,10 @@ func (h *Handler) guessNotes(guesses *api.SearchGuesses) (notes []string) {
 		return nil
 	}
 	for _, changed := range guesses.Changed {
-		notes = append(notes, h.lang.T("In place of “%s”, search took %s.", changed.Word, h.quoted(changed.To)))
+		notes = append(notes, h.Lang.T("In place of “%s”, search took %s.", changed.Word, h.quoted(changed.To)))
 	}
 	if len(guesses.Dropped) > 0 {
-		notes = append(notes, h.lang.T("Search also tried without %s.", h.quoted(guesses.Dropped)))
+		notes = append(notes, h.Lang.T("Search also tried without %s.", h.quoted(guesses.Dropped)))
 	}
 	return notes
 }
@@ -159,7 +159,7 @@ func (h *Handler) quoted(words []string) string {
 	if len(words) == 0 {
 		return ""
 	}
-	return h.lang.List(api.Map(words, func(word string) string { return h.lang.T("“%s”", word) }))
+	return h.Lang.List(api.Map(words, func(word string) string { return h.Lang.T("“%s”", word) }))
 }
 
 // putGuessesLast moves the pages that are guesses below the files, if one of those has all words. Otherwise the pages
@@ -186,7 +186,7 @@ func (h *Handler) findDocuments(ctx context.Context, asked searchRequest, screen
 	if asked.only == api.OnlyFiles {
 		limit, next = foundPerScreen, asked.skip+foundPerScreen
 	}
-	found, err := server.FindInFiles(ctx, h.wiki, filesearch.Query{Text: asked.query(), Skip: asked.skip, Limit: limit})
+	found, err := server.FindInFiles(ctx, h.Wiki, filesearch.Query{Text: asked.query(), Skip: asked.skip, Limit: limit})
 	if err != nil || found == nil {
 		return err
 	}
@@ -219,7 +219,7 @@ func (h *Handler) findFileNames(asked searchRequest, screen *screens.Search) err
 		return nil
 	}
 	prefix := strings.TrimPrefix(asked.folder+"/", "/")
-	files, _, err := h.wiki.Pages.FindFiles(prefix, words, "", len(screen.Documents)+foundFiles+1)
+	files, _, err := h.Wiki.Pages.FindFiles(prefix, words, "", len(screen.Documents)+foundFiles+1)
 	for _, f := range files {
 		title, folder := f.Name.Title(), page.Name(f.Name).Folder()
 		isSame := func(d screens.FoundDocument) bool { return d.Text == title && d.Folder == folder }

@@ -15,13 +15,13 @@ import (
 func (h *Handler) Tags(w http.ResponseWriter, r *http.Request) error {
 	notices := h.awaitLists(w, r)
 	if tag := r.URL.Query().Get("tag"); tag != "" {
-		names, next := catalog.Cut(h.wiki.Catalog.Tagged(tag), cursorOf(r), listLength)
-		return h.namesPage(w, r, &web.List{Chrome: h.layout.Chrome(r, "#"+tag), Notices: notices, Empty: h.lang.T("No page has this tag.")}, names, next)
+		names, next := catalog.Cut(h.Wiki.Catalog.Tagged(tag), cursorOf(r), listLength)
+		return h.namesPage(w, r, &web.List{Chrome: h.Layout.Chrome(r, "#"+tag), Notices: notices, Empty: h.Lang.T("No page has this tag.")}, names, next)
 	}
-	show := &web.Tags{Chrome: h.layout.Chrome(r, h.lang.T("Tags")), Notices: notices}
-	tags, _ := h.wiki.Catalog.Tags("", math.MaxInt)
+	show := &web.Tags{Chrome: h.Layout.Chrome(r, h.Lang.T("Tags")), Notices: notices}
+	tags, _ := h.Wiki.Catalog.Tags("", math.MaxInt)
 	for _, t := range tags {
 		show.Tags = append(show.Tags, web.FolderItem{Link: web.Link{URL: markdown.TagURL(t.Name), Text: "#" + t.Name}, Pages: t.Pages})
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.Tags(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Tags(show))
 }

@@ -20,7 +20,7 @@ const shownDeleted = 10
 // subtree returns a handle for deleting or restoring everything in the named folder, subject to the current user's
 // access rights.
 func (h *Handler) subtree(name page.Name) subtree.Folder {
-	return subtree.Folder{Name: name, Wiki: h.wiki.Catalog.WithLinks(), Store: h.wiki.Store}
+	return subtree.Folder{Name: name, Wiki: h.Wiki.Catalog.WithLinks(), Store: h.Wiki.Store}
 }
 
 // AskToDeleteFolder asks whether to delete the named folder, and shows what would be deleted. The form carries a digest
@@ -32,17 +32,17 @@ func (h *Handler) AskToDeleteFolder(w http.ResponseWriter, r *http.Request, name
 		return err
 	}
 	show := screens.DeleteFolder{
-		Chrome: h.layout.QuestionChrome(r, name, "delete"), What: h.words.PagesAndFiles(len(d.Pages), d.Files), Kept: d.Kept, Digest: d.Digest(),
-		Items: api.Map(d.Pages[:min(len(d.Pages), shownDeleted)], h.titles.PageItem), More: max(0, len(d.Pages)-shownDeleted),
+		Chrome: h.Layout.QuestionChrome(r, name, "delete"), What: h.Words.PagesAndFiles(len(d.Pages), d.Files), Kept: d.Kept, Digest: d.Digest(),
+		Items: api.Map(d.Pages[:min(len(d.Pages), shownDeleted)], h.Titles.PageItem), More: max(0, len(d.Pages)-shownDeleted),
 	}
 	if show.Notices, err = h.guestNotices(name, d.Pages...); err != nil {
 		return err
 	}
 	if status == http.StatusConflict {
-		show.Notices = append(show.Notices, web.Notice{Class: "warn", Text: h.lang.T("Not deleted yet: the folder has changed since you opened this list.")})
+		show.Notices = append(show.Notices, web.Notice{Class: "warn", Text: h.Lang.T("Not deleted yet: the folder has changed since you opened this list.")})
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, status, show)
+	return h.Layout.Respond(w, r, status, show)
 }
 
 // DeleteFolder deletes the pages and files of the folder e.Name, and leads to the screen that offers Undo. digest
@@ -50,7 +50,7 @@ func (h *Handler) AskToDeleteFolder(w http.ResponseWriter, r *http.Request, name
 // It refuses while the node is copying the wiki, since parts of the folder may not have arrived. If the deletion fails
 // halfway, the reader sees the error, and can still undo the part that was done.
 func (h *Handler) DeleteFolder(w http.ResponseWriter, r *http.Request, e page.Edit, digest string) error {
-	if h.wiki.NodeInfo.Copying() != nil { // the rest of the folder may be still to come
+	if h.Wiki.NodeInfo.Copying() != nil { // the rest of the folder may be still to come
 		return server.ErrNotCopied
 	}
 	folder := h.subtree(e.Name)
@@ -61,7 +61,7 @@ func (h *Handler) DeleteFolder(w http.ResponseWriter, r *http.Request, e page.Ed
 	if d.Digest() != digest {
 		return h.AskToDeleteFolder(w, r, e.Name, http.StatusConflict)
 	}
-	saved, err := h.wiki.Save(w, r, func() (page.Saved, error) {
+	saved, err := h.Wiki.Save(w, r, func() (page.Saved, error) {
 		first, err := folder.Delete(r.Context(), d, e.Author)
 		return page.Saved{Commit: first}, err
 	})
@@ -70,10 +70,10 @@ func (h *Handler) DeleteFolder(w http.ResponseWriter, r *http.Request, e page.Ed
 	}
 	var notices []web.Notice
 	if err != nil { // the part that is deleted still needs its Undo
-		detail, _ := h.words.OfError(err)
-		notices = []web.Notice{{Class: "bad", Text: h.words.AsSentence(detail)}}
+		detail, _ := h.Words.OfError(err)
+		notices = []web.Notice{{Class: "bad", Text: h.Words.AsSentence(detail)}}
 	}
-	remotepage.AwaitCatalog(h.wiki, w, r) // for the menu
+	remotepage.AwaitCatalog(h.Wiki, w, r) // for the menu
 	return h.finish(w, r, e.Name, layout.WithQuery(e.Name, "deleted-folder", saved.Commit.Hash.String()), notices)
 }
 
@@ -104,8 +104,8 @@ func (h *Handler) OfferRestore(w http.ResponseWriter, r *http.Request, name page
 			files++
 		}
 	}
-	show := screens.DeletedFolder{Chrome: h.layout.QuestionChrome(r, name, "delete"), What: h.words.PagesAndFiles(len(deletions)-files, files), First: first.String()}
-	return h.layout.Respond(w, r, http.StatusOK, show)
+	show := screens.DeletedFolder{Chrome: h.Layout.QuestionChrome(r, name, "delete"), What: h.Words.PagesAndFiles(len(deletions)-files, files), First: first.String()}
+	return h.Layout.Respond(w, r, http.StatusOK, show)
 }
 
 // RestoreFolder handles the button that undoes the deletion of the folder e.Name. rev is the hash of the deletion's
@@ -116,13 +116,13 @@ func (h *Handler) RestoreFolder(w http.ResponseWriter, r *http.Request, e page.E
 	if err != nil {
 		return api.BadRequest("rev", "%v", err)
 	}
-	_, err = h.wiki.Save(w, r, func() (page.Saved, error) {
+	_, err = h.Wiki.Save(w, r, func() (page.Saved, error) {
 		return page.Saved{}, h.subtree(e.Name).Restore(r.Context(), first, e.Author)
 	})
 	if err != nil {
 		return err
 	}
-	if err := h.wiki.Catalog.Await(r.Context()); err != nil { // or pages would still seem to be missing
+	if err := h.Wiki.Catalog.Await(r.Context()); err != nil { // or pages would still seem to be missing
 		return err
 	}
 	return h.finish(w, r, e.Name, server.PageURL(e.Name), nil)

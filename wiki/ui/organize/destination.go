@@ -59,7 +59,7 @@ func (h *Handler) destinationIn(form url.Values, from page.Name, isCopy bool) de
 		return n
 	}
 	n.to = string(name)
-	if twin := editing.TwinOf(h.wiki.Pages, h.wiki.Catalog, name); twin != "" && (isCopy || twin != from) {
+	if twin := editing.TwinOf(h.Wiki.Pages, h.Wiki.Catalog, name); twin != "" && (isCopy || twin != from) {
 		n.to, n.refusal = string(twin), page.ErrPageExists
 	}
 	return n
@@ -68,7 +68,7 @@ func (h *Handler) destinationIn(form url.Values, from page.Name, isCopy bool) de
 // keepsName reports whether the named page must keep its name when it gets a new title. That holds for Home and for the
 // index page of a folder, such as "Team/README", which would lose their role under another name.
 func (h *Handler) keepsName(name page.Name) bool {
-	return name == starter.Home || name.Folder() != "" && h.wiki.Catalog.IndexOf(name.Folder()) == name
+	return name == starter.Home || name.Folder() != "" && h.Wiki.Catalog.IndexOf(name.Folder()) == name
 }
 
 // nameFields returns the inputs that the form for moving or copying a page needs in order to show the destination n: a
@@ -87,9 +87,9 @@ func (h *Handler) nameFields(n destination) screens.NameFields {
 	if n.isCopy {
 		picker.Form, picker.Without = server.PageURL(n.from)+"?duplicate", ""
 	}
-	fields.Parent = &screens.Parent{Value: "/", Title: h.lang.T("Top level"), Picker: picker.Address()}
+	fields.Parent = &screens.Parent{Value: "/", Title: h.Lang.T("Top level"), Picker: picker.Address()}
 	if folder := to.Folder(); folder != "" {
-		fields.Parent.Value, fields.Parent.Title = folder, h.titles.InFolder(page.Name(folder))
+		fields.Parent.Value, fields.Parent.Title = folder, h.Titles.InFolder(page.Name(folder))
 	}
 	return fields
 }
@@ -110,15 +110,15 @@ func isConfirmed(form url.Values, to string) bool {
 // futureReaders returns a sentence that says who will be able to read a page after it is moved or copied to the
 // destination n, or that the name cannot be used. It returns "" in a wiki without access rules. Nothing is changed.
 func (h *Handler) futureReaders(n destination) string {
-	plan, err := h.wiki.Readers.Plan()
+	plan, err := h.Wiki.Readers.Plan()
 	if err != nil || !plan.HasRules() {
 		return ""
 	}
 	to, err := page.ParseName(n.to)
 	if err != nil || n.refusal != nil || h.planRules(n, plan, string(to)) != nil {
-		return h.lang.T("You cannot use this name.")
+		return h.Lang.T("You cannot use this name.")
 	}
-	return h.lang.T("Who will read “%s”: %s.", to, plan.Who(h.lang, string(to)))
+	return h.Lang.T("Who will read “%s”: %s.", to, plan.Who(h.Lang, string(to)))
 }
 
 // planRules records in plan how the access rules would change if the page n.from were moved or copied to the given
@@ -132,7 +132,7 @@ func (h *Handler) planRules(n destination, plan *scoped.Plan, to string) error {
 	if n.isCopy {
 		return plan.Copy(from, to, n.withRule)
 	}
-	if n.withBelow || !h.wiki.Pages.IsLive(n.from) {
+	if n.withBelow || !h.Wiki.Pages.IsLive(n.from) {
 		if err := plan.Follow(from, to); err != nil {
 			return err
 		}
@@ -147,7 +147,7 @@ func (h *Handler) planRules(n destination, plan *scoped.Plan, to string) error {
 // changes. query has the form's present fields. The response is a plain sentence that says who would be able to read
 // the named page at its destination.
 func (h *Handler) SendReaders(w http.ResponseWriter, query url.Values, name page.Name) error {
-	if !h.wiki.Pages.IsLive(name) && h.wiki.Catalog.Count(string(name)) == 0 {
+	if !h.Wiki.Pages.IsLive(name) && h.Wiki.Catalog.Count(string(name)) == 0 {
 		return page.ErrNoPage
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")

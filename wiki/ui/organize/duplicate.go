@@ -23,15 +23,15 @@ const maxCopyNumber = 100
 // series "Plan (copy)", "Plan (copy) 2" and so on whose name no page has ever had. Under the name of a deleted page,
 // the copy would continue that page's history.
 func (h *Handler) AskToDuplicate(w http.ResponseWriter, r *http.Request, name page.Name) error {
-	remotepage.AwaitSaves(r.Context(), h.wiki)
-	first := h.lang.T("%s (copy)", h.titles.Of(name))
+	remotepage.AwaitSaves(r.Context(), h.Wiki)
+	first := h.Lang.T("%s (copy)", h.Titles.Of(name))
 	parent := r.URL.Query().Get("parent")
 	if page.IsTemplate(parent + "/") {
-		first = h.lang.T("%s (template)", h.titles.Of(name)) // under the same title, it would compete for short links
+		first = h.Lang.T("%s (template)", h.Titles.Of(name)) // under the same title, it would compete for short links
 	}
 	form := url.Values{"title": {first}, "parent": {parent}}
 	chosen := h.destinationIn(form, name, true)
-	for number := 2; number <= maxCopyNumber && h.wiki.Pages.Holds(page.Name(chosen.to)); number++ {
+	for number := 2; number <= maxCopyNumber && h.Wiki.Pages.Holds(page.Name(chosen.to)); number++ {
 		form.Set("title", fmt.Sprint(first, " ", number))
 		chosen = h.destinationIn(form, name, true)
 	}
@@ -43,20 +43,20 @@ func (h *Handler) AskToDuplicate(w http.ResponseWriter, r *http.Request, name pa
 // confirmation if the copy would have other readers than the original.
 func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen destination, last refusedMove) error {
 	name, to := chosen.from, chosen.to
-	if !h.wiki.Pages.IsLive(name) {
+	if !h.Wiki.Pages.IsLive(name) {
 		return page.ErrNoPage
 	}
-	readers, err := h.wiki.Readers.Plan()
+	readers, err := h.Wiki.Readers.Plan()
 	if err != nil {
 		return err
 	}
-	show := screens.Duplicate{Chrome: h.layout.QuestionChrome(r, name, "duplicate"), To: to, HasRule: readers.HasRule(string(name))}
+	show := screens.Duplicate{Chrome: h.Layout.QuestionChrome(r, name, "duplicate"), To: to, HasRule: readers.HasRule(string(name))}
 	show.IsTemplate = page.IsTemplate(to)
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {
 		show.Confirm, show.LeavesRule = errors.Is(last.why, scoped.ErrChange), !last.form.Has("rule")
 		if show.Confirm {
-			notice.Text = h.words.AsSentence(h.words.AboutReaders(last.why))
+			notice.Text = h.Words.AsSentence(h.Words.AboutReaders(last.why))
 		}
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
@@ -64,7 +64,7 @@ func (h *Handler) duplicatePage(w http.ResponseWriter, r *http.Request, chosen d
 	show.NameFields = h.nameFields(chosen)
 	show.Readers, show.Asked = h.futureReaders(chosen), chosen.boxes()
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, status, show)
+	return h.Layout.Respond(w, r, status, show)
 }
 
 // Duplicate handles the submitted form that copies the page e.Name in the name of e.Author, and leads to the copy. If
@@ -75,13 +75,13 @@ func (h *Handler) Duplicate(w http.ResponseWriter, r *http.Request, e page.Edit,
 	to := chosen.to
 	request := rename.CopyRequest{From: e.Name, Title: chosen.title, Author: e.Author, WithRule: form.Has("rule"), Confirm: isConfirmed(form, to)}
 	var redirected []page.Name
-	_, err := h.wiki.Save(w, r, func() (_ page.Saved, err error) {
+	_, err := h.Wiki.Save(w, r, func() (_ page.Saved, err error) {
 		if chosen.refusal != nil {
 			return page.Saved{}, chosen.refusal
 		}
 		request.To, err = page.ParseName(to)
 		if err == nil {
-			redirected, err = rename.Copy(r.Context(), h.wiki.Catalog.WithLinks(), request)
+			redirected, err = rename.Copy(r.Context(), h.Wiki.Catalog.WithLinks(), request)
 		}
 		return page.Saved{}, err
 	})
@@ -91,13 +91,13 @@ func (h *Handler) Duplicate(w http.ResponseWriter, r *http.Request, e page.Edit,
 	if err != nil {
 		return err
 	}
-	if copied, err := h.wiki.Pages.Page(r.Context(), request.To); err == nil {
+	if copied, err := h.Wiki.Pages.Page(r.Context(), request.To); err == nil {
 		h.saver.NoteCreation(r.Context(), page.Saved{Name: copied.Name, Commit: copied.Latest, Created: true})
 	}
 	redirects := api.Redirects{Incomplete: len(redirected) > shownUpdated}
 	for _, name := range redirected[:min(len(redirected), shownUpdated)] {
 		redirects.Pages = append(redirects.Pages, string(name))
 	}
-	remotepage.AwaitSaves(r.Context(), h.wiki) // so that the menu has the copy, and short links find its files
-	return h.finish(w, r, request.To, layout.WithQuery(request.To, "saved", ""), screens.RedirectNotices(h.lang, redirects))
+	remotepage.AwaitSaves(r.Context(), h.Wiki) // so that the menu has the copy, and short links find its files
+	return h.finish(w, r, request.To, layout.WithQuery(request.To, "saved", ""), screens.RedirectNotices(h.Lang, redirects))
 }

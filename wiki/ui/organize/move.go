@@ -41,8 +41,8 @@ func (h *Handler) AskToMove(w http.ResponseWriter, r *http.Request, name page.Na
 		query.Del("to")
 	}
 	if query.Has("rename") {
-		remotepage.AwaitSaves(r.Context(), h.wiki)
-		query.Set("title", h.titles.Of(name))
+		remotepage.AwaitSaves(r.Context(), h.Wiki)
+		query.Set("title", h.Titles.Of(name))
 	}
 	return h.movePage(w, r, h.destinationIn(query, name, false), refusedMove{})
 }
@@ -61,15 +61,15 @@ type refusedMove struct {
 func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destination, last refusedMove) error {
 	name, to := chosen.from, chosen.to
 	onlyTitle := chosen.hasTitle && h.keepsName(name)
-	p, err := h.wiki.Pages.Page(r.Context(), name)
+	p, err := h.Wiki.Pages.Page(r.Context(), name)
 	if err != nil {
 		return err
 	}
-	below := h.wiki.Catalog.Count(string(name))
+	below := h.Wiki.Catalog.Count(string(name))
 	if !p.Live && below == 0 || p.Starter && !onlyTitle {
 		return page.ErrNoPage
 	}
-	show := screens.Rename{Chrome: h.layout.QuestionChrome(r, name, "move"), Base: layout.JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}
+	show := screens.Rename{Chrome: h.Layout.QuestionChrome(r, name, "move"), Base: layout.JoinBase(p.Heads), To: to, Below: below, IsFolder: !p.Live}
 	show.NameFields, show.KeepsName = h.nameFields(chosen), onlyTitle
 	status := http.StatusOK
 	if notice := h.whyNotMoved(last.why, to); notice != nil {
@@ -80,10 +80,10 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 		show.KeepsReaders = change.KeepsReaders()
 		show.KeepsRule = len(change.Changes) == 0 && len(change.BeyondFolder) > 0
 	}
-	if readers, err := h.wiki.Readers.Plan(); err == nil {
+	if readers, err := h.Wiki.Readers.Plan(); err == nil {
 		show.HasRule = p.Live && readers.HasRule(string(name))
 		if sharedWith := readers.SharedWith(string(name)); len(sharedWith) > 0 {
-			text := h.lang.T("%s.", scoped.AboutOldName(h.lang, string(name), sharedWith))
+			text := h.Lang.T("%s.", scoped.AboutOldName(h.Lang, string(name), sharedWith))
 			show.Notices = append(show.Notices, web.Notice{Text: text})
 		}
 	}
@@ -96,15 +96,15 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 	if err != nil {
 		return err
 	}
-	show.Updated = h.titles.LinkItems(slices.DeleteFunc(links, func(l catalog.Backlink) bool { // links of starter pages do not change
-		from, err := h.wiki.Pages.Page(r.Context(), l.Name)
-		return err == nil && from.Starter || !h.wiki.Principal.Writes.Has(string(l.Name)) || h.wiki.Readers.Widens(to, string(l.Name))
+	show.Updated = h.Titles.LinkItems(slices.DeleteFunc(links, func(l catalog.Backlink) bool { // links of starter pages do not change
+		from, err := h.Wiki.Pages.Page(r.Context(), l.Name)
+		return err == nil && from.Starter || !h.Wiki.Principal.Writes.Has(string(l.Name)) || h.Wiki.Readers.Widens(to, string(l.Name))
 	}))
 	if !isComplete {
-		show.MoreUpdated = h.lang.T("There may be more.")
+		show.MoreUpdated = h.Lang.T("There may be more.")
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, status, show)
+	return h.Layout.Respond(w, r, status, show)
 }
 
 // linksInto returns up to shownUpdated pages that link to the named page or, if withBelow is set, to a page below it.
@@ -112,7 +112,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 func (h *Handler) linksInto(ctx context.Context, name page.Name, withBelow bool) (all []catalog.Backlink, isComplete bool, err error) {
 	targets, isComplete := []page.Name{name}, true
 	if withBelow {
-		below, next, err := h.wiki.Pages.Pages(string(name)+"/", "", searchedBelow)
+		below, next, err := h.Wiki.Pages.Pages(string(name)+"/", "", searchedBelow)
 		if err != nil {
 			return nil, false, err
 		}
@@ -123,7 +123,7 @@ func (h *Handler) linksInto(ctx context.Context, name page.Name, withBelow bool)
 	}
 	listed, read := map[page.Name]bool{}, 0
 	for _, target := range targets {
-		links, next, err := h.wiki.Catalog.Backlinks(ctx, string(target), "", shownUpdated)
+		links, next, err := h.Wiki.Catalog.Backlinks(ctx, string(target), "", shownUpdated)
 		if err != nil {
 			return nil, false, err
 		}
@@ -146,22 +146,22 @@ func (h *Handler) linksInto(ctx context.Context, name page.Name, withBelow bool)
 // any other error, and for a nil err, it returns nil.
 func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	if errors.Is(err, scoped.ErrChange) {
-		return &web.Notice{Class: "warn", Text: h.lang.T("Not renamed yet: %s.", h.words.AboutReaders(err))}
+		return &web.Notice{Class: "warn", Text: h.Lang.T("Not renamed yet: %s.", h.Words.AboutReaders(err))}
 	}
 	if denied, ok := errors.AsType[*api.Error](err); ok && denied.Status == http.StatusForbidden {
-		return &web.Notice{Class: "bad", Text: h.words.AsSentence(h.lang.Translate(denied.Detail))}
+		return &web.Notice{Class: "bad", Text: h.Words.AsSentence(h.Lang.Translate(denied.Detail))}
 	}
 	if errors.Is(err, page.ErrPageExists) {
-		return &web.Notice{Class: "bad", Text: h.lang.T("There is a page “%s” already. Choose another name.", to), Links: []web.Link{{URL: markdown.URL(to), Text: h.lang.T("Open it")}}}
+		return &web.Notice{Class: "bad", Text: h.Lang.T("There is a page “%s” already. Choose another name.", to), Links: []web.Link{{URL: markdown.URL(to), Text: h.Lang.T("Open it")}}}
 	}
 	if name, ok := errors.AsType[*page.NameError](err); ok {
-		return &web.Notice{Class: "bad", Text: h.lang.T("This name is refused: %s.", h.words.Explain(name.Why)) + " " + h.words.Sentence(name.Do)}
+		return &web.Notice{Class: "bad", Text: h.Lang.T("This name is refused: %s.", h.Words.Explain(name.Why)) + " " + h.Words.Sentence(name.Do)}
 	}
 	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "to" {
-		return &web.Notice{Class: "bad", Text: h.lang.T("This name is refused: %s.", h.words.Explain(field.Why))}
+		return &web.Notice{Class: "bad", Text: h.Lang.T("This name is refused: %s.", h.Words.Explain(field.Why))}
 	}
 	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "close_old" {
-		return &web.Notice{Class: "bad", Text: h.lang.T("Not renamed: %s.", h.words.Explain(field.Why))}
+		return &web.Notice{Class: "bad", Text: h.Lang.T("Not renamed: %s.", h.Words.Explain(field.Why))}
 	}
 	return nil
 }
@@ -170,7 +170,7 @@ func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 // version that the author saw. On success, or if the form changes nothing, it leads to the page. If the reader can
 // resolve a refusal, for example by choosing another name, Move shows the form again.
 func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, e page.Edit) error {
-	remotepage.AwaitSaves(r.Context(), h.wiki)
+	remotepage.AwaitSaves(r.Context(), h.Wiki)
 	chosen := h.destinationIn(f.Values, f.Name, false)
 	m := rename.Request{
 		From: f.MoveSource(), To: chosen.to, Base: e.Base, UpdateLinks: !f.Values.Has("keep_links"), Author: e.Author, Summary: e.Summary,
@@ -178,7 +178,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, 
 		WithRule: chosen.withRule, Retitle: true,
 	}
 	staysInPlace := chosen.to == string(f.Name)
-	if h.wiki.Pages.Exists(string(f.Name)) && (!staysInPlace || chosen.title != h.titles.Of(f.Name)) {
+	if h.Wiki.Pages.Exists(string(f.Name)) && (!staysInPlace || chosen.title != h.Titles.Of(f.Name)) {
 		m.Title = chosen.title
 	}
 	err := chosen.refusal
@@ -200,15 +200,15 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, 
 // existing folder, because moving it back would also take the pages that were there before.
 func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m rename.Request) error {
 	below := strings.HasSuffix(m.From, "/")
-	joins := below && m.From != m.To+"/" && h.wiki.Catalog.Count(strings.Trim(m.To, "/")) > 0
+	joins := below && m.From != m.To+"/" && h.Wiki.Catalog.Count(strings.Trim(m.To, "/")) > 0
 	m.WithFiles, m.Interactive = true, true
-	moved, err := h.wiki.Move(w, r, m)
+	moved, err := h.Wiki.Move(w, r, m)
 	if err != nil {
 		return err
 	}
-	remotepage.AwaitSaves(r.Context(), h.wiki) // so that the menu has the new title
+	remotepage.AwaitSaves(r.Context(), h.Wiki) // so that the menu has the new title
 	notices := h.moveNotices(m, moved)
-	if !h.wiki.Pages.IsLive(moved.Name) { // a folder without a page of its own
+	if !h.Wiki.Pages.IsLive(moved.Name) { // a folder without a page of its own
 		return h.finish(w, r, moved.Name, server.PageURL(moved.Name), notices)
 	}
 	pairs := []string{"from", strings.TrimSuffix(m.From, "/")}
@@ -229,10 +229,10 @@ func (h *Handler) rename(w http.ResponseWriter, r *http.Request, m rename.Reques
 // to its former readers.
 func (h *Handler) moveNotices(m rename.Request, moved *rename.Result) (all []web.Notice) {
 	if m.UpdateLinks {
-		all = screens.BrokenNotices(h.lang, moved.Broken)
+		all = screens.BrokenNotices(h.Lang, moved.Broken)
 	}
 	if len(moved.Unconfirmed) > 0 {
-		all = append(all, web.Notice{Class: "warn", Text: h.words.AsSentence(h.lang.Translate(authz.UnconfirmedNote(moved.Unconfirmed)))})
+		all = append(all, web.Notice{Class: "warn", Text: h.Words.AsSentence(h.Lang.Translate(authz.UnconfirmedNote(moved.Unconfirmed)))})
 	}
 	return all
 }

@@ -10,9 +10,7 @@ package organize
 import (
 	"net/http"
 
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/editing"
 	"github.com/erwik/erwik/wiki/ui/layout"
 	"github.com/erwik/erwik/wiki/ui/screens"
@@ -22,26 +20,15 @@ import (
 // Handler serves one reader's questions and forms about moving, copying, deleting and restoring. It writes through the
 // reader's view of the wiki, which refuses whatever the access rules forbid.
 type Handler struct {
-	wiki    *server.View
-	lang    i18n.Language
-	layout  layout.Layout
-	words   layout.Words
-	titles  layout.Titles
-	notices layout.Notices
-	saver   editing.Saver
+	layout.Kit
+	saver editing.Saver
 }
 
-// New returns the handler for moving, copying, deleting and restoring pages on behalf of one user. The wiki argument is
-// the server as limited to that user's access rights. The layout must belong to the same user.
-func New(wiki *server.View, frame layout.Layout) *Handler {
+// New returns the handler for moving, copying, deleting and restoring pages, for the reader of frame.
+func New(frame layout.Layout) *Handler {
 	return &Handler{
-		wiki:    wiki,
-		lang:    frame.Lang(),
-		layout:  frame,
-		words:   frame.Words(),
-		titles:  frame.Titles(),
-		notices: frame.Notices(),
-		saver:   editing.NewSaver(wiki),
+		Kit:   frame.Kit(),
+		saver: editing.NewSaver(frame.Wiki()),
 	}
 }
 
@@ -52,6 +39,6 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request, name page.Name,
 		http.Redirect(w, r, address, http.StatusSeeOther)
 		return nil
 	}
-	show := screens.Notices{Chrome: h.layout.Chrome(r, name.Title()), Notices: notices, Next: address}
-	return h.layout.Respond(w, r, http.StatusOK, show)
+	show := screens.Notices{Chrome: h.Layout.Chrome(r, name.Title()), Notices: notices, Next: address}
+	return h.Layout.Respond(w, r, http.StatusOK, show)
 }

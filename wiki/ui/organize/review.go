@@ -29,10 +29,10 @@ func (h *Handler) askToReview(w http.ResponseWriter, r *http.Request, name page.
 	}
 	today := route.Today(r)
 	every := cmp.Or(property.Read(p.Text).Review().Every, calendar.Period{Months: 12})
-	show := screens.Review{Chrome: h.layout.PageChrome(r, name, "review"), Notices: notices, Today: today.String(), Next: today.Add(every).String()}
-	show.Chrome.Title, show.Chrome.Asks = h.titles.Of(name), true
+	show := screens.Review{Chrome: h.Layout.PageChrome(r, name, "review"), Notices: notices, Today: today.String(), Next: today.Add(every).String()}
+	show.Chrome.Title, show.Chrome.Asks = h.Titles.Of(name), true
 	w.Header().Set("Cache-Control", "no-store")
-	return h.layout.Respond(w, r, status, show)
+	return h.Layout.Respond(w, r, status, show)
 }
 
 // Review notes that the author of e has reviewed its page. If the page has a property for the next review, typed is
@@ -48,7 +48,7 @@ func (h *Handler) Review(w http.ResponseWriter, r *http.Request, e page.Edit, ty
 	}
 	next, _ := calendar.Parse(typed) // zero if it is none
 	if review.Next != "" && next < today {
-		notice := web.Notice{Class: "bad", Text: h.lang.T("Not saved. The next review needs a date from today on.")}
+		notice := web.Notice{Class: "bad", Text: h.Lang.T("Not saved. The next review needs a date from today on.")}
 		return h.askToReview(w, r, e.Name, http.StatusBadRequest, []web.Notice{notice})
 	}
 	if e.Text, err = review.Note(p.Text, today, next); err != nil {
@@ -78,7 +78,7 @@ func (h *Handler) Archive(w http.ResponseWriter, r *http.Request, e page.Edit, i
 
 // settledPage returns a page that has one text. A save to a page in conflict would decide that unseen.
 func (h *Handler) settledPage(r *http.Request, name page.Name) (*page.Page, error) {
-	p, err := remotepage.Read(h.wiki, nil, r, name)
+	p, err := remotepage.Read(h.Wiki, nil, r, name)
 	switch {
 	case err != nil:
 		return nil, err

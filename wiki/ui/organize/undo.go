@@ -27,7 +27,7 @@ func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, 
 		return api.BadRequest("rev", "%v", err)
 	}
 	if f.Values.Get("action") == "revert" {
-		return h.saver.SaveAndRedirect(w, r, e, at(rev, h.wiki.Pages.Revert))
+		return h.saver.SaveAndRedirect(w, r, e, at(rev, h.Wiki.Pages.Revert))
 	}
 	present, back, err := h.renamedBy(f.Name, rev)
 	if err != nil {
@@ -38,7 +38,7 @@ func (h *Handler) TakeBack(w http.ResponseWriter, r *http.Request, e page.Edit, 
 		return h.undoMove(w, r, f, rename.Request{To: back, Title: h.titleBefore(r.Context(), present, rev), Author: e.Author, Summary: e.Summary})
 	}
 	e.Ask = true
-	return h.saver.SaveAndRedirect(w, r, e, at(rev, h.wiki.Pages.Undo))
+	return h.saver.SaveAndRedirect(w, r, e, at(rev, h.Wiki.Pages.Undo))
 }
 
 // at binds an operation that takes a commit, such as [page.Service.Undo], to the commit rev, and returns it as an
@@ -51,11 +51,11 @@ func at(rev storage.Hash, change func(context.Context, page.Edit, storage.Hash) 
 // the page's present name, which later renames may have changed again, and the name before rev. For any other commit
 // both are empty. If the page has been deleted since, the error wraps [page.ErrNoPage].
 func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name, before string, err error) {
-	c, _, err := h.wiki.Pages.Revision(name, rev)
+	c, _, err := h.Wiki.Pages.Revision(name, rev)
 	if err != nil {
 		return "", "", err
 	}
-	to, err := h.wiki.Pages.MovedBy(rev)
+	to, err := h.Wiki.Pages.MovedBy(rev)
 	switch {
 	case err != nil:
 		return "", "", err
@@ -66,7 +66,7 @@ func (h *Handler) renamedBy(name page.Name, rev storage.Hash) (present page.Name
 	default:
 		return "", "", nil
 	}
-	place, err := h.wiki.Pages.Resolve(rev)
+	place, err := h.Wiki.Pages.Resolve(rev)
 	switch {
 	case err != nil:
 		return "", "", err
@@ -94,18 +94,18 @@ func (h *Handler) undoMove(w http.ResponseWriter, r *http.Request, f *editing.Fo
 // kept the title, if somebody has changed the title since, or if a version cannot be read.
 func (h *Handler) titleBefore(ctx context.Context, present page.Name, rev storage.Hash) string {
 	titleAt := func(rev storage.Hash) (*storage.Commit, string) {
-		c, text, err := h.wiki.Pages.Revision(present, rev)
+		c, text, err := h.Wiki.Pages.Revision(present, rev)
 		if err != nil {
 			return nil, ""
 		}
-		outline, err := h.wiki.Markdown.Outline(ctx, text)
+		outline, err := h.Wiki.Markdown.Outline(ctx, text)
 		if err != nil {
 			return nil, ""
 		}
 		return c, cmp.Or(outline.Title, page.Name(server.ShownPath(c.Path)).Title())
 	}
 	c, after := titleAt(rev)
-	if c == nil || c.From == nil || after != h.titles.Of(present) {
+	if c == nil || c.From == nil || after != h.Titles.Of(present) {
 		return ""
 	}
 	if _, before := titleAt(c.From.Commit); before != after {

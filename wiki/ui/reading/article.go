@@ -33,11 +33,11 @@ type Articles struct {
 	cache    *Cache
 }
 
-// NewArticles returns the builder of page views for one user. The wiki argument is that user's view.
-// The layout and renderer must belong to the same user; the cache is shared by all users.
-func NewArticles(wiki *server.View, frame layout.Layout, renderer render.Renderer, cache *Cache) Articles {
+// NewArticles returns the builder of page views for the reader of frame. renderer must belong to the same reader; the
+// cache is shared by all.
+func NewArticles(frame layout.Layout, renderer render.Renderer, cache *Cache) Articles {
 	return Articles{
-		wiki:     wiki,
+		wiki:     frame.Wiki(),
 		lang:     frame.Lang(),
 		layout:   frame,
 		renderer: renderer,

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
@@ -38,25 +37,14 @@ const warningsURL = "/-/conflicts?warnings"
 // Conflicts shows one reader the pages whose concurrent edits could not be merged, singly and as a list. Some conflicts
 // have a proposal: a text with the changes of all versions, which takes effect only if somebody accepts it.
 type Conflicts struct {
-	wiki     *server.View
-	lang     i18n.Language
-	layout   layout.Layout
-	words    layout.Words
-	titles   layout.Titles
-	notices  layout.Notices
+	layout.Kit
 	renderer render.Renderer
 }
 
-// NewConflicts returns the screens about conflicts for one user. The wiki argument is that user's view.
-// The layout and renderer must belong to the same user.
-func NewConflicts(wiki *server.View, frame layout.Layout, renderer render.Renderer) *Conflicts {
+// NewConflicts returns the screens about conflicts for the reader of frame. renderer must belong to the same reader.
+func NewConflicts(frame layout.Layout, renderer render.Renderer) *Conflicts {
 	return &Conflicts{
-		wiki:     wiki,
-		lang:     frame.Lang(),
-		layout:   frame,
-		words:    frame.Words(),
-		titles:   frame.Titles(),
-		notices:  frame.Notices(),
+		Kit:      frame.Kit(),
 		renderer: renderer,
 	}
 }
@@ -65,17 +53,17 @@ func NewConflicts(wiki *server.View, frame layout.Layout, renderer render.Render
 // maxSideBySide bytes in all, further versions are only linked. If there are exactly two texts, the screen also lists
 // the lines in which they differ.
 func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
-	show := &web.Conflict{Chrome: h.layout.PageChrome(r, p.Name, "conflict"), Why: h.words.ConflictCause(p), More: p.Omitted()}
+	show := &web.Conflict{Chrome: h.Layout.PageChrome(r, p.Name, "conflict"), Why: h.Words.ConflictCause(p), More: p.Omitted()}
 	if w.Header().Get(remotepage.OutdatedHeader) != "" {
-		show.Why += " " + h.notices.StillCopying(h.lang.T("This page may be outdated."))
+		show.Why += " " + h.Notices.StillCopying(h.Lang.T("This page may be outdated."))
 	}
-	show.Chrome.Asks, show.Notices = true, append(h.keptNotices(p), h.notices.AboutWaiting(h.wiki.WaitingEdits(p.Name))...)
+	show.Chrome.Asks, show.Notices = true, append(h.keptNotices(p), h.Notices.AboutWaiting(h.Wiki.WaitingEdits(p.Name))...)
 	if err := h.explainWait(r, show, p); err != nil {
 		return err
 	}
 	left := maxSideBySide
 	for _, v := range p.Versions {
-		version := web.Version{Revision: h.words.Revision(v.Commit)}
+		version := web.Version{Revision: h.Words.Revision(v.Commit)}
 		left -= len(v.Text)
 		version.TooLong = left < 0
 		if !v.Deleted && !version.TooLong {
@@ -86,7 +74,7 @@ func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page
 			version.Body = template.HTML(doc.Whole())
 		}
 		if v.Deleted {
-			to, err := h.wiki.Pages.MovedBy(v.Commit.Hash)
+			to, err := h.Wiki.Pages.MovedBy(v.Commit.Hash)
 			if err != nil {
 				return err
 			}
@@ -114,19 +102,19 @@ func (h *Conflicts) conflictPage(w http.ResponseWriter, r *http.Request, p *page
 	if err != nil {
 		return err
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screen)
+	return h.Layout.Respond(w, r, http.StatusOK, screen)
 }
 
 // explainWait says why the page p is in conflict, if that is only because its edits have yet to follow a rename.
 func (h *Conflicts) explainWait(r *http.Request, show *web.Conflict, p *page.Page) error {
-	to, err := h.wiki.Pages.WaitsFor(p)
+	to, err := h.Wiki.Pages.WaitsFor(p)
 	if err != nil || to == "" {
 		return err
 	}
-	show.Why = h.lang.T("This page is now “%s”. An edit has missed the rename.", to)
-	text := h.lang.T("The edit follows when the node that saved it hears of the rename.")
-	if h.layout.MayWrite(r, p.Name) && h.layout.MayWrite(r, to) {
-		text += " " + h.lang.T("To bring it there now, resolve the conflict.")
+	show.Why = h.Lang.T("This page is now “%s”. An edit has missed the rename.", to)
+	text := h.Lang.T("The edit follows when the node that saved it hears of the rename.")
+	if h.Layout.MayWrite(r, p.Name) && h.Layout.MayWrite(r, to) {
+		text += " " + h.Lang.T("To bring it there now, resolve the conflict.")
 	}
 	show.Notices = append(show.Notices, web.Notice{Text: text, Links: []web.Link{{URL: server.PageURL(to), Text: string(to)}}})
 	return nil
@@ -140,13 +128,13 @@ func (h *Conflicts) keptNotices(p *page.Page) []web.Notice {
 		if v.Deleted {
 			continue
 		}
-		to := h.wiki.Pages.Locate(p.Name, v.Commit.Hash)
-		edit := []web.Link{{URL: server.PageURL(to) + "?edit", Text: h.lang.T("Edit “%s”", to)}}
-		if change, ok := errors.AsType[*scoped.ChangeError](h.wiki.Readers.Check(string(p.Name), string(to))); ok {
-			return []web.Notice{{Class: "warn", Text: h.words.AsSentence(change.KeptIn(h.lang)), Links: edit}}
+		to := h.Wiki.Pages.Locate(p.Name, v.Commit.Hash)
+		edit := []web.Link{{URL: server.PageURL(to) + "?edit", Text: h.Lang.T("Edit “%s”", to)}}
+		if change, ok := errors.AsType[*scoped.ChangeError](h.Wiki.Readers.Check(string(p.Name), string(to))); ok {
+			return []web.Notice{{Class: "warn", Text: h.Words.AsSentence(change.KeptIn(h.Lang)), Links: edit}}
 		}
-		if to != p.Name && !h.wiki.Readers.MayCarry(v.Commit, string(to)) {
-			text := h.lang.T("The page is now “%s”, which the author of this edit may not change, so the edit stays here. "+
+		if to != p.Name && !h.Wiki.Readers.MayCarry(v.Commit, string(to)) {
+			text := h.Lang.T("The page is now “%s”, which the author of this edit may not change, so the edit stays here. "+
 				"To take it over, copy it into that page; then resolve the conflict.", to)
 			return []web.Notice{{Class: "warn", Text: text, Links: edit}}
 		}
@@ -157,7 +145,7 @@ func (h *Conflicts) keptNotices(p *page.Page) []web.Notice {
 // conflictScreen completes the screen that shows the conflicting versions of the page p. If the wiki can suggest a
 // merged text, the screen includes the text, and a button to accept it if the sender of r may edit the page.
 func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.Page) (screens.Screen, error) {
-	text, err := proposal.For(r.Context(), h.wiki.Store, p)
+	text, err := proposal.For(r.Context(), h.Wiki.Store, p)
 	if err != nil || text == "" {
 		return screens.Conflict(show), err
 	}
@@ -166,7 +154,7 @@ func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.
 		return nil, err
 	}
 	show.HasProposal, show.Proposal = true, template.HTML(doc.Whole())
-	if h.layout.MayWrite(r, p.Name) {
+	if h.Layout.MayWrite(r, p.Name) {
 		show.Base = layout.JoinBase(p.Heads)
 	}
 	return screens.Conflict(show), nil
@@ -175,21 +163,21 @@ func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.
 // List serves GET /-/conflicts, the list of pages in conflict, in parts that ?cursor= selects. The first part also
 // lists the pages whose automatic merge has warnings.
 func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
-	pages, next, err := h.wiki.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
+	pages, next, err := h.Wiki.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
 	if err != nil {
 		return err
 	}
 	show := &web.List{
-		Chrome: h.layout.Chrome(r, h.lang.T("Conflicts")), Empty: h.lang.T("No page is in conflict."),
-		Intro: h.lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays."),
+		Chrome: h.Layout.Chrome(r, h.Lang.T("Conflicts")), Empty: h.Lang.T("No page is in conflict."),
+		Intro: h.Lang.T("Several people changed the same lines of these pages. All versions are kept. Open a page to choose the text that stays."),
 	}
 	show.Chrome.Active = "conflicts"
 	for _, p := range pages {
 		newest, address := p.Newest(), server.PageURL(p.Name)
 		when := web.At(newest.Author.When())
 		show.Items = append(show.Items, web.ListItem{
-			Link: web.Link{URL: address, Text: h.titles.InFolder(p.Name)}, Time: &when,
-			Note: h.lang.T("%d versions, the newest by %s", p.Distinct, h.words.Author(&storage.Commit{Author: newest.Author})),
+			Link: web.Link{URL: address, Text: h.Titles.InFolder(p.Name)}, Time: &when,
+			Note: h.Lang.T("%d versions, the newest by %s", p.Distinct, h.Words.Author(&storage.Commit{Author: newest.Author})),
 		})
 	}
 	if next != "" {
@@ -201,25 +189,25 @@ func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	show.Notices = h.acceptedNotices(r.URL.Query())
-	return h.layout.Respond(w, r, http.StatusOK, screens.List(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.List(show))
 }
 
 // addMergesToCheck adds the section "Merges to check" to the list of conflicts. The section has up to conflictsLength
 // pages that were merged automatically but with warnings, beginning after cursor. It is omitted if there are no such
 // pages and none remain to be examined.
 func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor string) error {
-	pages, next, err := h.wiki.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
+	pages, next, err := h.Wiki.Pages.WithWarnings(r.Context(), cursor, conflictsLength)
 	if err != nil || len(pages) == 0 && next == "" {
 		return err
 	}
 	show.Further = &web.List{
-		Chrome: &web.Chrome{Title: h.lang.T("Merges to check")},
-		Intro:  h.lang.T("These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it."),
+		Chrome: &web.Chrome{Title: h.Lang.T("Merges to check")},
+		Intro:  h.Lang.T("These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it."),
 	}
 	for _, p := range pages {
 		show.Further.Items = append(show.Further.Items, web.ListItem{
-			Link: web.Link{URL: server.PageURL(p.Name), Text: h.titles.InFolder(p.Name)},
-			Note: h.words.ListWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
+			Link: web.Link{URL: server.PageURL(p.Name), Text: h.Titles.InFolder(p.Name)},
+			Note: h.Words.ListWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
 		})
 	}
 	if next != "" {
@@ -232,10 +220,10 @@ func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor str
 // conflicts in its query.
 func (h *Conflicts) acceptedNotices(query url.Values) (notices []web.Notice) {
 	if count, _ := strconv.Atoi(query.Get("resolved")); count > 0 {
-		notices = append(notices, web.Notice{Text: h.lang.T("Conflicts resolved: %d.", count)})
+		notices = append(notices, web.Notice{Text: h.Lang.T("Conflicts resolved: %d.", count)})
 	}
 	if count, _ := strconv.Atoi(query.Get("left")); count > 0 {
-		text := h.lang.T("Left as they are, because the pages or your rights have changed: %d.", count)
+		text := h.Lang.T("Left as they are, because the pages or your rights have changed: %d.", count)
 		notices = append(notices, web.Notice{Class: "warn", Text: text})
 	}
 	return notices

@@ -30,7 +30,7 @@ func (h *Handler) copiedPage(w http.ResponseWriter, r *http.Request, p remotepag
 	if err != nil {
 		return err
 	}
-	show.Notices, show.Saved = h.notices.AboutCopy(p), h.savedNotice(r, p.Page)
+	show.Notices, show.Saved = h.Notices.AboutCopy(p), h.savedNotice(r, p.Page)
 	if p.From != "" {
 		show.Spread = nil
 		if show.Saved != nil {
@@ -49,15 +49,15 @@ func (h *Handler) absentPage(w http.ResponseWriter, r *http.Request, p remotepag
 		http.Redirect(w, r, layout.WithQuery(p.MovedTo, "from", string(p.Name)), http.StatusTemporaryRedirect)
 		return nil
 	}
-	if p.From == "" && h.wiki.Catalog.Count(string(p.Name)) > 0 {
+	if p.From == "" && h.Wiki.Catalog.Count(string(p.Name)) > 0 {
 		return h.missingPage(w, r, p.Page) // a folder
 	}
-	chrome := h.layout.PageChrome(r, p.Name, "missing")
+	chrome := h.Layout.PageChrome(r, p.Name, "missing")
 	chrome.Missing = true
-	show := &web.Error{Chrome: chrome, Heading: h.lang.T("This page is not here yet")}
-	show.Detail = h.notices.StillCopying(h.lang.T("If the page exists, it appears when it has arrived."))
+	show := &web.Error{Chrome: chrome, Heading: h.Lang.T("This page is not here yet")}
+	show.Detail = h.Notices.StillCopying(h.Lang.T("If the page exists, it appears when it has arrived."))
 	if p.From != "" {
-		show.Heading, show.Detail = h.lang.T("This page was deleted or renamed"), h.notices.StillCopying(h.lang.T("The history of the page follows."))
+		show.Heading, show.Detail = h.Lang.T("This page was deleted or renamed"), h.Notices.StillCopying(h.Lang.T("The history of the page follows."))
 	}
-	return h.layout.Respond(w, r, http.StatusNotFound, screens.Absent(show))
+	return h.Layout.Respond(w, r, http.StatusNotFound, screens.Absent(show))
 }

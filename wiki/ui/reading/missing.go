@@ -20,7 +20,7 @@ import (
 //   - Nothing was ever here, and a reader who may write has followed a link in the wiki: open the editor.
 //   - Otherwise answer 404, with what happened to the page, the pages that link to it, and similar names.
 func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Page) error {
-	to, err := h.wiki.Pages.MovedTo(r.Context(), p)
+	to, err := h.Wiki.Pages.MovedTo(r.Context(), p)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 		return err
 	}
 	if len(to) == 0 && isFolder && !r.URL.Query().Has("saved") {
-		if index := h.wiki.Catalog.IndexOf(string(p.Name)); index != "" {
+		if index := h.Wiki.Catalog.IndexOf(string(p.Name)); index != "" {
 			w.Header()["Cache-Control"] = server.ValueNoCache
 			http.Redirect(w, r, server.PageURL(index), http.StatusTemporaryRedirect)
 			return nil
@@ -42,7 +42,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 		return h.lists.Folder(w, r, string(p.Name))
 	}
 	if p.Latest == nil {
-		folder, err := h.wiki.Pages.FolderMovedTo(p.Name)
+		folder, err := h.Wiki.Pages.FolderMovedTo(p.Name)
 		if err != nil {
 			return err
 		}
@@ -52,57 +52,57 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 			return nil
 		}
 	}
-	notices, err := h.notices.AboutLastDeletion(p.Name)
+	notices, err := h.Notices.AboutLastDeletion(p.Name)
 	if err != nil {
 		return err
 	}
-	if p.Latest == nil && len(notices) == 0 && followsLink(r) && h.wiki.Principal.Writes.Has(string(p.Name)) && !h.layout.Reader(r).Account.ReadOnly {
+	if p.Latest == nil && len(notices) == 0 && followsLink(r) && h.Wiki.Principal.Writes.Has(string(p.Name)) && !h.Layout.Reader(r).Account.ReadOnly {
 		w.Header().Set("Cache-Control", "no-store")
 		http.Redirect(w, r, server.PageURL(p.Name)+"?edit", http.StatusSeeOther)
 		return nil
 	}
-	chrome := h.layout.PageChrome(r, p.Name, "missing")
+	chrome := h.Layout.PageChrome(r, p.Name, "missing")
 	chrome.Missing = true
 	show := &web.Missing{Chrome: chrome}
 	for _, name := range to {
-		show.Moved = append(show.Moved, h.titles.PageItem(name))
+		show.Moved = append(show.Moved, h.Titles.PageItem(name))
 	}
 	switch {
 	case p.Latest == nil:
-	case p.Latest.Erased && h.wiki.Pages.Erasures().Now().Count(p.Latest.Parents) > 0:
-		notices = append(notices, web.Notice{Text: h.lang.T("This page was erased.")})
+	case p.Latest.Erased && h.Wiki.Pages.Erasures().Now().Count(p.Latest.Parents) > 0:
+		notices = append(notices, web.Notice{Text: h.Lang.T("This page was erased.")})
 	default:
-		show.EraseURL = screens.EraseURL(h.wiki.Guard.Identify(r), string(p.Name), "")
-		show.Deleted, show.Undo = new(h.words.Revision(p.Latest)), r.URL.Query().Has("saved")
+		show.EraseURL = screens.EraseURL(h.Wiki.Guard.Identify(r), string(p.Name), "")
+		show.Deleted, show.Undo = new(h.Words.Revision(p.Latest)), r.URL.Query().Has("saved")
 	}
-	if show.OutOfSight, err = h.wiki.Pages.OutOfSight(p); err != nil {
+	if show.OutOfSight, err = h.Wiki.Pages.OutOfSight(p); err != nil {
 		return err
 	}
-	links, _, err := h.wiki.Catalog.Backlinks(r.Context(), string(p.Name), "", layout.ShownBacklinks)
+	links, _, err := h.Wiki.Catalog.Backlinks(r.Context(), string(p.Name), "", layout.ShownBacklinks)
 	if err != nil {
 		return err
 	}
-	show.LinkedFrom, show.Linked = h.titles.LinkItems(links), h.words.LinkCount(len(links))
-	for _, s := range h.wiki.Catalog.Suggest(p.Name.Title(), 3) {
-		show.Similar = append(show.Similar, h.titles.PageItem(s.Name))
+	show.LinkedFrom, show.Linked = h.Titles.LinkItems(links), h.Words.LinkCount(len(links))
+	for _, s := range h.Wiki.Catalog.Suggest(p.Name.Title(), 3) {
+		show.Similar = append(show.Similar, h.Titles.PageItem(s.Name))
 	}
 	show.Notices = notices
-	return h.layout.Respond(w, r, http.StatusNotFound, screens.Missing(show))
+	return h.Layout.Respond(w, r, http.StatusNotFound, screens.Missing(show))
 }
 
 // isFolder reports whether the catalog has pages below a name. It waits a moment for those that only the store has so
 // far, as just after their save or a start.
 func (h *Handler) isFolder(ctx context.Context, name page.Name) (bool, error) {
-	isCurrent := h.wiki.Catalog.Reached() >= h.wiki.Pages.Position()
-	if known := h.wiki.Catalog.Count(string(name)) > 0; known || isCurrent {
+	isCurrent := h.Wiki.Catalog.Reached() >= h.Wiki.Pages.Position()
+	if known := h.Wiki.Catalog.Count(string(name)) > 0; known || isCurrent {
 		return known, nil
 	}
-	stored, _, err := h.wiki.Pages.Pages(string(name)+"/", "", 1)
+	stored, _, err := h.Wiki.Pages.Pages(string(name)+"/", "", 1)
 	if err != nil || len(stored) == 0 {
 		return false, err
 	}
-	remotepage.AwaitSaves(ctx, h.wiki)
-	return h.wiki.Catalog.Count(string(name)) > 0, nil
+	remotepage.AwaitSaves(ctx, h.Wiki)
+	return h.Wiki.Catalog.Count(string(name)) > 0, nil
 }
 
 // followsLink reports whether the Referer of r is another page of this wiki. People who follow a link to a missing page

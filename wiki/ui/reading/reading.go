@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
@@ -32,13 +31,7 @@ import (
 // Handler answers one reader's requests to read a page, whatever state the page is in. It needs the lists because a
 // name may be a folder, and the services because a page may embed a table of them.
 type Handler struct {
-	wiki      *server.View
-	lang      i18n.Language
-	layout    layout.Layout
-	words     layout.Words
-	titles    layout.Titles
-	notices   layout.Notices
-	mesh      layout.Mesh
+	layout.Kit
 	renderer  render.Renderer
 	articles  Articles
 	conflicts *Conflicts
@@ -46,22 +39,16 @@ type Handler struct {
 	services  *status.Services
 }
 
-// New returns the handler for viewing pages on behalf of one user. The wiki argument is that user's view.
-// The layout and renderer must belong to the same user; the cache is shared by all users.
-func New(wiki *server.View, frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
+// New returns the handler for viewing pages, for the reader of frame. renderer must belong to the same reader; the
+// cache is shared by all.
+func New(frame layout.Layout, renderer render.Renderer, cache *Cache) *Handler {
 	return &Handler{
-		wiki:      wiki,
-		lang:      frame.Lang(),
-		layout:    frame,
-		words:     frame.Words(),
-		titles:    frame.Titles(),
-		notices:   frame.Notices(),
-		mesh:      frame.Mesh(),
+		Kit:       frame.Kit(),
 		renderer:  renderer,
-		articles:  NewArticles(wiki, frame, renderer, cache),
-		conflicts: NewConflicts(wiki, frame, renderer),
-		lists:     listing.New(wiki, frame),
-		services:  status.NewServices(wiki, frame),
+		articles:  NewArticles(frame, renderer, cache),
+		conflicts: NewConflicts(frame, renderer),
+		lists:     listing.New(frame),
+		services:  status.NewServices(frame),
 	}
 }
 
@@ -69,8 +56,8 @@ func New(wiki *server.View, frame layout.Layout, renderer render.Renderer, cache
 // Otherwise the state of the page decides: Page shows the text, the versions of a conflict, or the screen for a missing
 // page. A name such as "Plan.md" that no page has ever had gets the Markdown source of "Plan".
 func (h *Handler) Page(w http.ResponseWriter, r *http.Request, name page.Name, rev string) error {
-	erasures := h.wiki.Pages.Erasures().Now().Serial
-	p, err := remotepage.Read(h.wiki, w, r, name)
+	erasures := h.Wiki.Pages.Erasures().Now().Serial
+	p, err := remotepage.Read(h.Wiki, w, r, name)
 	if err != nil {
 		return err
 	}
@@ -103,17 +90,17 @@ func (h *Handler) RawText(w http.ResponseWriter, r *http.Request, raw string) er
 	}
 	var text []byte
 	if rev := r.URL.Query().Get("rev"); rev != "" {
-		if _, text, err = h.wiki.OldRevision(name, rev); err != nil {
+		if _, text, err = h.Wiki.OldRevision(name, rev); err != nil {
 			return err
 		}
 	} else {
-		erasures := h.wiki.Pages.Erasures().Now()
-		p, err := remotepage.Read(h.wiki, w, r, name)
+		erasures := h.Wiki.Pages.Erasures().Now()
+		p, err := remotepage.Read(h.Wiki, w, r, name)
 		if err != nil {
 			return err
 		}
 		if !p.Live {
-			return p.NoPage(r.Context(), h.wiki)
+			return p.NoPage(r.Context(), h.Wiki)
 		}
 		text = p.Text
 		etag := erasures.ETag(server.ETagOfHeads(p.Heads), p.Heads)
@@ -141,25 +128,25 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page,
 		return err
 	}
 	hasLiveTables := status.HasServiceLists(text.Doc.HTML) || pagequery.HasBlocks(text.Doc.HTML)
-	if r.URL.RawQuery == "" && !p.Starter && !h.layout.Reader(r).Account.Outside && !hasLiveTables {
+	if r.URL.RawQuery == "" && !p.Starter && !h.Layout.Reader(r).Account.Outside && !hasLiveTables {
 		return h.articles.serveAndCache(w, r, p, text)
 	}
 	show, err := h.article(r, p, text.Doc)
 	if err != nil {
 		return err
 	}
-	if from := h.layout.MovedFrom(r, p); from != "" {
+	if from := h.Layout.MovedFrom(r, p); from != "" {
 		show.Chrome.From = from
 		show.Notices = append(show.Notices, web.Notice{
-			Text:  h.lang.T("This page was moved from %s.", from),
-			Links: []web.Link{{URL: markdown.URL(from) + "?edit&new", Text: h.lang.T("Write a new page there")}},
+			Text:  h.Lang.T("This page was moved from %s.", from),
+			Links: []web.Link{{URL: markdown.URL(from) + "?edit&new", Text: h.Lang.T("Write a new page there")}},
 		})
 		h.showAcceptedByMove(r, show)
 	}
 	if show.Chrome.Backlinks, err = h.articles.backlinks(r.Context(), p.Name); err != nil {
 		return err
 	}
-	show.Notices = append(show.Notices, screens.ErasedAgain(h.lang, r)...)
+	show.Notices = append(show.Notices, screens.ErasedAgain(h.Lang, r)...)
 	show.Saved = h.savedNotice(r, p)
 	return h.articles.answerArticle(w, r, show)
 }
@@ -167,16 +154,16 @@ func (h *Handler) livePage(w http.ResponseWriter, r *http.Request, p *page.Page,
 // article returns the data of an uncached screen that shows the page p, whose rendered text is doc. The data includes
 // header, menu and footer, and the text's tables of services and of pages.
 func (h *Handler) article(r *http.Request, p *page.Page, doc *markdown.Document) (*web.Page, error) {
-	body, err := h.withTables(r, tables.New(h.wiki, h.layout, h.renderer, r), p.Name, doc.HTML)
+	body, err := h.withTables(r, tables.New(h.Wiki, h.Layout, h.renderer, r), p.Name, doc.HTML)
 	if err != nil {
 		return nil, err
 	}
-	show, err := h.articles.withoutBody(r, h.layout.PageChrome(r, p.Name, ""), p, doc)
+	show, err := h.articles.withoutBody(r, h.Layout.PageChrome(r, p.Name, ""), p, doc)
 	if err != nil {
 		return nil, err
 	}
 	show.Body = template.HTML(body)
-	show.Onward = h.layout.Menu().Onward(p.Name)
+	show.Onward = h.Layout.Menu().Onward(p.Name)
 	return show, nil
 }
 
@@ -196,7 +183,7 @@ func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name
 	if err != nil {
 		return api.BadRequest("rev", "%v", err)
 	}
-	c, text, err := h.wiki.Pages.Revision(name, hash)
+	c, text, err := h.Wiki.Pages.Revision(name, hash)
 	if err != nil {
 		return err
 	}
@@ -204,17 +191,17 @@ func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name
 	if err != nil {
 		return err
 	}
-	show := &web.Page{Chrome: h.layout.PageChrome(r, name, "old"), Body: template.HTML(doc.HTML), Lang: property.Language(text)}
+	show := &web.Page{Chrome: h.Layout.PageChrome(r, name, "old"), Body: template.HTML(doc.HTML), Lang: property.Language(text)}
 	setHeading(show, doc)
-	show.Chrome.Revision = new(h.words.Revision(c))
-	notice := web.Notice{Class: "warn", Text: h.lang.T("You are reading an old version, by %s.", h.words.Author(c)), Links: []web.Link{
-		{URL: server.PageURL(name), Text: h.lang.T("Read the current version")}, {URL: server.PageURL(name) + "?diff=" + rev + "..", Text: h.lang.T("Compare and restore")},
+	show.Chrome.Revision = new(h.Words.Revision(c))
+	notice := web.Notice{Class: "warn", Text: h.Lang.T("You are reading an old version, by %s.", h.Words.Author(c)), Links: []web.Link{
+		{URL: server.PageURL(name), Text: h.Lang.T("Read the current version")}, {URL: server.PageURL(name) + "?diff=" + rev + "..", Text: h.Lang.T("Compare and restore")},
 	}}
 	if c.Kind == storage.KindDelete {
-		notice.Text = h.lang.T("%s deleted the page with this change.", h.words.Author(c))
+		notice.Text = h.Lang.T("%s deleted the page with this change.", h.Words.Author(c))
 	}
-	if erase := screens.EraseURL(h.wiki.Guard.Identify(r), string(name), rev); erase != "" && !c.Erased {
-		notice.Links = append(notice.Links, web.Link{URL: erase, Text: h.lang.T("Erase…")})
+	if erase := screens.EraseURL(h.Wiki.Guard.Identify(r), string(name), rev); erase != "" && !c.Erased {
+		notice.Links = append(notice.Links, web.Link{URL: erase, Text: h.Lang.T("Erase…")})
 	}
 	show.Notices = []web.Notice{notice}
 	return h.articles.answerArticle(w, r, show)
@@ -224,12 +211,12 @@ func (h *Handler) oldPage(w http.ResponseWriter, r *http.Request, name page.Name
 // redirects to the preamble file that applies to the page, among the files that the reader may see, or answers 204 No
 // Content if there is none.
 func (h *Handler) Macros(w http.ResponseWriter, r *http.Request, name page.Name) error {
-	rules, err := h.wiki.Readers.Plan()
+	rules, err := h.Wiki.Readers.Plan()
 	if err != nil {
 		return err
 	}
 	w.Header()["Cache-Control"] = server.ValueNoCache
-	file := page.PreambleOf(name, h.wiki.Pages.Exists, rules.Writers())
+	file := page.PreambleOf(name, h.Wiki.Pages.Exists, rules.Writers())
 	if file == "" {
 		w.WriteHeader(http.StatusNoContent)
 		return nil

@@ -17,21 +17,21 @@ import (
 // commit.
 func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 	query := r.URL.Query()
-	unchanged := h.lang.T("Saved. The page already read like this.")
+	unchanged := h.Lang.T("Saved. The page already read like this.")
 	if p.Starter && query.Has("unchanged") {
 		return &web.Saved{Text: unchanged}
 	}
 	if !query.Has("saved") || p.Latest == nil {
 		return nil
 	}
-	n := &web.Saved{Text: h.lang.T("Saved.")}
+	n := &web.Saved{Text: h.Lang.T("Saved.")}
 	switch {
 	case query.Has("merged"):
 		n.Text = h.savedAndMerged(p)
-		link, diff := h.lang.T("See what changed"), ".."+p.Latest.Hash.String()
+		link, diff := h.Lang.T("See what changed"), ".."+p.Latest.Hash.String()
 		if query.Has("sameline") {
-			n.Text += " " + h.lang.T("You both changed the same line.")
-			link = h.lang.T("Check it")
+			n.Text += " " + h.Lang.T("You both changed the same line.")
+			link = h.Lang.T("Check it")
 		} else if _, err := storage.ParseHash(query.Get("merged")); err == nil && len(p.Latest.Parents) == 1 {
 			diff = query.Get("merged") + ".." + p.Latest.Parents[0].String() // what the others changed
 		}
@@ -41,7 +41,7 @@ func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 	case p.Latest.Hash.String() == query.Get("saved"):
 		n.Undo, n.Below = query.Get("saved"), query.Has("below")
 	}
-	if s := h.wiki.Spread(p.Latest.Hash); s.Of > 1 {
+	if s := h.Wiki.Spread(p.Latest.Hash); s.Of > 1 {
 		n.Spread = h.spreadWords(s)
 	}
 	return n
@@ -51,11 +51,11 @@ func (h *Handler) savedNotice(r *http.Request, p *page.Page) *web.Saved {
 // parent of the page's newest commit that has a named author. If no parent has one, the sentence says "another edit".
 func (h *Handler) savedAndMerged(p *page.Page) string {
 	for _, parent := range p.Latest.Parents {
-		if c, _, err := h.wiki.Pages.Revision(p.Name, parent); err == nil && c.Author.Name != layout.Anonymous {
-			return h.lang.T("Saved and merged with %s's edit.", h.words.Author(c))
+		if c, _, err := h.Wiki.Pages.Revision(p.Name, parent); err == nil && c.Author.Name != layout.Anonymous {
+			return h.Lang.T("Saved and merged with %s's edit.", h.Words.Author(c))
 		}
 	}
-	return h.lang.T("Saved and merged with another edit.")
+	return h.Lang.T("Saved and merged with another edit.")
 }
 
 // spreadWords returns a sentence about how far a saved commit has been replicated, given the counts of nodes in s, or
@@ -65,10 +65,10 @@ func (h *Handler) spreadWords(s server.NodesEntry) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:
 		return ""
-	case s.Have <= 1 && h.mesh.CachedState().Carried == 0:
-		return h.lang.T("The other %d nodes get it when they are back.", others)
+	case s.Have <= 1 && h.Mesh.CachedState().Carried == 0:
+		return h.Lang.T("The other %d nodes get it when they are back.", others)
 	default:
-		return h.lang.T("It is on %d of %d nodes so far.", s.Have, s.Of)
+		return h.Lang.T("It is on %d of %d nodes so far.", s.Have, s.Of)
 	}
 }
 
@@ -76,11 +76,11 @@ func (h *Handler) spreadWords(s server.NodesEntry) string {
 // pages had automatic merges with warnings, and the move that led here has saved them, which removed the warnings
 // although nobody had checked the text. Names of missing pages are ignored.
 func (h *Handler) showAcceptedByMove(r *http.Request, show *web.Page) {
-	notice := web.Notice{Class: "warn", Text: h.lang.T("The move has accepted merges that nobody had checked. Please check:")}
+	notice := web.Notice{Class: "warn", Text: h.Lang.T("The move has accepted merges that nobody had checked. Please check:")}
 	names := r.URL.Query()["accepted"]
 	for _, raw := range names[:min(len(names), organize.MaxAcceptedShown)] {
 		name, err := page.ParseName(raw)
-		if err == nil && h.wiki.Pages.IsLive(name) {
+		if err == nil && h.Wiki.Pages.IsLive(name) {
 			notice.Links = append(notice.Links, web.Link{URL: server.PageURL(name), Text: string(name)})
 		}
 	}

@@ -25,22 +25,22 @@ const (
 // table of contents. If a limit leaves pages out, the screen and the paper say so.
 func (h *Handler) Section(w http.ResponseWriter, r *http.Request, name page.Name) error {
 	h.renderer.AwaitCatalog(r.Context())
-	place := page.Name(h.wiki.Catalog.StandsFor(name))
-	names, total := h.wiki.Catalog.Section(string(place), h.wiki.Order().Of, maxSectionPages)
+	place := page.Name(h.Wiki.Catalog.StandsFor(name))
+	names, total := h.Wiki.Catalog.Section(string(place), h.Wiki.Order().Of, maxSectionPages)
 	if len(names) == 0 {
 		return fmt.Errorf("print %q: %w", name, page.ErrNoPage)
 	}
 	show := screens.Section{
-		Chrome: h.layout.PageChrome(r, name, "print"), Total: total,
+		Chrome: h.Layout.PageChrome(r, name, "print"), Total: total,
 		MaxPages: maxSectionPages, MaxMegabytes: maxSectionMegabytes,
 	}
-	show.Chrome.Title, show.Chrome.Missing = h.titles.Of(place), true // it offers no edit
-	size, ofPages := 0, tables.New(h.wiki, h.layout, h.renderer, r)
+	show.Chrome.Title, show.Chrome.Missing = h.Titles.Of(place), true // it offers no edit
+	size, ofPages := 0, tables.New(h.Wiki, h.Layout, h.renderer, r)
 	for _, below := range names {
 		if size > maxSectionMegabytes<<20 {
 			break
 		}
-		p, err := h.wiki.Pages.Page(r.Context(), below)
+		p, err := h.Wiki.Pages.Page(r.Context(), below)
 		if err != nil {
 			return err
 		}
@@ -52,11 +52,11 @@ func (h *Handler) Section(w http.ResponseWriter, r *http.Request, name page.Name
 		if err != nil {
 			return err
 		}
-		printed.Depth = strings.Count(h.wiki.Catalog.StandsFor(below), "/") - strings.Count(string(place), "/")
+		printed.Depth = strings.Count(h.Wiki.Catalog.StandsFor(below), "/") - strings.Count(string(place), "/")
 		show.Pages = append(show.Pages, printed)
 		size += len(p.Text) + len(printed.Body)
 	}
-	return h.layout.Respond(w, r, http.StatusOK, show)
+	return h.Layout.Respond(w, r, http.StatusOK, show)
 }
 
 // sectionPage renders p as one of several pages on a screen.
@@ -71,7 +71,7 @@ func (h *Handler) sectionPage(r *http.Request, p *page.Page, ofPages *tables.Exp
 	}
 	address := server.PageURL(p.Name)
 	linked := strings.ReplaceAll(string(body), ` href="#`, ` href="`+html.EscapeString(address)+"#") // a part has no ids
-	title, heading := headingOf(doc, page.Name(h.wiki.Catalog.StandsFor(p.Name)).Title())
+	title, heading := headingOf(doc, page.Name(h.Wiki.Catalog.StandsFor(p.Name)).Title())
 	return screens.SectionPage{
 		Link:     web.Link{URL: address, Text: title},
 		Heading:  heading,

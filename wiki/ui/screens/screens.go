@@ -1,4 +1,7 @@
 // Package screens ties the data of each screen of the web interface to its template.
+//
+// A [Screen] names its own template, so no handler can give a template the data of another. If a template fails,
+// [Respond] sends nothing.
 package screens
 
 import (

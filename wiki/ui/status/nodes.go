@@ -9,14 +9,9 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/api/nodeinfo"
-	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
-	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/folder"
-	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/ui/layout"
 	"github.com/erwik/erwik/wiki/ui/screens"
@@ -32,48 +27,14 @@ const maxNodeServices = 20
 // slowCost is the routing cost from which a link between two nodes is drawn as slow.
 const slowCost = 500 // milliseconds
 
-// Nodes serves the screen about the mesh to one reader. A new fact about the local node reaches the screen through
-// nodeInfo, and needs no further field here.
+// Nodes serves the screen about the mesh to one reader.
 type Nodes struct {
-	principal *authz.Principal // the reader
-	pages     *page.Service
-	catalog   *catalog.Catalog
-	store     server.ViewStore
-	nodeName  string
-	nodeInfo  nodeinfo.Source
-	topology  server.Topology
-	registry  server.Services // nil without services, or if the reader may not see them
-	dataDir   func(*http.Request) string
-	folders   func() []folder.Status
-	git       func() server.GitStatus
-	lang      i18n.Language
-	layout    layout.Layout
-	words     layout.Words
-	notices   layout.Notices
-	mesh      layout.Mesh
+	layout.Kit
 }
 
-// NewNodes returns the screen about the mesh for one user. The wiki argument is that user's view.
-// The layout must belong to the same user.
-func NewNodes(wiki *server.View, frame layout.Layout) *Nodes {
-	return &Nodes{
-		principal: &wiki.Principal,
-		pages:     wiki.Pages,
-		catalog:   wiki.Catalog,
-		store:     wiki.Store,
-		nodeName:  wiki.NodeName,
-		nodeInfo:  wiki.NodeInfo,
-		topology:  wiki.Mesh,
-		registry:  wiki.Services,
-		dataDir:   wiki.DataDir,
-		folders:   wiki.Folders,
-		git:       wiki.Git,
-		lang:      frame.Lang(),
-		layout:    frame,
-		words:     frame.Words(),
-		notices:   frame.Notices(),
-		mesh:      frame.Mesh(),
-	}
+// NewNodes returns the screen about the mesh for the reader of frame.
+func NewNodes(frame layout.Layout) *Nodes {
+	return &Nodes{frame.Kit()}
 }
 
 // Page serves GET /-/nodes: a verdict on the mesh's health, the nodes and their links, the files still to fetch, the
@@ -83,45 +44,45 @@ func (h *Nodes) Page(w http.ResponseWriter, r *http.Request) error {
 	if r.URL.Query().Get("part") == "state" {
 		return h.sendState(w, r)
 	}
-	show := &web.Mesh{Chrome: h.layout.Chrome(r, h.lang.T("Nodes")), Self: h.nodeName, DataDir: h.dataDir(r)}
-	digest := h.store.Stats().Digest
+	show := &web.Mesh{Chrome: h.Layout.Chrome(r, h.Lang.T("Nodes")), Self: h.Wiki.NodeName, DataDir: h.Wiki.DataDir(r)}
+	digest := h.Wiki.Store.Stats().Digest
 	show.Digest = hex.EncodeToString(digest[:6])
-	show.Sites = h.topology.Sites(r.Context())
-	state, nodes := h.mesh.ReadState()
+	show.Sites = h.Wiki.Mesh.Sites(r.Context())
+	state, nodes := h.Mesh.ReadState()
 	h.describeNodes(show, nodes)
 	if state.Copying && show.Class == "" { // not all is well yet
-		show.State, show.Detail = state.Words(h.lang), strings.TrimSpace(h.notices.StillCopying(""))
+		show.State, show.Detail = state.Words(h.Lang), strings.TrimSpace(h.Notices.StillCopying(""))
 		show.Help = "/-/help/mesh#the-first-copy"
-		if h.notices.AwaitsWiki() {
+		if h.Notices.AwaitsWiki() {
 			show.Help = "/-/help/troubleshooting#a-node-cannot-join"
 		}
 	}
-	if backlog := h.nodeInfo.Backlog(); backlog != nil && backlog.Files > 0 {
+	if backlog := h.Wiki.NodeInfo.Backlog(); backlog != nil && backlog.Files > 0 {
 		show.Backlog = backlog
-		if h.principal.Reads != nil { // the size could be that of a hidden file
+		if h.Wiki.Principal.Reads != nil { // the size could be that of a hidden file
 			show.Backlog = &api.Backlog{Files: backlog.Files}
 		}
 	}
 	h.nodeServices(show)
-	for _, f := range h.folders() {
+	for _, f := range h.Wiki.Folders() {
 		show.Folders = append(show.Folders, h.describeFolder(f, show.DataDir))
 	}
-	show.GitURL, show.GitProblem = server.GitURL(r), h.describeGit(h.git())
+	show.GitURL, show.GitProblem = server.GitURL(r), h.describeGit(h.Wiki.Git())
 	h.meshLinks(show)
 	if err := h.meshSaves(r, show); err != nil {
 		return err
 	}
 	show.Draw()
-	return h.layout.Respond(w, r, http.StatusOK, screens.Nodes(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Nodes(show))
 }
 
 // sendState serves GET /-/nodes?part=state: the header's summary of the mesh as JSON, in the reader's language. The
 // event "nodes" has the summary only in English, so tabs in other languages ask here when they get the event.
 func (h *Nodes) sendState(w http.ResponseWriter, r *http.Request) error {
-	state, _ := h.mesh.ReadState()
+	state, _ := h.Mesh.ReadState()
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	server.Answer(w, r, http.StatusOK, layout.StateJSON(state.Words(h.lang)))
+	server.Answer(w, r, http.StatusOK, layout.StateJSON(state.Words(h.Lang)))
 	return nil
 }
 
@@ -131,11 +92,11 @@ func (h *Nodes) sendState(w http.ResponseWriter, r *http.Request) error {
 func (h *Nodes) describeGit(s server.GitStatus) string {
 	switch {
 	case s.Problem != "":
-		return h.lang.T("This node does not serve git at the moment: %s. Pages are not affected.", h.words.Explain(s.Problem))
+		return h.Lang.T("This node does not serve git at the moment: %s. Pages are not affected.", h.Words.Explain(s.Problem))
 	case s.Carried:
-		return h.lang.T("Clones get the history as of the last stick, and pushes are refused here. Pages are not affected.")
+		return h.Lang.T("Clones get the history as of the last stick, and pushes are refused here. Pages are not affected.")
 	case s.Waits && s.Decisions > 0:
-		return h.lang.T("Clones get no new edits at the moment, because most of these nodes can't be reached: %s. You can go on editing pages; git follows later.", strings.Join(s.Voters, ", "))
+		return h.Lang.T("Clones get no new edits at the moment, because most of these nodes can't be reached: %s. You can go on editing pages; git follows later.", strings.Join(s.Voters, ", "))
 	}
 	return ""
 }
@@ -144,21 +105,21 @@ func (h *Nodes) describeGit(s server.GitStatus) string {
 // whether the folder is missing, or has files that vanished or are not yet in sync. data is the node's data directory,
 // for the erwik doctor command that some problems recommend.
 func (h *Nodes) describeFolder(f folder.Status, data string) web.DiskFolder {
-	show := web.DiskFolder{Name: f.Name, Below: f.Prefix, Files: h.lang.T("%d files", f.Files)}
+	show := web.DiskFolder{Name: f.Name, Below: f.Prefix, Files: h.Lang.T("%d files", f.Files)}
 	if !f.Changed.IsZero() {
 		show.Time = new(web.At(f.Changed))
 	}
 	switch {
 	case f.Missing:
-		show.State = web.State{Class: "warn", Text: h.lang.T("Not there. Its pages are safe.")}
+		show.State = web.State{Class: "warn", Text: h.Lang.T("Not there. Its pages are safe.")}
 	case f.Gone > 0:
-		show.State = web.State{Class: "warn", Text: h.lang.T("%d files vanished. Their pages are safe; run %s on this node.", f.Gone, "erwik doctor --data "+data)}
+		show.State = web.State{Class: "warn", Text: h.Lang.T("%d files vanished. Their pages are safe; run %s on this node.", f.Gone, "erwik doctor --data "+data)}
 	case f.Waiting > 0:
-		show.State = web.State{Text: h.lang.T("%d files to compare", f.Waiting)}
+		show.State = web.State{Text: h.Lang.T("%d files to compare", f.Waiting)}
 	case f.OneSide > 0:
-		show.State = web.State{Class: "warn", Text: h.lang.T("%d files only on one side; run %s on this node.", f.OneSide, "erwik doctor --data "+data)}
+		show.State = web.State{Class: "warn", Text: h.Lang.T("%d files only on one side; run %s on this node.", f.OneSide, "erwik doctor --data "+data)}
 	default:
-		show.Text = h.lang.T("Equal to the wiki")
+		show.Text = h.Lang.T("Equal to the wiki")
 	}
 	return show
 }
@@ -175,30 +136,30 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 		row := web.MeshNode{Name: n.Name, Address: n.Address}
 		switch {
 		case n.State == "self":
-			row.Text = h.lang.T("This node")
+			row.Text = h.Lang.T("This node")
 		case n.IsCarried():
 			row.State = web.State{Class: "off", Text: h.describeCarried(n.Carried)}
 			carried = append(carried, n.Name)
 		case !n.Reached():
-			row.State = web.State{Class: "warn", Text: h.lang.T("Not reachable")}
+			row.State = web.State{Class: "warn", Text: h.Lang.T("Not reachable")}
 			away = append(away, n.Name)
 		case show.Sites.Of(n.Name).Slow:
-			row.Text = h.lang.T("Behind a slow line")
+			row.Text = h.Lang.T("Behind a slow line")
 		case n.Behind > 0:
-			row.State = web.State{Class: "warn", Text: h.lang.T("Still needs %d edits", n.Behind)}
+			row.State = web.State{Class: "warn", Text: h.Lang.T("Still needs %d edits", n.Behind)}
 			late = append(late, n.Name)
 		case show.Sites.Beyond(n.Name):
-			row.Text = h.lang.T("At another site")
+			row.Text = h.Lang.T("At another site")
 		case n.FileState != api.FilesAll || own >= 0 && nodes[own].FileState != api.FilesAll:
-			row.Text = h.lang.T("Has all pages")
+			row.Text = h.Lang.T("Has all pages")
 		default:
-			row.Text = h.lang.T("In sync")
+			row.Text = h.Lang.T("In sync")
 		}
 		if n.Reached() && n.State != "self" && n.RTT > 0 {
-			row.RTT = h.words.Took(n.RTT)
+			row.RTT = h.Words.Took(n.RTT)
 		}
 		if n.Via != "" {
-			row.Text = h.lang.T("%s, through %s", row.Text, n.Via)
+			row.Text = h.Lang.T("%s, through %s", row.Text, n.Via)
 		}
 		if n.Reached() && len(nodes) > 1 && n.FileState != api.FilesAll {
 			row.Text += " · " + h.describeFiles(n.FileState)
@@ -212,34 +173,34 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 		show.Nodes = append(show.Nodes, row)
 	}
 	if len(others) > 0 {
-		show.OtherRules = h.words.People(others)
+		show.OtherRules = h.Words.People(others)
 	}
 	if len(away) > 0 {
 		show.Help = "/-/help/troubleshooting#a-node-is-gone"
 	}
-	pages := h.lang.T("%d pages", h.catalog.Count(""))
+	pages := h.Lang.T("%d pages", h.Wiki.Catalog.Count(""))
 	copies := api.CountCopies(networked)
 	switch all := len(networked); {
 	case all > 1 && len(away)+len(late) == 0 && !copies.FilesEverywhere():
 		h.describeCopies(show, copies)
 	case len(carried) > 0 && len(away)+len(late) == 0:
-		show.Text, show.Detail = h.lang.T("All is well"), h.lang.T("Edits travel to and from %s on a stick.", h.words.People(carried))
+		show.Text, show.Detail = h.Lang.T("All is well"), h.Lang.T("Edits travel to and from %s on a stick.", h.Words.People(carried))
 	case all <= 1:
-		show.Text, show.Detail = h.lang.T("This wiki runs on one machine"), h.lang.T("It holds %s. A second machine would keep a copy of each.", pages)
+		show.Text, show.Detail = h.Lang.T("This wiki runs on one machine"), h.Lang.T("It holds %s. A second machine would keep a copy of each.", pages)
 	case len(away) == all-1:
-		show.State = web.State{Class: "warn", Text: h.lang.T("This node is on its own")}
-		show.Detail = h.lang.T("%s can't be reached. Keep writing: your edits are safe here, and are merged when the others are back.", h.words.People(away))
+		show.State = web.State{Class: "warn", Text: h.Lang.T("This node is on its own")}
+		show.Detail = h.Lang.T("%s can't be reached. Keep writing: your edits are safe here, and are merged when the others are back.", h.Words.People(away))
 	case len(away) > 0:
-		show.State = web.State{Class: "warn", Text: h.lang.T("%s can't be reached", h.words.People(away))}
-		show.Detail = h.lang.T("Keep writing. The other nodes work, and missing edits follow when the link is back.")
+		show.State = web.State{Class: "warn", Text: h.Lang.T("%s can't be reached", h.Words.People(away))}
+		show.Detail = h.Lang.T("Keep writing. The other nodes work, and missing edits follow when the link is back.")
 	case len(late) > 0:
-		show.Text, show.Detail = h.lang.T("%s is catching up", h.words.People(late)), h.lang.T("All %d nodes answer. The last edits are on their way.", all)
+		show.Text, show.Detail = h.Lang.T("%s is catching up", h.Words.People(late)), h.Lang.T("All %d nodes answer. The last edits are on their way.", all)
 	case len(show.Sites.Lines) > 0:
-		show.Text = h.lang.T("All is well")
-		show.Detail = h.lang.T("All %d nodes answer, at %d sites. Edits cross between them before files do.",
+		show.Text = h.Lang.T("All is well")
+		show.Detail = h.Lang.T("All %d nodes answer, at %d sites. Edits cross between them before files do.",
 			all, len(show.Sites.Sites))
 	default:
-		show.Text, show.Detail = h.lang.T("All is well"), h.lang.T("All %d nodes answer, and each has all %s.", all, pages)
+		show.Text, show.Detail = h.Lang.T("All is well"), h.Lang.T("All %d nodes answer, and each has all %s.", all, pages)
 	}
 }
 
@@ -247,23 +208,23 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 func (h *Nodes) describeFiles(state api.FileState) string {
 	switch state {
 	case api.FilesFetching:
-		return h.lang.T("Files are still missing")
+		return h.Lang.T("Files are still missing")
 	case api.FilesSmall:
-		return h.lang.T("Small node: files are missing")
+		return h.Lang.T("Small node: files are missing")
 	}
-	return h.lang.T("Files: not known")
+	return h.Lang.T("Files: not known")
 }
 
 // describeCopies sets the verdict of a mesh whose nodes all answer and have all pages, but may not all have the files.
 func (h *Nodes) describeCopies(show *web.Mesh, c api.Copies) {
-	show.Text = layout.DescribeCopies(h.lang, c.Pages, c.Files, len(c.Unknown) > 0)
+	show.Text = layout.DescribeCopies(h.Lang, c.Pages, c.Files, len(c.Unknown) > 0)
 	switch {
 	case len(c.Fetching) > 0:
-		show.Detail = h.lang.T("Files are still missing at %s. Keep all nodes running until they have arrived.", h.words.People(c.Fetching))
+		show.Detail = h.Lang.T("Files are still missing at %s. Keep all nodes running until they have arrived.", h.Words.People(c.Fetching))
 	case len(c.Unknown) > 0:
-		show.Detail = h.lang.T("It is not known whether all files are at %s. An older release does not tell.", h.words.People(c.Unknown))
+		show.Detail = h.Lang.T("It is not known whether all files are at %s. An older release does not tell.", h.Words.People(c.Unknown))
 	default:
-		show.Detail = h.lang.T("There is no room for all files at %s.", h.words.People(c.Small))
+		show.Detail = h.Lang.T("There is no room for all files at %s.", h.Words.People(c.Small))
 	}
 	if c.Files == 0 && len(c.Fetching)+len(c.Unknown) == 0 { // no node could rebuild the wiki
 		show.Class, show.Help = "warn", "/-/help/mesh#a-small-node"
@@ -274,12 +235,12 @@ func (h *Nodes) describeCopies(show *web.Mesh, c api.Copies) {
 // of the last exchange in c, followed by the number of edits and the size of the files that the node still lacks, if
 // any.
 func (h *Nodes) describeCarried(c *api.Carried) string {
-	parts := []string{h.lang.T("Last carried on %s", h.lang.Date(c.LastCarried()))}
+	parts := []string{h.Lang.T("Last carried on %s", h.Lang.Date(c.LastCarried()))}
 	if c.Lacks > 0 {
-		parts = append(parts, h.lang.T("Still needs %d edits", c.Lacks))
+		parts = append(parts, h.Lang.T("Still needs %d edits", c.Lacks))
 	}
 	if c.MissingBytes > 0 {
-		parts = append(parts, h.lang.T("Still needs %s of files", words.Size(uint64(c.MissingBytes))))
+		parts = append(parts, h.Lang.T("Still needs %s of files", words.Size(uint64(c.MissingBytes))))
 	}
 	return strings.Join(parts, " · ")
 }
@@ -287,10 +248,10 @@ func (h *Nodes) describeCarried(c *api.Carried) string {
 // nodeServices adds to each row of show.Nodes the names of the services that have an instance on the node, at most
 // maxNodeServices. It does nothing if the service registry is not available to the current user.
 func (h *Nodes) nodeServices(show *web.Mesh) {
-	if h.registry == nil {
+	if h.Wiki.Services == nil {
 		return
 	}
-	list, _ := h.registry.List()
+	list, _ := h.Wiki.Services.List()
 	for _, s := range list {
 		for i := range show.Nodes {
 			if n := &show.Nodes[i]; slices.Contains(s.Nodes, n.Name) && len(n.Services) < maxNodeServices {
@@ -303,11 +264,11 @@ func (h *Nodes) nodeServices(show *web.Mesh) {
 // meshLinks adds a row to the mesh status screen for each link between two nodes, with the link's routing cost, rate
 // and round-trip time. A link that costs slowCost or more is marked as slow.
 func (h *Nodes) meshLinks(show *web.Mesh) {
-	for _, l := range h.topology.Links() {
-		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.words.Took(l.Cost), Millis: l.Cost}
-		row.Rate = strings.Replace(l.Rate(), ".", h.lang.DecimalSign(), 1)
+	for _, l := range h.Wiki.Mesh.Links() {
+		row := web.MeshLink{From: l.From, To: l.To, State: l.State, Cost: h.Words.Took(l.Cost), Millis: l.Cost}
+		row.Rate = strings.Replace(l.Rate(), ".", h.Lang.DecimalSign(), 1)
 		if l.RTT > 0 {
-			row.RTT = h.words.Took(l.RTT)
+			row.RTT = h.Words.Took(l.RTT)
 		}
 		if l.Cost >= slowCost {
 			row.State = "slow"
@@ -321,7 +282,7 @@ func (h *Nodes) meshLinks(show *web.Mesh) {
 // discarded. A delay is shown as unknown if the time of the save is missing, or if differing clocks make the delay
 // negative.
 func (h *Nodes) meshSaves(r *http.Request, show *web.Mesh) error {
-	revisions, err := h.pages.Recent(0, meshEvents)
+	revisions, err := h.Wiki.Pages.Recent(0, meshEvents)
 	if err != nil {
 		return err
 	}
@@ -329,9 +290,9 @@ func (h *Nodes) meshSaves(r *http.Request, show *web.Mesh) error {
 	for i, c := range revisions {
 		hashes[i] = c.Hash
 	}
-	stories := h.topology.Stories(r.Context(), hashes)
+	stories := h.Wiki.Mesh.Stories(r.Context(), hashes)
 	for i, c := range revisions {
-		e := web.MeshSave{Revision: h.words.Revision(c.Commit)}
+		e := web.MeshSave{Revision: h.Words.Revision(c.Commit)}
 		var saved time.Time
 		for _, hop := range stories[i].Hops {
 			if hop.PulledFrom == "" {
@@ -339,16 +300,16 @@ func (h *Nodes) meshSaves(r *http.Request, show *web.Mesh) error {
 			}
 		}
 		for _, hop := range stories[i].Hops {
-			shown := web.MeshHop{Node: hop.Node, HeardFrom: hop.HeardFrom, PulledFrom: hop.PulledFrom, After: h.lang.T("a time that is not known here")}
+			shown := web.MeshHop{Node: hop.Node, HeardFrom: hop.HeardFrom, PulledFrom: hop.PulledFrom, After: h.Lang.T("a time that is not known here")}
 			if took := hop.At.Sub(saved); !saved.IsZero() && took >= 0 {
-				shown.After = h.words.Took(server.Milliseconds(took))
+				shown.After = h.Words.Took(server.Milliseconds(took))
 			}
 			e.Hops = append(e.Hops, shown)
 		}
 		e.Notices = api.Map(stories[i].Notices, h.describeNotice)
 		var late []string
 		for _, from := range slices.Sorted(maps.Keys(stories[i].Discarded)) {
-			late = append(late, h.lang.T("%d of %s", stories[i].Discarded[from], from))
+			late = append(late, h.Lang.T("%d of %s", stories[i].Discarded[from], from))
 		}
 		e.Late = strings.Join(late, ", ")
 		show.Events = append(show.Events, e)
@@ -360,7 +321,7 @@ func (h *Nodes) meshSaves(r *http.Request, show *web.Mesh) error {
 func (h *Nodes) describeNotice(n api.CommitNotice) string {
 	excluded := strings.Join(n.Exclude, ", ")
 	if n.Discarded {
-		return h.lang.T("Late notice from %s to %s, discarded. Exclusion list: %s", n.From, n.To, excluded)
+		return h.Lang.T("Late notice from %s to %s, discarded. Exclusion list: %s", n.From, n.To, excluded)
 	}
-	return h.lang.T("Notice from %s to %s. Exclusion list: %s", n.From, n.To, excluded)
+	return h.Lang.T("Notice from %s to %s. Exclusion list: %s", n.From, n.To, excluded)
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
@@ -26,34 +25,21 @@ const maxServices = 500
 // Services shows one reader the registered services and the health of their instances: as a list, on a screen for each
 // service, and as tables within wiki pages.
 type Services struct {
-	guard        *server.Guard
-	registry     server.Services // nil without services, or if the reader may not see them
-	shownService func(line string) (string, error)
-	lang         i18n.Language
-	layout       layout.Layout
-	words        layout.Words
+	layout.Kit
 }
 
-// NewServices returns the screens about services for one user. The wiki argument is that user's view.
-// The layout must belong to the same user. If wiki has no registry, only [Services.ExpandLists]
-// may be called.
-func NewServices(wiki *server.View, frame layout.Layout) *Services {
-	return &Services{
-		guard:        wiki.Guard,
-		registry:     wiki.Services,
-		shownService: wiki.ShownService,
-		lang:         frame.Lang(),
-		layout:       frame,
-		words:        frame.Words(),
-	}
+// NewServices returns the screens about services for the reader of frame. If that reader's view has no services, only
+// [Services.ExpandLists] may be called.
+func NewServices(frame layout.Layout) *Services {
+	return &Services{frame.Kit()}
 }
 
 // List serves GET /-/services: up to maxServices services with their instances, below a verdict that names the failing
 // services which have no working instance.
 func (h *Services) List(w http.ResponseWriter, r *http.Request) error {
-	show := &web.ServicesList{Chrome: h.layout.Chrome(r, h.lang.T("Services")), Host: portOf(r)}
+	show := &web.ServicesList{Chrome: h.Layout.Chrome(r, h.Lang.T("Services")), Host: portOf(r)}
 	show.Chrome.Active = "services"
-	list, _ := h.registry.List()
+	list, _ := h.Wiki.Services.List()
 	var down []string
 	for _, item := range list[:min(len(list), maxServices)] {
 		s, _, err := h.readDeployed(r, item.Service, false)
@@ -68,11 +54,11 @@ func (h *Services) List(w http.ResponseWriter, r *http.Request) error {
 	show.More = len(list) - len(show.Services)
 	switch {
 	case len(down) > 0:
-		show.State, show.Detail = web.State{Class: "bad", Text: h.lang.T("Nothing answers for %s", strings.Join(down[:min(len(down), 5)], ", "))}, h.lang.T("Calls to it fail until one of its instances works again.")
+		show.State, show.Detail = web.State{Class: "bad", Text: h.Lang.T("Nothing answers for %s", strings.Join(down[:min(len(down), 5)], ", "))}, h.Lang.T("Calls to it fail until one of its instances works again.")
 	case len(list) > 0:
-		show.State, show.Detail = web.State{Text: h.lang.T("All services work")}, h.lang.T("Every node leads to each of them.")
+		show.State, show.Detail = web.State{Text: h.Lang.T("All services work")}, h.Lang.T("Every node leads to each of them.")
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.Services(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Services(show))
 }
 
 // Page serves GET /-/services/{service}: the instances of one service, and the endpoints that they describe, each with
@@ -84,7 +70,7 @@ func (h *Services) Page(w http.ResponseWriter, r *http.Request) error {
 	if err != nil || len(all) == 0 {
 		return cmp.Or(err, server.ErrNoRoute)
 	}
-	show := &web.ServicePage{Chrome: h.layout.Chrome(r, name), Service: s, Host: portOf(r)}
+	show := &web.ServicePage{Chrome: h.Layout.Chrome(r, name), Service: s, Host: portOf(r)}
 	show.Chrome.Active = "services"
 	seen := make(map[string]bool)
 	for _, i := range all {
@@ -99,15 +85,15 @@ func (h *Services) Page(w http.ResponseWriter, r *http.Request) error {
 			}
 		}
 	}
-	return h.layout.Respond(w, r, http.StatusOK, screens.Service(show))
+	return h.Layout.Respond(w, r, http.StatusOK, screens.Service(show))
 }
 
 // readService asks the registry for the instances of the named service, and returns their summary for a template as
 // well as the instances themselves. The names of documentation pages that the sender of r may not read are removed from
 // both.
 func (h *Services) readService(r *http.Request, name string) (web.Service, []api.InstanceStatus) {
-	all := h.registry.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
-	all = registry.HideDocs(h.guard.Identify(r), all)
+	all := h.Wiki.Services.Describe(r.Context(), limit.HostName(r.RemoteAddr), name, false, 0, 0).Items
+	all = registry.HideDocs(h.Wiki.Guard.Identify(r), all)
 	return h.describeService(name, all), all
 }
 
@@ -116,9 +102,9 @@ func (h *Services) readService(r *http.Request, name string) (web.Service, []api
 // replaced by a single entry that describes the deployment, so that the service has a screen even while nothing runs.
 func (h *Services) readDeployed(r *http.Request, name string, details bool) (web.Service, []api.InstanceStatus, error) {
 	s, all := h.readService(r, name)
-	reader := h.guard.Identify(r)
-	reader.Language = h.lang
-	panel, err := h.registry.Panel(r.Context(), reader, name, details)
+	reader := h.Wiki.Guard.Identify(r)
+	reader.Language = h.Lang
+	panel, err := h.Wiki.Services.Panel(r.Context(), reader, name, details)
 	if panel.Body != "" {
 		working := s.Working
 		all = registry.HideDocs(reader, []api.InstanceStatus{{Instance: panel.Description}})
@@ -160,25 +146,25 @@ func (h *Services) describeService(name string, all []api.InstanceStatus) web.Se
 // "Not answering for 5 min". An instance that a wiki page lists belongs to no node, so its address stands in the node's
 // column.
 func (h *Services) instanceRow(i *api.InstanceStatus) web.ServiceRow {
-	r := web.ServiceRow{Node: i.Node, ID: i.ID, Address: i.Address, Version: i.Version, Reason: h.words.Explain(i.Reason)}
+	r := web.ServiceRow{Node: i.Node, ID: i.ID, Address: i.Address, Version: i.Version, Reason: h.Words.Explain(i.Reason)}
 	if i.Node == "" { // a page lists it
 		r.Node, r.ID, r.Address = i.Address, "", ""
 	}
-	since := h.words.Span(time.Since(i.Since))
+	since := h.Words.Span(time.Since(i.Since))
 	switch i.State {
 	case "passing":
-		r.State = web.State{Text: h.lang.T("Working")}
+		r.State = web.State{Text: h.Lang.T("Working")}
 		r.Time = h.answerTime(i.RTT)
 	case "quarantined":
-		r.State = web.State{Class: "warn", Text: h.lang.T("Busy, gets no new calls")}
+		r.State = web.State{Class: "warn", Text: h.Lang.T("Busy, gets no new calls")}
 	case "failing":
-		r.State = web.State{Class: "bad", Text: h.lang.T("Not answering for %s", since)}
+		r.State = web.State{Class: "bad", Text: h.Lang.T("Not answering for %s", since)}
 	case "gone":
-		r.State = web.State{Class: "bad", Text: h.lang.T("Its node is away for %s", since)}
+		r.State = web.State{Class: "bad", Text: h.Lang.T("Its node is away for %s", since)}
 	default:
-		r.State = web.State{Class: "off", Text: h.lang.T("Not checked yet")}
+		r.State = web.State{Class: "off", Text: h.Lang.T("Not checked yet")}
 		if i.Reason != "" {
-			r.State.Text = h.lang.T("Not called")
+			r.State.Text = h.Lang.T("Not called")
 		}
 	}
 	return r
@@ -188,9 +174,9 @@ func (h *Services) instanceRow(i *api.InstanceStatus) web.ServiceRow {
 // "under 1 ms".
 func (h *Services) answerTime(ms float64) string {
 	if ms < 1 {
-		return h.lang.T("under 1 ms")
+		return h.Lang.T("under 1 ms")
 	}
-	return h.lang.Number(int(ms+0.5)) + " ms"
+	return h.Lang.Number(int(ms+0.5)) + " ms"
 }
 
 // portOf returns the port to which r was sent, with its colon, such as ":8000", for the example commands on a screen.

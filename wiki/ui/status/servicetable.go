@@ -28,7 +28,7 @@ func HasServiceLists(body []byte) bool {
 // [server.MaxShownServices] services, and later blocks stay code. If the reader may not see services, all blocks stay.
 // body itself is not modified.
 func (h *Services) ExpandLists(r *http.Request, body []byte) ([]byte, error) {
-	if h.registry == nil || !HasServiceLists(body) {
+	if h.Wiki.Services == nil || !HasServiceLists(body) {
 		return body, nil
 	}
 	var failed error
@@ -58,11 +58,11 @@ func (h *Services) serviceTable(r *http.Request, room *int, lines string) ([]byt
 		if strings.TrimSpace(line) == "" {
 			continue
 		}
-		name, err := h.shownService(line)
+		name, err := h.Wiki.ShownService(line)
 		if err != nil {
 			p := server.ProblemOf(err)
 			_, why, _ := strings.Cut(p.Detail, ": ")
-			show.Wrong = append(show.Wrong, web.Mistake{Line: strings.TrimSpace(line), Why: h.words.Sentence(why) + " " + h.words.Sentence(p.Next)})
+			show.Wrong = append(show.Wrong, web.Mistake{Line: strings.TrimSpace(line), Why: h.Words.Sentence(why) + " " + h.Words.Sentence(p.Next)})
 		} else if !slices.Contains(names, name) && *room > 0 {
 			*room--
 			names = append(names, name)
@@ -71,7 +71,7 @@ func (h *Services) serviceTable(r *http.Request, room *int, lines string) ([]byt
 	for _, name := range names {
 		s, all := h.readService(r, name)
 		if len(all) == 0 {
-			show.Wrong = append(show.Wrong, web.Mistake{Line: name, Why: h.lang.T("No program has registered by this name.")})
+			show.Wrong = append(show.Wrong, web.Mistake{Line: name, Why: h.Lang.T("No program has registered by this name.")})
 		}
 		for _, i := range all {
 			if i.Checked != nil && i.Checked.After(checked) {
@@ -87,6 +87,6 @@ func (h *Services) serviceTable(r *http.Request, room *int, lines string) ([]byt
 	}
 	show.Several = len(names) > 1
 	var b bytes.Buffer
-	err := h.layout.Write(&b, screens.ServiceTable(show))
+	err := h.Layout.Write(&b, screens.ServiceTable(show))
 	return b.Bytes(), err
 }
