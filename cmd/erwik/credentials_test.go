@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli/credential"
 	"github.com/erwik/erwik/cmd/erwik/cli/helpcmd"
 	"github.com/erwik/erwik/cmd/erwik/cli/servicecmd"
+	"github.com/erwik/erwik/internal/api"
 )
 
 // clientCalls has a call of each command that asks a node. Each list is a column of the table in TestCredentials.
@@ -57,6 +58,9 @@ var clientCalls = [][]string{{
 type firstRequest struct{ credential string }
 
 func (f *firstRequest) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Path == "/-/healthz" { // asks for the node's release before a change, as a visitor
+		return &http.Response{StatusCode: http.StatusOK, Header: http.Header{api.LevelHeader: {api.Level}}, Body: http.NoBody}, nil
+	}
 	if f.credential == "fails" {
 		f.credential = "none"
 		if sent, found := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); found {

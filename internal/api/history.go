@@ -35,7 +35,7 @@ type Revision struct {
 	ErasedBy   string        `json:"erased_by,omitempty"`
 	// AutomaticMerge says that a node has made it from its parents. Author then lists their writers.
 	AutomaticMerge bool `json:"automatic_merge,omitempty"`
-	// File is only in the history of a file, for uploads that are not erased. Releases up to 0.7.0 leave it out.
+	// File is only in the history of a file, for uploads that are not erased.
 	File *FileContent `json:"file,omitempty"`
 }
 

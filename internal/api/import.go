@@ -81,7 +81,7 @@ type ImportResult struct {
 type ImportResponse struct {
 	Items  []ImportResult `json:"items"`
 	Digest string         `json:"digest"`
-	// FileLimit is set in a dry run. Releases before 0.7.0 omit it, and take 64 MiB.
+	// FileLimit is set in a dry run.
 	FileLimit *FileLimit `json:"file_limit,omitempty"`
 }
 

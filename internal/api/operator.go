@@ -29,7 +29,7 @@ type BanRequest struct {
 	Others       []string `json:"others,omitempty"`           // further nodes to ban
 	WithAdmitted bool     `json:"with_admitted"`
 	Confirm      bool     `json:"confirm,omitempty"`
-	DryRun       bool     `json:"dry_run,omitempty"` // saves nothing; releases up to 0.7.0 ignore it
+	DryRun       bool     `json:"dry_run,omitempty"` // saves nothing
 }
 
 // Banned is the response of POST network/ban.

@@ -57,7 +57,7 @@ type PageItem struct {
 	Path  string        `json:"path"`
 	Title string        `json:"title"`
 	Heads []format.Hash `json:"heads"`
-	// Properties is present, if only empty, whenever the node has applied a filter. Older nodes ignore those.
+	// Properties is present, if only empty, whenever the node has applied a filter.
 	Properties map[string][]string `json:"properties,omitzero"`
 }
 

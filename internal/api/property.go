@@ -1,7 +1,6 @@
 package api
 
 import (
-	"errors"
 	"net/url"
 )
 
@@ -77,16 +76,12 @@ type PageQuery struct {
 	Sort  string   `json:"sort,omitempty" jsonschema:"a property to sort by, perhaps followed by desc"`
 }
 
-// AddTo adds the parameters to a query, and reports whether there are any.
-func (q PageQuery) AddTo(query url.Values) bool {
+// AddTo adds the parameters to a query, if there are any.
+func (q PageQuery) AddTo(query url.Values) {
 	if q.In == "" && q.Sort == "" && len(q.Where) == 0 && len(q.Show) == 0 {
-		return false
+		return
 	}
 	query.Set("in", q.In)
 	query.Set("sort", q.Sort)
 	query["where"], query["show"] = q.Where, q.Show
-	return true
 }
-
-// ErrFilterIgnored is what a client says if it has sent a [PageQuery], and gets an item without properties.
-var ErrFilterIgnored = errors.New("the node is too old to filter pages by their properties; upgrade it")

@@ -37,6 +37,8 @@ type Client struct {
 	Outdated func(path string)
 	// Warn, if not nil, gets what the node says in [api.WarningHeader].
 	Warn func(warnings []string)
+	// Minimum, if not nil, refuses a node that is too old, with a [*TooOldError].
+	Minimum *Minimum
 }
 
 // Request is a request whose body or response is a stream.
@@ -52,15 +54,12 @@ type Request struct {
 
 // Open sends a request, and returns a successful response. The caller closes its body.
 func (c *Client) Open(ctx context.Context, request Request) (*http.Response, error) {
-	r, err := c.prepare(ctx, request)
+	request.Method = cmp.Or(request.Method, http.MethodGet)
+	response, err := c.sendChecked(ctx, request)
 	if err != nil {
 		return nil, err
 	}
-	response, err := cmp.Or(c.HTTP, http.DefaultClient).Do(r)
-	if err != nil {
-		return nil, c.explain(err)
-	}
-	if c.Outdated != nil && r.Method == http.MethodGet && response.Header.Get(api.OutdatedHeader) != "" {
+	if c.Outdated != nil && request.Method == http.MethodGet && response.Header.Get(api.OutdatedHeader) != "" {
 		c.Outdated(request.Path)
 	}
 	if c.Warn != nil {
@@ -74,9 +73,41 @@ func (c *Client) Open(ctx context.Context, request Request) (*http.Response, err
 		return nil, fmt.Errorf("request to %s: %s", c.URL, response.Status)
 	}
 	if p.Status = response.StatusCode; c.Advise != nil {
-		p.Next = c.Advise(&p, r.Method, request.Path)
+		p.Next = c.Advise(&p, request.Method, request.Path)
 	}
 	return nil, &p
+}
+
+// sendChecked is send for a node that passes [Client.Minimum].
+func (c *Client) sendChecked(ctx context.Context, request Request) (*http.Response, error) {
+	if request.Method != http.MethodGet {
+		if err := c.Minimum.checkBefore(ctx, c); err != nil {
+			return nil, err
+		}
+		return c.send(ctx, request)
+	}
+	response, err := c.send(ctx, request)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Minimum.checkAfter(ctx, c, response); err != nil {
+		response.Body.Close()
+		return nil, err
+	}
+	return response, nil
+}
+
+// send returns the response to a request, whatever its status.
+func (c *Client) send(ctx context.Context, request Request) (*http.Response, error) {
+	r, err := c.prepare(ctx, request)
+	if err != nil {
+		return nil, err
+	}
+	response, err := cmp.Or(c.HTTP, http.DefaultClient).Do(r)
+	if err != nil {
+		return nil, c.explain(err)
+	}
+	return response, nil
 }
 
 func (c *Client) prepare(ctx context.Context, request Request) (*http.Request, error) {
@@ -124,10 +155,4 @@ func Status(err error) int {
 		return p.Status
 	}
 	return 0
-}
-
-// IsUnknownRoute reports whether a node of an earlier release lacks the route of a request. It is only for routes
-// that never answer 404 themselves.
-func IsUnknownRoute(err error) bool {
-	return Status(err) == http.StatusNotFound || Status(err) == http.StatusMethodNotAllowed
 }

@@ -220,19 +220,14 @@ func TestListsSayThatTheNodeIsBehind(t *testing.T) {
 }
 
 func TestListFiltersByProperties(t *testing.T) {
-	item := `{"path":"A","properties":{}}`
 	wiki := fakeWiki{respond: func(w http.ResponseWriter, _ *http.Request) {
 		api.AddWarning(w.Header(), "one is unclear")
-		io.WriteString(w, `{"items":[`+item+`]}`)
+		io.WriteString(w, `{"items":[{"path":"A","properties":{}}]}`)
 	}}
 	const arguments = `{"in":"G","where":["a = 1","b < 2"],"sort":"a"}`
 	text, failed := wiki.call(t, toolCall("list", arguments))
 	query := wiki.last.URL.Query()
 	if failed || !strings.Contains(text, `"warning":"one is unclear"`) || len(query["where"]) != 2 || query.Get("in")+query.Get("sort") != "Ga" {
 		t.Errorf("%s gives %s", wiki.last.URL, text)
-	}
-	item = `{"path":"A"}`
-	if text, failed := wiki.call(t, toolCall("list", arguments)); !failed || !strings.Contains(text, "too old") {
-		t.Errorf("an older node gives %s", text)
 	}
 }

@@ -130,19 +130,8 @@ func reading[Input any](t tools, name, description string, request func(Input) (
 
 func (t tools) listPages(ctx context.Context, in listInput) (json.RawMessage, error) {
 	query := in.query("prefix", in.Prefix, "order", "name")
-	isFiltered := in.AddTo(query)
-	response, err := t.list(ctx, "pages", query)
-	if err != nil || !isFiltered {
-		return response, err
-	}
-	var list api.List[api.PageItem]
-	if err := json.Unmarshal(response, &list); err != nil {
-		return nil, err
-	}
-	if len(list.Items) > 0 && list.Items[0].Properties == nil {
-		return nil, api.ErrFilterIgnored
-	}
-	return response, nil
+	in.AddTo(query)
+	return t.list(ctx, "pages", query)
 }
 
 // list reads a list. If the node is catching up, or warns of something else, the field warning says so, since an agent

@@ -21,7 +21,7 @@ const (
 // List is the response of GET tasks.
 type List struct {
 	api.List[Task]
-	// Order repeats that of the request. An older node, which ignores it, leaves it out.
+	// Order repeats that of the request.
 	Order string `json:"order,omitempty"`
 }
 

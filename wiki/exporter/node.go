@@ -192,10 +192,6 @@ func (e *export) fail(entry manifest.Entry, err error) {
 // readOrder returns how editors have arranged the folders.
 func (e *export) readOrder(ctx context.Context) ([]api.FolderOrder, error) {
 	list, _, err := apiclient.Get[api.List[api.FolderOrder]](ctx, e.node, "order", nil)
-	if apiclient.IsUnknownRoute(err) {
-		e.Warnings = append(e.Warnings, "the node runs an earlier release, so the order of the menu was not exported")
-		return e.earlier.Order, nil
-	}
 	return list.Items, err
 }
 

@@ -2,12 +2,10 @@ package importer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/importer/docx"
 	"github.com/erwik/erwik/wiki/importer/inventory"
@@ -48,7 +46,7 @@ func (im *Import) placeFiles(ctx context.Context, node Node, pages []*entry) ([]
 		return nil, err
 	}
 	exposures, err := plan.Exposures(ctx, wiki)
-	if err != nil && !errors.Is(err, placement.ErrUnknownReaders) {
+	if err != nil {
 		return nil, err
 	}
 	im.placement, im.exposures = plan, exposures
@@ -155,8 +153,6 @@ func (d destination) Widens(ctx context.Context, pairs []api.NamePair) (widens [
 	for batch := range slices.Chunk(pairs, api.MaxImportItems) {
 		response, err := d.CompareReaders(ctx, batch)
 		switch {
-		case apiclient.IsUnknownRoute(err):
-			return nil, placement.ErrUnknownReaders
 		case err != nil:
 			return nil, err
 		case !response.HasRules:
@@ -169,11 +165,8 @@ func (d destination) Widens(ctx context.Context, pairs []api.NamePair) (widens [
 	return widens, nil
 }
 
-// hasRules reports whether the node has access rules, and can compare them.
+// hasRules reports whether the node has access rules.
 func (d destination) hasRules(ctx context.Context) (bool, error) {
 	response, err := d.CompareReaders(ctx, nil)
-	if apiclient.IsUnknownRoute(err) {
-		return false, nil
-	}
 	return response.HasRules, err
 }

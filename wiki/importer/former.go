@@ -43,12 +43,5 @@ func (im *Import) predictRelated(ctx context.Context, node Node, conflicts []*en
 	for _, e := range reworded {
 		e.isReworded = true
 	}
-	err := im.submit(ctx, node, conflicts, true)
-	if err == nil || len(reworded) == 0 {
-		return err
-	}
-	for _, e := range reworded { // an older node refuses the field, and keeps both versions
-		e.isReworded = false
-	}
 	return im.submit(ctx, node, conflicts, true)
 }

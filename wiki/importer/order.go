@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -15,10 +14,6 @@ func (im *Import) arrange(ctx context.Context, node Node, r *Result) error {
 	var kept, refused []string
 	for _, batch := range batches(im.orders(r)) {
 		response, err := node.Arrange(ctx, api.ArrangeRequest{Folders: batch, Overwrite: im.options.Overwrite})
-		if apiclient.IsUnknownRoute(err) {
-			r.Warnings = append(r.Warnings, "the node runs an earlier release, so the order of the pages was not imported")
-			return nil
-		}
 		if err != nil {
 			return fmt.Errorf("import the order of the pages: %w", err)
 		}

@@ -20,7 +20,7 @@ func (e *entry) resemblance() int {
 		return max(*e.result.Resemblance, e.former.resemblance())
 	case e.result.Resemblance != nil:
 		return *e.result.Resemblance
-	case e.result.Outcome == api.ImportUnchanged: // earlier releases say no more
+	case e.result.Outcome == api.ImportUnchanged:
 		return 100
 	}
 	return 0

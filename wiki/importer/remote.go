@@ -22,24 +22,15 @@ import (
 type Remote struct {
 	// Operator may have the key of another node, or none; Editor is used then.
 	Operator, Editor *apiclient.Client
-
-	legacy bool // the node runs release 0.2.0
 }
 
 // Submit implements Node.
 func (n *Remote) Submit(ctx context.Context, request api.ImportRequest) (api.ImportResponse, error) {
-	if n.legacy {
-		return n.submitLegacy(ctx, request)
-	}
 	response, _, err := apiclient.Send[api.ImportResponse](ctx, n.Operator, http.MethodPost, "import/items", request)
-	switch {
-	case n.fallsBack(err):
-	case apiclient.Status(err) == http.StatusNotFound:
-		n.legacy = true
-	default:
-		return response, err
+	if n.fallsBack(err) {
+		return n.Submit(ctx, request)
 	}
-	return n.Submit(ctx, request)
+	return response, err
 }
 
 // fallsBack reports whether err has refused the operator key. All further requests then go through Editor.
@@ -96,9 +87,6 @@ func (n *Remote) Upload(ctx context.Context, o api.ImportOptions, item api.Impor
 	if !item.Time.IsZero() {
 		query.Set("time", item.Time.Format(time.RFC3339))
 	}
-	if n.legacy {
-		return n.uploadLegacy(ctx, o, item, content, size)
-	}
 	response, _, err = apiclient.Do[api.ImportResponse](ctx, n.Operator, apiclient.Request{
 		Method: http.MethodPut, Path: apiclient.Prefix + "import/files/" + url.PathEscape(item.Path), Query: query, Body: content, Length: size, ContentType: "application/octet-stream",
 	})
@@ -136,12 +124,11 @@ func (n *Remote) Names(ctx context.Context, prefix string) (names []string, err 
 	return names, err
 }
 
-// Secrets asks the node which files must stay out. A node of an earlier release names none, and neither does one
-// that will refuse the import.
+// Secrets asks the node which files must stay out. One that will refuse the import names none.
 func (n *Remote) Secrets(ctx context.Context) (secret.Digests, error) {
 	for _, client := range []*apiclient.Client{n.Operator, n.Editor} {
 		response, _, err := apiclient.Get[api.ImportSecrets](ctx, client, "import/secrets", nil)
-		refused := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound}
+		refused := []int{http.StatusUnauthorized, http.StatusForbidden}
 		if !slices.Contains(refused, apiclient.Status(err)) {
 			return response.Paths, err
 		}

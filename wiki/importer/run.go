@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -118,7 +117,7 @@ func (im *Import) submit(ctx context.Context, node Node, entries []*entry, dryRu
 		if err == nil {
 			err = setResults(entries[done:done+len(request.Items)], response)
 		}
-		if err == nil && dryRun {
+		if err == nil && response.FileLimit != nil {
 			failTooLarge(entries[done:done+len(request.Items)], response.FileLimit)
 		}
 		request.Items, done, size = nil, done+len(request.Items), 0
@@ -155,11 +154,8 @@ func setResults(entries []*entry, response api.ImportResponse) error {
 	return nil
 }
 
-// failTooLarge corrects the predictions for those entries that exceed limit, which is nil for an older node.
+// failTooLarge corrects the predictions for those entries that exceed limit.
 func failTooLarge(entries []*entry, limit *api.FileLimit) {
-	if limit == nil {
-		limit = &api.FileLimit{MaxBytes: filesize.MaxSmall, Refusal: "this node takes files of up to 64 MiB; upgrade it"}
-	}
 	for _, e := range entries {
 		if e.Size > limit.MaxBytes && e.writes() {
 			e.result = api.ImportResult{Path: e.result.Path, Outcome: api.ImportFailed, Detail: limit.Refusal}

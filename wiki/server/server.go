@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/catalog"
 	"github.com/erwik/erwik/wiki/fedwiki"
@@ -167,6 +168,7 @@ var (
 	ValueHTML     = []string{"text/html; charset=utf-8"}
 	valueJSON     = []string{"application/json"}
 	valueOpener   = []string{"same-origin"}
+	valueLevel    = []string{api.Level}
 )
 
 // SetSecurityHeaders sets what every answer has.
@@ -176,4 +178,5 @@ func SetSecurityHeaders(header http.Header) {
 	header["Referrer-Policy"] = valueReferrer
 	header["Cross-Origin-Opener-Policy"] = valueOpener
 	header["Cross-Origin-Resource-Policy"] = valueOpener
+	header[api.LevelHeader] = valueLevel
 }

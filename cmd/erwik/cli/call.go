@@ -103,8 +103,8 @@ func PrintPosted[Request, Response any](c Call, path string, request Request, de
 	return c.Print(raw, "%s", describe(response))
 }
 
-// SendConfirmed runs a request for which the node may want consent, such as enabling a feature that nodes of older
-// releases cannot handle. It first calls send with confirmed, the value of --yes. If the node asks for a confirmation,
+// SendConfirmed runs a request for which the node may want consent, such as a move that changes who can
+// read. It first calls send with confirmed, the value of --yes. If the node asks for a confirmation,
 // the person at the terminal sees the node's warning, and after a yes, send is called again with true. Without a
 // terminal, or after a no, the node's refusal is returned with the advice to add --yes.
 func (c Call) SendConfirmed(confirmed bool, send func(confirmed bool) error) error {

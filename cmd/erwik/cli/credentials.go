@@ -101,7 +101,7 @@ func (env *Env) API() *apiclient.Client { return env.APIWith(env.Credential) }
 // node's warnings, and replaces the advice in its errors, which is about HTTP requests, by advice about commands and
 // flags.
 func (env *Env) APIWith(sent credential.Credential) *apiclient.Client {
-	client := &apiclient.Client{URL: env.Node, Key: sent.Secret, Outdated: env.warnOfLag, Warn: env.PrintWarnings}
+	client := &apiclient.Client{URL: env.Node, Key: sent.Secret, Outdated: env.warnOfLag, Warn: env.PrintWarnings, Minimum: &env.Minimum}
 	client.Advise = func(p *api.Problem, method, path string) string {
 		if refusesCaller(p) {
 			return env.adviseRefused(p, sent)

@@ -9,7 +9,7 @@ import (
 )
 
 // withHours rewrites the days at the start of duration as hours: "1d12h" becomes "24h12h". Neither [time.ParseDuration]
-// nor older nodes know the unit d. Any other text is returned as it is.
+// nor a node knows the unit d. Any other text is returned as it is.
 func withHours(duration string) string {
 	number, rest, found := strings.Cut(duration, "d")
 	days, err := strconv.ParseFloat(number, 64)

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/erwik/erwik/cmd/erwik/cli/credential"
+	"github.com/erwik/erwik/internal/apiclient"
 )
 
 // Env is the environment in which one command line runs. Commands use its streams and variables in place of package os,
@@ -25,6 +26,8 @@ type Env struct {
 	Node       string                // the URL of the node that the command asks
 	JSON       bool                  // --json is set
 	Credential credential.Credential // what requests to the node carry
+
+	Minimum apiclient.Minimum // for all clients of the command
 
 	lagWarning sync.Once // see warnOfLag
 }

@@ -55,7 +55,7 @@ func (d *Describer) describeEvent(ctx context.Context, e *events.Event) []string
 	return append(line(e.Commit.Page+", saved on "+d.name(ctx, e.Origin)), d.notices(ctx, e)...)
 }
 
-// notices returns a line for each notice of a commit. An older node tells only the list in the event.
+// notices returns a line for each notice of a commit. If the node has no story of it, the line has the list in the event.
 func (d *Describer) notices(ctx context.Context, e *events.Event) (lines []string) {
 	story, _, _ := apiclient.Get[api.Story](ctx, d.Node, "commits/"+e.Commit.Hash.String(), nil) // without it, the event is still worth a line
 	for _, n := range story.Notices {

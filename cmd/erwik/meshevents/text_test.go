@@ -36,8 +36,8 @@ func TestDescribe(t *testing.T) {
 	d := &Describer{Node: &apiclient.Client{URL: node.URL}}
 
 	log := format.LogID{Node: e1, Nonce: 1}
-	atOlderNode := events.NewCommit(log, 2, untraced, "Two\nlines")
-	atOlderNode.Exclude = []format.NodeID{e2, e1}
+	withoutStory := events.NewCommit(log, 2, untraced, "Two\nlines")
+	withoutStory.Exclude = []format.NodeID{e2, e1}
 	for _, c := range []struct {
 		event events.Event
 		want  []string
@@ -47,7 +47,7 @@ func TestDescribe(t *testing.T) {
 			"  notice e1 → e2, exclusion list [e1, e2]",
 			"  notice e3 → e2, exclusion list [e3], late and discarded",
 		}},
-		{atOlderNode, []string{"commit         checksum %.4x  Two\uFFFDlines, saved on e1", "  exclusion list [e1, e2]"}},
+		{withoutStory, []string{"commit         checksum %.4x  Two\uFFFDlines, saved on e1", "  exclusion list [e1, e2]"}},
 		{events.NewNeighbor(e1, &events.Record{ID: e2, Name: "e2"}), []string{"new_neighbor   checksum %.4x  e2"}},
 		{events.NewDead(e1, events.Dead{Node: e2}), []string{"dead_neighbor  checksum %.4x  e2"}},
 		{events.NewDead(e1, events.Dead{Node: stranger}), []string{"dead_neighbor  checksum %.4x  " + stranger.Short()}},

@@ -7,7 +7,7 @@
 //  1. A file that an earlier import has stored keeps its name, so that nothing is doubled, and nothing that was deleted
 //     or erased comes back.
 //  2. A file keeps its source name unless exactly one page has it, and the import has converted that page.
-//  3. A file keeps its source name if it would have more readers below its page, or if the node cannot tell.
+//  3. A file keeps its source name if it would have more readers below its page.
 //  4. The file goes below its page, under its real name: Salaries/Pay 2026.csv.
 //
 // Sources write their links with source names, and [Plan.Relink] corrects them on their way to the node.
@@ -16,7 +16,6 @@ package placement
 import (
 	"cmp"
 	"context"
-	"errors"
 	"path"
 	"slices"
 	"strconv"
@@ -29,9 +28,6 @@ import (
 	"github.com/erwik/erwik/wiki/importer/report"
 	"github.com/erwik/erwik/wiki/markdown"
 )
-
-// ErrUnknownReaders is the error of [Wiki.Widens] at a node whose release cannot compare readers for an import.
-var ErrUnknownReaders = errors.New("the node cannot compare readers")
 
 // Wiki is the wiki that receives the import. No method changes it.
 type Wiki interface {
@@ -168,11 +164,6 @@ func (p *Plan) moveBelowPages(ctx context.Context, wiki Wiki) error {
 		}
 	}
 	widens, err := wiki.Widens(ctx, moves)
-	if errors.Is(err, ErrUnknownReaders) {
-		p.inv.Report.Warn("the node runs an earlier release, so files keep the paths of the source, " +
-			"where the access rules of their pages do not reach them")
-		return nil
-	}
 	if err != nil {
 		return err
 	}
@@ -223,8 +214,7 @@ type Exposure struct {
 	Page string `json:"page"`
 }
 
-// Exposures returns each file that has more readers in wiki than one of its pages, with the first such page. A node
-// of an earlier release gives [ErrUnknownReaders].
+// Exposures returns each file that has more readers in wiki than one of its pages, with the first such page.
 func (p *Plan) Exposures(ctx context.Context, wiki Wiki) (all []Exposure, err error) {
 	var pairs []api.NamePair
 	for _, f := range p.files {

@@ -20,7 +20,7 @@ The wiki:
   conflicts, erase              Resolve conflicts; take text out of the history
   settings, mail, webhook, mcp  Set up the wiki; connect programs and AI agents
 People:
-  login, logout, together       Keep your token here; allow writing together
+  login, logout                 Keep your token here
   user, group, access, logins   Close the wiki; say who may read and write
 Nodes:
   status, doctor                Show a node's state; find its problems

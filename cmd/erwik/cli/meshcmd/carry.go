@@ -13,7 +13,6 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/cmd/erwik/cli/credential"
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/node"
 	"github.com/erwik/erwik/operate/carry"
@@ -78,11 +77,7 @@ func (a app) withCarrier(c *cobra.Command, data string, use func(medium.Visit) e
 	if err := a.Authenticate(credential.Operator, c); err != nil {
 		return err
 	}
-	err := use(medium.Lend(a.API()))
-	if apiclient.IsUnknownRoute(err) {
-		return errors.New("the node runs a release that cannot carry; upgrade it")
-	}
-	return err
+	return use(medium.Lend(a.API()))
 }
 
 // visitStick opens the USB stick mounted at dir, and calls visit to exchange edits between the stick and the node,

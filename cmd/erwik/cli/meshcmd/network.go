@@ -52,8 +52,7 @@ func networkList[List any](a app, what, about string, show func(io.Writer, List)
 	})
 }
 
-// networkPending adds to the list what it cannot show: no file waits for a node that is small, and an older one does
-// not tell.
+// networkPending adds to the list what it cannot show: no file waits for a node that is small.
 func (a app) networkPending() *cobra.Command {
 	c := networkList(a, "pending", "List messages, pulls and files that wait, and why", printPending)
 	c.PostRunE = func(c *cobra.Command, _ []string) error {
@@ -140,7 +139,7 @@ func printSites(w io.Writer, sites api.Sites) {
 		where := "elsewhere"
 		if i == 0 {
 			where = "here"
-		} else if site.Slow || site.Name == "" { // older nodes list only slow sites, and do not say so
+		} else if site.Slow {
 			where = "behind a line"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\n", where, strings.Join(site.Nodes, ", "), site.Source())

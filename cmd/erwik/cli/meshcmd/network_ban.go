@@ -73,9 +73,6 @@ func (b *banCall) run() error {
 	if err != nil {
 		return err
 	}
-	if len(b.request.Others) > 0 && len(b.response.Nodes) == 0 {
-		return fmt.Errorf("the node runs an older release, and has banned only %s; repeat this for each other node", b.request.Node)
-	}
 	for warning := range strings.Lines(b.response.Warning) {
 		fmt.Fprintf(b.Stderr, "warning: %s: %s\n", strings.Join(b.Args, ", "), strings.TrimSpace(warning))
 	}
@@ -92,8 +89,7 @@ func (b *banCall) send(request api.BanRequest) (err error) {
 	return err
 }
 
-// askWhichToRepeat adds to the request each node that is to stay out, although the signer of its ban will be banned. An
-// older release knows no dry run, and bans at once, as it always did; the request that follows then changes nothing.
+// askWhichToRepeat adds to the request each node that is to stay out, although the signer of its ban will be banned.
 func (b *banCall) askWhichToRepeat() error {
 	trial := b.request
 	trial.DryRun = true

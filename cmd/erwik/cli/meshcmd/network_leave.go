@@ -37,7 +37,7 @@ func (a app) networkSafeToRemove() *cobra.Command {
 messages and volumes. Run it at the node that is to leave, while that runs. It changes nothing.
 
 The exit status is 0 only if other nodes have confirmed all of it just now. A backup does
-not count, nor does a node that is away or older than 0.8.0, nor a small one for files.
+not count, nor does a node that is away, nor a small one for files.
 A yes names the nodes that it relies on, and does not cover later saves: stop the writers first.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if wait < 0 {
@@ -69,7 +69,7 @@ func (a app) awaitLeaving(ctx context.Context, wait time.Duration) (api.Leaving,
 	end := time.Now().Add(wait)
 	for asked := 0; ; asked++ {
 		began := time.Now()
-		verdict, raw, err := a.askLeaving(ctx)
+		verdict, raw, err := apiclient.Get[api.Leaving](ctx, a.API(), "network/safe-to-remove", nil)
 		p, isRefused := errors.AsType[*api.Problem](err)
 		isAway := err != nil && asked > 0 && (!isRefused || p.Status >= http.StatusInternalServerError)
 		if err != nil && !isAway || verdict.Safe || !time.Now().Before(end) {
@@ -86,14 +86,6 @@ func (a app) awaitLeaving(ctx context.Context, wait time.Duration) (api.Leaving,
 			return verdict, raw, ctx.Err()
 		}
 	}
-}
-
-func (a app) askLeaving(ctx context.Context) (api.Leaving, json.RawMessage, error) {
-	verdict, raw, err := apiclient.Get[api.Leaving](ctx, a.API(), "network/safe-to-remove", nil)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
-		err = fmt.Errorf("%w\n  A node older than 0.8.0 cannot tell; upgrade it first", err)
-	}
-	return verdict, raw, err
 }
 
 // leavingProgress shows how much of the first kind of data that is only here has gone elsewhere.

@@ -53,7 +53,7 @@ the node is stopped. "erwik restore" makes a node from the file.`,
 				return err
 			}
 			defer from.Close()
-			return a.writeBackup(from, args[0], data, options.Messages, strict)
+			return a.writeBackup(from, args[0], data, strict)
 		},
 	})
 	c.Flags().BoolVar(&options.Messages, "messages", false, "include the kept messages that the node holds")
@@ -134,10 +134,9 @@ func (s *stopped) Close() error {
 }
 
 // writeBackup copies a backup stream to the named file, or to standard output for "-", and prints a summary. The stream
-// is verified on the way, and the file appears only if it is complete. messages says that the user asked to include
-// stored publish/subscribe messages. If the node is too old to do so, the backup is kept, but an error is returned.
-// With strict, the same holds for an incomplete backup. data is the node's directory.
-func (a app) writeBackup(from io.Reader, file, data string, messages, strict bool) error {
+// is verified on the way, and the file appears only if it is complete. With strict, an incomplete backup is kept,
+// but an error is returned. data is the node's directory.
+func (a app) writeBackup(from io.Reader, file, data string, strict bool) error {
 	begin := time.Now()
 	bar := a.ByteProgress(-1, "copying")
 	reader, writer := io.Pipe()
@@ -165,9 +164,6 @@ func (a app) writeBackup(from io.Reader, file, data string, messages, strict boo
 		return fmt.Errorf("backup to %s: %w", place, err)
 	}
 	a.PrintNotes(lacks(about))
-	if messages && about.Inventory == nil {
-		return fmt.Errorf("backup to %s: it lacks kept messages, because the node runs an earlier release; stop the node, and repeat this", place)
-	}
 	var incomplete error
 	if strict && about.Incomplete > 0 {
 		incomplete = fmt.Errorf("backup to %s: it was written, but is incomplete", place)
@@ -194,7 +190,7 @@ type backupOutput struct {
 func (a app) gatherBlobs(ctx context.Context, client *apiclient.Client) {
 	request := apiclient.Request{Method: http.MethodPost, Path: apiclient.Prefix + "blobs/gather"}
 	got, _, err := apiclient.Do[api.GatheredBlobs](ctx, client, request)
-	if problem, ok := errors.AsType[*api.Problem](err); ok && problem.Status >= 500 { // older nodes lack the route
+	if problem, ok := errors.AsType[*api.Problem](err); ok && problem.Status >= 500 { // the request for the backup reports the others
 		fmt.Fprintf(a.Stderr, "erwik: the backup may lack objects and deployed services: %v\n", err)
 	} else if got.Missing > 0 {
 		fmt.Fprintf(a.Stderr, "erwik: no reachable node has %s of objects or deployed services\n", words.Count(got.Missing, "blob"))

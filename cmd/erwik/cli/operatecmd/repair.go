@@ -42,9 +42,6 @@ a stick could bring saves back.`,
 		default:
 			err = repairFrom(call, call.Args[0])
 		}
-		if apiclient.IsUnknownRoute(err) {
-			return errors.New("this node is too old for a repair; upgrade it")
-		}
 		return err
 	})
 	c.Flags().BoolVar(&accept, "accept-loss", false, "go on without the saves that are still missing")

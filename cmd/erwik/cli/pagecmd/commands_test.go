@@ -29,21 +29,6 @@ func TestCommandsWarnOnceThatTheNodeIsBehind(t *testing.T) {
 	}
 }
 
-func TestFileMoveAsksToUpgradeAnOldNode(t *testing.T) {
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/problem+json")
-		w.WriteHeader(http.StatusBadRequest)
-		io.WriteString(w, `{"type":"about:blank","title":"Bad Request","status":400,"next":"choose another first word","code":"bad_name","detail":"the page name is refused"}`)
-	}))
-	defer node.Close()
-	var stderr strings.Builder
-	args := []string{"file", "mv", "a.png", "b.png", "--node", node.URL}
-	status := clitest.Run(t.Context(), Commands, args, io.Discard, &stderr)
-	if status == 0 || !strings.Contains(stderr.String(), "upgrade it") {
-		t.Errorf("status %d, %q", status, stderr.String())
-	}
-}
-
 func TestHintForUndo(t *testing.T) {
 	asks, stuck := api.Undone{Detail: "readers", NeedsConfirm: true}, api.Undone{Detail: "same lines"}
 	for want, all := range map[string][]api.Undone{

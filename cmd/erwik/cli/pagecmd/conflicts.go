@@ -53,17 +53,12 @@ func (a app) listConflicts(ctx context.Context) error {
 	return w.Flush()
 }
 
-// warnOfMerges prints a warning for each automatic merge in the wiki that a person should still check. A node of an
-// older release has no such list, which is no error.
+// warnOfMerges prints a warning for each automatic merge in the wiki that a person should still check.
 func (a app) warnOfMerges(ctx context.Context) error {
-	err := apiclient.Each(ctx, a.API(), "merges", url.Values{}, func(m api.MergeToCheck, _ json.RawMessage) error {
+	return apiclient.Each(ctx, a.API(), "merges", url.Values{}, func(m api.MergeToCheck, _ json.RawMessage) error {
 		a.warnOfMerge(m.Path, m.Warnings)
 		return nil
 	})
-	if problem, ok := errors.AsType[*api.Problem](err); ok && problem.Status == http.StatusNotFound {
-		return nil // an older node checks no merges
-	}
-	return err
 }
 
 func (a app) acceptProposalsCommand() *cobra.Command {
@@ -76,16 +71,10 @@ a text that has all their changes. Where people wrote together, it proposes what
 each version added. This command saves the proposal, for all such pages that you
 may edit. Other conflicts stay. With --dry-run --json, it prints the proposed texts.`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			var err error
 			if dryRun {
-				err = a.listProposals(c.Context())
-			} else {
-				err = a.acceptProposals(c.Context(), by)
+				return a.listProposals(c.Context())
 			}
-			if apiclient.IsUnknownRoute(err) {
-				return errors.New("this node is too old to propose texts; upgrade it")
-			}
-			return err
+			return a.acceptProposals(c.Context(), by)
 		},
 	})
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "list the pages, and save nothing")

@@ -59,9 +59,6 @@ All nodes must run release 0.7.0 or later. This cannot be undone, and no node ca
 to an older release. A wiki that 0.7.0 or later has founded needs it only for synced folders.`,
 	}, func(call cli.Call) error {
 		limit, raw, err := apiclient.Send[api.FileLimit](call.Ctx, call.Client, http.MethodPut, "large-files", struct{}{})
-		if apiclient.IsUnknownRoute(err) {
-			return errors.New("this node is too old for files above 64 MiB; upgrade it")
-		}
 		if err != nil {
 			return err
 		}
@@ -128,8 +125,7 @@ func (a app) filePut() *cobra.Command {
 
 // screenPhoto checks a file for a photo's GPS position before an upload. It returns the content to upload, and whether
 // that still has a position. With removeGPS it wipes the position without changing the length, and fails for a file
-// whose format does not allow that. This is done in the client, because an older node would ignore the option and
-// publish the position.
+// whose format does not allow that. This is done in the client, so that the position never leaves this machine.
 func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition bool, err error) {
 	in := bufio.NewReader(file)
 	head, err := in.Peek(geotag.HeadSize)
@@ -149,11 +145,6 @@ func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition 
 	return io.MultiReader(bytes.NewReader(photo), in), geotag.Has(photo), err
 }
 
-func isFileName(name string) bool {
-	_, err := page.ParseFileName(name)
-	return err == nil
-}
-
 func (a app) fileMove() *cobra.Command {
 	var e editFlags
 	var yes, closeOld bool
@@ -166,9 +157,6 @@ func (a app) fileMove() *cobra.Command {
 				Author: e.author, Summary: e.summary, Confirm: yes, CloseOld: closeOld,
 			}
 			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.API(), http.MethodPost, "move", body)
-			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "bad_name" && isFileName(args[0]) && isFileName(args[1]) {
-				return errors.New("the node runs a release that cannot rename files; upgrade it") // it took them for names of pages
-			}
 			if err != nil {
 				return err
 			}

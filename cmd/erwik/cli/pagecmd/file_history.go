@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -17,7 +16,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -37,9 +35,6 @@ func (a app) fileLog() *cobra.Command {
 			list, raw, err := a.readHistory(c.Context(), page.FilesFolder+args[0], limit, follow)
 			if err != nil {
 				return err
-			}
-			if slices.ContainsFunc(list.Items, isUndescribed) {
-				a.PrintWarnings([]string{"the node runs a release that does not say which revisions are missing, and ignores --follow; upgrade it"})
 			}
 			if a.JSON {
 				return a.PrintJSON(raw)
@@ -64,11 +59,6 @@ func (a app) fileLog() *cobra.Command {
 	return c
 }
 
-// isUndescribed reports whether r is an upload as releases up to 0.7.0 list it.
-func isUndescribed(r api.Revision) bool {
-	return r.Kind == storage.KindFile && !r.Erased && r.File == nil
-}
-
 func currentNote(f *api.FileContent) string {
 	if f.Current {
 		return "  (current)"
@@ -76,8 +66,7 @@ func currentNote(f *api.FileContent) string {
 	return ""
 }
 
-// listDeletedFiles is "erwik file ls --deleted". It has a route of its own, since an older node would ignore a
-// parameter, and list the other files.
+// listDeletedFiles is "erwik file ls --deleted".
 func (a app) listDeletedFiles(ctx context.Context, prefix string) error {
 	all := []json.RawMessage{}
 	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
@@ -90,8 +79,6 @@ func (a app) listDeletedFiles(ctx context.Context, prefix string) error {
 		return err
 	})
 	switch {
-	case apiclient.IsUnknownRoute(err):
-		return errors.New("the node runs a release that cannot list deleted files; upgrade it")
 	case err != nil:
 		return err
 	case a.JSON:
@@ -144,10 +131,6 @@ func explainRestore(err error, name string) error {
 		return err
 	}
 	switch p.Code {
-	case "bad_name":
-		if isFileName(name) { // it took it for the name of a page
-			return errors.New("the node runs a release that cannot restore files; upgrade it")
-		}
 	case "no_file":
 		p.Next = "see: erwik file ls --deleted"
 	case "file_exists", "erased", "no_revision", "conflict":

@@ -22,11 +22,8 @@ func (a app) pageList() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			all := []json.RawMessage{}
 			query := url.Values{"order": {"name"}, "prefix": {strings.Join(args, "")}}
-			isFiltered := filter.AddTo(query)
+			filter.AddTo(query)
 			err := apiclient.Each(c.Context(), a.API(), "pages", query, func(p api.PageItem, raw json.RawMessage) error {
-				if isFiltered && p.Properties == nil {
-					return api.ErrFilterIgnored
-				}
 				if a.JSON {
 					all = append(all, raw)
 					return nil

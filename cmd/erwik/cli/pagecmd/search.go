@@ -30,7 +30,7 @@ func (a app) searchCommand() *cobra.Command {
 			case err != nil:
 				return err
 			case files && found.Files == nil:
-				return errors.New("this node does not search inside documents: it runs with --search-documents=false, or an older release")
+				return errors.New("this node does not search inside documents: it runs with --search-documents=false")
 			case a.JSON:
 				return a.PrintJSON(raw)
 			case files:

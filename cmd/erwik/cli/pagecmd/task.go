@@ -1,9 +1,7 @@
 package pagecmd
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/url"
 
@@ -27,13 +25,7 @@ func (a app) taskList() *cobra.Command {
 		Long: "List the open tasks that mention you or your groups.\n\n" +
 			"You are the user whose token is sent. Without a user, it lists those that mention anybody.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			query := url.Values{"for": {name}}
-			if order != work.ByPage {
-				if err := a.checkTaskOrder(c.Context(), order); err != nil {
-					return err
-				}
-				query.Set("order", order)
-			}
+			query := url.Values{"for": {name}, "order": {order}}
 			all := []json.RawMessage{}
 			err := apiclient.Each(c.Context(), a.API(), "tasks", query, func(task work.Task, raw json.RawMessage) error {
 				if a.JSON {
@@ -52,13 +44,4 @@ func (a app) taskList() *cobra.Command {
 	c.Flags().StringVar(&name, "for", "", "list those that mention this name instead")
 	c.Flags().StringVar(&order, "order", work.ByPage, "page, or due: the earliest first, and those without a date last")
 	return c
-}
-
-// checkTaskOrder fails unless the node sorts tasks that way. An older one ignores the order.
-func (a app) checkTaskOrder(ctx context.Context, order string) error {
-	list, _, err := apiclient.Get[work.List](ctx, a.API(), "tasks", url.Values{"order": {order}, "limit": {"1"}})
-	if err == nil && list.Order != order {
-		return errors.New("the node is too old to sort tasks; upgrade it, or leave out --order")
-	}
-	return err
 }

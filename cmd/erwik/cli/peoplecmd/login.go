@@ -45,7 +45,7 @@ func (a app) login(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
-	if err := checkToken(ctx, origin, token); err != nil {
+	if err := a.checkToken(ctx, origin, token); err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	logins := credential.LoginsOf(a.Getenv)
@@ -87,10 +87,13 @@ func (a app) readToken() (token string, err error) {
 
 // checkToken asks the node at origin whose token this is, and fails unless it is a user's. A successful response alone
 // is not enough, because an open wiki also answers visitors.
-func checkToken(ctx context.Context, origin credential.Origin, token string) error {
+func (a app) checkToken(ctx context.Context, origin credential.Origin, token string) error {
 	ctx, cancel := context.WithTimeout(ctx, cli.AnswerTime)
 	defer cancel()
-	client := &apiclient.Client{URL: string(origin), Key: token, HTTP: origin.Client(), IfDown: "Is the node running, and is that its URL?"}
+	client := &apiclient.Client{
+		URL: string(origin), Key: token, HTTP: origin.Client(), Minimum: &a.Minimum,
+		IfDown: "Is the node running, and is that its URL?",
+	}
 	id, _, err := apiclient.Get[api.Identity](ctx, client, "identity", nil)
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusUnauthorized {
 		p.Next = fmt.Sprintf("create a token at %s/-/profile, or with: erwik user token NAME --data DIR", origin)

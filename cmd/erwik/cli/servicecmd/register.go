@@ -72,12 +72,9 @@ The node checks the instance, and remembers it over a restart.`,
 				i.ID = instanceID(i.Address)
 				before = a.addressesOf(c.Context(), args[0], i.ID)
 			}
-			registered, raw, err := apiclient.Send[api.Instance](c.Context(), a.API(), http.MethodPut, "services/"+url.PathEscape(args[0])+"/"+url.PathEscape(i.ID), i)
+			_, raw, err := apiclient.Send[api.Instance](c.Context(), a.API(), http.MethodPut, "services/"+url.PathEscape(args[0])+"/"+url.PathEscape(i.ID), i)
 			if err != nil {
 				return err
-			}
-			if i.Protocol == api.H2C && registered.Protocol != api.H2C {
-				return fmt.Errorf("the node has registered %s for HTTP/1.1, because it knows no h2c; upgrade it, and register again", i.ID)
 			}
 			state, reason := a.awaitCheck(c.Context(), args[0], i.ID)
 			if state != "" && state != string(services.Passing) {
