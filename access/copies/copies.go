@@ -3,16 +3,14 @@
 package copies
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -38,28 +36,19 @@ func Mirror(url string) Copy {
 // Folder describes a synced folder.
 func Folder(dir, prefix string) Copy { return Copy{fmt.Sprintf("the synced folder %s", dir), prefix} }
 
-// Mesh leads to the other members.
-type Mesh interface {
-	CountedMembers() []format.NodeID
-	NameOf(node format.NodeID) string
-	OpenStream(ctx context.Context, node format.NodeID, name string) (net.Conn, error)
-}
-
 // Survey knows this node's copies, and asks for those of others.
 type Survey struct {
 	Self format.NodeID
 	Own  []Copy
-	Mesh Mesh
+	Mesh rpc.Members
 	// IsEmpty reports whether no page has a name or lies below it.
 	IsEmpty func(folder string) bool
 }
 
 // Serve responds to another node, and closes the stream.
 func (s Survey) Serve(_ format.NodeID, conn net.Conn) {
-	defer conn.Close()
-	if conn.SetDeadline(time.Now().Add(responseTime)) == nil {
-		_ = jsonline.Send(jsonline.New(conn), s.Own) // the asking node reports a failure
-	}
+	answer := func(context.Context, rpc.NoRequest) ([]Copy, error) { return s.Own, nil }
+	_ = rpc.Handle(context.Background(), conn, rpc.Limits{Time: responseTime}, answer) // the asking node reports a failure
 }
 
 // Warnings says where a new rule for a folder has no effect. It waits at most three seconds.
@@ -84,18 +73,11 @@ func (s Survey) All(ctx context.Context) []string {
 
 // fromEach asks all members at once.
 func (s Survey) fromEach(ask func(format.NodeID) []string) []string {
-	members := s.Mesh.CountedMembers()
-	byMember := make([][]string, len(members))
-	var asking sync.WaitGroup
-	for i, node := range members {
-		asking.Go(func() { byMember[i] = ask(node) })
-	}
-	asking.Wait()
-	return slices.Concat(byMember...)
+	return slices.Concat(rpc.AskAll(s.Mesh.CountedMembers(), ask)...)
 }
 
 func (s Survey) warningsAbout(ctx context.Context, node format.NodeID, folder string) (warnings []string) {
-	name := cmp.Or(s.Mesh.NameOf(node), node.Short())
+	name := rpc.NameOf(s.Mesh, node)
 	all, err := s.ask(ctx, node)
 	if err != nil {
 		return []string{fmt.Sprintf("%s did not respond, and may have mirrors or synced folders", name)}
@@ -112,14 +94,7 @@ func (s Survey) ask(ctx context.Context, node format.NodeID) ([]Copy, error) {
 	if node == s.Self {
 		return s.Own, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, responseTime)
-	defer cancel()
-	conn, err := s.Mesh.OpenStream(ctx, node, Stream)
-	if err != nil {
-		return nil, err
-	}
-	context.AfterFunc(ctx, func() { conn.Close() })
-	return jsonline.Receive[[]Copy](jsonline.NewLimited(conn, maxResponse))
+	return rpc.Call[[]Copy](ctx, s.Mesh, node, Stream, rpc.NoRequest{}, rpc.Limits{Time: responseTime, MaxLine: maxResponse})
 }
 
 func includes(folder, name string) bool {

@@ -1,14 +1,12 @@
 package journal
 
 import (
-	"cmp"
 	"context"
 	"net"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -34,18 +32,11 @@ type response struct {
 	Spent   bool    `json:"spent,omitempty"` // the code had been used before
 }
 
-// Mesh leads to the other members.
-type Mesh interface {
-	CountedMembers() []format.NodeID
-	NameOf(node format.NodeID) string
-	OpenStream(ctx context.Context, node format.NodeID, name string) (net.Conn, error)
-}
-
 // Survey asks the journals of all members. Each of its calls waits at most three seconds.
 type Survey struct {
 	Self format.NodeID
 	Own  *Journal
-	Mesh Mesh
+	Mesh rpc.Members
 }
 
 // Report is what the members have responded.
@@ -62,15 +53,8 @@ type Found struct {
 
 // Serve responds to another node, and closes the stream. That node reports a failure.
 func (s Survey) Serve(_ format.NodeID, conn net.Conn) {
-	defer conn.Close()
-	if err := conn.SetDeadline(time.Now().Add(responseTime)); err != nil {
-		return
-	}
-	lines := jsonline.NewLimited(conn, maxRequest)
-	r, err := jsonline.Receive[request](lines)
-	if err == nil {
-		_ = jsonline.Send(lines, s.respond(r))
-	}
+	answer := func(_ context.Context, r request) (response, error) { return s.respond(r), nil }
+	_ = rpc.Handle(context.Background(), conn, rpc.Limits{Time: responseTime, MaxLine: maxRequest}, answer)
 }
 
 func (s Survey) respond(r request) response {
@@ -122,28 +106,10 @@ func report(replies []reply) (r Report) {
 
 func (s Survey) askAll(ctx context.Context, r request) []reply {
 	others := slices.DeleteFunc(s.Mesh.CountedMembers(), func(node format.NodeID) bool { return node == s.Self })
-	replies := make([]reply, len(others))
-	own := reply{response: s.respond(r), node: s.nameOf(s.Self)}
-	var asking sync.WaitGroup
-	for i, node := range others {
-		asking.Go(func() {
-			response, err := s.ask(ctx, node, r)
-			replies[i] = reply{response, s.nameOf(node), err}
-		})
-	}
-	asking.Wait()
+	own := reply{response: s.respond(r), node: rpc.NameOf(s.Mesh, s.Self)}
+	replies := rpc.AskAll(others, func(node format.NodeID) reply {
+		got, err := rpc.Call[response](ctx, s.Mesh, node, Stream, r, rpc.Limits{Time: responseTime, MaxLine: maxResponse})
+		return reply{got, rpc.NameOf(s.Mesh, node), err}
+	})
 	return append(replies, own)
-}
-
-func (s Survey) nameOf(node format.NodeID) string { return cmp.Or(s.Mesh.NameOf(node), node.Short()) }
-
-func (s Survey) ask(ctx context.Context, node format.NodeID, r request) (response, error) {
-	ctx, cancel := context.WithTimeout(ctx, responseTime)
-	defer cancel()
-	conn, err := s.Mesh.OpenStream(ctx, node, Stream)
-	if err != nil {
-		return response{}, err
-	}
-	context.AfterFunc(ctx, func() { conn.Close() })
-	return jsonline.Ask[response](jsonline.NewLimited(conn, maxResponse), r, responseTime)
 }

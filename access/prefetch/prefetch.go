@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/access/directory"
-	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -45,11 +45,11 @@ type response struct {
 
 // Mesh leads to the neighbors.
 type Mesh interface {
+	rpc.Mesh
 	// Behind reports whether some node is known to hold commits that are missing here.
 	Behind() bool
 	// Ahead returns the neighbors that do, with the time that 1 KiB takes from each.
 	Ahead() map[storage.NodeID]time.Duration
-	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
 }
 
 // Fetcher asks, and responds.
@@ -89,7 +89,7 @@ func (f Fetcher) catchUp(ctx context.Context) {
 				continue
 			}
 			more, err := f.ask(ctx, node, scanned)
-			if err != nil { // as with each older release
+			if err != nil {
 				f.Logger.Debug("fetch changes of access first", "node", node.Short(), "err", err)
 			}
 			if !more {
@@ -105,15 +105,8 @@ func (f Fetcher) catchUp(ctx context.Context) {
 
 // ask hands the records beyond scanned to the directory, and advances scanned.
 func (f Fetcher) ask(ctx context.Context, node storage.NodeID, scanned vector) (more bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
-	defer cancel()
-	conn, err := f.Mesh.OpenStream(ctx, node, Stream)
-	if err != nil {
-		return false, err
-	}
-	context.AfterFunc(ctx, func() { conn.Close() })
 	advance(scanned, f.Store.Vector())
-	got, err := jsonline.Ask[response](jsonline.New(conn), scanned, askTime)
+	got, err := rpc.Call[response](ctx, f.Mesh, node, Stream, scanned, rpc.Limits{Time: askTime})
 	if err != nil {
 		return false, err
 	}
@@ -135,25 +128,17 @@ func advance(v, to vector) (changed bool) {
 
 // Serve responds to another node, and closes the stream.
 func (f Fetcher) Serve(from storage.NodeID, conn net.Conn) {
-	defer conn.Close()
-	if err := f.respond(jsonline.New(conn)); err != nil {
+	if err := rpc.Handle(context.Background(), conn, rpc.Limits{Time: askTime}, f.respond); err != nil {
 		f.Logger.Debug("send changes of access first", "node", from.Short(), "err", err)
 	}
 }
 
-func (f Fetcher) respond(conn *jsonline.Conn) error {
-	if err := conn.SetDeadline(time.Now().Add(askTime)); err != nil {
-		return err
-	}
-	theirs, err := jsonline.Receive[vector](conn)
-	if err != nil {
-		return err
-	}
+func (f Fetcher) respond(_ context.Context, theirs vector) (response, error) {
 	found, err := f.scan(theirs)
 	if err != nil {
-		return fmt.Errorf("read logs: %w", err)
+		return response{}, fmt.Errorf("read logs: %w", err)
 	}
-	return jsonline.Send(conn, found)
+	return found, nil
 }
 
 // scan reads only what the other node lacks, so it does not get slower with history.

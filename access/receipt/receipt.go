@@ -3,7 +3,6 @@
 package receipt
 
 import (
-	"cmp"
 	"context"
 	"net"
 	"slices"
@@ -11,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -42,9 +41,7 @@ type Store interface {
 
 // Mesh leads to the other members.
 type Mesh interface {
-	CountedMembers() []storage.NodeID
-	NameOf(node storage.NodeID) string
-	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
+	rpc.Members
 	// IsNeighbor reports whether a link leads to a node, and IsNear whether a fast path does.
 	IsNeighbor(node storage.NodeID) bool
 	IsNear(node storage.NodeID) bool
@@ -64,17 +61,12 @@ func (c Collector) Missing(ctx context.Context) []string {
 	defer cancel()
 	log := c.Store.OwnLog()
 	wanted := request{log, c.Store.Position(log).Sequence}
-	members := c.Mesh.CountedMembers()
-	names := make([]string, len(members))
-	var asking sync.WaitGroup
-	for i, node := range members {
-		asking.Go(func() {
-			if !c.confirms(ctx, node, wanted) {
-				names[i] = cmp.Or(c.Mesh.NameOf(node), node.Short())
-			}
-		})
-	}
-	asking.Wait()
+	names := rpc.AskAll(c.Mesh.CountedMembers(), func(node storage.NodeID) string {
+		if c.confirms(ctx, node, wanted) {
+			return ""
+		}
+		return rpc.NameOf(c.Mesh, node)
+	})
 	slices.Sort(names)
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
@@ -110,30 +102,19 @@ func (c Collector) ask(ctx context.Context, node storage.NodeID, wanted request)
 	if !c.Mesh.IsNear(node) { // on a slow line, the question would delay the change
 		return false
 	}
-	conn, err := c.Mesh.OpenStream(ctx, node, Stream)
-	if err != nil {
-		return false
-	}
-	context.AfterFunc(ctx, func() { conn.Close() })
-	holds, err := jsonline.Ask[bool](jsonline.NewLimited(conn, maxRequest), wanted, patience)
+	holds, err := rpc.Call[bool](ctx, c.Mesh, node, Stream, wanted, rpc.Limits{Time: patience, MaxLine: maxRequest})
 	return err == nil && holds
 }
 
-// Serve responds to another node, and closes the stream.
+// Serve responds to another node, and closes the stream. That node takes silence for no receipt.
 func (c Collector) Serve(_ storage.NodeID, conn net.Conn) {
-	defer conn.Close()
-	if conn.SetDeadline(time.Now().Add(2*patience)) != nil {
-		return
-	}
-	lines := jsonline.NewLimited(conn, maxRequest)
-	wanted, err := jsonline.Receive[request](lines)
-	if err != nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	_ = rpc.Handle(context.Background(), conn, rpc.Limits{Time: 2 * patience, MaxLine: maxRequest}, c.answer)
+}
+
+func (c Collector) answer(ctx context.Context, wanted request) (holds bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	holds := await(ctx, func() bool { return c.Store.Position(wanted.Log).Sequence >= wanted.Sequence })
-	_ = jsonline.Send(lines, holds) // the asking node takes silence for no receipt
+	return await(ctx, func() bool { return c.Store.Position(wanted.Log).Sequence >= wanted.Sequence }), nil
 }
 
 // await reports whether a condition holds before ctx ends.

@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -41,7 +42,7 @@ type Peer struct {
 // Config configures a [Watch].
 type Config struct {
 	Peers func() []Peer
-	Open  func(ctx context.Context, node format.NodeID, stream string) (net.Conn, error)
+	Open  rpc.OpenFunc
 	Now   func() time.Time
 }
 
@@ -78,12 +79,8 @@ func (w *Watch) Close() error { return w.asking.Close() }
 
 // Serve responds to another node, and closes the stream.
 func (w *Watch) Serve(_ format.NodeID, stream net.Conn) {
-	defer stream.Close()
-	stream.SetDeadline(time.Now().Add(exchangeTime))
-	conn := jsonline.New(stream)
-	if _, err := jsonline.Receive[reading](conn); err == nil {
-		jsonline.Send(conn, reading{w.cfg.Now()}) // the other node notices a failure
-	}
+	answer := func(context.Context, reading) (reading, error) { return reading{w.cfg.Now()}, nil }
+	_ = rpc.Handle(context.Background(), stream, rpc.Limits{Time: exchangeTime}, answer) // the other node notices a failure
 }
 
 // Check compares the clocks. It waits for near nodes until ctx ends; the others count in later findings.
@@ -126,14 +123,14 @@ func (w *Watch) begin(peer Peer) *comparison {
 	return c
 }
 
-// compare returns the least difference that the time of the round trip allows.
+// compare returns the least difference that the time of the round trip allows. It reads the clock once the stream
+// is open, so that a slow handshake does not count.
 func (w *Watch) compare(ctx context.Context, node format.NodeID) (ahead time.Duration, err error) {
-	stream, err := w.cfg.Open(ctx, node, Stream)
+	stream, err := rpc.Open(ctx, w.cfg.Open, node, Stream)
 	if err != nil {
 		return 0, err
 	}
 	defer stream.Close()
-	defer context.AfterFunc(ctx, func() { stream.Close() })()
 	sent := w.cfg.Now()
 	theirs, err := jsonline.Ask[reading](jsonline.New(stream), reading{sent}, exchangeTime)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -100,12 +101,11 @@ func (f *refiller) fetchFrom(ctx context.Context, peer storage.NodeID) error {
 
 // ask returns what has arrived, also with an error.
 func (f *refiller) ask(ctx context.Context, peer storage.NodeID, wanted []storage.Hash) (map[storage.Hash][]byte, error) {
-	stream, err := f.cfg.Mesh.OpenStream(ctx, peer, Stream)
+	stream, err := rpc.Open(ctx, f.cfg.Mesh, peer, Stream)
 	if err != nil {
 		return nil, err
 	}
 	defer stream.Close()
-	defer context.AfterFunc(ctx, func() { stream.Close() })()
 	conn := jsonline.New(stream)
 	conn.SetDeadline(time.Now().Add(lineTime))
 	if err := jsonline.Send(conn, wanted); err != nil {

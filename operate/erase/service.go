@@ -20,7 +20,6 @@ package erase
 import (
 	"context"
 	"log/slog"
-	"net"
 	"sync"
 	"time"
 
@@ -28,6 +27,7 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/operate/erase/ledger"
@@ -73,14 +73,11 @@ type Git interface {
 
 // Mesh is the other nodes.
 type Mesh interface {
-	// CountedMembers returns those that are neither banned nor forgotten.
-	CountedMembers() []storage.NodeID
-	NameOf(storage.NodeID) string
+	rpc.Members
 	// IsCarried reports whether only sticks reach a member.
 	IsCarried(storage.NodeID) bool
 	// Peers returns the reachable nodes that have the [capability.Erase], the nearest first.
 	Peers() []storage.NodeID
-	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
 	// Copying is nil unless this node is catching up.
 	Copying() *api.Copy
 }

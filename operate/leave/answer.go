@@ -6,10 +6,9 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"time"
 
 	"github.com/erwik/erwik/internal/diskspace/missing"
-	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -21,21 +20,16 @@ const entryBytes = 68
 
 // Serve answers the question of another node, and closes the stream.
 func (s *Service) Serve(_ storage.NodeID, stream net.Conn) {
-	defer stream.Close()
-	ctx, cancel := context.WithTimeout(s.life, longTime)
-	defer cancel()
-	defer context.AfterFunc(ctx, func() { stream.Close() })()
-	stream.SetDeadline(time.Now().Add(longTime))
-	conn := jsonline.New(stream)
-	q, err := jsonline.Receive[question](conn)
-	if err != nil {
-		return
-	}
+	_ = rpc.Handle(s.life, stream, rpc.Limits{Time: longTime}, s.respond) // the other node notices a failure
+}
+
+// respond tells the other node of a failure, too, since its operator must know why this node does not count.
+func (s *Service) respond(ctx context.Context, q question) (answer, error) {
 	a, err := s.answer(ctx, q)
 	if err != nil {
-		a = answer{Error: err.Error()}
+		return answer{Error: err.Error()}, nil
 	}
-	jsonline.Send(conn, a) // the other node notices a failure
+	return a, nil
 }
 
 // answer looks at the commits first: the list of missing chunks covers only the commits that were there before it.

@@ -12,13 +12,11 @@ package leave
 import (
 	"context"
 	"fmt"
-	"net"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -50,7 +48,7 @@ type Config struct {
 	Store *storage.Store
 	// Peers returns the other nodes, the nearest first.
 	Peers func() []Peer
-	Open  func(ctx context.Context, node storage.NodeID, stream string) (net.Conn, error)
+	Open  rpc.OpenFunc
 	// IsSmall reports whether this node has no room for all files.
 	IsSmall func() bool
 	// Journals reads the kept messages on this node's disk.
@@ -122,12 +120,7 @@ func (s *Service) Check(ctx context.Context) (Result, error) {
 func (s *Service) askPeers(ctx context.Context, q question) []reply {
 	peers := s.cfg.Peers()
 	near := slices.DeleteFunc(slices.Clone(peers), func(p Peer) bool { return !p.Near })
-	replies := make([]reply, len(near))
-	var asking sync.WaitGroup
-	for i, peer := range near {
-		asking.Go(func() { replies[i] = s.ask(ctx, peer, q) })
-	}
-	asking.Wait()
+	replies := rpc.AskAll(near, func(peer Peer) reply { return s.ask(ctx, peer, q) })
 
 	hasRoom := func(r reply) bool { return r.err == nil && !r.Small }
 	for _, peer := range peers {
@@ -162,16 +155,7 @@ func (s *Service) ask(ctx context.Context, peer Peer, q question) reply {
 	if peer.Near {
 		q.ListBytes = nearList
 	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-
-	stream, err := s.cfg.Open(ctx, peer.Node, Stream)
-	if err != nil {
-		return reply{peer: peer, err: fmt.Errorf("it does not answer: %w", err)}
-	}
-	defer stream.Close()
-	defer context.AfterFunc(ctx, func() { stream.Close() })()
-	a, err := jsonline.Ask[answer](jsonline.NewLimited(stream, maxLine), q, limit)
+	a, err := rpc.Call[answer](ctx, s.cfg.Open, peer.Node, Stream, q, rpc.Limits{Time: limit, MaxLine: maxLine})
 	if err != nil {
 		return reply{peer: peer, err: fmt.Errorf("it does not answer: %w", err)}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/lru"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -196,8 +197,8 @@ func (s *Store) Serve(_ storage.NodeID, stream net.Conn) {
 }
 
 func (c *cache) serve(ctx context.Context, stream net.Conn) {
+	stream = rpc.Bind(ctx, stream)
 	defer stream.Close()
-	defer context.AfterFunc(ctx, func() { stream.Close() })()
 	conn := jsonline.New(stream)
 	for conn.SetDeadline(time.Now().Add(idleTime)) == nil {
 		r, err := jsonline.Receive[request](conn)

@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/rpc"
 )
 
 // gatherTime bounds the wait for the lines of another node.
@@ -63,18 +64,18 @@ func (r *Runtime) gatherLogs(ctx context.Context, service string, cursor url.Val
 	ctx, cancel := context.WithTimeout(ctx, gatherTime)
 	defer cancel()
 	hosts := slices.Collect(maps.Values(r.hosts()))
-	replies, failures := make([]reply, len(hosts)), make([]error, len(hosts))
-	var asking sync.WaitGroup
-	for n, h := range hosts {
-		after, _ := strconv.ParseInt(cursor.Get(h.id.Short()), 10, 64)
-		asking.Go(func() {
-			replies[n], failures[n] = r.ask(ctx, h.id, request{Op: opLogs, Service: service, After: after}, nil)
-		})
+	type gathered struct {
+		reply
+		err error
 	}
-	asking.Wait()
+	replies := rpc.AskAll(hosts, func(h *hostView) gathered {
+		after, _ := strconv.ParseInt(cursor.Get(h.id.Short()), 10, 64)
+		a, err := r.ask(ctx, h.id, request{Op: opLogs, Service: service, After: after}, nil)
+		return gathered{a, err}
+	})
 	all := api.Logs{Items: []api.LogLine{}}
 	for n, h := range hosts {
-		if failures[n] != nil {
+		if replies[n].err != nil {
 			all.Unreached = append(all.Unreached, h.name)
 		}
 		for _, line := range replies[n].Lines {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/services/runtime/driver"
 	"github.com/erwik/erwik/services/runtime/volume"
 	"github.com/erwik/erwik/storage"
@@ -107,12 +108,11 @@ func (r *Runtime) ask(ctx context.Context, node storage.NodeID, q request, repor
 	if node == r.self {
 		return r.answer(ctx, q, report)
 	}
-	conn, err := r.cfg.Mesh.OpenStream(ctx, node, Stream)
+	conn, err := rpc.Open(ctx, r.cfg.Mesh, node, Stream)
 	if err != nil {
 		return reply{}, cmp.Or(context.Cause(ctx), err)
 	}
 	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	lines := jsonline.NewLimited(conn, maxReply)
 	if err := jsonline.Send(lines, q); err != nil {
 		return reply{}, err

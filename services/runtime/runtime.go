@@ -11,7 +11,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -23,6 +22,7 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/registry"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/services/runtime/driver"
@@ -59,9 +59,9 @@ type Config struct {
 
 // Mesh connects the nodes.
 type Mesh interface {
+	rpc.Mesh
 	NameOf(node storage.NodeID) string
 	Reachable() []storage.NodeID
-	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
 }
 
 // Registry routes calls to instances; services.Hosting documents the methods.

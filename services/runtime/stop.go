@@ -4,16 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/route"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/internal/state/record"
 )
 
@@ -60,22 +61,16 @@ func awaitLastWrite(ctx context.Context, r *Runtime, v *version) (warnings []str
 
 // endEverywhere has the reachable hosts end the instances of a stopped service.
 func (r *Runtime) endEverywhere(ctx context.Context, service string) error {
-	var asking sync.WaitGroup
-	var mu sync.Mutex
-	var failures []string
-	for _, h := range r.hosts() {
+	failures := rpc.AskAll(slices.Collect(maps.Values(r.hosts())), func(h *hostView) string {
 		if len(h.instances[service]) == 0 {
-			continue
+			return ""
 		}
-		asking.Go(func() {
-			if _, err := r.ask(ctx, h.id, request{Op: opEnd, Service: service}, nil); err != nil {
-				mu.Lock()
-				defer mu.Unlock()
-				failures = append(failures, fmt.Sprintf("%s: %v", h.name, err))
-			}
-		})
-	}
-	asking.Wait()
+		if _, err := r.ask(ctx, h.id, request{Op: opEnd, Service: service}, nil); err != nil {
+			return fmt.Sprintf("%s: %v", h.name, err)
+		}
+		return ""
+	})
+	failures = slices.DeleteFunc(failures, func(failure string) bool { return failure == "" })
 	if len(failures) == 0 {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/team/together/session"
 )
@@ -147,11 +148,10 @@ func (s *Service) dial(ctx context.Context, node storage.NodeID, h hello) (*json
 	if node == s.cfg.Self || !slices.Contains(s.cfg.Mesh.Reachable(), node) {
 		return nil, errUnreachable
 	}
-	stream, err := s.cfg.Mesh.OpenStream(ctx, node, Stream)
+	stream, err := rpc.Open(ctx, s.cfg.Mesh, node, Stream)
 	if err != nil {
 		return nil, err
 	}
-	context.AfterFunc(ctx, func() { stream.Close() })
 	conn := jsonline.NewLimited(stream, maxLine)
 	return conn, jsonline.Send(conn, h)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/team/together/session"
 )
@@ -41,9 +42,9 @@ type follower struct {
 // Serve takes over a [Stream] that another node has opened.
 func (s *Service) Serve(from storage.NodeID, conn net.Conn) {
 	started := s.running.Go(func(ctx context.Context) {
-		defer conn.Close()
-		defer context.AfterFunc(ctx, func() { conn.Close() })()
-		s.serve(ctx, from, jsonline.NewLimited(conn, maxLine))
+		stream := rpc.Bind(ctx, conn)
+		defer stream.Close()
+		s.serve(ctx, from, jsonline.NewLimited(stream, maxLine))
 	})
 	if !started {
 		conn.Close()

@@ -2,10 +2,12 @@ package together
 
 import (
 	"context"
-	"sync"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/jsonline"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/team/together/session"
 )
@@ -77,25 +79,21 @@ func (r *room) prepareTakeover() (now term, h hello, others map[storage.NodeID]b
 func (s *Service) longestLog(ctx context.Context, h hello, nodes map[storage.NodeID]bool) (longest []session.Entry) {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	var asking sync.WaitGroup
-	var mu sync.Mutex
-	for node := range nodes {
-		asking.Go(func() {
-			conn, err := s.dial(ctx, node, h)
-			if err != nil {
-				return
-			}
-			u, err := jsonline.Receive[update](conn)
-			if err != nil || s.awaitBases(ctx, u) != nil {
-				return
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			if len(u.Entries) > len(longest) {
-				longest = u.Entries
-			}
-		})
+	logs := rpc.AskAll(slices.Collect(maps.Keys(nodes)), func(node storage.NodeID) []session.Entry {
+		conn, err := s.dial(ctx, node, h)
+		if err != nil {
+			return nil
+		}
+		u, err := jsonline.Receive[update](conn)
+		if err != nil || s.awaitBases(ctx, u) != nil {
+			return nil
+		}
+		return u.Entries
+	})
+	for _, entries := range logs {
+		if len(entries) > len(longest) {
+			longest = entries
+		}
 	}
-	asking.Wait()
 	return longest
 }

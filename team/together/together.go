@@ -11,7 +11,6 @@ import (
 	"crypto/rand"
 	"log/slog"
 	"maps"
-	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -22,6 +21,7 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/coedit"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/internal/state/pageref"
 	"github.com/erwik/erwik/storage"
@@ -45,12 +45,10 @@ const (
 
 // Mesh is what sessions need of the mesh.
 type Mesh interface {
-	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
+	rpc.Members
 	Reachable() []storage.NodeID
 	// IsDistant reports whether only a slow link leads to a node.
 	IsDistant(node storage.NodeID) bool
-	CountedMembers() []storage.NodeID
-	NameOf(storage.NodeID) string
 }
 
 // People is what sessions need of accounts.

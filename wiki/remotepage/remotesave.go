@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/jsonline"
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -54,9 +55,9 @@ type response struct {
 
 // Mesh leads to the neighbors that have all that this node lacks.
 type Mesh interface {
+	rpc.Mesh
 	ReadThrough(ctx context.Context, path string) (heads int, records []storage.Record, from string, err error)
 	Lenders() []storage.NodeID
-	OpenStream(ctx context.Context, node storage.NodeID, name string) (net.Conn, error)
 }
 
 // Sender passes edits to a neighbor.
@@ -70,18 +71,11 @@ func (s Sender) Save(ctx context.Context, by authz.Identity, e page.Edit) (page.
 	if err != nil || heads == 0 || len(lenders) == 0 {
 		return page.Saved{}, errors.Join(errors.New("no neighbor lends the page"), err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, saveTime)
-	defer cancel()
-	conn, err := s.Mesh.OpenStream(ctx, lenders[0], SaveStream)
-	if err != nil {
-		return page.Saved{}, err
-	}
-	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	got, err := jsonline.Ask[response](jsonline.New(conn), request{
+	edit := request{
 		Page: string(e.Name), Text: e.Text, Delete: e.Delete, Base: e.Base, Beside: e.Mode == page.Beside, Ask: e.Ask,
 		Author: e.Author, Summary: e.Summary, User: by.User, UserName: by.Name,
-	}, saveTime)
+	}
+	got, err := rpc.Call[response](ctx, s.Mesh, lenders[0], SaveStream, edit, rpc.Limits{Time: saveTime})
 	if err != nil {
 		return page.Saved{}, err
 	}
@@ -117,11 +111,12 @@ func (r *Receiver) Serve(_ storage.NodeID, conn net.Conn) {
 	}
 }
 
+// serve takes a slot before it reads, unlike [rpc.Handle], so that waiting edits take no memory.
 func (r *Receiver) serve(ctx context.Context, conn net.Conn) {
-	defer conn.Close()
 	ctx, cancel := context.WithTimeout(ctx, saveTime)
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	conn = rpc.Bind(ctx, conn)
+	defer conn.Close()
 	select {
 	case r.slots <- struct{}{}:
 		defer func() { <-r.slots }()

@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-const maxLine = 4 << 20
+// MaxLine is the usual bound of a line, in bytes.
+const MaxLine = 4 << 20
 
 // Conn allows one reader and one writer at a time.
 type Conn struct {
@@ -19,8 +20,8 @@ type Conn struct {
 	limit int
 }
 
-// New wraps a connection whose lines have at most 4 MiB.
-func New(conn net.Conn) *Conn { return NewLimited(conn, maxLine) }
+// New wraps a connection whose lines have at most [MaxLine] bytes.
+func New(conn net.Conn) *Conn { return NewLimited(conn, MaxLine) }
 
 // NewLimited wraps a connection whose lines have at most so many bytes, give or take a buffer.
 func NewLimited(conn net.Conn, limit int) *Conn { return &Conn{conn, bufio.NewReader(conn), limit} }

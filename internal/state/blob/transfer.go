@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/erwik/erwik/internal/rpc"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -47,11 +48,11 @@ type Peer struct {
 
 // Mesh leads to the stores of other nodes.
 type Mesh interface {
+	rpc.Mesh
 	// Peers returns all but this node, the nearest first.
 	Peers() []Peer
 	// Away names the members that cannot be reached.
 	Away() []string
-	OpenStream(ctx context.Context, node Node, name string) (net.Conn, error)
 	// Pace slows the writes to a node down while it lies behind a slow line, so that pages pass.
 	Pace(node Node, stream io.Writer) io.Writer
 }
@@ -113,12 +114,11 @@ func (s *Store) Gather(ctx context.Context, pins []Pin) (missing []Pin, err erro
 
 // exchange makes one request. content, if not nil, follows it, and take gets what follows the response.
 func (s *Store) exchange(ctx context.Context, node Node, op byte, id ID, content io.Reader, take func(io.Reader) error) error {
-	stream, err := s.cfg.Mesh.OpenStream(ctx, node, Stream)
+	stream, err := rpc.Open(ctx, s.cfg.Mesh, node, Stream)
 	if err != nil {
 		return err
 	}
 	defer stream.Close()
-	defer context.AfterFunc(ctx, func() { stream.Close() })()
 	conn := progressConn{stream}
 	if _, err = conn.Write(append([]byte{op}, id...)); err == nil && content != nil {
 		err = s.send(node, conn, content)
