@@ -25,7 +25,7 @@ const (
 	minFarPause, maxFarPause = 10 * time.Second, 10 * time.Minute
 )
 
-// announcement is the fact that a node runs a broker. Older releases announce {}, and so get all routes.
+// announcement is the fact that a node runs a broker.
 type announcement struct {
 	Quiet bool `json:"quiet,omitempty"` // it has no listeners
 }

@@ -20,7 +20,7 @@ import (
 type query struct {
 	Pattern string `json:"pattern"`
 	After   Cursor `json:"after"`
-	// A repair wants only one origin, up to a sequence number. Release 0.3.0 ignores this, and sends more.
+	// A repair wants only one origin, up to a sequence number.
 	Origin string `json:"origin,omitempty"`
 	Until  uint64 `json:"until,omitempty"`
 }

@@ -55,8 +55,8 @@ func (a app) fileAllowLarge() *cobra.Command {
 	return a.ForAdmin(&cobra.Command{
 		Use: "allow-large", Short: "Allow files above 64 MiB, on all nodes", Args: cobra.NoArgs,
 		Long: `Afterwards a file may have 2 GiB. Git does not carry files above 64 MiB.
-All nodes must run release 0.7.0 or later. This cannot be undone, and no node can go back
-to an older release. A wiki that 0.7.0 or later has founded needs it only for synced folders.`,
+Only synced folders need this: without it, they send no such file, so that a stray video
+does not reach all nodes for good. It cannot be undone.`,
 	}, func(call cli.Call) error {
 		limit, raw, err := apiclient.Send[api.FileLimit](call.Ctx, call.Client, http.MethodPut, "large-files", struct{}{})
 		if err != nil {
