@@ -81,6 +81,9 @@ func (e serviceEvent) JSON() []byte { return e.json }
 // Erlang implements server.Event.
 func (e serviceEvent) Erlang() []byte { return e.erlang }
 
+// Commit implements server.Event.
+func (serviceEvent) Commit() (storage.Hash, bool) { return storage.Hash{}, false }
+
 // gossip returns how this node talks to programs outside the mesh.
 func (n *Node) gossip() services.Gossip {
 	return services.Gossip{Peers: n.cfg.RegistryPeers, Every: n.cfg.GossipInterval, FanOut: n.cfg.GossipFanOut, Own: func() string {

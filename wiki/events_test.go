@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 )
 
@@ -95,6 +96,8 @@ type notice string
 func (n notice) Name() string   { return "test" }
 func (n notice) JSON() []byte   { return []byte(n) }
 func (n notice) Erlang() []byte { return []byte(n) }
+
+func (notice) Commit() (storage.Hash, bool) { return storage.Hash{}, false }
 
 // pausing is a client that reads nothing until it may.
 type pausing struct {

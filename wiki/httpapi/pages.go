@@ -120,11 +120,11 @@ func (h *Handler) describePage(p *page.Page) *api.Page {
 	a.Author = by.Author.Name
 	a.DisplayName = h.displayNameOf(by)
 	a.Time = new(by.Author.When())
-	a.Nodes = api.Spread(h.Spread(by.Hash))
+	a.Nodes = h.Spread(by.Hash)
 	if c := p.Commit(); c != nil {
 		a.Commit = &c.Hash
 	}
-	a.Versions = api.Map(server.VersionEntries(p.View), func(v server.VersionEntry) api.Version { return api.Version(v) })
+	a.Versions = server.VersionEntries(p.View)
 	a.VersionsLeft, a.Warnings = p.Omitted(), p.Warnings
 	return a
 }
@@ -148,7 +148,7 @@ func (h *Handler) apiRevision(w http.ResponseWriter, r *http.Request, name page.
 		Path: string(name), Heads: []storage.Hash{hash}, Commit: &hash,
 		Author: c.Author.Name, DisplayName: h.displayNameOf(c), Time: new(c.Author.When()),
 	}
-	a.Nodes = api.Spread(h.Spread(hash))
+	a.Nodes = h.Spread(hash)
 	if err := h.readText(r.Context(), a, text); err != nil {
 		return err
 	}

@@ -147,6 +147,8 @@ type announcement struct{ event, page string }
 
 func (a announcement) Name() string { return a.event }
 
+func (announcement) Commit() (storage.Hash, bool) { return storage.Hash{}, false }
+
 func (a announcement) JSON() []byte {
 	text, _ := json.Marshal(map[string]string{"page": a.page}) // cannot fail for texts
 	return text

@@ -15,9 +15,6 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// NodesEntry counts the nodes that hold a commit.
-type NodesEntry api.Spread
-
 // Milliseconds returns d in milliseconds, for JSON.
 func Milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
@@ -46,9 +43,9 @@ func (v *View) Blame(ctx context.Context, name page.Name, after, limit int) ([]p
 }
 
 // Spread returns how many nodes hold a commit.
-func (s *Shared) Spread(hash storage.Hash) NodesEntry {
+func (s *Shared) Spread(hash storage.Hash) api.Spread {
 	have, of, took := s.Mesh.Spread(hash)
-	return NodesEntry{have, of, Milliseconds(took)}
+	return api.Spread{Have: have, Of: of, Took: Milliseconds(took)}
 }
 
 // OldRevision reads the revision in an address. A revision that deletes the page has no

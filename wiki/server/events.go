@@ -160,11 +160,10 @@ func (s *Server) mayReceive(r *http.Request, e Event) bool {
 		return p.CanRead(string(e.name))
 	case announcement:
 		return p.CanRead(e.page)
-	case interface{ Commit() (storage.Hash, bool) }:
-		if hash, isCommit := e.Commit(); isCommit { // its name may be cut, and its rule still on the way
-			c := s.awaitCommit(r.Context(), hash)
-			return c != nil && s.Guard.Identify(r).CanRead(ShownPath(c.Path))
-		}
+	}
+	if hash, isCommit := e.Commit(); isCommit { // its name may be cut, and its rule still on the way
+		c := s.awaitCommit(r.Context(), hash)
+		return c != nil && s.Guard.Identify(r).CanRead(ShownPath(c.Path))
 	}
 	return true
 }

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/lib/task"
+	"github.com/erwik/erwik/storage"
 )
 
 // Event is a message for clients. Its texts hold no newline.
@@ -13,6 +14,8 @@ type Event interface {
 	Name() string   // commit, new_neighbor, dead_neighbor
 	JSON() []byte   // must not be modified
 	Erlang() []byte // the same as an Erlang term
+	// Commit returns the commit that the event tells of, if any. Only those who may read its page get the event.
+	Commit() (storage.Hash, bool)
 }
 
 // Feed sends each event to all connected clients. Make one with [NewFeed]. It may be

@@ -209,6 +209,9 @@ func (e changeEvent) JSON() []byte { return e.json }
 
 func (e changeEvent) Erlang() []byte { return e.erlang }
 
+// Commit is false, since the event is filtered by its name.
+func (changeEvent) Commit() (storage.Hash, bool) { return storage.Hash{}, false }
+
 func newChangeEvent(c page.Change) changeEvent {
 	v := struct {
 		Page     page.Name     `json:"page"`

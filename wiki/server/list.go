@@ -9,21 +9,6 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// List is the answer of a list. Next is the cursor for the rest, null at the end.
-type List struct {
-	Items any     `json:"items"`
-	Next  *string `json:"next"`
-}
-
-// ListOf returns a List; the cursor is empty at the end.
-func ListOf(items any, next string) List {
-	a := List{Items: items}
-	if next != "" {
-		a.Next = &next
-	}
-	return a
-}
-
 // defaultLimit is the length of a list if the query has no limit.
 const defaultLimit = 100
 

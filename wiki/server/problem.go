@@ -17,9 +17,6 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// VersionEntry is one of the versions of a page in conflict.
-type VersionEntry api.Version
-
 // errMoved returns the error for a page that has new names.
 func errMoved(to []page.Name) error {
 	names := api.Map(to, func(name page.Name) string { return strconv.Quote(string(name)) })
@@ -30,9 +27,9 @@ func errMoved(to []page.Name) error {
 }
 
 // VersionEntries lists the versions of a page in conflict.
-func VersionEntries(v *page.View) (list []VersionEntry) {
+func VersionEntries(v *page.View) (list []api.Version) {
 	for _, v := range v.Versions {
-		list = append(list, VersionEntry{Heads: v.Heads, Deleted: v.Deleted, Author: v.Commit.Author.Name, Time: v.Commit.Author.When(), Text: string(v.Text)})
+		list = append(list, api.Version{Heads: v.Heads, Deleted: v.Deleted, Author: v.Commit.Author.Name, Time: v.Commit.Author.When(), Text: string(v.Text)})
 	}
 	return list
 }
@@ -75,8 +72,8 @@ type conflictTexts struct {
 	Marked  string         `json:"merged_with_markers"`
 	Heads   []storage.Hash `json:"heads" jsonschema:"nullable"`
 	// Versions are the current versions, if the page is in conflict.
-	Versions     []VersionEntry `json:"versions,omitempty"`
-	VersionsLeft int            `json:"versions_left_out,omitempty"` // texts left out because they are long; Heads lists them
+	Versions     []api.Version `json:"versions,omitempty"`
+	VersionsLeft int           `json:"versions_left_out,omitempty"` // texts left out because they are long; Heads lists them
 }
 
 // ProblemOf returns the answer to a request that failed with err.
@@ -104,7 +101,7 @@ func requestID() string { return fmt.Sprintf("%012x", rand.Uint64()>>16) }
 func textsOf(e *page.ConflictError) *conflictTexts {
 	texts := &conflictTexts{Marked: e.Marked.Text, Heads: e.Current.Heads, Versions: VersionEntries(e.Current), VersionsLeft: e.Current.Omitted()}
 	for _, c := range e.Current.LeftOut {
-		texts.Versions = append(texts.Versions, VersionEntry{Heads: []storage.Hash{c.Hash}, Deleted: c.Kind == storage.KindDelete, Author: c.Author.Name, Time: c.Author.When(), LeftOut: true})
+		texts.Versions = append(texts.Versions, api.Version{Heads: []storage.Hash{c.Hash}, Deleted: c.Kind == storage.KindDelete, Author: c.Author.Name, Time: c.Author.When(), LeftOut: true})
 	}
 	if e.Base != nil {
 		texts.Base = new(string(e.Base))

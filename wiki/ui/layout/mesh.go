@@ -9,6 +9,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/web"
 )
@@ -217,3 +218,6 @@ func StateJSON(state web.State) []byte {
 	text, _ := json.Marshal(map[string]string{"class": state.Class, "text": state.Text}) // cannot fail for texts
 	return text
 }
+
+// Commit implements [server.Event].
+func (MeshState) Commit() (storage.Hash, bool) { return storage.Hash{}, false }

@@ -3,6 +3,7 @@ package reading
 import (
 	"net/http"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -61,7 +62,7 @@ func (h *Handler) savedAndMerged(p *page.Page) string {
 // spreadWords returns a sentence about how far a saved commit has been replicated, given the counts of nodes in s, or
 // "" if all have the commit. If only this node has it, and no node gets its edits by USB stick, the sentence says that
 // the others get it when they are back.
-func (h *Handler) spreadWords(s server.NodesEntry) string {
+func (h *Handler) spreadWords(s api.Spread) string {
 	switch others := s.Of - s.Have; {
 	case others <= 0:
 		return ""
