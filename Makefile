@@ -70,7 +70,7 @@ clean: ## remove what build made
 
 test: ## run the units with few seeds, and the main paths of the whole program. Other lanes: LANES=browser. More: WITH=lint
 	@.ci/test $(or $(LANES),--available scripts units loopback samples main-paths triangle) $(WITH)
-test-all: ## run all lanes with all seeds, the builds of real applications, upgrades from all releases, Windows under wine, exFAT, and three browser engines (as root)
+test-all: ## run all lanes with all seeds, the builds of real applications, the recorders of old samples, Windows under wine, exFAT, and three browser engines (as root)
 	@ERWIK_TEST_SIZE=full .ci/test all wine exfat engines
 check: lint ## run lint and `go test ./...`; needs only Go and git
 	ERWIK_TEST_SIZE=small $(GO) test -vet=off ./...

@@ -35,14 +35,12 @@ import (
 	"github.com/erwik/erwik/access/ticket"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 )
 
 // Config configures a [Control].
 type Config struct {
-	Store        *storage.Store
-	Capabilities capability.Gate
+	Store *storage.Store
 	// PageName returns the name of the page or file at a commit's path, or "".
 	PageName func(path string) string
 	// ParseFolder returns a valid name of a folder in its normal form.
@@ -91,7 +89,7 @@ func Open(cfg Config) *Control {
 	// The store calls its watchers in order, so the log has an entry before the directory announces the change.
 	c.Audit = audit.Open(cfg.Store, cfg.Clock, append([]string{directory.RecordPrefix}, cfg.Audited...))
 	c.Directory = directory.Open(directory.Config{
-		Store: cfg.Store, Capabilities: cfg.Capabilities, PageName: cfg.PageName,
+		Store: cfg.Store, PageName: cfg.PageName,
 		SingleSignOn: cfg.SSO.Enabled(), MergeAccounts: cfg.MergeAccounts, Joining: cfg.Joining, Stuck: cfg.Stuck,
 		Logger: cfg.Logger, Clock: cfg.Clock,
 	})
@@ -101,7 +99,7 @@ func Open(cfg Config) *Control {
 	c.sso = sso.New(c.Directory, sso.Config{Options: cfg.SSO, Links: c.links, Logger: cfg.Logger, Clock: cfg.Clock})
 	c.Accounts = accounts.New(c.Directory, accounts.Config{Issuer: cfg.SSO.Issuer, Hasher: hasher, Links: c.links, Clock: cfg.Clock})
 	c.Rules = rules.New(c.Directory, rules.Config{
-		ParseFolder: cfg.ParseFolder, EverHeld: cfg.EverHeld, HasOlderPast: c.Age.HasOlderPast,
+		ParseFolder: cfg.ParseFolder, EverHeld: cfg.EverHeld,
 		ProxyGroups: cfg.SSO.GroupsHeader != "",
 	})
 	c.Logins = logins.New(c.Directory, logins.Config{

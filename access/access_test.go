@@ -56,8 +56,8 @@ func TestBadInputChangesNothing(t *testing.T) {
 	add := func(name string, role api.Role, password string) error {
 		return Failure(a.Accounts.AddUser(ctx, ByOperator, api.UserRequest{Name: name, Role: role, Password: password}))
 	}
-	rule := func(folder, who string, confirm bool) error {
-		return Failure(a.SetRule(api.RuleRequest{Folder: folder, Read: []string{directory.Users}, Write: strings.Fields(who), Confirm: confirm}))
+	rule := func(folder, who string) error {
+		return Failure(a.SetRule(api.RuleRequest{Folder: folder, Read: []string{directory.Users}, Write: strings.Fields(who)}))
 	}
 	for text, err := range map[string]error{
 		`"ANN" already`:      add("ANN", api.RoleReader, GoodPassword),
@@ -67,10 +67,10 @@ func TestBadInputChangesNothing(t *testing.T) {
 		"too short":          add("kim", api.RoleReader, "short"),
 		"easy to guess":      add("kim", api.RoleReader, "Password123!"),
 		"line break":         add("kim", api.RoleReader, "first line\nsecond"),
-		`no group "crew"`:    rule("Pay", "ann @crew", true),
-		`no user "kim"`:      rule("Pay", "kim", true),
-		"write: name 1":      rule("Pay", "", true),
-		"folder: it is":      rule("", "ann", true),
+		`no group "crew"`:    rule("Pay", "ann @crew"),
+		`no user "kim"`:      rule("Pay", "kim"),
+		"write: name 1":      rule("Pay", ""),
+		"folder: it is":      rule("", "ann"),
 		"no rule":            a.RemoveRule("Pay"),
 		`no user "zed"`:      a.Accounts.ChangeGroup(ctx, ByOperator, "crew", api.GroupRequest{Add: []string{"ann", "zed"}}),
 		"no address":         Failure(a.Accounts.SetUser(ctx, ByOperator, "ann", api.UserRequest{Role: api.RoleAdmin, Email: new("a@b\r\nBcc: c@d")})),
@@ -79,8 +79,6 @@ func TestBadInputChangesNothing(t *testing.T) {
 	} {
 		WantError(t, err, text)
 	}
-	a.Lacking = []string{"laptop"}
-	WantError(t, rule("Pay", "ann", true), "access rules: laptop")
 	if a.Store.LastArrival() != before {
 		t.Error("something was written")
 	}

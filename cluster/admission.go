@@ -40,6 +40,6 @@ func IssueToken(dir string, node storage.NodeID, ttl time.Duration, uses int, no
 func (n *Node) newJoiner() *join.Joiner {
 	return join.New(n.ctx, join.Config{
 		Store: n.cfg.Store, Dir: n.cfg.Dir, Name: n.cfg.Name, Secret: n.cfg.Secret, Join: n.cfg.Join,
-		Greeter: n.greeter(), Node: host{n}, Logger: n.log, Lookup: n.cfg.lookup,
+		Greeter: n.cfg.Greeter, Node: host{n}, Logger: n.log, Lookup: n.cfg.lookup,
 	})
 }

@@ -42,7 +42,7 @@ func TestQueuedContentIsBounded(t *testing.T) {
 	var n Node
 	n.inbox.init()
 	for range 10 {
-		n.committed([]storage.Committed{{Content: make([]byte, 1<<20)}})
+		n.committed([]storage.Committed{{Commit: &storage.Commit{}, Content: make([]byte, 1<<20)}})
 	}
 	if got := n.queuedContent.Load(); got != maxQueuedContent || len(n.inbox.take()) != 10 {
 		t.Errorf("the queue holds %d bytes of contents", got)

@@ -22,6 +22,15 @@ func nodesOf(n *Node) (ids []storage.NodeID) {
 	return ids
 }
 
+// ban bans a node by its name or id.
+func (n *Node) ban(t *testing.T, node string) error {
+	target, err := n.FindTarget(node)
+	if err != nil {
+		return err
+	}
+	return n.cfg.Store.Ban(t.Context(), target)
+}
+
 // TestBan: all nodes drop a banned node and its later saves, and refuse its joins.
 //
 //suite:timing
@@ -40,13 +49,13 @@ func TestBan(t *testing.T) {
 			}
 			return nil
 		})
-		if _, err := c.Ban(t.Context(), "c", false); err == nil || !strings.Contains(err.Error(), "can't ban itself") {
+		if err := c.ban(t, "c"); err == nil || !strings.Contains(err.Error(), "can't ban itself") {
 			t.Errorf("c bans itself: %v", err)
 		}
-		if _, err := b.Ban(t.Context(), "c", false); err != nil {
+		if err := b.ban(t, "c"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := b.Ban(t.Context(), c.self.String(), false); err != nil {
+		if err := b.ban(t, c.self.String()); err != nil {
 			t.Errorf("a second ban: %v", err)
 		}
 		timing.Eventually(t, "c is gone from both", func() error {

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/erwik/erwik/cluster/mesh"
@@ -40,34 +39,6 @@ func (n *Node) FindTarget(node string) (storage.BanTarget, error) {
 	return storage.BanTarget{Node: found[0].ID, Name: found[0].Name}, nil
 }
 
-// Banned is the answer to a ban.
-type Banned api.Banned
-
-// Ban bans a node, by its id or name, and on request also those that it admitted. See
-// [storage.Store.Ban]. An unknown node can be banned by its id.
-func (n *Node) Ban(ctx context.Context, node string, withAdmitted bool) (b Banned, err error) {
-	target, err := n.FindTarget(node)
-	if err != nil {
-		return b, err
-	}
-	b = Banned{Node: target.Node, Admitted: []string{}, WithAdmitted: withAdmitted}
-	admitted := n.cfg.Store.AdmittedThrough(b.Node)
-	n.do(func(c *mesh.Core, _ mesh.Time) {
-		for _, id := range admitted {
-			b.Admitted = append(b.Admitted, n.nodeName(c, id))
-		}
-	})
-	if err := n.cfg.Store.Ban(ctx, b.Node, target.Name); err != nil {
-		return b, err
-	}
-	for i, id := range admitted {
-		if withAdmitted {
-			err = errors.Join(err, n.cfg.Store.Ban(ctx, id, b.Admitted[i]))
-		}
-	}
-	return b, err
-}
-
 // Unban takes back the bans of a node, by its id or its name when it was banned.
 func (n *Node) Unban(ctx context.Context, node string) (storage.NodeID, error) {
 	found := n.banned(node)
@@ -91,15 +62,4 @@ func (n *Node) banned(node string) (found []mesh.NodeInfo) {
 		}
 	}
 	return found
-}
-
-// requireMarkedBans refuses the releases that would misjudge a marked ban, once this node holds one. The ban is the
-// activation, so no node can hold one without the other.
-func (n *Node) requireMarkedBans() {
-	if !slices.Contains(n.cfg.Capabilities, storage.MarkedBansCapability) || !storage.HasMarkedBan(n.cfg.Store) {
-		return
-	}
-	if err := n.Require(storage.MarkedBansCapability); err != nil {
-		n.log.Error("refuse the releases that would misjudge a ban", "err", err) // the next start tries again
-	}
 }

@@ -4,146 +4,209 @@ import (
 	"crypto/tls"
 	"encoding/asn1"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
 
-	"github.com/erwik/erwik/cluster/internal/carried"
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/cluster/replicated"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/storage/format"
 )
 
-// A node announces its capabilities in the replicated map, where all members see them, and in its
-// certificate, so that a neighbor can refuse it before anything is exchanged.
+// A node shows its capabilities in its certificate, so that a neighbor can refuse it before anything is exchanged. It
+// requires [api.MinimumCapability] of all others, and each capability that a record of [api.CapabilityRecords] names.
+
+// ownCapabilities are those of the minimum release. None may go: a node of that release refuses a neighbor without an
+// activated one, and gives it no blobs, buckets or votes over wide links.
+const ownCapabilities = "records access runtime sharing kv clock epoch logins apps vouchers quiet mounts erase together " +
+	"pipeline erase-choices volumes h2c wide-votes large-files layouts holdings marked-bans external-users"
 
 // capabilitiesID marks that extension of a certificate.
 var capabilitiesID = asn1.ObjectIdentifier{2, 999, 2}
 
-// requiredState names the stored list of required capabilities.
+// requiredState names the stored list of required capabilities. So no ban takes one back, and the minimum release
+// obeys them all from its first moment after a rollback.
 const requiredState = "required-capabilities"
 
 type capabilities struct {
-	mu       sync.Mutex
+	storing sync.Mutex // orders the writes of requiredState; taken before mu
+
+	mu       sync.Mutex // never held during a call of the store, whose watchers take it
 	required []string
 	shown    map[storage.NodeID][]string // by each member in its last handshake
 }
 
 func (n *Node) announcement() []byte { return []byte(strings.Join(n.cfg.Capabilities, " ")) }
 
-func (n *Node) readRequired() error {
+// loadRequired also obeys the records that have come just before a crash. The watcher of the store must be in place.
+func (n *Node) loadRequired() error {
 	stored, err := n.cfg.Store.ReadState(requiredState)
+	if err != nil {
+		return err
+	}
+	var known []string
 	for _, s := range stored {
-		n.capabilities.required = strings.Fields(string(s.Value))
+		known = strings.Fields(string(s.Value))
 	}
-	return err
-}
-
-// Announcements returns the capabilities of each node that can be reached, or is carried. Release 0.2.0 has none.
-// A node whose announcement must still be on its way is left out.
-func (n *Node) Announcements() map[storage.NodeID][]string {
-	all, showedNone := make(map[storage.NodeID][]string), n.showedNone()
-	n.syncCarried()
-	n.do(func(c *mesh.Core, _ mesh.Time) {
-		n.eachCarried(c, func(id storage.NodeID, m carried.Member) {
-			if len(m.Capabilities) > 0 { // otherwise the writer of the state may not have heard them
-				all[id] = slices.Clone(m.Capabilities)
-			}
-		})
-		for _, id := range c.Reachable() {
-			sameRelease := c.EventRecord(id).Version == n.cfg.Version
-			if id == n.self || showedNone[id] || !sameRelease {
-				all[id] = nil
-			}
-		}
-		for _, e := range c.List(replicated.KindCapabilities) {
-			all[e.Owner] = strings.Fields(string(e.Value))
-		}
+	all := append(slices.Clone(known), api.MinimumCapability)
+	err = n.cfg.Store.Envelopes(format.RecordFolder(api.CapabilityRecords), func(_ string, content []byte) error {
+		all = append(all, activatedBy(content)...)
+		return nil
 	})
-	return all
-}
-
-// showedNone returns the members whose last handshake has shown no capability.
-func (n *Node) showedNone() map[storage.NodeID]bool {
-	n.capabilities.mu.Lock()
-	defer n.capabilities.mu.Unlock()
-	none := make(map[storage.NodeID]bool)
-	for id, shown := range n.capabilities.shown {
-		none[id] = len(shown) == 0
+	if err != nil {
+		return err
 	}
-	return none
-}
-
-// CountedMembers returns the members that are neither banned nor forgotten, this node included.
-func (n *Node) CountedMembers() []storage.NodeID {
-	members := n.cfg.Store.Members()
-	n.do(func(c *mesh.Core, _ mesh.Time) {
-		members = slices.DeleteFunc(members, func(id storage.NodeID) bool { return n.forgotten(c, id) })
-	})
-	return members
-}
-
-// Required returns the capabilities without which this node refuses others.
-func (n *Node) Required() []string {
-	n.capabilities.mu.Lock()
-	defer n.capabilities.mu.Unlock()
-	return slices.Clone(n.capabilities.required)
-}
-
-// Require refuses nodes without a capability from now on, also after a restart, and disconnects them.
-func (n *Node) Require(capability string) error {
-	lacking, err := n.addRequired(capability)
-	for _, id := range lacking {
-		n.conns.closePeer(id, errLacks(capability))
-		n.closeStreams(id)
-		n.hub.Drop(id, errLacks(capability).Error())
+	for _, capability := range all {
+		n.capabilities.require(capability)
 	}
-	return err
+	if len(n.capabilities.listRequired()) > len(known) {
+		n.storeRequired()
+	}
+	return nil
 }
 
-// addRequired returns the members that are not known to have a newly required capability.
-func (n *Node) addRequired(capability string) (lacking []storage.NodeID, err error) {
-	c := &n.capabilities
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if slices.Contains(c.required, capability) {
-		return nil, nil
+// activatedBy returns the capability that the content of a record names, or none.
+func activatedBy(content []byte) []string {
+	e, err := format.ParseEnvelope(content)
+	if err != nil || len(e.Value) == 0 {
+		return nil
 	}
-	required := append(slices.Clip(c.required), capability)
-	if err := n.cfg.Store.PutState(storage.State{Name: requiredState, Value: []byte(strings.Join(required, " "))}); err != nil {
-		return nil, fmt.Errorf("require %s: %w", capability, err)
-	}
-	c.required = required
-	return slices.DeleteFunc(n.cfg.Store.Members(), func(id storage.NodeID) bool { return id == n.self || slices.Contains(c.shown[id], capability) }), nil
+	return strings.Fields(e.Key)
 }
 
-// checkCapabilities returns why the far end of a handshake is refused. peerKey has accepted the state.
-func (n *Node) checkCapabilities(peer storage.NodeID, state tls.ConnectionState) error {
-	var shown []string
-	for _, e := range state.PeerCertificates[0].Extensions {
-		if e.Id.Equal(capabilitiesID) {
-			shown = strings.Fields(string(e.Value))
+// obeyActivations disconnects the neighbors that would misread what follows an activation. It runs in the watcher of the
+// store, and so before any of these commits can be announced or pulled. It does not wait.
+func (n *Node) obeyActivations(commits []storage.Committed) {
+	for _, c := range commits {
+		if c.Kind != storage.KindRecord || c.Hidden || !strings.HasPrefix(c.Path, format.RecordFolder(api.CapabilityRecords)) {
+			continue
+		}
+		for _, capability := range activatedBy(c.Content) {
+			if n.capabilities.require(capability) {
+				n.dropLacking(capability)
+				n.spawn(n.storeRequired)
+			}
 		}
 	}
-	member, c := n.cfg.Store.IsMember(peer), &n.capabilities
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.shown == nil {
-		c.shown = make(map[storage.NodeID][]string)
+}
+
+// dropLacking closes all connections with the nodes that have not shown a capability.
+func (n *Node) dropLacking(capability string) {
+	for _, peer := range n.conns.peers() {
+		if shown, _ := n.capabilities.shownBy(peer); !slices.Contains(shown, capability) {
+			n.disconnect(peer, errLacks(capability))
+		}
 	}
-	if member {
-		c.shown[peer] = shown
+}
+
+func (n *Node) storeRequired() {
+	n.capabilities.storing.Lock()
+	defer n.capabilities.storing.Unlock()
+	list := strings.Join(n.capabilities.listRequired(), " ")
+	if err := n.cfg.Store.PutState(storage.State{Name: requiredState, Value: []byte(list)}); err != nil {
+		n.log.Warn("store the required capabilities", "err", err) // the next start tries again
 	}
-	for _, capability := range c.required {
-		if !slices.Contains(shown, capability) {
+}
+
+// IsActive reports whether any member has activated a capability.
+func (n *Node) IsActive(capability string) bool {
+	return slices.Contains(n.capabilities.listRequired(), capability)
+}
+
+// CheckCapabilities returns why a node with these capabilities gets nothing from this one, or nil.
+func (n *Node) CheckCapabilities(announced []string) error {
+	if api.IsOutdated(announced) {
+		return errLacks(api.MinimumCapability)
+	}
+	for _, capability := range n.capabilities.listRequired() {
+		if !slices.Contains(announced, capability) {
 			return errLacks(capability)
 		}
 	}
 	return nil
 }
 
+// checkCertificate returns why the far end of a handshake is refused. peerKey has accepted the state.
+func (n *Node) checkCertificate(peer storage.NodeID, state tls.ConnectionState) error {
+	var shown []string
+	for _, e := range state.PeerCertificates[0].Extensions {
+		if e.Id.Equal(capabilitiesID) {
+			shown = strings.Fields(string(e.Value))
+		}
+	}
+	err := n.CheckCapabilities(shown)
+	if !n.cfg.Store.IsMember(peer) {
+		return err
+	}
+	if isNews := n.capabilities.noteShown(peer, shown); isNews && err != nil {
+		n.inbox.add(func(c *mesh.Core, _ mesh.Time) {
+			n.alarm(mesh.Alarm{Kind: mesh.AlarmVersion, Node: peer, Text: c.NodeName(peer) + " is refused, because " + err.Error()})
+		})
+	}
+	return err
+}
+
+// recheckLink drops a new link whose handshake has preceded an activation. On a slow line, seconds lie between the two.
+func (n *Node) recheckLink(peer storage.NodeID) {
+	shown, known := n.capabilities.shownBy(peer)
+	if err := n.CheckCapabilities(shown); known && err != nil {
+		n.hub.Drop(peer, err.Error())
+	}
+}
+
+// errLacks is the refusal of a node. Its text follows the name of that node.
 func errLacks(capability string) error {
-	err := fmt.Errorf("the mesh uses %q, which the node's release does not support; upgrade it", capability)
-	return cause.Mark(err, cause.ErrLacksCapability)
+	what := fmt.Sprintf("lacks %q, which the mesh uses", capability)
+	if capability == api.MinimumCapability {
+		what = api.RunsOutdated
+	}
+	return cause.Mark(fmt.Errorf("it %s: %s", what, api.ReplaceOutdated), cause.ErrLacksCapability)
+}
+
+// require reports whether the capability is new to the list.
+func (c *capabilities) require(capability string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if slices.Contains(c.required, capability) {
+		return false
+	}
+	c.required = append(c.required, capability)
+	return true
+}
+
+func (c *capabilities) listRequired() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.required)
+}
+
+// noteShown reports whether the member has shown something else before, or nothing.
+func (c *capabilities) noteShown(member storage.NodeID, shown []string) (isNews bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.shown == nil {
+		c.shown = make(map[storage.NodeID][]string)
+	}
+	before, known := c.shown[member]
+	c.shown[member] = shown
+	return !known || !slices.Equal(before, shown)
+}
+
+func (c *capabilities) shownBy(member storage.NodeID) (shown []string, known bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	shown, known = c.shown[member]
+	return shown, known
+}
+
+// forgetOutdated drops the handshakes that the present announcements of their nodes contradict.
+func (c *capabilities) forgetOutdated(present map[storage.NodeID][]string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	maps.DeleteFunc(c.shown, func(member storage.NodeID, shown []string) bool {
+		return api.IsOutdated(shown) && !api.IsOutdated(present[member])
+	})
 }

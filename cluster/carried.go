@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/erwik/erwik/cluster/internal/carried"
@@ -58,19 +57,6 @@ func (n *Node) CarriedState() (api.CarriedState, error) {
 	return state, nil
 }
 
-// lastAnnouncements adds the stored announcements of sleeping nodes to the present ones.
-func (n *Node) lastAnnouncements() (map[storage.NodeID][]string, error) {
-	all := n.Announcements()
-	stored, err := n.cfg.Store.ReadState(api.AnnouncementState)
-	for _, s := range stored {
-		id, err := storage.ParseNodeID(strings.TrimPrefix(s.Name, api.AnnouncementState))
-		if _, present := all[id]; err == nil && !present {
-			all[id] = strings.Fields(string(s.Value))
-		}
-	}
-	return all, err
-}
-
 // NoteCarried stores what the newest verified state of each other member says, and tells the nodes that can be reached.
 // It also ends the pulls for what the stick has brought.
 func (n *Node) NoteCarried(states []api.CarriedState) error {
@@ -103,10 +89,13 @@ func (n *Node) separateCarried(h *Health) {
 	}
 }
 
-// followCarried keeps the carried members up to date until the node closes.
+// followCarried keeps the carried members and the stored announcements up to date until the node closes.
 func (n *Node) followCarried() {
 	loop := task.Loop{What: "track carried members", Logger: n.log, Retry: time.Minute, Wake: task.On(n.ListChanged, n.remover.records.Changed)}
-	loop.Run(n.ctx, func(context.Context) error { return errors.Join(n.remover.obey(), n.carried.Sync()) })
+	announcements := announcementKeeper{node: n}
+	loop.Run(n.ctx, func(context.Context) error {
+		return errors.Join(n.remover.obey(), n.carried.Sync(), announcements.keep())
+	})
 }
 
 // syncCarried is for callers that cannot wait for followCarried, which reports a lasting failure.

@@ -40,7 +40,7 @@ func TestCarriedMemberCountsAtTheWholeSite(t *testing.T) {
 		carryState(t, far, home)
 		awaitCarried(t, second, far, true)
 		for _, n := range []*Node{home, second} {
-			if got := n.Announcements()[far.self]; !slices.Equal(got, far.cfg.Capabilities) || n.NameOf(far.self) != "far" {
+			if got := n.presentAnnouncements()[far.self]; !slices.Equal(got, far.cfg.Capabilities) || n.NameOf(far.self) != "far" {
 				t.Errorf("%s knows %q with %q", n.cfg.Name, n.NameOf(far.self), got)
 			}
 			if have, of, _ := n.Spread(page.Hash); have > 2 || of != 3 {
@@ -58,7 +58,7 @@ func TestCarriedMemberCountsAtTheWholeSite(t *testing.T) {
 		carryState(t, far, home)
 		awaitCarried(t, second, far, true)
 
-		if _, err := second.Ban(t.Context(), "far", false); err != nil {
+		if err := second.ban(t, "far"); err != nil {
 			t.Fatal(err)
 		}
 		awaitCarried(t, home, far, false)

@@ -61,7 +61,8 @@ func (n *Node) Up(peer storage.NodeID, rtt time.Duration, remote string) {
 	n.conns.linked[peer] = time.Now()
 	n.conns.mu.Unlock()
 	link, _ := n.hub.Info(peer)
-	n.neighbor(peer).dialsBack.Store(link.Accepted && link.Signals)
+	n.neighbor(peer).dialsBack.Store(link.Accepted)
+	n.recheckLink(peer)
 	info := mesh.LinkInfo{RTT: rtt, Address: remote, Handshake: link.Handshake}
 	if began, up := n.hub.UpSince(peer); up { // a listener's share ends with the dialer's first message
 		info.Handshake = time.Since(began)
@@ -232,12 +233,11 @@ func (n *Node) requestHandlers() map[byte]pullconn.Handler {
 	pieces := files.NewServer(n.ctx, n.cfg.Store)
 	pieces.Passed = n.files.Passed
 	return map[byte]pullconn.Handler{
-		pullconn.FrameRequest:  commits.ServeSpans,
-		pullconn.FrameLocate:   commits.ServeLocate,
-		pullconn.FramePiece:    pieces.ServePiece,
-		pullconn.FrameStories:  n.serveStories,
-		pullconn.FrameHeads:    n.serveHeads,
-		pullconn.FrameCallBack: n.serveCallBack,
+		pullconn.FrameRequest: commits.ServeSpans,
+		pullconn.FrameLocate:  commits.ServeLocate,
+		pullconn.FramePiece:   pieces.ServePiece,
+		pullconn.FrameStories: n.serveStories,
+		pullconn.FrameHeads:   n.serveHeads,
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/erwik/erwik/cluster/internal/pullconn"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -86,18 +85,7 @@ func (b *dialBacks) expects(peer storage.NodeID) bool {
 func (n *Node) requestDialBack(ctx context.Context, peer storage.NodeID, proto string) (*tls.Conn, error) {
 	id, result := n.dialBacks.begin(peer)
 	defer context.AfterFunc(ctx, func() { n.dialBacks.resolve(id, dialBackResult{err: ctx.Err()}) })()
-	var err error
-	switch link, up := n.hub.Info(peer); {
-	case !up:
-		err = errors.New("no link")
-	case link.Signals:
-		err = n.hub.Signal(peer, id.signal(signalDialBack, proto))
-	case proto == protoCall:
-		err = n.requestCallBack(ctx, id)
-	default:
-		err = errors.New("the node runs an older release; upgrade it")
-	}
-	if err != nil {
+	if err := n.hub.Signal(peer, id.signal(signalDialBack, proto)); err != nil {
 		n.dialBacks.resolve(id, dialBackResult{err: err})
 	}
 	r := <-result
@@ -128,21 +116,18 @@ func readPreamble(conn *tls.Conn, preamble []byte) error {
 	return conn.SetReadDeadline(time.Time{})
 }
 
-// linkHandler adds link.SignalHandler to a node.
-type linkHandler struct{ *Node }
-
-// Signal implements link.SignalHandler.
-func (h linkHandler) Signal(peer storage.NodeID, message []byte) {
+// Signal implements link.Handler.
+func (n *Node) Signal(peer storage.NodeID, message []byte) {
 	if len(message) < 1+dialBackKeySize || len(message) > 1+dialBackKeySize+maxTrouble {
-		h.count("signal")
+		n.count("signal")
 		return
 	}
 	id, text := dialBackID{peer, [dialBackKeySize]byte(message[1:])}, string(message[1+dialBackKeySize:])
 	switch message[0] {
 	case signalFailed:
-		h.dialBacks.resolve(id, dialBackResult{err: fmt.Errorf("the node reports %q", text)})
+		n.dialBacks.resolve(id, dialBackResult{err: fmt.Errorf("the node reports %q", text)})
 	case signalDialBack:
-		h.serveDialBack(id, text)
+		n.serveDialBack(id, text)
 	}
 }
 
@@ -199,33 +184,4 @@ func (n *Node) dialBack(ctx context.Context, peer storage.NodeID, proto string, 
 		return nil, errors.Join(err, conn.Close())
 	}
 	return conn, nil
-}
-
-// Neighbors without signals have dial-backs for calls only. The request travels on the pull
-// connection, and the response is a call whose number of hops is calledBack, followed by the key.
-const calledBack = 0xff
-
-func (n *Node) requestCallBack(ctx context.Context, id dialBackID) error {
-	pull, err := n.pullConn(ctx, id.peer)
-	if err == nil {
-		_, err = pull.Request(ctx, pullconn.FrameCallBack, id.key[:])
-	}
-	return err
-}
-
-func (n *Node) serveCallBack(request *pullconn.Request) ([]byte, error) {
-	key, peer := request.Body, request.Peer()
-	if len(key) != dialBackKeySize {
-		return nil, errors.New("cluster: malformed request to call back")
-	}
-	conn, err := n.dialBack(n.neighbor(peer).ctx, peer, protoCall, append(routeHeader(storage.NodeID{}, calledBack), key...))
-	if err != nil {
-		return nil, err
-	}
-	n.spawn(func() {
-		if err := n.serveStream(peer, conn, protoCall); err != nil {
-			n.log.Debug("dial-back", "node", peer.Short(), "err", err)
-		}
-	})
-	return nil, nil
 }

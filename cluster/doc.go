@@ -9,7 +9,7 @@
 // rest: join, pull and files. Each declares what it needs of the node, and host.go provides it.
 //
 // Features add named streams with [Node.HandleStream] and [Node.OpenStream].
-// Nodes announce capabilities, and refuse peers that lack an active one (capabilities.go).
+// Nodes refuse peers below the minimum release, or without an active capability (capabilities.go, announcements.go).
 // Records (package internal/state/record) replicate as ordinary commits.
 //
 // # Guarantees

@@ -59,9 +59,7 @@ func (n *Node) relays() (relays []storage.NodeID) {
 			relays = append(relays, path.Next)
 		}
 	}
-	return slices.DeleteFunc(relays, func(id storage.NodeID) bool {
-		return host{n}.source(id).Thin() || !host{n}.Pipelines(id)
-	})
+	return slices.DeleteFunc(relays, func(id storage.NodeID) bool { return host{n}.source(id).Thin() })
 }
 
 // askToFetch reports whether a neighbor has got a chunk.

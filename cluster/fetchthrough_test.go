@@ -19,7 +19,6 @@ func TestReaderBehindARelay(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		const chunks = 8
 		relay := startWith(t, "relay", func(c *Config) {
-			c.Capabilities = []string{PipelineCapability}
 			c.Dial = func(context.Context, string) (net.Conn, error) { return nil, errors.New("behind NAT") }
 		})
 		behindNAT := func(c *Config) {

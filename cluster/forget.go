@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -35,7 +36,7 @@ func (n *Node) Forget(node string) (storage.NodeID, error) {
 	return id, n.remover.remove(id)
 }
 
-// remover writes removals, and applies them to the core and to the carried members. Those two tell older releases.
+// remover writes removals, and applies them to the core and to the carried members.
 type remover struct {
 	node    *Node
 	records Removals
@@ -134,4 +135,13 @@ func coversRecord(c *mesh.Core, removal api.Removal) bool {
 	}
 	isAway := c.PathTo(removal.Node).Next.IsZero()
 	return record.Incarnation == removal.Incarnation || isAway && record.Incarnation < removal.Incarnation
+}
+
+// CountedMembers returns the members that are neither banned nor forgotten, this node included.
+func (n *Node) CountedMembers() []storage.NodeID {
+	members := n.cfg.Store.Members()
+	n.do(func(c *mesh.Core, _ mesh.Time) {
+		members = slices.DeleteFunc(members, func(id storage.NodeID) bool { return n.forgotten(c, id) })
+	})
+	return members
 }

@@ -4,26 +4,24 @@ import (
 	"context"
 	"encoding/json"
 
+	"github.com/erwik/erwik/cluster/internal/join"
 	"github.com/erwik/erwik/storage"
 )
 
-// Greeter lets both sides of a join learn about each other's wiki before either admits the other.
+// Greeter lets two nodes learn about each other's accounts and access rules before either trusts the other's pages.
 type Greeter interface {
-	// Greeting returns JSON for the far end. The joining side sends it before the far end has proved anything.
-	Greeting(ctx context.Context) (json.RawMessage, error)
-	// Accept gets the far end's greeting, which is empty from older releases. Its error refuses the join.
-	Accept(ctx context.Context, peer storage.NodeID, greeting json.RawMessage) error
+	join.Greeter
+	// HoldsRules reports whether this node has all access rules that the greeting of another one names.
+	HoldsRules(greeting json.RawMessage) bool
 }
 
-type noGreeter struct{}
+// NoGreeter is the [Greeter] of a node without accounts.
+type NoGreeter struct{}
 
-func (noGreeter) Greeting(context.Context) (json.RawMessage, error) { return nil, nil }
-
-func (noGreeter) Accept(context.Context, storage.NodeID, json.RawMessage) error { return nil }
-
-func (n *Node) greeter() Greeter {
-	if n.cfg.Greeter == nil {
-		return noGreeter{}
-	}
-	return n.cfg.Greeter
-}
+func (NoGreeter) Greeting(context.Context) (json.RawMessage, error)             { return nil, nil }
+func (NoGreeter) Accept(context.Context, storage.NodeID, json.RawMessage) error { return nil }
+func (NoGreeter) HoldsRules(json.RawMessage) bool                               { return true }
+func (NoGreeter) HasAccounts(json.RawMessage) bool                              { return false }
+func (NoGreeter) BringsAccounts(_, _ json.RawMessage) bool                      { return false }
+func (NoGreeter) KeptOut(string, bool)                                          {}
+func (NoGreeter) United([]storage.NodeID)                                       {}

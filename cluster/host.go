@@ -71,8 +71,8 @@ func (h host) DialJoin(ctx context.Context, address string, want storage.NodeID)
 	return conn, peer, nil
 }
 
-func (h host) CheckCapabilities(peer storage.NodeID, state tls.ConnectionState) error {
-	return h.n.checkCapabilities(peer, state)
+func (h host) CheckCertificate(peer storage.NodeID, state tls.ConnectionState) error {
+	return h.n.checkCertificate(peer, state)
 }
 
 func (h host) FoundAt(peer storage.NodeID, address string) { h.n.foundAt(peer, address) }

@@ -65,9 +65,7 @@ func (n *Node) certificate(introduction []byte) (tls.Certificate, error) {
 	if len(introduction) > 0 {
 		template.ExtraExtensions = []pkix.Extension{{Id: introductionID, Value: introduction}}
 	}
-	if len(n.cfg.Capabilities) > 0 {
-		template.ExtraExtensions = append(template.ExtraExtensions, pkix.Extension{Id: capabilitiesID, Value: n.announcement()})
-	}
+	template.ExtraExtensions = append(template.ExtraExtensions, pkix.Extension{Id: capabilitiesID, Value: n.announcement()})
 	der, err := x509.CreateCertificate(rand.Reader, &template, &template, key.Public(), key)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("create node certificate: %w", err)
@@ -112,7 +110,7 @@ func (n *Node) serverTLS(proto string) *tls.Config {
 		if id == n.self {
 			return errors.New("cluster: far end is this node itself")
 		}
-		if err := n.checkCapabilities(id, state); err != nil && proto != protoJoin { // a join is told the reason
+		if err := n.checkCertificate(id, state); err != nil && proto != protoJoin { // a join is told the reason
 			return err
 		}
 		if proto == protoLink && !n.cfg.Store.IsMember(id) && n.introduced(id, state.PeerCertificates[0]) {
@@ -213,7 +211,7 @@ func (n *Node) clientTLS(proto string, want storage.NodeID) *tls.Config {
 		if !want.IsZero() && id != want {
 			return cause.Mark(otherNodeError{id, want}, cause.ErrOtherKey)
 		}
-		return n.checkCapabilities(id, state)
+		return n.checkCertificate(id, state)
 	}
 	return c
 }

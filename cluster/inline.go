@@ -98,6 +98,7 @@ const maxQueuedContent = budget.InlineCommits
 // committed queues commits that the store has published. The store calls it inside
 // a save, so it never waits.
 func (n *Node) committed(commits []storage.Committed) {
+	n.obeyActivations(commits)
 	if slices.ContainsFunc(commits, func(c storage.Committed) bool { return c.Fork != nil }) {
 		n.forgetPlaces()
 	}

@@ -138,20 +138,13 @@ func (n *Node) loanConn(ctx context.Context, peer storage.NodeID) (*pullconn.Con
 	return conn, nil
 }
 
-// ruleKeeper is a [Greeter] whose greetings name the access rules of a node.
-type ruleKeeper interface {
-	// HoldsRules reports whether this node has all that the greeting of another one names.
-	HoldsRules(greeting json.RawMessage) bool
-}
-
 func (n *Node) holdsRules(greeting json.RawMessage) bool {
-	keeper, hasRules := n.cfg.Greeter.(ruleKeeper)
-	return !hasRules || len(greeting) == 0 || keeper.HoldsRules(greeting)
+	return len(greeting) == 0 || n.cfg.Greeter.HoldsRules(greeting)
 }
 
 // clearHeads makes sure that this node has every access rule that peer had when it sent these heads.
 func (n *Node) clearHeads(ctx context.Context, peer storage.NodeID, heads []storage.Record) error {
-	if _, hasRules := n.cfg.Greeter.(ruleKeeper); !hasRules || n.loans.areCleared(heads) {
+	if n.loans.areCleared(heads) {
 		return nil
 	}
 	greeting, err := n.askGreeting(ctx, peer)

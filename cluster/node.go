@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -40,7 +41,7 @@ type Config struct {
 	// MergeRules is the version of the merge rules of this node. The list of nodes
 	// marks nodes with other rules.
 	MergeRules uint64
-	// Capabilities name what this binary supports, each in one word.
+	// Capabilities are for tests that stand in for another release. Nil means those of this one.
 	Capabilities []string
 	Greeter      Greeter  // may be nil
 	Removals     Removals // without it, only the replicated map tells of a forgotten node
@@ -136,6 +137,12 @@ func Open(cfg Config) (*Node, error) {
 	if cfg.Publish == nil {
 		n.cfg.Publish, n.cfg.Watched = func(*Item) {}, func() bool { return false }
 	}
+	if cfg.Greeter == nil {
+		n.cfg.Greeter = NoGreeter{}
+	}
+	if cfg.Capabilities == nil {
+		n.cfg.Capabilities = strings.Fields(ownCapabilities)
+	}
 	if n.log == nil {
 		n.log = slog.New(slog.DiscardHandler)
 	}
@@ -166,10 +173,9 @@ func Open(cfg Config) (*Node, error) {
 	if err := n.resumeCopy(); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
-	if n.hub, err = link.Open(n.self, linkHandler{n}, n.log); err != nil {
+	if n.hub, err = link.Open(n.self, n, n.log); err != nil {
 		return nil, fmt.Errorf("start mesh: %w", err)
 	}
-	n.requireMarkedBans()
 	_ = n.remover.obey() // before anybody counts the members; followCarried reports a failure
 	n.observeCopy()
 	n.wg.Go(n.loop)
@@ -203,7 +209,7 @@ func (n *Node) openCore() error {
 		return err
 	}
 	n.core = core
-	if err := errors.Join(n.readReached(), n.joiner.Restore(n.conns.reached), n.readRequired()); err != nil {
+	if err := errors.Join(n.readReached(), n.joiner.Restore(n.conns.reached)); err != nil {
 		return err
 	}
 	kept, err := n.cfg.Store.ReadState(statePrefix)
@@ -229,6 +235,9 @@ func (n *Node) openCore() error {
 		unwatch()
 		unwatchErased()
 	}
+	if err := n.loadRequired(); err != nil {
+		return err
+	}
 	for log, at := range vector {
 		found.Vector = append(found.Vector, head(log, at))
 	}
@@ -250,7 +259,7 @@ func (n *Node) openCore() error {
 	if err := n.openFileState(vector); err != nil {
 		return err
 	}
-	if err := stateSite(core, n.now(), n.cfg.Site); err != nil || len(n.cfg.Capabilities) == 0 {
+	if err := stateSite(core, n.now(), n.cfg.Site); err != nil {
 		return err
 	}
 	return core.Set(n.now(), replicated.KindCapabilities, "", n.announcement())
@@ -400,15 +409,19 @@ func (n *Node) updateMembers() {
 			delete(n.members, id)
 		}
 	})
-	n.requireMarkedBans()
 	n.updateVouched()
 	n.syncCarried()
 	n.admissions.Notify()
 	for _, id := range out {
-		n.conns.closePeer(id, errNotAdmitted)
-		n.closeStreams(id)
-		n.hub.Drop(id, errNotAdmitted.Error())
+		n.disconnect(id, errNotAdmitted)
 	}
+}
+
+// disconnect closes the link and all other connections with a node. It does not wait.
+func (n *Node) disconnect(peer storage.NodeID, reason error) {
+	n.conns.closePeer(peer, reason)
+	n.closeStreams(peer)
+	n.hub.Drop(peer, reason.Error())
 }
 
 // spawn runs fn in a goroutine. Close waits for it.

@@ -155,7 +155,7 @@ func TestNodesOfOneName(t *testing.T) {
 		if _, err := a.Forget("twin"); err == nil || !strings.Contains(err.Error(), "2 nodes") {
 			t.Errorf("forgetting one of two: %v", err)
 		}
-		if _, err := a.Ban(t.Context(), "twin", false); err == nil || !strings.Contains(err.Error(), "2 nodes") {
+		if err := a.ban(t, "twin"); err == nil || !strings.Contains(err.Error(), "2 nodes") {
 			t.Errorf("banning one of two: %v", err)
 		}
 		commit := save(t, c.cfg.Store, "Page.md", "x")

@@ -129,6 +129,14 @@ func (g *peerLimits) frame() (took, first bool) {
 	return true, false
 }
 
+// peers returns the nodes with which there may be a connection of any kind.
+func (c *connections) peers() []storage.NodeID {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	all := slices.Collect(maps.Keys(c.limits))
+	return slices.AppendSeq(all, maps.Keys(c.neighbors))
+}
+
 // closePeer closes the pull and file connections of a neighbor.
 func (c *connections) closePeer(peer storage.NodeID, reason error) {
 	g := c.limitsOf(peer)

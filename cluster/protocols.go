@@ -53,7 +53,7 @@ type protocols struct {
 
 func (n *Node) initProtocols() {
 	routed := func(name string) func(storage.NodeID, *tls.Conn) error {
-		return func(peer storage.NodeID, conn *tls.Conn) error { return n.serveRouted(peer, conn, name) }
+		return func(_ storage.NodeID, conn *tls.Conn) error { return n.serveRouted(conn, name) }
 	}
 	n.protocols.handlers = map[string]StreamHandler{protoGreeting: n.serveGreeting, protoLines: n.serveLines, protoWant: n.serveWant}
 	n.protocols.byName = map[string]protocol{

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"slices"
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
@@ -12,10 +11,6 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// PipelineCapability says that a node queues hundreds of requests on a connection for files, and fetches a
-// chunk first when a neighbor asks. It is never activated.
-const PipelineCapability = "pipeline"
-
 // Until it is testWait old, a slow link holds a response of more than untestedBytes back for its rate test.
 const (
 	testWait      = 15 * time.Second
@@ -23,7 +18,7 @@ const (
 )
 
 // Between returns the round trip of the link between two nodes, and whether it has the bandwidth for bulk traffic in
-// both directions. The round trip is 0 unless both have stated it, which older releases do not.
+// both directions. The round trip is 0 unless both have stated it.
 func (t Topology) Between(a, b storage.NodeID) (roundTrip time.Duration, wide bool) {
 	t.node.do(func(c *mesh.Core, _ mesh.Time) { roundTrip, wide = c.Between(a, b) })
 	return roundTrip, wide
@@ -85,11 +80,4 @@ func (h host) Thin(peer storage.NodeID, bytes int) bool {
 			return false
 		}
 	}
-}
-
-func (h host) Pipelines(peer storage.NodeID) bool {
-	c := &h.n.capabilities
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.Contains(c.shown[peer], PipelineCapability)
 }

@@ -41,14 +41,14 @@ func (n *Node) readmit(r mesh.Readmit) {
 func (n *Node) acceptGreeting(peer storage.NodeID) error {
 	ctx, cancel := context.WithTimeout(n.ctx, join.Timeout)
 	defer cancel()
-	if _, err := n.greeter().Greeting(ctx); err != nil { // as in a join, it comes before Accept
+	if _, err := n.cfg.Greeter.Greeting(ctx); err != nil { // as in a join, it comes before Accept
 		return err
 	}
 	greeting, err := n.askGreeting(ctx, peer)
 	if err != nil {
 		return err
 	}
-	return n.greeter().Accept(ctx, peer, greeting)
+	return n.cfg.Greeter.Accept(ctx, peer, greeting)
 }
 
 func (n *Node) askGreeting(ctx context.Context, peer storage.NodeID) (json.RawMessage, error) {
@@ -72,7 +72,7 @@ func (n *Node) serveGreeting(from storage.NodeID, conn net.Conn) {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(n.ctx, join.Timeout)
 	defer cancel()
-	greeting, err := n.greeter().Greeting(ctx)
+	greeting, err := n.cfg.Greeter.Greeting(ctx)
 	response := join.Message{Greeting: greeting}
 	if err != nil {
 		response.Error = err.Error()

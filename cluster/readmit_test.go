@@ -15,6 +15,7 @@ import (
 
 // pickyGreeter refuses every greeting until it is told to agree.
 type pickyGreeter struct {
+	NoGreeter
 	name   string
 	agrees atomic.Bool
 	heard  atomic.Pointer[json.RawMessage]

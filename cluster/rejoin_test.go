@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/storage"
 )
 
 // directory leads addresses to nodes, as DNS does.
@@ -72,7 +73,7 @@ func TestMemberSponsorsTheNodeThatReplacesItsPeer(t *testing.T) {
 				save(t, stranger.cfg.Store, "New.md", "x")
 				wantSponsor(t, member, stranger)
 				awaitEqual(t, member, stranger)
-				if err := member.cfg.Store.Ban(t.Context(), stranger.self, "a"); err != nil {
+				if err := member.cfg.Store.Ban(t.Context(), storage.BanTarget{Node: stranger.self, Name: "a"}); err != nil {
 					t.Errorf("ban of the stranger: %v", err)
 				}
 			})

@@ -70,14 +70,12 @@ func nextHop(path mesh.Path, node storage.NodeID, hops byte) storage.NodeID {
 }
 
 // serveRouted reads the destination of a stream, and serves or relays it.
-func (n *Node) serveRouted(peer storage.NodeID, conn *tls.Conn, proto string) error {
+func (n *Node) serveRouted(conn *tls.Conn, proto string) error {
 	var header [len(storage.NodeID{}) + 1]byte
 	if err := readPreamble(conn, header[:]); err != nil {
 		return err
 	}
 	switch node, hops := storage.NodeID(header[:]), header[len(header)-1]; {
-	case hops == calledBack:
-		return n.acceptDialBack(peer, conn)
 	case node != n.self:
 		return n.relay(conn, node, proto, hops)
 	case proto == protoTunnel:

@@ -106,25 +106,6 @@ func TestStreamsAgainstTheLink(t *testing.T) {
 	})
 }
 
-// TestCallBackWithoutSignals is the exchange that release 0.2.0 has for calls.
-func TestCallBackWithoutSignals(t *testing.T) {
-	inBubble(t, func(t *testing.T) {
-		var f firewalls
-		a := f.start(t, "a")
-		b := f.start(t, "b", a.address())
-		awaitStreams(t, a, b)
-		id, result := a.dialBacks.begin(b.self)
-		if err := a.requestCallBack(t.Context(), id); err != nil {
-			t.Fatal(err)
-		}
-		conn := (<-result).conn
-		_, err := conn.Write(routeHeader(b.self, maxHops))
-		if got := greeting(conn, err); got != "b" {
-			t.Errorf("got %q", got)
-		}
-	})
-}
-
 func TestDialBackOnlyForStreams(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		var f firewalls

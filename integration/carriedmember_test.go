@@ -37,7 +37,7 @@ func TestCarriedMemberIsAMember(t *testing.T) {
 		n.AwaitBody("/-/nodes", "Last carried on")
 		n.AwaitBody("/-/nodes", "All is well")
 		findings := n.MustOperate("doctor")
-		for _, wrong := range []string{"the only node", "network recover", "has not heard", "hold it back"} {
+		for _, wrong := range []string{"the only node", "network recover", "before 0.8.0"} {
 			if strings.Contains(findings, wrong) {
 				t.Errorf("%s says %q:\n%s", n.Name, wrong, findings)
 			}

@@ -81,7 +81,7 @@ func (n *Node) openAccess() error {
 	})
 	journals := journal.Survey{Self: n.store.Node(), Own: journal.New(n.cfg.Data), Mesh: n.member}
 	n.access = access.Open(access.Config{
-		Store: n.store, Capabilities: n.capabilities, PageName: pageName, ParseFolder: parseFolder,
+		Store: n.store, PageName: pageName, ParseFolder: parseFolder,
 		SSO: sso.Options{
 			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
 		},

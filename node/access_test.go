@@ -27,7 +27,6 @@ func (c *contract) accounts() {
 	c.do(200, "POST", "users/ann/tokens", `{"scope": "read", "ttl": "1h"}`)
 	c.do(200, "POST", "invitations", `{"name": "bob", "role": "reader"}`)
 	c.do(204, "PATCH", "groups/crew", `{"add": ["ann"]}`)
-	awaitAnnouncements(c.T, c.node)
 	c.do(200, "PUT", "access/rules", `{"folder": "Synced", "read": ["@crew"], "write": ["ann"], "confirm": true}`)
 	for path := range strings.FieldsSeq("users users/ann users/ann/tokens groups access/rules access/check?page=Synced access/audit") {
 		c.do(200, "GET", path, "")

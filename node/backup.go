@@ -8,7 +8,6 @@ import (
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/state/blob"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/services/credit"
 	"github.com/erwik/erwik/services/kv"
 	"github.com/erwik/erwik/services/runtime"
@@ -141,7 +140,7 @@ type RestoreOptions struct {
 
 // Restore makes the data directory dir from a backup.
 func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) (storage.Backup, error) {
-	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: append(capability.BirthMarks(), credit.SharedState)}
+	options := storage.RestoreOptions{AsNew: o.AsNew, Keep: []string{credit.SharedState}}
 	options.Set = append(options.Set, folder.Restored(), storage.State{Name: restoredState, Value: []byte{1}}, storage.State{Name: backupDirState})
 	if o.EndLogins {
 		options.Set = append(options.Set, directory.EndLogins())

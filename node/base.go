@@ -12,7 +12,6 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/lib/cause"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/wiki/merge"
@@ -60,9 +59,6 @@ func (s *Config) dialSelf(ctx context.Context, address string) (net.Conn, error)
 	return new(net.Dialer).DialContext(ctx, "tcp", address)
 }
 
-// capabilityRecords begins the paths of activations, one of which precedes the first access rule.
-const capabilityRecords = ".erwik/records/capability/"
-
 // noteRecords begins the paths of the notes that are saved with audited changes. A save is urgent only if all its
 // commits are, so a note must not hold back the removal of a user, and lets no other change through.
 const noteRecords = ".erwik/records/note/"
@@ -71,7 +67,7 @@ func (n *Node) openStore() (err error) {
 	s := &n.cfg
 	n.store, err = storage.Open(storage.Config{
 		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: n.reportDamage, Fatal: s.Fatal, Quota: s.hosting.quota,
-		Urgent: []string{directory.RecordPrefix, capabilityRecords, noteRecords}, Bulk: true, MaySave: n.funding.check,
+		Urgent: []string{directory.RecordPrefix, noteRecords}, Bulk: true, MaySave: n.funding.check,
 		OthersHaveFiles: func() bool { return n.member != nil && len(n.othersWithRoom()) > 0 },
 	})
 	if err != nil {
@@ -79,9 +75,6 @@ func (n *Node) openStore() (err error) {
 	}
 	n.onClose(func() error { return excuseFullDisk(n.log, n.store.Close()) })
 	if err := s.checkJoin(n.store); err != nil {
-		return err
-	}
-	if n.announced, err = capability.Announced(n.store, s.capabilities); err != nil {
 		return err
 	}
 	n.operatorKey, err = datadir.ReadOrCreateOperatorKey(s.Data)
@@ -112,7 +105,7 @@ func (n *Node) openMesh() (err error) {
 	n.member, err = cluster.Open(cluster.Config{
 		Store: n.store, Dir: s.Data, Name: s.Name, Version: s.Version, MergeRules: merge.RulesVersion, Listen: n.Addr().String(), Advertise: s.Advertise,
 		Site: s.MeshSite, Removals: n.openRemovals(), FileRoom: s.fileRoom,
-		Secret: s.Secret, Join: s.Join, Token: n.token, Logger: n.log, Dial: s.Dial, PageName: pageName, Capabilities: n.announced,
+		Secret: s.Secret, Join: s.Join, Token: n.token, Logger: n.log, Dial: s.Dial, PageName: pageName, Capabilities: s.capabilities,
 		Greeter: greeter{n}, Publish: func(i *cluster.Item) { n.feed.Publish(i) }, Watched: func() bool { return n.feed.Readers() > 0 },
 	})
 	if err != nil {

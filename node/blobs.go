@@ -25,12 +25,12 @@ import (
 
 const blobsName = "blobs"
 
-// peersWith returns the other reachable nodes that have a capability, the nearest first.
-func peersWith(member *cluster.Node, capability string) (peers []blob.Peer) {
+// peersOf returns the other reachable nodes, the nearest first. Their announcements name their present runs.
+func peersOf(member *cluster.Node) (peers []blob.Peer) {
 	costs := map[storage.NodeID]int64{}
 	for _, e := range member.List(replicated.KindCapabilities) {
 		path := member.PathTo(e.Owner)
-		if path.Next.IsZero() || !slices.Contains(strings.Fields(string(e.Value)), capability) {
+		if path.Next.IsZero() {
 			continue
 		}
 		costs[e.Owner] = int64(path.Cost)
@@ -52,7 +52,7 @@ type blobMesh struct {
 	running context.Context // ends the pauses of transfers
 }
 
-func (m blobMesh) Peers() []blob.Peer { return peersWith(m.Node, runtimeCapability) }
+func (m blobMesh) Peers() []blob.Peer { return peersOf(m.Node) }
 
 func (m blobMesh) Away() []string {
 	reachable := m.Reachable()

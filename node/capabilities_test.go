@@ -1,14 +1,15 @@
 package node
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/storage/format"
 )
 
 func awaitDiagnosis(t *testing.T, n *Node, text string, present bool) {
@@ -23,91 +24,109 @@ func awaitDiagnosis(t *testing.T, n *Node, text string, present bool) {
 	})
 }
 
-func TestCapabilityActivation(t *testing.T) {
+// outdatedCapabilities stand in for a release below the minimum.
+var outdatedCapabilities = []string{"records", "access", "erase"}
+
+// restartWith starts a stopped node at its address, with the capabilities of another release.
+func restartWith(t *testing.T, stopped *Node, capabilities []string) caller {
+	cfg := stopped.cfg
+	cfg.Listen, cfg.capabilities = stopped.Addr().String(), capabilities
+	return startAsOperator(t, cfg)
+}
+
+func TestOutdatedMemberIsRefusedAndKeepsItsSaves(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		secret, none := cluster.NewSecret(), []string{}
-		must := func(err error) {
-			t.Helper()
-			if err != nil {
-				t.Fatal(err)
-			}
-		}
-		join := func(to *Node, name, data string, capabilities []string) *Node {
-			return start(t, Config{Name: name, Data: data, Secret: secret, Join: []string{to.Addr().String()}, capabilities: capabilities})
-		}
-		office := start(t, Config{Name: "office", Secret: secret})
-		laptop, old := join(office, "laptop", "", nil), join(office, "old", "", none)
-		awaitDiagnosis(t, office, "node laptop reachable", true)
-		awaitDiagnosis(t, office, "node old reachable", true)
-		awaitDiagnosis(t, office, "hold it back: old ", true)
-		awaitDiagnosis(t, office, "has not heard", false)
+		secret := cluster.NewSecret()
+		office := startAsOperator(t, Config{Name: "office", Secret: secret})
+		laptop := startAsOperator(t, Config{Name: "laptop", Secret: secret, Join: []string{office.node.Addr().String()}})
+		office.create("Rota", "Monday")
+		awaitSameLogs(office, laptop)
+		laptop.stop()
 
-		// Announcements outlive both nodes' processes.
-		must(errors.Join(office.Close(), laptop.Close(), old.Close()))
-		office = start(t, office.cfg)
-		if err := office.capabilities.Activate(t.Context(), "records", true); err == nil || !strings.HasSuffix(err.Error(), "they support this: old") {
-			t.Fatalf("activation beside an old node: %v", err)
-		}
-		_, err := office.member.Forget("old")
-		must(err)
-		must(office.capabilities.Activate(t.Context(), "records", true))
+		laptop = restartWith(t, laptop.node, outdatedCapabilities)
+		laptop.create("Trip", "written on the train")
+		office.create("News", "for current nodes")
+		awaitDiagnosis(t, office.node, "runs a release before 0.8.0, so it is refused", true)
+		awaitDiagnosis(t, office.node, "replace its binary with a current one; its saves are kept", true)
+		timing.Pause(5 * time.Minute)
+		laptop.want(404, "GET", "pages/News", "")
+		office.want(404, "GET", "pages/Trip", "")
 
-		laptop = join(office, "laptop", laptop.cfg.Data, nil)
-		timing.Until(t, "the activation reaches the laptop", func() bool { return laptop.capabilities.Active("records") })
-		old = join(laptop, "old", old.cfg.Data, none)
-		awaitDiagnosis(t, old, `the mesh uses "records"`, true)
-		if reached := old.member.Reachable(); len(reached) != 1 {
-			t.Errorf("a node without the capability reaches %v", reached)
-		}
-		must(old.Close())
-		join(office, "old", old.cfg.Data, nil)
-		awaitDiagnosis(t, office, "node old reachable", true)
-		awaitDiagnosis(t, office, "refuses nodes", false)
+		laptop.stop()
+		office.want(200, "POST", "erasures", `{"kind": "page", "path": "Rota", "yes": true}`) // it holds nothing back
+		laptop = restartWith(t, laptop.node, nil)
+		office.await("pages/Trip", "written on the train")
+		laptop.await("pages/News", "for current nodes")
+		awaitDiagnosis(t, office.node, "before 0.8.0", false)
 	})
 }
 
-func TestAdviceAfterRollback(t *testing.T) {
+func TestOutdatedNodeIsToldWhyItCannotJoin(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		secret := cluster.NewSecret()
 		office := start(t, Config{Name: "office", Secret: secret})
-		laptop := start(t, Config{Name: "laptop", Secret: secret, Join: []string{office.Addr().String()}})
-		awaitDiagnosis(t, office, "node laptop reachable", true)
-		awaitAnnouncements(t, office)
-		if err := errors.Join(office.capabilities.Activate(t.Context(), "records", true), laptop.Close()); err != nil {
-			t.Fatal(err)
+		old := start(t, Config{Name: "attic", Secret: secret, Join: []string{office.Addr().String()}, capabilities: outdatedCapabilities})
+		for _, n := range []*Node{old, office} {
+			awaitDiagnosis(t, n, `node "attic": it runs a release before 0.8.0: replace its binary with a current one; its saves are kept`, true)
 		}
-		restart := func(capabilities []string) *Node {
-			cfg := laptop.cfg
-			cfg.Listen, cfg.capabilities = laptop.Addr().String(), capabilities
-			n, err := Start(cfg)
-			if err != nil {
-				t.Fatal(err)
-			}
-			t.Cleanup(func() { n.Close() })
-			return n
+		if got := office.store.Members(); len(got) != 1 {
+			t.Errorf("got the members %v, want only the office", got)
 		}
-		old := restart([]string{})
-		awaitDiagnosis(t, office, "lacks what the mesh uses. Upgrade it", true)
-		if err := old.Close(); err != nil {
-			t.Fatal(err)
-		}
-		restart(nil)
-		awaitDiagnosis(t, office, "node laptop reachable", true)
 	})
 }
 
-// TestUnheardAndReplacedNode: a node joins while a member is off, and then that member comes back without its data.
+// Only a node of another version may need to be told the minimum.
+func TestMinimumIsRecordedInAMixedMesh(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		secret := cluster.NewSecret()
+		office := startAsOperator(t, Config{Name: "office", Secret: secret, Version: "0.9.0"})
+		countRecords := func() (count int) {
+			err := office.node.store.Envelopes(format.RecordFolder(api.CapabilityRecords), func(string, []byte) error {
+				count++
+				return nil
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return count
+		}
+		for _, version := range []string{"0.9.0", "0.8.0"} {
+			cfg := Config{Name: "at-" + version, Secret: secret, Version: version, Join: []string{office.node.Addr().String()}}
+			awaitSameLogs(office, startAsOperator(t, cfg))
+			timing.Pause(time.Minute)
+			if got, want := countRecords() > 0, version == "0.8.0"; got != want {
+				t.Errorf("beside %s: got a record: %t, want %t", version, got, want)
+			}
+		}
+	})
+}
+
+// Programs that were written for a node which asks send "confirm".
+func TestConfirmIsAcceptedWithoutAQuestion(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		operator := startAsOperator(t, Config{})
+		operator.want(201, "POST", "users", `{"name": "eve", "role": "editor", "is_external": true, "confirm": true}`)
+		operator.want(201, "POST", "invitations", `{"name": "fay", "role": "reader", "is_external": true, "confirm": true}`)
+		operator.want(200, "PUT", "access/rules", `{"folder": "HR", "read": ["eve"], "write": ["eve"], "confirm": true}`)
+		operator.want(200, "PUT", "access/personal", `{"enabled": true, "confirm": true}`)
+		operator.want(200, "PATCH", "access/logins", `{"lifetime": "24h", "confirm": true}`)
+		operator.want(204, "PUT", "users/eve/suspension?confirm=1", "")
+		operator.want(204, "DELETE", "users/eve/logins?confirm=1", "")
+		operator.want(204, "DELETE", "users/fay/invitation?confirm=1", "")
+	})
+}
+
+// TestReplacedNode: a node joins while a member is off, and then that member comes back without its data.
 //
 //suite:heavy
-func TestUnheardAndReplacedNode(t *testing.T) {
+func TestReplacedNode(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		secret := cluster.NewSecret()
 		office := start(t, Config{Name: "office", Secret: secret})
 		join := []string{office.Addr().String()}
 		laptop := start(t, Config{Name: "laptop", Secret: secret, Join: join})
 		awaitDiagnosis(t, office, "node laptop reachable", true)
-		awaitAnnouncements(t, office)
-		if err := errors.Join(office.capabilities.Activate(t.Context(), "records", true), laptop.Close()); err != nil {
+		if err := laptop.Close(); err != nil {
 			t.Fatal(err)
 		}
 		awaitDiagnosis(t, office, "node laptop dead", true)
@@ -118,7 +137,6 @@ func TestUnheardAndReplacedNode(t *testing.T) {
 		}
 		t.Cleanup(func() { next.Close() })
 		old := "laptop~" + laptop.store.Node().Short()
-		awaitDiagnosis(t, next, "has not heard what these nodes support: "+old+". ", true)
 		awaitDiagnosis(t, next, "upgrade", false)
 		for _, n := range []*Node{office, next} {
 			awaitDiagnosis(t, n, "it was replaced: laptop~"+next.store.Node().Short(), true)
@@ -128,13 +146,11 @@ func TestUnheardAndReplacedNode(t *testing.T) {
 			t.Fatal(err)
 		}
 		awaitDiagnosis(t, office, "replaced", false)
-		awaitAnnouncements(t, next)
 	})
 }
 
-// awaitAnnouncements waits until a node knows that no member holds a capability back.
+// awaitAnnouncements waits until a node takes all other members for its peers.
 func awaitAnnouncements(t *testing.T, n *Node) {
 	t.Helper()
-	awaitDiagnosis(t, n, "has not heard", false)
-	awaitDiagnosis(t, n, "hold it back", false)
+	timing.Until(t, "all members have announced themselves", func() bool { return len(peersOf(n.member)) == len(n.member.CountedMembers())-1 })
 }

@@ -121,7 +121,7 @@ func countPages(ctx context.Context, list func(context.Context, string, int) ([]
 // Offline opens only what a stick needs of a node that does not run, without a network or a quorum, and calls use.
 // Without a name in cfg, the node keeps its last one. If it runs, the error is [storage.ErrLocked].
 func Offline(cfg Config, use func(*carry.Service) error) (err error) {
-	cfg.Join, cfg.Damaged, cfg.capabilities = nil, nil, supported()
+	cfg.Join, cfg.Damaged = nil, nil
 	if cfg.Name == "" {
 		if cfg.Name, err = lastName(cfg.Data); err != nil {
 			return err
@@ -152,7 +152,7 @@ func (c *carrier) openMesh() (err error) {
 	n := c.node
 	n.member, err = cluster.Open(cluster.Config{
 		Store: n.store, Dir: n.cfg.Data, Name: n.cfg.Name, Version: n.cfg.Version, MergeRules: merge.RulesVersion,
-		PageName: pageName, Capabilities: n.announced, Removals: n.openRemovals(),
+		PageName: pageName, Capabilities: n.cfg.capabilities, Removals: n.openRemovals(),
 		Dial: func(context.Context, string) (net.Conn, error) { return nil, errors.New("the node is stopped") },
 	})
 	if err != nil {

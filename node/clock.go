@@ -11,7 +11,7 @@ import (
 func (n *Node) openClocks() error {
 	n.clocks = clock.New(clock.Config{
 		Peers: func() []clock.Peer {
-			return api.Map(peersWith(n.member, clock.Capability), func(p blob.Peer) clock.Peer {
+			return api.Map(peersOf(n.member), func(p blob.Peer) clock.Peer {
 				return clock.Peer{Node: p.Node, Name: p.Name, Run: p.Run, Near: p.Near}
 			})
 		},

@@ -13,7 +13,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/state/blob"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/operate/erase/selection"
@@ -43,7 +42,7 @@ func (e *erasures) open() (err error) {
 	n, done := e.node, forgotten{}
 	e.service, err = erase.New(erase.Config{
 		Store: n.store, Ledger: e.ledger, Wiki: eraseWiki{node: n}, Git: eraseGit{n.main}, Mesh: eraseMesh{uniqueNames{n.member}},
-		Reports: n.facts(replicated.KindErasures), Capabilities: n.capabilities, Logger: n.log,
+		Reports: n.facts(replicated.KindErasures), Logger: n.log,
 		Sessions: n.together, Backups: eraseBackups{n}, Mirrors: eraseMirrors{n}, BoundsFiles: n.cfg.boundsFiles(),
 		FetchChunk: n.member.FetchChunk,
 		Audit:      n.access.Audit.NoteActivity,
@@ -217,5 +216,5 @@ func splitRewrite(r gitmain.Rewrite, err error) (api.MainRewrite, []storage.Hash
 type eraseMesh struct{ uniqueNames }
 
 func (m eraseMesh) Peers() []storage.NodeID {
-	return api.Map(peersWith(m.Node, capability.Erase), func(p blob.Peer) storage.NodeID { return p.Node })
+	return api.Map(peersOf(m.Node), func(p blob.Peer) storage.NodeID { return p.Node })
 }

@@ -100,7 +100,7 @@ func TestNoRouteShowsErasedText(t *testing.T) {
 
 func TestErasureRefusals(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		operator := startUpgraded(t, Config{})
+		operator := startAsOperator(t, Config{})
 		editor, admin := operator.addUser("editor", api.RoleEditor), operator.addUser("admin", api.RoleAdmin)
 		other := editor.create("Other", "text")
 		editor.create("Servers", leaked)
@@ -113,13 +113,10 @@ func TestErasureRefusals(t *testing.T) {
 		admin.want(400, "POST", "erasures", `{"kind": "text", "text": " a "}`)
 		admin.want(404, "POST", "erasures", `{"kind": "text", "text": "nowhere", "yes": true}`, "nothing_to_erase")
 		admin.want(404, "POST", "erasures", `{"kind": "revision", "path": "Servers", "revisions": ["`+other+`"]}`)
-		plan := decoded[api.ErasePlan](t, admin.want(200, "POST", "erasures", text+"}", `"erased":false`, "ends rollbacks"))
+		plan := decoded[api.ErasePlan](t, admin.want(200, "POST", "erasures", text+"}", `"erased":false`))
 		editor.create("Copy", leaked)
 		admin.want(409, "POST", "erasures", text+`, "yes": true, "plan": "`+plan.Plan+`"}`)
 		admin.wantSource("Servers", leaked)
-		if operator.node.capabilities.Active("erase") {
-			t.Error("older releases are shut out before the first erasure")
-		}
 	})
 }
 

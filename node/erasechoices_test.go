@@ -12,7 +12,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase/pattern"
 	"github.com/erwik/erwik/wiki/markdown"
 )
@@ -38,7 +37,7 @@ func (c caller) plantMark() {
 
 func TestPreviewShowsWhatHasMatched(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		c := startUpgraded(t, Config{})
+		c := startAsOperator(t, Config{})
 		c.plantMark()
 		plan := c.preview(api.EraseRequest{Kind: api.EraseText, Text: "Mark"},
 			`"longer_words":[{"surrounding":"•••eting","count":2,"in_word":true}]`, `"binary_files":["-/files/lease.pdf"]`,
@@ -51,9 +50,6 @@ func TestPreviewShowsWhatHasMatched(t *testing.T) {
 		c.eraseText("Mark")
 		c.wantSource("Plan", "[erased]eting starts")
 		c.want(404, "GET", "/-/files/lease.pdf", "")
-		if c.node.capabilities.Active(capability.EraseChoices) {
-			t.Error("a plain erasure shuts the last release out")
-		}
 	})
 }
 
@@ -79,7 +75,6 @@ func TestNoNodeWidensAChoice(t *testing.T) {
 				office.wantSource("Plan", "Marketing ends")
 				office.want(200, "GET", "/-/files/lease.pdf", "", taggedPDF)
 				office.want(200, "GET", "/-/files/late.pdf", "", taggedPDF)
-				m.nodes[1].wantFormat("format 8")
 				if except == nil {
 					office.wantSource("Books/Letters", "to [erased] Twain")
 					return

@@ -183,24 +183,6 @@ func TestUnsearchedEditsAreNamed(t *testing.T) {
 	})
 }
 
-func TestSleepingNodeHoldsErasureBack(t *testing.T) {
-	inBubble(t, func(t *testing.T) {
-		m := newSplitMesh(t, 2)
-		office := m.nodes[0]
-		old := start(t, Config{Name: "old", Secret: m.secret, Join: []string{office.node.Addr().String()}, capabilities: []string{"records"}})
-		awaitDiagnosis(t, office.node, "hold it back: old", true)
-		m.restart(1, true)
-		if err := old.Close(); err != nil {
-			t.Fatal(err)
-		}
-		office.create("Servers", leaked)
-		office.want(409, "POST", "erasures", `{"kind": "page", "path": "Servers", "yes": true}`, `can erase: old"`, "erwik network forget old")
-		office.wantSource("Servers", leaked)
-		office.want(200, "POST", "network/forget", `{"node": "old"}`)
-		office.eraseText(leaked)
-	})
-}
-
 // saveRevisions gives the page Log a long history, and returns its first commit.
 func (c caller) saveRevisions(count int) storage.Hash {
 	drafts := make([]storage.Draft, count)

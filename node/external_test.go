@@ -14,7 +14,6 @@ import (
 
 func (c caller) addExternal(name string, role api.Role) caller {
 	c.t.Helper()
-	awaitAnnouncements(c.t, c.node)
 	c.want(200, "POST", "users", fmt.Sprintf(`{"name": %q, "role": %q, "is_external": true}`, name, role), `"is_external":true`)
 	return c.node.bearer(c.t, decoded[api.Token](c.t, c.want(200, "POST", "users/"+name+"/tokens", "{}")).Secret)
 }
@@ -107,17 +106,13 @@ func TestInvitationToAnOpenWikiSaysSo(t *testing.T) {
 
 func TestMarkOfAnExternalUser(t *testing.T) {
 	t.Parallel()
-	operator := startUpgraded(t, Config{})
+	operator := startAsOperator(t, Config{})
 	ann := operator.addUser("ann", api.RoleEditor)
 	operator.restrict("/", "users", "users")
-	operator.want(409, "PATCH", "users/ann", `{"is_external": true}`, "before 0.8.0")
-	operator.want(409, "POST", "/-/admin/users", "people=fay&role=reader&external=on", "Shut out older releases")
-	operator.addUser("root", api.RoleAdmin).sendDialog(409, "Old", inviteEve, "Shut out older releases")
-	operator.wantFormat("format 2")
+	operator.create("Old", "x")
 	ann.want(200, "GET", "pages/Old", "")
 
-	operator.want(200, "PATCH", "users/ann", `{"is_external": true, "confirm": true}`)
-	operator.wantFormat("format 10")
+	operator.want(200, "PATCH", "users/ann", `{"is_external": true}`)
 	ann.want(403, "GET", "pages/Old", "")
 	operator.want(400, "PATCH", "users/ann", `{"role": "admin"}`, "cannot be an admin")
 	operator.want(400, "POST", "invitations", `{"name": "ann", "is_external": true}`, "only a new user")

@@ -16,7 +16,6 @@ import (
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/replicated"
-	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/h2c"
@@ -42,16 +41,16 @@ func (n *Node) routes() []route.Route {
 		secretRoutes(n.cfg.SecretFiles),
 		n.cfg.unlessHosted(n.runtime.Routes()),
 		n.funding.guard(n.messagingRoutes()),
-		warnOfActivations(n.accessWeb.Routes()),
+		n.accessWeb.Routes(),
 		n.teamRoutes(),
 		n.adminRoutes(),
-		n.funding.guard(warnOfActivations(n.together.Routes())),
-		warnOfActivations(n.uploadLimit.Routes()),
+		n.funding.guard(n.together.Routes()),
+		n.uploadLimit.Routes(),
 		n.arrangement.routes(),
 		n.imports.Routes(),
 		n.erasures.service.Routes(),
 		n.carrier.host.Routes(),
-		warnOfActivations(n.toll.Routes(n.runtime)),
+		n.toll.Routes(n.runtime),
 		n.cfg.unlessHosted(registry.Handlers{Registry: n.services, Payee: n.toll.OwnerOf}.Routes()),
 	)
 }
@@ -63,7 +62,7 @@ func (n *Node) operatorRoutes() []route.Route {
 		EarlierBackups:      func() ([]string, error) { return earlierBackups(n.backups) },
 		AdmittedName:        func(id storage.NodeID) string { return carry.AdmittedName(n.store, id) },
 		MissingFilesWarning: n.missingFilesWarning,
-		Capabilities:        n.capabilities, Renewals: n.renewals, ListedName: uniqueNames{n.member}.NameOf, DescribedName: n.describedName,
+		Renewals:            n.renewals, ListedName: uniqueNames{n.member}.NameOf, DescribedName: n.describedName,
 		IsSecretUnknown: func(e storage.BanExposure) bool { return n.bans().IsSecretUnknown(e) },
 		Restrictions:    n.access.Directory.Restrictions, ForgetWarning: n.forgetWarning, RevokeErasures: n.erasures.ledger.RevokeHeld,
 	}
@@ -161,7 +160,7 @@ func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
 	}
 	examined := doctor.Node{
 		Store: n.store, Member: n.member, Quorum: n.quorum, Main: n.main, Git: n.gitStatus(), Folders: n.folderStatus(),
-		DataDir: n.cfg.Data, Version: n.cfg.Version, Supported: n.cfg.capabilities, Lacking: n.capabilities.Lacking,
+		DataDir: n.cfg.Data, Version: n.cfg.Version,
 		ClockAhead: n.clocks.Ahead, ForgetWarning: n.forgetWarning, NameOf: func(id storage.NodeID) string { return n.describedName(id) },
 		DialSelf: n.cfg.dialSelf, Ready: n.Ready, Brief: !thorough, Backup: bestBackup(n.backups),
 	}
@@ -172,11 +171,7 @@ func (n *Node) diagnose(ctx context.Context, thorough bool) *doctor.Diagnosis {
 		}
 	}
 	if thorough { // it looks at all pages, and has only notes
-		notes := n.wiki.Catalog.Findings()
-		if n.capabilities.IsNewWiki() { // none of its formulas has changed its meaning
-			notes = slices.DeleteFunc(notes, func(f api.Finding) bool { return f.About == "formulas" })
-		}
-		d.Add("caches", notes...)
+		d.Add("caches", n.wiki.Catalog.Findings()...)
 	}
 	return d
 }

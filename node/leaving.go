@@ -36,7 +36,7 @@ func (n *Node) openLeaving() error {
 	n.leaving = leave.New(life, leave.Config{
 		Store: n.store, Open: n.member.OpenFastStream, IsSmall: n.lacksRoom, Journals: n.keptJournals,
 		Peers: func() []leave.Peer {
-			return api.Map(peersWith(n.member, leave.Capability), func(p blob.Peer) leave.Peer {
+			return api.Map(peersOf(n.member), func(p blob.Peer) leave.Peer {
 				return leave.Peer{Node: p.Node, Name: n.describedName(p.Node), Near: p.Near}
 			})
 		},
@@ -115,7 +115,7 @@ func (n *Node) runningUploads() api.Reliance {
 // unheardMembers returns those that cannot be asked what they hold, and the rest of those that were asked in vain.
 func (n *Node) unheardMembers(inVain []api.Unheard) []api.Unheard {
 	all := []api.Unheard{}
-	reachable, peers := n.member.Reachable(), peersWith(n.member, leave.Capability)
+	reachable, peers := n.member.Reachable(), peersOf(n.member)
 	for _, id := range n.member.CountedMembers() {
 		why := "it cannot be reached"
 		switch {
@@ -124,7 +124,7 @@ func (n *Node) unheardMembers(inVain []api.Unheard) []api.Unheard {
 		case n.member.IsCarried(id):
 			why = "only sticks reach it"
 		case slices.Contains(reachable, id):
-			why = "it has not announced that it can tell; upgrade it if its release is older than 0.8.0"
+			why = "it has only just come; try again"
 		}
 		all = append(all, api.Unheard{Name: n.describedName(id), Why: why})
 	}

@@ -15,7 +15,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/timing"
-	"github.com/erwik/erwik/operate/leave"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -82,18 +81,9 @@ func TestOnlyAnAnswerIsAYes(t *testing.T) {
 		laptop.putRevisions("scan.pdf", noise(1, 1000))
 		laptop.awaitLeaving("no other node has confirmed")
 
-		older := slices.DeleteFunc(supported(), func(name string) bool { return name == leave.Capability })
-		server := m.start(Config{Name: "server", capabilities: older}, laptop)
-		awaitSameLogs(laptop, server)
-		if verdict := laptop.awaitLeaving("older than 0.8.0"); verdict.Safe {
-			t.Errorf("an older release is a yes: %+v", verdict)
-		}
-
-		cfg := server.node.cfg
-		cfg.capabilities, cfg.FileSpace = nil, new(int64(0))
-		server.stop()
 		laptop.putRevisions("minutes.pdf", noise(2, 1000))
-		server = m.start(cfg, laptop)
+		server := m.start(Config{Name: "server", FileSpace: new(int64(0))}, laptop)
+		cfg := server.node.cfg
 		awaitSameLogs(laptop, server)
 		verdict := laptop.awaitLeaving("it is a small node")
 		if verdict.Safe || !strings.Contains(fmt.Sprint(verdict), "minutes.pdf") {

@@ -29,9 +29,6 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// kvCapability says that a node holds a share of the cache, and pins objects.
-const kvCapability = "kv"
-
 // topicsName is the folder of kept messages in the data directory.
 const topicsName = "topics"
 
@@ -66,8 +63,8 @@ func (m messagingMesh) Replicating() bool {
 }
 
 func (m messagingMesh) Nearby() (nodes []storage.NodeID) {
-	for node, capabilities := range m.Announcements() {
-		if p := m.PathTo(node); !p.Next.IsZero() && p.Cost < routing.Slow && slices.Contains(capabilities, kvCapability) {
+	for _, node := range m.Reachable() {
+		if p := m.PathTo(node); !p.Next.IsZero() && p.Cost < routing.Slow {
 			nodes = append(nodes, node)
 		}
 	}

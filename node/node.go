@@ -71,10 +71,9 @@ type Node struct {
 	member       *cluster.Node
 	removals     removals
 	port         *cluster.Port
-	capabilities *capability.Tracker
+	capabilities *capability.Activations
 	uploadLimit  *uploadlimit.Limit
 	uploading    atomic.Int64 // how many uploads are arriving
-	announced    []string     // by this node
 	access       *access.Control
 	behind       *behind.Mark
 	restore      restoreDoubt
@@ -120,9 +119,6 @@ type Node struct {
 // Start opens all parts of a node and serves them. If it fails, nothing stays open. If a part meets damage in the
 // database, the start begins again, with a repair.
 func Start(cfg Config) (*Node, error) {
-	if cfg.capabilities == nil {
-		cfg.capabilities = supported()
-	}
 	n := newNode(cfg)
 	err := n.open(n.checkDamage)
 	if errors.Is(err, errDamaged) {
@@ -172,7 +168,6 @@ func (n *Node) steps() []func() error {
 		n.erasures.hide,
 		n.openMesh,
 		n.openCapabilities,
-		n.openUploadLimit,
 		n.openAccess,
 	}
 	if !n.cfg.DryRun {

@@ -170,12 +170,7 @@ func (n *Node) parts() []part {
 	}
 }
 
-func (n *Node) voucherFindings() []api.Finding {
-	return doctor.VoucherFindings(n.store, n.member, func() ([]string, error) {
-		older, _, err := n.capabilities.Lacking(vouchersCapability)
-		return older, err
-	})
-}
+func (n *Node) voucherFindings() []api.Finding { return doctor.VoucherFindings(n.store) }
 
 func fromStore(store *storage.Store, supplement func(*storage.Supplement, *storage.Store) error) func(context.Context, *backupPlan) error {
 	return func(_ context.Context, b *backupPlan) error { return supplement(&b.Supplement, store) }

@@ -5,7 +5,7 @@ import (
 )
 
 func (n *Node) newPersonal() *personal.Service {
-	return personal.New(n.access.Directory, personalWiki{n}, n.access.Age.HasOlderPast)
+	return personal.New(n.access.Directory, personalWiki{n})
 }
 
 // personalWiki implements [personal.Wiki].

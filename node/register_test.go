@@ -50,7 +50,7 @@ func TestTwoOfficesChangeDifferentProperties(t *testing.T) {
 
 func TestErasedPropertyLeavesTablesAndSuggestions(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		c := startUpgraded(t, Config{})
+		c := startAsOperator(t, Config{})
 		c.create("Servers", "```pages\n```\n")
 		c.create("Servers/Mail", "---\nowner: ann\nlogin: root "+leaked+"\n---\n")
 		addresses := []string{"/Servers", "/Servers?print", "pages?in=Servers", "properties"}

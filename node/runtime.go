@@ -18,9 +18,6 @@ import (
 	"github.com/erwik/erwik/services/runtime"
 )
 
-// runtimeCapability says that a node serves the streams of the runtime and the blob store.
-const runtimeCapability = "runtime"
-
 // offer reads the settings about hosting.
 func (s *Config) offer() (runtime.Offer, error) {
 	o := runtime.Offer{Capacity: s.Capacity, Cost: s.HostCost, Labels: make(map[string]string)}

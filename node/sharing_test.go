@@ -10,13 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/services/identity"
 )
 
 func (c *contract) sharing() {
-	awaitAnnouncements(c.T, c.node)
 	c.do(409, "GET", "credit/balance", "")
 	c.do(204, "POST", "credit/enable", "")
 	c.do(200, "POST", "credit/grants", `{"account": "e1", "amount": 9, "key": "k"}`)
@@ -142,14 +140,4 @@ func TestStrangers(t *testing.T) {
 		t.Errorf("fresh keys got %d calls, and one would get %.0f", served, allowed)
 	}
 	operator.want(200, "GET", "trust?name="+key.ID, "", `"tier":"known"`)
-}
-
-func TestOlderMemberHoldsCreditsBack(t *testing.T) {
-	inBubble(t, func(t *testing.T) {
-		secret := cluster.NewSecret()
-		operator := startAsOperator(t, Config{Secret: secret})
-		start(t, Config{Name: "old", Secret: secret, Join: []string{operator.node.Addr().String()}, capabilities: []string{"records"}})
-		operator.await("network/nodes", `"old"`)
-		operator.want(409, "POST", "credit/enable", "", "network forget old")
-	})
 }

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster"
-	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -106,45 +105,34 @@ func (c countingConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// TestIdleQuorum: heartbeats slow down only while every voter supports that, and the leader stays either way.
+// TestIdleQuorum: heartbeats slow down, and the leader stays.
 func TestIdleQuorum(t *testing.T) {
-	older := slices.DeleteFunc(supported(), func(name string) bool { return name == quorum.QuietCapability })
-	for name, c := range map[string]struct {
-		third       []string
-		least, most int64 // writes of all nodes in a minute
-	}{
-		"quiet":       {nil, 50, 150},
-		"older voter": {older, 1000, 1400},
-	} {
-		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T) {
-				var writes atomic.Int64
-				cfg := Config{Secret: cluster.NewSecret(), Dial: func(ctx context.Context, address string) (net.Conn, error) {
-					conn, err := bubbleNetwork.Dial(ctx, address)
-					if err != nil {
-						return nil, err
-					}
-					return countingConn{conn, &writes}, nil
-				}}
-				var nodes []*Node
-				for i, capabilities := range [][]string{nil, nil, c.third} {
-					cfg.Name, cfg.capabilities = fmt.Sprint("e", i+1), capabilities
-					nodes = append(nodes, start(t, cfg))
-					cfg.Join = []string{nodes[0].Addr().String()}
-				}
-				timing.Until(t, "all vote", func() bool { return len(nodes[0].gitStatus().Voters) == 3 })
-				timing.Pause(10 * time.Second)
-				before := nodes[0].quorum.Status()
-				writes.Store(0)
-				timing.Pause(time.Minute)
-				if got := writes.Load(); got > c.most || got < c.least {
-					t.Errorf("%d writes in a minute, want %d to %d", got, c.least, c.most)
-				}
-				if after := nodes[0].quorum.Status(); after.Term != before.Term || after.Leader != before.Leader {
-					t.Errorf("%+v became %+v", before, after)
-				}
-				wantDecision(t, nodes)
-			})
-		})
-	}
+	inBubble(t, func(t *testing.T) {
+		var writes atomic.Int64
+		cfg := Config{Secret: cluster.NewSecret(), Dial: func(ctx context.Context, address string) (net.Conn, error) {
+			conn, err := bubbleNetwork.Dial(ctx, address)
+			if err != nil {
+				return nil, err
+			}
+			return countingConn{conn, &writes}, nil
+		}}
+		var nodes []*Node
+		for i := range 3 {
+			cfg.Name = fmt.Sprint("e", i+1)
+			nodes = append(nodes, start(t, cfg))
+			cfg.Join = []string{nodes[0].Addr().String()}
+		}
+		timing.Until(t, "all vote", func() bool { return len(nodes[0].gitStatus().Voters) == 3 })
+		timing.Pause(10 * time.Second)
+		before := nodes[0].quorum.Status()
+		writes.Store(0)
+		timing.Pause(time.Minute)
+		if got := writes.Load(); got < 50 || got > 150 {
+			t.Errorf("%d writes of all nodes in a minute, want 50 to 150", got)
+		}
+		if after := nodes[0].quorum.Status(); after.Term != before.Term || after.Leader != before.Leader {
+			t.Errorf("%+v became %+v", before, after)
+		}
+		wantDecision(t, nodes)
+	})
 }

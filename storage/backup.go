@@ -37,18 +37,16 @@ import (
 // It does not depend on the files of Pebble. It leaves out everything that a start makes
 // again, and what must not exist twice: votes about main, and join tokens.
 const (
-	backupFormat = 1
-	// laterBackup is the same format, for what release 0.2.0 must refuse: access rules and blobs.
-	laterBackup = 2
-	// messagesBackup also has kept messages.
-	messagesBackup = 3
-	// guardedBackup may hold all of these; see [Store.MarkGuarded].
-	guardedBackup = 4
-	// extendedBackup says in its description whether it is guarded; see [Store.MarkExtended].
-	extendedBackup = 5
-	// The formats up to newestBackup differ from that in their numbers; see formatExtensions. From 7 on, they may hold
-	// stubs, from 10 on, large files, and from 11 on, marked bans.
+	// newestBackup is the format that is written. All have the same layout; the numbers kept releases from
+	// restoring what they would misread.
 	newestBackup = 11
+	// restrictedBackup says that the wiki has access rules, unless its description denies that.
+	restrictedBackup = 2
+	// guardedBackup says that the wiki restricts logins.
+	guardedBackup = 4
+	// From extendedBackup on, the format of the data directory is one below that of its backup.
+	extendedBackup = 5
+
 	unreadEntry  = "database/unread."
 	aboutEntry   = "about"
 	databasePart = "database/"
@@ -67,35 +65,33 @@ type Backup struct {
 	Commits    uint64    `json:"commits"`
 	Incomplete int       `json:"incomplete"` // files of which this node lacked chunks, and what else it should have had
 	Members    int       `json:"members"`    // of the mesh, this node included
-	// Inventory is nil if the backup does not say, as those of release 0.3.0 and earlier do not.
+	// Inventory is nil if the backup is too old to have one.
 	Inventory *Inventory `json:"inventory,omitempty"`
 }
 
 // description is the first entry of a backup.
 type description struct {
 	Backup
-	// Restricted: see [Store.MarkRestricted]. Earlier releases say it by the format alone.
+	// Restricted: see [Store.MarkRestricted]. It may be missing up to restrictedBackup.
 	Restricted *bool `json:"restricted,omitempty"`
-	Guarded    bool  `json:"guarded,omitempty"` // from extendedBackup on
 }
 
-// formatText returns the content of the file "format" after a restore.
+// formatText returns the content of the file "format" after a restore. It is that of the directory which was backed up,
+// so that the first Open knows what it has to catch up with.
 func (d description) formatText() string {
-	text := datadir.FormatText
-	if d.Format == guardedBackup || d.Guarded {
-		text = datadir.GuardedText
-	} else if d.isRestricted() {
+	text := datadir.OpenText
+	if d.isRestricted() {
 		text = datadir.RestrictedText
 	}
 	if d.Format >= extendedBackup {
-		return formatExtensions()[d.Format-extendedBackup] + text
+		return datadir.FormatLine(d.Format-1) + text
 	}
 	return text
 }
 
 func (d description) isRestricted() bool {
 	if d.Restricted == nil {
-		return d.Format == laterBackup
+		return d.Format == restrictedBackup || d.Format == guardedBackup
 	}
 	return *d.Restricted
 }
@@ -162,20 +158,9 @@ func (s *Store) describe(ctx context.Context, about *description, supplement Sup
 	}
 	about.Incomplete += extra.unexpected()
 	about.Restricted = new(datadir.IsRestricted(s.fs, s.cfg.Dir))
-	_, extension, _ := s.dir.readFormat()
-	switch {
-	case extension != "":
-		about.Format, about.Guarded = extendedBackup+slices.Index(formatExtensions(), extension), s.dir.isGuarded()
-	case len(extra.Volumes) > 0:
-		about.Format, about.Guarded = extendedBackup, s.dir.isGuarded()
-	case s.dir.isGuarded():
-		about.Format = guardedBackup
-	case len(extra.Messages) > 0:
-		about.Format = messagesBackup
-	case len(extra.Blobs) > 0 || *about.Restricted:
-		about.Format = laterBackup
-	default:
-		about.Format = backupFormat
+	about.Format = newestBackup
+	if !s.dir.hasJudgedMarkedBans() { // a full disk has kept Open from raising the format
+		about.Format = newestBackup - 1
 	}
 	about.Name = extra.Name
 	if about.Name == "" {
@@ -336,7 +321,7 @@ func (s *Store) backupChunks(ctx context.Context, out *archive.Writer, chunks ma
 	if len(unread) == 0 {
 		return nil
 	}
-	return out.Add(unreadEntry+strconv.Itoa(len(unread)), nil) // to earlier releases, a part of the database without keys
+	return out.Add(unreadEntry+strconv.Itoa(len(unread)), nil) // it reads as a part of the database without keys
 }
 
 // CheckBackup reads a backup to its end. It returns [archive.ErrDamaged] if the backup was
@@ -391,7 +376,7 @@ func readDescription(in *archive.Reader) (about description, err error) {
 	if errors.Is(err, io.EOF) || err == nil && (name != aboutEntry || json.Unmarshal(content, &about) != nil) {
 		err = fmt.Errorf("%w: it does not begin with its description", archive.ErrDamaged)
 	}
-	if err == nil && (about.Format < backupFormat || about.Format > newestBackup) {
+	if err == nil && (about.Format < 1 || about.Format > newestBackup) {
 		err = fmt.Errorf("%w: the backup has format %d, this program reads up to %d. Use a newer erwik", ErrFormat, about.Format, newestBackup)
 	}
 	return about, err

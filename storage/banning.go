@@ -9,31 +9,14 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// MarkedBansCapability says that a node judges marked bans in its own order. The first marked ban activates it.
-const MarkedBansCapability = "marked-bans"
-
 // BanTarget is a node that is to be banned.
 type BanTarget struct {
 	Node format.NodeID
 	Name string
 }
 
-// BanMark says whether a ban has to be marked. A higher value is a stronger reason.
-type BanMark int
-
-const (
-	// MarkUseless means that an unmarked ban does the same.
-	MarkUseless BanMark = iota
-	// MarkUseful means that an unmarked ban would count here, but lose a duel on other nodes, or leave bans of its
-	// target in force.
-	MarkUseful
-	// MarkNeeded means that an unmarked ban would be void here, because it names a sponsor.
-	MarkNeeded
-)
-
 // BanPlan says what the bans of some targets would do.
 type BanPlan struct {
-	Mark BanMark // the strongest among them
 	// Readmitted are the banned nodes that would be members again, because the signers of their bans are targets.
 	Readmitted []format.NodeID
 }

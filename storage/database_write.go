@@ -35,7 +35,7 @@ func (db *database) create() error {
 			return err
 		}
 	}
-	return datadir.WriteFile(db.dir.fs, dir, datadir.FormatName, []byte(datadir.FormatText))
+	return datadir.WriteFile(db.dir.fs, dir, datadir.FormatName, []byte(datadir.OpenText))
 }
 
 // commitUnsynced applies batch without waiting for the disk, so a crash may lose it. It is for changes that can be

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -110,9 +109,7 @@ func (d *directory) needsSpace(forWhat string) error {
 	return fmt.Errorf("%w: %s needs at least %s more", ErrDiskFull, forWhat, words.Size(d.shortage()))
 }
 
-// markRestricted records in the file "format" that the wiki has access rules, by raising the version to 2. Older
-// releases, which would ignore the rules, then refuse to open the directory. It does nothing if this is recorded
-// already.
+// markRestricted records in the file "format" that the wiki has access rules or restricts logins.
 func (d *directory) markRestricted() error {
 	d.marking.Lock()
 	defer d.marking.Unlock()
@@ -122,71 +119,40 @@ func (d *directory) markRestricted() error {
 	return d.writeFormat(datadir.RestrictedText)
 }
 
-// markGuarded records in the file "format" that the wiki uses two-factor login or account suspensions, by raising the
-// version to 3. Older releases, which would ignore both, then refuse to open the directory. It is idempotent.
-func (d *directory) markGuarded() error {
+// raiseFormat gives the directory the newest format, so that releases which would misread its data refuse to open it.
+// That format also says that marked bans have been judged, so [Store.loadRevocations] must come first. A directory on a
+// full disk takes no data, and keeps its format.
+func (d *directory) raiseFormat() error {
 	d.marking.Lock()
 	defer d.marking.Unlock()
-	if d.isGuarded() {
-		return nil
-	}
-	return d.writeFormat(datadir.GuardedText)
-}
-
-// formatExtensions returns the texts of the formats from 4 on, the oldest first. The backups of a directory with the
-// text at index i have the format extendedBackup+i.
-func formatExtensions() []string {
-	return []string{
-		datadir.ExtendedText, datadir.MountsText, datadir.ErasedText, datadir.SessionsText, datadir.ChoicesText,
-		datadir.LargeFilesText, datadir.MarkedBansText,
-	}
-}
-
-// extendFormat raises the data directory's format version to 4 or later, so that older releases refuse to open it. The
-// argument is the text that identifies the version, such as datadir.ErasedText. It is written to the file "format" in
-// front of the text of version 1, 2 or 3, which is kept. extendFormat never lowers the version.
-func (d *directory) extendFormat(to string) error {
-	d.marking.Lock()
-	defer d.marking.Unlock()
-	base, extension, err := d.readFormat()
+	number, base, err := d.readFormat()
 	if errors.Is(err, os.ErrNotExist) { // a repair has set it aside
-		base, err = datadir.FormatText, nil
+		base, err = datadir.OpenText, nil
 	}
-	order := formatExtensions()
-	if err != nil || slices.Index(order, extension) >= slices.Index(order, to) {
+	if err != nil || number == datadir.NewestFormat || d.readOnly {
 		return err
 	}
-	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(to+base))
+	return d.writeFormat(base)
 }
 
-// readFormat reads the file "format" and returns its two parts. base is the text of format 1, 2 or 3. extension is the
-// text of a later format that stands in front of base, or "" if there is none.
-func (d *directory) readFormat() (base, extension string, err error) {
+// readFormat reads the file "format"; see [datadir.SplitFormat].
+func (d *directory) readFormat() (number int, base string, err error) {
 	text, err := datadir.ReadFile(d.fs, filepath.Join(d.path, datadir.FormatName))
-	extension, base = datadir.SplitFormat(string(text))
-	return base, extension, err
+	number, base = datadir.SplitFormat(string(text))
+	return number, base, err
 }
 
-// writeFormat replaces the base format (1, 2 or 3) in the file "format" by the text base, and keeps the text of a later
-// format that stands in front of it. The caller holds d.marking.
+// writeFormat writes the file "format" with the newest format and the line base. The caller holds d.marking.
 func (d *directory) writeFormat(base string) error {
-	_, extension, _ := d.readFormat()
-	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(extension+base))
+	return datadir.WriteFile(d.fs, d.path, datadir.FormatName, []byte(datadir.FormatLine(datadir.NewestFormat)+base))
 }
 
-// isGuarded reports whether the file "format" says that the wiki uses two-factor login or account suspensions; see
-// [Store.MarkGuarded]. It returns false if the file cannot be read.
-func (d *directory) isGuarded() bool {
-	base, _, err := d.readFormat()
-	return err == nil && base == datadir.GuardedText
-}
-
-// hasMarkedBans reports whether the file "format" says that the wiki may have marked bans; see [MarkBans]. It returns
-// false if the file cannot be read.
-func (d *directory) hasMarkedBans() bool {
-	_, extension, _ := d.readFormat()
-	order := formatExtensions()
-	return slices.Index(order, extension) >= slices.Index(order, datadir.MarkedBansText)
+// hasJudgedMarkedBans reports whether the format says that the stored flags obey the marks of bans. It returns false if
+// the file cannot be read.
+func (d *directory) hasJudgedMarkedBans() bool {
+	const markedBansFormat = 10
+	number, _, _ := d.readFormat()
+	return number >= markedBansFormat
 }
 
 // removeIncoming deletes the temporary folder in which [Store.ReceiveBulk] builds SSTables for Pebble to ingest. It

@@ -141,9 +141,6 @@ func (e *stubbing) commit(ctx context.Context) error {
 	if err := s.dir.checkUrgent(2 * e.batch.Len()); err != nil {
 		return err
 	}
-	if err := s.MarkErased(); err != nil {
-		return err
-	}
 	scanned := s.appliedArrival()
 	if err := e.keepSharedChunks(ctx); err != nil {
 		return err
@@ -221,11 +218,6 @@ func (e *erasedState) mustStrip(c *Commit) bool {
 
 // indexStub notes a commit that is a stub from its arrival on.
 func (t *tx) indexStub(c *Commit) error {
-	if len(t.stubs) == 0 {
-		if err := t.s.MarkErased(); err != nil {
-			return err
-		}
-	}
 	t.stubs = append(t.stubs, c)
 	return t.batch.Set(stubKey(c.Hash), c.SHA256[:], nil)
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/internal/lib/filesize"
-	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
 )
 
@@ -35,7 +34,7 @@ func TestLongUpload(t *testing.T) {
 	}
 }
 
-func TestReceivedLargeFileRaisesFormatAndSparesGit(t *testing.T) {
+func TestReceivedLargeFileSparesGit(t *testing.T) {
 	a, b := openTest(t, vfs.NewMem(), "a"), openTest(t, vfs.NewMem(), "b")
 	if err := b.Admit(t.Context(), a.Node(), "a"); err != nil {
 		t.Fatal(err)
@@ -53,9 +52,6 @@ func TestReceivedLargeFileRaisesFormatAndSparesGit(t *testing.T) {
 	}
 	if _, err := b.Receive(t.Context(), []Record{{Commit: made[0], Content: large.Content}, {Commit: made[1], Content: small.Content}}); err != nil {
 		t.Fatal(err)
-	}
-	if _, got, err := b.dir.readFormat(); got != datadir.LargeFilesText {
-		t.Errorf("got the format %q, %v; want 9", got, err)
 	}
 	if got, err := b.Complete(Span{Log: made[0].Log, UpTo: 2}); got != 1 || err != nil {
 		t.Errorf("the log is complete up to %d, %v; want 1, since git waits for the photo alone", got, err)

@@ -1,56 +1,69 @@
 package storage
 
 import (
-	"bytes"
-	"errors"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/erwik/erwik/storage/datadir"
-	"github.com/erwik/erwik/storage/internal/windowsfs"
 )
 
-// TestMarksAreIndependent: in any order, each mark outlasts the others, and a backup.
-func TestMarksAreIndependent(t *testing.T) {
-	restrict, guard, extend := (*Store).MarkRestricted, (*Store).MarkGuarded, (*Store).MarkExtended
-	mount, erase := (*Store).MarkMounts, (*Store).MarkErased
+const (
+	format1  = "erwik data directory, format 1\n"
+	format2  = "erwik data directory, format 2\n"
+	format3  = "erwik data directory, format 3\n"
+	format10 = "erwik data directory, format 10\n"
+)
+
+// TestOpeningRaisesTheFormat: whether the wiki has rules outlasts that, and a backup. The minimum release reads the result.
+func TestOpeningRaisesTheFormat(t *testing.T) {
 	for _, c := range []struct {
-		marks  []func(*Store) error
-		text   string
-		backup int
+		stored    string
+		restricts bool // the wiki gets its first rule now
+		want      string
 	}{
-		{[]func(*Store) error{extend, extend}, datadir.ExtendedText + datadir.FormatText, extendedBackup},
-		{[]func(*Store) error{extend, restrict}, datadir.ExtendedText + datadir.RestrictedText, extendedBackup},
-		{[]func(*Store) error{restrict, extend, guard}, datadir.ExtendedText + datadir.GuardedText, extendedBackup},
-		{[]func(*Store) error{guard, extend, restrict}, datadir.ExtendedText + datadir.GuardedText, extendedBackup},
-		{[]func(*Store) error{mount, extend, restrict}, datadir.MountsText + datadir.RestrictedText, 6},
-		{[]func(*Store) error{guard, extend, mount, mount}, datadir.MountsText + datadir.GuardedText, 6},
-		{[]func(*Store) error{erase, (*Store).MarkSessions, guard, erase}, datadir.SessionsText + datadir.GuardedText, 8},
-		{[]func(*Store) error{erase, MarkChoices, guard, (*Store).MarkSessions}, datadir.ChoicesText + datadir.GuardedText, 9},
-		{[]func(*Store) error{erase, MarkLargeFiles, restrict, MarkChoices}, datadir.LargeFilesText + datadir.RestrictedText, 10},
-		{[]func(*Store) error{erase, MarkBans, restrict, MarkLargeFiles}, datadir.MarkedBansText + datadir.RestrictedText, 11},
-		{[]func(*Store) error{mount, erase, guard, mount, extend}, datadir.ErasedText + datadir.GuardedText, 7},
+		{format1, false, format10 + format1},
+		{format1, true, format10 + format2},
+		{format2, false, format10 + format2},
+		{format3, true, format10 + format3},
+		{"erwik data directory, format 4\n" + format3, false, format10 + format3},
+		{"erwik data directory, format 9\n" + format1, false, format10 + format1},
+		{format10 + format2, false, format10 + format2},
 	} {
 		fs := vfs.NewMem()
-		s, err := Open(Config{Dir: "/first", FS: windowsfs.Wrap(fs)})
-		if err != nil {
-			t.Fatal(err)
+		noError(t, openTest(t, fs, "e1").Close())
+		noError(t, datadir.WriteFile(fs, "/data", datadir.FormatName, []byte(c.stored)))
+		s := openTest(t, fs, "e1")
+		if c.restricts {
+			noError(t, s.MarkRestricted())
 		}
-		for _, mark := range c.marks {
-			err = errors.Join(err, mark(s))
+		if got, err := datadir.ReadFile(fs, "/data/format"); string(got) != c.want {
+			t.Errorf("from %q: got %q, %v; want %q", c.stored, got, err, c.want)
 		}
-		var backup bytes.Buffer
-		err = errors.Join(err, s.Backup(t.Context(), &backup), s.Close())
-		about, restoreErr := Restore(t.Context(), Config{Dir: "/second", FS: windowsfs.Wrap(fs)}, &backup, false)
-		if err := errors.Join(err, restoreErr); err != nil || about.Format != c.backup {
-			t.Fatalf("backup format %d: %v", about.Format, err)
+		restored, about := restore(t, backup(t, s), false)
+		got, want := datadir.IsRestricted(restored, "/data"), c.want != format10+format1
+		if about.Format != 11 || got != want {
+			t.Errorf("from %q: got a backup of format %d, restricted: %t; want 11, %t", c.stored, about.Format, got, want)
 		}
-		for _, dir := range []string{"/first", "/second"} {
-			text, _ := datadir.ReadFile(fs, dir+"/format")
-			if _, err := datadir.CheckFormat(fs, dir); err != nil || string(text) != c.text {
-				t.Errorf("%s has %q, want %q: %v", dir, text, c.text, err)
-			}
+	}
+}
+
+// TestRestoreKeepsTheFormatOfOldBackups: below 10, the first Open judges marked bans again.
+func TestRestoreKeepsTheFormatOfOldBackups(t *testing.T) {
+	for _, c := range []struct {
+		about description
+		want  string
+	}{
+		{description{Backup{Format: 1}, nil}, format1},
+		{description{Backup{Format: 2}, nil}, format2},
+		{description{Backup{Format: 2}, new(false)}, format1},
+		{description{Backup{Format: 4}, new(true)}, format2},
+		{description{Backup{Format: 5}, new(true)}, "erwik data directory, format 4\n" + format2},
+		{description{Backup{Format: 10}, new(false)}, "erwik data directory, format 9\n" + format1},
+		{description{Backup{Format: 11}, new(true)}, format10 + format2},
+	} {
+		if got := c.about.formatText(); got != c.want {
+			t.Errorf("backup format %d: got %q, want %q", c.about.Format, got, c.want)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func TestSupplement(t *testing.T) {
 		}
 	}
 	lacks := Inventory{Lacks: []BackupItem{{Kind: "object", Count: 2}, {Kind: "kept subject", Count: 5, Expected: true}}}
-	for format, extra := range map[int]Supplement{
+	for kinds, extra := range map[int]Supplement{
 		1: {Inventory: lacks},
 		2: {Inventory: lacks, Blobs: []string{id}},
 		3: {Inventory: lacks, Blobs: []string{id}, Messages: []string{"abc/1.log", "abc/expired.log"}},
@@ -49,13 +49,13 @@ func TestSupplement(t *testing.T) {
 			t.Fatal(err)
 		}
 		restored, about := restore(t, file.Bytes(), false)
-		if about.Format != format || about.Incomplete != 2 || len(about.Inventory.Lacks) != 2 || datadir.IsRestricted(restored, "/data") {
-			t.Errorf("format %d: %+v", format, about)
+		if about.Incomplete != 2 || len(about.Inventory.Lacks) != 2 || datadir.IsRestricted(restored, "/data") {
+			t.Errorf("%d kinds: %+v", kinds, about)
 		}
 		for path, from := range map[string]int{"/data/blobs/pinned/" + id: 2, "/data/topics/abc/1.log": 3} {
 			text, err := datadir.ReadFile(restored, path)
-			if format >= from && string(text) != "content" || format < from && !errors.Is(err, os.ErrNotExist) {
-				t.Errorf("format %d: %s has %q, %v", format, path, text, err)
+			if kinds >= from && string(text) != "content" || kinds < from && !errors.Is(err, os.ErrNotExist) {
+				t.Errorf("%d kinds: %s has %q, %v", kinds, path, text, err)
 			}
 		}
 	}

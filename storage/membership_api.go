@@ -131,22 +131,6 @@ func BroughtAlong(s *Store, since time.Time) (map[NodeID][]NodeID, error) {
 	return all, nil
 }
 
-// Ban removes the given node from the mesh by saving a ban; name is its display name. The node's commits that are in
-// this store now stay valid. Any later ones are hidden on every node that applies the ban.
-//
-// Ban does nothing if a stored ban of the node is in force. It returns ErrInvalid for the local node. The ban of a
-// direct or indirect inviter is marked, which shuts out releases up to 0.7.0; see [MarkBans].
-func (s *Store) Ban(ctx context.Context, node NodeID, name string) error {
-	return s.saveBan(ctx, s.withPresentEnds([]BanTarget{{Node: node, Name: name}})[0])
-}
-
-// HasMarkedBan reports whether the store holds a ban that releases up to 0.7.0 would misjudge.
-func HasMarkedBan(s *Store) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.members.hasMarkedBan()
-}
-
 // Unban lifts the bans in force against the given node, so that the commits they hid are shown again. The local node
 // may lift a ban if it signed the ban, or if the ban is unmarked and its signer has a greater [Store.Distance]. Unban
 // also settles bans that have fallen with their signers.

@@ -13,23 +13,36 @@ import (
 
 // This file writes bans. membership_judge.go says what they do.
 
-// PlanBans says what [SaveBans] would do if it may mark bans, and saves nothing.
-func PlanBans(s *Store, targets []BanTarget) (BanPlan, error) {
-	p, err := s.planBans(s.withPresentEnds(targets), MarkUseful)
+// markReason says whether a ban has to be marked. A higher value is a stronger reason.
+type markReason int
+
+const (
+	// markUseless means that an unmarked ban does the same.
+	markUseless markReason = iota
+	// markUseful means that an unmarked ban would count here, but lose a duel on other nodes, or leave bans of its
+	// target in force.
+	markUseful
+	// markNeeded means that an unmarked ban would be void here, because it names a sponsor.
+	markNeeded
+)
+
+// PlanBans says what [Store.Ban] would do, and saves nothing.
+func (s *Store) PlanBans(targets ...BanTarget) (BanPlan, error) {
+	p, err := s.planBans(s.withPresentEnds(targets), markUseful)
 	if err != nil {
 		return BanPlan{}, err
 	}
 	return p.BanPlan, nil
 }
 
-// SaveBans bans nodes in one batch. It marks each ban that has at least the reason markFrom; the caller must have
-// checked that all other members support that. It returns ErrInvalid for the local node.
+// Ban removes nodes from the mesh, in one batch. Every node that applies a ban hides the target's commits after the
+// ban's cut-off. A ban is marked if that makes it stronger. Ban returns ErrInvalid for the local node.
 //
 // It signs a ban even if another node's is in force, so that this node does not depend on that one. Such a ban, and one
 // that repeats a fallen ban, keeps the earlier cut-off. Any other keeps the commits that are in this store now, and the
 // restored history that counts here only by its target's vouchers.
-func SaveBans(ctx context.Context, s *Store, targets []BanTarget, markFrom BanMark) error {
-	return s.saveBans(ctx, s.withPresentEnds(targets), markFrom)
+func (s *Store) Ban(ctx context.Context, targets ...BanTarget) error {
+	return s.saveBans(ctx, s.withPresentEnds(targets), markUseful)
 }
 
 // withPresentEnds returns bans that keep all that the store has of the targets.
@@ -42,7 +55,7 @@ func (s *Store) withPresentEnds(targets []BanTarget) (texts []format.Ban) {
 	return texts
 }
 
-func (s *Store) saveBans(ctx context.Context, texts []format.Ban, markFrom BanMark) error {
+func (s *Store) saveBans(ctx context.Context, texts []format.Ban, markFrom markReason) error {
 	p, err := s.planBans(texts, markFrom)
 	if err != nil || len(p.added) == 0 {
 		return err
@@ -63,24 +76,16 @@ func (s *Store) saveBans(ctx context.Context, texts []format.Ban, markFrom BanMa
 	return nil
 }
 
-// saveBan saves one ban, unless a stored ban of its node is in force. It marks it only if it would be void otherwise.
-func (s *Store) saveBan(ctx context.Context, text format.Ban) error {
+// repeatBan saves a ban that damage has destroyed, unless a stored ban of its node is in force. No operator has asked
+// for a stronger one, so it is marked only if it would be void otherwise.
+func (s *Store) repeatBan(ctx context.Context, text format.Ban) error {
 	s.mu.Lock()
 	isBanned := s.members.revocations[text.Node].banned
 	s.mu.Unlock()
 	if isBanned {
 		return nil
 	}
-	return s.saveBans(ctx, []format.Ban{text}, MarkNeeded)
-}
-
-// repeatLostBan is saveBan for a ban that damage has destroyed. Nobody has asked whether the other members support
-// marked bans, so it refuses to make the first.
-func (s *Store) repeatLostBan(ctx context.Context, text format.Ban) error {
-	if slices.Contains(s.Sponsors(), text.Node) && !s.dir.hasMarkedBans() {
-		return fmt.Errorf("ban node %s: %w: it is a sponsor of this node", text.Node, ErrInvalid)
-	}
-	return s.saveBan(ctx, text)
+	return s.saveBans(ctx, []format.Ban{text}, markNeeded)
 }
 
 // banPlan is what one command saves.
@@ -90,7 +95,7 @@ type banPlan struct {
 	added []ban         // in the order of saving; their commits only stand in for the real ones
 }
 
-func (s *Store) planBans(texts []format.Ban, markFrom BanMark) (*banPlan, error) {
+func (s *Store) planBans(texts []format.Ban, markFrom markReason) (*banPlan, error) {
 	if !s.db.beginCall() {
 		return nil, ErrClosed
 	}
@@ -152,7 +157,7 @@ func (m *membership) keepEarlierEnds(texts []format.Ban) (repeated, fresh []form
 }
 
 // addToPlan adds a ban to p, unless this node has signed one that does the same.
-func (m *membership) addToPlan(p *banPlan, text format.Ban, markFrom BanMark) error {
+func (m *membership) addToPlan(p *banPlan, text format.Ban, markFrom markReason) error {
 	isSame := func(b ban) bool { return b.Node == text.Node && b.signer() == m.self }
 	own := filterBans(slices.Concat(m.bansInForce(), p.added), isSame)
 	if slices.ContainsFunc(own, func(b ban) bool { return b.isMarked }) {
@@ -163,8 +168,7 @@ func (m *membership) addToPlan(p *banPlan, text format.Ban, markFrom BanMark) er
 	if err != nil {
 		return err
 	}
-	p.Mark = max(p.Mark, reason)
-	b.isMarked = reason >= max(markFrom, MarkUseful)
+	b.isMarked = reason >= markFrom
 	if b.isMarked || len(own) == 0 {
 		p.added = append(p.added, b)
 	}
@@ -173,15 +177,15 @@ func (m *membership) addToPlan(p *banPlan, text format.Ban, markFrom BanMark) er
 
 // reasonToMark tries the unmarked ban b after those in added. It judges impartially, because a ban that counts only
 // thanks to this node ignoring bans of itself would be void on every node that joins through it.
-func (m *membership) reasonToMark(b ban, added []ban) (BanMark, error) {
+func (m *membership) reasonToMark(b ban, added []ban) (markReason, error) {
 	if m.lacksMark(b) {
-		return MarkNeeded, nil
+		return markNeeded, nil
 	}
 	j := m.judgeAs(m.self, slices.Concat(m.bans, added, []ban{b}))
 	j.isImpartial = true
 	v, err := j.decide()
 	if err != nil {
-		return MarkUseless, err
+		return markUseless, err
 	}
 	inForce := filterBans(j.sorted, v.counts)
 	outlastsSigner := func(theirs ban) bool {
@@ -189,9 +193,9 @@ func (m *membership) reasonToMark(b ban, added []ban) (BanMark, error) {
 		return theirs.signer() == b.Node && !slices.ContainsFunc(inForce, isRepeat)
 	}
 	if !v.counts(b) || slices.ContainsFunc(inForce, outlastsSigner) {
-		return MarkUseful, nil
+		return markUseful, nil
 	}
-	return MarkUseless, nil
+	return markUseless, nil
 }
 
 // unsavedBan returns a ban of this node for a judge. number makes its hash unique.

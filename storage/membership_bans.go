@@ -21,8 +21,7 @@ type ban struct {
 
 func (b ban) signer() NodeID { return b.commit.Log.Node }
 
-// banMessage returns the message of a ban's commit, which has the mark. In the content, a mark would make releases up
-// to 0.7.0 store the commit as invalid for good; this way they only misjudge it until their upgrade.
+// banMessage returns the message of a ban's commit, which has the mark. The syntax of the content is frozen.
 func banMessage(node NodeID, isMarked bool) string {
 	message := "ban " + node.String() + "\n"
 	if isMarked {
@@ -60,11 +59,6 @@ func parseBan(c *Commit, content []byte, bans *[]ban, unbans *[]unban) error {
 func (t *tx) indexBan(c *Commit, content []byte) error {
 	if err := parseBan(c, content, &t.bans, &t.unbans); err != nil {
 		return err
-	}
-	if c.Kind == KindBan && t.bans[len(t.bans)-1].isMarked {
-		if err := MarkBans(t.s); err != nil {
-			return err
-		}
 	}
 	return t.batch.Set(append([]byte{keyBan}, c.Hash[:]...), nil, nil)
 }

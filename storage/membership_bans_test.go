@@ -24,7 +24,7 @@ func mustAdmit(t testing.TB, s *Store, others ...*Store) {
 
 func mustBan(t testing.TB, s *Store, node NodeID) {
 	t.Helper()
-	if err := s.Ban(context.Background(), node, "n"); err != nil {
+	if err := s.Ban(context.Background(), BanTarget{Node: node, Name: "n"}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -118,7 +118,7 @@ func TestMutualBans(t *testing.T) {
 	exchange(t, a, c)
 	exchange(t, b, a)
 	exchange(t, c, a)
-	if err := b.Ban(context.Background(), b.Node(), "b"); !errors.Is(err, ErrInvalid) {
+	if err := b.Ban(context.Background(), BanTarget{Node: b.Node(), Name: "b"}); !errors.Is(err, ErrInvalid) {
 		t.Fatalf("b bans itself: %v", err)
 	}
 	mustBan(t, b, c.Node())

@@ -15,7 +15,7 @@ import (
 // command bans nodes as the operator's command does.
 func command(t *testing.T, at *Store, nodes ...*Store) {
 	t.Helper()
-	noError(t, SaveBans(t.Context(), at, targetsOf(nodes), MarkUseful))
+	noError(t, at.Ban(t.Context(), targetsOf(nodes)...))
 }
 
 func targetsOf(nodes []*Store) (targets []BanTarget) {
@@ -51,31 +51,25 @@ func star(t *testing.T) (laptop, server, office *Store) {
 
 func TestBansAreMarkedOnlyForAReason(t *testing.T) {
 	laptop, server, office := star(t)
-	wantMark := func(at, target *Store, want BanMark) {
+	wantMark := func(at, target *Store, want bool) {
 		t.Helper()
-		if plan, err := PlanBans(at, targetsOf([]*Store{target})); err != nil || plan.Mark != want {
-			t.Errorf("%s bans %s: %+v, %v; want mark %d", at.Name(), target.Name(), plan, err, want)
+		plan, err := at.planBans(at.withPresentEnds(targetsOf([]*Store{target})), markUseful)
+		noError(t, err)
+		if got := plan.added[0].isMarked; got != want {
+			t.Errorf("%s bans %s: got a mark: %t, want %t", at.Name(), target.Name(), got, want)
 		}
 	}
-	wantMark(laptop, server, MarkUseless)
-	wantMark(server, office, MarkUseless)
-	wantMark(server, laptop, MarkNeeded)
+	wantMark(laptop, server, false)
+	wantMark(server, office, false)
+	wantMark(server, laptop, true)
 
 	junior := newStore(t, "junior")
 	join(t, junior, office)
 	settle(t, junior, server)
-	wantMark(junior, server, MarkUseless)
+	wantMark(junior, server, false)
 	command(t, server, junior)
 	exchange(t, junior, server)
-	wantMark(junior, server, MarkUseful) // whoever joins it would believe the server
-	if HasMarkedBan(junior) || junior.dir.hasMarkedBans() {
-		t.Error("the format is raised without a marked ban")
-	}
-	command(t, junior, server)
-	exchange(t, office, junior)
-	if !HasMarkedBan(office) || !office.dir.hasMarkedBans() {
-		t.Error("a node that meets a marked ban keeps its format")
-	}
+	wantMark(junior, server, true) // whoever joins it would believe the server
 }
 
 func TestVoidBansStayVoid(t *testing.T) {
@@ -157,7 +151,7 @@ func bannedPi(t *testing.T) (main, server, pi *Store) {
 
 func TestRepeatedBanKeepsItsCutOff(t *testing.T) {
 	main, server, pi := bannedPi(t)
-	plan, err := PlanBans(main, targetsOf([]*Store{server}))
+	plan, err := main.PlanBans(targetsOf([]*Store{server})...)
 	if err != nil || !slices.Equal(plan.Readmitted, []NodeID{pi.Node()}) {
 		t.Errorf("%+v, %v", plan, err)
 	}
@@ -296,13 +290,13 @@ func TestMarkedBanThatAnOlderReleaseStoredTakesEffect(t *testing.T) {
 	office.members.bans[0].isMarked = false
 	noError(t, office.recheckAllCommits())
 	office.mu.Unlock()
-	noError(t, datadir.WriteFile(office.fs, "/data", datadir.FormatName, []byte(datadir.FormatText)))
+	noError(t, datadir.WriteFile(office.fs, "/data", datadir.FormatName, []byte(datadir.OpenText)))
 	if len(headHashes(t, office, "Loot.md")) != 1 {
 		t.Fatal("the older release was not simulated")
 	}
 	office = reopen(t, office)
 	wantPages(t, "", office, server)
-	if !office.dir.hasMarkedBans() {
+	if !office.dir.hasJudgedMarkedBans() {
 		t.Error("the format is not raised")
 	}
 }

@@ -21,7 +21,7 @@ func (s *Store) loadRevocations() error {
 	if len(s.members.bans) == 0 && len(s.members.vouchers.bySigner) == 0 && !s.recovery.reissues.exist() {
 		return nil
 	}
-	if s.members.hasMarkedBan() && !s.dir.hasMarkedBans() {
+	if s.members.hasMarkedBan() && !s.dir.hasJudgedMarkedBans() {
 		return s.catchUpWithMarkedBans()
 	}
 	_, err := s.db.get([]byte{keyMeta, metaRecheck})
@@ -38,16 +38,13 @@ func (s *Store) loadRevocations() error {
 	return s.recheckAllCommits() // a crash interrupted this after the ban was stored
 }
 
-// catchUpWithMarkedBans corrects the flags that an older release has stored, which took marked bans for unmarked ones.
-// It raises the format last, so that the next start repeats this after a crash.
+// catchUpWithMarkedBans corrects the flags in a directory before format 10, where marked bans counted as unmarked ones.
+// The format is raised afterwards, so that the next start repeats this after a crash.
 func (s *Store) catchUpWithMarkedBans() error {
 	if s.dir.readOnly {
 		return s.dir.needsSpace("a ban that an older release has misjudged")
 	}
-	if err := s.recheckAllCommits(); err != nil {
-		return err
-	}
-	return MarkBans(s)
+	return s.recheckAllCommits()
 }
 
 // recheckAllCommits decides anew for every commit whether it has to be hidden, as after the ban of its signer, corrects

@@ -117,7 +117,7 @@ func (w *theft) fight() {
 		for _, i := range w.rng.Perm(len(w.team))[:1+w.rng.IntN(len(w.team))] {
 			targets = append(targets, BanTarget{Node: w.team[i].Node()})
 		}
-		noError(w.t, SaveBans(w.t.Context(), s, targets, MarkUseful))
+		noError(w.t, s.Ban(w.t.Context(), targets...))
 	}
 	for _, node := range w.stolen.Banned() {
 		if !w.isOfTeam(node) {
@@ -151,12 +151,12 @@ func (w *theft) command(at *Store) {
 			targets = append(targets, BanTarget{Node: node})
 		}
 	}
-	plan, err := PlanBans(at, targets)
+	plan, err := at.PlanBans(targets...)
 	noError(w.t, err)
 	for _, node := range slices.DeleteFunc(plan.Readmitted, w.isOfTeam) {
 		targets = append(targets, BanTarget{Node: node})
 	}
-	noError(w.t, SaveBans(w.t.Context(), at, targets, MarkUseful))
+	noError(w.t, at.Ban(w.t.Context(), targets...))
 	if w.isWrong(at) {
 		w.t.Errorf("the command has not set its node right: %+v", at.Bans())
 	}

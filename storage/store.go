@@ -228,7 +228,7 @@ func (s *Store) load() error {
 	s.pub.init(s.mu.counters, s.logs)
 	s.recovery.losses = &Losses{
 		dir: s.dir, db: s.db, write: &s.mu.writeLock, pub: &s.pub, logs: s.logs, members: s.members,
-		pool: s.recovery.pool, log: s.log, saveBan: s.repeatLostBan,
+		pool: s.recovery.pool, log: s.log, saveBan: s.repeatBan,
 	}
 	return s.recovery.losses.open(s.recovery.repaired)
 }
@@ -262,7 +262,10 @@ func (s *Store) loadState() error {
 	if err := s.members.load(); err != nil {
 		return err
 	}
-	return s.loadRevocations()
+	if err := s.loadRevocations(); err != nil {
+		return err
+	}
+	return s.dir.raiseFormat()
 }
 
 // Close waits for running calls and closes the database. Later calls return ErrClosed.

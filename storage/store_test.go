@@ -407,7 +407,7 @@ func TestNewerFormatIsRefused(t *testing.T) {
 	if _, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs)}); !errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), "newer") {
 		t.Errorf("got %v", err)
 	}
-	datadir.WriteFile(fs, "/data", datadir.FormatName, []byte(datadir.FormatText))
+	datadir.WriteFile(fs, "/data", datadir.FormatName, []byte(datadir.OpenText))
 	datadir.WriteFile(fs, "/data", datadir.KeyName, []byte("erwik node key 1\nzz\n"))
 	if _, err := Open(Config{Dir: "/data", FS: windowsfs.Wrap(fs)}); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), datadir.KeyName) {
 		t.Errorf("got %v", err)

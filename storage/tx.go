@@ -170,11 +170,6 @@ func (t *tx) addCommit(r Record, parents []commitInfo, at LogPlace, from source)
 		c, content = stubOf(c), nil
 		r = Record{Commit: c}
 	}
-	if !invalid && c.Kind == KindFile && isLargeFile(content) {
-		if err := MarkLargeFiles(t.s); err != nil {
-			return err
-		}
-	}
 	var old []Head
 	var replaced []Hash
 	if !invalid && c.Kind.HasHeads() { // all reads come before the first change

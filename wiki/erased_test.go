@@ -199,7 +199,7 @@ func TestAllCommitsAreThoseOfOnePage(t *testing.T) {
 	}
 	other := w.put("Old", "another page")
 	banned.pullFrom(w)
-	if err := w.store.Ban(t.Context(), banned.store.Node(), "b"); err != nil {
+	if err := w.store.Ban(t.Context(), storage.BanTarget{Node: banned.store.Node(), Name: "b"}); err != nil {
 		t.Fatal(err)
 	}
 	revoked := banned.put("New", "edited", "current")

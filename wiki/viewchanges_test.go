@@ -287,7 +287,7 @@ func (w *changingWorld) toggleBan() {
 	w.isBanned = !w.isBanned
 	w.note("banned: %v", w.isBanned)
 	if w.isBanned {
-		w.must(w.store.Ban(w.t.Context(), w.stranger.Node(), "e2"))
+		w.must(w.store.Ban(w.t.Context(), storage.BanTarget{Node: w.stranger.Node(), Name: "e2"}))
 	} else {
 		w.must(w.store.Unban(w.t.Context(), w.stranger.Node()))
 	}

@@ -20,7 +20,6 @@ import (
 	"github.com/erwik/erwik/access/sso"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -29,10 +28,6 @@ type Replica struct {
 	*access.Control
 	T     *testing.T
 	Store *storage.Store
-	// Lacking and Unheard name the members that hold every capability back.
-	Lacking, Unheard []string
-	// NewWiki says that this release has founded the wiki.
-	NewWiki bool
 
 	cfg   access.Config
 	reach []*Replica                       // whose journals it can ask
@@ -71,18 +66,6 @@ const GoodPassword = "gull tar rope oar"
 // mesh stands in for what a node knows about the other members.
 type mesh struct{ *Replica }
 
-func (r mesh) Lacking(string) (lacking, unheard []string, err error) {
-	return r.Replica.Lacking, r.Unheard, nil
-}
-
-func (mesh) Active(string) bool       { return false }
-func (r mesh) IsBornWith(string) bool { return r.NewWiki }
-func (mesh) Enforce(string) error     { return nil }
-
-func (r mesh) Activate(_ context.Context, name string, confirmed bool) error {
-	return capability.Check(r, name, confirmed)
-}
-
 func (r mesh) CountedMembers() []storage.NodeID { return slices.Clone(r.Store.Members()) }
 
 func (r mesh) NameOf(node storage.NodeID) string {
@@ -118,7 +101,7 @@ func NewReplica(t *testing.T, name string) *Replica {
 	r.SetClock(time.Now)
 	r.Store = Got(storage.Open(storage.Config{Dir: "data", FS: vfs.NewMem(), Name: name}))
 	r.cfg = access.Config{
-		Store: r.Store, Capabilities: mesh{r}, Logger: slog.New(slog.DiscardHandler),
+		Store: r.Store, Logger: slog.New(slog.DiscardHandler),
 		PageName:    func(path string) string { return strings.TrimSuffix(path, ".md") },
 		ParseFolder: func(name string) (string, error) { return name, nil },
 		Journals:    journal.Survey{Self: r.Store.Node(), Own: journal.New(t.TempDir()), Mesh: mesh{r}},

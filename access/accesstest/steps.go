@@ -50,7 +50,7 @@ func (r *Replica) Save(page string) {
 
 // Ban bans another replica.
 func (r *Replica) Ban(other *Replica) {
-	r.Must(r.Store.Ban(r.T.Context(), other.Store.Node(), other.Store.Name()))
+	r.Must(r.Store.Ban(r.T.Context(), storage.BanTarget{Node: other.Store.Node(), Name: other.Store.Name()}))
 }
 
 // Holds reports whether a page has arrived.
@@ -112,7 +112,7 @@ func (r *Replica) SetRule(request api.RuleRequest) (api.Rule, error) {
 	if err != nil {
 		return api.Rule{}, err
 	}
-	return change.Save(r.T.Context(), request.Confirm)
+	return change.Save(r.T.Context())
 }
 
 // RemoveRule removes a rule as the operator.
@@ -121,5 +121,5 @@ func (r *Replica) RemoveRule(folder string) error {
 	if err != nil {
 		return err
 	}
-	return Failure(change.Save(r.T.Context(), false))
+	return Failure(change.Save(r.T.Context()))
 }

@@ -51,7 +51,7 @@ func TestProfilesInPartition(t *testing.T) {
 	Heal(a, b, c)
 	a.Set("eve", api.UserRequest{DisplayName: new("Zoe")})
 	b.Set("eve", api.UserRequest{Language: new("de")})
-	c.Set("eve", api.UserRequest{Role: api.RoleReader}) // rewrites only the record that older releases know
+	c.Set("eve", api.UserRequest{Role: api.RoleReader}) // rewrites only the record of the user
 	Heal(a, b, c)
 	c.WantDisplayName("eve", "Zoe")
 	if p := c.PrincipalOf(Got(c.Accounts.User("eve")).ID); p.Language != i18n.German {

@@ -81,15 +81,12 @@ func (svc *Service) AddUser(ctx context.Context, by authz.Identity, request api.
 
 // CheckNew returns the refusal that [Service.Create] would give for the fields of a request. It writes nothing.
 func (svc *Service) CheckNew(s *directory.State, id string, request api.UserRequest) error {
-	u, _, err := svc.edited(s, id, request)
+	_, _, err := svc.edited(s, id, request)
 	if err != nil {
 		return err
 	}
 	_, err = editedProfile(s, id, request.Name, request)
-	if err != nil || !u.IsExternal {
-		return err
-	}
-	return svc.dir.CheckExternalUsers(request.Confirm)
+	return err
 }
 
 // Create is [Service.AddUser] inside a change of the directory, with an ID and a password that may be zero.
@@ -99,9 +96,6 @@ func (svc *Service) Create(
 	u, _, err := svc.edited(s, id, request)
 	profile, profileErr := editedProfile(s, id, u.Name, request)
 	if err := cmp.Or(err, profileErr, directory.CheckRoom(directory.FullOfUsers, s.UserCount(), directory.MaxUsers)); err != nil {
-		return err
-	}
-	if err := svc.prepareMark(ctx, s, id, u, request.Confirm); err != nil {
 		return err
 	}
 	if p.Hash != "" { // first, so that a failure leaves no half user
@@ -119,14 +113,6 @@ func (svc *Service) Create(
 	return svc.saveProfile(ctx, by, id, u.Name, profile)
 }
 
-// prepareMark shuts out older releases if a user is about to become external.
-func (svc *Service) prepareMark(ctx context.Context, s *directory.State, id string, next directory.User, confirmed bool) error {
-	if !next.IsExternal || s.IsExternal(id) {
-		return nil
-	}
-	return svc.dir.ActivateExternalUsers(ctx, confirmed)
-}
-
 // SetUser changes the fields that are set. A new password ends all logins of the user.
 func (svc *Service) SetUser(ctx context.Context, by authz.Identity, name string, request api.UserRequest) (api.User, error) {
 	p, warning, err := svc.requestedPassword(ctx, name, request)
@@ -141,9 +127,6 @@ func (svc *Service) SetUser(ctx context.Context, by authz.Identity, name string,
 		u, changes, err := svc.edited(s, id, request)
 		profile, profileErr := editedProfile(s, id, u.Name, request)
 		if err = cmp.Or(err, profileErr); err == nil {
-			err = svc.prepareMark(ctx, s, id, u, request.Confirm)
-		}
-		if err == nil {
 			err = svc.cfg.Links.EndForRole(ctx, s, id, u.Role)
 		}
 		if err == nil && len(changes) > 0 {

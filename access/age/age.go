@@ -1,5 +1,5 @@
-// Package age tells how old a wiki is. A new wiki offers to create its first admin, and one that has never run an
-// older release need not be asked before such releases are shut out.
+// Package age tells how old a wiki is. It goes by the first page or the data directory, whichever is older, so
+// that only a new wiki offers to create its first admin.
 package age
 
 import (
@@ -17,7 +17,7 @@ const newFor = 7 * 24 * time.Hour
 type Wiki struct {
 	store     *storage.Store
 	clock     func() time.Time
-	created   time.Time // of the data directory; zero if an older release has made it
+	created   time.Time // of the data directory; zero if that is not stored
 	firstPage atomic.Pointer[firstPage]
 }
 
@@ -31,8 +31,7 @@ func Open(store *storage.Store, clock func() time.Time, logger *slog.Logger) *Wi
 	return w
 }
 
-// createdState names a stored value: when the data directory was created. The directories of older
-// releases lack it.
+// createdState names a stored value: when the data directory was created. Old directories lack it.
 const createdState = "access/created"
 
 // noteCreation sets created.
@@ -84,13 +83,6 @@ func (w *Wiki) findFirstPage() (firstPage, error) {
 		first.saved = revisions[0].Committer.When()
 	}
 	return first, err
-}
-
-// HasOlderPast reports whether somebody may want to go back to an older release: one has created the data directory,
-// or the wiki was no longer new when this node came.
-func (w *Wiki) HasOlderPast() bool {
-	begun, err := w.begun()
-	return err != nil || w.created.IsZero() || w.created.Sub(begun) >= newFor
 }
 
 // IsNew reports whether the wiki was begun less than a week ago.

@@ -1,7 +1,3 @@
 package age
 
-import "time"
-
 const NewFor = newFor
-
-func (w *Wiki) SetCreated(created time.Time) { w.created = created }

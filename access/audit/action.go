@@ -10,6 +10,9 @@ import (
 // Older releases have stored only the English text of an entry. This file alone takes such texts apart. No right depends
 // on the result; it only decides how an entry is worded.
 
+// oldActivation is an entry that is only read.
+const oldActivation = "switched on the restrictions of logins, and shut out older releases"
+
 // parseAction finds the key and the arguments of a text that has roles or a list of changes in it. Any other is left to
 // [i18n.Text].
 func parseAction(text string) i18n.Message {
@@ -32,6 +35,9 @@ func parseAction(text string) i18n.Message {
 	role, identity, found := strings.Cut(rest, " through single sign-on, with the identity ")
 	if joined && found {
 		return i18n.Format("joined as %s through single sign-on, with the identity %q", Role(api.Role(role)), i18n.Verbatim(identity))
+	}
+	if text == oldActivation {
+		return i18n.Phrase(oldActivation)
 	}
 	return i18n.Text(text)
 }

@@ -74,7 +74,6 @@ func TestEntriesAreTranslated(t *testing.T) {
 		`hat ann geändert: Name anna, Rolle Leser, E-Mail-Adresse, Identität "ann"`,
 		`hat @crew geändert: erstellt, hat anna hinzugefügt, externen Namen "Crew" hinzugefügt`,
 		`hat @crew geändert: anna entfernt, externen Namen "Crew" entfernt`,
-		i18n.German.Translate(i18n.Phrase("switched on the restrictions of logins, and shut out older releases")),
 		"hat die Einstellungen der Anmeldung geändert: Dauer 2h, Ende bei Untätigkeit 1h, zweiter Faktor all, Passwörter false, " +
 			`nur Eingeladene true, Dauer gemeldeter Gruppen 3h, Domains für die Registrierung ["example.org"], ` +
 			`Gruppen für die Registrierung ["Crew"]`,

@@ -23,14 +23,12 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/task"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 )
 
 // Config configures a [Directory].
 type Config struct {
-	Store        *storage.Store
-	Capabilities capability.Gate
+	Store *storage.Store
 	// PageName returns the name of the page or file at a commit's path, or "".
 	PageName func(path string) string
 	// SingleSignOn is whether a provider or a proxy can name users. The wiki then has accounts from the start.
@@ -178,14 +176,8 @@ func (d *Directory) maintain(ctx context.Context) {
 	loop := task.Loop{What: "maintain access rules", Logger: d.cfg.Logger, Retry: time.Second, Wake: task.On(d.Changed)}
 	loop.Run(ctx, func(ctx context.Context) error {
 		return d.Change(func(s *State) (err error) {
-			if s.Restricted {
-				err = d.cfg.Capabilities.Enforce(capability.Access)
-			}
-			if s.Guarded {
-				err = errors.Join(err, d.cfg.Capabilities.Enforce(capability.Logins))
-			}
-			if s.HasExternalUsers() {
-				err = errors.Join(err, d.cfg.Capabilities.Enforce(capability.ExternalUsers))
+			if s.Restricted || s.Guarded {
+				err = d.cfg.Store.MarkRestricted()
 			}
 			for _, rewrite := range s.revoked {
 				err = cmp.Or(err, rewrite(ctx))

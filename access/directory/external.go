@@ -1,26 +1,13 @@
 package directory
 
 import (
-	"context"
 	"iter"
 	"maps"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/state/capability"
 )
 
-// An external user is a reader or editor for whom the entry [Users] does not stand. Older releases would take one for
-// an ordinary user, and drop the mark when they rewrite the record.
-
-// ActivateExternalUsers shuts those releases out. It precedes each mark.
-func (d *Directory) ActivateExternalUsers(ctx context.Context, confirmed bool) error {
-	return d.cfg.Capabilities.Activate(ctx, capability.ExternalUsers, confirmed)
-}
-
-// CheckExternalUsers returns the refusal that [Directory.ActivateExternalUsers] would give. It writes nothing.
-func (d *Directory) CheckExternalUsers(confirmed bool) error {
-	return capability.Check(d.cfg.Capabilities, capability.ExternalUsers, confirmed)
-}
+// An external user is a reader or editor for whom the entry [Users] does not stand.
 
 // indexExternalUsers runs while users still has the removed ones.
 func (s *State) indexExternalUsers() {

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/storage"
 )
@@ -38,14 +37,13 @@ type greeting struct {
 	Origins    []storage.Hash `json:"origins,omitempty"` // the first such record of each log
 	Accounts   bool           `json:"accounts,omitempty"`
 	Restricted bool           `json:"restricted,omitempty"`
-	Outdated   bool           `json:"outdated,omitempty"` // a member cannot enforce rules
 	Merge      bool           `json:"merge,omitempty"`
 	Guarded    bool           `json:"guarded,omitempty"`
-	Unguarded  bool           `json:"unguarded,omitempty"` // a member cannot enforce restrictions of logins
 	LostRules  bool           `json:"lost_rules,omitempty"`
 
+	// The minimum release needs these two. It refuses a join of external users with a side that does not confine them.
 	ExternalUsers bool `json:"external_users,omitempty"`
-	Confines      bool `json:"confines,omitempty"` // all members know external users; older releases do not send it
+	Confines      bool `json:"confines,omitempty"`
 }
 
 // related reports whether both sides have the same accounts, as a restored backup and its mesh do.
@@ -67,26 +65,13 @@ func (d *Directory) Greeting() (json.RawMessage, error) {
 }
 
 func (d *Directory) greeting(s *State) (greeting, error) {
-	outdated, err := d.heldBack(capability.Access)
-	if err != nil {
-		return greeting{}, err
-	}
-	unguarded, err := d.heldBack(capability.Logins)
-	if err != nil {
-		return greeting{}, err
-	}
-	unconfined, err := d.heldBack(capability.ExternalUsers)
-	if err != nil {
-		return greeting{}, err
-	}
 	g := greeting{
 		Marks: slices.Clone(s.awaited), Accounts: len(s.rules)+len(s.users) > 0, Restricted: s.Restricted,
-		Outdated: !s.Restricted && outdated, Merge: d.cfg.MergeAccounts,
-		Guarded: s.Guarded, Unguarded: !s.Guarded && unguarded, LostRules: d.cfg.Store.Losses().Now().Rules,
-		ExternalUsers: s.HasExternalUsers(), Confines: s.HasExternalUsers() || !unconfined,
+		Merge: d.cfg.MergeAccounts, Guarded: s.Guarded, LostRules: d.cfg.Store.Losses().Now().Rules,
+		ExternalUsers: s.HasExternalUsers(), Confines: true,
 	}
 	logs, seen := map[storage.LogID][]*storage.Commit{}, map[record.ID]bool{}
-	err = d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, content []byte) error {
+	err := d.cfg.Store.RecordCommits(RecordPrefix, func(r storage.Revision, content []byte) error {
 		if id := sha256.Sum256(content); !r.Revoked && !seen[id] { // one copy is enough
 			seen[id], logs[r.Log] = true, append(logs[r.Log], r.Commit)
 		}
@@ -120,18 +105,12 @@ func (d *Directory) Accept(ctx context.Context, peer storage.NodeID, message jso
 			return err
 		case ours.LostRules && !theirs.Restricted || theirs.LostRules && !ours.Restricted: // the other would serve closed pages
 			return errors.New("one node has lost access rules; first do there what erwik doctor says")
-		case ours.Restricted && theirs.Outdated || theirs.Restricted && ours.Outdated:
-			return errors.New("one wiki has access rules, and the other has nodes that cannot enforce them; upgrade those first")
-		case ours.Guarded && theirs.Unguarded || theirs.Guarded && ours.Unguarded:
-			return errors.New("one wiki restricts logins, and the other has nodes that cannot enforce that; upgrade those first")
-		case ours.ExternalUsers && !theirs.Confines || theirs.ExternalUsers && !ours.Confines:
-			return errors.New("one wiki has external users, and the other has nodes that cannot confine them; upgrade those first")
 		case ours.Accounts && theirs.Accounts && !ours.Merge && !theirs.Merge && !ours.related(theirs):
 			return errors.New("both wikis have accounts, so the admins of each would be admins of both; to confirm, join with --merge-accounts")
 		case !theirs.mustPrecede() || len(d.missing(theirs.Marks)) == 0:
 			return nil
 		}
-		if err := d.cfg.Capabilities.Enforce(capability.Access); err != nil {
+		if err := d.cfg.Store.MarkRestricted(); err != nil {
 			return err
 		}
 		return tablesOf(d).barriers.Put(ctx, d.cfg.Store.Node().String(), barrier{s.Members, slices.Concat(s.awaited, theirs.Marks)})
@@ -211,7 +190,7 @@ func BringsAccounts(stranger, member json.RawMessage) bool {
 	return theirs.Accounts && !ours.Merge && !theirs.Merge && !ours.related(theirs)
 }
 
-// parseGreeting also takes the empty greeting of a release without accounts.
+// parseGreeting also takes an empty greeting, as in the state on a stick that invites nobody.
 func parseGreeting(message json.RawMessage) (g greeting, err error) {
 	if len(message) > 0 {
 		err = json.Unmarshal(message, &g)

@@ -13,6 +13,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/testsize"
+	"github.com/erwik/erwik/storage"
 )
 
 func TestNarrowerRightWins(t *testing.T) {
@@ -118,7 +119,7 @@ func TestWaitForALostNewcomerHasAnEnd(t *testing.T) {
 	if got := s.Findings(); len(got) != 1 || !strings.Contains(got[0].Do, "erwik network ban "+newcomer.Store.Node().String()) {
 		t.Errorf("got %+v", got)
 	}
-	sponsor.Must(sponsor.Store.Ban(t.Context(), newcomer.Store.Node(), "newcomer"))
+	sponsor.Must(sponsor.Store.Ban(t.Context(), storage.BanTarget{Node: newcomer.Store.Node(), Name: "newcomer"}))
 	if sponsor.Directory.Waiting() {
 		t.Error("the ban has not ended the wait")
 	}
@@ -128,9 +129,6 @@ func TestJoinOfTwoWikisWithAccounts(t *testing.T) {
 	a, b := NewReplica(t, "a"), NewReplica(t, "b")
 	a.Add("ann", api.RoleAdmin)
 	a.Restrict("Pay", "ann")
-	b.Lacking = []string{"old"}
-	WantError(t, b.Join(a), "upgrade those first")
-	b.Lacking = nil
 	b.Add("bob", api.RoleAdmin)
 	WantError(t, b.Join(a), "--merge-accounts")
 	b.Restart(func(cfg *access.Config) { cfg.MergeAccounts = true })

@@ -13,8 +13,8 @@ import (
 	"github.com/erwik/erwik/internal/api"
 )
 
-// This file has the display names and languages of users. They have records of their own, because an older release
-// drops the fields that it does not know when it rewrites a user.
+// This file has the display names and languages of users. They have records of their own, so that changing them
+// is never concurrent with a change of rights.
 
 // Display is stored under its user's ID.
 type Display struct {

@@ -44,12 +44,8 @@ func (s *State) IsRemoved(id string) bool {
 	return removed
 }
 
-const (
-	// EpochCapability says that a node refuses the logins and tokens of earlier epochs.
-	EpochCapability = "epoch"
-	// EndLoginsState names a stored value that a restore leaves, to ask for a new epoch at the next start.
-	EndLoginsState = "access/end-logins"
-)
+// EndLoginsState names a stored value that a restore leaves, to ask for a new epoch at the next start.
+const EndLoginsState = "access/end-logins"
 
 // epochOf names the epoch that follows all of the requests. It is empty for the first one.
 func epochOf(requests map[string]removal) string {

@@ -7,6 +7,7 @@ import (
 	. "github.com/erwik/erwik/access/accesstest"
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 )
 
 func TestEpochEndsLoginsAndLinks(t *testing.T) {
@@ -72,7 +73,7 @@ func TestBanUndoesNoRestriction(t *testing.T) {
 	c.Restrict("Crew/Leak", "everyone")
 	stolen, forged := c.Token("bob"), Got(c.Logins.AfterNewCredentials(Got(c.Accounts.User("bob")).ID))
 	b.Pull(c, 1000)
-	a.Must(a.Store.Ban(t.Context(), c.Store.Node(), "c"))
+	a.Must(a.Store.Ban(t.Context(), storage.BanTarget{Node: c.Store.Node(), Name: "c"}))
 	b.Pull(a, 1000)
 	b.WantReaders("Pay", "bob") // at once
 	Heal(a, b)

@@ -177,7 +177,7 @@ func (s *State) Findings() (all []api.Finding) {
 	}
 	if len(s.awaited) > 0 {
 		all = append(all, Finding(api.LevelAct, "this node serves nothing until it has the access rules",
-			"wait; if the node that it joined is lost, join another with a new token. If an older release has restored that node with --as-new, upgrade it. "+
+			"wait; if the node that it joined is lost, join another with a new token. "+
 				"A node without a network gets them with the next stick"+s.banAdvice()))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.userNames)) {

@@ -98,8 +98,13 @@ func (d *Directory) PutToken(ctx context.Context, id string, t Token, why record
 	return tablesOf(d).tokens.PutNoted(ctx, id, t, why)
 }
 
-// PutRule sets the rule of a folder. The zero rule removes it. [Directory.ActivateRules] precedes the first one.
+// PutRule sets the rule of a folder. The zero rule removes it.
 func (d *Directory) PutRule(ctx context.Context, folder string, r Rule, why record.Note) error {
+	if !r.Removed() {
+		if err := d.cfg.Store.MarkRestricted(); err != nil { // first, so that the loss of this rule is noticed
+			return err
+		}
+	}
 	return tablesOf(d).rules.PutNoted(ctx, "/"+folder, r, why)
 }
 

@@ -78,7 +78,7 @@ func TestLinksEndForEver(t *testing.T) {
 			n.Set("root", api.UserRequest{Role: api.RoleAdmin})
 		},
 		"suspension": func(n *node, _ string) {
-			n.Must(n.Logins.Suspend(ctx, ByOperator, "root", true))
+			n.Must(n.Logins.Suspend(ctx, ByOperator, "root"))
 			n.Must(n.Logins.Resume(ctx, ByOperator, "root"))
 		},
 		"prohibition": func(n *node, _ string) {

@@ -84,7 +84,7 @@ func (svc *Service) Invite(ctx context.Context, by authz.Identity, request api.I
 		case request.Name == "":
 		case request.Role != "":
 			invited := api.UserRequest{
-				Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName, IsExternal: &request.IsExternal, Confirm: request.Confirm,
+				Name: request.Name, Role: request.Role, DisplayName: &request.DisplayName, IsExternal: &request.IsExternal,
 			}
 			err = svc.cfg.Accounts.Create(ctx, s, by, user, invited, directory.Password{})
 		default:
@@ -133,7 +133,7 @@ func (svc *Service) List() ([]api.OpenInvitation, error) {
 }
 
 // Revoke ends the links of a user, who stays.
-func (svc *Service) Revoke(ctx context.Context, by authz.Identity, name string, confirmed bool) error {
+func (svc *Service) Revoke(ctx context.Context, by authz.Identity, name string) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		user, err := s.FindUser(name)
 		if err != nil {
@@ -143,10 +143,10 @@ func (svc *Service) Revoke(ctx context.Context, by authz.Identity, name string, 
 		if err != nil {
 			return err
 		}
-		if len(open) == 0 && s.Guarded { // before, an older release may have made one
+		if len(open) == 0 && s.Guarded { // before, a link without an ID may still work
 			return api.Refuse(http.StatusNotFound, "not_found", "list them: erwik user invitations", "%s has no open link", name)
 		}
-		if err := svc.dir.Guard(ctx, s, by, confirmed); err != nil {
+		if err := svc.dir.Guard(ctx, s); err != nil {
 			return err
 		}
 		for _, t := range open {

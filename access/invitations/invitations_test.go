@@ -70,14 +70,10 @@ func TestSetupLinkWorksOnce(t *testing.T) {
 
 	form := invitations.SignUp{Name: "ann", DisplayName: new("Operator"), Password: GoodPassword, Close: true}
 	WantError(t, Failure(a.Invitations.Redeem(t.Context(), code, form)), "taken for the login")
-	form.DisplayName, a.Lacking = new("Ann Müller"), []string{"old"}
-	WantError(t, Failure(a.Invitations.Redeem(t.Context(), code, form)), "have not announced")
-	a.Lacking, a.Unheard = nil, []string{"laptop"}
-	WantError(t, Failure(a.Invitations.Redeem(t.Context(), code, form)), "has not heard")
 	if !a.Unclaimed() {
 		t.Fatal("a refused form has changed the wiki")
 	}
-	a.Unheard = nil
+	form.DisplayName = new("Ann Müller")
 	admin := a.Browser(Got(a.Invitations.Redeem(t.Context(), code, form)))
 	if !admin.Can(authz.Admin) || admin.DisplayName != "Ann Müller" || a.Visitor().Can(authz.ReadSome) || a.Unclaimed() {
 		t.Errorf("admin %+v, visitor %+v", admin, a.Visitor())

@@ -1,7 +1,7 @@
 // This file keeps track of the links with which people choose a password, and ends them.
 //
 // A link is a ticket. So that admins can list and revoke it, the ticket of a user's latest link is stored under the
-// user's ID, without its signature. Revoking the ticket's ID ends the link, also on older releases.
+// user's ID, without its signature. Revoking the ticket's ID ends the link.
 
 package invitations
 
@@ -54,7 +54,7 @@ func (l *Links) All(s *directory.State) (open []ticket.Ticket, err error) {
 
 // honorsLink checks what a link needs besides [ticket.Valid]. It ends when its user is promoted.
 func honorsLink(s *directory.State, t ticket.Ticket) bool {
-	if t.Session == "" { // an older release has made it, so it can be neither listed nor revoked
+	if t.Session == "" { // an old link has no ID, so it can be neither listed nor revoked
 		return !s.Guarded
 	}
 	return t.First || directory.NarrowerRole(t.Role, s.User(t.User).Role) == s.User(t.User).Role

@@ -33,13 +33,12 @@ func TestLinksEnd(t *testing.T) {
 		t.Errorf("want one link for ed, and two for ann: %+v", open)
 	}
 
-	WantError(t, c.Invitations.Revoke(ctx, ByOperator, "ann", false), "older releases")
-	c.Must(c.Invitations.Revoke(ctx, ByOperator, "ann", true))
+	c.Must(c.Invitations.Revoke(ctx, ByOperator, "ann"))
 	for _, code := range []string{promoted, replaced, left, right, older} {
 		WantError(t, Failure(c.Invitations.Invited(code)), "used up")
 	}
 	Got(c.Invitations.Redeem(ctx, demoted, invitations.SignUp{Password: GoodPassword}))
-	WantError(t, c.Invitations.Revoke(ctx, ByOperator, "ed", false), "no open link")
+	WantError(t, c.Invitations.Revoke(ctx, ByOperator, "ed"), "no open link")
 }
 
 func TestEndedLinksStayEnded(t *testing.T) {
@@ -55,7 +54,7 @@ func TestEndedLinksStayEnded(t *testing.T) {
 		"promoted": func() { setAndSetBack("promoted", api.RoleEditor, api.RoleReader) },
 		"demoted":  func() { setAndSetBack("bob", api.RoleEditor, api.RoleAdmin) },
 		"suspended": func() {
-			a.Must(a.Logins.Suspend(ctx, ByOperator, "bob", true))
+			a.Must(a.Logins.Suspend(ctx, ByOperator, "bob"))
 			a.Must(a.Logins.Resume(ctx, ByOperator, "bob"))
 		},
 	} {

@@ -26,7 +26,6 @@ type Person struct {
 type Terms struct {
 	Role       api.Role
 	IsExternal bool
-	Confirmed  bool // the first external user may shut out older releases
 }
 
 // Invitation is a link that was made.
@@ -80,7 +79,7 @@ func newUser(s *directory.State, p Person, terms Terms) (api.UserRequest, error)
 		}
 	}
 	return api.UserRequest{
-		Name: login, DisplayName: &p.DisplayName, Email: &p.Email, Role: terms.Role, IsExternal: &terms.IsExternal, Confirm: terms.Confirmed,
+		Name: login, DisplayName: &p.DisplayName, Email: &p.Email, Role: terms.Role, IsExternal: &terms.IsExternal,
 	}, nil
 }
 

@@ -29,11 +29,6 @@ func (svc *Service) foundWiki(ctx context.Context, s *directory.State, id string
 	if err := svc.cfg.Accounts.CheckNew(s, id, request); err != nil {
 		return err
 	}
-	if closes && !s.Restricted {
-		if err := svc.dir.ActivateRules(ctx, true); err != nil {
-			return err
-		}
-	}
 	if err := svc.cfg.Accounts.Create(ctx, s, by, id, request, p); err != nil || !closes {
 		return err
 	}

@@ -51,7 +51,7 @@ type Entry struct {
 	Client string          `json:"client,omitempty"`
 	Agent  string          `json:"agent,omitempty"`
 	Text   string          `json:"text,omitempty"`   // what happened; of a code, its ID
-	Action i18n.Stored     `json:"action,omitzero"`  // the same, for translation; older releases write none
+	Action i18n.Stored     `json:"action,omitzero"`  // the same, for translation; old entries have none
 	Ticket json.RawMessage `json:"ticket,omitempty"` // what a login states, without the signature
 }
 

@@ -58,7 +58,7 @@ func TestLoginsAreListedAndEnded(t *testing.T) {
 		t.Error("just the phone's login should have ended")
 	}
 
-	a.Must(a.Logins.EndAllLogins(t.Context(), ByOperator, "ann", false))
+	a.Must(a.Logins.EndAllLogins(t.Context(), ByOperator, "ann"))
 	later := notedLogin(a, "later")
 	Heal(a, b, c)
 	if c.Browser(far).User != "" || c.Browser(laptop).User != "" || c.Browser(later).Name != "ann" {
@@ -132,9 +132,6 @@ func TestJoiningNodeAwaitsSecondFactors(t *testing.T) {
 	enrollAnn(b)
 	Heal(a, b, c)
 	late := NewReplica(t, "late")
-	late.Lacking = []string{"laptop"}
-	WantError(t, late.Join(a), "upgrade those first")
-	late.Lacking = nil
 	late.Must(late.Join(a))
 	late.Pull(a, 1000)
 	WantError(t, Failure(late.Login("ann", GoodPassword)), "still copying")

@@ -8,7 +8,7 @@ import (
 )
 
 // A site under a sibling name can give a browser further cookies with the names of ours, and put them first. Only
-// those that begin with __Host- are out of its reach. Older nodes behind the same address know only the plain names,
+// those that begin with __Host- are out of its reach. The plain names also have to work without HTTPS,
 // so those stay, and a second cookie with that prefix, the pin, says which one is ours.
 
 // maxSameName is how many cookies of one name are verified for a request.
@@ -39,7 +39,7 @@ func Pinned(r *http.Request, name string) *http.Cookie {
 	return cookies[at]
 }
 
-// candidates returns the cookies of a name that may be ours. A single one needs no pin, since older nodes set none.
+// candidates returns the cookies of a name that may be ours. A single one needs no pin: a login from before pins has none.
 func candidates(r *http.Request, name string) []*http.Cookie {
 	cookies := r.CookiesNamed(name)
 	if len(cookies) <= 1 {

@@ -151,17 +151,13 @@ func (svc *Service) BeginEnrollment(ctx context.Context, user string, client Cli
 	switch {
 	case err != nil:
 		return Session{}, err
-	case !svc.dir.MayGuard(s):
-		return Session{}, api.Refuse(http.StatusConflict, "inactive", "ask an admin to switch them on: erwik logins set --yes",
-			"this wiki has no second factors yet")
 	case s.Factor(user).Enrolled():
 		return Session{}, api.Refuse(http.StatusConflict, "exists", "remove it first", "you have a second factor")
 	}
 	if err := svc.reauthenticate(ctx, s, client, user, plain); err != nil {
 		return Session{}, err
 	}
-	by := authz.Identity{User: user, Name: s.UserName(user)}
-	err = svc.dir.Change(func(now *directory.State) error { return svc.dir.Guard(ctx, now, by, false) })
+	err = svc.dir.Change(func(now *directory.State) error { return svc.dir.Guard(ctx, now) })
 	if err != nil {
 		return Session{}, err
 	}
@@ -234,14 +230,13 @@ func (svc *Service) ResetFactor(ctx context.Context, by authz.Identity, name str
 // Credentials is what the page of an account must know beside [api.User].
 type Credentials struct {
 	Password      bool // the user has one, and the wiki takes it
-	Guarded       bool // the wiki allows second factors and suspensions
 	RecoveryCodes int  // that are unused
 }
 
 // CredentialsOf describes how a user logs in, by ID.
 func (svc *Service) CredentialsOf(user string) (Credentials, error) {
 	return directory.Read(svc.dir, func(s *directory.State) (Credentials, error) {
-		c := Credentials{Password: hasPassword(s, user), Guarded: svc.dir.MayGuard(s)}
+		c := Credentials{Password: hasPassword(s, user)}
 		for _, hash := range s.Factor(user).Recovery {
 			if !s.IsRemoved(hash) {
 				c.RecoveryCodes++

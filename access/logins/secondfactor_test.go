@@ -157,12 +157,6 @@ func TestChangingTheFactorNeedsBoth(t *testing.T) {
 	}
 }
 
-func TestEnrollingActivatesNothing(t *testing.T) {
-	a, _, _ := ThreeReplicas(t)
-	a.Set("ann", api.UserRequest{Password: GoodPassword})
-	WantError(t, Failure(a.Logins.BeginEnrollment(t.Context(), Got(a.Accounts.FindUser("ann")), logins.Client{}, GoodPassword)), "no second factors yet")
-}
-
 func TestFactorAfterAPartitionAndABan(t *testing.T) {
 	a, b, c := withAnn(t)
 	ctx := t.Context()
@@ -186,16 +180,15 @@ func TestFactorAfterAPartitionAndABan(t *testing.T) {
 	}
 }
 
-func TestFirstSecondFactorGuardsANewWiki(t *testing.T) {
+func TestFirstSecondFactorGuardsTheWiki(t *testing.T) {
 	a := NewReplica(t, "a")
-	a.NewWiki = true
 	a.Add("ann", api.RoleEditor)
 	a.Set("ann", api.UserRequest{Password: GoodPassword})
 	ann := Got(a.Accounts.FindUser("ann"))
 	for _, password := range []string{"wrong", GoodPassword} {
 		_, err := a.Logins.BeginEnrollment(t.Context(), ann, logins.Client{}, password)
-		if got, want := Got(a.Logins.Settings()).Active, password == GoodPassword; got != want || (err == nil) != want {
-			t.Errorf("%q: got active %t and %v, want %t", password, got, err, want)
+		if got, want := Got(a.Directory.Current()).Guarded, password == GoodPassword; got != want || (err == nil) != want {
+			t.Errorf("%q: got guarded %t and %v, want %t", password, got, err, want)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func (svc *Service) sessionIn(s *directory.State, user, method string) (Session,
 	return session, nil
 }
 
-// completed fills in what the login of an older release does not say.
+// completed fills in what an old login does not say.
 func completed(s *directory.State, t ticket.Ticket) ticket.Ticket {
 	if t.Method != "" {
 		return t

@@ -17,20 +17,13 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
-// Settings returns the settings, and whether they can be changed.
+// Settings returns the settings.
 func (svc *Service) Settings() (api.LoginSettings, error) {
 	s, err := svc.dir.Current()
 	if err != nil {
 		return api.LoginSettings{}, err
 	}
-	shown := describeSettings(s.Settings)
-	shown.Active = s.Guarded
-	if s.Guarded {
-		return shown, nil
-	}
-	lacking, unheard, err := svc.dir.GuardHeldBackBy()
-	shown.HeldBackBy, shown.NotHeardFrom = append(lacking, unheard...), unheard
-	return shown, err
+	return describeSettings(s.Settings), nil
 }
 
 // PasswordsOff reports whether nobody may log in with a password.
@@ -56,7 +49,7 @@ func shownDuration(d time.Duration) string {
 	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
 }
 
-// SetSettings changes the fields that are set. The first call must be confirmed, even if it changes none.
+// SetSettings changes the fields that are set.
 func (svc *Service) SetSettings(
 	ctx context.Context, by authz.Identity, request api.LoginSettingsRequest,
 ) (api.LoginSettings, error) {
@@ -69,12 +62,12 @@ func (svc *Service) SetSettings(
 			return api.Refuse(http.StatusConflict, "lock_out", "first make a user of single sign-on an admin",
 				"without passwords, no admin could log in at this node")
 		}
-		if err := svc.dir.Guard(ctx, s, by, request.Confirm); err != nil {
-			return err
-		}
 		changes := changedSettings(wanted, s.Settings)
 		if len(changes) == 0 {
 			return nil
+		}
+		if err := svc.dir.Guard(ctx, s); err != nil {
+			return err
 		}
 		why := audit.Note(by, "changed the settings of logins: %s", changes)
 		return s.UpdateSettings(ctx, wanted, why)

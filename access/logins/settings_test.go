@@ -12,17 +12,14 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 )
 
-func TestRestrictionsNeedAConfirmation(t *testing.T) {
+func TestRefusedRestrictionsWriteNothing(t *testing.T) {
 	a, b, c := ThreeReplicas(t)
 	ctx, before := t.Context(), a.Store.LastArrival()
 	set := func(request api.LoginSettingsRequest) error {
-		request.Confirm = true
 		return Failure(a.Logins.SetSettings(ctx, ByOperator, request))
 	}
 	for text, err := range map[string]error{
-		"older releases":     Failure(a.Logins.SetSettings(ctx, ByOperator, api.LoginSettingsRequest{})),
-		"can neither link":   a.Logins.Suspend(ctx, ByOperator, "ann", false),
-		`no user "zed"`:      a.Logins.Suspend(ctx, ByOperator, "zed", true),
+		`no user "zed"`:      a.Logins.Suspend(ctx, ByOperator, "zed"),
 		"is not suspended":   a.Logins.Resume(ctx, ByOperator, "ann"),
 		"must end":           set(api.LoginSettingsRequest{Lifetime: new("0")}),
 		"from 1m to 8760h":   set(api.LoginSettingsRequest{IdleTimeout: new("5s")}),
@@ -32,15 +29,12 @@ func TestRestrictionsNeedAConfirmation(t *testing.T) {
 	} {
 		WantError(t, err, text)
 	}
-	a.Lacking = []string{"laptop"}
-	WantError(t, set(api.LoginSettingsRequest{}), "restrictions of logins: laptop")
-	if a.Store.LastArrival() != before || Got(a.Logins.Settings()).HeldBackBy[0] != "laptop" {
-		t.Error("something was written, or the settings do not name the node")
-	}
-	a.Lacking = nil
 	a.Must(set(api.LoginSettingsRequest{}))
+	if got := a.Store.LastArrival(); got != before {
+		t.Errorf("got %d commits, want the %d from before", got, before)
+	}
 	Heal(a, b, c)
-	c.Must(c.Logins.Suspend(ctx, ByOperator, "ann", false))
+	c.Must(c.Logins.Suspend(ctx, ByOperator, "ann"))
 }
 
 func TestConcurrentSettingsCombineToTheStricter(t *testing.T) {
@@ -55,7 +49,7 @@ func TestConcurrentSettingsCombineToTheStricter(t *testing.T) {
 	})
 	Heal(a, b, c)
 	want := api.LoginSettings{
-		Active: true, Lifetime: "720h", IdleTimeout: "1h", SecondFactor: api.FactorAll, Passwords: true,
+		Lifetime: "720h", IdleTimeout: "1h", SecondFactor: api.FactorAll, Passwords: true,
 		SignUpDomains: []string{"a.example"}, SignUpGroups: []string{}, InvitedOnly: true, GroupLifetime: "1h30m",
 	}
 	for _, r := range []*Replica{a, b, c} {
@@ -81,7 +75,7 @@ func TestSettingsHoldForEarlierLogins(t *testing.T) {
 	if a.Browser(byProvider).User != "" {
 		t.Error("a login has outlived the new lifetime")
 	}
-	a.Must(a.Logins.Suspend(t.Context(), ByOperator, "root", false))
+	a.Must(a.Logins.Suspend(t.Context(), ByOperator, "root"))
 	findings := a.Findings() // the second says that the wiki has no rule
 	if len(findings) != 2 || findings[0].Level != api.LevelAct || findings[1].Level != api.LevelNote {
 		t.Errorf("no admin can log in, and the findings are %+v", findings)
@@ -99,9 +93,9 @@ func TestSuspensionClosesEveryWayIn(t *testing.T) {
 	proxied.Header.Set("Remote-User", "ann")
 	Heal(a, b, c)
 
-	a.Must(a.Logins.Suspend(ctx, ByOperator, "ann", true))
-	a.Must(a.Logins.Suspend(ctx, ByOperator, "bob", true))
-	c.Must(c.Logins.EndAllLogins(ctx, ByOperator, "ann", true)) // concurrent, and not suspended
+	a.Must(a.Logins.Suspend(ctx, ByOperator, "ann"))
+	a.Must(a.Logins.Suspend(ctx, ByOperator, "bob"))
+	c.Must(c.Logins.EndAllLogins(ctx, ByOperator, "ann")) // concurrent, and not suspended
 	Heal(a, b, c)
 	WantError(t, Failure(b.Login("ann", GoodPassword)), "suspended")
 	WantError(t, Failure(b.Logins.LoginExternal(ctx, logins.Client{}, sso.Claims{Issuer: "https://id.example", Subject: "7"})), "suspended")

@@ -11,8 +11,8 @@ import (
 )
 
 // Suspend ends the logins and links of a user, and refuses tokens and new logins until [Service.Resume].
-func (svc *Service) Suspend(ctx context.Context, by authz.Identity, name string, confirmed bool) error {
-	return svc.restrictUser(ctx, by, name, confirmed, func(s *directory.State, id string) error {
+func (svc *Service) Suspend(ctx context.Context, by authz.Identity, name string) error {
+	return svc.restrictUser(ctx, name, func(s *directory.State, id string) error {
 		return s.UpdateStanding(ctx, id, directory.Standing{Suspended: true, Stamp: directory.NewID()}, audit.Note(by, "suspended %s", s.UserName(id)))
 	})
 }
@@ -33,23 +33,21 @@ func (svc *Service) Resume(ctx context.Context, by authz.Identity, name string) 
 }
 
 // EndAllLogins ends the logins and links of a user, whichever nodes have signed them. Tokens stay valid.
-func (svc *Service) EndAllLogins(ctx context.Context, by authz.Identity, name string, confirmed bool) error {
-	return svc.restrictUser(ctx, by, name, confirmed, func(s *directory.State, id string) error {
+func (svc *Service) EndAllLogins(ctx context.Context, by authz.Identity, name string) error {
+	return svc.restrictUser(ctx, name, func(s *directory.State, id string) error {
 		why := audit.Note(by, "ended all logins of %s", s.UserName(id))
 		return s.UpdateStanding(ctx, id, directory.Standing{Suspended: s.Standing(id).Suspended, Stamp: directory.NewID()}, why)
 	})
 }
 
 // restrictUser runs a change of a user that needs a guarded wiki.
-func (svc *Service) restrictUser(
-	ctx context.Context, by authz.Identity, name string, confirmed bool, write func(s *directory.State, id string) error,
-) error {
+func (svc *Service) restrictUser(ctx context.Context, name string, write func(s *directory.State, id string) error) error {
 	return svc.dir.Change(func(s *directory.State) error {
 		id, err := s.FindUser(name)
 		if err != nil {
 			return err
 		}
-		if err := svc.dir.Guard(ctx, s, by, confirmed); err != nil {
+		if err := svc.dir.Guard(ctx, s); err != nil {
 			return err
 		}
 		return write(s, id)

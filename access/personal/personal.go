@@ -1,6 +1,6 @@
 // Package personal gives each user a folder that only they and admins can read.
 //
-// An ordinary rule protects the folder, so older nodes obey it. A second record names its owner, whom package rules
+// An ordinary rule protects the folder. A second record names its owner, whom package rules
 // then lets share it. Both name the user by ID, so a login that is changed or used again takes no folder along.
 package personal
 
@@ -35,15 +35,12 @@ type Wiki interface {
 
 // Service is safe for concurrent use, and starts no goroutine.
 type Service struct {
-	dir          *directory.Directory
-	wiki         Wiki
-	hasOlderPast func() bool
+	dir  *directory.Directory
+	wiki Wiki
 }
 
-// New returns a service. hasOlderPast reports whether somebody may want to go back to a release that knows no rules.
-func New(dir *directory.Directory, wiki Wiki, hasOlderPast func() bool) *Service {
-	return &Service{dir, wiki, hasOlderPast}
-}
+// New returns a service.
+func New(dir *directory.Directory, wiki Wiki) *Service { return &Service{dir, wiki} }
 
 // Describe returns the settings, and the folders that have a rule.
 func (svc *Service) Describe() (api.Personal, error) {
@@ -109,11 +106,6 @@ func (svc *Service) prepareParent(ctx context.Context, s *directory.State, by au
 	}
 	if err := s.CheckRoomOfOwners(); err != nil {
 		return "", err
-	}
-	if !s.Restricted {
-		if err := svc.dir.ActivateRules(ctx, request.Confirm || !svc.hasOlderPast()); err != nil {
-			return "", err
-		}
 	}
 	why := audit.Note(by, "set the rule for %s: read %s; write %s", parent, directory.Admins, directory.Admins)
 	return parent, svc.dir.PutRule(ctx, parent, onlyFor([]string{}), why)

@@ -20,7 +20,7 @@ func (w emptyWiki) Holds(string) (bool, error)            { return false, w.err 
 func (w emptyWiki) EverHeld(string) (bool, error)         { return false, w.err }
 
 func serviceOf(r *Replica) *personal.Service {
-	return personal.New(r.Directory, emptyWiki{}, r.Age.HasOlderPast)
+	return personal.New(r.Directory, emptyWiki{})
 }
 
 func switchOn(r *Replica) {
@@ -36,7 +36,7 @@ func share(r *Replica, token api.Token, folder string) error {
 	if err != nil {
 		return err
 	}
-	return Failure(change.Save(r.T.Context(), false))
+	return Failure(change.Save(r.T.Context()))
 }
 
 func TestFirstUseOnBothSidesOfAPartition(t *testing.T) {
@@ -76,7 +76,7 @@ func TestFirstUseAfterACrash(t *testing.T) {
 
 func TestUnknownPagesAreNotTakenOver(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
-	copying := personal.New(a.Directory, emptyWiki{personal.ErrCopying}, a.Age.HasOlderPast)
+	copying := personal.New(a.Directory, emptyWiki{personal.ErrCopying})
 	WantError(t, copying.Set(t.Context(), ByOperator, api.PersonalRequest{Enabled: true}), "copying")
 	switchOn(a)
 	WantError(t, Failure(copying.Claim(t.Context(), a.Bearer(a.Token("ann")))), "copying")

@@ -125,9 +125,8 @@ func (svc *Service) PlanRemoval(by authz.Principal, folder string) (*Change, err
 // IsRemoval reports whether the folder will follow its parent.
 func (c *Change) IsRemoval() bool { return c.rule.Removed() }
 
-// Save writes the rule. The first one must be supported by all members, and confirmed if the wiki may have run an
-// older release.
-func (c *Change) Save(ctx context.Context, confirmed bool) (shown api.Rule, err error) {
+// Save writes the rule.
+func (c *Change) Save(ctx context.Context) (shown api.Rule, err error) {
 	svc := c.service
 	err = svc.change(func(s policy) error {
 		if c.version != "" && c.version != s.versionOf(c.Folder) {
@@ -142,11 +141,6 @@ func (c *Change) Save(ctx context.Context, confirmed bool) (shown api.Rule, err 
 		}
 		if s.Rule(c.Folder).Removed() {
 			if err := directory.CheckRoom(directory.FullOfRules, s.RuleCount(), directory.MaxRules); err != nil {
-				return err
-			}
-		}
-		if !s.Restricted {
-			if err := svc.dir.ActivateRules(ctx, confirmed || !svc.cfg.HasOlderPast()); err != nil {
 				return err
 			}
 		}

@@ -80,7 +80,7 @@ func TestSimplifyingKeepsExternalRights(t *testing.T) {
 		readers, writers := w.who(authz.Principal.CanRead, "A"), w.who(authz.Principal.CanWrite, "A")
 		shown := Got(w.Rules.SharingOf("A"))
 		shown.Parties = append(shown.Parties, rules.Party{Name: "ted", Level: rules.LevelWrite})
-		saved := Got(Got(w.Rules.PlanLevels(operator, "A", shown)).Save(t.Context(), true))
+		saved := Got(Got(w.Rules.PlanLevels(operator, "A", shown)).Save(t.Context()))
 		nowRead, nowWrite := w.who(authz.Principal.CanRead, "A"), w.who(authz.Principal.CanWrite, "A")
 		if !slices.Equal(nowRead, readers) || !slices.Equal(nowWrite, writers) {
 			t.Fatalf("%q read and %q wrote, but %q and %q do under %+v", readers, writers, nowRead, nowWrite, saved)
@@ -172,8 +172,11 @@ func TestConcurrentVersionsKeepTheMark(t *testing.T) {
 	a.WantReaders("Home", "ann bob")
 }
 
-func TestWikiWithExternalUsersJoinsNoOlderNodes(t *testing.T) {
-	w, other := newMixedWiki(t), NewReplica(t, "b")
-	other.Lacking = []string{"old"}
-	WantError(t, other.Join(w.Replica), "cannot confine them")
+// A node of the minimum release refuses a join of external users unless the other side says that it confines them.
+func TestGreetingNamesAndConfinesExternalUsers(t *testing.T) {
+	for r, want := range map[*Replica]string{newMixedWiki(t).Replica: `"external_users":true,"confines":true`, NewReplica(t, "b"): `"confines":true`} {
+		if got := string(Got(r.Directory.Greeting())); !strings.Contains(got, want) {
+			t.Errorf("got the greeting %s, want %s in it", got, want)
+		}
+	}
 }

@@ -24,8 +24,6 @@ type Config struct {
 	ParseFolder func(string) (string, error)
 	// EverHeld reports whether a page or file has ever had a name, or lain below it. Nil means always.
 	EverHeld func(folder string) (bool, error)
-	// HasOlderPast reports whether somebody may want to go back to a release that knows no rules.
-	HasOlderPast func() bool
 	// ProxyGroups is whether a proxy names groups, whose members the records then do not all know.
 	ProxyGroups bool
 }

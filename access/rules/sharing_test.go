@@ -24,7 +24,7 @@ func TestSharingGivesNoRight(t *testing.T) {
 	operator := authz.Credentials{Operator: true}.Principal()
 	for _, folder := range []string{"Mixed/Below", "Mixed", "Split", "Free"} {
 		before, shown := Got(a.Rules.Rights(operator, folder, true)), Got(a.Rules.SharingOf(folder))
-		Got(Got(a.Rules.PlanLevels(operator, folder, shown)).Save(t.Context(), true))
+		Got(Got(a.Rules.PlanLevels(operator, folder, shown)).Save(t.Context()))
 		after := Got(a.Rules.Rights(operator, folder, true))
 		if !slices.Equal(before.Readers, after.Readers) || !slices.Equal(before.Writers, after.Writers) {
 			t.Errorf("%s: %+v became %+v", folder, before, after)

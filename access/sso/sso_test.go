@@ -291,7 +291,7 @@ func TestDisplayNamesOfSingleSignOn(t *testing.T) {
 
 func TestExternalUserStaysExternal(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
-	terms := invitations.Terms{Role: api.RoleEditor, IsExternal: true, Confirmed: true}
+	terms := invitations.Terms{Role: api.RoleEditor, IsExternal: true}
 	Got(a.Invitations.InvitePerson(t.Context(), ByOperator, invitations.Person{Email: "eve@example.org"}, terms))
 	for _, groups := range [][]string{nil, {"staff"}} { // the invitation is accepted, and then the claims change
 		if p := a.Browser(Got(arrive(a, person("eve", groups...)))); p.Name != "eve" || !p.IsExternal {

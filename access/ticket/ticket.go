@@ -30,7 +30,7 @@ type Ticket struct {
 	First   bool           `json:"f,omitempty"` // the link creates the first admin
 	Epoch   string         `json:"p,omitempty"`
 
-	// Older releases neither write nor check the rest.
+	// Old tickets lack the rest.
 	Issued   int64    `json:"t,omitempty"`
 	Method   string   `json:"m,omitempty"` // of a login: by password or by a provider
 	Standing string   `json:"c,omitempty"` // the stamp of the user's standing

@@ -61,11 +61,11 @@ func (h *Handler) people(route.Call) (p people, err error) {
 
 func (h *Handler) inviteUser(c route.Call, form url.Values) (outcome, error) {
 	if form.Has("revoke") {
-		err := h.Invitations.Revoke(c.Context(), actor(c), form.Get("revoke"), form.Has("confirm"))
+		err := h.Invitations.Revoke(c.Context(), actor(c), form.Get("revoke"))
 		return outcome{Done: i18n.Mark("The link is revoked.")}, err
 	}
 	if form.Has("people") {
-		terms := invitations.Terms{Role: api.Role(form.Get("role")), IsExternal: form.Has("external"), Confirmed: form.Has("confirm")}
+		terms := invitations.Terms{Role: api.Role(form.Get("role")), IsExternal: form.Has("external")}
 		return h.inviteAll(c, form.Get("people"), terms)
 	}
 	return h.showLink(c, api.InvitationRequest{
@@ -89,7 +89,7 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 			return outcome{}, api.BadRequest("email", "change your own address under Your account, which asks for your password")
 		}
 		request := api.UserRequest{
-			Name: form.Get("name"), DisplayName: optional(form, "display"), Role: role, Email: new(form.Get("email")), Confirm: form.Has("confirm"),
+			Name: form.Get("name"), DisplayName: optional(form, "display"), Role: role, Email: new(form.Get("email")),
 		}
 		if isExternal := form.Has("external"); isExternal != form.Has("was_external") { // so an old form keeps a newer mark
 			request.IsExternal = &isExternal
@@ -101,7 +101,7 @@ func (h *Handler) changeUser(c route.Call, form url.Values) (outcome, error) {
 	case "revoke":
 		return outcome{Done: i18n.Mark("The token is revoked.")}, h.Accounts.RevokeToken(ctx, me, u.Name, form.Get("id"))
 	case "suspend":
-		return outcome{Done: i18n.Mark("%s is suspended."), about: []any{u.Name}}, h.Logins.Suspend(ctx, me, u.Name, form.Has("confirm"))
+		return outcome{Done: i18n.Mark("%s is suspended."), about: []any{u.Name}}, h.Logins.Suspend(ctx, me, u.Name)
 	case "resume":
 		return outcome{Done: i18n.Mark("%s can log in again."), about: []any{u.Name}}, h.Logins.Resume(ctx, me, u.Name)
 	case "factor":

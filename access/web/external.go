@@ -29,7 +29,7 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 	if err != nil {
 		return outcome{}, err
 	}
-	terms := invitations.Terms{Role: api.RoleReader, IsExternal: true, Confirmed: form.Has("confirm")}
+	terms := invitations.Terms{Role: api.RoleReader, IsExternal: true}
 	if level == rules.LevelWrite {
 		terms.Role = api.RoleEditor
 	}

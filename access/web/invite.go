@@ -13,7 +13,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/state/capability"
 )
 
 // maxInvitees bounds the people of one form.
@@ -103,8 +102,6 @@ func (h *Handler) inviteAll(c route.Call, list string, terms invitations.Terms) 
 			logins = append(logins, login)
 		case !refused:
 			result.Refused = append(result.Refused, refusedInvitee{person.entry, i18n.Format("%v", err)})
-		case len(logins) == 0 && (problem.Code == capability.Unconfirmed || problem.Code == capability.HeldBack): // that holds for all
-			return outcome{}, err
 		default:
 			result.Refused = append(result.Refused, refusedInvitee{person.entry, problem.Detail})
 		}

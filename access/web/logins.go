@@ -15,8 +15,6 @@ import (
 
 // restrictionRoutes returns the API by which admins see and restrict logins.
 func (h *Handler) restrictionRoutes() []route.Route {
-	confirm := route.Int("confirm", "1 accepts that the first restriction of logins shuts out older releases.")
-	confirmed := func(c route.Call) bool { return route.IsSet(c.Query("confirm")) }
 	return []route.Route{
 		forAdmins("GET", "access/logins", "Shows how people may log in.",
 			route.Returns(func(route.Call) (api.LoginSettings, error) { return h.Logins.Settings() })),
@@ -30,14 +28,14 @@ func (h *Handler) restrictionRoutes() []route.Route {
 			route.Returns(func(c route.Call) (api.Logins, error) { return h.Logins.List(c.R, c.Var("user")) })),
 		forAdmins("DELETE", "users/{user}/logins", "Ends all logins and links of a user.",
 			route.NoContent(func(c route.Call) error {
-				return h.Logins.EndAllLogins(c.Context(), actor(c), c.Var("user"), confirmed(c))
-			}), confirm),
+				return h.Logins.EndAllLogins(c.Context(), actor(c), c.Var("user"))
+			})),
 		forAdmins("DELETE", "users/{user}/logins/{id}", "Ends one login of a user.",
 			route.NoContent(func(c route.Call) error { return h.Logins.EndListedLogins(c.R, actor(c), c.Var("user"), c.Var("id")) })),
 		forAdmins("PUT", "users/{user}/suspension", "Suspends a user.",
 			route.NoContent(func(c route.Call) error {
-				return h.Logins.Suspend(c.Context(), actor(c), c.Var("user"), confirmed(c))
-			}), confirm),
+				return h.Logins.Suspend(c.Context(), actor(c), c.Var("user"))
+			})),
 		forAdmins("DELETE", "users/{user}/suspension", "Ends the suspension of a user.",
 			route.NoContent(func(c route.Call) error { return h.Logins.Resume(c.Context(), actor(c), c.Var("user")) })),
 		forAdmins("DELETE", "users/{user}/second-factor", "Resets the second factor of a user.",
@@ -46,8 +44,8 @@ func (h *Handler) restrictionRoutes() []route.Route {
 			listing(func(route.Call) ([]api.OpenInvitation, error) { return h.Invitations.List() })),
 		forAdmins("DELETE", "users/{user}/invitation", "Revokes the link of a user.",
 			route.NoContent(func(c route.Call) error {
-				return h.Invitations.Revoke(c.Context(), actor(c), c.Var("user"), confirmed(c))
-			}), confirm),
+				return h.Invitations.Revoke(c.Context(), actor(c), c.Var("user"))
+			})),
 	}
 }
 
@@ -113,7 +111,7 @@ func (h *Handler) endOwnLogins(c route.Call, form url.Values) (outcome, error) {
 	if err := h.confirmPassword(c, form); err != nil {
 		return outcome{}, err
 	}
-	return outcome{redirect: "/-/profile/logins"}, h.endLogins(c, me.Name, form, false)
+	return outcome{redirect: "/-/profile/logins"}, h.endLogins(c, me.Name, form)
 }
 
 func (h *Handler) endUserLogins(c route.Call, form url.Values) (outcome, error) {
@@ -121,15 +119,15 @@ func (h *Handler) endUserLogins(c route.Call, form url.Values) (outcome, error) 
 	if err != nil {
 		return outcome{}, err
 	}
-	return outcome{Done: i18n.Mark("The logins have ended.")}, h.endLogins(c, u.Name, form, form.Has("confirm"))
+	return outcome{Done: i18n.Mark("The logins have ended.")}, h.endLogins(c, u.Name, form)
 }
 
-func (h *Handler) endLogins(c route.Call, name string, form url.Values, confirmed bool) error {
+func (h *Handler) endLogins(c route.Call, name string, form url.Values) error {
 	switch form.Get("action") {
 	case "chosen":
 		return h.Logins.EndListedLogins(c.R, actor(c), name, form["id"]...)
 	case "all":
-		return h.Logins.EndAllLogins(c.Context(), actor(c), name, confirmed)
+		return h.Logins.EndAllLogins(c.Context(), actor(c), name)
 	}
 	return errAction(form)
 }
@@ -149,7 +147,6 @@ func (h *Handler) changeLoginSettings(c route.Call, form url.Values) (outcome, e
 		SignUpGroups:  &lines,
 		InvitedOnly:   new(form.Has("invited")),
 		GroupLifetime: duration("claims"),
-		Confirm:       form.Has("confirm"),
 	})
 	return outcome{Done: i18n.Mark("Saved.")}, err
 }

@@ -105,7 +105,7 @@ func (h *Handler) forward(c route.Call, title, target string) error {
 	return screen[string]{name: "forward", title: title, load: load}.serve(h, c)
 }
 
-// attemptOf returns the attempt that a browser has begun, or nil. One without a pin is from an older node, or from a
+// attemptOf returns the attempt that a browser has begun, or nil. One without a pin may be from a
 // site under a sibling name, so it cannot replace a pinned login.
 func attemptOf(c route.Call) url.Values {
 	cookie := logins.Pinned(c.R, attemptCookie)

@@ -121,7 +121,7 @@ func (h personalHandler) changeSettings(c route.Call, form url.Values) (outcome,
 		return outcome{Done: i18n.Mark("Saved.")}, h.Guests.SetSettings(c.Context(), actor(c), api.GuestSettings{Allowed: form.Has("allowed")})
 	case "personal":
 		settings, notes, err := h.set(c, api.PersonalRequest{
-			Enabled: form.Has("enabled"), Parent: strings.TrimSpace(form.Get("parent")), Outside: new(form.Has("outside")), Confirm: form.Has("confirm"),
+			Enabled: form.Has("enabled"), Parent: strings.TrimSpace(form.Get("parent")), Outside: new(form.Has("outside")),
 		})
 		return outcome{Done: i18n.Mark("Saved."), Notes: notes, Warnings: settings.Warnings}, err
 	}

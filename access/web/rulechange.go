@@ -18,9 +18,8 @@ import (
 // Every change of a rule passes through this file, which compares the readers before and after it. A form asks
 // first. The API has never asked, so it goes on, and warns.
 
-// choices are what the maker of a change has accepted or asked for.
+// choices are what the maker of a change has asked for.
 type choices struct {
-	confirmed bool // the first rule may shut out older releases
 	moveFiles bool
 	openFiles bool
 	closeOld  bool
@@ -28,7 +27,7 @@ type choices struct {
 
 func choicesOf(form url.Values) choices {
 	return choices{
-		confirmed: form.Has("confirm"), moveFiles: form.Has("attachments"), openFiles: form.Has("open_files"), closeOld: form.Has("close_old"),
+		moveFiles: form.Has("attachments"), openFiles: form.Has("open_files"), closeOld: form.Has("close_old"),
 	}
 }
 
@@ -43,7 +42,7 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 		return api.Rule{}, err
 	}
 	rule, notes, err := h.apply(c, change, choices{
-		confirmed: request.Confirm, moveFiles: request.Attachments, openFiles: request.OpenFiles, closeOld: request.CloseOld,
+		moveFiles: request.Attachments, openFiles: request.OpenFiles, closeOld: request.CloseOld,
 	})
 	rule.Warnings = append(rule.Warnings, api.Map(append(gains, notes...), i18n.Message.String)...)
 	return rule, err
@@ -178,7 +177,7 @@ func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api
 	if err := h.Guests.DropRemovedReaders(c.Context()); err != nil {
 		return api.Rule{}, nil, err
 	}
-	rule, err := change.Save(c.Context(), chosen.confirmed)
+	rule, err := change.Save(c.Context())
 	if err != nil {
 		return rule, nil, err
 	}

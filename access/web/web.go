@@ -102,7 +102,6 @@ func New(cfg Config) *Handler {
 			"hasOIDC":      func() bool { return cfg.OIDC.Issuer != "" },
 			"hasLogoutURL": func() bool { return cfg.LogoutURL != "" },
 			"hasEditToken": func() bool { return cfg.EditToken },
-			"hasOlderPast": cfg.Age.HasOlderPast,
 			"passwordsOff": cfg.Logins.PasswordsOff,
 			"roles":        func() []api.Role { return []api.Role{api.RoleReader, api.RoleEditor, api.RoleAdmin} },
 		}), templates, "templates/*.html")

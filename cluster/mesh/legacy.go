@@ -7,8 +7,7 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// legacyVersion is the first byte of the frames and the node records of release 0.1.0. Its stored
-// records are read; its frames are only recognized.
+// legacyVersion is the first byte of node records of format 1, which a data directory may still hold.
 const legacyVersion = 1
 
 // parseLegacyRecord decodes a node record of format 1: version (1), node ID (32), name, number of
@@ -29,7 +28,7 @@ func parseLegacyRecord(b []byte) (id format.NodeID, incarnation uint64, r *Recor
 }
 
 // restoreLegacy lists and dials a node by its record of format 1, until a current one arrives. It
-// reports whether the record decodes. The stored value stays, so that a rollback finds it.
+// reports whether the record decodes.
 func (c *Core) restoreLegacy(value []byte) bool {
 	id, incarnation, r, err := parseLegacyRecord(value)
 	if err != nil {
@@ -43,20 +42,4 @@ func (c *Core) restoreLegacy(value []byte) bool {
 		n.record, n.recordAt, n.known, n.legacy = r, c.now, true, true
 	}
 	return true
-}
-
-// speaksOurProtocol looks at the first frame of a link, and takes the link down if it is of protocol
-// 1. The connection stays open and silent until the neighbor closes it: the neighbor would redial
-// at once, and it takes each of our frames for an attack.
-func (c *Core) speaksOurProtocol(l *link, frame []byte) bool {
-	if l.greeted {
-		return true
-	}
-	n := l.node
-	l.greeted, n.outdated = true, len(frame) > 0 && frame[0] == legacyVersion
-	if n.outdated {
-		c.alarm(Alarm{Kind: AlarmVersion, Node: n.id, Text: "version mismatch: " + c.nameOf(n) + " speaks mesh protocol 1, this node 2; they exchange nothing until it is upgraded"})
-		c.linkDown(l)
-	}
-	return !n.outdated
 }

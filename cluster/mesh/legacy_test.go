@@ -36,25 +36,6 @@ func TestLegacyRecordIsDialed(t *testing.T) {
 	}
 }
 
-func TestLegacyNeighborIsNamed(t *testing.T) {
-	peer := format.NodeID{2}
-	c := loneCore(t, peer, legacyRecord(peer))
-	for range 2 * maxFaults {
-		c.LinkUp(1, peer, LinkInfo{})
-		c.Receive(1, peer, []byte{legacyVersion, 1, 0})
-	}
-	var out Outputs
-	c.Take(&out)
-	if h := c.Health()[0]; !h.Outdated || h.Link != "down" || len(out.Alarms) != 1 || out.Alarms[0].Kind != AlarmVersion {
-		t.Errorf("%+v, alarms %v", h, out.Alarms)
-	}
-	c.LinkUp(1, peer, LinkInfo{})
-	c.Receive(1, peer, []byte{frameVersion, 1, 0})
-	if h := c.Health()[0]; h.Outdated || h.Link != "up" {
-		t.Errorf("after its upgrade: %+v", h)
-	}
-}
-
 func FuzzLegacyRecord(f *testing.F) {
 	f.Add(legacyRecord(format.NodeID{2}).Value)
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -20,7 +20,6 @@ type link struct {
 	heard      Time // when the neighbor last said anything
 	rtt        time.Duration
 	handshake  time.Duration
-	greeted    bool          // a frame has arrived
 	guesses    int           // further measurements that may correct the round trip at once
 	joinsSites bool          // no fast path to the neighbor was certain before
 	unproven   int           // frames of padding that must pass first
@@ -234,7 +233,7 @@ func (c *Core) receive(peer format.NodeID, b []byte) {
 		return
 	}
 	l := n.link
-	if !c.mayRead(l, len(b)) || !c.speaksOurProtocol(l, b) {
+	if !c.mayRead(l, len(b)) {
 		return
 	}
 	f, err := parseFrame(b)

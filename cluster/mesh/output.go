@@ -107,7 +107,7 @@ const (
 	AlarmTwin      AlarmKind = "twin"       // another process uses this node's key
 	AlarmFull      AlarmKind = "full"       // a limit was reached
 	AlarmState     AlarmKind = "state"      // stored state is damaged
-	AlarmVersion   AlarmKind = "version"    // a neighbor runs a release that cannot talk to this one
+	AlarmVersion   AlarmKind = "version"    // a member is refused because of its release; the node raises it
 	AlarmBanned    AlarmKind = "banned"
 	AlarmHostile   AlarmKind = "hostile" // a neighbor breaks the rules again and again
 	AlarmDead      AlarmKind = "dead"

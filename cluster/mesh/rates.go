@@ -83,7 +83,7 @@ func (c *Core) RoundTripTo(id format.NodeID) (sum time.Duration, reachable bool)
 	from := c.self()
 	for _, place := range hops {
 		to := c.table.nodes[place]
-		estimate := 2 * min(c.LinkCost(from.id, to.id), time.Hour) // for a new link, or one between older releases
+		estimate := 2 * min(c.LinkCost(from.id, to.id), time.Hour) // for a new link
 		sum += cmp.Or(c.measuredBy(from, to).roundTrip, c.measuredBy(to, from).roundTrip, estimate)
 		from = to
 	}

@@ -18,7 +18,7 @@ import (
 // mostly one states it.
 const restateAfter = 5 * time.Second
 
-// removalSuffix ends the key of a stored removal. Older releases ignore all keys below "gone/".
+// removalSuffix ends the key of a stored removal.
 const removalSuffix = "/incarnation"
 
 // removal is the stored fact that a node was removed, and has not come back.
@@ -121,7 +121,7 @@ func (c *Core) restoreRemoval(key string, value []byte) {
 	}
 }
 
-// tickRemovals states the stored removals that no reachable node states. Nodes that join later, older releases and
+// tickRemovals states the stored removals that no reachable node states. Nodes that join later and
 // the quorum know only those in the map.
 func (c *Core) tickRemovals() {
 	t := &c.table

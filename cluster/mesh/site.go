@@ -22,7 +22,7 @@ const (
 	distantTime = 20 * time.Second
 	// surplusAge is how long a second link across a line stays, so that the records of all ends can arrive.
 	surplusAge = 30 * time.Second
-	// distantSuffix follows known/<id> in the stored note that a node is distant. Older releases ignore it.
+	// distantSuffix follows known/<id> in the stored note that a node is distant.
 	distantSuffix = "/distant"
 )
 

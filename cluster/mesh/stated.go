@@ -15,7 +15,7 @@ import (
 // depend on it. So each node stores the statements of the others, and forgets one only once its absence is certain.
 
 const (
-	// statedSuffix follows known/<id> in the stored statement of a node. Older releases ignore it.
+	// statedSuffix follows known/<id> in the stored statement of a node.
 	statedSuffix = "/site"
 	// statementTime is how long an entry may follow the record of its owner across slow lines.
 	statementTime = 10 * time.Minute
@@ -96,7 +96,7 @@ func (c *Core) holdsSameMap(n *node) {
 	}
 }
 
-// tickStatements forgets the sites of nodes that have come back with an older release, or from an old backup.
+// tickStatements forgets the sites of nodes that have come back without a statement, as from an old backup.
 func (c *Core) tickStatements() {
 	for _, n := range c.table.nodes[1:] {
 		s := &n.stated

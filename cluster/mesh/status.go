@@ -332,7 +332,6 @@ type Health struct {
 	// StalledIn is for how long commits that it holds have not come closer, although a link was up.
 	// StalledOut is for how long it has lacked commits of this node without storing any.
 	StalledIn, StalledOut float64
-	Outdated              bool // it runs a release that cannot talk to this one
 }
 
 // Health describes all other nodes, by name.
@@ -341,7 +340,7 @@ func (c *Core) Health() (all []Health) {
 		if n == c.self() {
 			continue
 		}
-		h := Health{ID: n.id, Name: c.nameOf(n), State: c.stateOf(n), Addresses: n.record.Addresses, Version: n.record.Version, Link: "down", Lacks: c.lag(n), Leads: c.lead(n), Outdated: n.outdated}
+		h := Health{ID: n.id, Name: c.nameOf(n), State: c.stateOf(n), Addresses: n.record.Addresses, Version: n.record.Version, Link: "down", Lacks: c.lag(n), Leads: c.lead(n)}
 		if n.link != nil {
 			h.Link, h.RTT = "up", n.link.rtt.Seconds()
 			h.StalledIn, h.StalledOut = c.stalledIn(n).Seconds(), c.stalledOut(n).Seconds()

@@ -25,8 +25,6 @@ type node struct {
 	record *Record
 	// legacy says that record comes from disk in format 1. Then entry has no value, and is not in the map.
 	legacy bool
-	// outdated says that the node spoke protocol 1 on its last link.
-	outdated bool
 	// recordAt is when the record arrived, and recordFrom the neighbor that sent it, or nil.
 	recordAt   Time
 	recordFrom *node
@@ -271,7 +269,7 @@ func (c *Core) setRecord(n *node, e *replicated.Entry, r *Record) {
 		n.distance.metAt = c.now
 	}
 	isNew := n.record == nil || n.entry.Incarnation != e.Incarnation
-	n.entry, n.record, n.sponsor, n.legacy, n.outdated = e, r, r.Sponsor, false, false
+	n.entry, n.record, n.sponsor, n.legacy = e, r, r.Sponsor, false
 	c.table.pathsOld = true
 	c.persistNode(n)
 	c.obeyForgotten()

@@ -40,7 +40,7 @@ func (c *Core) isKnown(id format.NodeID) bool {
 	return n != nil && n.known
 }
 
-// endsHere reports whether all that is vouched for of a node is here. A neighbor of an older release can hold more,
+// endsHere reports whether all that is vouched for of a node is here. A neighbor can hold more,
 // from another backup. That is not missing here: the store would refuse it. The admission of a known node is only late.
 func (c *Core) endsHere(id format.NodeID) bool {
 	_, vouched := c.vector.vouched[id]

@@ -9,12 +9,6 @@ import (
 	"github.com/erwik/erwik/storage/format"
 )
 
-// carriedMesh is a [Mesh] that knows of members which only sticks reach.
-type carriedMesh interface {
-	HasCarried() bool
-	IsCarried(storage.NodeID) bool
-}
-
 // errCarried is an [ErrNoLeader].
 func errCarried() error {
 	err := errors.New("the history for git is decided at a site that only a stick reaches: " +
@@ -22,24 +16,14 @@ func errCarried() error {
 	return cause.Mark(cause.Mark(err, ErrNoLeader), cause.ErrDecidedElsewhere)
 }
 
-// carried returns nil unless there may be carried members.
-func (q *Quorum) carried() carriedMesh {
-	if m, ok := q.cfg.Mesh.(carriedMesh); ok && m.HasCarried() {
-		return m
-	}
-	return nil
-}
-
 // decidedElsewhere reports whether decisions come by stick.
 func (q *Quorum) decidedElsewhere() bool {
-	m := q.carried()
-	return m != nil && m.IsCarried(q.lastDecider())
+	return q.cfg.Mesh.HasCarried() && q.cfg.Mesh.IsCarried(q.lastDecider())
 }
 
 // isBystander reports whether a member is carried, and no voter: the decisions were made at this site.
 func (q *Quorum) isBystander(id storage.NodeID, reachable []storage.NodeID) bool {
-	m := q.carried()
-	return m != nil && m.IsCarried(id) && slices.Contains(reachable, q.lastDecider())
+	return q.cfg.Mesh.IsCarried(id) && slices.Contains(reachable, q.lastDecider())
 }
 
 // lastDecider returns who has signed the last decision, or else is to make the first. It is zero if that cannot be read.

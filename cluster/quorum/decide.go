@@ -169,7 +169,7 @@ const requestsEvery = 100 * time.Millisecond
 // watchRequests notifies a leader after each change of the lists, if they hold a request. It returns after Close.
 func (q *Quorum) watchRequests() {
 	for {
-		listed := q.listChanged()
+		listed := q.cfg.Mesh.ListChanged()
 		q.mu.Lock()
 		leads, notify := q.leads, q.notify
 		q.mu.Unlock()
@@ -179,9 +179,7 @@ func (q *Quorum) watchRequests() {
 		if !task.Sleep(q.ctx, requestsEvery) {
 			return
 		}
-		if listed != nil {
-			task.Wait(q.ctx, 0, listed)
-		}
+		task.Wait(q.ctx, 0, listed)
 	}
 }
 

@@ -10,10 +10,6 @@ import (
 
 // Near voters decide quickly. But distant ones are better than a single one, with which git stops.
 
-// WideVotesCapability says that a node votes across a wide link even while its cost is that of a slow line. Earlier
-// releases close such connections, so a leader that counted on them would lose its majority. It is never activated.
-const WideVotesCapability = "wide-votes"
-
 const (
 	// nearTrip is the longest round trip that quickLink allows.
 	nearTrip = 2 * quickLink
@@ -68,15 +64,7 @@ func (q *Quorum) hasWidePath(node storage.NodeID) bool {
 // because they have found it wide.
 func (q *Quorum) wideLink(a, b storage.NodeID) (roundTrip time.Duration, wide bool) {
 	roundTrip, wide = q.between(a, b)
-	if !wide {
-		return roundTrip, false
-	}
-	cost := q.cfg.Mesh.LinkCost(a, b)
-	if cost < routing.Slow && !q.pathTo(a).Distant && !q.pathTo(b).Distant {
-		return roundTrip, true
-	}
-	able := q.nodesWith(WideVotesCapability)
-	return roundTrip, cost < routing.Far && able[a.String()] && able[b.String()]
+	return roundTrip, wide && q.cfg.Mesh.LinkCost(a, b) < routing.Far
 }
 
 func (q *Quorum) between(a, b storage.NodeID) (roundTrip time.Duration, wide bool) {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/cluster/mesh"
-	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/cluster/routing"
 	"github.com/erwik/erwik/storage"
 )
@@ -15,9 +14,9 @@ import (
 // cities is a mesh whose nodes are named by letters.
 type cities struct {
 	Mesh
-	roundTrip             time.Duration
-	together, thin, older string // nodes
-	stated                bool   // each node states a site of its own
+	roundTrip                  time.Duration
+	together, thin, unmeasured string // nodes
+	stated                     bool   // each node states a site of its own
 }
 
 func among(names string, id storage.NodeID) bool { return strings.IndexByte(names, id[0]) >= 0 }
@@ -30,7 +29,7 @@ func (c cities) LinkCost(a, b storage.NodeID) time.Duration {
 }
 
 func (c cities) Between(a, b storage.NodeID) (time.Duration, bool) {
-	if among(c.older, a) || among(c.older, b) {
+	if among(c.unmeasured, a) || among(c.unmeasured, b) {
 		return 0, false
 	}
 	return 2 * c.LinkCost(a, b), !among(c.thin, a) && !among(c.thin, b)
@@ -60,7 +59,7 @@ func TestDistantVoters(t *testing.T) {
 		"beyond it":                    {cities{roundTrip: 400 * time.Millisecond}, "a", "abc", "", "a"},
 		"two and one":                  {cities{roundTrip: far, together: "ab"}, "a", "abc", "", "abc"},
 		"a thin line":                  {cities{roundTrip: far, thin: "c"}, "a", "abc", "", "a"},
-		"an older node":                {cities{roundTrip: far, older: "c"}, "a", "abc", "", "a"},
+		"no measurement yet":           {cities{roundTrip: far, unmeasured: "c"}, "a", "abc", "", "a"},
 		"stated sites":                 {cities{roundTrip: far, stated: true}, "a", "abc", "", "a"},
 		"three are near":               {cities{roundTrip: far, together: "ade"}, "a", "abcde", "", "ade"},
 		"near ones replace far ones":   {cities{roundTrip: far, together: "ade"}, "abc", "abcde", "", "ade"},
@@ -80,8 +79,7 @@ func TestDistantVoters(t *testing.T) {
 // congested is the mesh of a, b and c after a congestion: all its links cost as much as slow lines.
 type congested struct {
 	cities
-	relayed bool   // the link between a and c is closed, and b lies between them
-	lacking string // the nodes without WideVotesCapability
+	relayed bool // the link between a and c is closed, and b lies between them
 }
 
 func (c congested) LinkCost(a, b storage.NodeID) time.Duration {
@@ -98,15 +96,6 @@ func (c congested) PathTo(node storage.NodeID) mesh.Path {
 	return mesh.Path{Next: node, Linked: true, Distant: true}
 }
 
-func (c congested) List(replicated.Kind) (all []*replicated.Entry) {
-	for _, node := range []storage.NodeID{{'a'}, {'b'}, {'c'}} {
-		if !among(c.lacking, node) {
-			all = append(all, &replicated.Entry{Owner: node, Value: []byte("quiet " + WideVotesCapability)})
-		}
-	}
-	return all
-}
-
 func TestVotesGoByRoundTripAndRate(t *testing.T) {
 	far := cities{roundTrip: 150 * time.Millisecond}
 	for name, c := range map[string]struct {
@@ -116,7 +105,6 @@ func TestVotesGoByRoundTripAndRate(t *testing.T) {
 		"a wide link":          {congested{cities: far}, true, true},
 		"a thin line":          {congested{cities: cities{roundTrip: far.roundTrip, thin: "c"}}, false, false},
 		"a satellite":          {congested{cities: cities{roundTrip: 600 * time.Millisecond}}, false, false},
-		"an earlier release":   {congested{cities: far, lacking: "c"}, false, false},
 		"a relay":              {congested{cities: far, relayed: true}, true, false},
 		"a thin line after it": {congested{cities: cities{roundTrip: far.roundTrip, thin: "c"}, relayed: true}, false, false},
 		"a long way round":     {congested{cities: cities{roundTrip: 200 * time.Millisecond}, relayed: true}, false, false},

@@ -31,6 +31,9 @@ func (p *pair) List(replicated.Kind) []*replicated.Entry              { return n
 func (p *pair) Reachable() []storage.NodeID                           { return nil }
 func (p *pair) LinkCost(storage.NodeID, storage.NodeID) time.Duration { return 0 }
 func (p *pair) Detour(storage.NodeID) bool                            { return false }
+func (p *pair) ListChanged() <-chan struct{}                          { return nil }
+func (p *pair) IsCarried(storage.NodeID) bool                         { return false }
+func (p *pair) HasCarried() bool                                      { return false }
 func (p *pair) Distant() bool                                         { return false }
 func (p *pair) Joined() bool                                          { return false }
 

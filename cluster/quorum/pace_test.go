@@ -6,25 +6,20 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/erwik/erwik/cluster/replicated"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
-// changingMesh counts how often its capabilities are listed.
+// changingMesh counts how often the pace and the requests are looked at. Each look first asks for the next change.
 type changingMesh struct {
 	joinedMesh
 	changes task.Signal
 	lists   atomic.Int32
 }
 
-func (m *changingMesh) ListChanged() <-chan struct{} { return m.changes.Changed() }
-
-func (m *changingMesh) List(kind replicated.Kind) []*replicated.Entry {
-	if kind == replicated.KindCapabilities {
-		m.lists.Add(1)
-	}
-	return nil
+func (m *changingMesh) ListChanged() <-chan struct{} {
+	m.lists.Add(1)
+	return m.changes.Changed()
 }
 
 func TestLeaderSetsItsPaceOnlyAfterChanges(t *testing.T) {
@@ -46,8 +41,8 @@ func TestLeaderSetsItsPaceOnlyAfterChanges(t *testing.T) {
 			synctest.Wait()
 		}
 		timing.Pause(2 * paceEvery)
-		if got := mesh.lists.Load(); got != 2 {
-			t.Errorf("it has looked %d times, want once for the first change, and once for all others", got)
+		if got := mesh.lists.Load(); got != 4 {
+			t.Errorf("it has looked %d times, want twice for the first change, and twice for all others", got)
 		}
 	})
 }

@@ -2,25 +2,19 @@ package quorum
 
 import (
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/erwik/erwik/cluster/replicated"
 )
 
 // An idle leader of hashicorp/raft sends each follower nine requests a second that say nothing new. That rate follows
-// from its lease, which cannot change while Raft runs, and must suit followers of older releases. So the transport
+// from its lease, which cannot change while Raft runs. So the transport
 // leaves most of these requests out, and repeats the follower's last answer to Raft.
 //
 // That is safe: a request without entries commits nothing, and no read relies on the lease. A leader that is cut off
 // merely steps down quietEvery later.
-
-// QuietCapability says that a node waits for the rare heartbeats of an idle leader. It is never activated.
-const QuietCapability = "quiet"
 
 const (
 	// quietEvery is the time between two heartbeats of an idle leader.
@@ -84,34 +78,18 @@ func (t *quietTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, 
 	return nil
 }
 
-// listWatcher is a Mesh that tells when List has other results, as *cluster.Node does. Any other Mesh is polled.
-type listWatcher interface {
-	ListChanged() <-chan struct{}
-}
-
-// listChanged returns a channel that is closed when List may have other results, or nil if the Mesh must be polled.
-func (q *Quorum) listChanged() <-chan struct{} {
-	if mesh, ok := q.cfg.Mesh.(listWatcher); ok {
-		return mesh.ListChanged()
-	}
-	return nil
-}
-
-// pace keeps a leader quiet while all members of Raft support that, and a follower patient while its leader does.
+// pace keeps a leader quiet while all members of Raft can be reached, and a follower patient while its leader can.
 // It returns when the voter stops.
 func (q *Quorum) pace(v *voter) {
 	observed := make(chan raft.Observation, 1) // Raft reports each change of its state, its leader and its followers
 	v.raft.RegisterObserver(raft.NewObserver(observed, false, nil))
 	for {
-		listed := q.listChanged()
+		listed := q.cfg.Mesh.ListChanged()
 		holds := q.setPace(v)
 		select {
 		case <-v.layer.ctx.Done():
 			return
 		case <-time.After(paceEvery): // in a large mesh, the lists may change all the time
-		}
-		if listed == nil {
-			continue
 		}
 		select {
 		case <-v.layer.ctx.Done():
@@ -125,34 +103,29 @@ func (q *Quorum) pace(v *voter) {
 
 // setPace chooses one of the two paces. It returns how long that choice holds, unless Raft or the mesh reports a change.
 func (q *Quorum) setPace(v *voter) (holds time.Duration) {
-	state, members, supports := v.raft.State(), v.members(), q.nodesWith(QuietCapability)
-	older := slices.ContainsFunc(members, func(m member) bool { return !supports[m.id] })
-	v.net.quiet.Store(state == raft.Leader && len(members) > 1 && !older)
+	state, members := v.raft.State(), v.members()
+	reachable := map[string]bool{} // by the names in Raft
+	for _, id := range q.cfg.Mesh.Reachable() {
+		reachable[id.String()] = true
+	}
+	someAway := slices.ContainsFunc(members, func(m member) bool { return !reachable[m.id] })
+	v.net.quiet.Store(state == raft.Leader && len(members) > 1 && !someAway)
 
 	// Raft's own timer would take up to three timeouts to notice a silent leader. A shorter timeout makes it look
-	// at once. So it does as soon as the mesh has lost the leader, and with it its capabilities.
+	// at once. So it does as soon as the mesh has lost the leader.
 	_, leader := v.raft.LeaderWithID()
 	silence := time.Since(v.raft.LastContact())
 	timeout := electionTime
 	switch {
 	case state == raft.Leader:
 		holds = time.Hour
-	case state == raft.Follower && supports[string(leader)] && silence < quietTimeout:
+	case state == raft.Follower && reachable[string(leader)] && silence < quietTimeout:
 		timeout, holds = quietTimeout, quietTimeout-silence
 	}
 	if err := v.setTimeout(timeout); err != nil {
 		q.log.Error("set how long to wait for the leader", "err", err)
 	}
 	return holds
-}
-
-// nodesWith returns the reachable nodes that announce a capability, by their names in Raft.
-func (q *Quorum) nodesWith(capability string) map[string]bool {
-	nodes := map[string]bool{}
-	for _, e := range q.cfg.Mesh.List(replicated.KindCapabilities) {
-		nodes[e.Owner.String()] = slices.Contains(strings.Fields(string(e.Value)), capability)
-	}
-	return nodes
 }
 
 func (v *voter) setTimeout(timeout time.Duration) error {

@@ -50,7 +50,7 @@ func TestQuietTransportSendsAllNews(t *testing.T) {
 		}
 		heartbeat := raft.AppendEntriesRequest{Term: 1}
 		check("the first heartbeat", heartbeat, true)
-		check("a heartbeat beside older voters", heartbeat, true)
+		check("a heartbeat that is not quiet", heartbeat, true)
 		transport.quiet.Store(true)
 		check("a repeated heartbeat", heartbeat, false)
 

@@ -27,6 +27,8 @@ type Mesh interface {
 	// Set and List share facts with all nodes.
 	Set(kind replicated.Kind, key string, value []byte) error
 	List(kind replicated.Kind) []*replicated.Entry
+	// ListChanged returns a channel that is closed when List or Reachable may have other results.
+	ListChanged() <-chan struct{}
 	// Reachable returns all nodes that can be reached, this one included.
 	Reachable() []storage.NodeID
 	// LinkCost returns the time that an edit takes over the link of two nodes. It is very long if there is none.
@@ -38,6 +40,9 @@ type Mesh interface {
 	Distant() bool
 	// Joined reports whether this node has found the mesh that it has to join.
 	Joined() bool
+	// IsCarried reports whether only sticks reach a member, and HasCarried whether that may hold for any.
+	IsCarried(node storage.NodeID) bool
+	HasCarried() bool
 }
 
 // Config configures a Quorum.

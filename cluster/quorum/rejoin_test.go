@@ -171,7 +171,7 @@ func TestFounderIsBannedWhileItAddsVoters(t *testing.T) {
 				for _, q := range others {
 					e := entryOf(&format.Decision{Quorum: founder.current().id, Number: 1})
 					check(t, q.publish(&e)) // without a decision, the next member would begin the first quorum
-					check(t, q.cfg.Store.Ban(t.Context(), founder.self, "founder"))
+					check(t, q.cfg.Store.Ban(t.Context(), storage.BanTarget{Node: founder.self, Name: "founder"}))
 				}
 				awaitOneLeader(t, others...)
 			})

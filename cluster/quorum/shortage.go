@@ -10,7 +10,7 @@ import (
 )
 
 // A decision names only files that the leader and most voters have. So a node that lacks room for files would stop
-// main. It suspends itself as on a full disk, which leaders and voters of all releases can deal with.
+// main. It suspends itself as on a full disk.
 
 var errShortage = errors.New("it has no room for all files")
 

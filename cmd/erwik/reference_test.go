@@ -65,7 +65,7 @@ type reference struct {
 }
 
 func (r *reference) sharedParts() string {
-	text := "\n## Shared flags\n\nEach command below names those of these flags that it takes.\n\n```\n" + helpcmd.FlagLines(&r.flags) + "```\n"
+	text := "\n## Shared flags\n\nEach command below names those of these flags that it takes. All commands take `--yes`, which has an effect only where it is listed.\n\n```\n" + helpcmd.FlagLines(&r.flags) + "```\n"
 	text += "\n## Orders of credentials\n\nEach command below names one of these rows. It sends the first credential of that row that it finds.\n"
 	text += "A command whose row lacks \"the key in the data directory\" has no default for `--data`.\n\n| order | credentials |\n|---|---|\n"
 	for i, order := range r.orders {
@@ -78,7 +78,7 @@ func (r *reference) sharedParts() string {
 func (r *reference) split(c *cobra.Command) (own *pflag.FlagSet, line string) {
 	own = helpcmd.UnsortedFlags()
 	var names []string
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+	cli.ListedFlags(c).VisitAll(func(f *pflag.Flag) {
 		if !slices.Contains(sharedFlags[f.Name], f.Usage) {
 			own.AddFlag(f)
 			return

@@ -26,14 +26,13 @@ func TestModuleVersion(t *testing.T) {
 	}
 }
 
-// TestVersionsAgree: the program, make, the Debian package, the chart and the manual name the same release.
+// TestVersionsAgree: the program, make, the Debian package, the chart and the changelog name the same release.
 func TestVersionsAgree(t *testing.T) {
 	t.Chdir("../..")
 	for file, want := range map[string]string{
 		"Makefile":                     "\nVERSION ?= $(shell deploy/version)\n",
 		"deploy/debian/nfpm.yaml":      "\nversion: ${DEB_VERSION}\n",
 		"deploy/helm/erwik/Chart.yaml": "\nversion: " + release + "\nappVersion: \"" + release + "\"\n",
-		"docs/operate/upgrading.md":    "\n| " + release + " |",
 		"CHANGELOG.md":                 "\n## " + release,
 	} {
 		if text, err := os.ReadFile(file); err != nil || !strings.Contains(string(text), want) {

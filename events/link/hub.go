@@ -48,6 +48,9 @@ type Handler interface {
 	Up(peer format.NodeID, rtt time.Duration, remote string)
 	Frame(peer format.NodeID, frame []byte) // the handler owns the slice
 	Down(peer format.NodeID, reason error)
+	// Signal gets a short message about the connections between two neighbors. Signals travel beside the frames, and
+	// in no order with them. It must not block, and owns the slice.
+	Signal(peer format.NodeID, message []byte)
 }
 
 // Hub holds the links of this node.
@@ -233,9 +236,6 @@ func (h *Hub) Dial(ctx context.Context, peer format.NodeID, conn net.Conn) error
 		nats.PingInterval(time.Hour), nats.MaxPingsOutstanding(5), nats.IgnoreDiscoveredServers(), nats.SkipHostLookup(),
 		nats.ClosedHandler(func(*nats.Conn) { close(down) }),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
-			if errors.Is(err, nats.ErrPermissionViolation) {
-				l.signalsRefused.Store(true)
-			}
 			h.log.Debug("link", "node", peer.Short(), "err", err)
 		})) // else stderr
 	if err != nil {
@@ -256,7 +256,7 @@ func (h *Hub) Dial(ctx context.Context, peer format.NodeID, conn net.Conn) error
 	l.up(rtt)
 	_, err = nc.Subscribe("t."+token(h.self), func(m *nats.Msg) { l.frame(m.Data) })
 	if err == nil {
-		_, err = nc.Subscribe(signalToDialer+token(h.self), func(m *nats.Msg) { h.deliverSignal(peer, m.Data) })
+		_, err = nc.Subscribe(signalToDialer+token(h.self), func(m *nats.Msg) { h.handler.Signal(peer, m.Data) })
 	}
 	if err == nil {
 		err = l.publish(nil)

@@ -24,9 +24,8 @@ type Link struct {
 	failed   chan struct{} // closed by the first call of fail
 	done     chan struct{} // closed after Down
 
-	publishSignal  func(message []byte) error
-	signals        chan []byte
-	signalsRefused atomic.Bool // the acceptor's server does not allow their subjects
+	publishSignal func(message []byte) error
+	signals       chan []byte
 
 	mu     sync.Mutex // orders the calls of the handler
 	isUp   bool

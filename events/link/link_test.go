@@ -32,7 +32,9 @@ func (r *recorder) Up(peer format.NodeID, rtt time.Duration, _ string) {
 	r.rtts <- rtt
 	r.ups <- peer
 }
-func (r *recorder) Down(peer format.NodeID, _ error)    { r.downs <- peer }
+func (r *recorder) Down(peer format.NodeID, _ error) { r.downs <- peer }
+func (r *recorder) Signal(format.NodeID, []byte)     {}
+
 func (r *recorder) Frame(_ format.NodeID, frame []byte) { r.frames <- frame }
 
 func within[T any](t testing.TB, c <-chan T, what string) (v T) {

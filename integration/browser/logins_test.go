@@ -92,7 +92,6 @@ func TestBrowserSuspension(t *testing.T) {
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
 	n.MustPut("Pay", "Salaries\n")
 	n.MustPut("Plan", "- [ ] Hire\n")
-	n.RestartAsUpgraded() // a new wiki does not ask
 	n.Administer("user", "add", "ann", "--role", "admin", "--password-file", harness.SecretFile(t, harness.Password))
 	n.Administer("user", "add", "bob", "--role", "editor", "--password-file", harness.SecretFile(t, harness.Password))
 	n.Administer("user", "invite", "amy", "--role", "reader")
@@ -111,9 +110,6 @@ func TestBrowserSuspension(t *testing.T) {
 	ann.visit(n, "/-/admin/users", "Pending invitations")
 	page := evaluate[string](ann, `document.querySelector(".rows li:last-child a").pathname`)
 	ann.visit(n, page, "Remove bob")
-	ann.click("[value=suspend]")
-	ann.awaitText("Shut out older releases")
-	ann.click("[name=confirm]")
 	ann.click("[value=suspend]")
 	ann.awaitText("bob is suspended")
 	for control, message := range map[string]string{

@@ -15,7 +15,7 @@ import (
 //suite:long
 func TestCompatBulkCopy(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkBulkCopy, thirdRelease)
+	withReleases(t, checkBulkCopy, supportedReleases...)
 }
 
 // checkBulkCopy: a long pull passes between the releases in both directions, and the old one opens the tables that

@@ -3,11 +3,8 @@
 package compat
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
-	"os/exec"
-	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
@@ -17,11 +14,10 @@ import (
 
 func TestCompatMerges(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkMerges, releasesSince(t, fifthRelease)...)
+	withReleases(t, checkMerges, supportedReleases...)
 }
 
-// checkMerges: both nodes have the same pages and the same main, also where the rules err, and although 0.5.0 does not
-// merge by blocks.
+// checkMerges: both nodes have the same pages and the same main, also where the rules err.
 func checkMerges(t *testing.T, old release) {
 	a := harness.NewNode(t, "a").Start().AwaitReady()
 	b := harness.NewNode(t, "b", "--join", a.Address)
@@ -61,85 +57,4 @@ func checkMerges(t *testing.T, old release) {
 	shown["Moved"] = "- a\n- b\n- [x] x\n"
 	harness.AwaitSameMain(t, timing.Patience, shown, a, b)
 	wantNoAlarms(t, a, b)
-}
-
-// TestCompatAutomaticMerges: two offices reconnect, of which one runs 0.6.0, which makes no such merges. The wiki
-// has accounts, and meanwhile a node was banned, a text erased, and a session begun.
-//
-//suite:long
-func TestCompatAutomaticMerges(t *testing.T) {
-	t.Parallel()
-	withReleases(t, checkAutomaticMerges, sixthRelease)
-}
-
-func checkAutomaticMerges(t *testing.T, r release) {
-	old := harness.NewNode(t, "old")
-	old.Binary = r.binary
-	old.Start().AwaitReady()
-	current := harness.NewNode(t, "current", "--join", old.Address).Start().AwaitReady()
-	stolen := harness.NewNode(t, "stolen", "--join", old.Address)
-	stolen.Binary = r.binary // so that it makes no merge itself, which its ban would revoke
-	stolen.Start().AwaitReady()
-	ann, bob := old.AddUser("ann", "admin"), old.AddUser("bob", "editor")
-	old.AwaitOperator("together", "enable")
-	rota := func(early, late string) string { return "| Thu | " + early + " | " + late + " |  |\n" }
-	save := func(n *harness.Node, token, name, text string) {
-		n.Send(token, "PUT", "pages/"+name, fmt.Sprintf(`{"text": %q, "base": ["current"]}`, text))
-	}
-	names := []string{"Rota", "Erased", "Session", "Banned"}
-	for _, name := range names {
-		save(old, ann, name, rota("", ""))
-	}
-	harness.AwaitEqual(t, old, current, stolen)
-	harness.AwaitVoters(t, old, 3)
-
-	current.Stop()
-	stolen.Stop()
-	save(old, ann, "Rota", rota("Eli", ""))
-	save(old, ann, "Session", rota("Eli", ""))
-	save(old, ann, "Erased", rota("hunter2", ""))
-	old.AsOperator("network", "ban", "stolen")
-	old.Stop()
-	stolen.Start().AwaitReady()
-	save(stolen, ann, "Banned", rota("Thief", ""))
-	stolen.Stop()
-	current.Start().AwaitReady()
-	for _, name := range names {
-		save(current, bob, name, rota("", "Fay"))
-	}
-	stolen.Start().AwaitReady()
-	current.AwaitBody("/Banned.md", rota("Thief", "Fay"))
-	stolen.Stop()
-
-	var session api.Page
-	harness.NoError(t, current.Get("pages/Session", &session))
-	ctx, cancel := context.WithTimeout(t.Context(), 3*timing.Patience)
-	defer cancel()
-	tab, err := browserAt(current, bob, "").Begin(ctx, "Session", session.Commit.String())
-	harness.NoError(t, err)
-	defer tab.Close()
-	harness.NoError(t, tab.Type(ctx, -1, "\nTyped.\n"))
-
-	old.Start().AwaitReady()
-	old.AwaitBody("/Erased.md", rota("hunter2", "Fay"))
-	timing.Eventually(t, "the old node erases", func() error {
-		erase := exec.Command(old.Executable(), "erase", "text", "--yes", "--node", "http://"+old.Address, "--data", old.Dir)
-		erase.Stdin = strings.NewReader("hunter2")
-		if out, err := erase.CombinedOutput(); err != nil {
-			return fmt.Errorf("%w: %s", err, out)
-		}
-		return nil
-	})
-	want := map[string]string{
-		"Rota": rota("Eli", "Fay"), "Erased": rota("[erased]", "Fay"), "Session": rota("Eli", "Fay") + "\nTyped.\n", "Banned": rota("Thief", "Fay"),
-	}
-	harness.NoError(t, tab.Await(ctx, func() bool { return tab.Text() == want["Session"] }))
-	problem, err := tab.Command(ctx, "save")
-	harness.NoError(t, err, harness.Same(problem, ""))
-	for name, text := range want {
-		old.AwaitBody("/"+name+".md", text)
-		current.AwaitBody("/"+name+".md", text)
-	}
-	harness.AwaitSameMain(t, timing.Patience, want, old, current)
-	current.AwaitFinding("note +bans.*heard of the ban: Banned")
 }

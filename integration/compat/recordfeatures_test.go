@@ -105,3 +105,24 @@ func checkFreshFeatures(t *testing.T, sample featureSample) {
 	keepStored(t, dir, sample.name())
 	checkStoredFeatures(t, sample, dir)
 }
+
+// checkFeaturesBegunByNewNode: the binary under test founds a wiki, and uses each feature without a record that
+// activates it. The old release must show all of it, as a neighbor and after a rollback of the founder.
+func checkFeaturesBegunByNewNode(t *testing.T, old release) {
+	w, dir := storedNetwork(t), t.TempDir()
+	founder := featureNode(w, dir, "e1").Start().AwaitReady()
+	neighbor := featureNode(w, dir, "e2")
+	neighbor.Binary = old.binary
+	joinThrough(w, founder, neighbor)
+	harness.AwaitRoutes(founder, neighbor)
+	options := fullestSample(old.commit).options
+	options.MarkedBan = false // featureMesh makes it
+	f := beginFeatures(options, founder, neighbor)
+	f.use(founder)
+	f.want(founder, neighbor)
+
+	restartAs(founder, old.binary)
+	harness.AwaitRoutes(founder, neighbor)
+	f.want(founder, neighbor)
+	wantNoAlarms(t, founder, neighbor)
+}

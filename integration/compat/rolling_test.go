@@ -95,9 +95,19 @@ func (w *workload) awaitRounds() {
 	}
 }
 
-// checkRollingUpgrade upgrades three voters one by one under load, and then rolls one of them back.
-func checkRollingUpgrade(t *testing.T, old release) {
+// The shapes of a mesh of three.
+const (
+	allLinked     = false // and all vote
+	founderRelays = true  // the other two cannot reach each other
+)
+
+// checkRollingUpgrade upgrades three nodes one by one under load, the founder last. Then it rolls the founder and
+// another node back, and upgrades both again.
+func checkRollingUpgrade(t *testing.T, old release, isRelayed bool) {
 	network := harness.NewNetwork(t, "e1", "e2", "e3")
+	if isRelayed {
+		network.Cut("e2", "e3")
+	}
 	w := &workload{t: t, clone: t.TempDir(), texts: map[string]string{"First": "x\n"}}
 	var all []*harness.Node
 	for i, host := range network.Hosts {
@@ -111,7 +121,9 @@ func checkRollingUpgrade(t *testing.T, old release) {
 		}
 		all, w.seats = append(all, n), append(w.seats, &seat{Node: n})
 	}
-	harness.AwaitVoters(t, all[0], 3)
+	if !isRelayed {
+		harness.AwaitVoters(t, all[0], 3)
+	}
 	all[0].MustPut("First", "x\n")
 	harness.AwaitSameMain(t, timing.Patience, w.texts, all...)
 	if out, err := all[0].Git(w.clone, "clone", all[0].GitURL(), "."); err != nil { // the URL is the same in each namespace
@@ -124,10 +136,13 @@ func checkRollingUpgrade(t *testing.T, old release) {
 	defer stop()
 	working.Go(func() { w.run(ctx) })
 	w.awaitRounds()
-	for i, binary := range []string{"", "", "", old.binary} {
-		s := w.seats[i%len(w.seats)]
+	for _, step := range []struct {
+		seat   int
+		binary string
+	}{{1, ""}, {2, ""}, {0, ""}, {0, old.binary}, {1, old.binary}, {1, ""}, {0, ""}} {
+		s := w.seats[step.seat]
 		s.inUse.Lock()
-		restartAs(s.Node, binary).AwaitCall("echo", "e")
+		restartAs(s.Node, step.binary).AwaitCall("echo", "e")
 		s.inUse.Unlock()
 		w.awaitRounds()
 	}

@@ -11,7 +11,7 @@ import (
 
 func TestCompatBackupAndEraseDeleted(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkBackupAndEraseDeleted, releasesSince(t, sixthRelease)...)
+	withReleases(t, checkBackupAndEraseDeleted, supportedReleases...)
 }
 
 // checkBackupAndEraseDeleted: the old release restores a new backup. It also carries out an erasure of all deleted
@@ -33,7 +33,7 @@ func checkBackupAndEraseDeleted(t *testing.T, old release) {
 	a.MustOperate("file", "rm", "gone.txt")
 	harness.AwaitEqual(t, a, b)
 	a.MustPut("Draft", "text\n")
-	a.AwaitOutput("has begun", "erase", "page", "Draft", "--yes") // a has heard that b can erase
+	a.AwaitOutput("has begun", "erase", "page", "Draft", "--yes")
 
 	a.Stop()
 	b.PutFile("photo.bin", photo)

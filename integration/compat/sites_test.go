@@ -14,7 +14,7 @@ import (
 //suite:long
 func TestCompatStatedSites(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkStatedSites, fourthRelease)
+	withReleases(t, checkStatedSites, supportedReleases...)
 }
 
 func checkStatedSites(t *testing.T, old release) {

@@ -25,9 +25,10 @@ func checkOfflineSaves(t *testing.T, dir string) {
 	var s storedOffline
 	readNotes(t, dir, "offline.json", &s)
 	for name, check := range map[string]func(*testing.T, string){
-		"return":          s.checkReturn,
-		"old stick":       s.checkOldStick,
-		"rewritten stick": s.checkRewrittenStick,
+		"return":                s.checkReturn,
+		"old stick":             s.checkOldStick,
+		"stick at a newer mesh": s.checkStickAtNewerMesh,
+		"rewritten stick":       s.checkRewrittenStick,
 	} {
 		t.Run(name, func(t *testing.T) {
 			own := filepath.Join(t.TempDir(), "sample")
@@ -54,10 +55,21 @@ func (s storedOffline) checkReturn(t *testing.T, dir string) {
 
 // checkOldStick: the old stick brings the saves to a node that runs the binary under test, and uses no newer feature.
 func (s storedOffline) checkOldStick(t *testing.T, dir string) {
-	e1 := storedNode(storedNetwork(t), filepath.Join(dir, "early"), "e1").Start().AwaitReady()
-	e1.AwaitStatus(404, "/Trip.md", s.Colleague)
-	e1.AsOperator("carry", filepath.Join(dir, "stick"))
-	s.awaitSaves(e1, "Ann")
+	s.readOldStick(storedNode(storedNetwork(t), filepath.Join(dir, "early"), "e1"), dir, "Ann")
+}
+
+// checkStickAtNewerMesh: it also brings them to a node that uses what the old release would misread.
+func (s storedOffline) checkStickAtNewerMesh(t *testing.T, dir string) {
+	s.readOldStick(storedNode(storedNetwork(t), dir, "e1"), dir, "Dora")
+}
+
+// readOldStick wants the saves taken, and the command to say that the stick has nothing for their node.
+func (s storedOffline) readOldStick(n *harness.Node, dir, monday string) {
+	n.Start().AwaitReady().AwaitStatus(404, "/Trip.md", s.Colleague)
+	out, err := n.Operate("carry", filepath.Join(dir, "stick"))
+	harness.NoError(n.T, harness.Same(harness.ExitStatus(err), 1),
+		harness.Holds(out, "nothing for e2, because it runs a release before 0.8.0: replace its binary with a current one; its saves are kept"))
+	s.awaitSaves(n, monday)
 }
 
 // checkRewrittenStick: once the old node is upgraded, the same stick takes its saves to the node with the newer

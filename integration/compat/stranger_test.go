@@ -15,7 +15,7 @@ import (
 //suite:long
 func TestCompatStranger(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkStranger, fourthRelease)
+	withReleases(t, checkStranger, supportedReleases...)
 }
 
 func checkStranger(t *testing.T, old release) {

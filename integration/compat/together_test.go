@@ -14,7 +14,7 @@ import (
 // TestCompatMixedSession: whichever release hosts a session, its writers at both have one text.
 func TestCompatMixedSession(t *testing.T) {
 	t.Parallel()
-	withReleases(t, checkMixedSession, releasesSince(t, fifthRelease)...)
+	withReleases(t, checkMixedSession, supportedReleases...)
 }
 
 func checkMixedSession(t *testing.T, r release) {
@@ -23,18 +23,15 @@ func checkMixedSession(t *testing.T, r release) {
 	old.Start().AwaitReady()
 	current := harness.NewNode(t, "current", "--join", old.Address).Start().AwaitReady()
 	old.AwaitOperator("together", "enable")
-	correctAtOnce(t, current, old, false, "Fee: 45!")
-	if r.commit == fifthRelease { // the rules are those of the host, and this one must ignore that a change is late
-		correctAtOnce(t, old, current, true, "Fee: 455!")
-		return
-	}
-	correctAtOnce(t, old, current, false, "Fee: 45!")
+	correctAtOnce(t, current, old)
+	correctAtOnce(t, old, current)
 }
 
 // correctAtOnce has a writer at each node make the same correction, before they hear of the other's.
-func correctAtOnce(t *testing.T, host, follower *harness.Node, late bool, want string) {
+func correctAtOnce(t *testing.T, host, follower *harness.Node) {
 	ctx, cancel := context.WithTimeout(t.Context(), timing.Patience)
 	defer cancel()
+	const want = "Fee: 45!"
 	page := "At-" + host.Name
 	ann, err := browserAt(host, "", "Ann").Begin(ctx, page, host.MustPut(page, "Fee: 40").Commit)
 	harness.NoError(t, err)
@@ -47,9 +44,6 @@ func correctAtOnce(t *testing.T, host, follower *harness.Node, late bool, want s
 	defer bob.Close()
 	harness.NoError(t, bob.Type(ctx, -1, "!"))
 	change := map[string]any{"ticket": bob.State().Ticket, "seq": 2, "changes": [][3]any{{6, 7, "5"}}}
-	if late {
-		change["late"] = true
-	}
 	harness.NoError(t, ann.Replace(ctx, 6, 1, "5"))
 	_, err = coedittest.Post[struct{}](ctx, browserAt(follower, "", "Bob"), "changes", change)
 	harness.NoError(t, err)

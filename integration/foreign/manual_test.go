@@ -24,13 +24,33 @@ import (
 // TestManual runs the console blocks of the documents, each document in a shell of its own.
 func TestManual(t *testing.T) {
 	t.Parallel()
+	followManual(t, "../..", nil)
+}
+
+// TestManualOfLastRelease runs the console blocks of the last release with the binary under test. It leaves out only the
+// commands whose upgrade step the changelog has.
+//
+//suite:long
+func TestManualOfLastRelease(t *testing.T) {
+	t.Parallel()
+	retired := []string{"erwik together"}
+	changelog := string(harness.ContentOf(t, "../../CHANGELOG.md"))
+	unreleased, _, _ := strings.Cut(changelog[strings.Index(changelog, "\n## ")+1:], "\n## ")
+	harness.WantText(t, unreleased, retired...)
+	followManual(t, harness.ReleaseSource(t, harness.LastRelease), retired)
+}
+
+// followManual follows the guides below the folder root, without the commands that begin with one of retired.
+func followManual(t *testing.T, root string, retired []string) {
 	follow := func(name string, files ...string) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			shell := newManualShell(t)
 			for _, file := range files {
-				for _, step := range manualSteps(t, "../../"+file) {
-					shell.follow(step)
+				for _, step := range manualSteps(t, filepath.Join(root, file)) {
+					if !slices.ContainsFunc(retired, func(begin string) bool { return strings.HasPrefix(step.command, begin) }) {
+						shell.follow(step)
+					}
 				}
 			}
 		})

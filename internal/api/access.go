@@ -52,7 +52,7 @@ type UserRequest struct {
 	ProxyName   string `json:"proxy_name,omitempty"`
 	// IsExternal sets or removes the mark of [User.IsExternal].
 	IsExternal *bool `json:"is_external,omitempty"`
-	// Confirm accepts that the first external user shuts out older releases. A new wiki does not need it.
+	// Confirm has no effect. A node of release 0.8.0 may ask for it.
 	Confirm bool `json:"confirm,omitempty"`
 }
 
@@ -126,7 +126,7 @@ type RuleRequest struct {
 	Folder string   `json:"folder" jsonschema:"required"`
 	Read   []string `json:"read" jsonschema:"required"`
 	Write  []string `json:"write" jsonschema:"required"`
-	// Confirm accepts that the first rule shuts out older releases. A new wiki does not need it.
+	// Confirm has no effect. A node of release 0.8.0 may ask for it.
 	Confirm bool `json:"confirm,omitempty"`
 	// Attachments moves files below their pages if they have more readers, and no page elsewhere uses them. OpenFiles
 	// does that for files that some readers of their page lack.

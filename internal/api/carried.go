@@ -51,14 +51,11 @@ type Removal struct {
 	Written time.Time     `json:"written,omitzero"`
 }
 
-// AnnouncementState and a node ID name the stored state with that node's last capabilities, separated by spaces.
-const AnnouncementState = "capabilities/"
-
 // Carried describes a member that sticks reach, and the network does not.
 type Carried struct {
 	// Written is when its site wrote the newest state that has come here, by the clock there.
 	Written time.Time `json:"written"`
-	// Arrived is when that state came to this site, by the clock here. It is absent if release 0.5.0 has read it.
+	// Arrived is when that state came to this site, by the clock here. It is absent in old data.
 	Arrived time.Time `json:"arrived,omitzero"`
 	// Known is false if the node that wrote the state had no fast path to the member. The rest is zero then.
 	Known bool `json:"known"`

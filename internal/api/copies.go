@@ -15,7 +15,7 @@ const (
 	FilesAll      FileState = "all"
 	FilesFetching FileState = "fetching" // some are missing, and it has room for them
 	FilesSmall    FileState = "small"    // some are missing, and it has no room for all
-	FilesUnknown  FileState = "unknown"  // it runs an older release, or has not been heard of since the last upload
+	FilesUnknown  FileState = "unknown"  // it has not been heard of since the last upload
 )
 
 // Describe says for people what the state of another node means.

@@ -133,8 +133,8 @@ type Preview struct {
 // nothing to them. As the committer's, no request can set it.
 const MergerAddress = "merge@erwik.invalid"
 
-// IsAutomaticMerge reports whether c has that mark. An older release keeps the mark when it copies a commit to the new
-// name of its page, but such a copy has one parent.
+// IsAutomaticMerge reports whether c has that mark. An old copy of such a commit at the new name of its page has
+// kept the mark, but has one parent.
 func IsAutomaticMerge(c *format.Commit) bool {
 	return c.Committer.Email == MergerAddress && c.Import == "" && len(c.Parents) > 1
 }

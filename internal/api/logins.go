@@ -1,7 +1,6 @@
 package api
 
 import (
-	"slices"
 	"time"
 )
 
@@ -14,11 +13,6 @@ const (
 
 // LoginSettings say how people may log in. Durations are texts such as "720h"; "0s" means off.
 type LoginSettings struct {
-	// Active is whether an admin has confirmed the capability that these settings, suspensions and second factors need.
-	Active bool `json:"active"`
-	// HeldBackBy names the nodes that have not announced it, and NotHeardFrom those of them that may yet support it.
-	HeldBackBy    []string `json:"held_back_by,omitempty"`
-	NotHeardFrom  []string `json:"not_heard_from,omitempty"`
 	Lifetime      string   `json:"lifetime"`
 	IdleTimeout   string   `json:"idle_timeout"`
 	SecondFactor  string   `json:"second_factor"` // optional, admins or all
@@ -39,7 +33,7 @@ type LoginSettingsRequest struct {
 	SignUpGroups  *[]string `json:"sign_up_groups,omitempty"`
 	InvitedOnly   *bool     `json:"invited_only,omitempty"`
 	GroupLifetime *string   `json:"group_lifetime,omitempty"`
-	// Confirm accepts that the first restriction of logins shuts out older releases.
+	// Confirm has no effect. A node of release 0.8.0 may ask for it.
 	Confirm bool `json:"confirm,omitempty"`
 }
 
@@ -85,9 +79,4 @@ type OpenInvitation struct {
 	By      string    `json:"by,omitempty"` // the admin; empty for the operator
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires"`
-}
-
-// Outdated names the nodes that are known to lack the capability.
-func (s LoginSettings) Outdated() []string {
-	return slices.DeleteFunc(slices.Clone(s.HeldBackBy), func(node string) bool { return slices.Contains(s.NotHeardFrom, node) })
 }

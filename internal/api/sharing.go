@@ -43,7 +43,7 @@ type PersonalRequest struct {
 	Enabled bool   `json:"enabled" jsonschema:"required"`
 	Parent  string `json:"parent,omitempty"`  // empty: as before, or People
 	Outside *bool  `json:"outside,omitempty"` // absent: as before
-	Confirm bool   `json:"confirm,omitempty"` // that the first rule shuts out older releases
+	Confirm bool   `json:"confirm,omitempty"` // no effect; a node of release 0.8.0 may ask for it
 }
 
 // Personal describes the personal folders of a wiki.

@@ -25,7 +25,7 @@ const movedAdvice = ". If it runs at a new address, restart this node with --joi
 func joinAdvice(err error) string {
 	switch {
 	case errors.Is(err, cluster.ErrVersion):
-		return upgradeAdvice
+		return "at the older node, " + upgradeAdvice
 	case errors.Is(err, cause.ErrBanned):
 		return "ask the operators of the other nodes why. The pages that are here stay readable"
 	case errors.Is(err, storage.ErrBanned):
@@ -59,7 +59,7 @@ func dialAdvice(err error) string {
 	case err == nil:
 		return "is it running? Run  erwik doctor  there"
 	case errors.Is(err, cause.ErrLacksCapability):
-		return "it runs a release that lacks what the mesh uses. Upgrade it; see  erwik help upgrading.md"
+		return "its release is too old for this mesh: " + upgradeAdvice
 	case errno.IsRefused(err):
 		return "its machine answers, but erwik does not. Start it there, or correct its --advertise"
 	case unresolved:

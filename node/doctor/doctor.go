@@ -33,9 +33,6 @@ type Node struct {
 	Version string
 	// Backup is the file of the scheduled backup to repair from, or "".
 	Backup string
-	// Supported lists the capabilities of this binary, and Lacking the members without one, or not heard from.
-	Supported []string
-	Lacking   func(capability string) (lacking, unheard []string, err error)
 	// NameOf returns a name that no other node has.
 	NameOf func(storage.NodeID) string
 	// ClockAhead returns a measured difference of clocks, about which another part has the findings.
@@ -105,7 +102,7 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	d.Add("store", n.storeFindings()...)
 	d.Add("mesh", n.addressFindings(ctx, &h)...)
 	for _, a := range h.Alarms {
-		if a.Kind != mesh.AlarmVersion && a.Kind != mesh.AlarmDead { // the report about that node has it, as long as it holds
+		if a.Kind != mesh.AlarmVersion && a.Kind != mesh.AlarmDead { // another finding has it, as long as it holds
 			d.Add("mesh", alarmFinding(a))
 		}
 	}
@@ -113,11 +110,11 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 		d.Add("mesh", advise(api.LevelNote, "joins", fmt.Sprintf("refused a join from %s, %s ago: %s", h.Refused.With, words.Duration(time.Since(h.Refused.At)), h.Refused.What),
 			"if it was your node, create a join token here: erwik token --data DIR"))
 	}
-	d.Add("mesh", slices.Concat(meshFindings(&h), copyFindings(n.Member.Copying()), siteFindings(sites, n.olderNodes()), stallFindings(&h))...)
+	d.Add("mesh", slices.Concat(meshFindings(&h), copyFindings(n.Member.Copying()), siteFindings(sites), stallFindings(&h))...)
 	d.Add("folders", n.folderFindings()...)
 	d.Add("git", n.gitFindings(h.Peers, sites)...)
 	d.Add("git", voterFindings(sites, n.Git.Leader)...)
-	d.Add("mesh", n.capabilityFindings()...)
+	d.Add("mesh", n.outdatedFindings()...)
 	if !n.Brief {
 		d.Add("git", n.omittedFindings()...)
 		d.Add("mesh", revokedTextFindings(n.Store, time.Now())...)
@@ -126,13 +123,10 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 	for _, p := range h.Peers {
 		report := n.neighborReport(&p, placeOf(p.Name, sites), filesOf(p.ID, nodes))
 		noteReplaced(&report, n.successorOf(&p, &h))
-		if mayBeLost := !report.Reachable && !p.Outdated && report.Level == api.LevelAct; mayBeLost {
+		if mayBeLost := !report.Reachable && report.Level == api.LevelAct; mayBeLost {
 			if warning := n.ForgetWarning(p.ID); warning != "" {
 				report.Do += "  but " + warning // two spaces end a command
 			}
-		}
-		if p.Outdated {
-			report.Help = helpUpgrade
 		}
 		report.Finding = withHelp("neighbors", report.Finding)
 		d.Report.Neighbors = append(d.Report.Neighbors, report)

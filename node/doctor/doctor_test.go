@@ -33,7 +33,6 @@ func TestStallsNeedAction(t *testing.T) {
 		{mesh.Health{State: mesh.StateAlive, Leads: 900, LeadsFor: 600, StalledIn: 2}, api.LevelNote, "misses 900"},
 		{mesh.Health{State: mesh.StateUnreachable, GoneFor: 5}, api.LevelNote, "unreachable"},
 		{mesh.Health{State: mesh.StateUnreachable, GoneFor: 60}, api.LevelAct, "unreachable for 1m0s"},
-		{mesh.Health{State: mesh.StateUnreachable, Outdated: true}, api.LevelAct, "version mismatch"},
 	} {
 		if got := neighborFinding(&cluster.PeerHealth{Health: c.peer}, atThisSite, fileStates{}); got.Level != c.level || !strings.Contains(got.Text, c.text) {
 			t.Errorf("got %+v, want %s and %q", got.Finding, c.level, c.text)

@@ -107,7 +107,7 @@ func soleVoterFindings(voters []string, nodes int) []api.Finding {
 	return []api.Finding{advise(api.LevelNote, "git",
 		fmt.Sprintf("git depends on %s, the only voter of %d nodes: without it, pushes are refused and clones get no new edits", voters[0], nodes),
 		"pages do not depend on it. Three running nodes come to vote if each two have a link of their own, with at most 300 ms and at least 256 kbit/s, "+
-			"they state no different sites, and none is older than 0.6.0; see: erwik network links")}
+			"and they state no different sites; see: erwik network links")}
 }
 
 // stallTolerance is how long saves may wait for main without slow links.

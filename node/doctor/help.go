@@ -59,7 +59,6 @@ var helpByPart = map[string]string{
 var helpBySubject = map[string]string{
 	"address":          "/-/help/mesh#across-the-internet",
 	"bans":             helpStolen,
-	"capabilities":     helpUpgrade,
 	"clock":            helpClock,
 	"saves":            helpLost,
 	"alarm twin":       "/-/help/backup#restoring",

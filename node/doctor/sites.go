@@ -10,7 +10,6 @@ import (
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/operate/clock"
 )
 
 // This file has the findings about slow lines. A site behind one is no fault.
@@ -22,8 +21,8 @@ const (
 	commitTolerance = 2 * time.Hour
 )
 
-// siteFindings describes the sites and their lines. older names the nodes whose release floods a line.
-func siteFindings(sites api.Sites, older []string) (all []api.Finding) {
+// siteFindings describes the sites and their lines.
+func siteFindings(sites api.Sites) (all []api.Finding) {
 	if len(sites.Sites) == 0 {
 		return nil
 	}
@@ -33,13 +32,7 @@ func siteFindings(sites api.Sites, older []string) (all []api.Finding) {
 			l.From, l.To, l.Rate(), l.Out.Describe(), l.In.Describe())
 		all = append(all, advise(api.LevelOK, "line", text, ""))
 	}
-	all = append(all, statementFindings(sites)...)
-	if len(older) > 0 && hasSlowLine(sites) {
-		all = append(all, advise(api.LevelNote, "line",
-			"these nodes run an older release, which floods a slow line with connection attempts: "+words.List(older),
-			"upgrade them, those at the far site first; see  erwik help upgrading.md"))
-	}
-	return all
+	return append(all, statementFindings(sites)...)
 }
 
 func hasSlowLine(sites api.Sites) bool {
@@ -88,7 +81,7 @@ func statementFindings(sites api.Sites) (all []api.Finding) {
 	if len(unstated) > 0 && len(sites.Sites) > 1 {
 		all = append(all, advise(api.LevelNote, "sites",
 			"edits can stall for minutes when a line slows down, because these nodes state no site: "+words.List(unstated),
-			"start each with  --mesh-site NAME , with one name for each side of the line. Older releases need an upgrade first"))
+			"start each with  --mesh-site NAME , with one name for each side of the line"))
 	}
 	return all
 }
@@ -107,17 +100,6 @@ func voterFindings(sites api.Sites, leader string) []api.Finding {
 		fmt.Sprintf("%s leads at the site %q, although more nodes run at %q", leader, voting.Name, largest.Name),
 		"the votes move by themselves across a quick line; if it has just become fast, restart one end of its link. "+
 			"To move them across a slow one, see  erwik help git.md#voters-at-stated-sites")}
-}
-
-// olderNodes names the reachable nodes with release 0.3.0 or an earlier one, none of which has the clock capability.
-func (n *Node) olderNodes() (names []string) {
-	lacking, _, _ := n.Lacking(clock.Capability) // capabilityFindings reports a failure
-	for _, node := range n.Member.Topology().Nodes() {
-		if node.State == "alive" && slices.Contains(lacking, node.Name) {
-			names = append(names, node.Name)
-		}
-	}
-	return names
 }
 
 // allowForLines clears the stalls that a working line explains.

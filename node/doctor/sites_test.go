@@ -19,18 +19,17 @@ func twoSites(in api.Backlog) api.Sites {
 }
 
 func TestSiteFindings(t *testing.T) {
-	got := fmt.Sprint(siteFindings(twoSites(api.Backlog{Files: 1, FileBytes: 200 << 10, Time: 1200}), []string{"e4"}))
+	got := fmt.Sprint(siteFindings(twoSites(api.Backlog{Files: 1, FileBytes: 200 << 10, Time: 1200})))
 	for _, want := range []string{
 		"here: e1, e2; behind a slow line: e3, e4",
 		"e1 to e3, about 2000 bit/s. Waiting for e3: 2 commits, about 5 seconds.",
 		"Waiting for e1: 200 KiB of 1 file, about 20 minutes",
-		"connection attempts: e4",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q in %s", want, got)
 		}
 	}
-	if got := siteFindings(api.Sites{}, []string{"e4"}); len(got) > 0 {
+	if got := siteFindings(api.Sites{}); len(got) > 0 {
 		t.Errorf("one site: %+v", got)
 	}
 }

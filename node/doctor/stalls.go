@@ -13,9 +13,6 @@ import (
 
 // This file has the findings of doctor about replication that makes no progress.
 
-// upgradeAdvice is the remedy for a node that speaks mesh protocol 1.
-const upgradeAdvice = "upgrade all nodes that run release 0.1.0; the saves of both sides then merge. See  erwik help upgrading.md"
-
 // stuckEffects describes a node whose disk has no room for the commits of its neighbors.
 const stuckEffects = "saves are refused, also those of other nodes, and closed pages are not served once a neighbor is ahead"
 
@@ -52,9 +49,6 @@ func hasNeighbor(h *cluster.Health) bool {
 // noteStall raises the report about a node if replication with it stands still.
 func noteStall(r *api.NeighborReport, p *cluster.PeerHealth) {
 	switch {
-	case p.Outdated:
-		r.Level, r.Text, r.Do = api.LevelAct, "version mismatch: it speaks mesh protocol 1, and exchanges nothing with this node", upgradeAdvice
-		r.Help = helpUpgrade
 	case !p.LostAdmission.At.IsZero():
 		r.Text += "; a restore has lost its admission, so its saves do not replicate. Repeating it fails: " + p.LostAdmission.What
 		r.Level, r.Do = api.LevelAct, "start that node. If this lasts, run  erwik token --data DIR  here, and start it with this node's --join and --token"

@@ -9,7 +9,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/node/doctor"
 	"github.com/erwik/erwik/storage"
 )
@@ -40,17 +39,12 @@ func (n *Node) onBan(ctx context.Context, request api.BanRequest) (api.Banned, e
 	if err := b.confirmRisks(); err != nil {
 		return api.Banned{}, err
 	}
-	markFrom, err := b.chooseMark()
-	if err != nil {
+	if err := n.Store.Ban(ctx, b.targets()...); err != nil {
 		return api.Banned{}, err
 	}
-	if err := storage.SaveBans(ctx, n.Store, b.targets(), markFrom); err != nil {
-		return api.Banned{}, err
-	}
-	// Without a mark, a ban that was to fall may have stayed.
-	response.Readmitted = slices.DeleteFunc(response.Readmitted, func(r api.NamedNode) bool { return !n.Store.IsMember(r.Node) })
 	exposure := b.exposure()
 	response.SecretUnknown = n.IsSecretUnknown(exposure)
+	var err error
 	if response.Renew, err = n.Renewals(exposure); err != nil {
 		b.warn("what has to be renewed cannot be listed; repeat this command: " + err.Error())
 	}
@@ -84,7 +78,7 @@ func (b *ban) prepare() (err error) {
 			}
 		}
 	}
-	b.plan, err = storage.PlanBans(b.Store, b.targets())
+	b.plan, err = b.Store.PlanBans(b.targets()...)
 	return err
 }
 
@@ -137,25 +131,7 @@ func (b *ban) confirmRisks() error {
 	if len(risks) == 0 {
 		return nil
 	}
-	return api.Refuse(http.StatusConflict, capability.Unconfirmed, `to go ahead, send "confirm": true`, "%s", strings.Join(risks, "; "))
-}
-
-// chooseMark returns from which reason on the bans are marked. A ban that works without a mark is never refused for
-// lack of the capability.
-func (b *ban) chooseMark() (storage.BanMark, error) {
-	if b.plan.Mark == storage.MarkUseless {
-		return storage.MarkNeeded, nil
-	}
-	warning, err := b.Capabilities.CheckWithout(storage.MarkedBansCapability, b.request.Confirm, idsOf(b.targets()))
-	switch {
-	case err == nil:
-		b.warn(warning)
-		return storage.MarkUseful, nil
-	case b.plan.Mark == storage.MarkNeeded:
-		return 0, err
-	}
-	b.warn("bans that it has issued stay in force, here or on other nodes. To end them, repeat this with --yes once nothing holds that back: " + err.Error())
-	return storage.MarkNeeded, nil
+	return api.Refuse(http.StatusConflict, "confirm", `to go ahead, send "confirm": true`, "%s", strings.Join(risks, "; "))
 }
 
 // exposure says what the targets can know: nothing that was made after the first ban of each.

@@ -17,7 +17,6 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/folder"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -36,12 +35,11 @@ type Node struct {
 	// ListedName returns the name that commands take. DescribedName also names a node that is in no list.
 	ListedName, DescribedName func(storage.NodeID) string
 
-	Capabilities *capability.Tracker
-	Store        *storage.Store
-	Member       *cluster.Node
-	Quorum       *quorum.Quorum
-	Main         *gitmain.Main
-	Folders      []*folder.Folder
+	Store   *storage.Store
+	Member  *cluster.Node
+	Quorum  *quorum.Quorum
+	Main    *gitmain.Main
+	Folders []*folder.Folder
 	// Restrictions returns the access rules that restrict reading.
 	Restrictions func() ([]authz.Restriction, error)
 	// ShutOutVisitors closes all folders that visitors can read, and returns them.

@@ -27,8 +27,11 @@ type Mesh interface {
 	CarriedState() (api.CarriedState, error)
 	NoteCarried(states []api.CarriedState) error
 	CountedMembers() []storage.NodeID
-	// Required returns the capabilities without which a node is refused.
-	Required() []string
+	// CheckCapabilities returns why a node with these capabilities gets nothing from this one, or nil.
+	CheckCapabilities(announced []string) error
+	// Outdated returns the members that are known to be below the minimum release.
+	Outdated() ([]storage.NodeID, error)
+	Reachable() []storage.NodeID
 	NameOf(node storage.NodeID) string
 
 	WriteFrames(spans []storage.Span, frameSize int, prepare func(storage.Record) (_ storage.Record, asDelta bool), emit func(frame []byte, commits int) error) error

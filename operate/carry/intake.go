@@ -52,7 +52,7 @@ func runAll(steps ...func() error) error {
 	return nil
 }
 
-// checkWriters admits newcomers, and refuses those who are banned or outdated.
+// checkWriters admits newcomers, and refuses those who are banned. The stick of a member is read whatever its release.
 func (v *visit) checkWriters() error {
 	store := v.cfg.Store
 	former := store.FormerMembers()
@@ -78,11 +78,7 @@ func (v *visit) checkWriters() error {
 		if err := v.noteStranger(s, relayed); err != nil {
 			return err
 		}
-		lacked := s.lacksOneOf(v.cfg.Mesh.Required())
-		switch {
-		case lacked != "":
-			v.refuse(s.Node, s.name(), fmt.Sprintf("the mesh uses %q, which its release does not support; upgrade it", lacked))
-		case !store.IsMember(s.Node) && s.Proof != nil && s.Proof.Sponsor == v.self:
+		if !store.IsMember(s.Node) && s.Proof != nil && s.Proof.Sponsor == v.self {
 			if err := v.admit(s); err != nil {
 				return err
 			}

@@ -29,11 +29,15 @@ type need struct {
 }
 
 func (v *visit) makePlan() (p *plan, err error) {
-	p = &plan{header: header{To: v.recipients(), Erased: erasedDigest(v.cfg.Store)}}
+	p = &plan{header: header{Erased: erasedDigest(v.cfg.Store)}}
+	var someAreOutdated bool
+	if p.To, someAreOutdated, err = v.recipients(); err != nil {
+		return nil, err
+	}
 	if p.Invited, err = v.invitations(); err != nil {
 		return nil, err
 	}
-	if len(p.To)+len(p.Invited) == 1 && len(v.refused) == 0 && !slices.ContainsFunc(v.stick.files, v.isOfThisWiki) {
+	if len(p.To)+len(p.Invited) == 1 && len(v.refused) == 0 && !someAreOutdated && !slices.ContainsFunc(v.stick.files, v.isOfThisWiki) {
 		return nil, errors.New("this node has no other member to carry for. Invite one with --invite. " +
 			"To join the wiki of a stick, start a new node with: erwik serve --join-carried FOLDER")
 	}
@@ -65,15 +69,6 @@ func (v *visit) makePlan() (p *plan, err error) {
 func (v *visit) isOfThisWiki(f *file) bool {
 	isWriter := func(node storage.NodeID) bool { return medium.IsNamedBy(f.name, node) }
 	return !f.writer.IsZero() || slices.ContainsFunc(v.cfg.Store.Members(), isWriter)
-}
-
-// recipients returns the members that may read the stick.
-func (v *visit) recipients() []storage.NodeID {
-	required := v.cfg.Mesh.Required()
-	return slices.DeleteFunc(v.cfg.Mesh.CountedMembers(), func(node storage.NodeID) bool {
-		s := v.states[node]
-		return node != v.self && (v.refused[node] || s != nil && s.lacksOneOf(required) != "")
-	})
 }
 
 func (v *visit) newState(p *plan) (s *state, err error) {

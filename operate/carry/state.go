@@ -51,16 +51,6 @@ func (s *state) isNear(node storage.NodeID) bool {
 	return node != s.Node && slices.ContainsFunc(s.Members, func(m api.CarriedMember) bool { return m.Node == node && m.Near })
 }
 
-// lacksOneOf returns a capability that the node has not, or "".
-func (s *state) lacksOneOf(capabilities []string) string {
-	for _, capability := range capabilities {
-		if !slices.Contains(s.Members[0].Capabilities, capability) {
-			return capability
-		}
-	}
-	return ""
-}
-
 func (s *state) sign(key ed25519.PrivateKey) error {
 	text, err := json.Marshal(s)
 	if err != nil {

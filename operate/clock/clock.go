@@ -21,8 +21,6 @@ import (
 const (
 	// Stream names the protocol: one line of JSON each way, with the sender's time.
 	Stream = "erwik-clock"
-	// Capability says that a node serves Stream.
-	Capability = "clock"
 	// Tolerance is the difference that is of no concern. Commit times are whole seconds.
 	Tolerance = 5 * time.Second
 

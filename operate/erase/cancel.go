@@ -3,13 +3,11 @@ package erase
 import (
 	"context"
 	"net/http"
-	"slices"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/operate/erase/selection"
 )
@@ -28,14 +26,7 @@ func (s *Service) cancel(ctx context.Context, by authz.Principal, request api.Er
 	if err := s.checkCancellable(e, request.ID); err != nil {
 		return plan, err
 	}
-	effects, err := s.cancelEffects()
-	if err != nil {
-		return plan, err
-	}
 	if request.Yes {
-		if err := s.cfg.Capabilities.Activate(ctx, capability.EraseChoices, true); err != nil {
-			return plan, err
-		}
 		ctx = context.WithoutCancel(ctx) // restored heads alone would be copies that no record names
 	}
 	undo, err := s.selector.UndoCleanings(ctx, e, by.Actor(), !request.Yes)
@@ -43,7 +34,7 @@ func (s *Service) cancel(ctx context.Context, by authz.Principal, request api.Er
 		err = s.recordCancellation(ctx, by, e, undo.Value(), request.Reason)
 	}
 	return api.CancelPlan{
-		Erasure: s.describeAll([]*ledger.Erasure{s.byID(e.ID)})[0], Effects: api.Map(effects, i18n.Message.String),
+		Erasure: s.describeAll([]*ledger.Erasure{s.byID(e.ID)})[0], Effects: api.Map(cancelEffects(), i18n.Message.String),
 		Restored: api.Map(undo.Restored, s.cfg.Wiki.NameOf), Unchanged: api.Map(undo.Unchanged, s.cfg.Wiki.NameOf), Comments: undo.Comments,
 		Merged: api.Map(undo.Merged, s.cfg.Wiki.NameOf),
 	}, err
@@ -92,13 +83,11 @@ func (s *Service) whoHasBegun(e *ledger.Erasure) string {
 	return e.UpheldBy()
 }
 
-func (s *Service) cancelEffects() ([]i18n.Message, error) {
-	all := []i18n.Message{
+func cancelEffects() []i18n.Message {
+	return []i18n.Message{
 		i18n.Phrase("whoever may read those places today gets the hidden revisions, and the git branch main is rewritten once more"),
 		i18n.Phrase("if any node has confirmed the erasure, even one that is away now, it wins, and the pages are cleaned again"),
 	}
-	activation, err := s.activationEffects(capability.EraseChoices)
-	return append(all, activation...), err
 }
 
 // overrule deals with the cancellations of an erasure that still counts. Only the nodes on either side clean again: one
@@ -133,13 +122,4 @@ func (s *Service) countRestorations(e *ledger.Erasure, r *ledger.Record) (count 
 		}
 	}
 	return count
-}
-
-// enforceChoices is for records that arrive before the activation that they need.
-func (s *Service) enforceChoices() error {
-	needsChoices := func(e *ledger.Erasure) bool { return e.First().Choices.Any() || len(e.Cancellations()) > 0 }
-	if !slices.ContainsFunc(s.cfg.Ledger.All(), needsChoices) {
-		return nil
-	}
-	return s.cfg.Capabilities.Enforce(capability.EraseChoices)
 }

@@ -32,7 +32,7 @@ func (s *Service) carryOut(ctx context.Context) error {
 	if len(s.cfg.Ledger.All()) == 0 {
 		return nil
 	}
-	err := errors.Join(s.cfg.Store.MarkErased(), s.enforceChoices(), s.stubAll(ctx), s.forget(ctx))
+	err := errors.Join(s.stubAll(ctx), s.forget(ctx))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.failure = ""

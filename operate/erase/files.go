@@ -56,8 +56,7 @@ func (s *Service) commitsOfFiles(names []string) (all []storage.Hash, _ error) {
 // recheckDeleted returns errPlanChanged, with a new plan for the admin by, unless selected and its plan p still have the
 // right files and pushes. Saving git's files can take a minute, in which somebody may have restored or pushed one.
 //
-// Otherwise selected has seen everything up to now. That includes the saved files of git, from which an older release
-// would drop those that equal a deleted file.
+// Otherwise selected has seen everything up to now. That includes the saved files of git.
 func (s *Service) recheckDeleted(ctx context.Context, by authz.Principal, selected *selection.Selection, p *plan) (*plan, error) {
 	now, err := s.selector.DeletedFiles(ctx)
 	if err != nil {

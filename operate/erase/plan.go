@@ -3,7 +3,6 @@ package erase
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -14,7 +13,6 @@ import (
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
@@ -71,9 +69,8 @@ func (s *Service) planOf(ctx context.Context, by authz.Principal, selected *sele
 	if err != nil {
 		return nil, err
 	}
-	activation, err := s.activationEffects(capabilitiesFor(selected)[0])
-	p.effects = slices.Concat(guests, p.effects, activation)
-	return p, err
+	p.effects = slices.Concat(guests, p.effects)
+	return p, nil
 }
 
 // planID changes with anything that would be erased. The choice of whole words changes what a cleaned page loses.
@@ -172,19 +169,6 @@ func (s *Service) guestEffects(by authz.Principal, items []api.ErasedItem) ([]i1
 		return nil, err
 	}
 	return []i18n.Message{i18n.Format("these guest links end for good, even if you restore their pages: %s", words.List(ended))}, err
-}
-
-// activationEffects says what the first use of a capability does, or why it is refused.
-func (s *Service) activationEffects(needed string) (all []i18n.Message, err error) {
-	err = capability.Check(s.cfg.Capabilities, needed, false)
-	refusal, refused := errors.AsType[*api.Error](err)
-	switch {
-	case !refused:
-		return all, err
-	case refusal.Code == capability.HeldBack:
-		return append(all, refusal.Detail, refusal.Next), nil
-	}
-	return append(all, refusal.Detail), nil
 }
 
 // remains says what stays in the wiki itself.

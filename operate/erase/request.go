@@ -11,7 +11,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/operate/erase/pattern"
 	"github.com/erwik/erwik/operate/erase/selection"
 	"github.com/erwik/erwik/storage"
@@ -67,11 +66,6 @@ func (s *Service) erase(ctx context.Context, by authz.Principal, request api.Era
 	if request.Plan != "" && request.Plan != p.Plan {
 		return p, errPlanChanged
 	}
-	for _, needed := range capabilitiesFor(selected) {
-		if err := s.cfg.Capabilities.Activate(ctx, needed, request.Yes); err != nil {
-			return nil, err
-		}
-	}
 	if err := s.keepGitFiles(ctx, request, selected, p); err != nil {
 		return nil, err
 	}
@@ -83,14 +77,6 @@ func (s *Service) erase(ctx context.Context, by authz.Principal, request api.Era
 	p.ID, err = s.record(ctx, by.Actor(), selected)
 	p.Erased = err == nil
 	return p, err
-}
-
-// capabilitiesFor returns the newest first. Every node that has it has the others.
-func capabilitiesFor(selected *selection.Selection) []string {
-	if selected.Choices.Any() {
-		return []string{capability.EraseChoices, capability.Erase}
-	}
-	return []string{capability.Erase}
 }
 
 // record cleans the heads first, so that whoever gets the record has them.

@@ -28,7 +28,6 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/rpc"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/operate/erase/selection"
@@ -76,7 +75,7 @@ type Mesh interface {
 	rpc.Members
 	// IsCarried reports whether only sticks reach a member.
 	IsCarried(storage.NodeID) bool
-	// Peers returns the reachable nodes that have the [capability.Erase], the nearest first.
+	// Peers returns the reachable nodes, the nearest first.
 	Peers() []storage.NodeID
 	// Copying is nil unless this node is catching up.
 	Copying() *api.Copy
@@ -84,17 +83,16 @@ type Mesh interface {
 
 // Config configures a [Service]. All fields are required.
 type Config struct {
-	Store        *storage.Store
-	Ledger       *ledger.Ledger
-	Wiki         Wiki
-	Git          Git
-	Mesh         Mesh
-	Sessions     Sessions
-	Backups      Backups
-	Mirrors      Mirrors
-	Reports      fact.Kind
-	Capabilities *capability.Tracker
-	Logger       *slog.Logger
+	Store    *storage.Store
+	Ledger   *ledger.Ledger
+	Wiki     Wiki
+	Git      Git
+	Mesh     Mesh
+	Sessions Sessions
+	Backups  Backups
+	Mirrors  Mirrors
+	Reports  fact.Kind
+	Logger   *slog.Logger
 	// BoundsFiles says that the node fetches only some files, by its operator's choice.
 	BoundsFiles bool
 	// FetchChunk stores a missing chunk from a neighbor. It may be nil.

@@ -107,7 +107,7 @@ func (s *Service) isShown(path string) bool {
 
 // toReview returns the late edits that were kept after a time, and have not been erased since.
 func (s *Service) toReview(e *ledger.Erasure, after time.Time) (items []api.ErasedItem) {
-	if e.First().Kind == api.EraseDeleted { // an older release lists the files that were restored meanwhile
+	if e.First().Kind == api.EraseDeleted { // an old record may list the files that were restored meanwhile
 		return nil
 	}
 	for _, r := range e.Valid() {

@@ -23,8 +23,6 @@ import (
 const (
 	// Stream names the protocol: a question and its answer, each one line of JSON.
 	Stream = "erwik-holdings"
-	// Capability says that a node serves Stream.
-	Capability = "holdings"
 
 	// An answer over a fast path is awaited for quickTime, and for longTime if that node reads its disk or is far away.
 	quickTime, longTime = 20 * time.Second, 10 * time.Minute

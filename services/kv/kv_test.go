@@ -289,7 +289,7 @@ func TestPinsFollowABanOfTheBucket(t *testing.T) {
 		}
 	}
 	must(t, suspect.set("b", "k", strings.Repeat("x", maxInline+1)))
-	must(t, founder.Ban(t.Context(), suspect.store.Node(), "e2")) // before it has the bucket
+	must(t, founder.Ban(t.Context(), storage.BanTarget{Node: suspect.store.Node(), Name: "e2"})) // before it has the bucket
 	must(t, suspect.store.Range([]storage.Span{{Log: suspect.store.OwnLog()}}, func(c storage.Record) bool {
 		_, err := n.store.Receive(t.Context(), []storage.Record{c})
 		return err == nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/erwik/erwik/internal/state/record"
 	"github.com/erwik/erwik/services/runtime/placement"
+	"github.com/erwik/erwik/storage"
 )
 
 const withVolume = `{"name":"web","from":"image:web","volume":true}`
@@ -142,7 +143,7 @@ func TestBanOfTheHome(t *testing.T) {
 		d := boundTo("a", "v1", 1)
 		d.Current.Spec.Env = map[string]string{"TOKEN": "hunter2", "MODE": "live"}
 		must(t, m.table.Put(t.Context(), "web", d))
-		must(t, m.cfg.Store.Ban(t.Context(), idOf("a"), "a"))
+		must(t, m.cfg.Store.Ban(t.Context(), storage.BanTarget{Node: idOf("a"), Name: "a"}))
 		renewals, err := m.Renewals()
 		must(t, err)
 		wantText(t, renewals, "the service web (MODE, TOKEN)")

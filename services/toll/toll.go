@@ -49,7 +49,7 @@ type Registry interface {
 // Capabilities is the part of [capability.Tracker] that keeps the switch [capability.Sharing].
 type Capabilities interface {
 	Active(capability string) bool
-	Activate(ctx context.Context, capability string, confirmed bool) error
+	Activate(ctx context.Context, capability string) error
 }
 
 // Hosting is the runtime. It asks the toll for ranks and owners, and so opens after it.
@@ -206,7 +206,7 @@ func (t *Toll) checkOn() error {
 }
 
 func (t *Toll) enableCredits(ctx context.Context) error {
-	if err := t.cfg.Capabilities.Activate(ctx, capability.Sharing, true); err != nil {
+	if err := t.cfg.Capabilities.Activate(ctx, capability.Sharing); err != nil {
 		return err
 	}
 	defer t.switchOn()
@@ -214,7 +214,7 @@ func (t *Toll) enableCredits(ctx context.Context) error {
 }
 
 func (t *Toll) preparePolicy(ctx context.Context, page string) error {
-	if err := t.cfg.Capabilities.Activate(ctx, capability.Sharing, true); err != nil {
+	if err := t.cfg.Capabilities.Activate(ctx, capability.Sharing); err != nil {
 		return err
 	}
 	return t.cfg.CarryRules(ctx, page)

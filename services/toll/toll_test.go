@@ -18,7 +18,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/route/routetest"
-	"github.com/erwik/erwik/internal/state/capability"
 	"github.com/erwik/erwik/internal/state/fact/facttest"
 	"github.com/erwik/erwik/services/credit"
 	"github.com/erwik/erwik/storage"
@@ -33,7 +32,6 @@ type node struct {
 	api               *routetest.Server
 	stop              func()
 
-	heldBack          bool
 	installed, probes atomic.Int32
 	tenants           atomic.Pointer[[]api.Tenancy]
 }
@@ -69,12 +67,7 @@ func (p parts) Dialable(context.Context, storage.NodeID) bool {
 	return true
 }
 
-func (p parts) Activate(context.Context, string, bool) error {
-	if p.heldBack {
-		return api.Refuse(409, capability.HeldBack, "upgrade it", "a node lacks it")
-	}
-	return nil
-}
+func (parts) Activate(context.Context, string) error { return nil }
 
 func (parts) FindUser(name string) (string, error) {
 	if name != "ann" && name != "bob" {
@@ -175,8 +168,6 @@ func loopsRun() bool {
 
 func TestOffUntilCreditsAreEnabled(t *testing.T) {
 	withNode(t, func(t *testing.T, n *node) {
-		n.heldBack = true
-		n.api.Do("POST", "credit/enable", "").Want(t, 409, "held_back")
 		n.api.Do("GET", "trust?name=node:near", "").Want(t, credit.ErrOff.Status, credit.ErrOff.Code)
 		pass(time.Minute)
 		if loopsRun() || n.installed.Load() > 0 || n.Identify(nil, authz.Principal{}) != nil {
@@ -187,7 +178,6 @@ func TestOffUntilCreditsAreEnabled(t *testing.T) {
 		if err != nil || len(scores)+n.opinions.Sets()+n.charges.Sets() > 0 {
 			t.Errorf("it has stored or sent something: %v", err)
 		}
-		n.heldBack = false
 		n.open()
 		n.enable(1)
 		if !loopsRun() || n.installed.Load() == 0 || !n.CreditsEnabled() {

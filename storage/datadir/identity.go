@@ -15,28 +15,19 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
+// NewestFormat is the format to which opening raises a data directory.
+const NewestFormat = 10
+
 // The names of files in a data directory, and the content of the first.
 const (
+	// FormatName has one of the next three lines. From format 4 on, the [FormatLine] of that number precedes it.
 	FormatName = "format"
-	FormatText = "erwik data directory, format 1\n"
-	// RestrictedText replaces FormatText once the wiki has access rules. The data is laid out the same.
+	// OpenText says that the wiki has never had access rules or restrictions of logins.
+	OpenText = "erwik data directory, format 1\n"
+	// RestrictedText says that it has had some, so that their loss is noticed.
 	RestrictedText = "erwik data directory, format 2\n"
-	// GuardedText replaces either once the wiki restricts logins. The data is laid out the same.
-	GuardedText = "erwik data directory, format 3\n"
-	// ExtendedText precedes one of these three once services use what release 0.3.0 would misread.
-	ExtendedText = "erwik data directory, format 4\n"
-	// MountsText replaces ExtendedText once services use what release 0.4.0 would misread.
-	MountsText = "erwik data directory, format 5\n"
-	// ErasedText replaces either once the wiki has an erasure. Log entries may be stubs.
-	ErasedText = "erwik data directory, format 6\n"
-	// SessionsText replaces any of those once people may write together. Commits may have marks that decide merges.
-	SessionsText = "erwik data directory, format 7\n"
-	// ChoicesText replaces any of those once an erasure may leave matches out, or be cancelled.
-	ChoicesText = "erwik data directory, format 8\n"
-	// LargeFilesText replaces any of those once a file may have more than 64 MiB.
-	LargeFilesText = "erwik data directory, format 9\n"
-	// MarkedBansText replaces any of those once the wiki has a ban that each node judges in its own order.
-	MarkedBansText = "erwik data directory, format 10\n"
+	// guardedText is only read, and means the same.
+	guardedText = "erwik data directory, format 3\n"
 	// UnfinishedText is the content of FormatName while a backup is restored.
 	UnfinishedText  = "erwik data directory, unfinished restore\n"
 	KeyName         = "node.key"
@@ -59,7 +50,7 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 		return true, nil
 	case err != nil:
 		return false, err
-	case base == FormatText, base == RestrictedText, base == GuardedText:
+	case base == OpenText, base == RestrictedText, base == guardedText:
 		return false, nil
 	case string(b) == UnfinishedText:
 		return false, fmt.Errorf("%w: restore the backup again", ErrUnfinished)
@@ -70,14 +61,17 @@ func CheckFormat(fs vfs.FS, dir string) (fresh bool, err error) {
 	return false, fmt.Errorf("%w: %s: not a data directory of erwik", ErrCorrupt, path)
 }
 
-// SplitFormat divides the content of FormatName into the line of a format from 4 on, if it has one, and the rest.
-func SplitFormat(text string) (extension, base string) {
-	for _, line := range []string{ExtendedText, MountsText, ErasedText, SessionsText, ChoicesText, LargeFilesText, MarkedBansText} {
-		if rest, found := strings.CutPrefix(text, line); found {
-			return line, rest
+// FormatLine returns the line of FormatName that names a format.
+func FormatLine(number int) string { return fmt.Sprintf("erwik data directory, format %d\n", number) }
+
+// SplitFormat divides the content of FormatName into the number of a format from 4 on, or 0, and the rest.
+func SplitFormat(text string) (number int, base string) {
+	for number := 4; number <= NewestFormat; number++ {
+		if rest, found := strings.CutPrefix(text, FormatLine(number)); found {
+			return number, rest
 		}
 	}
-	return "", text
+	return 0, text
 }
 
 // namesNewerFormat reports whether a later release may have written text. Any other unknown text is damage.
@@ -91,7 +85,7 @@ func namesNewerFormat(text string) bool {
 func IsRestricted(fs vfs.FS, dir string) bool {
 	b, err := ReadFile(fs, filepath.Join(dir, FormatName))
 	_, base := SplitFormat(string(b))
-	return err == nil && (base == RestrictedText || base == GuardedText)
+	return err == nil && (base == RestrictedText || base == guardedText)
 }
 
 // lostKeyAdvice keeps the saves that are newer than the backup.

@@ -117,8 +117,8 @@ func (d *Decision) Encode() []byte {
 // resultPrefix begins the message of a decision that names its result.
 const resultPrefix = "decision\n\nResult: "
 
-// Message returns the message of the decision's commit. It holds the result, because older releases refuse a text
-// with further lines.
+// Message returns the message of the decision's commit. It holds the result, because the syntax of the text
+// is frozen.
 func (d *Decision) Message() string {
 	if d.Result.IsZero() || d.Push != nil {
 		return "decision\n"

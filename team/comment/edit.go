@@ -14,8 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/state/record"
 )
 
-// An edit replaces the text in the comment's own record, so that older releases show the present text, and their
-// deletion leaves no text behind.
+// An edit replaces the text in the comment's own record, so that its deletion leaves no text behind.
 
 // merged returns a comment with what its concurrent versions add. A deletion prevails; other texts are all kept.
 func merged(r record.Record[comment]) comment {

@@ -22,8 +22,7 @@ func (c *comment) addNames(names ...string) {
 	c.AlsoAt = slices.DeleteFunc(all, func(name string) bool { return name == c.Page })
 }
 
-// noteEdit records where a comment is being edited. Older releases look only at Page, so that becomes the name with
-// fewer readers.
+// noteEdit records where a comment is being edited. Page becomes the name with fewer readers.
 func (b *Board) noteEdit(c *comment, at pageref.Ref) error {
 	names := c.names()
 	if len(names) >= maxNames && !slices.Contains(names, at.Page) {

@@ -16,7 +16,7 @@ import (
 type proxyFunc func(*http.Request) (*url.URL, error)
 
 // webhookClient obeys the proxy settings, but itself calls a receiver on a private network that the proxy cannot
-// reach. Release 0.3.0 used no proxy, so such receivers are often missing from NO_PROXY.
+// reach. Such receivers are often missing from NO_PROXY.
 type webhookClient struct {
 	proxy           proxyFunc
 	regular, direct *http.Client

@@ -18,7 +18,7 @@ type recipient struct {
 
 func (r recipient) key() string { return r.User + r.Webhook }
 
-// queue is what this node knows about one recipient. Release 0.3.0 reads only the recipient and Waiting.
+// queue is what this node knows about one recipient.
 type queue struct {
 	recipient
 	Waiting []api.Activity `json:"waiting"`

@@ -51,8 +51,8 @@ func (w webhook) host() string {
 	return target.Host
 }
 
-// tableOf returns where a webhook is stored. An older node must not find one whose fields it would ignore: release
-// 0.3.0 would post users' text to a chat with its mentions, and 0.4.0 would tell of closed pages.
+// tableOf returns where a webhook is stored. Stored webhooks lie in three tables, by their fields, and every release
+// looks for them there.
 func (s *Sender) tableOf(hook webhook) *record.Table[webhook] {
 	switch {
 	case hook.SkipClosed:

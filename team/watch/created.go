@@ -10,8 +10,8 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// The watches of pages that a user has created are records of their own type. Older releases ignore that type, and
-// so do not count them toward maxWatches either. Their keys are used again, so the table does not grow for ever.
+// The watches of pages that a user has created are records of their own type. They do not count toward
+// maxWatches. Their keys are used again, so the table does not grow for ever.
 
 // preferences is stored under its user's ID.
 type preferences struct {

@@ -33,7 +33,7 @@ type slot struct {
 // marks holds what all users have read. It is safe for concurrent use.
 type marks struct {
 	slots *record.Table[slot]
-	lists *record.Table[[]string] // by user; older releases write all marks of a user as one list
+	lists *record.Table[[]string] // by user; old data has all marks of a user as one list
 
 	mu     sync.Mutex
 	feed   *record.Feed[slot]

@@ -23,7 +23,7 @@ func (c *Catalog) Findings() []api.Finding {
 	return slices.Concat(c.embedFindings(), c.whole.barFindings(), c.whole.belongingsFinder().Findings())
 }
 
-// barFindings lists the pages in which release 0.4.0 showed a norm, and later ones show an absolute value.
+// barFindings lists the pages that show an absolute value where TeX would show a norm.
 func (c *Catalog) barFindings() []api.Finding {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -42,7 +42,7 @@ func (c *Catalog) barFindings() []api.Finding {
 	}
 	return []api.Finding{{
 		Level: api.LevelNote, About: "formulas",
-		Text: `in a table's formula, \| is one bar, but was two before release 0.5.0: ` + strings.Join(names, ", "),
+		Text: `in a table's formula, \| is one bar, although TeX makes two of it: ` + strings.Join(names, ", "),
 		Do:   `write \Vert for a norm, or \vert for one bar; either ends this note`,
 	}}
 }

@@ -31,7 +31,7 @@ func TestSecretsStayOut(t *testing.T) {
 	var backup bytes.Buffer
 	s.must(s.store.Backup(t.Context(), &backup))
 	key := "erwik node key 1\n" + strings.Repeat("ab", 32) + "\n"
-	s.moveIn("old/format", datadir.FormatText)
+	s.moveIn("old/format", datadir.OpenText)
 	for file, text := range map[string]string{
 		"holiday.jpg": backup.String(), "Key.md": "Our key:\n\n" + key, "Plain.md": key, "conf/token": "abcdefgh",
 		"old/pebble/000001.log": "closed pages", "Settings.md": "secret = 'x'\n",

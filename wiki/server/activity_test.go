@@ -25,7 +25,7 @@ func TestActivityFollowsBans(t *testing.T) {
 	}
 	here, other := stores[0], stores[1]
 	must(here.Admit(t.Context(), other.Node(), other.Name()))
-	must(here.Ban(t.Context(), other.Node(), other.Name()))
+	must(here.Ban(t.Context(), storage.BanTarget{Node: other.Node(), Name: other.Name()}))
 	s, err := server.New(server.Config{Store: here})
 	must(err)
 	defer s.Close()

@@ -76,7 +76,7 @@ func (r UploadReceiver) checkSize(size int64) error {
 		return ErrFileTooLarge
 	case r.Limit == nil:
 		return nil
-	case r.Sender.IsVisitor() && filesize.IsLarge(size): // first, because other refusals name nodes
+	case r.Sender.IsVisitor() && filesize.IsLarge(size):
 		return api.Refuse(http.StatusRequestEntityTooLarge, "too_large", "log in to upload a larger one", "visitors may upload files of up to 64 MiB")
 	}
 	return r.Limit.Check(size)
@@ -112,11 +112,5 @@ func (r UploadReceiver) Receive(ctx context.Context, content io.Reader) (*storag
 	if errors.Is(err, storage.ErrTooLarge) {
 		return nil, r.Exceeded(most)
 	}
-	if err != nil || r.Limit == nil {
-		return upload, err
-	}
-	if err := r.Limit.Admit(ctx, upload.Manifest().Size); err != nil {
-		return nil, errors.Join(err, upload.Release())
-	}
-	return upload, nil
+	return upload, err
 }

@@ -188,7 +188,7 @@ func (t *Table) IsForgotten(id storage.NodeID) bool {
 	return slices.ContainsFunc(*t.removals.Load(), func(r api.Removal) bool { return r.Node == id })
 }
 
-// obeyRemovals also states them in the map, because older releases do not read the records.
+// obeyRemovals also states them in the map, which can be ahead of the records.
 func (t *Table) obeyRemovals() {
 	for _, removal := range *t.removals.Load() {
 		r, found := t.rows[removal.Node]

@@ -45,7 +45,6 @@ func TestClaimIsForFilesThatTheNodeWouldGet(t *testing.T) {
 		"all":                     {holder, 0, 2 * size, 2 * size},
 		"whole files only":        {holder, 0, 2*size - 1, size},
 		"they fit anyway":         {holder, 2 * size, 2 * size, 0},
-		"an older node":           {func(s *scene) { s.older = true; holder(s) }, 0, 2 * size, 2 * size},
 		"a thin line":             {func(s *scene) { s.link(routing.Source{Slow: true}, 250) }, 0, 2 * size, 2 * size},
 		"--file-space":            {func(s *scene) { s.bound(size); holder(s) }, 0, 2 * size, size},
 		"a first copy":            {func(s *scene) { s.copying.Store(true); holder(s) }, 0, 2 * size, 0},

@@ -89,17 +89,14 @@ func TestFilesFillTheLine(t *testing.T) {
 	for name, c := range map[string]struct {
 		files, size int
 		roundTrip   time.Duration
-		older       bool
 	}{
-		"photos":                   {2, 4e6, city, false},
-		"photos by satellite":      {2, 4e6, satellite, false},
-		"photos of an older node":  {2, 4e6, city, true},
-		"small files":              {250, 30_000, city, false},
-		"small files by satellite": {250, 30_000, satellite, false},
+		"photos":                   {2, 4e6, city},
+		"photos by satellite":      {2, 4e6, satellite},
+		"small files":              {250, 30_000, city},
+		"small files by satellite": {250, 30_000, satellite},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inScene(t, c.files, c.size, func(t *testing.T, s *scene) {
-				s.older = c.older
 				line := s.link(tested(c.roundTrip), 50*mbit)
 				s.start()
 				bytes := c.files * c.size
@@ -187,18 +184,6 @@ func TestRefusalPausesNothing(t *testing.T) {
 		s.wantAllWithin(20 * city)
 		if !errors.Is(errors.Join(s.failed()...), errRefused) || s.hasPaused(storage.NodeID{1}) {
 			t.Errorf("want refusals and no pause, got %v", s.failed())
-		}
-	})
-}
-
-func TestOlderNodeGetsFewRequests(t *testing.T) {
-	inScene(t, 50, 1000, func(t *testing.T, s *scene) {
-		s.older = true
-		line := s.link(tested(satellite), 50*mbit)
-		s.start()
-		timing.Pause(satellite / 4)
-		if requests := line.Carried() / (pullconn.HeaderSize + pieceRequest); requests < 2 || requests >= 8 {
-			t.Errorf("%d requests are in flight; release 0.5.0 refuses the ninth", requests)
 		}
 	})
 }

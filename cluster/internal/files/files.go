@@ -47,8 +47,6 @@ type Node interface {
 	InFirstCopy() bool
 	// NoteRate reports the rate at which a neighbor delivers.
 	NoteRate(peer storage.NodeID, sample bandwidth.Rate)
-	// Pipelines reports whether a neighbor has announced that it takes [pullconn.MaxPieces] requests at once.
-	Pipelines(peer storage.NodeID) bool
 	// PullConn returns the connection on which pages are pulled from a neighbor, and opens it if necessary.
 	PullConn(ctx context.Context, peer storage.NodeID) (*pullconn.Conn, error)
 	// DialFiles opens a new connection for files. The node reads it, and closes it in the end.

@@ -36,7 +36,7 @@ func (f *Fetcher) newInquiry() *inquiry {
 	defer f.mu.Unlock()
 	q := &inquiry{node: f.node}
 	for _, p := range f.peers {
-		q.witnesses = append(q.witnesses, &witness{link: p.link, requests: p.requests, atOnce: f.maxRequests(p)})
+		q.witnesses = append(q.witnesses, &witness{link: p.link, requests: p.requests, atOnce: maxRequests(p)})
 	}
 	return q
 }

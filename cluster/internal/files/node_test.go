@@ -26,7 +26,6 @@ type testNode struct {
 	disk    *testDisk
 	store   *storage.Store
 	fetcher *Fetcher
-	older   bool // its neighbors announce no pipeline
 
 	fileRoom func() int64
 	copying  atomic.Bool
@@ -101,8 +100,7 @@ func (n *testNode) NoteRate(peer storage.NodeID, sample bandwidth.Rate) {
 	link.In = link.In.With(sample)
 }
 
-func (n *testNode) Pipelines(storage.NodeID) bool { return !n.older }
-func (n *testNode) Pulling() bool                 { return false }
+func (n *testNode) Pulling() bool { return false }
 
 func (n *testNode) PullConn(_ context.Context, peer storage.NodeID) (*pullconn.Conn, error) {
 	n.mu.Lock()

@@ -19,7 +19,6 @@ const (
 	// The requests in flight stay below what a connection serves, because a place is freed only after its response.
 	// On the connection for pulls, they leave room for pages.
 	sharedRequests    = pullconn.MaxServed / 2
-	olderRequests     = pullconn.MaxServed - 1
 	pipelinedRequests = pullconn.MaxPieces - pullconn.MaxServed
 	// requestsPerSecond stays below what a neighbor takes for a flood.
 	requestsPerSecond = 2500
@@ -155,10 +154,10 @@ func (f *Fetcher) checkPipeline(now time.Time, p *peer) {
 	case line.waiting > 0 && idle > patience(line.window.thin):
 		f.pause(now, p, errStalled)
 	case line.window.requests == 0 && idle > idleTime:
-		line.window = newWindow(p.link, f.maxRequests(p))
+		line.window = newWindow(p.link, maxRequests(p))
 	default:
 		line.window.linkTrip = p.link.RoundTrip
-		line.window.maxRequests = min(line.window.maxRequests+1, f.maxRequests(p)) // undoes a refusal
+		line.window.maxRequests = min(line.window.maxRequests+1, maxRequests(p)) // undoes a refusal
 	}
 }
 
@@ -170,21 +169,18 @@ func patience(thin bool) time.Duration {
 	return stallTime
 }
 
-func (f *Fetcher) maxRequests(p *peer) int {
-	switch {
-	case p.link.Thin():
+func maxRequests(p *peer) int {
+	if p.link.Thin() {
 		return sharedRequests
-	case f.node.Pipelines(p.link.Node):
-		return pipelinedRequests
 	}
-	return olderRequests
+	return pipelinedRequests
 }
 
 // openPipeline gives a neighbor a pipeline, unless it has one. The caller holds mu.
 func (f *Fetcher) openPipeline(p *peer) *pipeline {
 	if p.pipeline == nil {
 		ctx, cancel := context.WithCancelCause(f.life)
-		p.pipeline = &pipeline{ctx: ctx, cancel: cancel, window: newWindow(p.link, f.maxRequests(p))}
+		p.pipeline = &pipeline{ctx: ctx, cancel: cancel, window: newWindow(p.link, maxRequests(p))}
 	}
 	return p.pipeline
 }

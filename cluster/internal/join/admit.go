@@ -69,9 +69,6 @@ var errSpentToken = errors.New("spent token")
 
 var errBanned = errors.New("this node is banned from the mesh")
 
-// formerlyBanned is how releases up to 0.7.0 say that, without a code.
-const formerlyBanned = "this node is banned from the mesh. Export its pages, then join again with a new data directory"
-
 var errPeerFull = errors.New("the disk of that node is too full to admit another")
 
 // refusal returns the message that refuses a join. See refusalOf.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -21,7 +22,7 @@ func (j *Joiner) records(to storage.NodeID) Introduction {
 // askForRecords is the dialer's side.
 func (j *Joiner) askForRecords(conn *tls.Conn, peer storage.NodeID) error {
 	conn.SetDeadline(time.Now().Add(Timeout))
-	if err := j.cfg.Node.CheckCapabilities(peer, conn.ConnectionState()); err != nil {
+	if err := j.cfg.Node.CheckCertificate(peer, conn.ConnectionState()); err != nil {
 		return err
 	}
 	if err := WriteMessage(conn, Message{Carried: true, Introduction: j.records(peer)}); err != nil {
@@ -42,8 +43,8 @@ func (j *Joiner) serveRecords(conn *tls.Conn, from storage.NodeID, asked Message
 	case !j.cfg.Store.IsMember(from):
 		return refuse(errNotAdmittedYet)
 	}
-	if err := j.cfg.Node.CheckCapabilities(from, conn.ConnectionState()); err != nil {
-		return refuse(err)
+	if err := j.cfg.Node.CheckCertificate(from, conn.ConnectionState()); err != nil {
+		return refuse(fmt.Errorf("node %s…: %w", from.Short(), err))
 	}
 	if err := j.learn(asked.Introduction, from, false); err != nil {
 		return err

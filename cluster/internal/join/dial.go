@@ -8,7 +8,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/cause"
@@ -85,16 +84,16 @@ func (j *Joiner) askToJoin(ctx context.Context, conn *tls.Conn, peer joinPeer) e
 	if j.cfg.Store.IsBanned(peer.id) {
 		return fmt.Errorf("node %s…: %w", peer.id.Short(), storage.ErrBanned)
 	}
-	if err := j.cfg.Node.CheckCapabilities(peer.id, conn.ConnectionState()); err != nil {
-		return fmt.Errorf("%w: %w", errRefused, err)
+	if err := j.cfg.Node.CheckCertificate(peer.id, conn.ConnectionState()); err != nil {
+		return fmt.Errorf("%w: node %s…: %w", errRefused, peer.id.Short(), err)
 	}
 	request, answer, err := j.exchangeProofs(ctx, conn, peer)
 	if err != nil {
 		return err
 	}
 	member, members := j.cfg.Store.IsMember(peer.id), j.cfg.Store.Members()
-	if peer.rejoins && !member && j.strangers().BringsAccounts(answer.Greeting, request.Greeting) {
-		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts) // an older release has not checked this itself
+	if peer.rejoins && !member && j.cfg.Greeter.BringsAccounts(answer.Greeting, request.Greeting) {
+		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts) // the listener may have been misled, or lie
 	}
 	if err := j.cfg.Greeter.Accept(ctx, peer.id, answer.Greeting); err != nil {
 		return fmt.Errorf("%w: %w", errRefused, err)
@@ -142,9 +141,6 @@ func (j *Joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPe
 		return request, answer, err
 	}
 	answer, err = ReadMessage(conn)
-	if errors.Is(err, io.EOF) {
-		err = j.explainHangUp(ctx, peer.address, peer.id, err)
-	}
 	err = cmp.Or(err, refusalOf(answer))
 	if err != nil {
 		return request, answer, err
@@ -156,7 +152,7 @@ func (j *Joiner) exchangeProofs(ctx context.Context, conn *tls.Conn, peer joinPe
 	return request, answer, nil
 }
 
-// refusalOf returns the error of an answer, or nil. Refusals that older releases send have no code.
+// refusalOf returns the error of an answer, or nil.
 func refusalOf(answer Message) error {
 	switch {
 	case answer.Error == "":
@@ -167,28 +163,10 @@ func refusalOf(answer Message) error {
 		return fmt.Errorf("%w: %w", errRefused, errForeignAccounts)
 	case answer.Error == ErrExpired.Error(), answer.Error == ErrUsed.Error():
 		return fmt.Errorf("%w: %w: %s", errRefused, errSpentToken, answer.Error)
-	case answer.Code == CodeBanned, answer.Error == formerlyBanned:
+	case answer.Code == CodeBanned:
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errBanned, cause.ErrBanned))
 	case answer.Error == errPeerFull.Error():
 		return fmt.Errorf("%w: %w", errRefused, cause.Mark(errPeerFull, cause.ErrPeerFull))
 	}
 	return fmt.Errorf("%w: %.500s", errRefused, answer.Error)
-}
-
-// explainHangUp finds out why a node closed a join without a response. Protocol 1 does that to a
-// request of another version, but responds to one of its own. The probe carries no proof.
-func (j *Joiner) explainHangUp(ctx context.Context, address string, peer storage.NodeID, cause error) error {
-	conn, _, err := j.cfg.Node.DialJoin(ctx, address, peer)
-	if err != nil {
-		return cause
-	}
-	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	if err := WriteMessage(conn, Message{Version: 1}); err != nil {
-		return cause
-	}
-	if _, err := ReadMessage(conn); errors.Is(err, ErrVersion) {
-		return err
-	}
-	return cause
 }

@@ -27,8 +27,8 @@ import (
 type Node interface {
 	// DialJoin opens a connection for a join, and returns the node at its far end. Unless want is zero, it is that node.
 	DialJoin(ctx context.Context, address string, want storage.NodeID) (*tls.Conn, storage.NodeID, error)
-	// CheckCapabilities refuses a node that lacks an active capability.
-	CheckCapabilities(peer storage.NodeID, state tls.ConnectionState) error
+	// CheckCertificate refuses a node below the minimum release, or without an active capability.
+	CheckCertificate(peer storage.NodeID, state tls.ConnectionState) error
 	// FoundAt records an address at which a node can be dialed.
 	FoundAt(peer storage.NodeID, address string)
 	// UpdateMembers makes the node read its members from the store again.
@@ -51,10 +51,22 @@ type Node interface {
 	RefusedJoin(address string, err error)
 }
 
-// Greeter is the Greeter of package cluster. It may also be a strangerKeeper.
+// Greeter lets both sides of a join learn about each other's wiki before either admits the other. It also judges
+// strangers, and reports them to the operator. A stranger has the shared secret, and has begun a wiki of its own where
+// it was meant to be part of this one.
 type Greeter interface {
+	// Greeting returns JSON for the far end. The joining side sends it before the far end has proved anything.
 	Greeting(ctx context.Context) (json.RawMessage, error)
+	// Accept gets the far end's greeting. Its error refuses the join.
 	Accept(ctx context.Context, peer storage.NodeID, greeting json.RawMessage) error
+	// HasAccounts reports whether the node of a greeting has accounts.
+	HasAccounts(greeting json.RawMessage) bool
+	// BringsAccounts reports whether a join would give the admins of a stranger a wiki that is not theirs.
+	BringsAccounts(stranger, member json.RawMessage) bool
+	// KeptOut says whether an address of Config.Join leads to such a stranger.
+	KeptOut(address string, out bool)
+	// United says that the pages which these nodes have saved so far become part of the wiki.
+	United(strangers []storage.NodeID)
 }
 
 // Config connects a joiner to its node.

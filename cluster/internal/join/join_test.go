@@ -1,6 +1,7 @@
 package join
 
 import (
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"testing"
@@ -73,9 +74,15 @@ func TestTokens(t *testing.T) {
 	}
 }
 
+// noAccounts is the greeter of a wiki without accounts.
+type noAccounts struct{ Greeter }
+
+func (noAccounts) HasAccounts(json.RawMessage) bool { return false }
+
 // TestWhoTakesADialerAsSponsor: the claim to be an old member makes nobody unbannable in an established mesh.
 func TestWhoTakesADialerAsSponsor(t *testing.T) {
 	alone, meshed := openJoiner(t), openJoiner(t)
+	alone.cfg.Greeter, meshed.cfg.Greeter = noAccounts{}, noAccounts{}
 	if err := meshed.cfg.Store.Admit(t.Context(), alone.self, "guest"); err != nil {
 		t.Fatal(err)
 	}

@@ -76,7 +76,7 @@ func ParseToken(text string) (Token, error) {
 type issued struct {
 	Secret  string          `json:"secret"`
 	Expires time.Time       `json:"expires"`
-	Uses    int             `json:"uses"` // nodes that may join with it; release 0.1.0 wrote none, which counts as 1
+	Uses    int             `json:"uses"` // nodes that may join with it; an old file has none, which counts as 1
 	Used    []format.NodeID `json:"used,omitempty"`
 }
 

@@ -35,7 +35,7 @@ const (
 var ErrVersion = errors.New("version mismatch")
 
 func versionMismatch(theirs int) error {
-	return fmt.Errorf("%w: the other node speaks mesh protocol %d, this node %d; upgrade the older one", ErrVersion, theirs, version)
+	return fmt.Errorf("%w: the other node speaks mesh protocol %d, this node %d; upgrade the older one, whose saves are kept", ErrVersion, theirs, version)
 }
 
 // Message is one step of a join. The dialer sends its proof and name, the listener its
@@ -45,12 +45,12 @@ type Message struct {
 	Proof   string `json:"proof,omitempty"`
 	Name    string `json:"name,omitempty"`
 	Introduction
-	Greeting json.RawMessage `json:"greeting,omitempty"` // see cluster.Greeter; older releases ignore it
-	Seeking  bool            `json:"seeking,omitempty"`  // the wiki that it was told to join may be elsewhere; older releases ignore it
-	Standing                 // older releases ignore it
-	Carried  bool            `json:"carried,omitempty"` // a member asks only for the entries; older releases refuse that
-	Error    string          `json:"error,omitempty"`
-	Code     string          `json:"code,omitempty"` // names some errors
+	Greeting json.RawMessage `json:"greeting,omitempty"` // see cluster.Greeter
+	Seeking  bool            `json:"seeking,omitempty"`  // the wiki that it was told to join may be elsewhere
+	Standing
+	Carried bool   `json:"carried,omitempty"` // a member asks only for the entries
+	Error   string `json:"error,omitempty"`
+	Code    string `json:"code,omitempty"` // names some errors
 }
 
 // The codes of refusals.

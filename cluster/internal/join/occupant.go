@@ -22,7 +22,7 @@ func (j *Joiner) readOccupants(reached map[storage.NodeID]string) error {
 			j.addresses.occupants[strings.TrimPrefix(s.Name, occupantState)] = storage.NodeID(s.Value)
 		}
 	}
-	for _, address := range j.cfg.Join { // older releases stored only where they reached a node
+	for _, address := range j.cfg.Join { // an old data directory has only where a node was reached
 		var there []storage.NodeID
 		for id, at := range reached {
 			if at == address {

@@ -43,7 +43,7 @@ func (j *Joiner) Run(address string, token Token) {
 		if errors.Is(err, errForeignAccounts) && !a.settled {
 			err = j.joinDespiteAccounts(a, err)
 		}
-		j.strangers().KeptOut(address, errors.Is(err, errForeignAccounts))
+		j.cfg.Greeter.KeptOut(address, errors.Is(err, errForeignAccounts))
 		switch {
 		case errors.Is(err, errOwnAddress):
 			j.meet(address)
@@ -79,7 +79,7 @@ func (j *Joiner) Run(address string, token Token) {
 // into one that has some, so it still does, with a warning.
 func (j *Joiner) joinDespiteAccounts(a Attempt, refusal error) error {
 	greeting, err := j.cfg.Greeter.Greeting(j.life)
-	if err != nil || j.strangers().HasAccounts(greeting) {
+	if err != nil || j.cfg.Greeter.HasAccounts(greeting) {
 		return refusal
 	}
 	a.plain = true

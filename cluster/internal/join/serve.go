@@ -46,11 +46,11 @@ func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 		return err
 	}
 	secret, err := j.checkJoin(exporter, asked, from)
-	if err == nil {
-		err = j.cfg.Node.CheckCapabilities(from, conn.ConnectionState())
-	}
 	if err != nil {
 		return refuse(err)
+	}
+	if err := j.cfg.Node.CheckCertificate(from, conn.ConnectionState()); err != nil {
+		return refuse(fmt.Errorf("node %.100q: %w", asked.Name, err))
 	}
 	if j.defersFounding(asked) {
 		return WriteMessage(conn, refusal(errNoWikiYet))
@@ -82,7 +82,7 @@ func (j *Joiner) Serve(conn *tls.Conn, from storage.NodeID) error {
 	case answer.Follows:
 		j.noteUnion(answer, members, nil)
 		err = j.TakeSponsor(from, theirs.Introduction)
-	case asked.Seeking && !answer.Seeking && asked.Since != 0:
+	case asked.Seeking && !answer.Seeking:
 		j.noteUnion(asked, theirs.Known, members)
 		fallthrough
 	default:
@@ -136,7 +136,7 @@ func (j *Joiner) greetDialer(from storage.NodeID, asked Message) (json.RawMessag
 	if err != nil {
 		return nil, err
 	}
-	if asked.Rejoins && !j.cfg.Store.IsMember(from) && j.strangers().BringsAccounts(greeting, asked.Greeting) {
+	if asked.Rejoins && !j.cfg.Store.IsMember(from) && j.cfg.Greeter.BringsAccounts(greeting, asked.Greeting) {
 		return nil, errForeignAccounts
 	}
 	return greeting, j.cfg.Greeter.Accept(j.life, from, asked.Greeting)

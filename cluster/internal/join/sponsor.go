@@ -1,7 +1,6 @@
 package join
 
 import (
-	"encoding/json"
 	"errors"
 	"slices"
 	"time"
@@ -48,11 +47,8 @@ func (j *Joiner) hasMesh() bool {
 
 // takesAsSponsor reports whether this node, as the listener, takes the dialer as its sponsor. ours is its own answer.
 func (j *Joiner) takesAsSponsor(dialer storage.NodeID, asked, ours Message) bool {
-	if asked.Since == 0 { // an older release takes the listener as its sponsor in any case
-		return false
-	}
 	hasSoughtWiki := j.seeksWiki() && !asked.Seeking && !j.cfg.Store.IsMember(dialer)
-	if !asked.Rejoins && !hasSoughtWiki || j.strangers().HasAccounts(ours.Greeting) {
+	if !asked.Rejoins && !hasSoughtWiki || j.cfg.Greeter.HasAccounts(ours.Greeting) {
 		return false
 	}
 	return !j.hasMesh() || asked.Since < ours.Since && time.Since(time.Unix(ours.Since, 0)) < youngFor
@@ -74,37 +70,10 @@ func (j *Joiner) TakeSponsor(id storage.NodeID, i Introduction) error {
 
 var errForeignAccounts = errors.New("a node with the accounts of another wiki has replaced a member")
 
-// strangerKeeper is a [Greeter] that judges strangers, and reports them to the operator. A stranger has the shared
-// secret, and has begun a wiki of its own where it was meant to be part of this one.
-type strangerKeeper interface {
-	// HasAccounts reports whether the node of a greeting has accounts.
-	HasAccounts(greeting json.RawMessage) bool
-	// BringsAccounts reports whether a join would give the admins of a stranger a wiki that is not theirs.
-	BringsAccounts(stranger, member json.RawMessage) bool
-	// KeptOut says whether an address of Config.Join leads to such a stranger.
-	KeptOut(address string, out bool)
-	// United says that the pages which these nodes have saved so far become part of the wiki.
-	United(strangers []storage.NodeID)
-}
-
-type noStrangerKeeper struct{}
-
-func (noStrangerKeeper) HasAccounts(json.RawMessage) bool         { return false }
-func (noStrangerKeeper) BringsAccounts(_, _ json.RawMessage) bool { return false }
-func (noStrangerKeeper) KeptOut(string, bool)                     {}
-func (noStrangerKeeper) United([]storage.NodeID)                  {}
-
-func (j *Joiner) strangers() strangerKeeper {
-	if keeper, ok := j.cfg.Greeter.(strangerKeeper); ok {
-		return keeper
-	}
-	return noStrangerKeeper{}
-}
-
 // noteUnion reports the nodes on a stranger's side of a join, except those that were members already.
 func (j *Joiner) noteUnion(stranger Message, nodes, members []storage.NodeID) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(id storage.NodeID) bool { return slices.Contains(members, id) })
 	if !stranger.Empty && len(nodes) > 0 {
-		j.strangers().United(nodes)
+		j.cfg.Greeter.United(nodes)
 	}
 }

@@ -91,7 +91,7 @@ func TestLongPullIsStoredInBulk(t *testing.T) {
 		t.Fatal(err)
 	}
 	saveRevisions(t, a, 5)
-	if err := a.Ban(t.Context(), gone.Node(), "gone"); err != nil {
+	if err := a.Ban(t.Context(), storage.BanTarget{Node: gone.Node(), Name: "gone"}); err != nil {
 		t.Fatal(err)
 	}
 	saveRevisions(t, a, 5)

@@ -24,15 +24,15 @@ import (
 
 // The types of frames. The comment of package cluster has their bodies.
 const (
-	FrameRequest  = 1
-	FrameData     = 2
-	FrameEnd      = 3
-	frameCancel   = 4
-	FrameLocate   = 5
-	FrameStories  = 6
-	FramePiece    = 7
-	FrameHeads    = 8
-	FrameCallBack = 9
+	FrameRequest = 1
+	FrameData    = 2
+	FrameEnd     = 3
+	frameCancel  = 4
+	FrameLocate  = 5
+	FrameStories = 6
+	FramePiece   = 7
+	FrameHeads   = 8
+	// 9 is retired.
 )
 
 // The first byte of an end frame.

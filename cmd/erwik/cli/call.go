@@ -103,19 +103,13 @@ func PrintPosted[Request, Response any](c Call, path string, request Request, de
 	return c.Print(raw, "%s", describe(response))
 }
 
-// SendConfirmed runs a request for which the node may want consent, such as a move that changes who can
-// read. It first calls send with confirmed, the value of --yes. If the node asks for a confirmation,
-// the person at the terminal sees the node's warning, and after a yes, send is called again with true. Without a
-// terminal, or after a no, the node's refusal is returned with the advice to add --yes.
-func (c Call) SendConfirmed(confirmed bool, send func(confirmed bool) error) error {
-	err := send(confirmed)
-	p, refused := errors.AsType[*api.Problem](err)
-	if !refused || p.Code != "confirm" {
-		return err
-	}
-	if c.Confirm(p.Detail) {
+// SendConfirmed runs a request for which the node may want consent. It first calls send with the value of --yes. If the
+// node asks for a confirmation, the person at the terminal sees the node's warning, and after a yes, send is called again
+// with true. Without a terminal, or after a no, the node's refusal is returned with the advice to add --yes.
+func (c Call) SendConfirmed(send func(confirmed bool) error) error {
+	err := send(c.Yes)
+	if p, refused := errors.AsType[*api.Problem](err); refused && p.Code == "confirm" && c.Confirm(p.Detail) {
 		return send(true)
 	}
-	p.Next = "to go ahead, add --yes"
 	return err
 }

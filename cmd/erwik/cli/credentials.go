@@ -54,7 +54,7 @@ func (env *Env) AddNodeFlags(kind credential.Kind, c *cobra.Command) *cobra.Comm
 	} else {
 		f.String("data", env.DataByDefault(), "data directory of the node, with its operator key (ERWIK_DATA)")
 	}
-	c.Annotations = map[string]string{OrderAnnotation: strings.Join(kind.Order(), "; ")}
+	annotate(c, OrderAnnotation, strings.Join(kind.Order(), "; "))
 	return c
 }
 

@@ -15,7 +15,7 @@ import (
 // so a test can run them within its own process.
 //
 // All commands are built before the command line is parsed, and only one of them runs. So they share one Env, and Node,
-// JSON and Credential have their final values only while a command runs, not while it is built.
+// JSON, Yes and Credential have their final values only while a command runs, not while it is built.
 type Env struct {
 	Version string // of the program
 	Getenv  func(string) string
@@ -25,6 +25,7 @@ type Env struct {
 
 	Node       string                // the URL of the node that the command asks
 	JSON       bool                  // --json is set
+	Yes        bool                  // --yes is set; see [ExplainYes]
 	Credential credential.Credential // what requests to the node carry
 
 	Minimum apiclient.Minimum // for all clients of the command

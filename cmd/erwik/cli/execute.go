@@ -99,6 +99,7 @@ func (env *Env) Root(commands ...*cobra.Command) *cobra.Command {
 		Args:             OnlyCommands,
 		RunE:             func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
+	root.PersistentFlags().BoolVar(&env.Yes, yesFlag, false, "go ahead without a question; the help of a command says what that accepts")
 	root.SetOut(env.Stdout)
 	root.SetErr(env.Stderr)
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return Usage(err) })

@@ -155,17 +155,6 @@ func (n *Node) BackUp(flags ...string) (file string, about storage.Backup, warni
 	return file, output.Backup, warnings
 }
 
-// RestartAsUpgraded restarts a node that has commits, as if release 0.5.0 had created it.
-func (n *Node) RestartAsUpgraded() {
-	n.T.Helper()
-	n.Stop()
-	store, err := storage.Open(storage.Config{Dir: n.Dir, Name: n.Name})
-	NoError(n.T, err)
-	NoError(n.T, store.PutState(storage.State{Name: "born-6"}, storage.State{Name: "born-7"}, storage.State{Name: "born-8"}))
-	NoError(n.T, store.Close())
-	n.Start().AwaitReady()
-}
-
 // AsOperator runs a command of the node's own binary with its operator key.
 func (n *Node) AsOperator(args ...string) string {
 	n.T.Helper()

@@ -32,26 +32,34 @@ func keptForRelease(t testing.TB, name string, create func(path string)) string 
 	return path
 }
 
-// BuildRelease builds a commit once for each version of Go. The test's folder must lie directly in integration.
-func BuildRelease(t testing.TB, commit string) (binary string) {
+// ReleaseSource returns a folder with the files of a commit. The test's folder must lie directly in integration.
+func ReleaseSource(t testing.TB, commit string) string {
 	t.Helper()
-	run := func(dir, program string, args ...string) {
-		cmd := exec.Command(program, args...)
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", cmd, err, out)
-		}
-	}
-	source := keptForRelease(t, commit, func(path string) {
+	return keptForRelease(t, commit, func(path string) {
 		if _, err := TryGit("../..", "cat-file", "-e", commit); err != nil {
 			t.Fatalf("commit %s is not in this clone; fetch the whole history: git fetch --unshallow", commit)
 		}
 		archive := filepath.Join(t.TempDir(), "source.tar")
 		NoError(t, os.Mkdir(path, 0o755))
-		run("../..", "git", "archive", "-o", archive, commit)
-		run(path, "tar", "-xf", archive)
+		runIn(t, "../..", "git", "archive", "-o", archive, commit)
+		runIn(t, path, "tar", "-xf", archive)
 	})
+}
+
+// BuildRelease builds the [ReleaseSource] of a commit, once for each version of Go.
+func BuildRelease(t testing.TB, commit string) (binary string) {
+	t.Helper()
+	source := ReleaseSource(t, commit)
 	return keptForRelease(t, commit+"-"+runtime.Version(), func(path string) {
-		run(source, "go", "build", "-buildvcs=false", "-ldflags", "-X main.version="+commit, "-o", path, "./cmd/erwik")
+		runIn(t, source, "go", "build", "-buildvcs=false", "-ldflags", "-X main.version="+commit, "-o", path, "./cmd/erwik")
 	})
+}
+
+func runIn(t testing.TB, dir, program string, args ...string) {
+	t.Helper()
+	cmd := exec.Command(program, args...)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, out)
+	}
 }

@@ -6,7 +6,6 @@
 package nodeinfo
 
 import (
-	"context"
 	"sync/atomic"
 
 	"github.com/erwik/erwik/internal/api"
@@ -78,12 +77,10 @@ func (s Source) WithDefaults() Source {
 	return s
 }
 
-// UploadLimit judges the sizes of uploads, in bytes. Its refusals are responses, and may name other nodes.
+// UploadLimit judges the sizes of uploads, in bytes. Its refusals are responses.
 type UploadLimit interface {
-	// Most returns the largest size that Check accepts now.
+	// Most returns the largest size that Check accepts.
 	Most() int64
 	// Check returns why a file of size may not be uploaded, or nil.
 	Check(size int64) error
-	// Admit must succeed before an uploaded file of size is saved.
-	Admit(ctx context.Context, size int64) error
 }

@@ -1,7 +1,6 @@
 // Package filesize has the two sizes by which all parts treat a file.
 //
-// A large file is one above [MaxSmall]. Releases before 0.7.0 cannot read its commit, git does not carry it, and it
-// travels after all other files.
+// A large file is one above [MaxSmall]. Git does not carry it, and it travels after all other files.
 package filesize
 
 const (

@@ -1,16 +1,14 @@
-// Package capability lets a mesh take up a feature that older nodes would misread. A capability can be
-// activated once every member that is not banned or forgotten has announced it. Activation is permanent
-// and replicated: from then on, nodes without the capability are refused.
+// Package capability writes the records that activate a capability on all nodes, for ever. Package cluster obeys them:
+// it refuses each node that lacks an active capability.
+//
+// All that the minimum release can do is on without a record. The records that remain are two switches, and the one
+// that makes nodes of the minimum release refuse older ones.
 package capability
 
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"slices"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -19,116 +17,61 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// Mesh is the part of [cluster.Node] that announces and enforces capabilities.
-type Mesh interface {
-	Announcements() map[storage.NodeID][]string
-	// ListChanged returns a channel that is closed when Announcements may have other results.
-	ListChanged() <-chan struct{}
-	CountedMembers() []storage.NodeID
-	// NameOf returns a name that no other node has.
-	NameOf(storage.NodeID) string
-	Require(capability string) error
-	Required() []string
-}
-
+// The capabilities that serve as switches. Every node has them.
 const (
-	statePrefix = api.AnnouncementState
-	retryAfter  = time.Second
+	Sharing    = "sharing"     // gateways name callers and charge prices, and nodes follow policies
+	LargeFiles = "large-files" // synced folders bring files above 64 MiB
 )
 
-// Tracker knows what each member supports, and what is active. It is safe for concurrent use.
-type Tracker struct {
-	store       *storage.Store
-	mesh        Mesh
-	activations *record.Table[struct{}] // by capability
-	running     *task.Group
-	enforced    sync.Map // the capabilities for which Enforce has succeeded
+// Mesh is the part of [cluster.Node] that obeys the records.
+type Mesh interface {
+	IsActive(capability string) bool
+	// HasOtherVersion reports whether a member is known to run another version of erwik.
+	HasOtherVersion() bool
+	// ListChanged returns a channel that is closed when HasOtherVersion may have another result.
+	ListChanged() <-chan struct{}
+}
 
-	mu        sync.Mutex
-	announced map[string][]string // by state name
+// retryAfter is long, because the usual cause of a failure is a full disk.
+const retryAfter = 10 * time.Second
+
+// Activations is safe for concurrent use.
+type Activations struct {
+	mesh    Mesh
+	records *record.Table[struct{}] // by capability
+	running *task.Group
 }
 
 // Open starts to follow the mesh, until Close.
-func Open(store *storage.Store, mesh Mesh, log *slog.Logger) (*Tracker, error) {
-	stored, err := store.ReadState(statePrefix)
-	if err != nil {
-		return nil, fmt.Errorf("read capabilities: %w", err)
-	}
-	t := &Tracker{
-		store: store, mesh: mesh, activations: record.Open[struct{}](store, "capability"),
-		running: task.NewGroup(context.Background()), announced: map[string][]string{},
-	}
-	for _, s := range stored {
-		t.announced[s.Name] = strings.Fields(string(s.Value))
-	}
-	loop := task.Loop{
-		What: "track capabilities", Logger: log, Retry: retryAfter, Wake: task.On(mesh.ListChanged, t.activations.Changed),
-	}
-	loop.Start(t.running, func(context.Context) error { return errors.Join(t.noteAnnouncements(), t.enforceAll()) })
-	return t, nil
+func Open(store *storage.Store, mesh Mesh, log *slog.Logger) *Activations {
+	a := &Activations{mesh: mesh, records: record.Open[struct{}](store, api.CapabilityRecords), running: task.NewGroup(context.Background())}
+	loop := task.Loop{What: "tell other releases the minimum", Logger: log, Retry: retryAfter, Wake: task.On(mesh.ListChanged)}
+	loop.Start(a.running, a.activateMinimum)
+	return a
 }
 
-// Close must be called before the mesh and the store are closed. It enforces what has arrived in the last moment,
-// as from a stick while the node is stopped.
-func (t *Tracker) Close() error {
-	return errors.Join(t.running.Close(), t.enforceAll(), t.activations.Close())
-}
+// Close must be called before the mesh and the store are closed.
+func (a *Activations) Close() error { return errors.Join(a.running.Close(), a.records.Close()) }
 
-// noteAnnouncements stores what the reachable and the carried nodes announce, so that it still counts while they sleep.
-func (t *Tracker) noteAnnouncements() error {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for id, now := range t.mesh.Announcements() {
-		name := statePrefix + id.String()
-		if before, heard := t.announced[name]; heard && slices.Equal(before, now) {
-			continue
-		}
-		value := strings.Join(now, " ") + " " // never empty, which would read as "not heard from"
-		if err := t.store.PutState(storage.State{Name: name, Value: []byte(value)}); err != nil {
-			return err
-		}
-		t.announced[name] = now
+// activateMinimum keeps nodes of the minimum release from passing commits on to older ones, which would misread them.
+// They refuse those only once they have this record. A mesh of one version does not need it, and a node without other
+// members must not write it: a join would take it for a history.
+func (a *Activations) activateMinimum(ctx context.Context) error {
+	stored, err := a.records.Get(api.MinimumCapability)
+	if err != nil || !stored.Deleted || !a.mesh.HasOtherVersion() {
+		return err
 	}
-	return nil
+	return a.records.Put(ctx, api.MinimumCapability, struct{}{})
 }
 
-// enforceAll enforces what any member has activated. No later ban takes that back.
-func (t *Tracker) enforceAll() error {
-	all, err := t.activations.All()
-	for _, r := range all {
-		err = errors.Join(err, t.Enforce(r.Key))
+// Active reports whether any member has activated a capability.
+func (a *Activations) Active(capability string) bool { return a.mesh.IsActive(capability) }
+
+// Activate makes a capability active on all nodes, for ever.
+func (a *Activations) Activate(ctx context.Context, capability string) error {
+	stored, err := a.records.Get(capability)
+	if err != nil || !stored.Deleted {
+		return err
 	}
-	return err
-}
-
-// Lacking returns the sorted names of the members that hold a capability back: those whose last announcement lacks it,
-// and those from which this node has not heard one.
-func (t *Tracker) Lacking(capability string) (lacking, unheard []string, err error) {
-	return t.lackingExcept(capability, nil)
-}
-
-func (t *Tracker) lackingExcept(capability string, excepted []storage.NodeID) (lacking, unheard []string, err error) {
-	if err := t.noteAnnouncements(); err != nil {
-		return nil, nil, fmt.Errorf("store capabilities: %w", err)
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, id := range t.mesh.CountedMembers() {
-		announced, heard := t.announced[statePrefix+id.String()]
-		switch {
-		case slices.Contains(excepted, id):
-		case !heard:
-			unheard = append(unheard, t.mesh.NameOf(id))
-		case !slices.Contains(announced, capability):
-			lacking = append(lacking, t.mesh.NameOf(id))
-		}
-	}
-	slices.Sort(lacking)
-	slices.Sort(unheard)
-	return lacking, unheard, nil
-}
-
-// Active reports whether a feature may use what older nodes would misread.
-func (t *Tracker) Active(capability string) bool {
-	return slices.Contains(t.mesh.Required(), capability)
+	return a.records.Put(ctx, capability, struct{}{})
 }

@@ -12,7 +12,7 @@ import (
 // Note says who changed a record and why, for an audit. It becomes the author and the English message of the commit.
 //
 // A commit has no room for the key and the arguments of a message, and a tombstone has no value. So they go into a
-// record of their own, which is saved in the same batch, just before the change. Older releases forward it unread.
+// record of their own, which is saved in the same batch, just before the change.
 type Note struct {
 	Author  string
 	Message i18n.Message

@@ -1,6 +1,6 @@
 // Package record holds durable, replicated data of features, such as users or deployments. Any node may
 // change any record, even while it is disconnected. Nodes with the same commits and bans have the same
-// state, in whatever order these arrived. Older binaries store and forward records unread.
+// state, in whatever order these arrived. A node stores and forwards records of unknown types unread.
 //
 // Every version stays in the logs for ever, and every member can read it. Frequent or short-lived data
 // belongs in the replicated map.

@@ -138,7 +138,7 @@ func TestSameStateInAnyOrder(t *testing.T) {
 				case action == 0 && founder.IsBanned(suspect):
 					must(t, founder.Unban(t.Context(), suspect))
 				case action == 0:
-					must(t, founder.Ban(t.Context(), suspect, "e3"))
+					must(t, founder.Ban(t.Context(), storage.BanTarget{Node: suspect, Name: "e3"}))
 				case action > 7 || r.core.store.IsBanned(r.core.store.Node()):
 					r.pull(pick(), pick(), 1+random.IntN(4))
 				case action == 1:
@@ -184,7 +184,7 @@ func TestBansRefold(t *testing.T) {
 	witness.pull(suspect, suspect, 9)
 	must(t, witness.Repeat(t.Context(), "b"))
 	want("a=second b=vouched ")
-	must(t, founder.core.store.Ban(t.Context(), suspect.core.store.Node(), "e2"))
+	must(t, founder.core.store.Ban(t.Context(), storage.BanTarget{Node: suspect.core.store.Node(), Name: "e2"}))
 	witness.pull(founder, founder, 9)
 	want("a=first b=vouched ")
 	must(t, founder.core.store.Unban(t.Context(), suspect.core.store.Node()))

@@ -42,7 +42,7 @@ func (l *Ledger) Cancel(ctx context.Context, e *Erasure, v Value) error {
 	return l.addTo(ctx, e, v)
 }
 
-// Uphold makes an erasure win over any cancellation. Older releases take the record for a search that has found nothing.
+// Uphold makes an erasure win over any cancellation.
 func (l *Ledger) Uphold(ctx context.Context, e *Erasure) error {
 	if e.UpheldBy() != "" {
 		return nil

@@ -38,8 +38,6 @@ type Choices struct {
 	Except bool `json:"except,omitempty"`
 }
 
-// Any reports whether an older release would erase more.
-func (c Choices) Any() bool { return c != Choices{} }
 
 // Value is what a record says. It holds no byte of the content, and no name.
 type Value struct {

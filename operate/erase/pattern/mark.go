@@ -40,7 +40,7 @@ func (p *Pattern) Replace(content []byte) []byte {
 	})
 }
 
-// ReplacePlain uses [format.ErasedMark] everywhere, as release 0.5.0 does.
+// ReplacePlain uses [format.ErasedMark] everywhere, as in the pages that release 0.5.0 has cleaned.
 func (p *Pattern) ReplacePlain(content []byte) []byte {
 	return p.replace(content, func(span) string { return format.ErasedMark })
 }

@@ -82,7 +82,7 @@ func noSecretArguments(_ *cobra.Command, args []string) error {
 // with an error, so that a script cannot mistake the preview for an erasure.
 func (a app) eraser(kind string, command *cobra.Command) *cobra.Command {
 	request := api.EraseRequest{Kind: kind}
-	command.Flags().BoolVar(&request.Yes, "yes", false, "erase, and accept that the first erasure shuts out older releases")
+	cli.ExplainYes(command, "erase it")
 	command.Flags().StringVar(&request.Reason, "reason", "", "why; admins see it for ever")
 	if kind == api.EraseDeleted {
 		command.Flags().StringVar(&request.Plan, "plan", "", "the `ID` that the preview has printed")
@@ -93,6 +93,7 @@ func (a app) eraser(kind string, command *cobra.Command) *cobra.Command {
 		command.Flags().StringArrayVar(&request.Except, "except", nil, "leave out the page or file at `PATH`, or all below FOLDER/; may be repeated")
 	}
 	return a.ForAdmin(command, func(c cli.Call) error {
+		request.Yes = c.Yes
 		if err := a.readSubject(&request, c.Args); err != nil {
 			return err
 		}
@@ -179,7 +180,7 @@ func (a app) eraseConfirm() *cobra.Command {
 
 The limit keeps a stolen node from destroying the wiki. So this needs the operator key, and counts for one node.`,
 	}, func(c cli.Call) error {
-		request.IDs = c.Args
+		request.IDs, request.Yes = c.Args, c.Yes
 		held, _, err := apiclient.Send[api.List[api.Erasure]](c.Ctx, c.Client, http.MethodPost, "erasures/confirm", request)
 		if err != nil {
 			return err
@@ -192,7 +193,7 @@ The limit keeps a stolen node from destroying the wiki. So this needs the operat
 		}
 		return errNotErased
 	})
-	command.Flags().BoolVar(&request.Yes, "yes", false, "destroy it")
+	cli.ExplainYes(command, "destroy it")
 	command.Flags().StringVar(&request.Reason, "reason", "", "why, for the audit log")
 	return command
 }
@@ -206,7 +207,7 @@ content back on all nodes, and later edits stay.
 
 It needs the operator key. If any node has confirmed the erasure, even one that is away now, the erasure wins.`,
 	}, func(c cli.Call) error {
-		request.ID = c.Args[0]
+		request.ID, request.Yes = c.Args[0], c.Yes
 		plan, raw, err := apiclient.Send[api.CancelPlan](c.Ctx, c.Client, http.MethodPost, "erasures/cancel", request)
 		if err != nil {
 			return err
@@ -216,7 +217,7 @@ It needs the operator key. If any node has confirmed the erasure, even one that 
 		}
 		return errNotCancelled
 	})
-	command.Flags().BoolVar(&request.Yes, "yes", false, "cancel it, and accept that this shuts out releases before 0.6.0")
+	cli.ExplainYes(command, "cancel it")
 	command.Flags().StringVar(&request.Reason, "reason", "", "why, for the audit log")
 	return command
 }

@@ -109,7 +109,7 @@ func usage(c *cobra.Command) string {
 	sections := []string{synopsis, "Examples:\n" + c.Example + "\n"}
 	sections = append(sections, guideSection(c)...)
 	sections = append(sections, commandSections(c)...)
-	sections = append(sections, FlagSections(c.LocalFlags())...)
+	sections = append(sections, FlagSections(cli.ListedFlags(c))...)
 	sections = append(sections, credentialSection(c)...)
 	if c.HasAvailableSubCommands() {
 		sections = append(sections, fmt.Sprintf("Use \"%s [command] --help\" for more information about a command.\n", c.CommandPath()))

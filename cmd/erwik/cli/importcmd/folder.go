@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/cmd/erwik/cli/credential"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
@@ -28,7 +29,6 @@ adopts it. "erwik status" shows the folders.`,
 }
 
 func (a app) folderAdoptCommand() *cobra.Command {
-	yes := false
 	c := a.AsClientOf(credential.Operator, &cobra.Command{
 		Use: "adopt DIR", Short: "Sync a folder of another wiki with this one", Args: cobra.ExactArgs(1),
 		Long: `Sync a folder although its marker names another wiki, names access rules that this
@@ -41,14 +41,14 @@ the rules first; "erwik doctor" prints the commands.`,
 			if err != nil {
 				return err
 			}
-			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.API(), http.MethodPost, "folder/adopt", api.AdoptRequest{Dir: dir, Confirm: yes})
+			_, raw, err := apiclient.Send[api.Empty](c.Context(), a.API(), http.MethodPost, "folder/adopt", api.AdoptRequest{Dir: dir, Confirm: a.Yes})
 			if err != nil {
 				return err
 			}
 			return a.Print(raw, "%s now belongs to this wiki\n", dir)
 		},
 	})
-	c.Flags().BoolVar(&yes, "yes", false, "accept that everybody can read pages that were closed")
+	cli.ExplainYes(c, "accept that everybody can read pages that were closed")
 	return c
 }
 

@@ -46,7 +46,7 @@ func (a app) networkBan() *cobra.Command {
 		},
 	})
 	c.Flags().BoolVar(&request.WithAdmitted, "with-admitted", false, "also ban the nodes that it admitted, and those that they admitted")
-	c.Flags().BoolVar(&request.Confirm, "yes", false, "ask nothing: repeat none of its bans, and accept that some bans, such as that of a sponsor, shut out older releases")
+	cli.ExplainYes(c, "ask nothing: repeat none of its bans, and accept the risks of banning a sponsor")
 	return c
 }
 
@@ -61,12 +61,12 @@ type banCall struct {
 }
 
 func (b *banCall) run() error {
-	if b.Keyboard() != nil && !b.request.Confirm {
+	if b.Keyboard() != nil && !b.Yes {
 		if err := b.askWhichToRepeat(); err != nil {
 			return err
 		}
 	}
-	err := b.SendConfirmed(b.request.Confirm, func(confirmed bool) error {
+	err := b.SendConfirmed(func(confirmed bool) error {
 		b.request.Confirm = confirmed
 		return b.send(b.request)
 	})

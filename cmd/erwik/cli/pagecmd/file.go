@@ -53,10 +53,9 @@ func (a app) uploadFile(ctx context.Context, name string, body io.Reader, length
 
 func (a app) fileAllowLarge() *cobra.Command {
 	return a.ForAdmin(&cobra.Command{
-		Use: "allow-large", Short: "Allow files above 64 MiB, on all nodes", Args: cobra.NoArgs,
-		Long: `Afterwards a file may have 2 GiB. Git does not carry files above 64 MiB.
-Only synced folders need this: without it, they send no such file, so that a stray video
-does not reach all nodes for good. It cannot be undone.`,
+		Use: "allow-large", Short: "Let synced folders bring files above 64 MiB, on all nodes", Args: cobra.NoArgs,
+		Long: `Let synced folders bring files of up to 2 GiB, on all nodes. This cannot be undone.
+Uploads and imports do not need it. Git does not carry files above 64 MiB.`,
 	}, func(call cli.Call) error {
 		limit, raw, err := apiclient.Send[api.FileLimit](call.Ctx, call.Client, http.MethodPut, "large-files", struct{}{})
 		if err != nil {
@@ -147,14 +146,14 @@ func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition 
 
 func (a app) fileMove() *cobra.Command {
 	var e editFlags
-	var yes, closeOld bool
+	var closeOld bool
 	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a file, and change the links to it", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			const folder = "-/files/"
 			body := api.MoveRequest{
 				From: folder + args[0], To: folder + args[1], Base: e.base,
-				Author: e.author, Summary: e.summary, Confirm: yes, CloseOld: closeOld,
+				Author: e.author, Summary: e.summary, Confirm: a.Yes, CloseOld: closeOld,
 			}
 			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.API(), http.MethodPost, "move", body)
 			if err != nil {
@@ -164,7 +163,7 @@ func (a app) fileMove() *cobra.Command {
 			return a.Print(raw, "moved %s %s\n", strings.TrimPrefix(moved.Path, folder), cli.ShortHash(moved.Commit))
 		},
 	}))
-	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
+	cli.ExplainYes(c, "move it even if that changes who can read")
 	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins, and owners of personal folders)")
 	return c
 }

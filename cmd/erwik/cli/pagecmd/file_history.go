@@ -97,7 +97,7 @@ deleted. The history keeps all other revisions.`,
 			if c.Flags().Changed("rev") && request.Rev == "" {
 				return cli.Usage(errors.New("name a revision; list them with: erwik file log PATH"))
 			}
-			request.Path = page.FilesFolder + args[0]
+			request.Path, request.Confirm = page.FilesFolder+args[0], a.Yes
 			saved, raw, err := a.sendRestore(c, request)
 			if err != nil {
 				return explainRestore(err, args[0])
@@ -108,7 +108,7 @@ deleted. The history keeps all other revisions.`,
 	})
 	a.AddAuthorFlags(c, &request.Author, &request.Summary)
 	c.Flags().StringVar(&request.Rev, "rev", "", "revision to restore; the first digits are enough")
-	c.Flags().BoolVar(&request.Confirm, "yes", false, "restore it even if it was uploaded for narrower readers")
+	cli.ExplainYes(c, "restore it even if it was uploaded for narrower readers")
 	return c
 }
 

@@ -54,7 +54,7 @@ func (a app) pageGet() *cobra.Command {
 
 func (a app) pagePut() *cobra.Command {
 	var e editFlags
-	var allowEmpty, yes bool
+	var allowEmpty bool
 	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
 		Use: "put PATH [FILE]", Short: "Save a page from a file or standard input", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -66,7 +66,7 @@ func (a app) pagePut() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base, Confirm: yes}
+			request := api.SaveRequest{Text: new(string(text)), Summary: e.summary, Author: e.author, Base: base, Confirm: a.Yes}
 			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.API(), http.MethodPut, "pages/"+cli.PagePath(args[0]), request)
 			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "conflict" {
 				if file := path.Base(args[0]) + ".mine.md"; os.WriteFile(file, text, 0o600) == nil {
@@ -77,7 +77,7 @@ func (a app) pagePut() *cobra.Command {
 		},
 	}))
 	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the page even if the text is empty")
-	c.Flags().BoolVar(&yes, "yes", false, "save it even if the page has moved to wider readers since --base")
+	cli.ExplainYes(c, "save it even if the page has moved to wider readers since --base")
 	return c
 }
 
@@ -99,11 +99,11 @@ func (a app) pageRemove() *cobra.Command {
 
 func (a app) pageMove() *cobra.Command {
 	var e editFlags
-	var yes, attachments, closeOld, withFiles, withRule bool
+	var attachments, closeOld, withFiles, withRule bool
 	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: yes}
+			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: a.Yes}
 			body.Attachments, body.CloseOld = attachments, closeOld
 			body.WithFiles, body.WithRule = withFiles, withRule
 			if c.Flags().Changed("base") {
@@ -121,7 +121,7 @@ func (a app) pageMove() *cobra.Command {
 			return a.Print(raw, "moved %s %s\n", moved.Path, cli.ShortHash(moved.Commit))
 		},
 	}))
-	c.Flags().BoolVar(&yes, "yes", false, "move it even if that changes who can read")
+	cli.ExplainYes(c, "move it even if that changes who can read")
 	c.Flags().BoolVar(&attachments, "attachments", false, "take its attachments along into a closed folder")
 	c.Flags().BoolVar(&withFiles, "with-files", false, "take the files along that lie directly below the page, as the browser does")
 	c.Flags().BoolVar(&withRule, "with-rule", false, "take the access rule along that the page has of its own")

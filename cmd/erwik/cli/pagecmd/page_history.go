@@ -55,7 +55,6 @@ func (a app) pageBlame() *cobra.Command {
 func (a app) pageRevert() *cobra.Command {
 	var e editFlags
 	var rev string
-	var yes bool
 	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
 		Use: "revert PATH [COMMIT]", Short: "Restore an old revision of a page", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -73,13 +72,13 @@ func (a app) pageRevert() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			body := api.RevertRequest{Path: args[0], Rev: full, Author: e.author, Summary: e.summary, Base: base, Confirm: yes}
+			body := api.RevertRequest{Path: args[0], Rev: full, Author: e.author, Summary: e.summary, Base: base, Confirm: a.Yes}
 			saved, raw, err := apiclient.Send[api.Saved](c.Context(), a.API(), http.MethodPost, "revert", body)
 			return a.printSaved("reverted", saved, raw, err)
 		},
 	}))
 	c.Flags().StringVar(&rev, "rev", "", "revision to restore")
-	c.Flags().BoolVar(&yes, "yes", false, "restore it even if it was written for narrower readers")
+	cli.ExplainYes(c, "restore it even if it was written for narrower readers")
 	return c
 }
 

@@ -27,6 +27,7 @@ func (a app) pageUndo() *cobra.Command {
 			if request.Since, err = parseSince(since); request.By == "" || err != nil {
 				return cli.Usage(cmp.Or(err, errors.New("--by is missing")))
 			}
+			request.Confirm = a.Yes
 			list, raw, err := apiclient.Send[api.List[api.Undone]](c.Context(), a.API(), http.MethodPost, "undo", request)
 			if err != nil {
 				return err
@@ -37,7 +38,7 @@ func (a app) pageUndo() *cobra.Command {
 	c.Flags().StringVar(&request.By, "by", "", "the author, as the history names them")
 	c.Flags().StringVar(&since, "since", "", "a time such as 2026-03-01, \"2026-03-01 14:30\" or RFC 3339, or a duration such as 2h")
 	cli.TakeDays(c.Flags(), "since")
-	c.Flags().BoolVar(&request.Confirm, "yes", false, "also take back what gives text wider readers")
+	cli.ExplainYes(c, "also take back what gives text wider readers")
 	c.Flags().BoolVar(&request.DryRun, "dry-run", false, "only print what would change")
 	c.Flags().StringVar(&request.Author, "author", cli.Author(a.Getenv), "your name in the history (ERWIK_AUTHOR)")
 	return c

@@ -47,11 +47,8 @@ token, users may set rules within their personal folder.`,
 		if request.Folder = c.Args[0]; len(request.Read) == 0 || len(request.Write) == 0 {
 			return cli.Usage(errors.New("give both --read and --write"))
 		}
+		request.Confirm = c.Yes
 		rule, raw, err := apiclient.Send[api.Rule](c.Ctx, c.Client, http.MethodPut, "access/rules", request)
-		if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "confirm" && a.Confirm(p.Detail) {
-			request.Confirm = true
-			rule, raw, err = apiclient.Send[api.Rule](c.Ctx, c.Client, http.MethodPut, "access/rules", request)
-		}
 		if err != nil {
 			return err
 		}
@@ -60,7 +57,6 @@ token, users may set rules within their personal folder.`,
 	})
 	c.Flags().StringSliceVar(&request.Read, "read", nil, "who may read")
 	c.Flags().StringSliceVar(&request.Write, "write", nil, "who may write, if they may read and their role allows it")
-	c.Flags().BoolVar(&request.Confirm, "yes", false, "accept that the first rule shuts out older releases; a new wiki does not ask")
 	c.Flags().BoolVar(&request.Attachments, "attachments", false, "move files that would stay more open below their pages")
 	c.Flags().BoolVar(&request.OpenFiles, "open-files", false, "move files that some readers would lack below their pages, which opens them")
 	c.Flags().BoolVar(&request.CloseOld, "close-old", false, "close the old names of its pages and files, which hides their old revisions")

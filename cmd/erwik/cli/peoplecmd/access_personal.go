@@ -1,7 +1,6 @@
 package peoplecmd
 
 import (
-	"errors"
 	"net/http"
 	"strings"
 
@@ -42,9 +41,8 @@ PARENT is People, unless you name another. It must be empty, and gets a rule for
 From then on only admins can clone the wiki with git, because a clone holds every page.`,
 	}
 	outside := on.Flags().Bool("outside", false, "let owners also share with visitors and guests; --outside=false ends that")
-	confirmed := on.Flags().Bool("yes", false, "accept that the first rule shuts out older releases; a new wiki does not ask")
 	return a.ForAdmin(on, func(c cli.Call) error {
-		request := api.PersonalRequest{Enabled: true, Parent: strings.Join(c.Args, ""), Confirm: *confirmed}
+		request := api.PersonalRequest{Enabled: true, Parent: strings.Join(c.Args, ""), Confirm: c.Yes}
 		if on.Flags().Changed("outside") {
 			request.Outside = outside
 		}
@@ -52,14 +50,9 @@ From then on only admins can clone the wiki with git, because a clone holds ever
 	})
 }
 
-// setPersonal sends request, the new settings of personal folders, and prints the result. If the node wants a
-// confirmation, the person at the terminal is asked.
+// setPersonal sends request, the new settings of personal folders, and prints the result.
 func setPersonal(c cli.Call, request api.PersonalRequest) error {
 	settings, raw, err := apiclient.Send[api.Personal](c.Ctx, c.Client, http.MethodPut, personalPath, request)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "confirm" && c.Confirm(p.Detail) {
-		request.Confirm = true
-		settings, raw, err = apiclient.Send[api.Personal](c.Ctx, c.Client, http.MethodPut, personalPath, request)
-	}
 	if err != nil {
 		return err
 	}

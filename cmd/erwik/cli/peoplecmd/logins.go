@@ -34,9 +34,7 @@ func (a app) loginsCommand() *cobra.Command {
 func (a app) loginsSet() *cobra.Command {
 	c := &cobra.Command{
 		Use: "set", Short: "Change how people may log in, on all nodes", Args: cobra.NoArgs,
-		Long: `Change how people may log in, on all nodes. Settings that you do not name stay.
-
-With --yes alone, it changes none, and lets users set up a second factor.`,
+		Long: "Change how people may log in, on all nodes. Settings that you do not name stay.",
 	}
 	f := c.Flags()
 	lifetime := f.String("lifetime", "", "`duration` after which a login ends (at first 720h)")
@@ -48,8 +46,6 @@ With --yes alone, it changes none, and lets users set up a second factor.`,
 	invited := f.Bool("invited-only", false, "single sign-on adds nobody; --invited-only=false undoes that")
 	groupLifetime := f.String("group-lifetime", "", "`duration` after which claimed groups expire; 0 is never")
 	cli.TakeDays(f, "lifetime", "idle-timeout", "group-lifetime")
-	var confirmed bool
-	confirmFlag(f, &confirmed)
 	return a.ForAdmin(c, func(c cli.Call) error {
 		request := api.LoginSettingsRequest{
 			Lifetime:      ifGiven(f, "lifetime", lifetime),
@@ -61,18 +57,15 @@ With --yes alone, it changes none, and lets users set up a second factor.`,
 			InvitedOnly:   ifGiven(f, "invited-only", invited),
 			GroupLifetime: ifGiven(f, "group-lifetime", groupLifetime),
 		}
-		if request == (api.LoginSettingsRequest{}) && !confirmed {
+		if request == (api.LoginSettingsRequest{}) && !c.Yes {
 			return cli.Usage(errors.New("name what to change, such as --second-factor all"))
 		}
-		return c.SendConfirmed(confirmed, func(confirmed bool) error {
-			request.Confirm = confirmed
-			settings, raw, err := apiclient.Send[api.LoginSettings](
-				c.Ctx, c.Client, http.MethodPatch, loginSettingsPath, request)
-			if err != nil {
-				return err
-			}
-			return printLoginSettings(c, settings, raw)
-		})
+		request.Confirm = c.Yes
+		settings, raw, err := apiclient.Send[api.LoginSettings](c.Ctx, c.Client, http.MethodPatch, loginSettingsPath, request)
+		if err != nil {
+			return err
+		}
+		return printLoginSettings(c, settings, raw)
 	})
 }
 
@@ -85,22 +78,11 @@ func ifGiven[T any](f *pflag.FlagSet, name string, value *T) *T {
 	return value
 }
 
-func confirmFlag(f *pflag.FlagSet, confirmed *bool) {
-	f.BoolVar(confirmed, "yes", false, "accept that the first restriction of logins shuts out older releases")
-}
-
 func printLoginSettings(c cli.Call, s api.LoginSettings, raw json.RawMessage) error {
 	if c.JSON {
 		return c.PrintJSON(raw)
 	}
 	yesNo := map[bool]string{true: "yes", false: "no"}
-	active := yesNo[s.Active]
-	if len(s.HeldBackBy) > 0 {
-		active += ", held back by " + strings.Join(s.HeldBackBy, ", ")
-	}
-	if len(s.NotHeardFrom) > 0 {
-		active += " (not heard from: " + strings.Join(s.NotHeardFrom, ", ") + ")"
-	}
 	orOff := func(duration string) string {
 		if duration == "0s" {
 			return "off"
@@ -108,7 +90,6 @@ func printLoginSettings(c cli.Call, s api.LoginSettings, raw json.RawMessage) er
 		return duration
 	}
 	w := tabwriter.NewWriter(c.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "active:\t%s\n", active)
 	fmt.Fprintf(w, "lifetime:\t%s\n", s.Lifetime)
 	fmt.Fprintf(w, "idle timeout:\t%s\n", orOff(s.IdleTimeout))
 	fmt.Fprintf(w, "second factor:\t%s\n", s.SecondFactor)

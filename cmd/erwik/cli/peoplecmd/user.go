@@ -50,22 +50,14 @@ func userFlags(c *cobra.Command, request *api.UserRequest) {
 		request.IsExternal = &isExternal
 		return err
 	})
-	f.BoolVar(&request.Confirm, "yes", false, confirmExternalUsage)
 }
 
-const (
-	externalUsage        = `do not count the user among "users" in rules`
-	confirmExternalUsage = "accept that the first external user shuts out older releases"
-)
+const externalUsage = `do not count the user among "users" in rules`
 
-// sendUser adds or changes a user, and asks before that shuts out older releases.
-func sendUser(c cli.Call, method, path string, request api.UserRequest) (user api.User, raw json.RawMessage, err error) {
-	err = c.SendConfirmed(request.Confirm, func(confirmed bool) (err error) {
-		request.Confirm = confirmed
-		user, raw, err = apiclient.Send[api.User](c.Ctx, c.Client, method, path, request)
-		return err
-	})
-	return user, raw, err
+// sendUser adds or changes a user.
+func sendUser(c cli.Call, method, path string, request api.UserRequest) (api.User, json.RawMessage, error) {
+	request.Confirm = c.Yes
+	return apiclient.Send[api.User](c.Ctx, c.Client, method, path, request)
 }
 
 // shownRole returns the role of a user as one word.
@@ -150,7 +142,7 @@ func (a app) userRemove() *cobra.Command {
 func (a app) userSet() *cobra.Command {
 	var request api.UserRequest
 	c := a.ForAdmin(&cobra.Command{Use: "set NAME", Short: "Change the role, names, language, address or identity of a user", Args: cobra.ExactArgs(1)}, func(c cli.Call) error {
-		if request == (api.UserRequest{Confirm: request.Confirm}) {
+		if request == (api.UserRequest{}) {
 			return cli.Usage(errors.New("name what to change, such as --role editor"))
 		}
 		return patchUser(c, request, "changed")
@@ -180,14 +172,8 @@ With NAME and --role, the command adds that user, who sets a first password thro
 With NAME alone, the link resets the password of an existing user.
 A new link for a user makes that user's earlier link invalid.`,
 	}, func(c cli.Call) error {
-		request.Name = cmp.Or(c.Args...)
-		var link api.Invitation
-		var raw json.RawMessage
-		err := c.SendConfirmed(request.Confirm, func(confirmed bool) (err error) {
-			request.Confirm = confirmed
-			link, raw, err = apiclient.Send[api.Invitation](c.Ctx, c.Client, http.MethodPost, "invitations", request)
-			return err
-		})
+		request.Name, request.Confirm = cmp.Or(c.Args...), c.Yes
+		link, raw, err := apiclient.Send[api.Invitation](c.Ctx, c.Client, http.MethodPost, "invitations", request)
 		if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "no_user" {
 			p.Next = "to invite a new user, add --role reader, editor or admin"
 		}
@@ -200,7 +186,6 @@ A new link for a user makes that user's earlier link invalid.`,
 	c.Flags().StringVar((*string)(&request.Role), "role", "", "add the user as reader, editor or admin")
 	c.Flags().StringVar(&request.DisplayName, "display-name", "", "what people call the new user, in any script")
 	c.Flags().BoolVar(&request.IsExternal, "external", false, externalUsage)
-	c.Flags().BoolVar(&request.Confirm, "yes", false, confirmExternalUsage)
 	c.Flags().StringVar(&request.TTL, "ttl", "72h", "validity of the link")
 	cli.TakeDays(c.Flags(), "ttl")
 	return c

@@ -14,27 +14,21 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 )
 
-// restrict sends an API request that restricts logins, such as suspending a user, and prints the message in done on
-// success. Nodes of older releases cannot enforce such restrictions, so the first one excludes them from the mesh. The
-// node may therefore ask for confirmation, which comes from --yes (confirmed) or from a prompt.
-func restrict(c cli.Call, method, path string, confirmed bool, done string) error {
-	return c.SendConfirmed(confirmed, func(confirmed bool) error {
-		request := apiclient.Request{Method: method, Path: path}
-		if confirmed {
-			request.Query = url.Values{"confirm": {"1"}}
-		}
-		return c.Change(request, done)
-	})
+// restrict sends a request that restricts logins, and prints done on success. A node of release 0.8.0 may want --yes.
+func restrict(c cli.Call, method, path, done string) error {
+	request := apiclient.Request{Method: method, Path: path}
+	if c.Yes {
+		request.Query = url.Values{"confirm": {"1"}}
+	}
+	return c.Change(request, done)
 }
 
 func (a app) userSuspend() *cobra.Command {
-	var confirmed bool
 	c := &cobra.Command{
 		Use: "suspend NAME", Short: "Shut a user out until user resume; logins end, and tokens pause", Args: cobra.ExactArgs(1),
 	}
-	confirmFlag(c.Flags(), &confirmed)
 	return a.ForAdmin(c, func(c cli.Call) error {
-		return restrict(c, http.MethodPut, userPath(c.Args[0])+"/suspension", confirmed, "suspended "+c.Args[0])
+		return restrict(c, http.MethodPut, userPath(c.Args[0])+"/suspension", "suspended "+c.Args[0])
 	})
 }
 
@@ -62,15 +56,13 @@ func (a app) userLogins() *cobra.Command {
 	f := c.Flags()
 	end := f.String("end", "", "end the login with this `ID`")
 	endAll := f.Bool("end-all", false, "end all logins and links, also those of nodes that do not respond")
-	var confirmed bool
-	confirmFlag(f, &confirmed)
 	return a.ForAdmin(c, func(c cli.Call) error {
 		path := userPath(c.Args[0]) + "/logins"
 		switch {
 		case f.Changed("end") && (*endAll || *end == ""):
 			return cli.Usage(errors.New("give either --end with an ID, or --end-all"))
 		case *endAll:
-			return restrict(c, http.MethodDelete, path, confirmed, "ended all logins of "+c.Args[0])
+			return restrict(c, http.MethodDelete, path, "ended all logins of "+c.Args[0])
 		case *end != "":
 			request := apiclient.Request{Method: http.MethodDelete, Path: path + "/" + url.PathEscape(*end)}
 			return c.Change(request, "ended "+*end)
@@ -96,12 +88,10 @@ func (a app) userInvitations() *cobra.Command {
 	c := &cobra.Command{Use: "invitations", Short: "List or revoke the links that still work", Args: cobra.NoArgs}
 	f := c.Flags()
 	revoke := f.String("revoke", "", "revoke the link of the user with this `NAME`")
-	var confirmed bool
-	confirmFlag(f, &confirmed)
 	return a.ForAdmin(c, func(c cli.Call) error {
 		switch {
 		case *revoke != "":
-			return restrict(c, http.MethodDelete, userPath(*revoke)+"/invitation", confirmed, "revoked the link for "+*revoke)
+			return restrict(c, http.MethodDelete, userPath(*revoke)+"/invitation", "revoked the link for "+*revoke)
 		case f.Changed("revoke"):
 			return cli.Usage(errors.New("--revoke needs the name of a user"))
 		}

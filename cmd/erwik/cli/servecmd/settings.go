@@ -45,13 +45,13 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 			return fmt.Errorf("read settings: %w", err)
 		}
 		for key := range file {
-			if f := c.Flags().Lookup(key); (f == nil || key == "config") && key != "secret" {
+			if f := c.LocalFlags().Lookup(key); (f == nil || key == "config") && key != "secret" {
 				return cli.Usage(fmt.Errorf("%s: unknown key %q; use the names of the flags", s.config, key))
 			}
 		}
 	}
 	var failed error
-	c.Flags().VisitAll(func(f *pflag.Flag) {
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		if f.Changed || failed != nil {
 			return
 		}

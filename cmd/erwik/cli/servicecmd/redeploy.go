@@ -28,6 +28,7 @@ repeatable flags replace their list, and an empty value clears it.`,
 	}
 	var given runOptions
 	given.settingFlags(c.Flags())
+	cli.ExplainYes(c, deployRisks)
 	unset := c.Flags().StringArray("unset-env", nil, "KEY to remove from its environment; repeatable")
 	return a.ForAdmin(c, func(call cli.Call) error {
 		list, _, err := apiclient.Get[api.List[api.Deployment]](call.Ctx, call.Client, "deployments", nil)
@@ -48,7 +49,7 @@ repeatable flags replace their list, and an empty value clears it.`,
 			return err
 		}
 		query := url.Values{"base": {current.Versions[0].Version}}
-		return deploy(call, deploymentPath(spec.Name)+"/redeploy", query, body, given.confirmed)
+		return deploy(call, deploymentPath(spec.Name)+"/redeploy", query, body)
 	})
 }
 

@@ -52,6 +52,7 @@ Running a name again deploys a new version, with only the settings given this ti
 erwik redeploy keeps the others. If it fails to build or start, the old version keeps serving.`,
 	}
 	options.flags(c.Flags())
+	cli.ExplainYes(c, deployRisks)
 	return a.ForAdmin(c, func(call cli.Call) error {
 		spec, err := options.resolve(c.Flags(), call.Args[0])
 		if err != nil {
@@ -72,14 +73,17 @@ erwik redeploy keeps the others. If it fails to build or start, the old version 
 		if err != nil {
 			return err
 		}
-		return deploy(call, "deployments", query, body, options.confirmed)
+		return deploy(call, "deployments", query, body)
 	})
 }
 
+// deployRisks is the meaning of --yes for run and redeploy.
+const deployRisks = "accept a release step after a failed trial, and a volume that hides an image's files"
+
 // deploy posts a change to a deployed service, such as a new version, to the API path, and prints its progress until it
-// is done. If the node asks for confirmation and confirmed (--yes) is false, the user is prompted at the terminal.
-func deploy(c cli.Call, path string, query url.Values, body []byte, confirmed bool) error {
-	return c.SendConfirmed(confirmed, func(confirmed bool) error {
+// is done. If the node asks for confirmation and --yes is not set, the user is prompted at the terminal.
+func deploy(c cli.Call, path string, query url.Values, body []byte) error {
+	return c.SendConfirmed(func(confirmed bool) error {
 		if confirmed {
 			query.Set("confirm", "true")
 		}

@@ -27,7 +27,6 @@ type runOptions struct {
 	api.ServiceSpec
 	env, prefer   []string
 	command, file string
-	confirmed     bool
 
 	// resolve sets these.
 	path        string // absolute, of a source on this machine
@@ -82,7 +81,6 @@ func (o *runOptions) settingFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Doc, "doc", "", "wiki page or URL that describes it")
 	f.StringVar(&o.Build, "build", "", "shell command that runs once in the source, and whose result is deployed (default: from the source)")
 	f.StringVar(&o.command, "command", "", "shell command that starts a process or container")
-	f.BoolVar(&o.confirmed, "yes", false, "accept that the first use of newer settings shuts out older releases, a release step after a failed trial, and a volume that hides an image's files")
 }
 
 // resolve returns the checked settings of the service that is deployed from source. Flags that were typed in f override

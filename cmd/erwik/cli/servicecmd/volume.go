@@ -87,13 +87,13 @@ func (a app) moveVolumeCommand() *cobra.Command {
 all its settings. Calls wait meanwhile, for up to a minute. The old host keeps its copy as a
 spare. If the command is interrupted, nothing is lost: repeat it.`,
 	}
-	confirmed := c.Flags().Bool("yes", false, "accept that a spare on HOST is deleted, and that links move without their targets")
+	cli.ExplainYes(c, "accept that a spare on HOST is deleted, and that links move without their targets")
 	return a.ForAdmin(c, func(call cli.Call) error {
 		body, err := json.Marshal(api.VolumeHost{Node: call.Args[1]})
 		if err != nil {
 			return err
 		}
-		return deploy(call, volumePath(call.Args[0])+"/move", url.Values{}, body, *confirmed)
+		return deploy(call, volumePath(call.Args[0])+"/move", url.Values{}, body)
 	})
 }
 
@@ -103,11 +103,11 @@ func (a app) removeVolumeCommand() *cobra.Command {
 		Long: `Delete the volume of a stopped service, or a spare directory on a host. If the volume's host
 is away, the service is only unbound, and the directory is a spare when the host returns.`,
 	}
-	confirmed := c.Flags().Bool("yes", false, "accept that the data is deleted")
+	cli.ExplainYes(c, "accept that the data is deleted")
 	return a.ForAdmin(c, func(call cli.Call) error {
 		what := strings.Join(call.Args, " on ")
 		warning := "this deletes the data of " + what + ", and only a backup can bring it back"
-		if !*confirmed && !a.Confirm(warning) {
+		if !a.Yes && !a.Confirm(warning) {
 			return errors.New(warning + "\n  to go ahead, add --yes")
 		}
 		request := apiclient.Request{Method: http.MethodDelete, Path: volumePath(call.Args[0])}

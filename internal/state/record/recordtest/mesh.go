@@ -80,6 +80,6 @@ func (m *Mesh) Stir(random *rand.Rand) {
 	case founder.IsBanned(suspect.Node()):
 		m.must(founder.Unban(m.t.Context(), suspect.Node()))
 	default:
-		m.must(founder.Ban(m.t.Context(), suspect.Node(), suspect.Name()))
+		m.must(founder.Ban(m.t.Context(), storage.BanTarget{Node: suspect.Node(), Name: suspect.Name()}))
 	}
 }

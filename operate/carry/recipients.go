@@ -1,0 +1,51 @@
+package carry
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/erwik/erwik/storage"
+)
+
+// recipients returns the members that may read the stick, this node included. It reports those that would misread it.
+func (v *visit) recipients() (all []storage.NodeID, someAreOutdated bool, err error) {
+	outdated, err := v.cfg.Mesh.Outdated()
+	if err != nil {
+		return nil, false, err
+	}
+	for _, node := range v.cfg.Mesh.CountedMembers() {
+		if node != v.self && v.refused[node] {
+			continue
+		}
+		if why := v.checkRelease(node, outdated); why != nil {
+			v.reportOutdated(node, why)
+			someAreOutdated = true
+			continue
+		}
+		all = append(all, node)
+	}
+	return all, someAreOutdated, nil
+}
+
+// checkRelease returns why a member's release keeps it from getting deliveries, or nil. It believes the member's last
+// state, unless the network leads there now. outdated are the members that the mesh knows to be below the minimum.
+func (v *visit) checkRelease(node storage.NodeID, outdated []storage.NodeID) error {
+	s := v.states[node]
+	switch {
+	case s == nil && slices.Contains(outdated, node):
+		return v.cfg.Mesh.CheckCapabilities(nil)
+	case s == nil, slices.Contains(v.cfg.Mesh.Reachable(), node) && !slices.Contains(outdated, node):
+		return nil
+	}
+	return v.cfg.Mesh.CheckCapabilities(s.Members[0].Capabilities)
+}
+
+// reportOutdated fails the visit if the stick has come from that member, and so is likely to go back to it.
+func (v *visit) reportOutdated(node storage.NodeID, why error) {
+	text := fmt.Sprintf("the stick has nothing for %s, because %v. The binary can travel on this stick", v.nameOf(node), why)
+	if node == v.lastWriter {
+		v.report.Refusals = append(v.report.Refusals, text)
+	} else {
+		v.warn("%s", text)
+	}
+}
