@@ -140,9 +140,9 @@ func TestFileMoveKeepsReaders(t *testing.T) {
 	run(hana, "would lose", "file", "mv", "plan.drawio", "HR/secret.drawio")
 	run(hana, "moved HR/secret", "file", "mv", "plan.drawio", "HR/secret.drawio", "--yes")
 	run(hana, "would gain", "file", "mv", "HR/secret.drawio", "open.drawio")
-	run(hana, "moved HR/pay", "file", "mv", "pay.csv", "HR/pay.csv", "--yes", "--close-old")
+	run(hana, "moved HR/pay", "file", "mv", "pay.csv", "HR/pay.csv", "--yes")
 	n.AwaitStatus(404, "/-/files/plan.drawio", "")
-	n.AwaitStatus(404, "/-/files/pay.csv?history", "")
+	n.AwaitStatus(404, "/-/files/pay.csv", "")
 	for _, address := range []string{"/Start", "/-/recent", "/-/files/plan.drawio?history"} {
 		if status, body, err := n.Do("GET", address, nil, nil); status != 200 || strings.Contains(string(body), "HR/") {
 			t.Errorf("a visitor gets %d, %v for %s: %s", status, err, address, body)

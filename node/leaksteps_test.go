@@ -107,11 +107,9 @@ func (s *leakStep) submit(address string, form url.Values) {
 }
 
 func (s *leakStep) withRemedies(form url.Values) url.Values {
-	for _, box := range []string{"attachments", "close_old"} {
-		form.Del(box)
-		if s.random.IntN(3) == 0 {
-			form.Set(box, "on")
-		}
+	form.Del("attachments")
+	if s.random.IntN(3) == 0 {
+		form.Set("attachments", "on")
 	}
 	return form
 }
@@ -280,7 +278,7 @@ func (s *leakStep) setRule() {
 		return
 	}
 	remedy := s.random.IntN(3) == 0
-	s.mustCall("PUT", "access/rules", fields{"folder": folder, "read": who, "write": who, "attachments": remedy, "open_files": remedy, "close_old": remedy})
+	s.mustCall("PUT", "access/rules", fields{"folder": folder, "read": who, "write": who, "attachments": remedy, "open_files": remedy})
 }
 
 func (s *leakStep) removeRule() {

@@ -89,15 +89,15 @@ func TestPersonalFolderTakesNothingOver(t *testing.T) {
 func TestOwnersShareOnlyTheirFolder(t *testing.T) {
 	t.Parallel()
 	operator, ann, bob := withPersonalFolders(t)
-	ann.create("People/ann/Plan", "plan")
+	old := ann.create("People/ann/Plan", "plan")
 	ann.create("People/ann/Diary", "diary")
 	ann.restrict("People/ann/Plan", "bob", "bob", `"read":"ann,bob"`, `"write":"ann,bob"`)
 	ann.want(201, "POST", "move", `{"from": "People/ann/Plan", "to": "People/ann/Project", "with_rule": true}`)
 	bob.want(200, "GET", "pages/People/ann/Project", "")
 	bob.want(404, "GET", "pages/People/ann/Diary", "")
 	bob.mayNotShare("People/ann/Project", "users")
-	ann.want(200, "PUT", "access/rules", `{"folder": "People/ann/Project", "read": ["ann"], "write": ["ann"], "close_old": true}`)
-	bob.want(404, "GET", "history/People/ann/Plan", "")
+	ann.want(200, "PUT", "access/rules", `{"folder": "People/ann/Project", "read": ["ann"], "write": ["ann"]}`)
+	bob.want(404, "GET", "pages/People/ann/Plan?rev="+old, "")
 	ann.want(204, "DELETE", "access/rules?folder=People/ann/Project", "")
 	ann.want(409, "DELETE", "access/rules?folder=People/ann", "", "lock you out")
 

@@ -147,25 +147,17 @@ func TestMoveIntoClosedFolder(t *testing.T) {
 	o.hana.create("Other", "![](logo.png)")
 	old := o.hana.create("Notes", "![](scan.png) ![](logo.png)")
 	move := `{"from": "Notes", "to": "HR/Notes"`
-	body := o.hana.want(409, "POST", "move", move+"}", "old revisions stay readable at “Notes”", `keep their readers: logo.png and scan.png"`)
-	if strings.Contains(body, "close_old") {
-		t.Errorf("an editor is offered a rule: %s", body)
-	}
-	o.hana.want(403, "POST", "move", move+`, "confirm": true, "close_old": true}`)
-	o.root.want(409, "POST", "move", move+"}", "close_old")
+	o.hana.want(409, "POST", "move", move+"}", `keep their readers: logo.png and scan.png"`)
 	o.rita.want(200, "GET", "pages/Notes?rev="+old, "")
 
-	o.root.want(201, "POST", "move", move+`, "confirm": true, "close_old": true, "attachments": true}`, `"files":1`)
+	o.root.want(201, "POST", "move", move+`, "confirm": true, "attachments": true}`, `"files":1`)
 	o.hana.want(200, "GET", "/HR/Notes", "", `src="/-/files/HR/scan.png"`, `src="/-/files/logo.png"`)
 	o.hana.want(200, "GET", "pages/Notes?rev="+old, "")
 	o.rita.want(404, "GET", "pages/Notes?rev="+old, "")
-	o.rita.lacks("recent", "Notes", "scan")
+	o.rita.lacks("recent", "HR/")
+	o.rita.want(404, "GET", "/-/files/scan.png", "")
 	o.rita.want(200, "GET", "/-/files/logo.png", "")
 	o.operator.lacks("access/rules", "concurrently")
-
-	o.root.create("Guide", "a")
-	o.root.create("Guide/Part", "a")
-	o.root.want(400, "POST", "move", `{"from": "Guide", "to": "HR/Guide", "confirm": true, "close_old": true}`, "stays below")
 }
 
 func TestPageMovedOutOfSightIsNotPublishedAgain(t *testing.T) {

@@ -54,7 +54,7 @@ func (c caller) attach(name string) string {
 	return fmt.Sprintf("/-/files/%s?rev=%s", name, saved.Commit)
 }
 
-func TestClosingOffersFilesAndOldNames(t *testing.T) {
+func TestClosingOffersFiles(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, Config{})
 	oldFile := o.hana.attach("pay.csv")
@@ -65,7 +65,7 @@ func TestClosingOffersFilesAndOldNames(t *testing.T) {
 	o.hana.move("Sketch", "Salaries")
 
 	question := o.root.sendDialog(409, "Salaries", "add=hana&users=none",
-		"stay readable for rita, new users: logo.png, pay.csv", "earlier names: Sketch", "concern them too: logo.png")
+		"stay readable for rita, new users: logo.png, pay.csv", "concern them too: logo.png")
 	o.rita.want(200, "GET", "/Salaries", "")
 	o.root.agree("Salaries", question)
 	for _, address := range []string{"/Salaries", oldText, oldFile, "/-/files/pay.csv", "/-/files/Salaries/pay-2.csv"} {
@@ -103,20 +103,6 @@ func TestAgreementEndsWhenTheFactsChange(t *testing.T) {
 	question := o.root.sendDialog(409, "Plan", "users=none", "a.png")
 	o.hana.attach("b.png")
 	o.root.want(409, "POST", dialogOf("Plan"), formIn(question).Encode(), "a.png, b.png")
-}
-
-func TestAPIWarnsOfFilesAndOldNames(t *testing.T) {
-	t.Parallel()
-	o := newOffice(t, Config{})
-	for i := range 6 {
-		o.hana.create(fmt.Sprint("Old/", i), "text")
-	}
-	o.hana.move("Old", "New")
-	o.operator.restrict("New", "hana", "hana", "earlier names: Old\"", `"closable":["Old"]`)
-	o.operator.restrict("/", "everyone", "users", "readable for visitors, rita, new users, under these earlier names: Old")
-	o.root.agree("New", o.root.sendDialog(409, "New", "remedy=", "Old"))
-	o.rita.lacks("recent", "Old/")
-	o.root.lacks(dialogOf("New"), "earlier names")
 }
 
 func TestOpeningMovesNoClosedFile(t *testing.T) {

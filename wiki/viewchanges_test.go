@@ -409,7 +409,6 @@ func (closedFolder) Folders() []string                    { return nil }
 func (closedFolder) Follow(_, _ string) ([]string, error) { return nil, nil }
 func (closedFolder) Narrow(_, _ string) error             { return nil }
 func (closedFolder) Keep(_, _ string) (bool, error)       { return false, nil }
-func (closedFolder) Hide(_, _ string) error               { return nil }
 func (closedFolder) Save(context.Context) error           { return nil }
 
 func (f closedFolder) Writers() authz.Writers      { return f }

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/access/directory"
@@ -155,25 +154,6 @@ func (b *rulebook) mayWiden(name string, r directory.Rule) (bool, error) {
 	}
 	held, err := b.service.cfg.EverHeld(name)
 	return !held, err
-}
-
-func (b *rulebook) Hide(old, renamed string) error {
-	if !MayShare(b.present.State, b.by, old) {
-		return b.by.Deny("set the rule of an old name")
-	}
-	old, renamed = strings.TrimPrefix(old, "-/files/"), strings.TrimPrefix(renamed, "-/files/")
-	for _, folder := range append(b.present.RulesIn(old), old) {
-		moved := renamed + folder[len(old):]
-		if !MayShare(b.present.State, b.by, folder) || len(b.Compare(folder, moved).Lose) == 0 {
-			continue
-		}
-		source, r := b.future.RuleOf(moved)
-		r = r.And(b.present.Rule(folder)).And(b.planned[folder].rule) // several pages can have had one name
-		if err := b.plan(folder, r, source); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func (b *rulebook) plan(folder string, r directory.Rule, source string) error {

@@ -22,13 +22,10 @@ import (
 type choices struct {
 	moveFiles bool
 	openFiles bool
-	closeOld  bool
 }
 
 func choicesOf(form url.Values) choices {
-	return choices{
-		moveFiles: form.Has("attachments"), openFiles: form.Has("open_files"), closeOld: form.Has("close_old"),
-	}
+	return choices{moveFiles: form.Has("attachments"), openFiles: form.Has("open_files")}
 }
 
 // setRule serves PUT access/rules.
@@ -41,9 +38,7 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 	if err != nil {
 		return api.Rule{}, err
 	}
-	rule, notes, err := h.apply(c, change, choices{
-		moveFiles: request.Attachments, openFiles: request.OpenFiles, closeOld: request.CloseOld,
-	})
+	rule, notes, err := h.apply(c, change, choices{moveFiles: request.Attachments, openFiles: request.OpenFiles})
 	rule.Warnings = append(rule.Warnings, api.Map(append(gains, notes...), i18n.Message.String)...)
 	return rule, err
 }
@@ -160,7 +155,7 @@ type question struct {
 // ask returns nil if the form is the answer to the same question. An agreement thus ends when the facts change.
 func ask(form url.Values, notes []i18n.Message, found survey) *question {
 	notes = append(notes, found.Notes()...)
-	agreement := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, notes, found.Movable(), found.Openable(), found.Closable())))
+	agreement := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, notes, found.Movable(), found.Openable())))
 	if form.Get("agreed") == agreement {
 		return nil
 	}
@@ -168,7 +163,6 @@ func ask(form url.Values, notes []i18n.Message, found survey) *question {
 	fields.Set("agreed", agreement)
 	fields.Del("attachments")
 	fields.Del("open_files")
-	fields.Del("close_old")
 	return &question{Notes: notes, Survey: found, Fields: fields}
 }
 
@@ -184,10 +178,9 @@ func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api
 	done, err := h.remedy(c, change.Folder, change.Before, chosen)
 	notes := append(widerRuleNotes(change), done.left.belongingNotes()...)
 	if err != nil {
-		notes = append(notes, i18n.Format("the rule is changed, but files and old names may not follow it: %v", err))
+		notes = append(notes, i18n.Format("the rule is changed, but files may not follow it: %v", err))
 	}
-	rule.Moved, rule.Closed = done.moved, done.closed
-	rule.Movable, rule.Openable, rule.Closable = done.left.Movable(), done.left.Openable(), done.left.Closable()
+	rule.Moved, rule.Movable, rule.Openable = done.moved, done.left.Movable(), done.left.Openable()
 	ofGuests, err := h.forGuests.stateNotes(c, change.Folder)
 	notes = append(notes, ofGuests...)
 	if err != nil || change.IsRemoval() && len(change.Lose) == 0 {
@@ -207,15 +200,14 @@ func (h *Handler) apply(c route.Call, change *rules.Change, chosen choices) (api
 
 // remedied is what [Handler.remedy] has done, also if it has failed later.
 type remedied struct {
-	moved, closed []string // the new names of files; old names
-	left          survey
+	moved []string // the new names of files
+	left  survey
 }
 
-// remedy moves files and closes old names, as far as that was chosen. before are the rules without the change.
+// remedy moves files below their pages, as far as that was chosen. before are the rules without the change.
 func (h *Handler) remedy(c route.Call, folder string, before authz.Rulebook, chosen choices) (done remedied, err error) {
-	var now authz.Rulebook
-	look := func() (err error) {
-		now, err = h.Rules.Rulebook(c.Principal())
+	look := func() error {
+		now, err := h.Rules.Rulebook(c.Principal())
 		if err == nil {
 			done.left, err = h.survey(c, folder, before, now)
 		}
@@ -224,28 +216,15 @@ func (h *Handler) remedy(c route.Call, folder string, before authz.Rulebook, cho
 	if err := look(); err != nil {
 		return done, err
 	}
-	if files := done.left.chosenFiles(chosen); len(files) > 0 {
-		moved, err := h.Belongings(c.Principal()).MoveFiles(c.Context(), actor(c).Actor(), files)
-		if err != nil {
-			return done, err
-		}
-		done.moved = api.Map(moved, bareName)
-		if err := look(); err != nil { // their addresses are old names now
-			return done, err
-		}
-	}
-	if !chosen.closeOld || len(done.left.Closable()) == 0 {
+	files := done.left.chosenFiles(chosen)
+	if len(files) == 0 {
 		return done, nil
 	}
-	for _, old := range done.left.closable(done.left.OldNames) {
-		if err := now.Hide(old.Name, old.Of); err != nil {
-			return done, err
-		}
-	}
-	if err := now.Save(c.Context()); err != nil {
+	moved, err := h.Belongings(c.Principal()).MoveFiles(c.Context(), actor(c).Actor(), files)
+	if err != nil {
 		return done, err
 	}
-	done.closed = done.left.Closable()
+	done.moved = api.Map(moved, bareName)
 	err = look()
 	return done, err
 }

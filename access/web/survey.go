@@ -18,13 +18,11 @@ type survey struct {
 	authz.Survey
 	webhooks []authz.Webhook // that tell of the folder, if it is closed
 	isAdmin  bool
-	mayShare func(name string) bool
 }
 
 // survey looks at a folder around a change of its rule.
 func (h *Handler) survey(c route.Call, folder string, before, after authz.Rulebook) (s survey, err error) {
 	s.isAdmin = c.Principal().Can(authz.Admin)
-	s.mayShare = func(name string) bool { return h.Rules.CheckSharer(c.Principal(), name) == nil }
 	s.Survey, err = h.Belongings(c.Principal()).Survey(c.Context(), folder, before, after)
 	if err != nil || !authz.IsClosed(after, folder) {
 		return s, err
@@ -52,7 +50,7 @@ func (s survey) files() []authz.Belonging { return slices.Concat(s.OpenFiles, s.
 // hasNews reports whether the change may part a page from one of its belongings.
 func (s survey) hasNews() bool {
 	isNew := func(b authz.Belonging) bool { return b.IsNew }
-	return s.Unexamined > 0 || slices.ContainsFunc(append(s.files(), s.OldNames...), isNew)
+	return s.Unexamined > 0 || slices.ContainsFunc(s.files(), isNew)
 }
 
 // Movable returns the files that can go below their pages, and get no new readers by that.
@@ -68,18 +66,6 @@ func (s survey) chosenFiles(chosen choices) (files []authz.Belonging) {
 		}
 	}
 	return files
-}
-
-// Closable returns the old names that the caller can close.
-func (s survey) Closable() []string { return namesOf(s.closable(s.OldNames)) }
-
-func (s survey) closable(all []authz.Belonging) []authz.Belonging {
-	return slices.DeleteFunc(fixable(all), func(b authz.Belonging) bool { return !s.mayShare(b.Name) })
-}
-
-// CanClose reports whether there are old names to close, if only those that the files have now.
-func (s survey) CanClose() bool {
-	return len(s.closable(s.OldNames))+len(s.closable(s.OpenFiles)) > 0
 }
 
 func fixable(all []authz.Belonging) []authz.Belonging {
@@ -105,22 +91,14 @@ func (s survey) belongingNotes() (notes []i18n.Message) {
 		notes = append(notes, i18n.Format("these files lie outside the rule of their page, and stay readable for %s: %s",
 			peopleOf(found), nameList(namesOf(found))))
 	}
-	if found := s.OldNames; len(found) > 0 {
-		notes = append(notes, i18n.Format("on nodes with erwik 0.6 or older, old revisions stay readable for %s, under these earlier names: %s",
-			peopleOf(found), nameList(namesOf(found))))
-	}
 	if found := s.ClosedFiles; len(found) > 0 {
 		notes = append(notes, i18n.Format("these files lie outside the rule of their page, and are missing there for %s: %s",
 			peopleOf(found), nameList(namesOf(found))))
 	}
-	inUse := slices.DeleteFunc(append(s.files(), s.OldNames...), func(b authz.Belonging) bool { return b.Fixable })
+	inUse := slices.DeleteFunc(s.files(), func(b authz.Belonging) bool { return b.Fixable })
 	if len(inUse) > 0 {
 		notes = append(notes, i18n.Format("these cannot follow the rule, because other pages or rules concern them too: %s",
 			nameList(namesOf(inUse))))
-	}
-	forAdmins := slices.DeleteFunc(fixable(s.OldNames), func(b authz.Belonging) bool { return s.mayShare(b.Name) })
-	if len(forAdmins) > 0 {
-		notes = append(notes, i18n.Format("ask an admin to close these names: %s", nameList(namesOf(forAdmins))))
 	}
 	if s.Unexamined > 0 {
 		notes = append(notes, i18n.Format("%d more pages and files were not examined; look at their folders one by one", s.Unexamined))

@@ -21,7 +21,6 @@ func TestBrowserClosingAsks(t *testing.T) {
 	ann.openSharing()
 	ann.saveSharing("the user with the login li", "add", "李明", "level", "write", "users", "none")
 	ann.awaitText("stay readable for bob, new users: pay.txt")
-	ann.awaitText("earlier names: Sketch")
 	ann.inspectShown("closing")
 	team.bob.visit(n, "/Salaries", "the list")
 	ann.saveSharing("The rule for Salaries is set")
@@ -31,7 +30,7 @@ func TestBrowserClosingAsks(t *testing.T) {
 	team.li.visit(n, "/-/files/", "Pay/pay.txt")
 	team.bob.visit(n, "/Pay", "There is no page")
 	team.bob.visit(n, "/-/recent", "Recent changes")
-	team.bob.await(`!/Sketch|Salaries|pay\.txt/.test(document.body.innerText)`)
+	team.bob.await(`!/Salaries|Pay/.test(document.body.innerText)`)
 }
 
 func (b *browser) renamePage(n *harness.Node, from, to string) {

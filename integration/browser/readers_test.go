@@ -38,7 +38,7 @@ func TestBrowserAsksAboutReaders(t *testing.T) {
 		b.visit(n, "/hr/Review?edit", "not in the closed folder “HR”")
 
 		b.visit(n, "/Notes?move", "Parent")
-		b.submit("The old revisions stay readable at “Notes”", "parent", "HR")
+		b.submit("Not renamed yet", "parent", "HR")
 		b.script(`document.querySelector("[name=confirm]").click()`)
 		b.submit("This page was moved from Notes")
 

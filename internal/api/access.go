@@ -132,8 +132,6 @@ type RuleRequest struct {
 	// does that for files that some readers of their page lack.
 	Attachments bool `json:"attachments,omitempty"`
 	OpenFiles   bool `json:"open_files,omitempty"`
-	// CloseOld closes the unused old names of its pages and files to those who may not read the present ones.
-	CloseOld bool `json:"close_old,omitempty"`
 }
 
 // Rule says who may read and write a folder.
@@ -143,13 +141,11 @@ type Rule struct {
 	Read     string   `json:"read"`
 	Write    string   `json:"write"`
 	Warnings []string `json:"warnings,omitempty"`
-	// The rest is only in the response to a [RuleRequest]. Moved and Closed are what it has done. Attachments,
-	// OpenFiles and CloseOld could still take Movable, Openable and Closable.
+	// The rest is only in the response to a [RuleRequest]. Moved is what it has done. Attachments and OpenFiles could
+	// still take Movable and Openable.
 	Moved    []string `json:"moved,omitempty"`
-	Closed   []string `json:"closed,omitempty"`
 	Movable  []string `json:"movable,omitempty"`
 	Openable []string `json:"openable,omitempty"`
-	Closable []string `json:"closable,omitempty"`
 }
 
 // Rights explains who may read and write a page.

@@ -26,8 +26,6 @@ type MoveRequest struct {
 	Confirm     bool     `json:"confirm,omitempty"` // the move may change who can read
 	// Attachments takes the files along that would keep wider readers than their pages.
 	Attachments bool `json:"attachments,omitempty"`
-	// CloseOld gives the old name the rule of the new one, which hides the old revisions. It is for admins.
-	CloseOld bool `json:"close_old,omitempty"`
 	// WithFiles takes the files along that lie directly below the page, and WithRule the rule that it has of its own.
 	WithFiles bool `json:"with_files,omitempty"`
 	WithRule  bool `json:"with_rule,omitempty"`

@@ -16,8 +16,8 @@ type Belongings interface {
 
 // Survey is the belongings whose readers differ from those of their pages.
 type Survey struct {
-	// OpenFiles and OldNames can be read by somebody who may not read their page.
-	OpenFiles, OldNames []Belonging
+	// OpenFiles can be read by somebody who may not read their page.
+	OpenFiles []Belonging
 	// ClosedFiles are missing for some readers of their page. A file can be both.
 	ClosedFiles []Belonging
 	// Unexamined counts the pages and files that were beyond the limit.

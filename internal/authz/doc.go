@@ -17,5 +17,5 @@
 //
 // Whatever changes the readers of a text first compares them in a [Rulebook], and asks for a confirmation that names
 // those who gain or lose it. wiki/rename does so for a move, and access/web for a rule, a webhook or a guest link.
-// [Belongings] finds the files and old names that such a change would leave behind.
+// [Belongings] finds the files that such a change would leave behind.
 package authz

@@ -44,8 +44,6 @@ type Rulebook interface {
 	Keep(from, to string) (planned bool, err error)
 	// Narrow plans a rule for a name that has none. It only shuts out those whom the own rule of from does not let read.
 	Narrow(from, to string) error
-	// Hide plans that an old name, and all below it, is closed to those who may not read the new one.
-	Hide(old, renamed string) error
 	// Save writes what was planned. Each later save of this node follows it in the log.
 	Save(ctx context.Context) error
 }

@@ -5,7 +5,7 @@ import (
 	"github.com/erwik/erwik/wiki/rename"
 )
 
-// Belongings returns what finds the files and old names that the rules of their pages do not cover.
+// Belongings returns what finds the files that the rules of their pages do not cover.
 func (c *Catalog) Belongings() authz.Belongings { return c.belongingsFinder() }
 
 func (c *Catalog) belongingsFinder() rename.BelongingsFinder {

@@ -332,7 +332,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request) error {
 	moved, err := h.View.Move(w, r, rename.Request{
 		From: body.From, To: body.To, Base: e.Base, Author: body.Author, Summary: body.Summary,
 		UpdateLinks: body.UpdateLinks == nil || *body.UpdateLinks, DryRun: body.DryRun,
-		Confirm: body.Confirm, Attachments: body.Attachments, CloseOld: body.CloseOld,
+		Confirm: body.Confirm, Attachments: body.Attachments,
 		WithFiles: body.WithFiles, WithRule: body.WithRule,
 	})
 	if err != nil {

@@ -7,5 +7,5 @@
 //
 // The package starts no goroutine.
 //
-// A [BelongingsFinder] lists the files and old names that a change of a rule would miss.
+// A [BelongingsFinder] lists the files that a change of a rule would miss.
 package rename

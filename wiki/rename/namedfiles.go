@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/original"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -103,10 +102,6 @@ func (p *plan) canTakeAlong(file NamedFile, target string) bool {
 		return false
 	}
 	if checkWrite(p.readers, Pair{file.Name, target}) != nil {
-		return false
-	}
-	needsRule := p.CloseOld && !authz.Contains(p.from, file.Name) && p.readers.Widens(target, file.Name)
-	if needsRule && !p.readers.MayHide() {
 		return false
 	}
 	name := page.FileName(strings.TrimPrefix(file.Name, page.FilesFolder))

@@ -40,7 +40,7 @@ func (p *plan) planReaders() (err error) {
 		return err
 	}
 	change.Opened, change.BeyondFolder = p.opened(), p.beyondFolder()
-	if !p.isFile && !p.CloseOld {
+	if !p.isFile {
 		change.KeepOldName = p.readers.SharedWith(p.from)
 	}
 	change.Writers = writerChangesOf(p.readers, p.pairs())
@@ -51,7 +51,6 @@ func (p *plan) planReaders() (err error) {
 	if p.Confirm || !mustAsk {
 		return nil
 	}
-	change.CanHide = !p.CloseOld && change.Narrows() && p.readers.MayHide() && p.checkVacated() == nil
 	return change
 }
 
@@ -96,7 +95,7 @@ func (p *plan) noteGuests(change *scoped.ChangeError) error {
 	return err
 }
 
-// planBelongings plans what the request wants for attachments and old names, and notes in change what remains.
+// planBelongings plans what the request wants for attachments, and notes in change what remains.
 func (p *plan) planBelongings(change *scoped.ChangeError) error {
 	named, err := p.namedFiles()
 	if err != nil {
@@ -110,40 +109,17 @@ func (p *plan) planBelongings(change *scoped.ChangeError) error {
 	for file := range attachments {
 		if p.names[file] == "" {
 			change.Attachments = append(change.Attachments, file)
-			delete(attachments, file)
 		}
 	}
 	change.Attachments = sortedBare(change.Attachments)
 	change.Left = p.leftBehind(named)
-	var closedFiles []string
 	for _, pair := range p.narrowed() {
-		if strings.HasPrefix(pair.From, page.FilesFolder) {
-			closedFiles = append(closedFiles, pair.From)
+		if strings.HasPrefix(pair.From, page.FilesFolder) && p.isLinkedByOthers(pair.From) {
+			change.Shared = append(change.Shared, pair.From)
 		}
 	}
-	isOwn := func(file string) bool { return !p.isLinkedByOthers(file) }
-	change.Shared = sortedBare(slices.DeleteFunc(slices.Clone(closedFiles), isOwn))
-	earlier, err := p.earlierNames()
-	if err != nil {
-		return err
-	}
-	if p.CloseOld {
-		if err := p.hideOld(attachments); err != nil {
-			return err
-		}
-		isClosed := func(file string) bool { return path.Dir(file) == p.from } // checkVacated has accepted it
-		change.Left = slices.DeleteFunc(change.Left, isClosed)
-		earlier, err = p.hideEarlier(earlier)
-	} else if change.Narrows() {
-		change.OldNames = append(closedFiles, p.from)
-	} else {
-		change.OldNames = closedFiles // originals that had more readers than their page
-	}
-	for _, pair := range earlier {
-		change.OldNames = append(change.OldNames, pair.From)
-	}
-	change.OldNames = sortedBare(change.OldNames)
-	return err
+	change.Shared = sortedBare(change.Shared)
+	return nil
 }
 
 // narrowed returns the moves by which somebody loses the right to read.

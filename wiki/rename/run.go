@@ -33,8 +33,6 @@ type Request struct {
 	Confirm bool
 	// Attachments takes the files along that only the moved pages link to, if they would keep wider readers.
 	Attachments bool
-	// CloseOld gives the old name the rule of the new one, which hides the old revisions. Only admins may.
-	CloseOld bool
 	// WithFiles takes the files along that lie directly below a page, and its original. Attachments then go below their pages, too.
 	WithFiles bool
 	// WithRule gives the new name the rule that the old one has of its own.

@@ -1,7 +1,7 @@
-// This file finds the files and old names of pages whose readers differ from those of the pages.
+// This file finds the files of pages whose readers differ from those of the pages.
 //
-// Rules go by names. So a rule for a page covers neither a picture or its original beside it, nor the revisions that it had
-// under an earlier name. Whoever changes a rule asks a [BelongingsFinder] what the change misses.
+// Rules go by names. So a rule for a page covers neither a picture nor its original beside it. Whoever changes a rule
+// asks a [BelongingsFinder] what the change misses.
 
 package rename
 
@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// maxExamined bounds the pages and files whose history one survey reads.
+// maxExamined bounds the pages whose history one survey reads.
 const maxExamined = 10_000
 
 // BelongingsFinder implements [authz.Belongings].
@@ -41,7 +41,8 @@ func (f BelongingsFinder) Survey(ctx context.Context, folder string, before, aft
 		return authz.Survey{}, err
 	}
 	s := &survey{BelongingsFinder: f, folder: folder, before: before, after: after}
-	names := slices.DeleteFunc(f.Names(), s.isUnconcerned())
+	pages := slices.DeleteFunc(f.Names(), isFile)
+	names := slices.DeleteFunc(pages, s.isUnconcerned())
 	slices.Sort(names)
 	s.found.Unexamined = max(0, len(names)-maxExamined)
 	for _, name := range names[:len(names)-s.found.Unexamined] {
@@ -55,9 +56,7 @@ func (f BelongingsFinder) Survey(ctx context.Context, folder string, before, aft
 	if err := s.examineDeleted(); err != nil {
 		return authz.Survey{}, err
 	}
-	var err error
-	s.found.OldNames, err = s.shorten(s.found.OldNames)
-	return s.found, err
+	return s.found, nil
 }
 
 // hasBorders reports whether two names that the caller may read can have different readers.
@@ -84,11 +83,8 @@ func hasNew(before, after []string) bool {
 	return slices.ContainsFunc(after, func(who string) bool { return !slices.Contains(before, who) })
 }
 
-// examine notes the belongings of a page or file.
+// examine notes the belongings of a page.
 func (s *survey) examine(name string) error {
-	if err := s.examineOldNames(name, name); err != nil || isFile(name) {
-		return err
-	}
 	linked := s.filesOf(name)
 	for _, file := range linked {
 		note := func(list []authz.Belonging, found authz.Belonging) []authz.Belonging {
@@ -102,12 +98,6 @@ func (s *survey) examine(name string) error {
 		}
 		s.found.OpenFiles = note(s.found.OpenFiles, s.compare(name, file))
 		s.found.ClosedFiles = note(s.found.ClosedFiles, s.compare(file, name))
-		if authz.Contains(name, file) { // it has a turn of its own
-			continue
-		}
-		if err := s.examineOldNames(file, name); err != nil {
-			return err
-		}
 	}
 	return s.examineNamedFiles(name, linked)
 }
@@ -145,21 +135,6 @@ func (s *survey) examineNamedFiles(name string, linked []string) error {
 		s.found.OpenFiles = append(s.found.OpenFiles, found)
 	}
 	return nil
-}
-
-// examineOldNames compares the old names of a page or file with the name whose readers they should have.
-func (s *survey) examineOldNames(renamed, name string) error {
-	if s.after.Readers(name) == nil {
-		return nil
-	}
-	oldNames, err := s.Wiki.Pages.OldNames(renamed)
-	for _, old := range oldNames {
-		if found := s.compare(name, old); s.isWorthNaming(name, found) {
-			found.Name, found.Of = old, name
-			s.found.OldNames = append(s.found.OldNames, found)
-		}
-	}
-	return err
 }
 
 // compare returns who will read to, but not from.

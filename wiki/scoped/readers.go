@@ -206,17 +206,6 @@ func (p *Plan) SharedWith(name string) []string {
 // Copies returns the folders that get a rule by [Plan.Follow] and [Plan.Keep].
 func (p *Plan) Copies() []string { return p.copies }
 
-// MayHide reports whether the mover may call [Plan.Hide].
-func (p *Plan) MayHide() bool { return p.readers != nil && p.readers.by.Can(authz.Admin) }
-
-// Hide closes an old name, and so its revisions, to those who may not read the new one. Only admins may.
-func (p *Plan) Hide(old, renamed string) error {
-	if p.book == nil {
-		return nil
-	}
-	return p.book.Hide(old, renamed)
-}
-
 // Save writes the planned rules. Call it before the first page moves.
 func (p *Plan) Save(ctx context.Context) error {
 	if p.book == nil {
@@ -235,8 +224,6 @@ type ChangeError struct {
 	IsRename bool                 // otherwise the text is an edit, an old revision or a template
 	// Left are the files that would stay behind, and Attachments those of them that the mover can take along.
 	Left, Attachments []string
-	// OldNames keep revisions that nodes up to 0.6 show to people who may not read the new name.
-	OldNames []string
 	// Webhooks are the IDs of those that would tell of the closed page.
 	Webhooks []string
 	// GuestsLeave and GuestsReturn are the pages whose guest links may be suspended, and may work again.
@@ -253,8 +240,6 @@ type ChangeError struct {
 	Writers []authz.ReaderChange
 	// Twins are new names that miss a closed folder only by their capitals.
 	Twins []Twin
-	// CanHide is whether the mover may close the old name.
-	CanHide bool
 }
 
 // Narrows reports whether somebody would lose the right to read.
@@ -280,9 +265,6 @@ func (e *ChangeError) Problem() (status int, code, next string) {
 	next = `if that is intended, send "confirm": true`
 	if len(e.Attachments) > 0 {
 		next += `; "attachments": true takes the attachments along`
-	}
-	if e.CanHide {
-		next += `; "close_old": true hides the old revisions on older nodes too`
 	}
 	return http.StatusConflict, "readers_change", next
 }

@@ -121,10 +121,6 @@ func (e *ChangeError) writerChanges(lang i18n.Language) (parts []string) {
 
 // remains returns sentences about what keeps its readers.
 func (e *ChangeError) remains(lang i18n.Language) (sentences []string) {
-	if len(e.OldNames) > 0 {
-		oldNames := list(lang, api.Map(e.OldNames, func(name string) string { return lang.T("“%s”", name) }))
-		sentences = append(sentences, lang.T("The old revisions stay readable at %s on nodes with erwik 0.6 or older", oldNames))
-	}
 	if len(e.Left) > 0 {
 		sentences = append(sentences, lang.T("These files stay behind, and keep their readers: %s", list(lang, e.Left)))
 	}

@@ -30,7 +30,7 @@ func (env *Env) hint(p *api.Problem, method, path string) string {
 	case "readers_change":
 		return strings.NewReplacer(
 			`if that is intended, send "confirm": true`, "to go ahead, add --yes",
-			`"attachments": true`, "--attachments", `"close_old": true`, "--close-old",
+			`"attachments": true`, "--attachments",
 		).Replace(p.Next)
 	case "conflict":
 		heads := strings.Join(p.Heads, ",")

@@ -38,7 +38,6 @@ type Choices struct {
 	Except bool `json:"except,omitempty"`
 }
 
-
 // Value is what a record says. It holds no byte of the content, and no name.
 type Value struct {
 	Kind    string   `json:"kind,omitempty"`

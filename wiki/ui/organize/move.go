@@ -76,7 +76,7 @@ func (h *Handler) movePage(w http.ResponseWriter, r *http.Request, chosen destin
 		status, show.Notices = http.StatusConflict, []web.Notice{*notice}
 	}
 	if change, ok := errors.AsType[*scoped.ChangeError](last.why); ok {
-		show.Confirm, show.Attachments, show.CanHide = true, change.Attachments, change.CanHide
+		show.Confirm, show.Attachments = true, change.Attachments
 		show.KeepsReaders = change.KeepsReaders()
 		show.KeepsRule = len(change.Changes) == 0 && len(change.BeyondFolder) > 0
 	}
@@ -160,9 +160,6 @@ func (h *Handler) whyNotMoved(err error, to string) *web.Notice {
 	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "to" {
 		return &web.Notice{Class: "bad", Text: h.Lang.T("This name is refused: %s.", h.Words.Explain(field.Why))}
 	}
-	if field, ok := errors.AsType[*page.EditError](err); ok && field.Field == "close_old" {
-		return &web.Notice{Class: "bad", Text: h.Lang.T("Not renamed: %s.", h.Words.Explain(field.Why))}
-	}
 	return nil
 }
 
@@ -174,7 +171,7 @@ func (h *Handler) Move(w http.ResponseWriter, r *http.Request, f *editing.Form, 
 	chosen := h.destinationIn(f.Values, f.Name, false)
 	m := rename.Request{
 		From: f.MoveSource(), To: chosen.to, Base: e.Base, UpdateLinks: !f.Values.Has("keep_links"), Author: e.Author, Summary: e.Summary,
-		Confirm: isConfirmed(f.Values, chosen.to), Attachments: f.Values.Has("attachments"), CloseOld: f.Values.Has("close_old"),
+		Confirm: isConfirmed(f.Values, chosen.to), Attachments: f.Values.Has("attachments"),
 		WithRule: chosen.withRule, Retitle: true,
 	}
 	staysInPlace := chosen.to == string(f.Name)

@@ -57,7 +57,6 @@ type Rename struct {
 	Base, To    string
 	Confirm     bool     // the move changes who can read
 	Attachments []string // files that the move can take along
-	CanHide     bool     // the mover may close the old name
 	Below       int      // pages in the folder of its name
 	IsFolder    bool     // there is no page of this name, only a folder
 	Updated     []web.ListItem

@@ -146,14 +146,13 @@ func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition 
 
 func (a app) fileMove() *cobra.Command {
 	var e editFlags
-	var closeOld bool
 	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a file, and change the links to it", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			const folder = "-/files/"
 			body := api.MoveRequest{
 				From: folder + args[0], To: folder + args[1], Base: e.base,
-				Author: e.author, Summary: e.summary, Confirm: a.Yes, CloseOld: closeOld,
+				Author: e.author, Summary: e.summary, Confirm: a.Yes,
 			}
 			moved, raw, err := apiclient.Send[api.Moved](c.Context(), a.API(), http.MethodPost, "move", body)
 			if err != nil {
@@ -164,7 +163,6 @@ func (a app) fileMove() *cobra.Command {
 		},
 	}))
 	cli.ExplainYes(c, "move it even if that changes who can read")
-	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins, and owners of personal folders)")
 	return c
 }
 

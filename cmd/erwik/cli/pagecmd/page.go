@@ -99,12 +99,12 @@ func (a app) pageRemove() *cobra.Command {
 
 func (a app) pageMove() *cobra.Command {
 	var e editFlags
-	var attachments, closeOld, withFiles, withRule bool
+	var attachments, withFiles, withRule bool
 	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
 		Use: "mv FROM TO", Short: "Rename a page", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			body := api.MoveRequest{From: args[0], To: args[1], Author: e.author, Summary: e.summary, Confirm: a.Yes}
-			body.Attachments, body.CloseOld = attachments, closeOld
+			body.Attachments = attachments
 			body.WithFiles, body.WithRule = withFiles, withRule
 			if c.Flags().Changed("base") {
 				base, err := a.fullHashes(c, args[0], e.base)
@@ -125,6 +125,5 @@ func (a app) pageMove() *cobra.Command {
 	c.Flags().BoolVar(&attachments, "attachments", false, "take its attachments along into a closed folder")
 	c.Flags().BoolVar(&withFiles, "with-files", false, "take the files along that lie directly below the page, as the browser does")
 	c.Flags().BoolVar(&withRule, "with-rule", false, "take the access rule along that the page has of its own")
-	c.Flags().BoolVar(&closeOld, "close-old", false, "give the old name the new one's rule, which hides the old revisions (admins, and owners of personal folders)")
 	return c
 }

@@ -59,28 +59,21 @@ token, users may set rules within their personal folder.`,
 	c.Flags().StringSliceVar(&request.Write, "write", nil, "who may write, if they may read and their role allows it")
 	c.Flags().BoolVar(&request.Attachments, "attachments", false, "move files that would stay more open below their pages")
 	c.Flags().BoolVar(&request.OpenFiles, "open-files", false, "move files that some readers would lack below their pages, which opens them")
-	c.Flags().BoolVar(&request.CloseOld, "close-old", false, "close the old names of its pages and files, which hides their old revisions")
 	return c
 }
 
-// reportBelongings prints the side effects of setting a folder's access rule. The folder's pages may have attachments,
-// or history under former names, outside the folder, where the rule does not protect them. The output says which of
-// these were moved or restricted, and which flags would deal with the rest.
+// reportBelongings prints the side effects of setting a folder's access rule. The folder's pages may have attachments
+// outside the folder, where the rule does not protect them. The output says which of these were moved, and which flags would deal with the rest.
 func (a app) reportBelongings(rule api.Rule) {
 	if len(rule.Moved) > 0 {
 		fmt.Fprintln(a.Stderr, "files were moved to", words.List(rule.Moved))
-	}
-	if len(rule.Closed) > 0 {
-		fmt.Fprintln(a.Stderr, "old names were closed:", words.List(rule.Closed))
 	}
 	a.PrintWarnings(rule.Warnings)
 	if len(rule.Openable) > 0 {
 		fmt.Fprintln(a.Stderr, "to open the missing files to the readers of their pages, repeat this with --open-files")
 	}
 	if len(rule.Movable) > 0 {
-		fmt.Fprintln(a.Stderr, "to move the files below their pages and close old names, repeat this with --attachments --close-old")
-	} else if len(rule.Closable) > 0 {
-		fmt.Fprintln(a.Stderr, "to close the old names, repeat this with --close-old")
+		fmt.Fprintln(a.Stderr, "to move the files below their pages, repeat this with --attachments")
 	}
 }
 
