@@ -141,25 +141,6 @@ func (e *Event) SignedBytes(dst []byte) []byte {
 	return e.appendArgs(dst)
 }
 
-// Sign signs the event with the key of its origin.
-func (e *Event) Sign(priv ed25519.PrivateKey) {
-	var buf [320]byte
-	copy(e.Sig[:], ed25519.Sign(priv, e.SignedBytes(buf[:0])))
-}
-
-// Verify checks the signature of the origin, and the signature of a new neighbor's
-// record. The error is ErrSignature.
-func (e *Event) Verify() error {
-	var buf [320]byte
-	if !format.SignedBy(e.Origin, e.SignedBytes(buf[:0]), &e.Sig) {
-		return ErrSignature
-	}
-	if e.Type == TypeNewNeighbor {
-		return e.Neighbor.Verify()
-	}
-	return nil
-}
-
 // appendArgs appends the encoded args without the origin.
 func (e *Event) appendArgs(dst []byte) []byte {
 	switch e.Type {

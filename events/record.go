@@ -1,7 +1,6 @@
 package events
 
 import (
-	"crypto/ed25519"
 	"encoding/binary"
 	"fmt"
 
@@ -30,7 +29,6 @@ type Record struct {
 }
 
 const (
-	recordDomain  = "erwik node 1\x00"
 	recordVersion = 2
 )
 
@@ -58,24 +56,6 @@ func (r *Record) appendBody(dst []byte) []byte {
 	dst = binary.AppendUvarint(dst, r.Incarnation)
 	dst = wire.AppendText(dst, r.Version)
 	return binary.AppendUvarint(dst, r.MergeRules)
-}
-
-// SignedBytes appends the signed bytes to dst.
-func (r *Record) SignedBytes(dst []byte) []byte {
-	return r.appendBody(append(dst, recordDomain...))
-}
-
-// Sign signs the record with the node's own key.
-func (r *Record) Sign(priv ed25519.PrivateKey) {
-	copy(r.Sig[:], ed25519.Sign(priv, r.SignedBytes(nil)))
-}
-
-// Verify checks the signature of the node. The error is ErrSignature.
-func (r *Record) Verify() error {
-	if !format.SignedBy(r.ID, r.SignedBytes(nil), &r.Sig) {
-		return ErrSignature
-	}
-	return nil
 }
 
 // Append appends the encoded record.

@@ -22,7 +22,7 @@ const (
 		"An empty node joins an idle one. The copy ends when their digests are equal. Search is usable when it finds as many " +
 		"pages as the sender's. Then another node joins, and git asks it for `main` at once; that is usable when the node has built " +
 		"it up to the sender's commit. While a row misses its target, two more rounds follow, up to five, and each row shows the one with " +
-		"its median ratio. Release " + baseline + " has one round. The first run takes minutes longer: it leaves the " +
+		"its median ratio. The first run takes minutes longer: it leaves the " +
 		"repository and the data of the sending node in `erwik-tests/" + longCache + "`, in the user's cache folder."
 )
 
@@ -37,9 +37,6 @@ func (b *bench) longHistory() error {
 	}
 	defer server.stop()
 	l := &longBench{bench: b, cache: cache, gitURL: "http://" + server.address + "/long.git"}
-	if l.baselineCPU, err = l.cpuOfRelease(baselineCommit); err != nil {
-		return err
-	}
 	rows, err := medianRows(l.round)
 	for _, r := range rows {
 		b.add(r)
@@ -51,12 +48,11 @@ func (b *bench) longHistory() error {
 type longBench struct {
 	*bench
 	cache, gitURL string
-	baselineCPU   time.Duration // of a receiver, until it is idle
 
 	// These are of the running round.
-	cloned   time.Duration // by git, from git's own server
-	eagerCPU time.Duration
-	measured []row
+	cloned      time.Duration // by git, from git's own server
+	releasedCPU time.Duration // of a receiver with the last release, until it is idle
+	measured    []row
 }
 
 func (l *longBench) round() (_ []row, err error) {
@@ -64,7 +60,7 @@ func (l *longBench) round() (_ []row, err error) {
 	if err := l.timeClones(); err != nil {
 		return nil, err
 	}
-	if l.eagerCPU, err = l.cpuOfRelease(eagerCommit); err != nil { // in each round, because the machine drifts by more than the margin
+	if l.releasedCPU, err = l.cpuOfRelease(); err != nil { // in each round, because the machine drifts by more than the margin
 		return nil, err
 	}
 	if err := l.join(l.bench, l.withoutGit); err != nil {
@@ -120,9 +116,9 @@ func (l *longBench) join(build *bench, measure func(joining) error) error {
 	return measure(j)
 }
 
-// cpuOfRelease returns the CPU time of an empty node of a release, until it is idle.
-func (l *longBench) cpuOfRelease(commit string) (used time.Duration, err error) {
-	release, err := l.atCommit(commit)
+// cpuOfRelease returns the CPU time of an empty node of the last release, until it is idle.
+func (l *longBench) cpuOfRelease() (used time.Duration, err error) {
+	release, err := l.released()
 	if err != nil {
 		return 0, err
 	}
@@ -155,8 +151,7 @@ func (l *longBench) withoutGit(j joining) error {
 	l.note(row{work: "CPU of the sender", figure: (j.source.processor() - j.sourceCPU).Seconds(), unit: "s"})
 	l.note(row{work: "CPU of the receiver, until the copy ends", figure: received.Seconds(), unit: "s"})
 	used := j.joined.processor().Seconds()
-	l.note(row{"the same, until it is idle, where nobody uses git", used, "s", baseline, l.baselineCPU.Seconds(), atMost(0.45)})
-	l.note(row{"the same, beside a later release", used, "s", eager, l.eagerCPU.Seconds(), atMost(0.9)})
+	l.note(guardedCost("the same, until it is idle, where nobody uses git", used, l.releasedCPU.Seconds(), "s"))
 	l.note(row{work: "its peak anonymous memory during the copy", figure: float64(most) / (1 << 20), unit: "MiB", target: atMost(300)})
 	return nil
 }

@@ -15,13 +15,6 @@ const (
 	lastReleaseCommit = "3922c293"
 )
 
-// baseline is the release against which some targets were set. They keep it, so that they neither rise nor fall with
-// each release.
-const (
-	baseline       = "0.4.0"
-	baselineCommit = "924e44bb"
-)
-
 // eager is the last release that indexed each save at once. The targets for derived data keep it.
 const (
 	eager       = "0.7.0"

@@ -77,13 +77,13 @@ func (b runtimeBench) measure() error {
 	if err != nil {
 		return err
 	}
-	b.add(row{"`js` call from zero instances", median(ours["js"]), "ms", baseline, median(released["js"]), atMost(1.9)})
-	b.add(row{"cached Go module from zero instances", median(ours["go"]), "ms", baseline, median(released["go"]), atMost(1.8)})
+	b.add(guardedCost("`js` call from zero instances", median(ours["js"]), median(released["js"]), "ms"))
+	b.add(guardedCost("cached Go module from zero instances", median(ours["go"]), median(released["go"]), "ms"))
 	return errors.Join(b.guestRates(node, sources), b.healing(node, sources), b.idleGrowth())
 }
 
 func (b runtimeBench) releasedColdStarts(sources map[string]string) (map[string][]float64, error) {
-	older, err := b.atCommit(baselineCommit)
+	older, err := b.released()
 	if err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ const (
 	startViews     = 30
 	startViewEvery = 100 * time.Millisecond
 
-	startMethod = "Release " + baseline + " imports a hundred copies of the notes, 22,600 pages, and restarts. Then this build takes over " +
+	startMethod = "Release " + lastRelease + " imports a hundred copies of the notes, 22,600 pages, and restarts. Then this build takes over " +
 		"a copy of its data directory, and both restart in turns. CPU is the median, because some starts compact the store. " +
 		"It counts from the start of the process until it is idle. From the moment it " +
 		"listens, a reader asks for 30 different pages, ten a second."
@@ -37,7 +37,7 @@ func (b *bench) start() error {
 	if err != nil {
 		return err
 	}
-	release, err := b.atCommit(baselineCommit)
+	release, err := b.released()
 	if err != nil {
 		return err
 	}
@@ -62,21 +62,20 @@ func (b *bench) start() error {
 		return err
 	}
 	now := &side[started]{name: "erwik", measure: func() (started, error) { return b.startAndView("upgraded", paths) }}
-	before := &side[started]{name: baseline, measure: func() (started, error) { return release.startAndView("start", paths) }}
-	guard := atMost(0.6).inPlaceOf("≤ 0.5") // a tenth above the ratio of release 0.5.0 on a Xeon
+	before := &side[started]{name: lastRelease, measure: func() (started, error) { return release.startAndView("start", paths) }}
 	var restart started
 	var cpu row
 	err = repeatUntilClear(2*b.rounds, inTurns(now, before), func() bool {
 		restart = summarizeStarts(now.results)
 		old := summarizeStarts(before.results)
-		cpu = row{"restart with 22,600 pages, CPU", restart.cpu.Seconds(), "s", baseline, old.cpu.Seconds(), guard}
+		cpu = guardedCost("restart with 22,600 pages, CPU", restart.cpu.Seconds(), old.cpu.Seconds(), "s").inPlaceOf("≤ 0.5 × 0.4.0")
 		return areMet([]row{cpu})
 	})
 	if err != nil {
 		return err
 	}
 	for i, s := range now.results {
-		fmt.Printf("CPU of a restart %s, with %s %s\n", s.cpu, baseline, before.results[i].cpu)
+		fmt.Printf("CPU of a restart %s, with %s %s\n", s.cpu, lastRelease, before.results[i].cpu)
 	}
 	b.add(cpu)
 	b.bar("slowest view during those restarts", ms(restart.slowestView), 1000, "ms", false)

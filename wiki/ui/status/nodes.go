@@ -222,7 +222,7 @@ func (h *Nodes) describeCopies(show *web.Mesh, c api.Copies) {
 	case len(c.Fetching) > 0:
 		show.Detail = h.Lang.T("Files are still missing at %s. Keep all nodes running until they have arrived.", h.Words.People(c.Fetching))
 	case len(c.Unknown) > 0:
-		show.Detail = h.Lang.T("It is not known whether all files are at %s. An older release does not tell.", h.Words.People(c.Unknown))
+		show.Detail = h.Lang.T("It is not known whether all files are at %s.", h.Words.People(c.Unknown))
 	default:
 		show.Detail = h.Lang.T("There is no room for all files at %s.", h.Words.People(c.Small))
 	}
