@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -57,7 +58,7 @@ func TestOutdatedMemberIsRefusedAndKeepsItsSaves(t *testing.T) {
 		laptop = restartWith(t, laptop.node, nil)
 		office.await("pages/Trip", "written on the train")
 		laptop.await("pages/News", "for current nodes")
-		awaitDiagnosis(t, office.node, "before 0.8.0", false)
+		awaitDiagnosis(t, office.node, "so it is refused", false)
 	})
 }
 
@@ -71,6 +72,34 @@ func TestOutdatedNodeIsToldWhyItCannotJoin(t *testing.T) {
 		}
 		if got := office.store.Members(); len(got) != 1 {
 			t.Errorf("got the members %v, want only the office", got)
+		}
+	})
+}
+
+// Its last stick shows an old release, and the network has shown a current release since.
+func TestUpgradedMemberGetsSticksWhileItIsOff(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		town := startAsOperator(t, Config{Name: "town"})
+		village, stick := town.addCarried("village")
+		village.stop()
+		village = restartWith(t, village.node, outdatedCapabilities)
+		village.create("Harvest", "written before the upgrade")
+		village.carry(stick)
+		report, _ := town.tryCarry(stick, api.CarryRequest{})
+		if len(report.For) > 0 || !strings.Contains(fmt.Sprint(report.Refusals), "nothing for village") {
+			t.Errorf("got %+v, want the village refused", report)
+		}
+
+		village.stop()
+		cfg := village.node.cfg
+		cfg.Join, cfg.capabilities = []string{town.node.Addr().String()}, nil
+		village = startAsOperator(t, cfg)
+		awaitSameWiki(town, village)
+		timing.Pause(time.Minute)
+		village.stop()
+		timing.Pause(10 * time.Minute)
+		if report := town.carry(newStick()); !slices.Contains(report.For, "village") {
+			t.Errorf("got %+v, want a stick for the village", report)
 		}
 	})
 }
@@ -105,8 +134,8 @@ func TestMinimumIsRecordedInAMixedMesh(t *testing.T) {
 func TestConfirmIsAcceptedWithoutAQuestion(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		operator := startAsOperator(t, Config{})
-		operator.want(201, "POST", "users", `{"name": "eve", "role": "editor", "is_external": true, "confirm": true}`)
-		operator.want(201, "POST", "invitations", `{"name": "fay", "role": "reader", "is_external": true, "confirm": true}`)
+		operator.want(200, "POST", "users", `{"name": "eve", "role": "editor", "is_external": true, "confirm": true}`)
+		operator.want(200, "POST", "invitations", `{"name": "fay", "role": "reader", "is_external": true, "confirm": true}`)
 		operator.want(200, "PUT", "access/rules", `{"folder": "HR", "read": ["eve"], "write": ["eve"], "confirm": true}`)
 		operator.want(200, "PUT", "access/personal", `{"enabled": true, "confirm": true}`)
 		operator.want(200, "PATCH", "access/logins", `{"lifetime": "24h", "confirm": true}`)

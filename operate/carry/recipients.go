@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -27,8 +28,8 @@ func (v *visit) recipients() (all []storage.NodeID, someAreOutdated bool, err er
 	return all, someAreOutdated, nil
 }
 
-// checkRelease returns why a member's release keeps it from getting deliveries, or nil. It believes the member's last
-// state, unless the network leads there now. outdated are the members that the mesh knows to be below the minimum.
+// checkRelease returns why a member's release keeps it from getting deliveries, or nil. outdated are the members
+// that the mesh knows to be below the minimum.
 func (v *visit) checkRelease(node storage.NodeID, outdated []storage.NodeID) error {
 	s := v.states[node]
 	switch {
@@ -36,6 +37,8 @@ func (v *visit) checkRelease(node storage.NodeID, outdated []storage.NodeID) err
 		return v.cfg.Mesh.CheckCapabilities(nil)
 	case s == nil, slices.Contains(v.cfg.Mesh.Reachable(), node) && !slices.Contains(outdated, node):
 		return nil
+	case api.IsOutdated(s.Members[0].Capabilities) && !slices.Contains(outdated, node) && node != v.lastWriter:
+		return nil // it has been upgraded since it wrote its last stick
 	}
 	return v.cfg.Mesh.CheckCapabilities(s.Members[0].Capabilities)
 }
