@@ -11,9 +11,11 @@ import (
 
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/cluster"
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/datadir"
+	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -67,7 +69,8 @@ func (n *Node) openStore() (err error) {
 	s := &n.cfg
 	n.store, err = storage.Open(storage.Config{
 		Dir: s.Data, Name: s.Name, Logger: n.log, Damaged: n.reportDamage, Fatal: s.Fatal, Quota: s.hosting.quota,
-		Urgent: []string{directory.RecordPrefix, noteRecords}, Bulk: true, MaySave: n.funding.check,
+		Urgent: []string{directory.RecordPrefix, format.RecordFolder(api.CapabilityRecords), noteRecords},
+		Bulk:   true, MaySave: n.funding.check,
 		OthersHaveFiles: func() bool { return n.member != nil && len(n.othersWithRoom()) > 0 },
 	})
 	if err != nil {

@@ -80,8 +80,21 @@ func Open(cfg Config) *Directory {
 
 // Close must be called after the last save of a page, and before the store is closed.
 func (d *Directory) Close() error {
+	if s, err := d.Current(); err == nil { // rules may have come in the last moment, as from a stick
+		if err := d.markIfRestricted(s); err != nil {
+			d.cfg.Logger.Warn("mark the data directory as restricted", "err", err) // the next start tries again
+		}
+	}
 	d.stop()
 	return d.tables.Close()
+}
+
+// markIfRestricted notes outside the database that rules exist, so that their loss cannot pass for an open wiki.
+func (d *Directory) markIfRestricted(s *State) error {
+	if !s.Restricted && !s.Guarded {
+		return nil
+	}
+	return d.cfg.Store.MarkRestricted()
 }
 
 // Latest returns the last state that was computed, or nil. It never waits, and may be outdated.
@@ -175,10 +188,8 @@ func (d *Directory) AfterChange(fn Consequence) {
 func (d *Directory) maintain(ctx context.Context) {
 	loop := task.Loop{What: "maintain access rules", Logger: d.cfg.Logger, Retry: time.Second, Wake: task.On(d.Changed)}
 	loop.Run(ctx, func(ctx context.Context) error {
-		return d.Change(func(s *State) (err error) {
-			if s.Restricted || s.Guarded {
-				err = d.cfg.Store.MarkRestricted()
-			}
+		return d.Change(func(s *State) error {
+			err := d.markIfRestricted(s)
 			for _, rewrite := range s.revoked {
 				err = cmp.Or(err, rewrite(ctx))
 			}
