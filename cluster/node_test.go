@@ -181,7 +181,7 @@ func liar(t *testing.T, victim *Node, answer func(p pullconntest.Raw, id uint64)
 
 func liarOf(t *testing.T, victim *Node, proto string, answer func(p pullconntest.Raw, id uint64)) storage.NodeID {
 	t.Helper()
-	n := &Node{cfg: Config{Store: openStore(t, "liar")}, log: slog.New(slog.DiscardHandler), ctx: context.Background()}
+	n := &Node{cfg: Config{Store: openStore(t, "liar"), Capabilities: strings.Fields(ownCapabilities)}, log: slog.New(slog.DiscardHandler), ctx: context.Background()}
 	n.state.init()
 	n.conns.init()
 	n.self, n.key = n.cfg.Store.Node(), n.cfg.Store.Key()

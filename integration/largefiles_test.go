@@ -82,8 +82,8 @@ func TestSyncedFolderWaitsForLargeFiles(t *testing.T) {
 	a := harness.NewNode(t, "a", "--folder", here).Start().AwaitReady()
 	a.AwaitOutput("erwik file allow-large", "doctor")
 	a.FolderRest()
-	if got := string(harness.ContentOf(t, filepath.Join(a.Dir, "format"))); strings.Contains(got, "format 9") {
-		t.Errorf("the folder has raised the format to %q", got)
+	if got := a.MustOperate("file", "ls"); strings.Contains(got, "film.mp4") {
+		t.Errorf("got the files %q, want no film before it is allowed", got)
 	}
 	a.MustOperate("file", "allow-large")
 	harness.NewNode(t, "b", "--join", a.Address, "--folder", there).Start().AwaitReady()

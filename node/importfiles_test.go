@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -13,11 +12,12 @@ import (
 	"github.com/erwik/erwik/wiki/importer"
 )
 
-// earlierNode cannot compare readers. An import then gives files the names that release 0.6.0 gave them.
-type earlierNode struct{ importer.Node }
+// wideningNode finds that each new name has further readers. An import then leaves files at their paths in the source,
+// where release 0.6.0 stored them all.
+type wideningNode struct{ importer.Node }
 
-func (earlierNode) CompareReaders(context.Context, []api.NamePair) (api.ReadersResponse, error) {
-	return api.ReadersResponse{}, &api.Problem{Status: http.StatusNotFound}
+func (wideningNode) CompareReaders(_ context.Context, pairs []api.NamePair) (api.ReadersResponse, error) {
+	return api.ReadersResponse{HasRules: true, Widens: slices.Repeat([]bool{true}, len(pairs))}, nil
 }
 
 // repeatedImport imports one folder on the disk, as it changes, into one folder of the wiki.
@@ -54,15 +54,10 @@ func TestNamesOfImportedFiles(t *testing.T) {
 	for into, check := range map[string]func(r repeatedImport){
 		"EarlierRelease": func(r repeatedImport) {
 			writeSource(r.t, r.dir, space("1", "a.csv", "2", "b.csv"))
-			runImport(r.t, earlierNode{r.remote()}, r.dir, r.into)
+			runImport(r.t, wideningNode{r.remote()}, r.dir, r.into)
 			r.want(200, "DELETE", "/-/files/"+r.into+"/attachments/12/2.csv?base=current", "")
 			r.dir = r.t.TempDir() // another download
 			r.run(space("1", "a.csv", "2", "b.csv", "3", "c.csv"), "Pay/c.csv", "attachments/12/1.csv")
-		},
-		"EarlierNodeAfterwards": func(r repeatedImport) {
-			r.run(space("1", "a.csv"), "Pay/a.csv")
-			runImport(r.t, earlierNode{r.remote()}, r.dir, r.into)
-			r.wantFiles(r.into, "Pay/a.csv")
 		},
 		"ClosedSourcePath": func(r repeatedImport) {
 			r.restrict(r.into+"/attachments", "admins", "admins")

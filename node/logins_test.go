@@ -99,12 +99,12 @@ func withBob(t *testing.T, cfg Config) (operator caller, bob jar) {
 	return operator, bob
 }
 
-// logins needs the user bob with a link, and a mesh that holds nothing back.
+// logins needs the user bob with a link.
 func (c *contract) logins() {
 	c.do(200, "PATCH", "access/logins", `{"lifetime": "24h", "sign_up_domains": ["example.org"], "confirm": true}`)
 	c.do(200, "GET", "access/logins", "")
 	c.do(200, "GET", "invitations", "")
-	c.do(204, "DELETE", "users/bob/invitation?confirm=1", "")
+	c.do(204, "DELETE", "users/bob/invitation", "")
 	c.do(200, "PATCH", "users/bob", fmt.Sprintf(`{"password": %q}`, bobsPassword))
 	bob := newJar(c.T, c.node)
 	bob.logInAsBob(303, "")

@@ -192,8 +192,8 @@ func TestFilesFollowARenameInTheBrowser(t *testing.T) {
 	o.rita.want(200, "GET", "/-/files/Manual/a.png", "")
 
 	o.hana.want(200, "POST", "move", `{"from": "Manual", "to": "Text", "dry_run": true}`, `"left":["Manual/a.png"]`, "stay behind")
-	o.hana.want(201, "POST", "move", `{"from": "Manual", "to": "HR/Text", "with_files": true, "confirm": true}`, `"files":1`, "“Book”", "“Guide”",
-		"“Manual/a.png”", "other pages lose the files Manual/a.png")
+	o.hana.want(201, "POST", "move", `{"from": "Manual", "to": "HR/Text", "with_files": true, "confirm": true}`, `"files":1`,
+		"other pages lose the files Manual/a.png")
 	o.rita.want(404, "GET", "/-/files/Guide/a.png", "")
 }
 

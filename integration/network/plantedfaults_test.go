@@ -21,7 +21,7 @@ func plantedFaults() map[string]plantedFault {
 			`if rule.Pattern == "log" { messages = nil }; sequence, err := s.store(h, messages)`,
 		},
 		"rule": { // the folders of that activity stay open
-			"internal/route/scope.go", "return inside\n", `return inside || len(folder) > 4 && folder[:4] == "rule"` + "\n",
+			"internal/authz/scope.go", "return inside\n", `return inside || len(folder) > 4 && folder[:4] == "rule"` + "\n",
 		},
 		"folder": { // attachments stay behind
 			"wiki/rename/names.go", "p.enter(f.Name.Shown(), page.FilesFolder+to+string(f.Name[len(from):]))", "nil",

@@ -19,7 +19,7 @@ func TestAdviceFollowsTheErrorNotItsText(t *testing.T) {
 	dial := func(err error) error { return &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", err)} }
 	for want, err := range map[string]error{
 		"read its log":        misleading,
-		"Upgrade it":          cause.Mark(cause.Mark(misleading, cause.ErrLacksCapability), cause.ErrHandshake),
+		"replace its binary":  cause.Mark(cause.Mark(misleading, cause.ErrLacksCapability), cause.ErrHandshake),
 		"but erwik does not":  dial(syscall.ECONNREFUSED),
 		"that it is on":       dial(syscall.EHOSTUNREACH),
 		"firewalls allow":     cause.Mark(context.DeadlineExceeded, cause.ErrHandshake),

@@ -46,7 +46,7 @@ type Registry interface {
 	SetToll(api.Toll)
 }
 
-// Capabilities is the part of [capability.Tracker] that keeps the switch [capability.Sharing].
+// Capabilities is the part of [capability.Activations] that keeps the switch [capability.Sharing].
 type Capabilities interface {
 	Active(capability string) bool
 	Activate(ctx context.Context, capability string) error

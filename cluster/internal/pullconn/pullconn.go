@@ -50,7 +50,7 @@ const (
 	// MaxServed bounds the requests of one connection that are answered at the
 	// same time. One more is refused.
 	MaxServed = 8
-	// MaxPieces takes its place on a connection for files, after release 0.5.0. Those requests wait in a queue.
+	// MaxPieces takes its place on a connection for files. Those requests wait in a queue.
 	MaxPieces = 512
 	// maxPieceRequest bounds the body of each, in bytes.
 	maxPieceRequest = 256

@@ -27,7 +27,7 @@ func (n *Node) Administer(args ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// Restrict sets a rule, as soon as all nodes have announced that they support rules.
+// Restrict sets a rule. It tries again while an old release has not heard from all nodes, and refuses.
 func (n *Node) Restrict(folder, read, write string) {
 	n.T.Helper()
 	timing.Eventually(n.T, "the rule is set", func() error {
@@ -38,7 +38,7 @@ func (n *Node) Restrict(folder, read, write string) {
 	})
 }
 
-// RestrictLogins changes the settings, as soon as all nodes have announced that they support them.
+// RestrictLogins changes the settings. It tries again as [Node.Restrict] does.
 func (n *Node) RestrictLogins(flags ...string) {
 	n.T.Helper()
 	timing.Eventually(n.T, "the settings are changed", func() error {
