@@ -70,6 +70,7 @@ func TestOutdatedNodeIsToldWhyItCannotJoin(t *testing.T) {
 		for _, n := range []*Node{old, office} {
 			awaitDiagnosis(t, n, `node "attic": it runs a release before 0.8.0: replace its binary with a current one; its saves are kept`, true)
 		}
+		awaitDiagnosis(t, office, "create a join token", false)
 		if got := office.store.Members(); len(got) != 1 {
 			t.Errorf("got the members %v, want only the office", got)
 		}
@@ -101,6 +102,78 @@ func TestUpgradedMemberGetsSticksWhileItIsOff(t *testing.T) {
 		if report := town.carry(newStick()); !slices.Contains(report.For, "village") {
 			t.Errorf("got %+v, want a stick for the village", report)
 		}
+	})
+}
+
+// visit is carry for a visit that may report a refusal.
+func (c caller) visit(s *testStick) api.CarryReport {
+	report, _ := c.tryCarry(s, api.CarryRequest{})
+	timing.Pause(15 * time.Second)
+	return report
+}
+
+func TestDeliveryForOutdatedPlaceStaysOnTheStick(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		town, village, farm, stick := threePlaces(t)
+		farm.stop()
+		farm = restartWith(t, farm.node, outdatedCapabilities)
+		side := newStick()
+		farm.visit(side)
+		town.create("Plan", "written before the town knew")
+		town.carry(stick)
+		village.visit(side)
+		village.create("News", "for current nodes")
+		village.visit(stick)
+		farm.visit(stick)
+		farm.want(200, "GET", "pages/Plan", "")
+		farm.want(404, "GET", "pages/News", "")
+	})
+}
+
+// Each place has last heard that the other is outdated.
+func TestPlacesFindOutThatBothAreUpgraded(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		town := startAsOperator(t, Config{Name: "town"})
+		village, stick := town.addCarried("village")
+		restartBoth := func(capabilities []string) {
+			town.stop()
+			village.stop()
+			town, village = restartWith(t, town.node, capabilities), restartWith(t, village.node, capabilities)
+		}
+		restartBoth(outdatedCapabilities)
+		for _, place := range []caller{town, village, town} {
+			place.visit(stick)
+		}
+		restartBoth(nil)
+		town.create("Plan", "from the town")
+		village.create("Harvest", "from the village")
+		for _, place := range []caller{town, village, town, village} {
+			place.visit(stick)
+		}
+		town.want(200, "GET", "pages/Harvest", "")
+		village.want(200, "GET", "pages/Plan", "")
+	})
+}
+
+func TestOutdatedNodeIsNotAdmittedByStick(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		town := startAsOperator(t, Config{Name: "town"})
+		stick := newStick()
+		village := joinByStick(t, "village", stick, town.invite(stick))
+		village.stop()
+		village = restartWith(t, village.node, outdatedCapabilities)
+		village.create("Harvest", "written before the upgrade")
+		village.visit(stick)
+		if report := town.visit(stick); len(report.Admitted) > 0 || !strings.Contains(fmt.Sprint(report.Refusals), "its saves are kept") {
+			t.Errorf("got %+v, want the village refused", report)
+		}
+		town.want(404, "GET", "pages/Harvest", "")
+
+		village.stop()
+		village = restartWith(t, village.node, nil)
+		village.visit(stick)
+		town.visit(stick)
+		town.want(200, "GET", "pages/Harvest", "")
 	})
 }
 

@@ -110,6 +110,7 @@ type visit struct {
 	attested  []storage.NodeID
 	// outsiders get no delivery, but need to read the states to find their way back.
 	outsiders  []storage.NodeID
+	outdated   []storage.NodeID             // the members whose release would misread a delivery
 	lastWriter storage.NodeID               // of the stick, apart from this node; or zero
 	answered   map[storage.NodeID]time.Time // see news.Answers
 }

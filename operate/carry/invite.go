@@ -88,6 +88,10 @@ func (v *visit) admit(s *state) error {
 		v.refuse(s.Node, s.name(), err.Error()+". If you know that node, invite it again: erwik carry FOLDER --invite")
 		return nil
 	}
+	if err := v.cfg.Mesh.CheckCapabilities(s.Members[0].Capabilities); err != nil {
+		v.refuse(s.Node, s.name(), err.Error()+". Then run erwik carry there again")
+		return nil
+	}
 	if v.wouldStopServing(s) {
 		v.refuse(s.Node, s.name(), needsWholeWiki+". Run erwik carry there again, with enough room")
 		return nil

@@ -30,14 +30,13 @@ type need struct {
 
 func (v *visit) makePlan() (p *plan, err error) {
 	p = &plan{header: header{Erased: erasedDigest(v.cfg.Store)}}
-	var someAreOutdated bool
-	if p.To, someAreOutdated, err = v.recipients(); err != nil {
+	if p.To, err = v.recipients(); err != nil {
 		return nil, err
 	}
 	if p.Invited, err = v.invitations(); err != nil {
 		return nil, err
 	}
-	if len(p.To)+len(p.Invited) == 1 && len(v.refused) == 0 && !someAreOutdated && !slices.ContainsFunc(v.stick.files, v.isOfThisWiki) {
+	if len(p.To)+len(p.Invited) == 1 && len(v.refused)+len(v.outdated) == 0 && !slices.ContainsFunc(v.stick.files, v.isOfThisWiki) {
 		return nil, errors.New("this node has no other member to carry for. Invite one with --invite. " +
 			"To join the wiki of a stick, start a new node with: erwik serve --join-carried FOLDER")
 	}

@@ -28,7 +28,7 @@ func (v *visit) sortOut(p *plan) (l leftovers) {
 		case v.isStranded(f.writer) && (f.Kind == kindStates || f.Erased == p.Erased): // the operator may yet admit it
 		case v.refused[f.writer], f.Kind != kindStates && f.Erased != p.Erased: // it may hold erased text
 			l.useless = append(l.useless, f)
-		case f.writer != v.self && v.mayServeOthers(f):
+		case f.writer != v.self && v.mayServeOthers(f), v.servesOutdated(f):
 			if f.Kind != kindStates && !slices.ContainsFunc(f.Invited, v.isOpen) {
 				l.passing = append(l.passing, f)
 			}

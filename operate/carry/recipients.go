@@ -8,11 +8,12 @@ import (
 	"github.com/erwik/erwik/storage"
 )
 
-// recipients returns the members that may read the stick, this node included. It reports those that would misread it.
-func (v *visit) recipients() (all []storage.NodeID, someAreOutdated bool, err error) {
+// recipients returns the members that get a delivery, this node included. It reports those that would misread one. They
+// may still read the states: otherwise neither side would ever learn that the other has been upgraded.
+func (v *visit) recipients() (all []storage.NodeID, err error) {
 	outdated, err := v.cfg.Mesh.Outdated()
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	for _, node := range v.cfg.Mesh.CountedMembers() {
 		if node != v.self && v.refused[node] {
@@ -20,12 +21,20 @@ func (v *visit) recipients() (all []storage.NodeID, someAreOutdated bool, err er
 		}
 		if why := v.checkRelease(node, outdated); why != nil {
 			v.reportOutdated(node, why)
-			someAreOutdated = true
+			v.outdated = append(v.outdated, node)
 			continue
 		}
 		all = append(all, node)
 	}
-	return all, someAreOutdated, nil
+	v.outsiders = append(v.outsiders, v.outdated...)
+	return all, nil
+}
+
+// servesOutdated reports whether a file is part of a delivery to a member for which this node writes none.
+func (v *visit) servesOutdated(f *file) bool {
+	return f.Kind != kindStates && slices.ContainsFunc(v.outdated, func(node storage.NodeID) bool {
+		return node != f.writer && slices.Contains(f.To, node)
+	})
 }
 
 // checkRelease returns why a member's release keeps it from getting deliveries, or nil. outdated are the members
