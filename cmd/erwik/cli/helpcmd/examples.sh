@@ -74,7 +74,7 @@ erwik user set bob --role admin --email bob@example.org --data wiki
 erwik user passwd ann --password-file password.txt --data wiki
 erwik user invitations --data wiki
 erwik user logins ann --data wiki
-erwik user suspend bob --yes --data wiki
+erwik user suspend bob --data wiki
 erwik user resume bob --data wiki
 erwik user reset-factor ann --data wiki
 erwik user rm deploy --data wiki
@@ -100,7 +100,7 @@ erwik access personal mine --node https://wiki.example
 erwik access personal off --data wiki
 
 erwik logins show --data wiki
-erwik logins set --second-factor all --lifetime 168h --yes --data wiki
+erwik logins set --second-factor all --lifetime 168h --data wiki
 erwik logins audit --data wiki
 
 erwik status
