@@ -4,6 +4,7 @@ package doctor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/cluster/quorum"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
@@ -107,8 +109,7 @@ func (n *Node) Diagnose(ctx context.Context) *Diagnosis {
 		}
 	}
 	if !h.Refused.At.IsZero() && time.Since(h.Refused.At) < time.Hour {
-		d.Add("mesh", advise(api.LevelNote, "joins", fmt.Sprintf("refused a join from %s, %s ago: %s", h.Refused.With, words.Duration(time.Since(h.Refused.At)), h.Refused.What),
-			"if it was your node, create a join token here: erwik token --data DIR"))
+		d.Add("mesh", refusedJoinFinding(h.Refused))
 	}
 	d.Add("mesh", slices.Concat(meshFindings(&h), copyFindings(n.Member.Copying()), siteFindings(sites), stallFindings(&h))...)
 	d.Add("folders", n.folderFindings()...)
@@ -160,4 +161,14 @@ func (n *Node) neighborReport(p *cluster.PeerHealth, at place, files fileStates)
 
 func advise(level, about, text, do string) api.Finding {
 	return api.Finding{Level: level, About: about, Text: text, Do: do}
+}
+
+// refusedJoinFinding describes the last join that this node has refused.
+func refusedJoinFinding(refused cluster.Incident) api.Finding {
+	advice := "if it was your node, create a join token here: erwik token --data DIR"
+	if errors.Is(refused.Err, cause.ErrLacksCapability) {
+		advice = "see  erwik help upgrading.md"
+	}
+	ago := words.Duration(time.Since(refused.At))
+	return advise(api.LevelNote, "joins", fmt.Sprintf("refused a join from %s, %s ago: %s", refused.With, ago, refused.What), advice)
 }

@@ -48,11 +48,12 @@ ask "erwik network safe-to-remove".`,
 	})
 }
 
-// noDiagnosis returns the error to show when the request of "erwik doctor" has failed with err. An error response from
-// the node is returned unchanged. To any other error it adds that nothing was checked, and how to start the node.
+// noDiagnosis returns the error to show when the request of "erwik doctor" has failed with err. If the node has
+// answered, err is returned unchanged. To any other error it adds that nothing was checked, and how to start the node.
 func noDiagnosis(c *cobra.Command, err error) error {
-	var p *api.Problem
-	if errors.As(err, &p) {
+	_, isRefusal := errors.AsType[*api.Problem](err)
+	_, isOutdated := errors.AsType[*apiclient.TooOldError](err)
+	if isRefusal || isOutdated {
 		return err
 	}
 	data := "DIR"
