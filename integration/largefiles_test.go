@@ -59,8 +59,8 @@ func TestLargeFileInAMesh(t *testing.T) {
 	small.AwaitGitFile("note.txt", "small")
 
 	file, about, _ := bounded.BackUp()
-	if about.Format != 10 {
-		t.Errorf("the backup has format %d, want 10", about.Format)
+	if about.Format != 11 {
+		t.Errorf("the backup has format %d, want 11", about.Format)
 	}
 	restored := harness.NewNode(t, "restored", "--max-file", "1MiB")
 	_, err := harness.Run("restore", file, "--as-new", "--data", restored.Dir)
