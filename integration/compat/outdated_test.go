@@ -23,7 +23,9 @@ func TestCompatOutdatedLaptop(t *testing.T) {
 	laptop := restartAs(w.Node("laptop", join), outdated.binary)
 	server.MustPut("Rota", "Monday: Ann\n\nFriday: Bob\n")
 	harness.AwaitEqual(t, server, office, laptop)
-	harness.AwaitRoutes(server, office, laptop)
+	for _, n := range []*harness.Node{server, office, laptop} {
+		n.AwaitNodes(3)
+	}
 	server.Stop()
 	office.Stop()
 	laptop.MustPut("Rota", "Monday: Ann\n\nFriday: Cem\n", "current")
@@ -37,11 +39,11 @@ func TestCompatOutdatedLaptop(t *testing.T) {
 	server.MustPut("News", "from the server\n")
 	harness.AwaitEqual(t, server, office)
 	office.AwaitFinding("ACT +upgrade: laptop .*runs a release before 0.8.0.*\n.*replace its binary with a current one; its saves are kept")
-	server.AwaitFinding(`the mesh uses .*"marked-bans".*refuses nodes without it: laptop`)
+	server.AwaitFinding(`ACT +upgrade: the mesh uses .*"marked-bans".*refuses nodes without it: laptop`)
 
 	restartAs(laptop, outdated.binary)
-	office.AwaitFinding("node laptop.*\n.*its release is too old")
-	server.AwaitFinding("node laptop.*\n.*lacks what the mesh uses")
+	office.AwaitFinding(`\w+ +node laptop.*\n +last error: .*runs a release before 0.8.0`)
+	server.AwaitFinding(`\w+ +node laptop.*\n +last error: .*marked-bans`)
 	laptop.WantRead("/News.md", http.StatusNotFound, "")
 	office.WantRead("/Trip.md", http.StatusNotFound, "")
 

@@ -19,7 +19,7 @@ func TestCompatFreshSideFiles(t *testing.T) {
 	t.Parallel()
 	dir := recordSideFiles(t, buildRelease(t, lastRelease))
 	keepStored(t, dir, lastRelease+"-side")
-	checkSideFiles(t, dir)
+	checkSideFiles(t, lastRelease, dir)
 }
 
 // recordSideFiles lets a release write what checkSideFiles opens.

@@ -35,7 +35,7 @@ func TestStoredFeaturesBackup(t *testing.T) {
 func TestStoredSideFiles(t *testing.T) {
 	t.Parallel()
 	for _, release := range []string{"85bb5bed", "f3909b2e", "df45e76c", "3922c293"} {
-		t.Run(release, func(t *testing.T) { checkSideFiles(t, unpackStored(t, release+"-side")) })
+		t.Run(release, func(t *testing.T) { checkSideFiles(t, release, unpackStored(t, release+"-side")) })
 	}
 }
 

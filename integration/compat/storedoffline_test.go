@@ -55,21 +55,19 @@ func (s storedOffline) checkReturn(t *testing.T, dir string) {
 
 // checkOldStick: the old stick brings the saves to a node that runs the binary under test, and uses no newer feature.
 func (s storedOffline) checkOldStick(t *testing.T, dir string) {
-	s.readOldStick(storedNode(storedNetwork(t), filepath.Join(dir, "early"), "e1"), dir, "Ann")
+	e1 := storedNode(storedNetwork(t), filepath.Join(dir, "early"), "e1").Start().AwaitReady()
+	e1.AwaitStatus(404, "/Trip.md", s.Colleague)
+	carryFromOutdated(e1, filepath.Join(dir, "stick"), "e2")
+	s.awaitSaves(e1, "Ann")
 }
 
-// checkStickAtNewerMesh: it also brings them to a node that uses what the old release would misread.
+// checkStickAtNewerMesh: it also brings them to a node that uses what the old release would misread. That node has
+// forgotten the writer since, so nothing is due to go back.
 func (s storedOffline) checkStickAtNewerMesh(t *testing.T, dir string) {
-	s.readOldStick(storedNode(storedNetwork(t), dir, "e1"), dir, "Dora")
-}
-
-// readOldStick wants the saves taken, and the command to say that the stick has nothing for their node.
-func (s storedOffline) readOldStick(n *harness.Node, dir, monday string) {
-	n.Start().AwaitReady().AwaitStatus(404, "/Trip.md", s.Colleague)
-	out, err := n.Operate("carry", filepath.Join(dir, "stick"))
-	harness.NoError(n.T, harness.Same(harness.ExitStatus(err), 1),
-		harness.Holds(out, "nothing for e2, because it runs a release before 0.8.0: replace its binary with a current one; its saves are kept"))
-	s.awaitSaves(n, monday)
+	e1 := storedNode(storedNetwork(t), dir, "e1").Start().AwaitReady()
+	e1.AwaitStatus(404, "/Trip.md", s.Colleague)
+	e1.AsOperator("carry", filepath.Join(dir, "stick"))
+	s.awaitSaves(e1, "Dora")
 }
 
 // checkRewrittenStick: once the old node is upgraded, the same stick takes its saves to the node with the newer

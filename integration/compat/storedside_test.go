@@ -20,20 +20,31 @@ import (
 //	stick        its delivery for e2
 //	e2           a member that has no page yet
 //	e1           killed while a session's journal had unsaved text
-func checkSideFiles(t *testing.T, dir string) {
-	t.Run("stick", func(t *testing.T) { checkStoredStick(t, dir) })
+func checkSideFiles(t *testing.T, release, dir string) {
+	t.Run("stick", func(t *testing.T) { checkStoredStick(t, release, dir) })
 	t.Run("export", func(t *testing.T) { checkStoredExport(t, dir) })
 	t.Run("journal", func(t *testing.T) { checkStoredJournal(t, dir) })
 }
 
-func checkStoredStick(t *testing.T, dir string) {
+func checkStoredStick(t *testing.T, release, dir string) {
 	e2 := storedNode(storedNetwork(t), dir, "e2").Start().AwaitReady()
 	before, err := content(e2)
 	harness.NoError(t, err, harness.Same(len(before.Pages)+len(before.Files), 0))
-	e2.AsOperator("carry", filepath.Join(dir, "stick"))
+	if release == eighthRelease {
+		e2.AsOperator("carry", filepath.Join(dir, "stick"))
+	} else {
+		carryFromOutdated(e2, filepath.Join(dir, "stick"), "e1")
+	}
 	want := readStored(t, dir)
 	awaitListed(e2, want.Content)
 	wantStored(e2, want)
+}
+
+// carryFromOutdated reads a stick, and wants the command to say that nothing goes back to its writer.
+func carryFromOutdated(n *harness.Node, stick, writer string) {
+	out, err := n.Operate("carry", stick)
+	const why = ", because it runs a release before 0.8.0: replace its binary with a current one; its saves are kept"
+	harness.NoError(n.T, harness.Holds(out, "nothing for "+writer+why), harness.Same(harness.ExitStatus(err), 1))
 }
 
 func checkStoredExport(t *testing.T, dir string) {

@@ -86,7 +86,6 @@ func followManual(t *testing.T, root string, retired []string) {
 		"use/import",
 		"use/mcp",
 		"use/team",
-		"use/together",
 		"use/writing",
 	} {
 		follow(filepath.Base(name)+".md", "docs/README.md", "docs/"+name+".md")
