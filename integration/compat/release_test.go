@@ -16,7 +16,6 @@ const (
 	thirdRelease   = "f1db717"  // 0.3.0
 	fourthRelease  = "924e44bb" // 0.4.0
 	seventhRelease = "df45e76c" // 0.7.0
-	eighthRelease  = "3922c293" // 0.8.0
 	lastRelease    = harness.LastRelease
 )
 

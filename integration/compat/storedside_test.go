@@ -13,6 +13,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/timing"
 )
 
+// eighthRelease is 0.8.0, the minimum.
+const eighthRelease = "3922c293"
+
 // checkSideFiles opens what a release writes beside databases and backups. recordSideFiles makes the folder:
 //
 //	stored.json  what e1 served
