@@ -119,6 +119,20 @@ func hasExif(data []byte) bool {
 	return false
 }
 
+// checkDirectory refuses a first directory that points to GPS tags, for a file in which those are out of reach.
+func (t tiff) checkDirectory(data []byte) error {
+	if len(data) < countSize {
+		return nil
+	}
+	size := countSize + entrySize*int64(t.order.Uint16(data))
+	for _, entry := range entriesOf(within(data, 0, size)) {
+		if t.order.Uint16(entry) == gpsDirectoryTag {
+			return ErrStays
+		}
+	}
+	return nil
+}
+
 // hasCanonPosition finds the box of a CR3 whose first directory has the GPS tags.
 func hasCanonPosition(data []byte) bool {
 	const box = "CMT4"

@@ -1,8 +1,8 @@
-// Package geotag finds and removes the GPS position of a photo, in Exif and XMP.
+// Package geotag finds and removes the GPS position of a photo or video.
 //
-// Finding goes by signatures, so it also sees the previews and videos that cameras put into a photo. Removing goes by the
-// structure of JPEG, PNG and WebP, and only overwrites the position: pixels, other tags and all offsets stay. What is
-// still found after that is an error. A camera maker's private notes are not read.
+// [Reader] cleans a stream, and [Find] a file that can be read anywhere. Both only overwrite the position: pixels, other
+// tags and all offsets stay. Finding goes by signatures, so it also sees the previews and videos that cameras put into a
+// photo. What is still found after cleaning is an error. A camera maker's private notes are not read.
 package geotag
 
 import (
@@ -20,10 +20,15 @@ const (
 )
 
 // ErrStays is the error for a file whose position cannot be removed.
-var ErrStays = errors.New("a GPS position can only be removed from a JPEG, PNG or WebP below 32 MiB, and not from a video in it")
+var ErrStays = errors.New("the GPS position cannot be removed from this file")
 
 // ErrUnchecked is the error for a file that may have a position, although none was found.
 var ErrUnchecked = errors.New("this file cannot be checked for a GPS position")
+
+// ErrLargePhoto is the [ErrUnchecked] for a photo of [MaxBytes] or more.
+var ErrLargePhoto = fmt.Errorf("%w: only its first 32 MiB are searched", ErrUnchecked)
+
+var errUnknownFormat = fmt.Errorf("%w: it is in none of the photo and video formats that erwik reads", ErrUnchecked)
 
 type format int
 
@@ -79,7 +84,7 @@ func Has(file []byte) bool { return errors.Is(check(file), ErrStays) }
 func check(file []byte) error {
 	kind := formatOf(file)
 	if kind == notPhoto {
-		return fmt.Errorf("%w: it is in none of the photo formats that erwik reads", ErrUnchecked)
+		return errUnknownFormat
 	}
 	found, isComplete := false, true
 	switch kind {
@@ -92,7 +97,7 @@ func check(file []byte) error {
 	case found, hasExif(file), hasCanonPosition(file), hasXMP(file), hasVideoPosition(file):
 		return ErrStays
 	case len(file) >= MaxBytes:
-		return fmt.Errorf("%w: only its first 32 MiB are searched", ErrUnchecked)
+		return ErrLargePhoto
 	case !isComplete:
 		return fmt.Errorf("%w: it is damaged, or its compressed metadata are too large", ErrUnchecked)
 	}
@@ -102,28 +107,36 @@ func check(file []byte) error {
 // Remove overwrites the position of a photo. After [ErrStays], it may have overwritten some of it. After [ErrUnchecked],
 // its only other error, the file is unchanged.
 func Remove(file []byte) error {
+	if len(file) >= MaxBytes { // the rest may repeat the position
+		return check(file)
+	}
 	switch formatOf(file) {
 	case jpegFormat:
 		cleanJPEG(file)
+		cleanVideoTags(file)
 	case pngFormat:
 		cleanPNG(file)
 	case webpFormat:
 		cleanWebP(file)
-	case notPhoto, jxlFormat, otherFormat:
-		return check(file) // uploads of these are accepted at any size, so only a position refuses them
-	}
-	if len(file) >= MaxBytes {
-		return ErrStays
+	case heifFormat, tiffFormat:
+		cleanEmbedded(file)
+		cleanVideoTags(file)
 	}
 	return check(file)
 }
 
-// hasVideoPosition finds that of the MP4 in a motion photo: a name, a length, a language, and a signed latitude.
-func hasVideoPosition(file []byte) bool {
-	const name, signAt = "\xa9xyz\x00", 8
-	return slices.ContainsFunc(placesOf(file, name), func(at int) bool {
-		return at+signAt < len(file) && (file[at+signAt] == '+' || file[at+signAt] == '-')
-	})
+// cleanEmbedded cleans the Exif and XMP that lie anywhere in data, for containers without checksums.
+func cleanEmbedded(data []byte) {
+	for _, at := range slices.Concat(placesOf(data, littleTIFF), placesOf(data, bigTIFF)) {
+		cleanExif(data[at:])
+	}
+	rest := data
+	for range maxTexts {
+		_, rest, _ = bytes.Cut(rest, []byte("<rdf:RDF"))
+		var packet []byte
+		packet, rest, _ = bytes.Cut(rest, []byte("</rdf:RDF>"))
+		cleanXMP(packet[:min(len(packet), maxTextSize)])
+	}
 }
 
 // maxPlaces bounds the places of one signature that are examined. A photo has a few.

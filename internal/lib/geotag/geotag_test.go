@@ -2,6 +2,7 @@ package geotag
 
 import (
 	"bytes"
+	"cmp"
 	"compress/zlib"
 	"encoding/binary"
 	"errors"
@@ -49,6 +50,14 @@ func webpWith(exif, xmp string) string {
 	return part("RIFF", "WEBP"+part("VP8 ", "odd")+part("EXIF", exif)+part("XMP ", xmp))
 }
 
+func tiffWith(exif, xmp string) string {
+	return cmp.Or(exif, bigTIFF+"\x00\x00\x00\x00") + "<rdf:RDF>" + xmp + "</rdf:RDF>"
+}
+
+func heicWith(exif, xmp string) string {
+	return box("ftyp", "heic") + box("mdat", "pixels"+exifPrefix+tiffWith(exif, xmp))
+}
+
 const jxlStart = "\x00\x00\x00\x0cJXL \r\n\x87\n"
 
 func box(kind, content string) string {
@@ -78,7 +87,7 @@ func wantCleaned(t *testing.T, before, after string) {
 func TestOnlyThePositionGoes(t *testing.T) {
 	blank := func(text string) string { return strings.Repeat(" ", len(text)) }
 	twoPictures := func(exif, xmp string) string { return jpegWith("", "") + jpegWith(exif, xmp) }
-	for _, with := range []func(exif, xmp string) string{jpegWith, twoPictures, pngWith, webpWith} {
+	for _, with := range []func(exif, xmp string) string{jpegWith, twoPictures, pngWith, webpWith, heicWith, tiffWith} {
 		wantCleaned(t, with(exif, ""), with(exifStart+strings.Repeat("\x00", len(exif)-len(exifStart)), ""))
 		wantCleaned(t, with("", fmt.Sprintf(packet, attribute, "")), with("", fmt.Sprintf(packet, blank(attribute), "")))
 		wantCleaned(t, with("", fmt.Sprintf(packet, "", element)), with("", fmt.Sprintf(packet, "", blank(element))))
@@ -100,7 +109,7 @@ func TestTagAsText(t *testing.T) {
 
 func TestPositionsThatStay(t *testing.T) {
 	for name, file := range map[string]string{
-		"HEIC":         "\x00\x00\x00\x18ftypheic" + exifPrefix + exif,
+		"HEIC, no RDF": "\x00\x00\x00\x18ftypheic" + attribute,
 		"CR3":          "\x00\x00\x00\x18ftypcrx CMT4" + bigTIFF + "\x00\x00\x00\x26" + exif[8:],
 		"RAF":          "FUJIFILMCCD-RAW " + jpegWith(exif, ""),
 		"RW2":          "IIU\x00\x18\x00\x00\x00" + jpegWith(exif, ""),
@@ -114,8 +123,7 @@ func TestPositionsThatStay(t *testing.T) {
 		"JPEG XR":      "II\xbc\x01\x08\x00\x00\x00" + attribute,
 		"Photoshop":    "8BPS\x00\x01" + exif,
 		"GIF":          "GIF89a\x21\xff\x0bXMP DataXMP" + attribute,
-		"TIFF":         exif,
-		"motion photo": jpegWith("", "") + "\xa9xyz\x00\x12\x15\xc7+52.5200+013.4000/",
+		"damaged clip": jpegWith("", "") + "\xa9xyz\x00\x12\x15\xc7+52.5200+013.4000/",
 		"cut off":      jpegWith(exif, "") + strings.Repeat(" ", MaxBytes),
 	} {
 		if !Has([]byte(file)) || !errors.Is(Remove([]byte(file)), ErrStays) {
@@ -147,7 +155,7 @@ func TestCleanAndUncheckedFiles(t *testing.T) {
 		"large box":      {jxlStart + box("brob", "xml "+compressed(strings.Repeat(" ", maxTextSize/4))), ErrUnchecked},
 		"many boxes":     {jxlStart + strings.Repeat(box("brob", metadata), maxTexts+1), ErrUnchecked},
 		"large GIF":      {"GIF89a" + strings.Repeat(" ", MaxBytes), ErrUnchecked},
-		"large TIFF":     {bigTIFF + strings.Repeat(" ", MaxBytes), ErrStays},
+		"large TIFF":     {bigTIFF + strings.Repeat(" ", MaxBytes), ErrLargePhoto},
 		"video":          {"\x00\x00\x00\x18ftypmp42", ErrUnchecked},
 	} {
 		file := []byte(c.file)

@@ -2,7 +2,6 @@ package geotag
 
 import (
 	"bytes"
-	"encoding/binary"
 	"io"
 
 	"github.com/andybalholm/brotli"
@@ -39,19 +38,12 @@ func searchCompressedBoxes(file []byte) (found, isComplete bool) {
 
 // cutBox splits the first box off data. kind is "" if there is no whole one.
 func cutBox(data []byte) (kind string, content, rest []byte) {
-	const shortHeader, longHeader = 8, 16
-	if len(data) < shortHeader {
+	kind, header, size := boxAt(data)
+	if size == toEnd {
+		size = int64(len(data))
+	}
+	if kind == "" || size < header || size > int64(len(data)) {
 		return "", nil, nil
 	}
-	header, size := uint64(shortHeader), uint64(binary.BigEndian.Uint32(data))
-	switch {
-	case size == 0: // the last box
-		size = uint64(len(data))
-	case size == 1 && len(data) >= longHeader:
-		header, size = longHeader, binary.BigEndian.Uint64(data[shortHeader:])
-	}
-	if size < header || size > uint64(len(data)) {
-		return "", nil, nil
-	}
-	return string(data[4:shortHeader]), data[header:size], data[size:]
+	return kind, data[header:size], data[size:]
 }
