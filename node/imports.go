@@ -34,6 +34,7 @@ func (n *Node) openImports() error {
 			}
 			return int64(disk.Free) - int64(disk.Reserve)
 		},
+		Rulebook: func(by authz.Principal) (authz.Rulebook, error) { return n.access.Rulebook(by) },
 		Audit: func(ctx context.Context, by authz.Principal, topic string, action i18n.Message) error {
 			return n.wiki.Readers.For(by).NoteSent(ctx, topic, action)
 		},

@@ -109,3 +109,20 @@ type ReadersResponse struct {
 	// may not write To, since no import can store anything there.
 	Widens []bool `json:"widens"`
 }
+
+// Readership says how widely a folder may be read, without naming anybody. It is empty if that is unknown.
+type Readership string
+
+// The readerships, from the widest to the narrowest.
+const (
+	ReadByEveryone Readership = "everyone"
+	ReadByUsers    Readership = "users" // all of them, and no visitor
+	ReadBySome     Readership = "some"  // the users and groups that its rule names
+	ReadByAdmins   Readership = "admins"
+)
+
+// ReadRule is an item of GET import/rules.
+type ReadRule struct {
+	Folder  string     `json:"folder"` // "/" is the whole wiki
+	Readers Readership `json:"readers,omitempty"`
+}

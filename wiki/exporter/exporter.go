@@ -48,6 +48,7 @@ type export struct {
 	Result
 	node    *apiclient.Client
 	status  api.Status // from before anything was listed
+	rules   manifest.Rules
 	folder  *folder
 	earlier manifest.Manifest
 	entries map[string]manifest.Entry // by path: the earlier ones, until they are replaced or removed
@@ -102,7 +103,11 @@ func (e *export) reportReplaced() {
 }
 
 func (e *export) run(ctx context.Context, m *manifest.Manifest) error {
-	m.Closed = m.Closed || e.isClosed(ctx) // for good, since stale files may be closed ones
+	isClosed, err := e.readRules(ctx)
+	if err != nil {
+		return err
+	}
+	m.Closed = m.Closed || isClosed // for good, since stale files may be closed ones
 	if err := e.copyAll(ctx); err != nil {
 		return err
 	}

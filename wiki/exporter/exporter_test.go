@@ -38,7 +38,7 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch path.Base(r.URL.Path) {
 	case "status":
 		out.Encode(n.status)
-	case "pages", "order":
+	case "pages", "order", "rules":
 		io.WriteString(w, `{"items": []}`)
 	case "files":
 		out.Encode(api.List[api.File]{Items: api.Map(n.files, func(name string) api.File { return api.File{Path: name, Heads: []storage.Hash{{1}}} })})

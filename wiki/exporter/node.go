@@ -52,14 +52,25 @@ func (e *export) readStatus(ctx context.Context) (err error) {
 	return nil
 }
 
-// isClosed reports whether the caller's token may open pages that are closed to visitors.
-func (e *export) isClosed(ctx context.Context) bool {
+// readRules sets the rules that the entries get. It reports whether the caller's token may open pages that are closed
+// to visitors.
+func (e *export) readRules(ctx context.Context) (isClosed bool, err error) {
+	list, _, err := apiclient.Get[api.List[api.ReadRule]](ctx, e.node, "import/rules", nil)
+	if err == nil {
+		e.rules = manifest.NewRules(list.Items)
+	} else if apiclient.Status(err) != http.StatusNotFound { // a node of 0.8.0 does not say
+		return false, err
+	}
 	if e.node.Key == "" {
-		return false
+		return false, nil
 	}
 	visitor := &apiclient.Client{URL: e.node.URL, HTTP: e.node.HTTP}
 	status, _, err := apiclient.Get[api.Status](ctx, visitor, "status", nil)
-	return err != nil || status.Partial
+	hasTopRule := slices.ContainsFunc(list.Items, func(r api.ReadRule) bool { return r.Folder == "/" })
+	if err != nil && e.rules != nil && !hasTopRule { // then the node itself shuts visitors out
+		e.rules["/"] = api.ReadByUsers
+	}
+	return err != nil || status.Partial, nil
 }
 
 // copyAll writes the pages and files that this export has not met yet.
@@ -99,7 +110,8 @@ func (e *export) copyFile(ctx context.Context, f api.File) error {
 	entry := manifest.Entry{
 		Path: page.FileName(f.Path).Disk(), Name: f.Path, Kind: manifest.Attachment, Author: f.Author, Time: f.Time, Heads: f.Heads,
 	}
-	response, err := e.node.Open(ctx, apiclient.Request{Path: "/" + page.FilesFolder + escape(f.Path)})
+	exact := url.Values{"gps": {"keep"}} // a visitor would otherwise get other bytes than the wiki has
+	response, err := e.node.Open(ctx, apiclient.Request{Path: "/" + page.FilesFolder + escape(f.Path), Query: exact})
 	if apiclient.Status(err) != 0 {
 		e.fail(entry, err)
 		return nil
@@ -146,6 +158,7 @@ func (e *export) noteConflict(name string, conflict bool) {
 
 // write writes the file of an entry, and counts it.
 func (e *export) write(ctx context.Context, entry manifest.Entry, content io.Reader, count *int) error {
+	entry.Rule = e.rules.Of(entry.Name)
 	usual := manifest.WithDashes(entry.Path, e.folder.has)
 	entry.Path = manifest.WithoutClash(usual, e.folder.isTaken)
 	if entry.Path != usual {

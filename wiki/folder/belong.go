@@ -129,24 +129,6 @@ func (f *Folder) firstCommits() ([]storage.Hash, error) {
 	return api.Map(first, func(c *storage.Commit) storage.Hash { return c.Hash }), nil
 }
 
-// ImportWarning returns a warning if a directory is a synced folder that may hold closed pages, or "".
-func ImportWarning(dir string) string {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return "" // it is no directory, or the import says what is wrong
-	}
-	defer root.Close()
-	const advice = "; an import brings no access rules along, so check who can read here:  erwik access ls"
-	m, err := readMarker(root)
-	if err != nil {
-		return dir + " may hold closed pages of a wiki (" + err.Error() + ")" + advice
-	}
-	if m != nil && m.Closed {
-		return dir + " is a synced folder of a wiki with closed pages" + advice
-	}
-	return ""
-}
-
 // noRules stands for a wiki that cannot have any.
 type noRules struct{}
 

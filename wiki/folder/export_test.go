@@ -70,9 +70,6 @@ func TestEventsNeverBlockTheWatcher(t *testing.T) {
 	}
 }
 
-// MarkerName is the file that says whose folder it is.
-const MarkerName = markerName
-
 // ClosedMarker returns that file for a folder of a closed wiki.
 func ClosedMarker() []byte { return marker{ID: "id", Closed: true}.encode() }
 

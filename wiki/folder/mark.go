@@ -29,7 +29,7 @@ func (f *Folder) checkMarker(root *os.Root) error {
 	f.marking.Lock()
 	defer f.marking.Unlock()
 	now := marked{changed: f.cfg.Rules.Changed(), empty: f.cfg.Store.LastArrival() == 0}
-	now.file, _ = root.Lstat(markerName) // recognise meets the same error
+	now.file, _ = root.Lstat(MarkerName) // recognise meets the same error
 	if unchanged(now.file, f.marked.file) && now.changed == f.marked.changed && now.empty == f.marked.empty {
 		return nil
 	}
@@ -123,7 +123,7 @@ func saysMore(next, old marker) bool {
 }
 
 func writeMarker(root *os.Root, m marker) error {
-	const temp = markerName + ".tmp"
+	const temp = MarkerName + ".tmp"
 	if err := remove(root, temp); err != nil { // a crash may have left it
 		return err
 	}
@@ -132,7 +132,7 @@ func writeMarker(root *os.Root, m marker) error {
 		return err
 	})
 	if err == nil {
-		err = root.Rename(temp, markerName)
+		err = root.Rename(temp, MarkerName)
 	}
 	if err != nil {
 		return errors.Join(err, remove(root, temp))

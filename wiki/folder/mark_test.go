@@ -104,8 +104,8 @@ func TestClosedFolderNeedsItsWikiAndRules(t *testing.T) {
 	if err != nil || !strings.Contains(string(text), "Team/HR") || strings.Contains(string(text), "Layoffs") {
 		t.Fatalf("the marker beside a closed page: %s, %v", text, err)
 	}
-	if folder.ImportWarning(s.dir) == "" {
-		t.Error("an import does not warn")
+	if closed, err := folder.ClosedFolders(text); err != nil || !slices.Contains(closed, "Team/HR") {
+		t.Errorf("an import finds the closed folders %q, %v; want Team/HR", closed, err)
 	}
 
 	s.reopen(func(c *folder.Config) { c.Rules = older })

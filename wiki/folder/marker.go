@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -18,14 +19,14 @@ import (
 // A damaged marker is an error: it never reads as that of an open wiki, or as none.
 
 const (
-	// markerName has no hyphen, because ".erwik-folder" would count as a temporary file, and be removed.
-	markerName    = ".erwik.folder"
+	// MarkerName has no hyphen, because ".erwik-folder" would count as a temporary file, and be removed.
+	MarkerName    = ".erwik.folder"
 	markerFormat  = 1
 	maxMarkerSize = 16 << 20
 )
 
 // errUnreadableMarker means that there is a marker, and that nobody knows what it says.
-var errUnreadableMarker = errors.New("the marker " + markerName + " cannot be read")
+var errUnreadableMarker = errors.New("the marker " + MarkerName + " cannot be read")
 
 // marker has nothing that changes with an edit or differs between nodes, since git or Syncthing may carry it.
 type marker struct {
@@ -66,14 +67,14 @@ func readMarker(root *os.Root) (*marker, error) {
 }
 
 func readMarkerFile(root *os.Root) (*marker, error) {
-	info, err := root.Lstat(markerName)
+	info, err := root.Lstat(MarkerName)
 	if err != nil {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() || info.Size() > maxMarkerSize {
 		return nil, fmt.Errorf("it is not a file of at most %d bytes", maxMarkerSize)
 	}
-	in, err := root.Open(markerName)
+	in, err := root.Open(MarkerName)
 	if err != nil {
 		return nil, err
 	}
@@ -97,4 +98,14 @@ func parseMarker(text []byte) (*marker, error) {
 		return nil, errors.New("its checksum is wrong")
 	}
 	return &f.marker, nil
+}
+
+// ClosedFolders returns the folders of its wiki whose rules closed pages of a synced folder, by the text of its marker.
+// "" is the whole wiki.
+func ClosedFolders(marker []byte) ([]string, error) {
+	m, err := parseMarker(marker)
+	if err != nil {
+		return nil, err
+	}
+	return api.Map(m.Rules, func(r authz.Restriction) string { return r.Folder }), nil
 }

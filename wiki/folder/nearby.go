@@ -72,7 +72,7 @@ func markedBelow(root *os.Root) (dirs []string) {
 		case err != nil: // scan reports it
 		case d.IsDir() && file != "." && ignored(file):
 			return fs.SkipDir
-		case d.Name() == markerName:
+		case d.Name() == MarkerName:
 			dirs = append(dirs, filepath.Join(root.Name(), filepath.FromSlash(path.Dir(file))))
 		}
 		return nil

@@ -70,7 +70,7 @@ func (f *Folder) event(e fsnotify.Event) {
 	if file == "." && left {
 		f.scan(false)
 	}
-	if file == markerName {
+	if file == MarkerName {
 		f.usable()
 	}
 	file = cmp.Or(PlaceholderOf(file), file)

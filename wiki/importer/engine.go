@@ -26,6 +26,7 @@ import (
 	"github.com/erwik/erwik/wiki/importer/oldwiki"
 	"github.com/erwik/erwik/wiki/importer/pandoc"
 	"github.com/erwik/erwik/wiki/importer/report"
+	"github.com/erwik/erwik/wiki/manifest"
 )
 
 // engineSource is a source that another wiki engine has written. It is used by one goroutine, which closes it.
@@ -57,7 +58,8 @@ func IsMediaWiki(path string) bool {
 // IsDokuWiki reports whether a folder is the folder "data" of a DokuWiki, or holds it.
 func IsDokuWiki(files fs.FS) bool {
 	_, found := dokuwiki.Find(files)
-	return found
+	_, err := fs.Stat(files, manifest.File) // an export may have such attachments
+	return found && err != nil
 }
 
 // readMediaWiki enters a dump, and the uploads in a folder. If that is empty, they are in "images" beside it.
@@ -180,16 +182,54 @@ func (e *engineSource) convertCurrent(ctx context.Context) error {
 		p := last.Page
 		tip := &api.ImportItem{Path: p.Name, Time: last.Revision.Time}
 		tip.Author, tip.Summary = e.byline(last.Revision)
-		e.Inventory.History.Revisions++
+		e.Inventory.History.Revisions += e.revisionsOf(p)
 		if p.Lineage != "" && !e.options.NoHistory {
 			tip.Last = p.ID(last.Revision)
 			tip.First = tip.Last // until Continue finds an earlier import
-			e.Inventory.History.Revisions += p.Count - 1
 		}
 		e.pages[p.Name] = p
 		e.Inventory.History.Tips = append(e.Inventory.History.Tips, tip)
 		e.options.Progress("converting", len(e.Inventory.History.Tips), len(e.wiki.Pages))
 	})
+}
+
+// closures returns the rules that the engine had.
+func (e *engineSource) closures() closures {
+	closed := closures{}
+	for _, name := range e.wiki.Closed {
+		c := closure{folder: strings.TrimPrefix(name, "/"), readers: api.ReadBySome, isTop: name == e.wiki.Top()}
+		if c.isTop && e.wiki.AdmitsUsers {
+			c.readers = api.ReadByUsers
+		}
+		closed[c.folder] = c
+	}
+	return closed
+}
+
+// leaveOut takes the pages and attachments for which isOut holds out of the inventory, and returns their names.
+func (e *engineSource) leaveOut(isOut func(name string) bool) (names []string) {
+	note := func(name string) bool {
+		out := isOut(name)
+		if out {
+			names = append(names, name)
+		}
+		return out
+	}
+	history := &e.Inventory.History
+	history.Tips = slices.DeleteFunc(history.Tips, func(tip *api.ImportItem) bool { return note(tip.Path) })
+	for _, name := range names {
+		history.Revisions -= e.revisionsOf(e.pages[name])
+	}
+	e.Inventory.Files = slices.DeleteFunc(e.Inventory.Files, func(s inventory.Item) bool { return note(s.Name) })
+	return names
+}
+
+// revisionsOf returns how many revisions of p the import takes.
+func (e *engineSource) revisionsOf(p *oldwiki.Page) int {
+	if p.Lineage == "" || e.options.NoHistory {
+		return 1
+	}
+	return p.Count
 }
 
 // byline returns the author and the summary of a revision, or those of the options where it has none.

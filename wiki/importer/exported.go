@@ -54,6 +54,11 @@ func readExport(inv *inventory.Inventory, files []string) (*folderExport, error)
 	}
 	x.matchSpellings(files)
 	x.warnOfMissing(files)
+	for _, file := range files {
+		if _, listed := x.entry(file); listed { // also in another spelling
+			inv.KeepAsItIs(file)
+		}
+	}
 	return x, nil
 }
 
@@ -168,9 +173,6 @@ func (x *folderExport) Credit(item *api.ImportItem, file, sum string) {
 
 // IsEmpty reports whether no file is listed.
 func (x *folderExport) IsEmpty() bool { return len(x.entries) == 0 }
-
-// WasClosed reports whether access rules restricted the reading of the exported wiki.
-func (x *folderExport) WasClosed() bool { return x.manifest.Closed }
 
 // Gone counts the stale files that are left out.
 func (x *folderExport) Gone() report.Group { return x.gone }

@@ -19,7 +19,7 @@ type Exposure = placement.Exposure
 // From then on, the texts of all pages link to the files there.
 func (im *Import) placeFiles(ctx context.Context, node Node, pages []*entry) ([]inventory.Item, error) {
 	inv := im.inventory
-	if len(inv.Files) == 0 {
+	if len(inv.Files)+len(inv.Withheld) == 0 {
 		return nil, nil
 	}
 	converts := slices.ContainsFunc(pages, func(e *entry) bool { return inv.IsConverted(e.File) })
@@ -83,7 +83,7 @@ func (im *Import) nameDocuments(ctx context.Context, wiki destination, pages []*
 	for _, e := range pages {
 		byName[e.Name] = e
 	}
-	for _, file := range im.inventory.Files {
+	for _, file := range slices.Concat(im.inventory.Files, im.inventory.Withheld) {
 		owner := im.inventory.OwnershipOf(file.File)
 		name, err := docx.PageName(file.Name)
 		if !owner.Original || err != nil || string(name) == owner.Page {

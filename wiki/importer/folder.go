@@ -46,9 +46,11 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, in sourceInput) (
 	if err != nil {
 		return nil, err
 	}
-	if export.IsEmpty() && !in.WithPrivate {
-		texts := func(visit func(file, text string) error) error { return inv.EachText(files, visit) }
-		if err := excludePrivate(ctx, inv, files, texts); err != nil {
+	if err := readStored(inv, files, in.Closures); err != nil {
+		return nil, err
+	}
+	if !in.WithPrivate {
+		if err := excludeFromTree(ctx, inv, files); err != nil {
 			return nil, err
 		}
 	}
@@ -83,7 +85,22 @@ func readFolder(ctx context.Context, inv *inventory.Inventory, in sourceInput) (
 		return f, nil
 	}
 	word := docx.Options{Author: in.Author, Summary: in.Summary, Progress: in.Progress, Memory: in.PandocMemory}
-	return f, docx.AddPages(ctx, inv, documents, word)
+	if err := docx.AddPages(ctx, inv, documents, word); err != nil || in.WithPrivate {
+		return f, err
+	}
+	return f, docx.WithholdOriginals(inv)
+}
+
+// excludeFromTree makes inv leave out what its tree, which has files, held back. A file that somebody has named as the
+// source is wanted.
+func excludeFromTree(ctx context.Context, inv *inventory.Inventory, files []string) error {
+	if inv.IsSingleFile() {
+		return nil
+	}
+	if err := excludeIgnored(inv, files); err != nil {
+		return err
+	}
+	return excludePrivate(ctx, inv, files, func(visit func(file, text string) error) error { return inv.EachText(files, visit) })
 }
 
 // readMkDocs reads the settings of such a site among files, if there is one, and the links of its pages.
@@ -177,7 +194,7 @@ func (f *folderSource) Credit(item *api.ImportItem, file inventory.Item) {
 
 // Describe counts all web pages as renamed, since they are named by their titles.
 func (f *folderSource) Describe(s *Summary) {
-	s.Exported, s.ClosedExport = !f.Export.IsEmpty(), f.Export.WasClosed()
+	s.Exported = !f.Export.IsEmpty()
 	s.Renamed = f.Inventory.Renamed(f.site.Files())
 	s.Skipped = append(s.Skipped, f.site.Layout(), f.notion.Views(), f.Export.Gone())
 }

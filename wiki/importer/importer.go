@@ -28,6 +28,7 @@ import (
 	"github.com/erwik/erwik/wiki/importer/mediawiki"
 	"github.com/erwik/erwik/wiki/importer/placement"
 	"github.com/erwik/erwik/wiki/importer/website"
+	"github.com/erwik/erwik/wiki/manifest"
 	"github.com/erwik/erwik/wiki/page"
 )
 
@@ -47,6 +48,8 @@ type Node interface {
 	LastSource(ctx context.Context, name, prefix string) (string, error)
 	// CompareReaders says for up to [api.MaxImportItems] pairs of names whether the second has further readers.
 	CompareReaders(ctx context.Context, pairs []api.NamePair) (api.ReadersResponse, error)
+	// Rules returns how closed the folders are, or nil if the node does not say.
+	Rules(ctx context.Context) (manifest.Rules, error)
 	// Text returns the current text of the page name, or "" if there is none.
 	Text(ctx context.Context, name string) (string, error)
 	// Files lists all attachments.
@@ -110,6 +113,7 @@ type Import struct {
 	names     *inventory.NameTable
 	format    Format
 	source    pageSource
+	closures  closures
 
 	// Predict sets these.
 	entries   []*entry
@@ -129,12 +133,13 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 	if o.Uploaded {
 		location = "upload:" + filepath.Base(path)
 	}
-	config := inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: RefuseMediaWiki, Alone: o.Uploaded}
+	config := inventory.Config{Path: path, Into: o.Into, Secrets: o.Secrets, CheckFile: RefuseMediaWiki, Alone: o.Uploaded, KeepGPS: o.KeepGPS}
 	im := &Import{
 		options:   o,
 		request:   api.ImportOptions{Source: location, Base: o.Base, Overwrite: o.Overwrite},
 		inventory: inventory.New(config),
 		names:     inventory.NewNameTable(),
+		closures:  closures{},
 		format:    kind.Format(),
 	}
 	if im.source, err = im.read(ctx, path); err != nil {
@@ -148,7 +153,7 @@ func Open(ctx context.Context, path string, kind Kind, o Options) (*Import, erro
 
 // read may change the format, because only an open archive shows what it holds.
 func (im *Import) read(ctx context.Context, path string) (pageSource, error) {
-	in := sourceInput{Options: im.options, Names: im.names}
+	in := sourceInput{Options: im.options, Names: im.names, Closures: im.closures}
 	if im.format.isTree != nil {
 		t, err := filetree.Open(path, im.options.ZipEncoding)
 		if err != nil {

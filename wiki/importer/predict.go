@@ -18,8 +18,12 @@ const maxRelated = 16
 // maxCollisionsNamed is how many names warnCollisions lists. It counts the rest.
 const maxCollisionsNamed = 10
 
-// Predict asks the node what the import would do, and changes nothing. Call it once.
+// Predict asks the node what the import would do, and changes nothing. Call it once. The error is a
+// *[ClosedError] if the import would open closed pages.
 func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
+	if err := im.leaveOutClosed(ctx, node); err != nil {
+		return nil, err
+	}
 	if err := im.keepFlatNames(ctx, node); err != nil {
 		return nil, err
 	}
@@ -46,6 +50,9 @@ func (im *Import) Predict(ctx context.Context, node Node) (*Result, error) {
 		if err := im.predictRelated(ctx, node, conflicts); err != nil {
 			return nil, err
 		}
+	}
+	if err := im.refuseClosed(ctx, node); err != nil {
+		return nil, err
 	}
 	if err := im.warnDiffering(ctx, node); err != nil {
 		return nil, err

@@ -1,97 +1,55 @@
-// This file keeps out of an import what the readers of its source could not see: the drafts and excluded files
-// of a site, and the raw dumps of other wikis. Folders, archives and git repositories follow the same rules.
+// This file keeps out of an import what its source held back: ignored files, stray copies of pages, the drafts and
+// excluded files of a site, and the raw dumps of other wikis. Folders, archives and git repositories follow the same rules.
 
 package importer
 
 import (
 	"context"
-	"maps"
-	"net/url"
-	"path"
 	"slices"
-	"strings"
+	"time"
 
-	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/internal/lib/filesys"
+	"github.com/erwik/erwik/wiki/importer/generator"
+	"github.com/erwik/erwik/wiki/importer/ignore"
 	"github.com/erwik/erwik/wiki/importer/inventory"
-	"github.com/erwik/erwik/wiki/importer/mdtext"
 	"github.com/erwik/erwik/wiki/importer/mkdocs"
-	"github.com/erwik/erwik/wiki/markdown"
+	"github.com/erwik/erwik/wiki/page"
 )
 
-// siteWarning also serves the import in the browser, which has no flags.
-const siteWarning = "what the site does not publish is left out. To take it anyway, run erwik import with --with-private, " +
-	"or publish it in the source. Whatever an earlier import has brought stays in the wiki"
-
-// privateTexts calls visit with the file and the text of each Markdown page. Of several texts for a file, the last one counts.
-type privateTexts func(visit func(file, text string) error) error
+// excludeIgnored makes inv leave out those of files, which are all of its tree, that git ignores.
+func excludeIgnored(inv *inventory.Inventory, files []string) error {
+	ignored, err := ignore.Find(inv, files)
+	inv.Exclude(inventory.HeldBack("ignored by git", func(file string) bool { return ignored[file] }))
+	return err
+}
 
 // excludePrivate makes inv leave out the private ones among files, which are all files of the source. Call it before any is
 // admitted. texts is called only for a site whose pages can say that they are drafts.
-func excludePrivate(ctx context.Context, inv *inventory.Inventory, files []string, texts privateTexts) error {
+func excludePrivate(ctx context.Context, inv *inventory.Inventory, files []string, texts generator.Texts) error {
 	if err := excludeDumps(inv, files); err != nil {
 		return err
 	}
-	if settings := inv.FindFarAbove("mkdocs.yml", "mkdocs.yaml", "docusaurus.config.js", "docusaurus.config.ts"); settings != "" {
-		inv.Report.Warn("the import may take drafts and excluded files, since it does not read " + settings + "; import that site's whole folder")
-	}
-	unpublished := mkdocs.FindUnpublished(inv, files)
-	inv.Exclude(inventory.Exclusion{Matches: unpublished.Has, Reason: "draft or excluded in MkDocs", Warning: siteWarning, Optional: true})
-	if !unpublished.HasBlog && !inv.IsDocusaurus(files) {
-		return nil
-	}
-	drafts, err := findDrafts(ctx, texts)
-	if err == nil {
-		err = addFilesOfDrafts(ctx, inv, texts, drafts)
-	}
-	isDraft := func(file string) bool { return drafts[file] }
-	inv.Exclude(inventory.Exclusion{Matches: isDraft, Reason: "marked as a draft", Warning: siteWarning, Optional: true})
-	return err
-}
-
-// findDrafts says for the file of each of texts whether it has the property "draft: true".
-func findDrafts(ctx context.Context, texts privateTexts) (map[string]bool, error) {
-	renderer := markdown.New()
-	drafts := map[string]bool{}
-	err := texts(func(file, text string) error {
-		source := []byte(text)
-		outline, err := renderer.Outline(ctx, source[:frontmatter.Length(source)])
-		if err != nil {
-			return err
-		}
-		drafts[file] = slices.ContainsFunc(outline.Properties.All, func(p markdown.Property) bool {
-			return p.Name == "draft" && len(p.Values) == 1 && strings.EqualFold(p.Values[0], "true")
-		})
-		return nil
+	unlisted := mkdocs.FindUnpublished(inv, files)
+	inv.Exclude(inventory.HeldBack("draft or excluded in MkDocs", unlisted.Has))
+	unpublished, err := generator.Find(ctx, generator.Source{
+		Inventory: inv, Files: files, Texts: texts, HasDrafts: unlisted.HasBlog || inv.IsDocusaurus(files), Now: time.Now(),
 	})
-	return drafts, err
-}
-
-// addFilesOfDrafts adds to drafts the pictures and documents that a draft among texts links to by a relative path. A file
-// stays in the import if a published page has its name anywhere, since MDX can also use a file without a link.
-func addFilesOfDrafts(ctx context.Context, inv *inventory.Inventory, texts privateTexts, drafts map[string]bool) error {
-	linked := map[string]bool{}
-	err := texts(func(file, text string) error {
-		if !drafts[file] {
-			return nil
-		}
-		links, err := inv.LinksIn(ctx, text)
-		for _, link := range links {
-			if mdtext.IsMedia(link.Target) && !path.IsAbs(link.Target) {
-				linked[path.Join(path.Dir(file), link.Target)] = true
-			}
-		}
-		return err
-	})
-	if err != nil || len(linked) == 0 {
+	if err != nil {
 		return err
 	}
-	err = texts(func(file, text string) error {
-		maps.DeleteFunc(linked, func(target string, _ bool) bool {
-			name := path.Base(target)
-			return !drafts[file] && (strings.Contains(text, name) || strings.Contains(text, url.PathEscape(name)))
-		})
-		return nil
-	})
-	maps.Copy(drafts, linked)
-	return err
+	inv.Exclude(inventory.HeldBack("marked as a draft", unpublished.IsDraft))
+	inv.Exclude(inventory.HeldBack("not published by its site", unpublished.IsExcluded))
+	excludeCopies(inv, files)
+	return nil
+}
+
+// excludeCopies makes inv leave out what looks like an editor's or a sync program's copy of a page, as a synced folder
+// does. The rule of the page would not cover it.
+func excludeCopies(inv *inventory.Inventory, files []string) {
+	sorted := slices.Sorted(slices.Values(files))
+	isPage := func(file string) bool {
+		_, found := slices.BinarySearch(sorted, file)
+		return found && page.IsPageFile(file)
+	}
+	inv.Exclude(inventory.HeldBack("copy of a page", func(file string) bool { return filesys.DescribeStrayCopy(file, isPage) != "" }))
 }

@@ -16,11 +16,15 @@ func TestPrivateFilesStayOut(t *testing.T) {
 			"a/b/mkdocs.yml":  "draft_docs: |\n  _*.md  # unfinished\n  !_ok.md\nexclude_docs: |\n  /*.csv\n  !_no.md\n",
 			"a/b/docs/_no.md": "x", "a/b/docs/_ok.md": draft, "a/b/docs/pay.csv": "x", "a/b/docs/c/open.csv": "x", "a/_out.md": "x",
 		}, "a/b/docs/_no.md a/b/docs/pay.csv"},
-		"published templates": {map[string]string{"mkdocs.yml": "exclude_docs: '!/templates/'", "docs/templates/a.md": "x"}, ""},
-		"blog":                {map[string]string{"mkdocs.yml": "plugins: [{blog: {}}]", "docs/a.md": draft}, "docs/a.md"},
-		"Docusaurus":          {map[string]string{"docusaurus.config.js": "x", "a.mdx": draft, "b.md": "draft: true"}, "a.mdx"},
-		"no site":             {map[string]string{"a.md": draft, "templates/b.md": "x", "data.json": "{}", "entities.xml": "<a/>"}, ""},
-		"Confluence":          {map[string]string{"entities.xml": "<hibernate-generic>", "attachments/1/2/1": "x"}, "attachments/1/2/1 entities.xml"},
+		"published templates":       {map[string]string{"mkdocs.yml": "exclude_docs: '!/templates/'", "docs/templates/a.md": "x"}, ""},
+		"blog":                      {map[string]string{"mkdocs.yml": "plugins: [{blog: {}}]", "docs/a.md": draft}, "docs/a.md"},
+		"Docusaurus":                {map[string]string{"docusaurus.config.js": "x", "a.mdx": draft, "b.md": "draft: true"}, "a.mdx"},
+		"inherited":                 {map[string]string{"a/mkdocs.yml": "INHERIT: ../base.yml", "base.yml": "draft_docs: b.md", "a/docs/b.md": "x", "a/docs/c.md": "x"}, "a/docs/b.md"},
+		"pages beside the settings": {map[string]string{"a/mkdocs.yml": "docs_dir: ../text\ndraft_docs: b.md", "text/b.md": "x", "text/c.md": "x"}, "text/b.md"},
+		"unknown settings":          {map[string]string{"a/mkdocs.yml": "INHERIT: lost.yml", "a/docs/b.md": "x", "c.md": "x"}, "a/docs/b.md a/mkdocs.yml"},
+		"copies":                    {map[string]string{"Pay.md": "x", "Pay.md.old": "x", "Pay (conflicted copy).md": "x", "Other.md.old": "x"}, "Pay (conflicted copy).md Pay.md.old"},
+		"no site":                   {map[string]string{"a.md": draft, "templates/b.md": "x", "data.json": "{}", "entities.xml": "<a/>"}, ""},
+		"Confluence":                {map[string]string{"entities.xml": "<hibernate-generic>", "attachments/1/2/1": "x"}, "attachments/1/2/1 entities.xml"},
 		"BookStack": {map[string]string{
 			"b/data.json": `{"book":"` + strings.Repeat("x", 9000) + `","exported_at":"","instance":{}}`, "b/files/a.png": "x", "files/b.png": "x",
 		}, "b/data.json b/files/a.png"},
@@ -38,10 +42,7 @@ func TestPrivateFilesStayOut(t *testing.T) {
 
 func TestWarningsAboutFilesThatAreTaken(t *testing.T) {
 	for want, files := range map[string]map[string]string{
-		`"Pay.md.old" (a copy of Pay.md)`:        {"Pay.md": "x", "Pay.md.old": "x"},
-		"a conflict copy":                        {"Pay (conflicted copy).md": "x"},
-		"excluded files, since it cannot read":   {"mkdocs.yml": "nav: ["},
-		"copy draft_docs":                        {"mkdocs.yml": "INHERIT: base.yml"},
+		"the menu in mkdocs.yml is ignored":      {"mkdocs.yml": "nav: ["},
 		"is missing: pymdownx.snippets, macros]": {"mkdocs.yml": "markdown_extensions: [toc, pymdownx.snippets]\nplugins: {search: {}, macros: {}}"},
 	} {
 		_, inv := read(t, files)

@@ -16,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/filesize"
 	"github.com/erwik/erwik/internal/secret"
+	"github.com/erwik/erwik/wiki/manifest"
 )
 
 // Remote is a [Node] that is reached over HTTP.
@@ -50,6 +51,20 @@ func (n *Remote) CompareReaders(ctx context.Context, pairs []api.NamePair) (api.
 		return n.CompareReaders(ctx, pairs)
 	}
 	return response, err
+}
+
+// Rules implements Node.
+func (n *Remote) Rules(ctx context.Context) (manifest.Rules, error) {
+	list, _, err := apiclient.Get[api.List[api.ReadRule]](ctx, n.Operator, "import/rules", nil)
+	switch {
+	case n.fallsBack(err):
+		return n.Rules(ctx)
+	case apiclient.Status(err) == http.StatusNotFound: // a node of 0.8.0
+		return nil, nil
+	case err != nil:
+		return nil, err
+	}
+	return manifest.NewRules(list.Items), nil
 }
 
 // Text implements Node.

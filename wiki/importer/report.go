@@ -19,9 +19,9 @@ type wikiReport struct {
 	renamed report.Group
 }
 
-// Describe names the engine, and what was closed there. "/" is the whole wiki.
+// Describe names the engine.
 func (e *engineSource) Describe(s *Summary) {
-	s.Engine, s.Closed, s.Renamed = e.wiki.Engine, e.wiki.Closed, e.report.renamed
+	s.Engine, s.Renamed = e.wiki.Engine, e.report.renamed
 	s.Skipped = append(s.Skipped, e.report.skipped...)
 }
 

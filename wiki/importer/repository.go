@@ -7,6 +7,7 @@ package importer
 
 import (
 	"context"
+	"io/fs"
 	"maps"
 	"net/url"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/gitsource"
+	"github.com/erwik/erwik/wiki/importer/docx"
 	"github.com/erwik/erwik/wiki/importer/dokuwiki"
 	"github.com/erwik/erwik/wiki/importer/filetree"
 	"github.com/erwik/erwik/wiki/importer/inventory"
@@ -38,10 +40,15 @@ func readRepository(ctx context.Context, inv *inventory.Inventory, in sourceInpu
 	}
 	g.summary = g.plan.Report()
 	inv.History.Revisions, inv.History.Lost = g.summary.Revisions, g.summary.Lost
-	if err := g.selectFiles(ctx, in.WithPrivate); err != nil {
+	if err := g.selectFiles(ctx, in); err != nil {
 		return nil, err
 	}
 	g.addFiles()
+	if !in.WithPrivate {
+		if err := docx.WithholdOriginals(inv); err != nil {
+			return nil, err
+		}
+	}
 	if err := g.addPages(ctx); err != nil {
 		return nil, err
 	}
@@ -64,7 +71,11 @@ func (g *repositorySource) Describe(s *Summary) {
 }
 
 func (g *repositorySource) open(file string) (filetree.File, int64, error) {
-	content, err := g.plan.Read(g.files[file])
+	committed, found := g.files[file]
+	if !found {
+		return nil, 0, fs.ErrNotExist
+	}
+	content, err := g.plan.Read(committed)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -72,8 +83,8 @@ func (g *repositorySource) open(file string) (filetree.File, int64, error) {
 }
 
 // selectFiles sets the exclusions, by the settings in the newest commit, and applies them to all pages that the branch
-// ever had. withPrivate is the option of that name.
-func (g *repositorySource) selectFiles(ctx context.Context, withPrivate bool) error {
+// ever had.
+func (g *repositorySource) selectFiles(ctx context.Context, in sourceInput) error {
 	for _, file := range g.plan.Files() {
 		g.files[file.Path] = file
 	}
@@ -85,7 +96,10 @@ func (g *repositorySource) selectFiles(ctx context.Context, withPrivate bool) er
 		files = append(files, fileOf(r.Name))
 		return nil
 	})
-	if err == nil && !withPrivate {
+	if err == nil {
+		err = readStored(g.Inventory, files, in.Closures)
+	}
+	if err == nil && !in.WithPrivate {
 		err = excludePrivate(ctx, g.Inventory, files, g.eachText)
 	}
 	if err != nil {
@@ -111,7 +125,7 @@ func fileOf(name page.Name) string {
 	return file
 }
 
-// eachText implements [privateTexts]. It reads all revisions, so that a draft which was deleted or renamed does not
+// eachText implements [generator.Texts]. It reads all revisions, so that a draft which was deleted or renamed does not
 // arrive in the history of its old name.
 func (g *repositorySource) eachText(visit func(file, text string) error) error {
 	if err := g.Inventory.EachText(slices.Collect(maps.Keys(g.files)), visit); err != nil { // MDX

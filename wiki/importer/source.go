@@ -22,8 +22,9 @@ type sourceReader func(ctx context.Context, inv *inventory.Inventory, in sourceI
 // sourceInput is what a [Reader] gets beside the inventory, which has the path.
 type sourceInput struct {
 	Options
-	Tree  fs.FS                // of a source that is a folder or an archive; the inventory uses it already
-	Names *inventory.NameTable // the choices of an [Arranged] source
+	Tree     fs.FS                // of a source that is a folder or an archive; the inventory uses it already
+	Names    *inventory.NameTable // the choices of an [Arranged] source
+	Closures closures             // receives the rules of pages that come from another erwik
 }
 
 // pageSource is a source that was read. It is used by one goroutine. Embed [Plain] for the usual answers.
@@ -86,7 +87,9 @@ type Options struct {
 	ZipEncoding     string         // of the names in an archive that are not UTF-8; guessed if empty
 	Files           string         // the folder with the uploads of a MediaWiki
 	NoHistory       bool           // of another engine, only the current texts count
-	WithPrivate     bool           // drafts, excluded files and raw dumps are imported too
+	WithPrivate     bool           // what the source held back or closed is imported too
+	KeepGPS         bool           // photos and videos keep their position
+	RuleFlags       string         // ends each command for a rule that a message suggests, such as " --data wiki"
 	Author, Summary string         // where the source names none
 	AuthorWins      bool           // Author also replaces the authors in the manifest of an export
 	Secrets         secret.Digests // of the node's files that must stay out
@@ -102,9 +105,7 @@ type Summary struct {
 	Pages, Files, Revisions int
 	Git                     *gitsource.Report // nil for other kinds
 	Engine                  string            // such as "MediaWiki", or empty
-	Closed                  []string          // pages and folders that not everybody may read in the source
 	Exported                bool              // the source is an export with a manifest
-	ClosedExport            bool              // and its wiki had closed pages
 	Refused                 []error           // files that the wiki cannot store
 	Renamed                 report.Group
 	BelowPages              report.Group   // files that go below their pages; known after the prediction

@@ -84,7 +84,7 @@ func (im *Import) startUpload(ctx context.Context, node Node, e *entry, running 
 	if err != nil {
 		return failed(err)
 	}
-	content, size, err := im.inventory.Open(e.File)
+	content, size, err := im.inventory.OpenAttachment(e.File)
 	if err != nil {
 		return failed(err)
 	}

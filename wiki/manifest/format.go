@@ -18,7 +18,7 @@ const (
 
 	// Version is that of the format.
 	Version = 1
-	// MaxSize is in bytes. An entry takes about 400.
+	// MaxSize is in bytes. An entry takes about 450.
 	MaxSize = 256 << 20
 )
 
@@ -48,6 +48,8 @@ type Entry struct {
 	Author string        `json:"author,omitempty"`
 	Time   time.Time     `json:"time,omitzero"`
 	Heads  []format.Hash `json:"heads,omitempty"`
+	// Rule is the access rule that held for it. It is zero if that is unknown, as in the exports of 0.8.0.
+	Rule api.ReadRule `json:"rule,omitzero"`
 	// Gone says that the wiki has since deleted or renamed it.
 	Gone bool `json:"gone,omitempty"`
 }

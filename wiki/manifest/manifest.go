@@ -42,10 +42,11 @@ func read(folder fs.FS) (Manifest, error) {
 	if err != nil {
 		return Manifest{}, err
 	}
-	return parse(text)
+	return Parse(text)
 }
 
-func parse(text []byte) (Manifest, error) {
+// Parse reads the content of a manifest's file.
+func Parse(text []byte) (Manifest, error) {
 	text = page.PlainText(text)
 	if !utf8.Valid(text) { // package json would replace the letters of names
 		return Manifest{}, errors.New("it is not valid UTF-8")

@@ -73,7 +73,7 @@ func TestRefusals(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add(listing(entry("a/B.md", "a/B", "page"), entry("c.png", "c.png", "file")))
 	f.Fuzz(func(t *testing.T, text string) {
-		m, _ := parse([]byte(text))
+		m, _ := Parse([]byte(text))
 		for _, e := range m.Entries {
 			if !filepath.IsLocal(e.Path) || strings.HasPrefix(filepath.Base(e.Path), ".") {
 				t.Errorf("it has accepted the path %q", e.Path)

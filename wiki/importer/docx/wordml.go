@@ -38,12 +38,14 @@ const (
 
 // The keys of [Document.Dropped].
 const (
-	hiddenText     = "characters of hidden text, which the attached original still has"
+	hiddenText     = "characters of hidden text"
 	linkedPictures = "pictures that a document only links to"
 	unreadParts    = "headers, footers, charts, diagrams and embedded objects"
 	unknownSigns   = "signs that a font or field draws"
 	unknownFormats = "forms of numbers, which became digits"
 )
+
+var errTooMuchXML = fmt.Errorf("its text has more than %d bytes of XML", maxXML)
 
 // Reduced is a reduced one.
 type Reduced struct {
@@ -68,15 +70,30 @@ type reducer struct {
 
 // Reduce reduces a document. Each error means that the document is at fault.
 func Reduce(archive *zip.Reader) (Reduced, error) {
-	r := &reducer{archive: archive, room: maxXML, parts: map[string]*etree.Element{}}
-	r.Dropped = map[string]int{}
-	for _, step := range []func() error{r.readDefinitions, r.reduceText, r.readOtherParts, r.pack} {
-		if err := step(); err != nil {
-			return Reduced{}, err
-		}
+	r := newReducer(archive)
+	if err := r.reduceAll(); err != nil {
+		return Reduced{}, err
+	}
+	if err := r.pack(); err != nil {
+		return Reduced{}, err
 	}
 	r.Visible = r.visible.String()
 	return r.Reduced, nil
+}
+
+func newReducer(archive *zip.Reader) *reducer {
+	r := &reducer{archive: archive, room: maxXML, parts: map[string]*etree.Element{}}
+	r.Dropped = map[string]int{}
+	return r
+}
+
+func (r *reducer) reduceAll() error {
+	for _, step := range []func() error{r.readDefinitions, r.reduceText, r.readOtherParts} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // read returns the root of a part, or nil if the document lacks it. Changes to it go into the reduced document.
@@ -91,7 +108,7 @@ func (r *reducer) read(name string) (*etree.Element, error) {
 	defer file.Close()
 	text, err := io.ReadAll(io.LimitReader(file, r.room+1))
 	if r.room -= int64(len(text)); r.room < 0 {
-		return nil, fmt.Errorf("its text has more than %d bytes of XML", maxXML)
+		return nil, errTooMuchXML
 	}
 	part := etree.NewDocument()
 	part.ReadSettings.MaxDepth = maxDepth

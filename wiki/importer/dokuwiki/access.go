@@ -28,6 +28,7 @@ func (s *site) closed(conf fs.FS) []string {
 		s.wiki.Report.Warn(fmt.Sprintf("all pages count as closed, since line %d of conf/%s is no rule", unread[0], rulesFile))
 		scopes = append(scopes, "*")
 	}
+	s.wiki.AdmitsUsers = len(unread) == 0 && admitsUsers.MatchString(rules)
 	var closed []string
 	for _, scope := range scopes {
 		if name := s.nameOfScope(scope); name != "" {
@@ -37,6 +38,9 @@ func (s *site) closed(conf fs.FS) []string {
 	slices.Sort(closed)
 	return slices.Compact(closed)
 }
+
+// admitsUsers matches the rule that lets the group of all accounts read the whole wiki.
+var admitsUsers = regexp.MustCompile(`(?m)^\s*\*\s+@user\s+(0*[1-9]|AUTH_(READ|EDIT|CREATE|UPLOAD|DELETE))`)
 
 var accessRule = regexp.MustCompile(`^([^\s\x{FFFD}]+)\s+(\S+)\s+(\d+|AUTH_[A-Z]+)$`)
 

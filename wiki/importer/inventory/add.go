@@ -60,9 +60,9 @@ func (inv *Inventory) Add(file string) {
 // Admit reports whether a file may be imported, by its path. Otherwise it records why not.
 func (inv *Inventory) Admit(file string) bool {
 	switch {
-	case !inv.MayPublish(file):
-	case folder.IsTemporary(file):
+	case folder.IsTemporary(file) && inv.CheckPlace(file) == nil:
 		inv.temporary.Add(file)
+	case !inv.MayPublish(file):
 	case folder.PlaceholderOf(file) != "":
 		inv.Report.Refuse(file, errors.New("skipped, because it is a cloud placeholder; download the file first"))
 	default:

@@ -192,7 +192,7 @@ func DecodeText(name string, file io.Reader) (string, error) {
 
 // HashFile returns the SHA-256 and the size of an attachment. The error is a *report.Refusal if the wiki cannot store it.
 func (inv *Inventory) HashFile(name string) (string, int64, error) {
-	file, size, err := inv.Open(name)
+	file, size, err := inv.OpenAttachment(name)
 	if err != nil {
 		return "", 0, fmt.Errorf("read %s: %w", name, err)
 	}
@@ -204,7 +204,7 @@ func (inv *Inventory) HashFile(name string) (string, int64, error) {
 		return "", 0, err
 	}
 	sum := sha256.New()
-	if inv.checkFile != nil {
+	if inv.checkFile != nil && !inv.IsKeptAsItIs(name) {
 		if err := inv.checkFile(name, io.TeeReader(file, sum)); err != nil {
 			return "", 0, err
 		}

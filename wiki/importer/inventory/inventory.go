@@ -23,6 +23,7 @@ type Config struct {
 	Into    page.Name      // the folder that receives everything
 	Secrets secret.Digests // of the node's files that must stay out
 	Alone   bool           // no static folder above the source is read
+	KeepGPS bool           // photos and videos keep their position
 	// CheckFile may refuse an attachment by its content, of which it reads as much as it needs. It may be nil.
 	CheckFile func(file string, content io.Reader) error
 }
@@ -32,18 +33,21 @@ type Opener func(file string) (filetree.File, int64, error)
 
 // Inventory lists what an import will send. It is used by one goroutine, which closes it.
 type Inventory struct {
-	Path    string  // on the disk; the checks for secrets and the search for Git LFS objects begin there
-	Prefix  string  // of all names in the wiki: "" or "Team/"
-	Pages   []Item  // that are read from files; sorted by name after Check
-	Files   []Item  // attachments
-	History History // the pages that are not read from files
-	Report  *report.Report
+	Path   string // on the disk; the checks for secrets and the search for Git LFS objects begin there
+	Prefix string // of all names in the wiki: "" or "Team/"
+	Pages  []Item // that are read from files; sorted by name after Check
+	Files  []Item // attachments
+	// Withheld are the originals that stay out, although their pages are imported.
+	Withheld []Item
+	History  History // the pages that are not read from files
+	Report   *report.Report
 	// StartPage is the name in the wiki of the page with which the source begins, if it has one.
 	StartPage string
 	// IsSite says that the source has the settings of a site generator, which passes HTML on to the browser.
 	IsSite bool
 
 	secrets    secret.Digests
+	keepGPS    bool
 	checkFile  func(file string, content io.Reader) error
 	exclusions []*exclusion
 	renderer   *markdown.Renderer
@@ -63,6 +67,7 @@ type Inventory struct {
 	converted map[string]bool      // see MarkConverted
 	owners    map[string]Ownership // by file
 	pinned    map[string]bool      // see Pin
+	asItIs    map[string]bool      // see KeepAsItIs
 
 	optional     optionalFiles
 	embedded     map[string][]byte // attachments that lie within pages
@@ -86,7 +91,7 @@ func New(cfg Config) *Inventory {
 		Path: cfg.Path, Report: report.New(), secrets: cfg.Secrets, checkFile: cfg.CheckFile, renderer: markdown.New(), meter: report.NewLossMeter(),
 		targets: map[string]bool{}, byFile: map[string]string{}, linkNames: map[string]string{},
 		moved: map[string]bool{}, endings: map[string]bool{}, optional: newOptionalFiles(), embedded: map[string][]byte{},
-		converted: map[string]bool{}, owners: map[string]Ownership{}, pinned: map[string]bool{},
+		converted: map[string]bool{}, owners: map[string]Ownership{}, pinned: map[string]bool{}, asItIs: map[string]bool{}, keepGPS: cfg.KeepGPS,
 		temporary: report.Group{Reason: "temporary file"}, links: report.Group{Reason: "link or special file"},
 		forServer: report.Group{Reason: "file for a web server"},
 	}

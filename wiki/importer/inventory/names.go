@@ -78,6 +78,7 @@ func (inv *Inventory) Rename(names map[string]string) {
 	}
 	rename(inv.Pages, false)
 	rename(inv.Files, true)
+	rename(inv.Withheld, true)
 }
 
 // Redirect makes the links to a file lead to a page. The file itself need not be imported.

@@ -2,13 +2,10 @@ package inventory
 
 import (
 	"context"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/erwik/erwik/internal/secret"
 	"github.com/erwik/erwik/wiki/importer/mdx"
 )
 
@@ -66,25 +63,4 @@ func (inv *Inventory) CountShownHTML(ctx context.Context, file, text string) err
 		inv.Report.Drop("effects of <"+name+"> tags, which the wiki shows as text", file, n)
 	}
 	return err
-}
-
-// maxSiteDepth is how many folders above the source the settings of its site are looked for.
-const maxSiteDepth = 5
-
-// FindFarAbove returns the path of a file with one of names that lies two or more folders above the source, or "". The
-// source is then only a part of what that file describes.
-func (inv *Inventory) FindFarAbove(names ...string) string {
-	if inv.tree == nil || inv.tree.Dir == "" || inv.tree.Only != "" {
-		return ""
-	}
-	top := secret.Resolve(inv.tree.Dir)
-	for depth := 2; depth <= maxSiteDepth; depth++ {
-		for _, name := range names {
-			file := filepath.Join(top, strings.Repeat("../", depth), name)
-			if _, err := os.Lstat(file); err == nil {
-				return file
-			}
-		}
-	}
-	return ""
 }

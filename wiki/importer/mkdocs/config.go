@@ -29,7 +29,8 @@ type config struct {
 	inheritsNav    bool
 	hasDefinitions bool // the extension def_list is on
 	hasOwnAnchors  bool // the extension toc has a function for the anchors of headings
-	inherits       bool // further settings are in another file
+	namesDocsDir   bool
+	parent         string // the file with further settings, or ""
 
 	drafts, excluded    string // patterns, a line each
 	extensions, plugins []string
@@ -54,7 +55,7 @@ func parse(source string) (*config, error) {
 		settings[pairs[0].Value] = pairs[1]
 	}
 	c := &config{docsDir: cmp.Or(slashed(valueOf(settings["docs_dir"])), "docs"), hasDefinitions: strings.Contains(source, "def_list")}
-	c.inherits = settings["INHERIT"] != nil
+	c.parent, c.namesDocsDir = slashed(valueOf(settings["INHERIT"])), settings["docs_dir"] != nil
 	c.hasOwnAnchors = optionOf(optionOf(settings["markdown_extensions"], "toc"), "slugify") != nil
 	c.drafts = strings.Join(namesIn(settings["draft_docs"]), "\n")
 	c.excluded = strings.Join(namesIn(settings["exclude_docs"]), "\n")
@@ -66,7 +67,7 @@ func parse(source string) (*config, error) {
 	}
 	nav := cmp.Or(settings["nav"], settings["pages"]) // its name before MkDocs 1.0
 	if nav == nil {
-		c.inheritsNav = c.inherits
+		c.inheritsNav = c.parent != ""
 		return c, nil
 	}
 	return c, c.readNav(nav, "", 0)

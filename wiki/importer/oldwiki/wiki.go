@@ -30,6 +30,8 @@ type Wiki struct {
 	StartPage string
 	// Closed names the pages and folders that not everybody may read in the source. "/" is the whole wiki.
 	Closed []string
+	// AdmitsUsers says that whoever has an account may read the top of the source.
+	AdmitsUsers bool
 
 	Pages []*Page
 	Files []File

@@ -58,7 +58,7 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func isImportCall(r *http.Request) bool {
 	call := r.Method + " " + strings.TrimPrefix(r.URL.Path, route.V1)
 	switch call {
-	case "POST import/items", "POST import/readers", "PUT order", "GET pages", "GET files":
+	case "POST import/items", "POST import/readers", "GET import/rules", "PUT order", "GET pages", "GET files":
 		return true
 	}
 	return strings.HasPrefix(call, "PUT import/files/") || strings.HasPrefix(call, "GET history/") || strings.HasPrefix(call, "GET pages/")

@@ -28,8 +28,6 @@ type report struct {
 	Unchanged            int
 	Details              []string
 	Warnings             []string
-	HasClosed            bool   // not everybody may read all of the source
-	Closed               string // which parts, if it says so
 }
 
 type listedPage struct{ Name, URL string }
@@ -47,7 +45,6 @@ func newReport(s importer.Summary, r *importer.Result, describe Describer) *repo
 		Changed: cut(strings.Join(changed, ", ")),
 		Pages:   r.Pages, Files: r.Files, Failed: r.Failed, Conflicts: len(r.Outcomes[api.ImportConflict]),
 		Details: linesOf(describe(s, r)), Warnings: linesOf(strings.Join(warnings, "\n")),
-		HasClosed: s.ClosedExport || len(s.Closed) > 0, Closed: cut(strings.Join(s.Closed, ", ")),
 	}
 }
 

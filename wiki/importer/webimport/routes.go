@@ -29,7 +29,7 @@ type view struct {
 	LacksPandoc     bool
 }
 
-// Routes returns the page and its forms.
+// Routes returns the page, its forms, and what the importer asks about rules.
 func (s *Service) Routes() []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: address, Permission: authz.Admin, Summary: "Shows the form for an import, or how far that is.",
@@ -40,7 +40,7 @@ func (s *Service) Routes() []route.Route {
 	}, {
 		Method: http.MethodPost, Path: address + "/upload", Permission: authz.Admin, Summary: "Takes a file, and prepares the preview of its import.",
 		Handler: route.Handler{Serve: s.take, Request: route.Media("multipart/form-data")},
-	}}
+	}, s.rulesRoute()}
 }
 
 func (s *Service) page(c route.Call) (route.Page, error) {

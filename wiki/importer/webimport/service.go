@@ -35,6 +35,7 @@ type Config struct {
 	Memory      int64        // bytes for the child, and as many for pandoc
 	Room        func() int64 // free bytes beyond the disk's reserve
 	Audit       func(ctx context.Context, by authz.Principal, topic string, action i18n.Message) error
+	Rulebook    func(by authz.Principal) (authz.Rulebook, error)
 	Off         bool // uploads are refused, and Dir is left alone
 }
 

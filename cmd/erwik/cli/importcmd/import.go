@@ -14,7 +14,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/cmd/erwik/cli/credential"
 	"github.com/erwik/erwik/internal/apiclient"
-	"github.com/erwik/erwik/wiki/folder"
+	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/wiki/importer"
 	"github.com/erwik/erwik/wiki/page"
 )
@@ -26,7 +26,7 @@ type importFlags struct {
 	branch, into                 string
 	zipEncoding, files           string
 	dryRun, noHistory, overwrite bool
-	withPrivate                  bool
+	withPrivate, keepGPS         bool
 }
 
 func (a app) importCommand() *cobra.Command {
@@ -41,6 +41,11 @@ attachments. Links between them work as before. Temporary files are skipped, and
 hidden folders and hidden attachments, except pictures and documents that a page uses.
 Those also come from the static folder of a site. Backups, keys and secret files of a
 node are refused.
+
+What the source held back is left out, and named: files that git ignores, copies such as
+Pay.md.old, a site's drafts, and Word files with hidden text, whose pages do arrive. Pages
+that were closed there need an access rule here first. Photos and videos lose their
+position. An export of erwik is taken whole and unchanged, or refused.
 
 From a repository or a bundle, the whole history of the pages is imported. It keeps
 authors, times, messages, merges, renames and deletions. Attachments come from the
@@ -63,7 +68,8 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 	c.Flags().BoolVar(&f.overwrite, "overwrite", false, "replace the wiki's versions, and restore deleted pages; their history stays")
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would be imported, and change nothing")
 	c.Flags().BoolVar(&f.noHistory, "no-history", false, "import only the current files of a git repository, MediaWiki or DokuWiki")
-	c.Flags().BoolVar(&f.withPrivate, "with-private", false, "also take a site's drafts and excluded files, and raw exports of Confluence or BookStack")
+	c.Flags().BoolVar(&f.withPrivate, "with-private", false, "also take what the source held back: drafts, ignored files, copies, closed pages and the like")
+	c.Flags().BoolVar(&f.keepGPS, "keep-gps", false, "keep the position in photos and videos")
 	c.Flags().StringVar(&f.files, "files", "", "`FOLDER` with the uploads of a MediaWiki (default: images beside the dump)")
 	return c
 }
@@ -73,7 +79,10 @@ a conflict that keeps both texts. --dry-run predicts all this.`,
 func (f *importFlags) options(c *cobra.Command, path string) (kind importer.Kind, o importer.Options, err error) {
 	o = importer.Options{Overwrite: f.overwrite || slices.Contains(f.base, "current"), Base: f.base, Branch: f.branch, Author: f.author, Summary: f.summary}
 	o.ZipEncoding, o.Files, o.NoHistory = f.zipEncoding, f.files, f.noHistory
-	o.WithPrivate = f.withPrivate
+	o.WithPrivate, o.KeepGPS = f.withPrivate, f.keepGPS
+	if c.Flags().Changed("data") {
+		o.RuleFlags = " --data " + words.Quote(cli.DataOf(c))
+	}
 	o.AuthorWins = c.Flags().Changed("author")
 	if f.into != "" {
 		if o.Into, err = page.ParseName(strings.Trim(f.into, "/")); err != nil {
@@ -120,9 +129,8 @@ func (f *importFlags) checkKey(format importer.Format, err error) error {
 
 // runImport runs "erwik import" on the source at path, with the flags f.
 //
-// Before writing anything, it predicts the outcome, and warns if the source has pages with restricted read access,
-// because access rules are not imported. A dry run stops there; if the node is unreachable, it only describes the
-// source.
+// Before writing anything, it predicts the outcome, and fails if that would open closed pages of the source.
+// A dry run stops there; if the node is unreachable, it only describes the source.
 //
 // Files that cannot be imported do not stop the others, but make the command exit with status 1. The exception is a dry
 // run of a format with revision history, such as git, which still exits with 0.
@@ -130,9 +138,6 @@ func (a app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	kind, options, err := f.options(c, path)
 	if err != nil {
 		return err
-	}
-	if warning := folder.ImportWarning(path); warning != "" {
-		a.PrintNotes([]string{warning})
 	}
 	_, keyErr := a.ChooseCredential(credential.Operator, c)
 	if err := f.checkKey(kind.Format(), keyErr); err != nil {
@@ -160,7 +165,8 @@ func (a app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	r.result, err = im.Predict(c.Context(), node)
 	r.summary = im.Summary()
 	bar.Finish()
-	if err != nil && f.dryRun && !errors.Is(err, apiclient.ErrURL) { // the summary needs no node
+	_, isClosed := errors.AsType[*importer.ClosedError](err)
+	if err != nil && f.dryRun && !isClosed && !errors.Is(err, apiclient.ErrURL) { // the summary needs no node
 		r.result = &importer.Result{Failed: len(r.summary.Refused), Warnings: im.Warnings()}
 		r.result.Warnings = append(r.result.Warnings, "merges and conflicts cannot be predicted: "+err.Error())
 	} else if err != nil {
@@ -171,9 +177,6 @@ func (a app) runImport(c *cobra.Command, path string, f *importFlags) error {
 	}
 	if r.summary.Exported && r.result.Done+r.result.Files > 0 && (keyErr != nil || node.Operator == node.Editor) {
 		a.PrintNotes([]string{"an export keeps its dates only with the operator key; for that, run the import on the node's machine, with --data"})
-	}
-	if err := a.warnOfClosed(c, r, f); err != nil {
-		return err
 	}
 	if f.dryRun {
 		err = a.printPrediction(r)

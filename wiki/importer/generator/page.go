@@ -1,0 +1,93 @@
+package generator
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/erwik/erwik/internal/lib/frontmatter"
+	"github.com/erwik/erwik/wiki/property"
+)
+
+// sitePage is what a generator goes by.
+type sitePage struct {
+	file   string              // from the folder of the settings
+	values map[string][]string // of the simple properties, by their names in lower case
+	data   string              // all front matter, as it was written
+	now    time.Time
+}
+
+// readPage reads front matter in YAML, TOML or JSON.
+func readPage(text string, now time.Time) *sitePage {
+	p := &sitePage{values: map[string][]string{}, data: string(frontmatter.Cut([]byte(text)).Data), now: now}
+	properties := property.Read([]byte(text))
+	for _, found := range properties.All {
+		if !found.IsNested {
+			p.add(found.Name, found.Values...)
+		}
+	}
+	if properties.IsCut { // the rest may say so
+		p.add("draft", "true")
+		p.add("published", "false")
+	}
+	if strings.HasPrefix(text, "{") {
+		p.readJSON(text)
+	}
+	return p
+}
+
+func (p *sitePage) readJSON(text string) {
+	var object map[string]json.RawMessage
+	decoder := json.NewDecoder(strings.NewReader(text))
+	if decoder.Decode(&object) != nil { // then it is text, such as a shortcode
+		return
+	}
+	p.data = text[:decoder.InputOffset()]
+	for name, value := range object {
+		p.add(name, strings.Trim(string(value), `"`))
+	}
+}
+
+func (p *sitePage) add(name string, values ...string) {
+	name = strings.ToLower(name)
+	p.values[name] = append(p.values[name], values...)
+}
+
+// isTrue and isFalse also know the words of YAML 1.1, which Jekyll reads. Both are false for a missing property.
+func (p *sitePage) isTrue(name string) bool  { return p.isOneOf(name, "true", "yes", "on") }
+func (p *sitePage) isFalse(name string) bool { return p.isOneOf(name, "false", "no", "off") }
+
+func (p *sitePage) isOneOf(name string, words ...string) bool {
+	return slices.ContainsFunc(p.values[name], func(value string) bool { return slices.Contains(words, strings.ToLower(value)) })
+}
+
+// date returns the first of the properties names that is a date.
+func (p *sitePage) date(names ...string) (date time.Time, found bool) {
+	for _, name := range names {
+		for _, value := range p.values[name] {
+			if date, found = parseDate(value); found {
+				return date, true
+			}
+		}
+	}
+	return time.Time{}, false
+}
+
+// dateLayouts is never written.
+var dateLayouts = []string{
+	time.RFC3339, "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700", "2006-01-02 15:04:05 -07:00", "2006-01-02T15:04:05-0700",
+	"2006-01-02T15:04:05", time.DateTime, "2006-01-02 15:04", "2006-1-2", "2 Jan 2006",
+}
+
+// parseDate takes a time without a zone as UTC. Of a time in an unknown form, it takes the day.
+func parseDate(value string) (date time.Time, found bool) {
+	for _, text := range []string{value, value[:min(len(value), len(time.DateOnly))]} {
+		for _, layout := range dateLayouts {
+			if date, err := time.Parse(layout, text); err == nil {
+				return date, true
+			}
+		}
+	}
+	return time.Time{}, false
+}
