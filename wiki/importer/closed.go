@@ -60,9 +60,10 @@ func (c closure) isKeptBy(here api.ReadRule) bool {
 
 // ClosedError refuses an import that would open closed pages.
 type ClosedError struct {
-	lacking   map[string]api.Readership // the folders that need a rule, and who could read them
-	isUnknown bool                      // for some pages, the source does not say who could
-	ruleFlags string                    // see [Options]
+	lacking      map[string]api.Readership // the folders that need a rule, and who could read them
+	isUnknown    bool                      // for some pages, the source does not say who could
+	isNodeSilent bool                      // for some, the node does not say who can, as in 0.8.0
+	ruleFlags    string                    // see [Options]
 }
 
 func (im *Import) newClosedError() *ClosedError {
@@ -75,6 +76,7 @@ func (e *ClosedError) admits(name string, c closure, rules manifest.Rules) bool 
 	if c.isKeptBy(here) {
 		return true
 	}
+	e.isNodeSilent = e.isNodeSilent || here.Readers == ""
 	folder := cmp.Or(c.folder, "/")
 	switch {
 	case c.readers == "":
@@ -100,10 +102,12 @@ func (e *ClosedError) Error() string {
 // advice names the folders, and the commands that close them.
 func (e *ClosedError) advice() string {
 	folders := slices.Sorted(maps.Keys(e.lacking))
+	why, then := "this wiki has no such rule. To keep them closed, run", "Then import again. To take those pages without a rule"
+	if e.isNodeSilent {
+		why, then = "the node does not tell its rules. Make sure that it has such as these", "Then"
+	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "the source closes %s to some readers, and this wiki has no such rule. "+
-		"To take those pages anyway, run erwik import with --with-private. To keep them closed, set the rules and import again:",
-		words.List(api.Map(folders, words.Quote)))
+	fmt.Fprintf(&b, "the source closes %s to some readers, and %s:", words.List(api.Map(folders, words.Quote)), why)
 	for _, folder := range folders[:min(len(folders), maxCommands)] {
 		who := api.ReadByAdmins
 		if e.lacking[folder] == api.ReadByUsers {
@@ -111,7 +115,7 @@ func (e *ClosedError) advice() string {
 		}
 		fmt.Fprintf(&b, "\n  erwik access set %s --read %s --write %s%s", words.Quote(folder), who, who, e.ruleFlags)
 	}
-	return b.String()
+	return b.String() + "\n" + then + ", run erwik import with --with-private"
 }
 
 // leaveOutClosed takes out of another engine's pages and files the closed ones that have no rule here. If nothing else

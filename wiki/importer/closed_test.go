@@ -18,7 +18,7 @@ func TestClosedPagesNeedRules(t *testing.T) {
 		source string
 		into   page.Name
 		here   manifest.Rules
-		want   string // the end of the refusal, or "" for none
+		want   string // a part of the refusal, or "" for none
 	}{
 		"public":               {api.ReadRule{Folder: "/", Readers: everyone}, "copy", "", nil, ""},
 		"no rule":              {api.ReadRule{Folder: "/", Readers: users}, "copy", "", manifest.NewRules(nil), "set / --read users --write users"},
@@ -31,7 +31,7 @@ func TestClosedPagesNeedRules(t *testing.T) {
 		"among other files":    {api.ReadRule{Folder: "HR", Readers: some}, ".", "", manifest.Rules{"/": users, "HR": some}, "set copy/HR --read admins --write admins"},
 		"a part of an export":  {api.ReadRule{Folder: "HR", Readers: some}, "copy/HR", "Staff", manifest.Rules{"/": users}, "set Staff --read admins --write admins"},
 		"a part with a rule":   {api.ReadRule{Folder: "HR", Readers: some}, "copy/HR", "Staff", manifest.Rules{"Staff": some}, ""},
-		"a node without rules": {api.ReadRule{Folder: "HR", Readers: users}, "copy", "", nil, "set HR --read users --write users"},
+		"a node of 0.8.0":      {api.ReadRule{Folder: "HR", Readers: users}, "copy", "", nil, "does not tell its rules"},
 		"an export of 0.8.0":   {api.ReadRule{}, "copy", "", manifest.Rules{"/": users, "HR": some}, "only admins may read"},
 		"and only admins read": {api.ReadRule{}, "copy", "Old", manifest.Rules{"/": users, "Old": admins}, ""},
 		"a readership to come": {api.ReadRule{Folder: "HR", Readers: "novel"}, "copy", "", manifest.Rules{"HR": some}, "set HR --read admins --write admins"},
@@ -49,7 +49,7 @@ func TestClosedPagesNeedRules(t *testing.T) {
 		if !refusal.admits(pay, im.closures.of(pay), c.here) {
 			got = refusal.Error()
 		}
-		if !strings.HasSuffix(got, c.want) || (got == "") != (c.want == "") {
+		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s: got the refusal %q, want %q", name, got, c.want)
 		}
 		im.Close()
