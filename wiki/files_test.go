@@ -458,7 +458,7 @@ func TestFileIsReadThrough(t *testing.T) {
 		t.Errorf("HEAD: %d, asked %d times", answer.Code, mesh.asked)
 	}
 	mesh.from, mesh.to = far, w.store
-	last := w.get("/-/files/a.txt", "Range", fmt.Sprintf("bytes=%d-", len(data)-10))
+	last := w.get("/-/files/a.txt?gps=keep", "Range", fmt.Sprintf("bytes=%d-", len(data)-10)) // a visitor's also needs the first chunk
 	if wantStatus(t, last, 206); last.Body.String() != string(data[len(data)-10:]) || mesh.asked != 2 {
 		t.Errorf("the last chunk: %q, asked %d times", last.Body, mesh.asked)
 	}

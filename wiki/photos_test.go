@@ -1,21 +1,42 @@
 package wiki_test
 
 import (
+	"archive/zip"
 	"bytes"
+	"encoding/binary"
+	"fmt"
 	"image"
 	"image/jpeg"
+	"io/fs"
 	"mime/multipart"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/erwik/erwik/internal/lib/geotag"
+	"github.com/erwik/erwik/storage"
 )
 
 const (
 	position = `exif:GPSLatitude="52,31N"`
 	// geotagged is the start of a JPEG with XMP.
 	geotagged = "\xff\xd8\xff\xe1\x00\x3dhttp://ns.adobe.com/xap/1.0/\x00<a " + position + "/>"
+	cleaned   = "\xff\xd8\xff\xe1\x00\x3dhttp://ns.adobe.com/xap/1.0/\x00<a                          />"
+	// heic has a position that cannot be removed.
+	heic = "\x00\x00\x00\x18ftypheic " + position
+
+	androidTag = "\xa9xyz\x00\x06\x15\xc7+5+13/"
+	freedTag   = "free\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00"
 )
+
+// videoWith returns an MP4 whose tag lies across the border of two chunks.
+func videoWith(tag string) string {
+	box := func(content string) string {
+		return string(binary.BigEndian.AppendUint32(nil, uint32(len(content)+4))) + content
+	}
+	return box("ftypmp42") + box("mdat"+strings.Repeat(".", storage.MaxChunk-50)) + box("moov"+box("udta"+box(tag)))
+}
 
 func TestPictureWithAWidthGetsACopy(t *testing.T) {
 	w := newWorld(t, nil)
@@ -49,10 +70,15 @@ func TestDamagedPictureHasStandIns(t *testing.T) {
 }
 
 func TestUploadOfAPosition(t *testing.T) {
-	const heic = "\x00\x00\x00\x18ftypheic " + position
-	cleaned := strings.Replace(geotagged, position, strings.Repeat(" ", len(position)), 1)
+	largePhoto := cleaned + strings.Repeat(" ", geotag.MaxBytes)
 	for _, c := range []struct{ file, gps, code, saved string }{
-		{geotagged, "", "", geotagged},
+		{geotagged, "", `"gps_removed":true`, cleaned},
+		{geotagged, "keep", "", geotagged},
+		{videoWith(androidTag), "", `"gps_removed":true`, videoWith(freedTag)},
+		{videoWith(androidTag), "ask", "gps_position", ""},
+		{heic, "", "gps_stays", ""},
+		{largePhoto, "", "", largePhoto},
+		{largePhoto, "remove", "gps_stays", ""},
 		{geotagged, "remove", "", cleaned},
 		{geotagged, "ask", "gps_position", ""},
 		{geotagged, "strip", "bad_request", ""},
@@ -64,10 +90,10 @@ func TestUploadOfAPosition(t *testing.T) {
 	} {
 		w := newWorld(t, nil)
 		wantBody(t, w.do("PUT", "/-/files/a?gps="+c.gps, c.file), c.code)
-		if got := w.get("/-/files/a"); c.saved == "" {
+		if got := w.get("/-/files/a?gps=keep"); c.saved == "" {
 			wantStatus(t, got, http.StatusNotFound)
 		} else if got.Body.String() != c.saved {
-			t.Errorf("gps=%s saves %q, want %q", c.gps, got.Body, c.saved)
+			t.Errorf("gps=%s saves %.100q, want %.100q", c.gps, got.Body, c.saved)
 		}
 	}
 }
@@ -99,44 +125,67 @@ func TestUncheckedUploadWarns(t *testing.T) {
 	}
 }
 
-func TestFormAsksAboutAPosition(t *testing.T) {
+func TestFormAsksAboutAPositionThatStays(t *testing.T) {
 	w := newWorld(t, nil)
-	send := func(base, gps string) *httptest.ResponseRecorder {
+	send := func(base, gps, content string) *httptest.ResponseRecorder {
 		var body strings.Builder // it takes everything
 		form := multipart.NewWriter(&body)
 		_ = form.WriteField("base", base)
 		_ = form.WriteField("gps", gps)
 		file, _ := form.CreateFormFile("file", "a.jpg")
-		_, _ = file.Write([]byte(geotagged))
+		_, _ = file.Write([]byte(content))
 		_ = form.Close()
 		return w.do("POST", "/-/files/a.jpg", body.String(), "Content-Type", form.FormDataContentType())
 	}
-	asked := send(w.putFile("a.jpg", "old", http.StatusCreated, ""), "ask")
-	wantBody(t, asked, "the photo has a GPS position")
+	asked := send(w.putFile("a.jpg", "old", http.StatusCreated, ""), "", heic)
+	wantBody(t, asked, "cannot remove the GPS position")
 	wantBody(t, w.get("/-/files/a.jpg"), "old")
-	wantStatus(t, send(field(t, asked, "base"), "remove"), http.StatusSeeOther)
-	if got := w.get("/-/files/a.jpg").Body.String(); len(got) != len(geotagged) || strings.Contains(got, position) {
-		t.Errorf("saved %q", got)
+	wantStatus(t, send(field(t, asked, "base"), "", geotagged), http.StatusSeeOther)
+	if got := w.get("/-/files/a.jpg?gps=keep").Body.String(); got != cleaned {
+		t.Errorf("saved %q, want %q", got, cleaned)
 	}
 }
 
-func TestFormWarnsOfAVideo(t *testing.T) {
+// worldWithPositions has files as a synced folder would bring them. Its requests come from another machine, without a login.
+func worldWithPositions(t *testing.T) *world {
 	w := newWorld(t, nil)
-	for _, c := range []struct {
-		name, gps string
-		warns     bool
-	}{{"a.mp4", "ask", true}, {"b.mp4", "remove", true}, {"c.mp4", "keep", false}, {"d.txt", "ask", false}} {
-		var body strings.Builder // it takes everything
-		form := multipart.NewWriter(&body)
-		_ = form.WriteField("gps", c.gps)
-		file, _ := form.CreateFormFile("file", c.name)
-		_, _ = file.Write([]byte("bytes"))
-		_ = form.Close()
-		response := w.do("POST", "/-/files/", body.String(), "Content-Type", form.FormDataContentType())
-		wantStatus(t, response, http.StatusSeeOther)
-		screen := w.get(response.Header().Get("Location")).Body.String()
-		if got := strings.Contains(screen, "does not check videos"); got != c.warns {
-			t.Errorf("%s with gps=%s: warned %v, want %v", c.name, c.gps, got, c.warns)
+	w.write("Trip", "Photos")
+	for name, file := range map[string]string{"a.jpg": geotagged, "b.mp4": videoWith(androidTag), "c.heic": heic} {
+		wantStatus(t, w.do("PUT", "/-/files/Trip/"+name+"?gps=keep", file), http.StatusCreated)
+	}
+	return w
+}
+
+func TestVisitorsGetNoPosition(t *testing.T) {
+	w := worldWithPositions(t)
+	for address, want := range map[string]string{"a.jpg": cleaned, "a.jpg?width=200": cleaned, "b.mp4": videoWith(freedTag)} {
+		if got := w.get("/-/files/Trip/" + address).Body.String(); got != want {
+			t.Errorf("%s ends in %q, want %q", address, got[max(0, len(got)-40):], want[len(want)-40:])
 		}
+	}
+	if got := w.get("/-/files/Trip/b.mp4", "Range", fmt.Sprintf("bytes=-%d", len(freedTag))).Body.String(); got != freedTag {
+		t.Errorf("the range is %q, want %q", got, freedTag)
+	}
+	wantStatus(t, w.get("/-/files/Trip/c.heic"), http.StatusForbidden)
+
+	tagOf := func(address string) string { return w.get(address).Header().Get("Etag") }
+	const photo = "/-/files/Trip/a.jpg"
+	wantStatus(t, w.get(photo, "If-None-Match", tagOf(photo)), http.StatusNotModified)
+	wantStatus(t, w.get(photo, "If-None-Match", tagOf(photo+"?gps=keep")), http.StatusOK) // a cache must not reuse the original
+}
+
+func TestVisitorsZipHasNoPosition(t *testing.T) {
+	body := worldWithPositions(t).get("/-/export/Trip").Body.Bytes()
+	archive, err := zip.NewReader(bytes.NewReader(body), int64(len(body)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"Trip/a.jpg": cleaned, "Trip/b.mp4": freedTag, "OMITTED.txt": "removed:\nTrip/c.heic\n"} {
+		if got, err := fs.ReadFile(archive, name); err != nil || !strings.HasSuffix(string(got), want) {
+			t.Errorf("%s is %.100q, %v; want the end %q", name, got, err, want)
+		}
+	}
+	if _, err := fs.Stat(archive, "Trip/c.heic"); err == nil {
+		t.Error("the zip has c.heic, want it left out")
 	}
 }

@@ -66,20 +66,6 @@ func TestBrowserSaysThatAVideoIsNotShown(t *testing.T) {
 	b.inspectShown("video-unshown")
 }
 
-func TestBrowserWarnsOfAVideo(t *testing.T) {
-	t.Parallel()
-	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
-	b.editor(n, "Trip")
-	b.dropFile("notes.txt", "text/plain", `"words"`)
-	b.awaitWritten("![[Trip/notes.txt]]")
-	b.await(`document.querySelector("[data-file-warning]").hidden`)
-	b.holdRequests("clip.mp4")
-	b.dropFile("clip.mp4", "video/mp4", `"pictures"`)
-	b.awaitText("erwik does not check videos for a GPS position. clip.mp4 may")
-	b.script(`release()`)
-	n.AwaitFile("Trip/clip.mp4", []byte("pictures"))
-}
-
 func TestBrowserOffersToReplaceAFile(t *testing.T) {
 	t.Parallel()
 	inBothEditors(t, func(t *testing.T, b *browser) {

@@ -94,17 +94,18 @@ func TestBrowserPreambleLoadsOrSaysSo(t *testing.T) {
 	}
 }
 
-func TestBrowserAsksAboutAPosition(t *testing.T) {
+func TestBrowserRemovesAPositionOrAsks(t *testing.T) {
 	t.Parallel()
 	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
 	b.editor(n, "Trip")
 	b.script(`
 		const jpeg = [new Uint8Array([255, 216, 255, 225, 0, 61]), 'http://ns.adobe.com/xap/1.0/\0<a exif:GPSLatitude="52,31N"/>'];
 		const files = new DataTransfer();
-		for (const name of ["removed.jpg", "kept.jpg", "cancelled.jpg"]) files.items.add(new File(jpeg, name));
+		files.items.add(new File(jpeg, "removed.jpg"));
+		for (const name of ["kept.gif", "cancelled.gif"]) files.items.add(new File(['GIF89a <a exif:GPSLatitude="52,31N"/>'], name));
 		document.querySelector("textarea").dispatchEvent(new DragEvent("drop", { dataTransfer: files, cancelable: true }));`)
-	for _, answer := range [][2]string{{"removed", "1"}, {"kept", "2"}, {"cancelled", "3"}} {
-		b.awaitText(answer[0] + ".jpg has a GPS position")
+	for _, answer := range [][2]string{{"kept", "1"}, {"cancelled", "2"}} {
+		b.awaitText(answer[0] + ".gif has a GPS position")
 		b.script(`document.querySelector("[data-file-question] button:nth-of-type(` + answer[1] + `)").click()`) // it scrolls away from a pointer
 	}
 	b.click(saveButton)
@@ -112,7 +113,7 @@ func TestBrowserAsksAboutAPosition(t *testing.T) {
 	if text := n.RawText("Trip"); strings.Count(text, "![[") != 2 {
 		t.Errorf("the page is %q", text)
 	}
-	for name, want := range map[string]bool{"removed.jpg": false, "kept.jpg": true} {
+	for name, want := range map[string]bool{"removed.jpg": false, "kept.gif": true} {
 		_, file, err := n.Do("GET", "/-/files/Trip/"+name, nil, nil)
 		if err != nil || strings.Contains(string(file), "GPSLatitude") != want {
 			t.Errorf("%s is %q, %v", name, file, err)

@@ -15,6 +15,8 @@ type SavedFile struct {
 	Size   int64         `json:"size"`
 	SHA256 string        `json:"sha256,omitempty"`
 	Link   string        `json:"link,omitempty"` // what stands in a wikilink: ![[Link]]
+	// GPSRemoved is whether the file was saved without the GPS position that it was sent with.
+	GPSRemoved bool `json:"gps_removed,omitempty"`
 	// Redirects is only for a new file.
 	Redirects Redirects `json:"redirects,omitzero"`
 }

@@ -29,13 +29,12 @@ const (
 	waitingBytes = 64 << 10
 )
 
-// fileContent reads a file, and gets missing chunks from other nodes. It implements io.ReadSeeker, and has at most one
-// chunk in memory.
+// fileContent reads a file, and gets missing chunks from other nodes. It implements io.ReaderAt for one caller at a
+// time, and has at most one chunk in memory.
 type fileContent struct {
 	ctx   context.Context
 	h     *Handler
 	v     *page.FileVersion
-	at    int64
 	until int64         // the last byte that the reader is expected to want
 	held  *limit.Holder // nil if the file is complete
 	// isPrefetch means that a browser asks for later use, and nobody has opened the file.
@@ -81,37 +80,25 @@ func (c *fileContent) closeChunk() {
 	c.chunk, c.stored = nil, nil
 }
 
-// Seek implements io.Seeker.
-func (c *fileContent) Seek(offset int64, whence int) (int64, error) {
-	switch whence {
-	case io.SeekCurrent:
-		offset += c.at
-	case io.SeekEnd:
-		offset += c.v.Manifest.Size
-	}
-	if offset < 0 {
-		return 0, errors.New("seek before the start of a file")
-	}
-	c.at = offset
-	return offset, nil
-}
+func (c *fileContent) whole() io.Reader { return io.NewSectionReader(c, 0, c.v.Manifest.Size) }
 
-// Read implements io.Reader.
-func (c *fileContent) Read(b []byte) (int, error) {
-	if c.at >= c.v.Manifest.Size {
-		return 0, io.EOF
+// ReadAt implements io.ReaderAt.
+func (c *fileContent) ReadAt(b []byte, offset int64) (n int, _ error) {
+	for n < len(b) {
+		at := offset + int64(n)
+		if at >= c.v.Manifest.Size {
+			return n, io.EOF
+		}
+		if err := c.open(int(at / storage.MaxChunk)); err != nil {
+			return n, err
+		}
+		read, err := c.chunk.ReadAt(b[n:], at%storage.MaxChunk)
+		n += read
+		if err != nil && (read == 0 || !errors.Is(err, io.EOF)) {
+			return n, err
+		}
 	}
-	index := int(c.at / storage.MaxChunk)
-	if err := c.open(index); err != nil {
-		return 0, err
-	}
-	from := c.at - int64(index)*storage.MaxChunk
-	n, err := c.chunk.ReadAt(b, from)
-	c.at += int64(n)
-	if errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return n, err
+	return n, nil
 }
 
 // open opens a chunk of the file. It fetches a missing chunk from other nodes.

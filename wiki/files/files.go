@@ -14,7 +14,6 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/erwik/erwik/internal/api"
-	"github.com/erwik/erwik/internal/lib/geotag"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/markdown"
@@ -104,6 +103,11 @@ func fileTag(v *page.FileVersion) string {
 	return `"` + hex.EncodeToString(sum[:16]) + `"`
 }
 
+// variantTag is the entity tag of something that is made of a revision.
+func variantTag(v *page.FileVersion, variant string) string {
+	return strings.TrimSuffix(fileTag(v), `"`) + "-" + variant + `"`
+}
+
 // sendUnchanged sets the entity tag of the named file. If the client has that version, it responds and returns true.
 func sendUnchanged(w http.ResponseWriter, r *http.Request, name page.FileName, etag string) bool {
 	w.Header()["Etag"] = []string{etag}
@@ -135,7 +139,15 @@ func policyOf(contentType string) string {
 // sendFile streams a file.
 func (h *Handler) sendFile(w http.ResponseWriter, r *http.Request, name page.FileName, v *page.FileVersion) error {
 	header := w.Header()
-	if sendUnchanged(w, r, name, fileTag(v)) {
+	patch, err := h.patchFor(w, r, v)
+	if err != nil {
+		return err
+	}
+	etag := fileTag(v)
+	if len(patch) > 0 {
+		etag = variantTag(v, "nogps")
+	}
+	if sendUnchanged(w, r, name, etag) {
 		return nil
 	}
 	content := h.openFile(w, r, v)
@@ -167,7 +179,7 @@ func (h *Handler) sendFile(w http.ResponseWriter, r *http.Request, name page.Fil
 		disposition = "inline"
 	}
 	header.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": name.Title()}))
-	http.ServeContent(w, r, "", time.Time{}, content)
+	http.ServeContent(w, r, "", time.Time{}, io.NewSectionReader(patch.Over(content), 0, v.Manifest.Size))
 	return nil
 }
 
@@ -225,17 +237,13 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkUpload(r.Context(), e, r.ContentLength); err != nil {
 		return err
 	}
-	gps := query.Get("gps")
-	saved, err := h.saveFile(w, r, &e, r.Body, choices{gps: gps, followsPage: query.Get("follow") == "true"})
+	saved, err := h.saveFile(w, r, &e, r.Body, choices{gps: query.Get("gps"), followsPage: query.Get("follow") == "true"})
 	if err != nil {
 		return err
 	}
 	name, m := e.Name, e.Manifest
 	if saved.WasErased {
 		api.AddWarning(w.Header(), erased.Warning)
-	}
-	if gps == "ask" && geotag.IsVideo(string(name)) { // after "remove", each unchecked file has a warning already
-		api.AddWarning(w.Header(), videoWarning)
 	}
 	status := http.StatusOK
 	var redirects api.Redirects
@@ -249,22 +257,28 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	}
 	return server.AnswerJSON(w, r, status, api.SavedFile{
 		Path: string(name), Commit: saved.Commit.Hash, Heads: saved.Heads, Redirects: redirects,
-		Size: m.Size, SHA256: hex.EncodeToString(m.SHA256[:]), Link: markdown.WikiTarget(string(name)),
+		Size: m.Size, SHA256: hex.EncodeToString(m.SHA256[:]), Link: markdown.WikiTarget(string(name)), GPSRemoved: saved.lostPosition,
 	})
 }
 
 // choices are what the sender of a file has decided beforehand.
 type choices struct {
-	gps         string // see screenPosition
+	gps         string // see screenUpload
 	followsPage bool   // see nameAfterUpload
 }
 
+// savedFile is the result of an upload.
+type savedFile struct {
+	page.Saved
+	lostPosition bool
+}
+
 // saveFile takes the bytes of a file in and saves it, after checkUpload. It sets the manifest and the final name in e.
-func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e *page.FileEdit, body io.Reader, chosen choices) (page.Saved, error) {
+func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e *page.FileEdit, body io.Reader, chosen choices) (savedFile, error) {
 	owner := h.pageAbove(e.Name)
-	stored, err := h.storeBytes(w, r, body, chosen.gps)
+	stored, lostPosition, err := h.storeBytes(w, r, e.Name, body, chosen.gps)
 	if err != nil {
-		return page.Saved{}, err
+		return savedFile{}, err
 	}
 	defer func() {
 		if err := stored.Release(); err != nil {
@@ -273,30 +287,37 @@ func (h *Handler) saveFile(w http.ResponseWriter, r *http.Request, e *page.FileE
 	}()
 	sender, err := h.AfterUpload(r)
 	if err != nil {
-		return page.Saved{}, err
+		return savedFile{}, err
 	}
 	now := &Handler{h.ViewOf(r, sender.Principal)}
 	isNew := len(e.Base) == 0 && e.Mode != page.OnTop // a base belongs to the old name
 	if e.Name, err = now.nameAfterUpload(w, e.Name, owner, chosen.followsPage && isNew); err != nil {
-		return page.Saved{}, err
+		return savedFile{}, err
 	}
 	e.Manifest = stored.Manifest()
-	return now.Save(w, r, func() (page.Saved, error) { return now.Pages.SaveFile(r.Context(), *e) })
+	saved, err := now.Save(w, r, func() (page.Saved, error) { return now.Pages.SaveFile(r.Context(), *e) })
+	return savedFile{saved, lostPosition}, err
 }
 
 // storeBytes reads body into the store. The caller releases the result.
-func (h *Handler) storeBytes(w http.ResponseWriter, r *http.Request, body io.Reader, gps string) (*storage.Upload, error) {
+func (h *Handler) storeBytes(w http.ResponseWriter, r *http.Request, name page.FileName, body io.Reader, gps string) (_ *storage.Upload, lostPosition bool, _ error) {
 	in := h.HoldBody(w, r, body)
 	defer in.Release()
 	if err := in.Grow(storage.MaxChunk); err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	warn := func(warning string) { api.AddWarning(w.Header(), warning) }
-	content, err := screenPosition(in, gps, r.ContentLength, warn)
+	content, err := screenUpload(in, gps, r.ContentLength)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	return h.receiver().Receive(r.Context(), content)
+	stored, err := h.receiver().Receive(r.Context(), content)
+	if err != nil {
+		return nil, false, err
+	}
+	if warning := content.warning(name); warning != "" {
+		api.AddWarning(w.Header(), warning)
+	}
+	return stored, content.hasRemoved(), nil
 }
 
 // fileBody marks the errors of a client that sends a file.

@@ -127,9 +127,6 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 	}
 	remarks = append(remarks, unsearched...)
 	remarks = append(remarks, screens.ErasedAgain(h.Lang, r)...)
-	if r.URL.Query().Has("unchecked") {
-		remarks = append(remarks, h.videoNotice())
-	}
 	if r.URL.Query().Has("redirects") {
 		remarks = append(remarks, h.redirectNotices(name)...)
 	}
@@ -249,9 +246,6 @@ func (h *Handler) uploadPart(w http.ResponseWriter, r *http.Request, name page.F
 	}
 	if saved.WasErased {
 		next += "&erased"
-	}
-	if isUncheckedVideo(e.Name, fields.Get("gps")) {
-		next += "&unchecked"
 	}
 	http.Redirect(w, r, next, http.StatusSeeOther)
 	return nil

@@ -1,112 +1,131 @@
 package files
 
 import (
-	"bufio"
-	"bytes"
 	"errors"
 	"io"
 	"net/http"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/geotag"
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/web"
 )
 
-// This file deals with the GPS position of a photo before it is saved, because history keeps every version.
+// This file removes the GPS position of a photo or video: before it is saved, because history keeps every version, and
+// before a visitor gets it.
 
-// The codes of the errors that refuse a photo.
+// The codes of the errors that refuse a file.
 const (
 	codePosition      = "gps_position"
-	codePositionStays = "gps_stays"
+	CodePositionStays = "gps_stays"
 )
 
-// screenPosition returns what to save of an upload. choice is "keep" or empty, "remove", or "ask". declared is
-// the length of the request, or -1. A photo stays in memory until in is released. warn is told of a file that passes unchecked.
-func screenPosition(in *limit.Body, choice string, declared int64, warn func(string)) (io.Reader, error) {
+// The values of the parameter gps. An upload without it loses its position, and is not told what went unchecked.
+const (
+	gpsKeep   = "keep"
+	gpsRemove = "remove"
+	gpsAsk    = "ask"
+)
+
+func errPosition() error {
+	return api.Refuse(http.StatusUnprocessableEntity, codePosition, "send gps=remove or gps=keep", "the file has a GPS position")
+}
+
+func errPositionStays() error {
+	return api.Refuse(http.StatusUnprocessableEntity, CodePositionStays, "remove it with another program, or send gps=keep",
+		"the GPS position cannot be removed from this file")
+}
+
+// screenedUpload reads what to save of an upload.
+type screenedUpload struct {
+	body     io.Reader
+	cleaned  *geotag.Reader // nil if the position is kept
+	choice   string
+	declared int64
+}
+
+// screenUpload applies choice, the parameter gps, to in. declared is the length of the request, or -1. The memory for a
+// photo stays taken until in is released.
+func screenUpload(in *limit.Body, choice string, declared int64) (*screenedUpload, error) {
+	u := &screenedUpload{body: &fileBody{in}, choice: choice, declared: declared}
 	switch choice {
-	case "", "keep":
-		return &fileBody{in}, nil
-	case "ask", "remove":
+	case gpsKeep:
+		return u, nil
+	case "", gpsAsk, gpsRemove:
 	default:
 		return nil, api.BadRequest("gps", "it must be keep, remove or ask")
 	}
-	body := bufio.NewReader(&fileBody{in})
-	head, err := body.Peek(geotag.HeadSize)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, err
+	u.cleaned = geotag.NewReader(u.body)
+	u.cleaned.Reserve = func(size int64) error {
+		if declared >= 0 {
+			size = min(size, declared)
+		}
+		return in.Grow(size + storage.MaxChunk)
 	}
-	if !geotag.IsPhoto(head) {
-		return body, applyChoice(head, choice, warn)
-	}
-	size := int64(geotag.MaxBytes)
-	if declared >= 0 {
-		size = min(size, declared)
-	}
-	if err := in.Grow(size + storage.MaxChunk); err != nil {
-		return nil, err
-	}
-	photo := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
-	if _, err := photo.ReadFrom(io.LimitReader(body, size)); err != nil {
-		return nil, err
-	}
-	if err := applyChoice(photo.Bytes(), choice, warn); err != nil {
-		_, _ = io.CopyN(io.Discard, body, max(declared, storage.MaxFile)) // a browser shows no response before it has sent everything
-		return nil, err
-	}
-	return io.MultiReader(photo, body), nil
+	return u, nil
 }
 
-func applyChoice(photo []byte, choice string, warn func(string)) error {
-	if choice == "ask" && !geotag.Has(photo) {
-		return nil
+// Read implements io.Reader.
+func (u *screenedUpload) Read(b []byte) (int, error) {
+	if u.cleaned == nil {
+		return u.body.Read(b)
 	}
-	err := geotag.Remove(photo)
-	if errors.Is(err, geotag.ErrUnchecked) {
-		warn(err.Error() + ". Nothing was removed; check it with another program")
-		return nil
-	}
-	if err != nil {
-		return &api.Error{
-			Status: http.StatusUnprocessableEntity, Code: codePositionStays,
-			Detail: i18n.Phrase("the GPS position cannot be removed from this file"),
-			Next:   i18n.Phrase("remove it with another program, or send gps=keep"),
-		}
-	}
-	if choice == "ask" {
-		return &api.Error{
-			Status: http.StatusUnprocessableEntity, Code: codePosition,
-			Detail: i18n.Phrase("the photo has a GPS position"), Next: i18n.Phrase("send gps=remove or gps=keep"),
-		}
-	}
-	return nil
-}
-
-// positionQuestion returns what the form says after an error of screenPosition, or "" for any other.
-func (h *Handler) positionQuestion(err error) string {
-	refusal, ok := errors.AsType[*api.Error](err)
+	n, err := u.cleaned.Read(b)
 	switch {
-	case ok && refusal.Code == codePosition:
-		return h.Lang.T("Not uploaded yet: the photo has a GPS position. Choose whether to remove or keep it, then choose the file again.")
-	case ok && refusal.Code == codePositionStays:
+	case errors.Is(err, geotag.ErrStays), u.choice == gpsRemove && errors.Is(u.cleaned.Unchecked(), geotag.ErrLargePhoto):
+		err = errPositionStays()
+	case u.choice == gpsAsk && u.hasRemoved():
+		err = errPosition()
+	default:
+		return n, err
+	}
+	_, _ = io.CopyN(io.Discard, u.body, max(u.declared, storage.MaxFile)) // a browser shows no response before it has sent everything
+	return 0, err
+}
+
+func (u *screenedUpload) hasRemoved() bool { return u.cleaned != nil && u.cleaned.HasRemoved() }
+
+// warning returns what a sender who has asked about the position should know after the end of the named file, or "".
+func (u *screenedUpload) warning(name page.FileName) string {
+	isOfInterest := u.choice == gpsRemove || u.choice == gpsAsk && geotag.IsVideo(string(name))
+	if !isOfInterest || u.cleaned.Unchecked() == nil {
+		return ""
+	}
+	return u.cleaned.Unchecked().Error() + ". Check it with another program"
+}
+
+// positionQuestion returns what the form says after an error of a screenedUpload, or "" for any other.
+func (h *Handler) positionQuestion(err error) string {
+	if refusal, ok := errors.AsType[*api.Error](err); ok && refusal.Code == CodePositionStays {
 		return h.Lang.T("Not uploaded yet: erwik cannot remove the GPS position from this file. Use another program for that, or choose to keep it.")
 	}
 	return ""
 }
 
-// videoWarning is for a client that has sent a video with gps=ask, and so expects to hear of a position.
-const videoWarning = "a video cannot be checked for a GPS position, and keeps any that it has"
-
-// isUncheckedVideo reports whether a file is a video whose sender cares about its position. choice is as for screenPosition.
-func isUncheckedVideo(name page.FileName, choice string) bool {
-	return (choice == "ask" || choice == "remove") && geotag.IsVideo(string(name))
-}
-
-// videoNotice is videoWarning for the screen that follows the upload form.
-func (h *Handler) videoNotice() web.Notice {
-	text := h.Lang.T("erwik does not check videos for a GPS position. This one may tell its readers where it was taken.")
-	return web.Notice{Class: "warn", Text: text}
+// patchFor returns what to overwrite in v for the sender of r. With gps=keep, by which a program asks for the stored
+// bytes, it refuses a file that it would change.
+func (h *Handler) patchFor(w http.ResponseWriter, r *http.Request, v *page.FileVersion) (geotag.Patch, error) {
+	if !h.HidesPositions(r) || r.Method == http.MethodHead && v.Missing > 0 { // HEAD fetches nothing from other nodes
+		return nil, nil
+	}
+	wantsExact := r.URL.Query().Get("gps") == gpsKeep
+	if wantsExact && !h.Principal.Accounts && h.Guard.Identify(r).Can(authz.Edit) { // such a wiki has no login to ask for
+		return nil, nil
+	}
+	content := h.openFile(w, r, v)
+	defer content.Close()
+	if v.Manifest.Size > geotag.MaxBytes { // of a video, only a few chunks are needed
+		content.until = 0
+	}
+	patch, err := h.Positions.Find(r.Context(), v, content)
+	if errors.Is(err, geotag.ErrStays) || wantsExact && len(patch) > 0 {
+		return nil, api.Refuse(http.StatusForbidden, CodePositionStays, "log in to get it",
+			"the file has a GPS position, which visitors and guests do not get")
+	}
+	if len(patch) > 0 {
+		api.AddWarning(w.Header(), "visitors and guests get this file without its GPS position")
+	}
+	return patch, err
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
@@ -26,7 +25,7 @@ func (h *Handler) sendThumbnail(w http.ResponseWriter, r *http.Request, name pag
 	}
 	content := h.openFile(w, r, v)
 	defer content.Close()
-	small, err := h.Thumbnails.Of(r.Context(), v, content)
+	small, err := h.Thumbnails.Of(r.Context(), v, content.whole())
 	switch {
 	case errors.Is(err, thumbnail.ErrUnusable):
 		w.Header().Del("Etag") // a less busy node may succeed
@@ -51,12 +50,12 @@ func (h *Handler) sendSized(w http.ResponseWriter, r *http.Request, name page.Fi
 	if width == 0 {
 		return h.sendFile(w, r, name, v)
 	}
-	if sendUnchanged(w, r, name, strings.TrimSuffix(fileTag(v), `"`)+"-"+strconv.Itoa(width)+`"`) {
+	if sendUnchanged(w, r, name, variantTag(v, strconv.Itoa(width))) {
 		return nil
 	}
 	content := h.openFile(w, r, v)
 	defer content.Close()
-	small, err := h.Thumbnails.Copy(r.Context(), v, content, width)
+	small, err := h.Thumbnails.Copy(r.Context(), v, content.whole(), width)
 	if errors.Is(err, thumbnail.ErrUnusable) {
 		return h.sendFile(w, r, name, v)
 	}

@@ -8,6 +8,7 @@ package ui
 import (
 	"cmp"
 	"errors"
+	"io"
 	"mime"
 	"net/http"
 	"path"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/geotag"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/limit"
@@ -111,8 +113,7 @@ func (r request) sendZip(zips *limit.Requests) error {
 	if !all.gaps.isEmpty() && r.Query("partial") != "1" {
 		return r.ask(all.gaps)
 	}
-	note := all.omitted.note(r.view.Lang)
-	if note != "" {
+	if all.omitted.note(r.view.Lang) != "" {
 		r.Warn("the zip lacks files; " + noteFile + " in it names them")
 	}
 	r.nameFile("application/zip", ".zip")
@@ -120,11 +121,21 @@ func (r request) sendZip(zips *limit.Requests) error {
 		return nil
 	}
 	r.W.WriteHeader(http.StatusOK)
-	if err := all.writeZip(r.W, note, check); err != nil {
+	if err := all.writeZip(r.W, r.view.Lang, check, r.patchFinder()); err != nil {
 		r.view.Log.Info("an export has ended early", "err", err)
 		panic(http.ErrAbortHandler) // so that the browser reports a failed download
 	}
 	return nil
+}
+
+// patchFinder returns how the reader's zip loses GPS positions.
+func (r request) patchFinder() patchFinder {
+	if !r.view.HidesPositions(r.R) {
+		return func(*page.FileVersion, io.ReaderAt) (geotag.Patch, error) { return nil, nil }
+	}
+	return func(v *page.FileVersion, file io.ReaderAt) (geotag.Patch, error) {
+		return r.view.Positions.Find(r.Context(), v, file)
+	}
 }
 
 // checkOfAccess returns a function that fails once the reader may no longer get what they may get now.

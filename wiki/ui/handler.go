@@ -38,6 +38,8 @@ type caches struct {
 
 	// Thumbnails makes the small pictures of the list of files, and the copies of photos for pages.
 	Thumbnails *thumbnail.Maker
+	// Positions knows what to overwrite in the photos and videos that visitors get.
+	Positions *Positions
 }
 
 // New returns the user interface of a wiki with this name, "erwik" if empty. cacheBytes
@@ -55,6 +57,7 @@ func New(s *server.Server, site string, cacheBytes int) (*Handler, error) {
 		articleCache: reading.NewCache(viewCacheFactor * cacheBytes),
 		historyCache: history.NewCache(),
 		Thumbnails:   thumbnail.NewMaker(s.Store, openThumbnails(s)),
+		Positions:    newPositions(),
 	}}
 	s.Pages.Erasures().OnChange(h.dropContents)
 	s.ShowError = h.showError

@@ -16,7 +16,8 @@ const noteFile = "OMITTED.txt"
 // omissions names the files that a zip lacks, by the reason.
 type omissions struct {
 	absent, conflicts, excess []string
-	hasMore                   bool // there are too many to name
+	withPosition              []string // for a visitor
+	hasMore                   bool     // there are too many to name
 }
 
 // addUnlinked adds files, to which no page of the zip links. If they exceed the limits, it adds none, since an arbitrary
@@ -88,6 +89,7 @@ func (o omissions) note(lang i18n.Language) string {
 	add(lang.T("The export lacks these files, which are missing at this node:"), o.absent)
 	add(lang.T("The export lacks these files, which are in conflict:"), o.conflicts)
 	add(lang.T("The export lacks these files, which would make it too large:"), o.excess)
+	add(lang.T("The export lacks these files, whose GPS position cannot be removed:"), o.withPosition)
 	if o.hasMore {
 		sections = append(sections, lang.T("And more.")+"\n")
 	}

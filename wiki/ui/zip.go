@@ -6,12 +6,16 @@ import (
 	"compress/flate"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"path"
 	"time"
 
 	"github.com/erwik/erwik/internal/lib/filesys"
+	"github.com/erwik/erwik/internal/lib/geotag"
+	"github.com/erwik/erwik/internal/lib/i18n"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/manifest"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
@@ -36,9 +40,12 @@ type usedPath struct {
 	isDirectory bool
 }
 
-// writeZip writes what the command export would write into a folder, and note as noteFile unless it is empty. check is
-// asked before each page and file.
-func (c *contents) writeZip(w io.Writer, note string, check func(name string) error) error {
+// patchFinder returns what to overwrite in a revision, or [geotag.ErrStays] to leave it out.
+type patchFinder func(v *page.FileVersion, file io.ReaderAt) (geotag.Patch, error)
+
+// writeZip writes what the command export would write into a folder, and noteFile in the language lang if anything is
+// omitted. check is asked before each page and file.
+func (c *contents) writeZip(w io.Writer, lang i18n.Language, check func(name string) error, findPatch patchFinder) error {
 	a := &archive{zip: zip.NewWriter(w), wiki: c.wiki, check: check, paths: map[string]usedPath{}}
 	a.compressors = map[int]*flate.Writer{}
 	a.zip.RegisterCompressor(zip.Deflate, a.compressor)
@@ -49,11 +56,14 @@ func (c *contents) writeZip(w io.Writer, note string, check func(name string) er
 		}
 	}
 	for _, f := range c.files {
-		if err := a.addFile(f); err != nil {
+		err := a.addFile(f, findPatch)
+		if errors.Is(err, geotag.ErrStays) {
+			c.omitted.withPosition = append(c.omitted.withPosition, string(f.Name))
+		} else if err != nil {
 			return err
 		}
 	}
-	if note != "" {
+	if note := c.omitted.note(lang); note != "" {
 		if err := a.addText(a.claimPath(noteFile), []byte(note)); err != nil {
 			return err
 		}
@@ -76,29 +86,64 @@ func (a *archive) addPage(p *page.Page) error {
 }
 
 // addFile does not compress, because most attachments are compressed already.
-func (a *archive) addFile(f *page.File) error {
+func (a *archive) addFile(f *page.File, findPatch patchFinder) error {
+	file := &storedFile{store: a.wiki.Store, manifest: f.Shown.Manifest}
+	defer file.close()
+	patch, err := findPatch(f.Shown, file)
+	if err != nil {
+		return err
+	}
 	entry := manifest.Entry{
 		Path: f.Name.Disk(), Name: string(f.Name), Kind: manifest.Attachment, Heads: f.Heads,
 		Author: f.Shown.Author.Name, Time: f.Shown.Author.When().UTC(),
 	}
 	return a.add(server.ShownPath(f.Shown.Path), entry, flate.NoCompression, func(w io.Writer) error {
-		for index := range f.Shown.Manifest.Chunks {
-			if err := a.copyChunk(w, f.Shown, index); err != nil {
-				return err
-			}
-		}
-		return nil
+		_, err := io.CopyN(w, io.NewSectionReader(patch.Over(file), 0, file.manifest.Size), file.manifest.Size)
+		return err
 	})
 }
 
-func (a *archive) copyChunk(w io.Writer, v *page.FileVersion, index int) error {
-	chunk, err := a.wiki.Store.OpenChunk(v.Manifest.Chunks[index])
-	if err != nil {
-		return err
+// storedFile reads a file whose chunks this node has. It keeps the last chunk open, because opening one hashes it.
+type storedFile struct {
+	store    server.ViewStore
+	manifest *storage.Manifest
+	index    int
+	chunk    *storage.Chunk
+}
+
+// ReadAt implements io.ReaderAt for one caller at a time.
+func (f *storedFile) ReadAt(b []byte, offset int64) (n int, _ error) {
+	for n < len(b) {
+		at := offset + int64(n)
+		if at >= f.manifest.Size {
+			return n, io.EOF
+		}
+		if err := f.open(int(at / storage.MaxChunk)); err != nil {
+			return n, err
+		}
+		read, err := io.NewSectionReader(f.chunk, 0, f.chunk.Size).ReadAt(b[n:], at%storage.MaxChunk)
+		n += read
+		if err != nil && (read == 0 || !errors.Is(err, io.EOF)) {
+			return n, err
+		}
 	}
-	defer chunk.Close()
-	_, err = io.CopyN(w, io.NewSectionReader(chunk, 0, chunk.Size), int64(v.Manifest.ChunkSize(index)))
+	return n, nil
+}
+
+func (f *storedFile) open(index int) (err error) {
+	if f.chunk == nil || f.index != index {
+		f.close()
+		f.index = index
+		f.chunk, err = f.store.OpenChunk(f.manifest.Chunks[index])
+	}
 	return err
+}
+
+func (f *storedFile) close() {
+	if f.chunk != nil {
+		_ = f.chunk.Close() // nothing was written
+		f.chunk = nil
+	}
 }
 
 // add writes a page or file, to which the access rules of a name apply.

@@ -3,6 +3,7 @@ package geotag
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 )
@@ -12,6 +13,8 @@ import (
 type Reader struct {
 	// Reserve, if not nil, is called before the reader holds up to so many bytes in memory. Its error ends the reading.
 	Reserve func(size int64) error
+	// IsStrict makes Read fail with [ErrUnchecked] for a file that may keep a position, before its last byte at the latest.
+	IsStrict bool
 
 	in         *bufio.Reader
 	parts      splitter
@@ -35,6 +38,9 @@ func (r *Reader) Unchecked() error { return r.parts.doubt() }
 func (r *Reader) Read(b []byte) (int, error) {
 	for r.err == nil {
 		n, err := r.current.Read(b)
+		if r.err = r.refusal(); r.err != nil {
+			break
+		}
 		if !errors.Is(err, io.EOF) {
 			r.err = err
 			return n, err
@@ -45,6 +51,18 @@ func (r *Reader) Read(b []byte) (int, error) {
 		r.current, r.err = r.nextPart()
 	}
 	return 0, r.err
+}
+
+// refusal returns why a strict reader must stop, or nil.
+func (r *Reader) refusal() error {
+	if !r.IsStrict {
+		return nil
+	}
+	_, err := r.in.Peek(1)
+	if errors.Is(err, io.EOF) {
+		return r.parts.doubt()
+	}
+	return cmp.Or(err, r.parts.unchecked)
 }
 
 func (r *Reader) nextPart() (io.Reader, error) {

@@ -99,6 +99,11 @@ func TestOtherFilesPassUnchecked(t *testing.T) {
 		if got != file || !errors.Is(unchecked, ErrUnchecked) || err != nil {
 			t.Errorf("%s: unchanged: %t, %v, %v; want it unchanged and unchecked", name, got == file, unchecked, err)
 		}
+		strict := NewReader(strings.NewReader(file))
+		strict.IsStrict = true
+		if read, err := io.Copy(io.Discard, strict); !errors.Is(err, ErrUnchecked) || read > 0 && read == int64(len(file)) {
+			t.Errorf("%s: a strict reader gives %d bytes and %v; want fewer than %d, and %v", name, read, err, len(file), ErrUnchecked)
+		}
 	}
 }
 

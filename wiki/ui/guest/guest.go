@@ -91,6 +91,9 @@ func (h handler) refuse(c route.Call, err error) error {
 	if problem.Status >= http.StatusInternalServerError {
 		advice = lang.T("This node cannot show it at present. Try again in a moment.")
 	}
+	if problem.Code == files.CodePositionStays {
+		advice = lang.T("The file has a GPS position that erwik cannot remove, so guests do not get it.")
+	}
 	show := screens.Guest{Chrome: &web.Chrome{Title: lang.T("This link does not work"), Brand: h.site.NodeInfo.Brand()}, Advice: advice}
 	return screens.Respond(c.W, c.R, problem.Status, h.site.Web.In(lang), show)
 }

@@ -58,11 +58,9 @@ function acceptFiles(form, editor, mark, fail) {
     return choice;
   }
 
-  /** askAboutPosition resolves to what becomes of a photo's GPS position. @param {File} file @param {boolean} canRemove */
-  function askAboutPosition(file, canRemove) {
-    const keep = ["keep", tr("Keep the position")], remove = ["remove", tr("Remove the position")];
-    if (canRemove) return ask(tr("%s has a GPS position, which tells its readers where it was taken.", file.name), [remove, keep]);
-    return ask(tr("%s has a GPS position, which erwik cannot remove from this file.", file.name), [keep]);
+  /** @param {File} file */
+  function askToKeepPosition(file) {
+    return ask(tr("%s has a GPS position, which erwik cannot remove from this file.", file.name), [["keep", tr("Keep the position")]]);
   }
 
   /** @param {string} path */
@@ -88,12 +86,6 @@ function acceptFiles(form, editor, mark, fail) {
     return paths.size === 1 && !paths.has(form.dataset.uploads + name) ? String([...paths][0]) : "";
   }
 
-  /** warnOfVideo does not wait for the node's warning: the writer can still cancel, and may have saved and left by then. @param {File} file */
-  function warnOfVideo(file) {
-    const words = tr("erwik does not check videos for a GPS position. %s may tell its readers where it was taken.", file.name);
-    showBar(form, "file-warning", words, button(tr("Close"), () => showBar(form, "file-warning", "")));
-  }
-
   /** fixName resolves to the folder for the files of a new page, whose name then stays. It is "" while the title gives none. */
   async function fixName() {
     const title = fieldOf(form, "title").value, folder = (await askForName(form))?.dataset.uploads;
@@ -112,12 +104,11 @@ function acceptFiles(form, editor, mark, fail) {
     const shown = isPasted ? "" : await shownElsewhere(name + ending);
     const aboutShown = shown ? await askToReplace(shown) : "both";
     if (!aboutShown) return null;
-    let gps = "ask", base = aboutShown === "replace" ? "current" : "", tries = 1;
+    let gps = "", base = aboutShown === "replace" ? "current" : "", tries = 1;
     for (;;) {
       const folder = await presentFolder();
       if (folder === "" && namingOf(form)) return refuse(file, tr("the page needs a title of its own first."));
       if (folder === undefined) return refuse(file, tr("files cannot be added offline."));
-      if (file.type.startsWith("video/")) warnOfVideo(file);
       const suffix = tries === 1 ? "" : tries < 4 ? "-" + tries : "-" + now() + "-" + tries;
       const isShown = base === "current", path = isShown ? shown : folder + name + suffix + ending;
       const query = new URLSearchParams({ author: fieldOf(form, "author").value, gps, base, follow: "true" });
@@ -130,8 +121,8 @@ function acceptFiles(form, editor, mark, fail) {
         if (!choice) return null;
         base = choice === "replace" ? about.heads.join() : "";
         if (choice === "both") tries++;
-      } else if (about?.code === "gps_position" || about?.code === "gps_stays") {
-        gps = await askAboutPosition(file, about.code === "gps_position");
+      } else if (about?.code === "gps_stays") {
+        gps = await askToKeepPosition(file);
         if (!gps) return null;
       } else if (response?.ok && about) {
         sayUploaded(about, response.headers.get("Erwik-Warning"));
@@ -142,11 +133,12 @@ function acceptFiles(form, editor, mark, fail) {
     }
   }
 
-  /** @param {{path: string, redirects?: {pages?: string[]}}} saved @param {string | null} warning */
-  function sayUploaded({ path, redirects }, warning) {
+  /** @param {{path: string, gps_removed?: boolean, redirects?: {pages?: string[]}}} saved @param {string | null} warning */
+  function sayUploaded({ path, gps_removed: lostPosition, redirects }, warning) {
     const redirected = redirects?.pages?.join(", ");
     if (warning) say(form, tr("Uploaded %s.", path) + " (" + decodeURIComponent(warning) + ")");
     else if (redirected) say(form, tr("Uploaded %s. It takes the place of another file in: %s", path, redirected));
+    else if (lostPosition) say(form, tr("Uploaded %s without its GPS position.", path));
     else say(form, tr("Uploaded %s.", path));
   }
 

@@ -2,7 +2,6 @@ package pagecmd
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -32,19 +31,19 @@ func (a app) fileCommand() *cobra.Command {
 }
 
 // sendFile uploads body as the named attachment if method is PUT, and deletes that attachment if it is DELETE. length
-// is the size of body, or -1 if that is unknown. e has the author, summary and base of the change.
-func (a app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, e *editFlags) (s api.SavedFile, raw json.RawMessage, err error) {
-	return apiclient.Do[api.SavedFile](ctx, a.API(), apiclient.Request{Method: method, Path: cli.FilePath(name), Query: e.query(), Body: body, Length: length, ContentType: "application/octet-stream"})
+// is the size of body, or -1 if that is unknown. query has the author, summary and base of the change.
+func (a app) sendFile(ctx context.Context, method, name string, body io.Reader, length int64, query url.Values) (s api.SavedFile, raw json.RawMessage, err error) {
+	return apiclient.Do[api.SavedFile](ctx, a.API(), apiclient.Request{Method: method, Path: cli.FilePath(name), Query: query, Body: body, Length: length, ContentType: "application/octet-stream"})
 }
 
 // uploadFile is sendFile for PUT, with a progress bar.
-func (a app) uploadFile(ctx context.Context, name string, body io.Reader, length int64, e *editFlags) (api.SavedFile, json.RawMessage, error) {
+func (a app) uploadFile(ctx context.Context, name string, body io.Reader, length int64, query url.Values) (api.SavedFile, json.RawMessage, error) {
 	if length == 0 { // a bar needs something to count
-		return a.sendFile(ctx, http.MethodPut, name, body, length, e)
+		return a.sendFile(ctx, http.MethodPut, name, body, length, query)
 	}
 	bar := a.ByteProgress(length, "uploading")
 	defer bar.Finish()
-	saved, raw, err := a.sendFile(ctx, http.MethodPut, name, io.TeeReader(body, bar), length, e)
+	saved, raw, err := a.sendFile(ctx, http.MethodPut, name, io.TeeReader(body, bar), length, query)
 	if err != nil && ctx.Err() != nil {
 		err = errors.New("the upload was cancelled; the node keeps nothing of an incomplete file")
 	}
@@ -67,7 +66,7 @@ Uploads and imports do not need it. Git does not carry files above 64 MiB.`,
 
 func (a app) filePut() *cobra.Command {
 	var e editFlags
-	var allowEmpty, removeGPS bool
+	var allowEmpty, keepGPS, removeGPS bool
 	c := a.addEditFlags(&e, a.AsClient(&cobra.Command{
 		Use: "put PATH [FILE]", Short: "Upload a file from disk or standard input", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -96,52 +95,30 @@ func (a app) filePut() *cobra.Command {
 				}
 				body = file
 			}
-			body, hasPosition, err := screenPhoto(body, removeGPS)
-			if errors.Is(err, geotag.ErrUnchecked) {
-				return fmt.Errorf("nothing was saved: %w\n  Check it with another program, then upload it without --remove-gps", err)
+			query := e.query()
+			cleaned := geotag.NewReader(body) // here, so that the position never leaves this machine
+			cleaned.IsStrict = removeGPS
+			if keepGPS {
+				query.Set("gps", "keep")
+			} else {
+				body = cleaned
 			}
+			s, raw, err := a.uploadFile(c.Context(), args[0], body, length, query)
 			if err != nil {
-				return fmt.Errorf("nothing was saved: %w", err)
+				return explainPosition(cleaned, err)
 			}
-			s, raw, err := a.uploadFile(c.Context(), args[0], body, length, &e)
-			if err != nil {
-				return err
-			}
-			if hasPosition {
-				a.PrintWarnings([]string{s.Path + " has a GPS position, which its history keeps. To upload a JPEG, PNG or WebP without it, add --remove-gps"})
-			}
-			if geotag.IsVideo(s.Path) {
-				a.PrintWarnings([]string{s.Path + " was not checked for a GPS position. A video keeps any that it has; look with a program such as ExifTool"})
+			if cleaned.HasRemoved() && !removeGPS {
+				a.PrintWarnings([]string{s.Path + " was saved without its GPS position; --keep-gps keeps that"})
 			}
 			a.warnOfRedirects(s.Path, s.Redirects)
 			return a.Print(raw, "saved %s %s, %s\n", s.Path, cli.ShortHash(&s.Commit), words.Count(s.Size, "byte"))
 		},
 	}))
 	c.Flags().BoolVar(&allowEmpty, "allow-empty", false, "save the file even if standard input is empty")
-	c.Flags().BoolVar(&removeGPS, "remove-gps", false, "upload a photo without its GPS position, or fail if that cannot be removed")
+	c.Flags().BoolVar(&keepGPS, "keep-gps", false, "keep the GPS position of a photo or video")
+	c.Flags().BoolVar(&removeGPS, "remove-gps", false, "also refuse a file that cannot be checked for a GPS position, such as a PDF")
+	c.MarkFlagsMutuallyExclusive("keep-gps", "remove-gps")
 	return c
-}
-
-// screenPhoto checks a file for a photo's GPS position before an upload. It returns the content to upload, and whether
-// that still has a position. With removeGPS it wipes the position without changing the length, and fails for a file
-// whose format does not allow that. This is done in the client, so that the position never leaves this machine.
-func screenPhoto(file io.Reader, removeGPS bool) (upload io.Reader, hasPosition bool, err error) {
-	in := bufio.NewReader(file)
-	head, err := in.Peek(geotag.HeadSize)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, false, err
-	}
-	if !geotag.IsPhoto(head) {
-		if removeGPS { // a video can have a position, too
-			return nil, false, geotag.Remove(head)
-		}
-		return in, false, nil
-	}
-	photo, err := io.ReadAll(io.LimitReader(in, geotag.MaxBytes))
-	if err == nil && removeGPS {
-		err = geotag.Remove(photo)
-	}
-	return io.MultiReader(bytes.NewReader(photo), in), geotag.Has(photo), err
 }
 
 func (a app) fileMove() *cobra.Command {
@@ -232,7 +209,7 @@ func (a app) fileRemove() *cobra.Command {
 	return a.addEditFlags(&e, a.AsClient(&cobra.Command{
 		Use: "rm PATH", Short: "Delete a file; its history stays, so this frees no space", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			s, raw, err := a.sendFile(c.Context(), http.MethodDelete, args[0], nil, 0, &e)
+			s, raw, err := a.sendFile(c.Context(), http.MethodDelete, args[0], nil, 0, e.query())
 			if err != nil {
 				return err
 			}
