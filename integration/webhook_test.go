@@ -44,6 +44,7 @@ func TestWebhookCommands(t *testing.T) {
 	n.WantOutput(0, `page.changed +Second +.*status 400: too \[2Jlate`, "webhook", "refused", chat)
 	n.WantOutput(0, "queued", "webhook", "resend", chat)
 	n.AwaitOutput("status 400", "webhook", "ls")
-	n.WantOutput(0, "warning: the webhook "+chat+" still sends .* to chat.invalid;",
+	all := add("http://chat.invalid", "--skip-closed=false")
+	n.WantOutput(0, "warning: the webhook "+all+" still sends .* to chat.invalid;",
 		"access", "set", "HR", "--read", "admins", "--write", "admins", "--yes")
 }

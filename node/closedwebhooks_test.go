@@ -30,9 +30,8 @@ func TestWebhookOfClosedFoldersIsNamed(t *testing.T) {
 	address, pages := pagesOfEvents(t)
 	o := newOffice(t, Config{})
 	o.operator.restrict("Team/Pay", "hana", "hana")
-	request := fmt.Sprintf(`{"url": %q, "folder": "Team"}`, address)
+	request := fmt.Sprintf(`{"url": %q, "folder": "Team", "with_closed": true}`, address)
 	hook := decoded[api.Webhook](t, o.root.want(200, "POST", "webhooks", request, "closed folders", ": Team/Pay"))
-	o.operator.want(200, "GET", "doctor", "", hook.ID, "--skip-closed")
 	o.hana.create("Team/Pay/May", "text")
 	if got := receive(t, pages); got != "Team/Pay/May" {
 		t.Errorf("the webhook got %s", got)
@@ -47,7 +46,7 @@ func TestWebhookSkipsClosedFolders(t *testing.T) {
 	t.Parallel()
 	address, pages := pagesOfEvents(t)
 	o := newOffice(t, Config{})
-	hook := decoded[api.Webhook](t, o.root.want(200, "POST", "webhooks", fmt.Sprintf(`{"url": %q, "skip_closed": true}`, address)))
+	hook := decoded[api.Webhook](t, o.root.want(200, "POST", "webhooks", fmt.Sprintf(`{"url": %q}`, address)))
 	o.operator.restrict("Later", "hana", "hana")
 	o.hana.create("HR/Case", "text")
 	o.hana.comment("HR/Case", "text", "")
@@ -60,10 +59,24 @@ func TestWebhookSkipsClosedFolders(t *testing.T) {
 	o.root.want(200, "GET", "access/audit", "", "added the webhook "+hook.ID)
 	for _, older := range []string{"webhook", "chat-webhook"} {
 		err := o.root.node.store.RecordCommits(format.RecordFolder(older), func(r storage.Revision, _ []byte) error {
-			return fmt.Errorf("an older node would read %s", r.Path)
+			return fmt.Errorf("release 0.8.0 would not filter %s", r.Path)
 		})
 		if err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+func TestWebhookHearsWhatTheReadersOfItsFolderMay(t *testing.T) {
+	t.Parallel()
+	address, pages := pagesOfEvents(t)
+	o := newOffice(t, Config{})
+	o.operator.restrict("HR/Board", "admins", "admins")
+	o.root.want(400, "POST", "webhooks", fmt.Sprintf(`{"url": %q, "skip_closed": true, "with_closed": true}`, address))
+	o.root.want(200, "POST", "webhooks", fmt.Sprintf(`{"url": %q, "folder": "HR"}`, address))
+	o.root.create("HR/Board/Pay", "text")
+	o.root.create("HR/Case", "text")
+	if got := receive(t, pages); got != "HR/Case" {
+		t.Errorf("the webhook got %s first, want HR/Case", got)
 	}
 }

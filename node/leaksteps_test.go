@@ -325,7 +325,7 @@ func (s *leakStep) addWebhook() {
 	}))
 	s.t.Cleanup(receiver.Close)
 	folders := []string{"/", "Da", "Db", "Dc", "/", "Dd"}
-	request := fields{"url": receiver.URL, "folder": folders[len(s.hooks)%len(folders)], "skip_closed": len(s.hooks) == 0}
+	request := fields{"url": receiver.URL, "folder": folders[len(s.hooks)%len(folders)], "with_closed": len(s.hooks) > 0}
 	hook.Webhook = decoded[api.Webhook](s.t, s.mustCall("POST", "webhooks", request))
 	s.hooks = append(s.hooks, hook)
 }

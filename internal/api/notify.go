@@ -17,8 +17,10 @@ type WebhookRequest struct {
 	URL    string `json:"url" jsonschema:"required"`
 	Folder string `json:"folder,omitempty"` // empty: the whole wiki
 	Format string `json:"format,omitempty"` // empty: json
-	// SkipClosed leaves out the pages that some readers of the top of the wiki may not read.
+	// SkipClosed leaves out the pages that some readers of the folder may not read. So does its absence.
 	SkipClosed bool `json:"skip_closed,omitempty"`
+	// WithClosed asks for those pages too.
+	WithClosed bool `json:"with_closed,omitempty"`
 }
 
 // Webhook is an address that gets each [Activity] in a folder.
@@ -28,6 +30,7 @@ type Webhook struct {
 	Folder     string `json:"folder"`
 	Format     string `json:"format"`
 	SkipClosed bool   `json:"skip_closed,omitempty"`
+	WithClosed bool   `json:"with_closed,omitempty"`
 	// Secret and Warnings are only in the response that creates it.
 	Secret   string   `json:"secret,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`

@@ -75,7 +75,6 @@ func (s *Sender) Findings() (all []api.Finding) {
 		users := api.Map(blocked, func(q queue) string { return s.describe(q.recipient) })
 		add(api.LevelAct, fmt.Sprintf("mail to %s is refused, and kept: %s", words.List(users), blocked[0].Last), mendMail)
 	}
-	s.examineClosed(add)
 	if time.Since(t.droppedAt) < dropMemory {
 		add(api.LevelNote, fmt.Sprintf("%d were dropped as too many or too old, the last %s ago", t.dropped, words.Duration(time.Since(t.droppedAt))),
 			"the log names their recipients")

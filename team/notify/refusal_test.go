@@ -166,17 +166,18 @@ func TestWebhookForAChatIsHiddenFromOlderReleases(t *testing.T) {
 			t.Error(known, err)
 		}
 		w.api.Do("DELETE", "webhooks/"+w.onlyHook().ID, "").Want(t, 204, "")
-		if left := w.sender.Warnings(""); len(left) > 0 {
-			t.Error(left)
+		if left, err := w.sender.storedHooks(); err != nil || len(left) > 0 {
+			t.Error(left, err)
 		}
 	})
 }
 
 func TestRuleWarnsOfWebhooksThatCoverItsFolder(t *testing.T) {
 	w := newWorld(t, Mail{})
-	w.addHook("https://all.example/secret", "")
+	w.api.Do("POST", "webhooks", `{"url": "https://all.example/secret", "with_closed": true}`).Want(t, 200, "")
+	w.addHook("https://open.example/secret", "")
 	w.addHook("https://pay.example/secret", "HR/Pay")
-	for folder, count := range map[string]int{"": 2, "HR": 2, "HR/Pay": 2, "HR/Pay/2026": 2, "HR/Payroll": 1, "Boats": 1} {
+	for folder, count := range map[string]int{"": 1, "HR": 2, "HR/Pay": 2, "HR/Pay/2026": 1, "HR/Payroll": 1, "Boats": 1} {
 		got := w.sender.Warnings(folder)
 		if len(got) != count || strings.Contains(fmt.Sprint(got), "secret") {
 			t.Errorf("%q: %q", folder, got)

@@ -46,7 +46,8 @@ func (s *Sender) Routes() []route.Route {
 func (s *Sender) describeHook(id string, hook webhook) api.Webhook {
 	q := s.outbox.get(recipient{Webhook: id})
 	return api.Webhook{
-		ID: id, URL: hook.URL, Folder: cmp.Or(hook.Folder, "/"), Format: cmp.Or(hook.Format, api.FormatJSON), SkipClosed: hook.SkipClosed,
+		ID: id, URL: hook.URL, Folder: cmp.Or(hook.Folder, "/"), Format: cmp.Or(hook.Format, api.FormatJSON),
+		SkipClosed: !hook.WithClosed, WithClosed: hook.WithClosed,
 		Waiting: len(q.Waiting), Refused: len(q.Aside), Gone: q.Gone, Last: q.Last,
 	}
 }
@@ -61,8 +62,12 @@ func (s *Sender) listHooks(route.Call) (api.List[api.Webhook], error) {
 }
 
 func (s *Sender) addHook(c route.Call, request api.WebhookRequest) (api.Webhook, error) {
+	if request.SkipClosed && request.WithClosed {
+		return api.Webhook{}, api.BadRequest("with_closed", "it contradicts skip_closed")
+	}
 	hook := webhook{
-		URL: request.URL, Folder: strings.Trim(request.Folder, "/"), Key: []byte(rand.Text()), SkipClosed: request.SkipClosed,
+		URL: request.URL, Folder: strings.Trim(request.Folder, "/"), Key: []byte(rand.Text()),
+		WithClosed: request.WithClosed, SkipClosed: !request.WithClosed, ByFolder: !request.WithClosed,
 		Owner: c.Principal().User, Since: time.Now().Truncate(time.Second), Origin: cmp.Or(s.URL, c.Origin()),
 	}
 	if request.Format != api.FormatJSON {

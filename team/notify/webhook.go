@@ -35,7 +35,12 @@ type webhook struct {
 	Format string    `json:"format,omitempty"` // empty for api.FormatJSON
 	Origin string    `json:"origin,omitempty"` // of the wiki, for the links of nodes that have no --url
 
+	// WithClosed sends all pages in the folder. Any other webhook hears only what the folder's readers may read.
+	WithClosed bool `json:"with_closed,omitempty"`
+	// SkipClosed also leaves out what the readers of the wiki's top may not read, unless ByFolder is set. New webhooks
+	// have both, because release 0.8.0 knows only SkipClosed.
 	SkipClosed bool `json:"skip_closed,omitempty"`
+	ByFolder   bool `json:"by_folder,omitempty"`
 }
 
 func (w webhook) ignores(a api.Activity) bool {

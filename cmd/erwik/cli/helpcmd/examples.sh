@@ -55,7 +55,7 @@ erwik erase cancel 5d41402abc4b --data wiki --yes
 erwik settings --data wiki
 erwik settings --line-breaks --data wiki
 erwik mail test ann@example.org --data wiki
-erwik webhook add https://chat.example/hook --format slack --skip-closed --data wiki
+erwik webhook add https://chat.example/hook --format slack --data wiki
 erwik webhook ls --data wiki
 erwik webhook test 5d41402a --data wiki
 erwik webhook refused 5d41402a --data wiki

@@ -42,17 +42,14 @@ func (a app) webhookAdd() *cobra.Command {
 	c := &cobra.Command{Use: "add URL", Short: "Add a webhook, and print the secret that signs it", Args: cobra.ExactArgs(1)}
 	c.Flags().StringVar(&request.Folder, "folder", "/", "send only what happens in this folder")
 	c.Flags().StringVar(&request.Format, "format", "", "json (the default), or a line for a chat: slack (also Mattermost) or discord")
-	c.Flags().BoolVar(&request.SkipClosed, "skip-closed", false, "leave out closed pages and folders, also those that are closed later")
+	c.Flags().BoolVar(&request.SkipClosed, "skip-closed", true, "send only what the readers of the folder may read; =false sends all that is in it")
 	return a.ForAdmin(c, func(c cli.Call) error {
-		request.URL = c.Args[0]
+		request.URL, request.WithClosed = c.Args[0], !request.SkipClosed
 		hook, raw, err := apiclient.Send[api.Webhook](c.Ctx, c.Client, http.MethodPost, "webhooks", request)
 		if err != nil {
 			return err
 		}
 		a.PrintWarnings(hook.Warnings)
-		if len(hook.Warnings) > 0 && !hook.SkipClosed {
-			fmt.Fprintf(a.Stderr, "to leave them out: erwik webhook rm %s; then add it with --skip-closed\n", hook.ID)
-		}
 		return a.Print(raw, "%s\n", hook.Secret)
 	})
 }
@@ -65,8 +62,8 @@ func listWebhooks(c cli.Call) error {
 		if w.Gone {
 			last = "stopped; " + last
 		}
-		if w.SkipClosed {
-			w.Folder += " (skips closed)"
+		if !w.SkipClosed {
+			w.Folder += " (with closed)"
 		}
 		return []string{w.ID, w.Folder, w.URL, w.Format, strconv.Itoa(w.Waiting), strconv.Itoa(w.Refused), last}
 	})
