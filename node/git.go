@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"path/filepath"
+	"slices"
 
 	"github.com/erwik/erwik/cluster"
 	"github.com/erwik/erwik/cluster/quorum"
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/gitmain"
@@ -41,11 +43,20 @@ func (n *Node) openGit() (err error) {
 	n.closeGit = n.onClose(func() error { return excuseFullDisk(n.log, errors.Join(n.main.Close(), n.quorum.Close())) })
 	n.wiki.ServeGit(n.main)
 	for _, url := range s.Mirrors {
-		if err := n.main.Mirror(url); err != nil {
+		if err := n.main.Mirror(url, n.hasClosedPages); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// hasClosedPages reports whether a rule keeps visitors from reading a folder, or the whole wiki.
+func (n *Node) hasClosedPages() (bool, error) {
+	rules, err := n.access.Rulebook(authz.Principal{})
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(rules.Folders(), func(folder string) bool { return rules.Readers(folder) != nil }), nil
 }
 
 // gitStatus returns the state of the branch main.

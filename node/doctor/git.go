@@ -14,6 +14,7 @@ import (
 	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/gitmain"
 )
 
 // gitFindings reports problems of the branch main.
@@ -25,6 +26,9 @@ func (n *Node) gitFindings(peers []cluster.PeerHealth, sites api.Sites) (all []a
 		}
 		if hasRecentBan(n.Store, time.Now()) {
 			do += ". If it has followed a banned node, run  git push --force MIRROR main  once in a new clone of this wiki"
+		}
+		if errors.Is(err, gitmain.ErrPublicMirror) {
+			do = "make that repository private, or start the node without its --mirror. It keeps the pages that it has got"
 		}
 		all = append(all, explained("/-/help/git#mirrors", advise(api.LevelAct, "git", "the mirror "+where+" gets no changes: "+err.Error(), do)))
 	}

@@ -111,7 +111,7 @@ func TestEachUseBuildsMain(t *testing.T) {
 			return strings.Contains(w.git("a", "push", "--porcelain", f.url, "main"), "[up to date]")
 		},
 		"import":                             func(f *follower) bool { return f.Has(first.Tip) },
-		"mirror":                             func(f *follower) bool { return f.Mirror(filepath.Join(w.dir, "mirror")) == nil },
+		"mirror":                             func(f *follower) bool { return f.Mirror(filepath.Join(w.dir, "mirror"), nothingClosed) == nil },
 		"a clone that began at another node": func(f *follower) bool { return lists(listAlone(t, f.url)) },
 		"vote": func(f *follower) bool {
 			votes.Store(true)

@@ -85,6 +85,7 @@ func TestMirrorFollowsErasure(t *testing.T) {
 	update := func(mirror string) error {
 		to, err := parseRemote(filepath.Join(w.dir, mirror))
 		w.must(err)
+		to.hasClosedPages = nothingClosed
 		_, err = w.main.pushTo(t.Context(), w.settle(), to)
 		return err
 	}

@@ -30,12 +30,14 @@ const (
 )
 
 // Mirror pushes main to another repository after each change, until Close. The URL may hold a name and
-// a password, or a token; no message shows them. SSH needs an agent.
-func (m *Main) Mirror(url string) error {
+// a password, or a token; no message shows them. SSH needs an agent. While hasClosedPages says so, a mirror that
+// anybody can clone gets nothing.
+func (m *Main) Mirror(url string, hasClosedPages func() (bool, error)) error {
 	to, err := parseRemote(url)
 	if err != nil {
 		return err
 	}
+	to.hasClosedPages = hasClosedPages
 	m.builder.use()
 	m.mirrored.Store(to.address(), storage.Hash{})
 	m.wg.Go(func() { m.mirror(to) })
@@ -46,6 +48,8 @@ func (m *Main) Mirror(url string) error {
 type remote struct {
 	endpoint *transport.Endpoint
 	auth     transport.AuthMethod // nil for SSH, where go-git asks the agent
+
+	hasClosedPages func() (bool, error)
 }
 
 func (r remote) address() string {
@@ -96,15 +100,37 @@ func (m *Main) OutdatedMirrors() (all []string) {
 	return all
 }
 
-func (m *Main) mirror(to remote) {
-	var done storage.Hash
-	where := to.address()
-	for wait := mirrorEvery; ; {
-		m.await(m.ctx, func() bool {
+// mirrorState is what the last push to a mirror has left.
+type mirrorState struct {
+	tip       storage.Hash
+	wasClosed bool // the wiki had closed pages
+	hasFailed bool
+}
+
+// awaitNews waits for a reason to push, or for Close, and reports whether the wiki has closed pages. A new rule is such
+// a reason, so that doctor tells of a public mirror before the next edit.
+func (m *Main) awaitNews(to remote, last mirrorState) (isClosed bool) {
+	for m.ctx.Err() == nil {
+		isClosed, _ = to.hasClosedPages() // the push asks again, and reports the error
+		look, cancel := context.WithTimeout(m.ctx, mirrorEvery)
+		hasNews := m.await(look, func() bool {
 			repo, err := m.Repo()
 			tip, _ := repo.Tip()
-			return err == nil && tip != done
+			return err == nil && (tip != last.tip || last.hasFailed || isClosed && !last.wasClosed && !tip.IsZero())
 		})
+		cancel()
+		if hasNews {
+			break
+		}
+	}
+	return isClosed
+}
+
+func (m *Main) mirror(to remote) {
+	var done mirrorState
+	where := to.address()
+	for wait := mirrorEvery; ; {
+		isClosed := m.awaitNews(to, done)
 		if m.ctx.Err() != nil {
 			return
 		}
@@ -116,10 +142,11 @@ func (m *Main) mirror(to remote) {
 		if tip, err := m.pushTo(m.ctx, repo, to); err == nil {
 			m.mirrors.Delete(where)
 			m.mirrored.Store(where, tip)
-			done, wait = tip, mirrorEvery
+			done, wait = mirrorState{tip: tip, wasClosed: isClosed}, mirrorEvery
 			m.log.Debug("git mirror", "to", where, "commit", tip.String())
 		} else if m.ctx.Err() == nil {
 			m.mirrors.Store(where, err)
+			done.hasFailed = true
 			wait = min(2*wait, mirrorRetry)
 			m.log.Warn("git mirror", "to", where, "err", err, "next_try", wait.String())
 		}
@@ -175,7 +202,10 @@ func (m *Main) pushStep(ctx context.Context, repo *gitrepo.Repo, to remote) (tip
 		return tip, err
 	}
 	tip, pack, err := nextStep(repo, base, m.maxStep)
-	if err != nil || pack == nil {
+	if err != nil {
+		return tip, err
+	}
+	if err := m.checkMirror(ctx, to); err != nil || pack == nil {
 		return tip, err
 	}
 	out, in := io.Pipe()
