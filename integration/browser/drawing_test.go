@@ -43,7 +43,7 @@ func TestDrawingWaitsForDroppedPictures(t *testing.T) {
 	draw(t, n, "dropAndSave", "")
 }
 
-func TestDrawingWarnsOfCropping(t *testing.T) {
+func TestDrawingLosesWhatIsCropped(t *testing.T) {
 	t.Parallel()
 	n := harness.NewNode(t, "elm").Start().AwaitReady()
 	draw(t, n, "makeInMarkdown", "Start")

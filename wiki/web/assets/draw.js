@@ -42,13 +42,11 @@ class Board {
     this.frame = element("iframe", { src: frameAddress, title: "Excalidraw" });
     this.loaded = new Promise((done) => { this.frame.onload = done; });
     this.bar = element("div", { role: "alert" });
-    const aboutCrops = tr("Cropping removes nothing: every reader can get the whole picture back. To hide a part, crop the picture before you add it.");
-    this.cropNote = element("div", { className: "bar warn", role: "alert", hidden: true }, aboutCrops); // below the frame, which must not move during a drag
     this.saveButton = button(tr("Save"), () => this.save());
     this.saveButton.classList.add("go");
     const header = element("header", { role: "none" }, this.heading, button(tr("Close"), () => this.askToClose()), this.saveButton);
     /** @type {HTMLDialogElement} */
-    this.dialog = element("dialog", { className: "board", ariaLabel: tr("Drawing") }, header, this.bar, this.frame, this.cropNote);
+    this.dialog = element("dialog", { className: "board", ariaLabel: tr("Drawing") }, header, this.bar, this.frame);
     this.listen();
     this.setBusy(true);
     document.body.append(this.dialog);
@@ -61,7 +59,6 @@ class Board {
       if (source !== this.frame.contentWindow) return;
       if (data === "changed") this.noteChange();
       if (data === "save") this.save();
-      if (data === "cropped" || data === "uncropped") this.cropNote.hidden = data === "uncropped";
     }, { signal });
     addEventListener("beforeunload", (event) => { if (this.isChanged) event.preventDefault(); }, { signal });
     addEventListener("keydown", (event) => {

@@ -1,12 +1,12 @@
 // Runs Excalidraw in a sandboxed frame, which has no origin and can load nothing. Only here is an uploaded drawing parsed.
-// The page (assets/draw.js) sends requests, and hears "changed", "save", "cropped" and "uncropped".
+// The page (assets/draw.js) sends requests, and hears "changed" and "save".
 import { CaptureUpdateAction, Excalidraw, exportToSvg, FONT_FAMILY, hashElementsVersion, MainMenu, serializeAsJSON } from "@excalidraw/excalidraw";
 import { createElement } from "react";
 import { createRoot } from "react-dom/client";
 import { followArrivals } from "./arrival.js";
+import { withoutCroppedParts } from "./crop.js";
 import { readScene, sideBySide } from "./scene.js";
 
-/** @import { ExcalidrawElement } from "@excalidraw/excalidraw/element/types" */
 /** @import { ExcalidrawImperativeAPI } from "@excalidraw/excalidraw/types" */
 
 /** @type {Record<string, string>} Excalidraw's names for the languages of erwik */
@@ -19,8 +19,6 @@ let board;
 let awaitPictures;
 /** The fingerprint of the scene that the page knows of. */
 let reported = "";
-/** Whether the page has heard that a picture is cropped. */
-let hadCrop = false;
 
 /** @param {string} [background] */
 function fingerprint(background = board.getAppState().viewBackgroundColor) {
@@ -31,13 +29,6 @@ function reportChange() {
   if (reported === "" || reported === fingerprint()) return;
   reported = fingerprint();
   parent.postMessage("changed", "*");
-}
-
-/** Excalidraw saves the whole picture, and only lays a mask over it. @param {readonly ExcalidrawElement[]} elements */
-function reportCrop(elements) {
-  const hasCrop = elements.some((part) => part.type === "image" && part.crop && !part.isDeleted);
-  if (hasCrop !== hadCrop) parent.postMessage(hasCrop ? "cropped" : "uncropped", "*");
-  hadCrop = hasCrop;
 }
 
 /** Shows an empty board, and resolves once it takes a scene. @param {string} language @returns {Promise<string>} */
@@ -59,9 +50,8 @@ function start(language) {
       validateEmbeddable: false,
       handleKeyboardGlobally: true,
       onLinkOpen: (_, event) => event.preventDefault(),
-      onChange(elements) {
+      onChange() {
         ready("");
-        reportCrop(elements);
         reportChange();
       },
     }, menu));
@@ -91,10 +81,10 @@ async function picture() {
   await awaitPictures();
   const { errorMessage } = board.getAppState();
   if (typeof errorMessage === "string") throw new Error(errorMessage); // the writer has yet to see that a picture was refused
-  const elements = board.getSceneElements();
+  const { elements, files } = await withoutCroppedParts(board.getSceneElements(), board.getFiles());
   if (elements.length === 0) return "";
   const appState = { ...board.getAppState(), exportEmbedScene: true, exportBackground: true, exportWithDarkMode: false, exportScale: 1 };
-  const svg = await exportToSvg({ elements, appState, files: board.getFiles(), skipInliningFonts: true });
+  const svg = await exportToSvg({ elements, appState, files, skipInliningFonts: true });
   return new XMLSerializer().serializeToString(svg);
 }
 

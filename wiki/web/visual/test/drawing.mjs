@@ -1,6 +1,7 @@
 // node drawing.mjs PROGRAM URL SCENARIO [WORDS]: draws in a real browser. No request may leave the node's origin.
-/* global DataTransfer, document, drafts, DragEvent, OffscreenCanvas */
+/* global createImageBitmap, DataTransfer, document, drafts, DragEvent, OffscreenCanvas */
 import assert from "node:assert/strict";
+import { inflateSync } from "node:zlib";
 import { get, launch, put, Tab } from "./browser.mjs";
 
 const [program, url, scenario, words] = process.argv.slice(2);
@@ -226,32 +227,47 @@ async function dropAndSave() {
   }
 }
 
-// crop cuts the left part off a picture. The dialog warns while the drawing has such a picture, also when it is opened again.
+// crop cuts the left part off a picture. That part is red, and is gone from the file, also from the scene in it.
 async function crop() {
-  const tab = await openTab("/Plan"), { mouse } = tab.page, note = ".board iframe + .bar";
+  const tab = await openTab("/Plan"), { mouse } = tab.page;
   await edit(tab);
   const board = await tab.page.$(".board iframe"), frame = await board.contentFrame(), { y: top } = await board.boundingBox();
   await frame.evaluate(async () => {
     const photo = new OffscreenCanvas(200, 100), dataTransfer = new DataTransfer();
-    photo.getContext("2d").fillRect(0, 0, 200, 100);
+    const pen = photo.getContext("2d");
+    pen.fillRect(0, 0, 200, 100);
+    pen.fillStyle = "red";
+    pen.fillRect(0, 0, 50, 100);
     dataTransfer.items.add(new File([await photo.convertToBlob()], "a.png", { type: "image/png" }));
     document.querySelector("canvas.interactive").dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, clientX: 700, clientY: 200 }));
   });
   await tab.page.waitForFunction(async () => (await drafts.of()).some((draft) => draft.text.includes("data:image/png")), { polling: 100 });
   await frame.locator("button[aria-label='Crop image']").click();
   await frame.waitForSelector(".HintViewer ::-p-text(finish cropping)");
-  assert(await tab.page.$eval(note, (bar) => bar.hidden), "a whole picture has the warning");
   await mouse.move(598, top + 200);
   await mouse.down();
   await mouse.move(680, top + 200, { steps: 3 });
   await mouse.up();
-  await tab.page.waitForSelector(note + " ::-p-text(Cropping removes nothing)", { visible: true });
   await save(tab);
-  await edit(tab);
-  await tab.page.waitForSelector(note, { visible: true });
-  await mouse.click(1000, top + 600);
-  await tab.press("@Control+a", "@Delete");
-  await tab.page.waitForSelector(note, { hidden: true });
+  await wantOnlyTheBlackPart(tab);
+  await edit(tab); // this reads the scene, and the next save draws its pictures
+  await addBox(tab, "Again", 500);
+  await save(tab);
+  await wantOnlyTheBlackPart(tab);
+}
+
+async function wantOnlyTheBlackPart({ page }) {
+  const svg = await (await fetch(await page.$eval(".drawing img", (picture) => picture.src))).text();
+  const scene = inflateSync(Buffer.from(JSON.parse(atob(/payload-start -->\s*([^<\s]+)/.exec(svg)[1])).encoded, "latin1"));
+  const pictures = [...new Set((svg + scene).match(/data:image\/png;base64,[\w+/=]+/g))];
+  assert.equal(pictures.length, 1);
+  const { width, height, hasRed } = await page.evaluate(async (base64) => {
+    const picture = await createImageBitmap(new Blob([Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0))]));
+    const { width, height } = picture, pen = new OffscreenCanvas(width, height).getContext("2d");
+    pen.drawImage(picture, 0, 0);
+    return { width, height, hasRed: pen.getImageData(0, 0, width, height).data.some((value, at) => at % 4 === 0 && value > 0) };
+  }, pictures[0].split(",")[1]);
+  assert.deepEqual({ isCropped: width > 100 && width < 150, height, hasRed }, { isCropped: true, height: 100, hasRed: false });
 }
 
 const scenarios = {
