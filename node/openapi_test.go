@@ -177,7 +177,7 @@ func TestOpenAPI(t *testing.T) {
 		tree backlinks/B search?q=one suggest?q=a tags wanted orphans history/B diff/A blame/A blame/Home conflicts proposals merges recent files history/-%2Ffiles%2Fa.txt?follow=1
 		status doctor commits/` + rev + `?nodes=all network/nodes network/links network/routes network/graph network/pending
 		network/sites network/safe-to-remove network/services services services/echo?index=0&wait=0s round/echo?all=1 /registry/list /registry/get_ip /registry/perform_update
-		backup backup?messages=true import/secrets /system/sitemap.json /welcome-visitors.json /A /A.md /-/files/a.txt /-/nodes /-/services/echo /-/recent.atom /-/metrics /-/healthz`) {
+		backup backup?messages=true import/rules import/secrets /system/sitemap.json /welcome-visitors.json /A /A.md /-/files/a.txt /-/nodes /-/services/echo /-/recent.atom /-/metrics /-/healthz`) {
 		c.do(200, "GET", path, "")
 	}
 	c.do(200, "POST", "blobs", `"content"`)

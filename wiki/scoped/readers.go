@@ -53,6 +53,14 @@ func (r *Readers) MayWrite(name string) bool {
 // IsOccupied reports whether any page or file, hidden or not, has a name or lies below it. r must not be nil.
 func (r *Readers) IsOccupied(name string) (bool, error) { return r.occupied(name) }
 
+// Rulebook returns the present rules as the principal may know them. It is nil if r is.
+func (r *Readers) Rulebook() (authz.Rulebook, error) {
+	if r == nil {
+		return nil, nil
+	}
+	return r.rules.Rulebook(r.by)
+}
+
 // Plan begins a move under the present rules.
 func (r *Readers) Plan() (*Plan, error) {
 	if r == nil {

@@ -30,6 +30,7 @@ type archive struct {
 	wiki        *server.View
 	check       func(name string) error
 	manifest    manifest.Manifest
+	rules       manifest.Rules
 	paths       map[string]usedPath   // by [filesys.Fold], since the zip may be unpacked on any disk
 	level       int                   // of flate, for the next entry
 	compressors map[int]*flate.Writer // by level; one takes too much memory to make it for each entry
@@ -50,6 +51,13 @@ func (c *contents) writeZip(w io.Writer, lang i18n.Language, check func(name str
 	a.compressors = map[int]*flate.Writer{}
 	a.zip.RegisterCompressor(zip.Deflate, a.compressor)
 	a.manifest.Order = c.order()
+	book, err := c.wiki.Readers.Rulebook()
+	if err != nil {
+		return err
+	}
+	if book != nil {
+		a.rules = manifest.NewRules(manifest.ListRules(book))
+	}
 	for _, p := range c.pages {
 		if err := a.addPage(p); err != nil {
 			return err
@@ -151,7 +159,7 @@ func (a *archive) add(name string, entry manifest.Entry, level int, write func(i
 	if err := a.check(name); err != nil {
 		return err
 	}
-	entry.Path = a.claimPath(entry.Path)
+	entry.Path, entry.Rule = a.claimPath(entry.Path), a.rules.Of(name)
 	w, err := a.create(entry.Path, level, cmp.Or(entry.Time, time.Now()))
 	if err != nil {
 		return err
