@@ -24,7 +24,8 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
   stop_grace_period: 15s # the node takes up to 10 s to finish requests
 
-x-secret: &secret
+x-settings: &settings
+  ERWIK_OPEN: "true" # until the wiki has an account or a rule for /, whoever reaches a port may read and edit
   ERWIK_SECRET: "${ERWIK_SECRET:?is not set; make image writes it to .env}"
 
 services:
@@ -43,7 +44,7 @@ services:
     network_mode: service:site-a
     depends_on: {site-a: {condition: service_healthy}, site-b: {condition: service_healthy}}
     environment:
-      <<: *secret
+      <<: *settings
       ERWIK_NAME: a1
       ERWIK_MESH_SITE: a
       ERWIK_LISTEN: ":8011"
@@ -56,7 +57,7 @@ services:
     network_mode: service:site-a
     depends_on: {a1: {condition: service_started}}
     environment:
-      <<: *secret
+      <<: *settings
       ERWIK_NAME: a2
       ERWIK_MESH_SITE: a
       ERWIK_LISTEN: ":8012"
@@ -71,7 +72,7 @@ services:
     network_mode: service:site-b
     depends_on: {a1: {condition: service_healthy}}
     environment:
-      <<: *secret
+      <<: *settings
       ERWIK_NAME: b1
       ERWIK_MESH_SITE: b
       ERWIK_LISTEN: ":8013"
@@ -85,7 +86,7 @@ services:
     network_mode: service:site-b
     depends_on: {b1: {condition: service_healthy}}
     environment:
-      <<: *secret
+      <<: *settings
       ERWIK_NAME: b2
       ERWIK_MESH_SITE: b
       ERWIK_LISTEN: ":8014"

@@ -3,7 +3,8 @@
 # Nodes: http://localhost:8001, 8002, 8003; e1 at :8000 too. Variables, from .env or the environment:
 #   ERWIK_SECRET     lets the nodes join one another; `make image` writes it to .env
 #   ERWIK_LINK_RATE  bit/s between e1 and e3, from 400 to 1000000
-#   ERWIK_BIND       0.0.0.0 opens the nodes to other machines, which may then edit
+#   ERWIK_BIND       0.0.0.0 publishes the ports to other machines, too
+# The nodes are open (ERWIK_OPEN): until the wiki has an account or a rule for /, whoever reaches a port may read and edit.
 
 x-node: &node
   image: erwik
@@ -31,6 +32,7 @@ services:
     hostname: e1
     environment:
       ERWIK_ADVERTISE: e1:8000
+      ERWIK_OPEN: "true"
       ERWIK_SECRET: "${ERWIK_SECRET:?is not set; make image writes it to .env}"
     ports: ["${ERWIK_BIND:-127.0.0.1}:8000:8000", "${ERWIK_BIND:-127.0.0.1}:8001:8000"]
     volumes: ["e1:/data"]
@@ -41,6 +43,7 @@ services:
     environment:
       ERWIK_ADVERTISE: e2:8000
       ERWIK_JOIN: e1:8000
+      ERWIK_OPEN: "true"
       ERWIK_SECRET: "${ERWIK_SECRET:?is not set; make image writes it to .env}"
     ports: ["${ERWIK_BIND:-127.0.0.1}:8002:8000"]
     volumes: ["e2:/data"]
@@ -52,6 +55,7 @@ services:
     environment:
       ERWIK_ADVERTISE: e3:8000
       ERWIK_JOIN: e2:8000
+      ERWIK_OPEN: "true"
       ERWIK_SECRET: "${ERWIK_SECRET:?is not set; make image writes it to .env}"
     ports: ["${ERWIK_BIND:-127.0.0.1}:8003:8000"]
     volumes: ["e3:/data"]

@@ -52,6 +52,8 @@ type Config struct {
 	Audited []string
 	// Journals list logins and used codes.
 	Journals journal.Survey
+	// Open admits everybody where no rule says otherwise; see [rules.Config].
+	Open bool
 	// MergeAccounts allows a join although both wikis have accounts.
 	MergeAccounts bool
 	// Joining and Stuck run for each request; see [directory.Doubts]. Nil means never.
@@ -100,7 +102,7 @@ func Open(cfg Config) *Control {
 	c.Accounts = accounts.New(c.Directory, accounts.Config{Issuer: cfg.SSO.Issuer, Hasher: hasher, Links: c.links, Clock: cfg.Clock})
 	c.Rules = rules.New(c.Directory, rules.Config{
 		ParseFolder: cfg.ParseFolder, EverHeld: cfg.EverHeld,
-		ProxyGroups: cfg.SSO.GroupsHeader != "",
+		ProxyGroups: cfg.SSO.GroupsHeader != "", Open: cfg.Open,
 	})
 	c.Logins = logins.New(c.Directory, logins.Config{
 		Signer: signer, Hasher: hasher, SSO: c.sso, Journals: cfg.Journals, Logger: cfg.Logger, Clock: cfg.Clock,
@@ -125,7 +127,6 @@ func (c *Control) Findings() []api.Finding {
 		return []api.Finding{directory.Finding(api.LevelAct, err.Error(), "restart the node")}
 	}
 	return slices.Concat(
-		s.Findings(), conflicts, c.sso.LockOutFindings(s), c.cfg.Journals.Own.Findings(),
-		c.sso.SignUpFindings(s), c.Rules.UnusedFindings(s), c.Rules.OpenFindings(s),
+		s.Findings(), conflicts, c.sso.LockOutFindings(s), c.cfg.Journals.Own.Findings(), c.Rules.UnusedFindings(s),
 	)
 }

@@ -23,10 +23,13 @@ func (c *Control) DisplayName(userID string) string {
 	return s.Byline(userID)
 }
 
-// IsNewAndOpen implements [authz.Authority].
-func (c *Control) IsNewAndOpen() bool {
+// IsOpen implements [authz.Authority].
+func (c *Control) IsOpen() bool { return c.cfg.Open && c.LacksTopRule() }
+
+// LacksTopRule reports whether "/" has no rule, so that the node decides whom it admits.
+func (c *Control) LacksTopRule() bool {
 	s, err := c.Directory.Current()
-	return err == nil && c.Directory.HasNoRule(s) && c.Age.IsNew()
+	return err == nil && !s.Awaiting() && s.Rule("").Removed()
 }
 
 // Unclaimed reports whether the wiki is new, and has never had accounts, so that it may offer to create its first admin.

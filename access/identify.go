@@ -35,12 +35,16 @@ func (c *Control) identify(r *http.Request, creds authz.Credentials) authz.Princ
 	open := creds.Principal()
 	isToken := strings.HasPrefix(creds.Bearer, authz.TokenPrefix) && !creds.EditToken
 	who := rules.Caller{EditToken: creds.EditToken, Unlocked: creds.Unlocked, Monitor: open.Can(authz.Monitor)}
+	if !creds.ViaProxy { // whatever else it sends, a proxy's request may be anybody's
+		who.Locality = creds.Locality
+	}
+	isAdmitted := c.cfg.Open || creds.EditToken || who.Locality == authz.Local
 	switch {
 	case creds.Operator:
 		open.Accounts = err != nil || s.HasAccounts
 		return open
 	case err != nil:
-	case !s.HasAccounts && !isToken:
+	case !s.HasAccounts && !isToken && isAdmitted:
 		return open
 	case s.Awaiting():
 		err = s.WhyAwaiting()
@@ -58,9 +62,12 @@ func (c *Control) identify(r *http.Request, creds authz.Credentials) authz.Princ
 		err = directory.ErrSuspended
 	}
 	if err != nil {
-		return refused(err, creds.Local && !isToken)
+		return refused(err, creds.Locality == authz.Local && !isToken)
 	}
-	return c.Rules.Principal(s, who)
+	p := c.Rules.Principal(s, who)
+	canLogIn := s.UserCount() > 0 || c.cfg.SSO.Enabled()
+	p.IsShutOut = !isAdmitted && !canLogIn && s.Rule("").Removed()
+	return p
 }
 
 // PrincipalOf returns the present rights of a user, by ID. A removed or suspended user has none.
@@ -111,6 +118,9 @@ func (c *Control) refusedUser(s *directory.State, user string, why error) authz.
 func withoutEdits(p authz.Principal) authz.Principal {
 	p.Grants = p.Grants.Without(authz.EditSome, authz.Edit)
 	p.Writes, p.Refusal = authz.NewScope(map[string]bool{"": false}), refusalOf(directory.ErrJoining)
+	if p.IsShutOut { // its wiki may well have accounts
+		p.IsShutOut, p.Refusal = false, refusalOf(directory.ErrNotJoined)
+	}
 	return p
 }
 

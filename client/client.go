@@ -15,6 +15,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"net/url"
 	"os"
@@ -53,6 +54,9 @@ type Registration struct {
 
 // Register registers this program, and again every few seconds until Close. It waits up to three seconds
 // for the node's first health check, so that calls can follow at once.
+//
+// If the node later refuses a renewal, as it does without a token once the wiki is closed, package log gets the reason,
+// once. The program keeps trying.
 func Register(ctx context.Context, i Instance) (*Registration, error) {
 	if i.ID == "" {
 		host, _ := os.Hostname()
@@ -73,19 +77,31 @@ func Register(ctx context.Context, i Instance) (*Registration, error) {
 	awaitFirstCheck(ctx, i.Service, i.ID)
 	running, stop := context.WithCancel(context.Background())
 	r.stop = stop
-	r.done.Go(func() {
-		tick := time.NewTicker(renewEvery)
-		defer tick.Stop()
-		for {
-			select {
-			case <-tick.C:
-				_ = r.put(running, body) // the node may restart; the next one succeeds
-			case <-running.Done():
-				return
-			}
-		}
-	})
+	r.done.Go(func() { r.renew(running, i.Service, body) })
 	return r, nil
+}
+
+// renew registers again until ctx ends. A node that gives no answer may be restarting, so only refusals are logged.
+func (r *Registration) renew(ctx context.Context, service string, body []byte) {
+	tick := time.NewTicker(renewEvery)
+	defer tick.Stop()
+	reported := ""
+	for {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+		err := r.put(ctx, body)
+		refused, isRefused := errors.AsType[refusal](err)
+		switch {
+		case err == nil:
+			reported = ""
+		case isRefused && refused.status < http.StatusInternalServerError && refused.text != reported:
+			reported = refused.text
+			log.Printf("register %s: the node refuses the renewal, so calls will stop: %s", service, reported)
+		}
+	}
 }
 
 func (r *Registration) put(ctx context.Context, body []byte) error {
@@ -177,10 +193,18 @@ func send(ctx context.Context, method, path string, body io.Reader) (*http.Respo
 	defer answer.Body.Close()
 	var problem struct{ Code, Detail, Next string }
 	if err := json.NewDecoder(io.LimitReader(answer.Body, 1<<20)).Decode(&problem); err != nil {
-		return nil, errors.New(answer.Status)
+		return nil, refusal{answer.StatusCode, answer.Status}
 	}
 	if problem.Code == "no_key" {
 		return nil, ErrNoKey
 	}
-	return nil, fmt.Errorf("%s; %s", problem.Detail, problem.Next)
+	return nil, refusal{answer.StatusCode, problem.Detail + "; " + problem.Next}
 }
+
+// refusal is a response of the node with the status of an error.
+type refusal struct {
+	status int
+	text   string
+}
+
+func (r refusal) Error() string { return r.text }

@@ -168,8 +168,6 @@ type Health struct {
 	Stranger Incident
 	// FilesStalled is for how long parts of files have been missing without one arriving.
 	FilesStalled time.Duration
-	// Unmet are the addresses of Config.Join that have not led to a member since empty nodes founded this mesh.
-	Unmet []string
 	// Carried are the members that only sticks reach. They are not among Peers.
 	Carried []api.Node
 }
@@ -199,7 +197,6 @@ func (n *Node) Health() Health {
 	if unknown, ok := errors.AsType[unknownNodeError](h.Stranger.Err); ok && n.cfg.Store.Accepts(unknown.id) {
 		h.Stranger = Incident{} // its admission has arrived since
 	}
-	h.Unmet = n.unmetAmong(&h)
 	n.separateCarried(&h)
 	return h
 }
@@ -261,12 +258,4 @@ func (c *countedConn) belongs(p *peerNotes) {
 	p.in.Add(c.early[0].Swap(0))
 	p.out.Add(c.early[1].Swap(0))
 	c.peer.Store(p)
-}
-
-// unmetAmong leaves out the addresses that members advertise, because the next attempt to join them may be far off.
-func (n *Node) unmetAmong(h *Health) []string {
-	return slices.DeleteFunc(n.joiner.Unmet(), func(address string) bool {
-		advertises := func(p PeerHealth) bool { return slices.Contains(p.Addresses, address) }
-		return slices.Contains(h.Addresses, address) || slices.ContainsFunc(h.Peers, advertises)
-	})
 }

@@ -51,7 +51,7 @@ func addWiki(n *harness.Node, host string, args ...string) *harness.Node {
 
 func TestFarmKeepsWikisApart(t *testing.T) {
 	t.Parallel()
-	f := startFarm(t, "--awake", "1", "--idle", "1s")
+	f := startFarm(t, "--open", "--awake", "1", "--idle", "1s")
 	a, b := addWiki(f, "a.test"), addWiki(f, "b.test", "--quota", "1MiB")
 	for _, w := range []*harness.Node{b, a} {
 		w.MustPut("Mine", "text of "+w.Name)
@@ -90,7 +90,7 @@ func TestFarmJoinsAndCharges(t *testing.T) {
 	home.MustOperate("credit", "enable")
 	home.MustOperate("user", "invite", "ann", "--role", "reader")
 	home.MustOperate("credit", "grant", "ann", "100")
-	f := startFarm(t, "--ledger", "http://"+home.Address, "--ledger-token-file", filepath.Join(home.Dir, datadir.OperatorKeyName),
+	f := startFarm(t, "--open", "--ledger", "http://"+home.Address, "--ledger-token-file", filepath.Join(home.Dir, datadir.OperatorKeyName),
 		"--bill-every", "200ms", "--traffic-price", fmt.Sprint(1<<20))
 	paid := addWiki(f, "paid.test", "--owner", "ann")
 	paid.MustPut("Short", "word") // the first start makes the operator key
@@ -113,4 +113,23 @@ func TestFarmJoinsAndCharges(t *testing.T) {
 	port, _ := os.ReadFile(filepath.Join(joined.Dir, "address"))
 	joined.Address, joined.Client = strings.TrimSpace(string(port)), home.Client
 	joined.AwaitHTTP(421, "joined.test", "GET", "/Shared.md", "", nil)
+}
+
+func TestFarmAddPrintsTheFirstAdminsLink(t *testing.T) {
+	t.Parallel()
+	f := startFarm(t)
+	link := regexp.MustCompile(`(?m)^http://club.test:8000(/\S+)$`).FindStringSubmatch(f.MustOperate("farm", "add", "club.test"))
+	if link == nil {
+		t.Fatal("got no link")
+	}
+	f.MustOperate("farm", "rm", "club.test")
+	if again := f.MustOperate("farm", "add", "club.test"); strings.Contains(again, "code=") {
+		t.Errorf("a wiki with earlier data: got %s, want no link", again)
+	}
+	f.MustOperate("farm", "rm", "club.test")
+	club := addWiki(f, "club.test")
+	club.AwaitHTTP(401, "--open", "GET", "/Home.md", "", nil)
+	form := map[string]string{"Content-Type": "application/x-www-form-urlencoded"}
+	club.AwaitHTTP(303, "", "POST", link[1], "name=ann&password=gull+tar+rope+oar&again=gull+tar+rope+oar", form)
+	club.AwaitHTTP(200, `"role":"admin"`, "GET", "/-/api/v1/users/ann", "", club.OperatorHeader())
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
-	"github.com/erwik/erwik/node/doctor"
 	"github.com/erwik/erwik/operate/erase/ledger"
 	"github.com/erwik/erwik/services/runtime"
 	"github.com/erwik/erwik/storage"
@@ -86,9 +85,9 @@ func (n *Node) openAccess() error {
 			Issuer: a.OIDC.Issuer, UserHeader: a.AuthHeader, GroupsHeader: a.GroupsHeader, NameHeader: a.NameHeader, Role: api.Role(a.Role),
 		},
 		Joining: func() bool { return n.awaitsWiki() || n.restore.lasts() }, Stuck: n.stuck,
-		EverHeld:      func(folder string) (bool, error) { return everHeld(n.wiki, n.store, folder) }, // the wiki opens later
-		Audited:       append(notify.RecordPrefixes(), runtime.RecordPrefix, ledger.RecordPrefix),
-		MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,
+		EverHeld: func(folder string) (bool, error) { return everHeld(n.wiki, n.store, folder) }, // the wiki opens later
+		Audited:  append(notify.RecordPrefixes(), runtime.RecordPrefix, ledger.RecordPrefix),
+		Open:     n.cfg.Open, MergeAccounts: a.Merge, Journals: journals, Logger: n.log, Clock: time.Now,
 	})
 	n.onClose(n.access.Close)
 	close(n.accessOpen)
@@ -105,6 +104,7 @@ func (n *Node) openAccessWeb() error {
 		Accounts: n.access.Accounts, Logins: n.access.Logins, Invitations: n.access.Invitations,
 		Rules: n.access.Rules, Guests: n.guests, Personal: personal, Audit: n.access.Audit, Age: n.access.Age,
 		OIDC: s.Accounts.OIDC, URL: cmp.Or(s.URLs...), EditToken: s.EditToken != "",
+		Open: s.Open, Renewing: n.services.Renewing,
 		Brand:     n.brand,
 		LogoutURL: s.Accounts.LogoutURL,
 		Warnings: func(ctx context.Context, folder string) []string {
@@ -151,15 +151,6 @@ func (n *Node) awaitsWiki() bool { return !n.member.Joined() && n.store.Stats().
 // stuck reports whether this node has learned of commits that it cannot store.
 func (n *Node) stuck() bool { return n.behind.Stuck(n.member.Behind(), n.store.RefusesCommits) }
 
-// foundingFindings warns of a wiki without rules that empty nodes have founded in the absence of a peer.
-func (n *Node) foundingFindings() []api.Finding {
-	rules, _ := n.access.Rules.List() // the findings about access have the error
-	if len(rules) > 0 {
-		return nil
-	}
-	return doctor.UnmetFindings(n.member.Health().Unmet)
-}
-
 func parseFolder(folder string) (string, error) {
 	name, err := page.ParseName(folder)
 	if invalid, ok := errors.AsType[*page.NameError](err); ok {
@@ -193,12 +184,8 @@ func (g greeter) Accept(ctx context.Context, peer storage.NodeID, greeting json.
 	return g.access.Directory.Accept(ctx, peer, greeting)
 }
 
-// OpenToEdits reports whether visitors may write at the top of the wiki. For a node that waits for its first
-// join, it assumes a wiki without rules.
-func (n *Node) OpenToEdits() bool {
-	unlocked := n.cfg.EditToken == ""
-	return unlocked && n.access.Directory.Doubts().Joining || n.access.Identify(nil, authz.Credentials{Unlocked: unlocked}).Can(authz.Edit)
-}
+// LacksTopRule reports whether "/" has no rule, so that [Config.Open] decides whom the node admits.
+func (n *Node) LacksTopRule() bool { return n.access.LacksTopRule() }
 
 // SetupLink returns a link that creates the first admin, or "". Only the node that has founded a wiki offers one.
 // More people may read a log than a terminal, so a link for that is made only while the wiki is new.
@@ -207,6 +194,17 @@ func (n *Node) SetupLink(origin string, forLog bool) (string, error) {
 		return "", nil
 	}
 	return n.accessWeb.SetupLink(origin)
+}
+
+// Found creates the data directory of a new wiki without starting it, and returns a link that creates its first admin.
+// The link begins with origin.
+func Found(ctx context.Context, cfg Config, origin string) (link string, err error) {
+	err = offline(cfg, func(n *Node) error {
+		code, _, err := n.access.Invitations.Invite(ctx, authz.Identity{}, api.InvitationRequest{})
+		link = accessweb.InvitationLink(origin, code)
+		return err
+	})
+	return link, err
 }
 
 // MustPrecede implements carry.Greeter.

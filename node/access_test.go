@@ -125,6 +125,13 @@ func startAsOperator(t *testing.T, cfg Config) caller {
 	return n.bearer(t, n.operatorKey)
 }
 
+// startPublic is startAsOperator for a wiki in which visitors may read and edit, also once it has accounts.
+func startPublic(t *testing.T, cfg Config) caller {
+	operator := startAsOperator(t, cfg)
+	operator.restrict("/", "everyone", "everyone")
+	return operator
+}
+
 func TestMoveObeysRules(t *testing.T) {
 	t.Parallel()
 	operator := startAsOperator(t, Config{})
@@ -227,7 +234,7 @@ func TestGatewayKeepsCredentials(t *testing.T) {
 		fmt.Fprint(w, "got ", r.Header["Authorization"], r.Header["Cookie"])
 	}))
 	t.Cleanup(service.Close)
-	operator := startAsOperator(t, Config{})
+	operator := startPublic(t, Config{})
 	operator.want(200, "PUT", "services/echo/one", fmt.Sprintf(`{"address": %q}`, service.Listener.Addr()))
 	operator.await("/-/call/echo/", "got [] []")
 	ann := operator.addUser("ann", api.RoleReader)

@@ -81,7 +81,7 @@ func TestBackupSwitch(t *testing.T) {
 			synctest.Wait()
 		}
 		operator.want(200, "GET", "doctor", "", "the only copy", `"ok":true`)
-		operator.want(200, "GET", "/-/admin", "", "This is the only copy", "Visitors can edit")
+		operator.want(200, "GET", "/-/admin", "", "This is the only copy", "Closed to visitors")
 		operator.wantWithout("/-/admin", "--data DIR")
 		operator.wantWithout("/-/nodes", "#i-check")
 		if _, err := os.Stat(filepath.Join(cfg.Data, backupsName)); err == nil {

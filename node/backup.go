@@ -155,9 +155,6 @@ func Restore(ctx context.Context, dir string, from io.Reader, o RestoreOptions) 
 // MayHaveUsers is false only if a backup says that it has none.
 func MayHaveUsers(b storage.Backup) bool { return b.Inventory == nil || lists(b, directory.BackupKind) }
 
-// ListsRules reports whether a backup says that it has access rules. Those of release 0.4.0 and earlier never do.
-func ListsRules(b storage.Backup) bool { return lists(b, directory.RuleBackupKind) }
-
 // VolumesIn returns the services whose volumes a backup holds.
 func VolumesIn(b storage.Backup) (services []string) {
 	if b.Inventory == nil {

@@ -120,7 +120,7 @@ func writeProbes(method, path, name, commit string, op *openapi3.Operation) (all
 //suite:heavy
 func TestCanary(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{EditToken: "shared token", NATS: "127.0.0.1:0"})
+	operator := startPublic(t, Config{EditToken: "shared token", NATS: "127.0.0.1:0"})
 	operator.want(200, "PUT", "retention/wiki.%3E", "{}")
 	n, commit := operator.node, plantCanary(operator)
 	all, insider := probes(operator, commit), operator.addUser("insider", api.RoleReader)

@@ -120,7 +120,11 @@ func countPages(ctx context.Context, list func(context.Context, string, int) ([]
 
 // Offline opens only what a stick needs of a node that does not run, without a network or a quorum, and calls use.
 // Without a name in cfg, the node keeps its last one. If it runs, the error is [storage.ErrLocked].
-func Offline(cfg Config, use func(*carry.Service) error) (err error) {
+func Offline(cfg Config, use func(*carry.Service) error) error {
+	return offline(cfg, func(n *Node) error { return use(n.carrier.service) })
+}
+
+func offline(cfg Config, use func(*Node) error) (err error) {
 	cfg.Join, cfg.Damaged = nil, nil
 	if cfg.Name == "" {
 		if cfg.Name, err = lastName(cfg.Data); err != nil {
@@ -136,7 +140,7 @@ func Offline(cfg Config, use func(*carry.Service) error) (err error) {
 			return err
 		}
 	}
-	return use(n.carrier.service)
+	return use(n)
 }
 
 func lastName(dir string) (string, error) {

@@ -42,7 +42,8 @@ type Config struct {
 	EditToken       string
 	ConnectionsFrom int
 	Proxies, URLs   []string
-	Private         bool
+	Open            bool // admit everybody where no rule says otherwise
+	Federates       bool // --private=false
 	Accounts        Accounts
 	Mail            notify.Mail
 	NoWebhooks      bool

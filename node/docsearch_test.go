@@ -44,7 +44,7 @@ func (c caller) awaitDocuments() {
 
 func TestSearchInsideDocuments(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{SearchDocuments: true})
+	operator := startPublic(t, Config{SearchDocuments: true})
 	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
 	operator.restrict("Closed", "ann", "ann")
 	bob.create("Office", "Ask the caretaker. [[Office/Lease.docx]]")

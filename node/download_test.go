@@ -32,7 +32,7 @@ func (c caller) unzip(address string) string {
 
 func TestZipAndPickerHideClosedPages(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{})
+	operator := startPublic(t, Config{})
 	ann, bob := operator.addUser("ann", api.RoleReader), operator.addUser("bob", api.RoleReader)
 	operator.create("Team", "![[Pay]] [[pay.txt]]")
 	operator.create("Team/Hours", "nine to five")
@@ -71,7 +71,7 @@ func (w interrupted) Write(b []byte) (int, error) {
 
 func TestZipEndsWithTheRightToRead(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{})
+	operator := startPublic(t, Config{})
 	operator.create("Team", "[[a.txt]] [[b.txt]]")
 	operator.want(201, "PUT", "/-/files/Team/a.txt", strings.Repeat("more than a buffer", 10_000))
 	operator.want(201, "PUT", "/-/files/Team/b.txt", "closed bytes")

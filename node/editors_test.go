@@ -28,7 +28,7 @@ func TestEditorOfOneFolder(t *testing.T) {
 
 func TestInstanceBelongsToItsUser(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{})
+	operator := startPublic(t, Config{})
 	root, visitor := operator.addUser("root", api.RoleAdmin), operator.node.bearer(t, "")
 	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
 	const path = "services/shop/1"

@@ -87,21 +87,14 @@ func TestSharingSaysWhatAnExternalUserGets(t *testing.T) {
 	admin.want(200, "POST", "/-/admin/groups", "group=staff&add=rita", "these are external users", `rita <span class="badge">external`)
 }
 
-func TestInvitationToAnOpenWikiSaysSo(t *testing.T) {
+func TestInvitationToAPublicPageSetsNoRule(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{})
+	operator := startPublic(t, Config{})
 	admin := operator.addUser("root", api.RoleAdmin)
 	admin.create("Roof", "text")
-	question := admin.sendDialog(409, "Roof", inviteEve, "everything is open to eve.lee")
-	if done := admin.agree("Roof", question); !strings.Contains(done, "code=") || !strings.Contains(done, "add them here again") {
-		t.Errorf("a link or the next step is missing in %s", done)
-	}
-	admin.want(200, "GET", "access/rules", "", `"items":[]`) // or the page would stay public in a closed wiki
+	admin.sendDialog(200, "Roof", inviteEve, "code=", "add them here again")
+	admin.wantWithout("access/rules", "Roof") // or the page would stay public in a closed wiki
 	admin.want(200, "GET", "/-/admin/users", "", "Can open: the whole wiki")
-	response := admin.send("POST", "invitations", `{"name": "fay", "role": "reader", "is_external": true}`)
-	if got := strings.Join(api.Warnings(response.Header()), " "); !strings.Contains(got, "everything is open to fay") {
-		t.Errorf("the API warns: %s", got)
-	}
 }
 
 func TestMarkOfAnExternalUser(t *testing.T) {
@@ -127,7 +120,7 @@ func TestMarkOfAnExternalUser(t *testing.T) {
 
 func TestOwnersShareOutsideOnlyIfAllowed(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{})
+	operator := startPublic(t, Config{})
 	ann, eve := operator.addUser("ann", api.RoleEditor), operator.addExternal("eve", api.RoleEditor)
 	operator.want(204, "PATCH", "groups/crew", `{"add": ["eve"]}`)
 	operator.want(200, "PUT", "access/personal", `{"enabled": true}`)

@@ -92,7 +92,7 @@ func TestGuestKeyIsKeptNowhere(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { log.Close() })
-	operator := startAsOperator(t, Config{Private: true, Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug}))})
+	operator := startAsOperator(t, Config{Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug}))})
 	operator.create("Offer", "![[Offer/a.txt]]")
 	operator.want(201, "PUT", "/-/files/Offer/a.txt", "file")
 	guest := operator.inviteGuest("Offer")

@@ -87,8 +87,8 @@ func (n *Node) openWiki() (err error) {
 		CatalogDir: filepath.Join(s.Data, catalogName),
 		Mesh:       wikiMesh{n.member, n.member.Topology()}, ReadRemote: n.member.ReadThrough, MeshEvents: n.feed,
 		Site: s.Site, NodeName: s.Name, Version: s.Version, Commit: sourceCommit(),
-		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Private: s.Private,
-		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access,
+		Names: s.names(n.certificate), URLs: s.URLs, Proxies: s.Proxies, Trusted: s.trusted(), Federates: s.Federates,
+		EditToken: s.EditToken, Guesses: n.guesses, OperatorKey: n.operatorKey, Authority: n.access, Locate: n.services.Locate,
 		Services: wikiServices{n.services, n}, SaveRemote: remotepage.Sender{Mesh: n.member}.Save,
 		BeforeIndexing: func() { n.store.Losses().LeaveTrace(n.searchDir()) },
 		NodeInfo: nodeinfo.Source{

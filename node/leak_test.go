@@ -123,7 +123,7 @@ func newLeakModel(t *testing.T, seed uint64) *leakModel {
 	m := &leakModel{
 		model: &model{t: t, random: rand.New(rand.NewPCG(seed, 1))}, secrets: map[string]*leakSecret{}, crew: map[string]bool{"ann": true},
 	}
-	first := startAsOperator(t, Config{SearchDocuments: true})
+	first := startPublic(t, Config{SearchDocuments: true})
 	second := startAsOperator(t, Config{Name: "e2", SearchDocuments: true})
 	callers := map[string]caller{"root": first.addUser("root", api.RoleAdmin), "visitors": {}}
 	for _, name := range leakPeople[:4] {

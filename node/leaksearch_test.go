@@ -12,7 +12,7 @@ import (
 // changed and dropped, the passages in its addresses, and its counts. Closed pages and files change none of it.
 func checkGuessesLeakNoWord(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{SearchDocuments: true})
+	operator := startPublic(t, Config{SearchDocuments: true})
 	ann, bob := operator.addUser("ann", api.RoleEditor), operator.addUser("bob", api.RoleEditor)
 	operator.restrict("Closed", "ann", "ann")
 	ann.create("Office", "The location of the desk.")

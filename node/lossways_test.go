@@ -79,7 +79,7 @@ func TestDamagedPlaceIsSentForAStick(t *testing.T) {
 
 func TestPartOfAClosedWikiStopsNoSponsor(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		town, club := startAsOperator(t, Config{Name: "town"}), startAsOperator(t, Config{Name: "club"})
+		town, club := startAsOperator(t, Config{Name: "town"}), startPublic(t, Config{Name: "club"})
 		town.create("News", "market")
 		club.create("Salaries", "the sum is 4711")
 		club.addBallast()

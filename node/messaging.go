@@ -9,6 +9,7 @@ import (
 	"iter"
 	"net"
 	"net/http"
+	"net/netip"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -118,13 +119,14 @@ func (n *Node) openBroker() (err error) {
 	return nil
 }
 
-// identify returns the rights of a token that came without HTTP.
-func (n *Node) identify(token string) authz.Principal {
+// identify returns the rights of a caller that has come without HTTP, with a token that may be empty.
+func (n *Node) identify(token string, from netip.Addr) authz.Principal {
 	is := func(secret string) bool {
 		return secret != "" && subtle.ConstantTimeCompare([]byte(token), []byte(secret)) == 1
 	}
 	return n.access.Identify(nil, authz.Credentials{
 		Bearer: token, Operator: is(n.operatorKey), EditToken: is(n.cfg.EditToken), Unlocked: n.cfg.EditToken == "",
+		Locality: n.services.Locate(from),
 	})
 }
 

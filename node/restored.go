@@ -35,7 +35,7 @@ func (d *restoreDoubt) begin() error {
 	if err != nil || len(restored) == 0 {
 		return err
 	}
-	visitor := n.access.Identify(nil, authz.Credentials{Unlocked: n.cfg.EditToken == ""})
+	visitor := n.access.Identify(nil, authz.Credentials{Unlocked: n.cfg.EditToken == "", Locality: authz.Local})
 	if !visitor.Can(authz.EditSome) || len(n.cfg.Join) == 0 {
 		d.forget()
 		return nil

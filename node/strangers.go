@@ -32,5 +32,5 @@ func (g greeter) United(strangers []storage.NodeID) {
 }
 
 func (n *Node) joinFindings() []api.Finding {
-	return slices.Concat(n.foundingFindings(), n.restore.findings(), n.strangers.Findings(n.store, time.Now()))
+	return slices.Concat(n.restore.findings(), n.strangers.Findings(n.store, time.Now()))
 }

@@ -183,7 +183,7 @@ func TestLineBreaksAndTemplates(t *testing.T) {
 
 func TestMCPGuards(t *testing.T) {
 	t.Parallel()
-	operator := startAsOperator(t, Config{})
+	operator := startPublic(t, Config{})
 	ann := operator.addUser("ann", api.RoleEditor)
 	operator.want(200, "PATCH", "users/ann", `{"password": "gull tar rope oar"}`)
 	operator.create("Vault", "hidden")

@@ -129,6 +129,7 @@ type meeting struct {
 func newMeeting(t *testing.T, text string) meeting {
 	m := meeting{splitMesh: newSplitMesh(t, 2), first: new(atomic.Pointer[Node])}
 	operator := m.nodes[0]
+	operator.restrict("/", "everyone", "everyone")
 	m.annUser = operator.addUser("ann", api.RoleEditor)
 	m.bobUser = operator.addUser("bob", api.RoleEditor).at(m.nodes[1])
 	operator.create("Team/Notes", text)

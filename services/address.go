@@ -4,38 +4,9 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
-	"slices"
-	"time"
 
 	"github.com/erwik/erwik/storage"
 )
-
-// machine holds the addresses of this machine, with their networks.
-type machine struct {
-	addresses []netip.Prefix
-	read      time.Time
-}
-
-// ownAddresses returns the addresses of this machine, at most a second old. Reading them costs more than a DNS query.
-func (s *Services) ownAddresses() []netip.Prefix {
-	m := s.machine.Load()
-	if m == nil || time.Since(m.read) > time.Second {
-		m = &machine{read: time.Now()}
-		all, _ := net.InterfaceAddrs() // without them, only loopback counts
-		for _, a := range all {
-			if p, err := netip.ParsePrefix(a.String()); err == nil {
-				m.addresses = append(m.addresses, p)
-			}
-		}
-		s.machine.Store(m)
-	}
-	return m.addresses
-}
-
-// isOwn reports whether an address belongs to this machine.
-func (s *Services) isOwn(a netip.Addr) bool {
-	return a.IsLoopback() || slices.ContainsFunc(s.ownAddresses(), func(p netip.Prefix) bool { return p.Addr() == a })
-}
 
 // asker is a client that wants to reach instances.
 type asker struct {
@@ -83,7 +54,7 @@ func (s *Services) nodeAddress(client string, node storage.NodeID) netip.Addr {
 		return a
 	}
 	from, _ := netip.ParseAddr(client)
-	for _, own := range s.ownAddresses() {
+	for _, own := range s.machines().own {
 		if own.Contains(from) {
 			return own.Addr()
 		}

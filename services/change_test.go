@@ -74,7 +74,7 @@ func TestSameRequestEverywhere(t *testing.T) {
 		const want = "http://echo.service.erwik/x?p=a;b=100%"
 		r, w := httptest.NewRequest("GET", want, nil), httptest.NewRecorder()
 		r.RemoteAddr = "127.0.0.1:1"
-		if n.Call(w, r, "echo", ""); w.Body.String() != want {
+		if n.Call(w, r, "echo", "", true); w.Body.String() != want {
 			t.Errorf("over %s: %s, want %s", n.name, w.Body, want)
 		}
 	}

@@ -38,6 +38,7 @@ type probe struct {
 	cancel   context.CancelFunc
 	now      chan struct{}
 	renewed  time.Time // when the instance last registered
+	refusal  string    // why the node has refused its last attempt to register again, or empty
 	barred   time.Time // until when it is in quarantine
 	why      string
 }
@@ -189,7 +190,7 @@ func (c *checks) publish(key string, value []byte) {
 // look makes one check.
 func (c *checks) look(ctx context.Context, key string, p *probe) result {
 	c.mu.Lock()
-	renewed, barred, why := p.renewed, p.barred, p.why
+	renewed, refusal, barred, why := p.renewed, p.refusal, p.barred, p.why
 	c.mu.Unlock()
 	if time.Now().Before(barred) {
 		return result{State: Quarantined, Reason: why}
@@ -199,7 +200,10 @@ func (c *checks) look(ctx context.Context, key string, p *probe) result {
 	}
 	check := p.instance.Check
 	if ttl := time.Duration(check.TTL); ttl != 0 {
-		if time.Since(renewed) > ttl {
+		switch isLate := time.Since(renewed) > ttl; {
+		case isLate && refusal != "":
+			return result{State: Failing, Reason: "the node refuses its renewals: " + refusal}
+		case isLate:
 			return result{State: Failing, Reason: "it has not registered again within " + ttl.String()}
 		}
 		if check.HTTP == "" {
@@ -262,9 +266,18 @@ func (c *checks) renewed(key string) {
 	defer c.mu.Unlock()
 	if p := c.running[key]; p != nil {
 		late := p.instance.Check.TTL != 0 && time.Since(p.renewed) > time.Duration(p.instance.Check.TTL)
-		if p.renewed = time.Now(); late {
+		if p.renewed, p.refusal = time.Now(), ""; late {
 			p.check()
 		}
+	}
+}
+
+// refused notes why an instance could not register again.
+func (c *checks) refused(key, why string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if p := c.running[key]; p != nil {
+		p.refusal = why
 	}
 }
 

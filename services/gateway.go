@@ -7,9 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httputil"
-	"net/netip"
 	"net/url"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -197,10 +195,11 @@ type call struct {
 const callPath = "/-/call/"
 
 // Call passes a request to an instance of a service. Below /-/call/, the service shares the origin of the wiki,
-// and path is the rest of the address, with its escapes. On a name of its own, path is empty.
-func (s *Services) Call(w http.ResponseWriter, r *http.Request, service, path string) {
+// and path is the rest of the address, with its escapes. On a name of its own, path is empty. A caller that is not
+// inside reaches only external services.
+func (s *Services) Call(w http.ResponseWriter, r *http.Request, service, path string, isInside bool) {
 	shared := path != ""
-	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: s.isInside(r), shared: shared}))
+	r = r.WithContext(context.WithValue(r.Context(), callKey{}, call{service: service, inside: isInside, shared: shared}))
 	if shared {
 		plain, err := url.PathUnescape(path)
 		if err != nil {
@@ -240,18 +239,6 @@ func (g *gateway) fail(w http.ResponseWriter, r *http.Request, err error) {
 		w.Header().Set("Retry-After", "2")
 	}
 	http.Error(w, err.Error(), code)
-}
-
-// isInside reports whether a caller is on this machine, is a node, or is in an allowed network. A proxy is none of
-// these, because it also passes on requests of others.
-func (s *Services) isInside(r *http.Request) bool {
-	from, err := netip.ParseAddrPort(r.RemoteAddr)
-	if err != nil || r.Header.Get("X-Forwarded-For") != "" {
-		return false
-	}
-	a := from.Addr().Unmap().WithZone("")
-	return a.IsLoopback() || slices.ContainsFunc(s.cfg.Nets, func(n netip.Prefix) bool { return n.Contains(a) }) ||
-		slices.ContainsFunc(s.cfg.Mesh.Nodes(), func(id storage.NodeID) bool { return s.cfg.Mesh.AddressOf(id) == a.String() }) || s.isOwn(a)
 }
 
 // Named returns the service that a host name means, such as echo.service.erwik:8000.

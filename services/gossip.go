@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -66,6 +67,8 @@ type gossip struct {
 	shared  map[string]Listing // what the other nodes got
 	removed map[string]int64   // by address: until when news about a removed instance is an echo
 
+	peerAddresses map[string][]netip.Addr // by entry of cfg.Peers; mu guards it too
+
 	sending sync.Mutex // guards sent
 	sent    time.Time  // when a client last asked for a step
 }
@@ -80,7 +83,11 @@ func newGossip(s *Services, cfg Gossip) *gossip {
 	if cfg.clock == nil {
 		cfg.clock = time.Now
 	}
-	return &gossip{s: s, cfg: cfg, clock: cfg.clock, client: &http.Client{Timeout: connectTime, CheckRedirect: noRedirects}, heard: make(map[string]Listing), shared: make(map[string]Listing), removed: make(map[string]int64)}
+	return &gossip{
+		s: s, cfg: cfg, clock: cfg.clock, client: &http.Client{Timeout: connectTime, CheckRedirect: noRedirects},
+		heard: make(map[string]Listing), shared: make(map[string]Listing), removed: make(map[string]int64),
+		peerAddresses: make(map[string][]netip.Addr),
+	}
 }
 
 // run sends the list to others, at regular intervals.
@@ -88,6 +95,7 @@ func (g *gossip) run() {
 	tick := time.NewTicker(g.cfg.Every)
 	defer tick.Stop()
 	for {
+		g.resolvePeers(g.s.ctx)
 		select {
 		case <-tick.C:
 			g.step(g.s.ctx)

@@ -19,7 +19,7 @@ func (n *testNode) grpcStatus(timeout string) string {
 	w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/shop.Stock/Get", strings.NewReader("a"))
 	r.ProtoMajor, r.ContentLength, r.RemoteAddr = 2, -1, "127.0.0.1:1"
 	r.Header = http.Header{"Content-Type": {"application/grpc"}, "Grpc-Timeout": {timeout}}
-	n.Call(w, r, "echo", "")
+	n.Call(w, r, "echo", "", true)
 	if w.Code != http.StatusOK {
 		n.t.Errorf("the HTTP status is %d, want 200", w.Code)
 	}

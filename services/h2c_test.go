@@ -41,7 +41,7 @@ func (n *testNode) grpcProgram(t *testing.T, id, more string, handler http.Handl
 // stream begins a gRPC call at the node's gateway.
 func (n *testNode) stream(t *testing.T, path string, body io.Reader) *http.Response {
 	t.Helper()
-	gateway := serveH2C(t, func(w http.ResponseWriter, r *http.Request) { n.Call(w, r, "echo", "") })
+	gateway := serveH2C(t, func(w http.ResponseWriter, r *http.Request) { n.Call(w, r, "echo", "", true) })
 	r, _ := http.NewRequestWithContext(t.Context(), "POST", "http://"+gateway+path, body)
 	r.ContentLength = -1
 	r.Header.Set("Content-Type", "application/grpc")
@@ -186,7 +186,7 @@ func TestUploadReachesTheSuccessor(t *testing.T) {
 	near.await("old=passing")
 	w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/", strings.NewReader(strings.Repeat("x", 2<<20)))
 	r.RemoteAddr = "127.0.0.1:1"
-	near.Call(w, r, "echo", "/")
+	near.Call(w, r, "echo", "/", true)
 	if w.Code != http.StatusOK || received.Load() != 2<<20 {
 		t.Errorf("status %d, and %d bytes have arrived: %s", w.Code, received.Load(), w.Body)
 	}

@@ -119,7 +119,7 @@ func TestBrokenUploads(t *testing.T) {
 	for range 2 * badCalls {
 		r := httptest.NewRequest("POST", "/", iotest.ErrReader(errors.New("malformed chunk")))
 		r.RemoteAddr = "127.0.0.1:1"
-		n.Call(httptest.NewRecorder(), r, "echo", "/")
+		n.Call(httptest.NewRecorder(), r, "echo", "/", true)
 	}
 	if r := n.get("GET", "/"); r.StatusCode != http.StatusOK {
 		t.Errorf("the next caller gets %s", r.Status)
@@ -154,7 +154,7 @@ func TestCookieOfWebSocket(t *testing.T) {
 		w.WriteHeader(http.StatusSwitchingProtocols)
 	})
 	n.await("one=passing")
-	gateway := n.listener(func(w http.ResponseWriter, r *http.Request) { n.Call(w, r, "echo", "/") })
+	gateway := n.listener(func(w http.ResponseWriter, r *http.Request) { n.Call(w, r, "echo", "/", true) })
 	r, _ := http.NewRequest("GET", "http://"+gateway, nil)
 	upgrade(r.Header)
 	got, err := http.DefaultClient.Do(r)

@@ -309,6 +309,6 @@ func (n *testNode) getFrom(client, method, path string, headers ...string) *http
 		r.Header.Set(name, value)
 	}
 	w := httptest.NewRecorder()
-	n.Call(w, r, "echo", path)
+	n.Call(w, r, "echo", path, true)
 	return w.Result()
 }

@@ -45,7 +45,7 @@ func (n *testNode) served(calls int, streamed bool) map[string]int {
 		if streamed {
 			r.ContentLength = -1
 		}
-		n.Call(w, r, "echo", "/")
+		n.Call(w, r, "echo", "/", true)
 		counts[w.Header().Get("Guest")]++
 	}
 	return counts

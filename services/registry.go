@@ -106,7 +106,8 @@ type Services struct {
 
 	warnings sync.Map // message → *rate.Sometimes
 	reserved atomic.Pointer[reservations]
-	machine  atomic.Pointer[machine]
+
+	knownMachines atomic.Pointer[machines]
 
 	registering sync.Mutex // held during each change of own; see [Services.Register]
 

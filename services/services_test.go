@@ -7,12 +7,14 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/timing"
 	"github.com/erwik/erwik/internal/lib/upstream"
 )
@@ -182,7 +184,7 @@ func TestStoppedProgram(t *testing.T) {
 			r := httptest.NewRequest("POST", "/", strings.NewReader("text"))
 			r.RemoteAddr = "127.0.0.1:1"
 			w := httptest.NewRecorder()
-			if n.Call(w, r, "echo", "/"); w.Code != 200 || w.Body.String() != "two" || w.Header().Get(unsentHeader) != "" {
+			if n.Call(w, r, "echo", "/", true); w.Code != 200 || w.Body.String() != "two" || w.Header().Get(unsentHeader) != "" {
 				t.Errorf("%s: %d %s %v", n.name, w.Code, w.Body, w.Header())
 			}
 		}
@@ -204,7 +206,7 @@ func TestMoved(t *testing.T) {
 		r := httptest.NewRequest("GET", "/?to="+to, nil)
 		r.RemoteAddr = "127.0.0.1:1"
 		w := httptest.NewRecorder()
-		if n.Call(w, r, "echo", "/"); w.Header().Get("Location") != want {
+		if n.Call(w, r, "echo", "/", true); w.Header().Get("Location") != want {
 			t.Errorf("%s leads to %s, want %s", to, w.Header().Get("Location"), want)
 		}
 	}
@@ -336,25 +338,22 @@ func TestTTL(t *testing.T) {
 	})
 }
 
-func TestOutsideCallers(t *testing.T) {
+func TestLocate(t *testing.T) {
 	n := newMesh().node(t, "a")
-	for _, c := range []struct {
-		from, header string
-		inside       bool
-	}{
-		{"127.0.0.1:1", "", true},
-		{"127.0.0.1:1", "198.51.100.7", false}, // a proxy on this machine
-		{"198.51.100.7:1", "127.0.0.1", false},
-		{"198.51.100.7:1", "", false},
-		{"", "", false},
+	n.cfg.Nets = []netip.Prefix{netip.MustParsePrefix("203.0.113.0/28")}
+	n.gossip.cfg.Peers = []string{"198.51.100.9:4000"}
+	n.gossip.resolvePeers(t.Context())
+	for address, want := range map[string]authz.Locality{
+		"127.0.0.1": authz.Local, "::1": authz.Local, "::ffff:127.0.0.1": authz.Local,
+		"203.0.113.7": authz.Inside, "::ffff:203.0.113.7": authz.Inside, "198.51.100.9": authz.Inside,
+		"203.0.113.17": authz.Outside, "198.51.100.7": authz.Outside,
 	} {
-		r := httptest.NewRequest("GET", "/", nil)
-		if r.RemoteAddr = c.from; c.header != "" {
-			r.Header.Set("X-Forwarded-For", c.header)
+		if got := n.Locate(netip.MustParseAddr(address)); got != want {
+			t.Errorf("%s: got locality %d, want %d", address, got, want)
 		}
-		if got := n.isInside(r); got != c.inside {
-			t.Errorf("caller %q, X-Forwarded-For %q: inside is %t", c.from, c.header, got)
-		}
+	}
+	if got := n.Locate(netip.Addr{}); got != authz.Outside {
+		t.Errorf("without an address: got locality %d, want %d", got, authz.Outside)
 	}
 }
 

@@ -90,6 +90,10 @@ func askForToken(c route.Call) error {
 		http.Error(c.W, p.Refusal.Detail.String()+"; "+p.Refusal.Next.String(), p.Refusal.Status)
 	case p.User != "":
 		http.Error(c.W, rights+" This token of "+p.Name+" lacks it.", http.StatusForbidden)
+	case p.IsShutOut:
+		c.W.Header().Set("WWW-Authenticate", `Basic realm="erwik: any name, and the edit token as the password"`)
+		problem := server.ProblemOf(authz.ErrShutOut)
+		http.Error(c.W, problem.Detail+"; "+problem.Next, problem.Status)
 	case p.Accounts:
 		c.W.Header().Set("WWW-Authenticate", `Basic realm="erwik: any name, and a token as the password"`)
 		http.Error(c.W, rights+" Send a token as the password.", http.StatusUnauthorized)

@@ -42,7 +42,7 @@ func federated(h inHTML, w http.ResponseWriter, r *http.Request) error {
 
 // loginForm asks for a password, or for the edit token.
 func (h *Handler) loginForm(c route.Call) error {
-	if c.Principal().Accounts && h.loginPage != nil && !c.R.URL.Query().Has("token") {
+	if p := c.Principal(); p.Accounts && !p.IsShutOut && h.loginPage != nil && !c.R.URL.Query().Has("token") {
 		return h.loginPage(c)
 	}
 	if !h.Guard.HasEditToken() && h.loginPage != nil { // there is no token to ask for

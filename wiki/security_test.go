@@ -77,6 +77,7 @@ const operatorKey = "00112233"
 func withRegistry(c *settings) {
 	c.Routes = registry.Handlers{}.Routes()
 	for i := range c.Routes {
+		c.Routes[i].OnRefusal = nil
 		c.Routes[i].Handler.Serve = func(route.Call) error { return server.ErrNoRoute }
 	}
 }

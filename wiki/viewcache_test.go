@@ -48,7 +48,7 @@ func (hidingAuthority) Strip(http.Header)        {}
 
 func (hidingAuthority) DisplayName(string) string { return "" }
 
-func (hidingAuthority) IsNewAndOpen() bool { return false }
+func (hidingAuthority) IsOpen() bool { return false }
 
 func (hidingAuthority) Rulebook(authz.Principal) (authz.Rulebook, error) {
 	return closedFolder(""), nil

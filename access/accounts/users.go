@@ -64,7 +64,8 @@ func describeUser(s *directory.State, id string) api.User {
 	return shown
 }
 
-// AddUser creates a user with a new ID, and so without the rights of earlier users of that name.
+// AddUser creates a user with a new ID, and so without the rights of earlier users of that name. The first user
+// closes the wiki; see [directory.Directory.CloseBeforeFirstUser].
 func (svc *Service) AddUser(ctx context.Context, by authz.Identity, request api.UserRequest) (api.User, error) {
 	id := directory.NewID()
 	p, warning, err := svc.requestedPassword(ctx, request.Name, request)
@@ -98,7 +99,10 @@ func (svc *Service) Create(
 	if err := cmp.Or(err, profileErr, directory.CheckRoom(directory.FullOfUsers, s.UserCount(), directory.MaxUsers)); err != nil {
 		return err
 	}
-	if p.Hash != "" { // first, so that a failure leaves no half user
+	if err := svc.dir.CloseBeforeFirstUser(ctx, s, by); err != nil {
+		return err
+	}
+	if p.Hash != "" { // before the user, so that a failure leaves no half user
 		if err := svc.dir.PutPassword(ctx, id, p, record.Note{}); err != nil {
 			return err
 		}

@@ -30,10 +30,10 @@ func Supplement(to *storage.Supplement, store *storage.Store) error {
 	rules, err := t.rules.All()
 	rules = slices.DeleteFunc(rules, func(r record.Record[Rule]) bool { return r.Value.Removed() })
 	if len(rules) > 0 {
-		to.Holds = append(to.Holds, storage.BackupItem{Kind: RuleBackupKind, Count: len(rules)})
+		to.Holds = append(to.Holds, storage.BackupItem{Kind: ruleBackupKind, Count: len(rules)})
 	}
 	return err
 }
 
-// BackupKind is that of users in the inventory of a backup, and RuleBackupKind that of rules.
-const BackupKind, RuleBackupKind = "user", "access rule"
+// BackupKind is that of users in the inventory of a backup, and ruleBackupKind that of rules.
+const BackupKind, ruleBackupKind = "user", "access rule"

@@ -20,6 +20,9 @@ var (
 	ErrJoining = api.Refuse(http.StatusServiceUnavailable, "joining",
 		"try again in a moment, or use another node; if this lasts, erwik doctor tells why",
 		"this node takes no edits before it has joined its mesh")
+	ErrNotJoined = api.Refuse(http.StatusServiceUnavailable, "joining",
+		"try again in a moment, or use another node; if this lasts, erwik doctor tells why",
+		"this node admits only its own machine before it has joined its mesh")
 	ErrStuck = api.Refuse(http.StatusServiceUnavailable, "behind", "use another node, or free space on the disk of this one",
 		"this node cannot write to its disk, and may lack changes of accounts and access rules")
 )

@@ -87,6 +87,7 @@ func TestRuleTravelsWithContent(t *testing.T) {
 // TestJoinWaitsForRules: the page is older than its rule, which is in another log.
 func TestJoinWaitsForRules(t *testing.T) {
 	a, b, c := ThreeReplicas(t)
+	a.Restrict("/", "everyone")
 	a.Save("Pay/List")
 	a.Restrict("Other", "ann")
 	b.Restrict("Pay", "ann")

@@ -2,12 +2,14 @@ package directory
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/access/audit"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/storage/format"
@@ -71,7 +73,7 @@ func (s *State) indexRules() {
 	}
 }
 
-// RuleOf returns the rule that governs a page, file or folder. The zero rule lets everybody in.
+// RuleOf returns the rule that governs a page, file or folder. The zero rule lets in all whom a node admits.
 func (s *State) RuleOf(name string) (folder string, r Rule) {
 	for folder := range authz.Folders(name) {
 		if r, found := s.governing[folder]; found {
@@ -99,6 +101,31 @@ func (s *State) WithRules(rules map[string]Rule) *State {
 	maps.Copy(next.rules, rules)
 	next.indexRules()
 	return &next
+}
+
+// UsersOnly returns the rule that lets all users read and write, and no visitor.
+func UsersOnly() Rule { return Rule{Read: Condition{{Users}}, Write: Condition{{Users}}, Own: true} }
+
+// WithDefault returns a state in which a rule stands above that of "/", and so governs where no other does. It keeps
+// its Version, so cache nothing by that.
+func (s *State) WithDefault(r Rule) *State {
+	next := *s
+	next.governing = map[string]Rule{"": r}
+	next.indexRules()
+	return &next
+}
+
+// ClosesAtNextUser reports whether a new user would be the first, in a wiki without a rule for "/".
+func (s *State) ClosesAtNextUser() bool { return !s.hadUsers && s.Rule("").Removed() && !s.Awaiting() }
+
+// CloseBeforeFirstUser gives "/" the rule [UsersOnly] if [State.ClosesAtNextUser]. People expect accounts to keep
+// visitors out. Call it before a new user is written, so that no crash leaves an open wiki with an account.
+func (d *Directory) CloseBeforeFirstUser(ctx context.Context, s *State, by authz.Identity) error {
+	if !s.ClosesAtNextUser() {
+		return nil
+	}
+	d.cfg.Logger.Info("the first account closes the wiki: it now admits only users, at every node")
+	return d.PutRule(ctx, "", UsersOnly(), audit.Note(by, "set the rule for %s: read %s; write %s", "/", Users, Users))
 }
 
 // IsCopiedRule reports whether the rule of a folder is as a move or a dialog has written it. A rule that is left of concurrent

@@ -164,11 +164,6 @@ func (d *Directory) AwaitsAdmin(s *State) bool {
 	return !s.HasAccounts && !s.hadUsers && d.Doubts() == Doubts{}
 }
 
-// HasNoRule reports whether the wiki has no access rule, and this node can know that.
-func (d *Directory) HasNoRule(s *State) bool {
-	return s.RuleCount() == 0 && !s.Awaiting() && d.Doubts() == Doubts{}
-}
-
 // Findings reports records that this node lacks, and users whom a partition has given the same name.
 func (s *State) Findings() (all []api.Finding) {
 	if !s.Awaiting() && !s.HasAdmin() && s.hadAdmin {

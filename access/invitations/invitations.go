@@ -37,9 +37,9 @@ type Logins interface {
 	AfterNewCredentials(user string) (logins.Session, error)
 }
 
-// Rules closes a new wiki to visitors.
+// Rules opens a new wiki to visitors.
 type Rules interface {
-	AdmitOnlyUsers(ctx context.Context, s *directory.State, by authz.Identity) error
+	AdmitEveryone(ctx context.Context, s *directory.State, by authz.Identity) error
 }
 
 // Config configures a [Service].

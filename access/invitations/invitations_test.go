@@ -68,7 +68,7 @@ func TestSetupLinkWorksOnce(t *testing.T) {
 	WantError(t, Failure(a.Invitations.Invited(earlier)), "used up")
 	WantError(t, Failure(other.Invitations.Invited(code)), "used up")
 
-	form := invitations.SignUp{Name: "ann", DisplayName: new("Operator"), Password: GoodPassword, Close: true}
+	form := invitations.SignUp{Name: "ann", DisplayName: new("Operator"), Password: GoodPassword}
 	WantError(t, Failure(a.Invitations.Redeem(t.Context(), code, form)), "taken for the login")
 	if !a.Unclaimed() {
 		t.Fatal("a refused form has changed the wiki")

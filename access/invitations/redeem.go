@@ -23,9 +23,9 @@ func (svc *Service) Invited(code string) (name string, err error) {
 type SignUp struct {
 	Password    string
 	DisplayName *string // nil leaves it as it is
-	// Name and Close count only for the first admin. Close admits only users, unless "/" has a rule.
-	Name  string
-	Close bool
+	// Name and Open count only for the first admin. Open admits everybody, unless "/" has a rule or the wiki had users.
+	Name string
+	Open bool
 }
 
 func (form SignUp) firstAdmin() api.UserRequest {

@@ -22,15 +22,12 @@ func (svc *Service) OfferSetup() (code string, err error) {
 	})
 }
 
-// foundWiki adds the first admin, and closes the wiki if they want. What can be refused is checked before any write.
+// foundWiki adds the first admin. If that has closed the wiki, it opens it again at their wish.
 func (svc *Service) foundWiki(ctx context.Context, s *directory.State, id string, form SignUp, p directory.Password) error {
-	by, request := authz.Identity{Name: form.Name}, form.firstAdmin()
-	closes := form.Close && s.Rule("").Removed()
-	if err := svc.cfg.Accounts.CheckNew(s, id, request); err != nil {
+	by := authz.Identity{Name: form.Name}
+	opens := form.Open && s.ClosesAtNextUser()
+	if err := svc.cfg.Accounts.Create(ctx, s, by, id, form.firstAdmin(), p); err != nil || !opens {
 		return err
 	}
-	if err := svc.cfg.Accounts.Create(ctx, s, by, id, request, p); err != nil || !closes {
-		return err
-	}
-	return svc.cfg.Rules.AdmitOnlyUsers(ctx, s, by)
+	return svc.cfg.Rules.AdmitEveryone(ctx, s, by)
 }

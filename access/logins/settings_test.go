@@ -76,8 +76,8 @@ func TestSettingsHoldForEarlierLogins(t *testing.T) {
 		t.Error("a login has outlived the new lifetime")
 	}
 	a.Must(a.Logins.Suspend(t.Context(), ByOperator, "root"))
-	findings := a.Findings() // the second says that the wiki has no rule
-	if len(findings) != 2 || findings[0].Level != api.LevelAct || findings[1].Level != api.LevelNote {
+	findings := a.Findings()
+	if len(findings) != 1 || findings[0].Level != api.LevelAct {
 		t.Errorf("no admin can log in, and the findings are %+v", findings)
 	}
 }

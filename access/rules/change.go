@@ -22,6 +22,8 @@ type Change struct {
 	// StillPublic and StillForUsers are the folders below it whose own rules go on admitting visitors, or all users,
 	// although the change shuts those out.
 	StillPublic, StillForUsers []string
+	// NeedsTokens is whether programs may no longer register without a token.
+	NeedsTokens bool
 	// Opens reports whether somebody gets the right to read a name. It is not safe for concurrent use.
 	Opens func(name string) bool
 
@@ -60,7 +62,9 @@ func (svc *Service) planIn(s policy, by authz.Principal, name string, fill func(
 	c.Before, c.After = svc.rulebookOf(s, by), svc.rulebookOf(next, by)
 	_, before := s.RuleOf(folder)
 	_, after := next.RuleOf(folder)
-	c.Gain, c.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
+	c.Gain, c.Lose = s.newReaders(folder, next, folder), s.gainers(after.Read, before.Read)
+	mayRegister := func(r directory.Rule) bool { return r.Read.And(r.Write).MetBy(visitor()) }
+	c.NeedsTokens = folder == "" && mayRegister(before) && !mayRegister(after)
 	c.Opens = opened(s, next)
 	c.noteWiderRules(next, before.Read, after.Read)
 	return c, nil
@@ -85,11 +89,11 @@ func (c *Change) noteWiderRules(next policy, before, after directory.Condition) 
 func opened(present, next policy) func(name string) bool {
 	known := map[[2]string]bool{} // by the folders whose rules hold
 	return func(name string) bool {
-		from, before := present.RuleOf(name)
-		to, after := next.RuleOf(name)
+		from, _ := present.RuleOf(name)
+		to, _ := next.RuleOf(name)
 		folders := [2]string{from, to}
 		if _, found := known[folders]; !found {
-			known[folders] = len(present.gainers(before.Read, after.Read)) > 0
+			known[folders] = len(present.newReaders(name, next, name)) > 0
 		}
 		return known[folders]
 	}

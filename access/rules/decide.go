@@ -18,6 +18,8 @@ type Caller struct {
 	EditToken   bool   // the caller has the node's shared token
 	Unlocked    bool   // the node has none, so visitors may edit
 	Monitor     bool   // the caller may read the metrics, whatever the records say
+	// Locality counts only for a visitor, and only while "/" has no rule.
+	Locality authz.Locality
 }
 
 // Principal returns the rights of a caller who has been authenticated in a state. It is cheap enough for each request.
@@ -28,8 +30,26 @@ func (svc *Service) Principal(s *directory.State, who Caller) authz.Principal {
 func (s policy) principal(who Caller) authz.Principal {
 	p, found := s.principals.Get(who)
 	if !found {
-		p = s.decide(who, s.EffectiveRules())
+		p = s.admit(who)
 		s.principals.Put(who, p, 1+s.RuleCount()/100)
+	}
+	return p
+}
+
+// admit returns the rights of a caller at this node. The default rule does not bind a visitor at the node's machine,
+// nor one that is inside as far as it uses services.
+func (s policy) admit(who Caller) authz.Principal {
+	isVisitor := who.User == "" && !who.EditToken
+	if !isVisitor {
+		return s.decide(who, s.enforced().EffectiveRules())
+	}
+	stored := s.decide(who, s.EffectiveRules())
+	if who.Locality == authz.Local || s.enforced() == s.State {
+		return stored
+	}
+	p := s.decide(who, s.enforced().EffectiveRules())
+	if who.Locality == authz.Inside {
+		p.Grants = p.Grants.If(stored.Can(authz.Discover), authz.Discover).If(stored.Can(authz.Edit), authz.Edit)
 	}
 	return p
 }
@@ -68,7 +88,7 @@ func (s policy) decide(who Caller, rules iter.Seq2[string, directory.Rule]) auth
 	}
 	p.Personal = s.Sharing.Personal && edits && who.User != "" && !p.IsExternal
 	p.Reads, p.Writes = authz.NewScope(reads), authz.NewScope(writes)
-	p.Grants = p.Grants.If(!p.Reads.Empty(), authz.ReadSome).If(p.Reads.Has(""), authz.Read).If(p.Reads == nil, authz.ReadAll).
+	p.Grants = p.Grants.If(!p.Reads.Empty(), authz.ReadSome).If(p.Reads.Has(""), authz.Read, authz.Discover).If(p.Reads == nil, authz.ReadAll).
 		If(!p.Writes.Empty(), authz.EditSome).If(p.Writes.Has("") || edits && slices.Contains(is, directory.Users) && p.Reads.Has(""), authz.Edit).
 		If(who.User != "", authz.Account).If((who.Monitor || who.Token != "") && !p.IsExternal, authz.Monitor).
 		If(p.Personal, authz.Share).If(role == api.RoleAdmin, authz.Share, authz.Admin, authz.Monitor)

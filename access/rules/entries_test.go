@@ -136,7 +136,7 @@ func TestAudienceLeavesOutWideLists(t *testing.T) {
 		"eve and users": {{w.ids["eve"]}, users},
 	} {
 		w.Must(w.Directory.PutRule(t.Context(), "A", directory.Rule{Read: c, Write: c, Own: true}, record.Note{}))
-		lists := strings.Split(Got(w.Rules.Describe())[0].Readers.String(), " and ")
+		lists := strings.Split(Got(w.Rules.Describe())[1].Readers.String(), " and ")
 		slices.Sort(lists)
 		if got := strings.Join(lists, " and "); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -12,7 +12,7 @@ import (
 // TestLevelsKeepWhatTheyCannotShow: for any rule, a form that adds one person changes nobody else's rights.
 func TestLevelsKeepWhatTheyCannotShow(t *testing.T) {
 	empty := &directory.State{}
-	s := policy{empty, newCache(empty)}
+	s := policy{empty, newCache(empty, true)}
 	named := []string{"ann", "@dept", "@pay"}
 	entries := append([]string{directory.Everyone, directory.Users}, named...)
 	conditions := rapid.SliceOfN(rapid.SliceOfDistinct(rapid.SampledFrom(entries), rapid.ID), 0, 3)

@@ -22,20 +22,33 @@ type policy struct {
 // cache holds what follows from one [directory.State.Version].
 type cache struct {
 	version        uint64
+	isOpen         bool                    // see [Config]
+	enforced       func() *directory.State // see withDefault
 	principals     *lru.Cache[Caller, authz.Principal]
 	changes        *lru.Cache[[2]string, authz.ReaderChange] // by the folders of two rules
 	entriesOfUsers func() map[string][]string                // see indexEntries
 	mixedGroups    func() map[string]bool                    // see indexMixedGroups
 }
 
-func newCache(s *directory.State) *cache {
+func newCache(s *directory.State, isOpen bool) *cache {
 	return &cache{
 		version:        s.Version,
+		isOpen:         isOpen,
+		enforced:       sync.OnceValue(func() *directory.State { return withDefault(s, isOpen) }),
 		principals:     lru.New[Caller, authz.Principal](cachedCallers, nil),
 		changes:        lru.New[[2]string, authz.ReaderChange](cachedNames, nil),
 		entriesOfUsers: sync.OnceValue(func() map[string][]string { return indexEntries(s) }),
 		mixedGroups:    sync.OnceValue(func() map[string]bool { return indexMixedGroups(s) }),
 	}
+}
+
+// withDefault returns the rules that this node enforces for all but visitors at its own machine: where none is stored,
+// it admits only users, unless it is open. The stored rules alone hold for those visitors, and at open nodes.
+func withDefault(s *directory.State, isOpen bool) *directory.State {
+	if isOpen || s.Rule("").Own {
+		return s
+	}
+	return s.WithDefault(directory.UsersOnly())
 }
 
 // policyOf shares one cache among all users of a version. A request that still has an older state gets an empty one.
@@ -44,7 +57,7 @@ func (svc *Service) policyOf(s *directory.State) policy {
 	if known != nil && known.version == s.Version {
 		return policy{s, known}
 	}
-	fresh := newCache(s)
+	fresh := newCache(s, svc.cfg.Open)
 	if known == nil || known.version < s.Version {
 		svc.cache.CompareAndSwap(known, fresh)
 	}
@@ -54,7 +67,7 @@ func (svc *Service) policyOf(s *directory.State) policy {
 // withRules returns the policy that would hold if some folders had other rules.
 func (s policy) withRules(rules map[string]directory.Rule) policy {
 	next := s.WithRules(rules)
-	fresh := newCache(next)
+	fresh := newCache(next, s.isOpen)
 	fresh.entriesOfUsers, fresh.mixedGroups = s.entriesOfUsers, s.mixedGroups // no rule changes them
 	return policy{next, fresh}
 }

@@ -17,6 +17,25 @@ func (s policy) gainers(from, to directory.Condition) []string {
 	return s.gainersAmong(from, to, func([]string) bool { return true })
 }
 
+// newReaders names who may read the name to under the policy next, but not the name from under s: by the stored rules,
+// or by those that this node enforces.
+func (s policy) newReaders(from string, next policy, to string) []string {
+	_, before := s.RuleOf(from)
+	_, after := next.RuleOf(to)
+	names := s.gainers(before.Read, after.Read)
+	if s.enforced() == s.State && next.enforced() == next.State {
+		return names
+	}
+	_, before = s.enforced().RuleOf(from)
+	_, after = next.enforced().RuleOf(to)
+	for _, name := range s.gainers(before.Read, after.Read) {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // gainersAmong is gainers for the people for whom counts holds. It gets all entries of rules that stand for a person.
 func (s policy) gainersAmong(from, to directory.Condition, counts func(is []string) bool) (names []string) {
 	gains := func(is []string) bool { return to.MetBy(is) && !from.MetBy(is) && counts(is) }

@@ -35,7 +35,7 @@ func (svc *Service) Rights(by authz.Principal, name string, unlocked bool) (Righ
 		return Rights{}, by.Deny("see who else can read a page")
 	}
 	return read(svc, func(s policy) (Rights, error) {
-		folder, r := s.RuleOf(name)
+		folder, r := s.enforced().RuleOf(name)
 		governing := s.describeRule(folder, r)
 		rights := api.Rights{Path: directory.ShownFolder(name), Rule: governing.Rule, Readers: []string{}, Writers: []string{}}
 		rights.ProxyGroups = svc.cfg.ProxyGroups && slices.ContainsFunc(r.Entries(), s.HasGroup)
@@ -78,7 +78,7 @@ func (svc *Service) OpeningsOf(user string) ([]Opening, error) {
 			if !p.CanRead(folder) {
 				continue
 			}
-			_, r := s.RuleOf(folder)
+			_, r := s.enforced().RuleOf(folder)
 			opening := Opening{Folder: directory.ShownFolder(folder), Level: LevelRead, IsPublic: r.Read.MetBy(visitor())}
 			if p.CanWrite(folder) {
 				opening.Level = LevelWrite

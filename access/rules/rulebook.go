@@ -67,7 +67,7 @@ func (b *rulebook) Compare(from, to string) authz.ReaderChange {
 	if known, found := s.changes.Get(folders); found {
 		return changeKnownTo(b.by, known)
 	}
-	change.Gain, change.Lose = s.gainers(before.Read, after.Read), s.gainers(after.Read, before.Read)
+	change.Gain, change.Lose = s.newReaders(from, s, to), s.gainers(after.Read, before.Read)
 	s.changes.Put(folders, change, 1+len(change.Gain)+len(change.Lose))
 	return changeKnownTo(b.by, change)
 }

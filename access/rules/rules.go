@@ -14,7 +14,6 @@ import (
 	"github.com/erwik/erwik/access/directory"
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
-	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
@@ -26,6 +25,9 @@ type Config struct {
 	EverHeld func(folder string) (bool, error)
 	// ProxyGroups is whether a proxy names groups, whose members the records then do not all know.
 	ProxyGroups bool
+	// Open is whether this node admits everybody where no rule is stored. Otherwise it admits only users there, and its
+	// own machine.
+	Open bool
 }
 
 // Service is safe for concurrent use.
@@ -66,10 +68,15 @@ func (svc *Service) Describe() ([]Description, error) {
 	})
 }
 
-// AdmitOnlyUsers sets the rule of the whole wiki, inside a change of the directory. Rules must have been activated.
-func (svc *Service) AdmitOnlyUsers(ctx context.Context, s *directory.State, by authz.Identity) error {
-	users := directory.Condition{{directory.Users}}
-	return svc.putRule(ctx, svc.policyOf(s), by, "", directory.Rule{Read: users, Write: users, Own: true})
+// AdmitEveryone lets visitors read and write the whole wiki, inside a change of the directory.
+func (svc *Service) AdmitEveryone(ctx context.Context, s *directory.State, by authz.Identity) error {
+	everyone := directory.Condition{{directory.Everyone}}
+	return svc.putRule(ctx, svc.policyOf(s), by, "", directory.Rule{Read: everyone, Write: everyone, Own: true})
+}
+
+// ClosesAtNextUser reports whether a new user would be the first, and close the wiki.
+func (svc *Service) ClosesAtNextUser() (bool, error) {
+	return read(svc, func(s policy) (bool, error) { return s.ClosesAtNextUser(), nil })
 }
 
 // ShutOutVisitors gives to users what everyone has, in the whole wiki. It returns the folders whose rules it has changed.
@@ -149,50 +156,6 @@ func (svc *Service) ConflictFindings() (all []api.Finding, err error) {
 		}
 	}
 	return all, err
-}
-
-// What an admin is told about a wiki that has accounts, but no rule.
-const (
-	stillOpen  = "this wiki is open, because it has no access rule: visitors can read every page, and edit unless the node has an edit token"
-	howToClose = "to close it:  erwik access set / --read users --write users"
-)
-
-// isStillOpen reports whether the wiki has accounts, but no rule. People expect accounts alone to keep visitors out.
-func (svc *Service) isStillOpen(s *directory.State) bool {
-	return s.HasAccounts && svc.dir.HasNoRule(s)
-}
-
-// OpenFindings reports a wiki that has accounts, but no rule.
-func (svc *Service) OpenFindings(s *directory.State) []api.Finding {
-	if !svc.isStillOpen(s) {
-		return nil
-	}
-	return []api.Finding{directory.Finding(api.LevelNote, stillOpen, howToClose)}
-}
-
-// OpenWarnings says the same as [Service.OpenFindings], for whoever has just added or invited a user.
-func (svc *Service) OpenWarnings() []string {
-	s, err := svc.dir.Current()
-	if err != nil || !svc.isStillOpen(s) { // a node that cannot read its rules admits no visitor
-		return nil
-	}
-	return []string{stillOpen + "; " + howToClose}
-}
-
-// ExternalNotes says that the mark of an external user closes nothing, if visitors may read the top of the wiki.
-func (svc *Service) ExternalNotes(login string) []i18n.Message {
-	s, err := svc.dir.Current()
-	if err != nil || s.Awaiting() { // then the node admits no visitor
-		return nil
-	}
-	_, top := s.RuleOf("")
-	switch {
-	case s.RuleCount() == 0:
-		return []i18n.Message{i18n.Format("this wiki has no access rule, so everything is open to %s, as to every visitor; to close it, let only users read /", login)}
-	case top.Read.MetBy(visitor()):
-		return []i18n.Message{i18n.Format("visitors may read all that no rule closes, and so may %s; to close the wiki, let only users read /", login)}
-	}
-	return nil
 }
 
 // UnusedFindings reports the rules whose folders may be misspelled.

@@ -49,9 +49,9 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 		}
 		personal, _ := s.OwnerOf(folder)
 		shown.IsPersonal = folder != "" && folder == personal
-		shown.Inherited = s.describeRule("", directory.Rule{})
+		shown.Inherited = s.describeRule(withDefault(&directory.State{}, s.isOpen).RuleOf(""))
 		if folder != "" {
-			shown.Inherited = s.describeRule(s.RuleOf(folder[:max(0, strings.LastIndexByte(folder, '/'))]))
+			shown.Inherited = s.describeRule(s.enforced().RuleOf(folder[:max(0, strings.LastIndexByte(folder, '/'))]))
 		}
 		named := r.Entries()
 		for _, id := range slices.Concat(slices.Collect(s.GroupIDs()), slices.Collect(s.UserIDs())) {
@@ -71,14 +71,14 @@ func (svc *Service) SharingOf(name string) (Sharing, error) {
 }
 
 func (s policy) versionOf(folder string) string {
-	governed, r := s.RuleOf(folder)
+	governed, r := s.enforced().RuleOf(folder)
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, governed, r)))
 }
 
 // editableRule returns the rule that governs a folder, without removed users and groups. Those that have not
 // arrived here stay.
 func (s policy) editableRule(folder string) directory.Rule {
-	_, r := s.RuleOf(folder)
+	_, r := s.enforced().RuleOf(folder)
 	for _, entry := range r.Entries() {
 		if s.IsRemoved(entry) {
 			r = withLevel(r, entry, LevelNone)
@@ -109,7 +109,7 @@ func (svc *Service) PlanInvitation(by authz.Principal, folder string, wanted Sha
 		return nil, err
 	}
 	s = s.WithExternalUser(login, role)
-	return svc.planIn(policy{s, newCache(s)}, by, folder, wanted.fill)
+	return svc.planIn(policy{s, newCache(s, svc.cfg.Open)}, by, folder, wanted.fill)
 }
 
 // fill gives a change the rule with these levels.

@@ -86,6 +86,9 @@ func (svc *Service) create(ctx context.Context, s *directory.State, c Claims) (i
 	}
 	u := directory.User{Name: s.FreeNameLike(c.Name), Role: cmp.Or(svc.cfg.Role, api.RoleReader), External: c.Identity()}
 	u = svc.withClaims(s, u, c)
+	if err := svc.dir.CloseBeforeFirstUser(ctx, s, authz.Identity{Name: u.Name}); err != nil {
+		return "", err
+	}
 	why := audit.Note(authz.Identity{Name: u.Name}, "joined as %s through single sign-on, with the identity %q", audit.Role(u.Role), c.Subject)
 	return id, s.UpdateUser(ctx, id, u, why)
 }

@@ -23,6 +23,8 @@ func admit(limit directory.SignUpLimits, c Claims) error {
 	switch {
 	case limit.InvitedOnly:
 		why = i18n.Phrase("this wiki admits only invited people")
+	case c.Issuer == Google && len(limit.Domains)+len(limit.Groups) == 0: // anybody can have an account there
+		why = i18n.Phrase("this wiki admits newcomers from Google only once an admin has named their domain")
 	case len(limit.Domains) > 0 && c.Domain == "":
 		why = i18n.Phrase("this wiki admits only addresses of certain domains, and single sign-on has not confirmed yours")
 	case len(limit.Domains) > 0 && !slices.Contains(limit.Domains, c.Domain):

@@ -99,14 +99,3 @@ func (svc *Service) LockOutFindings(s *directory.State) []api.Finding {
 		"passwords are off, and no admin can log in at this node by single sign-on",
 		"start it with single sign-on, or on its machine: erwik logins set --passwords=true --data DIR")}
 }
-
-// SignUpFindings warns of a provider that admits the whole world.
-func (svc *Service) SignUpFindings(s *directory.State) []api.Finding {
-	limit := s.Settings.SignUp
-	if svc.cfg.Issuer != Google || limit.InvitedOnly || len(limit.Domains)+len(limit.Groups) > 0 {
-		return nil
-	}
-	return []api.Finding{directory.Finding(api.LevelNote,
-		"anybody with a Google account can become a user, unless the client is internal to your organization",
-		"erwik logins set --sign-up-domain DOMAIN, or --invited-only")}
-}

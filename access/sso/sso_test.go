@@ -231,13 +231,17 @@ func TestClaimedGroupsExpire(t *testing.T) {
 	})
 }
 
-func TestGoogleWithoutALimitIsNoted(t *testing.T) {
+// TestGoogleNeedsALimit: anybody can have an account at Google.
+func TestGoogleNeedsALimit(t *testing.T) {
 	a, _, _ := ThreeReplicas(t)
-	service := sso.New(a.Directory, sso.Config{Options: sso.Options{Issuer: sso.Google}})
-	open := service.SignUpFindings(Got(a.Directory.Current()))
+	a.SetSSO(sso.Options{Issuer: sso.Google})
+	eva := sso.Claims{Issuer: sso.Google, Subject: "1", Name: "eva", Domain: "example.org"}
+	if _, err := arrive(a, eva); !strings.Contains(fmt.Sprint(err), "named their domain") {
+		t.Errorf("without a limit: got %v, want a refusal that asks for a domain", err)
+	}
 	a.Configure(api.LoginSettingsRequest{SignUpDomains: &[]string{"example.org"}})
-	if limited := service.SignUpFindings(Got(a.Directory.Current())); len(open) != 1 || len(limited) != 0 {
-		t.Error(open, limited)
+	if _, err := arrive(a, eva); err != nil {
+		t.Errorf("with her domain: got %v, want an account", err)
 	}
 }
 

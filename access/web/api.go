@@ -82,28 +82,29 @@ func (h *Handler) ruleRoutes() []route.Route {
 }
 
 func (h *Handler) postUser(c route.Call, request api.UserRequest) (api.User, error) {
-	user, err := h.Accounts.AddUser(c.Context(), actor(c), request)
-	if err != nil {
-		return api.User{}, err
-	}
-	c.Warn(h.newUserWarnings(user.Name, user.IsExternal)...)
-	return user, nil
+	defer h.noteClosing(c)()
+	return h.Accounts.AddUser(c.Context(), actor(c), request)
 }
 
 func (h *Handler) invite(c route.Call, request api.InvitationRequest) (api.Invitation, error) {
+	defer h.noteClosing(c)()
 	code, expires, err := h.Invitations.Invite(c.Context(), actor(c), request)
 	if err != nil {
 		return api.Invitation{}, err
 	}
 	link := h.linkTo(c.Origin(), code)
 	c.Warn(api.Map(h.Outside.Notes(link), i18n.Message.String)...)
-	c.Warn(h.newUserWarnings(request.Name, request.IsExternal)...)
 	return api.Invitation{URL: link, Expires: expires}, nil
 }
 
 // linkTo returns the link with a code, at the public address if there is one.
 func (h *Handler) linkTo(origin, code string) string {
-	return strings.TrimSuffix(cmp.Or(h.URL, origin), "/") + invitationPath + "?code=" + code
+	return InvitationLink(cmp.Or(h.URL, origin), code)
+}
+
+// InvitationLink returns the link with the code of an invitation, for the wiki at origin.
+func InvitationLink(origin, code string) string {
+	return strings.TrimSuffix(origin, "/") + invitationPath + "?code=" + code
 }
 
 func (h *Handler) changeGroup(c route.Call) error {

@@ -52,13 +52,13 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 	if err != nil {
 		return outcome{}, err
 	}
-	q, err := h.questionAbout(c, form, preview, append(guesses, h.Rules.ExternalNotes(person.Login)...))
+	q, err := h.questionAbout(c, form, preview, guesses)
 	if err != nil || q != nil {
 		return outcome{Question: q}, err
 	}
 
 	var invited invitationResult
-	if _, err := h.inviteOne(c, person, terms, &invited); err != nil {
+	if err := h.inviteOne(c, person, terms, &invited); err != nil {
 		return outcome{}, err
 	}
 	var done outcome
@@ -71,7 +71,6 @@ func (h *Handler) takeInvitation(c route.Call, form url.Values, present rules.Sh
 		done = outcome{Notes: []i18n.Message{i18n.Format("%s is invited, but the rule is unchanged: %v", person.Login, err)}}
 	}
 	done.Invited = invited
-	done.Notes = append(done.Notes, h.Rules.ExternalNotes(person.Login)...)
 	return done, nil
 }
 
@@ -122,19 +121,10 @@ func (h *Handler) setUser(c route.Call, name string, request api.UserRequest) (a
 		return user, []i18n.Message{i18n.Format("%s now counts among all users, and can read all that is open to them", user.Name)}, nil
 	}
 	openings, err := h.Rules.OpeningsOf(user.ID)
-	notes := h.Rules.ExternalNotes(user.Name)
+	var notes []i18n.Message
 	openings = slices.DeleteFunc(openings, func(o rules.Opening) bool { return o.IsPublic })
 	if folders := api.Map(openings, func(o rules.Opening) string { return o.Folder }); len(folders) > 0 {
 		notes = append(notes, i18n.Format("rules name %s or a group of theirs, so they can still read: %s", user.Name, nameList(folders)))
 	}
 	return user, notes, err
-}
-
-// newUserWarnings tells whoever has added a user that accounts alone close nothing.
-func (h *Handler) newUserWarnings(login string, isExternal bool) []string {
-	warnings := h.Rules.OpenWarnings()
-	if isExternal {
-		warnings = append(api.Map(h.Rules.ExternalNotes(login), i18n.Message.String), warnings...)
-	}
-	return warnings
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
 	"github.com/erwik/erwik/access/directory"
@@ -65,21 +64,21 @@ func (h *Handler) showLink(c route.Call, request api.InvitationRequest) (done ou
 	return done, nil
 }
 
-// inviteOne makes a user of an entry, adds their link to result, and returns their login.
-func (h *Handler) inviteOne(c route.Call, person invitee, terms invitations.Terms, result *invitationResult) (login string, err error) {
+// inviteOne makes a user of an entry, and adds their link to result.
+func (h *Handler) inviteOne(c route.Call, person invitee, terms invitations.Terms, result *invitationResult) error {
 	if err := person.check(); err != nil {
-		return "", err
+		return err
 	}
 	made, err := h.Invitations.InvitePerson(c.Context(), actor(c), person.Person, terms)
 	if err != nil {
-		return "", err
+		return err
 	}
 	recipient := made.Login
 	if person.Email != "" { // namesakes differ only in that
 		recipient += " <" + person.Email + ">"
 	}
 	h.addLink(c, recipient, made.Code, made.Expires, result)
-	return made.Login, nil
+	return nil
 }
 
 // inviteAll invites the people in list. It goes on after a failure, because an error page would lose the
@@ -93,22 +92,16 @@ func (h *Handler) inviteAll(c route.Call, list string, terms invitations.Terms) 
 		return outcome{}, err
 	}
 	result := invitationResult{Terms: terms}
-	var logins []string
 	for _, person := range entries {
-		login, err := h.inviteOne(c, person, terms, &result)
+		err := h.inviteOne(c, person, terms, &result)
 		problem, refused := errors.AsType[*api.Error](err)
 		switch {
 		case err == nil:
-			logins = append(logins, login)
 		case !refused:
 			result.Refused = append(result.Refused, refusedInvitee{person.entry, i18n.Format("%v", err)})
 		default:
 			result.Refused = append(result.Refused, refusedInvitee{person.entry, problem.Detail})
 		}
 	}
-	done := outcome{Invited: result}
-	if terms.IsExternal && len(logins) > 0 {
-		done.Notes = h.Rules.ExternalNotes(strings.Join(logins, ", "))
-	}
-	return done, nil
+	return outcome{Invited: result}, nil
 }

@@ -31,9 +31,12 @@ func (h *Handler) loginRoutes() []route.Route {
 	)
 }
 
-// LoginPage serves /-/login, unless that asks for the edit token.
+// LoginPage serves /-/login, unless that asks for the edit token. It also answers whoever [authz.Principal.IsShutOut].
 func (h *Handler) LoginPage(c route.Call) error {
-	if !c.Principal().Accounts {
+	switch p := c.Principal(); {
+	case p.IsShutOut:
+		return h.explainSetup(c, http.StatusUnauthorized)
+	case !p.Accounts:
 		return h.explainSetup(c, http.StatusOK)
 	}
 	return h.loginScreen().serve(h, c)
@@ -59,11 +62,20 @@ func (h *Handler) login(c route.Call, form url.Values) (outcome, error) {
 }
 
 // invited is whom a link is for. The first admin has no name yet.
-type invited struct{ Name, DisplayName string }
+type invited struct {
+	Name, DisplayName string
+	Closes            bool           // the first admin will be the first user, and close the wiki
+	LockedOut         []i18n.Message // about the programs that then need a token
+}
 
 func (h *Handler) invited(c route.Call) (who invited, err error) {
 	who.Name, err = h.Invitations.Invited(c.Query("code"))
-	if err != nil || who.Name == "" {
+	if err != nil {
+		return who, err
+	}
+	if who.Name == "" {
+		who.Closes, err = h.Rules.ClosesAtNextUser()
+		who.LockedOut = h.programNotes()
 		return who, err
 	}
 	u, err := h.Accounts.User(who.Name)
@@ -78,13 +90,19 @@ func (h *Handler) redeem(c route.Call, form url.Values) (outcome, error) {
 	if err := checkRepeated(form); err != nil {
 		return outcome{}, err
 	}
-	saveBrand, err := h.brandAtSetup(c, form)
+	name, err := h.Invitations.Invited(c.Query("code"))
 	if err != nil {
 		return outcome{}, err
 	}
+	isFirst := name == ""
+	saveBrand, err := h.brandAtSetup(form, isFirst)
+	if err != nil {
+		return outcome{}, err
+	}
+	isOpen := form.Get("close") == "false" // a hidden field behind the box, so that a form without either opens nothing
 	session, err := h.Invitations.Redeem(c.Context(), c.Query("code"), invitations.SignUp{
 		Name: strings.TrimSpace(form.Get("name")), DisplayName: optional(form, "display"), Password: form.Get("password"),
-		Close: form.Has("close"),
+		Open: isOpen,
 	})
 	if err != nil {
 		return outcome{}, err
@@ -92,7 +110,7 @@ func (h *Handler) redeem(c route.Call, form url.Values) (outcome, error) {
 	if err := saveBrand(c.Context()); err != nil { // the link is used up, so the admin must get in
 		return h.proceed(c, session, "/-/admin/brand")
 	}
-	if form.Has("close") {
+	if isFirst && !isOpen {
 		return h.proceed(c, session, welcomePath)
 	}
 	return h.proceed(c, session, "/")

@@ -39,7 +39,7 @@ func (h *Handler) setRule(c route.Call, request api.RuleRequest) (api.Rule, erro
 		return api.Rule{}, err
 	}
 	rule, notes, err := h.apply(c, change, choices{moveFiles: request.Attachments, openFiles: request.OpenFiles})
-	rule.Warnings = append(rule.Warnings, api.Map(append(gains, notes...), i18n.Message.String)...)
+	rule.Warnings = append(rule.Warnings, api.Map(slices.Concat(gains, h.lockOutNotes(change), notes), i18n.Message.String)...)
 	return rule, err
 }
 
@@ -77,6 +77,14 @@ func removalNotes(change *rules.Change) (notes []i18n.Message) {
 	return notes
 }
 
+// lockOutNotes names the programs that a change of the rule for "/" may lock out.
+func (h *Handler) lockOutNotes(change *rules.Change) []i18n.Message {
+	if !change.NeedsTokens {
+		return nil
+	}
+	return h.programNotes()
+}
+
 // widerRuleNotes names the folders that a narrower rule does not close.
 func widerRuleNotes(change *rules.Change) (notes []i18n.Message) {
 	if len(change.StillPublic) > 0 {
@@ -112,7 +120,7 @@ func (h *Handler) questionAbout(c route.Call, form url.Values, change *rules.Cha
 	if err != nil {
 		return nil, err
 	}
-	notes := slices.Concat(guesses, removalNotes(change), gains, revived)
+	notes := slices.Concat(guesses, removalNotes(change), gains, h.lockOutNotes(change), revived)
 	if len(notes) > 0 || found.hasNews() || len(change.Lose) > 0 && len(found.webhooks) > 0 {
 		return ask(form, notes, found), nil
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
 	"github.com/erwik/erwik/internal/route"
@@ -36,7 +37,7 @@ func (h *Handler) SetupLink(origin string) (string, error) {
 }
 
 func (h *Handler) setupPage(c route.Call) error {
-	if c.Principal().Accounts {
+	if p := c.Principal(); p.Accounts && !p.IsShutOut {
 		c.NoStore()
 		c.Redirect("/")
 		return nil
@@ -50,14 +51,49 @@ func (h *Handler) explainSetup(c route.Call, status int) error {
 		return refusal
 	}
 	c.NoStore()
-	return write(h, c, route.Page{Title: i18n.Mark("This wiki has no accounts"), Status: status}, "setup", struct{}{})
+	page := route.Page{Title: i18n.Mark("This wiki has no accounts"), Status: status}
+	if c.Principal().IsShutOut {
+		page.Title = i18n.Mark("This wiki is not open yet")
+	}
+	if status == http.StatusUnauthorized {
+		c.W.Header().Set("WWW-Authenticate", `Bearer realm="erwik"`)
+	}
+	return write(h, c, page, "setup", waysIn{IsOpen: h.Open, IsShutOut: c.Principal().IsShutOut, Next: c.R.URL.RequestURI()})
+}
+
+// waysIn is what the page of a wiki without accounts depends on.
+type waysIn struct {
+	IsOpen    bool   // the node admits everybody
+	IsShutOut bool   // it does not admit the reader
+	Next      string // the address that the reader has asked for
+}
+
+// noteClosing returns what tells the caller, after a user was added, if that has closed the wiki.
+func (h *Handler) noteClosing(c route.Call) (tell func()) {
+	wouldClose, _ := h.Rules.ClosesAtNextUser() // adding the user meets the same error
+	return func() {
+		if stillWould, _ := h.Rules.ClosesAtNextUser(); wouldClose && !stillWould {
+			c.Warn("the first account has closed the wiki: people must log in, and programs send a token, also at this machine. " +
+				"To let visitors read:  erwik access set / --read everyone --write users")
+			c.Warn(api.Map(h.programNotes(), i18n.Message.String)...)
+		}
+	}
+}
+
+// programNotes names the programs that drop out of their services once they need a token.
+func (h *Handler) programNotes() []i18n.Message {
+	programs := h.Renewing()
+	if len(programs) == 0 || h.EditToken { // with an edit token, they send it already
+		return nil
+	}
+	return []i18n.Message{i18n.Format("in a closed wiki, these programs drop out of their services unless they send a user's token: %s", nameList(programs))}
 }
 
 // challenge serves those who lack the permission of a screen.
 func (h *Handler) challenge(lacking authz.Permission) route.Func {
 	return func(c route.Call) error {
 		switch p := c.Principal(); {
-		case !p.Accounts:
+		case !p.Accounts, p.IsShutOut:
 			return h.explainSetup(c, http.StatusUnauthorized)
 		case lacking == authz.Admin:
 			return p.Deny("administer this wiki")
@@ -79,10 +115,9 @@ func (h *Handler) readForm(c route.Call) (url.Values, error) {
 }
 
 // brandAtSetup is [Brand.Prepare] if the first admin has sent form. For other invitees, save changes nothing.
-func (h *Handler) brandAtSetup(c route.Call, form url.Values) (save func(context.Context) error, err error) {
-	name, err := h.Invitations.Invited(c.Query("code"))
-	if err != nil || name != "" {
-		return func(context.Context) error { return nil }, err
+func (h *Handler) brandAtSetup(form url.Values, isFirstAdmin bool) (save func(context.Context) error, err error) {
+	if !isFirstAdmin {
+		return func(context.Context) error { return nil }, nil
 	}
 	if form.Get("site") == "" { // a wiki that has lost its admins keeps its name
 		form.Del("site")

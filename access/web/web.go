@@ -46,6 +46,10 @@ type Config struct {
 	Brand Brand
 	// EditToken is whether the node has a shared edit token.
 	EditToken bool
+	// Open is whether the node admits everybody where no rule says otherwise.
+	Open bool
+	// Renewing names the programs that must register again and again, as far as they may do so without a user's token.
+	Renewing func() []string
 	// Warnings returns what an admin should know after restricting a folder.
 	Warnings func(ctx context.Context, folder string) []string
 	// Belongings returns the wiki as a principal may use it.

@@ -20,7 +20,6 @@ func TestBrowserTextStaysOnEdit(t *testing.T) {
 	for _, name := range []string{"Notes", "Team/Notes"} {
 		n.MustPut(name, "alpha\n")
 		b.visit(n, "/"+name, "alpha")
-		b.script(`document.querySelector(".open-wiki")?.remove()`) // only a wiki that is not set up has it
 		read := evaluate[string](b, `JSON.stringify(document.querySelector(".text p").getBoundingClientRect())`)
 		b.editor(n, name)
 		b.await(fmt.Sprintf(`["left", "top", "width"].every((side) =>

@@ -207,9 +207,9 @@ func (t *tab) blank(words string) error {
 		const p = document.createElement("p"); p.textContent = %q; p.style.cssText = "margin:20rem auto;text-align:center;color:#a2a7b4;font-size:3rem"; document.body.append(p);`, words)))
 }
 
-// screenshot leaves out the note of a wiki's first week.
+// screenshot first lets the page lay itself out again.
 func (t *tab) screenshot() ([]byte, error) {
-	const script = `document.querySelector(".open-wiki")?.remove(); dispatchEvent(new Event("resize"))`
+	const script = `dispatchEvent(new Event("resize"))`
 	if err := chromedp.Do(t.ctx, chromedp.Evaluate[chromedp.Void](script)); err != nil {
 		return nil, err
 	}

@@ -42,6 +42,8 @@ type Status struct {
 	MainDeferred bool `json:"main_deferred,omitempty"`
 	// Partial means that access rules may hide pages and files from the caller. Pages leaves those out, and Files is 0.
 	Partial bool `json:"partial,omitempty"`
+	// Open means that the node admits everybody only because it runs with --open: "/" has no rule.
+	Open bool `json:"open,omitempty"`
 	// Data is the data directory, quoted for a shell. Only readers at this machine see it.
 	Data string `json:"data,omitempty"`
 }

@@ -5,14 +5,15 @@ import "slices"
 // Permission is what a route requires of its caller. The zero value is invalid.
 type Permission string
 
-// The permissions. In a wiki without access rules, everybody may read.
+// The permissions. In a wiki without access rules, all whom the node admits may read.
 const (
 	Public   Permission = "public"    // reveals no content: assets, login, health checks
 	ReadSome Permission = "read-some" // may read some folder; the handler must filter by [Principal.CanRead]
 	Read     Permission = "read"      // may read the top of the wiki, and so its nodes and services
 	ReadAll  Permission = "read-all"  // may read every page
+	Discover Permission = "discover"  // may look up and call services: has Read, or is [Inside] while "/" has no rule
 	EditSome Permission = "edit-some" // may write in some folder; the handler must ask [Principal.CanWrite]
-	Edit     Permission = "edit"      // an editor who may read the top of the wiki, or a visitor who may write there
+	Edit     Permission = "edit"      // uses buckets, messages and the registry: as Discover, for editors, and for visitors who may write "/"
 	Account  Permission = "account"   // a user
 	Monitor  Permission = "monitor"   // has a token, or is a client on the node's machine
 	Share    Permission = "share"     // an admin, or a user with a personal folder; the handler must check the name
@@ -20,7 +21,7 @@ const (
 	Operate  Permission = "operate"   // has the operator key
 )
 
-var permissions = []Permission{Public, ReadSome, Read, ReadAll, EditSome, Edit, Account, Monitor, Admin, Operate, Share}
+var permissions = []Permission{Public, ReadSome, Read, ReadAll, Discover, EditSome, Edit, Account, Monitor, Admin, Operate, Share}
 
 // IsValid reports whether p is one of the permissions.
 func (p Permission) IsValid() bool { return slices.Contains(permissions, p) }

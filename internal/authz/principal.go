@@ -25,8 +25,14 @@ type Principal struct {
 	Reads, Writes *Scope
 	// Limits is nil if all subjects and buckets are open to an editor.
 	Limits *Limits
-	// Accounts is whether the wiki has users, access rules or single sign-on.
+	// Accounts is whether the wiki has users, access rules or single sign-on. It is also set if IsShutOut is, because
+	// without it, Reads and Writes filter nothing.
 	Accounts bool
+	// IsShutOut is whether the node does not admit the caller to a wiki at which nobody can log in yet: it has neither
+	// users nor a rule for "/".
+	IsShutOut bool
+	// Locality is where the caller is, whoever that may be.
+	Locality Locality
 	// HasKey is whether the caller has shown the edit token or the operator key.
 	HasKey bool
 	// Personal is whether the caller has a personal folder, or gets one at its first use.
@@ -69,15 +75,15 @@ type Credentials struct {
 	Operator  bool   // Bearer is the operator key
 	EditToken bool   // the shared edit token was shown, as Bearer or by its cookie
 	Unlocked  bool   // the node has no edit token
-	Local     bool   // the client is on the node's machine
-	ViaProxy  bool   // a trusted proxy has sent the request
+	Locality  Locality
+	ViaProxy  bool // a trusted proxy has sent the request
 }
 
-// Principal returns the caller in a wiki without accounts.
+// Principal returns the caller in a wiki without accounts, if the node admits it.
 func (c Credentials) Principal() Principal {
-	return Principal{Grants: Grants(0).If(true, ReadSome, Read, ReadAll).
+	return Principal{Grants: Grants(0).If(true, ReadSome, Read, ReadAll, Discover).
 		If(c.Operator || c.EditToken || c.Unlocked, EditSome, Edit).
-		If(c.Operator || c.Local || c.EditToken && c.Bearer != "", Monitor).
+		If(c.Operator || c.Locality == Local || c.EditToken && c.Bearer != "", Monitor).
 		If(c.Operator, Share, Admin, Operate)}
 }
 
@@ -90,8 +96,8 @@ type Authority interface {
 	Audience(name string) string
 	// DisplayName returns what people call a user, or "" if there is only the login. It is cheap.
 	DisplayName(userID string) string
-	// IsNewAndOpen reports whether the wiki is new, and has no access rule. It is cheap, and ends with time alone.
-	IsNewAndOpen() bool
+	// IsOpen reports whether the node admits everybody only because it was started with --open.
+	IsOpen() bool
 	// Strip removes the headers by which Identify recognizes users, other than tokens and cookies.
 	Strip(http.Header)
 }

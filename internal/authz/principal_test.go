@@ -24,14 +24,14 @@ func statusOf(err error) int {
 }
 
 func TestRightsWithoutAccounts(t *testing.T) {
-	const reader = "public read-some read read-all"
+	const reader = "public read-some read read-all discover"
 	for _, c := range []struct {
 		shown Credentials
 		want  string
 	}{
 		{Credentials{}, reader},
 		{Credentials{Bearer: "wrong"}, reader},
-		{Credentials{Local: true}, reader + " monitor"},
+		{Credentials{Locality: Local}, reader + " monitor"},
 		{Credentials{Unlocked: true}, reader + " edit-some edit"},
 		{Credentials{EditToken: true}, reader + " edit-some edit"}, // by its cookie
 		{Credentials{EditToken: true, Bearer: "token"}, reader + " edit-some edit monitor"},

@@ -10,12 +10,19 @@ import (
 // CodeLogin is the code of an error that a login or a token may resolve.
 const CodeLogin = "no_token"
 
+// ErrShutOut is the refusal of a caller that [Principal.IsShutOut].
+var ErrShutOut = api.Refuse(http.StatusUnauthorized, "not_open",
+	"if you run it, become its admin by the link that erwik serve has printed, and invite people; or admit everybody with: erwik serve --open",
+	"this wiki has no accounts yet, so it admits only its own machine, and whoever has its edit token")
+
 // Deny returns the error for something that p may not do, such as "read this wiki".
 func (p Principal) Deny(format string, args ...any) error {
 	what := i18n.Format(format, args...)
 	switch {
 	case p.Refusal != nil:
 		return p.Refusal
+	case p.IsShutOut:
+		return ErrShutOut
 	case p.User == "":
 		return api.Refuse(http.StatusUnauthorized, CodeLogin, "log in, or send a user's token as Authorization: Bearer",
 			"you need an account with the right to %s", what)

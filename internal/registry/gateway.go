@@ -23,7 +23,8 @@ type Proxy interface {
 	// Named returns the service that a host name means.
 	Named(host string) (service string, ok bool)
 	// Call forwards a request. path is the part below /-/call/{service}, or empty for a service's own host name.
-	Call(w http.ResponseWriter, r *http.Request, service, path string)
+	// A caller that is not inside reaches only external services.
+	Call(w http.ResponseWriter, r *http.Request, service, path string, isInside bool)
 	// CallLater serves a request with [api.ReplyToHeader], by making the call after it has responded.
 	CallLater(w http.ResponseWriter, r *http.Request, caller authz.Principal, call http.HandlerFunc) error
 }
@@ -42,22 +43,20 @@ type gateway struct {
 	identify Identifier
 }
 
-// forward calls a service without erwik's credentials. Who may not read the wiki counts as an outside caller.
-func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, service, path string) {
-	caller := front.Principal(r)
-	if !caller.Can(authz.Read) {
-		r.Header.Set("X-Forwarded-For", "unknown")
-	}
+// forward calls a service without erwik's credentials. Only a caller that is at least [authz.Inside], and may discover
+// services, reaches those that are not external.
+func (g gateway) forward(front route.Front, w http.ResponseWriter, r *http.Request, caller authz.Principal, service, path string) {
+	isInside := caller.Locality >= authz.Inside && caller.Can(authz.Discover)
 	withCaller := g.identify(r, caller)
 	front.StripCredentials(r)
 	if r.Header[api.ReplyToHeader] == nil {
-		g.Call(w, withContext(r, withCaller), service, path)
+		g.Call(w, withContext(r, withCaller), service, path, isInside)
 		return
 	}
 	err := front.CheckOrigin(r)
 	if err == nil {
 		err = g.CallLater(w, r, caller, func(w http.ResponseWriter, r *http.Request) {
-			g.Call(w, withContext(r, withCaller), service, path)
+			g.Call(w, withContext(r, withCaller), service, path, isInside)
 		})
 	}
 	route.WriteProblem(w, err)
@@ -86,15 +85,9 @@ func (g gateway) intercept(front route.Front, w http.ResponseWriter, r *http.Req
 
 // serve responds to a request for a service, and reports false for any other.
 func (g gateway) serve(front route.Front, w http.ResponseWriter, r *http.Request) bool {
-	if client := front.FromClient(r); client != r { // a trusted proxy has named the client, so its headers hide nobody
-		client.Header = r.Header.Clone()
-		client.Header.Del("X-Forwarded-For")
-		r = client
-	} else if front.Proxied(r) { // other headers of a proxy mean the same
-		r.Header.Set("X-Forwarded-For", "unknown")
-	}
+	r = front.FromClient(r)
 	if service, ok := g.Named(r.Host); ok {
-		g.forward(front, w, r, service, "")
+		g.forward(front, w, r, front.Principal(r), service, "")
 		return true
 	}
 	rest, ok := strings.CutPrefix(r.URL.EscapedPath(), callPath)
@@ -105,10 +98,9 @@ func (g gateway) serve(front route.Front, w http.ResponseWriter, r *http.Request
 		return true
 	}
 	service, path, below := strings.Cut(rest, "/")
-	if err := front.CheckOrigin(r); err != nil && preflighted(r) { // another site is an anonymous outside caller
-		front.StripCredentials(r)
-		r.Header.Set("X-Forwarded-For", "unknown")
-	} else if err != nil {
+	err := front.CheckOrigin(r)
+	isOtherSite := err != nil
+	if isOtherSite && !preflighted(r) {
 		if r.Header.Get("Origin") == "null" { // a page of the service
 			_, port, _ := net.SplitHostPort(r.Host)
 			http.Error(w, fmt.Sprintf("The forms of this service work only at http://%s.service.erwik:%s/", service, cmp.Or(port, "80")), http.StatusForbidden)
@@ -121,7 +113,14 @@ func (g gateway) serve(front route.Front, w http.ResponseWriter, r *http.Request
 		http.Redirect(w, r, (&url.URL{Path: callPath + service + "/", RawQuery: r.URL.RawQuery}).String(), http.StatusPermanentRedirect)
 		return true
 	}
-	g.forward(front, w, r, service, "/"+path)
+	if isOtherSite { // it is an anonymous outside caller
+		front.StripCredentials(r)
+	}
+	caller := front.Principal(r)
+	if isOtherSite {
+		caller.Locality = authz.Outside
+	}
+	g.forward(front, w, r, caller, service, "/"+path)
 	return true
 }
 

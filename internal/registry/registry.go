@@ -23,6 +23,7 @@ type Registry interface {
 	Round(client, service string, all, rotate bool) api.Round
 	Nearest(client, service string, all bool) api.Round
 	Register(by api.Registrant, client, service, id string, body []byte) (api.Instance, error)
+	NoteRefusal(client, service, id, why string)
 	Deregister(by api.Registrant, service, id string) error
 
 	Listed(client string) map[string]api.Listing
@@ -42,30 +43,30 @@ type Handlers struct {
 func (h Handlers) Routes() []route.Route {
 	return []route.Route{{
 		Method: http.MethodGet, Path: route.V1 + "network/services", Summary: "Lists the instances of all services.",
-		Permission: authz.Read, Handler: route.Returns(h.ListInstances),
+		Permission: authz.Discover, Handler: route.Returns(h.ListInstances),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "services", Summary: "Lists all services.",
-		Permission: authz.Read, Handler: route.Returns(h.ListServices),
+		Permission: authz.Discover, Handler: route.Returns(h.ListServices),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "services/{service}", Summary: "Lists the instances of a service.",
-		Permission: authz.Read, Limit: route.Unlimited, Handler: route.Returns(h.GetService),
+		Permission: authz.Discover, Limit: route.Unlimited, Handler: route.Returns(h.GetService),
 		Query: []route.Param{
 			route.String("healthy", "1 lists only healthy instances."), route.String("outside", "1 gives the addresses for other machines."),
 			route.String("wait", "How long to wait for a change after index, such as 30s."), route.Int("index", "The index of an earlier response."),
 		},
 	}, {
 		Method: http.MethodPut, Path: route.V1 + "services/{service}/{id}", Summary: "Registers an instance of a service.",
-		Permission: authz.Edit, Handler: route.Returns(h.PutInstance).Accepts(route.Of[api.Instance]()),
+		Permission: authz.Edit, Handler: route.Returns(h.PutInstance).Accepts(route.Of[api.Instance]()), OnRefusal: h.noteRefusal,
 	}, {
 		Method: http.MethodDelete, Path: route.V1 + "services/{service}/{id}", Summary: "Removes an instance of a service.",
 		Permission: authz.Edit, Handler: route.NoContent(h.DeleteInstance),
 	}, {
 		Method: http.MethodGet, Path: route.V1 + "round/{service}", Summary: "Lists healthy instances in round-robin order, the near ones first.",
-		Permission: authz.Read, Limit: route.Unlimited, Handler: route.Returns(h.GetRound),
+		Permission: authz.Discover, Limit: route.Unlimited, Handler: route.Returns(h.GetRound),
 		Query: []route.Param{route.String("all", "1 adds the other instances, and the states.")},
 	}, {
 		Method: http.MethodGet, Path: "/registry/{what:list|get_ip|perform_update}", Summary: "Exchanges lists of services with other programs.",
-		Permission: authz.Read, Handler: route.Handler{
+		Permission: authz.Discover, Handler: route.Handler{
 			Serve: h.GetGossip, Response: slices.Concat(route.Of[map[string]api.Listing](), route.Of[api.GossipSent](), route.Media("text/plain")),
 		},
 	}, {

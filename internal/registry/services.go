@@ -89,6 +89,11 @@ func (h Handlers) PutInstance(c route.Call) (api.Instance, error) {
 	return h.Registry.Register(registrantOf(c), c.Client(), c.Var("service"), c.Var("id"), body)
 }
 
+// noteRefusal keeps the registry from blaming a program for a renewal that the node has refused.
+func (h Handlers) noteRefusal(c route.Call, refusal error) {
+	h.Registry.NoteRefusal(c.Client(), c.Var("service"), c.Var("id"), refusal.Error())
+}
+
 // DeleteInstance serves DELETE services/{service}/{id}.
 func (h Handlers) DeleteInstance(c route.Call) error {
 	return h.Registry.Deregister(registrantOf(c), c.Var("service"), c.Var("id"))

@@ -14,8 +14,6 @@ type Interceptor func(Front, http.ResponseWriter, *http.Request) bool
 type Front interface {
 	// FromClient returns r itself, or a copy with the client that a trusted proxy has named.
 	FromClient(r *http.Request) *http.Request
-	// Proxied reports whether the request has the headers of a proxy.
-	Proxied(r *http.Request) bool
 	// Admit sets the security headers. If the host name is not the node's, it responds and returns false.
 	Admit(w http.ResponseWriter, r *http.Request) (*http.Request, bool)
 	// Principal returns the caller of a request that FromClient has returned.

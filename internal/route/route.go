@@ -26,6 +26,8 @@ type Route struct {
 	// Challenge, if not nil, serves a principal without the permission in place of status 401.
 	// It asks for credentials, or verifies those in a form.
 	Challenge Func
+	// OnRefusal, if not nil, learns why a principal without the permission is refused. It must not respond.
+	OnRefusal func(Call, error)
 }
 
 // Limit selects the concurrency limiter of a GET route.

@@ -37,16 +37,6 @@ func copyFindings(c *api.Copy) []api.Finding {
 		"wait. If nothing moves, make sure that a node with the whole wiki can be reached")}
 }
 
-// UnmetFindings reports [cluster.Health.Unmet] for a wiki without access rules.
-func UnmetFindings(addresses []string) []api.Finding {
-	if len(addresses) == 0 {
-		return nil
-	}
-	return []api.Finding{advise(api.LevelAct, "join",
-		"empty nodes have founded this wiki, which has no access rules, without ever joining "+strings.Join(addresses, ", "),
-		"start that node, so that its pages and rules arrive. If it is gone for good, start this node without that --join")}
-}
-
 func (n *Node) joinFinding(h *cluster.Health) api.Finding {
 	switch {
 	case h.JoinError == nil && h.Ready:

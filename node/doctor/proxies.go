@@ -44,24 +44,11 @@ func NewProxies(named []string) *Proxies {
 // Watch returns a handler that looks at each request before next does.
 func (p *Proxies) Watch(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if limit.Proxied(r) || isRewritten(r) {
+		if limit.Proxied(r) {
 			p.note(r)
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-// isRewritten recognizes a request that has passed a proxy without headers of its own. No browser speaks HTTP/1.0,
-// or asks another host than that of its page and calls that the same origin. nginx asks to close what ends anyway.
-func isRewritten(r *http.Request) bool {
-	if !r.ProtoAtLeast(1, 1) {
-		return strings.HasPrefix(r.UserAgent(), "Mozilla/") || r.Header.Get("Connection") == "close"
-	}
-	if r.Header.Get("Sec-Fetch-Site") != "same-origin" {
-		return false
-	}
-	page, err := url.Parse(r.Referer())
-	return err == nil && page.Host != "" && !strings.EqualFold(page.Host, r.Host)
 }
 
 func (p *Proxies) note(r *http.Request) {

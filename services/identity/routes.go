@@ -29,7 +29,7 @@ func (p *Parties) describe(c route.Call) (api.Identity, error) {
 	c.NoStore()
 	caller, err := p.Caller(c.R, c.Principal())
 	id := api.Identity{Node: p.Self.URI(), Caller: caller.Party.URI(), Services: []string{}}
-	if c.Principal().Can(authz.Read) {
+	if c.Principal().Can(authz.Discover) {
 		id.Services = api.Map(p.Services(), func(name string) string { return api.ServiceParty.Of(name).URI() })
 	}
 	return id, err

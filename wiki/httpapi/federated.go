@@ -36,7 +36,7 @@ const (
 
 // allowOthers lets pages of other sites read an answer, as Federated Wiki needs it.
 func (h *Handler) allowOthers(w http.ResponseWriter) {
-	if h.Private {
+	if !h.Federates {
 		return
 	}
 	w.Header().Set("Access-Control-Allow-Origin", "*")

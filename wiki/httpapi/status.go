@@ -37,7 +37,7 @@ func (h *Handler) GetStatus(w http.ResponseWriter, r *http.Request) error {
 		Pages: stats.Pages, Files: stats.Files, FilesMissing: stats.Incomplete, Commits: stats.Commits, Digest: hex.EncodeToString(stats.Digest[:]),
 		Vector: h.Store.Vector(), Staged: stats.Pending, Regressed: stats.Regressed,
 		Voter: git.Voter, Voters: append([]string{}, git.Voters...), Leader: orNull(git.Leader), Term: git.Term, Cut: git.Decisions, Main: orNull(git.Main),
-		Neighbors: h.Mesh.Neighbors(), Data: data, Partial: partial, Copying: h.NodeInfo.Copying(), Backlog: backlog, MainDeferred: git.Deferred,
+		Neighbors: h.Mesh.Neighbors(), Data: data, Open: h.IsOpen(), Partial: partial, Copying: h.NodeInfo.Copying(), Backlog: backlog, MainDeferred: git.Deferred,
 		Shortage: shortage, FileState: api.OwnFileState(nodes), Copies: api.CountCopies(nodes),
 		Folders: api.Map(h.Folders(), func(f folder.Status) api.Folder { return api.Folder(f) }),
 	})

@@ -3,6 +3,7 @@ package limit
 import (
 	"net"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -21,8 +22,22 @@ func HostName(host string) string {
 	return strings.Trim(host, "[]")
 }
 
-// Proxied reports whether a request has passed a proxy.
+// Proxied reports whether a request shows that it has passed a proxy. A tunnel that only copies bytes leaves no trace.
 func Proxied(r *http.Request) bool {
-	return slices.ContainsFunc([]string{"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "Forwarded", "Via"},
-		func(name string) bool { return len(r.Header[name]) > 0 && r.Header[name][0] != "" })
+	hasHeader := func(name string) bool { return len(r.Header[name]) > 0 && r.Header[name][0] != "" }
+	headers := []string{"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "Forwarded", "Via"}
+	return slices.ContainsFunc(headers, hasHeader) || isRewritten(r)
+}
+
+// isRewritten recognizes a request that has passed a proxy without headers of its own. No browser speaks HTTP/1.0,
+// or asks another host than that of its page and calls that the same origin. nginx asks to close what ends anyway.
+func isRewritten(r *http.Request) bool {
+	if !r.ProtoAtLeast(1, 1) {
+		return strings.HasPrefix(r.UserAgent(), "Mozilla/") || r.Header.Get("Connection") == "close"
+	}
+	if r.Header.Get("Sec-Fetch-Site") != "same-origin" {
+		return false
+	}
+	page, err := url.Parse(r.Referer())
+	return err == nil && page.Host != "" && !strings.EqualFold(page.Host, r.Host)
 }

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -27,7 +28,7 @@ const editCookie = authz.EditCookie
 
 // Guard checks the edit token and the operator key.
 type Guard struct {
-	edit     []byte // SHA-256 of the edit token; nil: everybody may edit
+	edit     []byte // SHA-256 of the edit token; nil: all who are admitted may edit
 	operator []byte // SHA-256 of the operator key; nil: no operator
 	cookie   string // value of the cookie, which does not reveal the token
 	guesses  *guess.Limiter
@@ -37,11 +38,12 @@ type Guard struct {
 	// callGuesses counts apart from guesses, or the tokens of services would lock their callers out of the wiki.
 	callGuesses *limit.Guesses
 
-	authority authz.Authority // nil: there are no accounts
+	authority authz.Authority // nil: there are no accounts, and everybody is admitted
+	locate    func(netip.Addr) authz.Locality
 }
 
 func newGuard(editToken, operatorKey string, guesses *guess.Limiter, clock func() time.Time, log *slog.Logger) *Guard {
-	g := &Guard{guesses: cmp.Or(guesses, guess.ForTokens()), clock: clock, callGuesses: limit.NewGuesses(clock), log: log}
+	g := &Guard{guesses: cmp.Or(guesses, guess.ForTokens()), clock: clock, callGuesses: limit.NewGuesses(clock), log: log, locate: locateLoopback}
 	if editToken != "" {
 		g.edit = hashSecret(editToken)
 		mac := hmac.New(sha256.New, []byte(cmp.Or(operatorKey, rand.Text()))) // without a secret, anybody could compute cookies for guessed tokens
@@ -74,7 +76,7 @@ func bearer(r *http.Request) string {
 
 // Identify returns the caller of a request.
 func (g *Guard) Identify(r *http.Request) authz.Principal {
-	c := authz.Credentials{Bearer: bearer(r), Unlocked: g.edit == nil, Local: isLocal(r), ViaProxy: r.Context().Value(viaProxy{}) != nil}
+	c := authz.Credentials{Bearer: bearer(r), Unlocked: g.edit == nil, Locality: g.localityOf(r), ViaProxy: r.Context().Value(viaProxy{}) != nil}
 	if c.Bearer != "" {
 		c.Operator, c.EditToken = matches(g.operator, c.Bearer), matches(g.edit, c.Bearer)
 	} else if g.edit != nil {
@@ -83,10 +85,12 @@ func (g *Guard) Identify(r *http.Request) authz.Principal {
 		})
 	}
 	if g.authority == nil {
-		return c.Principal()
+		p := c.Principal()
+		p.Locality = c.Locality
+		return p
 	}
 	p := g.authority.Identify(r, c)
-	p.HasKey = c.Operator || c.EditToken
+	p.HasKey, p.Locality = c.Operator || c.EditToken, c.Locality
 	if user, ok := r.Context().Value(onBehalf{}).(authz.Identity); ok && c.Operator {
 		p.Identity = user
 	}
@@ -129,9 +133,9 @@ func (g *Guard) IsOperator(r *http.Request) bool { return matches(g.operator, be
 
 // isLocalProgram reports whether a request to the API comes from this machine, and not from a browser. A browser
 // there may be anybody's, behind a tunnel or a proxy that does not say so.
-func isLocalProgram(r *http.Request) bool {
+func (g *Guard) isLocalProgram(r *http.Request) bool {
 	byBrowser := strings.HasPrefix(r.UserAgent(), "Mozilla/")
-	return isLocal(r) && strings.HasPrefix(r.URL.Path, route.V1) && !byBrowser
+	return g.localityOf(r) == authz.Local && strings.HasPrefix(r.URL.Path, route.V1) && !byBrowser
 }
 
 // MaySeeMetrics allows requests from this machine, and those with the token.
@@ -139,11 +143,11 @@ func (g *Guard) MaySeeMetrics(r *http.Request) bool {
 	return g.Identify(r).Can(authz.Monitor)
 }
 
-// setCookie lets the browser edit from now on.
+// setCookie lets the browser read and edit from now on, also if it follows a link from another site.
 func (g *Guard) setCookie(w http.ResponseWriter, r *http.Request) {
 	http.SetCookie(w, &http.Cookie{
 		Name: editCookie, Value: g.cookie, Path: "/", MaxAge: 90 * 24 * 3600,
-		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: Secure(r),
+		HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: Secure(r),
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"net/netip"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
@@ -80,18 +81,20 @@ type Config struct {
 	NodeName string
 	// Version is the program's, Commit that of its source.
 	Version, Commit string
-	// EditToken is required for edits. If empty, everybody may edit.
+	// EditToken is required for edits. If empty, all who are admitted may edit.
 	EditToken string
 	// Guesses counts wrong edit tokens together with the node's other ports. Nil: the wiki counts alone.
 	Guesses *guess.Limiter
 	// OperatorKey is required of the operator. If empty, there is no operator.
 	OperatorKey string
-	// Private keeps pages of other sites from reading the wiki in a reader's browser.
-	Private bool
+	// Federates lets pages of other sites, such as Federated Wiki, read the wiki in a reader's browser.
+	Federates bool
 	// Services is the registry of services. Nil: there is none.
 	Services Services
-	// Authority identifies users and knows their rights. Nil: there are no accounts.
+	// Authority identifies users and knows their rights. Nil: there are no accounts, and everybody is admitted.
 	Authority authz.Authority
+	// Locate tells where the machine with an address is. Nil: loopback is local, and all else outside.
+	Locate func(netip.Addr) authz.Locality
 	// Names are the allowed host names, besides IP addresses and localhost. Nil: all.
 	Names []string
 	// URLs are the addresses of the wiki, such as "https://wiki.example".

@@ -39,13 +39,24 @@ func (h *RouteHost) enforce(row route.Route) Action {
 			return row.Handler.Serve(call)
 		case row.Challenge != nil:
 			return row.Challenge(call)
+		case p.IsShutOut && h.features.LoginPage != nil && WantsPage(r):
+			return h.features.LoginPage(call) // it explains the ways in
 		}
-		return RefusePermission(p, row.Permission)
+		refusal := RefusePermission(p, row.Permission)
+		if row.OnRefusal != nil {
+			row.OnRefusal(call, refusal)
+		}
+		return refusal
 	}
 	if row.Method == http.MethodGet && row.Permission == authz.ReadSome && row.Limit != route.Unlimited {
 		return h.repeatIfRightsChange(serve)
 	}
 	return func(w http.ResponseWriter, r *http.Request) error { return serve(w, r, h.Principal(r)) }
+}
+
+// WantsPage reports whether a browser is opening an address.
+func WantsPage(r *http.Request) bool {
+	return r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") && !IsForPrograms(r.URL.Path)
 }
 
 // withholds reports whether a caller that has only a visitor's rights for now would get a wrong answer:
@@ -76,13 +87,13 @@ func RefusePermission(p authz.Principal, lacks authz.Permission) error {
 		return ErrNotOperator
 	case lacks == authz.Account:
 		return p.Deny("use this")
-	case lacks == authz.Read && p.IsExternal:
+	case (lacks == authz.Read || lacks == authz.Discover) && p.IsExternal:
 		return p.Deny("see the nodes and services")
 	case !p.Accounts && p.Refusal == nil:
 		return ErrNoToken
 	}
 	action := map[authz.Permission]string{
-		authz.ReadSome: "read this wiki", authz.Read: "read this wiki", authz.ReadAll: "read all pages",
+		authz.ReadSome: "read this wiki", authz.Read: "read this wiki", authz.Discover: "read this wiki", authz.ReadAll: "read all pages",
 		authz.EditSome: "edit pages", authz.Edit: "use buckets, messages or the registry, which are for editors who may read /",
 		authz.Monitor: "monitor this node", authz.Admin: "administer this wiki",
 	}[lacks]

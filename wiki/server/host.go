@@ -95,7 +95,7 @@ func (f *front) isProxy(remote string) bool {
 	return err == nil && slices.Contains(f.proxies, address.Unmap())
 }
 
-// viaProxy marks the context of a request that a trusted proxy has sent.
+// viaProxy marks the context of a request that a trusted proxy has sent. Its value is whether the proxy has named the client.
 type viaProxy struct{}
 
 // withClientAddress returns a request with the client and host that a trusted proxy
@@ -104,7 +104,11 @@ func (f *front) withClientAddress(r *http.Request) *http.Request {
 	if !f.isProxy(r.RemoteAddr) {
 		return r
 	}
-	plain := r.WithContext(context.WithValue(r.Context(), viaProxy{}, true))
+	client, isNamed := f.forwardedClient(r)
+	plain := r.WithContext(context.WithValue(r.Context(), viaProxy{}, isNamed))
+	if isNamed {
+		plain.RemoteAddr = client
+	}
 	if host := r.Header.Get("X-Forwarded-Host"); host != "" {
 		plain.Host = host
 	}
@@ -113,29 +117,27 @@ func (f *front) withClientAddress(r *http.Request) *http.Request {
 		address.Scheme = "https"
 		plain.URL = &address
 	}
+	return plain
+}
+
+// forwardedClient returns the last address in X-Forwarded-For that is no proxy, with a port.
+func (f *front) forwardedClient(r *http.Request) (client string, isNamed bool) {
 	hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
-	for _, hop := range slices.Backward(hops) { // the last that is no proxy is the client
+	for _, hop := range slices.Backward(hops) {
 		address, err := netip.ParseAddr(strings.TrimSpace(hop))
 		if err != nil {
 			break
 		}
-		plain.RemoteAddr = net.JoinHostPort(address.Unmap().String(), "0")
-		if !f.isProxy(plain.RemoteAddr) {
+		client = net.JoinHostPort(address.Unmap().String(), "0")
+		if !f.isProxy(client) {
 			break
 		}
 	}
-	return plain
+	return client, client != ""
 }
 
 // Secure reports whether the client uses HTTPS, to this node or to the proxy.
 func Secure(r *http.Request) bool { return r.TLS != nil || r.URL.Scheme == "https" }
-
-// isLocal reports whether a request comes from this machine itself, not through a
-// proxy on it.
-func isLocal(r *http.Request) bool {
-	address, err := netip.ParseAddr(limit.HostName(r.RemoteAddr))
-	return err == nil && address.Unmap().IsLoopback() && !limit.Proxied(r)
-}
 
 // checkOrigin refuses changes that pages of other sites ask for.
 func (f *front) checkOrigin(r *http.Request) error {

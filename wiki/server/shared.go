@@ -29,7 +29,7 @@ type Shared struct {
 	Mesh       Mesh
 	NodeEvents *Feed                          // state of the nodes, for open browsers
 	OnMain     func(commit storage.Hash) bool // the git branch main has it; nil without git
-	Private    bool                           // see Config
+	Federates  bool                           // see Config
 	Markdown   *markdown.Renderer
 	Metrics    *metrics.Set
 	Limits     *Limits
@@ -68,7 +68,7 @@ func newShared(cfg *Config) (*Shared, error) {
 		NodeInfo:   cfg.NodeInfo.WithDefaults(),
 		Mesh:       cfg.Mesh,
 		NodeEvents: NewFeed(),
-		Private:    cfg.Private,
+		Federates:  cfg.Federates,
 		Markdown:   markdown.New(),
 		Metrics:    metrics.New(cmp.Or(cfg.Version, "unknown"), cmp.Or(cfg.Commit, "unknown")),
 		Log:        cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
@@ -86,6 +86,9 @@ func newShared(cfg *Config) (*Shared, error) {
 	s.Limits = newLimits(s.Metrics)
 	s.Guard = newGuard(cfg.EditToken, cfg.OperatorKey, cfg.Guesses, cfg.Clock, s.Log)
 	s.Guard.authority = cfg.Authority
+	if cfg.Locate != nil {
+		s.Guard.locate = cfg.Locate
+	}
 	return s, nil
 }
 
@@ -128,7 +131,7 @@ const UnknownDir = "DIR"
 // DataDir returns the data directory of the node for a command, if the caller is a program at this
 // machine or the operator. Others get [UnknownDir].
 func (s *Shared) DataDir(r *http.Request) string {
-	if s.dataDir == "" || !isLocalProgram(r) && !s.Guard.IsOperator(r) {
+	if s.dataDir == "" || !s.Guard.isLocalProgram(r) && !s.Guard.IsOperator(r) {
 		return UnknownDir
 	}
 	return s.dataDir
@@ -150,11 +153,8 @@ func (s *Shared) DisplayName(userID string) string {
 	return s.Guard.authority.DisplayName(userID)
 }
 
-// IsNewAndOpen reports whether pages should say that everybody can edit: the wiki is new, and has neither access rules
-// nor an edit token.
-func (s *Shared) IsNewAndOpen() bool {
-	return !s.Guard.HasEditToken() && s.Guard.authority != nil && s.Guard.authority.IsNewAndOpen()
-}
+// IsOpen reports whether the node admits everybody only because it was started with --open.
+func (s *Shared) IsOpen() bool { return s.Guard.authority != nil && s.Guard.authority.IsOpen() }
 
 // RightsChanged is closed when anybody's rights may have changed.
 func (s *Shared) RightsChanged() <-chan struct{} {

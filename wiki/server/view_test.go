@@ -45,7 +45,7 @@ func TestViewLacksOnlyWhatIsWithheld(t *testing.T) {
 // TestSharedPartLeadsToNoPages fails for a new exported field of Shared, until somebody has decided that every handler
 // may have it unfiltered.
 func TestSharedPartLeadsToNoPages(t *testing.T) {
-	allowed := strings.Fields(`Node NodeName Version NodeInfo Mesh NodeEvents OnMain Private Markdown Metrics Limits Guard Log
+	allowed := strings.Fields(`Node NodeName Version NodeInfo Mesh NodeEvents OnMain Federates Markdown Metrics Limits Guard Log
 		ShowError ReadRemote SaveRemote`)
 	for field := range reflect.TypeFor[server.Shared]().Fields() {
 		if field.IsExported() && !slices.Contains(allowed, field.Name) {

@@ -89,7 +89,6 @@ type Chrome struct {
 	Conflicts int
 	Services  bool // programs have registered
 	Credits   bool // they are switched on
-	OpenWiki  bool // the wiki is new, and everybody can edit it
 	Pages     int  // of the wiki; if it is negative, Tree also stands in place of the template "find"
 	Query     string
 	Tree      template.HTML  // see [Writer.Tree]

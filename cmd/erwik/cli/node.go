@@ -58,3 +58,22 @@ func FilePath(name string) string { return "/-/files/" + PagePath(name) }
 
 // AnswerTime is how long status, doctor and login wait for a response, so that a script notices a node that hangs.
 const AnswerTime = 20 * time.Second
+
+// MachineAddress returns an IPv4 address at which other machines may reach this one, preferring the interface of the
+// default route. It is empty if there is none.
+func MachineAddress() string {
+	all, err := net.InterfaceAddrs()
+	if err != nil {
+		return ""
+	}
+	if conn, err := net.Dial("udp", "192.0.2.1:9"); err == nil { // sends nothing, and names the interface that leads outside
+		all = append([]net.Addr{&net.IPNet{IP: conn.LocalAddr().(*net.UDPAddr).IP}}, all...)
+		_ = conn.Close() // it has no data
+	}
+	for _, a := range all {
+		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && n.IP.IsGlobalUnicast() {
+			return n.IP.String()
+		}
+	}
+	return ""
+}

@@ -104,8 +104,9 @@ func (d Dir) all() (all []Settings, failure error) {
 	return all, failure
 }
 
-// Add adds a wiki, with the data that an earlier one of its name has left.
-func (d Dir) Add(s Settings) error {
+// Add adds a wiki, with the data that an earlier one of its name has left. If there is none, it first calls found with
+// the data directory, while the farm cannot yet start the wiki. found may be nil.
+func (d Dir) Add(s Settings, found func(data string) error) error {
 	all, err := d.all()
 	switch {
 	case err != nil:
@@ -119,6 +120,11 @@ func (d Dir) Add(s Settings) error {
 	}
 	if err := os.MkdirAll(d.folder(s.Host), 0o700); err != nil {
 		return err
+	}
+	if _, err := os.Stat(d.Data(s.Host)); found != nil && errors.Is(err, os.ErrNotExist) {
+		if err := found(d.Data(s.Host)); err != nil {
+			return err
+		}
 	}
 	if err := write(d, s.Host, settingsFile, s); err != nil {
 		return err

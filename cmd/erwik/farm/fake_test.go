@@ -76,7 +76,7 @@ func untended(t *testing.T, cfg Config, wikis ...Settings) *Farm {
 	must(t, err)
 	t.Cleanup(func() { f.Close() })
 	for _, s := range wikis {
-		must(t, cfg.Dir.Add(s))
+		must(t, cfg.Dir.Add(s, nil))
 	}
 	return f
 }

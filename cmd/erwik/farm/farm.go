@@ -32,7 +32,14 @@ type Config struct {
 	Logger  *slog.Logger
 	Log     io.Writer // of the wikis
 
-	SearchDocuments bool // in all wikis
+	Common
+}
+
+// Common are the settings of erwik serve that hold for all wikis of a farm.
+type Common struct {
+	SearchDocuments bool
+	Open            bool
+	Federates       bool // --private=false
 }
 
 // Farm is an [http.Handler].

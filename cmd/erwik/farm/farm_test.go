@@ -31,7 +31,7 @@ func TestUnconfirmedBillKeepsItsKey(t *testing.T) {
 	}))
 	defer ledger.Close()
 	cfg := Config{Dir: Dir(t.TempDir()), Billing: Billing{Ledger: &apiclient.Client{URL: ledger.URL}, TrafficPrice: 3}}
-	if err := cfg.Dir.Add(Settings{Host: "a", Owner: "ann", Quota: minQuota}); err != nil {
+	if err := cfg.Dir.Add(Settings{Host: "a", Owner: "ann", Quota: minQuota}, nil); err != nil {
 		t.Fatal(err)
 	}
 	for run := range 3 {

@@ -25,7 +25,7 @@ type Job struct {
 	Data   string
 	Secret string // that the farm sends in api.FarmHeader
 
-	SearchDocuments bool
+	Common
 }
 
 const (
@@ -48,7 +48,7 @@ type process struct {
 
 // start runs a wiki in the background. The caller holds mu.
 func (f *Farm) start(s Settings) *process {
-	p := &process{Job: Job{s, f.cfg.Dir.Data(s.Host), rand.Text(), f.cfg.SearchDocuments}, ready: make(chan struct{}), done: make(chan struct{})}
+	p := &process{Job: Job{s, f.cfg.Dir.Data(s.Host), rand.Text(), f.cfg.Common}, ready: make(chan struct{}), done: make(chan struct{})}
 	p.ctx, p.stop = context.WithCancel(f.running.Context())
 	f.processes[s.Host], p.used = p, time.Now()
 	started := f.running.Go(func(context.Context) {

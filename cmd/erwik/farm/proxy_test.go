@@ -107,7 +107,7 @@ func TestWikiWithoutCreditsIsReadOnly(t *testing.T) {
 	})
 	f := untended(t, cfg)
 	for owner, want := range map[string]bool{"rich": false, "poor": true, "unknown": true, "unanswered": false} {
-		must(t, cfg.Dir.Add(Settings{Host: owner, Owner: owner, Quota: minQuota}))
+		must(t, cfg.Dir.Add(Settings{Host: owner, Owner: owner, Quota: minQuota}, nil))
 		if got := decodeVisit(t, f.do("PUT", "http://"+owner+"/A")).Unpaid; got != want {
 			t.Errorf("%s: unpaid is %t, want %t", owner, got, want)
 		}
@@ -133,7 +133,7 @@ func TestTrafficIsOwedAfterAReadErrorAndClose(t *testing.T) {
 	cfg.Billing.Ledger = fakeLedger(t, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"balance":1}`) })
 	f, err := newFarm(cfg)
 	must(t, err)
-	must(t, cfg.Dir.Add(Settings{Host: "a", Owner: "ann", Quota: minQuota}))
+	must(t, cfg.Dir.Add(Settings{Host: "a", Owner: "ann", Quota: minQuota}, nil))
 	w := httptest.NewRecorder()
 	f.ServeHTTP(w, httptest.NewRequest("PUT", "http://a/A", strings.NewReader("12345")))
 	overwrite(t, cfg.Dir, "a", "{")
@@ -150,11 +150,11 @@ func TestTrafficIsOwedAfterAReadErrorAndClose(t *testing.T) {
 
 func TestAddAndRemove(t *testing.T) {
 	d := Dir(t.TempDir())
-	must(t, d.Add(plain("a")))
+	must(t, d.Add(plain("a"), nil))
 	must(t, os.Mkdir(d.Data("a"), 0o700))
 	for want, err := range map[string]error{
-		"has a already": d.Add(plain("a")),
-		"at least 1MiB": d.Add(Settings{Host: "b", Quota: minQuota - 1}),
+		"has a already": d.Add(plain("a"), nil),
+		"at least 1MiB": d.Add(Settings{Host: "b", Quota: minQuota - 1}, nil),
 		"has no wiki b": d.Remove(t.Context(), "b", false),
 		"has no wiki c": d.Remove(t.Context(), "c", true),
 	} {
@@ -182,7 +182,7 @@ func TestMeterIsClearedOnlyOnceTheDebtIsSaved(t *testing.T) {
 	if _, err := b.accrue(wiki); err == nil {
 		t.Fatal("it was saved without a folder")
 	}
-	must(t, d.Add(wiki))
+	must(t, d.Add(wiki, nil))
 	for range 2 {
 		u, err := b.accrue(wiki)
 		if err != nil || u.Bill.Amount != 7 || u.Owed != 0 {

@@ -18,7 +18,7 @@ type scans struct {
 func newScans(t *testing.T, wikis ...Settings) *scans {
 	s := &scans{meshedWikis{dir: Dir(t.TempDir())}, time.Now()}
 	for _, wiki := range wikis {
-		must(t, s.dir.Add(wiki))
+		must(t, s.dir.Add(wiki, nil))
 	}
 	yesterday := s.now.Add(-24 * time.Hour)
 	must(t, os.Chtimes(s.dir.folder(""), yesterday, yesterday))
@@ -53,7 +53,7 @@ func TestAddedMeshIsNoticedAtOnce(t *testing.T) {
 	for _, host := range []string{"new", "left"} {
 		s := newScans(t, plain("left"))
 		must(t, s.dir.Remove(t.Context(), "left", false))
-		must(t, s.dir.Add(withMesh(host)))
+		must(t, s.dir.Add(withMesh(host), nil))
 		s.want(t, tendEvery, "["+host+"]")
 	}
 }
@@ -129,8 +129,8 @@ func (c chanWriter) Write(p []byte) (int, error) {
 func TestMeshRunsFromOpenToClose(t *testing.T) {
 	cfg, started := testConfig(t), make(chanWriter, 10)
 	cfg.Log = started
-	must(t, cfg.Dir.Add(plain("a")))
-	must(t, cfg.Dir.Add(withMesh("m")))
+	must(t, cfg.Dir.Add(plain("a"), nil))
+	must(t, cfg.Dir.Add(withMesh("m"), nil))
 	f, err := Open(cfg)
 	must(t, err)
 	if host := <-started; host != "m" || f.awake("a") {

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"math"
 	"net"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -51,7 +52,7 @@ type Config struct {
 	Listen   string      // empty admits no clients
 	Upstream string      // URLs of a NATS cluster's leaf node ports, with commas
 	TLS      *tls.Config // offered to clients; may be nil
-	Identify func(token string) authz.Principal
+	Identify func(token string, from netip.Addr) authz.Principal
 	Guesses  *guess.Limiter // counts wrong edit tokens; nil counts them apart from other ports
 	Logger   *slog.Logger
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/subtle"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -26,6 +27,7 @@ type clients struct {
 
 type admission struct {
 	token   string
+	from    netip.Addr
 	readAll bool
 }
 
@@ -45,12 +47,18 @@ func (b authenticator) Check(c server.ClientAuthentication) bool {
 		return false
 	}
 	<-b.open
-	p := b.cfg.Identify(token)
+	p := b.cfg.Identify(token, addressOf(c))
 	if !admit(&b.clients, c, token, p) {
 		return false
 	}
 	c.RegisterUser(&server.User{Username: p.Name, Permissions: permissions(p)})
 	return true
+}
+
+// addressOf returns the IP address of a client. It is not valid if the client has none.
+func addressOf(c server.ClientAuthentication) netip.Addr {
+	remote, _ := netip.ParseAddrPort(fmt.Sprint(c.RemoteAddress()))
+	return remote.Addr()
 }
 
 func admit(cs *clients, c server.ClientAuthentication, token string, p authz.Principal) bool {
@@ -68,7 +76,7 @@ func admit(cs *clients, c server.ClientAuthentication, token string, p authz.Pri
 	if _, again := cs.admitted[id]; again || !p.Can(authz.Edit) {
 		return false
 	}
-	cs.admitted[id] = admission{token, p.Can(authz.ReadAll)}
+	cs.admitted[id] = admission{token, addressOf(c), p.Can(authz.ReadAll)}
 	return true
 }
 
@@ -93,7 +101,7 @@ func (b *Bus) Review() {
 	admitted := maps.Clone(b.clients.admitted)
 	b.clients.mu.Unlock()
 	for id, a := range admitted {
-		if p := b.cfg.Identify(a.token); !p.Can(authz.Edit) || p.Can(authz.ReadAll) != a.readAll {
+		if p := b.cfg.Identify(a.token, a.from); !p.Can(authz.Edit) || p.Can(authz.ReadAll) != a.readAll {
 			serverOf(b).DisconnectClientByID(id)
 		}
 		if serverOf(b).GetClient(id) == nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ func TestGuessesCountTogetherWithOtherPorts(t *testing.T) {
 	guesses := guess.New(3, time.Hour, 10)
 	b, err := Start(Config{
 		Name: "a", Listen: "127.0.0.1:0", Guesses: guesses, Logger: slog.New(slog.DiscardHandler),
-		Identify: func(token string) authz.Principal {
+		Identify: func(token string, _ netip.Addr) authz.Principal {
 			return authz.Credentials{EditToken: token == "right" || token == userToken}.Principal()
 		},
 	})

@@ -74,7 +74,6 @@ type SiteState struct {
 	conflicts int  // pages and files in conflict that the reader may see
 	services  bool // the sidebar links to the services
 	credits   bool // the sidebar links to the credits
-	open      bool // the wiki is new, and everybody can edit it
 	brand     nodeinfo.Brand
 }
 
@@ -86,7 +85,6 @@ func (l Layout) SiteState() SiteState {
 		conflicts: l.wiki.Conflicts(),
 		services:  l.hasServices(),
 		credits:   l.wiki.Credits(),
-		open:      l.wiki.IsNewAndOpen(),
 		brand:     l.wiki.NodeInfo.Brand(),
 	}
 }
@@ -95,7 +93,7 @@ func (l Layout) SiteState() SiteState {
 // and sidebar. It puts the state of the mesh into words of the language lang.
 func (s SiteState) Fill(c *web.Chrome, lang i18n.Language) {
 	c.Nodes, c.Conflicts, c.Services, c.Credits = s.nodes.Words(lang), s.conflicts, s.services, s.credits
-	c.OpenWiki, c.Brand = s.open, s.brand
+	c.Brand = s.brand
 }
 
 // hasServices reports whether at least one service is registered and the reader may see services. Only then does the

@@ -3,7 +3,6 @@ package layout
 import (
 	"errors"
 	"net/http"
-	"strings"
 
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/internal/lib/i18n"
@@ -18,7 +17,7 @@ import (
 // ShowError redirects to the login form instead, which leads back afterwards.
 func (l Layout) ShowError(w http.ResponseWriter, r *http.Request, err error) {
 	p := server.ProblemOf(err)
-	if l.wiki.Principal.Accounts && p.Code == authz.CodeLogin && r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") {
+	if l.wiki.Principal.Accounts && p.Code == authz.CodeLogin && server.WantsPage(r) {
 		http.Redirect(w, r, LoginURL(r.URL.RequestURI()), http.StatusSeeOther)
 		return
 	}

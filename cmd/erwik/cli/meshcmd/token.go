@@ -1,6 +1,8 @@
 package meshcmd
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"net"
 	"time"
@@ -45,8 +47,13 @@ the node by --data or --node.`,
 				return a.PrintJSON(tokenOutput{Token: token.String(), Node: id, Uses: uses, Expires: time.Now().Add(ttl).UTC().Format(time.RFC3339)})
 			}
 			address, warning := joinAddress(data)
+			flags := "--join " + address + " --token-file FILE"
+			if a.isOpen(c, data, id) {
+				flags += " --open"
+				warning += "This node runs with --open, which holds only for itself. One open node opens the pages of all.\n"
+			}
 			fmt.Fprintln(a.Stdout, token)
-			fmt.Fprintf(a.Stderr, "The token is valid for %s, for %s. On the new machine, save it in a file and run:\n  erwik serve --join %s --token-file FILE\n%s", ttl, words.Count(uses, "node"), address, warning)
+			fmt.Fprintf(a.Stderr, "The token is valid for %s, for %s. On the new machine, save it in a file and run:\n  erwik serve %s\n%s", ttl, words.Count(uses, "node"), flags, warning)
 			return nil
 		},
 	})
@@ -90,6 +97,21 @@ func (a app) ownerOfToken(c *cobra.Command, data string) (dir string, id storage
 	return data, id, nil
 }
 
+// statusTime is how long "erwik token" waits for the node, which need not run.
+const statusTime = 2 * time.Second
+
+// isOpen reports whether the node with the ID id and the data directory dir says that it admits everybody because of
+// --open. Without an answer it reports false, so that the advice opens no node by a guess.
+func (a app) isOpen(c *cobra.Command, dir string, id storage.NodeID) bool {
+	if !a.NodeIsNamed(c) {
+		a.UseNodeOf(dir)
+	}
+	ctx, cancel := context.WithTimeout(c.Context(), statusTime)
+	defer cancel()
+	s, _, err := apiclient.Get[api.Status](ctx, &apiclient.Client{URL: a.Node}, "status", nil)
+	return err == nil && s.Node == id && s.Open
+}
+
 // joinAddress returns the HOST:PORT that a new node should pass to --join, to reach the node with the data directory
 // dir. A part that is unknown is a placeholder. If the address works only on this machine, warning says which flags the
 // node needs.
@@ -99,7 +121,7 @@ func joinAddress(dir string) (address, warning string) {
 	case !ok:
 		return "HOST:PORT", ""
 	case host == "":
-		host = localAddress()
+		host = cmp.Or(cli.MachineAddress(), "THIS-MACHINE")
 	case isLocal(host):
 		ownHost, ownPort, _ := datadir.NearestAddress(dir)
 		flags := "--listen :" + ownPort
@@ -109,25 +131,6 @@ func joinAddress(dir string) (address, warning string) {
 		warning = fmt.Sprintf("Other machines cannot reach %s. If the new node runs on another machine, first start this one with %s.\n", host, flags)
 	}
 	return net.JoinHostPort(host, port), warning
-}
-
-// localAddress returns an IPv4 address at which other machines may reach this one, preferring the interface of the
-// default route. If there is none, it returns the placeholder "THIS-MACHINE".
-func localAddress() string {
-	all, err := net.InterfaceAddrs()
-	if err != nil {
-		return "THIS-MACHINE"
-	}
-	if conn, err := net.Dial("udp", "192.0.2.1:9"); err == nil { // sends nothing, and names the interface that leads outside
-		all = append([]net.Addr{&net.IPNet{IP: conn.LocalAddr().(*net.UDPAddr).IP}}, all...)
-		_ = conn.Close() // it has no data
-	}
-	for _, a := range all {
-		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && n.IP.IsGlobalUnicast() {
-			return n.IP.String()
-		}
-	}
-	return "THIS-MACHINE"
 }
 
 // isLocal reports whether host is "localhost" or a loopback address, which other machines cannot reach.

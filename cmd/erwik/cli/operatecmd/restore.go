@@ -26,8 +26,8 @@ missing. A file that was changed or cut off is refused, and leaves nothing.
 
 The restored node takes the place of the old one, which must never run again. Saves that
 were made after the backup come back from the other nodes. Start it with its old flags,
-and with --join and a token of a running node: if the backup is older than the access
-rules, the node is otherwise open to everybody until it meets another.
+and with --join and a token of a running node: it otherwise follows the access rules of
+the backup until it meets another.
 
 With --as-new, the copy can run beside the old node. It gets a new key, and is a wiki of
 its own until it joins another node. Use that to rehearse a restore: without it, the copy
@@ -110,20 +110,14 @@ func restoreWarnings(b storage.Backup, options node.RestoreOptions) []string {
 	return append(warnings, back, "old logins and tokens work again in the same way. To end all of them, restore with --end-logins")
 }
 
-// outdatedRules returns a warning if a node that is restored from the backup b could serve with outdated access rules:
-// because b has no rules at all, or knows no other node from which to learn newer ones. The second case does not count
-// for an independent copy (asNew). Otherwise it returns "".
+// outdatedRules returns a warning if a node that is restored from the backup b knows no other node, from which it could
+// learn newer access rules. That does not count for an independent copy (asNew). Otherwise it returns "".
 func outdatedRules(b storage.Backup, asNew bool) string {
-	const join = "start it with  --join HOST:PORT --token TOKEN  of a running node, even if it never had these flags"
-	switch {
-	case !node.ListsRules(b):
-		return "the backup lists no access rules. If the wiki was closed later, this node is OPEN: anybody can edit, and the edits " +
-			"spread to all nodes. To prevent that, " + join + ". If no other node is left, close the wiki before others can reach it"
-	case b.Members == 1 && !asNew:
-		return "the backup knows no other node. If the wiki has others by now, this node follows its old access rules until they " +
-			"find it. To prevent that, " + join
+	if b.Members != 1 || asNew {
+		return ""
 	}
-	return ""
+	return "the backup knows no other node. If the wiki has others by now, this node follows its old access rules until they " +
+		"find it. To prevent that, start it with  --join HOST:PORT --token TOKEN  of a running node, even if it never had these flags"
 }
 
 // afterRestore returns the instructions for starting the node that was restored from the backup b into the given data

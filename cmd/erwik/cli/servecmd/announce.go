@@ -12,6 +12,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/node"
 	"github.com/erwik/erwik/node/doctor"
 )
@@ -78,27 +79,26 @@ func logLacks(ctx context.Context, log *slog.Logger) {
 	}
 }
 
-// servesOthers reports whether people at other machines are meant to reach the node: because listener is no loopback
-// address, or because the settings s name a proxy, a public URL or single sign-on. Only then does a wiki that anybody
-// can edit deserve a warning.
-func servesOthers(s *settings, listener net.Addr) bool {
-	if tcp, ok := listener.(*net.TCPAddr); ok && !tcp.IP.IsLoopback() {
-		return true
+// admitted says whom a node with the settings s lets in. lacksRule is whether "/" has no access rule.
+func admitted(s *settings, lacksRule bool) string {
+	switch {
+	case !lacksRule:
+		return "whom the rules admit: erwik access ls"
+	case s.Open && s.EditToken != "":
+		return "everybody who reaches it (--open); editing needs the edit token"
+	case s.Open:
+		return "everybody who reaches it (--open)"
+	case s.EditToken != "":
+		return "this machine, users, and people with the edit token; to admit everybody, add --open"
 	}
-	return len(s.Proxies) > 0 || len(s.URLs) > 0 || s.Accounts.OIDC.Issuer != ""
+	return "this machine, and users; to admit everybody, add --open"
 }
 
 // summary returns the lines that a terminal shows when the node with the settings s has started at address: its URL,
-// its data directory, who can edit, and how to add a node. open says that anybody may edit.
-func summary(s *settings, address string, open bool) string {
-	editors := "everybody who reaches it; to require a token, add --edit-token-file FILE"
-	if s.EditToken != "" {
-		editors = "people with the edit token"
-	} else if !open {
-		editors = "as the rules say: erwik access ls"
-	}
-	return fmt.Sprintf("Your wiki:   http://%s\nData:        %s\nCan edit:    %s\nAdd a node:  erwik token --data %s\n",
-		address, s.Data, editors, words.Quote(s.Data))
+// its data directory, whom it admits, and how to add a node.
+func summary(s *settings, address string, lacksRule bool) string {
+	return fmt.Sprintf("Your wiki:   http://%s\nData:        %s\nOpen to:     %s\nAdd a node:  erwik token --data %s\n",
+		address, s.Data, admitted(s, lacksRule), words.Quote(s.Data))
 }
 
 // offerSetup prints the link that creates the first admin, if the wiki of n needs one. The link works only until the
@@ -109,15 +109,37 @@ func (a app) offerSetup(n *node.Node, s *settings, log *slog.Logger, onTerminal 
 		return
 	}
 	link, err := n.SetupLink("http://"+browserAddress(n.Addr()), !onTerminal)
-	switch {
-	case err != nil:
+	if err != nil {
 		log.Warn("make the link for the first admin", "err", err)
-	case link == "":
-	case onTerminal:
-		fmt.Fprintf(a.Stdout, "\nTo become the admin, close the wiki and invite people, open this link within a day:\n%s\n", link)
-	default:
-		log.Info("to become the admin, close the wiki and invite people, open this link within a day", "link", link)
 	}
+	if link == "" {
+		return
+	}
+	remote := ""
+	if len(s.URLs) == 0 {
+		remote = outsideAddress(n.Addr(), cli.MachineAddress()).Better(link)
+	}
+	const offer = "to become the admin and invite people, open this link within a day"
+	switch {
+	case onTerminal && remote != "":
+		fmt.Fprintf(a.Stdout, "\nTo become the admin and invite people, open this link within a day:\n%s\nFrom another machine:\n%s\n", link, remote)
+	case onTerminal:
+		fmt.Fprintf(a.Stdout, "\nTo become the admin and invite people, open this link within a day:\n%s\n", link)
+	case remote != "":
+		log.Info(offer, "from_another_machine", remote, "link", link)
+	default:
+		log.Info(offer, "link", link)
+	}
+}
+
+// outsideAddress returns where other machines reach a node that listens on all addresses of the machine with the IP
+// address machine. It is empty for any other listener, or without that address.
+func outsideAddress(listener net.Addr, machine string) route.Outside {
+	host, port, err := net.SplitHostPort(listener.String())
+	if err != nil || machine == "" || !net.ParseIP(host).IsUnspecified() {
+		return ""
+	}
+	return route.Outside(net.JoinHostPort(machine, port))
 }
 
 // announce waits until n is ready, and then prints the line "ready node=…", for which scripts wait. The [sync.Once]

@@ -10,40 +10,44 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/apiclient"
 	"github.com/erwik/erwik/internal/lib/timing"
+	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/node"
 )
 
-// TestSummary: on a terminal, serve prints the URL, the data directory and who can edit.
+// TestSummary: on a terminal, serve prints the URL, the data directory and whom the node admits.
 func TestSummary(t *testing.T) {
-	open, closed := summary(&settings{Config: node.Config{Data: "my wiki"}}, "127.0.0.1:8000", true), summary(&settings{Config: node.Config{Data: "wiki", EditToken: "secret"}}, "127.0.0.1:8000", false)
-	for _, want := range []string{"http://127.0.0.1:8000\n", "everybody", "erwik token --data 'my wiki'\n"} {
-		if !strings.Contains(open, want) {
-			t.Errorf("no %q in:\n%s", want, open)
+	for _, c := range []struct {
+		cfg       node.Config
+		lacksRule bool
+		want      string
+	}{
+		{node.Config{}, true, "http://127.0.0.1:8000\n"},
+		{node.Config{Data: "my wiki"}, true, "erwik token --data 'my wiki'\n"},
+		{node.Config{}, true, "Open to:     this machine, and users; to admit everybody, add --open\n"},
+		{node.Config{Open: true}, true, "Open to:     everybody who reaches it (--open)\n"},
+		{node.Config{Open: true}, false, "Open to:     whom the rules admit"},
+		{node.Config{EditToken: "secret"}, true, "people with the edit token"},
+	} {
+		got := summary(&settings{Config: c.cfg}, "127.0.0.1:8000", c.lacksRule)
+		if !strings.Contains(got, c.want) || strings.Contains(got, "secret") {
+			t.Errorf("got:\n%s\nwant %q in it, and no secret", got, c.want)
 		}
-	}
-	if !strings.Contains(closed, "people with the edit token") || strings.Contains(closed, "secret") {
-		t.Errorf("with an edit token:\n%s", closed)
 	}
 }
 
-// TestServesOthers: an open wiki behind a proxy gets the warning, too.
-func TestServesOthers(t *testing.T) {
-	loopback := &net.TCPAddr{IP: net.IPv6loopback}
-	if servesOthers(&settings{}, loopback) {
-		t.Error("a node on loopback serves others")
-	}
-	if !servesOthers(&settings{}, &net.TCPAddr{IP: net.IPv6unspecified}) {
-		t.Error("a node on all addresses serves no others")
-	}
-	var withProvider node.Config
-	withProvider.Accounts.OIDC.Issuer = "https://id.example"
-	for flag, cfg := range map[string]node.Config{
-		"--proxy":       {Proxies: []string{"::1"}},
-		"--url":         {URLs: []string{"https://wiki.example"}},
-		"--oidc-issuer": withProvider,
+// TestOutsideAddress: the first admin's link is also offered for other machines, if they can reach the node.
+func TestOutsideAddress(t *testing.T) {
+	for _, c := range []struct {
+		listens net.IP
+		machine string
+		want    route.Outside
+	}{
+		{net.IPv6unspecified, "192.0.2.1", "192.0.2.1:8000"},
+		{net.IPv6unspecified, "", ""},
+		{net.IPv6loopback, "192.0.2.1", ""},
 	} {
-		if !servesOthers(&settings{Config: cfg}, loopback) {
-			t.Errorf("a node with %s serves no others", flag)
+		if got := outsideAddress(&net.TCPAddr{IP: c.listens, Port: 8000}, c.machine); got != c.want {
+			t.Errorf("on %s, at the machine %q: got %q, want %q", c.listens, c.machine, got, c.want)
 		}
 	}
 }

@@ -2,8 +2,10 @@ package servecmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"text/tabwriter"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/erwik/erwik/cmd/erwik/cli"
 	"github.com/erwik/erwik/cmd/erwik/farm"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/node"
 )
 
 func (a app) farmCommand() *cobra.Command {
@@ -55,11 +58,30 @@ func (a app) farmAdd() *cobra.Command {
 		if err := wikiSettings(farm.Job{Settings: s}).Check(); err != nil {
 			return cli.Usage(errors.New(strings.Replace(err.Error(), "--listen", "--mesh-listen", 1)))
 		}
-		if err := dir.Add(s); err != nil {
+		link, err := addWiki(c.Context(), dir, s)
+		if err != nil {
 			return err
 		}
-		return a.Print(nil, "added %s, with its data in %s\n", host, dir.Data(host))
+		if link == "" {
+			return a.Print(nil, "added %s, with its data in %s\n", host, dir.Data(host))
+		}
+		return a.Print(nil, "added %s, with its data in %s\nTo become its admin and invite people, open this link within three days. "+
+			"Change its start if the farm has another port, or HTTPS:\n%s\n", host, dir.Data(host), link)
 	})
+}
+
+// addWiki adds the wiki with the settings s to the farm in dir. If that founds a wiki, it returns the link that creates
+// the first admin. A wiki that joins a mesh, or gets back its earlier data, may have admins already.
+func addWiki(ctx context.Context, dir farm.Dir, s farm.Settings) (link string, err error) {
+	if s.Join != "" {
+		return "", dir.Add(s, nil)
+	}
+	err = dir.Add(s, func(data string) (err error) {
+		cfg := wikiSettings(farm.Job{Settings: s, Data: data}).Config
+		link, err = node.Found(ctx, cfg, "http://"+net.JoinHostPort(s.Host, defaultPort))
+		return err
+	})
+	return link, err
 }
 
 func (a app) farmRemove() *cobra.Command {

@@ -31,6 +31,7 @@ type farmSettings struct {
 	farm.Config
 	listen, ledger, tokenFile string
 	proxies                   []string
+	private                   bool // the opposite of Federates
 }
 
 func (a app) farmServe() *cobra.Command {
@@ -41,6 +42,8 @@ func (a app) farmServe() *cobra.Command {
 	f.DurationVar(&s.Idle, "idle", time.Minute, "time without requests after which a wiki stops")
 	f.IntVar(&s.Awake, "awake", 12, "wikis that run at once, besides those with a mesh")
 	f.StringArrayVar(&s.proxies, "proxy", nil, "address of a trusted proxy, which names client and scheme; repeatable")
+	f.BoolVar(&s.Open, "open", false, "admit everybody to the wikis that have no access rule for / (ERWIK_OPEN)")
+	f.BoolVar(&s.private, "private", true, "keep pages of other sites from reading the wikis in a reader's browser; Federated Wiki needs --private=false")
 	f.BoolVar(&s.SearchDocuments, "search-documents", true, "let the wikis search inside attached documents; turn it off with --search-documents=false")
 	f.StringVar(&s.ledger, "ledger", "", "URL of the node at which owners pay for their wikis")
 	f.StringVar(&s.tokenFile, "ledger-token-file", "", "file with an admin's token for that node (default: ERWIK_EDIT_TOKEN)")
@@ -48,6 +51,12 @@ func (a app) farmServe() *cobra.Command {
 	f.Uint32Var(&s.Billing.StoragePrice, "storage-price", 10, "credits per GiB and day")
 	f.Uint32Var(&s.Billing.TrafficPrice, "traffic-price", 10, "credits per GiB")
 	return a.onFarm(c, func(dir farm.Dir, _ string) error {
+		if open := a.Getenv("ERWIK_OPEN"); open != "" && !f.Changed("open") {
+			if err := cli.SetFlag(f.Lookup("open"), "ERWIK_OPEN", []string{open}); err != nil {
+				return err
+			}
+		}
+		s.Federates = !s.private
 		s.Dir, s.Log, s.Logger = dir, cli.Verbatim(a.Stderr), slog.New(slog.NewTextHandler(a.Stderr, nil))
 		if err := s.complete(c.Context(), strings.TrimSpace(a.Getenv("ERWIK_EDIT_TOKEN"))); err != nil {
 			return err
@@ -124,7 +133,7 @@ func wikiSettings(job farm.Job) *settings {
 	s.Data, s.Listen = job.Data, cmp.Or(job.MeshListen, "127.0.0.1:0")
 	s.Join = api.Map(strings.Fields(job.Join), withDefaultPort)
 	s.Token, s.logLevel, s.logHost = job.Token, "warn", job.Host
-	s.SearchDocuments = job.SearchDocuments
+	s.SearchDocuments, s.Open, s.Federates = job.SearchDocuments, job.Open, job.Federates
 	s.InFarm(job.Host, job.Secret, uint64(job.Quota))
 	return s
 }

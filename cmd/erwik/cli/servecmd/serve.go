@@ -27,7 +27,8 @@ func (a app) serveCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "serve", Short: "Serve the wiki, and join a mesh", Args: cobra.NoArgs,
 		Long: `Serve the wiki, and join a mesh. No flag is needed: the wiki is then at
-http://127.0.0.1:8000.
+http://127.0.0.1:8000. Other machines get in once you have become its admin, by the
+link that this prints, and have invited people. --open admits everybody instead.
 
 Each flag also has a variable, such as ERWIK_BACKUP_DIR for --backup-dir, and a key
 in the file of --config. A flag overrides its variable, and that overrides the file.`,
@@ -146,14 +147,14 @@ func (a app) serveOnce(ctx context.Context, s *settings, log *slog.Logger, signa
 	}
 	onTerminal := cli.IsTerminal(a.Stdout)
 	if starts == 0 && onTerminal {
-		fmt.Fprint(a.Stdout, summary(s, browserAddress(addr), n.OpenToEdits()))
+		fmt.Fprint(a.Stdout, summary(s, browserAddress(addr), n.LacksTopRule()))
 	} else if starts == 0 {
 		fmt.Fprintf(a.Stdout, "listening on http://%s\n", browserAddress(addr))
 	}
-	a.offerSetup(n, s, log, onTerminal)
-	if servesOthers(s, addr) && n.OpenToEdits() {
-		log.Warn("everybody who reaches this port can edit; restrict it with erwik access set, or --edit-token-file")
+	if !onTerminal && n.LacksTopRule() {
+		log.Info("/ has no access rule", "open_to", admitted(s, true))
 	}
+	a.offerSetup(n, s, log, onTerminal)
 	// systemd does not wait for a join: an absent peer must not hold up the boot.
 	if _, err := daemon.SdNotify(true, daemon.SdNotifyReady); err != nil {
 		log.Warn("systemd was not told that the node has started", "err", err)

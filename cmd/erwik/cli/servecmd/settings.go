@@ -23,6 +23,7 @@ type settings struct {
 	config                               string
 	tokenFile, secretFile, editTokenFile string
 	oidcSecretFile, smtpPasswordFile     string
+	private                              bool // the opposite of Federates
 	weakSecret                           bool // shorter than advisedSecret
 	logFormat, logLevel                  string
 	logHost                              string // tells the wikis of a farm apart
@@ -84,6 +85,7 @@ func (s *settings) fill(c *cobra.Command, getenv func(string) string) error {
 		}
 	}
 	s.Join = api.Map(s.Join, withDefaultPort)
+	s.Federates = !s.private
 	if err := s.Check(); err != nil {
 		return cli.Usage(err)
 	}

@@ -36,9 +36,10 @@ func (s *settings) wikiFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.Listen, "listen", ":8000", "address on which browsers and other nodes reach this node; port 0 picks a free port")
 	f.StringVar(&s.Site, "site", "", "name of the wiki at this node; it wins over the name that admins choose")
 	f.StringArrayVar(&s.URLs, "url", nil, "public URL of the wiki, such as https://wiki.example; repeatable")
-	f.StringVar(&s.editTokenFile, "edit-token-file", "", "file with the edit token; without it and without access rules, everybody can edit")
+	f.BoolVar(&s.Open, "open", false, "while / has no access rule, admit everybody who reaches this node, not only users and this machine")
+	f.StringVar(&s.editTokenFile, "edit-token-file", "", "file with the edit token, a shared password with which people read and edit without accounts")
 	f.Func("max-file", "largest attachment that may be uploaded to this node, as a `size` such as 500MiB; those of other nodes still arrive (default 2GiB)", s.setMaxFile)
-	f.BoolVar(&s.Private, "private", false, "keep pages of other sites, such as Federated Wiki, from reading this wiki in a reader's browser")
+	f.BoolVar(&s.private, "private", true, "keep pages of other sites from reading this wiki in a reader's browser; Federated Wiki needs --private=false")
 	f.StringVar(&s.config, "config", "", "TOML file with settings; its keys are the names of these flags")
 }
 
