@@ -139,7 +139,12 @@ func (s *Service) Marked(ctx context.Context, p *Page) (Marked, error) {
 	if err != nil {
 		return Marked{}, fmt.Errorf("read versions of %q: %w", p.Name, err)
 	}
-	m, err := mark(ctx, s.byName.store, nil, versionSources(versions))
+	sources := versionSources(versions)
+	g, err := s.graphOfVersions(ctx, p.Name, sources)
+	if err != nil {
+		return Marked{}, fmt.Errorf("read history of %q: %w", p.Name, err)
+	}
+	m, err := mark(ctx, g, nil, sources)
 	if err != nil {
 		return Marked{}, fmt.Errorf("merge versions of %q: %w", p.Name, err)
 	}
