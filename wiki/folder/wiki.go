@@ -150,8 +150,8 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 	if err != nil {
 		return page.Saved{}, err
 	}
-	if stale { // versions without a common ancestor conflict on every node
-		e.Base, e.Summary = nil, staleSummary
+	if stale {
+		e.Apart, e.Summary = true, staleSummary
 	}
 	saved, err := f.cfg.Pages.Save(ctx, e)
 	if conflict := (*page.ConflictError)(nil); errors.As(err, &conflict) { // it was moved and edited

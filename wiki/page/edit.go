@@ -45,6 +45,9 @@ type Edit struct {
 	// Base holds the heads that the editor saw. Empty for a new page.
 	Base []storage.Hash
 	Mode Mode
+	// Apart, with the mode [Beside], makes the text a second version that conflicts with the current one. Base then only
+	// tells which page is meant.
+	Apart bool
 	// Kind says why the edit is made. Empty: [editkind.Edit].
 	Kind editkind.Kind
 	// Ask refuses a merge that has warnings, with a *[ConflictError].

@@ -175,6 +175,11 @@ func (s *Service) planCommit(ctx context.Context, e *Edit, heads []storage.Head,
 	if same && !e.lost && !e.accepts(cur) {
 		return s.unchanged(cur)
 	}
+	if e.Apart && cur.Live && !e.lost { // versions without a common ancestor conflict on every node
+		baseless := *e
+		baseless.Base = nil
+		return s.draftBeside(&baseless, cur, set), nil
+	}
 	if e.Delete && !cur.Live {
 		return nil, fmt.Errorf("delete %q: %w", e.Name, ErrNoPage)
 	}

@@ -15,6 +15,7 @@
 //   - The deletion of a rename ends the segments of its parents.
 //   - The arrival of a rename begins a segment, and ends those of its parents.
 //   - An erased deletion ends the segments of its parents if all its ancestors in them are erased too.
+//   - A deletion that clears a carried second version away ends its segment, by the rename that it has missed.
 //   - Every other commit, a plain deletion too, is in the segments of its parents, except those that have ended.
 //
 // The segments of a commit depend only on its ancestors. So nodes with the same commits and erasures agree, in

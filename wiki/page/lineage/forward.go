@@ -121,11 +121,15 @@ func (x *Index) SplitHeads(path string, expected []storage.Hash) (present []stor
 	moved := false
 	err = x.withTable(path, func(t *table, heads []storage.Head) {
 		moved = !slices.Equal(t.heads, expected)
+		missedByApart := t.missedByApart(heads)
 		for _, h := range heads {
 			m := t.of(h.Hash, h.Generation)
-			if h.Kind != storage.KindPage || len(m.segments) == 0 || m.hasOpen() {
+			switch {
+			case h.Kind == storage.KindPage && m.isApart() && len(missedByApart) > 0:
+				late = withLateEdit(late, h.Hash, missedByApart)
+			case h.Kind != storage.KindPage || len(m.segments) == 0 || m.hasOpen():
 				present = append(present, h.Hash)
-			} else {
+			default:
 				late = withLateEdit(late, h.Hash, m.renames())
 			}
 		}

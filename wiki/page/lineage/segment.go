@@ -46,6 +46,7 @@ func (r *Rename) compare(other *Rename) int {
 type segment struct {
 	begin       storage.Hash    // its first commit
 	from        *storage.Source // where a rename has taken the page from, or nil
+	isApart     bool            // its first commit is a second version of the page that stood there
 	ends        []segmentEnd    // several if nodes have ended it concurrently
 	first, last uint64          // the lowest and highest arrival number of its commits
 	deleted     uint64          // the highest generation of its plain deletions

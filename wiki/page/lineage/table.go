@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page/ancestry"
+	"github.com/erwik/erwik/wiki/page/editkind"
 )
 
 // table has the membership of each commit of one path. It is run-length encoded by generation, so it does not grow
@@ -114,7 +115,7 @@ func (t *table) applyRules(g ancestry.Commits, c *storage.Commit) (membership, e
 		inherited.end(segmentEnd{commit: c.Hash})
 	}
 	if c.From != nil || inherited.ended || len(inherited.segments) == 0 {
-		return membership{segments: []*segment{{begin: c.Hash, from: c.From}}}, nil
+		return membership{segments: []*segment{{begin: c.Hash, from: c.From, isApart: beginsApart(c)}}}, nil
 	}
 	return inherited, nil
 }
@@ -127,6 +128,9 @@ func (t *table) applyDeletion(g ancestry.Commits, c *storage.Commit, inherited m
 	}
 	if err != nil {
 		return inherited, err
+	}
+	if rename == nil && inherited.isApart() && editkind.Of(c) == editkind.Carry {
+		return t.applyCarryOfApart(g, c, inherited)
 	}
 	if rename == nil {
 		return t.applyPlainDeletion(g, c, inherited)
