@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/server"
 	"github.com/erwik/erwik/wiki/thumbnail"
@@ -76,26 +77,38 @@ func (h *Handler) fileRow(v *page.FileVersion, name page.FileName, conflict bool
 }
 
 // filePage serves GET /-/files/{path}?history: revisions, and forms to replace
-// or delete the file.
+// or delete the file. The revisions include those under its earlier names; with &name, they are all that were saved
+// under this one, even of other files.
 func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.FileName) error {
 	before, err := server.ArrivalOf(r)
 	if err != nil {
 		return err
 	}
-	revisions, err := h.Pages.FileHistory(name, before, history.PageLength+1)
-	if err != nil {
-		return err
-	}
-	revisions, next := server.CutList(history.PageLength, revisions)
 	f, err := h.Pages.File(name)
 	if err != nil {
 		return err
 	}
+	byName, isRenamed := r.URL.Query().Has("name"), h.Pages.RenamedTo(page.Name(name.Shown())) != ""
+	if isRenamed && !byName {
+		return h.goneFile(w, r, f)
+	}
+	var revisions []storage.Revision
+	address := fileURL(name) + "?history"
+	if byName {
+		address += "&name"
+		revisions, err = h.Pages.FileHistory(name, before, history.PageLength+1)
+	} else {
+		revisions, err = h.Pages.Lineage(page.Name(name.Shown()), before, history.PageLength+1)
+	}
+	if err != nil {
+		return err
+	}
+	revisions, next := server.CutList(history.PageLength, revisions)
 	if len(revisions) == 0 && before == 0 {
 		return h.missingFile(w, r, f)
 	}
 	show := &web.File{Chrome: h.Layout().Chrome(r, name.Title()), Name: string(name), URL: fileURL(name), Live: f.Live, Image: f.Live && name.IsImage(), Form: h.fileForm(r)}
-	show.Chrome.NoIndex = true
+	show.Chrome.NoIndex, show.Renamed = true, isRenamed
 	show.EraseURL = screens.EraseURL(h.Guard.Identify(r), name.Shown(), "")
 	show.Form.Action, show.Form.Fixed, show.Form.Base = show.URL, true, layout.JoinBase(f.Heads)
 	if f.Conflict {
@@ -106,16 +119,20 @@ func (h *Handler) filePage(w http.ResponseWriter, r *http.Request, name page.Fil
 			show.Items = append(show.Items, web.FileRow{Revision: h.Layout().Words().Revision(c.Commit)})
 			continue
 		}
-		v, err := h.Pages.FileRevision(name, c.Hash)
+		savedAs, _ := page.FileOfPath(c.Path)
+		v, err := h.Pages.FileRevision(savedAs, c.Hash)
 		if err != nil {
 			return err
 		}
-		row := h.fileRow(v, name, false)
+		row := h.fileRow(v, savedAs, false)
+		row.EraseURL = screens.EraseURL(h.Guard.Identify(r), savedAs.Shown(), c.Hash.String())
 		row.Current = slices.Contains(f.Heads, c.Hash)
 		show.Items = append(show.Items, row)
 	}
 	if next != "" {
-		show.NextURL = show.URL + "?history&cursor=" + next
+		show.NextURL = address + "&cursor=" + next
+	} else if !byName && history.FollowsOthers(revisions, name.Path()) {
+		show.OthersURL = address + "&name"
 	}
 	remarks, err := h.readersNotices(name)
 	if err != nil {

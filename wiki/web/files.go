@@ -11,6 +11,7 @@ type FileRow struct {
 	Preview  bool // an image that is small enough to be shown in the list
 	// Thumbnail is whether an image has a small one.
 	Thumbnail bool
+	EraseURL  string // empty unless the reader may erase
 }
 
 // FileForm is the form for an upload.
@@ -38,14 +39,16 @@ type Files struct {
 // File describes one file.
 type File struct {
 	*Chrome
-	Remarks  []Notice
-	Name     string
-	URL      string
-	Live     bool
-	Image    bool
-	Versions int // number of different versions in a conflict; otherwise 0
-	Items    []FileRow
-	NextURL  string
-	Form     FileForm
-	EraseURL string // empty unless the reader may erase
+	Remarks   []Notice
+	Name      string
+	URL       string
+	Live      bool
+	Renamed   bool // the name leads to another
+	Image     bool
+	Versions  int // number of different versions in a conflict; otherwise 0
+	Items     []FileRow
+	NextURL   string
+	OthersURL string // lists the earlier files of this name too, if there are any
+	Form      FileForm
+	EraseURL  string // empty unless the reader may erase
 }

@@ -94,7 +94,7 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 	}
 	if next != "" {
 		show.NextURL = address + "&cursor=" + next
-	} else if !r.URL.Query().Has("name") && followsOthers(revisions, name) {
+	} else if !r.URL.Query().Has("name") && FollowsOthers(revisions, name.Path()) {
 		show.Before = &web.Link{URL: address + "&name", Text: string(name)}
 	}
 	status := http.StatusOK
@@ -122,12 +122,12 @@ func (h *Handler) mergedVersions(name page.Name, revisions []storage.Revision) m
 	return merges
 }
 
-// followsOthers reports whether a page's name was used by another page before it. revisions is the oldest part of the
+// FollowsOthers reports whether the path of a page or file was used by another before it. revisions is the oldest part of the
 // page's history, newest first. The name was in use if the page's first commit under it has a parent. The history
 // screen then links to those earlier commits.
-func followsOthers(revisions []storage.Revision, name page.Name) bool {
+func FollowsOthers(revisions []storage.Revision, path string) bool {
 	for _, r := range slices.Backward(revisions) {
-		if r.Path == name.Path() {
+		if r.Path == path {
 			return len(r.Parents) > 0
 		}
 	}
