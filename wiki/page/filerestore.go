@@ -79,10 +79,11 @@ func (s *Service) ownFileRevision(name FileName, h storage.Hash) (*FileVersion, 
 	if !isFile {
 		return nil, unknown
 	}
-	present, err := s.presentPath(r.Commit)
-	switch {
-	case err != nil:
+	last, err := s.lastArrival(r.Commit)
+	if err != nil {
 		return nil, err
+	}
+	switch present := last.Path; {
 	case present == name.Path():
 		return s.FileRevision(savedAs, h)
 	case savedAs == name && s.Holds(Name(FileName(present).Shown())):
@@ -91,16 +92,17 @@ func (s *Service) ownFileRevision(name FileName, h storage.Hash) (*FileVersion, 
 	return nil, unknown
 }
 
-// presentPath returns where renames have taken the file of a commit. Of concurrent renames, it follows the first.
-func (s *Service) presentPath(c *storage.Commit) (string, error) {
+// lastArrival returns the commit with which the file of c has come to its present name, or c if it was not renamed
+// since. Of concurrent renames, it follows the first.
+func (s *Service) lastArrival(c *storage.Commit) (*storage.Commit, error) {
 	for range maxMoves {
 		renames, err := s.caches().lineage.RenamesAfter(c)
 		if err != nil || len(renames) == 0 {
-			return c.Path, err
+			return c, err
 		}
 		c = renames[0].Arrival
 	}
-	return "", fmt.Errorf("find file %q: it was renamed more than %d times", c.Path, maxMoves)
+	return nil, fmt.Errorf("find file %q: it was renamed more than %d times", c.Path, maxMoves)
 }
 
 // fileExistsError refuses to restore a file under name, because it stands there, or has gone on to another name.

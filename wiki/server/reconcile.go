@@ -12,8 +12,8 @@ import (
 	"github.com/erwik/erwik/wiki/page"
 )
 
-// reconciler finishes what concurrent saves have left undone: it carries edits to pages that were renamed
-// meanwhile, merges heads, and separates uploads of one name. It does so by ordinary saves, so views stay
+// reconciler finishes what concurrent saves have left undone: it carries edits to pages and files that were
+// renamed meanwhile, merges heads, and separates uploads of one name. It does so by ordinary saves, so views stay
 // functions of the commits.
 type reconciler struct {
 	*Server
@@ -101,7 +101,7 @@ func (r *reconciler) run(ctx context.Context) {
 	for name := range r.due {
 		var err error
 		if file, ok := strings.CutPrefix(string(name), page.FilesFolder); ok {
-			err = r.Catalog.SplitUploads(ctx, page.FileName(file), r.Store.Node())
+			err = r.settleFile(ctx, page.FileName(file))
 		} else {
 			err = r.carry(ctx, name)
 		}
@@ -133,4 +133,12 @@ func (r *reconciler) carry(ctx context.Context, name page.Name) error {
 	to, err := r.Pages.WaitsFor(p)
 	r.waiting.set(name, to)
 	return err
+}
+
+// settleFile carries this node's version of a file if it has missed a rename, or separates it from another file.
+func (r *reconciler) settleFile(ctx context.Context, name page.FileName) error {
+	if err := r.Pages.CarryFileEdit(ctx, name, r.Store.Node()); err != nil {
+		return err
+	}
+	return r.Catalog.SplitUploads(ctx, name, r.Store.Node())
 }
