@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
 )
@@ -68,7 +69,7 @@ func (s *Service) Blame(ctx context.Context, name Name, after, limit int) (lines
 	if p.TextCommit() != nil {
 		err = b.traceEdit(ctx, first, p.Text)
 	} else {
-		err = b.trace(ctx, first, p.Text, p.Heads) // a merge: its text has no edit of its own
+		err = b.trace(ctx, first, p.Text, p.Heads, true) // a merge: its text has no edit of its own
 	}
 	for err == nil && len(b.open) > 0 {
 		next := slices.MaxFunc(slices.Collect(maps.Values(b.open)), func(x, y blamedEdit) int {
@@ -105,12 +106,13 @@ func (b *blamer) traceEdit(ctx context.Context, e blamedEdit, text []byte) error
 	if err != nil {
 		return err
 	}
-	return b.trace(ctx, e, text, slices.Concat(parents, originals))
+	return b.trace(ctx, e, text, slices.Concat(parents, originals), len(originals) > 0 || api.IsAutomaticMerge(e.Commit))
 }
 
 // trace gives the lines of an edit to the first of its parents that has them, and the rest to the
-// edit itself.
-func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents []storage.Hash) error {
+// edit itself, unless a merge has made them. isMerge says that nobody has written the text.
+func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents []storage.Hash, isMerge bool) error {
+	var compared []comparedParent
 	skipped := false
 	ended, seen := false, make(map[storage.Hash]bool)
 	for queue := slices.Clone(parents); len(queue) > 0 && len(e.lines) > 0; queue = queue[1:] {
@@ -150,6 +152,7 @@ func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents [
 		if ended = kept == nil; ended {
 			break
 		}
+		compared = append(compared, comparedParent{parent, before, kept})
 		next := b.open[parent.Hash]
 		next.Commit = parent
 		e.lines = slices.DeleteFunc(e.lines, func(l traced) bool {
@@ -162,6 +165,13 @@ func (b *blamer) trace(ctx context.Context, e blamedEdit, text []byte, parents [
 		if len(next.lines) > 0 {
 			b.open[parent.Hash] = next
 		}
+	}
+	if len(e.lines) > 0 && len(compared) > 1 && !ended && !skipped {
+		var err error
+		if e.lines, err = b.traceMerged(ctx, e, text, compared, isMerge); err != nil {
+			return err
+		}
+		ended = b.budget <= 0
 	}
 	for _, l := range e.lines {
 		b.lines[l.line].By, b.lines[l.line].Earlier = e.Commit, ended || skipped
