@@ -107,7 +107,8 @@ func TestWatchStaysWithItsFolder(t *testing.T) {
 	ann.rename("Ships/", "Fleet/Ships")
 	ann.want(200, "DELETE", "pages/Fleet/Ships/Tern?base=current", "")
 	bob.want(200, "GET", "watches", "", `["Fleet/Ships"]`)
-	bob.wantInbox("ann changed Fleet/Ships/Late; ann deleted Fleet/Ships/Tern")
+	bob.wantInbox("ann changed Fleet/Ships/Late; ann changed Fleet/Ships/Tern; ann deleted Fleet/Ships/Tern")
+	bob.want(200, "GET", "/-/inbox", "", "ann moved 2 pages, including Fleet/Ships/Tern")
 }
 
 func TestEditorsStayWithTheirPage(t *testing.T) {

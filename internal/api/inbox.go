@@ -16,6 +16,7 @@ type InboxItem struct {
 	Since        string   `json:"since,omitempty"`         // the ID of the first change that the item stands for
 	Writers      []Writer `json:"writers,omitempty"`       // of all those changes, the last one first
 	OtherWriters int      `json:"other_writers,omitempty"` // beyond the limit
+	Moved        int      `json:"moved,omitempty"`         // how many pages were moved, if the item stands for all their renames
 }
 
 // Writer is somebody who has written in a page.
@@ -27,6 +28,9 @@ type Writer struct {
 // Path returns the address that shows all that an item stands for.
 func (i InboxItem) Path() string {
 	path := i.Activity.Path()
+	if i.MovedPages > 0 && i.Kind == PageChanged { // no text has changed
+		path, _, _ = strings.Cut(path, "?")
+	}
 	if i.Since == "" || strings.HasPrefix(i.Page, "-/files/") { // a file's history has all of its changes
 		return path
 	}
@@ -45,6 +49,9 @@ func (i InboxItem) Says(lang i18n.Language, user string, names Names) string {
 	titled := i.Activity
 	if i.Kind != PageDeleted { // another page may have its name by now
 		titled.Page = names.Title(i.Page)
+	}
+	if i.MovedPages > 0 {
+		return lang.T("%s moved %d pages, including %s", cmp.Or(names.Byline(i.User), i.Author), i.MovedPages, titled.Page)
 	}
 	if i.Kind != PageChanged || len(i.Writers) < 2 {
 		titled.Author, titled.DisplayName = cmp.Or(names.Byline(i.User), i.Author), ""

@@ -137,6 +137,11 @@ type Activity struct {
 	Quiet bool `json:"-"`
 	// Relinked marks a change that only rewrites links to a renamed page. Webhooks get it, but watchers do not.
 	Relinked bool `json:"-"`
+	// Move is set for both commits of a rename that changes no words. It is equal for all that go from one folder to
+	// one other. It has names that a reader may not know.
+	Move string `json:"-"`
+	// MovedPages is set if the change stands for the renames of so many pages. Page is one of them.
+	MovedPages int `json:"-"`
 	// Log names the log of a change. All nodes get the changes of one log in the same order.
 	Log string `json:"-"`
 	// Fork is 0 if a change descends from all changes of its page that came to this node before it. Otherwise, that is

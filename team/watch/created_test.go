@@ -26,17 +26,21 @@ func TestCreatedPagesHaveTheirOwnLimit(t *testing.T) {
 	}
 }
 
-func TestChangesDisplaceNoMention(t *testing.T) {
+func TestChangesDisplaceNoMentionOrReply(t *testing.T) {
 	l, wiki, _ := watchingAll(t)
-	id := wiki.happen(api.Activity{Kind: api.CommentAdded, Page: "A", User: "bob", Mentioned: []string{"ann"}})
+	mention := wiki.happen(api.Activity{Kind: api.CommentAdded, Page: "A", User: "bob", Mentioned: []string{"ann"}})
+	reply := wiki.happen(api.Activity{Kind: api.CommentAdded, Page: "A", User: "bob", Answered: []string{"ann"}})
 	for i := range inboxLength {
 		wiki.change(fmt.Sprint("P", i))
 	}
-	for _, want := range []int{inboxLength + 1, inboxLength} {
+	for _, want := range []int{inboxLength + 2, inboxLength} {
 		unread, err := l.Unread(user("ann"))
 		if err != nil || len(unread) != want {
 			t.Fatalf("unread: %v, %v; want %d", unread, err, want)
 		}
-		must(t, l.markRead(t.Context(), user("ann"), []string{id}))
+		if box := l.box(user("ann")); len(box.Entries) != want || box.Unread != want || !box.IsFull {
+			t.Errorf("the inbox has %d items, counts %d, and is full: %v; want %d and true", len(box.Entries), box.Unread, box.IsFull, want)
+		}
+		l.mark(mention, reply)
 	}
 }

@@ -14,6 +14,7 @@ type inbox struct {
 	api.Watches
 	User    string
 	Entries []api.InboxItem
+	IsFull  bool // so older changes may have left it
 	// ends are the other marks without which entries would be unread, or reach back to what has been read.
 	ends []string
 	// rivals has the marks of the changes that an entry stands for, but that its own mark would not cover, by its ID.
@@ -25,11 +26,12 @@ func (l *Lists) inbox(by authz.Principal) (inbox, error) {
 	if err != nil {
 		return inbox{}, err
 	}
-	items, all, err := l.items(by, interest)
+	items, all, err := l.entries(by, interest)
 	if err != nil {
 		return inbox{}, err
 	}
 	box := inbox{Watches: overview(by, interest, items), User: by.User, Entries: items, rivals: map[string][]string{}}
+	box.IsFull = len(items) >= inboxLength
 	err = l.addEarlier(by, interest, all, &box)
 	return box, err
 }
@@ -40,7 +42,7 @@ func (l *Lists) watchList(by authz.Principal) (api.Watches, error) {
 	if err != nil {
 		return api.Watches{}, err
 	}
-	items, _, err := l.items(by, interest)
+	items, _, err := l.entries(by, interest)
 	return overview(by, interest, items), err
 }
 
@@ -59,10 +61,28 @@ func overview(by authz.Principal, i interest, items []api.InboxItem) api.Watches
 	return watches
 }
 
-// items returns the items of an inbox, and all activities from which it has chosen them.
+// entries is [Lists.items], followed by the unread personal items that newer ones have displaced.
+func (l *Lists) entries(by authz.Principal, i interest) (items []api.InboxItem, all []api.Activity, err error) {
+	items, all, err = l.items(by, i)
+	if err != nil || len(items) < inboxLength {
+		return items, all, err
+	}
+	personal, err := l.personal(by)
+	for _, p := range personal {
+		if !p.Read && !slices.ContainsFunc(items, func(item api.InboxItem) bool { return item.ID == p.ID }) {
+			items = append(items, p)
+		}
+	}
+	return items, all, err
+}
+
+// items returns the newest items of an inbox, and all activities from which it has chosen them.
 func (l *Lists) items(by authz.Principal, i interest) (items []api.InboxItem, all []api.Activity, err error) {
 	all, err = l.candidates(by, i)
 	if err != nil {
+		return nil, nil, err
+	}
+	if all, err = l.foldMoves(by, i, all); err != nil {
 		return nil, nil, err
 	}
 	activities, err := l.newest(by, i, all)
@@ -74,7 +94,7 @@ func (l *Lists) items(by authz.Principal, i interest) (items []api.InboxItem, al
 		return nil, nil, err
 	}
 	for _, a := range activities {
-		items = append(items, api.InboxItem{Activity: a, Read: read[markOf(a.ID)]})
+		items = append(items, api.InboxItem{Activity: a, Read: read[markOf(a.ID)], Moved: a.MovedPages})
 	}
 	if err := l.showMissed(by, i, all, items); err != nil {
 		return nil, nil, err
@@ -85,26 +105,16 @@ func (l *Lists) items(by authz.Principal, i interest) (items []api.InboxItem, al
 	return items, all, nil
 }
 
-// mentions returns those of the inbox that the user would have without watches, so busy pages displace none.
-func (l *Lists) mentions(by authz.Principal) ([]api.InboxItem, error) {
+// personal returns the inbox that the user would have without watches: mentions, replies, and comments on their pages.
+func (l *Lists) personal(by authz.Principal) ([]api.InboxItem, error) {
 	items, _, err := l.items(by, interest{user: by.User})
-	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return !slices.Contains(item.Mentioned, by.User) }), err
+	return items, err
 }
 
-// Unread returns the unread items of the inbox, followed by the unread mentions that changes have displaced from it.
+// Unread returns the unread items of the inbox.
 func (l *Lists) Unread(by authz.Principal) ([]api.InboxItem, error) {
 	box, err := l.inbox(by)
-	if err != nil {
-		return nil, err
-	}
-	mentions, err := l.mentions(by)
-	items := box.Entries
-	for _, mention := range mentions {
-		if !slices.ContainsFunc(box.Entries, func(item api.InboxItem) bool { return item.ID == mention.ID }) {
-			items = append(items, mention)
-		}
-	}
-	return slices.DeleteFunc(items, func(item api.InboxItem) bool { return item.Read }), err
+	return slices.DeleteFunc(box.Entries, func(item api.InboxItem) bool { return item.Read }), err
 }
 
 // candidates returns the activities that may concern a user, the newest first. They go by arrival, because a clock
@@ -124,7 +134,8 @@ func (l *Lists) candidates(by authz.Principal, i interest) ([]api.Activity, erro
 	return all, nil
 }
 
-func isChange(a api.Activity) bool { return !a.IsComment() && !a.IsMention() }
+// isChange reports whether an activity is a change of one page.
+func isChange(a api.Activity) bool { return !a.IsComment() && !a.IsMention() && a.MovedPages == 0 }
 
 // under returns an activity under the name by which it concerns a user.
 func under(page string, a api.Activity) api.Activity {
@@ -156,7 +167,7 @@ func (l *Lists) newest(by authz.Principal, i interest, all []api.Activity) (kept
 	return kept, nil
 }
 
-// markRead ignores IDs that are neither in the inbox nor among the mentions.
+// markRead ignores IDs that are neither in the inbox nor among the personal items.
 func (l *Lists) markRead(ctx context.Context, by authz.Principal, ids []string) error {
 	l.marking.Lock()
 	defer l.marking.Unlock()
@@ -164,7 +175,7 @@ func (l *Lists) markRead(ctx context.Context, by authz.Principal, ids []string) 
 	if err != nil {
 		return err
 	}
-	mentions, err := l.mentions(by)
+	personal, err := l.personal(by)
 	if err != nil {
 		return err
 	}
@@ -173,7 +184,7 @@ func (l *Lists) markRead(ctx context.Context, by authz.Principal, ids []string) 
 	for _, mark := range box.ends {
 		needed[mark] = true
 	}
-	for _, item := range slices.Concat(box.Entries, mentions) {
+	for _, item := range slices.Concat(box.Entries, personal) {
 		if needed[markOf(item.ID)] {
 			continue
 		}

@@ -5,12 +5,15 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge/automerge"
 	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
 // maxUpkeep is how many renames and rewritten links [Service.LastWritten] looks past.
@@ -88,4 +91,29 @@ func compareAge(a, b *storage.Commit) int {
 		return cmp.Compare(a.Author.Time, b.Author.Time)
 	}
 	return cmp.Or(cmp.Compare(a.Generation, b.Generation), a.Hash.Compare(b.Hash))
+}
+
+// MoveOf returns [api.Activity.Move] for a commit: the two names of its rename, without the segments in which both end,
+// unless somebody has renamed just that page. It checks no rights.
+func (s *Service) MoveOf(c *storage.Commit) string {
+	arrival := c
+	if c.Kind == storage.KindDelete {
+		previous, err := s.whole.Commit(c.Previous)
+		if err != nil || !lineage.IsRename(previous, c) {
+			return ""
+		}
+		arrival = previous
+	}
+	if arrival.From == nil || !s.isUpkeep(arrival) {
+		return ""
+	}
+	from, _ := ShownPath(arrival.From.Path)
+	to, _ := ShownPath(arrival.Path)
+	_, isNamed := editkind.MovedTo(arrival, from)
+	isAlone := isNamed && editkind.Of(arrival) == editkind.Move // a push names each page of a folder
+	from, to = strings.TrimPrefix(from, FilesFolder), strings.TrimPrefix(to, FilesFolder)
+	for !isAlone && from != to && path.Base(from) == path.Base(to) {
+		from, to = path.Dir(from), path.Dir(to)
+	}
+	return from + "\n" + to
 }

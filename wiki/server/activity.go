@@ -84,7 +84,7 @@ func (s *Server) updateActivity(log *activityLog) error {
 				continue
 			}
 			a := activityOf(r)
-			a.Fork = fork
+			a.Fork, a.Move = fork, s.Pages.MoveOf(r.Commit)
 			log.changes = append(log.changes, a)
 		}
 		surplus := max(0, len(log.changes)-maxActivity)
