@@ -164,6 +164,9 @@ func (h *Handler) missingFile(w http.ResponseWriter, r *http.Request, f *page.Fi
 	if len(f.Heads) > h.Pages.Erasures().Now().Count(f.Heads) {
 		show.HistoryURL = fileURL(f.Name) + "?history"
 	}
+	if show.OutOfSight, err = h.Pages.FileOutOfSight(f); err != nil {
+		return err
+	}
 	w.Header().Del("Cache-Control")
 	return screens.Respond(w, r, http.StatusNotFound, h.Web, show)
 }

@@ -43,7 +43,7 @@ func describe(view *server.View, p storage.PathHeads) (*api.DeletedFile, error) 
 		return nil, nil
 	}
 	heads := api.Map(p.Heads, func(h storage.Head) storage.Hash { return h.Hash })
-	if to, err := view.Pages.MovedBy(heads[0]); err != nil || to != "" {
+	if renamed, err := view.Pages.WasRenamed(heads); err != nil || renamed {
 		return nil, err
 	}
 	last, err := lastVersion(view, name, heads)

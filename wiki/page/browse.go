@@ -192,11 +192,11 @@ func (s *Service) NewestDeleted(before uint64, limit int) (pages []Listed, next 
 	}
 	deleted := pages[:0]
 	for _, p := range pages {
-		to, err := s.MovedBy(p.Heads[0].Hash)
+		renamed, err := s.WasRenamed(hashes(p.Heads))
 		if err != nil {
 			return nil, 0, err
 		}
-		if to == "" {
+		if !renamed {
 			deleted = append(deleted, p)
 		}
 	}

@@ -91,3 +91,14 @@ func (s *Service) MovedBy(h storage.Hash) (Name, error) {
 	}
 	return "", err
 }
+
+// WasRenamed reports whether a rename has deleted the name that has these heads, even to one that the caller may not read.
+func (s *Service) WasRenamed(heads []storage.Hash) (bool, error) {
+	for _, h := range heads {
+		moves, err := s.renamesBy(h)
+		if err != nil || len(moves) > 0 {
+			return len(moves) > 0, err
+		}
+	}
+	return false, nil
+}

@@ -36,3 +36,19 @@ func (e *outOfSightError) Is(target error) bool { return target == ErrPageExists
 func (e *outOfSightError) Problem() (status int, code, next string) {
 	return http.StatusConflict, "page_exists", api.NextOutOfSight
 }
+
+// FileOutOfSight is [Service.OutOfSight] for a file.
+func (s *Service) FileOutOfSight(f *File) (bool, error) {
+	if f.Live || len(f.Heads) == 0 || !s.filtered {
+		return false, nil
+	}
+	renames, err := s.renamesBy(f.Heads[0])
+	if err != nil || len(renames) == 0 {
+		return false, err
+	}
+	last, err := s.lastArrival(renames[0].Arrival)
+	if err != nil {
+		return false, err
+	}
+	return !s.Holds(Name(FileName(last.Path).Shown())), nil
+}

@@ -144,6 +144,8 @@ type History struct {
 	NextURL string
 	Before  *Link // the history of all pages that have had the name, or nil
 	Base    string
+	// OutOfSight says that the page was moved to where the reader may not read it.
+	OutOfSight bool
 	// Compare lets readers choose two versions. From and To are chosen at first.
 	CanCompare, Compare bool
 	From, To            string

@@ -65,6 +65,9 @@ func (h *Handler) Versions(w http.ResponseWriter, r *http.Request, name page.Nam
 	}
 	show := &web.History{Chrome: h.Layout.PageChrome(r, name, "history"), Base: layout.JoinBase(p.Heads)}
 	show.Chrome.Missing, show.Heading = !p.Live, h.Wiki.Catalog.Heading(name)
+	if show.OutOfSight, err = h.Wiki.Pages.OutOfSight(p); err != nil {
+		return err
+	}
 	if len(revisions) > 0 {
 		show.EraseURL = screens.EraseURL(h.Wiki.Guard.Identify(r), string(name), "")
 	}

@@ -12,6 +12,7 @@ type Upload struct {
 	*web.Chrome
 	Form       web.FileForm
 	Missing    string // the requested file, if it is missing
+	OutOfSight bool   // it was moved to where the reader may not read it
 	HistoryURL string // of that file, if it was deleted
 	Remarks    []web.Notice
 	LinkedFrom string // the page whose link has led here
