@@ -97,6 +97,16 @@ func (s *Service) restore(ctx context.Context, e *Edit, gone, last *View) (Saved
 	return saved, nil
 }
 
+// IsDeleted reports whether a page was deleted under a name, and neither renamed nor erased. A save there continues it.
+func (s *Service) IsDeleted(name Name) (bool, error) {
+	heads, err := s.store.Heads(name.Path())
+	if err != nil || len(heads) == 0 || hasText(heads) || s.areErased(heads) {
+		return false, err
+	}
+	renamed, err := s.WasRenamed(hashes(heads))
+	return !renamed, err
+}
+
 // Revert saves the text of an old revision as a new edit on e.Base, or on the current
 // heads with [OnTop]. It ignores e.Text. The edit goes to the page of that revision, under its present
 // name, and never to another page that has taken e.Name. For a file, e.Name is its present name below [FilesFolder].

@@ -63,7 +63,9 @@ func (h *Handler) Edit(w http.ResponseWriter, r *http.Request, name page.Name) e
 	show.Text = string(p.Text)
 	if !p.Live {
 		show.Text = cmp.Or(show.Text, emptyProperties(r))
-		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Wiki.Catalog.Redirects(string(name)))...)
+		if show.Notices, err = h.newNameNotices(name); err != nil {
+			return err
+		}
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}

@@ -73,7 +73,11 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	h.showUnnamed(r, show, n)
 	show.Text = emptyProperties(r)
 	if objection == nil {
-		show.Notices = append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Wiki.Catalog.Redirects(string(name)))...)
+		notices, err := h.newNameNotices(name)
+		if err != nil {
+			return err
+		}
+		show.Notices = notices
 		if err := h.offerTemplates(r, show, name); err != nil {
 			return err
 		}
@@ -93,6 +97,20 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 	show.NeedToken = !h.Wiki.Principal.Accounts && h.Wiki.Guard.HasEditToken() && !h.Wiki.Guard.MayEdit(r)
 	w.Header().Set("Cache-Control", "no-store")
 	return h.Layout.Respond(w, r, http.StatusOK, screens.Edit(show))
+}
+
+// newNameNotices says what else happens if a new page is saved under a name. If a page was deleted there, it offers to
+// restore that one, which the save would continue.
+func (h *Handler) newNameNotices(name page.Name) ([]web.Notice, error) {
+	notices := append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Wiki.Catalog.Redirects(string(name)))...)
+	if isDeleted, err := h.Wiki.Pages.IsDeleted(name); err != nil || !isDeleted {
+		return notices, err
+	}
+	return append(notices, web.Notice{
+		Class: "warn", Links: []web.Link{{URL: server.PageURL(name) + "?deleted", Text: h.Lang.T("Restore it instead")}},
+		Text: h.Lang.T("A page “%s” was deleted. Saving brings it back with your text, and with its history and comments. "+
+			"For a clean page, choose another title.", name),
+	}), nil
 }
 
 // formerFolderNotices returns a warning if folder, in which a new page is about to be written, once existed but has

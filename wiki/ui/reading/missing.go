@@ -15,7 +15,8 @@ import (
 
 // missingPage answers a request for the page p, which does not exist at present. The first case that applies decides:
 //   - The page was renamed to one new name: redirect there.
-//   - The name is a folder, and the reader has not just deleted the page: show the folder's index page or list.
+//   - The name is a folder, and the reader has neither just deleted the page, nor asks for it with ?deleted: show the
+//     folder's index page or list.
 //   - The name was a folder that has moved: redirect there.
 //   - Nothing was ever here, and a reader who may write has followed a link in the wiki: open the editor.
 //   - Otherwise answer 404, with what happened to the page, the pages that link to it, and similar names.
@@ -33,7 +34,7 @@ func (h *Handler) missingPage(w http.ResponseWriter, r *http.Request, p *page.Pa
 	if err != nil {
 		return err
 	}
-	if len(to) == 0 && isFolder && !r.URL.Query().Has("saved") {
+	if len(to) == 0 && isFolder && !r.URL.Query().Has("saved") && !r.URL.Query().Has("deleted") {
 		if index := h.Wiki.Catalog.IndexOf(string(p.Name)); index != "" {
 			w.Header()["Cache-Control"] = server.ValueNoCache
 			http.Redirect(w, r, server.PageURL(index), http.StatusTemporaryRedirect)
