@@ -32,7 +32,11 @@ func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revisi
 		if isErased && at.Path != path { // its earlier names are gone with it
 			continue
 		}
-		found, err := s.revisionsOf(at, before, limit)
+		foreign, err := s.caches().lineage.OfOtherNames(at, extents)
+		if err != nil {
+			return nil, err
+		}
+		found, err := s.revisionsOf(at, foreign, before, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -44,8 +48,9 @@ func (s *Service) Lineage(name Name, before uint64, limit int) ([]storage.Revisi
 	return all, nil
 }
 
-// revisionsOf returns about limit revisions of a segment that arrived before a number, or all that there are.
-func (s *Service) revisionsOf(at lineage.Extent, before uint64, limit int) (found []storage.Revision, err error) {
+// revisionsOf returns about limit revisions of a segment that arrived before a number, or all that there are. It
+// leaves out the foreign ones.
+func (s *Service) revisionsOf(at lineage.Extent, foreign map[storage.Hash]bool, before uint64, limit int) (found []storage.Revision, err error) {
 	if before == 0 || before > at.Last {
 		before = at.Last + 1
 	}
@@ -62,7 +67,7 @@ func (s *Service) revisionsOf(at lineage.Extent, before uint64, limit int) (foun
 		if err != nil {
 			return nil, err
 		}
-		found = append(found, own...)
+		found = append(found, slices.DeleteFunc(own, func(r storage.Revision) bool { return foreign[r.Hash] })...)
 	}
 	return found, nil
 }

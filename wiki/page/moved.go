@@ -102,3 +102,21 @@ func (s *Service) WasRenamed(heads []storage.Hash) (bool, error) {
 	}
 	return false, nil
 }
+
+// Split is a page that nodes have renamed differently at the same time.
+type Split struct {
+	From  Name   // the name that it had
+	Names []Name // at least two, under which the caller can read it now
+}
+
+// Splits lists the pages that have several names, by the name from which they were renamed, as Conflicts does.
+func (s *Service) Splits(after string, limit int) (splits []Split, next string, err error) {
+	return collect(after, limit, s.store.Diverged, func(p storage.PathHeads) (Split, bool, error) {
+		name, isPage := NameOfPath(p.Path)
+		if !isPage || hasText(p.Heads) {
+			return Split{}, false, nil
+		}
+		place, err := s.placeAfter(hashes(p.Heads))
+		return Split{name, place.settled}, len(place.settled) > 1, err
+	})
+}

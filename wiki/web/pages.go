@@ -244,8 +244,8 @@ type List struct {
 	Intro   string // above the items
 	Empty   string // instead of them, if there are none
 	Items   []ListItem
-	NextURL string // address of the next part of the list
-	Further *List  // a second list below, with a heading of its own
+	NextURL string  // address of the next part of the list
+	Further []*List // sections below this list
 }
 
 // ListItem is a page in a list. All but the link is optional.

@@ -2,10 +2,12 @@ package lineage
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page/ancestry"
 )
 
 // This file goes back in time: which commits belong to the history of a page?
@@ -16,6 +18,7 @@ type Extent struct {
 	First, Last uint64 // their lowest and highest arrival number; commits of other pages may lie between
 	begin       storage.Hash
 	taken       []Taken
+	renames     []*Rename // that have ended it
 }
 
 // Extents returns the whole lineage of the page that has a path, or had it last. The segment with the newest commit
@@ -34,7 +37,7 @@ func (x *Index) Extents(path string) ([]Extent, error) {
 				continue
 			}
 			seen[s.begin] = true
-			extents = append(extents, Extent{path, s.first, s.last, s.begin, slices.Clone(s.taken)})
+			extents = append(extents, Extent{path, s.first, s.last, s.begin, slices.Clone(s.taken), membership{segments: []*segment{s}}.renames()})
 			if s.from != nil {
 				origins = append(origins, origin{s.from, s.begin})
 			}
@@ -64,6 +67,31 @@ func (x *Index) Extents(path string) ([]Extent, error) {
 	}
 	slices.SortFunc(extents, func(a, b Extent) int { return cmp.Compare(b.Last, a.Last) })
 	return extents, nil
+}
+
+// OfOtherNames returns the commits in one of a page's extents that only its other names have got. There are some if
+// nodes have edited the page, and then renamed it differently.
+func (x *Index) OfOtherNames(extent Extent, all []Extent) (map[storage.Hash]bool, error) {
+	var own, others []storage.Hash
+	for _, r := range extent.renames {
+		if slices.ContainsFunc(all, func(e Extent) bool { return e.begin == r.Arrival.Hash }) {
+			own = append(own, r.Deletion.Hash)
+		} else {
+			others = append(others, r.Deletion.Hash)
+		}
+	}
+	if len(own) == 0 || len(others) == 0 {
+		return nil, nil
+	}
+	fork, err := ancestry.ForkOf(x.cfg.Store, own, others)
+	if errors.Is(err, storage.ErrNotFound) { // this node has lost a commit, and cannot tell
+		return nil, nil
+	}
+	foreign := map[storage.Hash]bool{}
+	for _, c := range fork.OnlyB {
+		foreign[c.Hash] = true
+	}
+	return foreign, err
 }
 
 // Select returns those of some revisions of an extent's path that are in its segment. The deletion of a rename is not.

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/merge"
 	"github.com/erwik/erwik/wiki/page"
@@ -161,7 +162,7 @@ func (h *Conflicts) conflictScreen(r *http.Request, show *web.Conflict, p *page.
 }
 
 // List serves GET /-/conflicts, the list of pages in conflict, in parts that ?cursor= selects. The first part also
-// lists the pages whose automatic merge has warnings.
+// lists the pages whose automatic merge has warnings, and those with several names.
 func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 	pages, next, err := h.Wiki.Pages.Conflicts(r.Context(), r.URL.Query().Get("cursor"), conflictsLength)
 	if err != nil {
@@ -187,6 +188,9 @@ func (h *Conflicts) List(w http.ResponseWriter, r *http.Request) error {
 		if err := h.addMergesToCheck(r, show, r.URL.Query().Get("warnings")); err != nil {
 			return err
 		}
+		if err := h.addSplits(show, r.URL.Query().Get("renamed")); err != nil {
+			return err
+		}
 	}
 	show.Notices = h.acceptedNotices(r.URL.Query())
 	return h.Layout.Respond(w, r, http.StatusOK, screens.List(show))
@@ -200,19 +204,45 @@ func (h *Conflicts) addMergesToCheck(r *http.Request, show *web.List, cursor str
 	if err != nil || len(pages) == 0 && next == "" {
 		return err
 	}
-	show.Further = &web.List{
+	section := &web.List{
 		Chrome: &web.Chrome{Title: h.Lang.T("Merges to check")},
 		Intro:  h.Lang.T("These pages are not in conflict, but their merge may have changed the meaning. Open one to correct or accept it."),
 	}
 	for _, p := range pages {
-		show.Further.Items = append(show.Further.Items, web.ListItem{
+		section.Items = append(section.Items, web.ListItem{
 			Link: web.Link{URL: server.PageURL(p.Name), Text: h.Titles.InFolder(p.Name)},
 			Note: h.Words.ListWarnings(p.Warnings), Time: new(web.At(p.Latest.Author.When())),
 		})
 	}
 	if next != "" {
-		show.Further.NextURL = warningsURL + "=" + url.QueryEscape(next)
+		section.NextURL = warningsURL + "=" + url.QueryEscape(next)
 	}
+	show.Further = append(show.Further, section)
+	return nil
+}
+
+// addSplits is addMergesToCheck for the pages that nodes have renamed differently. Each links to its old address, which
+// lists the new ones.
+func (h *Conflicts) addSplits(show *web.List, cursor string) error {
+	splits, next, err := h.Wiki.Pages.Splits(cursor, conflictsLength)
+	if err != nil || len(splits) == 0 && next == "" {
+		return err
+	}
+	section := &web.List{
+		Chrome: &web.Chrome{Title: h.Lang.T("Pages with several names")},
+		Intro: h.Lang.T("These pages were renamed differently at the same time, and are now edited apart. " +
+			"Copy what is missing into one, and delete the others."),
+	}
+	for _, split := range splits {
+		section.Items = append(section.Items, web.ListItem{
+			Link: web.Link{URL: server.PageURL(split.From), Text: string(split.From)},
+			Note: h.Lang.List(api.Map(split.Names, func(name page.Name) string { return string(name) })),
+		})
+	}
+	if next != "" {
+		section.NextURL = "/-/conflicts?renamed=" + url.QueryEscape(next)
+	}
+	show.Further = append(show.Further, section)
 	return nil
 }
 

@@ -1,0 +1,23 @@
+package wiki_test
+
+import (
+	"testing"
+
+	"github.com/erwik/erwik/storage"
+)
+
+func TestConflictsListAPageWithTwoNames(t *testing.T) {
+	w := newWorld(t, nil)
+	first := hash(t, w.put("Plan", "one\n"))
+	for _, name := range []string{"North", "South"} { // as two nodes do that are cut off
+		by := storage.Ident{Name: name, Time: 1}
+		_, err := w.store.Save(t.Context(),
+			storage.Draft{Kind: storage.KindPage, Path: name + ".md", Content: []byte("one\n"), Author: by, From: &storage.Source{Path: "Plan.md", Commit: first}},
+			storage.Draft{Kind: storage.KindDelete, Path: "Plan.md", Parents: []storage.Hash{first}, Author: by})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantBody(t, w.get("/-/conflicts"), "Pages with several names", `href="/Plan"`, "North and South")
+	wantBody(t, w.get("/Plan"), "moved to two places")
+}
