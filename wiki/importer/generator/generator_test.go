@@ -44,6 +44,10 @@ var sites = map[string]struct {
 		"content/en/docs/no.md": withYAML("draft: true"), "content/en/docs/no.txt": "x", "content/en/docs/event.md": withYAML("date: 2030-01-01"),
 	}},
 	"Hugo without its settings": {".", map[string]string{"_index.md": "x", "no.md": withTOML("draft = true"), "plan.md": withYAML("date: 2030-01-01")}},
+	"Eleventy": {"content", map[string]string{
+		"eleventy.config.js": "", "content/no-js.md": "---js\r\nconst draft = true;\r\n---\r\nText.", "content/no-json.md": "---json\n{\"draft\": true}\n---\n",
+		"content/ready.md": "---js\nconst draft = false;\n---\nSet draft: true to hide a page.\n\n---\n",
+	}},
 	"Zola": {".", map[string]string{
 		"config.toml": "base_url = '/'", "content/no/_index.md": withTOML("draft = true"), "content/no/a.md": "x", "content/b.md": "x",
 	}},

@@ -2,6 +2,7 @@ package generator
 
 import (
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -34,8 +35,18 @@ func readPage(text string, now time.Time) *sitePage {
 	if strings.HasPrefix(text, "{") {
 		p.readJSON(text)
 	}
+	if block := namedFrontMatter.FindStringSubmatch(text); block != nil && draftInAnyLanguage.MatchString(block[1]) {
+		p.add("draft", "true")
+	}
 	return p
 }
+
+// Eleventy also takes front matter that names its language, such as "---js". That may be a program, so the only thing
+// read from it is whether it sets draft to true.
+var (
+	namedFrontMatter   = regexp.MustCompile(`(?s)\A\x{FEFF}?---[a-z]+\s*?\n(.*?)\n---`)
+	draftInAnyLanguage = regexp.MustCompile(`\bdraft["']?\s*[:=]\s*true\b`)
+)
 
 func (p *sitePage) readJSON(text string) {
 	var object map[string]json.RawMessage
