@@ -12,6 +12,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing"
 
 	"github.com/erwik/erwik/storage"
+
+	"github.com/erwik/erwik/wiki/page"
 )
 
 const maxText = storage.MaxContent
@@ -46,6 +48,9 @@ type File struct {
 
 // Files returns the files of the newest commit that are no Markdown files.
 func (p *Plan) Files() []File { return p.others }
+
+// PathOf returns the path in the repository of a page that has revisions.
+func (p *Plan) PathOf(name page.Name) string { return p.files.all[p.files.pages[name]].path }
 
 // Read returns the content of a file.
 func (p *Plan) Read(f File) ([]byte, error) {

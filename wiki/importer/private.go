@@ -19,8 +19,12 @@ import (
 // excludeIgnored makes inv leave out those of files, which are all of its tree, that git ignores.
 func excludeIgnored(inv *inventory.Inventory, files []string) error {
 	ignored, err := ignore.Find(inv, files)
-	inv.Exclude(inventory.HeldBack("ignored by git", func(file string) bool { return ignored[file] }))
+	inv.Exclude(ignoredByGit(ignored))
 	return err
+}
+
+func ignoredByGit(ignored map[string]bool) inventory.Exclusion {
+	return inventory.HeldBack("ignored by git", func(file string) bool { return ignored[file] })
 }
 
 // excludePrivate makes inv leave out the private ones among files, which are all files of the source. Call it before any is
@@ -32,13 +36,15 @@ func excludePrivate(ctx context.Context, inv *inventory.Inventory, files []strin
 	unlisted := mkdocs.FindUnpublished(inv, files)
 	inv.Exclude(inventory.HeldBack("draft or excluded in MkDocs", unlisted.Has))
 	unpublished, err := generator.Find(ctx, generator.Source{
-		Inventory: inv, Files: files, Texts: texts, HasDrafts: unlisted.HasBlog || inv.IsDocusaurus(files), Now: time.Now(),
+		Inventory: inv, Files: files, Texts: texts, OtherSites: unlisted.Sites,
+		HasDrafts: unlisted.HasBlog || inv.IsDocusaurus(files), Now: time.Now(),
 	})
 	if err != nil {
 		return err
 	}
 	inv.Exclude(inventory.HeldBack("marked as a draft", unpublished.IsDraft))
 	inv.Exclude(inventory.HeldBack("not published by its site", unpublished.IsExcluded))
+	inv.Exclude(inventory.HeldBack("used only by unpublished pages", unpublished.IsOrphaned))
 	excludeCopies(inv, files)
 	return nil
 }

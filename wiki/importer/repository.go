@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/wiki/importer/docx"
 	"github.com/erwik/erwik/wiki/importer/dokuwiki"
 	"github.com/erwik/erwik/wiki/importer/filetree"
+	"github.com/erwik/erwik/wiki/importer/ignore"
 	"github.com/erwik/erwik/wiki/importer/inventory"
 	"github.com/erwik/erwik/wiki/importer/mdx"
 	"github.com/erwik/erwik/wiki/importer/mkdocs"
@@ -90,9 +91,9 @@ func (g *repositorySource) selectFiles(ctx context.Context, in sourceInput) erro
 	}
 	files := slices.Sorted(maps.Keys(g.files))
 	g.Inventory.Exclude(dokuwiki.Exclusion(files))
-	names := map[page.Name]bool{}
+	isDeleted := map[page.Name]bool{} // has all names
 	err := g.plan.Ends(func(r gitsource.Revision) error {
-		names[r.Name] = true
+		isDeleted[r.Name] = r.Delete
 		files = append(files, fileOf(r.Name))
 		return nil
 	})
@@ -100,17 +101,37 @@ func (g *repositorySource) selectFiles(ctx context.Context, in sourceInput) erro
 		err = readStored(g.Inventory, files, in.Closures)
 	}
 	if err == nil && !in.WithPrivate {
+		err = g.excludeIgnored(isDeleted)
+	}
+	if err == nil && !in.WithPrivate {
 		err = excludePrivate(ctx, g.Inventory, files, g.eachText)
 	}
 	if err != nil {
 		return err
 	}
-	for _, name := range slices.Sorted(maps.Keys(names)) {
+	for _, name := range slices.Sorted(maps.Keys(isDeleted)) {
 		if !g.Inventory.LeavesOut(fileOf(name)) {
 			g.pages[name] = true
 		}
 	}
 	return nil
+}
+
+// excludeIgnored leaves out the history of the deleted pages that git now ignores, as after "git rm --cached".
+func (g *repositorySource) excludeIgnored(isDeleted map[page.Name]bool) error {
+	gone := map[string]page.Name{}
+	for name, deleted := range isDeleted {
+		if deleted {
+			gone[g.plan.PathOf(name)] = name
+		}
+	}
+	paths, err := ignore.FindInHistory(g.Inventory, slices.Collect(maps.Keys(gone)))
+	ignored := map[string]bool{}
+	for path := range paths {
+		ignored[fileOf(gone[path])] = true
+	}
+	g.Inventory.Exclude(ignoredByGit(ignored))
+	return err
 }
 
 // fileOf returns the path in the repository from which the page name has got its name.

@@ -2,15 +2,12 @@ package generator
 
 import (
 	"context"
-	"maps"
-	"net/url"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/erwik/erwik/wiki/importer/inventory"
-	"github.com/erwik/erwik/wiki/importer/mdtext"
 	"github.com/erwik/erwik/wiki/importer/report"
 )
 
@@ -22,6 +19,8 @@ type Source struct {
 	Inventory *inventory.Inventory
 	Files     []string
 	Texts     Texts // is called only if there is a site
+	// OtherSites has the settings of the sites that this package does not read.
+	OtherSites []inventory.Settings
 	// HasDrafts says that "draft: true" counts on all pages, whatever else is found.
 	HasDrafts bool
 	Now       time.Time
@@ -32,7 +31,8 @@ type Unpublished struct {
 	sites    []site
 	verdicts map[string]verdict // by the files of all pages
 	folders  map[string]bool    // that are held back whole
-	linked   map[string]bool    // files that only drafts use
+	linked   map[string]bool    // the files that held-back pages link to, and whether a draft does
+	used     map[string]bool    // those of the linked and skipped files that a published page uses
 }
 
 // otherPages are the endings of the files, beside Markdown, that generators read with front matter.
@@ -41,7 +41,7 @@ var otherPages = strings.Fields(".html .htm .adoc .asciidoc .org .rst .pdc .pand
 // Find reads the sites of a source.
 func Find(ctx context.Context, source Source) (*Unpublished, error) {
 	inv := source.Inventory
-	sites := findSites(inv, source.Files)
+	sites := findSites(source)
 	if guessed, found := guessSite(source.Files, sites); found {
 		sites = append(sites, site{inv.Top(), guessed})
 	}
@@ -49,7 +49,7 @@ func Find(ctx context.Context, source Source) (*Unpublished, error) {
 		flagged, _ := readFlagged("") // it cannot fail
 		sites = append(sites, site{inv.Top(), flagged})
 	}
-	u := &Unpublished{sites: sites, verdicts: map[string]verdict{}, folders: map[string]bool{}, linked: map[string]bool{}}
+	u := &Unpublished{sites: sites, verdicts: map[string]verdict{}, folders: map[string]bool{}}
 	if len(sites) == 0 {
 		return u, nil
 	}
@@ -61,7 +61,11 @@ func Find(ctx context.Context, source Source) (*Unpublished, error) {
 		return nil, err
 	}
 	u.findFolders()
-	return u, u.findLinked(ctx, source)
+	if u.linked, err = u.findLinked(ctx, source); err != nil {
+		return nil, err
+	}
+	u.used, err = u.findUsed(source)
+	return u, err
 }
 
 // eachPage is Texts for the pages in all formats.
@@ -86,7 +90,7 @@ func (u *Unpublished) judge(file, text string, now time.Time) (all verdict) {
 	p := readPage(text, now)
 	for _, s := range u.sites {
 		var isOfSite bool
-		if p.file, isOfSite = s.PathOf(file); !isOfSite {
+		if p.file, isOfSite = s.PathOf(file); !isOfSite || s.holdsBack == nil {
 			continue
 		}
 		v := s.holdsBack(p)
@@ -110,42 +114,9 @@ func (u *Unpublished) findFolders() {
 	}
 }
 
-// findLinked finds the pictures and documents that a draft links to by a relative path. A file stays in the import if a
-// published page has its name anywhere, since MDX can also use a file without a link.
-func (u *Unpublished) findLinked(ctx context.Context, source Source) error {
-	linked := map[string]bool{}
-	err := source.Texts(func(file, text string) error {
-		if !u.IsDraft(file) && !u.IsExcluded(file) {
-			return nil
-		}
-		links, err := source.Inventory.LinksIn(ctx, text)
-		for _, link := range links {
-			if mdtext.IsMedia(link.Target) && !path.IsAbs(link.Target) {
-				linked[path.Join(path.Dir(file), link.Target)] = true
-			}
-		}
-		return err
-	})
-	if err != nil || len(linked) == 0 {
-		return err
-	}
-	err = source.eachPage(func(file, text string) error {
-		if u.IsDraft(file) || u.IsExcluded(file) {
-			return nil
-		}
-		maps.DeleteFunc(linked, func(target string, _ bool) bool {
-			name := path.Base(target)
-			return strings.Contains(text, name) || strings.Contains(text, url.PathEscape(name))
-		})
-		return nil
-	})
-	u.linked = linked
-	return err
-}
-
 // IsDraft reports whether file is a page that its front matter holds back, or belongs to one.
 func (u *Unpublished) IsDraft(file string) bool {
-	if u.verdicts[file].isDraft || u.linked[file] {
+	if u.verdicts[file].isDraft || u.linked[file] && !u.used[file] {
 		return true
 	}
 	for dir := file; dir != "." && !strings.HasPrefix(dir, ".."); {
@@ -158,8 +129,21 @@ func (u *Unpublished) IsDraft(file string) bool {
 
 // IsExcluded reports whether a site holds back file by its path.
 func (u *Unpublished) IsExcluded(file string) bool {
-	return slices.ContainsFunc(u.sites, func(s site) bool {
-		below, isBelow := s.PathOf(file)
-		return isBelow && s.excludes != nil && s.excludes(below)
-	})
+	return u.isSkipped(file) && !u.used[file] || slices.ContainsFunc(u.sites, func(s site) bool { return s.has(s.excludes, file) })
+}
+
+func (u *Unpublished) isSkipped(file string) bool {
+	return slices.ContainsFunc(u.sites, func(s site) bool { return s.has(s.skips, file) })
+}
+
+// has reports whether file is in s, and rule matches it.
+func (s site) has(rule func(file string) bool, file string) bool {
+	below, isBelow := s.PathOf(file)
+	return isBelow && rule != nil && rule(below)
+}
+
+// IsOrphaned reports whether only pages that are held back link to file.
+func (u *Unpublished) IsOrphaned(file string) bool {
+	_, isLinked := u.linked[file]
+	return isLinked && !u.used[file]
 }

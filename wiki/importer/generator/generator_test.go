@@ -48,6 +48,32 @@ var sites = map[string]struct {
 		"eleventy.config.js": "", "content/no-js.md": "---js\r\nconst draft = true;\r\n---\r\nText.", "content/no-json.md": "---json\n{\"draft\": true}\n---\n",
 		"content/ready.md": "---js\nconst draft = false;\n---\nSet draft: true to hide a page.\n\n---\n",
 	}},
+	"data files of Eleventy": {"src/wip", map[string]string{
+		".eleventy.js": "", "src/wip/wip.json": `{"draft": true}`, "src/wip/no.md": "x", "src/wip/a/no.md": "x",
+		"src/wip/ready.md": withYAML("draft: false"), "src/wip/own.md": "x", "src/wip/own.11tydata.json": `{"draft": false}`,
+		"src/wip/b/b.11tydata.json": `{"draft": false, "a": {"draft": true}}`, "src/wip/b/b.json": `{"draft": true}`, "src/wip/b/c.md": "x",
+		"src/wip/b/d/d.11tydata.js": "export default { draft: true }", "src/wip/b/d/no.md": "x",
+	}},
+	"lists of Eleventy": {"src", map[string]string{
+		".eleventyignore":     "# a.md\r\n./src/no.md\r\n!src/no.md\nsrc/_old/\n**/no-*.{md,html}\nb.md\n",
+		"src/.eleventyignore": "/no[0-9].md",
+		"src/no.md":           "x", "src/no1.md": "x", "src/c/no-1.md": "x", "src/_old/no.md": "x", "src/_old/no.png": "x",
+		"src/a.md": "![](_old/map.png)", "src/_old/map.png": "x", "src/b.md": "x", "src/_older.md": "x",
+	}},
+	"Astro": {"src", map[string]string{
+		"astro.config.ts": "", "src/content.config.ts": "defineCollection({ loader: glob({}) })",
+		"src/content/posts/_no.md": "x", "src/content/posts/_releases/a.md": "x", "src/pages/_no.md": "x", "src/pages/_a/no.md": "x",
+		"src/pages/a.mdx": "import Part from './_part.mdx'\n\n![](_a/map.png) _no.md", "src/pages/_part.mdx": "x", "src/pages/_a/map.png": "x",
+		"src/_b.md": "x",
+	}},
+	"Astro without loaders": {".", map[string]string{"astro.config.mjs": "", "src/content/_a/no.md": "x", "src/content/a_b.md": "x"}},
+	"a site in an excluded folder": {"docs", map[string]string{
+		"_config.yml": "exclude: [/docs]", "docs/_config.yml": "collections: [guides]", "docs/_guides/a.md": "x", "docs/_drafts/no.md": "x",
+	}},
+	"a part of a site in another":                    {"docs/_guides", map[string]string{"_config.yml": "", "docs/_config.yml": "collections: [guides]", "docs/_guides/a.md": "x"}},
+	"another generator's site in an excluded folder": {"docs", map[string]string{"_config.yml": "exclude: [docs]", "docs/hugo.toml": "", "docs/a.md": "x"}},
+	"a site around an excluded one":                  {".", map[string]string{"_config.yml": "exclude: [no]", "no/_config.yml": "", "no/a.md": "x"}},
+	"stray settings of Jekyll":                       {"docs", map[string]string{"docusaurus.config.js": "", "docs/_config.yml": "", "docs/no.md": withYAML("draft: true")}},
 	"Zola": {".", map[string]string{
 		"config.toml": "base_url = '/'", "content/no/_index.md": withTOML("draft = true"), "content/no/a.md": "x", "content/b.md": "x",
 	}},
@@ -87,8 +113,8 @@ func TestHeldBack(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, file := range files {
-			want := strings.Contains(strings.ReplaceAll(file, "announced", ""), "no")
-			if got := u.IsDraft(file) || u.IsExcluded(file); got != want {
+			want := strings.Contains(strings.NewReplacer("announced", "", "ignore", "").Replace(file), "no")
+			if got := u.IsDraft(file) || u.IsExcluded(file) || u.IsOrphaned(file); got != want {
 				t.Errorf("%s: %s is held back: %v, want %v", name, file, got, want)
 			}
 		}
@@ -102,7 +128,15 @@ func FuzzSite(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, settings, text string) {
+		if r, err := readEleventyIgnore(settings); err == nil && !r.skips("a/b.md") && slices.Contains(strings.Split(settings, "\n"), "a") {
+			t.Errorf("%q does not skip a/b.md, want all below a skipped", settings)
+		}
 		for _, g := range generators {
+			if g.inspect != nil {
+				g.read = func(string) (rules, error) {
+					return g.inspect(func(string) (string, bool, error) { return settings, true, nil })
+				}
+			}
 			r, err := g.read(settings)
 			if err != nil {
 				continue

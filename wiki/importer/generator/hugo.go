@@ -44,7 +44,7 @@ func readHugo(settings string) (rules, error) {
 		}
 		return false
 	}
-	return rules{holdsBack, excludes}, err
+	return rules{holdsBack: holdsBack, excludes: excludes}, err
 }
 
 // hugoVerdict judges a page, of which isUntimely says that it is yet to come or has expired. Hugo publishes what lies

@@ -48,7 +48,7 @@ func readJekyll(settings string) (rules, error) {
 			j.unpublished = append(j.unpublished, jekyllScope{jekyllPattern(field(scope, "path").Value), field(scope, "type").Value})
 		}
 	}
-	return rules{j.holdsBack, j.excludes}, nil
+	return rules{holdsBack: j.holdsBack, excludes: j.excludes}, nil
 }
 
 // field returns the value of key in the map n, or an empty node.

@@ -52,11 +52,22 @@ func (r *repository) fold(text string) string {
 type finder struct {
 	inv     *inventory.Inventory
 	folders map[string]folder // by their paths in the source
+	// isHistory says that the source is a commit, which has no other repositories in it.
+	isHistory bool
 }
 
 // Find returns those of files that git ignores. They are paths in the tree of inv. It fails if a list cannot be read.
 func Find(inv *inventory.Inventory, files []string) (map[string]bool, error) {
-	f := finder{inv: inv, folders: map[string]folder{}}
+	return finder{inv: inv, folders: map[string]folder{}}.find(files)
+}
+
+// FindInHistory is Find for the paths that the repository of inv once had, and its newest commit lacks. It goes by the
+// lists in that commit, and by the settings of the work tree if there is one.
+func FindInHistory(inv *inventory.Inventory, gone []string) (map[string]bool, error) {
+	return finder{inv: inv, folders: map[string]folder{}, isHistory: true}.find(gone)
+}
+
+func (f finder) find(files []string) (map[string]bool, error) {
 	ignored := map[string]bool{}
 	for _, file := range files {
 		dir, err := f.folderAt(path.Dir(file))
@@ -124,6 +135,12 @@ func (f finder) open(dir folder, at string) (folder, error) {
 }
 
 func (f finder) workTreeAt(at string) (tree gitsource.WorkTree, found bool) {
+	if f.isHistory {
+		if at != "." {
+			return tree, false
+		}
+		return gitsource.OpenWorkTree(f.inv.Path)
+	}
 	if top := f.inv.Top(); top.Dir != "" {
 		return gitsource.OpenWorkTree(filepath.Join(top.Dir, filepath.FromSlash(at)))
 	}
@@ -172,6 +189,9 @@ func (f finder) topOf(tree gitsource.WorkTree) (folder, error) {
 	dir := folder{repository: &repository{tracked: map[string]bool{}, ignoresCase: ignoresCase}}
 	for _, text := range texts {
 		dir = dir.with(text)
+	}
+	if f.isHistory { // the index may be that of another branch
+		return dir, nil
 	}
 	tracked, err := tree.Tracked()
 	if err != nil {

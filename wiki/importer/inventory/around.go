@@ -32,6 +32,12 @@ type Folder struct {
 	open Opener
 }
 
+// Settings is the file Name in a folder, which makes that folder a site.
+type Settings struct {
+	Folder Folder
+	Name   string
+}
+
 // Top returns the top of the source.
 func (inv *Inventory) Top() Folder {
 	top := Folder{open: inv.Open}

@@ -25,6 +25,8 @@ var mayHoldBack = regexp.MustCompile(`draft_docs|exclude_docs|blog|INHERIT`)
 type Unpublished struct {
 	// HasBlog says that a site has the plugin which also leaves out pages with the property "draft: true".
 	HasBlog bool
+	// Sites has the settings that were found.
+	Sites []inventory.Settings
 
 	lists []list
 }
@@ -56,6 +58,7 @@ func (u *Unpublished) addSite(site inventory.Folder, name string, files []string
 	if !found {
 		return err
 	}
+	u.Sites = append(u.Sites, inventory.Settings{Folder: site, Name: name})
 	c, err := parse(text)
 	if err != nil && !mayHoldBack.MatchString(text) {
 		return nil
