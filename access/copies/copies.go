@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -26,15 +27,30 @@ const (
 type Copy struct {
 	What   string `json:"what"`
 	Prefix string `json:"prefix"` // the part of the wiki that it holds
+	// Stops says that it gets no more pages if anybody can clone it while the wiki has closed ones.
+	Stops bool `json:"stops,omitempty"`
 }
 
 // Mirror describes a git mirror, without the password in its URL.
 func Mirror(url string) Copy {
-	return Copy{What: fmt.Sprintf("the mirror %s", url[strings.LastIndexByte(url, '@')+1:])}
+	// A mirror in a folder never stops, since nobody can be asked who may clone it.
+	isFolder := strings.HasPrefix(url, "file://") || filepath.IsAbs(url) || !strings.Contains(url, ":")
+	return Copy{What: fmt.Sprintf("the mirror %s", url[strings.LastIndexByte(url, '@')+1:]), Stops: !isFolder}
 }
 
 // Folder describes a synced folder.
-func Folder(dir, prefix string) Copy { return Copy{fmt.Sprintf("the synced folder %s", dir), prefix} }
+func Folder(dir, prefix string) Copy {
+	return Copy{What: fmt.Sprintf("the synced folder %s", dir), Prefix: prefix}
+}
+
+// warning says what a new rule means for c, which belongs to node.
+func (c Copy) warning(node string) string {
+	if c.Stops {
+		return fmt.Sprintf("%s of %s keeps what it has got. If private, it goes on getting these pages; if public, it stops while any page is closed",
+			c.What, node)
+	}
+	return fmt.Sprintf("%s of %s holds these pages, and obeys no rules", c.What, node)
+}
 
 // Survey knows this node's copies, and asks for those of others.
 type Survey struct {
@@ -84,7 +100,7 @@ func (s Survey) warningsAbout(ctx context.Context, node format.NodeID, folder st
 	}
 	for _, c := range all {
 		if includes(c.Prefix, folder) || includes(folder, c.Prefix) {
-			warnings = append(warnings, fmt.Sprintf("%s of %s holds these pages, and obeys no rules", c.What, name))
+			warnings = append(warnings, c.warning(name))
 		}
 	}
 	return warnings

@@ -50,8 +50,8 @@ func stalls(conn net.Conn) { io.Copy(io.Discard, conn) }
 
 func hasPages(string) bool { return false }
 
-// onTheWire is what every release sends and reads.
-const onTheWire = `[{"what":"the mirror git.example/wiki.git","prefix":""},` +
+// onTheWire is what every release reads. 0.8.0 neither sends nor reads "stops".
+const onTheWire = `[{"what":"the mirror git.example/wiki.git","prefix":"","stops":true},` +
 	`{"what":"the synced folder /srv/hr","prefix":"HR"}]` + "\n"
 
 func TestBytesOnTheWire(t *testing.T) {
@@ -66,11 +66,23 @@ func TestBytesOnTheWire(t *testing.T) {
 	}
 	got := Survey{Mesh: fakeMesh{sends(onTheWire), sends("null\n")}, IsEmpty: hasPages}.Warnings(t.Context(), "HR")
 	want := []string{
-		"the mirror git.example/wiki.git of b holds these pages, and obeys no rules",
+		"the mirror git.example/wiki.git of b keeps what it has got. If private, it goes on getting these pages; if public, it stops while any page is closed",
 		"the synced folder /srv/hr of b holds these pages, and obeys no rules",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestMirrorsThatNeverStopSaySo(t *testing.T) {
+	ofOldNode := sends(`[{"what":"the mirror git.example/wiki.git","prefix":""}]` + "\n")
+	got := Survey{Own: []Copy{Mirror("/srv/wiki.git")}, Mesh: fakeMesh{ofOldNode}, IsEmpty: hasPages}.Warnings(t.Context(), "HR")
+	want := []string{
+		"the mirror /srv/wiki.git of a holds these pages, and obeys no rules",
+		"the mirror git.example/wiki.git of b holds these pages, and obeys no rules",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
