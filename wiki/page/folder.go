@@ -15,25 +15,81 @@ import (
 // sampledPages is how many former pages of a folder are asked where they went.
 const sampledPages = 100
 
-// FolderMovedTo returns the new name of a folder that has no pages left, or "" unless those that
-// moved went to one folder. Pages that left it earlier are outvoted.
+// maxEmptiedFolders is through how many names a folder is followed that none of its first pages has reached.
+const maxEmptiedFolders = 16
+
+// FolderMovedTo returns the new name of a folder that has no pages left, or "". Pages that somebody has moved one by one
+// take no folder along. If no rename says that it was the folder's, those that cannot tell take a vote.
 func (s *Service) FolderMovedTo(folder Name) (Name, error) {
+	for range maxEmptiedFolders {
+		renamed, unknown, err := s.departuresFrom(folder)
+		if err != nil {
+			return "", err
+		}
+		if len(renamed) == 0 {
+			return s.voteOnFolder(folder, unknown), nil
+		}
+		best, err := s.bestTrail(folder, renamed)
+		if err != nil || best.folder == folder {
+			return "", err
+		}
+		folder = best.folder
+		if live, all := s.sample(folder); live || !all {
+			return folder, nil
+		}
+	}
+	return "", nil
+}
+
+// departuresFrom returns the last commits in a folder of some pages that have left it with the folder's rename, and the
+// old names of those whose rename does not say what was renamed.
+func (s *Service) departuresFrom(folder Name) (renamed []storage.Hash, unknown []Name, err error) {
 	former, err := s.store.Paths(string(folder)+"/", "", sampledPages)
-	votes, moved := map[Name]int{}, 0
+	if err != nil {
+		return nil, nil, err
+	}
 	for _, p := range former {
-		if old, ok := NameOfPath(p.Path); ok {
-			if to, ok := strings.CutSuffix(string(s.RenamedTo(old)), string(old[len(folder):])); ok {
-				votes[Name(to)]++
-				moved++
-			}
+		old, isPage := NameOfPath(p.Path)
+		if !isPage || len(p.Heads) == 0 || hasText(p.Heads) {
+			continue
+		}
+		renames, err := s.renamesBy(p.Heads[0].Hash)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(renames) == 0 {
+			unknown = append(unknown, old)
+			continue
+		}
+		arrival := renames[0].Arrival
+		to, _ := NameOfPath(arrival.Path)
+		moved, told := namedIn(arrival, old, to)
+		_, isPart := below(moved, folder)
+		switch {
+		case told && !isPart:
+			renamed = append(renamed, arrival.From.Commit)
+		case !told || editkind.Of(arrival) == editkind.Import: // a push names each page of a folder
+			unknown = append(unknown, old)
+		}
+	}
+	return renamed, unknown, nil
+}
+
+// voteOnFolder returns the folder to which most of those former pages of a folder have gone that were renamed, or "".
+func (s *Service) voteOnFolder(folder Name, former []Name) Name {
+	votes, moved := map[Name]int{}, 0
+	for _, old := range former {
+		if to, ok := strings.CutSuffix(string(s.RenamedTo(old)), string(old[len(folder):])); ok {
+			votes[Name(to)]++
+			moved++
 		}
 	}
 	for to, count := range votes {
 		if 2*count > moved {
-			return to, err
+			return to
 		}
 	}
-	return "", err
+	return ""
 }
 
 // ResolveFolder returns the present names of a folder, even if another has taken its name since. refs are commits
