@@ -35,7 +35,7 @@ func (c *Control) identify(r *http.Request, creds authz.Credentials) authz.Princ
 	open := creds.Principal()
 	isToken := strings.HasPrefix(creds.Bearer, authz.TokenPrefix) && !creds.EditToken
 	who := rules.Caller{EditToken: creds.EditToken, Unlocked: creds.Unlocked, Monitor: open.Can(authz.Monitor)}
-	if !creds.ViaProxy { // whatever else it sends, a proxy's request may be anybody's
+	if !creds.ViaProxy && !creds.ViaWebServer { // whatever else it sends, a proxy's request may be anybody's
 		who.Locality = creds.Locality
 	}
 	isAdmitted := c.cfg.Open || creds.EditToken || who.Locality == authz.Local

@@ -17,7 +17,7 @@ func TestLoginWhileFirstNodeIsDown(t *testing.T) {
 	nodes := harness.Mesh(t, "e1", "e2", "e3")
 	e1, e3 := nodes[0], nodes[2]
 	e1.MustPut("Board/Pay", "salaries")
-	e1.Administer("user", "add", "ann", "--role", "editor", "--password-file", harness.SecretFile(t, harness.Password+"\n  "))
+	e1.AdmitEveryone().Administer("user", "add", "ann", "--role", "editor", "--password-file", harness.SecretFile(t, harness.Password+"\n  "))
 	e1.Restrict("Board", "ann", "ann")
 	e1.MustPut("Last", "follows the rule in its log")
 	harness.AwaitEqual(t, nodes...)
@@ -46,7 +46,7 @@ func TestLoginWhileFirstNodeIsDown(t *testing.T) {
 
 func TestGitObeysRules(t *testing.T) {
 	t.Parallel()
-	n, dir := harness.NewNode(t, "e1").Start().AwaitReady(), t.TempDir()
+	n, dir := harness.NewNode(t, "e1").Start().AwaitReady().AdmitEveryone(), t.TempDir()
 	n.MustPut("Board/Pay", "salaries\n")
 	n.MustPut("Notes", "one\n")
 	remote := func(name string) string {
@@ -99,7 +99,7 @@ func TestSetupLinkStaysWithItsProcess(t *testing.T) {
 // TestIdleLoginEnds: the requests that an open tab sends by itself do not keep a login alive.
 func TestIdleLoginEnds(t *testing.T) {
 	t.Parallel()
-	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n := harness.NewNode(t, "e1").Start().AwaitReady().AdmitEveryone()
 	n.MustPut("Board/Pay", "salaries")
 	n.Administer("user", "add", "ann", "--role", "editor", "--password-file", harness.SecretFile(t, harness.Password))
 	n.Restrict("Board", "ann", "ann")

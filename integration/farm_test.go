@@ -49,12 +49,15 @@ func addWiki(n *harness.Node, host string, args ...string) *harness.Node {
 	}}
 }
 
+const admitEveryone = `{"folder": "/", "read": ["everyone"], "write": ["everyone"]}`
+
 func TestFarmKeepsWikisApart(t *testing.T) {
 	t.Parallel()
 	f := startFarm(t, "--open", "--awake", "1", "--idle", "1s")
 	a, b := addWiki(f, "a.test"), addWiki(f, "b.test", "--quota", "1MiB")
 	for _, w := range []*harness.Node{b, a} {
 		w.MustPut("Mine", "text of "+w.Name)
+		w.AwaitHTTP(200, "everyone", "PUT", "/-/api/v1/access/rules", admitEveryone, w.OperatorHeader())
 		w.AwaitHTTP(200, "ann", "POST", "/-/api/v1/users",
 			`{"name": "ann", "role": "reader", "password": "long enough words"}`, w.OperatorHeader())
 	}
@@ -86,14 +89,15 @@ func TestFarmKeepsWikisApart(t *testing.T) {
 
 func TestFarmJoinsAndCharges(t *testing.T) {
 	t.Parallel()
-	home := harness.NewNode(t, "home").Start().AwaitReady()
+	home := harness.NewNode(t, "home").Start().AwaitReady().AdmitEveryone()
 	home.MustOperate("credit", "enable")
 	home.MustOperate("user", "invite", "ann", "--role", "reader")
 	home.MustOperate("credit", "grant", "ann", "100")
 	f := startFarm(t, "--open", "--ledger", "http://"+home.Address, "--ledger-token-file", filepath.Join(home.Dir, datadir.OperatorKeyName),
 		"--bill-every", "200ms", "--traffic-price", fmt.Sprint(1<<20))
 	paid := addWiki(f, "paid.test", "--owner", "ann")
-	paid.MustPut("Short", "word") // the first start makes the operator key
+	paid.AwaitHTTP(200, "everyone", "PUT", "/-/api/v1/access/rules", admitEveryone, paid.OperatorHeader())
+	paid.MustPut("Short", "word")
 	paid.AwaitHTTP(200, "bob", "POST", "/-/api/v1/users",
 		`{"name": "bob", "role": "reader", "password": "long enough words"}`, paid.OperatorHeader())
 	paid.MustPut("Long", strings.Repeat("word ", 30<<10))
@@ -129,6 +133,7 @@ func TestFarmAddPrintsTheFirstAdminsLink(t *testing.T) {
 	f.MustOperate("farm", "rm", "club.test")
 	club := addWiki(f, "club.test")
 	club.AwaitHTTP(401, "--open", "GET", "/Home.md", "", nil)
+	club.AwaitHTTP(401, "erwik farm serve --open", "GET", "/Home", "", map[string]string{"Accept": "text/html"})
 	form := map[string]string{"Content-Type": "application/x-www-form-urlencoded"}
 	club.AwaitHTTP(303, "", "POST", link[1], "name=ann&password=gull+tar+rope+oar&again=gull+tar+rope+oar", form)
 	club.AwaitHTTP(200, `"role":"admin"`, "GET", "/-/api/v1/users/ann", "", club.OperatorHeader())

@@ -143,7 +143,10 @@ func TestFileMoveKeepsReaders(t *testing.T) {
 	run(hana, "moved HR/pay", "file", "mv", "pay.csv", "HR/pay.csv", "--yes")
 	n.AwaitStatus(404, "/-/files/plan.drawio", "")
 	n.AwaitStatus(404, "/-/files/pay.csv", "")
-	for _, address := range []string{"/Start", "/-/recent", "/-/files/plan.drawio?history"} {
+	if response := n.Exchange("", "GET", "/-/files/plan.drawio?history", ""); strings.Contains(response, "HR/") {
+		t.Errorf("a visitor learns the closed name from the versions: %s", response)
+	}
+	for _, address := range []string{"/Start", "/-/recent", "/-/files/plan.drawio?history&name"} {
 		if status, body, err := n.Do("GET", address, nil, nil); status != 200 || strings.Contains(string(body), "HR/") {
 			t.Errorf("a visitor gets %d, %v for %s: %s", status, err, address, body)
 		}

@@ -38,7 +38,7 @@ func TestSharedNetwork(t *testing.T) {
 
 func payForCalls(nodes []*harness.Node) {
 	e1, e3 := nodes[0], nodes[2]
-	e1.MustOperate("user", "invite", "ann", "--role", "reader")
+	e1.AdmitEveryone().MustOperate("user", "invite", "ann", "--role", "reader")
 	e1.MustOperate("user", "invite", "bob", "--role", "reader")
 	e1.MustOperate("credit", "grant", "ann", "21")
 	ann := map[string]string{"Authorization": "Bearer " + strings.TrimSpace(e1.MustOperate("user", "token", "ann", "--spend", "50"))}

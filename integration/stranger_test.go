@@ -61,7 +61,7 @@ func TestStrangerWithAccountsStaysOut(t *testing.T) {
 	member.MustPut("Plan", "ours\n")
 	address := stranger.Address
 	stranger.LoseDisk().Address = "" // out of the member's sight, until it has an account
-	stranger.Start().AwaitReady().MustOperate("user", "add", "eve", "--role", "admin")
+	stranger.Start().AwaitReady().AdmitEveryone().MustOperate("user", "add", "eve", "--role", "admin")
 	stranger.Stop()
 	stranger.Address = address
 	stranger.Start()
@@ -91,7 +91,7 @@ func TestStartNextToAStrangerWithAccounts(t *testing.T) {
 				member.MustOperate("user", "add", "ann", "--role", "admin")
 			}
 			member.Stop()
-			stranger.LoseDisk().Start().AwaitReady().MustOperate("user", "add", "eve", "--role", "admin")
+			stranger.LoseDisk().Start().AwaitReady().AdmitEveryone().MustOperate("user", "add", "eve", "--role", "admin")
 			member.Start()
 			if hasAccounts {
 				member.AwaitFinding("ACT +join: a node of another wiki answers")

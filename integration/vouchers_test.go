@@ -121,7 +121,7 @@ func TestBanOfARestoredFounderKeepsItsHistory(t *testing.T) {
 func TestBanOfARestoredNodeOpensNothing(t *testing.T) {
 	t.Parallel()
 	old, founder := harness.NewNode(t, "old").Start().AwaitReady(), harness.NewNode(t, "founder").Start().AwaitReady()
-	old.MustOperate("user", "add", "ann", "--role", "editor")
+	old.AdmitEveryone().MustOperate("user", "add", "ann", "--role", "editor")
 	token := old.Administer("user", "token", "ann")
 	old.Restrict("Board", "users", "users")
 	restored := restoredAsNew(old, "restored", "--join", founder.Address)

@@ -87,16 +87,16 @@ func TestPodsFoundWithoutTheirPeer(t *testing.T) {
 	for _, n := range empty {
 		n.Start()
 	}
-	finding := "ACT +join: empty nodes have founded .* " + away.Address
 	for _, n := range empty {
-		n.AwaitReady().AwaitFinding(finding)
+		n.AwaitReady()
 	}
 	empty[0].MustPut("New", "x\n")
 	empty[0].Stop()
-	empty[0].Start().AwaitFinding(finding)
+	empty[0].Start()
 
-	away.Start()
+	away.Start().AwaitBody("/New.md", "x")
 	for _, n := range empty {
+		n.AwaitBody("/Plan.md", "old")
 		n.AwaitWell()
 	}
 	late := harness.NewNode(t, "late", "--join", away.Address, "--join", "127.0.0.1:"+harness.FreePort(t))

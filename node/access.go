@@ -104,7 +104,7 @@ func (n *Node) openAccessWeb() error {
 		Accounts: n.access.Accounts, Logins: n.access.Logins, Invitations: n.access.Invitations,
 		Rules: n.access.Rules, Guests: n.guests, Personal: personal, Audit: n.access.Audit, Age: n.access.Age,
 		OIDC: s.Accounts.OIDC, URL: cmp.Or(s.URLs...), EditToken: s.EditToken != "",
-		Open: s.Open, Renewing: n.services.Renewing,
+		Open: s.Open, InFarm: s.hosted(), Renewing: n.services.Renewing,
 		Brand:     n.brand,
 		LogoutURL: s.Accounts.LogoutURL,
 		Warnings: func(ctx context.Context, folder string) []string {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -35,7 +36,7 @@ func (v visit) send(n *Node, method, path, body string) *httptest.ResponseRecord
 	if !strings.HasPrefix(path, "/") {
 		path = route.V1 + path
 	}
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), http.LocalAddrContextKey, &net.TCPAddr{Port: 8000}))
 	defer cancel()
 	r := httptest.NewRequestWithContext(ctx, method, "http://localhost"+path, strings.NewReader(body))
 	r.RemoteAddr = v.from + ":1"
@@ -84,6 +85,10 @@ func TestWhoIsLocal(t *testing.T) {
 		"a proxy with the standard header":  {plain, visit{from: "127.0.0.1", header: http.Header{"Forwarded": {"for=_hidden"}}}, 401},
 		"nginx without headers":             {plain, visit{from: "127.0.0.1", isOld: true, header: http.Header{"Connection": {"close"}}}, 401},
 		"a forwarded port":                  {plain, visit{from: "127.0.0.1", host: outsideIP + ":8000"}, 401},
+		"nginx for WebSockets":              {plain, visit{from: "127.0.0.1", header: http.Header{"Connection": {"upgrade"}}}, 401},
+		"a proxy that passes Host on":       {plain, visit{from: "127.0.0.1", host: "e1"}, 401},
+		"the name of the node":              {plain, visit{from: "127.0.0.1", host: "e1:8000"}, 200},
+		"a tunnel of the owner":             {plain, visit{from: "127.0.0.1", host: "localhost:9000"}, 200},
 		"a named proxy":                     {proxied, visit{from: "127.0.0.1", header: forwardedFor(outsideIP)}, 401},
 		"a named proxy with a local client": {proxied, visit{from: "127.0.0.1", header: forwardedFor("127.0.0.2")}, 401},
 		"a named proxy without headers":     {proxied, visit{from: "127.0.0.1"}, 401},
@@ -232,7 +237,7 @@ func TestAccountsWithoutARule(t *testing.T) {
 	ann.want(409, "POST", "move", `{"from": "Notes", "to": "Site/Notes"}`, "readers_change", "visitors")
 
 	// Sharing starts from the users, and not from everybody.
-	root.want(200, "GET", "access/check?page=Notes", "", `"readers":["ann","root"]`)
+	root.want(200, "GET", "access/check?page=Notes", "", `"readers":["ann","root"]`, `"is_default":true`)
 	sharing, err := n.access.Rules.SharingOf("Notes")
 	if err != nil || sharing.Visitors != "none" || sharing.Users != "write" {
 		t.Errorf("got the levels %q of visitors and %q of users, and %v; want none and write", sharing.Visitors, sharing.Users, err)

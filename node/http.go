@@ -19,6 +19,7 @@ import (
 	"github.com/erwik/erwik/internal/api/nodeinfo"
 	"github.com/erwik/erwik/internal/lib/gather"
 	"github.com/erwik/erwik/internal/lib/h2c"
+	"github.com/erwik/erwik/internal/lib/webserver"
 	"github.com/erwik/erwik/internal/lib/words"
 	"github.com/erwik/erwik/internal/registry"
 	"github.com/erwik/erwik/internal/route"
@@ -225,9 +226,11 @@ func newServer(handler http.Handler, log *slog.Logger) *http.Server {
 			MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrame, MaxReceiveBufferPerConnection: maxUnread,
 			MaxReceiveBufferPerStream: maxUnread / 2, // fills 50 Mbit/s at 250 ms, and one waiting upload blocks no other
 		},
-		ErrorLog:    slog.NewLogLogger(log.Handler(), slog.LevelDebug),
-		Protocols:   h2c.ServerProtocols(),
-		ConnContext: gather.ConnContext,
+		ErrorLog:  slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		Protocols: h2c.ServerProtocols(),
+		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
+			return webserver.ConnContext(gather.ConnContext(ctx, conn), conn)
+		},
 	}
 }
 

@@ -163,7 +163,7 @@ func TestEditToken(t *testing.T) {
 		t.Errorf("sent to %q", login.Header().Get("Location"))
 	}
 	cookie := login.Result().Cookies()[0]
-	if !cookie.HttpOnly || cookie.SameSite != http.SameSiteStrictMode || strings.Contains(cookie.Value, "secret") {
+	if !cookie.HttpOnly || cookie.SameSite != http.SameSiteLaxMode || strings.Contains(cookie.Value, "secret") {
 		t.Errorf("cookie %v", cookie)
 	}
 	wantStatus(t, w.do("POST", "/Page", "text=y&base=current&action=save", "Content-Type", "application/x-www-form-urlencoded", "Cookie", cookie.Name+"="+cookie.Value), 303)

@@ -27,11 +27,11 @@ func TestAuditPages(t *testing.T) {
 		}
 	}
 	r.Add("ann", api.RoleEditor)
-	want(0, 2, "[added the editor ann set the rule for /: read users; write users] false <nil>")
+	want(0, 2, "[added the editor ann closed the wiki to visitors, with its first account] false <nil>")
 	r.Add("bob", api.RoleReader)
 	r.Add("cy", api.RoleReader)
 	want(0, 2, "[added the reader cy added the reader bob] true <nil>")
-	want(2, 2, "[added the editor ann set the rule for /: read users; write users] false <nil>")
+	want(2, 2, "[added the editor ann closed the wiki to visitors, with its first account] false <nil>")
 	want(9, 2, "[] false <nil>")
 }
 
@@ -69,7 +69,7 @@ func TestEntriesAreTranslated(t *testing.T) {
 		Passwords: new(false), InvitedOnly: new(true), SignUpDomains: &[]string{"example.org"}, SignUpGroups: &[]string{"Crew"},
 	})
 	want := []string{
-		"hat die Regel für / festgelegt: lesen users; schreiben users",
+		"hat das Wiki mit seinem ersten Konto für Besucher geschlossen",
 		`kam als Admin über Single Sign-on hinzu, mit der Identität "7"`,
 		"hat ann als Bearbeiter hinzugefügt",
 		`hat ann geändert: Name anna, Rolle Leser, E-Mail-Adresse, Identität "ann"`,

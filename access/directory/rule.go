@@ -125,7 +125,7 @@ func (d *Directory) CloseBeforeFirstUser(ctx context.Context, s *State, by authz
 		return nil
 	}
 	d.cfg.Logger.Info("the first account closes the wiki: it now admits only users, at every node")
-	return d.PutRule(ctx, "", UsersOnly(), audit.Note(by, "set the rule for %s: read %s; write %s", "/", Users, Users))
+	return d.PutRule(ctx, "", UsersOnly(), audit.Note(by, "closed the wiki to visitors, with its first account"))
 }
 
 // IsCopiedRule reports whether the rule of a folder is as a move or a dialog has written it. A rule that is left of concurrent

@@ -38,6 +38,7 @@ func (svc *Service) Rights(by authz.Principal, name string, unlocked bool) (Righ
 		folder, r := s.enforced().RuleOf(name)
 		governing := s.describeRule(folder, r)
 		rights := api.Rights{Path: directory.ShownFolder(name), Rule: governing.Rule, Readers: []string{}, Writers: []string{}}
+		rights.IsDefault = s.Rule(folder).Removed()
 		rights.ProxyGroups = svc.cfg.ProxyGroups && slices.ContainsFunc(r.Entries(), s.HasGroup)
 		byName := slices.SortedFunc(s.UserIDs(), func(a, b string) int { return strings.Compare(s.User(a).Name, s.User(b).Name) })
 		byName = slices.DeleteFunc(byName, func(user string) bool { return s.Standing(user).Suspended })

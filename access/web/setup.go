@@ -58,12 +58,13 @@ func (h *Handler) explainSetup(c route.Call, status int) error {
 	if status == http.StatusUnauthorized {
 		c.W.Header().Set("WWW-Authenticate", `Bearer realm="erwik"`)
 	}
-	return write(h, c, page, "setup", waysIn{IsOpen: h.Open, IsShutOut: c.Principal().IsShutOut, Next: c.R.URL.RequestURI()})
+	return write(h, c, page, "setup", waysIn{IsOpen: h.Open, InFarm: h.InFarm, IsShutOut: c.Principal().IsShutOut, Next: c.R.URL.RequestURI()})
 }
 
 // waysIn is what the page of a wiki without accounts depends on.
 type waysIn struct {
-	IsOpen    bool   // the node admits everybody
+	IsOpen    bool // the node admits everybody
+	InFarm    bool
 	IsShutOut bool   // it does not admit the reader
 	Next      string // the address that the reader has asked for
 }

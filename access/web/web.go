@@ -48,6 +48,8 @@ type Config struct {
 	EditToken bool
 	// Open is whether the node admits everybody where no rule says otherwise.
 	Open bool
+	// InFarm is whether a farm hosts the wiki, whose commands differ from those of a node.
+	InFarm bool
 	// Renewing names the programs that must register again and again, as far as they may do so without a user's token.
 	Renewing func() []string
 	// Warnings returns what an admin should know after restricting a folder.

@@ -32,7 +32,7 @@ func TestBrowserAccounts(t *testing.T) {
 	invitation := strings.TrimPrefix(admin.shownSecret(), "http://"+n.Address)
 	admin.visit(n, "/-/admin/groups", "No groups yet")
 	admin.submit("@board", "group", "board", "add", "bob")
-	admin.visit(n, "/-/admin/rules", "no rule for /")
+	admin.visit(n, "/-/admin/rules", "everyone")
 	admin.submit(`no group "bored"`, "folder", "Board", "read", "@bored", "write", "@board")
 	admin.submit("The rule for Board is set", "read", "@board")
 	guest.visit(n, "/Board/Pay", "There is no page")

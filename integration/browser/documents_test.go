@@ -127,7 +127,7 @@ func TestBrowserFitsGermanVisitor(t *testing.T) {
 	t.Parallel()
 	n, b := harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t)
 	n.MustPut("Hours", "text")
-	n.Administer("user", "invite", "ann", "--role", "admin")
+	n.KeepOpen().Administer("user", "invite", "ann", "--role", "admin")
 	b.visit(n, "/-/name", "Language")
 	b.submit("Anmelden", "language", "de")
 	b.visit(n, "/Hours", "Bearbeiten")

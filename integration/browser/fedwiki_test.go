@@ -17,7 +17,7 @@ import (
 // TestFederatedWiki opens a page of erwik in the browser of a real Federated Wiki.
 func TestFederatedWiki(t *testing.T) {
 	t.Parallel()
-	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n := harness.NewNode(t, "e1", "--open", "--private=false").Start().AwaitReady()
 	n.Put("Boats", "# Boats\n\nThe blue boat leaks. See [[Repairs]].\n", "current")
 	n.Put("Repairs", "# Repairs\n\nUse tar.\n", "current")
 	port := harness.FreePort(t)

@@ -20,9 +20,9 @@ type firstTeam struct {
 
 // foundTeam goes from a new wiki through its link to three people.
 func foundTeam(t *testing.T) firstTeam {
-	team := firstTeam{harness.NewNode(t, "elm").Start().AwaitReady(), newBrowser(t), newBrowser(t), newBrowser(t)}
+	team := firstTeam{harness.NewNode(t, "elm", "--open=false").Start().AwaitReady(), newBrowser(t), newBrowser(t), newBrowser(t)}
 	n, ann := team.wiki, team.ann
-	team.bob.visit(n, "/", "everyone who reaches it can read and edit")
+	team.bob.visit(n, "/-/setup", "it admits only its own machine")
 	for _, path := range []string{"/-/setup", "/-/login", "/-/admin/users"} {
 		team.bob.visit(n, path, "Open it to become the admin")
 	}

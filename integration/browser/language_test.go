@@ -18,6 +18,7 @@ func foreignScreens(t *testing.T) (*harness.Node, *browser, map[string]string) {
 	nodes, b := harness.Mesh(t, "e1", "e2"), newDefaultBrowser(t)
 	n := nodes[0]
 	b.do(chromedp.Navigate(n.Administer("user", "invite", "юля", "--role", "admin")))
+	n.Administer("access", "rm", "/") // a rule for everyone would put that word into the audit log
 	b.submit("My work", "password", harness.Password, "again", harness.Password)
 	const text = "# План\n\nМы открываем магазин в мае. #цех [[Нет]]\n\n## Раз\n\n- [ ] свет\n\n## Два\n\n| А | Б |\n|---|---|\n| 1 | 2 |\n\n## Три\n"
 	n.MustPut("Цех/План", text)

@@ -12,6 +12,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	os.Setenv("ERWIK_OPEN", "true") // many tests put a proxy before a node, to delay or cut its responses
 	status := harness.Main(m, 3)
 	chromium.close()
 	os.Exit(status)

@@ -160,7 +160,7 @@ func TestBrowserTeam(t *testing.T) {
 
 func (b *browser) signUp(n *harness.Node, name string) {
 	b.t.Helper()
-	b.do(chromedp.Navigate(n.Administer("user", "invite", name, "--role", "editor")))
+	b.do(chromedp.Navigate(n.KeepOpen().Administer("user", "invite", name, "--role", "editor")))
 	b.submit("My work", "password", harness.Password, "again", harness.Password)
 	b.await(`location.pathname !== "/-/invitation" && document.readyState === "complete"`) // an earlier login shows the inbox too
 }

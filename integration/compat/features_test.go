@@ -77,6 +77,9 @@ func beginFeatures(options featureOptions, nodes ...*harness.Node) *features {
 
 func (f *features) addAccounts(n *harness.Node) {
 	n.AsOperator("user", "add", "root", "--role", "admin")
+	if n.Binary == "" { // the first account has closed the wiki, which no earlier release does
+		n.AsOperator("access", "rm", "/")
+	}
 	n.AsOperator("user", "add", "ann", "--role", "editor", "--password-file", harness.SecretFile(n.T, harness.Password))
 	n.AsOperator("user", "add", "bob", "--role", "editor", "--email", "bob@example.org")
 	n.AsOperator("user", "add", "eve", "--role", "admin")

@@ -196,7 +196,10 @@ func (s surface) addWrites(n *harness.Node) {
 		s.addResponse(n, r[0], r[1], r[2])
 	}
 	folder, backup := n.T.TempDir(), filepath.Join(n.T.TempDir(), "backup")
+	single, ofSingle := harness.NewNode(n.T, "single").Start().AwaitReady(), backup+"-single" // its restore has a warning
+	single.MustOperate("backup", ofSingle)
 	for _, args := range [][]string{
+		{"restore", ofSingle, "--data", n.T.TempDir()},
 		{"version"}, {"token", "--data", n.Dir}, {"export", folder}, {"import", folder, "--dry-run"},
 		{"import", filepath.Join(folder, "Team"), "--data", n.Dir}, {"backup", backup, "--data", n.Dir}, {"restore", backup, "--data", n.T.TempDir()},
 	} {

@@ -29,11 +29,19 @@ var publicRoutes = []string{
 	"GET /-/files", "GET /-/mesh", // redirects
 }
 
-// twoProxies sends no header of a proxy on port 8080, and those of the manual on port 8081.
-const twoProxies = `
+// proxies are ways in which people set nginx up. Only the last has the headers of a proxy, as in the manual.
+const proxies = `
 server { listen 8080; location / { proxy_pass http://127.0.0.1:8000; %[1]s } }
-server { listen 8081; location / { proxy_pass http://127.0.0.1:8000; proxy_http_version 1.1; proxy_set_header Host $http_host;
+server { listen 8081; location / { proxy_pass http://127.0.0.1:8000; proxy_http_version 1.1; proxy_set_header Host $http_host; } }
+server { listen 8082; location / { proxy_pass http://127.0.0.1:8000; proxy_http_version 1.1; %[1]s
+  proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection "upgrade"; } }
+server { listen 8083; location / { proxy_pass http://127.0.0.1:8000; proxy_http_version 1.1; proxy_set_header Host $http_host;
   proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Forwarded-Proto $scheme; } }
+`
+
+// tracelessProxy sends what nginx sends by default since 1.29.7. Only its Unix account tells it from a local program.
+const tracelessProxy = `
+server { listen 8084; location / { proxy_pass http://127.0.0.1:8000; proxy_http_version 1.1; proxy_set_header Connection ""; %[1]s } }
 `
 
 // TestNewWikiIsClosed calls every route from another machine: directly, and through nginx on the machine of the node.
@@ -68,8 +76,9 @@ func TestNewWikiIsClosed(t *testing.T) {
 			t.Parallel()
 			network := harness.NewNetwork(t, "server", "other")
 			host := start(network.Node("server"))
-			startNginxIn(t, network.Namespace("server"), host)
-			for _, port := range []string{"8000", "8080", "8081"} {
+			startNginx(t, network.Namespace("server"), "root", proxies, host)
+			startNginx(t, network.Namespace("server"), "www-data", tracelessProxy, host)
+			for _, port := range []string{"8000", "8080", "8081", "8082", "8083", "8084"} {
 				other := stranger{t, network.Namespace("other"), net.JoinHostPort(network.IP("server"), port), host}
 				if got := other.answeredRoutes(secret); slices.ContainsFunc(got, func(r string) bool { return !slices.Contains(publicRoutes, r) }) {
 					t.Errorf("on port %s, got answers from %q, want them only from %q", port, got, publicRoutes)
@@ -79,16 +88,17 @@ func TestNewWikiIsClosed(t *testing.T) {
 	}
 }
 
-// startNginxIn runs twoProxies in a network namespace. A farm needs its host name even from the bare proxy.
-func startNginxIn(t *testing.T, namespace, host string) {
+// startNginx runs servers in a network namespace, under a Unix account. A farm needs its host name even from a bare proxy.
+func startNginx(t *testing.T, namespace, account, servers, host string) {
 	dir, hostHeader := t.TempDir(), ""
 	if host != "" {
 		hostHeader = "proxy_set_header Host " + host + ";"
 	}
 	config := filepath.Join(dir, "config")
-	harness.NoError(t, os.WriteFile(config, fmt.Appendf(nil, aroundNginx, fmt.Sprintf(twoProxies, hostHeader)), 0o600))
-	nginx := harness.Cached(t, "nginx/usr/sbin/nginx")
-	harness.StartProgram(t, exec.Command("ip", "netns", "exec", namespace, nginx, "-p", dir, "-c", config, "-e", "stderr"))
+	harness.NoError(t, os.WriteFile(config, fmt.Appendf(nil, aroundNginx, fmt.Sprintf(servers, hostHeader)), 0o600))
+	harness.StartProgram(t, exec.Command("ip", "netns", "exec", namespace,
+		"setpriv", "--reuid", account, "--inh-caps", "+dac_override", "--ambient-caps", "+dac_override", // for the files of the test
+		harness.Cached(t, "nginx/usr/sbin/nginx"), "-p", dir, "-c", config, "-e", "stderr"))
 }
 
 // stranger calls an address from a network namespace, without credentials.

@@ -136,7 +136,7 @@ var importers = map[string][]string{
 	"golang.org/x/tools":                 {"integration/internal/typecheck", "integration/source"},
 	"go.yaml.in/yaml":                    {"cmd", "integration", "wiki"}, // mkdocs.yml; alert rules; front matter
 	"github.com/fsnotify/fsnotify":       {"wiki", "integration/network"},
-	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "services/runtime", "internal/lib/filesys"},
+	"golang.org/x/sys":                   {"cluster", "integration", "wiki", "services/runtime", "internal/lib/filesys", "internal/lib/webserver"},
 	"pgregory.net/rapid":                 {"storage", "events", "cluster", "wiki", "access"}, // property tests
 	"github.com/chromedp":                {"integration"},                                    // browser tests
 	"github.com/rogpeppe/go-internal":    {"cmd/erwik"},                                      // scripts of the command line

@@ -152,6 +152,8 @@ type Rule struct {
 type Rights struct {
 	Path string `json:"path"`
 	Rule Rule   `json:"rule"` // that governs it
+	// IsDefault is set if no rule is stored there. Rule is then what this node enforces for all but its own machine.
+	IsDefault bool `json:"is_default,omitempty"`
 	// Readers and Writers are the users with the right, after "everyone" if visitors have it too.
 	// Otherwise "the edit token" comes last if the holders of this node's token have it.
 	Readers []string `json:"readers"`

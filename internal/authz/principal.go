@@ -77,6 +77,8 @@ type Credentials struct {
 	Unlocked  bool   // the node has no edit token
 	Locality  Locality
 	ViaProxy  bool // a trusted proxy has sent the request
+	// ViaWebServer is whether the account of a web server on the node's machine has sent it, which may be an undeclared proxy.
+	ViaWebServer bool
 }
 
 // Principal returns the caller in a wiki without accounts, if the node admits it.

@@ -13,7 +13,7 @@ const CodeLogin = "no_token"
 // ErrShutOut is the refusal of a caller that [Principal.IsShutOut].
 var ErrShutOut = api.Refuse(http.StatusUnauthorized, "not_open",
 	"if you run it, become its admin by the link that erwik serve has printed, and invite people; or admit everybody with: erwik serve --open",
-	"this wiki has no accounts yet, so it admits only its own machine, and whoever has its edit token")
+	"this wiki has no accounts yet, and is not open to visitors")
 
 // Deny returns the error for something that p may not do, such as "read this wiki".
 func (p Principal) Deny(format string, args ...any) error {

@@ -30,12 +30,16 @@ func Proxied(r *http.Request) bool {
 }
 
 // isRewritten recognizes a request that has passed a proxy without headers of its own. No browser speaks HTTP/1.0,
-// or asks another host than that of its page and calls that the same origin. nginx asks to close what ends anyway.
+// asks to close its connection, or asks another host than that of its page and calls that the same origin. nginx asks to
+// close what ends anyway, and with the usual lines for WebSockets, it asks for an upgrade to nothing.
 func isRewritten(r *http.Request) bool {
-	if !r.ProtoAtLeast(1, 1) {
-		return strings.HasPrefix(r.UserAgent(), "Mozilla/") || r.Header.Get("Connection") == "close"
-	}
-	if r.Header.Get("Sec-Fetch-Site") != "same-origin" {
+	connection, isOld := r.Header.Get("Connection"), !r.ProtoAtLeast(1, 1)
+	switch {
+	case (isOld || r.Close) && strings.HasPrefix(r.UserAgent(), "Mozilla/"), isOld && connection == "close":
+		return true
+	case strings.EqualFold(connection, "upgrade") && r.Header.Get("Upgrade") == "":
+		return true
+	case r.Header.Get("Sec-Fetch-Site") != "same-origin":
 		return false
 	}
 	page, err := url.Parse(r.Referer())

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/internal/authz"
+	"github.com/erwik/erwik/internal/lib/webserver"
 	"github.com/erwik/erwik/internal/route"
 	"github.com/erwik/erwik/internal/secret/guess"
 	"github.com/erwik/erwik/wiki/limit"
@@ -77,6 +78,7 @@ func bearer(r *http.Request) string {
 // Identify returns the caller of a request.
 func (g *Guard) Identify(r *http.Request) authz.Principal {
 	c := authz.Credentials{Bearer: bearer(r), Unlocked: g.edit == nil, Locality: g.localityOf(r), ViaProxy: r.Context().Value(viaProxy{}) != nil}
+	c.ViaWebServer = c.Locality == authz.Inside && webserver.HasConnected(r.Context())
 	if c.Bearer != "" {
 		c.Operator, c.EditToken = matches(g.operator, c.Bearer), matches(g.edit, c.Bearer)
 	} else if g.edit != nil {

@@ -50,9 +50,26 @@ func (n *Node) RestrictLogins(flags ...string) {
 	})
 }
 
-// AddUser returns the token of a new user.
+// AdmitEveryone lets visitors read and edit, also once the wiki has accounts.
+func (n *Node) AdmitEveryone() *Node {
+	n.T.Helper()
+	n.Restrict("/", "everyone", "everyone")
+	return n
+}
+
+// KeepOpen keeps the first account from closing the wiki, so that a test can go on as a visitor until it sets a rule.
+func (n *Node) KeepOpen() *Node {
+	n.T.Helper()
+	if n.Administer("user", "ls", "--json") == "[]" && !strings.Contains(n.Administer("access", "ls", "--json"), `"folder": "/"`) {
+		n.AdmitEveryone()
+	}
+	return n
+}
+
+// AddUser returns the token of a new user, after [Node.KeepOpen].
 func (n *Node) AddUser(name, role string) string {
 	n.T.Helper()
+	n.KeepOpen()
 	n.Administer("user", "add", name, "--role", role)
 	return n.Administer("user", "token", name)
 }

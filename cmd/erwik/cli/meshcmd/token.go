@@ -48,7 +48,7 @@ the node by --data or --node.`,
 			}
 			address, warning := joinAddress(data)
 			flags := "--join " + address + " --token-file FILE"
-			if a.isOpen(c, data, id) {
+			if a.isOpen(c.Context(), data, id) {
 				flags += " --open"
 				warning += "This node runs with --open, which holds only for itself. One open node opens the pages of all.\n"
 			}
@@ -102,11 +102,9 @@ const statusTime = 2 * time.Second
 
 // isOpen reports whether the node with the ID id and the data directory dir says that it admits everybody because of
 // --open. Without an answer it reports false, so that the advice opens no node by a guess.
-func (a app) isOpen(c *cobra.Command, dir string, id storage.NodeID) bool {
-	if !a.NodeIsNamed(c) {
-		a.UseNodeOf(dir)
-	}
-	ctx, cancel := context.WithTimeout(c.Context(), statusTime)
+func (a app) isOpen(ctx context.Context, dir string, id storage.NodeID) bool {
+	a.UseNodeOf(dir)
+	ctx, cancel := context.WithTimeout(ctx, statusTime)
 	defer cancel()
 	s, _, err := apiclient.Get[api.Status](ctx, &apiclient.Client{URL: a.Node}, "status", nil)
 	return err == nil && s.Node == id && s.Open

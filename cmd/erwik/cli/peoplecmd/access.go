@@ -100,6 +100,9 @@ func checkAccess(c cli.Call) error {
 	for _, link := range rights.GuestLinks {
 		defer fmt.Fprintf(c.Stderr, "note: whoever has the guest link %s can read %s\n", link.ID, link.Page)
 	}
+	if rights.IsDefault {
+		defer fmt.Fprintln(c.Stderr, "note: no rule is set, so this is the default of this node. Each node admits its own machine, and with --open everybody")
+	}
 	if rights.ProxyGroups {
 		defer fmt.Fprintln(c.Stderr, "note: the proxy can put more people into these groups, for one request at a time")
 	}
