@@ -147,6 +147,17 @@ func sampleOf(variable string) string {
 	return first
 }
 
+func TestAgentIsAdmittedLikeItsMachine(t *testing.T) {
+	t.Parallel()
+	operator := startAsOperator(t, Config{})
+	operator.create("Notes", "the door code")
+	const read = `{"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "read", "arguments": {"path": "Notes"}}}`
+	agent := visit{from: "127.0.0.1", header: http.Header{"Accept": {"application/json, text/event-stream"}}}
+	agent.want(t, operator.node, 200, "POST", "/-/mcp", read, "the door code")
+	agent.header.Set("X-Forwarded-For", outsideIP)
+	agent.want(t, operator.node, 401, "POST", "/-/mcp", read)
+}
+
 func TestOthersLearnBothWaysIn(t *testing.T) {
 	t.Parallel()
 	n := startAsOperator(t, Config{}).node

@@ -37,7 +37,7 @@ func Routes(wiki http.Handler, blocks mdblock.Reader, version string) []route.Ro
 		if origin := c.R.Header.Get("Origin"); origin != "" && origin != c.Origin() {
 			return api.Refuse(http.StatusForbidden, "cross_origin", "send no Origin", "the request comes from another site")
 		}
-		direct := inProcess{wiki, c.R}
+		direct := inProcess{wiki, c.R, c.Principal().Locality == authz.Local}
 		if p := c.Host.Principal(direct.request(c.Context(), c.R)); !p.Can(authz.ReadSome) {
 			return p.Deny("read this wiki")
 		}
@@ -58,15 +58,19 @@ func Routes(wiki http.Handler, blocks mdblock.Reader, version string) []route.Ro
 
 // inProcess passes requests to the wiki on behalf of a caller.
 type inProcess struct {
-	wiki   http.Handler
-	caller *http.Request
+	wiki    http.Handler
+	caller  *http.Request
+	isLocal bool // the caller is at the node's machine
 }
 
 // request returns r with the caller's address and token, and with nothing else that identifies anybody.
 func (t inProcess) request(ctx context.Context, r *http.Request) *http.Request {
 	r = r.Clone(ctx)
 	r.RemoteAddr = t.caller.RemoteAddr
-	r.Header = http.Header{"Content-Type": r.Header["Content-Type"], "Authorization": t.caller.Header["Authorization"], "Via": {"1.1 mcp"}}
+	r.Header = http.Header{"Content-Type": r.Header["Content-Type"], "Authorization": t.caller.Header["Authorization"]}
+	if !t.isLocal { // without its own headers, the request of a proxy would pass for local
+		r.Header.Set("Via", "1.1 mcp")
+	}
 	return r
 }
 
