@@ -29,7 +29,7 @@ type process struct {
 // says that it is ready.
 func start(ready bool, name string, args ...string) (*process, error) {
 	cmd := exec.Command(name, args...)
-	cmd.Env = append(os.Environ(), "ERWIK_SECRET=a secret of the benchmark")
+	cmd.Env = append(os.Environ(), "ERWIK_SECRET=a secret of the benchmark", "ERWIK_OPEN=true") // for farms, proxies and far clients
 	var messages bytes.Buffer
 	cmd.Stderr = &messages
 	out, err := cmd.StdoutPipe()

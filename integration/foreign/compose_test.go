@@ -94,7 +94,8 @@ func TestContainers(t *testing.T) {
 	harness.AwaitEqual(t, all...)
 	digest := e1.MustStatus().Digest
 	e.must("docker-compose", "down")
-	e.must("docker-compose", "--file", "integration/foreign/testdata/compose-6f13a3f.yml", "--project-directory", ".", "up", "--detach")
+	e.must("docker-compose", "--file", "integration/foreign/testdata/compose-6f13a3f.yml", "--file", "integration/foreign/testdata/compose-open.yml",
+		"--project-directory", ".", "up", "--detach")
 	e.awaitWell(all)
 	e.awaitHealthy()
 	for _, n := range all {

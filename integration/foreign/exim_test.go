@@ -108,7 +108,7 @@ func TestMailThroughExim(t *testing.T) {
 	e := startExim(t)
 	n := harness.NewNode(t, "e1", "--url", "https://wiki.example", "--mail-from", "wiki@club.example")
 	n.Start("--smtp", "smtp://wiki@127.0.0.1:"+e.port, "--smtp-password-file", harness.SecretFile(t, "wrong password")).AwaitReady()
-	n.Administer("user", "add", "ann", "--role", "editor", "--email", "ann@club.example")
+	n.KeepOpen().Administer("user", "add", "ann", "--role", "editor", "--email", "ann@club.example")
 	n.MustPut("Boat", "text")
 	header := map[string]string{"Content-Type": "application/json"}
 	status, body, err := n.Do("POST", "/-/api/v1/comments/Boat", header, strings.NewReader(`{"text": "@ann 你好", "author": "bob"}`))

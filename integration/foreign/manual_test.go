@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,28 +28,47 @@ func TestManual(t *testing.T) {
 	followManual(t, "../..", nil)
 }
 
-// TestManualOfLastRelease runs the console blocks of the last release with the binary under test. It leaves out only the
+// TestManualOfLastRelease runs the console blocks of the last release with the binary under test. It changes only the
 // commands whose upgrade step the changelog has.
 //
 //suite:long
 func TestManualOfLastRelease(t *testing.T) {
 	t.Parallel()
-	retired := []string{"erwik together"}
+	upgrades := map[string]string{
+		"erwik together":                 "",
+		"erwik farm serve":               "erwik farm serve --open",
+		"erwik import copy --no-history": "erwik import copy --no-history --with-private",
+	}
 	changelog := string(harness.ContentOf(t, "../../CHANGELOG.md"))
 	unreleased, _, _ := strings.Cut(changelog[strings.Index(changelog, "\n## ")+1:], "\n## ")
-	harness.WantText(t, unreleased, retired...)
-	followManual(t, harness.ReleaseSource(t, harness.LastRelease), retired)
+	harness.WantText(t, unreleased, slices.Collect(maps.Keys(upgrades))...)
+	followManual(t, harness.ReleaseSource(t, harness.LastRelease), upgrades)
 }
 
-// followManual follows the guides below the folder root, without the commands that begin with one of retired.
-func followManual(t *testing.T, root string, retired []string) {
+// upgraded returns a command after its upgrade step, or "" if it is gone.
+func upgraded(command string, upgrades map[string]string) string {
+	for begin, replacement := range upgrades {
+		rest, isConcerned := strings.CutPrefix(command, begin)
+		switch {
+		case isConcerned && replacement == "":
+			return ""
+		case isConcerned:
+			return replacement + rest
+		}
+	}
+	return command
+}
+
+// followManual follows the guides below the folder root, after the upgrade steps of the changelog. upgrades maps the
+// beginning of a command to what replaces that, or to "" if the command is gone.
+func followManual(t *testing.T, root string, upgrades map[string]string) {
 	follow := func(name string, files ...string) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			shell := newManualShell(t)
 			for _, file := range files {
 				for _, step := range manualSteps(t, filepath.Join(root, file)) {
-					if !slices.ContainsFunc(retired, func(begin string) bool { return strings.HasPrefix(step.command, begin) }) {
+					if step.command = upgraded(step.command, upgrades); step.command != "" {
 						shell.follow(step)
 					}
 				}

@@ -18,7 +18,7 @@ func TestMCP(t *testing.T) {
 	n := harness.NewNode(t, "e1").Start().AwaitReady()
 	n.MustPut("Vault", "walrus [[Target]]")
 	n.MustPut("Open", "walrus [[Target]]")
-	n.Administer("user", "add", "bot", "--role", "editor")
+	n.KeepOpen().Administer("user", "add", "bot", "--role", "editor")
 	n.Restrict("Vault", "admins", "admins")
 	timing.Eventually(t, "the pages are indexed", func() error {
 		if out, _ := harness.Run("search", "walrus", "--node", "http://"+n.Address); !strings.Contains(out, "Open") {

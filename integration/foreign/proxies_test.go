@@ -49,7 +49,7 @@ func startProxied(t *testing.T, manual, syntax, authAddress string) proxied {
 	port := harness.FreePort(t)
 	n := harness.NewNode(t, "e1", "--url", "https://wiki.example:"+port, "--proxy", "127.0.0.1",
 		"--auth-header", "Remote-User", "--auth-groups-header", "Remote-Groups", "--auth-name-header", "Remote-Name")
-	n.Start().AwaitReady()
+	n.Start().AwaitReady().AdmitEveryone() // the test has the address of the proxy, so it is not local
 	n.MustPut("HR/Pay", "salaries")
 	n.AddUser("hana", "editor")
 	n.Administer("group", "add", "hr", "hana")

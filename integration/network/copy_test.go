@@ -234,6 +234,7 @@ func TestCatchingUpObeysMissedRules(t *testing.T) {
 	fillHistory(e1, func(int) {})
 	e1.MustPut("Open", "the new text\n")
 	e1.MustPut("Board/Minutes", "harmless\n")
+	operateOn(w, e1, "access set / --read everyone --write everyone")
 	operateOn(w, e1, "user add ann --role editor")
 	operateOn(w, e1, "access set Board --read ann --write ann --yes")
 	text := `{"text": "confidential", "base": ["current"]}`

@@ -28,12 +28,12 @@ func TestSatelliteClientUploadsAndDownloads(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			w := harness.NewInternet(t, wan.Ordinary(satellite), "node", "reader")
-			node := w.Node("node")
+			node := w.Node("node", "--open")
 			roots := x509.NewCertPool()
 			if c.scheme == "https" {
 				cert, key := harness.SelfSigned(t)
 				roots.AppendCertsFromPEM(harness.ContentOf(t, cert))
-				node.Args = []string{"--tls-cert", cert, "--tls-key", key}
+				node.Args = append(node.Args, "--tls-cert", cert, "--tls-key", key)
 			}
 			node.Start().AwaitReady()
 			client := &http.Client{Timeout: transferTime, Transport: &http.Transport{
@@ -79,7 +79,7 @@ func requestFromAfar(t *testing.T, client *http.Client, method, url string, body
 func TestSatelliteClientPushesAndClones(t *testing.T) {
 	t.Parallel()
 	w := harness.NewInternet(t, wan.Ordinary(satellite), "node", "reader")
-	node := w.Node("node").Start().AwaitReady()
+	node := w.Node("node", "--open").Start().AwaitReady()
 	node.MustPut("Home", "text\n")
 	harness.AwaitSameMain(t, transferTime, map[string]string{"Home": "text\n"}, node)
 	url := "http://" + w.IP("node") + ":8000/wiki.git"

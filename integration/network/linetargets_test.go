@@ -121,6 +121,7 @@ func shutIn(w *harness.Network, host string) {
 
 // useAccounts adds an admin, and closes a folder.
 func (s *twoSites) useAccounts() {
+	s.near[0].AsOperator("access", "set", "/", "--read", "everyone", "--write", "everyone")
 	s.near[0].AsOperator("user", "add", "root", "--role", "admin")
 	s.token = regexp.MustCompile(`erwu_\S+`).FindString(s.near[0].AsOperator("user", "token", "root"))
 	s.near[0].AwaitOperator("access", "set", "Board", "--read", "users", "--write", "users", "--yes")
