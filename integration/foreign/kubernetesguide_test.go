@@ -171,10 +171,11 @@ func (k *kubernetes) awaitBackups() {
 func (k *kubernetes) install() {
 	k.must(k.guide("Install"))
 	for _, host := range []string{"wiki", "wiki.default", "wiki.default.svc", "wiki.default.svc.cluster.local"} {
-		k.await("curl -sSf -m 5 -o /dev/null http://"+host+":8000/", "")
+		k.await("curl -sS -m 5 http://"+host+":8000/", "has no accounts yet") // and not that the name is foreign
 	}
 	k.await("kubectl exec wiki-0 -- /erwik status --json | jq '.voters | length'", "^3")
 	k.must(`echo closed text | kubectl exec -i wiki-0 -- /erwik page put Staff/Plan -
+		kubectl exec wiki-0 -- /erwik access set / --read everyone --write everyone
 		kubectl exec wiki-0 -- /erwik user add ann --role admin`)
 	k.await("kubectl exec wiki-0 -- /erwik access set Staff --read users --write users --yes", "")
 	k.token = strings.TrimSpace(k.must("kubectl exec wiki-0 -- /erwik user token ann 2>/dev/null"))
