@@ -1,7 +1,6 @@
 package rename
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"path"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/wiki/page"
-	"github.com/erwik/erwik/wiki/page/editkind"
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
@@ -168,20 +166,4 @@ func FolderBeside(readers *scoped.Plan, name page.Name) string {
 		return string(name)
 	}
 	return name.Folder()
-}
-
-// guardSummary gives the default summary to the commits of a step that more people may read than its new name.
-// Readers get that one only if they may read both names. It also marks all commits that have the default summary.
-func (p *plan) guardSummary(step page.Step, name string) {
-	renamed := cmp.Or(p.names[name], p.to)
-	for i := range step {
-		at, _ := page.ShownPath(step[i].Path)
-		isWider := p.readers.Widens(renamed, at)
-		if isWider {
-			step[i].Message = p.defaultSummary()
-		}
-		if isWider || p.Summary == "" {
-			editkind.MarkNamedMove(&step[i])
-		}
-	}
 }

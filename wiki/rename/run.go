@@ -2,7 +2,6 @@ package rename
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -231,27 +230,4 @@ func (p *plan) count() *Result {
 		}
 	}
 	return result
-}
-
-// save saves the steps of some names, and returns the first commit.
-func (p *plan) save(ctx context.Context, kind editkind.Kind, names []string, steps []page.Step) (*storage.Commit, error) {
-	summary := p.Summary
-	if summary == "" {
-		summary = p.defaultSummary()
-	}
-	replan := func(i int) (page.Step, error) {
-		step, err := p.planStep(ctx, names[i])
-		if errors.Is(err, page.ErrNoPage) && len(p.names) > 1 { // a user deleted it
-			return nil, nil
-		}
-		return step, err
-	}
-	return p.wiki.Pages.Move(ctx, kind, p.Author, summary, steps, replan)
-}
-
-func (p *plan) defaultSummary() string {
-	if p.isFile { // bare names would stand for a page or folder
-		return editkind.MoveSummary(page.FilesFolder+p.from, page.FilesFolder+p.to)
-	}
-	return editkind.MoveSummary(p.from, p.to)
 }

@@ -1,0 +1,50 @@
+package rename
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/page/editkind"
+)
+
+// save saves the steps of some names, and returns the first commit.
+func (p *plan) save(ctx context.Context, kind editkind.Kind, names []string, steps []page.Step) (*storage.Commit, error) {
+	summary := p.Summary
+	if summary == "" {
+		summary = p.defaultSummary()
+	}
+	replan := func(i int) (page.Step, error) {
+		step, err := p.planStep(ctx, names[i])
+		if errors.Is(err, page.ErrNoPage) && len(p.names) > 1 { // a user deleted it
+			return nil, nil
+		}
+		return step, err
+	}
+	return p.wiki.Pages.Move(ctx, kind, p.Author, summary, steps, replan)
+}
+
+func (p *plan) defaultSummary() string {
+	if p.isFile { // bare names would stand for a page or folder
+		return editkind.MoveSummary(page.FilesFolder+p.from, page.FilesFolder+p.to)
+	}
+	return editkind.MoveSummary(p.from, p.to)
+}
+
+// guardSummary gives the default summary to the commits of a step that more people may read than its new name.
+// Readers get that one only if they may read both names. It also marks all commits that have the default summary.
+func (p *plan) guardSummary(step page.Step, name string) {
+	renamed := cmp.Or(p.names[name], p.to)
+	for i := range step {
+		at, _ := page.ShownPath(step[i].Path)
+		isWider := p.readers.Widens(renamed, at)
+		if isWider {
+			step[i].Message = p.defaultSummary()
+		}
+		if isWider || p.Summary == "" {
+			editkind.MarkNamedMove(&step[i])
+		}
+	}
+}
