@@ -28,13 +28,8 @@ const maxMissingNames = 3
 
 // openLeaving lets the node ask others what they hold, and answers them.
 func (n *Node) openLeaving() error {
-	life, stop := context.WithCancel(context.Background())
-	n.onClose(func() error {
-		stop()
-		return nil
-	})
-	n.leaving = leave.New(life, leave.Config{
-		Store: n.store, Open: n.member.OpenFastStream, IsSmall: n.lacksRoom, Journals: n.keptJournals,
+	n.leaving = leave.New(leave.Config{
+		Store: n.store, Blobs: n.blobs, Open: n.member.OpenFastStream, IsSmall: n.lacksRoom, Journals: n.keptJournals,
 		Peers: func() []leave.Peer {
 			return api.Map(peersOf(n.member), func(p blob.Peer) leave.Peer {
 				return leave.Peer{Node: p.Node, Name: n.describedName(p.Node), Near: p.Near}
@@ -45,6 +40,7 @@ func (n *Node) openLeaving() error {
 			return name
 		},
 	})
+	n.onClose(n.leaving.Close)
 	return n.member.HandleStream(leave.Stream, n.leaving.Serve)
 }
 
@@ -84,7 +80,7 @@ func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
 		if p.leaving == nil {
 			continue
 		}
-		reliance, err := p.leaving(ctx, result.Current)
+		reliance, err := p.leaving(ctx)
 		if err != nil {
 			return api.Leaving{}, fmt.Errorf("%s: %w", p.name, err)
 		}
@@ -97,6 +93,7 @@ func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
 		Notes:    append([]api.Finding{}, all.Notes...),
 	}
 	if verdict.Safe {
+		n.leaving.NoteYes()
 		verdict.ReliesOn = slices.Compact(slices.Sorted(slices.Values(api.Map(all.On, n.describedName))))
 	}
 	return verdict, nil
@@ -133,17 +130,13 @@ func (n *Node) unheardMembers(inVain []api.Unheard) []api.Unheard {
 	return slices.CompactFunc(all, func(a, b api.Unheard) bool { return a.Name == b.Name })
 }
 
-func (n *Node) blobsLeaving(ctx context.Context, current []storage.NodeID) (api.Reliance, error) {
-	return n.blobs.Reliance(ctx, current, leave.WaitOrCheck)
-}
-
-func (n *Node) volumesLeaving(ctx context.Context, _ []storage.NodeID) (api.Reliance, error) {
+func (n *Node) volumesLeaving(ctx context.Context) (api.Reliance, error) {
 	return n.runtime.Volumes.Reliance(ctx)
 }
 
 // quorumLeaving says what git needs if the voters that stay are no majority. Decisions and pushes are commits, so the
 // node on which the wiki relies has them.
-func (n *Node) quorumLeaving(context.Context, []storage.NodeID) (api.Reliance, error) {
+func (n *Node) quorumLeaving(context.Context) (api.Reliance, error) {
 	status, reachable := n.quorum.Status(), n.member.Reachable()
 	staying := slices.DeleteFunc(slices.Clone(status.Voters), func(id storage.NodeID) bool {
 		return id == n.store.Node() || !slices.Contains(reachable, id)
@@ -164,7 +157,7 @@ func (n *Node) quorumLeaving(context.Context, []storage.NodeID) (api.Reliance, e
 }
 
 // foldersLeaving has only notes, because a synced folder is not the wiki's data, and may stay on the machine.
-func (n *Node) foldersLeaving(context.Context, []storage.NodeID) (result api.Reliance, err error) {
+func (n *Node) foldersLeaving(context.Context) (result api.Reliance, err error) {
 	for _, f := range n.folderStatus() {
 		if f.Waiting+f.OneSide > 0 || f.Postponed || f.Held != "" || f.Failure != "" {
 			result.Notes = append(result.Notes, api.Finding{
@@ -176,7 +169,7 @@ func (n *Node) foldersLeaving(context.Context, []storage.NodeID) (result api.Rel
 	return result, nil
 }
 
-func (n *Node) togetherLeaving(context.Context, []storage.NodeID) (api.Reliance, error) {
+func (n *Node) togetherLeaving(context.Context) (api.Reliance, error) {
 	pages, err := together.UnsavedPages(filepath.Join(n.cfg.Data, together.FolderName))
 	if len(pages) == 0 {
 		return api.Reliance{}, err

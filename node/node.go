@@ -175,7 +175,6 @@ func (n *Node) steps() []func() error {
 	}
 	steps = append(steps,
 		n.openClocks,
-		n.openLeaving,
 		n.openAudit,
 		n.openServices,
 		n.openBrand,
@@ -190,6 +189,7 @@ func (n *Node) steps() []func() error {
 		n.openBroker,
 		n.openRuntime,
 		n.pinBlobs,
+		n.openLeaving,
 		n.openTeam,
 		n.openTogether,
 		n.openArrangement,

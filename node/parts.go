@@ -54,9 +54,9 @@ type part struct {
 	forget func(ctx context.Context) error
 	// noContent says what it stores in place of the content of pages, files and comments.
 	noContent string
-	// leaving says what would be lost with the node's machine, beyond its commits, files and kept messages. current are
-	// the nodes that hold all its commits. A part with entries has either this or expendable.
-	leaving func(ctx context.Context, current []storage.NodeID) (api.Reliance, error)
+	// leaving says what would be lost with the node's machine, beyond its commits, files, objects and kept messages.
+	// A part with entries has either this or expendable.
+	leaving func(ctx context.Context) (api.Reliance, error)
 	// expendable says why the part has nothing to add to that.
 	expendable string
 	// renewals lists its secrets and rights that the thief of a node could use despite a ban.
@@ -126,13 +126,13 @@ func (n *Node) parts() []part {
 			check:    func(ctx context.Context) { n.clocks.Check(ctx) },
 			findings: func() []api.Finding { return n.clocks.Findings() },
 		}, {
-			name:      "blobs",
-			entries:   []string{blobsName},
-			check:     func(ctx context.Context) { n.blobs.Check(ctx) },
-			findings:  func() []api.Finding { return n.blobs.Findings() },
-			backup:    n.backupBlobs,
-			leaving:   n.blobsLeaving,
-			noContent: ofPrograms,
+			name:       "blobs",
+			entries:    []string{blobsName},
+			check:      func(ctx context.Context) { n.blobs.Check(ctx) },
+			findings:   func() []api.Finding { return n.blobs.Findings() },
+			backup:     n.backupBlobs,
+			expendable: "package leave asks for them",
+			noContent:  ofPrograms,
 		}, {
 			name:      "services",
 			entries:   []string{"runtime", volume.FolderName},

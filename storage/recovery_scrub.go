@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/erwik/erwik/storage/format"
 	"github.com/erwik/erwik/storage/recovery"
 )
@@ -255,7 +253,7 @@ func (sc *scrubber) savePosition(p scrubPosition) {
 func (sc *scrubber) step(p *scrubPosition) (ended bool) {
 	if p.arrival == 0 {
 		if p.key == "" {
-			sc.checkManifest(p)
+			sc.begin(p)
 		}
 		sc.checkIndex(p)
 		return false
@@ -272,26 +270,39 @@ func (sc *scrubber) step(p *scrubPosition) (ended bool) {
 	return false
 }
 
-// checkManifest begins a round of the scrub by verifying Pebble's manifest, the file that lists its tables. Damage is
-// counted in p, and requests a repair. Unless the disk is full, it first flushes recent commits to tables, so that the
-// round reads them from the disk instead of from memory.
-func (sc *scrubber) checkManifest(p *scrubPosition) {
-	if sc.dir.checkSpace(0) == nil {
-		if err := sc.db.Flush(); err != nil {
-			sc.log.Warn("flush before scrub", "err", sc.db.wrapError(err))
-		}
+// begin starts a round of the scrub with Pebble's manifest, and counts damage in p. Unless the disk is full, it first
+// flushes recent commits to tables, so that the round reads them from the disk instead of from memory.
+func (sc *scrubber) begin(p *scrubPosition) {
+	if err := sc.flush(); err != nil && !errors.Is(err, ErrDiskFull) {
+		sc.log.Warn("flush before scrub", "err", err)
 	}
-	dir := filepath.Join(sc.dir.path, databaseName)
-	about, err := pebble.Peek(dir, sc.dir.fs)
-	if err != nil || !about.Exists {
-		return // the database has just replaced it
-	}
-	length, err := recovery.CheckManifest(sc.dir.fs, dir, about.ManifestFilename)
+	length, err := sc.checkManifest()
 	p.now.Bytes += uint64(length)
-	if isDamage(err) && !errors.Is(err, os.ErrNotExist) {
+	if isDamage(err) {
 		p.now.Found++
+	}
+}
+
+// flush writes recent commits to tables. On a full disk it returns ErrDiskFull, since Pebble would try without end.
+func (sc *scrubber) flush() error {
+	if err := sc.dir.checkSpace(0); err != nil {
+		return err
+	}
+	return sc.db.wrapError(sc.db.Flush())
+}
+
+// checkManifest verifies Pebble's manifest, the file that lists its tables, and returns its length. Damage requests a
+// repair.
+func (sc *scrubber) checkManifest() (length int64, err error) {
+	dir := filepath.Join(sc.dir.path, databaseName)
+	length, err = recovery.CheckManifest(sc.dir.fs, dir)
+	if errors.Is(err, os.ErrNotExist) { // the database may just have replaced it
+		length, err = recovery.CheckManifest(sc.dir.fs, dir)
+	}
+	if isDamage(err) {
 		sc.db.damage.report(err.Error())
 	}
+	return length, err
 }
 
 // checkIndex looks for damage in the next stretch of the database's keys, skipping the commits and their contents. p is
@@ -334,18 +345,9 @@ func (sc *scrubber) checkIndex(p *scrubPosition) {
 // repair. The result says whether a chunk was checked, which is enough work for one step.
 func (sc *scrubber) checkCommit(p *scrubPosition) (chunk bool) {
 	next := func() { p.arrival, p.chunk = p.arrival+1, 0 }
-	value, err := sc.db.get(arrivalKey(nil, p.arrival))
-	var a arrivalEntry
-	if err == nil {
-		a, err = parseArrival(value)
-	}
-	var r Record
-	if err == nil {
-		r, err = sc.db.checkedRecord(a.hash)
-	}
+	r, m, err := sc.readCommit(p.arrival)
 	if isDamage(err) || errors.Is(err, ErrNotFound) {
 		p.now.Found++
-		sc.db.damage.report(fmt.Sprintf("commit of arrival %d: %v", p.arrival, err))
 	} else if err != nil {
 		sc.log.Error("commit unreadable", "arrival", p.arrival, "err", err)
 	}
@@ -357,46 +359,72 @@ func (sc *scrubber) checkCommit(p *scrubPosition) (chunk bool) {
 		p.now.Commits++
 		p.now.Bytes += uint64(len(r.Content))
 	}
-	if !r.Kind.HasChunks() || a.invalid {
+	if m == nil || int(p.chunk) >= len(m.Chunks) {
 		next()
 		return false
 	}
-	m, err := format.ParseManifest(r.Content)
-	if err != nil || int(p.chunk) >= len(m.Chunks) {
-		next()
-		return false
+	state, size, err := sc.readChunk(r.Hash, m.Chunks[p.chunk])
+	p.now.Bytes += uint64(size)
+	if state == chunkLost {
+		p.now.Found++
 	}
-	sc.checkChunk(p, a.hash, m)
+	if err != nil {
+		sc.log.Error("file chunk unreadable", "err", err)
+	}
 	if p.chunk++; int(p.chunk) >= len(m.Chunks) {
 		next()
 	}
 	return true
 }
 
-// checkChunk verifies one chunk of a file for the daily integrity check. h is the file's commit, m its manifest, and
-// p.chunk the index of the chunk. A vanished or corrupt chunk is counted in p and queued to be fetched again. Its
-// absence is not an error if it has yet to be fetched, or if the file has just been erased.
-func (sc *scrubber) checkChunk(p *scrubPosition, h Hash, m *Manifest) {
-	id := m.Chunks[p.chunk]
+// readCommit verifies the commit of an arrival against its hash. The manifest is nil unless the commit names chunks. A
+// damaged or absent commit requests a repair.
+func (sc *scrubber) readCommit(arrival uint64) (r Record, m *Manifest, err error) {
+	value, err := sc.db.get(arrivalKey(nil, arrival))
+	var a arrivalEntry
+	if err == nil {
+		a, err = parseArrival(value)
+	}
+	if err == nil {
+		r, err = sc.db.checkedRecord(a.hash)
+	}
+	if isDamage(err) || errors.Is(err, ErrNotFound) {
+		sc.db.damage.report(fmt.Sprintf("commit of arrival %d: %v", arrival, err))
+	}
+	if err != nil || !r.Kind.HasChunks() || a.invalid {
+		return r, nil, err
+	}
+	if m, err = format.ParseManifest(r.Content); err != nil { // an erased commit has none
+		return r, nil, nil
+	}
+	return r, m, nil
+}
+
+// chunkState is what the scrub has found out about a chunk.
+type chunkState int
+
+const (
+	chunkLost   chunkState = iota // it was here, and is damaged, unreadable or gone
+	chunkAbsent                   // it has yet to be fetched, or its file has just been erased
+	chunkIntact
+)
+
+// readChunk verifies a chunk of the commit h, and returns its size. A vanished or corrupt chunk is queued to be fetched
+// again. An error means that the chunk is neither readable nor queued.
+func (sc *scrubber) readChunk(h Hash, id ChunkID) (state chunkState, size int64, err error) {
 	c, err := sc.files.openChunk(id)
 	if err == nil {
-		p.now.Bytes += uint64(c.Size)
-		err = c.Close()
-	}
-	if err == nil {
-		return
-	}
-	if lacked, known := sc.files.isMissingChunk(id); known == nil && lacked && errors.Is(err, ErrNotFound) {
-		return // it has not arrived yet
+		return chunkIntact, c.Size, c.Close()
 	}
 	if sc.erased.set.Load().IsStub(h) {
-		return // since it was read
+		return chunkAbsent, 0, nil
 	}
-	p.now.Found++
 	if !errors.Is(err, ErrNotFound) {
-		sc.log.Error("file chunk unreadable", "chunk", id.String(), "err", err)
+		return chunkLost, 0, err
 	}
-	if _, err := sc.files.recheckChunks(h); err != nil {
-		sc.log.Error("check chunks of file", "err", err)
+	if lacked, err := sc.files.isMissingChunk(id); err == nil && lacked {
+		return chunkAbsent, 0, nil
 	}
+	_, err = sc.files.recheckChunks(h)
+	return chunkLost, 0, err
 }

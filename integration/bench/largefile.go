@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"github.com/erwik/erwik/integration/internal/wan"
+	"github.com/erwik/erwik/internal/lib/filesys"
 )
 
 const (
 	largeFileSize   = 1 << 30
 	largeFileMethod = "The file has 1 GiB of random bytes. `erwik file put` uploads it to a new node; the limit is `cp`, `sync` and SHA-256. " +
-		"Then a second node joins and fetches it, and the first one sends a backup and the file. Memory is the peak of the anonymous memory " +
+		"Then a second node joins and fetches it, the first one asks whether it can be removed, and sends a backup and the file. " +
+		"That yes and `sha256sum` both read from the disk. Memory is the peak of the anonymous memory " +
 		"of the larger node, which the same steps with 100 MiB are compared with. The jump is a request for the second half of the file, at a node " +
 		"that is fetching its beginning over a path of the part [internet](#internet). Each figure is one run, unless the upload or the memory misses its target."
 )
@@ -29,7 +31,8 @@ type largeFileBench struct{ *bench }
 // largeFileCost is what the steps with one file took.
 type largeFileCost struct {
 	upload, limit time.Duration
-	memory        float64 // MiB
+	yes, sum      time.Duration // of safe-to-remove, and of sha256sum
+	memory        float64       // MiB
 }
 
 func (b largeFileBench) measure() error {
@@ -60,6 +63,7 @@ func (b largeFileBench) round() ([]row, error) {
 	}
 	return []row{
 		{"upload on loopback", large.upload.Seconds(), "s", "copying and hashing", large.limit.Seconds(), atMost(2)},
+		{"a yes of `safe-to-remove`", large.yes.Seconds(), "s", "`sha256sum`", large.sum.Seconds(), atMost(3)},
 		{"peak memory in upload, transfer, backup and download", large.memory, "MiB", "with 100 MiB", small.memory, atMost(1.3)},
 	}, nil
 }
@@ -94,7 +98,15 @@ func (b largeFileBench) handle(size int) (cost largeFileCost, err error) {
 		return cost, err
 	}
 	cost.upload = time.Since(begin)
-	if fetcher, err = b.fetchAt(filepath.Join(dir, "second"), first); err != nil {
+	askYes := func() error {
+		begin := time.Now()
+		defer func() { cost.yes = time.Since(begin) }()
+		return run(b.erwik, "network", "safe-to-remove", "--wait", "10m", "--node", url, "--data", data)
+	}
+	if fetcher, err = b.fetchAt(filepath.Join(dir, "second"), first, askYes); err != nil {
+		return cost, err
+	}
+	if cost.sum, err = sumFromDisk(filepath.Join(source, photoName(0))); err != nil {
 		return cost, err
 	}
 	if err := run(b.erwik, "backup", filepath.Join(dir, "backup"), "--node", url, "--data", data); err != nil {
@@ -112,8 +124,8 @@ func (b largeFileBench) serve(data string, flags ...string) (*process, error) {
 	return start(true, b.erwik, append(args, flags...)...)
 }
 
-// fetchAt lets a new node with the directory data copy the file of holder, and returns its peak memory.
-func (b largeFileBench) fetchAt(data string, holder *process) (memory int64, err error) {
+// fetchAt lets a new node with the directory data copy the file of holder, calls then, and returns the node's peak memory.
+func (b largeFileBench) fetchAt(data string, holder *process, then func() error) (memory int64, err error) {
 	node, err := b.serve(data, "--join", holder.address)
 	if err != nil {
 		return 0, err
@@ -127,7 +139,26 @@ func (b largeFileBench) fetchAt(data string, holder *process) (memory int64, err
 		}
 		return err
 	})
+	if err == nil {
+		err = then()
+	}
 	return peak(), err
+}
+
+// sumFromDisk returns how long sha256sum takes for a file that is not in memory, as the chunks of a yes are not.
+func sumFromDisk(path string) (time.Duration, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return 0, err
+	}
+	defer file.Close()
+	if err := file.Sync(); err != nil {
+		return 0, err
+	}
+	filesys.Uncache(file.Fd())
+	begin := time.Now()
+	err = run("sha256sum", path)
+	return time.Since(begin), err
 }
 
 // jump returns the time until the first byte from the middle of a file that has been arriving for a few seconds.

@@ -27,6 +27,7 @@ const (
 	OnlyHereVolume   = "volume"
 	OnlyHereUploads  = "uploads"
 	OnlyHereUnsaved  = "unsaved text"
+	OnlyHereUnread   = "unchecked data" // another node is still reading its copy
 )
 
 // MaxOnlyHereNames bounds [OnlyHere].Names.

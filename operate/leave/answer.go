@@ -1,6 +1,7 @@
 package leave
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,21 +20,19 @@ import (
 const entryBytes = 68
 
 // Serve answers the question of another node, and closes the stream.
-func (s *Service) Serve(_ storage.NodeID, stream net.Conn) {
-	_ = rpc.Handle(s.life, stream, rpc.Limits{Time: longTime}, s.respond) // the other node notices a failure
-}
-
-// respond tells the other node of a failure, too, since its operator must know why this node does not count.
-func (s *Service) respond(ctx context.Context, q question) (answer, error) {
-	a, err := s.answer(ctx, q)
-	if err != nil {
-		return answer{Error: err.Error()}, nil
+func (s *Service) Serve(from storage.NodeID, stream net.Conn) {
+	respond := func(ctx context.Context, q question) (answer, error) {
+		a, err := s.answer(ctx, from, q)
+		if err != nil { // the other node's operator must know why this one does not count
+			return answer{Error: err.Error()}, nil
+		}
+		return a, nil
 	}
-	return a, nil
+	_ = rpc.Handle(s.work.Context(), stream, rpc.Limits{Time: longTime, MaxLine: maxLine}, respond) // the other node notices a failure
 }
 
 // answer looks at the commits first: the list of missing chunks covers only the commits that were there before it.
-func (s *Service) answer(ctx context.Context, q question) (a answer, err error) {
+func (s *Service) answer(ctx context.Context, from storage.NodeID, q question) (a answer, err error) {
 	select {
 	case s.answering <- struct{}{}:
 		defer func() { <-s.answering }()
@@ -41,27 +40,38 @@ func (s *Service) answer(ctx context.Context, q question) (a answer, err error) 
 		return a, errors.New("too many nodes ask at once")
 	}
 	store := s.cfg.Store
-	if err := store.Failed(); err != nil {
-		return a, fmt.Errorf("a write to its disk has failed: %w", err)
-	}
-	if damage := store.Damage(); damage.What != "" {
-		return a, errors.New("its database is damaged: " + damage.What)
+	if err := checkStore(store); err != nil {
+		return a, err
 	}
 	if a.Lacks, err = countLacks(store, q.Ends); err != nil {
 		return a, err
 	}
-	if q.Verify {
-		if err := recheckChunks(ctx, store); err != nil {
-			return a, err
-		}
-		a.Verified = true
+	list := func() (err error) {
+		a.Missing, a.Whole, err = listMissing(store, min(q.ListBytes, nearList))
+		return err
 	}
-	if a.Missing, a.Whole, err = listMissing(store, min(q.ListBytes, nearList)); err != nil {
+	if q.asksToRead() {
+		a.Read, err = s.read(ctx, from, q, list)
+	} else {
+		err = list()
+	}
+	if err := cmp.Or(checkStore(store), err); err != nil { // anybody may have met damage meanwhile
 		return a, err
 	}
+	a.Verified = q.Verify && !a.isReading()
 	a.Small = s.cfg.IsSmall()
 	a.Journals, err = s.intactJournals(q.Journals)
 	return a, err
+}
+
+func checkStore(store *storage.Store) error {
+	if err := store.Failed(); err != nil {
+		return fmt.Errorf("a write to its disk has failed: %w", err)
+	}
+	if damage := store.Damage(); damage.What != "" {
+		return errors.New("its database is damaged: " + damage.What)
+	}
+	return nil
 }
 
 // countLacks compares hashes, because a log that has forked has two commits with one sequence.
@@ -77,48 +87,6 @@ func countLacks(store *storage.Store, ends []logEnd) ([]uint64, error) {
 		}
 	}
 	return lacks, nil
-}
-
-// recheckChunks has the store list as missing the chunks that have vanished from the disk unnoticed, as with a folder
-// that is no longer mounted, or were cut short, as by a copy that broke off. It hashes no other chunk: each was verified
-// when it arrived, and the store's scrub does so daily.
-func recheckChunks(ctx context.Context, store *storage.Store) error {
-	var affected []storage.Hash
-	hasChunks := func(c *storage.Commit) bool { return c.Kind.HasChunks() }
-	err := store.Scan(ctx, hasChunks, func(r storage.Revision, content []byte) error {
-		manifest, err := storage.ParseManifest(content)
-		if err == nil && hasLostChunks(store, manifest) { // an erased commit has no manifest
-			affected = append(affected, r.Hash)
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	for _, commit := range affected {
-		if _, err := store.RecheckChunks(commit); err != nil {
-			return fmt.Errorf("files have vanished from its disk: %w", err)
-		}
-	}
-	return ctx.Err()
-}
-
-// hasLostChunks reports whether a chunk of a file is neither on the disk nor listed as missing. It has the store put
-// those of a wrong size aside.
-func hasLostChunks(store *storage.Store, manifest *storage.Manifest) (lost bool) {
-	for i, id := range manifest.Chunks {
-		_, size, err := store.ReadChunkAt(id, storage.MaxChunk, nil) // behind its end, so this reads nothing
-		if err == nil && size == int64(manifest.ChunkSize(i)) {
-			continue
-		}
-		if chunk, err := store.OpenChunk(id); err == nil { // the manifest is wrong
-			chunk.Close()
-			continue
-		}
-		_, err = store.FindMissingChunk(id)
-		lost = lost || err != nil
-	}
-	return lost
 }
 
 // listMissing returns the missing chunks, the newest first, as far as they fit into about room bytes.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/words"
+	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -28,6 +29,7 @@ const (
 // stock is what this node holds at one moment.
 type stock struct {
 	ends     []logEnd
+	objects  []blob.ID
 	journals []Journal
 }
 
@@ -39,6 +41,9 @@ func (s *Service) takeStock() (own stock, err error) {
 	}
 	for log, at := range vector {
 		own.ends = append(own.ends, logEnd{Log: log, Sequence: at.Sequence, Tip: at.Tip})
+	}
+	if own.objects, err = s.cfg.Blobs.Held(); err != nil {
+		return own, err
 	}
 	journals, err := s.cfg.Journals()
 	own.journals = slices.DeleteFunc(journals, func(j Journal) bool { return j.Messages == 0 })
@@ -86,7 +91,7 @@ func (s *Service) owedTo(r reply) (o owed) {
 
 // holdsAll reports whether a node could take the place of this one. It may lack what this one lacks, too.
 func (s *Service) holdsAll(r reply) bool {
-	return r.err == nil && !r.Small && r.Whole && r.lackedCommits() == 0 && s.owedTo(r).revisions == 0
+	return r.isCurrent() && !r.Small && r.Whole && s.owedTo(r).revisions == 0
 }
 
 // judgeWiki relies on a node that holds all, or else lists what the most promising one lacks.
@@ -95,6 +100,9 @@ func (s *Service) judgeWiki(own stock, answers []reply) (result api.Reliance, er
 		if r.Verified && s.holdsAll(r) {
 			return api.Reliance{On: []storage.NodeID{r.peer.Node}}, nil
 		}
+	}
+	if slices.ContainsFunc(answers, func(r reply) bool { return r.isReading() && s.holdsAll(r) }) {
+		return result, nil // Check says that it reads
 	}
 	if len(answers) == 0 {
 		return s.unconfirmed()
@@ -111,6 +119,15 @@ func (s *Service) judgeWiki(own stock, answers []reply) (result api.Reliance, er
 		result.OnlyHere = append(result.OnlyHere, lackedFiles(o, best))
 	}
 	return result, nil
+}
+
+// unread describes a node that is still reading its copy.
+func unread(r reply) api.OnlyHere {
+	text := r.peer.Name + " is reading its copy, to see that it is intact"
+	if r.Read.Left >= 1<<20 {
+		text += "; " + words.Size(uint64(r.Read.Left)) + " to go"
+	}
+	return api.OnlyHere{Kind: api.OnlyHereUnread, Bytes: r.Read.Left, Text: text, Do: Wait, Passes: true}
 }
 
 // compareAnswers puts first the node that is likely to hold all soonest.

@@ -1,22 +1,29 @@
-// Package leave finds out whether other nodes hold the commits, the files and the kept messages of this one, so that its
-// machine can be wiped.
+// Package leave finds out whether other nodes hold the commits, the files, the objects and the kept messages of this one, so
+// that its machine can be wiped.
 //
-// It asks them when the operator asks, and remembers nothing: a count of copies would be wrong after any partition or
+// It asks them when the operator asks, and stores nothing: a count of copies would be wrong after any partition or
 // restore. A question names the ends of this node's logs. The other node first looks whether it holds those, and then
 // lists the chunks that it lacks. So a chunk of this node that is not in the list is on that node's disk.
 //
 // One node that is not small must hold all commits and chunks of this one, because only such a node can rebuild the wiki
-// and carry git on. Kept messages may be spread over several.
+// and carry git on. Kept messages and objects may be spread over several.
+//
+// A copy counts only after its node has read it from the disk. That may take hours, so it goes on between questions, and
+// each yes uses it up: see reading.go.
 package leave
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/task"
 	"github.com/erwik/erwik/internal/rpc"
+	"github.com/erwik/erwik/internal/state/blob"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -44,6 +51,7 @@ type Peer struct {
 // Config configures a [Service].
 type Config struct {
 	Store *storage.Store
+	Blobs *blob.Store
 	// Peers returns the other nodes, the nearest first.
 	Peers func() []Peer
 	Open  rpc.OpenFunc
@@ -55,23 +63,46 @@ type Config struct {
 	NameOfPath func(path string) string
 }
 
-// Service asks other nodes, and answers them. It has no goroutine of its own, and is safe for concurrent use.
+// Service asks other nodes, and answers them. It is safe for concurrent use.
 type Service struct {
 	cfg       Config
-	life      context.Context
+	work      *task.Group
 	answering chan struct{}
+	readings  *readings // for other nodes
+
+	mu      sync.Mutex
+	reading string // the name of what others read for this node
 }
 
-// New returns a service that answers until life ends.
-func New(life context.Context, cfg Config) *Service {
-	return &Service{cfg: cfg, life: life, answering: make(chan struct{}, maxAnswering)}
+// New returns a service that answers until it is closed.
+func New(cfg Config) *Service {
+	work := task.NewGroup(context.Background())
+	newReader := func() reader { return newDiskReader(cfg.Store, cfg.Blobs) }
+	return &Service{
+		cfg: cfg, work: work, answering: make(chan struct{}, maxAnswering),
+		readings: &readings{work: work, newReader: newReader, byNode: map[storage.NodeID]*reading{}}, reading: rand.Text(),
+	}
+}
+
+// Close ends all reading, and waits for that.
+func (s *Service) Close() error { return s.work.Close() }
+
+// NoteYes tells the service that the operator has got a yes. The next one needs all to be read again.
+func (s *Service) NoteYes() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.reading = rand.Text()
+}
+
+func (s *Service) readingName() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.reading
 }
 
 // Result is what the other nodes have said.
 type Result struct {
 	api.Reliance
-	// Current are the nodes that hold all commits of this one, and so know what else the wiki needs to keep.
-	Current []storage.NodeID
 	// Unheard are the peers that were asked in vain.
 	Unheard []api.Unheard
 }
@@ -83,6 +114,9 @@ type reply struct {
 	err error
 }
 
+// isCurrent reports whether the node holds all commits of this one, and so knows what else the wiki needs to keep.
+func (r reply) isCurrent() bool { return r.err == nil && r.lackedCommits() == 0 }
+
 // Check asks the other nodes for what this one holds now. Its error is about this node's own disk.
 func (s *Service) Check(ctx context.Context) (Result, error) {
 	own, err := s.takeStock()
@@ -90,7 +124,7 @@ func (s *Service) Check(ctx context.Context) (Result, error) {
 		return Result{}, err
 	}
 	replies := s.askPeers(ctx, own.question())
-	s.verifyHolder(ctx, own.question(), replies)
+	objects := s.verify(ctx, own, replies)
 	if err := ctx.Err(); err != nil {
 		return Result{}, err
 	}
@@ -103,12 +137,13 @@ func (s *Service) Check(ctx context.Context) (Result, error) {
 			continue
 		}
 		answers = append(answers, r)
-		if r.lackedCommits() == 0 {
-			result.Current = append(result.Current, r.peer.Node)
+		if r.isReading() {
+			result.OnlyHere = append(result.OnlyHere, unread(r))
 		}
 	}
 	wiki, err := s.judgeWiki(own, answers)
 	result.Add(wiki)
+	result.Add(s.judgeObjects(objects))
 	result.Add(judgeMessages(own.journals, answers))
 	return result, err
 }
@@ -129,24 +164,38 @@ func (s *Service) askPeers(ctx context.Context, q question) []reply {
 	return replies
 }
 
-// verifyHolder asks again where all seems to be, until one such node has found it on its disk, too. It replaces those
-// replies. The first question leaves that work out, because an operator who waits repeats it many times.
-func (s *Service) verifyHolder(ctx context.Context, q question, replies []reply) {
-	q.Verify = true
-	for i, r := range replies {
-		if !s.holdsAll(r) {
+// verify asks again where all seems to be, until one such node has read it or is reading it. Then it asks for the objects
+// that are left. It replaces those replies. The first question leaves that work out, because it would be in vain at a
+// node that is still copying.
+func (s *Service) verify(ctx context.Context, own stock, replies []reply) objectSearch {
+	objects := objectSearch{left: own.objects}
+	asked := make([]bool, len(replies))
+	askAgain := func(i int, verify bool) {
+		q := own.question()
+		q.Reading, q.Verify, q.Objects = s.readingName(), verify, objects.left
+		replies[i], asked[i] = s.ask(ctx, replies[i].peer, q), true
+		objects.note(replies[i])
+	}
+	for i := range replies {
+		if !s.holdsAll(replies[i]) {
 			continue
 		}
-		replies[i] = s.ask(ctx, r.peer, q)
+		askAgain(i, true)
 		if s.holdsAll(replies[i]) {
-			return
+			break
 		}
 	}
+	for i, r := range replies {
+		if !asked[i] && r.isCurrent() && len(objects.left) > 0 && !objects.isBeingRead {
+			askAgain(i, false)
+		}
+	}
+	return objects
 }
 
 func (s *Service) ask(ctx context.Context, peer Peer, q question) reply {
 	limit := quickTime
-	if q.Verify || len(q.Journals) > 0 || !peer.Near {
+	if q.asksToRead() || len(q.Journals) > 0 || !peer.Near {
 		limit = longTime
 	}
 	q.ListBytes = farList

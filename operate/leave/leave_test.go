@@ -11,17 +11,21 @@ import (
 
 func TestAnswerMustFitQuestion(t *testing.T) {
 	q := question{Ends: []logEnd{{Sequence: 3}}, Verify: true}
+	done := &progress{Done: true}
 	withChunk := func(chunk missingChunk) answer {
-		return answer{Lacks: []uint64{0}, Verified: true, Missing: []missingFile{{Chunks: []missingChunk{chunk}}}}
+		return answer{Lacks: []uint64{0}, Verified: true, Read: done, Missing: []missingFile{{Chunks: []missingChunk{chunk}}}}
 	}
 	if err := withChunk(missingChunk{ID: make([]byte, 32), Size: 1}).check(q); err != nil {
 		t.Errorf("a good answer: %v", err)
 	}
 	for name, a := range map[string]answer{
 		"empty":          {},
-		"an error":       {Lacks: []uint64{0}, Verified: true, Error: "disk"},
-		"not verified":   {Lacks: []uint64{0}},
-		"lacks too much": {Lacks: []uint64{4}, Verified: true},
+		"an error":       {Lacks: []uint64{0}, Verified: true, Read: done, Error: "disk"},
+		"not verified":   {Lacks: []uint64{0}, Read: done},
+		"only sizes":     {Lacks: []uint64{0}, Verified: true},
+		"still reading":  {Lacks: []uint64{0}, Verified: true, Read: &progress{}},
+		"other object":   {Lacks: []uint64{0}, Verified: true, Read: &progress{Done: true, Lacks: []int{0}}},
+		"lacks too much": {Lacks: []uint64{4}, Verified: true, Read: done},
 		"short ID":       withChunk(missingChunk{ID: []byte{1}}),
 		"huge chunk":     withChunk(missingChunk{ID: make([]byte, 32), Size: storage.MaxChunk + 1}),
 	} {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/storage/datadir"
 	"github.com/erwik/erwik/storage/format"
 )
@@ -46,6 +47,14 @@ func (d *Dir) Read(id ID) (*File, error) {
 		return nil, d.quarantine(id, err)
 	}
 	return nil, fmt.Errorf("read chunk %s: %w", id, err)
+}
+
+// Uncache makes the next read of a chunk come from the disk, as far as the system allows. That read reports any error.
+func (d *Dir) Uncache(id ID) {
+	if file, _, err := d.open(id); err == nil {
+		filesys.Uncache(file.Fd())
+		file.Close()
+	}
 }
 
 // quarantine moves a damaged chunk away. It replaces an older one of the same name.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -56,7 +57,15 @@ func checkEdits(fs vfs.FS, dir, path string) error {
 
 // CheckManifest reads the manifest of an open database, up to its last sync. It
 // returns the number of bytes read.
-func CheckManifest(fs vfs.FS, dir, path string) (int64, error) {
+func CheckManifest(fs vfs.FS, dir string) (int64, error) {
+	about, err := pebble.Peek(dir, fs)
+	if err != nil {
+		return 0, err
+	}
+	if !about.Exists {
+		return 0, fmt.Errorf("the name of the manifest in %s: %w", dir, os.ErrNotExist)
+	}
+	path := about.ManifestFilename
 	lengths := readManifestLengths(fs, dir) // before the edits, which may grow
 	end, _, err := readEdits(fs, path)
 	if err != nil {

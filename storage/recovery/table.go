@@ -1,13 +1,20 @@
 package recovery
 
 import (
+	"context"
 	"encoding/binary"
+	"errors"
+	"fmt"
 	"hash/crc32"
 	"strings"
 
 	cockroach "github.com/cockroachdb/errors"
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/erwik/erwik/internal/lib/filesys"
 )
 
 const (
@@ -33,6 +40,32 @@ func openTable(fs vfs.FS, path string, opts ...vfs.OpenOption) (vfs.File, error)
 		return nil, err
 	}
 	return &tableFile{f, path}, nil
+}
+
+// CheckTable reads all blocks of a table from the disk, and verifies their checksums.
+func CheckTable(fs vfs.FS, path string) (err error) {
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("table %s: %w", path, err)
+		}
+	}()
+	f, err := openTable(fs, path)
+	if err != nil {
+		return err
+	}
+	filesys.Uncache(f.Fd())
+	readable, err := sstable.NewSimpleReadable(f)
+	if err != nil {
+		return errors.Join(err, f.Close())
+	}
+	var options pebble.Options
+	options.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // so that the reader knows the blocks of filters
+	options.EnsureDefaults()
+	reader, err := sstable.NewReader(context.Background(), readable, options.MakeReaderOptions())
+	if err != nil {
+		return errors.Join(err, f.Close())
+	}
+	return errors.Join(reader.ValidateBlockChecksums(), reader.Close())
 }
 
 // ReadAt reads one block, or a part of the table that is no block.

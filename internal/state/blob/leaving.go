@@ -1,56 +1,76 @@
 package blob
 
 import (
-	"context"
+	"errors"
+	"io/fs"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/filesys"
 	"github.com/erwik/erwik/internal/lib/words"
 )
 
-// Reliance says which pinned blobs would be lost with this node. It asks the nodes in current, which hold all commits of
-// this one: any other may not know a pin, and would evict the blob. wait is the advice for blobs that are being copied.
-func (s *Store) Reliance(ctx context.Context, current []Node, wait string) (result api.Reliance, err error) {
-	left, err := s.pinnedHere()
-	if err != nil {
-		return result, err
-	}
-	peers := slices.DeleteFunc(s.cfg.Mesh.Peers(), func(p Peer) bool { return !slices.Contains(current, p.Node) })
-	for _, peer := range peers {
-		if len(left) == 0 || !s.list(ctx, peer) {
-			continue
-		}
-		before := len(left)
-		maps.DeleteFunc(left, func(id ID, _ []Pin) bool {
-			holders, _ := s.holdings.find(id, []Peer{peer}, time.Time{})
-			return len(holders) > 0
-		})
-		if len(left) < before {
-			result.On = append(result.On, peer.Node)
-		}
-	}
-	if len(left) == 0 {
-		return result, nil
-	}
-	s.recheck(left)
+// This file has both sides of the question whether a node can be wiped.
 
-	var names []string
-	for _, pins := range left {
-		names = append(names, api.Map(pins, func(pin Pin) string { return pin.Kind + " " + pin.Name })...)
+// Held returns the pinned blobs on this node's disk, in order.
+func (s *Store) Held() ([]ID, error) {
+	pinned, err := s.pinnedHere()
+	return slices.Sorted(maps.Keys(pinned)), err
+}
+
+// Size returns the length of this node's copy of a blob, or 0.
+func (s *Store) Size(id ID) int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if f := s.files[id]; f != nil {
+		return f.size
 	}
+	return 0
+}
+
+// ReadBack reads this node's copy of a blob from the disk, and reports whether there is an intact one. A damaged copy is
+// set aside, and Run replaces it.
+func (s *Store) ReadBack(id ID) (intact bool, err error) {
+	if file, _, err := s.openUnverified(id); err == nil {
+		filesys.Uncache(file.Fd())
+		file.Close()
+	}
+	file, _, err := s.openLocal(id)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errDamaged) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	return true, file.Close()
+}
+
+// Unconfirmed describes blobs of this node that no other has confirmed, and has Run copy them. The nodes in lacking have
+// said that they have none of them. wait is the advice for blobs that are being copied.
+func (s *Store) Unconfirmed(ids []ID, lacking []Node, wait string) api.OnlyHere {
+	peers := slices.DeleteFunc(s.cfg.Mesh.Peers(), func(p Peer) bool { return !slices.Contains(lacking, p.Node) })
+	var names []string
+	for _, id := range ids {
+		pins, _ := s.describe(id)
+		names = append(names, api.Map(pins, func(pin Pin) string { return pin.Kind + " " + pin.Name })...)
+		for _, peer := range peers { // the repair may have counted a copy that is lost since
+			s.holdings.remove(peer, id)
+		}
+		s.touch(id)
+	}
+	s.Wake()
+
 	names = slices.Compact(slices.Sorted(slices.Values(names)))
 	line := api.OnlyHere{
-		Kind: api.OnlyHereObjects, Count: uint64(len(left)), Names: api.SomeNames(names),
+		Kind: api.OnlyHereObjects, Count: uint64(len(ids)), Names: api.SomeNames(names),
 		Text: "no other node has confirmed " + words.List(names),
 		Do:   wait, Passes: true,
 	}
 	if len(peers) > 0 && len(nearOnes(peers)) == 0 {
 		line.Do, line.Passes = "no object crosses a slow line unasked; "+copyRemedy, false
 	}
-	result.OnlyHere = append(result.OnlyHere, line)
-	return result, nil
+	return line
 }
 
 // pinnedHere returns the pins of the blobs on this node's disk.
@@ -68,12 +88,4 @@ func (s *Store) pinnedHere() (map[ID][]Pin, error) {
 		}
 	}
 	return pinned, err
-}
-
-// recheck has the repair look at blobs again. It may have counted a copy that the other node has lost since.
-func (s *Store) recheck(blobs map[ID][]Pin) {
-	for id := range blobs {
-		s.touch(id)
-	}
-	s.Wake()
 }

@@ -34,10 +34,11 @@ func (a app) networkSafeToRemove() *cobra.Command {
 	c := a.AsClientOf(credential.Doctor, &cobra.Command{
 		Use: "safe-to-remove", Short: "Say whether this node's machine can be wiped; exit status 1 if not", Args: cobra.NoArgs,
 		Long: `Ask the other nodes whether they have all that this one has: saves, files, objects, kept
-messages and volumes. Run it at the node that is to leave, while that runs. It changes nothing.
+messages and volumes. Run it at the node that is to leave, while that runs.
 
-The exit status is 0 only if other nodes have confirmed all of it just now. A backup does
-not count, nor does a node that is away, nor a small one for files.
+The exit status is 0 only if other nodes have just read an intact copy of all of it. In a large
+wiki that goes on after a no; --wait shows its progress. What is damaged there is copied again.
+A backup does not count, nor does a node that is away, nor a small one for files.
 A yes names the nodes that it relies on, and does not cover later saves: stop the writers first.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if wait < 0 {
