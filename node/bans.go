@@ -24,8 +24,10 @@ func (n *Node) noteSecret() error {
 // bansPart reports what is left to do after a ban. Its renewals are the secrets among this node's settings.
 func (n *Node) bansPart() part {
 	return part{
-		name:     "bans",
-		findings: func() []api.Finding { return n.bans().Findings() },
+		name:      "bans",
+		stores:    []stored{inDatabase(ofThisNode, "shared-secret/")},
+		noContent: "times",
+		findings:  func() []api.Finding { return n.bans().Findings() },
 		renewals: func(e storage.BanExposure) ([]api.Renewal, error) {
 			all := n.bans().Renewals(e)
 			if n.cfg.EditToken != "" {

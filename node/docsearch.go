@@ -49,7 +49,7 @@ func (n *Node) startDocuments() error {
 }
 
 func (n *Node) documentsPart() part {
-	p := part{name: "documents", entries: []string{documentsName}, expendable: derived}
+	p := part{name: "documents", stores: []stored{inDirectory(derived, documentsName)}}
 	if n.documents == nil {
 		p.forget = func(context.Context) error { return os.RemoveAll(n.documentsDir()) }
 		return p

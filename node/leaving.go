@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
@@ -68,14 +69,10 @@ func (n *Node) leavingRoute() route.Route {
 	}
 }
 
-// checkLeaving asks the other nodes for the commits, files and messages, and then each part for the rest.
+// checkLeaving asks each part, and then the other nodes for the commits, files and messages. In that order, an upload or
+// a synced file that its part no longer names is a commit by the time that the logs are read.
 func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
-	all := n.runningUploads() // first, since one that ends is a commit by the time that the logs are read
-	result, err := n.leaving.Check(ctx)
-	if err != nil {
-		return api.Leaving{}, err
-	}
-	all.Add(result.Reliance)
+	ofParts := n.runningUploads()
 	for _, p := range n.parts() {
 		if p.leaving == nil {
 			continue
@@ -84,8 +81,14 @@ func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
 		if err != nil {
 			return api.Leaving{}, fmt.Errorf("%s: %w", p.name, err)
 		}
-		all.Add(reliance)
+		ofParts.Add(reliance)
 	}
+	result, err := n.leaving.Check(ctx)
+	if err != nil {
+		return api.Leaving{}, err
+	}
+	all := result.Reliance
+	all.Add(ofParts)
 	verdict := api.Leaving{
 		Node: n.store.Node(), Name: n.describedName(n.store.Node()), Safe: len(all.OnlyHere) == 0, ReliesOn: []string{},
 		OnlyHere: append([]api.OnlyHere{}, all.OnlyHere...),
@@ -94,6 +97,7 @@ func (n *Node) checkLeaving(ctx context.Context) (api.Leaving, error) {
 	}
 	if verdict.Safe {
 		n.leaving.NoteYes()
+		verdict.Notes = append(verdict.Notes, n.bans().RecentAmong(all.On, time.Now())...)
 		verdict.ReliesOn = slices.Compact(slices.Sorted(slices.Values(api.Map(all.On, n.describedName))))
 	}
 	return verdict, nil
@@ -156,17 +160,20 @@ func (n *Node) quorumLeaving(context.Context) (api.Reliance, error) {
 	return api.Reliance{Notes: []api.Finding{note}}, nil
 }
 
-// foldersLeaving has only notes, because a synced folder is not the wiki's data, and may stay on the machine.
-func (n *Node) foldersLeaving(context.Context) (result api.Reliance, err error) {
-	for _, f := range n.folderStatus() {
-		if f.Waiting+f.OneSide > 0 || f.Postponed || f.Held != "" || f.Failure != "" {
-			result.Notes = append(result.Notes, api.Finding{
-				Level: api.LevelNote, About: "folder " + f.Name, Text: "it may have files or changes that are not in the wiki",
-				Do: "see  erwik doctor  and copy the folder before you wipe the machine",
-			})
+func (n *Node) foldersLeaving(ctx context.Context) (result api.Reliance, err error) {
+	for _, f := range n.folders {
+		lines, err := f.OnlyHere(ctx, leave.WaitOrCheck)
+		if err != nil {
+			return result, err
 		}
+		result.OnlyHere = append(result.OnlyHere, lines...)
 	}
 	return result, nil
+}
+
+func (n *Node) notificationsLeaving(ctx context.Context) (api.Reliance, error) {
+	lines, err := n.team.sender.OnlyHere(ctx, leave.Wait)
+	return api.Reliance{OnlyHere: lines}, err
 }
 
 func (n *Node) togetherLeaving(context.Context) (api.Reliance, error) {

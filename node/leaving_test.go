@@ -203,3 +203,17 @@ func TestLeavingIsAskedByThoseWhoReadAll(t *testing.T) {
 	operator.restrict("Staff", "bob", "bob")
 	editor.want(403, "GET", "network/safe-to-remove", "")
 }
+
+func TestYesNamesARecentBan(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		m := newThinMesh(t)
+		laptop := m.start(Config{Name: "laptop"})
+		server := m.start(Config{Name: "server"}, laptop)
+		office := m.start(Config{Name: "office"}, laptop)
+		laptop.await(headerPath, "3 of 3 nodes in sync")
+		laptop.want(200, "POST", "network/ban", fmt.Sprintf(`{"node": "%s"}`, server.node.store.Node()))
+		if verdict := office.awaitLeaving("server was banned by laptop"); !slices.Equal(verdict.ReliesOn, []string{"laptop"}) {
+			t.Errorf("got %+v, want a yes that relies on laptop", verdict)
+		}
+	})
+}

@@ -23,6 +23,7 @@ func start(t testing.TB, cfg Config) *Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
+		wantStatesClaimed(t, n)
 		if err := n.Close(); err != nil {
 			t.Error(err)
 		}

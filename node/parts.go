@@ -41,8 +41,8 @@ const thumbnailsName = "thumbnails"
 // to doctor, the metrics, backups and erasures. All fields but the name are optional.
 type part struct {
 	name string
-	// entries are the files and folders of the data directory that belong to it.
-	entries []string
+	// stores lists all that it keeps in the data directory, apart from commits.
+	stores []stored
 	// check brings its findings up to date, until ctx ends.
 	check func(ctx context.Context)
 	// findings returns at once, and asks no other node.
@@ -55,43 +55,51 @@ type part struct {
 	// noContent says what it stores in place of the content of pages, files and comments.
 	noContent string
 	// leaving says what would be lost with the node's machine, beyond its commits, files, objects and kept messages.
-	// A part with entries has either this or expendable.
 	leaving func(ctx context.Context) (api.Reliance, error)
-	// expendable says why the part has nothing to add to that.
-	expendable string
 	// renewals lists its secrets and rights that the thief of a node could use despite a ban.
 	renewals func(storage.BanExposure) ([]api.Renewal, error)
 }
 
 const ofPrograms = "the data of programs"
 
-// The usual values of part.expendable.
-const (
-	derived    = "each node derives its own"
-	ofThisNode = "only this node needs it"
-)
-
 // parts lists all parts, also those that are switched off: their data may still be there.
 func (n *Node) parts() []part {
 	return []part{
 		// Package doctor examines the store, the mesh, git and the folders, and package storage backs up the store.
 		{
-			name:       "store",
-			entries:    []string{"format", "lock", "node.key", "operator.key", "pebble", "pebble.sort", "incoming", "chunks", "mark", "vector", "pool", "repair", "damaged"},
-			forget:     n.store.Purge,
-			expendable: "package leave asks for the commits and chunks",
+			name: "store",
+			stores: []stored{
+				inDirectory(askedByLeave, "pebble", "chunks"),
+				inDirectory(ofThisNode, "format", "lock", "node.key", "operator.key", "pebble.sort", "incoming", "mark", "vector", "pool", "repair"),
+				inDirectory("a repair has taken what was intact", "damaged"),
+				inDatabase(ofThisNode, "storage/", nameState, restoredState),
+			},
+			forget: n.store.Purge,
+		}, {
+			name: "mesh",
+			stores: []stored{
+				inDirectory(ofThisNode, datadir.AddressName, datadir.ListenName, "tokens.json", "tokens.json.lock", behind.FileName),
+				inDatabase(ofThisNode, "mesh/", "own-address", "admission", "first-copy", "occupant/", "unmet/"),
+				inDatabase(derived, "reached/", "capabilities/", "required-capabilities"),
+			},
+			findings:  n.joinFindings,
+			noContent: "addresses and tokens",
 		},
-		{name: "mesh", entries: []string{datadir.AddressName, datadir.ListenName, "tokens.json", "tokens.json.lock", behind.FileName}, findings: n.joinFindings, noContent: "addresses and tokens", expendable: ofThisNode},
 		n.membersPart(),
 		n.bansPart(),
 		{name: "vouchers", findings: n.voucherFindings},
 		{name: "twins", findings: func() []api.Finding { return twinFindings(n.member, n.store.Node()) }},
-		{name: "import", entries: []string{importName}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget, expendable: "whoever imports has the source"},
-		{name: "caches", entries: []string{"search", catalogName, thumbnailsName}, forget: func(ctx context.Context) error { return n.wiki.Forget(ctx) }, expendable: derived},
-		{name: "git", entries: []string{"git", "git.merge", "git.erased"}, forget: n.main.Forget, expendable: derived},
-		{name: "quorum", entries: []string{"quorum"}, noContent: "hashes", leaving: n.quorumLeaving},
-		{name: "erasures", findings: n.erasures.service.Findings},
-		{name: "carrying", findings: n.carrier.service.Findings, noContent: "the states of other nodes"},
+		{name: "import", stores: []stored{inDirectory("whoever imports has the source", importName)}, findings: func() []api.Finding { return n.imports.Findings() }, forget: n.imports.Forget},
+		{name: "caches", stores: []stored{inDirectory(derived, "search", catalogName, thumbnailsName)}, forget: func(ctx context.Context) error { return n.wiki.Forget(ctx) }},
+		{name: "git", stores: []stored{inDirectory(derived, "git", "git.merge", "git.erased"), inDatabase(ofThisNode, "git/")}, forget: n.main.Forget},
+		{name: "quorum", stores: []stored{inDirectory(askedByPart, "quorum")}, noContent: "hashes", leaving: n.quorumLeaving},
+		{name: "erasures", stores: []stored{inDatabase("each node carries out the records itself", "erasure/", "erasures-done/")}, noContent: "hashes", findings: n.erasures.service.Findings},
+		{
+			name:      "carrying",
+			stores:    []stored{inDatabase("the next stick brings it again, or a new invitation replaces it", "carry/", "carried-member/")},
+			findings:  n.carrier.service.Findings,
+			noContent: "the states of other nodes",
+		},
 		n.foldersPart(),
 		n.documentsPart(),
 
@@ -100,13 +108,12 @@ func (n *Node) parts() []part {
 			check:    func(ctx context.Context) { n.files.Check(ctx) },
 			findings: func() []api.Finding { return n.files.Findings(bestBackup(n.backups)) },
 		}, {
-			name:       "access",
-			entries:    []string{journal.FileName},
-			findings:   func() []api.Finding { return append(n.access.Findings(), n.accessWeb.Personal.Findings()...) },
-			backup:     fromStore(n.store, directory.Supplement),
-			noContent:  "accounts and logins",
-			expendable: "accounts and rules are commits",
-			renewals:   func(e storage.BanExposure) ([]api.Renewal, error) { return n.access.Directory.Renewals(e) },
+			name:      "access",
+			stores:    []stored{inDirectory("it has only the logins at this node; accounts and rules are commits", journal.FileName), inDatabase(ofThisNode, "access/")},
+			findings:  func() []api.Finding { return append(n.access.Findings(), n.accessWeb.Personal.Findings()...) },
+			backup:    fromStore(n.store, directory.Supplement),
+			noContent: "accounts and logins",
+			renewals:  func(e storage.BanExposure) ([]api.Renewal, error) { return n.access.Directory.Renewals(e) },
 		}, {
 			name:     "guests",
 			renewals: func(e storage.BanExposure) ([]api.Renewal, error) { return n.guests.Renewals(e) },
@@ -115,9 +122,11 @@ func (n *Node) parts() []part {
 			check:    func(ctx context.Context) { n.accessWeb.Check(ctx) },
 			findings: func() []api.Finding { return n.accessWeb.Findings() },
 		}, {
-			name:     "secrets",
-			check:    func(ctx context.Context) { n.audit.Check(ctx) },
-			findings: func() []api.Finding { return n.audit.Findings() },
+			name:      "secrets",
+			stores:    []stored{inDatabase(derived, "secret/")},
+			noContent: "the names of files that hold keys",
+			check:     func(ctx context.Context) { n.audit.Check(ctx) },
+			findings:  func() []api.Finding { return n.audit.Findings() },
 		}, {
 			name:     "proxies",
 			findings: func() []api.Finding { return append(n.proxies.Findings(), doctor.URLFindings(n.cfg.URLs)...) },
@@ -126,16 +135,20 @@ func (n *Node) parts() []part {
 			check:    func(ctx context.Context) { n.clocks.Check(ctx) },
 			findings: func() []api.Finding { return n.clocks.Findings() },
 		}, {
-			name:       "blobs",
-			entries:    []string{blobsName},
-			check:      func(ctx context.Context) { n.blobs.Check(ctx) },
-			findings:   func() []api.Finding { return n.blobs.Findings() },
-			backup:     n.backupBlobs,
-			expendable: "package leave asks for them",
-			noContent:  ofPrograms,
+			name:      "blobs",
+			stores:    []stored{inDirectory(askedByLeave, blobsName)},
+			check:     func(ctx context.Context) { n.blobs.Check(ctx) },
+			findings:  func() []api.Finding { return n.blobs.Findings() },
+			backup:    n.backupBlobs,
+			noContent: ofPrograms,
 		}, {
-			name:      "services",
-			entries:   []string{"runtime", volume.FolderName},
+			name: "services",
+			stores: []stored{
+				inDirectory(askedByPart, volume.FolderName),
+				inDirectory(derived, "runtime"),
+				inDatabase("an instance belongs to its node, and its program can register at another", "service/"),
+				inDatabase(ofThisNode, "runtime/"),
+			},
 			check:     func(ctx context.Context) { n.runtime.Volumes.Check(ctx) },
 			findings:  func() []api.Finding { return append(n.runtime.Findings(), volume.In(n.cfg.Data).Findings()...) },
 			backup:    func(ctx context.Context, b *backupPlan) error { return b.volumes.Supplement(ctx, &b.Supplement) },
@@ -147,20 +160,23 @@ func (n *Node) parts() []part {
 		upstreamPart(n.broker),
 		{
 			name:      "credits",
+			stores:    []stored{inDatabase("other nodes hear of recent charges, and record them once this one is gone", "credit/")},
 			findings:  func() []api.Finding { return n.toll.CreditFindings() },
 			backup:    fromStore(n.store, credit.Supplement),
 			noContent: "amounts",
 		}, {
-			name:     "policy",
-			findings: func() []api.Finding { return n.toll.PolicyFindings() },
+			name:      "policy",
+			stores:    []stored{inDatabase(derived, "reputation")},
+			noContent: "scores",
+			findings:  func() []api.Finding { return n.toll.PolicyFindings() },
 		}, {
-			name:       "notifications",
-			entries:    []string{admin.MailPasswordName},
-			findings:   func() []api.Finding { return n.team.sender.Findings() },
-			backup:     fromStore(n.store, notify.Supplement),
-			forget:     n.team.sender.Forget,
-			renewals:   n.team.sender.Renewals,
-			expendable: "the password of the mail server is a setting of this node",
+			name:     "notifications",
+			stores:   []stored{inDirectory("it is a setting of this node", admin.MailPasswordName), inDatabase(askedByPart, "notify/")},
+			findings: func() []api.Finding { return n.team.sender.Findings() },
+			backup:   fromStore(n.store, notify.Supplement),
+			forget:   n.team.sender.Forget,
+			renewals: n.team.sender.Renewals,
+			leaving:  n.notificationsLeaving,
 		},
 		n.togetherPart(),
 		certificatePart(n.certificate, n.serviceCertificates),
@@ -179,11 +195,14 @@ func fromStore(store *storage.Store, supplement func(*storage.Supplement, *stora
 func (n *Node) messagesPart() part {
 	dir := filepath.Join(n.cfg.Data, topicsName)
 	p := part{
-		name:       "messages",
-		noContent:  ofPrograms + ", and the names of changed pages",
-		entries:    []string{topicsName, topicsName + retain.IndexSuffix},
-		findings:   func() []api.Finding { return broker.Unattended(dir) },
-		expendable: "package leave asks for them",
+		name:      "messages",
+		noContent: ofPrograms + ", and the names of changed pages",
+		stores: []stored{
+			inDirectory(askedByLeave, topicsName),
+			inDirectory(derived, topicsName+retain.IndexSuffix),
+			inDatabase("an admin can have its jobs done from the copies of its messages, as orphans", "flow/"),
+		},
+		findings: func() []api.Finding { return broker.Unattended(dir) },
 		backup: func(_ context.Context, b *backupPlan) error {
 			return broker.Supplement(&b.Supplement, n.store, dir, b.messages)
 		},
@@ -203,7 +222,7 @@ func upstreamPart(b *broker.Broker) part {
 }
 
 func certificatePart(own *https.Keeper, ofServices *https.Services) part {
-	p := part{name: "certificate", entries: []string{"acme"}, noContent: "keys", expendable: ofThisNode}
+	p := part{name: "certificate", stores: []stored{inDirectory(ofThisNode, "acme")}, noContent: "keys"}
 	if own != nil {
 		p.findings = func() []api.Finding {
 			all := []api.Finding{own.Finding()}
@@ -217,7 +236,11 @@ func certificatePart(own *https.Keeper, ofServices *https.Services) part {
 }
 
 func (n *Node) schedulePart() part {
-	p := part{name: "backups", entries: []string{backupsName}, forget: func(ctx context.Context) error { return n.backups.Forget(ctx) }, expendable: "they are copies"}
+	p := part{
+		name:   "backups",
+		stores: []stored{inDirectory("they are copies", backupsName), inDatabase("they are settings of this node", "node/backup-")},
+		forget: func(ctx context.Context) error { return n.backups.Forget(ctx) },
+	}
 	if n.backups != nil {
 		p.findings = n.backupFindings
 	}
@@ -225,7 +248,8 @@ func (n *Node) schedulePart() part {
 }
 
 func (n *Node) foldersPart() part {
-	return part{name: "folders", leaving: n.foldersLeaving, forget: func(ctx context.Context) (err error) {
+	stores := []stored{inDatabase(askedByPart, "folder/", "folder-")}
+	return part{name: "folders", stores: stores, leaving: n.foldersLeaving, forget: func(ctx context.Context) (err error) {
 		for _, f := range n.folders {
 			err = errors.Join(err, f.Forget(ctx))
 		}

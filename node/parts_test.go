@@ -20,7 +20,9 @@ import (
 
 func claimedEntries(n *Node) (all []string) {
 	for _, p := range n.parts() {
-		all = append(all, p.entries...)
+		for _, s := range p.stores {
+			all = append(all, s.entries...)
+		}
 	}
 	return all
 }
@@ -38,12 +40,28 @@ func wantAllClaimed(t testing.TB, n *Node) {
 	}
 }
 
+// wantStatesClaimed is wantAllClaimed for the values in the database, of a node that is still open.
+func wantStatesClaimed(t testing.TB, n *Node) {
+	var claimed []string
+	for _, p := range n.parts() {
+		for _, s := range p.stores {
+			claimed = append(claimed, s.states...)
+		}
+	}
+	states, _ := n.store.ReadState("") // the test may have closed or damaged it
+	for _, state := range states {
+		if !slices.ContainsFunc(claimed, func(prefix string) bool { return strings.HasPrefix(state.Name, prefix) }) {
+			t.Errorf("no part claims %s in the database", state.Name)
+		}
+	}
+}
+
 // TestEveryPartForgets: a part that stores anything must say what an erasure means to it. TestErasedEverywhere in
 // package integration checks the answers against the disk.
 func TestEveryPartForgets(t *testing.T) {
 	parts := new(Node).parts()
 	for _, p := range parts {
-		stores := len(p.entries) > 0 || p.backup != nil
+		stores := len(p.stores) > 0 || p.backup != nil
 		if stores && (p.forget == nil) == (p.noContent == "") {
 			t.Errorf("the part %s needs either forget or noContent", p.name)
 		}
@@ -56,8 +74,10 @@ func TestEveryPartForgets(t *testing.T) {
 // TestEveryPartAnswersForLeaving: safe-to-remove must not overlook what a new part stores.
 func TestEveryPartAnswersForLeaving(t *testing.T) {
 	for _, p := range new(Node).parts() {
-		if len(p.entries) > 0 && (p.leaving == nil) == (p.expendable == "") {
-			t.Errorf("the part %s needs either leaving or expendable", p.name)
+		for _, s := range p.stores {
+			if s.why == "" || s.why == askedByPart && p.leaving == nil {
+				t.Errorf("the part %s: got neither a reason nor leaving for %v%v, want one", p.name, s.entries, s.states)
+			}
 		}
 	}
 }

@@ -23,7 +23,9 @@ func (n *Node) openRemovals() removals {
 func (n *Node) membersPart() part {
 	returns := doctor.Returns{Store: n.store, Removals: n.removals.All, Members: n.member.CountedMembers, NameOf: n.describedName}
 	return part{
-		name: "members",
+		name:      "members",
+		stores:    []stored{inDatabase(ofThisNode, "returned/", "united/")},
+		noContent: "times",
 		check: func(context.Context) {
 			if err := returns.Note(time.Now()); err != nil {
 				n.log.Warn("store that a forgotten node has returned", "err", err)

@@ -44,7 +44,7 @@ func (n *Node) startTogether() error {
 func (n *Node) togetherPart() part {
 	return part{
 		name:     "together",
-		entries:  []string{together.FolderName},
+		stores:   []stored{inDirectory(askedByPart, together.FolderName)},
 		findings: func() []api.Finding { return n.together.Findings() },
 		forget:   func(ctx context.Context) error { return n.together.Forget(ctx) },
 		leaving:  n.togetherLeaving,

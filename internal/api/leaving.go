@@ -20,14 +20,16 @@ type Leaving struct {
 
 // The kinds of [OnlyHere].
 const (
-	OnlyHereSaves    = "saves"
-	OnlyHereFiles    = "files"
-	OnlyHereObjects  = "objects"
-	OnlyHereMessages = "kept messages"
-	OnlyHereVolume   = "volume"
-	OnlyHereUploads  = "uploads"
-	OnlyHereUnsaved  = "unsaved text"
-	OnlyHereUnread   = "unchecked data" // another node is still reading its copy
+	OnlyHereSaves         = "saves"
+	OnlyHereFiles         = "files"
+	OnlyHereObjects       = "objects"
+	OnlyHereMessages      = "kept messages"
+	OnlyHereVolume        = "volume"
+	OnlyHereUploads       = "uploads"
+	OnlyHereUnsaved       = "unsaved text"
+	OnlyHereFolder        = "synced folder"
+	OnlyHereNotifications = "notifications"
+	OnlyHereUnread        = "unchecked data" // another node is still reading its copy
 )
 
 // MaxOnlyHereNames bounds [OnlyHere].Names.

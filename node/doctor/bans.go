@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/json"
@@ -66,6 +67,20 @@ func (b Bans) strandedFindings(now time.Time) (all []api.Finding) {
 
 func hasRecentBan(store *storage.Store, now time.Time) bool {
 	return slices.ContainsFunc(store.Bans(), func(b storage.Ban) bool { return b.Void == "" && now.Sub(b.At) < leavingShownFor })
+}
+
+// RecentAmong has a note for each recent ban by or of one of some nodes on which an operator is about to rely. No node
+// can tell which side of a ban is honest.
+func (b Bans) RecentAmong(nodes []storage.NodeID, now time.Time) (all []api.Finding) {
+	for _, ban := range b.Store.Bans() {
+		age := now.Sub(ban.At)
+		if age >= leavingShownFor || !slices.Contains(nodes, ban.By) && !slices.Contains(nodes, ban.Node) {
+			continue
+		}
+		text := fmt.Sprintf("%s was banned by %s %s ago", cmp.Or(ban.Name, b.NameOf(ban.Node)), b.NameOf(ban.By), words.Duration(max(age, 0)))
+		all = append(all, advise(api.LevelNote, "bans", text, "if a thief may hold a node that this yes relies on, do not wipe this one; see  erwik network bans"))
+	}
+	return all
 }
 
 // FallenBanAdvice says what to do about a node that is a member again because the signer of its ban is banned.

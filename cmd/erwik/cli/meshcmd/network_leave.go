@@ -34,7 +34,8 @@ func (a app) networkSafeToRemove() *cobra.Command {
 	c := a.AsClientOf(credential.Doctor, &cobra.Command{
 		Use: "safe-to-remove", Short: "Say whether this node's machine can be wiped; exit status 1 if not", Args: cobra.NoArgs,
 		Long: `Ask the other nodes whether they have all that this one has: saves, files, objects, kept
-messages and volumes. Run it at the node that is to leave, while that runs.
+messages and volumes. Synced folders must be in the wiki, and mail and webhooks delivered.
+Run it at the node that is to leave, while that runs.
 
 The exit status is 0 only if other nodes have just read an intact copy of all of it. In a large
 wiki that goes on after a no; --wait shows its progress. What is damaged there is copied again.
