@@ -297,8 +297,8 @@ func (c *Core) Blame(now Time, peer format.NodeID, reason Drop) {
 	c.drop(c.table.byID[peer], reason)
 }
 
-// Heard reports that another connection with a neighbor moves bytes. On a slow link, its frames
-// may wait behind a long answer.
+// Heard reports that a neighbor sends bytes on another connection, or takes a response there. On a slow link, its
+// frames may wait behind a long one. The shell must not report its own requests: those show nothing about the neighbor.
 func (c *Core) Heard(now Time, peer format.NodeID) {
 	defer c.begin(now)()
 	if n := c.table.byID[peer]; n != nil && n.link != nil {

@@ -79,7 +79,7 @@ type Node interface {
 	Count(reason string, times int)
 	// Blame reports a refused message of a neighbor.
 	Blame(peer storage.NodeID, reason mesh.Drop)
-	// Heard reports that a connection with a neighbor moves bytes.
+	// Heard reports that a neighbor has sent bytes, or takes those of a response that it has asked for.
 	Heard(peer storage.NodeID)
 	// Thin reports whether a few packets to a neighbor would hold up its link. While that is being measured, it waits
 	// if there are many bytes to send, and says no otherwise.
@@ -134,9 +134,24 @@ type Frame struct {
 // New takes over a connection whose far end has proved its key. Nothing is read before Run.
 func New(conn net.Conn, cfg Config) *Conn {
 	return &Conn{
-		cfg: cfg, conn: conn, in: bufio.NewReaderSize(conn, 16<<10), done: make(chan struct{}),
+		cfg: cfg, conn: conn, in: bufio.NewReaderSize(hearing{conn, cfg.Node, cfg.Peer}, 16<<10), done: make(chan struct{}),
 		asked: make(map[uint64]*Call), served: make(map[uint64]*serving),
 	}
+}
+
+// hearing tells a node about each read from its neighbor.
+type hearing struct {
+	io.Reader
+	node Node
+	peer storage.NodeID
+}
+
+func (h hearing) Read(b []byte) (int, error) {
+	n, err := h.Reader.Read(b)
+	if n > 0 {
+		h.node.Heard(h.peer)
+	}
+	return n, err
 }
 
 // Peer returns the node at the far end.
@@ -185,7 +200,10 @@ func (p *Conn) sendFrame(kind byte, id uint64, b []byte) error {
 			return fmt.Errorf("write to %s: %w", p.cfg.Peer.Short(), err)
 		}
 		b = b[n:]
-		p.cfg.Node.Heard(p.cfg.Peer)
+		// The kernel of a frozen node takes bytes, too. A response ends, or fills its buffer; requests could go on for ever.
+		if kind == FrameData || kind == FrameEnd {
+			p.cfg.Node.Heard(p.cfg.Peer)
+		}
 	}
 	return nil
 }
