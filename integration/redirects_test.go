@@ -1,20 +1,59 @@
 package integration
 
 import (
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/erwik/erwik/integration/internal/harness"
 )
 
+// The link cannot be written in full, because not all readers of its page may know the closed name.
 func TestCommandsWarnOfRedirectedPages(t *testing.T) {
 	t.Parallel()
 	n := harness.Mesh(t, "elm")[0]
-	n.PutFile("Shop/logo.png", []byte("a"))
-	n.MustPut("Shop/Prices", "a")
+	n.PutFile("HR/logo.png", []byte("a"))
+	n.MustPut("HR/Prices", "a")
 	n.MustPut("Shop/Offers", "[[Prices]] ![[logo.png]]")
-	n.AwaitBody("/-/api/v1/backlinks/Shop/Prices", "Shop/Offers")
+	n.AwaitBody("/-/api/v1/backlinks/HR/Prices", "Shop/Offers")
+	n.AddUser("hana", "editor")
+	n.Restrict("HR", "hana", "hana")
 	for kind, name := range map[string]string{"page": "Prices", "file": "logo.png"} {
-		harness.WantText(t, n.Command(kind, "put", name, harness.PlainFile(t, "b"), "--node", "http://"+n.Address),
+		harness.WantText(t, n.MustOperate(kind, "put", name, harness.PlainFile(t, "b")),
 			"warning: "+name+" takes the place of another page or file in: Shop/Offers\n")
 	}
+}
+
+// inClone returns a function that runs shell commands in one directory, and fails unless they print a text.
+func inClone(t *testing.T) func(want, commands string) {
+	dir := t.TempDir()
+	return func(want, commands string) {
+		t.Helper()
+		const git = `git() { command git -c user.name=root -c user.email=root@example.org "$@"; }; `
+		cmd := exec.Command("sh", "-ec", git+commands)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "GIT_TERMINAL_PROMPT=0", "LC_ALL=C")
+		if out, _ := cmd.CombinedOutput(); !strings.Contains(string(out), want) {
+			t.Fatalf("%s: want %q:\n%s", commands, want, out)
+		}
+	}
+}
+
+func TestPushOfNewNames(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	n.MustPut("Shop/Prices", "a\n")
+	n.MustPut("Shop/Offers", "[[Prices]]\n")
+	n.MustPut("Shop/Rivals", "[[Prices]]\n")
+	hana := n.AddUser("hana", "editor")
+	n.Restrict("HR", "hana", "hana")
+	script := inClone(t)
+	const push = "; git add -A; git commit -qm new; git push"
+	script("Prices", "git clone http://git:"+hana+"@"+n.Address+"/wiki.git .; cat Shop/Rivals.md")
+	script("HR/Review", "mkdir hr; echo 4000 >hr/Review.md"+push)
+	script("main -> main", "git reset -q --hard origin/main; echo b >Prices.md; echo theirs >>Shop/Rivals.md"+push)
+	n.AwaitResponse("/Shop/Offers.md", "[[Shop/Prices|Prices]]")
+	n.AwaitResponse("/Shop/Rivals.md", "[[Prices]]\ntheirs")
+	n.AwaitStatus(http.StatusNotFound, "/hr/Review.md", "")
 }

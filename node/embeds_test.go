@@ -97,9 +97,9 @@ func TestEmbedsFollowWriteRules(t *testing.T) {
 func TestEmbedKeepsItsOwnFolder(t *testing.T) {
 	o := newRuledOffice(t)
 	o.operator.restrict("Team/Policy", "users", "admins")
-	o.root.enter("Team/Policy", "![[Account]]")
 	o.root.enter("Rules/Account", "far away")
 	o.hana.enter("Team/Account", "next door")
+	o.root.enter("Team/Policy", "![[Account]]")
 	o.rita.want(200, "GET", "/Team/Policy", "", "next door")
 	o.hana.enter("Account", "at the top")
 	o.rita.want(200, "GET", "/Team/Policy", "", "next door")
@@ -108,8 +108,8 @@ func TestEmbedKeepsItsOwnFolder(t *testing.T) {
 func TestRenamesKeepWhatAnEmbedShows(t *testing.T) {
 	o := newRuledOffice(t)
 	o.root.enter("Rules/Account", "own words")
-	o.root.enter("Rules/Paying", "![[Account]] [[Account]]")
 	o.hana.enter("Account", "other words")
+	o.root.enter("Rules/Paying", "![[Account]] [[Account]]")
 	o.hana.enter("Open", "![[Account]]")
 	o.root.move("Rules/", "Laws") // with a copy of the rule
 	o.rita.want(200, "GET", "/Laws/Paying.md", "", "![[Account]] [[Account]]")
@@ -138,29 +138,27 @@ func TestMacrosPreferThePagesWriters(t *testing.T) {
 	o.operator.want(200, "GET", "doctor", "", `Rules/Open/preamble.sty, which others can write, in Rules/Open/Fixed/Sum"`)
 }
 
+// The links cannot be written in full, because some readers of their pages may not know the closed names.
 func TestNewNameTellsWhatItRedirects(t *testing.T) {
 	o := newRuledOffice(t)
-	eve := o.operator.addUser("eve", api.RoleEditor)
-	for _, name := range []string{"Shop/Prices", "-/files/Shop/a.png", "-/files/Shop/b.png", "Shop/Terms"} {
+	for _, name := range []string{"HR/Prices", "-/files/HR/a.png", "-/files/HR/b.png", "HR/Terms"} {
 		o.hana.enter(name, "text")
 	}
-	for _, name := range []string{"Shop/Offers", "HR/Secret"} {
-		o.hana.enter(name, "[[Prices]] ![[a.png]] ![[b.png]] [[Wanted]]")
-	}
-	o.hana.enter("Shop/Exact", "[[Shop/Prices]]")
+	const text = "[[Prices]] ![[a.png]] ![[b.png]] [[Wanted]]"
+	o.hana.enter("Shop/Offers", text)
+	o.hana.enter("HR/Secret", text)
 	const notice = `another page or file in: <a href="/Shop/Offers">Shop/Offers</a></p>`
-	eve.want(200, "GET", "/Prices?edit", "", notice)
-	eve.want(200, "GET", "/-/files/?path=b.png", "", notice)
-	eve.want(200, "GET", eve.sendUploadForm(303, "path", "b.png").Header().Get("Location"), "", notice)
+	o.hana.want(200, "GET", o.hana.sendUploadForm(303, "path", "b.png").Header().Get("Location"), "", notice)
 	for name, want := range map[string]string{"Prices": "Shop/Offers", "-/files/a.png": "Shop/Offers", "Wanted": "", "Far/Prices": ""} {
-		if told := eve.enter(name, "text"); strings.Join(told.Pages, " ") != want || told.Incomplete {
+		if told := o.hana.enter(name, "text"); strings.Join(told.Pages, " ") != want || told.Incomplete {
 			t.Errorf("%s redirects %v, want %q", name, told, want)
 		}
 	}
+	o.hana.wantSource("Shop/Offers", text)
 	for i := range 21 {
-		eve.enter(fmt.Sprint("Shop/", i), "[[Terms]]")
+		o.hana.enter(fmt.Sprint("Shop/", i), "[[Terms]]")
 	}
-	if told := eve.enter("Terms", "text"); len(told.Pages) != 20 || !told.Incomplete {
+	if told := o.hana.enter("Terms", "text"); len(told.Pages) != 20 || !told.Incomplete {
 		t.Errorf("the redirects are %v", told)
 	}
 }

@@ -138,6 +138,8 @@ func TestEmbedsFollowRenames(t *testing.T) {
 	bob.overwrite("Shifts", "on Friday")
 	ann.want(200, "GET", "/People/ann/Week", "", "on Friday")
 	bob.create("Rota", "another page")
+	ann.wantSource("People/ann/Week", "![[Shifts]]")
+	ann.overwrite("People/ann/Week", "![[Rota]]")
 	ann.await("/People/ann/Week", "another page")
 	bob.want(201, "POST", "move", `{"from": "Rota", "to": "People/bob/Hidden", "confirm": true}`)
 	bob.overwrite("People/bob/Hidden", "closed words")

@@ -74,7 +74,7 @@ func TestNewPagesInClosedFolder(t *testing.T) {
 	o.hana.want(200, "GET", "/HR/Cases", "", `href="/HR/Warning`, `href="/Guides/Two`, `href="/HR/2026/Carl`, "data-closed")
 	o.hana.want(200, "GET", "/-/new?beside=HR/Cases", "", `name="in" value="HR"`)
 	o.hana.want(200, "GET", "/HR/Warning?edit", "", "Who can read this page: hana and admins.")
-	o.hana.want(200, "GET", "/hr/Review?edit", "", "all users and admins", "not in the closed folder “HR”", "/HR/Review?edit")
+	o.hana.want(200, "GET", "/hr/Review?edit", "", "all users and admins", "the closed name is “HR/Review”", "/HR/Review?edit")
 	o.rita.lacks("/hr/Review?edit", "HR")
 	o.rita.lacks("/HR/Cases?edit", "hana", "data-closed")
 	o.hana.lacks("/Guides/One", "data-closed")

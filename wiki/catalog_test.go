@@ -83,6 +83,8 @@ func TestLinkTurnsWithPages(t *testing.T) {
 	w.write("linux/x/tar", "deep")
 	w.awaitBody("/Start", `href="/linux/x/tar" class="wikilink"`)
 	w.write("common/tar", "less deep")
+	w.awaitBody("/Start.md", "[[linux/x/tar|tar]]")
+	w.write("Start", "[[tar]]")
 	w.awaitBody("/Start", `href="/common/tar" class="wikilink"`)
 	if a := w.do("DELETE", v1+"pages/common/tar"+"?base=current", ""); a.Code != 200 {
 		t.Fatal(a.Code, a.Body)

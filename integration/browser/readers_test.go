@@ -35,7 +35,7 @@ func TestBrowserAsksAboutReaders(t *testing.T) {
 		b.script(`document.querySelector("article a.missing").click()`)
 		b.awaitText("New page: HR/Warning")
 		b.awaitText("Who can read this page: hana and admins")
-		b.visit(n, "/hr/Review?edit", "not in the closed folder “HR”")
+		b.visit(n, "/hr/Review?edit", "the closed name is “HR/Review”")
 
 		b.visit(n, "/Notes?move", "Parent")
 		b.submit("Not renamed yet", "parent", "HR")

@@ -136,7 +136,8 @@ func (c *Catalog) IsAwaited() bool { return c.waiters.Load() > 0 }
 // Loaded is closed when the catalog has all pages.
 func (c *Catalog) Loaded() <-chan struct{} { return c.loaded }
 
-func (c *Catalog) isLoaded() bool {
+// IsLoaded reports whether the catalog has all pages.
+func (c *Catalog) IsLoaded() bool {
 	select {
 	case <-c.loaded:
 		return true

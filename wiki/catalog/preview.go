@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"bytes"
+	"context"
 	"iter"
 	"maps"
 	"slices"
@@ -41,6 +43,28 @@ func (x linkIndex) PreviewCopy(names map[string]string, planned *scoped.Plan) re
 	return preview{before, after}
 }
 
+func (x linkIndex) PreviewNew(ctx context.Context, texts map[string][]byte, former map[string]string) (rename.Preview, error) {
+	hidden := make(map[string]bool, len(texts))
+	before, after := x.without(hidden), x.without(hidden)
+	before.former = make(map[string]*entry, len(former))
+	for name, text := range texts {
+		e := &entry{name: name}
+		if bytes.Contains(text, []byte("alias")) { // most saves are spared the parser
+			outline, err := x.markdown.Outline(ctx, text)
+			if err != nil {
+				return nil, err
+			}
+			e.aliases = outline.Properties.Aliases
+		}
+		hidden[name] = true
+		after.moved.add(e)
+		if former[name] != "" {
+			before.former[name] = e
+		}
+	}
+	return preview{before, after}, nil
+}
+
 type preview struct{ before, after *moving }
 
 func (p preview) Before(from page.Name) markdown.Links { return p.before.linksOf(from) }
@@ -75,8 +99,9 @@ func (p preview) Candidates() iter.Seq2[page.Name, []markdown.Reference] {
 // the move is saved.
 type moving struct {
 	*Catalog
-	moved   index           // what moves, under its old or its new names
-	hidden  map[string]bool // all old and new names
+	moved   index             // what moves, under its old or its new names
+	hidden  map[string]bool   // all old and new names
+	former  map[string]*entry // the hidden names that count as leading on
 	writers authz.Writers
 }
 
@@ -132,5 +157,5 @@ func (m *moving) find(q lookup) (name string, ok bool) {
 }
 
 func (m *moving) linksOf(from page.Name) *links {
-	return &links{finder: m, catalog: m.Catalog, from: from, writers: m.writers}
+	return &links{finder: m, catalog: m.Catalog, from: from, writers: m.writers, redirects: m.former}
 }

@@ -15,8 +15,8 @@ const (
 	maxExaminedLinks = 50_000
 )
 
-// Redirects returns the visible pages in which a page or file takes links, embeds or macros away from another one.
-// The name need not exist yet. A link that would lead nowhere without it does not count.
+// Redirects returns the visible pages in which a page or file takes links, embeds or macros away from another one,
+// because [page.Service.KeepLinks] has had to leave them. A link that would lead nowhere without it does not count.
 func (c *Catalog) Redirects(name string) api.Redirects {
 	if !c.reads.Has(name) {
 		return api.Redirects{}

@@ -55,7 +55,7 @@ func (c *Catalog) isErased(h storage.Hash) bool { return c.pages.Erasures().Now(
 func (c *Catalog) dueForSnapshot() (pages []*entry, unsaved int) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if c.Snapshot == nil || !c.isLoaded() || c.unsaved < max(minUnsaved, c.ordered.Len()/unsavedShare) {
+	if c.Snapshot == nil || !c.IsLoaded() || c.unsaved < max(minUnsaved, c.ordered.Len()/unsavedShare) {
 		return nil, 0
 	}
 	c.ordered.Ascend(func(e *entry) bool {

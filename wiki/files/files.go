@@ -250,9 +250,6 @@ func (h *Handler) Put(w http.ResponseWriter, r *http.Request) error {
 	if saved.Created {
 		status = http.StatusCreated
 		redirects = h.Catalog.Redirects(name.Shown())
-		for _, twin := range h.Readers.TwinWarnings(name.Shown()) {
-			api.AddWarning(w.Header(), twin)
-		}
 		w.Header().Set("Location", fileURL(name))
 	}
 	return server.AnswerJSON(w, r, status, api.SavedFile{

@@ -46,7 +46,6 @@ func (h *Handler) uploadScreen(r *http.Request, name page.FileName, from string)
 		text := h.Lang.T("Some of them cannot read the page “%s”. A name that begins with “%s” keeps the file from them.", from, from+"/")
 		show.Remarks = append(show.Remarks, web.Notice{Class: "warn", Text: text})
 	}
-	show.Remarks = append(show.Remarks, h.redirectNotices(name)...)
 	return show, err
 }
 

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/fsnotify/fsnotify"
@@ -67,6 +68,7 @@ type Folder struct {
 	pairing   pairing
 	memory    *memory
 	jobs      *queue
+	round     atomic.Uint64 // the last arrival before jobs was last empty
 	large     largeWork
 	watcher   *fsnotify.Watcher
 	platform  platform
@@ -126,6 +128,7 @@ func openOn(cfg Config, p platform) (*Folder, error) {
 	}
 	f.platform = p
 	f.jobs = newQueue(workers, f.settle)
+	f.jobs.begin = func() { f.round.Store(f.cfg.Store.LastArrival()) }
 	f.done.Go(func() { f.drain(f.watcher.Events, f.watcher.Errors) })
 	f.done.Go(f.saveBaselines)
 	f.done.Go(f.watchUnfetched)

@@ -20,7 +20,7 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	if err := f.checkStray(c, old.baseline); err != nil || old.baseline == nil {
 		return nil, err
 	}
-	if err := f.checkReaders(ctx, c, old); err != nil {
+	if err := f.checkNewPlace(ctx, c, old); err != nil {
 		return nil, err
 	}
 	from := old.git
@@ -44,6 +44,22 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 		moved.Heads = []storage.Hash{commit.Hash}
 	}
 	return moved, nil
+}
+
+// checkNewPlace is checkReaders, and also holds a file whose new name misses a closed one by its capitals.
+func (f *Folder) checkNewPlace(ctx context.Context, c *compared, old filed) error {
+	err := f.checkReaders(ctx, c, old)
+	if name, _ := page.ShownPath(c.shown.git); err == nil {
+		err = f.cfg.Pages.CheckNewName(name)
+	}
+	refused := unfitByCapitals(err)
+	if refused == nil {
+		return err
+	}
+	held := *old.baseline
+	held.HeldAt = c.shown.git
+	f.baselines.set(old.git, &held)
+	return refused
 }
 
 // planMove returns the move of a page or file, and the heads whose content its first commit has. The step is nil if it

@@ -9,6 +9,7 @@ import (
 // twice at once for the same path.
 type queue struct {
 	run     func(path string)
+	begin   func() // if not nil, is called under the lock when an empty queue gets a path
 	workers sync.WaitGroup
 
 	mu     sync.Mutex // guards all below
@@ -38,11 +39,23 @@ func newQueue(workers int, run func(path string)) *queue {
 }
 
 // Add runs a path after a delay. If it waits already, the delay begins again.
-func (q *queue) Add(path string, delay time.Duration) {
+func (q *queue) Add(path string, delay time.Duration) { q.AddAll([]string{path}, delay) }
+
+// AddAll adds paths at once, so that the queue does not run empty between them.
+func (q *queue) AddAll(paths []string, delay time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	for _, path := range paths {
+		q.add(path, delay)
+	}
+}
+
+func (q *queue) add(path string, delay time.Duration) {
 	if q.closed {
 		return
+	}
+	if len(q.jobs) == 0 && q.begin != nil {
+		q.begin()
 	}
 	j := q.jobs[path]
 	if j == nil {

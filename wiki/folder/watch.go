@@ -211,7 +211,5 @@ func (f *Folder) scanFiles(all bool) {
 			due = append(due, n.git)
 		}
 	}
-	for _, git := range due {
-		f.jobs.Add(git, 0)
-	}
+	f.jobs.AddAll(due, 0)
 }

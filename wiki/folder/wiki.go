@@ -13,8 +13,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/scoped"
 )
 
 func (s *shown) isPage() bool { return strings.HasSuffix(s.git, storage.PageSuffix) }
@@ -123,6 +125,9 @@ func (f *Folder) takeIn(ctx context.Context, c *compared) (*baseline, error) {
 	if refused := (*page.EditError)(nil); errors.As(err, &refused) {
 		return nil, unfit("%v", refused)
 	}
+	if refused := unfitByCapitals(err); refused != nil {
+		return nil, refused
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -136,6 +141,20 @@ func (f *Folder) takeIn(ctx context.Context, c *compared) (*baseline, error) {
 	return n, nil
 }
 
+// unfitByCapitals returns why a file is left out if err refuses the capitals of its name, or nil.
+func unfitByCapitals(err error) error {
+	if refusal, ok := errors.AsType[*api.Error](err); ok && refusal.Code == scoped.CodeCapitals {
+		return &unfitError{why: refusal.Error(), advice: "move the file there"}
+	}
+	return nil
+}
+
+// isOfRound reports whether the folder has saved a revision since it was last in sync. Files that came together are
+// taken in one by one, and their links mean what they mean when all are there.
+func (f *Folder) isOfRound(r storage.Revision) bool {
+	return r.Arrival > f.round.Load() && r.Log.Node == f.cfg.Store.Node() && r.Author.Name == f.cfg.Author
+}
+
 func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) {
 	text, err := c.disk.text()
 	if err != nil {
@@ -145,7 +164,7 @@ func (f *Folder) savePage(ctx context.Context, c *compared) (page.Saved, error) 
 		return page.Saved{}, err
 	}
 	name, _ := page.NameOfPath(c.shown.git)
-	e := page.Edit{Name: name, Text: text, Base: c.baseline.Heads, Mode: page.Beside, Author: f.cfg.Author}
+	e := page.Edit{Name: name, Text: text, Base: c.baseline.Heads, Mode: page.Beside, Along: f.isOfRound, Author: f.cfg.Author}
 	stale, err := f.checkBuffer(ctx, c.baseline, string(text))
 	if err != nil {
 		return page.Saved{}, err
@@ -200,7 +219,7 @@ func (f *Folder) saveUpload(ctx context.Context, c *compared, m *storage.Manifes
 		return page.Saved{}, err
 	}
 	name, _ := page.FileOfPath(c.shown.git)
-	e := page.FileEdit{Name: name, Manifest: m, Base: c.baseline.Heads, Mode: page.Beside, Author: f.cfg.Author}
+	e := page.FileEdit{Name: name, Manifest: m, Base: c.baseline.Heads, Mode: page.Beside, Along: f.isOfRound, Author: f.cfg.Author}
 	stale, err := f.checkBuffer(ctx, c.baseline, attachmentText(m, func(w io.Writer) error {
 		_, err := io.Copy(w, io.NewSectionReader(content, 0, m.Size))
 		return err

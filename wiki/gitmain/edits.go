@@ -236,7 +236,15 @@ func (l *leader) saveEdits(c *gitrepo.Change, edits []edit) error {
 	if err := l.moveOtherVersions(edits); err != nil {
 		return err
 	}
+	created, err := creationOf(l.cfg.Pages, c, edits)
+	if err != nil {
+		return err
+	}
+	if err := l.cfg.Pages.KeepLinks(l.ctx, created); err != nil {
+		return err
+	}
 	pages := sent.NewImporter()
+	pages.IsAdmitted = true
 	previous := make(map[string]string) // path → commit of the last edit
 	for i, e := range edits {
 		heads, err := l.editedHeads(&e)

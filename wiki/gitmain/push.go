@@ -246,6 +246,9 @@ func (m *Main) check(
 	if err := m.checkReaders(ctx, by.Readers, c, old, edits, report); err != nil {
 		return base, nil, err
 	}
+	if err := m.checkCapitals(by.Readers, edits); err != nil { // after rules have followed their folders
+		return base, nil, err
+	}
 	reportUnpaired(edits, report)
 	return base, edits, m.reportLeftLarge(edits, report)
 }

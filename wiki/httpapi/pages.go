@@ -256,9 +256,6 @@ func (h *Handler) saveAndAnswer(w http.ResponseWriter, r *http.Request, e page.E
 	if saved.Created && !e.Delete {
 		status = http.StatusCreated
 		w.Header().Set("Location", server.APIPrefix+"v1/pages"+server.PageURL(e.Name))
-		for _, twin := range h.Readers.TwinWarnings(string(saved.Name)) {
-			api.AddWarning(w.Header(), twin)
-		}
 	}
 	response := h.saveAnswerOf(saved)
 	response.Warning = cmp.Or(warning, response.Warning)

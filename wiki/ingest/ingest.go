@@ -66,15 +66,25 @@ func (b *Batch) attempt(ctx context.Context, items []api.ImportItem) ([]api.Impo
 			drafts = append(drafts, *p.merge)
 		}
 	}
-	if err := b.noteTwins(results); err != nil {
-		return nil, fmt.Errorf("import: %w", err)
-	}
 	if b.Options.DryRun || len(drafts) == 0 {
 		return results, nil
+	}
+	created := b.Pages.CreationOf(drafts)
+	created.Along, created.InBulk = b.isOfSource, true
+	if err := b.Pages.KeepLinks(ctx, created); err != nil {
+		return nil, fmt.Errorf("import: %w", err)
 	}
 	if _, err := b.Store.Save(ctx, drafts...); err != nil {
 		return nil, fmt.Errorf("import: %w", err)
 	}
 	b.Commits += len(drafts)
 	return results, nil
+}
+
+// isOfSource reports whether a revision has come from the batch's source, or with the history that precedes it.
+func (b *Batch) isOfSource(r storage.Revision) bool {
+	if (&revision{Commit: r.Commit}).isMarked() {
+		return r.Import == markOf(b.Options.Source)
+	}
+	return page.IsJustImported(r)
 }

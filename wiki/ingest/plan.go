@@ -102,6 +102,12 @@ func (b *Batch) plan(ctx context.Context, item api.ImportItem) (*plan, error) {
 	default:
 		err = b.reconcile(ctx, p, in, t)
 	}
+	if p.version != nil && !t.live {
+		name, _ := page.ShownPath(t.path)
+		if refusal := b.Pages.CheckNewName(name); refusal != nil {
+			return failure(item, refusal), err
+		}
+	}
 	if p.version != nil && !t.vacant && in.First == "" && in.isEmpty(in.content) && !in.isEmpty(t.content) {
 		return failure(item, errors.New("skipped, because the file is empty and its version in the wiki is not")), err
 	}

@@ -54,7 +54,9 @@ type Edit struct {
 	Ask bool
 	// Allow, if not nil, gets the heads on which the edit is saved, and whether readers see a
 	// page. Its error refuses the edit.
-	Allow   func(heads []storage.Hash, exists bool) error
+	Allow func(heads []storage.Hash, exists bool) error
+	// Along is [Creation.Along], if the page is new.
+	Along   func(storage.Revision) bool
 	Author  string // a claim
 	Summary string
 	// Confirm accepts that the text comes from a name with narrower readers than the one that it is saved under.

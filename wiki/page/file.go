@@ -172,10 +172,11 @@ type FileEdit struct {
 	// nil before the upload: see CheckFile.
 	Manifest *storage.Manifest
 	Delete   bool
-	// Base, Mode, Kind, Author and Summary are as in [Edit].
-	Base []storage.Hash
-	Mode Mode
-	Kind editkind.Kind
+	// Base, Mode, Kind, Along, Author and Summary are as in [Edit].
+	Base  []storage.Hash
+	Mode  Mode
+	Kind  editkind.Kind
+	Along func(storage.Revision) bool
 	// Allow, if not nil, gets the file on which the edit is saved. Its error refuses the edit.
 	Allow   func(current *File) error
 	Author  string
@@ -206,8 +207,10 @@ func (s *Service) CheckFile(ctx context.Context, e FileEdit) error {
 	if err := cmp.Or(e.check(), s.checkWrite(e.Name.Shown())); err != nil {
 		return err
 	}
-	_, err := s.fileBase(ctx, &e)
-	return err
+	if _, err := s.fileBase(ctx, &e); err != nil || e.Delete || len(e.Base) > 0 {
+		return err
+	}
+	return s.CheckNewName(e.Name.Shown())
 }
 
 func (e *FileEdit) check() error {
@@ -261,6 +264,11 @@ func (s *Service) SaveFile(ctx context.Context, e FileEdit) (Saved, error) {
 			d.Content = e.Manifest.Encode()
 		}
 		editkind.Mark(&d, cmp.Or(e.Kind, editkind.Edit))
+		if !cur.Live && len(left) == 0 {
+			if err := s.admit(ctx, d, e.Along); err != nil {
+				return Saved{}, err
+			}
+		}
 		wasErased, err := s.erasures.Recognises(d.Kind, d.Path, d.Content)
 		if err != nil {
 			return Saved{}, fmt.Errorf("save file %q: %w", e.Name, err)

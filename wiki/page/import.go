@@ -77,6 +77,8 @@ type Importer struct {
 	last   map[string]int // path → the last draft of the batch
 	source map[string]int // path and source → the draft in the batch
 	Tally  Tally
+	// IsAdmitted says that the caller has checked the new names, and kept the links that they would take.
+	IsAdmitted bool
 }
 
 // NewImporter returns an importer; call Flush at the end.
@@ -177,6 +179,11 @@ func (im *Importer) draft(ctx context.Context, r *Record) (storage.Draft, error)
 		}
 		if _, known, err := im.s.store.Imported(r.Source, d.Path); err != nil || known {
 			return d, cmp.Or(err, errSkip)
+		}
+	}
+	if name, _ := ShownPath(d.Path); !r.Delete && !im.IsAdmitted {
+		if err := im.s.CheckNewName(name); err != nil {
+			return d, err
 		}
 	}
 	if r.From != nil {
@@ -294,6 +301,13 @@ func (im *Importer) onTop(ctx context.Context, d *storage.Draft, r *Record) erro
 // Flush saves the batch. If a user edited one of its pages, Flush rebuilds it on the
 // current heads.
 func (im *Importer) Flush(ctx context.Context) error {
+	if !im.IsAdmitted {
+		created := im.s.CreationOf(im.drafts)
+		created.Along, created.InBulk = IsJustImported, true
+		if err := im.s.KeepLinks(ctx, created); err != nil {
+			return fmt.Errorf("import: %w", err)
+		}
+	}
 	for range maxTries {
 		if len(im.drafts) == 0 {
 			return nil

@@ -32,6 +32,12 @@ func (s *Service) Save(ctx context.Context, e Edit) (Saved, error) {
 			return nil
 		}
 		editkind.Mark(&p.draft, p.kind(cmp.Or(e.Kind, editkind.Edit)))
+		isLate := len(e.Base) > 0 && !sameSet(p.draft.IfHeads, e.Base) // it belongs to a page that was there
+		if p.saved.Created && !isLate {
+			if err := s.admit(ctx, p.draft, e.Along); err != nil {
+				return err
+			}
+		}
 		wasErased, err := s.erasures.Recognises(p.draft.Kind, p.draft.Path, p.draft.Content)
 		if err != nil {
 			return fmt.Errorf("save %q: %w", e.Name, err)

@@ -65,6 +65,10 @@ type Config struct {
 	CheckReaders func(from, to string) error
 	// MayCarry reports whether the author of an edit may write under the name to. Nil: everybody may.
 	MayCarry func(edit *storage.Commit, to string) bool
+	// CheckName returns an error if no new page or file may have a name. Nil: all may.
+	CheckName func(name string) error
+	// KeepLinks does the work of [Service.KeepLinks]. Nil: no link is rewritten.
+	KeepLinks func(context.Context, Creation) error
 }
 
 // Service reads and edits the pages of one node. Its methods may be called
@@ -76,6 +80,8 @@ type Service struct {
 	checkWrite func(name string) error
 	crossing   func(from, to string) error // see mayCross
 	mayCarry   func(edit *storage.Commit, to string) bool
+	checkName  func(name string) error
+	keepLinks  func(context.Context, Creation) error
 	fetch      Fetcher
 	starter    func(Name) ([]byte, bool)
 	filtered   bool
@@ -114,7 +120,7 @@ func NewService(cfg Config) *Service {
 	s := &Service{
 		store: cfg.Store, whole: cfg.Store, checkWrite: func(string) error { return nil },
 		fetch: cfg.Fetch, starter: cfg.Starter, clock: cfg.Clock, crossing: cfg.CheckReaders,
-		mayCarry: cfg.MayCarry,
+		mayCarry: cfg.MayCarry, checkName: cfg.CheckName, keepLinks: cfg.KeepLinks,
 		log:      cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)),
 		erasures: erased.Track(cfg.Store), cached: new(atomic.Pointer[caches]),
 		viewing: make(chan struct{}, maxViewMerges), merging: make(chan struct{}, maxEditMerges),

@@ -31,9 +31,17 @@ func (r *Relinker) breaks(links []markdown.Reference, from, renamed page.Name) b
 // endangered tells for pages that the mover may read, by their new names, whether a link breaks unless it is rewritten.
 func (r *Relinker) endangered() map[page.Name]bool {
 	pages := map[page.Name]bool{}
+	r.onlyTaken = map[page.Name]bool{}
 	for from, links := range r.preview.Candidates() {
 		renamed := cmp.Or(page.Name(r.names[string(from)]), from)
 		pages[renamed] = r.breaks(links, from, renamed)
+		if pages[renamed] && from == renamed {
+			toMoved := slices.DeleteFunc(links, func(l markdown.Reference) bool {
+				was, want, _ := r.leads(l, from, from)
+				return was == want
+			})
+			r.onlyTaken[from] = !r.breaks(toMoved, from, from)
+		}
 	}
 	return pages
 }
@@ -42,12 +50,17 @@ func (r *Relinker) endangered() map[page.Name]bool {
 func (p *plan) brokenPages() []page.Name {
 	var names []page.Name
 	for name, isBroken := range p.broken {
-		if isBroken {
+		if isBroken && !p.isKeptByNode(name) {
 			names = append(names, name)
 		}
 	}
 	slices.Sort(names)
 	return names
+}
+
+// isKeptByNode reports whether [KeepLinks] mends all links that would break in a page.
+func (p *plan) isKeptByNode(name page.Name) bool {
+	return p.UpdateLinks && p.links.onlyTaken[name] && !p.links.preview.MayWrite(name)
 }
 
 // linkWarnings names the pages in which links break.

@@ -28,6 +28,8 @@ type LinkIndex interface {
 	Preview(names map[string]string, planned *scoped.Plan) Preview
 	// PreviewCopy is Preview where the old names stay.
 	PreviewCopy(names map[string]string, planned *scoped.Plan) Preview
+	// PreviewNew is Preview for new pages and files, as in [page.Creation]. Until then, the former names among them lead on.
+	PreviewNew(ctx context.Context, texts map[string][]byte, former map[string]string) (Preview, error)
 }
 
 // Preview resolves links as before a move, and as after it. It stays the same while the move is saved.
@@ -44,10 +46,13 @@ type Preview interface {
 
 // Relinker changes links so that they lead to the same pages after a move.
 type Relinker struct {
-	names    map[string]string
-	preview  Preview
-	markdown *markdown.Renderer
-	retitled string // the old name of a page that also gets another title, or ""
+	names      map[string]string
+	preview    Preview
+	markdown   *markdown.Renderer
+	retitled   string // the old name of a page that also gets another title, or ""
+	keepsWords bool   // each changed wikilink shows the words that it did
+	// onlyTaken has the endangered pages in which links break only because a new name takes them.
+	onlyTaken map[page.Name]bool
 }
 
 // NewRelinker prepares a move from old names to new ones.
@@ -144,8 +149,9 @@ func (r *Relinker) rewrite(
 			kept = append(kept, l)
 			continue
 		}
-		gainsFolders := was != want && !l.Embed && !inProperties && addsFolders(string(from.Text[l.Start:l.End]), written)
-		if l.Wiki && (wentByTitle || gainsFolders) {
+		gainsFolders := was != want && addsFolders(string(from.Text[l.Start:l.End]), written)
+		needsLabel := (gainsFolders || r.keepsWords) && !l.Embed && !inProperties
+		if l.Wiki && (wentByTitle || needsLabel) {
 			written += asLabel(from.Text, l)
 		}
 		text = append(append(text, from.Text[last:l.Start]...), written...)

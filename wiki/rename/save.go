@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
@@ -16,6 +17,11 @@ func (p *plan) save(ctx context.Context, kind editkind.Kind, names []string, ste
 	if summary == "" {
 		summary = p.defaultSummary()
 	}
+	if p.UpdateLinks {
+		if err := p.keepOtherLinks(ctx, steps); err != nil {
+			return nil, err
+		}
+	}
 	replan := func(i int) (page.Step, error) {
 		step, err := p.planStep(ctx, names[i])
 		if errors.Is(err, page.ErrNoPage) && len(p.names) > 1 { // a user deleted it
@@ -24,6 +30,16 @@ func (p *plan) save(ctx context.Context, kind editkind.Kind, names []string, ste
 		return step, err
 	}
 	return p.wiki.Pages.Move(ctx, kind, p.Author, summary, steps, replan)
+}
+
+// keepOtherLinks keeps the links that the new names would take in pages that the mover may not change.
+func (p *plan) keepOtherLinks(ctx context.Context, steps []page.Step) error {
+	created := p.wiki.Pages.CreationOf(slices.Concat(steps...))
+	created.Along = func(r storage.Revision) bool {
+		name, _ := page.ShownPath(r.Path)
+		return p.links.preview.MayWrite(page.Name(name))
+	}
+	return p.wiki.Pages.KeepLinks(ctx, created)
 }
 
 func (p *plan) defaultSummary() string {

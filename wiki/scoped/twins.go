@@ -9,6 +9,9 @@ import (
 	"github.com/erwik/erwik/internal/lib/i18n"
 )
 
+// CodeCapitals is the code of the refusal that tells the right spelling. That is in [api.Error.To].
+const CodeCapitals = "other_capitals"
+
 // CheckCapitals returns an error for the first of some new names that would lie in a closed folder but for its capitals,
 // and so has more readers, as "hr/Pay" beside "HR". Only the readers of that folder are told how it is spelled. Others
 // get the refusal that they would get in it.
@@ -55,8 +58,10 @@ func (p *Plan) checkCapitals(name string, folders []string) (refusal error) {
 		}
 		if by.Reads.Has(closed) {
 			meant := closed + shown(name)[len(typed):]
-			refusal = api.Refuse(http.StatusConflict, "other_capitals", "use that spelling",
-				"“%s” would not be closed, because capitals count: the closed name is “%s”", shown(name), meant)
+			refusal = &api.Error{
+				Status: http.StatusConflict, Code: CodeCapitals, To: meant, Next: i18n.Phrase("use that spelling"),
+				Detail: i18n.Format("“%s” would not be closed, because capitals count: the closed name is “%s”", shown(name), meant),
+			}
 		} else if refusal == nil {
 			refusal = by.Deny("write %q", name)
 		}
@@ -82,15 +87,6 @@ func (t Twin) In(lang i18n.Language) string {
 	return lang.T("“%s” is not in the closed folder “%s”, because capitals count", shown(t.Name), t.Folder)
 }
 
-// ClosedTwin returns a closed folder that would hold a name but for its capitals, or "". The mover may read it.
-func (p *Plan) ClosedTwin(name string) string {
-	twins := p.Twins(name)
-	if len(twins) == 0 {
-		return ""
-	}
-	return twins[len(twins)-1].Folder // the deepest one
-}
-
 // Twins returns, for each closed folder that the mover may read, the first of names that misses it by its capitals,
 // and so has more readers.
 func (p *Plan) Twins(names ...string) (twins []Twin) {
@@ -106,16 +102,4 @@ func (p *Plan) Twins(names ...string) (twins []Twin) {
 		}
 	}
 	return twins
-}
-
-// TwinWarnings returns the warnings for a page or file that has just been created under name; see [Plan.Twins].
-func (r *Readers) TwinWarnings(name string) (warnings []string) {
-	plan, err := r.Plan()
-	if err != nil {
-		return []string{"the name was not compared with those of closed folders: " + err.Error()}
-	}
-	for _, twin := range plan.Twins(name) {
-		warnings = append(warnings, twin.In(i18n.English))
-	}
-	return warnings
 }

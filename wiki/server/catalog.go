@@ -2,6 +2,8 @@ package server
 
 import (
 	"bytes"
+	"context"
+	"fmt"
 	"time"
 
 	"github.com/erwik/erwik/storage"
@@ -9,6 +11,7 @@ import (
 	"github.com/erwik/erwik/wiki/catalog/stamp"
 	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/rename"
 )
 
 // This file connects the catalog to the store and to the disk.
@@ -73,4 +76,31 @@ func (s *Server) isOccupied(folder string) (bool, error) {
 		}
 		after = next
 	}
+}
+
+// linksWait is how long a new page waits for the catalog to read the links of earlier saves.
+const linksWait = time.Second
+
+// keepLinks implements [page.Config.KeepLinks].
+func (s *Server) keepLinks(ctx context.Context, c page.Creation) error {
+	if !c.InBulk || !s.Catalog.IsLoaded() {
+		s.awaitLinks(ctx)
+	}
+	changed, err := rename.KeepLinks(ctx, s.Catalog.WithLinks(), c)
+	if err != nil {
+		return fmt.Errorf("keep the links that a new name would take: %w", err)
+	}
+	if changed { // so that the creator is told only of those that are left
+		s.awaitLinks(ctx)
+	}
+	return nil
+}
+
+func (s *Server) awaitLinks(ctx context.Context) {
+	if s.Catalog.Reached() >= s.Pages.Position() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, linksWait)
+	defer cancel()
+	_ = s.Catalog.Await(ctx) // a save must not fail because the catalog lags
 }

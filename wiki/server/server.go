@@ -77,7 +77,7 @@ func (s *Server) openPages(cfg *Config) {
 	s.Readers = scoped.NewReaders(cfg.Authority, s.isOccupied)
 	s.Pages = page.NewService(page.Config{
 		Store: cfg.Store, Fetch: s.Mesh, Starter: starter.Page, Clock: cfg.Clock, Logger: s.Log,
-		CheckReaders: s.Readers.Check, MayCarry: s.Readers.MayCarry,
+		CheckReaders: s.Readers.Check, MayCarry: s.Readers.MayCarry, CheckName: s.Readers.CheckCapitals, KeepLinks: s.keepLinks,
 	})
 	s.Federated = fedwiki.NewIndex()
 	s.Federated.Fill = new(s.fillFederated)

@@ -50,6 +50,7 @@ func (s *Server) For(p authz.Principal) *View {
 		whole:     s,
 	}
 	v.Pages = s.Pages.Through(v.Store, v.visible(), p.CheckWrite)
+	v.Pages.CheckNamesWith(v.Readers.CheckCapitals)
 	v.Catalog = s.Catalog.Within(v.Pages, p.Reads, p.Writes)
 	v.Catalog.Readers = v.Readers
 	if p.Can(authz.Read) {

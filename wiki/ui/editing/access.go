@@ -1,11 +1,11 @@
 package editing
 
 import (
+	"errors"
 	"maps"
 	"net/http"
-	"slices"
-	"strings"
 
+	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/authz"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/scoped"
@@ -56,24 +56,20 @@ func (h *Handler) showReaders(show *web.Edit, name page.Name) {
 	show.Readers = plan.Who(h.Lang, string(name))
 }
 
-// twinNotices returns a warning if a new page's folder differs only in letter case from a folder with restricted read
-// access. For example, "hr/Pay" is not covered by the rule for "HR", and might be public. The warning links to the
-// editor of "HR/Pay".
-func (h *Handler) twinNotices(name page.Name) []web.Notice {
-	plan, err := h.Wiki.Readers.Plan()
-	if err != nil {
+// whyNameRefused returns a notice that warns, before any typing, that a new page cannot have its name, or nil. For
+// example, "hr/Pay" would miss the rule for "HR". Readers of that folder get a link to the editor of "HR/Pay".
+func (h *Handler) whyNameRefused(name page.Name) *web.Notice {
+	err := h.Wiki.Pages.CheckNewName(string(name))
+	if err == nil || h.Wiki.Principal.Accounts && !h.Wiki.Principal.CanWrite(string(name)) { // whyReadOnly says that
 		return nil
 	}
-	twin := plan.ClosedTwin(string(name))
-	if twin == "" {
-		return nil
+	refusal, _ := errors.AsType[*api.Error](err)
+	if refusal == nil || refusal.Code != scoped.CodeCapitals {
+		return &web.Notice{Class: "warn", Text: h.Lang.T("You may not change pages here. Ask an admin.")}
 	}
-	segments, depth := strings.Split(string(name), "/"), strings.Count(twin, "/")+1
-	meant := page.Name(strings.Join(slices.Concat([]string{twin}, segments[depth:]), "/"))
-	return []web.Notice{{
-		Class: "warn", Text: h.Lang.T("This page is not in the closed folder “%s”, because capitals count.", twin),
-		Links: []web.Link{{URL: h.Layout.CreateURL(meant), Text: h.Lang.T("Write “%s” instead", meant)}},
-	}}
+	detail, _ := h.Words.OfError(err)
+	link := web.Link{URL: h.Layout.CreateURL(page.Name(refusal.To)), Text: h.Lang.T("Write “%s” instead", refusal.To)}
+	return &web.Notice{Class: "warn", Text: h.Words.AsSentence(detail), Links: []web.Link{link}}
 }
 
 // whyReadOnly returns a notice that warns the sender of r, before any typing, that saving the named page will be

@@ -102,15 +102,17 @@ func (h *Handler) editUnnamed(w http.ResponseWriter, r *http.Request) error {
 // newNameNotices says what else happens if a new page is saved under a name. If a page was deleted there, it offers to
 // restore that one, which the save would continue.
 func (h *Handler) newNameNotices(name page.Name) ([]web.Notice, error) {
-	notices := append(h.twinNotices(name), screens.RedirectNotices(h.Lang, h.Wiki.Catalog.Redirects(string(name)))...)
-	if isDeleted, err := h.Wiki.Pages.IsDeleted(name); err != nil || !isDeleted {
-		return notices, err
+	if refusal := h.whyNameRefused(name); refusal != nil {
+		return []web.Notice{*refusal}, nil
 	}
-	return append(notices, web.Notice{
+	if isDeleted, err := h.Wiki.Pages.IsDeleted(name); err != nil || !isDeleted {
+		return nil, err
+	}
+	return []web.Notice{{
 		Class: "warn", Links: []web.Link{{URL: server.PageURL(name) + "?deleted", Text: h.Lang.T("Restore it instead")}},
 		Text: h.Lang.T("A page “%s” was deleted. Saving brings it back with your text, and with its history and comments. "+
 			"For a clean page, choose another title.", name),
-	}), nil
+	}}, nil
 }
 
 // formerFolderNotices returns a warning if folder, in which a new page is about to be written, once existed but has
