@@ -1,8 +1,13 @@
 package storage
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
+	"path"
+	"slices"
+
+	"github.com/erwik/erwik/storage/format"
 )
 
 // Envelopes calls fn with the content of each durable, valid commit of [KindRecord] whose path begins
@@ -20,6 +25,30 @@ func (s *Store) Envelopes(prefix string, fn func(path string, content []byte) er
 
 // RecordCommits is [Store.Envelopes] with the commits, the revoked ones included.
 func (s *Store) RecordCommits(prefix string, fn func(r Revision, content []byte) error) error {
+	return s.commitsBelow(prefix, []Kind{KindRecord}, fn)
+}
+
+// BanChange is the commit of a ban, or of an unban.
+type BanChange struct {
+	Revision
+	Name string // of the node when it was last banned, or the beginning of its ID
+}
+
+// BanChanges returns all of them, also those without effect.
+func BanChanges(s *Store) (all []BanChange, err error) {
+	names := map[string]string{} // by path, which names the node
+	err = s.commitsBelow(format.BanFolder(), []Kind{KindBan, KindUnban}, func(r Revision, content []byte) error {
+		if ban, err := format.ParseBan(r.Commit, content); err == nil && ban.Name != "" {
+			names[r.Path] = ban.Name
+		}
+		all = append(all, BanChange{r, cmp.Or(names[r.Path], fmt.Sprintf("%.8s", path.Base(r.Path)))})
+		return nil
+	})
+	return all, err
+}
+
+// commitsBelow calls fn for the valid commits of some kinds whose paths begin with prefix, by path and arrival.
+func (s *Store) commitsBelow(prefix string, kinds []Kind, fn func(r Revision, content []byte) error) error {
 	if !s.db.beginCall() {
 		return ErrClosed
 	}
@@ -42,7 +71,7 @@ func (s *Store) RecordCommits(prefix string, fn func(r Revision, content []byte)
 			return err
 		}
 		r, err := s.db.checkedRecord(a.hash)
-		if err != nil || r.Kind != KindRecord || s.erased.covers(r.Commit) {
+		if err != nil || !slices.Contains(kinds, r.Kind) || s.erased.covers(r.Commit) {
 			return err
 		}
 		if checkContent(r.Commit, r.Content, nil) != nil {

@@ -1,4 +1,4 @@
-// Package audit lists who has changed accounts, rules and settings, on all nodes.
+// Package audit lists who has changed accounts, rules and settings, or banned a node, on all nodes.
 //
 // The log has no storage of its own. An entry is the [record.Note] that was saved with the change, so it is signed,
 // replicated, and cannot be missing.
@@ -170,7 +170,11 @@ func (a *Log) update() error {
 	if complete {
 		return nil
 	}
-	a.entries = nil
+	var err error
+	if a.entries, err = banEntries(a.store); err != nil {
+		a.follow(false)
+		return err
+	}
 	for _, prefix := range a.prefixes {
 		err := a.store.RecordCommits(prefix, func(r storage.Revision, _ []byte) error {
 			a.entries = appendAudited(a.entries, r)

@@ -66,6 +66,9 @@ type LogEnd struct {
 // BanPath returns the path of bans of a node.
 func BanPath(node NodeID) string { return banFolder + node.String() }
 
+// BanFolder returns what the paths of all bans begin with.
+func BanFolder() string { return banFolder }
+
 // IsBanPath reports whether a path is that of a ban.
 func IsBanPath(path string) bool { return strings.HasPrefix(path, banFolder) }
 
