@@ -24,6 +24,12 @@ const (
 	fetchesFiles = "\x02"
 )
 
+// The values of an entry of [replicated.KindObjects].
+const (
+	hasOnlyCopy     = "\x01"
+	mayHaveOnlyCopy = "\x02"
+)
+
 const (
 	// The store is looked at every fetchingLook while files arrive, and otherwise every idleLook, since a check of the
 	// disk can find one missing.
@@ -45,6 +51,8 @@ type fileState struct {
 	received uint64    // counts the batches that have brought files
 	// ends has for each log a sequence behind which it has no file. It is empty in a wiki without files.
 	ends map[storage.LogID]uint64
+	// beforeUpload has what the others had said at this node's last upload. Each says something new when it hears of that.
+	beforeUpload map[storage.NodeID]*replicated.Entry
 }
 
 // openFileState makes the first announcement. vector is that of the store, which does not tell where the files are in it.
@@ -54,6 +62,7 @@ func (n *Node) openFileState(vector map[storage.LogID]storage.Position) error {
 		return err
 	}
 	n.fileState.ends = map[storage.LogID]uint64{}
+	n.fileState.beforeUpload = map[storage.NodeID]*replicated.Entry{}
 	for log, at := range vector {
 		if len(files) > 0 && at.Sequence > 0 {
 			n.fileState.ends[log] = at.Sequence
@@ -68,6 +77,9 @@ func (n *Node) noteFile(c *mesh.Core, now mesh.Time, commit storage.Committed) {
 	s := &n.fileState
 	s.ends[commit.At.Log] = commit.At.Sequence
 	if commit.Own { // it names no content but what is here, or was missing before
+		for _, id := range c.Known() {
+			s.beforeUpload[id] = c.Statement(id, replicated.KindFiles)
+		}
 		return
 	}
 	s.received++
@@ -146,8 +158,38 @@ func (n *Node) lacksFiles() bool {
 	return err != nil || len(paths) > 0
 }
 
-// fileStateOf is the one answer to whether a node on the network has all files. The caller holds coreMu.
+// TellObjects says what the objects of this node make of the state of all others: [api.FilesFetching] while it has the
+// only copy of one, [api.FilesUnknown] while it may have, and otherwise [api.FilesAll].
+func (n *Node) TellObjects(others api.FileState) {
+	value := map[api.FileState][]byte{api.FilesFetching: []byte(hasOnlyCopy), api.FilesUnknown: []byte(mayHaveOnlyCopy)}[others]
+	n.do(func(c *mesh.Core, now mesh.Time) {
+		if err := c.Set(now, replicated.KindObjects, "", value); err != nil {
+			n.log.Warn("tell other nodes whether this one has the only copy of an object", "err", err)
+		}
+	})
+}
+
+// fileStateOf is the one answer to whether a node on the network has all files. An object needs only two nodes, so it
+// counts as missing at all others until it has them. The caller holds coreMu.
 func (n *Node) fileStateOf(c *mesh.Core, id storage.NodeID) api.FileState {
+	state := n.chunkStateOf(c, id)
+	if state != api.FilesAll {
+		return state
+	}
+	for _, owner := range c.Known() {
+		switch said := string(c.Stated(owner, replicated.KindObjects)); {
+		case owner == id || said == "":
+		case said == hasOnlyCopy:
+			return api.FilesFetching
+		default:
+			state = api.FilesUnknown
+		}
+	}
+	return state
+}
+
+// chunkStateOf is fileStateOf without objects. The caller holds coreMu.
+func (n *Node) chunkStateOf(c *mesh.Core, id storage.NodeID) api.FileState {
 	if c.Stated(id, replicated.KindShortage) != nil {
 		return api.FilesSmall
 	}
@@ -175,8 +217,8 @@ func (n *Node) ownFileState() api.FileState {
 }
 
 // judgeAllFiles returns the state of a node that says it has all files, which covers only those that it has heard of.
-// Just neighbors tell which commits they hold, so the word of a reachable node without a link has to do. The caller
-// holds coreMu.
+// Just neighbors tell which commits they hold, so the word of a reachable node without a link has to do, if it is
+// newer than this node's last upload. The caller holds coreMu.
 func (n *Node) judgeAllFiles(c *mesh.Core, id storage.NodeID) api.FileState {
 	hasHeardOfAll := true
 	for log, end := range n.fileState.ends {
@@ -190,6 +232,9 @@ func (n *Node) judgeAllFiles(c *mesh.Core, id storage.NodeID) api.FileState {
 		return api.FilesUnknown
 	case isBehind(c, id) || isCopying(c, id):
 		return api.FilesFetching
+	}
+	if before := n.fileState.beforeUpload[id]; before != nil && !c.Statement(id, replicated.KindFiles).Newer(before) {
+		return api.FilesUnknown
 	}
 	return api.FilesAll
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/erwik/erwik/cluster/mesh"
 	"github.com/erwik/erwik/internal/api"
+	"github.com/erwik/erwik/internal/lib/cause"
 	"github.com/erwik/erwik/storage"
 )
 
@@ -84,6 +85,13 @@ func (h *health) failed(id storage.NodeID, with string, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.notes(id).trouble = incident(with, err)
+}
+
+// isRefusedBy reports whether the last dial to a node has ended with its refusal of this node's key.
+func (h *health) isRefusedBy(id storage.NodeID) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return errors.Is(h.notes(id).trouble.Err, cause.ErrTurnedAway)
 }
 
 func (h *health) up(id storage.NodeID) {

@@ -35,6 +35,9 @@ func (n *Node) describeNodes(infos []mesh.NodeInfo) []api.Node {
 		if info.State == mesh.StateCarried {
 			nodes[i].Carried = n.carried.Members()[info.ID].Describe(n.cfg.Store.Vector())
 		}
+		if info.State == mesh.StateUnreachable || info.State == mesh.StateDead {
+			nodes[i].Refuses = n.health.isRefusedBy(info.ID)
+		}
 	}
 	n.coreMu.Lock()
 	defer n.coreMu.Unlock()

@@ -100,8 +100,16 @@ func (n *Node) openBlobs() (err error) {
 	n.pacer = pace.New(messagingMesh{Node: n.member}.Replicating)
 	running, stop := context.WithCancel(context.Background())
 	n.endPauses = stop
-	n.blobs, err = blob.Open(n.blobConfig(blobMesh{n.member, n.pacer, running}))
+	cfg := n.blobConfig(blobMesh{n.member, n.pacer, running})
+	cfg.Tell = n.tellObjects
+	n.blobs, err = blob.Open(cfg)
 	return err
+}
+
+// tellObjects lets pinned blobs count as files wherever nodes are called in sync.
+func (n *Node) tellObjects(copies blob.Copies) {
+	others := map[blob.Copies]api.FileState{blob.Copied: api.FilesAll, blob.MaybeOnly: api.FilesUnknown, blob.OnlyHere: api.FilesFetching}
+	n.member.TellObjects(others[copies])
 }
 
 func (n *Node) pinBlobs() error {

@@ -94,10 +94,15 @@ func (c *Core) List(kind replicated.Kind) (all []*replicated.Entry) {
 // Stated returns the value of a node's entry with the empty key, or nil. Unlike [Core.List], it also has the last word
 // of a node that cannot be reached.
 func (c *Core) Stated(node format.NodeID, kind replicated.Kind) []byte {
-	if e := c.table.entries.Get(replicated.Ref{Owner: node, Kind: kind}); e != nil {
+	if e := c.Statement(node, kind); e != nil {
 		return e.Value
 	}
 	return nil
+}
+
+// Statement returns the entry whose value [Core.Stated] returns, or nil.
+func (c *Core) Statement(node format.NodeID, kind replicated.Kind) *replicated.Entry {
+	return c.table.entries.Get(replicated.Ref{Owner: node, Kind: kind})
 }
 
 // lists reports whether a path leads to a node. The shell asks after each record that arrives, and all nodes sign

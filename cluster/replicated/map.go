@@ -55,6 +55,7 @@ const (
 	KindRates        Kind = 24 // the round trips and rates of the owner's links; its key is empty
 	KindShortage     Kind = 25 // the owner has no room for all files; its key is empty
 	KindFiles        Kind = 26 // whether the owner has the content of all files that it knows of; its key is empty
+	KindObjects      Kind = 27 // the owner has, or may have, the only copy of an object; its key is empty
 )
 
 // Entry is a fact that its owner has signed.

@@ -18,6 +18,8 @@ type Node struct {
 	RTT        float64 `json:"rtt_ms"`             // of the own link; 0 without one
 	Via        string  `json:"via"`                // the first node on the path, if there is no own link
 	Backbone   bool    `json:"backbone,omitempty"` // others find it dialable, fast and reliable
+	// Refuses means that the node cannot be reached because it has turned this one away, as it does after a ban.
+	Refuses bool `json:"refuses,omitempty"`
 	// Copying means that the node is in its first copy of the wiki, or far behind.
 	Copying   bool      `json:"copying,omitempty"`
 	FileState FileState `json:"file_state"`

@@ -38,6 +38,7 @@ type health struct {
 	Problems, Notes, Fine []api.Finding
 	Thorough              bool
 	Nodes                 int
+	Current               int // nodes that are known to have the newest edits
 	Copies                api.Copies
 	Away, Behind          []string // the names of nodes whose copies may be old
 }
@@ -52,13 +53,16 @@ func (s *Screens) health(ctx context.Context, thorough bool) health {
 		ctx = quick
 	}
 	report := s.Diagnose(ctx, thorough)
-	h := health{Thorough: thorough, Nodes: 1 + len(report.Neighbors), Copies: report.Copies}
+	h := health{Thorough: thorough, Nodes: 1 + len(report.Neighbors), Current: 1, Copies: report.Copies}
 	findings := slices.Clone(report.Findings)
 	for _, n := range report.Neighbors {
 		findings = append(findings, n.Finding)
+		if n.Lacks == 0 {
+			h.Current++
+		}
 		if !n.Reachable {
 			h.Away = append(h.Away, n.Name)
-		} else if n.Lacks > 0 {
+		} else if n.Lacks > 0 && n.Link != "down" { // only a neighbor says what it lacks
 			h.Behind = append(h.Behind, n.Name)
 		}
 	}

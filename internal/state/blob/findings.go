@@ -19,6 +19,7 @@ const copyRemedy = "to copy it anyway, run  erwik kv get URI >FILE  on another n
 type verdict struct {
 	pins     []Pin
 	local    bool
+	copies   Copies
 	troubles []trouble // of each pin; nil if none has any
 }
 
@@ -30,6 +31,7 @@ type verdicts struct {
 	byID       map[ID]verdict
 	troubled   map[ID]bool
 	pins, here int
+	byCopies   [OnlyHere + 1]int // counts the pins
 }
 
 // set forgets a blob without pins. The caller holds mu.
@@ -50,6 +52,7 @@ func (all *verdicts) set(id ID, v verdict) {
 
 func (all *verdicts) count(v verdict, sign int) {
 	all.pins += sign * len(v.pins)
+	all.byCopies[v.copies] += sign * len(v.pins)
 	if v.local {
 		all.here += sign * len(v.pins)
 	}
@@ -106,7 +109,7 @@ func finding(level, text, do string) api.Finding {
 func (k *keeper) report(failure error) {
 	fresh := make(map[ID]verdict, len(k.open))
 	for id, b := range k.open {
-		v := verdict{pins: b.pins, local: b.local}
+		v := verdict{pins: b.pins, local: b.local, copies: k.copiesElsewhere(id, b.local)}
 		troubles := api.Map(b.pins, func(pin Pin) trouble { return k.troubleOf(pin, b.local, k.away) })
 		if slices.ContainsFunc(troubles, func(t trouble) bool { return t != trouble{} }) {
 			v.troubles = troubles
@@ -114,11 +117,16 @@ func (k *keeper) report(failure error) {
 		fresh[id] = v
 	}
 	k.verdicts.mu.Lock()
-	defer k.verdicts.mu.Unlock()
 	k.verdicts.checked, k.verdicts.failure = true, failure
 	for id, v := range fresh {
 		k.verdicts.set(id, v)
 	}
+	copies := k.verdicts.worst()
+	k.verdicts.mu.Unlock()
+	if copies != k.told && k.cfg.Tell != nil {
+		k.cfg.Tell(copies)
+	}
+	k.told = copies
 }
 
 func (all *verdicts) forget(id ID) {

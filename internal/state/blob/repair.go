@@ -36,6 +36,7 @@ type keeper struct {
 	changed  time.Time // when peers last did
 	reviewed time.Time // when the disk was last scanned
 	next     time.Time // of the next round, if nothing changes
+	told     Copies
 
 	sending *task.Group   // a copy over a slow path, which may take hours
 	farTurn chan struct{} // held meanwhile

@@ -62,6 +62,8 @@ type Config struct {
 	PinChanges func(PinChanges) error
 	// Free returns how many bytes the disk can spare.
 	Free func() int64
+	// Tell is called by Run when the state has changed, which is [Copied] at first. It may be nil.
+	Tell func(Copies)
 }
 
 // Store holds the blobs of one node. It is safe for concurrent use.

@@ -83,6 +83,7 @@ func (m Mesh) ReadState() (MeshState, []MeshNode) {
 			state.all--
 			state.Carried++
 		}
+		state.refused = state.refused || n.Refuses
 		if n.Reached() {
 			state.reached++
 			if n.Behind == 0 {
@@ -148,6 +149,7 @@ type MeshState struct {
 	synced  int  // reachable nodes that are not known to lack commits
 	files   int  // reachable nodes that are known to have all files
 	unsure  bool // it is not known of some reachable node whether it has them
+	refused bool // some node that is out of reach has turned the local node away
 	Carried int  // nodes that only a carried stick reaches; all does not count them
 	Copying bool // the local node is copying the wiki; the counts are then 0
 	waiting bool // the copy has yet to begin
@@ -189,6 +191,8 @@ func (s MeshState) Words(lang i18n.Language) web.State {
 		return web.State{Text: lang.T("Nodes: %d here, %d by stick", s.all, s.Carried)}
 	case s.all == 1:
 		return web.State{Class: "off", Text: lang.T("1 node")}
+	case s.reached == 1 && s.refused:
+		return web.State{Class: "warn", Text: lang.T("Other nodes refuse this one. Your edits do not reach them.")}
 	case s.reached == 1:
 		return web.State{Class: "warn", Text: lang.T("On its own. Keep writing, your edits are safe here.")}
 	case s.reached < s.all:

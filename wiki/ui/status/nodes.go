@@ -129,7 +129,7 @@ func (h *Nodes) describeFolder(f folder.Status, data string) web.DiskFolder {
 // is expected to lag, so it counts as a problem only if it is unreachable. A node that syncs by USB stick never does.
 // The screen also names networked nodes whose merge rules differ from the local node's. show.Sites must already be set.
 func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
-	var away, late, others, carried []string
+	var away, refusing, late, others, carried []string
 	var networked []api.Node
 	own := slices.IndexFunc(nodes, func(n layout.MeshNode) bool { return n.State == "self" })
 	for _, n := range nodes {
@@ -140,6 +140,9 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 		case n.IsCarried():
 			row.State = web.State{Class: "off", Text: h.describeCarried(n.Carried)}
 			carried = append(carried, n.Name)
+		case n.Refuses:
+			row.State = web.State{Class: "warn", Text: h.Lang.T("Refuses this node")}
+			away, refusing = append(away, n.Name), append(refusing, n.Name)
 		case !n.Reached():
 			row.State = web.State{Class: "warn", Text: h.Lang.T("Not reachable")}
 			away = append(away, n.Name)
@@ -187,6 +190,10 @@ func (h *Nodes) describeNodes(show *web.Mesh, nodes []layout.MeshNode) {
 		show.Text, show.Detail = h.Lang.T("All is well"), h.Lang.T("Edits travel to and from %s on a stick.", h.Words.People(carried))
 	case all <= 1:
 		show.Text, show.Detail = h.Lang.T("This wiki runs on one machine"), h.Lang.T("It holds %s. A second machine would keep a copy of each.", pages)
+	case len(refusing) > 0:
+		show.State = web.State{Class: "warn", Text: h.Lang.T("This node is refused by %s", h.Words.People(refusing))}
+		show.Detail = h.Lang.T("It may have been banned. Edits made here do not arrive there. Ask an admin before you write on.")
+		show.Help = "/-/help/security#a-node-is-stolen"
 	case len(away) == all-1:
 		show.State = web.State{Class: "warn", Text: h.Lang.T("This node is on its own")}
 		show.Detail = h.Lang.T("%s can't be reached. Keep writing: your edits are safe here, and are merged when the others are back.", h.Words.People(away))

@@ -161,29 +161,56 @@
     document.body.append(toast);
   }
 
-  // live reloads a list after an event that it names, and at its interval. It does
-  // nothing while the reader looks at older entries or has selected something. at is its place among such lists.
+  // live reloads a list after an event that it names, and at its interval. It does nothing while the reader looks at
+  // older entries, or has the focus in it, unless it shows states of nodes: those must not grow old. at is its place among such lists.
   function live(list, at) {
     if (new URLSearchParams(location.search).has("cursor")) return;
-    const pause = 300;
+    const pause = 300, outdatedAfter = 15000; // ms
+    const showsStates = list.dataset.live.split(" ").includes("nodes");
     let timer = 0, running = false, again = false, last = "";
 
     function show() {
       timer = 0;
       list = document.querySelectorAll("[data-live]")[at] || list; // the page may have a new text
       if (running) { again = true; return; }
-      if (document.hidden || list.contains(document.activeElement)) return;
+      if (document.hidden || !showsStates && list.contains(document.activeElement)) return;
       running = true;
+      const late = setTimeout(markOutdated, outdatedAfter); // a frozen node never answers
       fetch(location.pathname + location.search).then((r) => r.ok ? r.text() : "").then((text) => {
         const fresh = text && new DOMParser().parseFromString(text, "text/html").querySelectorAll("[data-live]")[at];
-        if (!fresh || fresh.innerHTML === last) return;
-        last = fresh.innerHTML;
-        list.replaceChildren(...fresh.childNodes);
-        tellTimes(list);
-      }).catch(() => {}).finally(() => {
+        if (!fresh) markOutdated();
+        else if (fresh.innerHTML !== last) replaceWith(fresh);
+      }).catch(markOutdated).finally(() => {
+        clearTimeout(late);
         running = false;
         if (again) { again = false; soon(); }
       });
+    }
+
+    /** replaceWith keeps what the reader has unfolded, and the focus. @param {Element} fresh */
+    function replaceWith(fresh) {
+      const unfolded = Array.from(list.querySelectorAll("details"), (d) => d.open);
+      const focused = list.contains(document.activeElement) && document.activeElement;
+      last = fresh.innerHTML;
+      list.replaceChildren(...fresh.childNodes);
+      list.querySelectorAll("details").forEach((d, i) => { d.open = unfolded[i] ?? d.open; });
+      tellTimes(list);
+      if (!focused) return;
+      Array.from(list.querySelectorAll(focused.localName)).find((e) => e.textContent === focused.textContent)?.focus({ preventScroll: true });
+    }
+
+    /** markOutdated takes the verdict away, and says that the other states are old. */
+    function markOutdated() {
+      if (!showsStates || list.querySelector("[data-outdated]")) return;
+      const note = document.createElement("div");
+      note.className = "callout warn";
+      note.role = "status";
+      note.dataset.outdated = "";
+      note.textContent = tr("This could not be updated, and may be out of date.");
+      list.querySelector(".well")?.remove();
+      for (const state of list.querySelectorAll(".pill")) state.classList.add("off");
+      list.prepend(note);
+      last = "";
     }
     function soon() { if (!timer) timer = setTimeout(show, pause); }
     for (const name of list.dataset.live.split(" ")) document.addEventListener("wiki:" + name, soon);
