@@ -57,3 +57,18 @@ func TestPushOfNewNames(t *testing.T) {
 	n.AwaitResponse("/Shop/Rivals.md", "[[Prices]]\ntheirs")
 	n.AwaitStatus(http.StatusNotFound, "/hr/Review.md", "")
 }
+
+func TestPushRecordsWhatWasRenamed(t *testing.T) {
+	t.Parallel()
+	n := harness.NewNode(t, "e1").Start().AwaitReady()
+	for _, name := range []string{"Projects/A", "Projects/B", "Projects/C", "Drafts/D", "Done/Old"} {
+		n.MustPut(name, "text of "+name+"\n")
+	}
+	script := inClone(t)
+	script("text of", "git clone http://"+n.Address+"/wiki.git .; cat Done/Old.md")
+	script("main -> main", "git mv Projects/A.md Projects/B.md Drafts/D.md Done; git commit -qm finished; "+
+		"git mv Projects Current; git commit -qm 'a better name'; git push")
+	n.AwaitResponse("/-/api/v1/history/Current/C", "a better name")
+	n.AwaitResponse("/-/api/v1/pages?in=Projects", "Current/C")
+	n.AwaitStatus(http.StatusNotFound, "/Drafts", "")
+}

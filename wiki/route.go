@@ -18,24 +18,16 @@ import (
 // unused matches the other addresses below /-/.
 const unused = "/-/{rest:(?s:.*)}"
 
-// getPage serves a page, or who wrote it.
-func getPage(h inHTML, w http.ResponseWriter, r *http.Request) error {
-	if r.URL.RawQuery != "" && r.URL.Query().Has("blame") {
-		return h.History().Blame(w, r)
-	}
-	return h.GetPage(w, r)
-}
-
 // federated serves a page for Federated Wiki. A page whose name ends in .json wins, and so does its editor.
 func federated(h inHTML, w http.ResponseWriter, r *http.Request) error {
 	if name, err := page.ParseName(mux.Vars(r)["page"]); err == nil {
 		if p, err := h.Pages.Page(r.Context(), name); err != nil || p.Live || r.URL.Query().Has("edit") {
-			return getPage(h, w, r)
+			return h.GetPage(w, r)
 		}
 	}
 	err := (&httpapi.Handler{View: h.View}).GetFederated(w, r)
 	if errors.Is(err, page.ErrNoPage) {
-		return getPage(h, w, r)
+		return h.GetPage(w, r)
 	}
 	return err
 }

@@ -84,6 +84,7 @@ type entry struct {
 	aliases  []string
 	tags     []string
 	links    []link
+	tables   []string   // see [markdown.TableSource.Written]
 	tasks    *PageTasks // nil without any
 	leads    []lead     // where the links lead, each name once and in their order
 
@@ -198,6 +199,9 @@ func (c *Catalog) parse(ctx context.Context, p *page.Page) (*entry, error) {
 	for i, l := range outline.Links {
 		e.links[i] = link{l.Target + l.Label, int32(len(l.Target)), int32(l.Start), contextSum(outline.Context(l)), l.Wiki, l.Embed}
 	}
+	for _, table := range outline.Tables {
+		e.tables = append(e.tables, table.Written)
+	}
 	if c.mayKeep(p) {
 		e.head = p.Heads[0]
 	}
@@ -217,7 +221,7 @@ func (c *Catalog) put(e *entry) {
 	}
 	c.unlink(old)
 	old.head, old.tags, old.links = e.head, e.tags, e.links
-	old.tasks, old.properties = e.tasks, e.properties
+	old.tasks, old.properties, old.tables = e.tasks, e.properties, e.tables
 	old.bars, old.builtIn, old.conflict = e.bars, e.builtIn, e.conflict
 	c.link(old)
 }
@@ -284,8 +288,10 @@ func (c *Catalog) count(name string, n int) {
 		case 0:
 			delete(c.folders, folder)
 			c.menu.Delete(folderItem(folder))
+			c.stamps.Touch(stamp.Names, lastPart(strings.ToLower(folder)))
 		case n:
 			c.menu.ReplaceOrInsert(folderItem(folder))
+			c.stamps.Touch(stamp.Names, lastPart(strings.ToLower(folder)))
 		}
 	}
 	c.folders[""] += n

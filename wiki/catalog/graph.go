@@ -215,6 +215,9 @@ func (c *Catalog) Wanted(skip, limit int) (all []Wanted, more bool) {
 	c.readGraph()
 	defer c.mu.RUnlock()
 	c.visibleWanted().Ascend(func(item listed) bool {
+		if c.pagesBelow(item.name) > 0 { // the links lead to that folder
+			return true
+		}
 		if skip--; skip >= 0 {
 			return true
 		}

@@ -82,6 +82,13 @@ func (p preview) MayWrite(name page.Name) bool { return p.before.writes.Has(stri
 func (p preview) Candidates() iter.Seq2[page.Name, []markdown.Reference] {
 	moved := slices.Collect(maps.Values(p.before.moved.byName))
 	moved = slices.AppendSeq(moved, maps.Values(p.after.moved.byName))
+	left := map[string]bool{} // links may name these folders
+	for name := range p.before.moved.byName {
+		for folder := page.Name(name).Folder(); folder != "" && !left[folder]; folder = page.Name(folder).Folder() {
+			left[folder] = true
+			moved = append(moved, &entry{name: folder})
+		}
+	}
 	return func(yield func(page.Name, []markdown.Reference) bool) {
 		for _, e := range p.before.candidates(moved...) {
 			references := make([]markdown.Reference, len(e.links))

@@ -80,7 +80,7 @@ func (c *Catalog) toKeep(e *entry) *snapshot.Entry {
 	}
 	kept := &snapshot.Entry{Name: e.name, Head: e.head, Title: e.title, Aliases: e.aliases, Tags: e.tags, EscapedBars: e.bars}
 	kept.Weight, kept.HasWeight = e.weight.value, e.weight.isSet
-	kept.Properties = e.properties
+	kept.Properties, kept.Tables = e.properties, e.tables
 	if e.tasks != nil {
 		kept.Tasks = e.tasks.Tasks
 	}
@@ -97,7 +97,7 @@ func restored(kept *snapshot.Entry) *entry {
 	e := newEntry(page.Name(kept.Name))
 	e.head, e.title, e.aliases, e.tags = kept.Head, kept.Title, kept.Aliases, kept.Tags
 	e.weight = weight{kept.Weight, kept.HasWeight}
-	e.bars, e.properties = kept.EscapedBars, kept.Properties
+	e.bars, e.properties, e.tables = kept.EscapedBars, kept.Properties, kept.Tables
 	if len(kept.Tasks) > 0 {
 		e.tasks = &PageTasks{kept.Name, kept.Head, kept.Tasks}
 	}

@@ -29,6 +29,13 @@ const filesLength = 100
 // ListPage serves GET /-/files/: the list, and the form for a new one.
 func (h *Handler) ListPage(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
+	if old, isFolder := strings.CutSuffix(query.Get("prefix"), "/"); isFolder {
+		if to := h.MovedFiles(old); to != "" {
+			query.Set("prefix", to+"/")
+			server.RedirectOnward(w, r, server.FilesPath, query.Encode())
+			return nil
+		}
+	}
 	if name, err := page.ParseFileName(query.Get("path")); err == nil {
 		upload, err := h.uploadScreen(r, name, query.Get("page"))
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/rename"
 )
 
 // takeMove renames the page of a file that got another name, so that its history stays one.
@@ -31,6 +32,9 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 	if step == nil || err != nil {
 		return nil, err
 	}
+	if err := f.describeMove(ctx, c, step); err != nil {
+		return nil, err
+	}
 	changed := func(int) (page.Step, error) { return nil, errChanged }
 	commit, err := f.cfg.Pages.Move(ctx, editkind.Move, f.cfg.Author, "", []page.Step{step}, changed)
 	if err != nil {
@@ -44,6 +48,37 @@ func (f *Folder) takeMove(ctx context.Context, c *compared) (*baseline, error) {
 		moved.Heads = []storage.Hash{commit.Hash}
 	}
 	return moved, nil
+}
+
+// describeMove records in a step whether a directory was renamed. If not, the new name takes no links from others.
+func (f *Folder) describeMove(ctx context.Context, c *compared, step page.Step) error {
+	from, _ := page.ShownPath(step[0].From.Path)
+	to, _ := page.ShownPath(step[0].Path)
+	for _, folder := range rename.RenamedFolders(rename.Pair{From: from, To: to}) {
+		isRenamed, err := f.isRenamedDir(c, folder)
+		if isRenamed || err != nil {
+			step.NameMove(editkind.MoveSummary(folder.From, folder.To))
+			return err
+		}
+	}
+	step.NameMove(editkind.MoveSummary(from, to))
+	created := f.cfg.Pages.CreationOf(step)
+	created.Along, created.InBulk = f.isOfRound, true
+	return f.cfg.Pages.KeepLinks(ctx, created)
+}
+
+// maxAsked is how many pages of a folder are asked whether they have come in this round.
+const maxAsked = 100
+
+// isRenamedDir reports whether the old directory is gone, and the new folder had no pages before this round.
+func (f *Folder) isRenamedDir(c *compared, folder rename.Pair) (bool, error) {
+	isGone, err := f.lacksDir(c.root, folder.From)
+	if !isGone || err != nil {
+		return false, err
+	}
+	pages, _, err := f.cfg.Pages.Pages(folder.To+"/", "", maxAsked)
+	isOlder := func(p page.Listed) bool { return p.Heads[0].Arrival <= f.round.Load() }
+	return !slices.ContainsFunc(pages, isOlder), err
 }
 
 // checkNewPlace is checkReaders, and also holds a file whose new name misses a closed one by its capitals.

@@ -233,6 +233,9 @@ func (l *leader) saveEdits(c *gitrepo.Change, edits []edit) error {
 	if err != nil {
 		return err
 	}
+	if err := nameMoves(c, edits, summary); err != nil {
+		return err
+	}
 	if err := l.moveOtherVersions(edits); err != nil {
 		return err
 	}

@@ -1,11 +1,14 @@
 package gitmain
 
 import (
+	"path"
 	"slices"
 
 	"github.com/erwik/erwik/storage"
+	"github.com/erwik/erwik/wiki/gitrepo"
 	"github.com/erwik/erwik/wiki/page"
 	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/rename"
 	"github.com/erwik/erwik/wiki/scoped"
 )
 
@@ -49,6 +52,39 @@ func summaries(edits []edit, readers *scoped.Readers) ([]string, error) {
 		}
 	}
 	return all, nil
+}
+
+// nameMoves replaces the summary of each deletion that renames a page, so that it says whether a folder was renamed.
+// The new name keeps the commit's message.
+func nameMoves(c *gitrepo.Change, edits []edit, summaries []string) error {
+	for i, e := range edits {
+		if e.from == "" {
+			continue
+		}
+		summaries[i+1] = editkind.AloneSummary
+		for _, folder := range rename.RenamedFolders(rename.Pair{From: shownName(e.from), To: shownName(e.path)}) {
+			isRenamed, err := renamesFolder(c, e.commit, folder)
+			if err != nil {
+				return err
+			}
+			if isRenamed {
+				summaries[i+1] = editkind.MoveSummary(folder.From, folder.To)
+				break
+			}
+		}
+	}
+	return nil
+}
+
+// renamesFolder reports whether a commit ends one folder, and begins the other.
+func renamesFolder(c *gitrepo.Change, commit storage.Hash, folder rename.Pair) (bool, error) {
+	inGit := func(folder string) string { return path.Dir(page.Name(folder + "/page").File()) }
+	stays, err := c.HasFolder(c.TreeOf(commit), inGit(folder.From))
+	if stays || err != nil {
+		return false, err
+	}
+	existed, err := c.HasFolder(c.TreeBefore(commit), inGit(folder.To))
+	return !existed, err
 }
 
 type commitPath struct {

@@ -173,6 +173,29 @@ func (c *Change) BlobAt(tree format.Hash, path string) (format.Hash, error) {
 	}
 }
 
+// HasFolder reports whether a tree has a folder at a path.
+func (c *Change) HasFolder(tree format.Hash, path string) (bool, error) {
+	for name := range strings.SplitSeq(path, "/") {
+		text, err := c.read(tree, Tree)
+		if err != nil {
+			return false, err
+		}
+		if tree = find(text, name, true); tree.IsZero() {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// TreeBefore returns the tree of the first parent of a commit, which is zero if it has none.
+func (c *Change) TreeBefore(commit format.Hash) format.Hash {
+	n, found := c.number(commit)
+	if !found || len(c.commits[n].parents) == 0 {
+		return format.Hash{}
+	}
+	return c.commits[c.commits[n].parents[0]].tree
+}
+
 // File returns the content of a file in a tree. It is nil if there is no such file.
 func (c *Change) File(tree format.Hash, path string) ([]byte, error) {
 	blob, err := c.BlobAt(tree, path)

@@ -20,6 +20,9 @@ import (
 
 // GetTree serves GET tree?path=, one level of a folder.
 func (h *Handler) GetTree(w http.ResponseWriter, r *http.Request) error {
+	if h.RedirectFilter(w, r, "path") {
+		return nil
+	}
 	limit, err := server.LimitOf(r)
 	if err != nil {
 		return err

@@ -27,6 +27,7 @@ type renderState struct {
 	offset     int  // length of the properties before the text
 	lineBreaks bool // see [Renderer.WithLineBreaks]
 
+	folders  map[Reference]string // what the links without a page have found
 	embeds   []embeddedLink
 	inserts  []insert // embedded pages, in the order of the output
 	embedded *embedCount
@@ -112,6 +113,7 @@ func (s *renderState) resolve(n ast.Node, source []byte) {
 		case *ast.FencedCodeBlock:
 			s.colour(child, source)
 			s.notePage(child, source)
+			s.noteTable(child, source)
 		case *ast.AutoLink:
 			s.resolveAddress(child, source)
 		case *ast.RawHTML:
@@ -248,6 +250,8 @@ func (s *renderState) link(destination string) (address, class string) {
 	if !exists {
 		if page, _ := titleTarget(s.links, s.exists, path, false); page != "" {
 			name, exists = page, true
+		} else if folder := s.folder(Reference{Target: path}); folder != "" {
+			name, exists = folder, true
 		}
 	}
 	switch {

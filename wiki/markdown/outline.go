@@ -27,6 +27,8 @@ type Outline struct {
 	// Addresses are those of links and images that leave the wiki, unless the text shows them.
 	Addresses []string
 	Headings  []Heading
+	// Tables are the folders that pages blocks name.
+	Tables []TableSource
 	// EscapedBars says that a formula in a table has \|, which is one bar there, but two in TeX.
 	EscapedBars bool
 

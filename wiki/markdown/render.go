@@ -52,6 +52,8 @@ type Links interface {
 
 	// ByTitle returns the nearest page with a title, or "". wiki is as in Resolve.
 	ByTitle(title string, wiki bool) (name string)
+	// Folder returns the folder whose full name a link has, or "". Target and wiki are as in Resolve.
+	Folder(target string, wiki bool) (name string)
 	// Rival returns another page that the target of a wikilink fits as well as the one to which it
 	// resolves, or "".
 	Rival(target string) string
@@ -67,6 +69,9 @@ type NamesOnly struct{}
 
 // ByTitle finds nothing.
 func (NamesOnly) ByTitle(string, bool) string { return "" }
+
+// Folder finds nothing.
+func (NamesOnly) Folder(string, bool) string { return "" }
 
 // Rival finds nothing.
 func (NamesOnly) Rival(string) string { return "" }

@@ -123,6 +123,9 @@ func (s *renderState) wikilink(target string) (destination, class string, ok boo
 	if name, heading := titleTarget(s.links, s.exists, target, true); name != "" {
 		return URL(name) + anchor(heading), "wikilink", true
 	}
+	if folder := s.folder(Reference{Target: target, Wiki: true}); folder != "" {
+		return URL(folder), "wikilink", true
+	}
 	return destination, class, ok
 }
 

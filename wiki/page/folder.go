@@ -8,9 +8,12 @@ import (
 
 	"github.com/erwik/erwik/storage"
 	"github.com/erwik/erwik/wiki/page/editkind"
+	"github.com/erwik/erwik/wiki/page/lineage"
 )
 
-// A folder has no commits. It is known by its pages, and goes where their renames take it.
+// A folder has no commits. It is known by its pages, and goes where their renames take it. The deletion of a page's old
+// name says whether the page or one of its folders was renamed; see [Step.NameMove]. Older renames say so only in the
+// usual summary of the wiki.
 
 // sampledPages is how many former pages of a folder are asked where they went.
 const sampledPages = 100
@@ -19,7 +22,7 @@ const sampledPages = 100
 const maxEmptiedFolders = 16
 
 // FolderMovedTo returns the new name of a folder that has no pages left, or "". Pages that somebody has moved one by one
-// take no folder along. If no rename says that it was the folder's, those that cannot tell take a vote.
+// take no folder along. If no rename says that it was the folder's, the stored ones that cannot tell take a vote.
 func (s *Service) FolderMovedTo(folder Name) (Name, error) {
 	for range maxEmptiedFolders {
 		renamed, unknown, err := s.departuresFrom(folder)
@@ -39,6 +42,26 @@ func (s *Service) FolderMovedTo(folder Name) (Name, error) {
 		}
 	}
 	return "", nil
+}
+
+// SectionMovedTo returns the new name of a page or folder that was renamed, if the caller finds no page at or below the
+// old one. Otherwise, and for an invalid name, it returns "".
+func (s *Service) SectionMovedTo(old string) (Name, error) {
+	name, err := ParseName(old)
+	if err != nil || s.IsLive(name) {
+		return "", nil
+	}
+	for after := ""; ; {
+		pages, next, err := s.Pages(string(name)+"/", after, 1)
+		if err != nil || len(pages) > 0 {
+			return "", err
+		}
+		if after = next; next == "" {
+			break
+		}
+	}
+	to, err := s.FolderMovedTo(name)
+	return cmp.Or(to, s.RenamedTo(name)), err
 }
 
 // departuresFrom returns the last commits in a folder of some pages that have left it with the folder's rename, and the
@@ -61,15 +84,11 @@ func (s *Service) departuresFrom(folder Name) (renamed []storage.Hash, unknown [
 			unknown = append(unknown, old)
 			continue
 		}
-		arrival := renames[0].Arrival
-		to, _ := NameOfPath(arrival.Path)
-		moved, told := namedIn(arrival, old, to)
-		_, isPart := below(moved, folder)
-		switch {
-		case told && !isPart:
-			renamed = append(renamed, arrival.From.Commit)
-		case !told || editkind.Of(arrival) == editkind.Import: // a push names each page of a folder
+		moved, told := whatMoved(renames[0])
+		if _, isPart := below(moved, folder); !told {
 			unknown = append(unknown, old)
+		} else if !isPart {
+			renamed = append(renamed, renames[0].Arrival.From.Commit)
 		}
 	}
 	return renamed, unknown, nil
@@ -120,6 +139,12 @@ func (s *Service) ResolveFolder(folder Name, refs []storage.Hash) (present []Nam
 		present = append(present, to)
 	}
 	return present, err
+}
+
+// HoldsBelow reports whether this node has a revision, live or deleted, of something in a folder.
+func (s *Service) HoldsBelow(folder Name) bool {
+	paths, err := s.store.Paths(string(folder)+"/", "", 1)
+	return err == nil && len(paths) > 0
 }
 
 // sample reports whether one of the first names in a folder has a page, and whether those are all of its names.
@@ -183,7 +208,7 @@ func (s *Service) trailOf(folder Name, ref storage.Hash) (trail, error) {
 		c = moves[0].Arrival
 		to, _ := NameOfPath(c.Path)
 		next, alike := strings.CutSuffix(string(to), rest)
-		moved, told := namedIn(c, from, to)
+		moved, told := whatMoved(moves[0])
 		if _, deeper := below(moved, t.folder); !alike || deeper {
 			continue
 		}
@@ -201,11 +226,39 @@ func below(name, folder Name) (rest string, inside bool) {
 	return rest, inside && strings.HasPrefix(rest, "/")
 }
 
+// NameMove gives a summary to the deletions with which a step renames pages, whatever that of the new names is. It must
+// be the [editkind.MoveSummary] of the page or folder that was renamed. Readers get it only if they may read both names.
+func (step Step) NameMove(summary string) {
+	for i := 1; i < len(step); i++ {
+		arrival := step[i-1]
+		if step[i].Kind == storage.KindDelete && arrival.Kind == storage.KindPage && arrival.From != nil && arrival.From.Path == step[i].Path {
+			step[i].Message = summary
+			editkind.MarkNamedMove(&step[i])
+		}
+	}
+}
+
+// whatMoved returns the page, or the folder of it, that somebody has renamed. told is false if the commits do not say.
+func whatMoved(r *lineage.Rename) (moved Name, told bool) {
+	from, _ := NameOfPath(r.Arrival.From.Path)
+	to, _ := NameOfPath(r.Arrival.Path)
+	if editkind.MovedAlone(r.Deletion) {
+		return from, true
+	}
+	for _, c := range []*storage.Commit{r.Deletion, r.Arrival} {
+		moved, told = namedIn(c, from, to)
+		if told && (moved != from || editkind.Of(c) != editkind.Import) { // older pushes name each page of a folder
+			return moved, true
+		}
+	}
+	return "", false
+}
+
 // namedIn returns the page or folder that the usual summary of a rename names.
-func namedIn(arrival *storage.Commit, from, to Name) (moved Name, told bool) {
+func namedIn(c *storage.Commit, from, to Name) (moved Name, told bool) {
 	for moved = from; moved != ""; moved = Name(moved.Folder()) {
 		target, alike := strings.CutSuffix(string(to), string(from[len(moved):]))
-		named, known := editkind.MovedTo(arrival, string(moved))
+		named, known := editkind.MovedTo(c, string(moved))
 		if alike && known && named == target {
 			return moved, true
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/wiki/markdown"
 )
 
 // ParseBlock reads the text of a pages block. The error is a refusal for the user.
@@ -70,7 +71,7 @@ func settingsOf(text string) (all []setting, err error) {
 
 func (f *Filter) apply(s setting) error {
 	if s.key == "in" && len(s.items) == 0 { // the name of a folder may have commas and brackets
-		f.In = unquote(s.value)
+		f.In = markdown.Unquote(s.value)
 		return nil
 	}
 	items, err := s.all()
@@ -87,7 +88,7 @@ func (f *Filter) apply(s setting) error {
 	case len(items) > 1:
 		return api.Refuse(badRequest, code, "keep one of them", "%.100q takes one value", s.key)
 	case s.key == "in":
-		f.In = unquote(items[0])
+		f.In = markdown.Unquote(items[0])
 	case s.key == "sort":
 		f.SetSort(items[0])
 	default:
@@ -128,7 +129,7 @@ func splitList(text string) (items []string) {
 	}
 	for i := 0; i < len(text); i++ {
 		beginsWord := i == 0 || strings.IndexByte(" ,=<>-", text[i-1]) >= 0
-		if length := quotedLength(text[i:]); length > 0 && beginsWord {
+		if length := markdown.QuotedLength(text[i:]); length > 0 && beginsWord {
 			i += length - 1
 		} else if length := strings.Index(text[i:], "]]"); strings.HasPrefix(text[i:], "[[") && length > 0 {
 			i += length
@@ -157,11 +158,11 @@ func isWithinValue(before, after string) bool {
 
 // addConditions also takes conditions that stand in quotes as a whole, as YAML would have them.
 func (f *Filter) addConditions(items []string) error {
-	return each(items, func(item string) error { return f.AddCondition(unquote(item)) })
+	return each(items, func(item string) error { return f.AddCondition(markdown.Unquote(item)) })
 }
 
 func (f *Filter) setLimit(text string) error {
-	limit, err := strconv.Atoi(unquote(text))
+	limit, err := strconv.Atoi(markdown.Unquote(text))
 	if err != nil || limit < 1 || limit > MaxRows {
 		return api.Refuse(badRequest, code, "correct the line limit:", "%.100q is no number from 1 to %d", text, MaxRows)
 	}

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"net/http"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/lib/calendar"
+	"github.com/erwik/erwik/wiki/markdown"
 	"github.com/erwik/erwik/wiki/property"
 )
 
@@ -49,7 +49,7 @@ func (f *Filter) AddCondition(text string) error {
 	if len(f.Where) == maxConditions {
 		return api.Refuse(badRequest, code, "remove some first", "there are more than %d conditions", maxConditions)
 	}
-	c := api.Condition{Name: unquote(found[1]), Operator: operatorOf(found[2]), Value: unquote(found[3])}
+	c := api.Condition{Name: markdown.Unquote(found[1]), Operator: operatorOf(found[2]), Value: markdown.Unquote(found[3])}
 	if _, err := newTest(c, anyDay); err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (f *Filter) AddColumn(name string) error {
 	if len(f.Show) == maxColumns {
 		return api.Refuse(badRequest, code, "remove some first", "there are more than %d columns", maxColumns)
 	}
-	if name = unquote(name); name != "" {
+	if name = markdown.Unquote(name); name != "" {
 		f.Show = append(f.Show, name)
 	}
 	return nil
@@ -97,38 +97,7 @@ func (f *Filter) SetSort(text string) {
 	if found := direction.FindStringSubmatch(text); found != nil {
 		text, f.Descending = found[1], strings.EqualFold(found[2], "desc")
 	}
-	f.Sort = unquote(text)
-}
-
-// unquote returns a text without the space and the quotes around it.
-func unquote(text string) string {
-	text = strings.TrimSpace(text)
-	if !isQuoted(text) {
-		return text
-	}
-	if unquoted, err := strconv.Unquote(text); err == nil && text[0] == '"' {
-		return unquoted
-	}
-	return text[1 : len(text)-1]
-}
-
-// isQuoted reports whether all of a text stands in one pair of quotes.
-func isQuoted(text string) bool { return text != "" && quotedLength(text) == len(text) }
-
-// quotedLength returns the length of the quoted text with which text begins, or 0.
-func quotedLength(text string) int {
-	if text == "" || text[0] != '"' && text[0] != '\'' {
-		return 0
-	}
-	for i := 1; i < len(text); i++ {
-		switch {
-		case text[i] == text[0]:
-			return i + 1
-		case text[i] == '\\' && text[0] == '"':
-			i++
-		}
-	}
-	return 0
+	f.Sort = markdown.Unquote(text)
 }
 
 // fromToday captures the sign and the period in "today + 30 days".

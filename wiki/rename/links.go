@@ -42,6 +42,10 @@ type Preview interface {
 	MayWrite(name page.Name) bool
 	// Candidates yields the links of each page that the mover may read, and that the move may concern.
 	Candidates() iter.Seq2[page.Name, []markdown.Reference]
+	// Tables returns the values of "in:" in each page that the mover may read, as they are written.
+	Tables() map[page.Name][]string
+	// TableFolder returns what such a value, without its quotes, means before the move.
+	TableFolder(in string, holder page.Name) (TableFolder, error)
 }
 
 // Relinker changes links so that they lead to the same pages after a move.
@@ -50,6 +54,7 @@ type Relinker struct {
 	preview    Preview
 	markdown   *markdown.Renderer
 	retitled   string // the old name of a page that also gets another title, or ""
+	folder     Pair   // is zero unless a folder is renamed
 	keepsWords bool   // each changed wikilink shows the words that it did
 	// onlyTaken has the endangered pages in which links break only because a new name takes them.
 	onlyTaken map[page.Name]bool
@@ -64,7 +69,8 @@ func relinkerUnder(planned *scoped.Plan, w Wiki, names map[string]string) *Relin
 }
 
 // LinkingPages returns the writable pages that do not move, and have links that the move concerns: to
-// moved pages, or to pages whose short names moved ones take over. They are sorted.
+// moved pages, or to pages whose short names moved ones take over. Tables count
+// as links. They are sorted.
 func (r *Relinker) LinkingPages() []string {
 	var linking []string
 	for from, links := range r.preview.Candidates() {
@@ -76,6 +82,7 @@ func (r *Relinker) LinkingPages() []string {
 			linking = append(linking, string(from))
 		}
 	}
+	linking = append(linking, r.pagesWithTables()...)
 	slices.Sort(linking)
 	return slices.Compact(linking)
 }
@@ -86,7 +93,7 @@ func (r *Relinker) LinkingPages() []string {
 func (r *Relinker) leads(l markdown.Reference, from, renamed page.Name) (was, want string, still bool) {
 	was, exists := l.Find(r.preview.Before(from))
 	if !exists {
-		return "", "", true
+		return r.leadsToFolder(l, from, renamed)
 	}
 	want = cmp.Or(r.names[was], was)
 	after := r.preview.After(renamed)

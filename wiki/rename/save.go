@@ -50,8 +50,10 @@ func (p *plan) defaultSummary() string {
 }
 
 // guardSummary gives the default summary to the commits of a step that more people may read than its new name.
-// Readers get that one only if they may read both names. It also marks all commits that have the default summary.
+// Readers get that one only if they may read both names. It also marks all commits that have the default summary, which
+// the deletion of a page's old name always has.
 func (p *plan) guardSummary(step page.Step, name string) {
+	step.NameMove(p.defaultSummary())
 	renamed := cmp.Or(p.names[name], p.to)
 	for i := range step {
 		at, _ := page.ShownPath(step[i].Path)

@@ -1,6 +1,7 @@
 package rename
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -113,8 +114,13 @@ func (p *plan) relink(ctx context.Context, from *page.Page, renamed page.Name) (
 	isKnown := func(_ markdown.Reference, target string) bool { return !p.readers.Widens(target, string(renamed)) }
 	result, err := p.links.rewrite(ctx, from, renamed, isKnown)
 	p.broken[renamed] = p.links.breaks(result.kept, from.Name, renamed)
-	if result.changed {
+	if err != nil {
+		return nil, err
+	}
+	mayName := func(folder string) bool { return !p.readers.Widens(folder, string(renamed)) }
+	text, err := p.links.rewriteTables(ctx, result.text, from.Name, mayName)
+	if result.changed || !bytes.Equal(text, result.text) {
 		p.updated[renamed] = true
 	}
-	return result.text, err
+	return text, err
 }

@@ -110,3 +110,26 @@ func (q query) literal() (terms []string) {
 	}
 	return terms
 }
+
+// WithFolders returns a query whose filters "in:" name the folders that present returns for them, unless that is "".
+func WithFolders(text string, present func(folder string) string) string {
+	if len(text) > maxQuery {
+		return text
+	}
+	var b strings.Builder
+	for rest := text; rest != ""; {
+		begin := strings.TrimLeftFunc(rest, endsWord)
+		b.WriteString(rest[:len(rest)-len(begin)])
+		p, after := cutPart(begin)
+		written := begin[:len(begin)-len(after)]
+		if p.filter == "in" {
+			if to := present(strings.Trim(p.value, "/")); to != "" && !strings.Contains(to, `"`) {
+				key, _, _ := strings.Cut(written, ":")
+				written = key + `:"` + to + `"`
+			}
+		}
+		b.WriteString(written)
+		rest = after
+	}
+	return b.String()
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/erwik/erwik/internal/api"
 	"github.com/erwik/erwik/internal/api/filesearch"
 	"github.com/erwik/erwik/wiki/page"
+	"github.com/erwik/erwik/wiki/search"
 )
 
 // FindInFiles returns the hits among the files that the principal of view may read. It returns nil if the node does not
@@ -18,6 +19,7 @@ func FindInFiles(ctx context.Context, view *View, q filesearch.Query) (*api.File
 		return nil, nil
 	}
 	mayRead := func(name string) bool { return !view.Principal.Accounts || view.Principal.CanRead(name) }
+	q.Text = search.WithFolders(q.Text, view.MovedFiles)
 	found, err := finder.Find(ctx, q, mayRead)
 	if err != nil {
 		return nil, err

@@ -77,6 +77,6 @@ type scopedStore struct {
 
 // Find searches the pages that the principal may read, whatever query.Visible says.
 func (v *View) Find(ctx context.Context, query search.Query) (api.SearchResponse, error) {
-	query.Visible = v.visible()
+	query.Visible, query.Text = v.visible(), search.WithFolders(query.Text, v.movedSection)
 	return v.whole.Search.Search(ctx, query)
 }

@@ -33,6 +33,8 @@ const (
 	maxNamed = 20 // pages or files in one notice
 )
 
+const exportPath = "/-/export"
+
 var errWithdrawn = errors.New("the reader's rights have changed, or content was erased")
 
 // DownloadRoutes returns the routes of the menu entry Export, for a page and for the whole wiki.
@@ -49,13 +51,16 @@ func DownloadRoutes(site *Handler) []route.Route {
 		case "md":
 			return r.sendText()
 		case "zip", "":
+			if r.view.RedirectSection(c.W, c.R, exportPath, name) {
+				return nil
+			}
 			return r.sendZip(zips)
 		}
 		return api.BadRequest("format", "it is neither zip nor md")
 	}
 	partial := route.String("partial", "1 accepts that versions or files are left out, which otherwise gets 409.")
 	return []route.Route{{
-		Method: "GET", Path: "/-/export/{path:(?s:.+)}", Permission: authz.ReadSome,
+		Method: "GET", Path: exportPath + "/{path:(?s:.+)}", Permission: authz.ReadSome,
 		Summary: "Sends a page or folder as a zip, with its subpages and their files.",
 		Query: []route.Param{
 			route.String("format", "zip (the default), or md for the text of one page."),
@@ -84,7 +89,7 @@ func (r request) sendText() error {
 		return err
 	}
 	if !p.Live {
-		return p.NoPage(r.Context(), r.view.View)
+		return server.RedirectMoved(r.W, r.R, p.NoPage(r.Context(), r.view.View), exportPath, "")
 	}
 	if p.Conflict && r.Query("partial") != "1" {
 		return r.ask(gaps{conflicts: []string{string(r.name)}})

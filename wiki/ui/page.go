@@ -2,6 +2,7 @@ package ui
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/gorilla/mux"
@@ -47,7 +48,18 @@ func (h *Handler) GetPage(w http.ResponseWriter, r *http.Request) error {
 		return redirectTo(w, r, name)
 	}
 	query := r.URL.Query()
+	if query.Has("history") && !query.Has("name") || query.Has("blame") && !query.Has("rev") {
+		if to := h.Pages.RenamedTo(name); to != "" {
+			server.RedirectOnward(w, r, server.PageURL(to), r.URL.RawQuery)
+			return nil
+		}
+	}
+	if slices.ContainsFunc([]string{"print", "move", "rename", "duplicate", "review"}, query.Has) && h.RedirectSection(w, r, "", name) {
+		return nil
+	}
 	switch {
+	case query.Has("blame"):
+		return h.History().Blame(w, r)
 	case query.Has("edit"):
 		return h.Editing().Edit(w, r, name)
 	case query.Has("delete"):

@@ -42,6 +42,7 @@ type Entry struct {
 	HasWeight     bool
 	EscapedBars   bool
 	Links         []Link
+	Tables        []string
 	Tasks         []markdown.Task
 	Properties    property.Summary
 }

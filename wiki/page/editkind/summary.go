@@ -24,6 +24,9 @@ const (
 	moveWithoutNames = "moved"
 	carryWithoutName = "carried an edit"
 
+	// AloneSummary is the summary of the deletion with which a push renames a page, and not its folder. Stored pushes have
+	// the [MoveSummary] of a page in both cases.
+	AloneSummary = "moved on its own"
 	// RestoreSummary is the summary of the restoration of a deleted page.
 	RestoreSummary = "restored"
 	// MergeSummary is the summary of a [Merge].
@@ -149,6 +152,11 @@ func MovedTo(c *storage.Commit, from string) (to string, known bool) {
 		return "", false
 	}
 	return to, true
+}
+
+// MovedAlone reports whether the deletion of a pushed rename says that no folder was renamed.
+func MovedAlone(deletion *storage.Commit) bool {
+	return Of(deletion) == Import && strings.TrimSpace(deletion.Message) == AloneSummary
 }
 
 // TakenBackSince returns the time from which on a commit has taken back the edits of an author, whose case is ignored.

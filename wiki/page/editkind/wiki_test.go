@@ -262,7 +262,8 @@ func TestSummaryMovesNoFolder(t *testing.T) {
 		want              []page.Name
 	}{
 		{"Old/", "New", "", []page.Name{"New"}},
-		{"Old/Plan", "New/Plan", "moved from Old to New", []page.Name{"Old", "New"}},
+		{"Old/Plan", "New/Plan", "moved from Old to New", []page.Name{"Old"}},
+		{"Old/", "New", "tidied up", []page.Name{"New"}},
 	} {
 		w := newWiki(t)
 		plan := w.put("ann", "Old/Plan", "one\n")

@@ -53,6 +53,9 @@ type atomEntry struct {
 // commit and erasure, so polling an unchanged wiki reads no history. Feeds are English, so h must be made for that
 // language.
 func (h *Handler) Feed(w http.ResponseWriter, r *http.Request) error {
+	if h.Wiki.RedirectFilter(w, r, "in") {
+		return nil
+	}
 	etag := fmt.Sprintf(`"%.12s-%d%s%s"`, h.Wiki.Store.Node(), h.Wiki.Store.LastArrival(), h.Wiki.Principal.User, h.Wiki.Pages.Erasures().Now().Tag)
 	header := w.Header()
 	header.Set("ETag", etag)

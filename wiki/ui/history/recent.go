@@ -23,6 +23,9 @@ const (
 // a folder, and ?author= to an author. A long run of changes, such as an import, is folded into one line, so that it
 // does not push everything else off the screen.
 func (h *Handler) Recent(w http.ResponseWriter, r *http.Request) error {
+	if h.Wiki.RedirectFilter(w, r, "in") {
+		return nil
+	}
 	before, err := server.ArrivalOf(r)
 	if err != nil {
 		return err

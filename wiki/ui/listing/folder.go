@@ -24,6 +24,9 @@ func (h *Handler) Pages(w http.ResponseWriter, r *http.Request) error {
 	if r.URL.Query().Get("part") == "menu" {
 		return h.menu.ServePart(w, r, folder)
 	}
+	if h.Wiki.RedirectFilter(w, r, "in") {
+		return nil
+	}
 	return h.Folder(w, r, folder)
 }
 

@@ -63,6 +63,10 @@ func (h *Handler) wantedURL(name page.Name, from []page.Name) string {
 // its link.
 func (h *Handler) Backlinks(w http.ResponseWriter, r *http.Request) error {
 	name, notices := mux.Vars(r)["path"], h.awaitLists(w, r)
+	if to := h.Wiki.Pages.RenamedTo(page.Name(name)); to != "" {
+		server.RedirectOnward(w, r, "/-/backlinks"+server.PageURL(to), "")
+		return nil
+	}
 	links, next, err := h.Wiki.Catalog.Backlinks(r.Context(), name, r.URL.Query().Get("cursor"), listLength)
 	if err != nil {
 		return err

@@ -77,6 +77,9 @@ func (h *Handler) sectionOf(name page.Name) string {
 // ?only= pages or files. Without that, the first screen lists a few files below the pages. ?around= names a page,
 // whose section takes the place of ?in=.
 func (h *Handler) Search(w http.ResponseWriter, r *http.Request) error {
+	if h.Wiki.RedirectFilter(w, r, "in", "around") {
+		return nil
+	}
 	asked, err := searchRequestOf(r)
 	if err != nil {
 		return err

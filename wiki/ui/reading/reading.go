@@ -100,7 +100,7 @@ func (h *Handler) RawText(w http.ResponseWriter, r *http.Request, raw string) er
 			return err
 		}
 		if !p.Live {
-			return p.NoPage(r.Context(), h.Wiki)
+			return server.RedirectMoved(w, r, p.NoPage(r.Context(), h.Wiki), "", storage.PageSuffix)
 		}
 		text = p.Text
 		etag := erasures.ETag(server.ETagOfHeads(p.Heads), p.Heads)
