@@ -147,7 +147,7 @@ func (b largeFileBench) fetchAt(data string, holder *process, then func() error)
 
 // sumFromDisk returns how long sha256sum takes for a file that is not in memory, as the chunks of a yes are not.
 func sumFromDisk(path string) (time.Duration, error) {
-	file, err := os.Open(path)
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return 0, err
 	}
