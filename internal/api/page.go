@@ -68,6 +68,8 @@ type Conflict struct {
 	Versions int           `json:"versions"`
 	Author   string        `json:"author"`
 	Time     time.Time     `json:"time"`
+	// Names is set if nodes have renamed the page differently. Path is then the name that it had.
+	Names []string `json:"names,omitempty"`
 }
 
 // MergeToCheck is an item of GET merges.

@@ -179,6 +179,15 @@ func (h *Handler) ListConflicts(w http.ResponseWriter, r *http.Request) error {
 	for i, p := range pages {
 		newest := p.Newest()
 		items[i] = api.Conflict{Path: string(p.Name), Heads: p.Heads, Versions: p.Distinct, Author: newest.Author.Name, Time: newest.Author.When()}
+		if p.Conflict {
+			continue
+		}
+		split, err := h.Pages.SplitOf(p.Name)
+		if err != nil {
+			return err
+		}
+		items[i].Names = api.Map(split.Names, func(name page.Name) string { return string(name) })
+		items[i].Versions = len(split.Names)
 	}
 	return server.AnswerJSON(w, r, http.StatusOK, api.ListOf(items, server.CursorOf(next)))
 }

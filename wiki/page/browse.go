@@ -226,7 +226,7 @@ func (s *Service) newest(prefix string, before uint64, limit int, wanted func([]
 	return pages, next, nil
 }
 
-// NewestConflicts is Conflicts in the order of NewestPages. Each call looks at as
+// NewestConflicts is Conflicts, with the old name of each [Split], in the order of NewestPages. Each call looks at as
 // many pages with several heads as Conflicts does; it sorts all of them.
 func (s *Service) NewestConflicts(ctx context.Context, before uint64, limit int) (pages []*Page, next uint64, err error) {
 	var forked []storage.PathHeads
@@ -251,7 +251,7 @@ func (s *Service) NewestConflicts(ctx context.Context, before uint64, limit int)
 		if looked == maxScanned {
 			return pages, forked[looked-1].NewestArrival(), nil
 		}
-		page, err := s.conflictAt(ctx, p)
+		page, err := s.conflictOrSplitAt(ctx, p)
 		if err != nil {
 			return nil, 0, err
 		}

@@ -105,18 +105,53 @@ func (s *Service) WasRenamed(heads []storage.Hash) (bool, error) {
 
 // Split is a page that nodes have renamed differently at the same time.
 type Split struct {
-	From  Name   // the name that it had
-	Names []Name // at least two, under which the caller can read it now
+	From    Name   // the name that it had
+	Names   []Name // under which the caller can read it now; in a list, at least two
+	Deleted []Name // under which it can be restored
 }
 
 // Splits lists the pages that have several names, by the name from which they were renamed, as Conflicts does.
 func (s *Service) Splits(after string, limit int) (splits []Split, next string, err error) {
 	return collect(after, limit, s.store.Diverged, func(p storage.PathHeads) (Split, bool, error) {
-		name, isPage := NameOfPath(p.Path)
-		if !isPage || hasText(p.Heads) {
-			return Split{}, false, nil
-		}
-		place, err := s.placeAfter(hashes(p.Heads))
-		return Split{name, place.settled}, len(place.settled) > 1, err
+		split, err := s.splitAt(p)
+		return split, len(split.Names) > 1, err
 	})
+}
+
+// SplitsEver is Splits with those that are split again if a page is restored.
+func (s *Service) SplitsEver(after string, limit int) (splits []Split, next string, err error) {
+	return collect(after, limit, s.store.Diverged, func(p storage.PathHeads) (Split, bool, error) {
+		split, err := s.splitAt(p)
+		return split, len(split.Names)+len(split.Deleted) > 1, err
+	})
+}
+
+// SplitOf returns the names to which concurrent renames have taken the page that had a name. There are none without such.
+func (s *Service) SplitOf(old Name) (Split, error) {
+	heads, err := s.store.Heads(old.Path())
+	if err != nil {
+		return Split{}, fmt.Errorf("read heads of %q: %w", old, err)
+	}
+	return s.splitAt(storage.PathHeads{Path: old.Path(), Heads: heads})
+}
+
+func (s *Service) splitAt(p storage.PathHeads) (Split, error) {
+	name, isPage := NameOfPath(p.Path)
+	if !isPage || len(p.Heads) < 2 || hasText(p.Heads) {
+		return Split{}, nil
+	}
+	place, err := s.placeAfter(hashes(p.Heads))
+	return Split{name, place.settled, place.Deleted}, err
+}
+
+// conflictOrSplitAt is conflictAt, which also returns the old name of a page that has several now.
+func (s *Service) conflictOrSplitAt(ctx context.Context, p storage.PathHeads) (*Page, error) {
+	split, err := s.splitAt(p)
+	if err != nil {
+		return nil, err
+	}
+	if len(split.Names) < 2 {
+		return s.conflictAt(ctx, p)
+	}
+	return s.PageAt(ctx, split.From, p.Heads)
 }

@@ -72,7 +72,7 @@ func (s *Server) followState() {
 	s.following.Go(func() { reconcile.retry(s.running) })
 	s.following.Go(func() { reconcile.merges.run(s.running) })
 	load := func(ctx context.Context) error {
-		if err := errors.Join(s.conflicts.load(ctx, s.Pages), reconcile.load()); err != nil {
+		if err := errors.Join(s.conflicts.load(ctx, s.Pages), s.splits.load(s.Pages), reconcile.load()); err != nil {
 			return err
 		}
 		return s.Catalog.Load(ctx)
@@ -87,6 +87,9 @@ func (s *Server) followState() {
 			return
 		}
 		s.conflicts.set(c.Name, c.Conflict)
+		if err := s.splits.note(s.Pages, c.Page); err != nil && s.running.Err() == nil {
+			s.Log.Error("count the pages with several names", "page", c.Name, "err", err)
+		}
 		if err := s.Catalog.Apply(s.running, c.Page); err != nil && s.running.Err() == nil {
 			s.Log.Error("read the links of a page", "page", c.Name, "err", err)
 		}

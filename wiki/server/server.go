@@ -34,6 +34,7 @@ type Server struct {
 	lists      serviceLists
 	federation federation
 	conflicts  *conflictCount
+	splits     splitCount
 	waiting    *waitingEdits
 	lastSave   atomic.Uint64 // arrival of the last page or file that was saved here
 	stopWatch  func()

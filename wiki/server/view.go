@@ -67,8 +67,10 @@ func (v *View) visible() func(name string) bool {
 	return v.Principal.Reads.Has
 }
 
-// Conflicts returns the number of pages and files in conflict.
-func (v *View) Conflicts() int { return v.whole.conflicts.within(v.Principal.Reads) }
+// Conflicts returns the number of pages and files in conflict, and of pages with several names.
+func (v *View) Conflicts() int {
+	return v.whole.conflicts.within(v.Principal.Reads) + v.whole.splits.within(v.Principal.Reads)
+}
 
 type scopedStore struct {
 	page.Store

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
@@ -38,7 +39,11 @@ func (a app) listConflicts(ctx context.Context) error {
 		if a.JSON {
 			return nil
 		}
-		_, err := fmt.Fprintf(w, "%s\t%d versions\t%s\t%s\n", p.Path, p.Versions, cli.LocalTime(p.Time), p.Author)
+		what := fmt.Sprintf("%d versions", p.Versions)
+		if len(p.Names) > 0 {
+			what = "renamed to " + strings.Join(p.Names, " and ")
+		}
+		_, err := fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", p.Path, what, cli.LocalTime(p.Time), p.Author)
 		return err
 	})
 	if err != nil {
