@@ -50,10 +50,7 @@ func (i InboxItem) Says(lang i18n.Language, user string, names Names) string {
 	if i.Kind != PageDeleted { // another page may have its name by now
 		titled.Page = names.Title(i.Page)
 	}
-	if i.MovedPages > 0 {
-		return lang.T("%s moved %d pages, including %s", cmp.Or(names.Byline(i.User), i.Author), i.MovedPages, titled.Page)
-	}
-	if i.Kind != PageChanged || len(i.Writers) < 2 {
+	if i.MovedPages > 0 || i.Kind != PageChanged || len(i.Writers) < 2 {
 		titled.Author, titled.DisplayName = cmp.Or(names.Byline(i.User), i.Author), ""
 		return titled.HeadlineIn(lang, user)
 	}

@@ -209,6 +209,8 @@ func (a Activity) HeadlineIn(lang i18n.Language, user string) string {
 		return lang.T("%s replied on %s", who, page)
 	case a.IsComment():
 		return lang.T("%s commented on %s", who, page)
+	case a.MovedPages > 0:
+		return lang.T("%s moved %d pages, including %s", who, a.MovedPages, page)
 	case a.Kind == PageDeleted:
 		return lang.T("%s deleted %s", who, page)
 	}

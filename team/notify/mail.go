@@ -20,7 +20,7 @@ import (
 // mail sends a claimed user one message, about those of the first activities that they may still read.
 func (s *Sender) mail(ctx context.Context, to recipient) {
 	q := s.outbox.get(to)
-	batch := q.Waiting[:min(len(q.Waiting), maxBatch)]
+	batch := q.Waiting[:min(q.Claimed, maxBatch)]
 	if q.Offered > 0 {
 		batch = q.Waiting[:q.Offered]
 	}
@@ -33,7 +33,7 @@ func (s *Sender) mail(ctx context.Context, to recipient) {
 		settle(failed(reader.Refusal))
 		return
 	}
-	visible, err := s.visibleTo(reader, slices.DeleteFunc(slices.Clone(batch), s.isErased))
+	visible, err := s.visibleTo(reader, slices.DeleteFunc(api.Map(batch, q.withCount), s.isErased))
 	if err != nil {
 		settle(failed(err))
 		return
@@ -143,7 +143,7 @@ func (s *Sender) compose(lang i18n.Language, user string, activities []api.Activ
 			fmt.Fprintln(&body, ">", strings.TrimSpace(line))
 		}
 		item := api.InboxItem{Activity: a}
-		if a.Kind == api.PageChanged {
+		if a.Kind == api.PageChanged && a.MovedPages == 0 {
 			item.Since = a.ID // with the saves before it of which nobody was notified
 		}
 		fmt.Fprintf(&body, "%s%s\n\n", s.URL, item.Path())

@@ -201,7 +201,7 @@ func (s *Sender) enqueue(activities []api.Activity, position uint64) error {
 			return err
 		}
 		for user, concerning := range byUser {
-			added[recipient{User: user}] = slices.DeleteFunc(slices.Clone(concerning), s.isErased)
+			added[recipient{User: user}] = s.withoutHiddenMoves(user, slices.DeleteFunc(slices.Clone(concerning), s.isErased))
 		}
 	}
 	return s.outbox.add(added, position)

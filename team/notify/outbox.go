@@ -118,7 +118,8 @@ func (o *outbox) claim(now time.Time) (claimed []recipient) {
 		if q.User != "" {
 			mailing++
 		}
-		o.busy[q.recipient] = true
+		q.Claimed = len(q.Waiting)
+		o.queues[q.recipient], o.busy[q.recipient] = q, true
 		claimed = append(claimed, q.recipient)
 	}
 	return claimed

@@ -28,8 +28,11 @@ type queue struct {
 	NotBefore time.Time          `json:"not_before,omitzero"` // as the receiver has asked
 	Gone      bool               `json:"gone,omitempty"`      // the receiver wants no more
 	Aside     []api.RefusedEvent `json:"aside,omitempty"`
+	// Moves has the waiting renames of a user, by the IDs of their activities.
+	Moves map[string]move `json:"moves,omitempty"`
 	// A restart forgets the rest, and so tries again at once.
 	Due      time.Time    `json:"-"`
+	Claimed  int          `json:"-"` // how many activities a sender may be putting into a mail
 	Failures int          `json:"-"`
 	Overflow int          `json:"-"` // activities that found no room
 	Bounce   api.Delivery `json:"-"` // the refusal of a mail, unless a later one was accepted
@@ -72,14 +75,18 @@ func (q *queue) isBlocked() bool {
 
 // push appends as many activities as have room, and returns their number.
 func (q *queue) push(activities []api.Activity) int {
-	fit := min(len(activities), maxQueued-len(q.Waiting))
-	q.Waiting = slices.Concat(q.Waiting, activities[:fit])
-	return fit
+	q.Waiting = slices.Concat(q.Waiting, activities)
+	if q.User != "" {
+		q.foldMoves()
+	}
+	surplus := max(0, len(q.Waiting)-maxQueued)
+	q.Waiting = q.Waiting[:len(q.Waiting)-surplus]
+	return len(activities) - surplus
 }
 
 // settle applies an attempt, and counts the activities that were dropped as too many or too old.
 func (q *queue) settle(a attempt, now time.Time) (dropped int) {
-	dropped, q.Overflow = q.Overflow, 0
+	dropped, q.Overflow, q.Claimed = q.Overflow, 0, 0
 	if a.verdict != skipped {
 		q.Last = a.delivery(now)
 	}
@@ -94,6 +101,7 @@ func (q *queue) settle(a attempt, now time.Time) (dropped int) {
 	}
 	q.Waiting = slices.Clone(q.Waiting[a.count:])
 	q.Offered, q.Failures, q.NotBefore = 0, 0, time.Time{}
+	q.Moves = q.waitingMoves()
 	if q.User != "" {
 		q.Due = now.Add(mailPause)
 	}

@@ -102,7 +102,9 @@ func (s *Server) OwnActivity(after uint64) (changes []api.Activity, next uint64,
 	revisions, err := s.revisionsOf(arrivals, after, next)
 	for _, r := range revisions {
 		if r.Log.Node == s.Node && !api.IsAutomaticMerge(r.Commit) {
-			changes = append(changes, activityOf(r))
+			a := activityOf(r)
+			a.Move = s.Pages.MoveOf(r.Commit)
+			changes = append(changes, a)
 		}
 	}
 	return slices.DeleteFunc(changes, func(a api.Activity) bool { return a.Quiet }), next, err
